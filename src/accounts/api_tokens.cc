@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "auth/scram_keys.h"
+#include "base/checked_clock.h"
 #include "base/random.h"
 
 namespace accounts {
@@ -35,13 +36,14 @@ std::optional<TokenName> TokenName::Of(std::string_view text) {
                    .id = std::string(text.substr(kOwnerDigits, 2 * kTokenIdBytes))};
 }
 
-async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store::AccountId owner, ApiToken token) {
+async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store::AccountId owner, ApiToken token,
+                                                   const base::Clock* clock) {
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ListRecords<ApiToken>(mail, owner));
   std::vector<store::ValueChange> changes;
   std::vector<std::pair<base::WallTime, std::string>> logins;
   std::size_t named = 0;
   for (const auto& [id, other] : stored) {
-    if (other.IsExpired(token.created)) {
+    if (other.IsExpired(token.created) && other.IsExpired(other.created + base::AgeOf(*clock, other.created))) {
       changes.push_back(RemoveRow<ApiToken>(id));
     } else if (!other.login_digest.empty()) {
       logins.emplace_back(other.created, id);

@@ -45,7 +45,8 @@ struct TokenName {
 
 // Stores the token, and returns its text, which is not kept. It removes the owner's expired tokens, and the oldest
 // one of a login if there are too many. Errors: kExists (the name), kLimit.
-async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store::AccountId owner, ApiToken token);
+async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store::AccountId owner, ApiToken token,
+                                                   const base::Clock* clock);
 // Nothing: it is wrong, revoked or expired.
 async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client* mail, std::string text,
                                                                 base::WallTime now);

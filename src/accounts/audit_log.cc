@@ -12,6 +12,7 @@
 
 #include "accounts/site.h"
 #include "async/deadline.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
 
@@ -61,12 +62,16 @@ async::Task<base::Result<std::vector<std::pair<std::string, AuditEntry>>>> Audit
   return ListRows<AuditEntry>(world_.mail, {.after = std::move(after), .limit = limit}, store::kAuditLogAccount);
 }
 
-async::Task<base::Result<>> AuditLog::RemoveOlderThan(base::WallTime time) {
-  for (;;) {
-    ASSIGN_OR_CO_RETURN(const auto old, co_await List(KeyOfTime(time), store::kBatchChangesMax));
+async::Task<base::Result<>> AuditLog::RemoveOlderThan(std::chrono::days age) {
+  for (std::string after = KeyOfTime(std::max(world_.clock->WallNow() - age, base::WallTime()));;) {
+    ASSIGN_OR_CO_RETURN(const auto old, co_await List(after, store::kBatchChangesMax));
     if (old.empty()) co_return base::Result<>();
     std::vector<store::ValueChange> removals;
-    for (const auto& [key, entry] : old) removals.push_back(RemoveRow<AuditEntry>(key));
+    for (const auto& [key, entry] : old) {
+      if (base::AgeOf(*world_.clock, entry.time) >= age) removals.push_back(RemoveRow<AuditEntry>(key));
+    }
+    after = old.back().first;
+    if (removals.empty()) continue;
     CO_RETURN_IF_ERROR(co_await world_.mail->ChangeValues(store::kAuditLogAccount, std::move(removals)));
   }
 }

@@ -67,7 +67,7 @@ class AuditLog {
   // Up to `limit` entries with their keys, the newest first.
   async::Task<base::Result<std::vector<std::pair<std::string, AuditEntry>>>> List(std::string after,
                                                                                   std::uint32_t limit);
-  async::Task<base::Result<>> RemoveOlderThan(base::WallTime time);
+  async::Task<base::Result<>> RemoveOlderThan(std::chrono::days age);
 
  private:
   static constexpr std::size_t kWaitingMax = 10'000;

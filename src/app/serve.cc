@@ -192,7 +192,6 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
     };
   }
   const node::NodeConfig spooled = config;
-  SpoolPickup spool(run->shard->executor(), run->clock, spooled);
   world.reload = [run] { return ReloadNode(run); };
   world.read_config = [run] { return node::LoadConfig(run->config_path); };
   world.config_path = std::filesystem::absolute(run->config_path).string();
@@ -214,6 +213,7 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   std::fflush(stdout);
   run->notifier.Ready("Serving");
   signs_of_life.Spawn(run->notifier.KeepAlive());
+  SpoolPickup spool(run->shard->executor(), (*node)->clock(), spooled);
   spool.Start();
   run->signals = &signals;
   co_await HandleSignals(run, &signals);

@@ -16,6 +16,7 @@
 #include "auth/session_recheck.h"
 #include "auth/session_registry.h"
 #include "base/bounded_table.h"
+#include "base/checked_clock.h"
 #include "base/guarded.h"
 #include "base/random.h"
 #include "mail/address.h"
@@ -302,9 +303,10 @@ Attempt Authenticator::State::AttemptOf(const std::string& account, const std::s
 
 void Authenticator::State::ReadKnownClients() {
   known_clients.emplace(options.known_clients_file, options.failures_tracked_max);
-  const auto now = std::chrono::floor<std::chrono::seconds>(clock->WallNow());
+  const auto now = std::chrono::floor<std::chrono::seconds>(base::EarliestPossibleNow(*clock));
   for (const KnownClient& client : known_clients->Read(now - options.known_ttl)) {
-    const auto age = std::max(std::chrono::seconds(0), now - client.last);
+    const auto age =
+        std::max(std::chrono::seconds(0), std::chrono::floor<std::chrono::seconds>(base::AgeOf(*clock, client.last)));
     memory.With([&](Memory& m) {
       m.guessing.Remember({.account = client.account, .network = client.network}, clock->SteadyNow() - age);
     });

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "campaign/junk_mailbox.h"
 #include "filter/reputation/campaign_points.h"
@@ -74,10 +75,10 @@ Task<Result<>> TrapAccount::Watch() {
   while (IsActive()) {
     ASSIGN_OR_CO_RETURN(const store::Mailbox before, co_await mail->MailboxState(junk.id));
     CO_RETURN_IF_ERROR(co_await LearnNew(before));
-    if (world_.clock->WallNow() >= next_expiry_) {
+    if (world_.clock->SteadyNow() >= next_expiry_) {
       CO_RETURN_IF_ERROR(co_await Expire(junk.id));
       CO_RETURN_IF_ERROR(co_await Expire(inbox.id));
-      next_expiry_ = world_.clock->WallNow() + kExpireEvery;
+      next_expiry_ = world_.clock->SteadyNow() + kExpireEvery;
     }
     if (next_uid_ >= before.uid_next) co_await mail->WaitForChange(junk.id, before.highest_modseq, kIdleWaitMax);
   }
@@ -116,12 +117,11 @@ Task<Result<>> TrapAccount::LearnNew(store::Mailbox junk) {
 
 Task<Result<>> TrapAccount::Expire(store::MailboxId mailbox) {
   for (std::size_t expired = kPage; expired == kPage && options_.keep.count() > 0;) {
-    const base::WallTime oldest = world_.clock->WallNow() - options_.keep;
     ASSIGN_OR_CO_RETURN(const std::vector<store::MessageState> messages,
                         co_await world_.mail->ListStates(mailbox, 1, UINT32_MAX, kPage));
     std::vector<std::uint32_t> uids;
     for (const store::MessageState& message : messages) {
-      if (message.internal_date < oldest) uids.push_back(message.uid);
+      if (base::AgeOf(*world_.clock, message.internal_date) > options_.keep) uids.push_back(message.uid);
     }
     expired = uids.size();
     if (expired == 0) break;

@@ -57,7 +57,7 @@ class TrapAccount {
   Options options_;
   store::MailboxId watched_;    // The mailbox in which `next_uid_` counts. None while another node teaches.
   std::uint32_t next_uid_ = 1;  // Messages below it have been learned.
-  base::WallTime next_expiry_{};
+  base::SteadyTime next_expiry_{};
   async::Notifier changed_;
   async::TaskGroup tasks_;
 };

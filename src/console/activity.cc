@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "async/deadline.h"
+#include "base/checked_clock.h"
 #include "base/printable.h"
 #include "gateway/account_records.h"
 #include "history/headline.h"
@@ -97,10 +98,11 @@ async::Task<void> Activity::KeepWriting() {
 
 async::Task<base::Result<>> Activity::Write(std::string account, RecentActivity more) {
   ASSIGN_OR_CO_RETURN(const store::Recipient owner, co_await mail_->FindRecipient(std::move(account)));
+  const base::WallTime now = base::EarliestPossibleNow(*clock_);
   co_return co_await gateway::UpdateRecord<RecentActivity>(mail_, owner.id, {},
                                                            [&](std::optional<RecentActivity>& stored) {
                                                              if (!stored) stored.emplace();
-                                                             stored->Add(more, clock_->WallNow());
+                                                             stored->Add(more, now);
                                                              return base::Result<>();
                                                            });
 }

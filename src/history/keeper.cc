@@ -6,6 +6,7 @@
 
 #include "async/one_shot.h"
 #include "base/check.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "mffs/format/format.h"
 
@@ -291,7 +292,7 @@ void Keeper::DropOld() {
     for (EventRecord& record : run.records | std::views::reverse) {
       if (!record.IsDurable()) continue;
       if (record.newest >= base::kEarliestNow && record.newest <= now) behind = record.newest;
-      if (behind < horizon) DropRecord(&record);
+      if (behind < horizon && base::AgeOf(*clock_, behind) > limits_.keep) DropRecord(&record);
     }
   }
   std::uint64_t bytes = directory_->bytes();

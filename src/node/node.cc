@@ -16,6 +16,7 @@
 #include "node/accounts/account_service.h"
 #include "node/addresses/routes.h"
 #include "node/allocator.h"
+#include "node/clock_watch.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/fronts.h"
 #include "node/cluster/hosting.h"
@@ -69,7 +70,9 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts);
 }  // namespace
 
 Node::Parts::Parts(NodeConfig node_config, NodeWorld node_world)
-    : config(std::move(node_config)), world(std::move(node_world)) {}
+    : config(std::move(node_config)), world(std::move(node_world)) {
+  world.clock = &checked_clock;
+}
 Node::Parts::~Parts() = default;
 
 Node::Node(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
@@ -82,6 +85,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   base::Result<> started = co_await OpenWhatRootMay(parts.get());
   if (started) started = co_await OpenVolume(parts.get());
   times.volume = watch.Lap();
+  if (started) parts->clock_watch = std::make_unique<ClockWatch>(parts.get());
   if (started) started = co_await RecoverState(parts.get(), &times);
   watch.Lap();
   if (started) started = LoadTls(parts.get());
@@ -98,6 +102,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
     co_return std::move(started).error();
   }
   co_await LogStartWarnings(parts.get());
+  co_await parts->clock_watch->Start();
   co_await parts->cluster->Start();
   StartServices(parts.get());
   parts->retention->Start();
@@ -132,6 +137,10 @@ async::Task<base::Result<>> Node::Stop() {
 
 const Listeners& Node::listeners() const {
   return *parts_->listeners;
+}
+
+const base::Clock* Node::clock() const {
+  return &parts_->checked_clock;
 }
 
 std::string Node::Welcome() const {
@@ -380,6 +389,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->log_runs && parts->replicas) co_await parts->replicas->Stop();
   if (parts->log_runs) co_await parts->log->Stop();
   if (parts->log_runs) co_await parts->history->Stop();
+  if (parts->clock_watch) co_await parts->clock_watch->Stop();
   base::Result<> closed;
   if (parts->volume) closed = co_await parts->volume->Close();
   co_return closed;

@@ -58,6 +58,8 @@ class Node {
   async::Task<base::Result<>> Stop();
 
   const Listeners& listeners() const;
+  // The one to give to base::AgeOf().
+  const base::Clock* clock() const;
   // What an operator sees at start: addresses and how to try it.
   std::string Welcome() const;
 

@@ -16,6 +16,7 @@
 #include "admin/pages/queue_pages.h"
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
+#include "base/checked_clock.h"
 #include "base/random.h"
 #include "cluster/replica/replicas.h"
 #include "deliver/dispatcher.h"
@@ -84,6 +85,7 @@ namespace node {
 class AccountService;
 class AcmeService;
 class Campaigns;
+class ClockWatch;
 class ConsoleService;
 class HealthChecks;
 class CorrespondentRecords;
@@ -97,6 +99,7 @@ struct Node::Parts : SessionWorld {
 
   NodeConfig config;
   NodeWorld world;
+  base::CheckedClock checked_clock{world.clock};  // Takes the place of `world.clock`.
   StartProgress progress{world.clock, world.on_progress};
   base::MetricsRegistry metrics;
   base::Random random{base::SecureRandom64()};
@@ -105,6 +108,7 @@ struct Node::Parts : SessionWorld {
   async::WorkerPool file_worker{{.name = "files"}};
   async::WorkerPool signing_worker{{.name = "signing"}};
   Reloader reloader{&file_worker};
+  std::unique_ptr<ClockWatch> clock_watch;
   OpenedVolumeFile volume_file;
   std::unique_ptr<mffs::Volume> volume;
   std::unique_ptr<mffs::BufferPool> buffers;

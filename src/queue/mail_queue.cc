@@ -7,6 +7,7 @@
 
 #include "async/turn.h"
 #include "base/check.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "queue/decision.h"
 #include "queue/delivery_log.h"
@@ -78,6 +79,8 @@ async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId pa
   draft.cls = envelope.cls;
   draft.stream = StreamOf(envelope.cls);
   const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
+  // The date may be from a node whose clock has jumped since its last heartbeat.
+  if (date) base::NotePeerTime(*state_->clock, *date);
   draft.meta = EnqueueEntry{.queued_at = queued_at, .envelope = std::move(envelope), .mark = std::move(mark)}.Encode();
   draft.body = std::move(body);
   ASSIGN_OR_CO_RETURN(const replog::Committed committed,
@@ -164,7 +167,7 @@ std::vector<Decision> MailQueue::Decide(const Claim& claim, const std::vector<Re
     const RecipientSlot& slot = mail->recipients()[outcome.recipient];
     const std::uint32_t attempts = std::uint32_t{slot.attempts} + 1;
     const bool begins_anew = state_->BeginsAnew(slot, attempts);
-    const Trial trial{state_->options.retry, attempts, begins_anew ? now : state_->QueuedAt(*mail), now};
+    const Trial trial{state_->options.retry, attempts, begins_anew ? now : now - state_->AgeOf(*mail), now};
     base::Random random = draw;
     decisions.push_back(queue::Decide(outcome, trial, &random));
     decisions.back().was_told_of_delay = slot.told_of_delay;

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "async/testing.h"
+#include "base/checked_clock.h"
 #include "queue/queue_rig.h"
 #include "queue/testing.h"
 
@@ -22,7 +23,8 @@ class CorrectedClock : public ::testing::TestWithParam<bool> {
   ~CorrectedClock() override { node_->Shut(false); }
 
   void Start(std::optional<mffs::SimImage> image) {
-    node_ = std::make_unique<QueueRig>(&clock_, std::move(image), options_);
+    node_.reset();
+    node_ = std::make_unique<QueueRig>(&checked_.emplace(&clock_), std::move(image), options_);
   }
   // Where the parameter says so, the node has been restarted meanwhile.
   void Correct(base::WallTime::duration by) {
@@ -42,6 +44,7 @@ class CorrectedClock : public ::testing::TestWithParam<bool> {
   std::optional<QueuedMail> Show(QueueId id) { return node_->queue->Show(id); }
 
   base::SimClock clock_;
+  std::optional<base::CheckedClock> checked_;  // Each start is one without saved state.
   MailQueueOptions options_{.retry = {.jitter_percent = 0}};
   std::unique_ptr<QueueRig> node_;
 };

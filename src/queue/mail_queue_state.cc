@@ -351,12 +351,12 @@ void MailQueue::State::SweepAges(base::WallTime now) {
       if (partition.rests) continue;
       replog::Index& reached = age.reached_by[id];
       const MailState* mail = partition.state->mails().Next(reached);
-      for (; mail != nullptr && left > 0 && now - QueuedAt(*mail) >= age.age; --left) {
+      for (; mail != nullptr && left > 0 && AgeOf(*mail) >= age.age; --left) {
         Press(*mail, now);
         reached = mail->index();
         mail = partition.state->mails().Next(reached);
       }
-      if (mail != nullptr) age.next = std::min(age.next, QueuedAt(*mail) + age.age);
+      if (mail != nullptr) age.next = std::min(age.next, now - AgeOf(*mail) + age.age);
     }
   }
 }
@@ -370,7 +370,7 @@ void MailQueue::State::Press(const MailState& mail, base::WallTime now) {
 }
 
 bool MailQueue::State::IsTooOld(const MailState& mail, ItemId item) const {
-  if (clock->WallNow() - QueuedAt(mail) < options.retry.give_up_after) return false;
+  if (AgeOf(mail) < options.retry.give_up_after) return false;
   return std::ranges::none_of(mail.recipients(), [&](const RecipientSlot& slot) {
     return slot.item == item && slot.state == RecipientState::kWaiting && BeginsAnew(slot, slot.attempts);
   });

@@ -8,9 +8,9 @@
 #include <optional>
 #include <vector>
 
+#include "base/checked_clock.h"
 #include "base/random.h"
 #include "queue/budgets.h"
-#include "queue/clock_steps.h"
 #include "queue/mail_queue.h"
 #include "queue/queue_partition.h"
 #include "queue/retry.h"
@@ -74,11 +74,8 @@ class MailQueue::State {
   void RouteAnew(replog::PartitionId partition, MailState* mail, const std::vector<mail::Recipient>& recipients);
   void Reschedule(const MailState& mail);
   // By the clock as it goes now.
-  base::WallTime QueuedAt(const MailState& mail) const {
-    const base::WallTime now = clock->WallNow();
-    clock_steps_.Note(now, clock->SteadyNow());
-    return clock_steps_.Corrected(mail.queued_at(), now);
-  }
+  base::WallTime QueuedAt(const MailState& mail) const { return base::CorrectedTime(*clock, mail.queued_at()); }
+  base::WallTime::duration AgeOf(const MailState& mail) const { return base::AgeOf(*clock, mail.queued_at()); }
   // When a recipient that waits is due: no later than any schedule since the start puts it off from now. A clock that
   // was ahead may have planned its next attempt years later.
   base::WallTime DueOf(const RecipientSlot& slot) const {
@@ -136,8 +133,7 @@ class MailQueue::State {
     base::WallTime next = base::WallTime::max();  // When the next one reaches it; or earlier.
   };
   std::vector<Age> ages_;
-  RetrySchedule longest_retry_;     // Of each delay the longest that was in force.
-  mutable ClockSteps clock_steps_;  // Who asks it tells it the time.
+  RetrySchedule longest_retry_;  // Of each delay the longest that was in force.
   std::shared_ptr<bool> alive_ =
       std::make_shared<bool>(true);  // Owner: this; a timer's handler that is queued already asks it.
 };

@@ -59,9 +59,12 @@ void DeletedExpiry::TellIfShort() {
 }
 
 async::Task<void> DeletedExpiry::ExpireOld() {
-  const base::WallTime before = keep_.count() == 0 ? base::WallTime::max() : world_.clock->WallNow() - keep_;
   for (const auto& [partition, survey] : co_await Survey()) {
-    if (survey.oldest < before && world_.log->Leads(partition)) co_await Forget(partition, before, UINT64_MAX);
+    const base::WallTime before = keep_.count() == 0 ? base::WallTime::max() : world_.clock->WallNow() - keep_;
+    if (survey.oldest >= before || !world_.log->Leads(partition)) continue;
+    // Not through the gateway: after a failover, another node would compare `before` with its own clock.
+    const base::Result<store::Usage> removed = co_await world_.deleted->Forget(partition, before, UINT64_MAX);
+    if (removed) kept_ -= *removed;
   }
 }
 

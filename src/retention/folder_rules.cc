@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/checked_clock.h"
 #include "mail/ascii.h"
 #include "store/mail_store.h"
 #include "store/names.h"
@@ -49,16 +50,19 @@ std::optional<FolderRule> FolderRules::RuleFor(std::string_view name,
   return std::nullopt;
 }
 
-std::uint32_t FolderAges::Advance(base::WallTime now, std::uint32_t uid_next, const FolderRule& by) {
+std::uint32_t FolderAges::Advance(const base::Clock& clock, std::uint32_t uid_next, const FolderRule& by) {
   using Duration = base::WallTime::duration;
   if (std::exchange(rule, by.folder) != by.folder) samples.clear();
+  const base::WallTime now = clock.WallNow();
+  Duration counted = std::clamp<Duration>(base::AgeOf(clock, noted_at), Duration(0), base::kUnmeasuredTimeMax);
   if (const Duration gap = now - noted_at; samples.empty() || gap < Duration(0) || gap >= std::chrono::days(1)) {
-    const Duration uncounted = gap - std::clamp<Duration>(gap, Duration(0), std::chrono::days(2));
+    const Duration uncounted = gap - std::exchange(counted, Duration(0));
     for (auto& [time, uid] : samples) time += uncounted;
     if (samples.empty() || uid_next > samples.back().second) samples.emplace_back(now, uid_next);
     noted_at = now;
   }
-  const auto young = std::ranges::find_if(samples, [&](const auto& sample) { return sample.first + by.days > now; });
+  const auto young =
+      std::ranges::find_if(samples, [&](const auto& sample) { return sample.first + by.days > noted_at + counted; });
   if (young == samples.begin()) return 0;
   samples.erase(samples.begin(), young - 1);
   return samples.front().second;

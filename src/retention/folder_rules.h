@@ -54,9 +54,9 @@ struct FolderAges {
   std::vector<std::pair<base::WallTime, std::uint32_t>> samples{};
 
   // Notes `uid_next` if a sample is due, and drops samples that are no longer needed. Returns the UID below which all
-  // messages have been in the folder for the rule's days. At most two days count between two calls, so neither a wrong
-  // clock nor a time without the rule ages any mail by more.
-  std::uint32_t Advance(base::WallTime now, std::uint32_t uid_next, const FolderRule& by);
+  // messages have been in the folder for the rule's days. The time between two calls counts by base::AgeOf(). A time
+  // without the rule counts like downtime, as base::kUnmeasuredTimeMax at most.
+  std::uint32_t Advance(const base::Clock& clock, std::uint32_t uid_next, const FolderRule& by);
 
   friend bool operator==(const FolderAges&, const FolderAges&) = default;
   friend auto Fields(base::Of<FolderAges> auto& v) { return std::tie(v.rule, v.noted_at, v.samples); }

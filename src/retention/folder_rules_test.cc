@@ -32,10 +32,11 @@ TEST(FolderAges, NeitherAWrongClockNorAnotherRuleAgesMail) {
   const base::WallTime begin(days(20'000));
   const FolderRule trash{"Trash", days(30)};
   FolderAges ages;
-  for (const int day : {-400, 0, 400, 1}) EXPECT_EQ(ages.Advance(begin + days(day), 5, trash), 0u) << day;
-  for (int day = 2; day < 27; ++day) EXPECT_EQ(ages.Advance(begin + days(day), 5, trash), 0u) << day;
-  EXPECT_EQ(ages.Advance(begin + days(27), 5, trash), 5u) << "each jump ahead has counted as two days";
-  EXPECT_EQ(ages.Advance(begin + days(27), 5, {"Lists", days(1)}), 0u);
+  for (const int day : {-400, 0, 400, 1})
+    EXPECT_EQ(ages.Advance(base::SimClock(begin + days(day)), 5, trash), 0u) << day;
+  for (int day = 2; day < 27; ++day) EXPECT_EQ(ages.Advance(base::SimClock(begin + days(day)), 5, trash), 0u) << day;
+  EXPECT_EQ(ages.Advance(base::SimClock(begin + days(27)), 5, trash), 5u) << "each jump ahead has counted as two days";
+  EXPECT_EQ(ages.Advance(base::SimClock(begin + days(27)), 5, {"Lists", days(1)}), 0u);
 }
 
 TEST(FolderAges, MatchesItsGoldenSample) {

@@ -200,7 +200,8 @@ CommandAnswer AddToken(const AccountParts* parts, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await TokenOwnerIn(parts, std::move(arguments)));
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   json::object answer = TokenJson(token);
-  ASSIGN_OR_CO_RETURN(answer["token"], co_await accounts::AddApiToken(parts->mail(), owner, std::move(token)));
+  ASSIGN_OR_CO_RETURN(answer["token"],
+                      co_await accounts::AddApiToken(parts->mail(), owner, std::move(token), parts->site->clock));
   co_return answer;
 }
 

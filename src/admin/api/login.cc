@@ -117,7 +117,8 @@ Task<Result<LoginResult>> Login::Issue(Identified user, std::chrono::seconds las
                                  .created = now,
                                  .expires = now + std::min<std::chrono::seconds>(lasts, kLoginLastsMax),
                                  .login_digest = accounts::DigestOfSecret(user.password_hash)};
-  ASSIGN_OR_CO_RETURN(std::string text, co_await accounts::AddApiToken(mail(), user.account.id, token));
+  ASSIGN_OR_CO_RETURN(std::string text,
+                      co_await accounts::AddApiToken(mail(), user.account.id, token, world_.site->clock));
   const std::string& address = user.account.address;
   world_.activity->NoteLogin(address, "web", user.client_ip);
   co_await world_.audit->Add({.actor = address, .source = user.client_ip, .action = "api.login", .target = address},

@@ -3,6 +3,7 @@
 #include "app/sendmail/local_bounce.h"
 #include "app/sendmail/local_mail.h"
 #include "async/deadline.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "mail/date.h"
 #include "node/sessions/listeners.h"
@@ -79,7 +80,7 @@ Result<> SpoolPickup::Take(const std::string& name) {
   if (const auto refused = node.Connect(*node_)) return Error(Errc::kBusy, refused->sentence);
   Submission submission = node.SubmitOnce(*mail, TraceOf(*mail, hostname_));
   const auto written = mail::ParseDate(mail->date);
-  if (written && clock_->WallNow() - written->time > lifetime_) {
+  if (written && base::AgeOf(*clock_, written->time) > lifetime_) {
     for (std::string& recipient : submission.left) {
       submission.refused.push_back({std::move(recipient), submission.why.sentence});
     }

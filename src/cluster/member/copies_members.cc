@@ -4,6 +4,7 @@
 
 #include "async/deadline.h"
 #include "base/bytes.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "cluster/member/copies.h"
@@ -203,6 +204,7 @@ Task<void> Copies::EmptyTrash() {
     if (!std::exchange(goes_on, false)) co_await async::Sleep(kBetweenLooksAtTrash);
     Trash trash{.copies = replicas_->Trash(), .now = clock_->WallNow()};
     if (trash.copies.empty() || is_stopping_ || IsForced()) continue;
+    for (auto& [id, left_at] : trash.copies) left_at = trash.now - base::AgeOf(*clock_, left_at);
     const Load load = hosting_->load();
     trash.is_room_needed = 2 * load.volume_used_bytes > load.volume_bytes;
     trash.is_clock_trusted = std::ranges::any_of(peers_->Hosts(), [this](const Host& host) {

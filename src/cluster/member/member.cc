@@ -6,6 +6,7 @@
 
 #include "async/deadline.h"
 #include "base/bytes.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
 
@@ -319,6 +320,7 @@ Result<> Member::TakeMessage(NodeId from, std::string_view message) {
   if (word != Word::kPulse) return {};  // Of a newer version, which does without an answer.
   ASSIGN_OR_RETURN(Pulse pulse, DecodePulse(decoder.Rest()));
   const auto ahead = std::chrono::duration_cast<std::chrono::milliseconds>(world_.clock->WallNow() - pulse.now);
+  base::NotePeerTime(*world_.clock, pulse.now);
   link_monitor_.Hear(from, pulse);
   heard_[from] = {.pulse = std::move(pulse), .at = world_.clock->SteadyNow(), .clock_ahead = ahead};
   FollowLinks();

@@ -6,6 +6,7 @@
 
 #include "async/deadline.h"
 #include "async/turn.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "deliver/quarantine/reasons.h"
@@ -120,15 +121,16 @@ bool Digests::MustBeNamed(const queue::QueuedMail& mail, const queue::RecipientS
 
 // Only where nobody waits for the mail any more: its bytes are the same for all.
 std::vector<std::uint32_t> Digests::ExpiredOf(const queue::QueuedMail& mail) const {
-  const base::WallTime now = world_.clock->WallNow();
-  if (rules_.keep.count() == 0 || mail.queued_at + rules_.keep > now) return {};
+  if (rules_.keep.count() == 0 || base::AgeOf(*world_.clock, mail.queued_at) < rules_.keep) return {};
   std::vector<std::uint32_t> expired;
   for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
     const queue::RecipientStatus& recipient = mail.recipients[i];
     if (queue::IsOver(recipient.state)) continue;
     // Of who was told, the queue keeps there what the digest said.
     const base::WallTime kept_until = recipient.next_attempt;
-    const bool is_over = IsHeldFor(mail, recipient) && recipient.was_told && kept_until != kNoEnd && kept_until <= now;
+    const bool is_over = IsHeldFor(mail, recipient) && recipient.was_told && kept_until != kNoEnd &&
+                         kept_until <= world_.clock->WallNow() &&
+                         base::AgeOf(*world_.clock, kept_until - kNamedBefore) >= kNamedBefore;
     if (!is_over) return {};
     expired.push_back(i);
   }

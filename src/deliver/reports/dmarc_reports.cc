@@ -53,6 +53,7 @@ async::Task<void> DmarcReports::Watch() {
   if (!waiting_.counts.empty()) co_await SendAll();
   for (;;) {
     const base::WallTime now = world_.clock->WallNow();
+    begin_ = std::min(begin_, now);  // The clock may have been set back.
     const base::WallTime end = EndOfPeriod(begin_, settings_.every);
     if (now < end) {
       if (world_.clock->SteadyNow() - kept_at_ >= kKeptEvery) co_await Keep();

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/base64.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "filter/sender/authentication_results.h"
@@ -184,7 +185,11 @@ std::optional<Result<mail::Address>> Forwarding::OriginalSender(const mail::Addr
   const std::string address = recipient.ToString();
   if (!is_ours && !book->IsRelayDomain(recipient.domain)) return std::nullopt;
   if (!filter::sender::IsRewrittenSender(settings, address)) return std::nullopt;
-  const Result<std::string> restored = filter::sender::RestoreSender(settings, address, world_.clock->WallNow());
+  Result<std::string> restored;
+  for (const base::WallTime now : base::PossibleNows(*world_.clock)) {
+    restored = filter::sender::RestoreSender(settings, address, now);
+    if (restored) break;
+  }
   if (restored) {
     world_.metrics.returned->Add();
     return mail::Address::Parse(*restored, mail::kStoredAddress);

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/checked_clock.h"
 #include "filter/client_address.h"
 #include "filter/known/good_record.h"
 #include "filter/saved_mail.h"
@@ -423,16 +424,17 @@ std::uint64_t KnownSenders::changes(Part part) const {
 }
 
 std::string KnownSenders::Write(Part part) const {
+  const known::Minute now = known::MinuteOf(base::EarliestPossibleNow(*clock_));
   const auto hold = lock_.ToRead();
   switch (part) {
     case Part::kCorrespondents:
-      return correspondents_.Write(Now());
+      return correspondents_.Write(now);
     case Part::kReputation:
-      return reputation_.Write(Now());
+      return reputation_.Write(now);
     case Part::kAccounts:
       break;
   }
-  return habits_.Write(Now());
+  return habits_.Write(now);
 }
 
 base::Result<> KnownSenders::Read(Part part, std::string_view text) {

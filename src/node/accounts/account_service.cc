@@ -284,8 +284,8 @@ Task<void> AccountService::FollowDirectories() {
 Task<void> AccountService::ExpireAuditLog() {
   for (;;) {
     co_await async::Sleep(std::chrono::hours(1));
-    const base::WallTime oldest = site_.clock->WallNow() - std::chrono::days(parts_->config.audit_keep_days);
-    if (IsCoordinator()) base::Ignore(co_await audit_.RemoveOlderThan(oldest));  // The next hour tries again.
+    const std::chrono::days keep(parts_->config.audit_keep_days);
+    if (IsCoordinator()) base::Ignore(co_await audit_.RemoveOlderThan(keep));  // The next hour tries again.
   }
 }
 

@@ -11,6 +11,7 @@
 #include "admin/console/rule_commands.h"
 #include "admin/console/second_factor_commands.h"
 #include "async/deadline.h"
+#include "base/checked_clock.h"
 #include "console/day_rows.h"
 #include "mail/verdict_fields.h"
 #include "node/accounts/account_service.h"
@@ -117,10 +118,9 @@ async::Task<void> ConsoleService::WorkEachMinute() {
     if (!parts_->accounts->IsCoordinator()) continue;
     base::Ignore(co_await ReadReports(parts_->accounts->domains().served()));
     if (minute % kMinutesPerExpiry != 0) continue;
-    base::Ignore(
-        co_await console::RemoveOldDays<console::DayStatistics>(parts_->mail.get(), parts_->world.clock->WallNow()));
-    base::Ignore(
-        co_await console::RemoveOldDays<console::DayReports>(parts_->mail.get(), parts_->world.clock->WallNow()));
+    const base::WallTime now = base::EarliestPossibleNow(*parts_->world.clock);
+    base::Ignore(co_await console::RemoveOldDays<console::DayStatistics>(parts_->mail.get(), now));
+    base::Ignore(co_await console::RemoveOldDays<console::DayReports>(parts_->mail.get(), now));
   }
 }
 

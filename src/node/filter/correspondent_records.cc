@@ -16,6 +16,7 @@
 #include "async/hop.h"
 #include "async/side_by_side.h"
 #include "base/bytes.h"
+#include "base/checked_clock.h"
 #include "gateway/account_records.h"
 #include "mail/digest.h"
 
@@ -159,7 +160,8 @@ Task<void> CorrespondentRecords::Write(std::string account, News news, bool* has
 }
 
 Task<Result<>> CorrespondentRecords::WriteRecords(std::string account, const News* news) {
-  const auto add = [news, now = Now()](std::optional<CorrespondentList>& list) {
+  const auto add = [news, now = filter::known::MinuteOf(base::EarliestPossibleNow(*clock_))](
+                       std::optional<CorrespondentList>& list) {
     (list ? *list : list.emplace()).Add(news->correspondents, now);
     return Result<>();
   };

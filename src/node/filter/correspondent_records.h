@@ -102,7 +102,6 @@ class CorrespondentRecords final : public filter::CorrespondentStore {
   async::Task<base::Result<>> WriteRecords(std::string account, const News* news);
   async::Task<base::Result<store::AccountId>> FindId(std::string account);
   void Keep(const std::string& account, const News& news);
-  filter::known::Minute Now() const { return filter::known::MinuteOf(clock_->WallNow()); }
 
   gateway::Client* const mail_;
   filter::KnownSenders* const senders_;

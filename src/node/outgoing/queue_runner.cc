@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "gateway/router.h"
 #include "node/node_parts.h"
@@ -65,8 +66,8 @@ std::vector<PartitionId> QueueRunner::Running() const {
 
 bool QueueRunner::IsOver(PartitionId partition) const {
   const gateway::Leaders& leaders = parts_->router->leaders();
-  const auto may_come_again = [now = parts_->world.clock->WallNow()](const replog::OpenAnswer& answer) {
-    return now - answer.accepted < smtp::OpenAnswersOptions().kept;
+  const auto may_come_again = [this](const replog::OpenAnswer& answer) {
+    return base::AgeOf(*parts_->world.clock, answer.accepted) < smtp::OpenAnswersOptions().kept;
   };
   return leaders.IsHere(partition) && !leaders.TakesMail(partition) && leaders.IsIdle(partition) &&
          parts_->queue->CountClaimed(partition) == 0 && parts_->queue->StatusOf({&partition, 1}).mails == 0 &&

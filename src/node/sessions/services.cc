@@ -21,6 +21,7 @@
 #include "node/addresses/forwarding.h"
 #include "node/addresses/routes.h"
 #include "node/addresses/served_domains.h"
+#include "node/clock_watch.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/fronts.h"
 #include "node/cluster/readiness.h"
@@ -260,6 +261,7 @@ async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* p
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
   if (co_await parts->join_gate->IsClosed()) warnings.push_back({"cluster.listen", std::string(kAwaitsJoin)});
+  if (auto jump = parts->clock_watch->Warning()) warnings.push_back({"clock", *std::move(jump)});
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
   for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
   for (std::string& text : parts->acme->Warnings()) warnings.push_back({"acme", std::move(text)});

@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
+#include "base/checked_clock.h"
 
 namespace smtp {
 
@@ -364,7 +365,7 @@ bool AnswerTable::Knows(const MailMark::Digest& digest, const replog::OpenAnswer
 void AnswerTable::RestoreOne(const replog::OpenAnswer& answer, MailMark mark) {
   const base::WallTime now = clock_->WallNow();
   // A clock that was ahead, or is behind now, must not keep them for years.
-  const auto age = answer.accepted < now ? now - answer.accepted : answer.accepted - now;
+  const auto age = std::chrono::abs(base::AgeOf(*clock_, answer.accepted));
   if (age >= limits_.kept) {
     news_[answer.partition].closed.push_back(answer.index);
     return;

@@ -64,16 +64,19 @@ async::Task<base::Result<Copied>> DeletedMail::Restore(MailboxId mailbox, std::v
 }
 
 async::Task<base::Result<DeletedSurvey>> DeletedMail::Survey(replog::PartitionId partition) {
-  return engine_->Scan(partition, [partition, now = engine_->clock().WallNow()](const ReadView& view) {
-    return QueryDeletedSurvey(view, partition, now);
+  return engine_->Scan(partition, [partition, clock = &engine_->clock()](const ReadView& view) {
+    return QueryDeletedSurvey(view, partition, *clock);
   });
 }
 
 async::Task<base::Result<Usage>> DeletedMail::Forget(replog::PartitionId partition, base::WallTime before,
                                                      std::uint64_t bytes_max) {
   const base::WallTime now = engine_->clock().WallNow();
-  const ForgetLimits limits{
-      .now = now, .before = before, .staged_before = now - kStagedKeptAtLeast, .bytes_max = bytes_max};
+  const ForgetLimits limits{.clock = &engine_->clock(),
+                            .now = now,
+                            .before = before,
+                            .staged_before = now - kStagedKeptAtLeast,
+                            .bytes_max = bytes_max};
   using Step = std::pair<ForgetEntry, ForgetWalk>;
   ForgetWalk walk;
   while (walk.account != 0) {

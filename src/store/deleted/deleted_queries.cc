@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/checked_clock.h"
 #include "store/index/account_rows.h"
 #include "store/index/index.h"
 #include "store/names.h"
@@ -39,10 +40,15 @@ base::Result<bool> IsBeingPurged(const ReadView& view, AccountId account) {
   return false;
 }
 
+base::WallTime CheckedTimeOf(const DeletedItem& item, const base::Clock& clock, base::WallTime now) {
+  return now - base::AgeOf(clock, item.deleted_at);
+}
+
 // Whether the item stays although later ones of its account may go.
 bool IsPassedOver(const DeletedItem& item, const ForgetLimits& limits) {
-  if (item.deleted_at > limits.now) return item.deleted_at >= limits.before;
-  return item.kind == DeletedKind::kStaged && item.deleted_at >= limits.staged_before;
+  const base::WallTime time = CheckedTimeOf(item, *limits.clock, limits.now);
+  if (item.deleted_at > limits.now) return time >= limits.before;
+  return item.kind == DeletedKind::kStaged && time >= limits.staged_before;
 }
 
 // A default row if there is none.
@@ -94,7 +100,8 @@ base::Result<std::vector<DeletedBytes>> QueryDeletedBytes(const ReadView& view, 
 }
 
 base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::PartitionId partition,
-                                               base::WallTime now) {
+                                               const base::Clock& clock) {
+  const base::WallTime now = clock.WallNow();
   const RowKey prefix(partition, RowKind::kDeleted);
   const auto rows = view.Iterate();
   DeletedSurvey survey;
@@ -108,7 +115,7 @@ base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::Par
     }
     DeletedRow first;
     if (!first.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
-    survey.oldest = std::min(survey.oldest.value_or(base::WallTime::max()), first.item.deleted_at);
+    survey.oldest = std::min(survey.oldest.value_or(base::WallTime::max()), CheckedTimeOf(first.item, clock, now));
     if (first.item.deleted_at > now) {
       rows->Next();
       continue;
@@ -133,7 +140,7 @@ base::Result<ForgetEntry> QueryForgettable(const ReadView& view, replog::Partiti
     if (!is_summary && !row.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
     if (is_summary || IsPassedOver(row.item, limits)) {
       rows->Next();
-    } else if (row.item.deleted_at >= limits.before) {
+    } else if (CheckedTimeOf(row.item, *limits.clock, limits.now) >= limits.before) {
       // The rest of the account's rows are newer.
       rows->Seek(EndOfPrefix(DeletedKey(partition, account).text()));
     } else if (taken++ == kPurgeStep) {

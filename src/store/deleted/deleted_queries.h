@@ -23,10 +23,13 @@ struct DeletedBytes {
 base::Result<std::vector<DeletedBytes>> QueryDeletedBytes(const ReadView& view, AccountId account,
                                                           const std::vector<std::uint32_t>& numbers);
 
-// An account's items are in the order of their times, except those that a wrong clock has dated after `now`.
-base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::PartitionId partition, base::WallTime now);
+// An account's items are in the order of their times, except those that a wrong clock has dated ahead.
+// Here and in ForgetLimits, an item's time is its base::AgeOf() before now.
+base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::PartitionId partition,
+                                               const base::Clock& clock);
 
 struct ForgetLimits {
+  const base::Clock* clock = nullptr;
   base::WallTime now;
   base::WallTime before;         // Items deleted before this time are forgotten.
   base::WallTime staged_before;  // Staged messages must also be older than this.
