@@ -4,8 +4,8 @@
 JOBS ?= $(shell nproc)
 TEST_JOBS ?= 2
 # So many tests of each lane run at once (cmake/test_lanes.cmake). With 1, one test at a time.
-LANE = [{"id": "0", "slots": $(TEST_JOBS)}]
-IN_LANES = -j $$(($(TEST_JOBS) > 1 ? 3 * $(TEST_JOBS) : 1)) --resource-spec-file $(CURDIR)/build/test-lanes.json
+lane = [{"id": "0", "slots": $(shell expr $(TEST_JOBS) + $(1))}]
+IN_LANES = -j $$(($(TEST_JOBS) > 1 ? 3 * $(TEST_JOBS) + 1 : 1)) --resource-spec-file $(CURDIR)/build/test-lanes.json
 # What a skip does that test/expected-skips.txt does not name: `fail` or `list`. Only root can run all tests.
 SKIPS ?= $(if $(filter 0,$(shell id -u)),fail,list)
 FUZZ_SECONDS ?= 60
@@ -199,7 +199,8 @@ peers:
 	@scripts/install-npm-packages.sh test/e2e/clients/npm build/peers/npm
 	@scripts/unpack-thunderbird.sh
 test-lanes:
-	@echo '{"version": {"major": 1, "minor": 0}, "local": [{"busy": $(LANE), "waiting": $(LANE), "spare": $(LANE)}]}' > build/test-lanes.json
+	@echo '{"version": {"major": 1, "minor": 0}, "local": [{"busy": $(call lane,0), "waiting": $(call lane,1), "spare": $(call lane,0)}]}' \
+	  > build/test-lanes.json
 
 # Once configured, ninja runs CMake again by itself when a CMake file changes.
 configure-release:

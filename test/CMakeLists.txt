@@ -144,3 +144,4 @@ posthorn_test(released_interface ${released}/in_own_network.sh ${released}/inter
 posthorn_test(e2e_run_cluster ${released}/in_own_network.sh ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/cluster/run_cluster_test.py)
 set_tests_properties(e2e_run_cluster PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>")
 set_tests_properties(released_check released_interface e2e_run_cluster PROPERTIES LABELS e2e TIMEOUT 600 RESOURCE_LOCK fixed_ports)
+set_tests_properties(released_check e2e_media e2e_cluster_equals e2e_migration e2e_console_pages e2e_console_admin_week PROPERTIES COST 100)

@@ -44,7 +44,8 @@ class Checkout:
 
     def __init__(self, root):
         self.root = root
-        self.files = [path for path in root.rglob("*") if path.is_file() and not SKIPPED & set(path.relative_to(root).parts)]
+        paths = (path for top in root.iterdir() if top.name not in SKIPPED for path in (top, *top.rglob("*")))
+        self.files = [path for path in paths if path.is_file() and not SKIPPED & set(path.relative_to(root).parts)]
         makefile = root / "Makefile"
         self.make_targets = set(re.findall(r"^([A-Za-z-]+):", makefile.read_text(), re.MULTILINE)) if makefile.exists() else set()
         self.test_names = {path.stem for path in self.files if path.suffix in (".cc", ".py", ".sh")}

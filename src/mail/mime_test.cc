@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "mail/mime_check.h"
 #include "mail/processor_time_testing.h"
 
@@ -255,7 +256,7 @@ TEST(ScanMime, HoldsItsInvariantsOnRandomMessages) {
                                      "Content-Type: multipart/digest; boundary=\"b\"\n\n",
                                      "Content-Type: message/rfc822\r\n\r\n",
                                      "Content-Type: text/html;charset=x"};
-  for (std::uint64_t seed = 1; seed <= 20'000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(4000U, 20'000U); ++seed) {
     SCOPED_TRACE(seed);
     base::Random random(seed);
     std::string message;

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
+
 namespace mail {
 namespace {
 
@@ -59,7 +61,7 @@ std::string Entity(std::mt19937& random, std::string_view line_end, int depth) {
 }
 
 TEST(StructureScanner, FindsWhatAScanOfTheWholeMessageFinds) {
-  for (std::uint32_t seed = 1; seed <= 3000; ++seed) {
+  for (std::uint32_t seed = 1; seed <= base::SampleOrWhole(600U, 3000U); ++seed) {
     std::mt19937 random(seed);
     const std::string message = Entity(random, random() % 3 == 0 ? "\n" : "\r\n", 0);
     const std::size_t piece = 1 + random() % 100;

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "queue/scheduler.h"
 
 namespace queue {
@@ -132,7 +133,7 @@ class Simulation {
 };
 
 TEST(SchedulerShares, ClassesThatAlwaysHaveMailGetTheirShares) {
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(2U, 5U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Simulation simulation({.seed = seed, .always = {true, true, true, true}});
     simulation.Run();
@@ -147,7 +148,7 @@ TEST(SchedulerShares, ClassesThatAlwaysHaveMailGetTheirShares) {
 }
 
 TEST(SchedulerShares, GoodMailDoesNotNoticeAFloodOfSuspectMail) {
-  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(1U, 3U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Load load{.seed = seed, .a_second = {40, 80, 0, 0}};
     Simulation calm(load);
@@ -163,7 +164,7 @@ TEST(SchedulerShares, GoodMailDoesNotNoticeAFloodOfSuspectMail) {
 }
 
 TEST(SchedulerShares, NoMailWaitsLongerThanTheBoundWhateverTheOthersDo) {
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(2U, 5U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     // The good mail alone is more than the workers can take; a tenth of what they can is suspect.
     Load load{.seed = seed, .served_within = seconds(10), .always = {true, true, false, false}};
@@ -183,7 +184,7 @@ TEST(SchedulerShares, NoMailWaitsLongerThanTheBoundWhateverTheOthersDo) {
 
 // Whatever comes, no class that has mail to go is passed over for longer than a round of all shares.
 TEST(SchedulerShares, NoClassIsPassedOverForLongerThanARound) {
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(10U, 30U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);
     Scheduler scheduler({.claims_max = 1'000'000});

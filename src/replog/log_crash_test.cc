@@ -157,7 +157,7 @@ TEST_F(LogCrash, AcknowledgedEntriesSurviveAPowerCutAtEveryOperation) {
 }
 
 TEST_F(LogCrash, LifeAfterLifeNothingIsLostAndNothingLeaks) {
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(3U, 12U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);
     MapCoordinator coordinator;

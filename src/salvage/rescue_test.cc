@@ -442,7 +442,7 @@ TEST(Rescue, WhatComesOutWholeIsRightWhateverTheDamage) {
   rig.Fill();
   const mffs::SimImage image = rig.Image();
   const std::set<std::string> right = AllBytes(rig);
-  for (std::uint64_t seed = 1; seed <= 15; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(4U, 15U); ++seed) {
     base::Random random(seed);
     mffs::SimImage rotten = image;
     for (int i = 0; i < 60; ++i) {

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "store/cache/quota_ledger.h"
 #include "store/engine/quota_warnings.h"
 #include "store/inbox_testing.h"
@@ -454,7 +455,7 @@ TEST(QuotaStore, ManyDeliveriesAtOnceNeverPassTheLimit) {
 }
 
 TEST(QuotaStore, WarnsByMailExactlyOnceAcrossCrashes) {
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(4U, 8U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     TestNode node({.seed = seed,
                    .mailbox_partitions = 1,

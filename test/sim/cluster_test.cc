@@ -136,7 +136,7 @@ TEST_F(SimulatedCluster, KeepsEveryRuleInRareRuns) {
 }
 
 TEST_F(SimulatedCluster, ASeedGivesTheSameRunAgain) {
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 10; seed += base::SampleOrWhole(3U, 1U)) {
     const Guide guide = seed <= 5 ? Guide::kChance : Guide::kUserMap;
     const Outcome first = Run(seed, Plant::kNone, guide);
     const Outcome second = Run(seed, Plant::kNone, guide);

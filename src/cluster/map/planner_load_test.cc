@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
 #include "cluster/map/planner_testing.h"
 
 namespace cluster::map {
@@ -91,7 +92,7 @@ TEST(PlannerLoad, PartsTwoPartitionsThatEachAreMoreThanAShare) {
 }
 
 TEST(PlannerLoad, AFullNodeGivesWhatItMustThoughItsRoomComesBackLate) {
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(3U, 10U); ++seed) {
     Cluster cluster = Settled(seed, Zones(8), {kPercent, 0});
     cluster.report(kOne).volume_used_bytes = 66 * kPercent + kPercent / 2;
     ASSERT_TRUE(cluster.Settle()) << "seed " << seed;
@@ -131,7 +132,7 @@ TEST(PlannerLoad, APartitionIsNoLargerThanWhatItsNodesHold) {
 }
 
 TEST(PlannerLoad, UnderEvenLoadNodesJoinAndLeaveAsWithoutAny) {
-  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(2U, 6U); ++seed) {
     const auto moves_under = [seed](const PartitionLoad& each) {
       Cluster cluster = Settled(seed, Zones(3), each);
       for (std::uint64_t joined = 0; joined < seed; ++joined) JoinNode(NodeIn(""), &cluster.map());
@@ -149,7 +150,7 @@ TEST(PlannerLoad, UnderEvenLoadNodesJoinAndLeaveAsWithoutAny) {
 
 // A node's partitions grow, or get busy.
 TEST(PlannerLoad, NoNodeKeepsFarMoreThanItsShare) {
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(3U, 10U); ++seed) {
     base::Random random(seed);
     const std::size_t nodes = 6 + random.Below(3);
     Cluster cluster = Settled(seed, Zones(nodes));
@@ -211,7 +212,7 @@ TEST(PlannerLoad, PlansEndKeepZonesAndFillNobodyWhateverTheLoads) {
 // The worst case: all that a node has which had to give goes up while all else goes down, and then the other way round.
 // Beside their shares the figures of nodes swing by up to 17 % then.
 TEST(PlannerLoad, NothingMovesToAndFroWhileLoadsWobble) {
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(2U, 8U); ++seed) {
     base::Random random(seed);
     Cluster cluster = AnyCluster(seed, &random);
     ASSERT_TRUE(cluster.Settle()) << "seed " << seed;

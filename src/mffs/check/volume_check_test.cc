@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "mffs/check/segment_check.h"
 #include "mffs/device/image/image_device.h"
 #include "mffs/recovery/recovery.h"
@@ -186,7 +187,7 @@ TEST(VolumeCheck, WithoutSuperblocksTheErrorNamesTheRepair) {
 
 // What a power cut leaves is no damage, whatever became of the writes in flight.
 TEST(VolumeCheck, ATornTailIsNotDamage) {
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(15U, 60U); ++seed) {
     ModelOwner owner;
     TestMachine machine(FormattedImage(), seed);
     ASSERT_TRUE(machine.Open());
@@ -268,7 +269,7 @@ TEST(VolumeCheck, DamagedSummariesAndFootersAreWarnings) {
 
 TEST(VolumeCheck, NoDamageCrashesIt) {
   const Written written = WriteVolume(false);
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(10U, 30U); ++seed) {
     base::Random random(seed);
     SimImage image = written.image;
     for (int i = 0; i < 200; ++i) {

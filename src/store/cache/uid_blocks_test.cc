@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 
 namespace store {
 namespace {
@@ -51,7 +52,7 @@ TEST(UidBlocks, WhatWasSharedCanBeSharedAgainAndStaysAsItWas) {
 }
 
 TEST(UidBlocks, AgreesWithASetWhateverComesAndGoes) {
-  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(2U, 6U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);
     UidList list;

@@ -26,7 +26,7 @@ from fixtures.authority import Authority
 from fixtures.cluster_case import ClusterCase, require_raft_engine
 from fixtures.dovecot_server import OldDovecot, StoredMail, why_not
 from fixtures.posthorn_node import Node, await_log, wait_until
-from fixtures.run_tests import run_tests, skip
+from fixtures.run_tests import run_tests, sample_or_whole, skip
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import await_fronts, form
@@ -211,8 +211,8 @@ class MigrationCase(unittest.TestCase):
 
 
 class ManyAccounts(MigrationCase):
-    def test_200_accounts_have_each_mail_once_after_four_kills(self):
-        accounts = [f"user{number:03}@example.test" for number in range(200)]
+    def test_all_accounts_have_each_mail_once_after_four_kills(self):
+        accounts = [f"user{number:03}@example.test" for number in range(sample_or_whole(30, 200))]
         large = accounts[:4]  # As many as are fetched at once.
         mail = {account: self.small_account(account) for account in accounts}
         for account in large:
@@ -235,7 +235,7 @@ class ManyAccounts(MigrationCase):
         node.kill()
 
         for _ in range(3):
-            relay.limit(total=self.chance.randrange(400_000, 900_000))
+            relay.limit(total=self.chance.randrange(400_000, 900_000) // sample_or_whole(3, 1))
             node.start()
             relay.await_stalled(1)
             node.kill()

@@ -7,6 +7,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.api_client import ApiClient, client_with_role
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import BOB, OrganisationCase
+from fixtures.run_tests import long_test
 
 from cluster_nodes import PASSWORD
 
@@ -115,6 +116,7 @@ class ScimTest(OrganisationCase):
                 client.call("GET", route, status=403)
 
 
+@long_test
 class ScimInClusterTest(ScimTest):
     node_count = 3
 

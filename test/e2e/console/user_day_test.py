@@ -11,6 +11,7 @@ from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB, CAROL
 from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import long_test
 
 from cluster_nodes import PASSWORD
 
@@ -223,6 +224,7 @@ class UserDayTest(ConsoleCase):
         self.see("Your session has ended")
 
 
+@long_test
 class UserDayInClusterTest(UserDayTest):
     node_count = 3
 
