@@ -557,6 +557,27 @@ class ClusterTest(ClusterCase):
                          [("changed.test", "good"), ("kept.test", "bad"), ("mixed.test", "bad")])
         self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
 
+    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+    def test_addresses_that_any_node_adds_get_mail_at_each_while_they_are_upgraded(self):
+        if "alias" not in subprocess.run([OLDER, "--help"], capture_output=True, text=True, check=True).stdout.split():
+            self.skipTest("the older program has no commands for addresses")
+        nodes = self.make_nodes(3, program=[OLDER])
+        form(nodes).run("domain", "add", "second.test")
+        subjects = []
+        for upgraded in nodes:
+            upgraded.stop()
+            upgraded.program = [POSTHORN]
+            upgraded.start()
+            await_fronts(self.without(nodes, settle(nodes)))
+            for adding in nodes:
+                alias = f"step{upgraded.number}.node{adding.number}@second.test"
+                adding.run("alias", "add", alias, BOB)
+                for receiving in nodes:
+                    subjects.append(f"{alias}-at-{receiving.number}")
+                    self.send(receiving, alias, subjects[-1])
+        self.await_queue(nodes[0], BOB)
+        self.assertCountEqual(self.subjects(nodes[0], BOB), subjects)
+
     @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
     @long_test
     def test_a_node_whose_clock_is_wrong_serves_only_if_no_other_can(self):
