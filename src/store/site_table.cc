@@ -87,14 +87,20 @@ void SiteTable::Put(std::string_view name, std::optional<std::string_view> bytes
   });
 }
 
+void SiteTable::EndChange(std::uint64_t revision) {
+  revision_ = revision;
+  is_changing_ = false;
+}
+
 void SiteTable::Adopt(SiteTable* other) {
+  BeginChange();
   for (std::size_t i = 0; i < kKindCounters; ++i) counts_.at(i) += other->counts_.at(i);
   for (std::size_t i = 0; i < kLocks; ++i) {
     other->stripes_.at(i).With(
         [&](Buckets& theirs) { stripes_.at(i).With([&theirs](Buckets& ours) { ours.swap(theirs); }); });
   }
   for (std::size_t i = 0; i < kKindCounters; ++i) counts_.at(i) = other->counts_.at(i).load();
-  SetRevision(other->revision());
+  EndChange(other->revision());
 }
 
 std::size_t SiteTable::HashOf(std::string_view kind, std::string_view key) {

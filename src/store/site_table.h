@@ -48,6 +48,11 @@ class SiteTable {
  public:
   // That of the last change.
   std::uint64_t revision() const { return revision_.load(std::memory_order_acquire); }
+  // The same, or nothing while a change is being applied. If this gives the same revision before and after some
+  // lookups, they have all seen one version of the table.
+  std::optional<std::uint64_t> StableRevision() const {
+    return is_changing_ ? std::nullopt : std::optional(revision());
+  }
   // The bytes of the row whose name is `kind` + `key`. `kind` ends with the first '/' of the name.
   std::optional<std::string> Find(std::string_view kind, std::string_view key) const;
   // False: there is no row of this kind. Takes no lock.
@@ -56,9 +61,11 @@ class SiteTable {
   void ForEach(std::string_view kind, const std::function<void(std::string_view, std::string_view)>& visit) const;
   std::optional<AccountId> FindPlacement(std::string_view address) const;
 
+  // A change is BeginChange(), any number of Put(), and EndChange().
+  void BeginChange() { is_changing_ = true; }
   // Nothing removes the row.
   void Put(std::string_view name, std::optional<std::string_view> bytes);
-  void SetRevision(std::uint64_t revision) { revision_.store(revision, std::memory_order_release); }
+  void EndChange(std::uint64_t revision);
   // Takes all rows of `other`, which is of no use afterwards. A row that both have can be found all the time.
   void Adopt(SiteTable* other);
 
@@ -75,6 +82,7 @@ class SiteTable {
   // Rows by a hash of their kind. Most sites have no row of most kinds, and then a lookup takes no lock.
   std::array<std::atomic<std::uint32_t>, kKindCounters> counts_{};
   std::atomic<std::uint64_t> revision_{kNoRevision};
+  std::atomic<bool> is_changing_{false};
 };
 
 }  // namespace store

@@ -81,12 +81,13 @@ void NoteRevision(Changeset& changes, replog::PartitionId partition, const Chang
 // Rows that are set come first: whoever follows a reference from one row to another finds the new one or the old one.
 void Mirror(const ChangeValuesEntry& entry, std::uint64_t revision, SiteTable* table) {
   if (table == nullptr) return;
+  table->BeginChange();
   for (const bool sets : {true, false}) {
     for (const ChangeValuesEntry::Change& change : entry.changes) {
       if (change.bytes.has_value() == sets) table->Put(change.name, change.bytes);
     }
   }
-  table->SetRevision(revision);
+  table->EndChange(revision);
 }
 
 // Calls `visit` for the values that the query names, until it returns false.
@@ -227,11 +228,12 @@ base::Result<ValueListing> QueryValuePage(const ReadView& view, AccountId accoun
 base::Result<> LoadSiteTable(const ReadView& view, SiteTable* table) {
   const auto loaded = std::make_unique<SiteTable>();
   ASSIGN_OR_RETURN(const ValueListing none, QueryValuePage(view, kSiteTableAccount, {}));
-  loaded->SetRevision(none.revision);
+  loaded->BeginChange();
   RETURN_IF_ERROR(VisitValues(view, kSiteTableAccount, {}, [&loaded](const AccountValue& value) {
     loaded->Put(value.name, value.bytes);
     return true;
   }));
+  loaded->EndChange(none.revision);
   table->Adopt(loaded.get());
   return {};
 }
