@@ -30,7 +30,7 @@ struct Site {
   async::WorkerPool* worker = nullptr;
   // Those in force.
   std::function<std::shared_ptr<const routing::AddressBook>()> addresses{};
-  // Returns when all nodes that answer have this revision of the table in force.
+  // Returns when no node decides by an older revision of the table any more.
   std::function<async::Task<void>(std::uint64_t revision)> spread{};
   // Held by a command that checks something and then changes it. Commands run on one node, the coordinator.
   async::TaskLock* changes = nullptr;
@@ -101,7 +101,7 @@ store::ValueChange RemoveRow(std::string_view key) {
   return {.name = std::string(T::kName) + std::string(key)};
 }
 
-// Makes the changes, and returns when they are in force on all nodes that answer. As many as fit into one batch take
+// Makes the changes, and returns when they are in force on all nodes. As many as fit into one batch take
 // effect together; more are cut into several.
 async::Task<base::Result<>> Commit(const Site* site, std::vector<store::ValueChange> changes);
 

@@ -94,6 +94,10 @@ bool Client::MayRead(replog::PartitionId partition) const {
 
 Client::Client(const Engine& engine) : engine_(engine), admission_(std::make_shared<Admission>(engine.executor)) {}
 
+std::unique_ptr<Leaders::Readers> Client::ReadFromLeaders() const {
+  return engine_.router == nullptr ? nullptr : std::make_unique<Leaders::Readers>(&engine_.router->leaders());
+}
+
 // ---- Whether mail can be taken ----
 
 void Client::Start() {
@@ -339,6 +343,22 @@ Task<Result<>> Client::CloseAnswers(replog::PartitionId partition, replog::Close
 }
 
 // ---- Accounts ----
+
+std::optional<std::uint64_t> Client::CurrentSiteRevision() const {
+  if (engine_.router != nullptr && !engine_.router->site_lease().IsFresh()) return std::nullopt;
+  return site_table().StableRevision();
+}
+
+Task<Result<std::uint64_t>> Client::AwaitSiteRevision() {
+  for (;;) {
+    if (engine_.router != nullptr && !engine_.router->site_lease().IsFresh()) {
+      CO_RETURN_IF_ERROR(
+          co_await async::WaitOn(engine_.executor, [this] { return engine_.router->site_lease().Hold(); }));
+    }
+    if (const std::optional<std::uint64_t> revision = site_table().StableRevision()) co_return *revision;
+    co_await async::Sleep(std::chrono::milliseconds(1));
+  }
+}
 
 Task<Result<store::Account>> Client::FindAccount(std::string address) {
   return AskByAddress<call::FindAccount>(std::move(address));

@@ -66,6 +66,10 @@ class Client {
   // For operators, on that thread.
   Queues queues() const { return {engine_.queue, engine_.router}; }
 
+  // For a command with several steps, on that thread. While the result lives, reads go to the leaders even if the node
+  // stops serving, where they would otherwise show its own replicas, however old.
+  std::unique_ptr<Leaders::Readers> ReadFromLeaders() const;
+
   // On the engine's thread, before there are sessions on others: they learn whether mail can be taken.
   void Start();
   // There too: they learn it now.
@@ -112,6 +116,9 @@ class Client {
   store::QuotaRule quota_rule() const { return engine_.store->quota_rule(); }
   // As this node's replica has it. It is changed through the values of store::kSiteTableAccount.
   const store::SiteTable& site_table() const { return engine_.store->site_table(); }
+  // Its revision, if it has every acknowledged change and none is being applied. Nothing: AwaitSiteRevision() is
+  // needed.
+  std::optional<std::uint64_t> CurrentSiteRevision() const;
   mffs::Stream StreamOf(store::MailboxId mailbox) const { return engine_.store->StreamOf(mailbox); }
   mffs::Stream StreamOfDelivery(std::span<const std::string> addresses) const {
     return engine_.store->StreamOfDelivery(addresses);
@@ -150,6 +157,8 @@ class Client {
   async::Task<base::Result<>> CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed);
 
   // ---- Accounts ----
+  // Waits until the site table has every acknowledged change, and returns its revision. Errors: kBusy.
+  async::Task<base::Result<std::uint64_t>> AwaitSiteRevision();
   async::Task<base::Result<store::Account>> FindAccount(std::string address);
   async::Task<base::Result<store::Account>> FindAccount(store::AccountId account);
   async::Task<base::Result<store::Recipient>> FindRecipient(std::string address);

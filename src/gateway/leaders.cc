@@ -15,14 +15,13 @@ namespace {
 
 constexpr std::chrono::seconds kCallsAwaitedMax{1};
 
-// It goes on while the process is stopped, and while the machine sleeps.
+}  // namespace
+
 std::chrono::nanoseconds SinceBoot() {
   timespec now{};
   ::clock_gettime(CLOCK_BOOTTIME, &now);
   return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
 }
-
-}  // namespace
 
 Leaders::Leaders(async::Executor executor, std::uint32_t partitions, std::function<void(PartitionId)> lost)
     : rows_(replog::kMailboxPartitionsMax),
@@ -40,7 +39,7 @@ Leaders::Row* Leaders::Find(PartitionId partition) {
 
 bool Leaders::SetLeader(Row* row, NodeNumber leader) {
   if (row->leader.exchange(leader.value(), std::memory_order_release) == leader.value()) return false;
-  if (leader == kNobody) row->unled_since = steady_clock::now();
+  row->leader_changed_at = steady_clock::now();
   changed_.NotifyAll();
   return true;
 }
@@ -114,6 +113,10 @@ NodeNumber Leaders::Of(PartitionId partition) const {
   return row == nullptr ? kNobody : NodeNumber(row->leader.load(std::memory_order_acquire));
 }
 
+std::chrono::nanoseconds Leaders::LedHereFor(PartitionId partition) const {
+  return IsHere(partition) ? steady_clock::now() - Find(partition)->leader_changed_at : std::chrono::nanoseconds(0);
+}
+
 bool Leaders::MayRead(PartitionId partition) const {
   return IsHere(partition) && (!confirming_.ask || SinceBoot() < Find(partition)->confirmed_until.load());
 }
@@ -136,7 +139,7 @@ bool Leaders::ShowsOwnCopy(PartitionId partition) const {
 }
 
 bool Leaders::IsAwaited(PartitionId partition) const {
-  return HasClients() && Knows(partition) && steady_clock::now() < Find(partition)->unled_since + kUnledMax;
+  return HasClients() && Knows(partition) && steady_clock::now() < Find(partition)->leader_changed_at + kUnledMax;
 }
 
 Leaders::Visit::Visit(Leaders* leaders, PartitionId partition, bool has_mail_of_client)

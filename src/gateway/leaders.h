@@ -25,6 +25,9 @@ using NodeNumber = base::Id<struct NodeNumberTag, std::uint32_t>;
 inline constexpr NodeNumber kNobody{0};
 inline constexpr NodeNumber kThisNode{UINT32_MAX};
 
+// The clock of leases. It goes on while the process is stopped, and while the machine sleeps.
+std::chrono::nanoseconds SinceBoot();
+
 // A partition of a node's queue, as the cluster tells of it.
 struct NodeQueue {
   replog::PartitionId partition;
@@ -103,6 +106,8 @@ class Leaders {
   // Of a partition that there is not: nobody.
   NodeNumber Of(replog::PartitionId partition) const;
   bool IsHere(replog::PartitionId partition) const { return Of(partition) == kThisNode; }
+  // How long this node has led it without a break; zero if it does not lead it.
+  std::chrono::nanoseconds LedHereFor(replog::PartitionId partition) const;
   // It is here, and that was confirmed a moment ago: docs/design/cluster.md, "Consistent reads". From any thread.
   bool MayRead(replog::PartitionId partition) const;
   // False: another node may lead by now.
@@ -146,7 +151,7 @@ class Leaders {
     bool has_ended = false;  // Of a node's queue. Its row stays, since calls may be under way.
     std::uint32_t visits = 0;
     std::uint32_t visits_with_mail = 0;
-    std::chrono::steady_clock::time_point unled_since;
+    std::chrono::steady_clock::time_point leader_changed_at;
   };
 
   // In the frame of AwaitCalls().

@@ -62,14 +62,19 @@ Router::Router(World world)
     : world_(std::move(world)),
       leaders_(world_.executor, world_.log->mailbox_partition_count(),
                [store = world_.store](PartitionId partition) { store->EndWaits(partition); }),
+      site_lease_({.executor = world_.executor,
+                   .table = &world_.store->site_table(),
+                   .ask_leader = [this] { return AskSiteRevision(); },
+                   .now = SinceBoot}),
       host_(world_.store, world_.queue, &leaders_, world_.recent),
-      server_(world_.executor, &host_, &leaders_),
+      server_(world_.executor, &host_, &leaders_, &site_lease_),
       far_accounts_(world_.clock, replog::kMailboxPartitionsMax),
       hold_ups_(world_.clock, replog::kMailboxPartitionsMax),
       uploads_(world_.executor, world_.log, world_.send, std::bind_front(&Router::WhoTakesPartsOf, this)),
       waits_(world_.executor, "waits at other nodes") {}
 
 Task<void> Router::Stop() {
+  co_await site_lease_.Stop();
   co_await waits_.Stop();
   co_await uploads_.Stop();
   co_await server_.Stop();
@@ -215,6 +220,18 @@ Task<bool> Router::CatchUp(ReadFence* fence, PartitionId partition) {
   if (!commit || co_await leaders_.AwaitCommit(partition, *commit)) co_return true;
   fence->GiveUp();
   co_return false;
+}
+
+Task<Result<std::uint64_t>> Router::AskSiteRevision() {
+  // A node without clients would read its own replica, which proves nothing.
+  const Leaders::Readers readers(&leaders_);
+  ReadFence fence;
+  ASSIGN_OR_CO_RETURN(const store::ValueListing listing,
+                      co_await AskBehind<call::ListValuePage>(&fence, {store::kSiteTableAccount, store::ValueQuery()}));
+  // The replica may have the last change in its log, and only be waiting to hear that it is committed.
+  if (world_.store->site_table().revision() < listing.revision)
+    co_await CatchUp(&fence, store::PartitionOf(store::kSiteTableAccount));
+  co_return listing.revision;
 }
 
 Task<bool> Router::IsGuessWrong(ReadFence* fence, PartitionId partition) {

@@ -30,6 +30,7 @@
 #include "gateway/queue_choice.h"
 #include "gateway/rpc.h"
 #include "gateway/rpc_server.h"
+#include "gateway/site_lease.h"
 #include "gateway/uploads.h"
 #include "replog/log.h"
 #include "store/mail_store.h"
@@ -60,6 +61,7 @@ class Router {
   async::Task<void> Stop();
 
   Leaders& leaders() { return leaders_; }
+  SiteLease& site_lease() { return site_lease_; }
   RpcServer& server() { return server_; }
   void SetNodeQueues(std::span<const NodeQueue> queues);
   void SetVersion(std::uint32_t version);
@@ -149,6 +151,7 @@ class Router {
   bool IsOrphaned(const PendingCall& pending) const;
   // Whether this node follows, and its replica has come as far as the fence knows the leader to be.
   async::Task<bool> CatchUp(ReadFence* fence, replog::PartitionId partition);
+  async::Task<base::Result<std::uint64_t>> AskSiteRevision();
   async::Task<bool> IsGuessWrong(ReadFence* fence, replog::PartitionId partition);
   // Whether a replica's error is about the mailbox, and not about the replica.
   static bool HoldsForAllReplicas(const base::Error& error);
@@ -168,6 +171,7 @@ class Router {
 
   const World world_;
   Leaders leaders_;
+  SiteLease site_lease_;
   Host host_;
   RpcServer server_;
   FarAccounts far_accounts_;

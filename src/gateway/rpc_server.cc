@@ -80,6 +80,7 @@ Task<std::string> RpcServer::AnswerCall(const Question* question) {
     if (!mail) co_return Refusal(std::move(mail).error());
     *body = *std::move(mail);
   }
+  const std::uint64_t site_revision = host_->store()->site_table().revision();
   const replog::PartitionId partition = call::PartitionIn(*host_->store(), std::get<0>(arguments));
   if (Call::kNeedsConfirmation && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
     if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);
@@ -90,10 +91,16 @@ Task<std::string> RpcServer::AnswerCall(const Question* question) {
   if (Call::kNature != Nature::kWaits) visit.emplace(leaders_, partition, Call::kHasMailOfClient);
   const typename Call::Answer answer = co_await Call::Make(host_, question->is_repeat, &arguments);
   if (call::IsFinalNo<Call>(answer)) {
-    if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);
+    if (!co_await ConfirmMissingAccount(partition, site_revision)) co_return Say(Verdict::kNotLed);
   }
   const bool is_in_doubt = !answer && IsOfLeads(answer.error()) && !leaders_->IsHere(partition);
   co_return is_in_doubt ? Say(Verdict::kLeadLost) : Answered(answer);
+}
+
+// The site table says in which partition a renamed account is, so an outdated one makes this node search the wrong one.
+Task<bool> RpcServer::ConfirmMissingAccount(replog::PartitionId partition, std::uint64_t site_revision) {
+  if (!co_await site_lease_->Hold() || host_->store()->site_table().StableRevision() != site_revision) co_return false;
+  co_return co_await leaders_->Confirm(partition);
 }
 
 // ---- Mails ----

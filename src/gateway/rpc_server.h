@@ -12,20 +12,25 @@
 #include "gateway/host.h"
 #include "gateway/leaders.h"
 #include "gateway/rpc.h"
+#include "gateway/site_lease.h"
 #include "replog/body.h"
 
 namespace gateway {
 
-// Thread: the engine's. Borrows host and leaders. Holds parts of mails that are on their way, so Stop() comes before
-// the log's. Memory: kUploadsMax writers of mail.
+// Thread: the engine's. Borrows host, leaders and lease. Holds parts of mails that are on their way, so Stop() comes
+// before the log's. Memory: kUploadsMax writers of mail.
 class RpcServer {
  public:
   static constexpr std::size_t kUploadsMax = 1024;
   static constexpr std::chrono::seconds kUploadSilentMax{60};
 
-  RpcServer(async::Executor executor, Host* host, Leaders* leaders,
+  RpcServer(async::Executor executor, Host* host, Leaders* leaders, SiteLease* site_lease,
             std::chrono::milliseconds upload_silent_max = kUploadSilentMax)
-      : host_(host), leaders_(leaders), upload_silent_max_(upload_silent_max), sweeping_(executor, "silent uploads") {}
+      : host_(host),
+        leaders_(leaders),
+        site_lease_(site_lease),
+        upload_silent_max_(upload_silent_max),
+        sweeping_(executor, "silent uploads") {}
   async::Task<void> Stop();
 
   // What goes wrong stands in the answer.
@@ -41,6 +46,7 @@ class RpcServer {
   static Answerer AnswererOf(std::uint8_t call);
   template <class Call>
   async::Task<std::string> AnswerCall(const Question* question);
+  async::Task<bool> ConfirmMissingAccount(replog::PartitionId partition, std::uint64_t site_revision);
   async::Task<std::string> AnswerFenced(const Question* question);
   async::Task<std::string> AnswerPiece(const Question* question);
   // With all of the mail that has come. Errors: kBusy (a piece is missing), and those of writing.
@@ -51,6 +57,7 @@ class RpcServer {
 
   Host* const host_;
   Leaders* const leaders_;
+  SiteLease* const site_lease_;
   const std::chrono::milliseconds upload_silent_max_;
   std::map<std::uint64_t, Upload> uploads_;
   bool is_sweeping_ = false;

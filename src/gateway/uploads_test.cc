@@ -138,7 +138,8 @@ TEST_F(EarlyParts, HoldTheClientUpOnlyOnceWhileTheLeaderHangs) {
 
 TEST_F(EarlyParts, OfANodeThatFallsSilentAreGivenUpByTheLeader) {
   Host host(&far_.store(), nullptr, &far_router_.leaders());
-  RpcServer server(far_.executor(), &host, &far_router_.leaders(), std::chrono::milliseconds(20));
+  RpcServer server(far_.executor(), &host, &far_router_.leaders(), &far_router_.site_lease(),
+                   std::chrono::milliseconds(20));
   ASSERT_TRUE(Uploads::IsTaken(far_.Run(server.Answer(Encode({.upload = 1, .mail = text_, .arguments = {}})))));
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
   while (PartsAtLeader() > 0 && std::chrono::steady_clock::now() < end) far_.Run(Pass());

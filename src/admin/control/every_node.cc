@@ -20,12 +20,20 @@ EveryNode::EveryNode(const CommandTable* table, cluster::member::Cluster* cluste
 }
 
 async::Task<std::vector<json::object>> EveryNode::Run(std::string name, json::object arguments) const {
+  co_return (co_await RunAtAll(std::move(name), std::move(arguments))).results;
+}
+
+async::Task<std::vector<std::uint32_t>> EveryNode::RunAndListFailed(std::string name, json::object arguments) const {
+  co_return (co_await RunAtAll(std::move(name), std::move(arguments))).failed;
+}
+
+async::Task<EveryNode::Outcomes> EveryNode::RunAtAll(std::string name, json::object arguments) const {
   arguments["command"] = name;
-  std::vector<json::object> results;
+  Outcomes outcomes;
   std::vector<async::Task<void>> calls;
-  for (const std::uint32_t node : nodes()) calls.push_back(RunAt(node, json::serialize(arguments), &results));
+  for (const std::uint32_t node : nodes()) calls.push_back(RunAt(node, json::serialize(arguments), &outcomes));
   co_await async::SideBySide(std::move(calls));
-  co_return results;
+  co_return outcomes;
 }
 
 std::uint32_t EveryNode::self() const {
@@ -41,12 +49,17 @@ std::vector<std::uint32_t> EveryNode::nodes() const {
   return all;
 }
 
-async::Task<void> EveryNode::RunAt(std::uint32_t node, std::string line, std::vector<json::object>* results) const {
+async::Task<void> EveryNode::RunAt(std::uint32_t node, std::string line, Outcomes* outcomes) const {
   const base::Result<std::string> answer =
       co_await (node == self() ? AnswerOtherNode(std::move(line))
                                : cluster_->member()->AskToRun(raft::NodeId(node), std::move(line)));
-  if (!answer) co_return;
-  if (base::Result<json::object> result = ParseAnswer(*answer)) results->push_back(*std::move(result));
+  base::Result<json::object> result =
+      answer ? ParseAnswer(*answer) : base::Result<json::object>(base::Error(answer.error()));
+  if (result) {
+    outcomes->results.push_back(*std::move(result));
+  } else {
+    outcomes->failed.push_back(node);
+  }
 }
 
 async::Task<base::Result<std::string>> EveryNode::AnswerOtherNode(std::string line) const {

@@ -20,6 +20,8 @@ class EveryNode {
 
   // The results of those where it has succeeded, this node among them. Each node is awaited for a few seconds.
   async::Task<std::vector<boost::json::object>> Run(std::string name, boost::json::object arguments) const;
+  // The same, but returns the nodes where it has not succeeded.
+  async::Task<std::vector<std::uint32_t>> RunAndListFailed(std::string name, boost::json::object arguments) const;
 
   // A node without a cluster is number 0.
   std::uint32_t self() const;
@@ -27,7 +29,13 @@ class EveryNode {
   std::vector<std::uint32_t> nodes() const;
 
  private:
-  async::Task<void> RunAt(std::uint32_t node, std::string line, std::vector<boost::json::object>* results) const;
+  struct Outcomes {
+    std::vector<boost::json::object> results;
+    std::vector<std::uint32_t> failed;
+  };
+
+  async::Task<Outcomes> RunAtAll(std::string name, boost::json::object arguments) const;
+  async::Task<void> RunAt(std::uint32_t node, std::string line, Outcomes* outcomes) const;
   async::Task<base::Result<std::string>> AnswerOtherNode(std::string line) const;
 
   const CommandTable* table_;

@@ -1,5 +1,6 @@
 #include "node/accounts/account_service.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -20,8 +21,10 @@
 #include "admin/accounts/person_commands.h"
 #include "admin/commands/mailbox_json.h"
 #include "async/deadline.h"
+#include "async/hop.h"
 #include "base/log.h"
 #include "gateway/calls.h"
+#include "gateway/router.h"
 #include "mail/date.h"
 #include "node/addresses/address_resolution.h"
 #include "node/config/settings.h"
@@ -36,12 +39,36 @@ namespace json = boost::json;
 using async::Task;
 using base::Result;
 
-constexpr std::chrono::seconds kTableAwaitedMax{2};
+constexpr replog::PartitionId kTablePartition = cluster::member::kFirstPartition;
 
 // A mail client that hears "wrong password" asks its user for a new one.
 Task<Result<>> CheckJoinGate(JoinGate* gate) {
   if (co_await gate->IsClosed()) co_return base::Error(base::Errc::kBusy, std::string(kAwaitsJoin));
   co_return Result<>();
+}
+
+// A node that serves no mail client goes by its own replicas, so that an administrator can log in to its console while
+// the cluster has no quorum.
+Task<Result<>> HoldLeaseForLogin(gateway::Router* router) {
+  if (router->leaders().ShowsOwnCopy(kTablePartition)) co_return Result<>();
+  co_return co_await router->site_lease().Hold();
+}
+
+// The site table says where renamed accounts are, and who may use only app passwords.
+Task<Result<>> CheckReadyForLogins(Node::Parts* parts) {
+  CO_RETURN_IF_ERROR(co_await CheckJoinGate(parts->join_gate.get()));
+  if (parts->router == nullptr || parts->router->site_lease().IsFresh()) co_return Result<>();
+  co_return co_await async::WaitOn(parts->executor(), std::bind_front(HoldLeaseForLogin, parts->router.get()));
+}
+
+// For how long that node has certainly not renewed its lease of the site table. Only the table's leader can know.
+std::chrono::nanoseconds TimeWithoutRenewal(const Node::Parts& parts, raft::NodeId node) {
+  // Silence is counted from the last heartbeat, and a request may have come after that.
+  constexpr std::chrono::seconds kBetweenHeartbeatsMax{2};
+  const cluster::member::Member* const member = parts.cluster->member();
+  if (member == nullptr || node == member->self() || member->IsLinkedTo(node)) return {};
+  return std::clamp<std::chrono::nanoseconds>(member->FactsOf(node).silent_for - kBetweenHeartbeatsMax, {},
+                                              parts.router->leaders().LedHereFor(kTablePartition));
 }
 
 Task<Result<>> NotifyAccount(Node::Parts* parts, std::string address, std::string subject, std::string text) {
@@ -86,7 +113,7 @@ AccountService::AccountService(Node::Parts* parts)
       logins_({.site = &site_,
                .directories = &directories_,
                .audit = &audit_,
-               .check_ready = std::bind_front(CheckJoinGate, parts->join_gate.get()),
+               .check_ready = std::bind_front(CheckReadyForLogins, parts),
                .is_migrating = std::bind_front(&migration::Migrator::IsMigrating, &migrator_),
                .check_at_old_server = std::bind_front(&migration::Migrator::CheckPassword, &migrator_),
                .notify = std::bind_front(NotifyAccount, parts)}),
@@ -179,8 +206,7 @@ Task<void> AccountService::Stop() {
 }
 
 Task<void> AccountService::CatchUp() {
-  const Result<store::ValueListing> newest = co_await site_.mail->ListValuePage(store::kSiteTableAccount, {});
-  if (newest) co_await AwaitRevision(newest->revision);
+  base::Ignore(co_await site_.mail->AwaitSiteRevision());  // Each lookup checks that again.
   co_await domains_.Follow();
 }
 
@@ -229,25 +255,24 @@ std::vector<routing::Problem> AccountService::Warnings() const {
   return warnings;
 }
 
-// A follower learns that an entry is committed from the next message of its leader. So one is sent at once.
 Task<void> AccountService::Spread(std::uint64_t revision) {
-  if (every_node_->nodes().size() > 1)
-    base::Ignore(co_await site_.mail->CloseAnswers(store::PartitionOf(store::kSiteTableAccount), {}));
-  co_await every_node_->Run("node.await_table", {{"revision", revision}});
-}
-
-Task<bool> AccountService::AwaitRevision(std::uint64_t revision) {
-  const auto end = std::chrono::steady_clock::now() + kTableAwaitedMax;
-  while (site_.mail->site_table().revision() < revision) {
-    if (std::chrono::steady_clock::now() > end) co_return false;
-    co_await async::Sleep(std::chrono::milliseconds(1));
+  using std::chrono::steady_clock;
+  const steady_clock::time_point committed_at = steady_clock::now();
+  // A follower learns that an entry is committed from the next message of its leader. So one is sent at once.
+  if (every_node_->nodes().size() > 1) base::Ignore(co_await site_.mail->CloseAnswers(kTablePartition, {}));
+  const std::vector<std::uint32_t> behind =
+      co_await every_node_->RunAndListFailed("node.await_table", {{"revision", revision}});
+  // These nodes may go by the old table until their leases have expired.
+  for (const std::uint32_t node : behind) {
+    const auto passed = std::max(steady_clock::now() - committed_at, TimeWithoutRenewal(*parts_, raft::NodeId(node)));
+    if (passed < gateway::SiteLease::kOutlivesChangeMax)
+      co_await async::Sleep(gateway::SiteLease::kOutlivesChangeMax - passed);
   }
-  co_return true;
 }
 
 admin::CommandAnswer AccountService::AwaitTable(admin::Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::uint64_t revision, admin::NumberIn(arguments.members(), "revision", INT64_MAX));
-  if (!co_await AwaitRevision(revision))
+  if (parts_->router != nullptr && !co_await parts_->router->site_lease().AwaitRevision(revision))
     co_return base::Error(base::Errc::kTimeout, "this node's site table is behind");
   co_await domains_.Read();
   co_return json::object();

@@ -66,7 +66,6 @@ class AccountService {
   void Set(const AccountServers& servers);
   void AddSenderCommands(admin::CommandTable* table);
   async::Task<void> Spread(std::uint64_t revision);
-  async::Task<bool> AwaitRevision(std::uint64_t revision);
   admin::CommandAnswer AwaitTable(admin::Arguments arguments);
   admin::CommandAnswer RecheckSessions(admin::Arguments arguments);
   async::Task<void> FollowDomains();

@@ -77,7 +77,8 @@ Task<void> PrepareForSessions(Node::Parts* parts) {
 // written here too.
 bool IsFit(const Node::Parts* parts) {
   const cluster::member::Member* const member = parts->cluster->member();
-  return member != nullptr && member->IsFit() && parts->shared_config->IsInForce() && parts->peers->IsListed() &&
+  return member != nullptr && member->IsFit() && parts->shared_config->IsInForce() &&
+         !parts->router->site_lease().IsBehind() && parts->peers->IsListed() &&
          parts->volume->Admit(mffs::Stream::kTransit, 0).has_value();
 }
 

@@ -80,6 +80,7 @@ void MakeRouter(Node::Parts* parts) {
 
 void AwaitLeaders(Node::Parts* parts) {
   gateway::Leaders& leaders = parts->router->leaders();
+  parts->router->site_lease().Require();
   leaders.SetServes(false);
   leaders.SetRunsSiteQueue(false);
   for (const PartitionId partition : gateway::MailboxPartitions(*parts->log)) {
