@@ -25,7 +25,10 @@ routing::SharedEntry LiveAddresses::FindManaged(std::string_view key) const {
   if (std::optional<Alias> alias = FindRow<Alias>(*table_, row_key)) {
     const Kind kind = alias->use == Alias::Use::kRenaming ? Kind::kFallback : Kind::kAlias;
     return std::make_shared<const routing::LiveEntry>(
-        routing::LiveEntry{.kind = kind, .key = std::string(key), .targets = std::move(alias->targets)});
+        routing::LiveEntry{.kind = kind,
+                           .key = std::string(key),
+                           .targets = std::move(alias->targets),
+                           .is_of_rename = kind == Kind::kFallback || alias->use == Alias::Use::kFormerAddress});
   }
   std::optional<MailingList> list = FindRow<MailingList>(*table_, row_key);
   if (!list) return nullptr;

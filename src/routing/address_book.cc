@@ -51,6 +51,12 @@ std::string AddressBook::AccountOf(const mail::Address& address) const {
   return IsLocalDomain(own.domain) ? LocalDestination(own).account : std::string();
 }
 
+std::optional<std::string> AddressBook::OtherAddressOf(std::string_view account) const {
+  const SharedEntry entry = live_ == nullptr || !account.contains('@') ? nullptr : live_->FindManaged(account);
+  if (entry == nullptr || !entry->is_of_rename || entry->targets.size() != 1) return std::nullopt;
+  return entry->targets.front();
+}
+
 bool AddressBook::MaySendAs(std::string_view account, const mail::Address& sender) const {
   return AccountOf(sender) == account || MaySendAs(account, sender, Resolve(sender));
 }
@@ -81,10 +87,13 @@ bool AddressBook::MayPost(const Expansion& expansion, const Poster& poster) cons
   // Anybody can claim a sender. One of our own domains is believed only of a trusted client.
   if (!sender || (!poster.is_trusted && IsOwnDomain(sender->domain))) return false;
   const std::string key = InOwnDomain(*sender).WithoutDetail(delimiter_).CanonicalKey();
+  // A list may have either address of a renamed member. A login at a former address may be somebody else.
+  const std::string other_key = poster.account.empty() ? OtherAddressOf(key).value_or(key) : key;
   return std::ranges::all_of(expansion.restrictions, [&](const Restriction& restriction) {
-    const std::vector<std::string>& others = restriction.list->senders;
-    return restriction.members.contains(key) || std::ranges::count(others, key) > 0 ||
-           std::ranges::count(others, "@" + sender->domain) > 0;
+    const auto allows = [&restriction](const std::string& name) {
+      return restriction.members.contains(name) || std::ranges::count(restriction.list->senders, name) > 0;
+    };
+    return allows(key) || allows(other_key) || allows("@" + sender->domain);
   });
 }
 
@@ -138,7 +147,7 @@ Destination AddressBook::LocalDestination(const mail::Address& address) const {
 
 void AddressBook::AuditEntries(const std::vector<std::string>& files, Problems* problems) const {
   const auto audit = [&](const FlatTable::Entry& entry, const Expansion& expansion) {
-    if (expansion.outcome != Outcome::kLoop && expansion.outcome != Outcome::kTableError) return;
+    if (!expansion.is_misconfigured()) return;
     if (!expansion.missing.empty()) return;  // Nothing is left of an alias: that is told where it was left out.
     problems->Add(files[entry.origin.file], entry.origin.line, std::string(entry.key) + ": " + expansion.reason);
   };

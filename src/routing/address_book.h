@@ -99,6 +99,8 @@ struct Expansion {
   std::vector<Restriction> restrictions{};  // Those of lists within such a list are left out.
   bool has_list = false;                    // A LiveEntry::Kind::kList stood between.
   bool is_live = false;                     // LiveEntries had a part in it.
+
+  bool is_misconfigured() const { return outcome == Outcome::kLoop || outcome == Outcome::kTableError; }
 };
 
 // Nothing in it changes once it is made, but for its LiveEntries; a reload makes another one. Thread: any.
@@ -120,8 +122,8 @@ class AddressBook {
   // Where mail for the recipient goes. An address without a domain is one of the first domain of ours. Sub-addresses
   // ("user+detail") are looked up with their detail first, then without; local targets of virtual(5) entries get it.
   Expansion Resolve(const mail::Address& recipient) const;
-  // The same for an address of ours that has no account: its domain's catch-all, else for root the postmaster's
-  // account. kUnknown when there is neither.
+  // The same for an address of ours that has no account: its other address after a rename, else its domain's
+  // catch-all, else for root the postmaster's account. kUnknown when there is none of these.
   Expansion ResolveUnknown(const mail::Address& recipient) const;
 
   // The entries whose mail reaches the account (canonical), directly or through others, in the order of their files. A
@@ -133,6 +135,8 @@ class AddressBook {
 
   // The canonical account that has this address as its own, whether or not it exists. Empty: the domain is not ours.
   std::string AccountOf(const mail::Address& address) const;
+  // The new address of a renamed account's former one. During the rename, each of the two gives the other.
+  std::optional<std::string> OtherAddressOf(std::string_view account) const;
   // May the account (canonical) use this address as a sender's? Its own, with any detail, those that lead to it, and
   // those that a sender login file gives it. A list gives its members no such right.
   bool MaySendAs(std::string_view account, const mail::Address& sender) const;

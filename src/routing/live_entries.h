@@ -37,6 +37,7 @@ struct LiveEntry {
   std::string owner{};                 // Gets the bounces. Empty: the sender does.
   bool is_for_members_only = false;
   std::vector<std::string> senders{};  // Who else may write to such a list: canonical addresses, or "@domain".
+  bool is_of_rename = false;           // Its target is the other address of an account that was or is being renamed.
 };
 
 // Owners: whoever looks at it, and a cache.

@@ -58,8 +58,7 @@ Expansion Walk::ResolveUnknown(const mail::Address& recipient) {
 }
 
 Expansion Walk::Finish() {
-  const bool failed = out_.outcome == Outcome::kLoop || out_.outcome == Outcome::kTableError;
-  if (failed) {
+  if (out_.is_misconfigured()) {
     out_.destinations.clear();
   } else if (!out_.unasked.empty()) {
     out_.outcome = Outcome::kPending;
@@ -132,12 +131,16 @@ Walk::Found Walk::Keep(SharedEntry entry) {
   return {.entry = {.key = live->key, .value = value, .origin = {}}, .detail = {}, .live = live};
 }
 
-// The old address of an account that is being renamed, or the domain's catch-all.
+// The other address of a renamed account, or the domain's catch-all.
 std::optional<Walk::Found> Walk::FindFallback(const mail::Address& address) {
   const LiveEntries* const live = book_.live_.get();
   SharedEntry entry =
       live == nullptr ? nullptr : live->FindManaged(address.WithoutDetail(book_.delimiter_).CanonicalKey());
-  if (entry != nullptr && entry->kind == LiveEntry::Kind::kFallback) return Keep(std::move(entry));
+  if (entry != nullptr && entry->is_of_rename) {
+    Found found = Keep(std::move(entry));
+    found.detail = address.Detail(book_.delimiter_);
+    return found;
+  }
   if (const auto of_file = book_.catch_alls_.Find(address.domain)) return Found{*of_file, {}};
   if (live == nullptr) return std::nullopt;
   entry = live->FindManaged("@" + address.domain);
