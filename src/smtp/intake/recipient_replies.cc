@@ -42,8 +42,10 @@ async::Task<void> RecipientReplies::CheckMailboxes(const IntakeContext* context,
     if (!mailboxes->IsKnownRecipient(accepted.account)) {
       const auto found = co_await mailboxes->FindRecipient(accepted.account);
       if (!found) {
+        // The account may only have been renamed since RCPT. The RCPT of the next attempt finds out.
         const bool is_gone = found.error().code() == base::Errc::kNotFound;
-        refusal = is_gone ? Refusal{550, "5.1.1 No such user here"} : RefusalOf(found.error());
+        refusal =
+            is_gone ? Refusal{451, "4.3.0 The account has just changed, try again later"} : RefusalOf(found.error());
         continue;
       }
     }

@@ -146,9 +146,6 @@ async::Task<bool> Session::Await(Next next) {
     case Next::kAskOfAddress:
       co_await AskOfAddress();
       co_return true;
-    case Next::kFindAccounts:
-      co_await FindAccounts();
-      co_return true;
     case Next::kStartTls:
       co_return co_await UpgradeToTls();
     case Next::kAuth: {
@@ -209,16 +206,15 @@ Session::Next Session::Handle(MailFrom&& from) {
     pending_sender_ = std::move(from);
     return Next::kFindTeam;
   } else {
+    // Everybody may use the null sender, which receipts need (RFC 8098 §3).
     team_.clear();
     BeginTransaction(std::move(from));
   }
   return Next::kNothing;
 }
 
-void Session::BeginTransaction(MailFrom from, const routing::Expansion& expansion) {
-  if (!MaySendAs(from, expansion)) {
-    RefuseSender(from, 550, fmt::format("5.7.1 {} may not send mail as {}", account_, from.sender.ToString()));
-  } else if (from.size_bytes > settings_->message_bytes_max) {
+void Session::BeginTransaction(MailFrom from) {
+  if (from.size_bytes > settings_->message_bytes_max) {
     RefuseSender(from, 552, "5.3.4 The mail is larger than this server accepts");
   } else if (const auto admitted = services_->mail->Admit(mffs::Stream::kTransit, from.size_bytes); !admitted) {
     const Refusal refusal = RefusalOf(admitted.error());
@@ -370,7 +366,6 @@ void Session::ResetTransaction() {
   replies_.reset();
   receiving_.reset();
   transaction_.reset();
-  special_recipient_.reset();
   pending_recipient_.reset();
 }
 

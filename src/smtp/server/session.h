@@ -41,23 +41,11 @@ class Session final : private MailSource {
   static constexpr std::string_view kNotLookedUp = "4.3.0 The address could not be looked up, try again later";
 
   // What has to be awaited after a command line was handled.
-  enum class Next : std::uint8_t {
-    kNothing,
-    kFindTeam,
-    kAskOfAddress,
-    kFindAccounts,
-    kData,
-    kBdat,
-    kAuth,
-    kStartTls,
-    kClose
-  };
-  enum class AccountState : std::uint8_t { kExists, kMissing, kNotKnown };
-  // A RCPT whose accounts are being looked up.
-  struct PendingRecipient {
-    RcptTo rcpt;
+  enum class Next : std::uint8_t { kNothing, kFindTeam, kAskOfAddress, kData, kBdat, kAuth, kStartTls, kClose };
+  // What one version of the address tables says of a RCPT.
+  struct Resolution {
     routing::Expansion expansion;
-    std::shared_ptr<const routing::AddressBook> book;  // That it was resolved with.
+    std::optional<Refusal> refusal;
   };
 
   // ---- session.cc: the dialogue ----
@@ -70,8 +58,7 @@ class Session final : private MailSource {
   async::Task<void> SayGoodbye(base::Error error);
   Next Handle(Helo&& helo);
   Next Handle(MailFrom&& from);
-  // `expansion`: where the sender's address leads, if that is not the user's own.
-  void BeginTransaction(MailFrom from, const routing::Expansion& expansion = {});
+  void BeginTransaction(MailFrom from);
   Next Handle(RcptTo&& rcpt);
   Next Handle(Data&&);
   Next Handle(Bdat&& bdat);
@@ -97,13 +84,15 @@ class Session final : private MailSource {
   void RefuseSender(const MailFrom& from, int code, std::string_view text);
 
   // ---- session_submission.cc: what our users send (RFC 6409) ----
-  bool MaySendAs(const MailFrom& from, const routing::Expansion& expansion) const;
   async::Task<void> FindTeam();
+  async::Task<base::Result<std::optional<Refusal>>> CheckSender(const mail::Address* sender);
+  Refusal RefusalOfRight(std::string text) const;
   void AddSentCopy();
   async::Task<std::optional<Refusal>> TakeFromAllowance();
   std::optional<MissingFields> FieldsForSubmission() const;
   bool ChecksAuthors() const;
   async::Task<void> CheckAuthors();
+  async::Task<base::Result<std::optional<Refusal>>> CheckAuthor(const mail::Address* author);
   std::optional<Refusal> CheckPermission() override;
 
   // ---- session_release.cc: mail that lets held mail through ----
@@ -111,23 +100,26 @@ class Session final : private MailSource {
   async::Task<void> TakeRelease(RcptTo rcpt);
 
   // ---- session_recipient.cc: RCPT ----
+  std::optional<Resolution> ResolveAtOnce(const RcptTo& rcpt) const;
   async::Task<void> AskOfAddress();
-  async::Task<std::optional<routing::Expansion>> ExpandForwarded(const mail::Address* recipient);
-  Next Consider(RcptTo&& rcpt, routing::Expansion expansion);
-  bool MayTake(const RcptTo& rcpt, const routing::Expansion& expansion);
+  async::Task<base::Result<Resolution>> Resolve(const RcptTo* rcpt);
+  async::Task<base::Result<routing::Expansion>> ExpandForwarded(const mail::Address* recipient);
+  std::optional<Refusal> CheckRecipient(const RcptTo& rcpt, const routing::Expansion& expansion) const;
+  std::optional<Refusal> CheckTable(const RcptTo& rcpt, const routing::Expansion& expansion) const;
+  std::optional<Refusal> CheckPoster(const routing::Expansion& expansion) const;
   bool is_trusted() const;
   bool IsRelayAttempt(const RcptTo& rcpt, const routing::Expansion& expansion) const;
   async::Task<std::optional<Refusal>> AddRecipient(mail::Address address) override;
-  async::Task<void> FindAccounts();
-  async::Task<AccountState> LookUp(const std::string* account);
+  async::Task<base::Result<Resolution>> ResolveAdded(const RcptTo* rcpt);
+  async::Task<base::Result<Resolution>> FindAccounts(const RcptTo* rcpt, routing::Expansion expansion);
+  async::Task<base::Result<bool>> FindOrCreateAccount(std::string account);
+  async::Task<void> AnswerRcpt(const RcptTo* rcpt, base::Result<Resolution> resolution);
   bool MustBeChecked(const routing::Destination& destination) const;
-  async::Task<bool> AskForRecipients(PendingRecipient* pending);
+  async::Task<bool> AskForRecipients(const RcptTo* rcpt, routing::Expansion* expansion);
   void AddRecipients(const RcptTo& rcpt, const routing::Expansion& expansion);
-  bool RefusesPoster(const RcptTo& rcpt, const routing::Expansion& expansion);
   void AcceptRcpt(const RcptTo& rcpt, const std::vector<routing::Destination>& destinations);
   void RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text);
   void ReportRefusal(const RcptTo& rcpt, const std::string& reply) const;
-  bool RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original,
                       const std::set<std::string>& archives);
@@ -206,9 +198,8 @@ class Session final : private MailSource {
   std::optional<MailFrom> pending_sender_;  // While the store is asked whether it is a team.
   std::string team_;                        // That the user sends this mail as; empty: none.
   std::optional<Transaction> transaction_;
-  std::optional<RcptTo> special_recipient_;  // Of whose address somebody else has to be asked.
-  std::optional<PendingRecipient> pending_recipient_;
-  std::optional<mail::Digest> digest_;  // Since the first mail.
+  std::optional<RcptTo> pending_recipient_;  // Whose lookup has to wait for something.
+  std::optional<mail::Digest> digest_;       // Since the first mail.
   std::optional<Admission::Reservation> receiving_;
   std::optional<RecipientReplies> replies_;  // Of LMTP, like the transaction.
   std::optional<MailIntake> intake_;         // From DATA or the first BDAT on, like the body.

@@ -114,7 +114,7 @@ TEST_F(LmtpSession, EachRecipientIsToldItsOwnReason) {
   SetQuota(kAlice, {.bytes = 10});
   TestClient& client = Begin({kAlice, kBob, kCarol});
   bed_.node().Do(bed_.node().store().RemoveAccount(std::string(kBob)));
-  EXPECT_EQ(End(client), (Codes{"552 5.2.3", "550 5.1.1", kFull}));
+  EXPECT_EQ(End(client), (Codes{"552 5.2.3", "451 4.3.0", kFull}));
   EXPECT_TRUE(bed_.Queued().empty());
   bed_.settings().when_full = store::WhenFull::kReject;
   EXPECT_EQ(Send({kCarol}), Codes{"552 5.2.2"});

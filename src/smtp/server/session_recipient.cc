@@ -6,8 +6,10 @@
 #include <fmt/ranges.h>
 
 #include "base/log.h"
+#include "gateway/current_table.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
+#include "routing/existing_accounts.h"
 #include "routing/lookup.h"
 #include "smtp/proto/reply_parser.h"
 #include "smtp/server/session.h"
@@ -105,78 +107,87 @@ Session::Next Session::Handle(RcptTo&& rcpt) {
     RefuseRecipient(rcpt, 452, kTooManyRecipients);
     return Next::kNothing;
   }
-  if (!IsForRelease(rcpt) && !LooksForwarded(rcpt.recipient) && !MayAwaitJoin(*services_)) {
-    routing::Expansion expansion = services_->addresses->Resolve(rcpt.recipient);
-    if (expansion.outcome != routing::Outcome::kPending) return Consider(std::move(rcpt), std::move(expansion));
+  const std::optional<Resolution> resolution = ResolveAtOnce(rcpt);
+  if (!resolution) {
+    pending_recipient_ = std::move(rcpt);
+    return Next::kAskOfAddress;
   }
-  special_recipient_ = std::move(rcpt);
-  return Next::kAskOfAddress;
+  if (resolution->refusal) {
+    RefuseRecipient(rcpt, resolution->refusal->code, resolution->refusal->text);
+  } else {
+    AddRecipients(rcpt, resolution->expansion);
+  }
+  return Next::kNothing;
 }
 
-// Where the address leads to is known.
-Session::Next Session::Consider(RcptTo&& rcpt, routing::Expansion expansion) {
-  if (!MayTake(rcpt, expansion)) return Next::kNothing;
+// The usual case, in which the site table is known to be current and all accounts are cached. Otherwise nothing.
+std::optional<Session::Resolution> Session::ResolveAtOnce(const RcptTo& rcpt) const {
+  const std::optional<std::uint64_t> revision = services_->mail->CurrentSiteRevision();
+  if (!revision || IsForRelease(rcpt) || LooksForwarded(rcpt.recipient) || MayAwaitJoin(*services_))
+    return std::nullopt;
+  routing::Expansion expansion = services_->addresses->Resolve(rcpt.recipient);
+  if (expansion.outcome == routing::Outcome::kPending) return std::nullopt;
+  std::optional<Refusal> refusal = CheckRecipient(rcpt, expansion);
   const auto is_found = [this](const routing::Destination& destination) {
     if (destination.is_local()) return services_->mail->IsKnownRecipient(destination.account);
     return !MustBeChecked(destination);
   };
-  if (std::ranges::all_of(expansion.destinations, is_found)) {
-    AddRecipients(rcpt, expansion);
-    return Next::kNothing;
-  }
-  pending_recipient_ = {std::move(rcpt), std::move(expansion), services_->addresses};
-  return Next::kFindAccounts;
+  if (!refusal && !std::ranges::all_of(expansion.destinations, is_found)) return std::nullopt;
+  if (services_->mail->site_table().StableRevision() != revision) return std::nullopt;
+  return Resolution{std::move(expansion), std::move(refusal)};
 }
 
-// For an address that a directory has to be asked for, or that has a special meaning which the engine's thread knows.
 async::Task<void> Session::AskOfAddress() {
-  RcptTo rcpt = *std::exchange(special_recipient_, std::nullopt);
+  RcptTo rcpt = *std::exchange(pending_recipient_, std::nullopt);
   if (MayAwaitJoin(*services_)) {
     const bool awaits_join = co_await services_->awaits_join();
     if (awaits_join) co_return RefuseRecipient(rcpt, 451, "4.3.2 This server is not ready yet, try again later");
   }
+  // A release address is recognised by its domain.
+  if (!co_await services_->mail->AwaitSiteRevision()) co_return RefuseRecipient(rcpt, 451, kNotLookedUp);
   if (IsForRelease(rcpt)) {
     co_await TakeRelease(std::move(rcpt));
     co_return;
   }
-  std::optional<routing::Expansion> expansion = co_await ExpandForwarded(&rcpt.recipient);
-  if (!expansion) co_return RefuseRecipient(rcpt, 451, kNotLookedUp);
-  if (Consider(std::move(rcpt), *std::move(expansion)) == Next::kFindAccounts) co_await FindAccounts();
+  auto resolution = co_await gateway::DecideByCurrentTable(services_->mail, [&] { return Resolve(&rcpt); });
+  co_await AnswerRcpt(&rcpt, std::move(resolution));
 }
 
-// A notice for forwarded mail goes on to who has sent that. Nothing: that is not known now.
-async::Task<std::optional<routing::Expansion>> Session::ExpandForwarded(const mail::Address* recipient) {
+async::Task<base::Result<Session::Resolution>> Session::Resolve(const RcptTo* rcpt) {
+  ASSIGN_OR_CO_RETURN(routing::Expansion expansion, co_await ExpandForwarded(&rcpt->recipient));
+  if (auto refusal = CheckRecipient(*rcpt, expansion)) co_return Resolution{.refusal = std::move(refusal)};
+  co_return co_await FindAccounts(rcpt, std::move(expansion));
+}
+
+// A notice for forwarded mail goes on to who has sent that.
+async::Task<base::Result<routing::Expansion>> Session::ExpandForwarded(const mail::Address* recipient) {
   std::optional<base::Result<mail::Address>> original;
   if (services_->original_sender && LooksForwarded(*recipient))
     original = co_await services_->original_sender(*recipient);
   if (original && !*original) {
-    if (original->error().code() == base::Errc::kBusy) co_return std::nullopt;
+    if (original->error().code() == base::Errc::kBusy) co_return base::Error(original->error());
     co_return routing::Expansion{.outcome = routing::Outcome::kUnknown};
   }
   base::Result<routing::Expansion> expansion =
       co_await routing::LookUp(services_->addresses, original ? **original : *recipient);
-  if (!expansion) co_return std::nullopt;
+  if (!expansion) co_return expansion;
   if (original && expansion->outcome == routing::Outcome::kNotOurs) expansion->outcome = routing::Outcome::kResolved;
   expansion->is_alias = expansion->is_alias || original.has_value();
   co_return *std::move(expansion);
 }
 
-// Says no itself, for all that is known without the accounts.
-bool Session::MayTake(const RcptTo& rcpt, const routing::Expansion& expansion) {
-  const bool is_foreign = IsRelayAttempt(rcpt, expansion);
-  if (is_foreign && services_->is_lost_domain && services_->is_lost_domain(rcpt.recipient.domain)) {
-    RefuseRecipient(rcpt, 451, "4.3.5 The domain is misconfigured here, try again later");
-  } else if (is_foreign) {
-    RefuseRecipient(rcpt, 550, "5.7.1 Relay access denied: this server does not accept mail for that domain");
-  } else if (!mail::IsAscii(rcpt.recipient.local) && !transaction_->from().smtputf8) {
-    // UTF-8 in the local part needs SMTPUTF8 with MAIL (RFC 6531 §3.4).
-    RefuseRecipient(rcpt, 553, "5.6.7 Say MAIL FROM with SMTPUTF8 for this address");
-  } else if (expansion.outcome == routing::Outcome::kUnknown) {
-    RefuseRecipient(rcpt, 550, "5.1.1 No such user here");
-  } else {
-    return !RefusesTable(rcpt, expansion) && !RefusesPoster(rcpt, expansion);
+// The refusals that do not depend on the accounts.
+std::optional<Refusal> Session::CheckRecipient(const RcptTo& rcpt, const routing::Expansion& expansion) const {
+  if (IsRelayAttempt(rcpt, expansion)) {
+    if (services_->is_lost_domain && services_->is_lost_domain(rcpt.recipient.domain))
+      return Refusal{451, "4.3.5 The domain is misconfigured here, try again later"};
+    return Refusal{550, "5.7.1 Relay access denied: this server does not accept mail for that domain"};
   }
-  return false;
+  // UTF-8 in the local part needs SMTPUTF8 with MAIL (RFC 6531 §3.4).
+  if (!mail::IsAscii(rcpt.recipient.local) && !transaction_->from().smtputf8)
+    return Refusal{553, "5.6.7 Say MAIL FROM with SMTPUTF8 for this address"};
+  if (expansion.outcome == routing::Outcome::kUnknown) return Refusal{550, "5.1.1 No such user here"};
+  return CheckTable(rcpt, expansion);
 }
 
 // LMTP is for final delivery: it takes no mail for other servers, not even for relay domains.
@@ -191,26 +202,23 @@ bool Session::is_trusted() const {
   return settings_->lmtp || !account_.empty() || services_->addresses->IsTrusted(connection_->peer().ip);
 }
 
-// What the operator has to mend, who finds it in the log.
-bool Session::RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansion) {
-  using routing::Outcome;
-  if (expansion.outcome != Outcome::kLoop && expansion.outcome != Outcome::kTableError) return false;
+// Refuses what leads to a members-only list of others, or to an entry that the operator has to fix.
+std::optional<Refusal> Session::CheckTable(const RcptTo& rcpt, const routing::Expansion& expansion) const {
+  if (!expansion.is_misconfigured()) return CheckPoster(expansion);
   if (MayLog()) {
     base::LogWarning("alias_broken", {{"address", rcpt.recipient.ToString()},
                                       {"reason", expansion.reason},
                                       {"do", "fix the table; `posthorn config check` finds all such entries"}});
   }
   // Ours to mend, and the mail waits for that.
-  RefuseRecipient(rcpt, 451, "4.3.5 The address is misconfigured here, try again later");
-  return true;
+  return Refusal{451, "4.3.5 The address is misconfigured here, try again later"};
 }
 
-bool Session::RefusesPoster(const RcptTo& rcpt, const routing::Expansion& expansion) {
-  if (expansion.restrictions.empty()) return false;
+std::optional<Refusal> Session::CheckPoster(const routing::Expansion& expansion) const {
+  if (expansion.restrictions.empty()) return std::nullopt;
   const routing::Poster poster{.account = account_, .sender = transaction_->sender(), .is_trusted = is_trusted()};
-  if (services_->addresses->MayPost(expansion, poster)) return false;
-  RefuseRecipient(rcpt, 550, "5.7.2 Only members may write to this list");  // RFC 3463 §3.8.
-  return true;
+  if (services_->addresses->MayPost(expansion, poster)) return std::nullopt;
+  return RefusalOfRight("5.7.2 Only members may write to this list");  // RFC 3463 §3.8.
 }
 
 void Session::RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text) {
@@ -249,27 +257,25 @@ bool Session::MustBeChecked(const routing::Destination& destination) const {
 
 // Asks for the pending RCPT's addresses of relay domains. Those that are refused are taken out of an alias. False: the
 // reply is said.
-async::Task<bool> Session::AskForRecipients(PendingRecipient* pending) {
-  routing::Expansion& expansion = pending->expansion;
-  std::vector<routing::Destination> wanted = std::exchange(expansion.destinations, {});
+async::Task<bool> Session::AskForRecipients(const RcptTo* rcpt, routing::Expansion* expansion) {
+  std::vector<routing::Destination> wanted = std::exchange(expansion->destinations, {});
   for (routing::Destination& destination : wanted) {
     RecipientAnswer answer{.verdict = RecipientAnswer::Verdict::kTaken, .words = {}};
     const std::string address = destination.address.ToString();
     if (MustBeChecked(destination)) answer = co_await services_->recipient_check->Ask(address);
     const bool is_refused = answer.verdict == RecipientAnswer::Verdict::kRefused;
-    if (is_refused && !expansion.is_alias) {
-      RefuseRecipient(pending->rcpt, 550,
-                      "5.1.1 The server of this address refuses it: " + ToOneLine(answer.words, kWordsMax));
+    if (is_refused && !expansion->is_alias) {
+      RefuseRecipient(*rcpt, 550, "5.1.1 The server of this address refuses it: " + ToOneLine(answer.words, kWordsMax));
       co_return false;
     }
     if (answer.verdict == RecipientAnswer::Verdict::kNotKnown && !settings_->takes_unchecked) {
-      RefuseRecipient(pending->rcpt, 451, "4.4.1 The server of this address cannot be asked now, try again later");
+      RefuseRecipient(*rcpt, 451, "4.4.1 The server of this address cannot be asked now, try again later");
       co_return false;
     }
     if (is_refused) {
-      expansion.missing.push_back(address);
+      expansion->missing.push_back(address);
     } else {
-      expansion.destinations.push_back(std::move(destination));
+      expansion->destinations.push_back(std::move(destination));
     }
   }
   co_return true;
@@ -277,14 +283,10 @@ async::Task<bool> Session::AskForRecipients(PendingRecipient* pending) {
 
 // The address goes the way of a RCPT, and the reply to that is taken back before the client can see it.
 async::Task<std::optional<Refusal>> Session::AddRecipient(mail::Address address) {
-  base::Result<routing::Expansion> expansion = co_await routing::LookUp(services_->addresses, address);
-  if (!expansion) co_return Refusal{451, std::string(kNotLookedUp)};
+  const RcptTo rcpt{.recipient = std::move(address)};
+  auto resolution = co_await gateway::DecideByCurrentTable(services_->mail, [&] { return ResolveAdded(&rcpt); });
   const std::size_t replies_bytes = out_.size();
-  RcptTo rcpt{.recipient = std::move(address)};
-  if (!RefusesTable(rcpt, *expansion)) {
-    pending_recipient_ = {std::move(rcpt), *std::move(expansion), services_->addresses};
-    co_await FindAccounts();
-  }
+  co_await AnswerRcpt(&rcpt, std::move(resolution));
   const std::string reply = out_.substr(replies_bytes);
   out_.resize(replies_bytes);
   if (reply.starts_with("250")) co_return std::nullopt;
@@ -293,51 +295,41 @@ async::Task<std::optional<Refusal>> Session::AddRecipient(mail::Address address)
                     std::string(mail::Trim(std::string_view(reply).substr(kCodeBytes)))};
 }
 
-// Looks up all accounts of the pending RCPT. What has none goes to its domain's catch-all; an alias reaches those of
-// its targets that exist.
-async::Task<void> Session::FindAccounts() {
-  PendingRecipient pending = *std::exchange(pending_recipient_, std::nullopt);
-  routing::Expansion& expansion = pending.expansion;
-  std::vector<routing::Destination> wanted = std::exchange(expansion.destinations, {});
-  const std::size_t catchable = wanted.size();  // What a catch-all leads to is not caught again.
-  for (std::size_t i = 0; i < wanted.size(); ++i) {
-    AccountState state = AccountState::kExists;
-    if (wanted[i].is_local()) state = co_await LookUp(&wanted[i].account);
-    if (state == AccountState::kNotKnown) {
-      RefuseRecipient(pending.rcpt, 451, kNotLookedUp);
-      co_return;
-    }
-    if (state == AccountState::kExists) {
-      expansion.destinations.push_back(std::move(wanted[i]));
-      continue;
-    }
-    base::Result<routing::Expansion> caught = routing::Expansion{.outcome = routing::Outcome::kUnknown};
-    if (i < catchable) caught = co_await routing::LookUp(pending.book, wanted[i].address, routing::LookupOf::kUnknown);
-    if (!caught) co_return RefuseRecipient(pending.rcpt, 451, kNotLookedUp);
-    if (RefusesTable(pending.rcpt, *caught) || RefusesPoster(pending.rcpt, *caught)) co_return;
-    if (caught->destinations.empty()) {
-      expansion.missing.push_back(wanted[i].account);
-    } else {
-      expansion.is_alias = true;
-      std::ranges::move(caught->destinations, std::back_inserter(wanted));
-    }
-  }
-  // Last, since a catch-all may lead to relay domains too.
-  const bool goes_on = co_await AskForRecipients(&pending);
-  if (goes_on) AddRecipients(pending.rcpt, expansion);
+// A milter may add any recipient, also one of another domain or a members-only list.
+async::Task<base::Result<Session::Resolution>> Session::ResolveAdded(const RcptTo* rcpt) {
+  ASSIGN_OR_CO_RETURN(routing::Expansion expansion, co_await routing::LookUp(services_->addresses, rcpt->recipient));
+  expansion.restrictions.clear();
+  co_return co_await FindAccounts(rcpt, std::move(expansion));
 }
 
-// The account stays where it is until the answer is there.
-async::Task<Session::AccountState> Session::LookUp(const std::string* account) {
-  const auto found = co_await services_->mail->FindRecipient(*account);
-  if (found) co_return AccountState::kExists;
-  if (found.error().code() != base::Errc::kNotFound) co_return AccountState::kNotKnown;
-  const std::string domain = account->substr(account->rfind('@') + 1);
-  const bool is_created = *account == mail::kSpamTrapAccount || settings_->auto_create_domains.contains(domain);
-  if (!is_created) co_return AccountState::kMissing;
-  const auto made = co_await services_->mail->CreateAccount(*account, {.password_hash = "!"});
+async::Task<base::Result<Session::Resolution>> Session::FindAccounts(const RcptTo* rcpt, routing::Expansion expansion) {
+  ASSIGN_OR_CO_RETURN(routing::Expansion existing,
+                      co_await routing::ReplaceMissingAccounts(services_->addresses, std::move(expansion),
+                                                               std::bind_front(&Session::FindOrCreateAccount, this)));
+  std::optional<Refusal> refusal = CheckTable(*rcpt, existing);
+  co_return Resolution{std::move(existing), std::move(refusal)};
+}
+
+async::Task<base::Result<bool>> Session::FindOrCreateAccount(std::string account) {
+  if (services_->mail->IsKnownRecipient(account)) co_return true;
+  const auto found = co_await services_->mail->FindRecipient(account);
+  if (found) co_return true;
+  if (found.error().code() != base::Errc::kNotFound) co_return base::Error(found.error());
+  const std::string domain = account.substr(account.rfind('@') + 1);
+  const bool is_created = account == mail::kSpamTrapAccount || settings_->auto_create_domains.contains(domain);
+  // An empty account at either address of a renamed one would take its mail.
+  if (!is_created || services_->addresses->OtherAddressOf(account)) co_return false;
+  const auto made = co_await services_->mail->CreateAccount(account, {.password_hash = "!"});
   // Another session may have made it while we waited.
-  co_return made || made.error().code() == base::Errc::kExists ? AccountState::kExists : AccountState::kNotKnown;
+  if (made || made.error().code() == base::Errc::kExists) co_return true;
+  co_return base::Error(made.error());
+}
+
+async::Task<void> Session::AnswerRcpt(const RcptTo* rcpt, base::Result<Resolution> resolution) {
+  if (!resolution) co_return RefuseRecipient(*rcpt, 451, kNotLookedUp);
+  if (resolution->refusal) co_return RefuseRecipient(*rcpt, resolution->refusal->code, resolution->refusal->text);
+  // Last, since a catch-all may lead to relay domains too.
+  if (co_await AskForRecipients(rcpt, &resolution->expansion)) AddRecipients(*rcpt, resolution->expansion);
 }
 
 // Better said before the client has sent its bytes. Where only some of an alias's members are full, their mail waits in

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/log.h"
+#include "gateway/current_table.h"
 #include "gateway/sharing.h"
 #include "mail/date.h"
 #include "routing/lookup.h"
@@ -11,22 +12,41 @@
 
 namespace smtp {
 
-// Of the null sender, which receipts need (RFC 8098 §3): everybody may. It says of nobody that they wrote the mail.
-bool Session::MaySendAs(const MailFrom& from, const routing::Expansion& expansion) const {
-  if (account_.empty() || !settings_->check_sender || from.null_path || !team_.empty()) return true;
-  return services_->addresses->MaySendAs(account_, from.sender, expansion);
-}
-
 // Asked for each mail, so that a right that was taken away ends at once.
 async::Task<void> Session::FindTeam() {
   MailFrom from = *std::exchange(pending_sender_, std::nullopt);
-  const std::string account = services_->addresses->AccountOf(from.sender);
-  base::Result<bool> is_member = false;
-  if (!account.empty()) is_member = co_await gateway::MaySendAsTeam(services_->mail, account, account_);
-  const base::Result<routing::Expansion> expansion = co_await routing::LookUp(services_->addresses, from.sender);
-  if (!is_member || !expansion) co_return RefuseSender(from, 451, kNotLookedUp);
-  team_ = *is_member ? account : std::string();
-  BeginTransaction(std::move(from), *expansion);
+  const auto refusal =
+      co_await gateway::DecideByCurrentTable(services_->mail, [&] { return CheckSender(&from.sender); });
+  if (!refusal) co_return RefuseSender(from, 451, kNotLookedUp);
+  if (*refusal) co_return RefuseSender(from, (*refusal)->code, (*refusal)->text);
+  BeginTransaction(std::move(from));
+}
+
+// For a sender that is not the user's own address. Sets `team_`.
+async::Task<base::Result<std::optional<Refusal>>> Session::CheckSender(const mail::Address* sender) {
+  const std::string account = services_->addresses->AccountOf(*sender);
+  team_.clear();
+  // A team that is renamed may have either address, and can change it between two lookups.
+  std::vector<std::string> teams;
+  if (!account.empty()) teams.push_back(account);
+  if (const auto other = services_->addresses->OtherAddressOf(account)) teams.insert(teams.end(), {*other, account});
+  for (const std::string& team : teams) {
+    ASSIGN_OR_CO_RETURN(const bool is_member, co_await gateway::MaySendAsTeam(services_->mail, team, account_));
+    if (!is_member) continue;
+    team_ = team;
+    co_return std::nullopt;
+  }
+  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(services_->addresses, *sender));
+  if (!settings_->check_sender || services_->addresses->MaySendAs(account_, *sender, expansion)) co_return std::nullopt;
+  co_return RefusalOfRight(fmt::format("5.7.1 {} may not send mail as {}", account_, sender->ToString()));
+}
+
+// During a rename of the user, aliases and lists may have the other address than the session, so the answer is not
+// final.
+Refusal Session::RefusalOfRight(std::string text) const {
+  if (services_->addresses->OtherAddressOf(account_))
+    return {451, "4.3.0 Your account is being renamed, try again later"};
+  return {550, std::move(text)};
 }
 
 // The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
@@ -92,13 +112,20 @@ async::Task<void> Session::CheckAuthors() {
     co_return body_->Refuse({550, "5.7.1 The mail needs a From field that names its author's address"});
   }
   for (const mail::Address& author : header->authors()) {
-    const std::string account = services_->addresses->AccountOf(author);
-    if (account == account_ || (!team_.empty() && account == team_)) continue;
-    const base::Result<routing::Expansion> expansion = co_await routing::LookUp(services_->addresses, author);
-    if (!expansion) co_return body_->Refuse({451, std::string(kNotLookedUp)});
-    if (services_->addresses->MaySendAs(account_, author, *expansion)) continue;
-    co_return body_->Refuse({550, fmt::format("5.7.1 {} may not send mail with this From field", account_)});
+    if (services_->addresses->AccountOf(author) == account_) continue;
+    const auto refusal = co_await gateway::DecideByCurrentTable(services_->mail, [&] { return CheckAuthor(&author); });
+    if (!refusal) co_return body_->Refuse({451, std::string(kNotLookedUp)});
+    if (*refusal) co_return body_->Refuse(**refusal);
   }
+}
+
+async::Task<base::Result<std::optional<Refusal>>> Session::CheckAuthor(const mail::Address* author) {
+  const std::string account = services_->addresses->AccountOf(*author);
+  if (!team_.empty() && (account == team_ || services_->addresses->OtherAddressOf(account) == team_))
+    co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(services_->addresses, *author));
+  if (services_->addresses->MaySendAs(account_, *author, expansion)) co_return std::nullopt;
+  co_return RefusalOfRight(fmt::format("5.7.1 {} may not send mail with this From field", account_));
 }
 
 std::optional<Refusal> Session::CheckPermission() {
