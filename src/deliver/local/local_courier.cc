@@ -418,6 +418,13 @@ async::Task<base::Result<>> LocalCourier::File(const queue::Claim* claim, Stop s
 async::Task<void> LocalCourier::FileSentCopy(const queue::Claim* claim, Stop stop,
                                              std::vector<queue::RecipientOutcome>* outcomes) {
   auto filing = co_await FilingOfSentCopy(mailboxes_, stop.account, claim->envelope.auth_account);
+  if (!filing && IsMissing(filing.error()) && tables_) {
+    // The team may have been renamed. A catch-all or an alias of its name must not get its Sent copy.
+    const auto found = co_await LookUpAgain(tables_(), mailboxes_, stop.account);
+    if (!found) co_return outcomes->push_back(OutcomeOfFailure(stop.recipient, found.error()));
+    if (found->size() == 1 && tables_()->OtherAddressOf(stop.account)) stop.account = found->front().account;
+    filing = co_await FilingOfSentCopy(mailboxes_, stop.account, claim->envelope.auth_account);
+  }
   if (!filing) {
     outcomes->push_back(IsMissing(filing.error()) ? OutcomeOfNobody(*claim, stop.recipient)
                                                   : OutcomeOfFailure(stop.recipient, filing.error()));

@@ -45,6 +45,8 @@ struct RemoteCourierWorld {
   Forwarding* forwarding = nullptr;  // Null: with the sender that it has.
   // Asked before the final dot of each mail (ConfirmMail). May be empty.
   std::function<async::Task<base::Result<>>(const queue::Claim*)> confirm{};
+  // Returns when `table` knows all domains that commands have added (gateway::Client::AwaitSiteRevision). May be empty.
+  std::function<async::Task<base::Result<std::uint64_t>>()> await_domains{};
 };
 
 // One attempt: a connection that is idle, else the next hop's addresses in their order until one of them has decided on

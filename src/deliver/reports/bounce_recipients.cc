@@ -1,51 +1,54 @@
 #include "deliver/reports/bounce_recipients.h"
 
 #include <algorithm>
-#include <iterator>
+#include <functional>
 #include <utility>
 
+#include "gateway/current_table.h"
 #include "mail/address.h"
+#include "routing/existing_accounts.h"
 #include "routing/lookup.h"
 
 namespace deliver {
 namespace {
 
 // An account that cannot be looked up now counts as one: the notice waits for it in the queue.
-async::Task<bool> IsMissing(gateway::Client* mailboxes, std::string account) {
-  if (mailboxes->IsKnownRecipient(account)) co_return false;
+async::Task<base::Result<bool>> MayHaveAccount(gateway::Client* mailboxes, std::string account) {
+  if (mailboxes->IsKnownRecipient(account)) co_return true;
   const auto found = co_await mailboxes->FindAccount(std::move(account));
-  co_return !found.has_value() && found.error().code() == base::Errc::kNotFound;
+  co_return found.has_value() || found.error().code() != base::Errc::kNotFound;
 }
 
-// None if a directory cannot be asked now. A members-only list takes no notice, since anybody can cause one.
-async::Task<std::vector<routing::Destination>> DestinationsOfNotice(std::shared_ptr<const routing::AddressBook> book,
-                                                                    mail::Address address, routing::LookupOf kind) {
-  base::Result<routing::Expansion> expansion = co_await routing::LookUp(std::move(book), std::move(address), kind);
-  if (!expansion) co_return std::vector<routing::Destination>();
-  if (expansion->restrictions.empty()) co_return std::move(expansion->destinations);
-  co_return std::vector{
-      routing::Destination{.address = {.local = std::string(routing::kDiscardAddress), .domain = {}}, .account = {}}};
+// A members-only list takes no notice, since anybody can cause one. A misconfigured entry leads to nobody.
+void LimitToNoticeRecipients(routing::Expansion* expansion) {
+  if (expansion->is_misconfigured()) *expansion = {};
+  if (expansion->restrictions.empty()) return;
+  expansion->destinations = {
+      {.address = {.local = std::string(routing::kDiscardAddress), .domain = {}}, .account = {}}};
+}
+
+async::Task<base::Result<routing::Expansion>> ExpandForNotice(std::shared_ptr<const routing::AddressBook> book,
+                                                              gateway::Client* mailboxes, std::string address) {
+  ASSIGN_OR_CO_RETURN(mail::Address parsed, mail::Address::Parse(address, mail::kStoredAddress));
+  ASSIGN_OR_CO_RETURN(routing::Expansion expansion, co_await routing::LookUp(book, std::move(parsed)));
+  LimitToNoticeRecipients(&expansion);
+  co_return co_await routing::ReplaceMissingAccounts(
+      book, std::move(expansion), std::bind_front(MayHaveAccount, mailboxes), LimitToNoticeRecipients);
 }
 
 }  // namespace
 
 async::Task<std::vector<mail::Recipient>> FindNoticeRecipients(std::shared_ptr<const routing::AddressBook> book,
                                                                gateway::Client* mailboxes, std::string address) {
-  std::vector<routing::Destination> wanted;
-  const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
-  if (parsed.has_value()) wanted = co_await DestinationsOfNotice(book, *parsed, routing::LookupOf::kRecipient);
-  const std::size_t catchable = wanted.size();  // What a catch-all leads to is not caught again.
+  // After a failure the notice is queued for the address itself, which its delivery looks up again.
+  auto decided =
+      co_await gateway::DecideByCurrentTable(mailboxes, [&] { return ExpandForNotice(book, mailboxes, address); });
+  const routing::Expansion expansion = std::move(decided).value_or(routing::Expansion());
   std::vector<mail::Recipient> recipients;
-  for (std::size_t i = 0; i < wanted.size() && recipients.size() < kNoticeRecipientsMax; ++i) {
-    const bool is_missing = wanted[i].is_local() && co_await IsMissing(mailboxes, wanted[i].account);
-    if (!is_missing) {
-      mail::Recipient recipient{.address = wanted[i].address.ToString()};
-      const bool is_new = std::ranges::find(recipients, recipient) == recipients.end();
-      if (is_new) recipients.push_back(std::move(recipient));
-    } else if (i < catchable) {
-      auto caught = co_await DestinationsOfNotice(book, wanted[i].address, routing::LookupOf::kUnknown);
-      std::ranges::move(caught, std::back_inserter(wanted));
-    }
+  for (const routing::Destination& destination : expansion.destinations) {
+    mail::Recipient recipient{.address = destination.address.ToString()};
+    if (std::ranges::find(recipients, recipient) == recipients.end()) recipients.push_back(std::move(recipient));
+    if (recipients.size() == kNoticeRecipientsMax) break;
   }
   if (recipients.empty()) recipients.push_back({.address = std::move(address)});
   co_return recipients;

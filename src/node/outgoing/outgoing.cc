@@ -97,7 +97,8 @@ base::Result<> Outgoing::Prepare(const NodeConfig& config) {
               [this](deliver::Endpoint endpoint) { return deliver::DialNetwork(&sweep_, dial_)(std::move(endpoint)); },
           .signer = world_.signer,
           .forwarding = world_.forwarding,
-          .confirm = world_.confirm},
+          .confirm = world_.confirm,
+          .await_domains = [mail = world_.mail] { return mail->AwaitSiteRevision(); }},
       std::move(options));
   dispatcher_ = std::make_unique<deliver::Dispatcher>(
       world_.executor, world_.queue, courier_.get(), world_.notices,
