@@ -36,18 +36,29 @@ class Renaming {
     const Result<store::Account> old = co_await mail_->FindAccount(from_);
     if (old) {
       CO_RETURN_IF_ERROR(co_await CheckIsFree());
-      CO_RETURN_IF_ERROR(co_await Prepare(*old));
-      CO_RETURN_IF_ERROR(co_await mail_->RenameAccount(*old, to_));
     } else {
       ASSIGN_OR_CO_RETURN(const std::optional<Alias> alias, co_await ReadRow<Alias>(mail_, AliasKey(from_)));
       if (!IsNotFound(old) || alias != Alias{.targets = {to_}, .use = Alias::Use::kRenaming}) co_return old;
+    }
+    Result<store::Account> renamed = co_await TakeSteps(old ? &*old : nullptr);
+    if (renamed) co_return renamed;
+    // kNotFound would tell the caller that there was nothing to rename.
+    co_return Error(IsNotFound(renamed) ? Errc::kBusy : renamed.error().code(),
+                    renamed.error().message() + "; the rename is not complete, so run the same command again");
+  }
+
+ private:
+  // `old` is null if the account has its new address already.
+  Task<Result<store::Account>> TakeSteps(const store::Account* old) {
+    if (old != nullptr) {
+      CO_RETURN_IF_ERROR(co_await Prepare(*old));
+      CO_RETURN_IF_ERROR(co_await mail_->RenameAccount(*old, to_));
     }
     ASSIGN_OR_CO_RETURN(store::Account account, co_await mail_->FindAccount(to_));
     CO_RETURN_IF_ERROR(co_await Finish(account));
     co_return account;
   }
 
- private:
   Task<Result<>> CheckIsFree() {
     const Result<store::Account> other = co_await mail_->FindAccount(to_);
     if (other)

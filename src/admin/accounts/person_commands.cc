@@ -92,6 +92,7 @@ CommandAnswer SetLocked(const AccountParts* parts, bool is_locked, Arguments arg
 }
 
 CommandAnswer RenamePerson(const AccountParts* parts, AfterRename after_rename, Arguments arguments) {
+  const auto from_leaders = parts->mail()->ReadFromLeaders();
   ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("address", kArgumentBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string from, co_await parts->users->NameOf(std::move(text)));
   ASSIGN_OR_CO_RETURN(text, arguments.Text("to", kArgumentBytesMax));
@@ -119,6 +120,7 @@ CommandAnswer RenamePerson(const AccountParts* parts, AfterRename after_rename, 
 }
 
 CommandAnswer HandOverMail(const AccountParts* parts, Arguments arguments) {
+  const auto from_leaders = parts->mail()->ReadFromLeaders();
   ASSIGN_OR_CO_RETURN(const store::Account from, co_await parts->users->FindNamedAccount(arguments));
   ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("to", kArgumentBytesMax));
   ASSIGN_OR_CO_RETURN(text, co_await parts->users->NameOf(std::move(text)));
