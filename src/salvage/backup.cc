@@ -2,12 +2,16 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstring>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/hex.h"
+#include "mail/digest.h"
 #include "mffs/device/device_io.h"
 #include "mffs/format/superblock.h"
+#include "mffs/read/block_walker.h"
 
 namespace salvage {
 
@@ -27,13 +31,19 @@ constexpr int kRoundsMax = 20;
 using Range = std::pair<std::uint32_t, std::uint32_t>;
 
 // What the folder lacks of a segment.
-std::vector<Range> Missing(const mffs::CopiedSegment& wanted, const mffs::CopiedSegment& have,
-                           std::uint32_t segment_end) {
+std::vector<Range> Missing(const mffs::CopiedSegment& wanted, const StoredSegment& have, std::uint32_t segment_end) {
   std::vector<Range> ranges;
   if (have.end_sector < wanted.end_sector) ranges.emplace_back(have.end_sector, wanted.end_sector);
   const bool has_summary = have.summary_sector == wanted.summary_sector;
   if (wanted.summary_sector != 0 && !has_summary) ranges.emplace_back(wanted.summary_sector, segment_end);
   return ranges;
+}
+
+// Whether what is missing can be added without overwriting sectors of an older run.
+bool CanExtend(const StoredSegment& have, const mffs::CopiedSegment& wanted) {
+  if (have.summary_sector == 0) return wanted.summary_sector == 0 || wanted.summary_sector >= have.end_sector;
+  return wanted.end_sector <= have.summary_sector &&
+         (wanted.summary_sector == 0 || wanted.summary_sector == have.summary_sector);
 }
 
 std::uint64_t SectorsOf(const std::vector<Range>& ranges) {
@@ -66,6 +76,10 @@ class BackupJob {
   Task<Result<BackupReport>> Run() {
     CO_RETURN_IF_ERROR(co_await CopySegments());
     BackupRun run{.name = options_.name, .taken = options_.now, .program = options_.program, .volume = plan_};
+    for (const mffs::CopiedSegment& segment : plan_.segments) {
+      const std::uint32_t variant = folder_->Have(geometry().uuid, segment).name.variant;
+      if (variant != 0) run.variants[segment.segment] = variant;
+    }
     for (const std::string& file : options_.files) {
       if (const auto copied = CopyFile(file); !copied) {
         report_.files_missing.push_back(copied.error().message());
@@ -74,7 +88,7 @@ class BackupJob {
       }
     }
     CO_RETURN_IF_ERROR(CheckSource());
-    CO_RETURN_IF_ERROR(folder_->AddRun(run, options_.keep));
+    CO_RETURN_IF_ERROR(folder_->AddRun(run));
     co_return std::move(report_);
   }
 
@@ -95,31 +109,93 @@ class BackupJob {
     } else {
       ASSIGN_OR_CO_RETURN(plan_, co_await mffs::PlanCopy(device_, kDeadline));
     }
-    std::uint64_t total = 0;
-    for (const mffs::CopiedSegment& segment : plan_.segments) total += SectorsOf(MissingOf(segment));
-    total *= mffs::kSectorBytes;
     report_.bytes = 0;
+    for (const mffs::CopiedSegment& segment : plan_.segments) report_.bytes += BytesOf(segment);
     std::uint64_t done = 0;
     for (const mffs::CopiedSegment& segment : plan_.segments) {
-      const std::vector<Range> missing = MissingOf(segment);
-      report_.bytes += SectorsOf(Missing(segment, {}, geometry().sectors_per_segment())) * mffs::kSectorBytes;
-      if (missing.empty()) continue;
-      CO_RETURN_IF_ERROR(folder_->BeginSegment(geometry().uuid, segment));
-      for (const Range& range : missing) CO_RETURN_IF_ERROR(co_await CopyRange(segment, range));
-      const bool is_unchanged = co_await mffs::IsUnchanged(device_, geometry(), segment, kDeadline);
-      CO_RETURN_IF_ERROR(CheckSource());
-      if (!is_unchanged) co_return Error(Errc::kBusy, "a segment was reused");
-      ASSIGN_OR_CO_RETURN(const std::uint64_t added_bytes, folder_->EndSegment(geometry().uuid, segment));
-      report_.bytes_copied += added_bytes;
-      done += SectorsOf(missing) * mffs::kSectorBytes;
-      if (options_.progress) options_.progress(done, total);
+      CO_RETURN_IF_ERROR(co_await CopySegment(segment));
+      done += BytesOf(segment);
+      if (options_.progress) options_.progress(done, report_.bytes);
     }
     co_return Result<>();
   }
 
-  std::vector<Range> MissingOf(const mffs::CopiedSegment& segment) const {
-    return Missing(segment, folder_->Have(geometry().uuid, segment.segment, segment.generation),
-                   geometry().sectors_per_segment());
+  std::uint64_t BytesOf(const mffs::CopiedSegment& segment) const {
+    return SectorsOf(Missing(segment, {}, geometry().sectors_per_segment())) * mffs::kSectorBytes;
+  }
+
+  Task<Result<>> CopySegment(mffs::CopiedSegment segment) {
+    StoredSegment stored = folder_->Have(geometry().uuid, segment);
+    bool is_usable = CanExtend(stored, segment);
+    if (is_usable && !stored.is_verified) is_usable = co_await MatchesVolume(stored, segment);
+    if (!is_usable) {
+      stored = {.name = stored.name};
+      stored.name.variant += 1;
+    }
+    const std::vector<Range> missing = Missing(segment, stored, geometry().sectors_per_segment());
+    if (missing.empty() && stored.is_verified) co_return Result<>();
+    if (!missing.empty()) CO_RETURN_IF_ERROR(folder_->BeginSegment(stored.name));
+    for (const Range& range : missing) CO_RETURN_IF_ERROR(co_await CopyRange(segment, range));
+    const bool is_unchanged = co_await mffs::IsUnchanged(device_, geometry(), segment, kDeadline);
+    CO_RETURN_IF_ERROR(CheckSource());
+    if (!is_unchanged) co_return Error(Errc::kBusy, "a segment was reused");
+    if (!missing.empty()) {
+      ASSIGN_OR_CO_RETURN(const std::uint64_t added_bytes, folder_->EndSegment());
+      report_.bytes_copied += added_bytes;
+    }
+    if (!is_usable) report_.segments_recopied += 1;
+    stored.Include(segment);
+    // Sectors that only older runs have were not compared, and the segment may grow into them before the next round.
+    stored.is_verified = stored.end_sector == segment.end_sector && stored.summary_sector == segment.summary_sector;
+    folder_->Note(stored);
+    co_return Result<>();
+  }
+
+  Task<bool> MatchesVolume(StoredSegment stored, mffs::CopiedSegment segment) {
+    const std::uint32_t end = std::min(stored.end_sector, segment.end_sector);
+    bool is_equal = co_await IsEqual(stored.name, {0, end});
+    if (is_equal && stored.summary_sector != 0 && segment.summary_sector != 0)
+      is_equal = co_await IsEqual(stored.name, {segment.summary_sector, geometry().sectors_per_segment()});
+    if (is_equal) co_return true;
+    co_return co_await DiffersOnlyByVolumeDamage(stored, segment);
+  }
+
+  Task<bool> IsEqual(SegmentName name, Range range) {
+    for (std::uint32_t at = range.first; at < range.second; at += kPieceSectors) {
+      const std::uint64_t offset = geometry().SectorOffset(name.segment, at);
+      mffs::IoMemory copy(std::min(kPieceSectors, range.second - at) * mffs::kSectorBytes);
+      if (!folder_->ReadSegment(name, at * mffs::kSectorBytes, copy.span())) co_return false;
+      if (options_.digest && options_.digest(offset, copy.size()).value_or("") == DigestOfSectors(copy.span()))
+        continue;
+      const auto original = co_await mffs::ReadSectors(device_, offset, copy.size(), kDeadline);
+      if (!original || base::AsText(original->span()) != base::AsText(copy.span())) co_return false;
+    }
+    co_return true;
+  }
+
+  // Then the folder has the only good copy of those sectors, which must not be replaced.
+  Task<bool> DiffersOnlyByVolumeDamage(StoredSegment stored, mffs::CopiedSegment segment) {
+    mffs::SegmentReader reader(device_, geometry(), segment.segment, kDeadline);
+    mffs::BlockWalker walker(
+        &reader, {.generation = segment.generation, .end_sector = segment.end_sector, .end_is_known = true});
+    bool is_damaged = false;
+    for (;;) {
+      const auto block = co_await walker.Next();
+      if (!block || block->first_sector >= stored.end_sector) co_return is_damaged;
+      if (block->header && !HasIntactSectorsOf(stored.name, *block)) co_return false;
+      is_damaged = is_damaged || block->IsDamaged();
+    }
+  }
+
+  bool HasIntactSectorsOf(const SegmentName& name, const mffs::WalkedBlock& block) const {
+    mffs::IoMemory copy(block.bytes.size());
+    if (!folder_->ReadSegment(name, block.first_sector * mffs::kSectorBytes, copy.span())) return false;
+    for (std::uint32_t i = 0; i < block.sector_count; ++i) {
+      if (block.IsDamaged() && block.bad_sectors[i]) continue;
+      const std::size_t at = i * mffs::kSectorBytes;
+      if (std::memcmp(copy.data() + at, block.bytes.data() + at, mffs::kSectorBytes) != 0) return false;
+    }
+    return true;
   }
 
   Task<Result<>> CopyRange(mffs::CopiedSegment segment, Range range) {
@@ -142,6 +218,13 @@ class BackupJob {
 };
 
 }  // namespace
+
+std::string DigestOfSectors(base::ByteSpan sectors) {
+  mail::Digest digest;
+  digest.Update(base::AsText(sectors));
+  const auto finished = digest.Finish();
+  return base::ToHex(std::as_bytes(std::span(finished)));
+}
 
 Task<Result<BackupReport>> TakeBackup(mffs::BlockDevice* device, BackupFolder* folder, BackupOptions options) {
   BackupJob job(device, folder, std::move(options));

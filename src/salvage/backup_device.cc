@@ -74,7 +74,7 @@ Result<> BackupDevice::ReadSegment(const mffs::CopiedSegment& segment, std::uint
     const std::uint64_t from = std::max(begin, offset);
     const std::uint64_t to = std::min(end, offset + into.size());
     if (from < to)
-      RETURN_IF_ERROR(folder_.ReadSegment(geometry().uuid, segment, from, into.subspan(from - offset, to - from)));
+      RETURN_IF_ERROR(folder_.ReadSegment(run_.NameOf(segment), from, into.subspan(from - offset, to - from)));
   }
   return {};
 }

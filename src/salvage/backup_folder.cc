@@ -32,6 +32,7 @@ constexpr std::string_view kRunEnding = ".backup.json";
 constexpr std::string_view kUnfinishedRun = ".unfinished";
 constexpr std::uint64_t kBackupVersion = 1;
 constexpr std::uint64_t kVersionWithSharedSegments = 2;
+constexpr std::uint64_t kVersionWithVariants = 3;
 
 std::string SuperblockText(const mffs::Superblock& superblock) {
   std::vector<std::byte> sector(mffs::kSectorBytes);
@@ -53,12 +54,15 @@ json::object ToJson(const BackupRun& run, std::uint64_t version) {
   json::array files;
   for (const std::string& file : run.files) files.emplace_back(file);
   out["files"] = std::move(files);
+  json::array variants;
+  for (const auto& [segment, variant] : run.variants) variants.push_back(json::array{segment, variant});
+  if (!variants.empty()) out["variants"] = std::move(variants);
   return out;
 }
 
 Result<BackupRun> RunFromJson(const json::object& in) {
   const std::uint64_t version = in.at("version").to_number<std::uint64_t>();
-  if (version != kBackupVersion && version != kVersionWithSharedSegments) {
+  if (version < kBackupVersion || version > kVersionWithVariants) {
     return Error(Errc::kUnsupported, fmt::format("it has version {}; a newer Posthorn wrote it", version));
   }
   BackupRun run;
@@ -66,10 +70,24 @@ Result<BackupRun> RunFromJson(const json::object& in) {
   run.program = in.at("program").as_string();
   ASSIGN_OR_RETURN(run.volume, PlanFromJson(in));
   for (const json::value& file : in.at("files").as_array()) run.files.emplace_back(file.as_string());
+  if (version < kVersionWithVariants) return run;
+  for (const json::value& row : in.at("variants").as_array())
+    run.variants[row.at(0).to_number<std::uint32_t>()] = row.at(1).to_number<std::uint32_t>();
   return run;
 }
 
 }  // namespace
+
+SegmentName BackupRun::NameOf(const mffs::CopiedSegment& segment) const {
+  const auto variant = variants.find(segment.segment);
+  return {volume.superblock.geometry.uuid, segment.segment, segment.generation,
+          variant == variants.end() ? 0 : variant->second};
+}
+
+void StoredSegment::Include(const mffs::CopiedSegment& segment) {
+  end_sector = std::max(end_sector, segment.end_sector);
+  if (segment.summary_sector != 0) summary_sector = segment.summary_sector;
+}
 
 json::object PlanToJson(const mffs::CopyPlan& plan) {
   json::array segments;
@@ -173,34 +191,26 @@ Result<> BackupFolder::NoteSegments() {
     const auto run = ReadRun(name);
     if (!run && run.error().code() != Errc::kCorrupt) return Error(run.error());
     if (!run) continue;  // Its segments are copied again.
-    const std::string volume = mffs::ToString(run->volume.superblock.geometry.uuid);
     for (const mffs::CopiedSegment& segment : run->volume.segments) {
-      have_[{volume, {segment.segment, segment.generation}}] = segment;  // Later runs have more of it.
+      const SegmentName used = run->NameOf(segment);
+      StoredSegment stored = Have(used.volume, segment);
+      if (used.variant < stored.name.variant) continue;
+      if (used != stored.name) stored = {.name = used};
+      stored.Include(segment);
+      Note(stored);
     }
   }
   return {};
 }
 
-mffs::CopiedSegment BackupFolder::Have(const mffs::Uuid& volume, std::uint32_t segment,
-                                       std::uint32_t generation) const {
-  const auto known = have_.find({mffs::ToString(volume), {segment, generation}});
-  if (known != have_.end() && segments_->Has({volume, segment, generation})) return known->second;
-  return {.segment = segment, .generation = generation};
+StoredSegment BackupFolder::Have(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) const {
+  const auto known = have_.find({mffs::ToString(volume), {segment.segment, segment.generation}});
+  if (known != have_.end()) return known->second;
+  return {.name = {volume, segment.segment, segment.generation}};
 }
 
-Result<> BackupFolder::BeginSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) {
-  return segments_->Begin({volume, segment.segment, segment.generation});
-}
-
-Result<std::uint64_t> BackupFolder::EndSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) {
-  ASSIGN_OR_RETURN(const std::uint64_t added_bytes, segments_->End());
-  have_[{mffs::ToString(volume), {segment.segment, segment.generation}}] = segment;
-  return added_bytes;
-}
-
-Result<> BackupFolder::ReadSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment, std::uint64_t offset,
-                                   base::MutableByteSpan into) {
-  return segments_->Read({volume, segment.segment, segment.generation}, offset, into);
+void BackupFolder::Note(const StoredSegment& stored) {
+  have_[{mffs::ToString(stored.name.volume), {stored.name.segment, stored.name.generation}}] = stored;
 }
 
 std::string PathOfCopy(const std::string& folder, const std::string& path) {
@@ -224,10 +234,11 @@ Result<> BackupFolder::AddFile(const std::string& path, const BackupFile& file) 
   return {};
 }
 
-Result<> BackupFolder::AddRun(const BackupRun& run, std::size_t keep) {
+Result<> BackupFolder::AddRun(const BackupRun& run) {
   const std::string path = fmt::format("{}/{}{}", path_, run.name, kRunEnding);
   const std::string unfinished = fmt::format("{}/.{}{}", path_, run.name, kUnfinishedRun);
-  const std::uint64_t version = shares_segments_ ? kVersionWithSharedSegments : kBackupVersion;
+  std::uint64_t version = shares_segments_ ? kVersionWithSharedSegments : kBackupVersion;
+  if (!run.variants.empty()) version = kVersionWithVariants;
   RETURN_IF_ERROR(WriteDurableFile(unfinished, json::serialize(ToJson(run, version))));
   RETURN_IF_ERROR(segments_->Sync(run.volume.superblock.geometry.uuid));
   std::error_code failed;
@@ -235,15 +246,32 @@ Result<> BackupFolder::AddRun(const BackupRun& run, std::size_t keep) {
   if (failed) return BackupError("write " + path, failed.value());
   RETURN_IF_ERROR(SyncBackupFolder(path_));
   runs_.push_back(run.name);
-  return RemoveRunsBefore(std::string(runs_[runs_.size() - std::min(keep, runs_.size())]));
+  return {};
 }
 
-Result<> BackupFolder::RemoveRunsBefore(const std::string& name) {
-  std::error_code failed;
-  while (!runs_.empty() && runs_.front() < name) {
-    fs::remove(fmt::format("{}/{}{}", path_, runs_.front(), kRunEnding), failed);
+Result<> BackupFolder::Prune(std::size_t keep) {
+  VolumesByRun volumes;
+  for (const std::string& name : runs_) RETURN_IF_ERROR(AddVolumeOf(name, &volumes[name]));
+  return RemoveRunsExcept(RunsToKeep(volumes, keep));
+}
+
+Result<> BackupFolder::AddVolumeOf(const std::string& name, std::set<std::string>* volumes) const {
+  const auto run = ReadRun(name);
+  if (run) {
+    volumes->insert(mffs::ToString(run->volume.superblock.geometry.uuid));
+  } else if (run.error().code() != Errc::kCorrupt) {
+    return Error(run.error());
+  }
+  return {};
+}
+
+Result<> BackupFolder::RemoveRunsExcept(const std::vector<std::string>& kept) {
+  for (const std::string& name : std::vector(runs_)) {
+    if (std::ranges::count(kept, name) > 0) continue;
+    std::error_code failed;
+    fs::remove(fmt::format("{}/{}{}", path_, name, kRunEnding), failed);
     if (failed) return BackupError("remove the oldest backup in " + path_, failed.value());
-    runs_.erase(runs_.begin());
+    std::erase(runs_, name);
   }
   return RemoveUnneeded();
 }
@@ -254,7 +282,7 @@ Result<> BackupFolder::RemoveUnneeded() const {
     const auto run = ReadRun(name);
     if (!run) return {};  // Nobody knows what it needs.
     for (const mffs::CopiedSegment& segment : run->volume.segments) {
-      needed.insert(SegmentName{run->volume.superblock.geometry.uuid, segment.segment, segment.generation}.ToString());
+      needed.insert(run->NameOf(segment).ToString());
     }
   }
   return segments_->RemoveAllBut(needed);

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,7 +29,21 @@ struct BackupRun {
   base::WallTime taken;  // When it was asked for.
   std::string program;   // The version that made it.
   mffs::CopyPlan volume;
-  std::vector<std::string> files;  // Configuration that was copied too, as absolute paths.
+  std::vector<std::string> files;                     // Configuration that was copied too, as absolute paths.
+  std::map<std::uint32_t, std::uint32_t> variants{};  // By segment, unless it is 0.
+
+  SegmentName NameOf(const mffs::CopiedSegment& segment) const;
+};
+
+// One variant of a segment in a folder.
+struct StoredSegment {
+  SegmentName name;
+  // The sectors that any run refers to, which must never be written again. As in mffs::CopiedSegment; 0: none.
+  std::uint32_t end_sector = 0;
+  std::uint32_t summary_sector = 0;
+  bool is_verified = false;  // Copied from the volume, or compared with it, since the folder was opened.
+
+  void Include(const mffs::CopiedSegment& segment);
 };
 
 // As the members `superblock` and `segments` of a run.
@@ -65,26 +80,33 @@ class BackupFolder {
   // The same for a name that an operator gave, after OpenToRead; empty: the newest. kNotFound lists the runs.
   base::Result<BackupRun> FindRun(const std::string& name) const;
 
-  // What is there of a segment in this generation: nothing has end_sector 0.
-  mffs::CopiedSegment Have(const mffs::Uuid& volume, std::uint32_t segment, std::uint32_t generation) const;
+  // The newest variant of a segment in this generation.
+  StoredSegment Have(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) const;
+  // Changes what Have() returns.
+  void Note(const StoredSegment& stored);
 
   // --- Of one segment, as in SegmentStore ---
-  base::Result<> BeginSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment);
+  base::Result<> BeginSegment(const SegmentName& name) { return segments_->Begin(name); }
   base::Result<> Write(std::uint64_t offset, std::string_view bytes) { return segments_->Write(offset, bytes); }
   // Returns by how many bytes the backup has grown.
-  base::Result<std::uint64_t> EndSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment);
+  base::Result<std::uint64_t> EndSegment() { return segments_->End(); }
 
   // Keeps it below configuration/, replaced whole. `path` is absolute.
   base::Result<> AddFile(const std::string& path, const BackupFile& file);
 
-  // Adds the run, then removes the oldest ones beyond `keep` and what no run needs. Errors: kIo, kNoSpace.
-  base::Result<> AddRun(const BackupRun& run, std::size_t keep);
+  // Errors: kIo, kNoSpace.
+  base::Result<> AddRun(const BackupRun& run);
 
-  // Removes the runs that are older than this one, and what only they have needed.
-  base::Result<> RemoveRunsBefore(const std::string& name);
+  // Keeps the `keep` newest runs, and the last run of each volume.
+  base::Result<> Prune(std::size_t keep);
+  // Adds the UUID of the run's volume, unless the run's file is corrupt.
+  base::Result<> AddVolumeOf(const std::string& name, std::set<std::string>* volumes) const;
+  // Removes the other runs, and what only they have needed.
+  base::Result<> RemoveRunsExcept(const std::vector<std::string>& kept);
 
-  base::Result<> ReadSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment, std::uint64_t offset,
-                             base::MutableByteSpan into);
+  base::Result<> ReadSegment(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) {
+    return segments_->Read(name, offset, into);
+  }
 
  private:
   using SegmentKey = std::pair<std::string, std::pair<std::uint32_t, std::uint32_t>>;  // Volume; number, generation.
@@ -98,7 +120,7 @@ class BackupFolder {
   std::string path_;
   OpenFile folder_;  // Locked while it is written to.
   std::vector<std::string> runs_;
-  std::map<SegmentKey, mffs::CopiedSegment> have_;
+  std::map<SegmentKey, StoredSegment> have_;
   std::unique_ptr<SegmentStore> segments_;
   bool shares_segments_ = false;
 };

@@ -88,4 +88,19 @@ Result<std::string> ChooseRun(const std::string& folder, const std::vector<std::
   return Error(Errc::kNotFound, fmt::format("{} has no backup \"{}\"; it has {}", folder, name, fmt::join(runs, ", ")));
 }
 
+std::vector<std::string> RunsToKeep(const VolumesByRun& runs, std::size_t keep) {
+  const auto is_current = [&runs](const std::string& volume) { return runs.rbegin()->second.contains(volume); };
+  std::vector<std::string> kept;
+  std::set<std::string> kept_volumes;
+  for (auto run = runs.rbegin(); run != runs.rend(); ++run) {
+    const auto& [name, volumes] = *run;
+    const bool is_spared = std::ranges::none_of(volumes, is_current) && !std::ranges::includes(kept_volumes, volumes);
+    if (kept.size() >= keep && !is_spared) continue;
+    kept.push_back(name);
+    kept_volumes.insert(volumes.begin(), volumes.end());
+  }
+  std::ranges::reverse(kept);
+  return kept;
+}
+
 }  // namespace salvage

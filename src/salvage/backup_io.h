@@ -1,6 +1,9 @@
 // What all kinds of backup folders do with files. Each call blocks on the disk.
 #pragma once
 
+#include <cstddef>
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,5 +29,10 @@ base::Result<std::vector<std::string>> ListNamesEndingWith(const std::string& fo
 // The run that an operator has named; the newest if `name` is empty. Errors: kNotFound, which lists the runs.
 base::Result<std::string> ChooseRun(const std::string& folder, const std::vector<std::string>& runs,
                                     const std::string& name);
+
+using VolumesByRun = std::map<std::string, std::set<std::string>>;
+// The `keep` newest runs, sorted. The last run of a volume stays too if it has no volume in common with the newest
+// run: the site may have started empty by accident. A node that has merely left its cluster keeps no run alive.
+std::vector<std::string> RunsToKeep(const VolumesByRun& runs, std::size_t keep);
 
 }  // namespace salvage

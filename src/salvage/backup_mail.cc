@@ -10,6 +10,7 @@
 #include "mffs/finding.h"
 #include "mffs/recovery/recovery.h"
 #include "replog/slot_map.h"
+#include "salvage/backup_check.h"
 #include "store/account_record.h"
 #include "store/site_table.h"
 
@@ -27,8 +28,12 @@ BackupMail::BackupMail(BackupDevice* backup, std::uint64_t records_max)
 
 Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup, BackupMailOptions options) {
   auto mail = std::unique_ptr<BackupMail>(new BackupMail(backup, options.records_max));
+  ASSIGN_OR_CO_RETURN(const mffs::Recovered recovered,
+                      co_await mffs::Recover(backup, mffs::kSurveyDeadline, mffs::RecoveryBase::kSuperblock));
+  bool fits_checkpoint = recovered.report.corruptions.empty();
   mffs::ImageScanOptions scan;
-  scan.visit = [records = &mail->records_, left = &mail->left_](const mffs::SurveyedRecord& record) {
+  scan.visit = [&, records = &mail->records_, left = &mail->left_](const mffs::SurveyedRecord& record) {
+    if (IsOfOtherHistory(recovered.table, record.location, record.lsn)) fits_checkpoint = false;
     left->Add(record);
     records->Add({.key = record.header.key,
                   .location = record.location,
@@ -51,8 +56,6 @@ Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup,
   state_options.progress = [&options](std::uint64_t done, std::uint64_t total) {
     if (options.progress) options.progress("logs", done, total);
   };
-  ASSIGN_OR_CO_RETURN(const mffs::Recovered recovered,
-                      co_await mffs::Recover(backup, mffs::kSurveyDeadline, mffs::RecoveryBase::kSuperblock));
   if (!recovered.base.owner_state.empty()) {
     ASSIGN_OR_CO_RETURN(mail->checkpoint_, replog::OwnerState::Decode(recovered.base.owner_state));
     state_options.owner_state = mail->checkpoint_;
@@ -62,6 +65,7 @@ Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup,
   ASSIGN_OR_CO_RETURN(const auto state,
                       co_await MailState::Load(&mail->reader_, &mail->records_, std::move(state_options), &findings));
   CO_RETURN_IF_ERROR(mail->TakeAccount(state.get(), options.address));
+  if (!fits_checkpoint) mail->is_complete_ = false;
   if (!mail->is_complete_) mail->AddUnlistedMailboxes();
   mail->listed_senders_ = mail->ReadListedSenders(state.get(), options.address);
   co_return mail;

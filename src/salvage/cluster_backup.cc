@@ -1,5 +1,6 @@
 #include "salvage/cluster_backup.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -154,19 +155,31 @@ Result<> ClusterBackup::AddRun(const ClusterRun& run, std::size_t keep) {
   if (failed) return BackupError("write into " + path_, failed.value());
   RETURN_IF_ERROR(SyncBackupFolder(path_));
   runs_.push_back(run.name);
-  if (runs_.size() <= keep) return {};
-  while (runs_.size() > keep) {
-    fs::remove(fmt::format("{}/{}{}", path_, runs_.front(), kClusterRunEnding), failed);
+  return runs_.size() <= keep ? Result<>() : Prune(keep);
+}
+
+Result<> ClusterBackup::Prune(std::size_t keep) {
+  VolumesByRun volumes;
+  for (const std::string& name : runs_) volumes[name] = {};
+  for (const std::string& path : NodeFolders()) {
+    ASSIGN_OR_RETURN(const BackupFolder folder, BackupFolder::OpenToWrite(path));
+    for (const std::string& name : folder.runs()) {
+      if (volumes.contains(name)) RETURN_IF_ERROR(folder.AddVolumeOf(name, &volumes[name]));
+    }
+  }
+  const auto is_removed = [this](const std::string& name) { return std::ranges::count(runs_, name) == 0; };
+  std::error_code failed;
+  for (const std::string& name : std::exchange(runs_, RunsToKeep(volumes, keep))) {
+    if (is_removed(name)) fs::remove(fmt::format("{}/{}{}", path_, name, kClusterRunEnding), failed);
     if (failed) return BackupError("remove the oldest backup in " + path_, failed.value());
-    runs_.erase(runs_.begin());
   }
   ASSIGN_OR_RETURN(const std::vector<std::string> memories, ListNamesEndingWith(path_, kMemoryFolderEnding));
   for (const std::string& name : memories) {
-    if (name < runs_.front()) fs::remove_all(fmt::format("{}/{}{}", path_, name, kMemoryFolderEnding), failed);
+    if (is_removed(name)) fs::remove_all(fmt::format("{}/{}{}", path_, name, kMemoryFolderEnding), failed);
   }
   for (const std::string& path : NodeFolders()) {
     ASSIGN_OR_RETURN(BackupFolder folder, BackupFolder::OpenToWrite(path));
-    RETURN_IF_ERROR(folder.RemoveRunsBefore(runs_.front()));
+    RETURN_IF_ERROR(folder.RemoveRunsExcept(runs_));
     if (folder.runs().empty()) fs::remove_all(path, failed);  // The node has left the cluster.
   }
   ASSIGN_OR_RETURN(const auto segments, SharedSegments::Open(SharedSegmentsPath(path_), {}));

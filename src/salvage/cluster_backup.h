@@ -46,14 +46,14 @@ class ClusterBackup {
   // Before AddRun().
   base::Result<> AddMemory(const std::string& run, std::uint32_t node, const std::string& copy) const;
 
-  // Adds the run, then removes the oldest ones beyond `keep` and what no run needs. No node's folder may be open to
-  // write.
+  // Adds the run, then removes all but RunsToKeep() and what they need. No node's folder may be open to write.
   base::Result<> AddRun(const ClusterRun& run, std::size_t keep);
 
  private:
   ClusterBackup(std::string path, OpenFile lock, std::vector<std::string> runs)
       : path_(std::move(path)), lock_(std::move(lock)), runs_(std::move(runs)) {}
   std::vector<std::string> NodeFolders() const;
+  base::Result<> Prune(std::size_t keep);
 
   std::string path_;
   OpenFile lock_;

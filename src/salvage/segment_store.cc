@@ -28,11 +28,6 @@ class SegmentFiles final : public SegmentStore {
  public:
   explicit SegmentFiles(std::string folder) : folder_(std::move(folder)) {}
 
-  bool Has(const SegmentName& name) override {
-    std::error_code failed;
-    return fs::exists(PathOf(name), failed);
-  }
-
   Result<> Read(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) override {
     if (!reading_.is_open() || name != read_last_) {
       reading_ = OpenFile(::open(PathOf(name).c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
@@ -110,7 +105,8 @@ class SegmentFiles final : public SegmentStore {
 }  // namespace
 
 std::string SegmentName::ToString() const {
-  return fmt::format("{}/{:06}-{:010}.segment", mffs::ToString(volume), segment, generation);
+  const std::string suffix = variant == 0 ? "" : fmt::format("-{}", variant);
+  return fmt::format("{}/{:06}-{:010}{}.segment", mffs::ToString(volume), segment, generation, suffix);
 }
 
 std::unique_ptr<SegmentStore> MakeSegmentFiles(std::string folder) {

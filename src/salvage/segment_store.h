@@ -17,8 +17,10 @@ struct SegmentName {
   mffs::Uuid volume{};
   std::uint32_t segment = 0;
   std::uint32_t generation = 0;
+  // Tells apart different contents under one generation, which a restored or rolled-back volume writes.
+  std::uint32_t variant = 0;
 
-  // "UUID/000012-0000000003.segment".
+  // "UUID/000012-0000000003.segment"; with a variant "UUID/000012-0000000003-1.segment".
   std::string ToString() const;
   friend bool operator==(const SegmentName&, const SegmentName&) = default;
 };
@@ -28,7 +30,6 @@ class SegmentStore {
  public:
   virtual ~SegmentStore() = default;
 
-  virtual bool Has(const SegmentName& name) = 0;
   // Errors: kNotFound, kIo, kCorrupt.
   virtual base::Result<> Read(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) = 0;
 

@@ -115,10 +115,6 @@ Result<> SharedSegments::InTransaction(const std::function<Result<>()>& change) 
 
 // ---- Reading ----
 
-bool SharedSegments::Has(const SegmentName& name) {
-  return IdOf(name).has_value();
-}
-
 Result<> SharedSegments::Read(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) {
   if (!read_last_ || read_last_->first != name) {
     ASSIGN_OR_RETURN(const std::int64_t id, IdOf(name));

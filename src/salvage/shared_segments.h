@@ -30,7 +30,6 @@ class SharedSegments final : public SegmentStore {
   // Errors: as search::Database.
   static base::Result<std::unique_ptr<SharedSegments>> Open(const std::string& path, std::string node);
 
-  bool Has(const SegmentName& name) override;
   base::Result<> Read(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) override;
   base::Result<> Begin(const SegmentName& name) override;
   base::Result<> Write(std::uint64_t offset, std::string_view bytes) override;

@@ -19,6 +19,7 @@
 #include "async/run_to_end.h"
 #include "async/shard.h"
 #include "node/version.h"
+#include "salvage/backup_check.h"
 
 namespace app {
 
@@ -31,6 +32,7 @@ Result<ClusterBackupReport> ClusterBackupJob::Run(base::WallTime now, std::size_
   CopyAll(&nodes, Round::kLast, now);
   nodes.clear();
   if (report_.run.nodes.empty()) return base::Error(base::Errc::kIo, report_.faults.at(0));
+  for (const salvage::ClusterRun::Node& node : report_.run.nodes) Verify(node.number);
   // An incomplete run must not take the place of a complete one.
   RETURN_IF_ERROR(backup_->AddRun(report_.run, report_.faults.empty() ? keep : SIZE_MAX));
   if (!report_.faults.empty()) return report_;
@@ -67,6 +69,7 @@ void ClusterBackupJob::CopyAll(std::vector<Node>* nodes, Round round, base::Wall
       continue;
     }
     report_.bytes_copied += copied->bytes_copied;
+    report_.segments_recopied += copied->segments_recopied;
     for (const std::string& sentence : copied->files_missing) note("not in the backup: " + sentence);
     if (copied->sectors_unreadable > 0)
       note(fmt::format("{} sectors of its volume could not be read", copied->sectors_unreadable));
@@ -81,12 +84,12 @@ Result<salvage::BackupReport> ClusterBackupJob::Copy(Node* node, Round round, ba
   RemoteVolume volume(shard.executor(), client_, node->row.number);
   salvage::BackupOptions options{
       .name = report_.run.name, .now = now, .program = std::string(node::Build().version), .files = {}};
-  options.keep = SIZE_MAX;  // The cluster's runs decide.
   options.progress = [this, step = fmt::format("node {}", node->row.number)](std::uint64_t done, std::uint64_t total) {
     bar_->Update(step, ProgressUnit::kBytes, done, total);
   };
   options.plan = std::bind_front(&RemoteVolume::Plan, &volume);
   options.read_file = std::bind_front(&RemoteVolume::ReadFile, &volume);
+  options.digest = std::bind_front(&RemoteVolume::Digest, &volume);
   options.check_source = std::bind_front(&RemoteVolume::Check, &volume);
   ASSIGN_OR_RETURN(options.files, volume.ListFiles());
   const auto copy = round == Round::kAhead ? salvage::CopyAhead : salvage::TakeBackup;
@@ -99,6 +102,18 @@ Result<salvage::BackupReport> ClusterBackupJob::Copy(Node* node, Round round, ba
         backup_->AddMemory(report_.run.name, node->row.number, salvage::PathOfCopy(node->folder.path(), *memory)));
   }
   return report;
+}
+
+void ClusterBackupJob::Verify(std::uint32_t node) {
+  const std::string folder = backup_->FolderOf(node);
+  const auto damage =
+      salvage::FindDamageInRun(folder, report_.run.name, [this](std::uint64_t done, std::uint64_t total) {
+        bar_->Update("verifying", ProgressUnit::kBytes, done, total);
+      });
+  if (damage && !*damage) return;
+  report_.faults.push_back(fmt::format(
+      "node {}: its backup is damaged: {}; run `posthorn mffs scrub` on that node, and if that finds nothing, back up into a new folder",
+      node, damage ? **damage : damage.error().message()));
 }
 
 }  // namespace app

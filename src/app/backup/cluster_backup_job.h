@@ -16,9 +16,10 @@
 namespace app {
 
 struct ClusterBackupReport {
-  salvage::ClusterRun run;            // With the nodes that are in it.
-  std::uint64_t bytes = 0;            // Of their volumes.
-  std::uint64_t bytes_copied = 0;     // By which the backup has grown.
+  salvage::ClusterRun run;         // With the nodes that are in it.
+  std::uint64_t bytes = 0;         // Of their volumes.
+  std::uint64_t bytes_copied = 0;  // By which the backup has grown.
+  std::uint64_t segments_recopied = 0;
   std::vector<std::string> faults{};  // A sentence for each thing that is missing.
 };
 
@@ -45,6 +46,7 @@ class ClusterBackupJob {
   base::Result<std::vector<Node>> OpenNodes();
   void CopyAll(std::vector<Node>* nodes, Round round, base::WallTime now);
   base::Result<salvage::BackupReport> Copy(Node* node, Round round, base::WallTime now);
+  void Verify(std::uint32_t node);
 
   admin::ControlClient* const client_;
   salvage::ClusterBackup* const backup_;

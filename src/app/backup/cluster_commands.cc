@@ -78,6 +78,7 @@ int BackupSubcommands::BackupCluster() {
   bar.Finish();
   if (!report) return invocation_->Fail(report.error());
 
+  WarnOfRecopied(report->segments_recopied);
   for (const std::string& sentence : report->faults) invocation_->Warn("posthorn: " + Printable(sentence) + "\n");
   if (invocation_->is_json()) {
     boost::json::array nodes;
@@ -86,6 +87,7 @@ int BackupSubcommands::BackupCluster() {
                             {"nodes", std::move(nodes)},
                             {"bytes", report->bytes},
                             {"bytes_copied", report->bytes_copied},
+                            {"segments_recopied", report->segments_recopied},
                             {"faults", admin::JsonTexts(report->faults)}});
   } else if (!is_quiet_) {
     invocation_->Print(fmt::format("backup {} in {}: {} nodes with {}; the backup has grown by {}\n", report->run.name,

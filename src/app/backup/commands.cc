@@ -27,6 +27,7 @@
 #include "node/storage/backup_commands.h"
 #include "node/version.h"
 #include "salvage/backup.h"
+#include "salvage/backup_check.h"
 #include "salvage/cluster_backup.h"
 
 namespace app {
@@ -72,6 +73,7 @@ json::object ToJson(const std::string& name, const salvage::BackupReport& report
   json::object out{{"name", name}, {"segments", report.segments}, {"bytes", report.bytes}};
   out["bytes_copied"] = report.bytes_copied;
   out["sectors_unreadable"] = report.sectors_unreadable;
+  out["segments_recopied"] = report.segments_recopied;
   json::array missing;
   for (const std::string& sentence : report.files_missing) missing.emplace_back(admin::JsonText(sentence));
   out["files_missing"] = std::move(missing);
@@ -126,13 +128,10 @@ void BackupSubcommands::AddBackup(CLI::App* root) {
   invocation_->SetAction(backup, [this] { return is_of_cluster_ ? BackupCluster() : Backup(); });
 }
 
-Result<bool> BackupSubcommands::AskNodeForCheckpoint() const {
-  auto node = invocation_->ConnectToNode();
-  // Without a node the volume is as its last one left it.
-  if (!node && node.error().code() == Errc::kNotFound) return false;
-  if (!node) return std::move(node).error();
-  RETURN_IF_ERROR(node->Call("volume.checkpoint", {}));
-  return true;
+Result<> BackupSubcommands::AskNodeForCheckpoint() const {
+  ASSIGN_OR_RETURN(admin::ControlClient node, invocation_->ConnectToNode());
+  RETURN_IF_ERROR(node.Call("volume.checkpoint", {}));
+  return {};
 }
 
 int BackupSubcommands::Backup() {
@@ -140,15 +139,13 @@ int BackupSubcommands::Backup() {
   if (!config) return invocation_->Fail(config.error());
   auto folder = salvage::BackupFolder::OpenToWrite(folder_);
   if (!folder) return invocation_->Fail(folder.error());
-  const auto is_running = AskNodeForCheckpoint();
-  if (!is_running) return invocation_->Fail(is_running.error());
+  if (const auto asked = AskNodeForCheckpoint(); !asked) return invocation_->Fail(asked.error());
 
   const QuietLog quiet;
   ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   salvage::BackupOptions options{.name = NameOfNextRun(clock_.WallNow(), folder->runs()), .now = clock_.WallNow()};
   options.program = node::Build().version;
   options.files = node::FilesToBackUp(invocation_->ConfigPath(), *config);
-  options.keep = keep_;
   options.progress = [&bar](std::uint64_t done, std::uint64_t total) {
     bar.Update("copying", ProgressUnit::kBytes, done, total);
   };
@@ -160,7 +157,13 @@ int BackupSubcommands::Backup() {
       async::RunToEnd<salvage::BackupReport>(&shard, CopyVolume(device->get(), &*folder, std::move(options)));
   bar.Finish();
   if (!report) return invocation_->Fail(report.error());
+  const auto is_intact = Verify(name);
+  if (!is_intact) return invocation_->Fail(is_intact.error());
+  // A damaged run must not take the place of a good one.
+  if (const auto pruned = *is_intact ? folder->Prune(keep_) : Result<>(); !pruned)
+    return invocation_->Fail(pruned.error());
 
+  WarnOfRecopied(report->segments_recopied);
   for (const std::string& sentence : report->files_missing) {
     invocation_->Warn("posthorn: not in the backup: " + Printable(sentence) + "\n");
   }
@@ -168,6 +171,10 @@ int BackupSubcommands::Backup() {
     invocation_->Warn(fmt::format(
         "posthorn: {} sectors of the volume could not be read; `posthorn mffs check {}` lists the affected mail\n",
         report->sectors_unreadable, folder_));
+  }
+  if (!*is_intact) {
+    invocation_->Warn(fmt::format(
+        "posthorn: no older backup was removed; `posthorn mffs check {}` lists the affected mail\n", folder_));
   }
   if (invocation_->is_json()) {
     invocation_->PrintJson(ToJson(name, *report));
@@ -179,9 +186,27 @@ int BackupSubcommands::Backup() {
           "in a cluster of more than three nodes each node has only part of the mail: --cluster backs up all of them\n");
     }
   }
-  if (!report->files_missing.empty() || report->sectors_unreadable > 0) return kExitFailed;
+  if (!*is_intact || !report->files_missing.empty() || report->sectors_unreadable > 0) return kExitFailed;
   RecordBackup(*invocation_);
   return kExitOk;
+}
+
+void BackupSubcommands::WarnOfRecopied(std::uint64_t segments) const {
+  if (segments == 0) return;
+  invocation_->Warn(fmt::format(
+      "posthorn: {} segments in {} differed from the volume and were copied again; unless the volume was restored or rolled back since the last backup, older backups may be damaged\n",
+      segments, folder_));
+}
+
+Result<bool> BackupSubcommands::Verify(const std::string& run) const {
+  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  const auto damage = salvage::FindDamageInRun(folder_, run, [&bar](std::uint64_t done, std::uint64_t total) {
+    bar.Update("verifying", ProgressUnit::kBytes, done, total);
+  });
+  bar.Finish();
+  if (!damage) return Error(damage.error()).In("verify backup " + run);
+  if (*damage) invocation_->Warn(fmt::format("posthorn: backup {} is damaged: {}\n", run, Printable(**damage)));
+  return !*damage;
 }
 
 void BackupSubcommands::AddRestore(CLI::App* root) {
@@ -207,6 +232,8 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
       ->check(CLI::PositiveNumber)
       ->type_name("NUMBER");
   restore->add_flag("--force", force_, "Overwrite a block device that holds a volume");
+  restore->add_flag("--allow-damage", allows_damage_,
+                    "Restore the volume even from a damaged backup; the exit code is 1");
   restore->add_flag("--quiet", is_quiet_, "Show no progress");
   restore->footer(
       "Without --account everything is restored, and the node must be stopped. An existing volume is kept beside the "
@@ -341,6 +368,14 @@ int BackupSubcommands::RestoreVolume() {
   async::Shard shard("restore");
   auto backup = salvage::OpenBackup(shard.executor(), folder_, run_);
   if (!backup) return invocation_->Fail(backup.error());
+  const std::string& name = (*backup)->run().name;
+  const auto is_intact = Verify(name);
+  if (!is_intact) return invocation_->Fail(is_intact.error());
+  if (!*is_intact && !allows_damage_) {
+    return invocation_->Fail(Error(
+        Errc::kCorrupt,
+        "the volume was not restored; choose another backup with --run, or add --allow-damage to restore this one as it is"));
+  }
   const auto aside = ReplaceVolume(&shard, backup->get(), *config);
   if (!aside) return invocation_->Fail(aside.error());
   const std::string path = config->VolumePath();
@@ -349,9 +384,10 @@ int BackupSubcommands::RestoreVolume() {
   if (const auto marked = node::MarkRestoredWithCluster(*config, restores_cluster_); !marked)
     return invocation_->Fail(marked.error());
   if (const auto given = GiveToNode(*config, *files); !given) return invocation_->Fail(given.error());
-  const std::string& name = (*backup)->run().name;
+  const int exit_code = *is_intact ? kExitOk : kExitFailed;
   if (invocation_->is_json()) {
-    return invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files->size()}, {"kept", *aside}});
+    invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files->size()}, {"kept", *aside}});
+    return exit_code;
   }
   invocation_->Print(fmt::format("restored {} to {}; start the node: it will rebuild its index first\n", name, path));
   if (restores_cluster_) {
@@ -364,7 +400,7 @@ int BackupSubcommands::RestoreVolume() {
         "and start them too, then run `posthorn cluster force`\n");
   }
   if (!aside->empty()) invocation_->Print(fmt::format("the previous volume was renamed to {}\n", *aside));
-  return kExitOk;
+  return exit_code;
 }
 
 }  // namespace app

@@ -32,7 +32,10 @@ class BackupSubcommands {
   int ListRuns() const;
   base::Result<std::vector<std::string>> FindRuns() const;
   int RestoreVolume();
-  base::Result<bool> AskNodeForCheckpoint() const;
+  base::Result<> AskNodeForCheckpoint() const;
+  void WarnOfRecopied(std::uint64_t segments) const;
+  // Reads the run back. False: it is damaged, which has been printed.
+  base::Result<bool> Verify(const std::string& run) const;
   // Brings back the configuration's files that are missing here, and returns them.
   base::Result<std::vector<std::string>> RestoreFiles() const;
   // A node of a cluster cannot open its volume without it. False: the backup is of a node alone.
@@ -71,6 +74,7 @@ class BackupSubcommands {
   std::string run_;
   bool lists_ = false;
   bool force_ = false;
+  bool allows_damage_ = false;
   std::string address_;
   std::string mail_;
   std::vector<std::string> mailboxes_;

@@ -58,6 +58,13 @@ Result<salvage::BackupFile> RemoteVolume::ReadFile(const std::string& path) {
 
 // ---- The volume ----
 
+Result<std::string> RemoteVolume::Digest(std::uint64_t offset, std::uint64_t bytes) {
+  ASSIGN_OR_RETURN(const json::object answer, Call("volume.backup_sectors", {{"sector", offset / mffs::kSectorBytes},
+                                                                             {"count", bytes / mffs::kSectorBytes},
+                                                                             {"digest", true}}));
+  return admin::StringIn(answer, "digest");
+}
+
 void RemoteVolume::Read(std::uint64_t offset, base::MutableByteSpan into, mffs::IoDone done) {
   Complete(std::move(done), ReadNow(offset, into));
 }

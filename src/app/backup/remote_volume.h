@@ -26,6 +26,7 @@ class RemoteVolume final : public mffs::BlockDevice {
   base::Result<mffs::CopyPlan> Plan();
   base::Result<salvage::BackupFile> ReadFile(const std::string& path);
   base::Result<> Check() const { return lost_; }
+  base::Result<std::string> Digest(std::uint64_t offset, std::uint64_t bytes);
   base::Result<std::vector<std::string>> ListFiles();
 
   // Known after Plan().

@@ -26,7 +26,7 @@
 #include "node/config/config_environment.h"
 #include "node/config/config_files.h"
 #include "node/node_parts.h"
-#include "salvage/backup_folder.h"
+#include "salvage/backup.h"
 
 namespace node {
 namespace {
@@ -65,10 +65,17 @@ BackupAnswer ReadSectorsToBackUp(Node::Parts* parts, const Arguments* arguments)
   const std::uint64_t all = device->size_bytes() / mffs::kSectorBytes;
   if (first > all || count > all - first)
     co_return Error(Errc::kInvalid, "these sectors lie behind the end of the volume");
-  const auto read =
+  auto read =
       co_await mffs::ReadSectors(device, first * mffs::kSectorBytes, count * mffs::kSectorBytes, kBackupReadMax);
   if (!read && read.error().code() != Errc::kIo) co_return Error(read.error());
   if (!read) co_return json::object{{"unreadable", admin::JsonText(read.error().message())}};
+  ASSIGN_OR_CO_RETURN(const bool wants_digest, arguments->Flag("digest"));
+  if (wants_digest) {
+    ASSIGN_OR_CO_RETURN(const std::string digest, co_await parts->file_worker.Run([sectors = *std::move(read)] {
+      return salvage::DigestOfSectors(sectors.span());
+    }));
+    co_return json::object{{"digest", digest}};
+  }
   co_return json::object{{"bytes", base::EncodeBase64(base::AsText(read->span()))}};
 }
 
@@ -137,7 +144,7 @@ void AddBackupCommands(Node::Parts* parts) {
   // The first of a backup, which thus gets one entry in the audit log.
   add("volume.backup_nodes", admin::Effect::kChanges, {}, ListNodesToBackUp);
   add("volume.backup_plan", admin::Effect::kReads, {"node"}, PlanBackup);
-  add("volume.backup_sectors", admin::Effect::kReads, {"node", "sector", "count"}, ReadSectorsToBackUp);
+  add("volume.backup_sectors", admin::Effect::kReads, {"node", "sector", "count", "digest"}, ReadSectorsToBackUp);
   add("volume.backup_file", admin::Effect::kReads, {"node", "path", "offset"}, ReadFileToBackUp);
   add("volume.backup_complete", admin::Effect::kReads, {"node"}, NoteClusterBackup);
 }
