@@ -173,6 +173,7 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
   }
   const Command& command = found->second;
   CO_RETURN_IF_ERROR(CheckNames(command, request.arguments));
+  if (change_guard_ && command.effect == Effect::kChanges) CO_RETURN_IF_ERROR(co_await change_guard_(found->first));
   Arguments arguments(std::move(request.arguments), caller);
   const std::string target = command.target ? command.target(arguments) : TargetOf(arguments.members());
   if (command.body_handler && body == nullptr) co_return Error(Errc::kInvalid, "this command needs a body");

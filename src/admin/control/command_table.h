@@ -81,6 +81,9 @@ class CommandTable {
   // It is asked only while `is_needed` says so.
   void SetPassOn(std::function<bool()> is_needed, PassCommandOn pass_on);
 
+  // It is asked before each command that changes something, and its error refuses the command.
+  using ChangeGuard = std::function<async::Task<base::Result<>>(std::string command)>;
+  void SetChangeGuard(ChangeGuard guard) { change_guard_ = std::move(guard); }
   // It hears of each change before the caller does.
   void SetAuditor(std::function<async::Task<void>(CommandReport)> auditor) { auditor_ = std::move(auditor); }
   // Null: there is none.
@@ -106,6 +109,7 @@ class CommandTable {
   std::map<std::string, Command, std::less<>> commands_;
   std::function<bool()> passes_on_;
   PassCommandOn pass_on_;
+  ChangeGuard change_guard_;
   std::function<async::Task<void>(CommandReport)> auditor_;
 };
 

@@ -123,8 +123,7 @@ Task<Result<std::string>> AskOver(PeerSession* session, const PassedCommand* com
 }
 
 Task<std::optional<std::string>> PassToHome(cluster::member::Cluster* cluster, PassedCommand command) {
-  const auto is_it = [&command](std::string_view name) { return command.name.starts_with(name); };
-  if (std::ranges::any_of(kOwnCommands, is_it)) co_return std::nullopt;
+  if (IsAboutOwnNode(command.name)) co_return std::nullopt;
   const bool reads = command.effect == Effect::kReads;
   const auto reached = co_await cluster->Reach({.protocol = cluster::member::kCommandProtocol, .address = {}},
                                                reads ? kReadWaitsMax : kChangeWaitsMax);
@@ -140,6 +139,10 @@ Task<std::optional<std::string>> PassToHome(cluster::member::Cluster* cluster, P
 }
 
 }  // namespace
+
+bool IsAboutOwnNode(std::string_view command) {
+  return std::ranges::any_of(kOwnCommands, [command](std::string_view name) { return command.starts_with(name); });
+}
 
 void PassCommandsOn(CommandTable* table, cluster::member::Cluster* cluster) {
   table->SetPassOn([cluster] { return cluster->PassesOn(); },

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include <boost/json/object.hpp>
 
@@ -10,6 +11,9 @@
 #include "cluster/member/cluster.h"
 
 namespace admin {
+
+// Whether a command concerns only the node at which it is given, and not the site.
+bool IsAboutOwnNode(std::string_view command);
 
 // Sets up both sides. Each of the two calls the other from then on. Thread: the node's shard.
 void PassCommandsOn(CommandTable* table, cluster::member::Cluster* cluster);

@@ -20,7 +20,7 @@ async::Task<admin::Serving> FindServing(Node::Parts* parts) {
     serving.accounts = std::min<std::uint64_t>(accounts->size(), kAccountsCountedMax);
     serving.has_more_accounts = accounts->size() > kAccountsCountedMax;
   }
-  serving.awaits_join = co_await parts->join_gate->IsClosed();
+  serving.awaits_join = co_await parts->join_gate->AwaitsJoin();
   serving.certificate = parts->config.tls_certificate;
   if (serving.certificate.empty() && parts->acme->is_on() &&
       parts->acme->state().CertificateOf(acme::kMainCertificate).facts.IsValidFor(parts->config.HostName())) {

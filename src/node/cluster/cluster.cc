@@ -16,6 +16,7 @@
 #include "admin/cluster/cluster_json.h"
 #include "admin/cluster/cluster_warnings.h"
 #include "async/hop.h"
+#include "mail/spam_trap.h"
 #include "net/loopback_pair.h"
 #include "node/cluster/fronts.h"
 #include "node/cluster/hosting.h"
@@ -59,6 +60,17 @@ async::Task<base::Result<>> CheckThatItIsEmpty(const Node::Parts* parts) {
                         "this node has " + what +
                             ", and only an empty one can join; bring them into the cluster with `posthorn export` and "
                             "`posthorn import`, then start this node with an empty data_folder");
+}
+
+// The account of the spam traps does not count, because any client can have it created.
+async::Task<base::Result<bool>> UnmarkIfHasAccount(Node::Parts* parts) {
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 2));
+  const auto is_trap = [](const store::Account& account) { return account.address == mail::kSpamTrapAccount; };
+  if (std::ranges::all_of(accounts, is_trap)) co_return false;
+  // After a failure the next start tries again.
+  base::Ignore(
+      co_await parts->file_worker.Run([path = NewVolumeMarkPath(parts->config)] { return ::unlink(path.c_str()); }));
+  co_return true;
 }
 
 // As if the client had come to this node.
@@ -171,8 +183,14 @@ void MakeJoinGate(Node::Parts* parts) {
     const bool is_member = parts->cluster != nullptr && parts->cluster->member() != nullptr;
     return was_alone && !parts->config.cluster_listen.empty() && !is_member;
   };
+  const std::string mark = NewVolumeMarkPath(parts->config);
+  std::error_code error;
+  const bool is_new = DependsOnStoredAccounts(parts->config) && parts->replicas == nullptr && fs::exists(mark, error);
   parts->join_gate = std::make_unique<JoinGate>(JoinGate::World{
-      .executor = parts->executor(), .may_join = may_join, .has_account = [parts] { return HasAnyAccount(parts); }});
+      .executor = parts->executor(),
+      .may_join = may_join,
+      .has_account = [parts, is_new] { return is_new ? UnmarkIfHasAccount(parts) : HasAnyAccount(parts); },
+      .new_volume_mark = is_new ? mark : ""});
 }
 
 void MakeCluster(Node::Parts* parts) {

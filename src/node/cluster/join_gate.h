@@ -1,10 +1,10 @@
-// JoinGate: keeps an empty node that is meant for a cluster from acting as a server of its own.
+// JoinGate: keeps an empty node from rejecting the mail and logins of a site whose data it lacks.
 // docs/design/cluster.md, "Replacing a node"
 #pragma once
 
 #include <atomic>
 #include <functional>
-#include <string_view>
+#include <string>
 
 #include "async/asio.h"
 #include "async/task_group.h"
@@ -12,13 +12,13 @@
 
 namespace node {
 
-inline constexpr std::string_view kAwaitsJoin =
-    "this node has no account and is in no cluster, so it defers all mail and logins: run `posthorn cluster join`, or "
-    "`posthorn cluster init` on the first node of a new cluster";
-
 // The gate is closed while the node has `cluster.listen`, is in no cluster and has no account. Such a node may have
 // lost its disk while the DNS still names it. It would bounce all mail, and mail that it accepted would keep it from
 // joining.
+//
+// It is also closed on a standalone node from the creation of its volume until its first account, because a disk that
+// is not mounted looks like a new site. That node accepts commands, and defers only the recipients that it would
+// reject.
 //
 // Thread: the node's shard, unless a call says otherwise. Stop() before destruction.
 class JoinGate {
@@ -28,6 +28,8 @@ class JoinGate {
     // It has `cluster.listen` and is in no cluster. Once false, it stays so.
     std::function<bool()> may_join;
     std::function<async::Task<base::Result<bool>>()> has_account;
+    // Of a standalone node with a new volume: the file that says so. Otherwise empty.
+    std::string new_volume_mark;
   };
 
   explicit JoinGate(World world);
@@ -40,9 +42,17 @@ class JoinGate {
   // From any thread. Sees an account as soon as it has been created.
   async::Task<bool> IsClosed();
   // For a health check, which cannot wait for the index.
-  bool WasClosed() const { return MayBeClosed() && world_.may_join(); }
+  bool WasClosed() const { return MayBeClosed() && Applies(); }
+  // IsClosed(), on a node that is meant for a cluster.
+  async::Task<bool> AwaitsJoin();
+
+  // From any thread. The reason for which the gate is or was closed.
+  bool is_for_new_volume() const { return !world_.new_volume_mark.empty(); }
+  std::string Why() const;
 
  private:
+  // Once false, it stays so.
+  bool Applies() const { return is_for_new_volume() ? MayBeClosed() : world_.may_join(); }
   async::Task<void> Watch();
   async::Task<bool> Refresh();
 

@@ -52,6 +52,7 @@ struct NodeConfig {
   std::uint64_t log_steps_over_ms = 0;
 
   std::string volume_path;  // Empty: volume.mffs in data_folder.
+  bool volume_must_exist = false;
   std::uint64_t volume_size = 16ull << 30;
   std::uint64_t volume_segment_size = 0;  // By the size of the volume.
   std::string volume_io = "auto";

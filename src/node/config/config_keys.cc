@@ -59,6 +59,8 @@ std::vector<ConfigKey> StorageKeys() {
       {"volume.path", &C::volume_path,
        "File or raw block device that holds the mail. The file is created at the first start. Empty: `volume.mffs` in "
        "`data_folder`."},
+      {"volume.must_exist", &C::volume_must_exist,
+       "Refuses to start if the volume is missing, instead of creating an empty one. Set it after the first start if the data is on a disk or container volume that may fail to mount."},
       Size({"volume.size", &C::volume_size, "Size of a new volume file. A block device is always used whole."}),
       Size({"volume.segment_size", &C::volume_segment_size,
             "Segment size of a new volume, a multiple of 1MiB. 0: derived from the volume size (16MiB for 16GiB)."}),

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "accounts/aliases.h"
+#include "admin/control/forwarded_commands.h"
 #include "admin/control/json_values.h"
 #include "admin/node_metrics.h"
 #include "admin/pages/http_pages.h"
@@ -119,8 +120,8 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
   services.answers = parts->open_answers.get();
   services.notice_recipients = NoticeRecipientsOf(parts);
   services.is_lost_domain = [parts](const std::string& domain) { return parts->lost_domains->Contains(domain); };
-  services.may_await_join = [parts] { return parts->join_gate->MayBeClosed(); };
-  services.awaits_join = [parts] { return parts->join_gate->IsClosed(); };
+  services.is_node_empty = [parts] { return parts->join_gate->MayBeClosed(); };
+  services.awaits_join = [parts] { return parts->join_gate->AwaitsJoin(); };
   services.authenticator = parts->authenticator.get();
   services.submission_limit = &parts->submission_limit;
   services.log_limit = &parts->log_limit;
@@ -260,8 +261,12 @@ async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* p
 
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
-  if (co_await parts->join_gate->IsClosed()) warnings.push_back({"cluster.listen", std::string(kAwaitsJoin)});
   if (auto jump = parts->clock_watch->Warning()) warnings.push_back({"clock", *std::move(jump)});
+  if (co_await parts->join_gate->IsClosed()) {
+    const bool is_new = parts->join_gate->is_for_new_volume();
+    warnings.push_back(
+        {.key = is_new ? "data_folder" : "cluster.listen", .text = parts->join_gate->Why(), .is_critical = is_new});
+  }
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
   for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
   for (std::string& text : parts->acme->Warnings()) warnings.push_back({"acme", std::move(text)});
@@ -309,6 +314,14 @@ bool NeedsKey(const Node::Parts* parts, const std::string& domain) {
   return parts->smtp_services.addresses->IsOwnDomain(domain) || HasUseForKey(parts->config, domain);
 }
 
+// The cluster would never get the change, and a node whose log is not empty cannot join.
+async::Task<base::Result<>> RefuseChangeBeforeJoin(Node::Parts* parts, std::string command) {
+  if (admin::IsAboutOwnNode(command)) co_return base::Result<>();
+  if (co_await parts->join_gate->AwaitsJoin())
+    co_return base::Error(base::Errc::kBusy, "nothing was changed: " + parts->join_gate->Why());
+  co_return base::Result<>();
+}
+
 base::Result<> OpenControl(Node::Parts* parts) {
   std::function<async::Task<base::Result<json::object>>()> reload;
   if (parts->world.reload) reload = [parts] { return Reload(parts); };
@@ -350,6 +363,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .is_configured_domain = std::bind_front(NeedsKey, parts),
                        .served_domains = &parts->accounts->domains().served(),
                        .check_removal = std::bind_front(&AccountService::PrepareRemoval, parts->accounts.get())});
+  parts->commands->table()->SetChangeGuard(std::bind_front(RefuseChangeBeforeJoin, parts));
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
   AddBackupCommands(parts);

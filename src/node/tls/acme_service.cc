@@ -130,7 +130,7 @@ void AcmeService::Start() {
 // A node that waits to join a cluster must stay empty.
 async::Task<bool> AcmeService::IsInCharge() const {
   if (parts_->replicas != nullptr) co_return parts_->replicas->serves();
-  const bool awaits_join = co_await parts_->join_gate->IsClosed();
+  const bool awaits_join = co_await parts_->join_gate->AwaitsJoin();
   co_return !awaits_join && parts_->replicas == nullptr;
 }
 

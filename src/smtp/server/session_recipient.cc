@@ -25,6 +25,7 @@ static_assert(routing::Limits().address_bytes_max + kOriginalBytesMax +
                   Transaction::BytesInEntry({}, {}) * routing::Limits().recipients_max <=
               Transaction::kRecipientBytesMax);
 constexpr std::string_view kUnknownRecipient = "5.1.1";  // RFC 3463 §3.2. So begins each reply that says that.
+constexpr std::string_view kNotReady = "4.3.2 This server is not ready yet, try again later";
 constexpr std::string_view kTooManyRecipients =
     "4.5.3 Too many recipients; send the mail to the others in another transaction";
 
@@ -92,8 +93,8 @@ void AddAliases(const RcptTo& rcpt, const routing::Expansion& expansion, Transac
   if (!rcpt.original.empty()) add(mail::FromXtext(rcpt.original.substr(rcpt.original.find(';') + 1)));
 }
 
-bool MayAwaitJoin(const Services& services) {
-  return services.may_await_join && services.may_await_join();
+bool IsNodeEmpty(const Services& services) {
+  return services.is_node_empty && services.is_node_empty();
 }
 
 }  // namespace
@@ -123,8 +124,7 @@ Session::Next Session::Handle(RcptTo&& rcpt) {
 // The usual case, in which the site table is known to be current and all accounts are cached. Otherwise nothing.
 std::optional<Session::Resolution> Session::ResolveAtOnce(const RcptTo& rcpt) const {
   const std::optional<std::uint64_t> revision = services_->mail->CurrentSiteRevision();
-  if (!revision || IsForRelease(rcpt) || LooksForwarded(rcpt.recipient) || MayAwaitJoin(*services_))
-    return std::nullopt;
+  if (!revision || IsForRelease(rcpt) || LooksForwarded(rcpt.recipient) || IsNodeEmpty(*services_)) return std::nullopt;
   routing::Expansion expansion = services_->addresses->Resolve(rcpt.recipient);
   if (expansion.outcome == routing::Outcome::kPending) return std::nullopt;
   std::optional<Refusal> refusal = CheckRecipient(rcpt, expansion);
@@ -139,9 +139,9 @@ std::optional<Session::Resolution> Session::ResolveAtOnce(const RcptTo& rcpt) co
 
 async::Task<void> Session::AskOfAddress() {
   RcptTo rcpt = *std::exchange(pending_recipient_, std::nullopt);
-  if (MayAwaitJoin(*services_)) {
+  if (IsNodeEmpty(*services_)) {
     const bool awaits_join = co_await services_->awaits_join();
-    if (awaits_join) co_return RefuseRecipient(rcpt, 451, "4.3.2 This server is not ready yet, try again later");
+    if (awaits_join) co_return RefuseRecipient(rcpt, 451, kNotReady);
   }
   // A release address is recognised by its domain.
   if (!co_await services_->mail->AwaitSiteRevision()) co_return RefuseRecipient(rcpt, 451, kNotLookedUp);
@@ -222,6 +222,9 @@ std::optional<Refusal> Session::CheckPoster(const routing::Expansion& expansion)
 }
 
 void Session::RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text) {
+  // An empty node may have lost its accounts, aliases and domains. Relay domains are in its configuration.
+  if (code == 550 && IsNodeEmpty(*services_) && !services_->addresses->IsRelayDomain(rcpt.recipient.domain))
+    return RefuseRecipient(rcpt, 451, kNotReady);
   CountRefusal(code);
   // A trusted client that has not logged in answers for what it sends.
   const bool is_filtered = !account_.empty() || !is_trusted();

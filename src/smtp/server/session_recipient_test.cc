@@ -30,7 +30,7 @@ async::Task<bool> ValueOfFlag(const bool* flag) {
 TEST(Session, EveryRecipientIsDeferredWhileTheNodeAwaitsItsJoin) {
   bool awaits_join = true;
   TestBed bed;
-  bed.services().may_await_join = [] { return true; };
+  bed.services().is_node_empty = [&awaits_join] { return awaits_join; };
   bed.services().awaits_join = [&awaits_join] { return ValueOfFlag(&awaits_join); };
   TestClient& client = bed.Connect();
   client.Ask("EHLO client.remote.test");

@@ -96,9 +96,9 @@ struct Services : IntakeServices {
   // Whether a mail to this release address would let something through (deliver::held::Releases::Check); kBusy: that is
   // not known now. Null: no address is one.
   std::function<async::Task<base::Result<>>(mail::Address address)> check_release{};
-  // Whether the node is empty and has yet to join its cluster, so that it knows no recipient. The first is the quick
-  // test, and may say yes wrongly. Null: it never is.
-  std::function<bool()> may_await_join{};
+  // Whether the node was empty at the last look, so that it must reject no recipient. Null: it never is.
+  std::function<bool()> is_node_empty{};
+  // Looks again. True: it is empty and has yet to join its cluster, so it must accept no recipient either.
   std::function<async::Task<bool>()> awaits_join{};
   // These hear of each mail, on the session's thread. `account` has logged in, or is empty. Null: nobody does.
   std::function<void(std::string_view account, const std::vector<Accepted>& recipients)> on_accepted{};
