@@ -128,6 +128,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<smtp::OpenAnswers> open_answers;
   std::unique_ptr<Retention> retention;
   std::unique_ptr<JoinGate> join_gate;
+  const base::Gauge* last_backup_time = nullptr;  // In Unix seconds; 0: never. Null until the commands are made.
   std::unique_ptr<AccountService> accounts;
   std::unique_ptr<auth::Authenticator> authenticator;
   std::unique_ptr<ConsoleService> console;

@@ -117,6 +117,8 @@ ClusterCommands::Answer ClusterCommands::Status(Arguments) {
   if (counts.map_applied < known) counts.settled = 0;
   const bool needs_force = co_await member->NeedsForce();
   json::object status = StatusJson(*member, counts);
+  json::array& notes = status["notes"].emplace_array();
+  if (const auto note = backup_note_()) notes.push_back(JsonText(*note));
   status["needs_force"] = needs_force;
   for (json::value& row : status.at("nodes").as_array()) {
     const raft::NodeId node(row.at("node").to_number<std::uint32_t>());

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,9 +30,14 @@ struct ClusterConfig {
 // Thread: the node's shard.
 class ClusterCommands {
  public:
+  using BackupNote = std::function<std::optional<std::string>()>;
+
   // Borrowed.
-  ClusterCommands(cluster::member::Cluster* cluster, ClusterConfig config, ClusterHealth health)
-      : cluster_(cluster), config_(std::move(config)), health_(std::move(health)) {}
+  ClusterCommands(cluster::member::Cluster* cluster, ClusterConfig config, ClusterHealth health, BackupNote backup_note)
+      : cluster_(cluster),
+        config_(std::move(config)),
+        health_(std::move(health)),
+        backup_note_(std::move(backup_note)) {}
 
   void AddTo(CommandTable* table);
 
@@ -55,6 +61,7 @@ class ClusterCommands {
   cluster::member::Cluster* cluster_;
   ClusterConfig config_;
   ClusterHealth health_;
+  BackupNote backup_note_;
 };
 
 }  // namespace admin

@@ -292,6 +292,7 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
     notes.push_back({"volume.path", std::move(risk->text)});
   }
   if (auto note = parts->masked_clients.Note()) notes.push_back({"smtp.listen", *std::move(note)});
+  if (auto note = NoteOnLastBackup(*parts)) notes.push_back({"backup", *std::move(note)});
   co_return notes;
 }
 
@@ -375,7 +376,8 @@ base::Result<> OpenControl(Node::Parts* parts) {
   parts->cluster_commands = std::make_unique<admin::ClusterCommands>(
       parts->cluster.get(), ClusterConfigOf(parts),
       admin::ClusterHealth{.of_node = [parts] { return parts->health->OfNode(); },
-                           .of_site = [parts] { return parts->health->OfSite(); }});
+                           .of_site = [parts] { return parts->health->OfSite(); }},
+      [parts] { return NoteOnLastBackup(*parts); });
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());
   parts->console->AddCommands();

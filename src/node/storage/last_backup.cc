@@ -4,6 +4,7 @@
 #include <string>
 
 #include <boost/json/object.hpp>
+#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include "base/replace_file.h"
@@ -11,6 +12,9 @@
 
 namespace node {
 namespace {
+
+// A nightly backup that may be two hours late, as in the alert PosthornBackupIsOld.
+constexpr std::chrono::hours kRecentBackupAgeMax{26};
 
 std::string LastBackupPath(const NodeConfig& config) {
   return config.data_folder + "/last-backup";
@@ -31,6 +35,7 @@ void AddLastBackup(Node::Parts* parts) {
   base::Gauge* const ended_at =
       &parts->metrics.AddGauge("posthorn_backup_last_success_time_seconds",
                                "Unix time at which the last complete backup of this node ended; 0 if none has.");
+  parts->last_backup_time = ended_at;
   struct stat file{};
   if (::stat(LastBackupPath(parts->config).c_str(), &file) == 0) ended_at->Set(file.st_mtime);
   parts->commands->table()->Add(
@@ -38,6 +43,18 @@ void AddLastBackup(Node::Parts* parts) {
       {.effect = admin::Effect::kChanges, .arguments = {}, .handler = [parts, ended_at](const admin::Arguments&) {
          return NoteBackupDone(parts, ended_at);
        }});
+}
+
+std::optional<std::string> NoteOnLastBackup(const Node::Parts& parts) {
+  const std::chrono::seconds ended_at(parts.last_backup_time->value());
+  const auto age =
+      std::chrono::duration_cast<std::chrono::hours>(parts.world.clock->WallNow() - base::WallTime(ended_at));
+  const std::string advice =
+      fmt::format("run `posthorn backup FOLDER{}` every night", parts.cluster->member() != nullptr ? " --cluster" : "");
+  if (ended_at.count() == 0) return "no backup of this node is recorded: " + advice;
+  if (age.count() < 0) return "the last backup of this node is dated in the future, so its age is unknown: " + advice;
+  if (age < kRecentBackupAgeMax) return std::nullopt;
+  return fmt::format("the last complete backup of this node is {} hours old: {}", age.count(), advice);
 }
 
 }  // namespace node

@@ -88,6 +88,7 @@ void PrintCluster(const Invocation& invocation, const json::object& status) {
   invocation.Print(CoordinatorText(status) + (is_served ? "; clients may connect to any node\n" : "\n"));
   for (const std::string& warning : TextsOf(status, "warnings"))
     invocation.Print("warning: " + Printable(warning) + "\n");
+  for (const std::string& note : TextsOf(status, "notes")) invocation.Print("note: " + Printable(note) + "\n");
 }
 
 // With all its files. `is_alone`: only this key was asked for.
