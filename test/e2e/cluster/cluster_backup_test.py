@@ -11,7 +11,7 @@ import sys
 import tarfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import ROOT, free_port, message, wait_until
 from storage import golden_cluster_backup as golden
 
@@ -63,6 +63,41 @@ class ClusterBackupTest(ClusterCase):
             node.run("restore", folder, "--account", user)
             found = [part[1].decode() for part in self.contents(node, user)]
             self.assertEqual([mail.endswith(sent) for mail, sent in zip(found, golden.mails_of(user).values())], [True, True])
+
+    def test_runs_stay_good_after_a_restore_and_after_the_cluster_was_founded_anew(self):
+        folder = os.path.join(self.folder, "backup")
+
+        def found():
+            founder = self.make_node(1, "128MiB")
+            founder.ask("init")
+            return settle([founder])
+
+        def back_up(subject, *options):
+            self.send(node, ALICE, subject)
+            return json.loads(node.run("backup", folder, "--cluster", "--json", *options).stdout)["name"]
+
+        def restored(name):
+            node.kill()
+            os.remove(os.path.join(node.folder, "volume.mffs"))
+            os.remove(os.path.join(node.folder, "cluster-memory"))
+            node.run("restore", folder, "--cluster", "--run", name)
+            node.start()
+            return set(self.inbox(settle([node])))
+
+        node = found()
+        self.assertRegex(node.run("cluster", "status").stdout, "note: no backup .* --cluster")
+        first = back_up("common")
+        self.assertEqual(node.ask("status")["notes"], [])
+        names = {}
+        for subject in ("one", "two"):
+            self.assertEqual(restored(first), {"common"})
+            names[subject] = back_up(subject)
+        self.assertEqual(restored(names["one"]), {"common", "one"})
+        node.kill()
+        node = found()
+        newest = back_up("elsewhere", "--keep", "1")
+        self.assertEqual(node.run("restore", folder, "--list").stdout.split(), [names["two"], newest])
+        self.assertEqual(restored(names["two"]), {"common", "two"})
 
     def test_a_cluster_is_backed_up_with_each_mail_once_and_comes_back(self):
         nodes = self.make_nodes(4, mail='relay_domains = ["far.test"]',

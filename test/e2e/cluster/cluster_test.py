@@ -598,7 +598,9 @@ class ClusterTest(ClusterCase):
         self.refuses(first, "in a cluster already", "init")
         token = first.ask("token")["token"]
         self.refuses(second, "token is incomplete", "join", first.cluster_address, "--token", token[:-1])
-        second.run("user", "add", "carol@example.test", "--password-stdin", stdin="a-long-password\n")
+        second.stop()
+        self.edit(second, "[cluster]", '[[account]]\naddress = "carol@example.test"\npassword = "posthorn"\n[cluster]')
+        second.start()
         self.refuses(second, "posthorn import", "join", first.cluster_address, "--token", token)
         second.run("user", "remove", "carol@example.test", "--yes")
         self.refuses(second, "had accounts or mail before", "join", first.cluster_address, "--token", token)

@@ -3,12 +3,14 @@
 import imaplib
 import json
 import os
+import pathlib
 import poplib
 import re
 import shutil
 import smtplib
 import subprocess
 import sys
+import tarfile
 import tempfile
 import threading
 import time
@@ -16,8 +18,9 @@ import unittest
 import unittest.mock
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.posthorn_node import POSTHORN, ROOT, Node, free_port, message, wait_until
+from fixtures.posthorn_node import POSTHORN, ROOT, Node, free_port, message, wait_until, with_clock
 from fixtures.run_tests import run_tests
+from storage.golden_forked_backup import ABANDONED, COMMON, CURRENT, send
 
 ALICE = "alice@example.test"
 
@@ -41,9 +44,11 @@ class Load(threading.Thread):
         self.join()
 
 
-class BackupTest(unittest.TestCase):
+class BackupCase(unittest.TestCase):
+    sizes = ()
+
     def setUp(self):
-        self.node = Node(queue="retry_min = 1\nretry_max = 1")
+        self.node = Node(*self.sizes, queue="retry_min = 1\nretry_max = 1")
         self.addCleanup(self.node.__exit__)
         self.folder = tempfile.mkdtemp(dir=os.path.join(ROOT, "build/e2e"))
         self.addCleanup(shutil.rmtree, self.folder)
@@ -77,6 +82,8 @@ class BackupTest(unittest.TestCase):
             if path != self.node.config and not name.endswith(".log"):
                 shutil.rmtree(path) if os.path.isdir(path) else os.remove(path)
 
+
+class BackupTest(BackupCase):
     def test_what_was_acknowledged_before_a_backup_is_there_once_after_a_restore(self):
         self.node.change_config("[deliver]", f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]')
         self.node.change_config("[mail]", '[mail]\nrelay_domains = ["far.test"]')
@@ -330,6 +337,128 @@ class BackupTest(unittest.TestCase):
         self.assertIn("holds something that is not a backup", self.posthorn("backup", self.node.folder, code=1))
         os.mkdir(os.path.join(self.folder, "empty"))
         self.assertIn("holds no backup", self.posthorn("restore", os.path.join(self.folder, "empty"), "--list", code=1))
+
+
+class VolumeHistoryTest(BackupCase):
+    """A backup that exits with 0 restores, whatever has happened to the volume or the folder."""
+
+    sizes = ("64MiB", "1MiB")
+
+    def setUp(self):
+        super().setUp()
+        self.volume = pathlib.Path(self.node.folder, "volume.mffs")
+        self.node.start()
+
+    def back_up(self, new_mail=(), *options, code=0):
+        send(self.node, new_mail)
+        return self.posthorn("backup", self.backups, *options, code=code)
+
+    def restored(self, *options):
+        self.lose_the_machine()
+        self.posthorn("restore", self.backups, *options)
+        self.node.start()
+        return set(self.mails())
+
+    def runs(self):
+        return self.posthorn("restore", self.backups, "--list")["runs"]
+
+    def damage(self, subject, paths):
+        """In the middle of that mail."""
+        path, at = next((path, at) for path in paths if (at := path.read_bytes().find(f"{subject}....".encode())) >= 0)
+        with open(path, "r+b") as file:
+            file.seek(at + 20_000)
+            file.write(b"rot")
+            file.flush()
+            os.fsync(file)
+
+    def test_runs_from_before_and_after_the_restore_of_an_older_run_are_good(self):
+        first, second = self.back_up(COMMON), self.back_up(ABANDONED)
+        self.assertEqual(self.restored("--run", first["name"]), COMMON)
+        self.back_up(CURRENT)
+        again = self.back_up()
+        self.assertEqual(self.restored(), COMMON | CURRENT)
+        self.assertLess(again["bytes_copied"], again["bytes"] / 10)
+        self.assertEqual(self.restored("--run", second["name"]), COMMON | ABANDONED)
+        self.back_up((), "--keep", "1")
+        self.assertEqual(self.restored(), COMMON | ABANDONED)
+
+    def test_a_rolled_back_snapshot_is_noticed_even_if_it_gets_mail_of_the_same_size(self):
+        self.node.stop()
+        snapshot = shutil.copytree(self.node.folder, os.path.join(self.folder, "snapshot"))
+        names = {}
+        for subject in ("one", "two"):
+            self.node.stop()
+            shutil.rmtree(self.node.folder)
+            shutil.copytree(snapshot, self.node.folder)
+            self.node.start()
+            names[subject] = self.back_up([subject])["name"]
+        for subject, name in names.items():
+            self.assertEqual(self.restored("--run", name), {subject})
+
+    def test_a_run_that_an_older_release_corrupted_is_refused_and_the_next_one_is_good(self):
+        with tarfile.open(os.path.join(ROOT, "test/golden/backup-3.tar.xz")) as archive:
+            archive.extractall(self.folder)
+        _, good, corrupt, repaired = self.runs()
+        self.assertEqual(self.node.run("restore", self.backups, "--run", corrupt, "--account", ALICE, check=False).returncode, 1)
+        self.assertEqual(self.restored(), COMMON | CURRENT)
+        os.remove(f"{self.backups}/{repaired}.backup.json")
+        self.node.stop()
+        self.assertIn(f"{corrupt} is damaged", self.posthorn("restore", self.backups, code=1))
+        self.node.start()
+        self.assertGreater(self.back_up()["segments_recopied"], 0)
+        self.assertEqual(self.restored(), COMMON | CURRENT)
+        self.assertEqual(self.restored("--run", good), COMMON | ABANDONED)
+
+    def test_damage_in_the_folder_is_copied_again(self):
+        damaged = self.back_up(["one"])["name"]
+        self.damage("one", pathlib.Path(self.backups).rglob("*.segment"))
+        self.assertEqual(self.back_up()["segments_recopied"], 1)
+        self.assertEqual(self.restored(), {"one"})
+        self.lose_the_machine()
+        self.assertIn("--allow-damage", self.posthorn("restore", self.backups, "--run", damaged, code=1))
+        self.assertFalse(self.volume.exists())
+        self.posthorn("restore", self.backups, "--run", damaged, "--allow-damage", code=1)
+        self.assertTrue(self.volume.exists())
+
+    def test_damage_on_the_volume_replaces_no_good_copy(self):
+        self.back_up(["one"])
+        self.damage("one", [self.volume])
+        good = self.back_up((), "--keep", "1")["name"]
+        send(self.node, ["two"])
+        self.damage("two", [self.volume])
+        self.back_up((), "--keep", "1", code=1)
+        self.assertEqual(self.restored("--run", good), {"one"})
+
+    def test_the_last_run_of_another_volume_is_never_pruned(self):
+        self.back_up(["one"])
+        last = self.back_up(["two"])["name"]
+        self.lose_the_machine()
+        self.node.start()
+        names = [self.back_up((), "--keep", "1")["name"] for _ in range(2)]
+        self.assertEqual(self.runs(), [last, names[-1]])
+        self.assertEqual(self.restored("--run", last), {"one", "two"})
+
+    def test_the_newest_run_is_the_one_made_last_whatever_the_clock_says(self):
+        names = []
+        for offset in ("+0d", "+400d", "-400d", "+1d"):
+            send(self.node, [offset])
+            with unittest.mock.patch.object(self.node, "program", with_clock(offset)):
+                names.append(json.loads(self.node.run("backup", self.backups, "--keep", "2", "--json").stdout)["name"])
+        self.assertEqual(self.runs(), names[2:])
+        self.assertIn("+1d", self.restored())
+
+    def test_status_notes_that_there_is_no_recent_backup(self):
+        def note():
+            return "".join(row["note"] for row in self.posthorn("status")["notes"] if row["key"] == "backup")
+        self.assertIn("no backup", note())
+        health = self.posthorn("status")["health"]
+        self.back_up()
+        self.assertEqual((note(), self.posthorn("status")["health"]), ("", health))
+        for hours, expected in ((25, "^$"), (27, "27 hours old"), (-48, "in the future")):
+            self.node.stop()
+            os.utime(os.path.join(self.node.folder, "last-backup"), (0, time.time() - hours * 3600))
+            self.node.start()
+            self.assertRegex(note(), expected)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,87 @@
+"""A standalone node that starts without its data rejects nobody, and says why."""
+
+import imaplib
+import json
+import os
+import pathlib
+import re
+import smtplib
+import sys
+import unittest
+import urllib.error
+import urllib.request
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.posthorn_node import Node, await_log
+from fixtures.run_tests import run_tests
+
+ALICE, UNKNOWN, FAR = "alice@example.test", "nobody@example.test", "carol@far.test"
+
+
+class MissingDataTest(unittest.TestCase):
+    def make_node(self, **sections):
+        self.node = Node("64MiB", "1MiB", **sections)
+        self.addCleanup(self.node.__exit__)
+        config = pathlib.Path(self.node.config)
+        config.write_text(re.sub(r"\[\[account]]\n.*\n.*\n", "", config.read_text()))
+        return self.node
+
+    def answers(self, *recipients):
+        with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"], "client.test") as client:
+            client.ehlo()
+            client.mail("you@example.org")
+            return [client.rcpt(recipient)[0] for recipient in recipients]
+
+    def readiness(self):
+        try:
+            page = urllib.request.urlopen(f"http://127.0.0.1:{self.node.ports['http']}/readyz")
+        except urllib.error.HTTPError as error:
+            page = error
+        with page:
+            return f"{page.status} {page.read().decode()}"
+
+    def test_it_defers_until_its_first_account_also_after_a_restart(self):
+        node = self.make_node(top='filter.spam_traps = ["trap@example.test"]')
+        for starts in (1, 2):
+            node.stop()
+            node.start()
+            self.assertEqual(self.answers("trap@example.test", ALICE, FAR), [250, 451, 451])
+            await_log(node, "volume_empty.*found no data", starts)
+        with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
+            self.assertRaisesRegex(client.error, "UNAVAILABLE", client.login, ALICE, "posthorn")
+        self.assertRegex(self.readiness(), "^503 .*found no data")
+        status = json.loads(node.run("status", "--json").stdout)
+        self.assertEqual(status["health"], "critical")
+        self.assertIn("mount its disk", status["summary"])
+
+        node.run("user", "add", ALICE, "--password-stdin", stdin="a-long-password\n")
+        self.assertEqual(self.answers(ALICE, UNKNOWN, FAR), [250, 550, 550])
+        self.assertEqual(self.readiness(), "200 ready\n")
+        node.run("user", "remove", ALICE, "--yes")
+        node.stop()
+        node.start()
+        self.assertEqual(self.answers(ALICE), [550])
+
+    def test_a_gateway_relays_without_accounts(self):
+        node = self.make_node(mail='relay_domains = ["far.test"]')
+        node.start()
+        self.assertEqual((self.answers(FAR, UNKNOWN), self.readiness()), ([250, 451], "200 ready\n"))
+        node.stop()
+        node.change_config('domains = ["example.test"]\npostmaster = "alice@example.test"', "domains = []")
+        node.start()
+        self.assertEqual(self.answers(FAR, "you@elsewhere.test"), [250, 550])
+
+    def test_a_volume_that_must_exist_is_not_created(self):
+        node = self.make_node(top=f'first_account = {{address = "{ALICE}", password = "a-long-password"}}', volume="must_exist = true")
+        refused = node.run("serve", check=False)
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn("volume.must_exist", refused.stderr)
+        for old, new in (("true", "false"), ("false", "true")):
+            node.change_config(f"must_exist = {old}", f"must_exist = {new}")
+            node.start()
+            self.assertEqual(self.answers(ALICE, UNKNOWN), [250, 550])
+            node.stop()
+
+
+if __name__ == "__main__":
+    run_tests()
