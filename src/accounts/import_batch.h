@@ -14,7 +14,11 @@
 
 namespace accounts {
 
-// Creates the mailbox, with its parents, unless it exists. `subscribes` applies to a new one.
+// The mailbox that takes imported mail for the folder `name`: mail::PersonalFolderName(), unless an older version has
+// made one with the reserved name, which knows what was imported before.
+async::Task<base::Result<std::string>> NameForImport(gateway::Client* mail, store::AccountId account, std::string name);
+
+// Creates that mailbox, with its parents, unless it exists. `subscribes` applies to a new one.
 async::Task<base::Result<store::Mailbox>> EnsureMailbox(gateway::Client* mail, store::AccountId account,
                                                         std::string name, bool subscribes);
 

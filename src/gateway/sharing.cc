@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "gateway/account_records.h"
+#include "mail/shared_names.h"
 
 namespace gateway {
 namespace {
@@ -51,7 +52,7 @@ async::Task<base::Result<store::AccountId>> FindSharingAccount(Client* client, s
 }
 
 std::string PrefixOfShared(const std::string& owner, const store::AccessList& list) {
-  return std::string(list.is_team ? kTeamsPrefix : kOtherUsersPrefix) + owner + '/';
+  return std::string(list.is_team ? mail::kTeamsPrefix : mail::kOtherUsersPrefix) + owner + '/';
 }
 
 async::Task<base::Result<>> AdjustSubscriptions(Client* client, store::Account owner, std::string user,

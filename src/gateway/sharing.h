@@ -15,10 +15,6 @@
 
 namespace gateway {
 
-// The IMAP namespaces (RFC 2342). The owner's address comes next, and then the mailbox's own name.
-inline constexpr std::string_view kOtherUsersPrefix = "Other Users/";
-inline constexpr std::string_view kTeamsPrefix = "Shared/";
-
 // In the place of a recipient's ORCPT: the recipient is the team that sends the mail, and its copy goes into the team's
 // Sent folder. No client can give this value, because it has a space.
 inline constexpr std::string_view kSentCopy = "Sent folder";

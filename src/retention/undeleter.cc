@@ -9,6 +9,7 @@
 #include "async/deadline.h"
 #include "gateway/mail_access.h"
 #include "gateway/sharing.h"
+#include "mail/shared_names.h"
 #include "store/deleted/deleted_mail.h"
 
 namespace retention {
@@ -59,11 +60,14 @@ const store::Mailbox* Undeleter::FindFolder(const FolderRef& folder) const {
   auto found = std::ranges::find(folders_, folder.id, &store::Mailbox::id);
   if (folder.id == store::MailboxId() || found == folders_.end())
     found = std::ranges::find(folders_, folder.name, &store::Mailbox::name);
+  if (found == folders_.end())
+    found = std::ranges::find(folders_, mail::PersonalFolderName(folder.name), &store::Mailbox::name);
   return found == folders_.end() ? nullptr : &*found;
 }
 
 Task<Result<store::Mailbox>> Undeleter::OpenFolder(FolderRef folder) {
   if (const store::Mailbox* const known = FindFolder(folder)) co_return *known;
+  folder.name = mail::PersonalFolderName(folder.name);
   store::Mailbox made{.name = folder.name, .keywords = {}};
   if (!options_.is_dry_run) {
     // Not through AccountAccess, which would share the folder with those who may read its parent.

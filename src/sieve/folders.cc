@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mail/ascii.h"
+#include "mail/shared_names.h"
 
 namespace sieve {
 namespace {
@@ -17,7 +18,8 @@ const Folder* FolderCalled(const Folders& folders, std::string name) {
   constexpr std::string_view kInbox = "INBOX";
   if (mail::EqualsIgnoreCase(name.substr(0, name.find('/')), kInbox)) name.replace(0, kInbox.size(), kInbox);
   if (name.ends_with('/')) name.pop_back();
-  return FirstFolder(folders, [&name](const Folder& folder) { return folder.name == name; });
+  const std::string personal = mail::PersonalFolderName(name);
+  return FirstFolder(folders, [&](const Folder& folder) { return folder.name == name || folder.name == personal; });
 }
 
 }  // namespace
@@ -38,7 +40,7 @@ std::string NameOfNewFolder(const Folders& folders, std::string_view name) {
   std::string path(name.substr(is_below_inbox ? kBelowInbox.size() : 0));
   std::ranges::replace(path, '.', '/');
   const bool has_parent = FolderCalled(folders, path.substr(0, path.rfind('/'))) != nullptr;
-  return !name.contains('/') && (is_below_inbox || has_parent) ? path : std::string(name);
+  return mail::PersonalFolderName(!name.contains('/') && (is_below_inbox || has_parent) ? path : std::string(name));
 }
 
 const Folder* FindFolderByUse(const Folders& folders, std::string_view use) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "mail/shared_names.h"
 #include "store/account_admin.h"
 #include "store/deleted/deleted_mail.h"
 #include "store/engine/engine.h"
@@ -13,6 +14,14 @@
 #include "store/special_use.h"
 
 namespace store {
+namespace {
+
+base::Result<> CheckIsNotReserved(const std::string& name) {
+  if (!mail::LooksShared(name)) return {};
+  return base::Error(base::Errc::kInvalid, "the name " + name + " is reserved for shared mailboxes");
+}
+
+}  // namespace
 
 base::Result<std::unique_ptr<MailStore>> MailStore::Open(async::Executor executor, replog::Log* log,
                                                          const base::Clock* clock, MailStoreOptions options) {
@@ -223,6 +232,7 @@ async::Task<base::Result<>> MailStore::CreateSpecialMailbox(AccountId account, s
 }
 
 async::Task<base::Result<>> MailStore::ProposeMailbox(AccountId account, std::string canonical_name, SpecialUse use) {
+  CO_RETURN_IF_ERROR(CheckIsNotReserved(canonical_name));
   const CreateMailboxEntry entry{.account = NumberOf(account),
                                  .name = canonical_name,
                                  .names_max = engine_->options().mailboxes_per_account_max,
@@ -251,6 +261,14 @@ async::Task<base::Result<>> MailStore::RenameMailbox(AccountId account, std::str
     ASSIGN_OR_CO_RETURN(const Mailbox inbox, co_await FindMailbox(account, old_name));
     ASSIGN_OR_CO_RETURN(const Mailbox target, co_await FindMailbox(account, new_name));
     co_return co_await engine_->MoveAll(inbox.id, target.id);
+  }
+  CO_RETURN_IF_ERROR(CheckIsNotReserved(new_name));
+  if (std::ranges::count(mail::kSharedPrefixes, new_name + '/') > 0) {
+    ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> mailboxes, co_await ListMailboxes(account));
+    for (const Mailbox& child : mailboxes) {
+      if (child.exists && IsBelow(child.name, old_name))
+        CO_RETURN_IF_ERROR(CheckIsNotReserved(new_name + child.name.substr(old_name.size())));
+    }
   }
   const RenameMailboxEntry entry{.account = NumberOf(account),
                                  .from = old_name,

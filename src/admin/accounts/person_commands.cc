@@ -14,6 +14,7 @@
 #include "accounts/rename.h"
 #include "accounts/role.h"
 #include "admin/control/json_values.h"
+#include "mail/shared_names.h"
 #include "store/names.h"
 
 namespace admin {
@@ -132,9 +133,12 @@ CommandAnswer HandOverMail(const AccountParts* parts, Arguments arguments) {
                       store::CanonicalMailboxName(text.empty() ? from.address : text, kArgumentBytesMax));
   ASSIGN_OR_CO_RETURN(handover.after, arguments.OptionalText("after", 2 * kArgumentBytesMax));
   ASSIGN_OR_CO_RETURN(const accounts::HandoverStep step, co_await accounts::HandOver(parts->mail(), handover));
-  json::object answer{{"address", JsonText(from.address)},   {"to", JsonText(to.address)},
-                      {"folder", JsonText(handover.folder)}, {"mails", step.mails},
-                      {"copied", step.mails_copied},         {"total", from.usage.mails}};
+  json::object answer{{"address", JsonText(from.address)},
+                      {"to", JsonText(to.address)},
+                      {"folder", JsonText(mail::PersonalFolderName(handover.folder))},
+                      {"mails", step.mails},
+                      {"copied", step.mails_copied},
+                      {"total", from.usage.mails}};
   answer["over_quota"] =
       !store::HasRoom(to.usage, {}, store::LimitsOf(to.own_quota, parts->mail()->quota_rule().limits));
   if (!step.next.empty()) answer["next"] = JsonText(step.next);

@@ -7,6 +7,7 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
+#include "accounts/import_batch.h"
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
 #include "base/base64.h"
@@ -106,12 +107,13 @@ MailboxCommands::Answer MailboxCommands::List(Arguments arguments) {
 // Makes the mailbox if it is missing, and says in "uids_kept" whether it has the UIDVALIDITY that was asked for.
 MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(std::string address, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string name, arguments.Text("mailbox", kNameBytesMax));
+  ASSIGN_OR_CO_RETURN(std::string name, arguments.Text("mailbox", kNameBytesMax));
   ASSIGN_OR_CO_RETURN(const std::uint64_t uid_validity, NumberIn(arguments.members(), "uid_validity", UINT32_MAX));
   ASSIGN_OR_CO_RETURN(const std::uint64_t uid_next, NumberIn(arguments.members(), "uid_next", UINT32_MAX));
   ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
   const json::value* const subscribed = arguments.members().if_contains("subscribed");
   if (subscribed != nullptr && !subscribed->is_bool()) co_return BadSubscribedArgument();
+  ASSIGN_OR_CO_RETURN(name, co_await accounts::NameForImport(parts_.mail, account, name));
   auto mailbox = co_await parts_.mail->FindMailbox(account, name);
   const bool is_missing = !mailbox && mailbox.error().code() == Errc::kNotFound;
   if (is_missing) {

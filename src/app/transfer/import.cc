@@ -9,6 +9,7 @@
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
 #include "app/transfer/special.h"
+#include "mail/shared_names.h"
 
 namespace app {
 
@@ -133,6 +134,9 @@ Result<std::vector<std::pair<SourceFolder, ImportRun::Target>>> ImportRun::Prepa
       continue;
     }
     RETURN_IF_ERROR(target);
+    if (mail::LooksShared(folder.mailbox))
+      Tell(fmt::format("the folder \"{}\" is called \"{}\" here", folder.mailbox,
+                       mail::PersonalFolderName(folder.mailbox)));
     used = std::max(used, target->uid_validity);
     prepared.emplace_back(folder, *std::move(target));
   }

@@ -13,6 +13,7 @@
 #include "imap/server/mailbox_commands.h"
 #include "imap/server/namespaces.h"
 #include "imap/server/special_use_names.h"
+#include "mail/shared_names.h"
 
 namespace imap {
 namespace {
@@ -106,8 +107,8 @@ async::Task<void> TellList(Conversation* c, Tree* tree, const List* list) {
     if (list->status.empty() || !listed.exists() || !IsSelected(listed, list->selection)) continue;
     // RFC 5819 §2: a STATUS that fails is left out, and the command succeeds.
     const gateway::MailboxAccess own({c->store(), c->account}, listed.mailbox->id, store::right::kAll);
-    static_cast<void>(co_await (LooksShared(name) ? TellStatusOf(c, name, &list->status)
-                                                  : TellStatus(c, &own, listed.mailbox, &list->status)));
+    static_cast<void>(co_await (mail::LooksShared(name) ? TellStatusOf(c, name, &list->status)
+                                                        : TellStatus(c, &own, listed.mailbox, &list->status)));
   }
 }
 
@@ -160,7 +161,7 @@ async::Task<Reply> Run(Conversation* c, List list) {
     co_return Ok(completed);
   }
   if (AsksForRecent(list.status)) co_await AskAlongForAllRecent(c);
-  auto mailboxes = co_await c->store()->ListMailboxes(c->account);
+  auto mailboxes = co_await ListOwnMailboxes(c);
   if (!mailboxes.has_value()) co_return ReplyTo(mailboxes.error());
   const auto reaches_shared = [&list](const std::string& pattern) { return MayMatchShared(list.reference + pattern); };
   if (!list.lsub && std::ranges::any_of(list.patterns, reaches_shared)) {

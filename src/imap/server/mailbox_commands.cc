@@ -10,6 +10,7 @@
 #include "imap/server/metadata_commands.h"
 #include "imap/server/namespaces.h"
 #include "imap/server/special_use_names.h"
+#include "mail/shared_names.h"
 
 namespace imap {
 namespace {
@@ -25,7 +26,7 @@ Reply ReplyToFinding(const base::Error& error) {
 async::Task<Result<Location>> LocateNew(const Conversation* c, std::string name) {
   CO_RETURN_IF_ERROR(CheckMailboxName(name));
   ASSIGN_OR_CO_RETURN(Location location, co_await Locate(c, std::move(name)));
-  if (location.account.is_owner() && LooksShared(location.name)) {
+  if (location.account.is_owner() && mail::LooksShared(location.name)) {
     co_return base::Error(base::Errc::kDenied, "you do not have the right to create a mailbox there");
   }
   co_return location;

@@ -1,42 +1,46 @@
 #include "imap/server/namespaces.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "gateway/sharing.h"
+#include "mail/shared_names.h"
+#include "store/names.h"
 
 namespace imap {
 namespace {
 
-constexpr std::array kSharedPrefixes{gateway::kOtherUsersPrefix, gateway::kTeamsPrefix};
-
-// The second level of a name that looks shared; else empty.
-std::string_view OwnerIn(std::string_view name) {
-  for (const std::string_view prefix : kSharedPrefixes) {
-    if (!name.starts_with(prefix)) continue;
-    const std::string_view level = name.substr(prefix.size(), name.find('/', prefix.size()) - prefix.size());
-    if (level.contains('@')) return level;
-  }
-  return {};
-}
-
 async::Task<std::optional<store::Mailbox>> GuessOwnMailbox(const Conversation* c, std::string name) {
-  if (LooksShared(name)) co_return std::nullopt;
+  if (mail::LooksShared(name)) co_return std::nullopt;
   std::optional<store::Mailbox> guess = co_await c->store()->GuessMailbox(c->account, std::move(name));
   co_return guess && guess->exists ? std::move(guess) : std::nullopt;
 }
 
-}  // namespace
-
-bool LooksShared(std::string_view name) {
-  return !OwnerIn(name).empty();
+// Failures are ignored: LIST must work on a full volume too, and the next one tries again.
+async::Task<void> RenameReservedTree(const Conversation* c, std::string root,
+                                     const std::vector<store::Mailbox>* mailboxes) {
+  const auto is_in = [](const store::Mailbox& mailbox, const std::string& tree) {
+    return mailbox.exists && (mailbox.name == tree || store::IsBelow(mailbox.name, tree));
+  };
+  std::string to = mail::PersonalFolderName(root);
+  const auto is_in_the_way = [&](const store::Mailbox& mailbox) { return is_in(mailbox, to); };
+  for (int number = 2; std::ranges::any_of(*mailboxes, is_in_the_way); ++number)
+    to = mail::PersonalFolderName(root) + " (" + std::to_string(number) + ")";
+  // First, so that no crash leaves them unsubscribed. The old subscriptions stay: they may be a shared mailbox's.
+  for (const store::Mailbox& mailbox : *mailboxes) {
+    if (is_in(mailbox, root))
+      base::Ignore(co_await c->store()->Subscribe(c->account, to + mailbox.name.substr(root.size()), true));
+  }
+  base::Ignore(co_await c->store()->RenameMailbox(c->account, std::move(root), std::move(to)));
 }
 
+}  // namespace
+
 async::Task<base::Result<Location>> Locate(const Conversation* c, std::string name) {
-  if (const std::string owner(OwnerIn(name)); !owner.empty()) {
+  if (const std::string owner(mail::OwnerInSharedName(name)); !owner.empty()) {
     const std::size_t prefix_size = name.find('/') + 1 + owner.size() + 1;
     const base::Result<store::AccountId> account = co_await gateway::FindSharingAccount(c->store(), c->account, owner);
     if (!account.has_value() && account.error().code() != base::Errc::kNotFound) co_return base::Error(account.error());
@@ -80,9 +84,21 @@ async::Task<void> AskAlongForRecent(Conversation* c, std::string name, bool clai
     c->fence.AskAlong({.mailbox = guess->id, .claims = claims});
 }
 
+async::Task<base::Result<std::vector<store::Mailbox>>> ListOwnMailboxes(const Conversation* c) {
+  ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> mailboxes, co_await c->store()->ListMailboxes(c->account));
+  std::set<std::string> roots;
+  for (const store::Mailbox& mailbox : mailboxes) {
+    const std::string& name = mailbox.name;
+    if (mailbox.exists && mail::LooksShared(name)) roots.insert(name.substr(0, name.find('/', name.find('/') + 1)));
+  }
+  if (roots.empty()) co_return mailboxes;
+  for (const std::string& root : roots) co_await RenameReservedTree(c, root, &mailboxes);
+  co_return co_await c->store()->ListMailboxes(c->account);
+}
+
 bool MayMatchShared(std::string_view pattern) {
   const std::string_view fixed = pattern.substr(0, pattern.find_first_of("*%"));
-  return std::ranges::any_of(kSharedPrefixes, [fixed](std::string_view prefix) {
+  return std::ranges::any_of(mail::kSharedPrefixes, [fixed](std::string_view prefix) {
     return prefix.starts_with(fixed) || fixed.starts_with(prefix);
   });
 }
@@ -95,7 +111,7 @@ async::Task<base::Result<>> AddSharedMailboxes(const Conversation* c, std::vecto
     const gateway::AccountAccess account(c->store(), owner.id, c->address);
     ASSIGN_OR_CO_RETURN(store::SharedMailboxes listed, co_await account.List());
     const std::string prefix =
-        std::string(listed.is_team ? gateway::kTeamsPrefix : gateway::kOtherUsersPrefix) + owner.address + '/';
+        std::string(listed.is_team ? mail::kTeamsPrefix : mail::kOtherUsersPrefix) + owner.address + '/';
     for (store::SharedMailbox& one : listed.mailboxes) {
       store::Mailbox& mailbox = one.listing.mailbox;
       mailbox.name.insert(0, prefix);

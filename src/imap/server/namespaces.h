@@ -20,9 +20,6 @@ struct Location {
   std::string name;    // Within the account.
 };
 
-// Whether the name has the form of a shared mailbox's. No new personal mailbox may have such a name.
-bool LooksShared(std::string_view name);
-
 // A name is personal unless it looks shared and its owner has shared something with the user.
 async::Task<base::Result<Location>> Locate(const Conversation* c, std::string name);
 
@@ -41,6 +38,9 @@ async::Task<base::Result<FoundMailbox>> FindMailboxToChange(Conversation* c, std
 // Before a mailbox is looked up whose \Recent will be needed, so that a follower's one RPC brings both.
 async::Task<void> AskAlongForRecent(Conversation* c, std::string name, bool claims);
 
+// Older versions let rules and imports create personal mailboxes with reserved names, which may be impossible to open.
+// This first renames those by mail::PersonalFolderName().
+async::Task<base::Result<std::vector<store::Mailbox>>> ListOwnMailboxes(const Conversation* c);
 // Whether a LIST pattern can match a name outside the personal namespace.
 bool MayMatchShared(std::string_view pattern);
 // Adds the shared mailboxes that the user may look up to the user's own, which hold their subscriptions.

@@ -5,6 +5,7 @@
 
 #include "imap/proto/response.h"
 #include "imap/server/namespaces.h"
+#include "mail/shared_names.h"
 
 namespace imap {
 namespace {
@@ -44,7 +45,7 @@ async::Task<Reply> Run(Conversation* c, GetQuotaRoot quota) {
   const auto resources = co_await FindResources(c);
   if (!resources.has_value()) co_return ReplyTo(resources.error());
   // The quota of another account is not the user's business.
-  if (resources->empty() || LooksShared(quota.mailbox)) {
+  if (resources->empty() || mail::LooksShared(quota.mailbox)) {
     c->out.Add(QuotaRootLine(quota.mailbox, {}, c->names));
   } else {
     c->out.Add(QuotaRootLine(quota.mailbox, std::array{kRoot}, c->names));

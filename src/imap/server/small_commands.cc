@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "gateway/sharing.h"
 #include "imap/proto/response.h"
+#include "mail/shared_names.h"
 
 namespace imap {
 
@@ -25,8 +25,8 @@ async::Task<Reply> Run(Conversation* c, Unselect) {
 
 // Personal names need no prefix.
 async::Task<Reply> Run(Conversation* c, Namespace) {
-  c->out.Add(fmt::format("* NAMESPACE ((\"\" \"/\")) ((\"{}\" \"/\")) ((\"{}\" \"/\"))\r\n", gateway::kOtherUsersPrefix,
-                         gateway::kTeamsPrefix));
+  c->out.Add(fmt::format("* NAMESPACE ((\"\" \"/\")) ((\"{}\" \"/\")) ((\"{}\" \"/\"))\r\n", mail::kOtherUsersPrefix,
+                         mail::kTeamsPrefix));
   co_return Ok("NAMESPACE completed");
 }
 
