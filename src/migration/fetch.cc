@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "accounts/import_batch.h"
 #include "accounts/site.h"
@@ -84,6 +86,23 @@ std::vector<SourceMail> TakeChunk(std::vector<SourceMail>* mails) {
   return chunk;
 }
 
+bool IsLeftOut(const FolderProgress& progress, std::uint32_t uid) {
+  return std::ranges::binary_search(progress.uids_left_out, uid);
+}
+
+std::string DescribeLeftOut(const FolderProgress& progress) {
+  constexpr std::size_t kUidsShownMax = 10;
+  const std::span uids(progress.uids_left_out);
+  return fmt::format("{}, UID {}{} left out: {}", progress.name,
+                     fmt::join(uids.first(std::min(uids.size(), kUidsShownMax)), ", "),
+                     uids.size() > kUidsShownMax ? " and others" : "", progress.why_left_out);
+}
+
+// Whether the store refuses one message, and would take the next.
+bool IsOfMessage(const base::Error& error) {
+  return error.code() == base::Errc::kInvalid || error.code() == base::Errc::kLimit;
+}
+
 // One turn of one account.
 class Fetch {
  public:
@@ -91,20 +110,34 @@ class Fetch {
       : mail_(mail), account_(account), server_(server), end_(std::chrono::steady_clock::now() + slice) {}
 
   Task<Fetched> Run() {
-    const Result<bool> is_complete = co_await FetchFolders();
-    if (!is_complete) fetched_.trouble = is_complete.error().message();
-    fetched_.is_complete = is_complete.value_or(false);
+    auto stored = co_await gateway::ListRecords<FolderProgress>(mail_, account_);
+    if (!stored) co_return Fetched{.trouble = stored.error().message()};
+    progress_ = *std::move(stored);
+    if (const Result<> done = co_await FetchFolders(); !done) troubles_.insert(done.error().message());
+    Fetched fetched{
+        .mails_left_out = 0, .is_complete = troubles_.empty() && !is_out_of_time_, .is_out_of_time = is_out_of_time_};
+    std::vector<std::string> troubles(troubles_.begin(), troubles_.end());
     for (const auto& [key, folder] : progress_) {
-      fetched_.mails += folder.mails;
-      fetched_.mails_left_out += folder.mails_left_out;
+      fetched.mails += folder.mails + mails_of_unfinished_[key];
+      *fetched.mails_left_out += folder.mails_left_out;
+      if (!folder.uids_left_out.empty()) troubles.push_back(DescribeLeftOut(folder));
     }
-    co_return fetched_;
+    fetched.trouble = fmt::format("{}", fmt::join(troubles, "; "));
+    co_return fetched;
   }
 
  private:
-  enum class Pass : std::uint8_t { kNewest, kRest };
+  // Messages that have failed come last, so that they cannot use up every turn.
+  enum class Pass : std::uint8_t { kNewest, kRest, kLeftOut };
 
-  Task<Result<bool>> FetchFolders() {
+  // One pass over one folder. It changes a copy of the record, whose list and counts are only valid together.
+  struct Visit {
+    const SourceFolder* folder;
+    Pass pass;
+    FolderProgress progress;
+  };
+
+  Task<Result<>> FetchFolders() {
     using Folders = std::pair<std::vector<SourceFolder>, std::vector<std::string>>;
     ASSIGN_OR_CO_RETURN(Folders listed,
                         co_await server_->Ask<Folders>([](transfer::ImapSource* source) -> Result<Folders> {
@@ -112,64 +145,129 @@ class Fetch {
                           return Folders(std::move(folders), source->TakeFaults());
                         }));
     auto& [folders, faults] = listed;
-    if (!faults.empty()) fetched_.trouble = faults.back();
+    troubles_.insert(faults.begin(), faults.end());
     std::ranges::partition(folders, [](const SourceFolder& folder) { return folder.mailbox == store::kInbox; });
-    ASSIGN_OR_CO_RETURN(progress_, co_await gateway::ListRecords<FolderProgress>(mail_, account_));
-    for (const Pass pass : {Pass::kNewest, Pass::kRest}) {
+    for (const Pass pass : {Pass::kNewest, Pass::kRest, Pass::kLeftOut}) {
       for (const SourceFolder& folder : folders) {
-        ASSIGN_OR_CO_RETURN(const bool goes_on, co_await FetchFolder(&folder, pass));
-        if (!goes_on) co_return false;
+        Result<> done = co_await FetchFolder(&folder, pass);
+        if (done && is_out_of_time_) co_return done;
+        if (done) continue;
+        base::Error error = std::move(done).error().In(folder.place);
+        if (transfer::IsOfConnection(error) || error.code() == base::Errc::kNoSpace) co_return error;
+        troubles_.insert(error.message());
       }
     }
-    co_return true;
+    co_return Result<>();
   }
 
-  // False: the turn is over.
-  Task<Result<bool>> FetchFolder(const SourceFolder* folder, Pass pass) {
+  Task<Result<>> FetchFolder(const SourceFolder* folder, Pass pass) {
     const std::string key = KeyOfFolder(*folder);
-    FolderProgress& progress = progress_[key];
+    Visit visit{.folder = folder, .pass = pass, .progress = progress_[key]};
+    FolderProgress& progress = visit.progress;
     const bool is_known = progress.uid_validity == folder->uid_validity;
-    if (is_known && (pass == Pass::kNewest || (folder->uid_next != 0 && progress.uids_done >= folder->uid_next)))
-      co_return true;
-    if (!is_known) std::tie(progress.uid_validity, progress.uids_done) = std::pair(folder->uid_validity, 0u);
-    ASSIGN_OR_CO_RETURN(std::vector<SourceMail> mails, co_await ListFrom(*folder, progress.uids_done));
-    const std::uint32_t uid_end =
-        std::max(folder->uid_next, mails.empty() ? 0 : std::ranges::max(mails, {}, &SourceMail::uid).uid + 1);
-    if (is_known && mails.empty()) co_return true;
-    ASSIGN_OR_CO_RETURN(progress.mailbox, co_await MailboxFor(folder, progress.mailbox));
+    if (is_known && pass == Pass::kNewest) co_return Result<>();
+    if (!is_known) {
+      progress = {.mailbox = progress.mailbox, .uid_validity = folder->uid_validity, .mails = progress.mails};
+    } else if (progress.name.empty() && progress.uids_done > 0 && pass == Pass::kRest) {
+      // An older version's work is checked, unless the user has deleted the folder. Nothing is stored twice.
+      const Result<store::Mailbox> mailbox = co_await mail_->MailboxState(progress.mailbox);
+      if (!accounts::IsNotFound(mailbox)) CO_RETURN_IF_ERROR(mailbox);
+      if (mailbox) progress = {.mailbox = progress.mailbox, .uid_validity = folder->uid_validity};
+    }
+    const bool has_new = folder->uid_next == 0 || progress.uids_done < folder->uid_next;
+    if (pass == Pass::kLeftOut ? progress.uids_left_out.empty() : !has_new) co_return Result<>();
+    ASSIGN_OR_CO_RETURN(transfer::ImapListing listing, co_await List(*folder));
+    if (!listing.trouble.empty()) troubles_.insert(listing.trouble);
+    if (!is_known) {
+      ASSIGN_OR_CO_RETURN(progress.mailbox, co_await MailboxFor(folder, progress.mailbox));
+    }
+    if (pass == Pass::kLeftOut) {
+      CO_RETURN_IF_ERROR(co_await FetchLeftOut(&visit, std::move(listing)));
+    } else {
+      ASSIGN_OR_CO_RETURN(mails_of_unfinished_[key], co_await FetchNew(&visit, std::move(listing)));
+    }
+    progress.name = folder->place;
+    progress.mails_left_out = progress.uids_left_out.size();
+    if (progress == progress_[key]) co_return Result<>();
+    CO_RETURN_IF_ERROR(co_await mail_->ChangeValues(account_, {accounts::PutRow(key, progress)}));
+    progress_[key] = std::move(progress);
+    co_return Result<>();
+  }
+
+  // Returns how many messages are here that the record does not count yet.
+  Task<Result<std::uint64_t>> FetchNew(Visit* visit, transfer::ImapListing listing) {
+    FolderProgress& progress = visit->progress;
+    std::vector<SourceMail>& mails = listing.mails;
+    std::uint32_t uid_end = std::max({visit->folder->uid_next, progress.uids_done, 1u});
+    for (const SourceMail& mail : mails) uid_end = std::max(uid_end, mail.uid + 1);
+    for (const auto& [uid, error] : listing.undescribed) {
+      if (uid >= progress.uids_done) LeaveOut(visit, uid, error);
+    }
+    std::erase_if(
+        mails, [&](const SourceMail& mail) { return mail.uid < progress.uids_done || IsLeftOut(progress, mail.uid); });
     std::vector<store::Origin> newest;
     for (const SourceMail& mail : std::span(mails).last(SizeOfChunk(mails))) newest.push_back(mail.origin);
-    const std::size_t listed = mails.size();
-    const bool has_older = listed > newest.size();
-    CO_RETURN_IF_ERROR(co_await RemoveImported(progress.mailbox, &mails));
-    std::uint64_t left_out = 0;
-    for (bool is_first = true; !mails.empty() && (is_first || pass == Pass::kRest); is_first = false) {
-      if (!is_first && std::chrono::steady_clock::now() > end_) {
-        fetched_.mails = listed - mails.size() - left_out;
-        co_return false;
-      }
-      ASSIGN_OR_CO_RETURN(const std::uint64_t unfit, co_await FetchChunk(*folder, progress.mailbox, TakeChunk(&mails)));
-      left_out += unfit;
+    const bool is_recheck = progress.name.empty() && visit->pass == Pass::kRest;
+    const bool reorders = mails.size() > newest.size() && !is_recheck;
+    ASSIGN_OR_CO_RETURN(const std::set<std::uint32_t> here, co_await FetchSome(visit, &mails));
+    is_out_of_time_ = !mails.empty() && visit->pass == Pass::kRest;
+    if (!mails.empty() || !listing.trouble.empty()) co_return here.size();
+    if (reorders) CO_RETURN_IF_ERROR(co_await MoveToEnd(progress.mailbox, std::move(newest)));
+    progress.uids_done = uid_end;
+    progress.mails += here.size();
+    co_return 0;
+  }
+
+  Task<Result<>> FetchLeftOut(Visit* visit, transfer::ImapListing listing) {
+    FolderProgress& progress = visit->progress;
+    std::erase_if(listing.mails, [&](const SourceMail& mail) { return !IsLeftOut(progress, mail.uid); });
+    std::set<std::uint32_t> listed;
+    for (const SourceMail& mail : listing.mails) listed.insert(mail.uid);
+    for (const auto& [uid, error] : listing.undescribed) {
+      listed.insert(uid);
+      if (IsLeftOut(progress, uid)) LeaveOut(visit, uid, error);
     }
-    if (mails.empty() && has_older) CO_RETURN_IF_ERROR(co_await MoveToEnd(progress.mailbox, std::move(newest)));
-    if (mails.empty()) {
-      progress.uids_done = std::max(uid_end, 1u);
-      progress.mails += listed - left_out;
-      progress.mails_left_out += left_out;
+    ASSIGN_OR_CO_RETURN(const std::set<std::uint32_t> here, co_await FetchSome(visit, &listing.mails));
+    is_out_of_time_ = !listing.mails.empty() && !here.empty();  // Without any success the round must still end.
+    for (const std::uint32_t uid : here) progress.mails += uid < progress.uids_done ? 1 : 0;
+    std::erase_if(progress.uids_left_out, [&](std::uint32_t uid) {
+      const bool is_expunged = listing.trouble.empty() && !listed.contains(uid);
+      return here.contains(uid) || is_expunged;
+    });
+    co_return Result<>();
+  }
+
+  // Leaves in `mails` those for which there was no time. Returns the UIDs of those that the store has.
+  Task<Result<std::set<std::uint32_t>>> FetchSome(Visit* visit, std::vector<SourceMail>* mails) {
+    std::set<std::uint32_t> here;
+    if (mails->empty()) co_return here;
+    store::MailboxId& mailbox = visit->progress.mailbox;
+    ASSIGN_OR_CO_RETURN(mailbox, co_await MailboxFor(visit->folder, mailbox));
+    CO_RETURN_IF_ERROR(co_await RemoveImported(mailbox, mails, &here));
+    while (!mails->empty()) {
+      CO_RETURN_IF_ERROR(co_await FetchChunk(visit, TakeChunk(mails), &here));
+      if (visit->pass == Pass::kNewest || std::chrono::steady_clock::now() > end_) break;
     }
-    CO_RETURN_IF_ERROR(co_await mail_->ChangeValues(account_, {accounts::PutRow(key, progress)}));
-    co_return true;
+    co_return here;
+  }
+
+  void LeaveOut(Visit* visit, std::uint32_t uid, const base::Error& error) {
+    constexpr std::size_t kReasonBytesMax = 200;
+    std::vector<std::uint32_t>& uids = visit->progress.uids_left_out;
+    if (!IsLeftOut(visit->progress, uid)) uids.insert(std::ranges::lower_bound(uids, uid), uid);
+    visit->progress.why_left_out = error.message().substr(0, kReasonBytesMax);
+    if (visit->pass == Pass::kLeftOut && error.code() == base::Errc::kBusy)
+      troubles_.insert("the old server reports a temporary failure");
   }
 
   // By date, the newest last.
-  Task<Result<std::vector<SourceMail>>> ListFrom(SourceFolder folder, std::uint32_t first_uid) {
-    using Mails = std::vector<SourceMail>;
-    return server_->Ask<Mails>([folder = std::move(folder), first_uid](transfer::ImapSource* source) -> Result<Mails> {
-      ASSIGN_OR_RETURN(Mails mails, source->Mails(folder));
-      std::erase_if(mails, [first_uid](const SourceMail& mail) { return mail.uid < first_uid; });
-      transfer::LeaveOutForeignFlags(&mails);
-      std::ranges::sort(mails, {}, [](const SourceMail& mail) { return std::pair(mail.date_us, mail.uid); });
-      return mails;
+  Task<Result<transfer::ImapListing>> List(SourceFolder folder) {
+    using Listing = transfer::ImapListing;
+    return server_->Ask<Listing>([folder = std::move(folder)](transfer::ImapSource* source) -> Result<Listing> {
+      ASSIGN_OR_RETURN(Listing listing, source->ListMails(folder));
+      transfer::LeaveOutForeignFlags(&listing.mails);
+      std::ranges::sort(listing.mails, {}, [](const SourceMail& mail) { return std::pair(mail.date_us, mail.uid); });
+      return listing;
     });
   }
 
@@ -189,7 +287,8 @@ class Fetch {
     co_return mailbox.id;
   }
 
-  Task<Result<>> RemoveImported(store::MailboxId mailbox, std::vector<SourceMail>* mails) {
+  Task<Result<>> RemoveImported(store::MailboxId mailbox, std::vector<SourceMail>* mails,
+                                std::set<std::uint32_t>* here) {
     std::vector<SourceMail> missing;
     for (std::size_t at = 0; at < mails->size(); at += kOriginsAtOnce) {
       const std::span<SourceMail> some = std::span(*mails).subspan(at, std::min(kOriginsAtOnce, mails->size() - at));
@@ -198,6 +297,7 @@ class Fetch {
       ASSIGN_OR_CO_RETURN(const std::vector<store::KnownOrigin> known,
                           co_await mail_->FindOrigins(mailbox, std::move(origins)));
       for (std::size_t i = 0; i < some.size(); ++i) {
+        if (known.at(i).uid != 0) here->insert(some[i].uid);
         if (known.at(i).uid == 0) missing.push_back(std::move(some[i]));
       }
     }
@@ -205,34 +305,50 @@ class Fetch {
     co_return Result<>();
   }
 
-  // Returns how many of them cannot be stored.
-  Task<Result<std::uint64_t>> FetchChunk(SourceFolder folder, store::MailboxId mailbox, std::vector<SourceMail> chunk) {
-    using Bodies = std::vector<Result<std::string>>;
-    ASSIGN_OR_CO_RETURN(Bodies bodies,
-                        co_await server_->Ask<Bodies>([folder, chunk](transfer::ImapSource* source) -> Result<Bodies> {
-                          std::vector<const SourceMail*> wanted;
-                          for (const SourceMail& mail : chunk) wanted.push_back(&mail);
-                          RETURN_IF_ERROR(source->Announce(folder, wanted));
-                          Bodies read;
-                          for (const SourceMail& mail : chunk) read.push_back(source->Read(folder, mail, UINT64_MAX));
-                          return read;
-                        }));
-    accounts::ImportBatch batch(mail_, mailbox);
-    std::uint64_t unfit = 0;
+  // Each message ends up in `here`, or is left out.
+  Task<Result<>> FetchChunk(Visit* visit, std::vector<SourceMail> chunk, std::set<std::uint32_t>* here) {
+    ASSIGN_OR_CO_RETURN(std::vector<Result<std::string>> bodies, co_await Download(*visit->folder, chunk));
+    accounts::ImportBatch batch(mail_, visit->progress.mailbox);
+    std::vector<SourceMail> added;
     for (std::size_t i = 0; i < chunk.size(); ++i) {
-      if (accounts::IsNotFound(bodies[i])) continue;  // It has been expunged there meanwhile.
-      ASSIGN_OR_CO_RETURN(std::string bytes, std::move(bodies[i]));
-      Result<replog::Body> body = co_await BodyOf(batch.NewBody(), std::move(bytes));
-      if (body) {
-        CO_RETURN_IF_ERROR(co_await batch.Add(MessageOf(chunk[i]), *std::move(body), chunk[i].size_bytes));
+      if (!bodies[i]) {
+        LeaveOut(visit, chunk[i].uid, bodies[i].error());
         continue;
       }
-      if (body.error().code() != base::Errc::kInvalid) co_return std::move(body).error();
-      fetched_.trouble = fmt::format("{} is left out: {}", chunk[i].place, body.error().message());
-      unfit += 1;
+      Result<replog::Body> body = co_await BodyOf(batch.NewBody(), *std::move(bodies[i]));
+      if (!body && !IsOfMessage(body.error())) co_return std::move(body).error();
+      if (!body) {
+        LeaveOut(visit, chunk[i].uid, body.error());
+        continue;
+      }
+      const Result<> stored = co_await batch.Add(MessageOf(chunk[i]), *std::move(body), chunk[i].size_bytes);
+      if (!stored && !IsOfMessage(stored.error())) co_return stored;
+      added.push_back(std::move(chunk[i]));
     }
-    CO_RETURN_IF_ERROR(co_await batch.Flush());
-    co_return unfit;
+    const Result<> stored = co_await batch.Flush();
+    if (!stored && !IsOfMessage(stored.error())) co_return stored;
+    CO_RETURN_IF_ERROR(co_await RemoveImported(visit->progress.mailbox, &added, here));
+    for (const SourceMail& mail : added)
+      LeaveOut(visit, mail.uid, stored ? base::Error(base::Errc::kIo, "it was not stored") : stored.error());
+    co_return Result<>();
+  }
+
+  // A call for each message, so that the timeouts of several do not add up to that of a call.
+  Task<Result<std::vector<Result<std::string>>>> Download(SourceFolder folder, std::vector<SourceMail> chunk) {
+    const Result<> announced = co_await server_->Ask<void>([folder, chunk](transfer::ImapSource* source) {
+      std::vector<const SourceMail*> wanted;
+      for (const SourceMail& mail : chunk) wanted.push_back(&mail);
+      return source->Announce(folder, wanted);
+    });
+    if (!announced && transfer::IsOfConnection(announced.error())) co_return base::Error(announced.error());
+    std::vector<Result<std::string>> bodies;
+    for (const SourceMail& mail : chunk) {
+      Result<std::string> body = co_await server_->Ask<std::string>(
+          [folder, mail](transfer::ImapSource* source) { return source->Read(folder, mail, UINT64_MAX); });
+      if (!body && transfer::IsOfConnection(body.error())) co_return std::move(body).error();
+      bodies.push_back(std::move(body));
+    }
+    co_return bodies;
   }
 
   // The newest came first, so they have the lowest UIDs. But phones show the highest ones, and load others on demand.
@@ -252,7 +368,9 @@ class Fetch {
   OldServer* server_;
   std::chrono::steady_clock::time_point end_;
   std::map<std::string, FolderProgress> progress_;
-  Fetched fetched_;
+  std::map<std::string, std::uint64_t> mails_of_unfinished_;
+  std::set<std::string> troubles_;  // Each keeps the round from being complete.
+  bool is_out_of_time_ = false;
 };
 
 }  // namespace

@@ -3,9 +3,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "base/clock.h"
 #include "base/fields.h"
@@ -24,18 +26,23 @@ struct FolderProgress {
   std::uint32_t uids_done = 0;  // All mail below this UID has been gone through.
   std::uint64_t mails = 0;      // Of that.
   std::uint64_t mails_left_out = 0;
+  std::string name{};  // At the old server. Empty: written by a version that could skip messages unnoticed.
+  std::vector<std::uint32_t> uids_left_out{};  // Ascending. Each round tries them again.
+  std::string why_left_out{};                  // For the last of them that was tried.
 
   friend bool operator==(const FolderProgress&, const FolderProgress&) = default;
   friend auto Fields(base::Of<FolderProgress> auto& v) {
-    return std::tie(v.mailbox, v.uid_validity, v.uids_done, v.mails, v.mails_left_out);
+    return std::tie(v.mailbox, v.uid_validity, v.uids_done, v.mails, v.mails_left_out, v.name, v.uids_left_out,
+                    v.why_left_out);
   }
 };
 
 struct Fetched {
-  std::uint64_t mails = 0;  // By all turns, as far as this one has seen.
-  std::uint64_t mails_left_out = 0;
-  std::string trouble{};  // The last one.
-  bool is_complete = false;
+  std::uint64_t mails = 0;                        // By all turns, as far as this one has seen.
+  std::optional<std::uint64_t> mails_left_out{};  // Nothing: the turn failed before it knew.
+  std::string trouble{};                          // What failed, and the messages that are left out.
+  bool is_complete = false;  // Each message that the server lists is here, or in a FolderProgress::uids_left_out.
+  bool is_out_of_time = false;
 };
 
 // The newest messages of every folder come first, then the rest, until `slice` is over. It may be stopped at any

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -11,10 +12,14 @@
 #include <tuple>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "accounts/api_tokens.h"
 #include "async/deadline.h"
 #include "auth/sealed_text.h"
 #include "base/log.h"
+#include "base/printable.h"
+#include "mail/ascii.h"
 
 namespace migration {
 namespace {
@@ -27,7 +32,9 @@ using State = accounts::Migration::State;
 
 constexpr std::size_t kFetchedAtOnce = 4;
 constexpr std::chrono::seconds kTurn{60};
-constexpr std::chrono::seconds kRetryAfter{30};
+constexpr std::chrono::seconds kBackoffMin{2};
+constexpr std::chrono::seconds kBackoffMax{300};
+constexpr std::chrono::seconds kLoginBackoffMax{3600};  // Frequent wrong passwords would lock the account there.
 constexpr std::chrono::minutes kFollowedEvery{10};
 
 // Takes a key out of a set at the end of its scope, also when a task is cancelled.
@@ -58,6 +65,7 @@ void Migrator::Set(Settings settings) {
     logins_.emplace(async::WorkerPool::Options{.name = "migrate-login", .threads = 8, .jobs_max = 256});
     fetchers_.emplace(async::WorkerPool::Options{.name = "migrate", .threads = kFetchedAtOnce});
   }
+  stuck_revision_.reset();
   has_server_ = !settings_.server.empty();
 }
 
@@ -106,8 +114,40 @@ Task<Result<bool>> Migrator::TryPassword(std::string address, std::string passwo
   co_return true;
 }
 
+Task<std::string> Migrator::FindStuck() {
+  const store::SiteTable& table = world_.site->mail->site_table();
+  const std::uint64_t revision = table.revision();
+  if (stuck_revision_ == revision) co_return stuck_;
+  using Troubles = std::map<std::string, std::string>;
+  const auto search = [&table, has_server = has_server_.load()] {
+    Troubles found;
+    table.ForEach(Row::kName, [&](std::string_view address, std::string_view bytes) {
+      const auto decoded = base::DecodeRecord<Row>(bytes);
+      if (!decoded) return;
+      const Row& row = decoded->record;
+      if (!has_server && row.has_password() && row.state != State::kFollowing)
+        found.emplace(address, "migration.server is not set");
+      if (row.state != State::kDone && !row.trouble.empty()) found.emplace(address, row.trouble);
+    });
+    return found;
+  };
+  Result<Troubles> troubles;
+  if (table.MayHave(Row::kName)) troubles = co_await world_.site->worker->Run(search);
+  if (!troubles) co_return stuck_;
+  stuck_revision_ = revision;
+  world_.stuck_count->Set(static_cast<std::int64_t>(troubles->size()));
+  stuck_.clear();
+  if (troubles->empty()) co_return stuck_;
+  const auto& [address, trouble] = *troubles->begin();
+  stuck_ = fmt::format("the migration of {}{} is stuck ({}); keep the old server, and see `posthorn migrate status`",
+                       address, troubles->size() > 1 ? fmt::format(" and {} more", troubles->size() - 1) : "",
+                       base::ReplaceUnprintable(trouble, "?"));
+  co_return stuck_;
+}
+
 Task<void> Migrator::Watch() {
   for (;;) {
+    co_await FindStuck();
     Rows due;
     if (has_server_ && world_.is_coordinator() && fetching_.size() < kFetchedAtOnce) due = co_await FindDue();
     for (auto& [address, row] : std::span(due).first(std::min(due.size(), kFetchedAtOnce - fetching_.size()))) {
@@ -136,7 +176,8 @@ Task<Migrator::Rows> Migrator::FindDue() {
   Rows due = (co_await world_.site->worker->Run(search)).value_or(Rows());
   const auto turn_of = [this](const std::pair<std::string, Row>& one) {
     const auto next = next_turn_.find(one.second.account);
-    return next == next_turn_.end() ? base::SteadyTime::min() : next->second;
+    return next == next_turn_.end() || next->second.state != one.second.state ? base::SteadyTime::min()
+                                                                              : next->second.at;
   };
   const base::SteadyTime now = world_.site->clock->SteadyNow();
   std::erase_if(due, [&](const auto& one) { return busy.contains(one.second.account) || turn_of(one) > now; });
@@ -149,10 +190,17 @@ Task<void> Migrator::TakeTurn(std::string address, Row row) {
   const Membership<store::AccountId> turn(&fetching_, row.account, &changed_);
   Result<Fetched> fetched = co_await Fetch(row);
   const bool is_complete = fetched && fetched->is_complete;
-  const bool has_trouble = !fetched || (!is_complete && !fetched->trouble.empty());
+  const bool goes_on = fetched && fetched->is_out_of_time;
+  const bool has_advanced = fetched && fetched->mails > row.mails_fetched;
+  const bool is_refused = !fetched && fetched.error().code() == Errc::kLimit;
   const Result<> recorded = co_await Record(address, row, std::move(fetched));
-  next_turn_[row.account] =
-      world_.site->clock->SteadyNow() + (has_trouble || !recorded ? kRetryAfter : std::chrono::seconds(0));
+  NextTurn& next = next_turn_[row.account];
+  if (has_advanced || next.state != row.state) next.backoff = {};
+  next.backoff = goes_on && recorded
+                     ? std::chrono::seconds(0)
+                     : std::clamp(4 * next.backoff, kBackoffMin, is_refused ? kLoginBackoffMax : kBackoffMax);
+  next.at = world_.site->clock->SteadyNow() + next.backoff;
+  next.state = row.state;
   if (is_complete && recorded) next_turn_.erase(row.account);
 }
 
@@ -163,9 +211,13 @@ Task<Result<Fetched>> Migrator::Fetch(Row row) {
   std::optional<std::string> password =
       kept ? auth::Unseal(world_.secret(), accounts::KeyOf(row.account), kept->sealed) : std::nullopt;
   if (!password) co_return Error(Errc::kDenied, "the stored password cannot be decrypted with this node's secret");
-  ASSIGN_OR_CO_RETURN(OldServer server,
-                      co_await OldServer::LogIn(&*fetchers_, settings_, row.login, *std::move(password)));
-  co_return co_await FetchMail(mail, row.account, &server, kTurn);
+  Result<OldServer> server = co_await OldServer::LogIn(&*fetchers_, settings_, row.login, *std::move(password));
+  if (server) co_return co_await FetchMail(mail, row.account, &*server, kTurn);
+  // This password has worked, and a busy server says NO too. Only RFC 5530's code is a reason to forget it.
+  const Error& error = server.error();
+  const bool may_pass =
+      error.code() == Errc::kDenied && !mail::LowerAscii(error.message()).contains("[authenticationfailed]");
+  co_return Error(may_pass ? Errc::kLimit : error.code(), error.message());
 }
 
 Task<Result<>> Migrator::Record(std::string address, Row before, Result<Fetched> fetched) {
@@ -176,24 +228,27 @@ Task<Result<>> Migrator::Record(std::string address, Row before, Result<Fetched>
     state = State::kFailed;
     outcome.trouble += "; `posthorn import` fetches the rest";
   }
-  if (outcome.is_complete)
-    state =
-        state == State::kFinishing || now - before.first_login >= settings_.follow ? State::kDone : State::kFollowing;
+  // Only an administrator gives up on messages that are left out.
+  const bool is_last =
+      state == State::kFinishing || (outcome.trouble.empty() && now - before.first_login >= settings_.follow);
+  if (outcome.is_complete) state = is_last ? State::kDone : State::kFollowing;
   if (!outcome.trouble.empty()) {
     base::LogWarning("migration_trouble",
                      {{"account", address}, {"error", outcome.trouble}, {"do", "see `posthorn migrate status`"}});
   }
+  bool has_row = false;  // Not after a rename: the row under the new address still needs the password.
   CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<Row>(world_.site, address, [&](std::optional<Row>& row) {
+    has_row = row.has_value();
     if (!row) return Result<>();
     // `migrate finish` may have come meanwhile, and gets a round of its own.
     if (row->state == before.state || state == State::kDone || state == State::kFailed) row->state = state;
     if (outcome.is_complete) row->last_round = now;
-    row->mails_fetched = std::max(row->mails_fetched, outcome.mails);
-    row->mails_left_out = std::max(row->mails_left_out, outcome.mails_left_out);
-    if (!outcome.trouble.empty() || row->mails_left_out == 0) row->trouble = outcome.trouble.substr(0, 500);
+    row->mails_fetched = outcome.is_complete ? outcome.mails : std::max(row->mails_fetched, outcome.mails);
+    row->mails_left_out = outcome.mails_left_out.value_or(row->mails_left_out);
+    row->trouble = outcome.trouble.substr(0, 500);
     return Result<>();
   }));
-  if (state == before.state) co_return Result<>();
+  if (!has_row || state == before.state) co_return Result<>();
   base::LogInfo("migration_state",
                 {{"account", address}, {"state", Row::kStateNames.at(static_cast<std::size_t>(state))}});
   if (state == State::kFollowing) co_return Result<>();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -19,6 +20,7 @@
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "async/worker_pool.h"
+#include "base/metrics.h"
 #include "migration/fetch.h"
 #include "migration/guess_limit.h"
 #include "migration/old_server.h"
@@ -45,6 +47,7 @@ class Migrator {
     const accounts::Site* site = nullptr;
     std::function<std::string()> secret;  // The same on all nodes, and not in the volume.
     std::function<bool()> is_coordinator;
+    base::Gauge* stuck_count = nullptr;
   };
 
   explicit Migrator(World world);
@@ -58,17 +61,24 @@ class Migrator {
   bool IsMigrating(std::string_view address) const;
   // When it is right, it is stored for the fetch before this returns. Errors: all are temporary.
   async::Task<base::Result<bool>> CheckPassword(std::string address, std::string password);
+  // A sentence if mail of any account is left behind at the old server, by this node's site table; else empty.
+  async::Task<std::string> FindStuck();
 
  private:
   using Row = accounts::Migration;
   using Rows = std::vector<std::pair<std::string, Row>>;
+  struct NextTurn {
+    base::SteadyTime at{};
+    Row::State state{};  // If `migrate finish` changes it, the turn is due at once.
+    std::chrono::seconds backoff{};
+  };
 
   async::Task<base::Result<bool>> TryPassword(std::string address, std::string password);
   async::Task<void> Watch();
   // Those whose turn it is, and who has waited longest first.
   async::Task<Rows> FindDue();
   async::Task<void> TakeTurn(std::string address, Row row);
-  // Errors: kDenied (the password is of no use).
+  // Errors: kDenied (the password is of no use), kLimit (the login is refused without saying that it is wrong).
   async::Task<base::Result<Fetched>> Fetch(Row row);
   async::Task<base::Result<>> Record(std::string address, Row before, base::Result<Fetched> fetched);
 
@@ -78,7 +88,9 @@ class Migrator {
   GuessLimit guesses_;
   std::set<std::string> checking_;  // Addresses whose password is on its way.
   std::set<store::AccountId> fetching_;
-  std::map<store::AccountId, base::SteadyTime> next_turn_;  // Of those that have had an unfinished one.
+  std::map<store::AccountId, NextTurn> next_turn_;  // Of those that have had an unfinished one.
+  std::string stuck_;
+  std::optional<std::uint64_t> stuck_revision_;  // Of the site table that `stuck_` describes.
   async::Notifier changed_;
   async::TaskGroup tasks_;
   std::optional<async::WorkerPool> logins_;  // Both from the first server on.

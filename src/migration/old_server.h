@@ -42,7 +42,7 @@ class OldServer {
     constexpr std::chrono::minutes kCallTakesMax{15};
     return net::CallBlocking<T>(pool_, kCallTakesMax,
                                 [source = source_, call = std::move(call)](net::SocketBreaker* breaker) {
-                                  breaker->Watch(source->socket());
+                                  source->WatchWith(breaker);
                                   return call(source.get());
                                 });
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -49,6 +50,31 @@ std::uint32_t NumberBehind(const ImapResponse& response, std::string_view word) 
 
 bool IsAmong(const std::vector<std::string>& attributes, std::string_view attribute) {
   return std::ranges::find(attributes, attribute) != attributes.end();
+}
+
+// The codes of RFC 5530 §3, and the words of servers that give none.
+bool SaysTemporary(std::string_view reply) {
+  constexpr std::string_view kSigns[] = {"[UNAVAILABLE]", "[INUSE]", "[LIMIT]", "TOO MANY SIMULTANEOUS",
+                                         "TRY AGAIN LATER"};
+  return std::ranges::any_of(kSigns, [line = Upper(reply)](std::string_view sign) { return line.contains(sign); });
+}
+
+// For a NO, BAD or BYE. Gmail and Microsoft 365 throttle a whole account.
+Errc CodeOfRefusal(const ImapResponse& response) {
+  constexpr std::string_view kThrottled[] = {"[THROTTLED]", "[OVERQUOTA]", "REQUEST IS THROTTLED"};
+  const auto is_said = [line = Upper(response.line)](std::string_view words) { return line.contains(words); };
+  if (std::ranges::any_of(kThrottled, is_said)) return Errc::kLimit;
+  if (response.IsAtom(0, "BYE")) return Errc::kClosed;
+  if (SaysTemporary(response.line)) return Errc::kBusy;
+  return response.IsAtom(0, "NO") ? Errc::kDenied : Errc::kInvalid;
+}
+
+Result<> IgnoreUnlessOfConnection(Result<> done) {
+  return !done && IsOfConnection(done.error()) ? std::move(done) : Result<>();
+}
+
+Error WhyNotSent(const Result<>& fetch) {
+  return fetch ? Error(Errc::kNotFound, "the server has listed it, but sends no data for it") : fetch.error();
 }
 
 // What a mailbox is called there, below the INBOX or beside it: Courier and Cyrus keep all mailboxes of a user below
@@ -108,35 +134,43 @@ Result<ImapSource> ImapSource::Open(ImapSourceOptions options) {
 }
 
 Result<ImapSource> ImapSource::Connect(ImapSourceOptions options) {
-  net::ClientSocketOptions server{.host = options.url.host,
-                                  .port = options.url.port,
-                                  .verifies_tls = options.verifies_tls,
-                                  .ca_file = options.ca_file,
-                                  .breaker = options.breaker};
-  if (options.breaker != nullptr) server.tls_advice = "put its certificate authority into migration.ca_file";
-  ASSIGN_OR_RETURN(net::ClientSocket socket, net::ClientSocket::Connect(std::move(server)));
-  ImapSource source(std::move(options), std::move(socket));
+  ImapSource source(std::move(options));
   RETURN_IF_ERROR(source.Begin());
   return source;
 }
 
+void ImapSource::WatchWith(net::SocketBreaker* breaker) {
+  options_.breaker = breaker;
+  breaker->Watch(socket_->descriptor());
+}
+
 Result<> ImapSource::Begin() {
-  if (options_.url.is_tls) RETURN_IF_ERROR(socket_.StartTls());
+  net::ClientSocketOptions server{.host = options_.url.host,
+                                  .port = options_.url.port,
+                                  .verifies_tls = options_.verifies_tls,
+                                  .ca_file = options_.ca_file,
+                                  .breaker = options_.breaker};
+  if (options_.breaker != nullptr) server.tls_advice = "put its certificate authority into migration.ca_file";
+  ASSIGN_OR_RETURN(net::ClientSocket socket, net::ClientSocket::Connect(std::move(server)));
+  socket_ = std::make_unique<net::ClientSocket>(std::move(socket));
+  reader_ = ImapReader(options_.reader);
+  selected_.clear();
+  if (options_.url.is_tls) RETURN_IF_ERROR(socket_->StartTls());
   ASSIGN_OR_RETURN(const ImapResponse greeting, Receive());
   if (greeting.tag != "*" || !greeting.IsAtom(0, "OK")) {
     return Error(Errc::kDenied, fmt::format("{} does not let us in: {}", options_.url.host, greeting.line));
   }
   RETURN_IF_ERROR(ReadCapabilities());
-  if (socket_.is_tls()) return {};
+  if (socket_->is_tls()) return {};
   if (Can("STARTTLS")) {
     RETURN_IF_ERROR(Do("STARTTLS"));
-    RETURN_IF_ERROR(socket_.StartTls());
+    RETURN_IF_ERROR(socket_->StartTls());
     // What came before is not to be trusted (RFC 3501 §6.2.1).
     reader_ = ImapReader(options_.reader);
     return ReadCapabilities();
   }
   if (options_.breaker != nullptr) return Error(Errc::kDenied, options_.url.host + " offers no TLS");
-  if (socket_.is_loopback() || options_.allows_plaintext) return {};
+  if (socket_->is_loopback() || options_.allows_plaintext) return {};
   return Error(Errc::kDenied, fmt::format("{} offers no TLS: the password would cross the network in the clear; give "
                                           "--allow-plaintext if that is meant",
                                           options_.url.host));
@@ -166,12 +200,11 @@ Result<> ImapSource::LogIn() {
   } else {
     return Error(Errc::kUnsupported, "the server takes only user names and passwords of ASCII characters");
   }
-  if (!done && done.error().code() == Errc::kDenied) {
-    // RFC 5530 §3.
-    for (const std::string_view code : {"[UNAVAILABLE]", "[SERVERBUG]", "[INUSE]", "[LIMIT]"}) {
-      if (Upper(done.error().message()).contains(code))
-        return Error(Errc::kBusy, done.error().message()).In(options_.url.host);
-    }
+  if (done) return done;
+  const Errc code = done.error().code();
+  if (code == Errc::kBusy || code == Errc::kLimit || Upper(done.error().message()).contains("[SERVERBUG]"))
+    return Error(Errc::kBusy, done.error().message()).In(options_.url.host);
+  if (code == Errc::kDenied) {
     return Error(Errc::kDenied,
                  fmt::format("{} does not take the user and password: {}", options_.url.host, done.error().message()));
   }
@@ -185,7 +218,7 @@ Result<ImapResponse> ImapSource::Receive() {
     // What follows on the connection cannot be told apart any more.
     if (!response.has_value()) return Error(Errc::kClosed, response.error().message());
     if (response->has_value()) return **std::move(response);
-    ASSIGN_OR_RETURN(const std::size_t size, socket_.Read(piece));
+    ASSIGN_OR_RETURN(const std::size_t size, socket_->Read(piece));
     reader_.Add(std::string_view(piece).substr(0, size));
   }
 }
@@ -193,11 +226,11 @@ Result<ImapResponse> ImapSource::Receive() {
 template <class Visit>
 Result<> ImapSource::Do(const std::string& command, Visit visit) {
   const std::string tag = fmt::format("p{}", ++commands_);
-  RETURN_IF_ERROR(socket_.Write(fmt::format("{} {}\r\n", tag, command)));
+  RETURN_IF_ERROR(socket_->Write(fmt::format("{} {}\r\n", tag, command)));
   for (;;) {
     ASSIGN_OR_RETURN(ImapResponse response, Receive());
     if (response.tag == "*" && response.IsAtom(0, "BYE")) {
-      return Error(Errc::kClosed, fmt::format("{} said goodbye: {}", options_.url.host, response.line));
+      return Error(CodeOfRefusal(response), fmt::format("{} said goodbye: {}", options_.url.host, response.line));
     }
     if (response.tag == "+") return Error(Errc::kInvalid, options_.url.host + " asks for what was not announced");
     if (response.tag != tag) {
@@ -207,12 +240,28 @@ Result<> ImapSource::Do(const std::string& command, Visit visit) {
     if (response.IsAtom(0, "OK")) return {};
     const std::string_view words =
         std::string_view(response.line).substr(std::min(response.line.size(), tag.size() + 1));
-    return Error(response.IsAtom(0, "NO") ? Errc::kDenied : Errc::kInvalid, std::string(words));
+    return Error(CodeOfRefusal(response), std::string(words));
   }
 }
 
 Result<> ImapSource::Do(const std::string& command) {
   return Do(command, [](ImapResponse&) {});
+}
+
+template <class Visit>
+Result<> ImapSource::DoOrReconnect(const std::string& command, Visit visit) {
+  Result<> done = Do(command, std::move(visit));
+  if (done) return done;
+  const std::string& why = done.error().message();
+  if (done.error().code() == Errc::kLimit)
+    return Error(Errc::kTimeout,
+                 fmt::format("{} asks for a pause, so the rest must be fetched later: {}", options_.url.host, why));
+  if (!IsOfConnection(done.error())) return done;
+  if (options_.breaker != nullptr && options_.breaker->is_broken()) return done;
+  Result<> connected = Begin();
+  if (connected) connected = LogIn();
+  if (!connected) return Error(Errc::kClosed, fmt::format("{}; then: {}", why, connected.error().message()));
+  return Error(SaysTemporary(why) ? Errc::kBusy : Errc::kIo, why);
 }
 
 // ---- Folders ----
@@ -228,6 +277,7 @@ Result<std::vector<ImapListed>> ImapSource::List(std::string_view command) {
 
 Result<std::vector<SourceFolder>> ImapSource::Folders() {
   ASSIGN_OR_RETURN(const std::vector<ImapListed> all, List("LIST"));
+  if (all.empty()) return Error(Errc::kIo, options_.url.host + " lists no folder, not even the INBOX");
   ASSIGN_OR_RETURN(const std::vector<ImapListed> subscribed, List("LSUB"));
   std::vector<SourceFolder> folders;
   std::vector<FolderLevels> names;
@@ -253,12 +303,13 @@ Result<> ImapSource::AddFolder(const ImapListed& listed, const std::vector<ImapL
   }
   const auto is_same = [&](const ImapListed& other) { return other.name == listed.name; };
   folder.subscribed = std::ranges::any_of(subscribed, is_same);
-  const auto status = Do(fmt::format("STATUS {} (UIDVALIDITY UIDNEXT)", *quoted), [&](ImapResponse& response) {
-    if (!response.IsAtom(0, "STATUS")) return;
-    folder.uid_validity = NumberBehind(response, "UIDVALIDITY");
-    folder.uid_next = NumberBehind(response, "UIDNEXT");
-  });
-  if (!status && status.error().code() != Errc::kDenied) return status;
+  const auto status =
+      DoOrReconnect(fmt::format("STATUS {} (UIDVALIDITY UIDNEXT)", *quoted), [&](ImapResponse& response) {
+        if (!response.IsAtom(0, "STATUS")) return;
+        folder.uid_validity = NumberBehind(response, "UIDVALIDITY");
+        folder.uid_next = NumberBehind(response, "UIDNEXT");
+      });
+  RETURN_IF_ERROR(IgnoreUnlessOfConnection(status));
   if (!status) {
     AddFault(fmt::format("{}: {}; its mail is left out", listed.name, status.error().message()));
     return {};
@@ -272,14 +323,16 @@ Result<> ImapSource::AddFolder(const ImapListed& listed, const std::vector<ImapL
 Result<> ImapSource::Select(const SourceFolder& folder) {
   if (selected_ == folder.place) return {};
   selected_.clear();
-  fetched_.clear();
+  std::optional<std::uint32_t> exists;
   std::uint32_t validity = 0;
-  RETURN_IF_ERROR(
-      Do(fmt::format("EXAMINE {}", QuoteImapName(folder.place).value_or("\"\"")), [&](ImapResponse& response) {
-        if (response.IsAtom(1, "EXISTS")) exists_ = Number(response.tokens[0].text).value_or(0);
-        const std::uint32_t found = NumberBehind(response, "UIDVALIDITY");
-        if (found != 0) validity = found;
-      }));
+  RETURN_IF_ERROR(DoOrReconnect(fmt::format("EXAMINE {}", QuoteImapName(folder.place).value_or("\"\"")),
+                                [&](ImapResponse& response) {
+                                  if (response.IsAtom(1, "EXISTS")) exists = Number(response.tokens[0].text);
+                                  const std::uint32_t found = NumberBehind(response, "UIDVALIDITY");
+                                  if (found != 0) validity = found;
+                                }));
+  if (!exists) return Error(Errc::kIo, "the server does not say how many messages it has");
+  exists_ = *exists;
   if (validity != folder.uid_validity) {
     return Error(Errc::kInvalid, "its UIDVALIDITY has changed meanwhile; run the same command again");
   }
@@ -288,12 +341,62 @@ Result<> ImapSource::Select(const SourceFolder& folder) {
 }
 
 Result<std::vector<SourceMail>> ImapSource::Mails(const SourceFolder& folder) {
+  ASSIGN_OR_RETURN(ImapListing listing, ListMails(folder));
+  for (const auto& [uid, error] : listing.undescribed)
+    AddFault(fmt::format("{}, UID {}: {}", folder.place, uid, error.message()));
+  if (!listing.trouble.empty()) AddFault(std::move(listing.trouble));
+  return std::move(listing.mails);
+}
+
+Result<ImapListing> ImapSource::ListMails(const SourceFolder& folder) {
   RETURN_IF_ERROR(Select(folder));
-  std::vector<SourceMail> mails;
-  if (exists_ == 0) return mails;
+  ImapListing listing;
+  if (exists_ == 0) return listing;
+  MailsByUid mails;
+  const Result<> described = Describe(folder, "1:*", &mails);
+  RETURN_IF_ERROR(IgnoreUnlessOfConnection(described));
+  if (!described || mails.size() != exists_) {
+    const Result<> rest = DescribeRest(folder, &mails, &listing);
+    RETURN_IF_ERROR(IgnoreUnlessOfConnection(rest));
+    if (!rest) listing.trouble = fmt::format("{}: its list is incomplete: {}", folder.place, rest.error().message());
+  }
+  while (!mails.empty()) listing.mails.push_back(std::move(mails.extract(mails.begin()).mapped()));
+  return listing;
+}
+
+// A server may have to open a message to tell its size, but not to tell its UID.
+Result<> ImapSource::DescribeRest(const SourceFolder& folder, MailsByUid* mails, ImapListing* listing) {
+  selected_.clear();  // For a current count.
+  RETURN_IF_ERROR(Select(folder));
+  const std::uint64_t count = exists_;
+  std::set<std::uint32_t> uids;
+  RETURN_IF_ERROR(DoOrReconnect("UID SEARCH ALL", [&](ImapResponse& response) {
+    if (!response.IsAtom(0, "SEARCH")) return;
+    for (const ImapToken& token : response.tokens) {
+      if (const auto uid = Number(token.text); uid && uids.size() < options_.mails_max) uids.insert(*uid);
+    }
+  }));
+  for (const std::uint32_t uid : uids) {
+    if (mails->contains(uid)) continue;
+    const Result<> described = Describe(folder, std::to_string(uid), mails);
+    RETURN_IF_ERROR(IgnoreUnlessOfConnection(described));
+    if (!mails->contains(uid)) {
+      listing->undescribed.emplace(uid, WhyNotSent(described));
+    } else if (mails->rbegin()->first == uid) {
+      RETURN_IF_ERROR(IgnoreUnlessOfConnection(Describe(folder, fmt::format("{}:*", uid), mails)));
+    }
+  }
+  if (uids.size() >= count) return {};
+  return Error(Errc::kIo, fmt::format("the server counts {} messages and lists {}", count, uids.size()));
+}
+
+Result<> ImapSource::Describe(const SourceFolder& folder, const std::string& uids, MailsByUid* mails) {
+  RETURN_IF_ERROR(Select(folder));
   const auto add = [&](ImapResponse& response) {
+    if (response.IsAtom(1, "EXISTS")) exists_ = Number(response.tokens[0].text).value_or(0);
     auto fetched = ParseFetch(response);
-    if (!fetched.has_value() || mails.size() >= options_.mails_max) return;
+    if (!fetched.has_value() || mails->size() >= options_.mails_max) return;
+    if (!fetched->date_us && fetched->size_bytes == 0) return;  // A flag update, or a response that was cut short.
     SourceMail mail;
     mail.uid = fetched->uid;
     mail.offset = fetched->uid;  // Stays when the mail gets another UID here.
@@ -306,35 +409,40 @@ Result<std::vector<SourceMail>> ImapSource::Mails(const SourceFolder& folder) {
     digest.Update(fmt::format("imap {} {} {} {} {}", options_.url.host, options_.url.user, folder.place,
                               folder.uid_validity, mail.uid));
     mail.origin = digest.Finish();
-    mails.push_back(std::move(mail));
+    mails->emplace(fetched->uid, std::move(mail));
   };
-  RETURN_IF_ERROR(Do("UID FETCH 1:* (UID FLAGS INTERNALDATE RFC822.SIZE)", add));
-  std::ranges::sort(mails, {}, &SourceMail::uid);
-  const auto repeated = std::ranges::unique(mails, {}, &SourceMail::uid);
-  mails.erase(repeated.begin(), repeated.end());
-  return mails;
+  return DoOrReconnect(fmt::format("UID FETCH {} (UID FLAGS INTERNALDATE RFC822.SIZE)", uids), add);
 }
 
 Result<> ImapSource::Announce(const SourceFolder& folder, const std::vector<const SourceMail*>& mails) {
-  RETURN_IF_ERROR(Select(folder));
   fetched_.clear();
   if (mails.empty()) return {};
-  std::vector<std::uint32_t> wanted;
-  for (const SourceMail* const mail : mails) wanted.push_back(static_cast<std::uint32_t>(mail->offset));
-  std::ranges::sort(wanted);
-  return Do(fmt::format("UID FETCH {} (UID BODY.PEEK[])", fmt::join(wanted, ",")), [&](ImapResponse& response) {
-    auto fetched = ParseFetch(response);
-    if (!fetched.has_value() || !fetched->body.has_value()) return;
-    // Nothing but what was asked for is kept: a server must not fill our memory.
-    if (std::ranges::binary_search(wanted, fetched->uid)) fetched_[fetched->uid] = *std::move(fetched->body);
-  });
+  std::vector<std::uint32_t> uids;
+  for (const SourceMail* const mail : mails) uids.push_back(static_cast<std::uint32_t>(mail->offset));
+  return FetchBodies(folder, std::move(uids));
+}
+
+Result<> ImapSource::FetchBodies(const SourceFolder& folder, std::vector<std::uint32_t> uids) {
+  if (std::exchange(fetched_from_, folder.place) != folder.place) fetched_.clear();
+  RETURN_IF_ERROR(Select(folder));
+  std::ranges::sort(uids);
+  return DoOrReconnect(fmt::format("UID FETCH {} (UID BODY.PEEK[])", fmt::join(uids, ",")),
+                       [&](ImapResponse& response) {
+                         auto fetched = ParseFetch(response);
+                         if (!fetched.has_value() || !fetched->body.has_value()) return;
+                         // Nothing but what was asked for is kept: a server must not fill our memory.
+                         if (std::ranges::binary_search(uids, fetched->uid))
+                           fetched_[fetched->uid] = *std::move(fetched->body);
+                       });
 }
 
 Result<std::string> ImapSource::Read(const SourceFolder& folder, const SourceMail& mail, std::uint64_t) {
   const auto uid = static_cast<std::uint32_t>(mail.offset);
-  if (!fetched_.contains(uid)) RETURN_IF_ERROR(Announce(folder, {&mail}));
+  const bool is_fetched = fetched_from_ == folder.place && fetched_.contains(uid);
+  const Result<> fetch = is_fetched ? Result<>() : FetchBodies(folder, {uid});
+  RETURN_IF_ERROR(IgnoreUnlessOfConnection(fetch));
   const auto found = fetched_.find(uid);
-  if (found == fetched_.end()) return Error(Errc::kNotFound, "the mail has gone from the server meanwhile");
+  if (found == fetched_.end()) return WhyNotSent(fetch);
   std::string bytes = std::move(found->second);
   fetched_.erase(found);
   return bytes;

@@ -9,6 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "accounts/login_state.h"
 #include "accounts/migration_row.h"
 #include "admin/control/json_values.h"
@@ -82,19 +85,49 @@ CommandAnswer ListMigrations(const AccountParts* parts, Arguments arguments) {
   co_return PageOf("accounts", found, page.limit, MigrationJson);
 }
 
+Error NotMovingIn(const std::string& address) {
+  return Error(Errc::kNotFound, address + " is not moving in; `posthorn migrate status` shows who is");
+}
+
 CommandAnswer FinishMigration(const AccountParts* parts, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
   json::object answer;
-  CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<Migration>(
-      parts->site, account.address, [&](std::optional<Migration>& row) -> Result<> {
-        if (!row)
-          return Error(Errc::kNotFound, account.address + " is not moving in; `posthorn migrate status` shows who is");
-        if (row->state == Migration::State::kWaiting) row->state = Migration::State::kDone;
-        if (row->has_password()) row->state = Migration::State::kFinishing;
-        answer = MigrationJson(account.address, *row);
-        return {};
-      }));
+  CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<Migration>(parts->site, account.address,
+                                                             [&](std::optional<Migration>& row) -> Result<> {
+                                                               if (!row) return NotMovingIn(account.address);
+                                                               if (row->state == Migration::State::kWaiting)
+                                                                 row->state = Migration::State::kDone;
+                                                               if (row->has_password())
+                                                                 row->state = Migration::State::kFinishing;
+                                                               answer = MigrationJson(account.address, *row);
+                                                               return {};
+                                                             }));
   co_return answer;
+}
+
+CommandAnswer ListLeftOut(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const auto folders,
+                      co_await gateway::ListRecords<migration::FolderProgress>(parts->mail(), account.id));
+  json::array rows;
+  for (const auto& [key, folder] : folders) {
+    if (folder.uids_left_out.empty()) continue;
+    rows.push_back(json::object{{"folder", JsonText(folder.name)},
+                                {"uids", fmt::format("{}", fmt::join(folder.uids_left_out, ","))},
+                                {"error", JsonText(folder.why_left_out)}});
+  }
+  co_return json::object{{"folders", std::move(rows)}};
+}
+
+// The password goes first, so that no crash leaves it behind without a row.
+CommandAnswer RemoveMigration(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const auto row, co_await accounts::ReadRow<Migration>(parts->mail(), account.address));
+  if (!row) co_return NotMovingIn(account.address);
+  CO_RETURN_IF_ERROR(
+      co_await parts->mail()->ChangeValues(account.id, {accounts::RemoveRow<migration::OldPassword>({})}));
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::RemoveRow<Migration>(account.address)}));
+  co_return MigrationJson(account.address, *row);
 }
 
 }  // namespace
@@ -109,6 +142,11 @@ void AddMigrateCommands(const AccountParts* parts, const migration::Migrator* mi
   table->Add(
       "migrate.finish",
       {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(FinishMigration, parts)});
+  table->Add("migrate.left_out",
+             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ListLeftOut, parts)});
+  table->Add(
+      "migrate.remove",
+      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(RemoveMigration, parts)});
 }
 
 }  // namespace admin

@@ -53,6 +53,7 @@ class AccountService {
   std::vector<routing::Problem> Warnings() const;
 
   const accounts::Site* site() const { return &site_; }
+  migration::Migrator* migrator() { return &migrator_; }
   accounts::Logins* logins() { return &logins_; }
   // Its members are set by AddCommands().
   const admin::AccountParts* command_parts() const { return &command_parts_; }

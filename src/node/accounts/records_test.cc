@@ -64,7 +64,8 @@ TEST_F(GoldenRecords, OfAnAccount) {
   EXPECT_TRUE(IsAccountRecord(accounts::ApiToken{"backup", role_, "digest", first_, second_, "login"}));
   EXPECT_TRUE(IsAccountRecord(accounts::ArchiveMark()));
   EXPECT_TRUE(IsAccountRecord(migration::OldPassword{"sealed"}));
-  EXPECT_TRUE(IsAccountRecord(migration::FolderProgress{store::MailboxId(0x300000007), 1000, 42, 30, 4}));
+  EXPECT_TRUE(IsAccountRecord(
+      migration::FolderProgress{store::MailboxId(0x300000007), 1000, 42, 30, 4, "Work", {7, 8, 9, 10}, "NO"}));
 }
 
 TEST_F(GoldenRecords, OfTheConsole) {

@@ -48,7 +48,10 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
 
 async::Task<std::vector<admin::StatusWarning>> HealthChecks::OfSite() const {
   auto found = co_await async::WithDeadline(archives_.FindUnusable(), kSiteCheckWaitMax);
-  co_return found ? *std::move(found) : std::vector<admin::StatusWarning>();
+  std::vector<admin::StatusWarning> warnings = found ? *std::move(found) : std::vector<admin::StatusWarning>();
+  if (std::string stuck = co_await parts_->accounts->migrator()->FindStuck(); !stuck.empty())
+    warnings.push_back({.key = "migration", .text = std::move(stuck), .is_critical = true});
+  co_return warnings;
 }
 
 async::Task<std::vector<admin::StatusWarning>> HealthChecks::All() const {

@@ -230,6 +230,17 @@ std::vector<NodeCommand> MigrateCommands() {
        {kAccount},
        Tell("migrate.finish",
             [](const json::object& answer) { return TextOf(answer, "address") + ": " + TextOf(answer, "state"); })},
+      {"left-out",
+       "List the messages of an account that could not be fetched, by folder and UID at the old server",
+       {"alice@example.test"},
+       {kAccount},
+       Table("migrate.left_out", "folders", {{"FOLDER", "folder"}, {"LAST ERROR", "error"}, {"UIDS", "uids"}}, false)},
+      {"remove",
+       "Give up an account's migration; the account and the mail that is here stay",
+       {"alice@example.test"},
+       {kAccount},
+       Tell("migrate.remove",
+            [](const json::object& answer) { return "nothing more is fetched for " + TextOf(answer, "address"); })},
   };
 }
 
