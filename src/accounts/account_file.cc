@@ -20,6 +20,8 @@
 
 #include "accounts/csv.h"
 #include "auth/foreign_hash.h"
+#include "auth/password_mistakes.h"
+#include "base/base64.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
@@ -42,8 +44,10 @@ constexpr std::pair<std::string_view, Column> kTitles[] = {
     {"hash", Column::kHash},        {"name", Column::kName},         {"fullname", Column::kName},
     {"displayname", Column::kName}, {"quota", Column::kQuota},       {"locked", Column::kLocked}};
 
+// Google Workspace adds remarks: "Email Address [Required]".
 std::string PlainTitle(const std::string& cell) {
   std::string title = mail::LowerAscii(mail::AsSeen(cell));
+  title.resize(std::min(title.find(" ["), title.size()));
   std::erase_if(title, [](char c) { return !mail::IsAsciiAlpha(c); });
   return title;
 }
@@ -93,6 +97,20 @@ Result<> ReadAddress(const std::string& text, const AccountFileOptions& options,
   return {};
 }
 
+// With a placeholder the account gets no password.
+Result<> ReadPlainPassword(std::string_view text, AccountLine* account) {
+  const Result<> checked = auth::CheckIsPassword(text);
+  (checked ? account->password : account->false_password) = text;
+  return auth::IsPlaceholder(text) ? Result<>() : checked;
+}
+
+// The size of MD5 or a SHA, in hexadecimal or padded base64. A generated password can look the same.
+bool MayBeBareDigest(std::string_view text) {
+  std::size_t bits = text.ends_with('=') ? 8 * base::DecodeBase64(text).value_or("").size() : 0;
+  if (text.find_first_not_of("0123456789abcdefABCDEF") == std::string_view::npos) bits = 4 * text.size();
+  return bits == 128 || bits == 160 || bits == 256 || bits == 512;
+}
+
 // As in /etc/shadow, a '!' before the hash locks the account, and a '*' or '!' alone is no password.
 Result<> ReadHash(std::string_view text, std::string_view scheme, AccountLine* account) {
   const std::size_t marks = std::min(text.find_first_not_of("!*"), text.size());
@@ -101,8 +119,10 @@ Result<> ReadHash(std::string_view text, std::string_view scheme, AccountLine* a
     text.remove_prefix(marks);
   }
   if (text.empty()) return {};
+  if (auth::IsPlaceholder(text)) return ReadPlainPassword(text, account);
   ASSIGN_OR_RETURN(auth::ForeignPassword parsed, auth::ParseForeignPassword(text, scheme));
-  (parsed.is_plaintext ? account->password : account->password_hash) = std::move(parsed.text);
+  if (parsed.is_plaintext) return ReadPlainPassword(parsed.text, account);
+  account->password_hash = std::move(parsed.text);
   return {};
 }
 
@@ -125,8 +145,11 @@ Result<> ReadCsvRow(const CsvRow& row, const Columns& columns, const AccountFile
   if (!options.scheme.empty() || auth::LooksLikeHash(mail::Trim(password)))
     return ReadHash(mail::Trim(password), options.scheme, account);
   if (mail::Trim(password) != password) return Error(Errc::kInvalid, "the password begins or ends with a space");
-  account->password = password;
-  return {};
+  if (!MayBeBareDigest(password)) return ReadPlainPassword(password, account);
+  account->false_password = password;
+  return Error(
+      Errc::kInvalid,
+      "the password may be a hash; put its scheme in front, such as {SHA1}, or {PLAIN} if it is none, or give --scheme");
 }
 
 // user:password:uid:gid:gecos:home:shell:extra_fields
@@ -158,6 +181,7 @@ class AccountCollector {
  public:
   void Add(AccountLine account, const Result<>& read) {
     const auto [first, is_new] = lines_.try_emplace(account.address, account.line);
+    if (!account.false_password.empty()) file_.false_passwords.emplace_back(account.address, account.false_password);
     if (!read) {
       file_.errors.emplace_back(account.line, read.error().message());
     } else if (!is_new) {

@@ -20,6 +20,7 @@ struct AccountLine {
   std::string name{};
   std::optional<std::uint64_t> quota_bytes{};  // 0: no limit.
   bool is_locked = false;
+  std::string false_password{};  // A placeholder or a hash that stands where a password should.
 
   friend bool operator==(const AccountLine&, const AccountLine&) = default;
 };
@@ -28,6 +29,7 @@ struct AccountFile {
   std::vector<AccountLine> accounts{};
   std::vector<std::pair<std::uint32_t, std::string>> errors{};  // By line. No sentence has a password.
   std::vector<std::string> ignored_columns{};
+  std::vector<std::pair<std::string, std::string>> false_passwords{};  // By address, also of lines with an error.
 };
 
 struct AccountFileOptions {

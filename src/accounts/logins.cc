@@ -17,6 +17,7 @@
 #include "accounts/role.h"
 #include "async/hop.h"
 #include "auth/foreign_hash.h"
+#include "auth/password_mistakes.h"
 #include "auth/scram_keys.h"
 #include "base/base64.h"
 #include "base/log.h"
@@ -34,7 +35,10 @@ constexpr std::chrono::seconds kAuditAwaitedMax{5};
 
 // What an SQL directory has as a password, in a form that auth checks. What cannot be read fits no password.
 std::string HashOfSqlUser(const std::string& address, const directory::User& user, std::string_view scheme) {
-  const Result<auth::ForeignPassword> parsed = auth::ParseForeignPassword(user.password, scheme);
+  Result<auth::ForeignPassword> parsed = auth::ParseForeignPassword(user.password, scheme);
+  if (parsed && parsed->is_plaintext) {
+    if (Result<> checked = auth::CheckIsPassword(parsed->text); !checked) parsed = std::move(checked).error();
+  }
   if (parsed && parsed->is_plaintext)
     return "{SHA256}" + base::EncodeBase64(auth::View(auth::ScramDigest(parsed->text)));
   if (parsed) return parsed->text;

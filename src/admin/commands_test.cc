@@ -177,7 +177,7 @@ TEST_F(CommandsTest, ANewPasswordCountsAtOnceThoughTheOldOneWasCached) {
 
 TEST_F(CommandsTest, ListsAccountsInPages) {
   for (const char* const name : {"a", "b", "c"}) {
-    Do({{"command", "user.add"}, {"address", std::string(name) + "@example.test"}, {"password", "x"}});
+    Do({{"command", "user.add"}, {"address", std::string(name) + "@example.test"}, {"password", "p"}});
   }
   const json::object first = Do({{"command", "user.list"}, {"limit", 2}});
   EXPECT_EQ(first.at("accounts").as_array().size(), 2u);
@@ -190,7 +190,7 @@ TEST_F(CommandsTest, ListsAccountsInPages) {
 
 TEST_F(CommandsTest, ShowsAndSetsAnAccountsQuota) {
   store_->SetQuotaRule({.limits = {.bytes = 1000, .mails = 0}});
-  Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "x"}});
+  Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "p"}});
   json::object quota = Do({{"command", "user.quota"}, {"address", "Alice@example.test"}});
   EXPECT_EQ(json::serialize(quota),
             R"({"address":"alice@example.test","mails":0,"bytes":0,"mails_max":0,"bytes_max":1000,"percent":0,)"
@@ -223,25 +223,25 @@ TEST_F(CommandsTest, ListsTheValuesOfAnAccountInPages) {
 }
 
 TEST_F(CommandsTest, SaysWhatIsWrongWithAnAccountAndWhatToDo) {
-  Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "x"}});
+  Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "p"}});
   const struct {
     json::object request;
     std::string answer;
   } rows[] = {
-      {{{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "x"}},
+      {{{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "p"}},
        "exists: the account alice@example.test exists; `posthorn user passwd` sets its password"},
-      {{{"command", "user.add"}, {"address", "bob@elsewhere.test"}, {"password", "x"}},
+      {{{"command", "user.add"}, {"address", "bob@elsewhere.test"}, {"password", "p"}},
        "invalid: elsewhere.test is not a domain of this node (it has example.test, xn--bcher-kva.example); add it to "
        "mail.domains in the configuration and reload, or run `posthorn domain add elsewhere.test`"},
-      {{{"command", "user.add"}, {"address", "bob+list@example.test"}, {"password", "x"}},
+      {{{"command", "user.add"}, {"address", "bob+list@example.test"}, {"password", "p"}},
        "invalid: \"+\" in bob+list@example.test starts a sub-address, which has no account of its own; use "
        "bob@example.test"},
-      {{{"command", "user.add"}, {"address", "bob+@example.test"}, {"password", "x"}},
+      {{{"command", "user.add"}, {"address", "bob+@example.test"}, {"password", "p"}},
        "invalid: \"+\" in bob+@example.test starts a sub-address, which has no account of its own; use "
        "bob@example.test"},
       {{{"command", "user.add"}, {"address", "bob@example.test"}, {"password", ""}},
        "invalid: set the password: the password is empty"},
-      {{{"command", "user.passwd"}, {"address", "bob@example.test"}, {"password", "x"}},
+      {{{"command", "user.passwd"}, {"address", "bob@example.test"}, {"password", "p"}},
        "not_found: there is no account bob@example.test; `posthorn user list` shows all"},
       {{{"command", "user.remove"}, {"address", "bob@elsewhere.test"}},
        "not_found: there is no account bob@elsewhere.test; `posthorn user list` shows all"},
@@ -251,7 +251,7 @@ TEST_F(CommandsTest, SaysWhatIsWrongWithAnAccountAndWhatToDo) {
        "not_found: there is no mail 80000000-9 in the queue; it may have been delivered meanwhile"},
   };
   for (const auto& row : rows) EXPECT_EQ(Fail(row.request), row.answer) << json::serialize(row.request);
-  EXPECT_TRUE(Fail({{"command", "user.add"}, {"address", "nobody"}, {"password", "x"}})
+  EXPECT_TRUE(Fail({{"command", "user.add"}, {"address", "nobody"}, {"password", "p"}})
                   .starts_with("invalid: \"nobody\" is no"));
 }
 
@@ -260,14 +260,14 @@ TEST_F(CommandsTest, AnAccountHasTheNameThatIsSeen) {
                                "\u201calice\u201d@example.test", "alice@example.test\u00a0",
                                "mailto:alice@example.test"};
   for (const std::string& address : typed) {
-    EXPECT_EQ(Do({{"command", "user.add"}, {"address", address}, {"password", "x"}}).at("address").as_string(),
+    EXPECT_EQ(Do({{"command", "user.add"}, {"address", address}, {"password", "p"}}).at("address").as_string(),
               "alice@example.test");
     Do({{"command", "user.passwd"}, {"address", address}, {"password", "y"}});
     EXPECT_EQ(Do({{"command", "user.remove"}, {"address", address}}).at("address").as_string(), "alice@example.test");
   }
   // One of an earlier version can still be named.
   Must(Run(store_->CreateAccount("al\u200bice@example.test", {.password_hash = "!"})));
-  Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "x"}});
+  Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "p"}});
   Do({{"command", "user.remove"}, {"address", "al\u200bice@example.test"}});
   EXPECT_EQ(Do({{"command", "user.list"}}).at("accounts").at(0).at("address").as_string(), "alice@example.test");
 }
@@ -277,7 +277,7 @@ TEST_F(CommandsTest, AccountsMayHaveInternationalNames) {
                                 {"address",
                                  "J\xc3\xb6rg@b\xc3\xbc"
                                  "cher.example"},
-                                {"password", "x"}});
+                                {"password", "p"}});
   EXPECT_EQ(made.at("address").as_string(), "j\xc3\xb6rg@xn--bcher-kva.example");
 }
 
@@ -546,7 +546,7 @@ TEST_F(CommandsTest, AQueuedMailIsReadInPieces) {
 }
 
 TEST_F(CommandsTest, StatusTellsOfEveryPart) {
-  Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "x"}});
+  Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "p"}});
   Enqueue({"a@example.test"});
   clock_.Advance(std::chrono::hours(2));
   const json::object status = Do({{"command", "status"}});

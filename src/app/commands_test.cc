@@ -48,7 +48,7 @@ TEST(CommandLine, NamesAnUnknownSubcommandOfEachCommand) {
   EXPECT_EQ(
       RunPosthorn({"user", "--config", "x.toml", "move", "a", "b"}).err,
       "posthorn: `posthorn user` has no subcommand \"move\"; it has: add, passwd, remove, quota, list, "
-      "values, sessions, kick, show, set, import, lock, unlock, reset-second-factor, rename, handover, erase, erasures\n");
+      "values, sessions, kick, show, set, import, check-passwords, lock, unlock, reset-second-factor, rename, handover, erase, erasures\n");
   for (const char* group : {"cluster", "config", "dkim", "export", "filter", "import", "mffs", "queue"}) {
     const Ran ran = RunPosthorn({"--json", group, "lock"});
     EXPECT_EQ(ran.exit_code, 2) << group;

@@ -7,9 +7,12 @@
 
 namespace auth {
 
-// A hash in the forms of crypt(5), Dovecot or LDAP, alone or in a line of a passwd file. As a password it would lock
-// its user out, and let in everybody who has seen the old file. Errors: kInvalid.
-base::Result<> CheckIsNoHash(std::string_view password);
+// What exports have in the place of a password: a mask such as "****", or a word such as "NULL" or "<hidden>".
+bool IsPlaceholder(std::string_view text);
+
+// Refuses a placeholder, and a hash of any scheme, alone or in a line of a passwd file. As a password it would lock
+// its user out, and let in everybody who has seen such a file. Errors: kInvalid.
+base::Result<> CheckIsPassword(std::string_view password);
 
 // A sentence if the password begins or ends with white space, which nobody sees; else empty.
 std::string_view WarningOfBlanks(std::string_view password);

@@ -23,17 +23,29 @@ TEST(PasswordMistakes, AHashIsRefusedInEachUsualForm) {
            " $5$salt$" + digest + " ",
            "ann@example.test:{BLF-CRYPT}$2y$05$" + digest + ":1000:1000::/home/ann",
            "ann:$6$salt$" + digest + ":19000:0:99999:7:::",
+           "$bcrypt-sha256$v=2,t=2b,r=12$salt$" + digest,
+           "$not-invented-yet$" + digest,
+           "pbkdf2_sha256$600000$salt$" + digest + "=",
+           "scrypt:32768:8:1$salt$" + digest,
+           "*" + std::string(40, 'A'),
+           std::string("{SASL}ann@example.test"),
            std::string("{PLAIN}secret"),
        }) {
-    EXPECT_FALSE(CheckIsNoHash(text).has_value()) << text;
+    EXPECT_FALSE(CheckIsPassword(text).has_value()) << text;
   }
 }
 
-TEST(PasswordMistakes, APasswordWithDollarsOrBracesIsNoHash) {
+TEST(PasswordMistakes, APlaceholderIsRefused) {
   for (const char* text :
-       {"", "secret", "$1$money$", "$6$", "$$$ a long sentence about a lot of money", "{}", "{curly}fries", "{sha}",
-        "{my shadow}follows", "a:b:c", "5f4dcc3b5aa765d61d8327deb882cf99", "!!!"}) {
-    EXPECT_TRUE(CheckIsNoHash(text).has_value()) << text;
+       {"*", "********", "x", "XXXX", "!!", "\u2022\u2022\u2022", "NULL", "\\N", "#N/A", "*LK*", " <Hidden> "})
+    EXPECT_FALSE(CheckIsPassword(text).has_value()) << text;
+}
+
+TEST(PasswordMistakes, APasswordWithDollarsOrBracesIsNoHash) {
+  for (const char* text : {"", "secret", "$1$money$", "$6$", "$$$ a long sentence about a lot of money", "{}",
+                           "{curly}fries", "{sha}", "{my shadow}follows", "a:b:c", "5f4dcc3b5aa765d61d8327deb882cf99",
+                           "xylophone", "none of these", "*star*", "aB3$x$Zk29dmQp01LsnV7tyUw4Rc"}) {
+    EXPECT_TRUE(CheckIsPassword(text).has_value()) << text;
   }
 }
 

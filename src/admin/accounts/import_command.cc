@@ -21,7 +21,9 @@
 #include "admin/control/json_values.h"
 #include "async/side_by_side.h"
 #include "auth/foreign_hash.h"
+#include "auth/password_hash.h"
 #include "auth/password_mistakes.h"
+#include "auth/prepared_password.h"
 #include "base/base64.h"
 
 namespace admin {
@@ -49,11 +51,11 @@ Result<> ReadImportedPassword(const Arguments& entry, NewAccount* account) {
   ASSIGN_OR_RETURN(account->password, entry.OptionalText("password", kArgumentBytesMax));
   ASSIGN_OR_RETURN(const std::string hash, entry.OptionalText("password_hash", kArgumentBytesMax));
   account->state.hash = accounts::kNoPassword;
-  if (hash.empty()) return auth::CheckIsNoHash(account->password);
+  if (hash.empty()) return auth::CheckIsPassword(account->password);
   if (!account->password.empty()) return Error(Errc::kInvalid, "give a password or its hash, not both");
   ASSIGN_OR_RETURN(auth::ForeignPassword parsed, auth::ParseForeignPassword(hash));
   (parsed.is_plaintext ? account->password : account->state.hash) = std::move(parsed.text);
-  return {};
+  return auth::CheckIsPassword(account->password);
 }
 
 Result<> ReadNewAccount(const AccountParts* parts, const Arguments& entry, NewAccount* account) {
@@ -174,6 +176,18 @@ CommandAnswer ReadAccountFile(const AccountParts* parts, Arguments arguments) {
                          {"ignored_columns", JsonTexts(file->ignored_columns)}};
 }
 
+// Unlike a login it is not throttled and sees through a lock, so it must not get a route in the HTTP API.
+CommandAnswer HasPassword(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await parts->mail()->FindCredentials(account.address));
+  const accounts::LoginState state = accounts::LoginState::Of(credentials.password_hash);
+  ASSIGN_OR_CO_RETURN(const bool matches, co_await parts->site->worker->Run([password, state] {
+    return state.has_password() && auth::MatchesHash(auth::PreparedPassword(password), state.hash);
+  }));
+  co_return json::object{{"matches", matches}};
+}
+
 }  // namespace
 
 json::object EntryOfAccount(const accounts::AccountLine& account) {
@@ -190,6 +204,9 @@ void AddImportCommand(const AccountParts* parts, CommandTable* table) {
   table->Add("user.read_file", {.effect = Effect::kReads,
                                 .arguments = {"base64", "domain"},
                                 .handler = std::bind_front(ReadAccountFile, parts)});
+  table->Add(
+      "user.has_password",
+      {.effect = Effect::kReads, .arguments = {"address", "password"}, .handler = std::bind_front(HasPassword, parts)});
   table->Add("user.import", {.effect = Effect::kChanges,
                              .arguments = {"accounts", "dry_run"},
                              .handler = std::bind_front(ImportAccounts, parts),

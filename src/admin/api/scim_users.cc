@@ -8,6 +8,7 @@
 #include "admin/accounts/parts.h"
 #include "admin/api/scim_resources.h"
 #include "admin/control/json_values.h"
+#include "auth/password_mistakes.h"
 #include "mail/ascii.h"
 
 namespace admin::api {
@@ -98,6 +99,7 @@ class ScimUsers final : public ScimResources {
   Task<Result<std::string>> Create(json::object wanted) override {
     ASSIGN_OR_CO_RETURN(const std::string address, AddressOfUser(wanted));
     ASSIGN_OR_CO_RETURN(const bool is_active, IsActive(wanted, true));
+    CO_RETURN_IF_ERROR(auth::CheckIsPassword(TextAttribute(wanted, "password")));  // Before an account is left behind.
     const Result<json::object> made =
         co_await access_->Run(actor_, "user.add", {{"address", address}, {"no_password", true}});
     if (!made && made.error().code() != Errc::kExists) co_return Error(made.error());

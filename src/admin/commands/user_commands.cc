@@ -386,7 +386,7 @@ async::Task<Result<std::string>> UserCommands::NameOf(std::string text) const {
 
 async::Task<Result<store::Credentials>> UserCommands::MakeCredentials(std::string password,
                                                                       std::string old_scram_keys) const {
-  CO_RETURN_IF_ERROR(auth::CheckIsNoHash(password));
+  CO_RETURN_IF_ERROR(auth::CheckIsPassword(password));
   ASSIGN_OR_CO_RETURN(
       auto made, co_await parts_.site->worker->Run([password, old_scram_keys, authenticator = parts_.authenticator] {
         return authenticator->MakeCredentials(password, old_scram_keys);

@@ -53,7 +53,7 @@ Result<std::string> CheckPassword(std::string password) {
 }
 
 Result<std::string> CheckNewPassword(std::string password) {
-  RETURN_IF_ERROR(auth::CheckIsNoHash(password));
+  RETURN_IF_ERROR(auth::CheckIsPassword(password));
   if (mail::IsValidUtf8(password)) return CheckPassword(std::move(password));
   return Error(Errc::kInvalid,
                "the password has characters that are not UTF-8, which mail clients use; use a terminal in UTF-8 "

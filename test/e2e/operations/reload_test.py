@@ -80,7 +80,7 @@ class ReloadTest(unittest.TestCase):
         await_log(self.node, "usable PEM certificate")
         with self.connect() as fresh:
             self.assertEqual(name_of(fresh), "old.example.test")
-        refused = self.node.run("user", "add", "x@other.test", "--password-stdin", stdin="x\n", check=False)
+        refused = self.node.run("user", "add", "x@other.test", "--password-stdin", stdin="p\n", check=False)
         self.assertIn("not a domain of this node", refused.stderr)
         self.node.change_config("hostname", "hots_name")
         self.reload("reload_failed")
@@ -302,7 +302,7 @@ class SettingsTest(unittest.TestCase):
         self.assertEqual([mail["Subject"] for mail in inbox(self.node)], ["large"])
         self.assertEqual([mail["Subject"] for mail in inbox(self.node, "bob@example.test")], ["large", "for bob", "for bob too"])
         self.assertIn(b"[TOOBIG]", self.kept.append("INBOX", None, None, large.encode())[1][0])
-        refused = self.node.run("user", "add", "a-b@example.test", "--password-stdin", stdin="x\n", check=False)
+        refused = self.node.run("user", "add", "a-b@example.test", "--password-stdin", stdin="p\n", check=False)
         self.assertIn("starts a sub-address", refused.stderr)
 
     def test_logins(self):

@@ -175,17 +175,40 @@ Result<LineErrors> ReadTableFile(const Invocation& invocation, const std::string
   return errors;
 }
 
+Result<accounts::AccountFile> ReadAccounts(const Invocation& invocation, const json::object& arguments) {
+  const std::string path = TextOf(arguments, "file");
+  ASSIGN_OR_RETURN(std::string bytes, ReadImportFile(invocation, path));
+  Result<accounts::AccountFile> file = accounts::ParseAccountFile(
+      std::move(bytes), {.domain = TextOf(arguments, "domain"), .scheme = TextOf(arguments, "scheme")});
+  if (!file) return std::move(file).error().In(path);
+  return file;
+}
+
+// Pairs of an address and a text that must not be its password.
+using FalsePasswords = std::vector<std::pair<std::string, std::string>>;
+
+Result<FalsePasswords> FalsePasswordsToTry(const Invocation& invocation, admin::ControlClient* node,
+                                           const json::object& arguments) {
+  if (arguments.contains("file")) {
+    ASSIGN_OR_RETURN(accounts::AccountFile file, ReadAccounts(invocation, arguments));
+    if (file.accounts.empty() && file.false_passwords.empty())
+      return ReportLineErrors(invocation, TextOf(arguments, "file"), std::move(file.errors), "no account was checked");
+    return std::move(file.false_passwords);
+  }
+  FalsePasswords all;
+  RETURN_IF_ERROR(ForEachRow(node, {.command = "user.list", .rows = "accounts", .page_size = 1000},
+                             [&all](const json::object& row) { all.emplace_back(TextOf(row, "address"), "****"); }));
+  return all;
+}
+
 }  // namespace
 
 Result<> ImportAccounts(const Invocation& invocation, admin::ControlClient* node, const json::object& arguments) {
   ImportJob job{.command = "user.import", .list = "accounts", .path = TextOf(arguments, "file")};
-  ASSIGN_OR_RETURN(std::string bytes, ReadImportFile(invocation, job.path));
-  Result<accounts::AccountFile> file = accounts::ParseAccountFile(
-      std::move(bytes), {.domain = TextOf(arguments, "domain"), .scheme = TextOf(arguments, "scheme")});
-  if (!file) return std::move(file).error().In(job.path);
-  job.errors = std::move(file->errors);
+  ASSIGN_OR_RETURN(accounts::AccountFile file, ReadAccounts(invocation, arguments));
+  job.errors = std::move(file.errors);
   std::size_t without_password = 0;
-  for (const accounts::AccountLine& account : std::exchange(file->accounts, {})) {
+  for (const accounts::AccountLine& account : std::exchange(file.accounts, {})) {
     std::string entry = json::serialize(admin::EntryOfAccount(account));
     if (entry.size() > kRequestLineBytesMax) {
       job.errors.emplace_back(account.line, "the line is too long");
@@ -194,14 +217,44 @@ Result<> ImportAccounts(const Invocation& invocation, admin::ControlClient* node
     job.entries.emplace_back(account.line, std::move(entry));
     without_password += account.password.empty() && account.password_hash.empty() ? 1 : 0;
   }
-  if (!file->ignored_columns.empty()) {
+  if (!file.ignored_columns.empty()) {
     invocation.Warn(
-        Printable(fmt::format("note: these columns are ignored: {}", fmt::join(file->ignored_columns, ", "))) + "\n");
+        Printable(fmt::format("note: these columns are ignored: {}", fmt::join(file.ignored_columns, ", "))) + "\n");
   }
   if (without_password > 0)
     invocation.Warn(
         fmt::format("note: accounts without a password, which get mail but cannot log in: {}\n", without_password));
   return RunImport(invocation, node, std::move(job), FlagOf(arguments, "dry_run"), "are left as they are");
+}
+
+Result<> CheckPasswords(const Invocation& invocation, admin::ControlClient* node, const json::object& arguments) {
+  ASSIGN_OR_RETURN(const FalsePasswords candidates, FalsePasswordsToTry(invocation, node, arguments));
+  std::size_t found = 0;
+  for (const auto& [address, text] : candidates) {
+    const Result<json::object> answer = node->Call("user.has_password", {{"address", address}, {"password", text}});
+    if (!answer && answer.error().code() == Errc::kNotFound) {
+      invocation.Warn(
+          Printable(fmt::format("note: there is no account {}; if it was renamed, change the file", address)) + "\n");
+      continue;
+    }
+    RETURN_IF_ERROR(answer);
+    if (!FlagOf(*answer, "matches")) continue;
+    found += 1;
+    if (invocation.is_json()) {
+      invocation.PrintJson({{"address", address}});
+    } else {
+      invocation.out() << Printable(address) << '\n';
+    }
+  }
+  if (found > 0) {
+    return Error(
+        Errc::kInvalid,
+        fmt::format(
+            "accounts whose password is a placeholder or the text of a hash: {}; `posthorn user passwd` sets a new one",
+            found));
+  }
+  if (!invocation.is_json()) invocation.out() << "no such password was found\n";
+  return {};
 }
 
 Result<> ImportAliases(const Invocation& invocation, admin::ControlClient* node, const json::object& arguments) {

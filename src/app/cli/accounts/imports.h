@@ -12,5 +12,9 @@ base::Result<> ImportAliases(const Invocation& invocation, admin::ControlClient*
                              const boost::json::object& arguments);
 base::Result<> AddMigrations(const Invocation& invocation, admin::ControlClient* node,
                              const boost::json::object& arguments);
+// Lists the accounts whose password is "****", or the placeholder or hash that a file has for them. Fails if there are
+// any.
+base::Result<> CheckPasswords(const Invocation& invocation, admin::ControlClient* node,
+                              const boost::json::object& arguments);
 
 }  // namespace app
