@@ -169,6 +169,15 @@ Result<> CheckIsNotOtherKind(const AccountParts* parts, const std::string& addre
 }
 
 template <class Row>
+Result<> AddTargets(const std::string& address, const std::vector<std::string>& added, Row* row) {
+  std::ranges::copy_if(added, std::back_inserter(row->targets),
+                       [row](const std::string& one) { return std::ranges::count(row->targets, one) == 0; });
+  if (row->targets.size() <= accounts::kTargetsMax) return {};
+  return Error(Errc::kLimit,
+               fmt::format("{} may have at most {} {}", address, accounts::kTargetsMax, AliasKind<Row>::kTargets));
+}
+
+template <class Row>
 CommandAnswer AddAlias(const AccountParts* parts, Arguments arguments) {
   constexpr bool kIsAlias = std::is_same_v<Row, Alias>;
   ASSIGN_OR_CO_RETURN(const std::string address, AliasAddressIn(arguments));
@@ -185,12 +194,7 @@ CommandAnswer AddAlias(const AccountParts* parts, Arguments arguments) {
         co_await accounts::CheckRoomForAliases(parts->mail(), std::string(accounts::DomainOf(address)), 1));
   Row row = old.value_or(Row());
   if (replaces) row.targets.clear();
-  std::ranges::copy_if(added, std::back_inserter(row.targets),
-                       [&row](const std::string& one) { return std::ranges::count(row.targets, one) == 0; });
-  if (row.targets.size() > accounts::kTargetsMax) {
-    co_return Error(Errc::kLimit,
-                    fmt::format("{} may have at most {} {}", address, accounts::kTargetsMax, AliasKind<Row>::kTargets));
-  }
+  CO_RETURN_IF_ERROR(AddTargets(address, added, &row));
   CO_RETURN_IF_ERROR(ReadAliasSettings(arguments, &row));
   CO_RETURN_IF_ERROR(co_await CommitAlias(parts, accounts::PutRow(key, row), std::move(held)));
   json::object answer = AliasJson(key, row);
@@ -251,17 +255,21 @@ CommandAnswer ListAliases(const AccountParts* parts, Arguments arguments) {
                           [](const std::string& key, const Row& row) { return AliasJson(key, row); });
 }
 
-Result<std::pair<std::string, Alias>> ReadImportedAlias(const AccountParts* parts, const Arguments& entry) {
+// With the targets that earlier entries, in `rows`, have for the same address.
+Result<std::pair<std::string, Alias>> ReadImportedAlias(const AccountParts* parts, const Arguments& entry,
+                                                        const std::map<std::string, Alias>& rows) {
   ASSIGN_OR_RETURN(std::string address, AliasAddressIn(entry));
   RETURN_IF_ERROR(CheckIsOwnAlias(parts, address));
   RETURN_IF_ERROR(CheckIsNotOtherKind<Alias>(parts, address));
-  Alias alias;
-  ASSIGN_OR_RETURN(alias.targets, AddressesIn(entry, "targets", true));
+  const auto earlier = rows.find(AliasKey(address));
+  Alias alias = earlier == rows.end() ? Alias() : earlier->second;
+  ASSIGN_OR_RETURN(const std::vector<std::string> added, AddressesIn(entry, "targets", true));
+  RETURN_IF_ERROR(AddTargets(address, added, &alias));
   RETURN_IF_ERROR(ReadAliasSettings(entry, &alias));
   return std::pair(std::move(address), std::move(alias));
 }
 
-// Each entry replaces an alias of its address. If any is wrong, none is stored.
+// The entries of an address together replace its alias. If any is wrong, none is stored.
 CommandAnswer ImportAliases(const AccountParts* parts, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::vector<Arguments> entries, arguments.Objects("aliases", kAliasesImportedMax));
   ASSIGN_OR_CO_RETURN(const bool is_dry_run, arguments.Flag("dry_run"));
@@ -270,7 +278,7 @@ CommandAnswer ImportAliases(const AccountParts* parts, Arguments arguments) {
   std::map<std::string, std::uint64_t> new_by_domain;
   json::array errors;
   for (std::size_t i = 0; i < entries.size(); ++i) {
-    Result<std::pair<std::string, Alias>> read = ReadImportedAlias(parts, entries[i]);
+    Result<std::pair<std::string, Alias>> read = ReadImportedAlias(parts, entries[i], rows);
     if (!read) {
       errors.push_back(json::object{{"index", i}, {"error", JsonText(read.error().message())}});
       continue;

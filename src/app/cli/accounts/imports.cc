@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <fstream>
 #include <functional>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -17,6 +18,7 @@
 
 #include "accounts/account_file.h"
 #include "admin/accounts/import_command.h"
+#include "admin/accounts/parts.h"
 #include "app/cli/pages.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
@@ -147,7 +149,13 @@ Result<> RunImport(const Invocation& invocation, admin::ControlClient* node, Imp
   return {};
 }
 
-Result<json::object> EntryOfAlias(std::string_view line) {
+struct AliasOfFile {
+  std::vector<std::uint32_t> lines;
+  json::array targets;
+};
+
+// The lines of an address are joined here, because they could otherwise fall into different requests.
+Result<> AddAliasLine(std::map<std::string, AliasOfFile>* aliases, std::uint32_t number, std::string_view line) {
   const routing::TwoColumns columns = routing::SplitColumns(line);
   ASSIGN_OR_RETURN(const std::vector<routing::Target> targets,
                    routing::ParseTargets(columns.value, {.default_domain = {}, .domains = true}));
@@ -157,7 +165,11 @@ Result<json::object> EntryOfAlias(std::string_view line) {
       return Error(Errc::kInvalid, "only an alias in a file can discard mail");
     texts.emplace_back((target.kind == routing::TargetKind::kDomain ? "@" : "") + target.text);
   }
-  return json::object{{"address", columns.key}, {"targets", std::move(texts)}};
+  ASSIGN_OR_RETURN(const std::string address, admin::CanonicalAddressOrDomain(std::string(columns.key)));
+  AliasOfFile& alias = (*aliases)[address];
+  alias.lines.push_back(number);
+  alias.targets.insert(alias.targets.end(), texts.begin(), texts.end());
+  return {};
 }
 
 // Calls `visit(number, text)` for each logical line of a table, and returns the errors.
@@ -259,12 +271,23 @@ Result<> CheckPasswords(const Invocation& invocation, admin::ControlClient* node
 
 Result<> ImportAliases(const Invocation& invocation, admin::ControlClient* node, const json::object& arguments) {
   ImportJob job{.command = "alias.import", .list = "aliases", .path = TextOf(arguments, "file")};
-  ASSIGN_OR_RETURN(job.errors,
-                   ReadTableFile(invocation, job.path, [&job](std::uint32_t number, std::string_view line) -> Result<> {
-                     ASSIGN_OR_RETURN(const json::object entry, EntryOfAlias(line));
-                     job.entries.emplace_back(number, json::serialize(entry));
-                     return {};
-                   }));
+  std::map<std::string, AliasOfFile> aliases;
+  ASSIGN_OR_RETURN(job.errors, ReadTableFile(invocation, job.path, std::bind_front(AddAliasLine, &aliases)));
+  for (const auto& [address, alias] : aliases) {
+    std::string entry = json::serialize(json::object{{"address", address}, {"targets", alias.targets}});
+    if (entry.size() > kRequestLineBytesMax) {
+      job.errors.emplace_back(alias.lines.front(), fmt::format("the targets of {} have more than {} KiB", address,
+                                                               kRequestLineBytesMax >> 10));
+      continue;
+    }
+    // Postfix would use only the first line.
+    if (alias.lines.size() > 1)
+      invocation.Warn(Printable(fmt::format("note: {} gets the targets of {} lines", address, alias.lines.size())) +
+                      "\n");
+    job.entries.emplace_back(alias.lines.front(), std::move(entry));
+  }
+  aliases.clear();
+  std::ranges::sort(job.entries);
   return RunImport(invocation, node, std::move(job), FlagOf(arguments, "dry_run"), "get the file's targets");
 }
 
