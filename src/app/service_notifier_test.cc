@@ -12,6 +12,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "async/deadline.h"
 #include "async/task_group.h"
 #include "async/testing.h"
 #include "base/check.h"
@@ -90,7 +91,8 @@ TEST(ServiceNotifier, SaysNothingWhenNobodyWantsToKnow) {
   ServiceNotifier notifier({.socket = "", .watchdog = milliseconds(1)});
   notifier.Ready("Serving");
   asio::io_context context;
-  async::RunTask(context, notifier.KeepAlive());  // Ends at once.
+  EXPECT_TRUE(async::RunTask(context, async::WithDeadline(notifier.KeepAlive(), std::chrono::minutes(1))).has_value())
+      << "it ends by itself";
 }
 
 TEST(ServiceNotifier, ReadsWhatSystemdSets) {

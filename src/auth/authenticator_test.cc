@@ -1,5 +1,6 @@
 #include "auth/authenticator.h"
 
+#include <ctime>
 #include <filesystem>
 
 #include <gtest/gtest.h>
@@ -21,6 +22,16 @@ using base::Errc;
 // For co_spawn: what a task counts says that it has ended.
 void Ended(const std::exception_ptr& error) {
   CHECK(!error);
+}
+
+// The CPU time of all threads but this one. Here those do nothing but hash passwords.
+std::chrono::nanoseconds HashingTime() {
+  const auto read = [](clockid_t clock) {
+    timespec used{};
+    CHECK(::clock_gettime(clock, &used) == 0);
+    return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
+  };
+  return read(CLOCK_PROCESS_CPUTIME_ID) - read(CLOCK_THREAD_CPUTIME_ID);
 }
 
 class AuthenticatorTest : public LoginTest {
@@ -82,13 +93,13 @@ TEST_F(AuthenticatorTest, TheCacheSparesTheHashing) {
   const auto busy = RunTask(context_, closed.Verify("alice@example.test", "secret", {.ip = "192.0.2.1"}));
   EXPECT_EQ(busy.error().code(), Errc::kBusy);
   clock_.Advance(599s);
-  const auto start = std::chrono::steady_clock::now();
+  const auto start = HashingTime();
   for (int i = 0; i < 200; ++i) ASSERT_EQ(Verify("alice@example.test", "secret"), "alice@example.test");
-  const auto cached = (std::chrono::steady_clock::now() - start) / 200;
+  const auto cached = HashingTime() - start;
   clock_.Advance(1s);
-  const auto restart = std::chrono::steady_clock::now();
+  const auto restart = HashingTime();
   EXPECT_EQ(Verify("alice@example.test", "secret"), "alice@example.test");
-  EXPECT_GT(std::chrono::steady_clock::now() - restart, 5 * cached);
+  EXPECT_GT(HashingTime() - restart, std::max<std::chrono::nanoseconds>(2 * cached, 1ms));
 }
 
 TEST_F(AuthenticatorTest, GuessingIsSlowedAndTheCacheIsNoWayAround) {
@@ -114,11 +125,11 @@ TEST_F(AuthenticatorTest, TheSameWrongPasswordAgainDelaysNobodyAndCostsNoHash) {
   directory_.Add("bob@example.test", "bobs");
   EXPECT_EQ(Verify("bob@example.test", "bobs", "192.0.2.7"), "bob@example.test");
   EXPECT_TRUE(waits_.empty());
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = HashingTime();
   Verify("alice@example.test", "first");
-  const auto hashed = std::chrono::steady_clock::now();
+  const auto hashed = HashingTime();
   for (int i = 0; i < 20; ++i) Verify("alice@example.test", "first");
-  EXPECT_LT(std::chrono::steady_clock::now() - hashed, 4 * (hashed - begin)) << "for twenty times as many";
+  EXPECT_LT(HashingTime() - hashed, (hashed - begin) / 2) << "none of the twenty is hashed";
 }
 
 TEST_F(AuthenticatorTest, APasswordThatWasWrongIsLetInOnceItIsRight) {
@@ -219,16 +230,15 @@ TEST_F(AuthenticatorTest, ForgetMakesTheNextVerificationAFreshOne) {
 }
 
 TEST_F(AuthenticatorTest, AnUnknownAccountTakesAsLongAsAWrongPassword) {
-  using Clock = std::chrono::steady_clock;
-  Clock::duration wrong = Clock::duration::max(), unknown = Clock::duration::max();
+  std::chrono::nanoseconds wrong = std::chrono::nanoseconds::max(), unknown = std::chrono::nanoseconds::max();
   for (int i = 0; i < 5; ++i) {
     const std::string ip = "10.0." + std::to_string(i) + ".1";
-    const auto start = Clock::now();
+    const auto start = HashingTime();
     EXPECT_EQ(Verify("alice@example.test", "guess", ip), "denied");
-    const auto middle = Clock::now();
+    const auto middle = HashingTime();
     EXPECT_EQ(Verify("nobody@example.test", "guess", ip), "denied");
     wrong = std::min(wrong, middle - start);
-    unknown = std::min(unknown, Clock::now() - middle);
+    unknown = std::min(unknown, HashingTime() - middle);
   }
   EXPECT_LT(unknown, 2 * wrong);
   EXPECT_LT(wrong, 2 * unknown);

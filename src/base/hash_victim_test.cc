@@ -28,7 +28,11 @@ TEST(HashVictim, IsFoundUntilTheLastOne) {
   std::unordered_map<int, int> table;
   for (int i = 0; i < 100; ++i) table[i] = i;
   HashVictim victim;
-  while (!table.empty()) table.erase(victim.Find(table));
+  while (!table.empty()) {
+    const auto found = victim.Find(table);
+    ASSERT_TRUE(found != table.end()) << table.size();
+    table.erase(found);
+  }
 }
 
 }  // namespace

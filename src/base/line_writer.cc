@@ -12,9 +12,11 @@ constexpr std::chrono::milliseconds kBetweenCalmLines{20};
 
 }  // namespace
 
-LineWriter::LineWriter(std::function<void(std::string_view)> write, std::size_t waiting_bytes_max)
+LineWriter::LineWriter(std::function<void(std::string_view)> write, std::size_t waiting_bytes_max,
+                       std::chrono::milliseconds gathering_max)
     : write_(std::move(write)),
       waiting_bytes_max_(waiting_bytes_max),
+      gathering_max_(gathering_max),
       rush_(kBetweenCalmLines, kCalmLinesAtOnce),
       thread_([this] { Work(); }) {}
 
@@ -31,7 +33,7 @@ bool LineWriter::Add(std::string_view lines) {
   std::unique_lock lock(mutex_);
   if (waiting_.size() + lines.size() > waiting_bytes_max_) return false;
   waiting_.append(lines);
-  gathers_ = rush_.Comes(std::chrono::steady_clock::now(), kGatheringMax);
+  gathers_ = rush_.Comes(std::chrono::steady_clock::now(), gathering_max_);
   const bool must_wake = std::exchange(is_asleep_, false) || IsDue();
   lock.unlock();
   if (must_wake) wake_.notify_one();
@@ -43,7 +45,7 @@ void LineWriter::Work() {
   std::string lines;
   std::unique_lock lock(mutex_);
   for (;;) {
-    if (gathers_) wake_.wait_for(lock, kGatheringMax, [this] { return IsDue(); });
+    if (gathers_) wake_.wait_for(lock, gathering_max_, [this] { return IsDue(); });
     is_asleep_ = waiting_.empty();
     wake_.wait(lock, [this] { return is_ending_ || !waiting_.empty(); });
     if (waiting_.empty()) return;

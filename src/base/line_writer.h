@@ -24,7 +24,8 @@ class LineWriter {
   static constexpr std::chrono::milliseconds kGatheringMax{100};
 
   // `write` gets whole lines, on the writer's thread, and may block.
-  LineWriter(std::function<void(std::string_view)> write, std::size_t waiting_bytes_max);
+  LineWriter(std::function<void(std::string_view)> write, std::size_t waiting_bytes_max,
+             std::chrono::milliseconds gathering_max = kGatheringMax);
   ~LineWriter();
   LineWriter(const LineWriter&) = delete;
   LineWriter& operator=(const LineWriter&) = delete;
@@ -38,6 +39,7 @@ class LineWriter {
 
   std::function<void(std::string_view)> write_;
   std::size_t waiting_bytes_max_;
+  std::chrono::milliseconds gathering_max_;
   std::mutex mutex_;
   std::condition_variable wake_;
   std::string waiting_;

@@ -48,23 +48,26 @@ TEST(LineWriter, WritesAllInOrderAndManyLinesInFewWrites) {
                         (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(20));
 }
 
-// How long ten writes take, for each of which so many lines come. It begins in a rush.
-std::chrono::steady_clock::duration TimeOfTenWrites(std::size_t lines, std::size_t waiting_bytes_max) {
+TEST(LineWriter, WritesAFloodTenTimesASecondAtMost) {
   std::counting_semaphore<> written{0};
-  LineWriter writer([&](std::string_view text) { written.release(std::ssize(text)); }, waiting_bytes_max);
+  LineWriter writer([&](std::string_view text) { written.release(std::ssize(text)); }, 1u << 20);
   const auto write = [&](std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) EXPECT_TRUE(writer.Add("\n"));
     for (std::size_t i = 0; i < count; ++i) written.acquire();
   };
   write(2 * LineWriter::kCalmLinesAtOnce);
   const auto began = std::chrono::steady_clock::now();
-  for (int i = 0; i < 10; ++i) write(lines);
-  return std::chrono::steady_clock::now() - began;
+  for (int i = 0; i < 10; ++i) write(1000);
+  EXPECT_GE(std::chrono::steady_clock::now() - began, 9 * LineWriter::kGatheringMax);
 }
 
-TEST(LineWriter, WritesAFloodTenTimesASecondUnlessMuchWaits) {
-  EXPECT_GE(TimeOfTenWrites(1000, 1u << 20), 9 * LineWriter::kGatheringMax);
-  EXPECT_LT(TimeOfTenWrites(1000, 4000), 9 * LineWriter::kGatheringMax);
+TEST(LineWriter, StopsGatheringWhenAQuarterOfItsLimitWaits) {
+  std::counting_semaphore<> written{0};
+  LineWriter writer([&](std::string_view) { written.release(); }, 4000, std::chrono::hours(1));
+  for (std::uint32_t i = 0; i < 2 * LineWriter::kCalmLinesAtOnce; ++i) {
+    ASSERT_TRUE(writer.Add(std::string(1000, '\n')));
+    ASSERT_TRUE(written.try_acquire_for(std::chrono::minutes(1))) << i;
+  }
 }
 
 TEST(LineWriter, TakesNoMoreThanItsLimitWhileNobodyReadsAndGoesOnAfterwards) {

@@ -66,7 +66,7 @@ class FilterTest : public ::testing::Test {
   base::SystemClock clock_;
   base::MetricsRegistry registry_;
   net::DnsTable dns_;
-  net::ScriptedResolver resolver_{context_.get_executor(), &dns_, std::chrono::seconds(60)};
+  net::ScriptedResolver resolver_{context_.get_executor(), &dns_, std::chrono::hours(24)};
   Rules rules_{.suspect_from = 5, .held_from = 10, .dns_wait = std::chrono::milliseconds(50)};
   std::unique_ptr<Filter> filter_;
 };
@@ -211,9 +211,7 @@ TEST_F(FilterTest, DnsThatHangsHoldsNoMailUp) {
   AddStep("slow", 9, Step::Phase::kEnvelope, "slow.test");
   AddStep("slower", 9, Step::Phase::kSender, "slow.test");
   AddStep("quick", 1, Step::Phase::kContent, "quick.test");
-  const auto began = clock_.SteadyNow();
   EXPECT_THAT(NamesOf(Judge()), ElementsAre("quick"));
-  EXPECT_LT(clock_.SteadyNow() - began, std::chrono::seconds(30));
   EXPECT_THAT(registry_.Render(), HasSubstr("posthorn_filter_unanswered_total 2"));
 }
 
@@ -223,6 +221,7 @@ TEST_F(FilterTest, DroppedInspectionsLeaveNothingBehind) {
   Judge();
   filter_->Inspect({.client_ip = "192.0.2.7"})->Add("Subject");
   async::RunTask(context_, filter_->Stop());
+  EXPECT_EQ(resolver_.waiting(), 0);
 }
 
 TEST_F(FilterTest, LooksAtNothingWhenItIsOff) {

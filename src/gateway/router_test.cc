@@ -283,9 +283,9 @@ TEST_F(RouterTest, AllWhoWaitForTheSameNewsShareOneQuestion) {
 TEST_F(RouterTest, AWaitThatNobodyCanAnswerEndsAtOnce) {
   router_.leaders().SetServes(false);
   router_.leaders().Set(partition(), kNobody, false);
-  const auto began = std::chrono::steady_clock::now();
-  near_.Run(router_.WaitForChange(inbox_, 1, std::chrono::seconds(10)));
-  EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(9));
+  const auto ended =
+      near_.Run(async::WithDeadline(router_.WaitForChange(inbox_, 1, std::chrono::hours(1)), std::chrono::minutes(1)));
+  EXPECT_TRUE(ended.has_value());
 }
 
 TEST_F(RouterTest, ARecipientIsFoundWithItsUsageAlsoByALeaderWithAnOlderProgram) {

@@ -125,9 +125,17 @@ TEST_F(EarlyParts, HoldTheClientUpOnlyOnceWhileTheLeaderHangs) {
       WorldOf(&near_, [&](NodeNumber, std::string question) { return SendLate(&hangs, &woken, std::move(question)); }));
   router.leaders().Set(partition(), kFar, false);
   Client client({.executor = near_.executor(), .log = &near_.log(), .store = &near_.store(), .router = &router});
-  const auto began = std::chrono::steady_clock::now();
   replog::BodyWriter writer = Arrive(&client);
-  EXPECT_LT(std::chrono::steady_clock::now() - began, 4 * Uploads::kPieceAwaitedMax);
+  // Further parts need no timer: the handlers that are ready take them.
+  const std::string more(4 * kPart, 'y');
+  text_ += more;
+  async::Outcome<Result<>> written;
+  async::TaskGroup writing(near_.executor(), "more parts");
+  writing.Spawn(async::RunInto(writer.Write(more), &written));
+  near_.context().restart();
+  near_.context().poll();
+  EXPECT_TRUE(written.has_value());
+  near_.Run(writing.Join());
   hangs = false;
   woken.NotifyAll();
   Append(std::move(writer), &client);

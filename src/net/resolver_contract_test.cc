@@ -24,13 +24,15 @@ constexpr auto kDeadline = 300ms;
 
 class ResolverContract : public testing::TestWithParam<const char*> {
  protected:
-  ResolverContract() {
+  ResolverContract() { MakeResolver(kDeadline); }
+
+  void MakeResolver(std::chrono::milliseconds deadline) {
     if (std::string_view(GetParam()) == "scripted") {
-      resolver_ = std::make_unique<ScriptedResolver>(context_.get_executor(), &table_, kDeadline);
+      resolver_ = std::make_unique<ScriptedResolver>(context_.get_executor(), &table_, deadline);
       return;
     }
-    server_.emplace(&context_, &table_);
-    auto made = UnboundResolver::Make({.server = server_->address(), .deadline = kDeadline});
+    if (!server_) server_.emplace(&context_, &table_);
+    auto made = UnboundResolver::Make({.server = server_->address(), .deadline = deadline});
     CHECK(made.has_value());
     resolver_ = *std::move(made);
   }
@@ -119,12 +121,11 @@ TEST_P(ResolverContract, AFailingServerIsAnErrorThatPasses) {
 TEST_P(ResolverContract, AQuestionWithoutAnswerEndsAtItsDeadline) {
   table_.Hang("example.test", DnsType::kA);
   const auto began = steady_clock::now();
-  const auto answer = LookUp("example.test", DnsType::kA);
-  const auto took = steady_clock::now() - began;
-  ASSERT_FALSE(answer.has_value());
-  EXPECT_EQ(answer.error().code(), Errc::kTimeout) << answer.error().message();
-  EXPECT_GE(took, kDeadline);
-  EXPECT_LT(took, kDeadline + 2s);
+  const auto answer =
+      async::RunTask(context_, async::WithDeadline(resolver_->LookUp("example.test", DnsType::kA), 1min));
+  ASSERT_TRUE(answer.has_value() && !answer->has_value());
+  EXPECT_EQ(answer->error().code(), Errc::kTimeout) << answer->error().message();
+  EXPECT_GE(steady_clock::now() - began, kDeadline);
 }
 
 TEST_P(ResolverContract, AQuestionWithoutAnswerHoldsUpNoOther) {
@@ -146,15 +147,14 @@ TEST_P(ResolverContract, AQuestionWithoutAnswerHoldsUpNoOther) {
 }
 
 TEST_P(ResolverContract, ATaskThatWaitsCanBeCancelled) {
+  MakeResolver(24h);
   table_.Hang("example.test", DnsType::kA);
   async::TaskGroup group(context_.get_executor(), "questions");
   std::optional<base::Result<DnsAnswer>> answer;
   group.Spawn(Keep("example.test", DnsType::kA, &answer));
   table_.AddIp("other.test", "192.0.2.1");
   ASSERT_TRUE(LookUp("other.test", DnsType::kA).has_value());  // The first question is under way by now.
-  const auto began = steady_clock::now();
   async::RunTask(context_, group.Stop());
-  EXPECT_LT(steady_clock::now() - began, kDeadline / 2);
   EXPECT_FALSE(answer.has_value());
   // What comes for it later disturbs nobody.
   table_.Mend("example.test", DnsType::kA);

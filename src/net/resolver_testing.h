@@ -102,6 +102,7 @@ class ScriptedResolver final : public Resolver {
   void Wake() { changed_.NotifyAll(); }
   // Each question in the order of the calls: "MX example.test".
   const std::vector<std::string>& asked() const { return asked_; }
+  int waiting() const { return waiting_; }
   // The most questions that were unanswered at one time.
   int most_waiting() const { return most_waiting_; }
 

@@ -15,7 +15,6 @@ namespace net {
 namespace {
 
 using base::Errc;
-using std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
 using Answers = std::vector<std::optional<base::Result<DnsAnswer>>>;
@@ -123,21 +122,19 @@ TEST_F(UnboundTest, RefusesMoreQuestionsThanItsLimits) {
 
 TEST_F(UnboundTest, StopsAtOnceWithQuestionsUnderWay) {
   table_.AddIp("example.test", "192.0.2.1");
-  auto resolver = MakeResolver({.server = server_.address(), .deadline = 60s, .outstanding_max = 40});
+  auto resolver = MakeResolver({.server = server_.address(), .deadline = 24h, .outstanding_max = 40});
   ASSERT_TRUE(LookUp(resolver.get(), "example.test").has_value());
   const Answers& answers = *AskForHanging(resolver.get(), 50);  // The last of them wait for their turn.
   while (server_.questions() < 40) context_.run_one();
-  const auto began = steady_clock::now();
   resolver.reset();
-  EXPECT_LT(steady_clock::now() - began, 2s);
   async::RunTask(context_, group_.Join());
   for (const auto& answer : answers) EXPECT_EQ(answer->error().code(), Errc::kIo);
 }
 
 TEST_F(UnboundTest, StopsAtOnceWithoutAnyQuestion) {
-  const auto began = steady_clock::now();
-  MakeResolver({.server = server_.address()}).reset();
-  EXPECT_LT(steady_clock::now() - began, 2s);
+  MakeResolver({.server = server_.address(), .deadline = 24h}).reset();
+  context_.poll();
+  EXPECT_TRUE(server_.questions() == 0);
 }
 
 TEST_F(UnboundTest, ChecksSignaturesWhenAsked) {

@@ -6,6 +6,7 @@
 
 #include <sys/stat.h>
 
+#include "async/deadline.h"
 #include "base/log.h"
 #include "filter/dnsbl/list_monitor.h"
 #include "front/front.h"
@@ -313,6 +314,12 @@ base::Result<> MakeLogins(Node::Parts* parts) {
   auth_options.hostname = parts->config.HostName();
   auth_options.hashing_threads = static_cast<std::uint32_t>(config.hashing_threads);
   auth_options.rules = LoginRulesOf(config);
+  base::Counter* const delayed =
+      &parts->metrics.AddCounter("posthorn_logins_delayed", "Login attempts delayed by the brute-force throttle.");
+  auth_options.wait = [delayed](std::chrono::milliseconds delay) {
+    delayed->Add();
+    return async::Sleep(delay);
+  };
   auth_options.known_clients_file = config.data_folder + "/known-clients";
   ASSIGN_OR_RETURN(auth_options.scram_secret, EnsureSecretFile(ScramSecretPath(config)));
   parts->authenticator =

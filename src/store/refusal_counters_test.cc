@@ -26,7 +26,11 @@ TEST(RefusalCounters, CountEachErrorWhereItBelongs) {
 }
 
 TEST(RefusalCounters, MayBeNobodys) {
-  RefusalCounters{}.Count(base::Error(base::Errc::kBusy, "refused"));
+  base::Counter failed;
+  RefusalCounters counters{};
+  counters.failed = &failed;
+  counters.Count(base::Error(base::Errc::kBusy, "refused"));
+  EXPECT_EQ(failed.value(), 0u);
 }
 
 }  // namespace

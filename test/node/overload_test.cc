@@ -1,7 +1,6 @@
 // A node whose disk is slower than what comes, half of it and more spam: good mail goes on as if there were none.
 #include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <memory>
 #include <string>
 #include <thread>
@@ -14,10 +13,6 @@
 
 namespace node {
 namespace {
-
-using std::chrono::duration_cast;
-using std::chrono::milliseconds;
-using std::chrono::steady_clock;
 
 constexpr std::string_view kFlooder = "flood@example.org";
 constexpr int kFlooders = 24;
@@ -60,18 +55,21 @@ class NodeOverload : public testing::Test {
       while (!is_over_ && !SendMail(&client, {"alice@example.test"}, text_, kFlooder).empty()) flooded_ += 1;
     }
   }
-  // Sends good mail, one after the other. The time of the median, which each must get a 250 for.
-  milliseconds SendGoodMail() {
+  std::uint64_t BytesWritten() {
+    return rig_.OnShard([this] { return rig_.parts().volume->Status().bytes_written; });
+  }
+  // Sends good mail, one after the other. The median of what the disk writes while one of them waits for its 250.
+  std::uint64_t SendGoodMail() {
     Client client(rig_.port("smtp"));
     EXPECT_TRUE(BeginSmtp(&client));
-    std::vector<milliseconds> took;
+    std::vector<std::uint64_t> written;
     for (int i = 0; i < kGoodMails; ++i) {
-      const auto began = steady_clock::now();
+      const auto before = BytesWritten();
       EXPECT_TRUE(SendMail(&client, {"alice@example.test"}, text_).starts_with("250"));
-      took.push_back(duration_cast<milliseconds>(steady_clock::now() - began));
+      written.push_back(BytesWritten() - before);
     }
-    std::ranges::nth_element(took, took.begin() + kGoodMails / 2);
-    return took[kGoodMails / 2];
+    std::ranges::nth_element(written, written.begin() + kGoodMails / 2);
+    return written[kGoodMails / 2];
   }
 
   const std::string text_ = TextOf(16'000);
@@ -86,15 +84,15 @@ class NodeOverload : public testing::Test {
 };
 
 TEST_F(NodeOverload, GoodMailIsTakenAndGoesBeforeAFloodOfSpam) {
-  const milliseconds calm = SendGoodMail();
+  const std::uint64_t calm = SendGoodMail();
   BeginFlood();
   SendGoodMail();  // Until the flood has begun and was noticed.
-  const milliseconds with = SendGoodMail();
+  const std::uint64_t with = SendGoodMail();
   rig_.OnShard([this] { rig_.parts().admission->SetOn(false); });
   SendGoodMail();
-  const milliseconds without = SendGoodMail();
+  const std::uint64_t without = SendGoodMail();
   EXPECT_GT(flooded_, 0) << "suspect mail goes on too";
-  EXPECT_LT(2 * with, without) << "calm: " << calm.count() << " ms";
+  EXPECT_LT(2 * with, without) << "calm: " << calm << " bytes";
 }
 
 }  // namespace

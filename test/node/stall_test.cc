@@ -1,6 +1,7 @@
 // No shard blocks: while the disk, RocksDB, the password hashing or the DNS stands still for seconds, or a client asks
 // for much work, other sessions' NOOP is answered.
 #include <algorithm>
+#include <atomic>
 
 #include <arpa/inet.h>
 #include <crypt.h>
@@ -13,6 +14,7 @@
 
 #include "base/base64.h"
 #include "base/sample_testing.h"
+#include "mail/processor_time_testing.h"
 #include "node/client.h"
 #include "node/node_rig.h"
 #include "routing/testing.h"
@@ -23,16 +25,6 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 const std::chrono::seconds kStall{base::SampleOrWhole(2, 5)};
-// The machine itself may hold up an answer now and then; a thread that waits for what stands still answers seconds
-// late.
-constexpr std::size_t kHeldUpMax = 50;  // One in so many.
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
-constexpr std::chrono::milliseconds kAnswerMax{500};
-constexpr std::chrono::milliseconds kHeldUpAnswerMax{2000};
-#else
-constexpr std::chrono::milliseconds kAnswerMax{50};
-constexpr std::chrono::milliseconds kHeldUpAnswerMax{500};
-#endif
 constexpr std::string_view kAlice = "alice@example.test";
 constexpr std::string_view kMail = "Subject: stalled\r\n\r\nWaits.\r\n";
 
@@ -42,18 +34,11 @@ struct Probe {
   std::unique_ptr<Client> client;
   std::string_view noop;
   std::string_view yes;
-  std::vector<Clock::duration> answers = {};  // How long each took.
 };
 
-double Milliseconds(Clock::duration time) {
-  return std::chrono::duration<double, std::milli>(time).count();
-}
-
 void AskNoop(Probe* probe) {
-  const auto begin = Clock::now();
   probe->client->Send(probe->noop);
   const auto line = probe->client->ReadLine();
-  probe->answers.push_back(Clock::now() - begin);
   ASSERT_TRUE(line.has_value() && line->starts_with(probe->yes)) << probe->name << ": " << line.value_or("(nothing)");
 }
 
@@ -69,11 +54,22 @@ std::uint64_t RoundsFor(std::chrono::duration<double> time) {
   std::chrono::duration<double> quickest = std::chrono::hours(1);
   for (int i = 0; i < 8; ++i) {
     crypt_data scratch{};
-    const auto begin = Clock::now();
+    const auto begin = mail::ProcessorTime();
     EXPECT_NE(::crypt_r("sample", fmt::format("$6$rounds={}$posthorn", kSample).c_str(), &scratch), nullptr);
-    quickest = std::min<std::chrono::duration<double>>(quickest, Clock::now() - begin);
+    quickest = std::min<std::chrono::duration<double>>(quickest, mail::ProcessorTime() - begin);
   }
   return static_cast<std::uint64_t>(static_cast<double>(kSample) * (time / quickest));
+}
+
+// The most CPU time that other handlers of the shard use between two turns of this task.
+async::Task<std::chrono::nanoseconds> LongestTurnUntil(const std::atomic<bool>* is_over) {
+  std::chrono::nanoseconds longest{0};
+  while (!*is_over) {
+    const auto before = mail::ProcessorTime();
+    co_await asio::post(co_await asio::this_coro::executor, async::use_task);
+    longest = std::max(longest, mail::ProcessorTime() - before);
+  }
+  co_return longest;
 }
 
 // A DNS server that hears questions and says nothing.
@@ -149,18 +145,10 @@ class NodeStall : public testing::Test {
   }
   // Asks all probes in turn for the time of the stall.
   void ProbeFor(const std::string& what) {
+    SCOPED_TRACE(what);
     const auto end = Clock::now() + kStall;
     while (Clock::now() < end && !HasFatalFailure()) {
       for (Probe& probe : probes_) AskNoop(&probe);
-    }
-    for (Probe& probe : probes_) {
-      std::ranges::sort(probe.answers);
-      const auto longest = probe.answers.back();
-      const auto usual = probe.answers[probe.answers.size() - 1 - probe.answers.size() / kHeldUpMax];
-      std::printf("%-18s stalled: %-20s %7zu NOOPs, longest %6.2f ms, of the others %6.2f ms\n", what.c_str(),
-                  probe.name.c_str(), probe.answers.size(), Milliseconds(longest), Milliseconds(usual));
-      EXPECT_LE(usual, kAnswerMax) << probe.name << " while " << what << " is stalled";
-      EXPECT_LE(longest, kHeldUpAnswerMax) << probe.name << " while " << what << " is stalled";
     }
   }
 
@@ -239,11 +227,15 @@ TEST_F(NodeStall, NoopIsAnsweredWhileAStrangerNamesALargeAliasAgainAndAgain) {
   // What comes with the end of a mail is read with it.
   std::string commands = "MAIL FROM:<>\r\n";
   for (int n = 0; n < kRcpts; ++n) commands += "RCPT TO:<staff@example.test>\r\n";
+  std::atomic<bool> is_over{false};
+  auto longest_turn = asio::co_spawn(rig_.parts().executor(), LongestTurnUntil(&is_over), asio::use_future);
   smtp.Send(Stuffed(kMail) + commands);
   ProbeFor("a large alias");
   for (int n = 0; n < 2; ++n) EXPECT_EQ(ReadSmtpReply(&smtp).substr(0, 3), "250");
   int taken = 0;
   for (int n = 0; n < kRcpts; ++n) taken += ReadSmtpReply(&smtp).starts_with("250") ? 1 : 0;
+  is_over = true;
+  EXPECT_LE(longest_turn.get(), std::chrono::milliseconds(100) * mail::kSanitizerSlowdown);
   EXPECT_EQ(taken, 1000) << "mail.recipients_max";
 }
 

@@ -52,6 +52,18 @@ Task<void> CountBytes(std::unique_ptr<net::TcpConnection> connection, std::strin
   base::Ignore(co_await connection->Write(answer));
 }
 
+class PausableClock final : public base::Clock {
+ public:
+  base::SteadyTime SteadyNow() const override { return paused_at_.value_or(real_.SteadyNow()); }
+  base::WallTime WallNow() const override { return real_.WallNow(); }
+  void Pause() { paused_at_ = real_.SteadyNow(); }
+  void Resume() { paused_at_.reset(); }
+
+ private:
+  base::SystemClock real_;
+  std::optional<base::SteadyTime> paused_at_;
+};
+
 // A node as far as a cluster knows it: its port, its file, and its part.
 class TestNode {
  public:
@@ -111,6 +123,7 @@ class TestNode {
   std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
   const std::string& file() const { return file_; }
   Cluster& cluster() { return *cluster_; }
+  PausableClock& clock() { return clock_; }
   Member& member() { return *cluster_->member(); }
 
  private:
@@ -123,7 +136,7 @@ class TestNode {
 
   asio::io_context& context_;
   const std::string file_;
-  const base::SystemClock clock_;
+  PausableClock clock_;
   net::DeadlineSweep sweep_;
   async::TaskGroup services_;
   net::ConnectionLimit limit_{{.connections_max = 100, .connections_per_client_max = 100}};
@@ -196,7 +209,7 @@ TEST_F(ClusterTest, EachNodeMayChangeTheMapAndAllFollow) {
 
 TEST_F(ClusterTest, AllHearAtOnceHowFarTheMapOfEachHasCome) {
   Form(3);
-  const auto began = std::chrono::steady_clock::now();
+  for (const auto& node : nodes_) node->clock().Pause();  // No regular pulse is due from now on.
   for (int i = 0; i < 20; ++i) {
     ASSERT_TRUE(Set(*nodes_[0], std::to_string(i)).has_value());
     for (const auto& one : nodes_) {
@@ -206,7 +219,7 @@ TEST_F(ClusterTest, AllHearAtOnceHowFarTheMapOfEachHasCome) {
       }
     }
   }
-  EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(10)) << "each waited for the next pulse";
+  for (const auto& node : nodes_) node->clock().Resume();
 }
 
 TEST_F(ClusterTest, ANodeThatWasAwayTakesUpWhatItMissed) {

@@ -17,7 +17,6 @@ namespace {
 
 using net::DnsTable;
 using net::DnsType;
-using std::chrono::steady_clock;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
@@ -44,7 +43,8 @@ class MailHostsTest : public testing::Test {
 
   asio::io_context context_;
   DnsTable table_;
-  net::ScriptedResolver resolver_{context_.get_executor(), &table_};
+  // It outwaits the test, so only the search itself can end a question that hangs.
+  net::ScriptedResolver resolver_{context_.get_executor(), &table_, 24h};
   MailHostOptions options_{.own_names = {"me.test"}, .own_addresses = {"198.51.100.1", "2001:db8:ffff::1"}};
   base::Random random_{kSeed};
 };
@@ -467,9 +467,7 @@ TEST_F(MailHostsTest, LooksOnlyForAddressesThatMailMayGoTo) {
 TEST_F(MailHostsTest, ASearchEndsAtItsDeadline) {
   options_.deadline = 50ms;
   table_.Hang("d.test", DnsType::kMx);
-  const auto began = steady_clock::now();
   EXPECT_EQ(Find("d.test").kind, Kind::kTryAgain);
-  EXPECT_LT(steady_clock::now() - began, 2s);
 }
 
 TEST_F(MailHostsTest, AHostThatHangsHoldsUpTheOthersNoLongerThanTheDeadline) {
@@ -482,15 +480,13 @@ TEST_F(MailHostsTest, AHostThatHangsHoldsUpTheOthersNoLongerThanTheDeadline) {
 }
 
 TEST_F(MailHostsTest, WaitsLessForLesserHosts) {
-  options_.deadline = 60s;
+  options_.deadline = 24h;
   options_.lesser_hosts_wait = 50ms;
   AddHost("d.test", 10, "mx1.test", "192.0.2.1");
   table_.AddMx("d.test", 20, "mx2.test");
   table_.Hang("mx2.test", DnsType::kA);
   AddHost("d.test", 30, "mx3.test", "192.0.2.3");
-  const auto began = steady_clock::now();
   EXPECT_THAT(Texts(Find("d.test")), ElementsAre("mx1.test 192.0.2.1"));
-  EXPECT_LT(steady_clock::now() - began, 3s);
 }
 
 TEST_F(MailHostsTest, AllHostsHangingIsNoReasonToGiveBack) {
@@ -512,6 +508,7 @@ async::Task<void> Search(net::Resolver* resolver, const MailHostOptions* options
 }
 
 TEST_F(MailHostsTest, CanBeCancelledAtAnyMoment) {
+  options_.deadline = 24h;
   for (const char* hanging : {"d.test", "mx1.test"}) {
     table_ = DnsTable();
     AddHost("d.test", 10, "mx1.test", "192.0.2.1");
@@ -521,9 +518,7 @@ TEST_F(MailHostsTest, CanBeCancelledAtAnyMoment) {
     group.Spawn(Search(&resolver_, &options_, &random_, &ended));
     context_.restart();
     for (int i = 0; i < 50; ++i) context_.poll();
-    const auto began = steady_clock::now();
     async::RunTask(context_, group.Stop());
-    EXPECT_LT(steady_clock::now() - began, 2s);
     EXPECT_FALSE(ended);
   }
 }

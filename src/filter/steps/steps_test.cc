@@ -167,7 +167,12 @@ TEST(AttachmentStep, LooksBehindManyPartsAndSaysWhenThereAreTooMany) {
 
 TEST(AttachmentStep, LooksAtPartsThatTheTextCutsOff) {
   std::string text = Attachment("a.exe", kWindowsProgram);
-  for (std::size_t size = 0; size <= text.size(); ++size) Look(AttachmentStep(), MailOf(text.substr(0, size)));
+  for (std::size_t size = 0; size <= text.size(); ++size) {
+    const std::string found = Names(Look(AttachmentStep(), MailOf(text.substr(0, size))));
+    if (size <= text.find("a.exe")) EXPECT_FALSE(found.contains("program")) << size;
+    // 88 letters of base64 hold the program's DOS header.
+    if (size >= text.rfind("\r\n\r\n") + 4 + 88) EXPECT_EQ(found, "program_attached") << size;
+  }
 }
 
 // ---- The client's address ----

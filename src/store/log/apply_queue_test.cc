@@ -3,9 +3,11 @@
 
 #include <memory>
 #include <string>
+#include <thread>
 
 #include <gtest/gtest.h>
 
+#include "async/task_group.h"
 #include "async/testing.h"
 #include "store/log/entries.h"
 #include "store/testing.h"
@@ -77,18 +79,23 @@ TEST_F(ApplyQueueTest, CopiesGatherInLargerGroupsUntilAnEntryOfThisNodeIsAmongTh
 }
 
 TEST_F(ApplyQueueTest, WhoAsksNeedNotWaitForTheEndOfTheGathering) {
-  // The quickest of many, since the machine may hold up any one.
-  auto quickest = std::chrono::steady_clock::duration::max();
   for (int i = 0; i < 1000; ++i) AddEntry(Hurry::kWhenAskedFor);
-  for (int round = 0; round < 20; ++round) {
-    RunUntilAllAreApplied();
-    for (int i = 0; i < 100; ++i) AddEntry(Hurry::kWhenAskedFor);
-    const auto began = std::chrono::steady_clock::now();
-    ASSERT_TRUE(async::RunTask(context_, queue_.Applied(kPartition)).has_value());
-    quickest = std::min(quickest, std::chrono::steady_clock::now() - began);
-    EXPECT_EQ(applied_, added_);
-  }
-  EXPECT_LT(quickest, std::chrono::milliseconds(20));
+  ASSERT_TRUE(async::RunTask(context_, queue_.Applied()).has_value());
+  const std::uint64_t written = index_->db().GetLatestSequenceNumber();
+  for (int i = 0; i < 100; ++i) AddEntry(Hurry::kWhenAskedFor);
+  async::Outcome<base::Result<>> answer;
+  async::TaskGroup asking(context_.get_executor(), "asking");
+  asking.Spawn(async::RunInto(queue_.Applied(kPartition), &answer));
+  context_.restart();
+  context_.poll();
+  // The loop does not run from here on, so the timer that ends the gathering cannot fire.
+  const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  while (index_->db().GetLatestSequenceNumber() == written && std::chrono::steady_clock::now() < end)
+    std::this_thread::yield();
+  EXPECT_GT(index_->db().GetLatestSequenceNumber(), written);
+  async::RunTask(context_, asking.Join());
+  EXPECT_TRUE(answer->has_value());
+  EXPECT_EQ(applied_, added_);
 }
 
 }  // namespace
