@@ -52,6 +52,15 @@ groups:
           description: Run `posthorn acme status` to see why, correct the cause, and run `posthorn acme renew`.
           guide: install.md, "Get a TLS certificate"
 
+      - alert: PosthornMigrationStuck
+        expr: posthorn_migrations_stuck > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} reports accounts whose mail is not arriving from the old server.
+          description: Keep the old server running. Run `posthorn migrate status` to see the accounts and the causes.
+          guide: from-postfix.md, "Migration steps"
+
   - name: posthorn-storage
     rules:
       - alert: PosthornVolumeFillsUp

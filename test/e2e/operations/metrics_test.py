@@ -61,6 +61,7 @@ CASES = {
     "PosthornIsOverloaded": lasting('posthorn_overload_pressure{of="disk"}'),
     "PosthornCommitsAreSlow": ([commits(fast=40, slow=60)], [commits(fast=60, slow=40)]),
     "PosthornCertificateExpires": ([{EXPIRY: NOW + 13 * DAY}], [{EXPIRY: NOW + 15 * DAY}]),
+    "PosthornMigrationStuck": lasting("posthorn_migrations_stuck"),
     "PosthornRenewalFails": lasting("posthorn_acme_renewal_failing"),
     "PosthornVolumeFillsUp": ([{LIVE: 81, CAPACITY: 100}], [{LIVE: 79, CAPACITY: 100}]),
     "PosthornVolumeIsFull": ([{'posthorn_volume_refuses{mail="suspect"}': 1}], [{'posthorn_volume_refuses{mail="suspect"}': 0}]),
