@@ -23,6 +23,7 @@ SIZE = 1024
 LARGE_SIZE = 64 * 1024
 SESSIONS = 20
 SECONDS_BAR = 2.0
+EMPTY_SECONDS_BAR = 1.0
 GROWTH_BAR = 10
 BYTES_A_MAIL_BAR = 128
 FULL_VOLUME = os.path.join(WORK, "full.mffs")
@@ -88,10 +89,11 @@ def reopen(node, results, case, runs):
     return seconds
 
 
-def resident_when_empty():
+def resident_when_empty(results):
     with QueueNode() as node:
         node.stop()
-        node.start()
+        seconds = node.start_and_greet()
+        results.add("empty", "ready after a clean stop", seconds, "s", bar=EMPTY_SECONDS_BAR, holds=seconds < EMPTY_SECONDS_BAR)
         return memory_bytes(node.pid)
 
 
@@ -139,7 +141,7 @@ def main():
         sys.exit(f"the numbers of mails must be multiples of {ACCOUNTS}")
     os.makedirs(WORK, exist_ok=True)
     results = Results("reopen")
-    empty_bytes = resident_when_empty()
+    empty_bytes = resident_when_empty(results)
     measure_growth(results, [(mails, measure_queue(results, mails, arguments.runs, empty_bytes)) for mails in arguments.mails])
     if not arguments.no_volume:
         measure_full_volume(results, arguments.runs)

@@ -20,6 +20,7 @@ house_test(mutants mutants_test.py unit)
 house_test(build build_test.py unit)
 house_test(lint lint_test.py unit)
 house_test(skips skips_test.py unit)
+house_test(assertions assertions_test.py unit)
 house_test(ports ports_test.py unit)
 house_test(bench_lib bench_lib_test.py unit)
 

@@ -14,7 +14,7 @@ from fixtures.directory_case import (ACCEPTED, ALICE, ANN, BEN, EVA, LATER, PASS
                                      rcpt, send, subjects, submit, table)
 from fixtures.ldap_server import READER, READER_PASSWORD, LdapServer, dn_of, entry, group, person
 from fixtures.peer_server import unrelated_ca_file
-from fixtures.posthorn_node import wait_until
+from fixtures.posthorn_node import wait_until, processor_seconds
 from fixtures.user_sessions import OpenSessions
 
 # tools/ is on the path by posthorn_node.
@@ -22,12 +22,6 @@ from cluster_nodes import form
 
 TEAM = "info@corp.test"
 TEAM_INBOX = f"Shared/{TEAM}/INBOX"
-
-
-def processor_seconds(node):
-    with open(f"/proc/{node.pid}/stat") as file:
-        user, system = file.read().split()[13:15]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
 class LdapCase(DirectoryCase):

@@ -9,15 +9,16 @@ import time
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.monitoring import read_metric
 from fixtures.posthorn_node import Node, await_log, message
 
 
 def imap(node, user, password="posthorn"):
-    """How long a login takes; an error when it is refused."""
+    """Whether the login was delayed; an error when it is refused."""
     with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
-        begin = time.monotonic()
+        before = read_metric(node, "posthorn_logins_delayed_total")
         client.login(user, password)
-        return time.monotonic() - begin
+        return read_metric(node, "posthorn_logins_delayed_total") > before
 
 
 class LoginTest(unittest.TestCase):
@@ -44,8 +45,8 @@ class LoginTest(unittest.TestCase):
             for _ in range(2):
                 for _ in range(12):
                     self.guess(node, "alice@example.test", "old")
-                self.assertLess(imap(node, "bob@example.test"), 0.5)
-                self.assertLess(imap(node, "alice@example.test"), 0.5)
+                self.assertFalse(imap(node, "bob@example.test"))
+                self.assertFalse(imap(node, "alice@example.test"))
                 node.stop()
                 node.start()
 
@@ -56,14 +57,16 @@ class LoginTest(unittest.TestCase):
             node.start()
             for i in range(5):
                 self.guess(node, f"victim{i}@example.test", "guess")
-            self.assertLess(imap(node, "alice@example.test"), 0.5)
-            self.assertGreater(imap(node, "bob@example.test"), 1.5)
+            self.assertFalse(imap(node, "alice@example.test"))
+            began = time.monotonic()
+            self.assertTrue(imap(node, "bob@example.test"))
+            self.assertGreater(time.monotonic() - began, 1.5)
 
     def test_the_operator_may_name_networks_that_many_share(self):
         with Node(auth='shared_networks = ["127.0.0.0/8"]') as node:
             for i in range(8):
                 self.guess(node, f"victim{i}@example.test", "guess")
-            self.assertLess(imap(node, "bob@example.test"), 0.5)
+            self.assertFalse(imap(node, "bob@example.test"))
 
     def test_a_mail_whose_last_line_has_no_end_is_the_same_for_imap_and_whole_for_pop3(self):
         with Node() as node:

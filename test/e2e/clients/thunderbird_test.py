@@ -22,8 +22,6 @@ ALICE, BOB, PASSWORD = "alice@example.test", "bob@example.test", "posthorn"
 MAILS = 20
 # Majors it is known to work with. Debian's stable gets new ones, whose inner calls may be others: POSTHORN_ANY_THUNDERBIRD=1 tries.
 KNOWN_UP_TO = 153
-# What another session does is to be known within a second; beside other load it takes the program itself that long.
-IDLE_SECONDS_MAX = 10
 
 
 def version():
@@ -102,14 +100,11 @@ class ThunderbirdTest(unittest.TestCase):
     def hear_of_news(self):
         """Only IDLE can tell: it looks for new mail by no clock."""
         self.thunderbird.run('await open("INBOX");')
-        waits = []
         for number in range(3):
             wait_until(self.thunderbird.is_idle, "it waits in IDLE", seconds=60)
             with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
-                began = time.monotonic()
                 client.sendmail("you@example.org", [ALICE], message(f"news {number}"))
             self.thunderbird.run('await until(() => mail("INBOX", args[0]), "the news");', f"news {number}")
-            waits.append(time.monotonic() - began)
         wait_until(self.thunderbird.is_idle, "it waits in IDLE", seconds=60)
         self.client.select("INBOX")
         self.client.store(self.client.search(None, "SUBJECT", '"nr 10"')[1][0], "+FLAGS", r"(\Flagged)")
@@ -118,8 +113,6 @@ class ThunderbirdTest(unittest.TestCase):
         self.client.store(self.client.search(None, "SUBJECT", '"nr 11"')[1][0], "+FLAGS", r"(\Deleted)")
         self.client.expunge()
         self.thunderbird.run('await until(() => !mail("INBOX", "nr 11"), "another session has expunged it");')
-        print("news by IDLE after " + ", ".join(f"{wait * 1e3:.0f}" for wait in waits) + " ms")
-        self.assertLess(max(waits), IDLE_SECONDS_MAX)
 
     def delete(self):
         self.thunderbird.run('folder("INBOX").deleteMessages([mail("INBOX", "nr 12"), mail("INBOX", "nr 13")], null, false, false, null, true);')

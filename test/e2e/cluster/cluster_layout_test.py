@@ -27,6 +27,7 @@ def leads(node):
 
 
 def round_trips_of(action):
+    """An upper bound, which load can only raise: callers repeat the action until one attempt proves their limit."""
     began = time.monotonic()
     action()
     return (time.monotonic() - began) / ROUND_TRIP
@@ -61,7 +62,7 @@ class LayoutTest(ClusterCase):
         # 25 round trips are 2 s at 80 ms.
         large = message("large", body=("x" * 998 + "\r\n") * 10_000)
         with smtplib.SMTP(far.ip, far.ports["smtp"], "client.test", PATIENCE) as client:
-            self.assertLess(min(round_trips_of(lambda: client.sendmail("you@example.org", BOB, large)) for _ in range(2)), 25)
+            wait_until(lambda: round_trips_of(lambda: client.sendmail("you@example.org", BOB, large)) < 25, "few round trips", PATIENCE)
         self.check_one_round_trip_a_command(home, far)
         self.check_that_a_follower_shows_the_latest(home, far)
 
@@ -90,7 +91,7 @@ class LayoutTest(ClusterCase):
                     near.append("Other", None, None, message("aside").encode())
                 send = {"APPEND": reader.append, "SELECT": reader.select}.get(words[0], functools.partial(reader.xatom, words[0]))
                 return round_trips_of(lambda: self.assertEqual(send(*words[1:])[0], "OK"))
-            wait_until(lambda: attempt() < 1.9, f"{words[:3]} with one round trip", 30)
+            wait_until(lambda: attempt() < 1.9, f"{words[:3]} with one round trip", PATIENCE)
 
         for command in (("NOOP",), ("SELECT", "INBOX"), ("FETCH", "*", "(FLAGS BODY.PEEK[])"), ("FETCH", "*", "BODY[]"),
                         ("SEARCH", "UNSEEN"), ("SEARCH", "TEXT", "mail"), ("STORE", "1", "+FLAGS", r"(\Deleted)"), ("EXPUNGE",),

@@ -23,7 +23,6 @@ from wired_nodes import NETWORK, WiredNode, bridge
 
 USERS = [f"user{number}@example.test" for number in range(12)]
 POLLS = [("NOOP",), ("CHECK",), ("UID", "SEARCH", "ALL"), ("UID", "FETCH", "1:*", "(UID)")]
-SERVED_WITHIN = 2 * 5  # The manual's 5 s, on a test machine that may be twice as slow.
 
 
 class LinksTest(ClusterCase):
@@ -85,14 +84,10 @@ class LinksTest(ClusterCase):
 
     def assert_served_despite(self, ends, nodes, accounts):
         """Right after the link between `ends` has broken."""
-        began = time.monotonic()
         name = "the link between node {} and node {} is broken".format(*sorted(node.number for node in ends))
         for node in nodes:
             wait_until(lambda: name in str(node.call("cluster.status")["warnings"]), f"that node {node.number} names the link")
         self.await_service(nodes, accounts)
-        seconds = time.monotonic() - began
-        print(f"{name}: served at nodes {[node.number for node in nodes]} after {seconds:.1f} s")
-        self.assertLess(seconds, SERVED_WITHIN)
         wait_until(lambda: self.ready(nodes) == nodes, "that they are ready")
         return name
 

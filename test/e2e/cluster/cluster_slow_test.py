@@ -6,7 +6,6 @@ import json
 import os
 import smtplib
 import sys
-import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
@@ -18,6 +17,7 @@ from cluster_nodes import await_fronts, form, settle
 
 ACCOUNTS = [f"user{number}@example.test" for number in range(36)]
 LARGE = ("x" * 998 + "\r\n") * 200
+WRITTEN = "posthorn_volume_written_bytes_total"
 KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"
 
 
@@ -45,10 +45,10 @@ class SlowTest(ClusterCase):
         speed = 256 << 10
         home, other, slow = nodes = self.form_with(0, 0, speed)
         ledger = self.start_clients([home, other])
-        began = time.monotonic()
+        before = self.metric(slow, WRITTEN)
         self.flood(home)
         ledger.await_progress()
-        self.assertLess(time.monotonic() - began, len(ACCOUNTS) * len(LARGE) / speed / 2)
+        self.assertLess(self.metric(slow, WRITTEN) - before, len(ACCOUNTS) * len(LARGE), "the mail waited for the slow disk")
         slow.kill()
         self.edit(slow, f"bytes_per_second = {speed}", "")
         slow.start()
@@ -78,11 +78,11 @@ class SlowTest(ClusterCase):
         self.assertGreater(backlog, 20, "seconds")
         self.flood(quick[0])
 
-        began = time.monotonic()
+        before = self.metric(slow, WRITTEN)
         for node, account in zip(itertools.cycle(quick), apart):
             with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
                 client.sendmail("you@example.org", account, message("apart", body=LARGE))
-        self.assertLess(time.monotonic() - began, len(apart) * len(LARGE) / speed / 2, "half of what that disk would need")
+        self.assertLess(self.metric(slow, WRITTEN) - before, len(apart) * len(LARGE), "the mail went at the pace of the slow disk")
         for account in apart:
             self.assertCountEqual(self.inbox(home, account), ["large", "apart"])
         await_log(slow, "cluster_disk_slow")

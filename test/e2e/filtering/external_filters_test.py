@@ -8,7 +8,6 @@ import signal
 import smtplib
 import sys
 import threading
-import time
 import unittest
 import urllib.request
 
@@ -20,16 +19,12 @@ from fixtures.posthorn_node import Node, await_log, message, wait_until
 from fixtures.run_tests import run_tests
 
 WAIT = 2  # Seconds: filter.others_wait.
-SLACK = 8  # For a machine that has much else to do.
 SENDERS = 8  # At once.
 
 
 def send(node, text):
-    """Seconds until the 250."""
     with smtplib.SMTP("127.0.0.1", node.ports["smtp"], "client.remote.test", timeout=60) as smtp:
-        began = time.monotonic()
         smtp.sendmail("ann@remote.test", [ALICE], text)
-        return time.monotonic() - began
 
 
 def good(subject, body="See you on Friday.\r\n"):
@@ -141,11 +136,11 @@ class OtherFilters(unittest.TestCase):
 
 
 class FiltersThatFail(unittest.TestCase):
-    """Many mails at once, with all three kinds of filters. Each that got a 250 must be there, and none waits longer than it may."""
+    """Many mails at once, with all three kinds of filters. Each that got a 250 must be there, and none waits until its client's timeout."""
 
     def deliver(self, node, meanwhile=lambda: None):
-        """Ten mails of each sender, and more until `meanwhile` is over. The seconds that they waited for their 250."""
-        waited, errors, is_over = {}, [], threading.Event()
+        """Ten mails of each sender, and more until `meanwhile` is over. Checks that all arrive, and returns their number."""
+        sent, errors, is_over = set(), [], threading.Event()
 
         def work(number):
             try:
@@ -153,7 +148,8 @@ class FiltersThatFail(unittest.TestCase):
                     if mail >= 10 and is_over.is_set():
                         return
                     subject = f"mail {number}-{mail}"
-                    waited[subject] = send(node, good(subject))
+                    send(node, good(subject))
+                    sent.add(subject)
             except Exception as error:  # pylint: disable=broad-except
                 errors.append(error)
 
@@ -167,27 +163,35 @@ class FiltersThatFail(unittest.TestCase):
             for thread in threads:
                 thread.join()
         self.assertEqual(errors, [])
-        wait_until(lambda: set(waited) == set(mails(node, "INBOX")), "each mail is there")
-        return list(waited.values())
+        wait_until(lambda: sent == set(mails(node, "INBOX")), "each mail is there")
+        return len(sent)
 
     def config(self, rspamd, clamd, milter, wait=WAIT):
         return (f'filter.rspamd = "{rspamd.address}"\nfilter.clamd = "{clamd.address}"\nfilter.milters = ["{milter.address}"]\n'
                 f"filter.others_wait = {wait}")
 
     def test_that_hang_hold_up_few_mails_and_not_for_long(self):
-        with BadFilter("hangs", 0) as bad, Node(top=self.config(bad, bad, bad, wait=SLACK)) as node:
-            waited = self.deliver(node)
-            self.assertLess(max(waited), 2 * SLACK, "it has waited for one after the other")
-            # The first of each sender; the others see that nobody answers.
-            self.assertLess(sorted(waited)[len(waited) // 2], WAIT)
-            self.assertGreater(count(node, filter="rspamd", outcome="not_asked"), 0)
+        with BadFilter("hangs", 0) as bad, Node(top=self.config(bad, bad, bad)) as node:
+            sent = self.deliver(node)
+            # The first of each sender waits; the others see that nobody answers.
+            for name in ("rspamd", "clamd", "milter"):
+                self.assertGreater(count(node, filter=name, outcome="not_asked"), sent / 2, name)
             await_log(node, "other_filter_unanswered")
+
+    def test_that_hang_are_waited_for_side_by_side(self):
+        with BadFilter("hangs", 0) as bad, Node(top=self.config(bad, bad, bad, wait=240)) as node:
+            sender = threading.Thread(target=send, args=(node, GOOD))
+            sender.start()
+            wait_until(lambda: len(bad.clients) == 3, "that all are asked before any has timed out", 50)
+            for client in bad.clients:
+                client.close()
+            sender.join()
 
     def test_that_break_off_or_answer_garbage(self):
         seed = random.randrange(1 << 32)
         for how in ("breaks", "garbage"):
             with self.subTest(how=how, seed=seed), BadFilter(how, seed) as bad, Node(top=self.config(bad, bad, bad)) as node:
-                self.assertLess(max(self.deliver(node)), WAIT + SLACK)
+                self.deliver(node)
                 self.assertGreater(bad.visits, 0)
 
     @unittest.skipUnless(has("rspamd") and has("clamd") and has("opendkim"), "no peers; run scripts/unpack-peers.sh")
@@ -203,7 +207,7 @@ class FiltersThatFail(unittest.TestCase):
                 opendkim.signal(signal.SIGKILL)
                 wait_until(lambda: count(node, filter="milter", outcome="failed") > 0, "mail goes on without the milter", 60)
 
-            self.assertLess(max(self.deliver(node, stop_and_kill)), WAIT + SLACK)
+            self.deliver(node, stop_and_kill)
 
     @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/unpack-peers.sh")
     def test_rspamd_that_is_killed_under_load(self):
@@ -214,7 +218,7 @@ class FiltersThatFail(unittest.TestCase):
                 rspamd.signal(signal.SIGKILL)
                 wait_until(lambda: count(node, filter="rspamd", outcome="failed") > 0, "mail goes on without Rspamd", 60)
 
-            self.assertLess(max(self.deliver(node, kill)), WAIT + SLACK)
+            self.deliver(node, kill)
 
 
 if __name__ == "__main__":

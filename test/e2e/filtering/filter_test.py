@@ -11,11 +11,11 @@ import smtplib
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.dns_server import DnsServer
+from fixtures.monitoring import read_metric
 from fixtures.posthorn_node import POSTHORN, Node, await_log, wait_until
 
 ALICE = "alice@example.test"
@@ -271,9 +271,8 @@ class FromOutside(unittest.TestCase):
         self.node.change_config("filter.dns_wait = 10", "filter.dns_wait = 1")
         self.node.run("reload")
         self.dns.drop("*")
-        began = time.monotonic()
         self.send("192.0.2.66", GOOD)
-        self.assertLess(time.monotonic() - began, 10)
+        self.assertGreater(read_metric(self.node, "posthorn_filter_unanswered_total"), 0, "the filter gave up before the resolver")
         self.assertIn("good", mails(self.node, "INBOX"))
 
 

@@ -5,7 +5,6 @@ import re
 import smtplib
 import socket
 import sys
-import time
 import unittest
 import urllib.request
 
@@ -127,14 +126,14 @@ class PlacesTest(Clients):
         self.node.run("reload")
         for _ in range(3):
             self.send_known()
+        silent_for_longer = self.enterContext(self.connect(KNOWN))
         stranger = self.connect(("127.0.0.3", 0))
         self.addCleanup(stranger.close)
-        known = [self.enterContext(self.connect(KNOWN)) for _ in range(PLACES - 4)]
+        for _ in range(PLACES - 5):
+            self.enterContext(self.connect(KNOWN))
         wait_until(lambda: metric(self.node, 'posthorn_overload_pressure{of="connections"}') > 0.3, "the pressure")
-        began = time.monotonic()
         self.assertEqual(stranger.getreply()[0], 421)
-        self.assertLess(time.monotonic() - began, 30)
-        self.assertEqual(known[-1].noop()[0], 250)
+        self.assertEqual(silent_for_longer.noop()[0], 250)
 
     def test_strangers_who_fill_another_port_leave_places_to_known_senders_and_the_operator(self):
         self.node.change_config(f"limits.connections = {PLACES}", "limits.connections = 300")

@@ -7,7 +7,6 @@ import smtplib
 import socketserver
 import sys
 import threading
-import time
 import unittest
 import urllib.error
 import urllib.request
@@ -140,15 +139,12 @@ class QueuePageTest(PageTest):
         self.assertIn("The queue is empty", self.browser.text("#mails"))
         self.browser.picture("queue-empty")
         self.browser.evaluate("window.mark = 1")
-        took = []
+        self.browser.evaluate("{ const set = setTimeout; window.setTimeout = (call, ms) => set(call, window.pause = ms); 0 }")
         for count in (1, 2, 3):
             send(self.node, "you@example.org", [ALICE])
-            sent = time.monotonic()
             wait_until(lambda: self.browser.count("table.mails tbody tr") == count, f"{count} rows", PATIENCE)
-            took.append(time.monotonic() - sent)
             self.assertIn(str(count), self.browser.text("#summary"))
-        # All but the first come when the page has just asked, and so wait as long as any can. A busy machine only adds to that.
-        self.assertLess(min(took[1:]), LIVE_SECONDS)
+        self.assertLess(self.browser.evaluate("window.pause"), 1000 * LIVE_SECONDS)
         self.node.run("queue", "hold", "--all")
         self.browser.wait_for("table.mails", "held", PATIENCE)
         self.node.run("queue", "remove", "--all", "--yes")

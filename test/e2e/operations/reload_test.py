@@ -341,7 +341,7 @@ class SettingsTest(unittest.TestCase):
 
     def test_callouts(self):
         with RemoteServer() as behind:
-            self.start("[callout]\nrelay_domains = true", mail='relay_domains = ["relay.test"]',
+            self.start("[callout]\ndeadline = 60\nrelay_domains = true", mail='relay_domains = ["relay.test"]',
                        deliver=f'routes = ["relay.test smtp:127.0.0.1:{behind.port}"]')
             with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
 
@@ -361,12 +361,11 @@ class SettingsTest(unittest.TestCase):
                 self.assertEqual([questions("no-body@relay.test", 550), questions("some@relay.test", 250)], [3, 3])
                 self.change(("refused_ttl = 1", "taken_ttl = 1"))
                 self.assertEqual([questions("no-body@relay.test", 550), questions("some@relay.test", 250)], [3, 4])
-                self.change(("taken_ttl = 1", "taken_ttl = 1\ndeadline = 1"))
+                self.change(("deadline = 60", "deadline = 1"))
                 behind.behaviour = "hang"
                 behind.hang_up()
-                began = time.monotonic()
+                client.sock.settimeout(50)  # Before the old deadline.
                 questions("other@relay.test", 451)
-                self.assertLess(time.monotonic() - began, 4)
 
     def test_a_slow_host_is_given_up_sooner(self):
         # A listener whose backlog is full leaves the next connection unanswered.
