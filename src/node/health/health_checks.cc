@@ -10,6 +10,7 @@
 
 #include "async/deadline.h"
 #include "node/accounts/account_service.h"
+#include "node/clock_watch.h"
 #include "node/node_parts.h"
 
 namespace node {
@@ -20,6 +21,14 @@ constexpr std::chrono::seconds kSiteCheckWaitMax{1};
 constexpr std::uint64_t kLargeQuarantineRecipients = 1000;
 // Expiry waits for a digest, and for a day after it.
 constexpr std::chrono::days kQuarantineExpiryGrace{7};
+
+async::Task<std::vector<admin::StatusWarning>> CheckSite(const ArchiveWatch* archives, migration::Migrator* migrator) {
+  std::vector<admin::StatusWarning> warnings = co_await archives->FindUnusable();
+  if (std::string stuck = co_await migrator->FindStuck(); !stuck.empty()) {
+    warnings.push_back({.key = "migration", .text = std::move(stuck), .is_critical = true});
+  }
+  co_return warnings;
+}
 
 }  // namespace
 
@@ -42,16 +51,16 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
         {.key = "index", .text = "mailboxes cannot be served: " + failure->message(), .is_critical = true});
   }
   std::ranges::move(archives_.Drops(), std::back_inserter(warnings));
+  if (auto jump = parts_->clock_watch->Warning()) warnings.push_back({.key = "clock", .text = *std::move(jump)});
   if (auto why = WhyQuarantineGrows()) warnings.push_back({.key = "filter.held_days", .text = *std::move(why)});
   return warnings;
 }
 
 async::Task<std::vector<admin::StatusWarning>> HealthChecks::OfSite() const {
-  auto found = co_await async::WithDeadline(archives_.FindUnusable(), kSiteCheckWaitMax);
-  std::vector<admin::StatusWarning> warnings = found ? *std::move(found) : std::vector<admin::StatusWarning>();
-  if (std::string stuck = co_await parts_->accounts->migrator()->FindStuck(); !stuck.empty())
-    warnings.push_back({.key = "migration", .text = std::move(stuck), .is_critical = true});
-  co_return warnings;
+  auto found = co_await async::WithDeadline(CheckSite(&archives_, parts_->accounts->migrator()), kSiteCheckWaitMax);
+  if (found) co_return *std::move(found);
+  co_return std::vector<admin::StatusWarning>{
+      {.key = "status", .text = "archives and migrations could not be checked in time"}};
 }
 
 async::Task<std::vector<admin::StatusWarning>> HealthChecks::All() const {

@@ -22,7 +22,6 @@
 #include "node/addresses/forwarding.h"
 #include "node/addresses/routes.h"
 #include "node/addresses/served_domains.h"
-#include "node/clock_watch.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/fronts.h"
 #include "node/cluster/readiness.h"
@@ -261,7 +260,6 @@ async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* p
 
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
-  if (auto jump = parts->clock_watch->Warning()) warnings.push_back({"clock", *std::move(jump)});
   if (co_await parts->join_gate->IsClosed()) {
     const bool is_new = parts->join_gate->is_for_new_volume();
     warnings.push_back(
