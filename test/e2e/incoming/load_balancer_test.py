@@ -19,6 +19,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.dns_server import DnsServer
+from fixtures.full_volume import fill_volume
 from fixtures.posthorn_node import PEERS, ROOT, add_test_defaults, await_log, message, wait_until
 from fixtures.run_tests import run_tests, skip
 
@@ -113,9 +114,9 @@ class BalancerCase(unittest.TestCase):
         cls.dns.add("sender.test", "TXT", f"v=spf1 ip4:{OUTSIDER} ip6:{OUTSIDER_V6} -all")
 
     @classmethod
-    def start_node(cls, number):
+    def start_node(cls, number, volume_size="512MiB"):
         """The balancer's own network is trusted, as it often is."""
-        node = ClusterNode(number, os.path.join(cls.folder, str(number)), {"smtp": 25, "submission": 587}, volume_size="512MiB",
+        node = ClusterNode(number, os.path.join(cls.folder, str(number)), {"smtp": 25, "submission": 587}, volume_size=volume_size,
                            network="10.0.0", mail='trusted_networks = ["10.0.0.0/24"]',
                            more=f'[dns]\nservers = ["{cls.dns.server}"]\n[limits]\nconnections_per_client = 5')
         config = pathlib.Path(node.config)
@@ -152,7 +153,7 @@ class OneNodeTest(BalancerCase):
         super().setUpClass()
         cls.node = cls.start_node(1)
         cls.haproxy_log = cls.start_haproxy(block("haproxy"))
-        wait_until(lambda: cls.haproxy_log.read_text().count("is DOWN") == 2, "that the two missing nodes are noticed")
+        wait_until(lambda: cls.haproxy_log.read_text().count("is DOWN") == 4, "that both proxies notice the two missing nodes")
 
     def tearDown(self):
         self.assertNotIn("node1 is DOWN", self.haproxy_log.read_text())
@@ -250,6 +251,19 @@ class OneNodeTest(BalancerCase):
             self.assertEqual(smtp.relay_code(), 250)
 
 
+class FullVolumeTest(BalancerCase):
+    def test_readers_get_through_while_smtp_is_closed(self):
+        node = self.start_node(1, "64MiB")
+        log = self.start_haproxy(block("haproxy"))
+        fill_volume(node, BOB)
+        wait_until(lambda: all(f"{server} is DOWN" in log.read_text() for server in ("smtp/node1", "mailboxes/node2", "mailboxes/node3")),
+                   "that haproxy closes SMTP", PATIENCE)
+        with Imaps(OWNER) as client:
+            client.login(BOB, "posthorn")
+            self.assertGreater(int(client.select()[1][0]), 10)
+        self.assertNotIn("mailboxes/node1 is DOWN", log.read_text())
+
+
 class ClusterTest(BalancerCase):
     @classmethod
     def setUpClass(cls):
@@ -281,7 +295,7 @@ class ClusterTest(BalancerCase):
         self.assertEqual(self.send_at_once(3, "three"), {f"node{node.number}.example.test" for node in nodes})
 
         dying.kill()
-        wait_until(lambda: f"node{dying.number} is DOWN" in log.read_text(), "that haproxy misses the node", PATIENCE)
+        wait_until(lambda: log.read_text().count(f"node{dying.number} is DOWN") >= 2, "that haproxy misses the node", PATIENCE)
         self.assertEqual(self.send_at_once(2, "two"), {f"node{node.number}.example.test" for node in (coordinator, passing)})
         dying.start()
         wait_until(lambda: log.read_text().count(" is UP") == log.read_text().count(" is DOWN"), "that all three are up", PATIENCE)
