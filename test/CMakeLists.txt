@@ -16,6 +16,7 @@ posthorn_e2e(clients clients/clients_test.py)
 posthorn_e2e(imap_clients clients/imap_clients_test.py)
 posthorn_e2e(imap_extensions clients/imap_extensions_test.py)
 posthorn_e2e(shared_mailboxes clients/shared_mailboxes_test.py)
+posthorn_e2e(health operations/health_test.py)
 posthorn_e2e(bad_states operations/bad_states_test.py)
 posthorn_e2e(kill storage/crash_test.py)
 posthorn_e2e(session_threads incoming/session_threads_test.py)
@@ -108,8 +109,6 @@ set_tests_properties(e2e_cluster_scaling PROPERTIES COST 400 TIMEOUT 1200)
 set_tests_properties(e2e_cluster PROPERTIES COST 300 TIMEOUT 1200)
 # It needs the machine to itself for 40 s to serve 1,000 destinations twice. Only `make test-long` runs the label `long`.
 set_tests_properties(e2e_isolation PROPERTIES LABELS long)
-# They hold the node to parts of a second.
-set_tests_properties(e2e_start e2e_login e2e_isolation PROPERTIES RUN_SERIAL TRUE)
 posthorn_e2e(mail_load incoming/mail_load_test.py)
 # Its load generator is built with the benchmarks.
 set_tests_properties(e2e_mail_load PROPERTIES LABELS long

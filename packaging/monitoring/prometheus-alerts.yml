@@ -35,6 +35,24 @@ groups:
             Otherwise check the DNS resolvers and the external filters.
           guide: queue.md, "The server is overloaded"
 
+      - alert: PosthornMemoryIsShort
+        expr: posthorn_process_resident_memory_bytes / posthorn_process_memory_limit_bytes > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of the memory that it may have.
+          description: Add memory, or lower the keys in `[memory]`. A large queue or quarantine also takes memory.
+          guide: queue.md, "The server is overloaded"
+
+      - alert: PosthornDescriptorsAreShort
+        expr: posthorn_process_open_fds / posthorn_process_max_fds > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.
+          description: Compare that with the sessions in `posthorn status`, and raise `LimitNOFILE` or lower `limits.connections`.
+          guide: queue.md, "The server is overloaded"
+
       - alert: PosthornCertificateExpires
         expr: posthorn_tls_certificate_expiry_time_seconds - time() < 14 * 86400
         labels: {severity: warning}
@@ -78,6 +96,15 @@ groups:
         annotations:
           summary: The node {{ $labels.instance }} defers mail because its volume is nearly full.
           description: Grow the volume with `posthorn mffs grow SIZE`. Spam and bulk mail are deferred from 88 %, and all mail from 93 %.
+          guide: backup.md, "Grow the volume"
+
+      - alert: PosthornReplicasAreFull
+        expr: posthorn_deferring_for_space == 1 unless ignoring (mail) posthorn_volume_refuses{mail="suspect"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The node {{ $labels.instance }} defers mail because other nodes have no space for its replicas.
+          description: Run `posthorn cluster status` to see which, and grow their volumes with `posthorn mffs grow SIZE`.
           guide: backup.md, "Grow the volume"
 
       - alert: PosthornIndexFails
@@ -166,6 +193,23 @@ groups:
           description: Search the log for `status=rejected` and `status=expired`, and run `posthorn dns --check`.
           guide: queue.md, "Outgoing mail is stuck or lands in spam"
 
+      - alert: PosthornArchiveDropsCopies
+        expr: increase(posthorn_archive_dropped_copies_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The node {{ $labels.instance }} has dropped copies for an archive.
+          description: Run `posthorn status` to see which archive and why. The log names each message under `mail_dropped`.
+          guide: monitoring.md, "Check the status"
+
+      - alert: PosthornQuarantineGrows
+        expr: posthorn_quarantine_growing == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The quarantine of {{ $labels.instance }} is large, and its mail does not expire.
+          description: Set `filter.held_days`, and review what remains with `posthorn queue list`.
+          guide: spam.md, "Release mail from quarantine"
+
       - alert: PosthornDnsFails
         expr: >-
           rate(posthorn_dns_questions_total{result="failed"}[10m])
@@ -242,6 +286,24 @@ groups:
         annotations:
           summary: The node {{ $labels.instance }} has no second replica for new mail.
           description: New mail is stored on one disk only, or deferred. Run `posthorn cluster status`, and bring the other node back.
+          guide: cluster.md, "Replication, quorum and failover"
+
+      - alert: PosthornPartitionsHaveNoLeader
+        expr: posthorn_cluster_partitions_leaderless > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The node {{ $labels.instance }} knows no leader of {{ $value }} partitions.
+          description: Their mail is unavailable there. Run `posthorn cluster status`, and restore the nodes or links that it names.
+          guide: cluster.md, "Replication, quorum and failover"
+
+      - alert: PosthornPartitionsLackReplicas
+        expr: posthorn_cluster_partitions_under_replicated > 0 and posthorn_cluster_nodes >= 3
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} sees {{ $value }} partitions without a third replica in sync.
+          description: Stop no node. Run `posthorn cluster status`, and look for a node that is down, full or slow.
           guide: cluster.md, "Replication, quorum and failover"
 
       - alert: PosthornLeadersKeepChanging

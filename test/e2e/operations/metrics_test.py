@@ -31,6 +31,10 @@ LIVE, CAPACITY = (f'posthorn_volume_bytes{{kind="{kind}"}}' for kind in ("live",
 BOUNCED, DELIVERED = 'posthorn_notices_total{action="failed"}', 'posthorn_deliveries_total{to="next_hop",outcome="delivered"}'
 DNS_FAILED, DNS_ANSWERED = (f'posthorn_dns_questions_total{{result="{result}"}}' for result in ("failed", "answered"))
 DANE_FAILED, DANE_VERIFIED = (f'posthorn_next_hop_tls_policies_total{{policy="dane",result="{r}"}}' for r in ("failed", "verified"))
+MEMORY, MEMORY_MAX = "posthorn_process_resident_memory_bytes", "posthorn_process_memory_limit_bytes"
+FDS, FDS_MAX = "posthorn_process_open_fds", "posthorn_process_max_fds"
+UNDER_REPLICATED, NODES = "posthorn_cluster_partitions_under_replicated", "posthorn_cluster_nodes"
+DROPPED = "posthorn_archive_dropped_copies_total"
 
 # promtool's clock begins in 1970. A series has a sample every five minutes, and is a number or in promtool's notation.
 STEPS = 18
@@ -65,6 +69,14 @@ CASES = {
     "PosthornRenewalFails": lasting("posthorn_acme_renewal_failing"),
     "PosthornVolumeFillsUp": ([{LIVE: 81, CAPACITY: 100}], [{LIVE: 79, CAPACITY: 100}]),
     "PosthornVolumeIsFull": ([{'posthorn_volume_refuses{mail="suspect"}': 1}], [{'posthorn_volume_refuses{mail="suspect"}': 0}]),
+    "PosthornReplicasAreFull": lasting("posthorn_deferring_for_space"),
+    "PosthornMemoryIsShort": ([{MEMORY: 81, MEMORY_MAX: 100}], [{MEMORY: 79, MEMORY_MAX: 100}]),
+    "PosthornDescriptorsAreShort": ([{FDS: 81, FDS_MAX: 100}], [{FDS: 79, FDS_MAX: 100}]),
+    "PosthornArchiveDropsCopies": ([{DROPPED: BRIEFLY}], [{DROPPED: LONG_AGO}]),
+    "PosthornQuarantineGrows": lasting("posthorn_quarantine_growing"),
+    "PosthornPartitionsHaveNoLeader": lasting("posthorn_cluster_partitions_leaderless"),
+    "PosthornPartitionsLackReplicas": ([{UNDER_REPLICATED: 1, NODES: 3}],
+                                       [{UNDER_REPLICATED: 1, NODES: 2}, {UNDER_REPLICATED: BRIEFLY, NODES: 3}]),
     "PosthornIndexFails": lasting("posthorn_index_failed"),
     "PosthornDiskFails": ([{"posthorn_volume_read_only": 1}, {"posthorn_volume_corrupt_blocks_total": 1},
                            {"posthorn_scrub_bad_sectors_total": 1}, {"posthorn_log_damaged_entries": 1},
@@ -132,6 +144,15 @@ class MetricsTest(unittest.TestCase):
 
     def test_promtool_finds_nothing_wrong(self):
         self.promtool("check", "metrics", stdin=self.page())
+
+    def test_memory_and_descriptors_are_those_that_the_kernel_counts(self):
+        process = pathlib.Path(f"/proc/{self.node.pid}")
+        samples = self.samples()
+        resident = 1024 * int(re.search(r"VmRSS:\s+(\d+)", (process / "status").read_text())[1])
+        self.assertAlmostEqual(samples[MEMORY], resident, delta=resident / 4)
+        self.assertTrue(resident < samples[MEMORY_MAX] <= os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE"), samples[MEMORY_MAX])
+        self.assertAlmostEqual(samples[FDS], len(os.listdir(process / "fd")), delta=5)
+        self.assertEqual(samples[FDS_MAX], int(re.search(r"open files +(\d+)", (process / "limits").read_text())[1]))
 
     def test_the_expiry_is_that_of_the_certificate_in_use(self):
         def of_file():

@@ -82,6 +82,7 @@ class DiskFullTest(unittest.TestCase):
             pass
         wait_until(lambda: self.page("/readyz")[0] == 503, "/readyz tells it")
         self.assertIn("full", self.page("/readyz")[1])
+        self.assertEqual(self.page("/readyz/read")[0], 503)
         self.assertIn("\nposthorn_index_failed 1\n", self.page("/metrics")[1])
         self.assertEqual(self.page("/healthz")[0], 200)
         self.assertFalse(self.mailbox_is_served())

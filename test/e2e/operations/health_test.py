@@ -1,0 +1,175 @@
+"""`status` calls mail safe only if it is, at whichever node it is asked, and a full volume shuts no reader out."""
+
+import json
+import os
+import smtplib
+import sys
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.full_volume import LARGE, fill_volume, log_in
+from fixtures.monitoring import get_page, read_metric
+from fixtures.posthorn_node import FAKETIME, Node, await_log, message, pretend_long_uptime, wait_until, with_clock
+from fixtures.remote_server import RemoteServer
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import form
+
+DROPPED = "posthorn_archive_dropped_copies_total"
+DEFERRING = "posthorn_deferring_for_space"
+LEADERLESS, UNDER_REPLICATED = "posthorn_cluster_partitions_leaderless", "posthorn_cluster_partitions_under_replicated"
+
+
+def status(node, *group):
+    return json.loads(node.run(*group, "status", "--json").stdout)
+
+
+class HealthCase(unittest.TestCase):
+    def assert_critical(self, answer, cause):
+        self.assertRegex(answer["summary"], f"^Act now: .*{cause}")
+        self.assertNotIn("safe", answer["summary"])
+        self.assertEqual(answer["health"], "critical")
+
+    def assert_serves_readers_only(self, node):
+        wait_until(lambda: [get_page(node, path)[0] for path in ("/readyz", "/readyz/read")] == [503, 200], "the checks", PATIENCE)
+        with log_in(node, ALICE) as client:
+            self.assertEqual(client.append("INBOX", None, None, LARGE * 10)[0], "NO")
+            client.select()
+            self.assertEqual(client.fetch("1", "BODY.PEEK[]")[1][0][1], LARGE)
+
+    def delete_all(self, node):
+        with log_in(node, ALICE) as client:
+            client.select()
+            self.assertEqual(client.store("1:*", "+FLAGS.SILENT", r"(\Deleted)")[0], "OK")
+            self.assertEqual(client.expunge()[0], "OK")
+
+
+class OneNodeTest(HealthCase):
+    def start(self, **sections):
+        self.node = self.enterContext(Node(volume_size="64MiB", segment_size="1MiB", **sections))
+        return self.node
+
+    def send(self, *recipients, options=()):
+        with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
+            self.assertEqual(client.sendmail("you@example.org", recipients, message("hello"), rcpt_options=options), {})
+
+    def assert_safe(self):
+        self.assertRegex(status(self.node)["summary"], "^Mail is safe")
+
+    def test_a_full_volume(self):
+        node = self.start()
+        self.assert_safe()
+        with log_in(node, ALICE) as client:
+            while read_metric(node, DEFERRING) == 0:
+                self.assertEqual(client.append("INBOX", None, None, LARGE)[0], "OK")
+        self.assert_critical(status(node), "bulk mail and suspected spam are deferred")
+        fill_volume(node, ALICE)
+        self.assert_critical(status(node), "new mail is deferred")
+        self.assert_serves_readers_only(node)
+        self.delete_all(node)
+        wait_until(lambda: read_metric(node, DEFERRING) == 0, "space", PATIENCE)
+        self.assert_safe()
+
+    def test_an_archive_that_is_full_or_removed_but_not_one_that_is_renamed(self):
+        node = self.start()
+        node.run("domain", "set", "example.test", "--archive", BOB)
+        node.run("user", "quota", BOB, "--mails", "1")
+        self.assert_safe()
+        self.send(ALICE)
+        wait_until(lambda: status(node)["health"] == "critical", "a full archive")
+        self.assert_critical(status(node), f"{BOB} .* over its quota")
+        node.run("user", "quota", BOB, "--mails", "none")
+        node.run("user", "rename", BOB, "vault@example.test")
+        self.assert_safe()
+        node.run("domain", "set", "example.test", "--archive", "vault@example.test")
+        node.run("user", "remove", "vault@example.test", "--yes")
+        self.assert_critical(status(node), "vault@example.test .* no such account")
+        self.send(ALICE)
+        wait_until(lambda: read_metric(node, DROPPED) == 1, "the dropped copy")
+        node.run("domain", "set", "example.test", "--archive", "none")
+        self.assert_safe()
+
+    def test_an_archive_on_another_server_that_rejects_copies(self):
+        remote = self.enterContext(RemoteServer())
+        node = self.start(mail='archive = "vault@far.test"\nrelay_domains = ["far.test"]',
+                          deliver=f'routes = ["far.test smtp:127.0.0.1:{remote.port}"]')
+        remote.behaviour = "refuse"
+        self.send("other@far.test", options=["NOTIFY=NEVER"])
+        await_log(node, " mail_dropped ", 2)
+        self.assertEqual(read_metric(node, DROPPED), 1)
+        self.assert_critical(status(node), "vault@far.test are being dropped")
+        remote.behaviour = "ok"
+        remote.hang_up()
+        self.send(ALICE)
+        wait_until(lambda: status(node)["health"] == "warning", "that the archive takes copies again")
+        self.assertIn("vault@far.test were dropped", str(status(node)["warnings"]))
+
+    @unittest.skipUnless(FAKETIME, "no libfaketime")
+    def test_a_large_quarantine_that_does_not_expire(self):
+        node = self.start(top='filter.held_days = 0\nfilter.digest = "07:00"', deliver="workers = 0", smtp='path = "queue"')
+
+        def assert_warns(expected):
+            self.assertEqual("the quarantine keeps growing" in str(status(node)["warnings"]), expected)
+            self.assertEqual(read_metric(node, "posthorn_quarantine_growing"), expected)
+            self.assert_safe()
+        for expected in (False, True):
+            self.send(*(f"alice+{number}@example.test" for number in range(500)))
+            node.run("queue", "hold", "--all")
+            assert_warns(expected)
+        node.change_config("held_days = 0", "held_days = 30")
+        node.run("reload")
+        assert_warns(False)
+        node.stop()
+        pretend_long_uptime(node, 38)
+        node.program = with_clock("+38d")
+        node.start()
+        assert_warns(True)
+
+
+class ClusterTest(HealthCase, ClusterCase):
+    def form_with(self, *sizes):
+        # The fixture's first node has accounts already, and so cannot choose its number of partitions.
+        nodes = [self.make_node(number, size, more='[search]\nindex = "off"') for number, size in enumerate(sizes, 2)]
+        nodes[0].ask("init", "--partitions", "16")
+        form(nodes).add_accounts([ALICE, BOB])
+        return nodes
+
+    def assert_all_say(self, nodes, cause):
+        for node in nodes:
+            self.assert_critical(status(node), cause)
+            self.assert_critical(status(node, "cluster"), cause)
+            self.assertRegex(self.page(node, "/cluster"), f'class="critical">Act now: .*{cause}')
+
+    def test_each_node_reports_the_trouble_of_any(self):
+        first, second, small = nodes = self.form_with("128MiB", "128MiB", "64MiB")
+        self.assertEqual([read_metric(first, name) for name in ("posthorn_cluster_nodes", LEADERLESS)], [3, 0])
+        wait_until(lambda: read_metric(first, UNDER_REPLICATED) == 0, "three replicas", PATIENCE)
+        first.run("domain", "set", "example.test", "--archive", BOB)
+        first.run("user", "remove", BOB, "--yes")
+        self.assert_all_say(nodes, f"the archive {BOB}")
+        first.run("domain", "set", "example.test", "--archive", "none")
+
+        with log_in(first, ALICE) as client:
+            while read_metric(small, 'posthorn_volume_refuses{mail="all"}') == 0:
+                client.append("INBOX", None, None, LARGE)
+        self.assert_all_say([first, second], "on node 3, the volume is")
+
+        small.kill()
+        wait_until(lambda: read_metric(first, UNDER_REPLICATED) == 16 + 4, "two replicas", PATIENCE)
+        second.kill()
+        wait_until(lambda: read_metric(first, LEADERLESS) > 0, "partitions without a leader", PATIENCE)
+        wait_until(lambda: get_page(first, "/readyz/read")[0] == 503, "that readers are sent elsewhere", PATIENCE)
+
+    def test_a_full_cluster_serves_readers_and_lets_them_delete(self):
+        nodes = self.form_with("64MiB", "64MiB", "64MiB")
+        fill_volume(nodes[0], ALICE)
+        self.assert_all_say(nodes, "deferred")
+        for node in nodes:
+            self.assert_serves_readers_only(node)
+        self.delete_all(nodes[2])
+        wait_until(lambda: status(nodes[1])["summary"].startswith("Mail is safe"), "space on all nodes", PATIENCE)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
