@@ -11,11 +11,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "admin/cluster/cluster_json.h"
 #include "admin/cluster/cluster_warnings.h"
 #include "async/hop.h"
+#include "base/checked_clock.h"
 #include "mail/spam_trap.h"
 #include "net/loopback_pair.h"
 #include "node/cluster/fronts.h"
@@ -62,11 +64,18 @@ async::Task<base::Result<>> CheckThatItIsEmpty(const Node::Parts* parts) {
                             "`posthorn import`, then start this node with an empty data_folder");
 }
 
+// A site may stay with its first account. After this long, senders have given up on deferred mail anyway.
+bool IsSiteOfOneAccount(const Node::Parts& parts, base::WallTime created_at) {
+  constexpr std::chrono::days kUsualQueueLifetime{5};
+  return base::AgeOf(*parts.world.clock, created_at) >= kUsualQueueLifetime;
+}
+
 // The account of the spam traps does not count, because any client can have it created.
-async::Task<base::Result<bool>> UnmarkIfHasAccount(Node::Parts* parts) {
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 2));
+async::Task<base::Result<bool>> UnmarkIfHasAccount(Node::Parts* parts, base::WallTime created_at) {
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 3));
   const auto is_trap = [](const store::Account& account) { return account.address == mail::kSpamTrapAccount; };
-  if (std::ranges::all_of(accounts, is_trap)) co_return false;
+  const bool needs_second = !parts->config.first_account_address.empty() && !IsSiteOfOneAccount(*parts, created_at);
+  if (std::ranges::count_if(accounts, std::not_fn(is_trap)) < (needs_second ? 2 : 1)) co_return false;
   // After a failure the next start tries again.
   base::Ignore(
       co_await parts->file_worker.Run([path = NewVolumeMarkPath(parts->config)] { return ::unlink(path.c_str()); }));
@@ -184,13 +193,17 @@ void MakeJoinGate(Node::Parts* parts) {
     return was_alone && !parts->config.cluster_listen.empty() && !is_member;
   };
   const std::string mark = NewVolumeMarkPath(parts->config);
-  std::error_code error;
-  const bool is_new = DependsOnStoredAccounts(parts->config) && parts->replicas == nullptr && fs::exists(mark, error);
+  struct stat file{};
+  const bool is_new =
+      DependsOnStoredAccounts(parts->config) && parts->replicas == nullptr && ::stat(mark.c_str(), &file) == 0;
+  const base::WallTime created_at{std::chrono::seconds(file.st_mtime)};
   parts->join_gate = std::make_unique<JoinGate>(JoinGate::World{
       .executor = parts->executor(),
       .may_join = may_join,
-      .has_account = [parts, is_new] { return is_new ? UnmarkIfHasAccount(parts) : HasAnyAccount(parts); },
-      .new_volume_mark = is_new ? mark : ""});
+      .has_account = [parts, is_new,
+                      created_at] { return is_new ? UnmarkIfHasAccount(parts, created_at) : HasAnyAccount(parts); },
+      .new_volume_mark = is_new ? mark : "",
+      .has_first_account = !parts->config.first_account_address.empty()});
 }
 
 void MakeCluster(Node::Parts* parts) {

@@ -30,6 +30,11 @@ async::Task<bool> JoinGate::AwaitsJoin() {
 }
 
 std::string JoinGate::Why() const {
+  if (serves_first_account()) {
+    return "this node found no data and has only its first account, so it defers mail for unknown recipients: if it had "
+           "data, stop it and mount its disk or restore a backup; on a new site this ends with the second account, or "
+           "after five days";
+  }
   if (is_for_new_volume()) {
     return "this node found no data and has no account, so it defers logins and mail for unknown recipients: if it had "
            "data, stop it and mount its disk or restore a backup; on a new site run `posthorn user add`; if it needs no "

@@ -18,7 +18,7 @@ namespace node {
 //
 // It is also closed on a standalone node from the creation of its volume until its first account, because a disk that
 // is not mounted looks like a new site. That node accepts commands, and defers only the recipients that it would
-// reject.
+// reject. The account of `[first_account]` does not open it, because that is created on every new volume.
 //
 // Thread: the node's shard, unless a call says otherwise. Stop() before destruction.
 class JoinGate {
@@ -30,6 +30,7 @@ class JoinGate {
     std::function<async::Task<base::Result<bool>>()> has_account;
     // Of a standalone node with a new volume: the file that says so. Otherwise empty.
     std::string new_volume_mark;
+    bool has_first_account = false;
   };
 
   explicit JoinGate(World world);
@@ -48,6 +49,8 @@ class JoinGate {
 
   // From any thread. The reason for which the gate is or was closed.
   bool is_for_new_volume() const { return !world_.new_volume_mark.empty(); }
+  // From any thread. Whether the node takes logins and is ready even while the gate is closed.
+  bool serves_first_account() const { return is_for_new_volume() && world_.has_first_account; }
   std::string Why() const;
 
  private:

@@ -262,8 +262,9 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
   std::vector<admin::StatusWarning> warnings;
   if (co_await parts->join_gate->IsClosed()) {
     const bool is_new = parts->join_gate->is_for_new_volume();
-    warnings.push_back(
-        {.key = is_new ? "data_folder" : "cluster.listen", .text = parts->join_gate->Why(), .is_critical = is_new});
+    warnings.push_back({.key = is_new ? "data_folder" : "cluster.listen",
+                        .text = parts->join_gate->Why(),
+                        .is_critical = is_new && !parts->join_gate->serves_first_account()});
   }
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
   for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});

@@ -135,8 +135,8 @@ async::Task<base::Result<>> FormatIfNew(OpenedVolumeFile* file, const NodeConfig
 bool DependsOnStoredAccounts(const NodeConfig& config) {
   const bool only_relays =
       config.domains.empty() && (!config.relay_domains.empty() || !config.trusted_networks.empty());
-  const bool creates_accounts = !config.first_account_address.empty() || !config.dev_accounts.empty() ||
-                                !config.auto_create_accounts.empty() || !config.directories.empty();
+  const bool creates_accounts =
+      !config.dev_accounts.empty() || !config.auto_create_accounts.empty() || !config.directories.empty();
   return config.cluster_listen.empty() && !only_relays && !creates_accounts;
 }
 

@@ -16,6 +16,7 @@ from fixtures.posthorn_node import Node, await_log
 from fixtures.run_tests import run_tests
 
 ALICE, UNKNOWN, FAR = "alice@example.test", "nobody@example.test", "carol@far.test"
+FIRST_ACCOUNT = f'first_account = {{address = "{ALICE}", password = "a-long-password"}}'
 
 
 class MissingDataTest(unittest.TestCase):
@@ -62,6 +63,16 @@ class MissingDataTest(unittest.TestCase):
         node.start()
         self.assertEqual(self.answers(ALICE), [550])
 
+    def test_an_account_that_every_new_volume_gets_is_no_proof_of_a_new_site(self):
+        node = self.make_node(top=FIRST_ACCOUNT)
+        node.start()
+        self.assertEqual((self.answers(ALICE, UNKNOWN), self.readiness()), ([250, 451], "200 ready\n"))
+        with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
+            self.assertEqual(client.login(ALICE, "a-long-password")[0], "OK")
+        self.assertIn("found no data", node.run("status").stdout)
+        node.run("user", "add", "bob@example.test", "--password-stdin", stdin="a-long-password\n")
+        self.assertEqual(self.answers(UNKNOWN), [550])
+
     def test_a_gateway_relays_without_accounts(self):
         node = self.make_node(mail='relay_domains = ["far.test"]')
         node.start()
@@ -72,14 +83,14 @@ class MissingDataTest(unittest.TestCase):
         self.assertEqual(self.answers(FAR, "you@elsewhere.test"), [250, 550])
 
     def test_a_volume_that_must_exist_is_not_created(self):
-        node = self.make_node(top=f'first_account = {{address = "{ALICE}", password = "a-long-password"}}', volume="must_exist = true")
+        node = self.make_node(top=FIRST_ACCOUNT, volume="must_exist = true")
         refused = node.run("serve", check=False)
         self.assertEqual(refused.returncode, 1)
         self.assertIn("volume.must_exist", refused.stderr)
         for old, new in (("true", "false"), ("false", "true")):
             node.change_config(f"must_exist = {old}", f"must_exist = {new}")
             node.start()
-            self.assertEqual(self.answers(ALICE, UNKNOWN), [250, 550])
+            self.assertEqual(self.answers(ALICE), [250])
             node.stop()
 
 
