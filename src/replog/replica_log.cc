@@ -78,9 +78,13 @@ std::uint64_t ReplicaLog::MeasureRoom(mffs::Need need) {
   const auto admits = [&](std::uint64_t bytes) {
     return context_->volume->Admit(mffs::Stream::kMailbox, bytes, need).has_value();
   };
-  if (admits(mffs::kBodyBytesMax)) {
+  // An entry that a quorum cannot store blocks its partition. So the last segments are promised to nobody: snapshots,
+  // cleaning and other leaders take some before the promised mail is here.
+  const std::uint64_t headroom = status.space.capacity_bytes / status.space.segments;
+  const std::uint64_t spare = BytesInSpareSegments(status.space);
+  if (spare > headroom && admits(mffs::kBodyBytesMax)) {
     // The volume judges as of one record, which takes one segment at most. Half is left for what else is written.
-    std::uint64_t bytes = BytesInSpareSegments(status.space) / 2;
+    std::uint64_t bytes = (spare - headroom) / 2;
     while (!admits(bytes)) bytes /= 2;
     return std::max<std::uint64_t>(bytes, mffs::kBodyBytesMax);
   }

@@ -18,15 +18,21 @@ Backpressure::Verdict Backpressure::Judge(std::span<const raft::MemberId> voters
     const auto found = nodes_.find(voter.node);
     if (found == nodes_.end()) continue;
     there += 1;
-    const auto& [capacity, answered_bytes] = found->second;
-    const std::uint64_t room = need == mffs::Need::kNew ? capacity.new_bytes : capacity.accepted_bytes;
-    if (proposed_bytes_ - answered_bytes + bytes > room) continue;
+    if (LacksRoom(voter.node, need, bytes)) continue;
     roomy += 1;
-    if (!capacity.applies_late) ready += 1;
+    if (!found->second.capacity.applies_late) ready += 1;
   }
   const std::size_t majority = voters.size() / 2 + 1;
   if (ready >= majority || there < majority) return Verdict::kTake;
   return roomy >= majority ? Verdict::kLate : Verdict::kNoRoom;
+}
+
+bool Backpressure::LacksRoom(raft::NodeId node, mffs::Need need, std::uint64_t bytes) const {
+  const auto found = nodes_.find(node);
+  if (found == nodes_.end()) return false;
+  const auto& [capacity, answered_bytes] = found->second;
+  const std::uint64_t room = need == mffs::Need::kNew ? capacity.new_bytes : capacity.accepted_bytes;
+  return proposed_bytes_ - answered_bytes + bytes > room;
 }
 
 bool Backpressure::OthersHaveRoom(std::span<const raft::MemberId> voters, raft::NodeId self) const {

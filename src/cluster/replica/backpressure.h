@@ -37,6 +37,8 @@ class Backpressure {
 
   // Where most voters are gone it says kTake: the lead ends then, and with it all that waits.
   Verdict Judge(std::span<const raft::MemberId> voters, mffs::Need need, std::uint64_t bytes) const;
+  // False for a node to which there is no link.
+  bool LacksRoom(raft::NodeId node, mffs::Need need, std::uint64_t bytes) const;
   // Whether the voters but `self` are a majority, and have all told of room for a while.
   bool OthersHaveRoom(std::span<const raft::MemberId> voters, raft::NodeId self) const;
 

@@ -100,6 +100,16 @@ class LeaderOfThree : public ReplicasTest {
     }
     Pass(2);
   }
+  // Between two of its reports, as snapshots can. Returns what to release.
+  std::vector<mffs::Location> FillUnnoticed(std::uint32_t node) {
+    mffs::Volume* const volume = rig().at(node).volume.get();
+    const mffs::RecordKey key{.type = static_cast<std::uint8_t>(replog::RecordType::kPart), .index = 1};
+    std::vector<mffs::Location> places;
+    while (const auto place = rig().Run(volume->AppendCopy(mffs::Stream::kMeta, key, "", kBrief, mffs::Need::kState))) {
+      places.push_back(*place);
+    }
+    return places;
+  }
   Outcome& Await(const OutcomePtr& outcome) {
     CHECK(rig().RunUntil([&] { return outcome->IsDone(); }));
     return *outcome;
@@ -153,11 +163,8 @@ TEST_F(LeaderOfThree, RemovesMailWhileTheOthersAreFullAndTakesSomeWhenOneHasRoom
 TEST_F(LeaderOfThree, RemovesMailWhenChangesHaveTakenAllRoomThatTheyMay) {
   rig().CutPower(third_);
   for (const std::uint32_t node : {leader_, second_}) {
-    // Live records in the place of changes that stay.
-    mffs::Volume* const volume = rig().at(node).volume.get();
-    const mffs::RecordKey key{.type = static_cast<std::uint8_t>(replog::RecordType::kPart), .index = 1};
-    while (rig().Run(volume->AppendCopy(mffs::Stream::kMeta, key, "", kBrief, mffs::Need::kState)).has_value()) {
-    }
+    FillUnnoticed(node);
+    const mffs::Volume* const volume = rig().at(node).volume.get();
     ASSERT_FALSE(volume->Admit(mffs::Stream::kMeta, 100, mffs::Need::kAccepted).has_value());
   }
   // An election has both write their votes.
@@ -174,6 +181,50 @@ TEST_F(LeaderOfThree, TakesNoLargeMailThatWouldNotFitIntoTheSegmentsThatAreLeft)
   ASSERT_FALSE(Await(large).IsGood());
   EXPECT_EQ(large->result->error().code(), Errc::kNoSpace);
   EXPECT_EQ(ErrorOf("small"), std::nullopt);
+}
+
+TEST_F(LeaderOfThree, IsNotPromisedTheLastSegmentsOfAVoter) {
+  rig().CutPower(third_);
+  Fill(second_, 8);
+  ASSERT_TRUE(rig().at(second_).volume->Admit(mffs::Stream::kMailbox, mffs::kBodyBytesMax).has_value());
+  EXPECT_EQ(ErrorOf("small"), Errc::kNoSpace);
+}
+
+TEST_F(LeaderOfThree, DoesNotCountOnTheRoomOfAVoterThatIsBehind) {
+  rig().at(third_).device->HoldSyncs(true);
+  EXPECT_EQ(ErrorOf("the third lacks it"), std::nullopt);
+  FillUnnoticed(second_);
+  Pass(4);
+  EXPECT_EQ(ErrorOf("refused"), Errc::kNoSpace);
+  rig().at(third_).device->HoldSyncs(false);
+  ASSERT_TRUE(rig().RunUntil([&] { return rig().at(third_).keeper->states[kBox].kept.size() == 2; }));
+  Pass(4);
+  EXPECT_EQ(ErrorOf("it has caught up"), std::nullopt);
+}
+
+TEST_F(LeaderOfThree, AnswersAProposalThatNoVoterCanStoreAfterAll) {
+  rig().CutPower(third_);
+  Pass(4);
+  const std::vector<mffs::Location> ballast = FillUnnoticed(second_);
+  EXPECT_EQ(ErrorOf("in doubt"), Errc::kTimeout);
+  for (const mffs::Location& place : ballast) rig().at(second_).volume->Release(place);
+  EXPECT_TRUE(rig().RunUntil([&] { return rig().at(leader_).keeper->states[kBox].kept.size() == 2; }));
+}
+
+TEST_F(LeaderOfThree, DoesNotKeepReadingMailForAFullVoter) {
+  const std::vector<mffs::Location> ballast = FillUnnoticed(second_);
+  PutNow(rig(), kBox, "dropped there", MailText(1, kLarge));
+  const auto reads = [&] {
+    const replog::LogStatus log = rig().at(leader_).log->Status();
+    return log.bodies_from_disk + log.bodies_from_memory;
+  };
+  Pass(20);
+  const std::uint64_t before = reads();
+  ASSERT_GT(before, 0u);
+  Pass(100);
+  EXPECT_EQ(reads(), before);
+  for (const mffs::Location& place : ballast) rig().at(second_).volume->Release(place);
+  EXPECT_TRUE(rig().RunUntil([&] { return rig().at(second_).keeper->states[kBox].kept.size() == 2; }));
 }
 
 TEST_F(LeaderOfThree, HoldsMailBackWhileBothOthersApplyMoreThanASecondLate) {

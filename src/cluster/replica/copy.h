@@ -58,6 +58,9 @@ struct OtherMember {
   bool is_heard = false;    // Since the link to its node was opened.
   bool refuses = false;     // The last entries that it was sent did not fit to its log.
   BacklogPace backlog_pace;
+  // Of the last entries that it was sent while its volume was full.
+  std::optional<raft::Index> offered_after;
+  std::uint32_t offered_tick = 0;
 };
 
 // An entry of the group's own as the log has it.
@@ -86,6 +89,7 @@ struct Copy {
   std::vector<Awaited> changes;
   std::vector<Awaited> reads;
   std::uint32_t ticks_without_lead = 0;
+  std::uint32_t ticks_without_room = 0;  // In which proposals have waited for full voters, and none was committed.
 
   // Inside the copy, since each mail needs them: so a reference to one ends when another is added.
   boost::container::small_flat_map<raft::MemberId, OtherMember, 2> others;

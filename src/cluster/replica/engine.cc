@@ -268,6 +268,10 @@ void Replicas::Engine::SendEntries(Neighbour* to, Copy* copy, raft::Packet packe
   const bool is_out_of_turn = allowed == 0 && !all.empty();
   all.resize(allowed);
   if (slow_.contains(member.node)) all.resize(AllowSlow(copy, member, packet.message.index, all.size()));
+  if (!all.empty()) {
+    all.resize(AllowFull(copy, member, packet.message.index, all.size()));
+    if (all.empty()) return;  // The engine offers them again with each heartbeat.
+  }
   OtherMember& other = copy->others[member];
   const bool can_wait = all.empty() && !is_out_of_turn && copy->MayHearLater(other, packet.message.commit);
   other.told_commit = packet.message.commit;
@@ -300,6 +304,7 @@ void Replicas::Engine::Apply(const raft::Committed& committed) {
   Copy* const copy = Find(PartitionId(committed.group.value()));
   if (copy == nullptr) return;
   log_->replicas().Apply(copy->partition, replog::Index(committed.index.value()));
+  copy->ticks_without_room = 0;
   // These will never be written: others have their places, or a newer term lies before them.
   std::erase_if(copy->came, [&](const auto& row) {
     const auto& [index, term] = row.first;
@@ -418,6 +423,7 @@ void Replicas::Engine::Tick() {
       RefuseAll(&copy,
                 Error(Errc::kTimeout, "the leader changed during the operation, and its outcome is not known yet"));
     }
+    EndWaitsForFullVoters(&copy);
     if (copy.fetch) GoOnFetching(&copy);
     if (ticks_ % kInStepTicks != 0) continue;
     const Index applied(log_->replicas().Of(partition)->applied.value());

@@ -153,6 +153,9 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<base::Result<>> AwaitCapacity(replog::PartitionId partition, const replog::Draft* draft);
   void TellCapacity();
   void WatchBackpressure();
+  void EndWaitsForFullVoters(Copy* copy);
+  // How many of `count` entries behind `after` go to a member now, as far as its space decides.
+  std::size_t AllowFull(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count);
 
   // --- What goes to a slow node (engine_slow.cc) ---
   bool CanDoWithout(const Copy& copy, raft::NodeId node) const;

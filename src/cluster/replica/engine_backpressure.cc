@@ -18,6 +18,10 @@ namespace {
 
 constexpr std::uint32_t kCapacityTicks = 2;
 constexpr std::uint32_t kRoomlessTicksMax = 30;  // Cleaning may make room meanwhile.
+constexpr std::uint32_t kCommitWithoutRoomTicks = 30;
+// Between offers of an entry that a full member has dropped: if the quorum needs that member, and if not.
+constexpr std::uint32_t kNeededOfferTicks = 10;
+constexpr std::uint32_t kSpareOfferTicks = 300;
 
 // So long mail waits. Then it is refused. Room is told anew within moments, and cleaning may have made some.
 std::uint32_t TicksMax(Verdict verdict) {
@@ -48,7 +52,18 @@ Result<> Replicas::Engine::AdmitMail() const {
 
 Verdict Replicas::Engine::Judge(const Copy& copy, mffs::Need need, std::uint64_t bytes) const {
   // Who votes alone is stopped by no other node.
-  return copy.VotesAlone() ? Verdict::kTake : backpressure_.Judge(copy.members.voters, need, bytes);
+  if (copy.VotesAlone()) return Verdict::kTake;
+  const std::vector<raft::MemberId>& voters = copy.members.voters;
+  const Verdict verdict = backpressure_.Judge(voters, need, bytes);
+  const auto is_full = [&](raft::MemberId voter) { return backpressure_.LacksRoom(voter.node, need, bytes); };
+  if (verdict != Verdict::kTake || std::ranges::none_of(voters, is_full)) return verdict;
+  // A voter that is behind reports room which the entries that it lacks will take.
+  const auto can_store = [&](raft::MemberId voter) {
+    if (voter.node == node_) return true;
+    const auto other = copy.others.find(voter);
+    return !is_full(voter) && other != copy.others.end() && other->second.has.value() >= LogOf(copy).applied.value();
+  };
+  return 2 * std::ranges::count_if(voters, can_store) > std::ssize(voters) ? Verdict::kTake : Verdict::kNoRoom;
 }
 
 Verdict Replicas::Engine::Judge(replog::PartitionId partition, const replog::Draft& draft) const {
@@ -90,6 +105,33 @@ bool Replicas::Engine::LacksRoomAlone(replog::PartitionId partition) const {
   const Copy* const copy = Find(partition);
   return roomless_ticks_ >= kRoomlessTicksMax && copy != nullptr &&
          backpressure_.OthersHaveRoom(copy->members.voters, node_);
+}
+
+// Reports of room are estimates. An entry that fits nowhere after all stays in the log, and commits when there is room.
+void Replicas::Engine::EndWaitsForFullVoters(Copy* copy) {
+  const bool waits =
+      copy->lead.is_ours && !copy->waiting.empty() && Judge(*copy, mffs::Need::kAccepted, 1) == Verdict::kNoRoom;
+  copy->ticks_without_room = waits ? copy->ticks_without_room + 1 : 0;
+  if (copy->ticks_without_room < kCommitWithoutRoomTicks) return;
+  for (const replog::ReplicaEntryPtr& entry : std::exchange(copy->waiting, {})) {
+    replog::ReplicaLog::Answer(
+        executor_, entry,
+        Error(Errc::kTimeout,
+              "too many nodes of the cluster have full volumes; the operation may take effect when they have space"));
+  }
+}
+
+// A full member drops mail without a word, and the engine would have it read and sent again with each heartbeat.
+std::size_t Replicas::Engine::AllowFull(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count) {
+  if (!backpressure_.LacksRoom(member.node, mffs::Need::kAccepted, 1)) return count;
+  const std::uint32_t pause = CanDoWithout(*copy, member.node) ? kSpareOfferTicks : kNeededOfferTicks;
+  OtherMember& other = copy->others[member];
+  if (after > other.has) return count;
+  const bool is_repeat = other.offered_after == after;
+  if (is_repeat && ticks_ - other.offered_tick < pause) return 0;
+  other.offered_after = after;
+  other.offered_tick = ticks_;
+  return is_repeat ? 1 : count;
 }
 
 // So that clients are refused before they send their mail, and the operator hears of it once.
