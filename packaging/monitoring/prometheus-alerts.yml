@@ -53,6 +53,14 @@ groups:
           description: Compare that with the sessions in `posthorn status`, and raise `LimitNOFILE` or lower `limits.connections`.
           guide: queue.md, "The server is overloaded"
 
+      - alert: PosthornClockJumped
+        expr: posthorn_clock_jump_seconds != 0
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ $labels.instance }} has jumped, or the node was stopped for a long time.
+          description: Run `posthorn status`, and check the system time. The alert ends a day after the jump.
+          guide: monitoring.md, "Check the status"
+
       - alert: PosthornCertificateExpires
         expr: posthorn_tls_certificate_expiry_time_seconds - time() < 14 * 86400
         labels: {severity: warning}
@@ -323,3 +331,12 @@ groups:
           summary: The configuration files of {{ $labels.instance }} differ from the settings that the cluster uses.
           description: Copy the values of `posthorn cluster config` into this node's files, and run `posthorn reload`.
           guide: cluster.md, "Change the configuration"
+
+      - alert: PosthornClocksDiffer
+        expr: posthorn_cluster_clock_skew_seconds >= 5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ $labels.instance }} differs from that of another node.
+          description: Run `posthorn cluster status` to find the node, and check its NTP client.
+          guide: monitoring.md, "Check the status"

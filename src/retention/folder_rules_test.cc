@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/checked_clock.h"
 #include "gateway/account_records_testing.h"
 
 namespace retention {
@@ -37,6 +38,19 @@ TEST(FolderAges, NeitherAWrongClockNorAnotherRuleAgesMail) {
   for (int day = 2; day < 27; ++day) EXPECT_EQ(ages.Advance(base::SimClock(begin + days(day)), 5, trash), 0u) << day;
   EXPECT_EQ(ages.Advance(base::SimClock(begin + days(27)), 5, trash), 5u) << "each jump ahead has counted as two days";
   EXPECT_EQ(ages.Advance(base::SimClock(begin + days(27)), 5, {"Lists", days(1)}), 0u);
+}
+
+TEST(FolderAges, JumpsOfARunningClockDoNotAddUp) {
+  base::SimClock source;
+  const base::CheckedClock clock(&source);
+  const FolderRule trash{"Trash", std::chrono::days(1)};
+  FolderAges ages;
+  for (const int hours : {0, 20, 20, 9000, 9000}) {
+    source.JumpWall(std::chrono::hours(hours));
+    EXPECT_EQ(ages.Advance(clock, 5, trash), 0u) << hours;
+  }
+  source.Advance(trash.days);
+  EXPECT_EQ(ages.Advance(clock, 5, trash), 5u);
 }
 
 TEST(FolderAges, MatchesItsGoldenSample) {

@@ -11,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "async/given.h"
+#include "base/checked_clock.h"
 #include "deliver/quarantine/digests.h"
 #include "deliver/quarantine/releases.h"
 #include "mail/header.h"
@@ -71,7 +72,7 @@ class HeldMailTest : public ::testing::Test {
             .executor = node_.executor(),
             .queue = queue_,
             .find_account = [this](std::string address) { return node_.store().FindAccount(std::move(address)); },
-            .clock = &node_.clock(),
+            .clock = &clock_,
             .key = key_.get(),
             .account_of = AccountOf},
         rules_);
@@ -120,6 +121,7 @@ class HeldMailTest : public ::testing::Test {
 
   queue::MailQueue* queue_ = nullptr;  // The node's.
   store::TestNode node_;
+  base::CheckedClock clock_{&node_.clock()};
   DigestRules rules_{.at = minutes(7 * 60)};
   std::unique_ptr<ReleaseKey> key_;
   std::unique_ptr<Releases> releases_;
@@ -231,6 +233,19 @@ TEST_F(HeldMailTest, IsKeptForEverUnlessADigestHasNamedItsEnd) {
   RunDigests();
   EXPECT_THAT(StatesOf(shared), IsEmpty());
   EXPECT_THAT(StatesOf(elsewhere), SizeIs(1));
+}
+
+TEST_F(HeldMailTest, AJumpOfTheClockDoesNotShortenItsTime) {
+  SetRules({.at = rules_.at, .keep = days(30)});
+  const queue::QueueId id = Hold({kAlice});
+  EXPECT_THAT(NextDay(), SizeIs(1));
+  node_.clock().JumpWall(days(400));
+  RunDigests();
+  node_.clock().Advance(days(27));
+  NextDay();
+  EXPECT_THAT(StatesOf(id), SizeIs(1));
+  NextDay();
+  EXPECT_THAT(StatesOf(id), IsEmpty());
 }
 
 TEST_F(HeldMailTest, MailWhoseSenderWasToldOfADelayIsNamedBeforeItGoes) {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/checked_clock.h"
 #include "routing/testing.h"
 #include "store/testing.h"
 
@@ -29,7 +30,7 @@ class ForwardingTest : public ::testing::Test {
   Forwarding Make() {
     return Forwarding({.executor = node_.executor(),
                        .store = &node_.store(),
-                       .clock = &node_.clock(),
+                       .clock = &clock_,
                        .tables = [book = Book()] { return book; },
                        .metrics = {&rewritten_, &returned_, &refused_, &sealed_}});
   }
@@ -61,6 +62,7 @@ class ForwardingTest : public ::testing::Test {
   }
 
   store::TestNode node_;
+  base::CheckedClock clock_{&node_.clock()};
   base::Counter rewritten_, returned_, refused_, sealed_;
 };
 
@@ -168,6 +170,15 @@ TEST_F(ForwardingTest, ForgedAndOldSendersAreUnknown) {
   node_.clock().Advance(std::chrono::hours(30 * 24));
   EXPECT_EQ(Return(forwarding, sender), "no");
   EXPECT_EQ(refused_.value(), 2u);
+}
+
+TEST_F(ForwardingTest, AJumpOfTheClockRefusesNoBounce) {
+  Forwarding forwarding = Make();
+  const std::string sender = SenderOf(&forwarding, ClaimOf(kSender, kStranger, {"info@example.test"}));
+  for (const int days : {100, -200}) {
+    node_.clock().JumpWall(std::chrono::days(days));
+    EXPECT_EQ(Return(forwarding, sender), kSender) << days;
+  }
 }
 
 TEST_F(ForwardingTest, TheSecretOutlivesTheNode) {

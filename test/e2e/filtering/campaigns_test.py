@@ -14,7 +14,7 @@ from fixtures.dns_server import DnsServer
 from filtering.filter_learning_test import BOB, LETTER, User, learned, letter, parcel
 from filtering.filter_test import ALICE, mails, rows, spam
 from filtering.known_senders_test import submit
-from fixtures.posthorn_node import Node, wait_until
+from fixtures.posthorn_node import Node, pretend_long_uptime, wait_until
 
 CAROL, DAVE, ERIN = "carol@example.test", "dave@example.test", "erin@example.test"
 TRAP = "old-sales@example.test"
@@ -178,6 +178,7 @@ class Campaigns(unittest.TestCase):
                 for mailbox, days in (("Junk", 31), ("INBOX", 31), ("Junk", 29)):
                     operator.client.append(mailbox, None, time.time() - days * 86400, letter(f"{days} days").encode())
             node.stop()
+            pretend_long_uptime(node)
             node.start()
             wait_until(lambda: kept_by_traps(node) == ["29 days", "parcel 1"], "that the old mail has expired")
             node.run("user", "quota", TRAPS, "--mails", "2")

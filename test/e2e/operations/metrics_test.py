@@ -64,6 +64,7 @@ CASES = {
     "PosthornDown": ([{UP: 0}], [{UP: f"1+0x{STEPS - 1} 0"}]),
     "PosthornIsOverloaded": lasting('posthorn_overload_pressure{of="disk"}'),
     "PosthornCommitsAreSlow": ([commits(fast=40, slow=60)], [commits(fast=60, slow=40)]),
+    "PosthornClockJumped": ([{"posthorn_clock_jump_seconds": by} for by in (60, -60)], [{"posthorn_clock_jump_seconds": 0}]),
     "PosthornCertificateExpires": ([{EXPIRY: NOW + 13 * DAY}], [{EXPIRY: NOW + 15 * DAY}]),
     "PosthornMigrationStuck": lasting("posthorn_migrations_stuck"),
     "PosthornRenewalFails": lasting("posthorn_acme_renewal_failing"),
@@ -106,6 +107,7 @@ CASES = {
     "PosthornMailHasOneReplica": lasting("posthorn_cluster_one_copy"),
     "PosthornLeadersKeepChanging": ([{"posthorn_cluster_elections_total": RISING}], [{"posthorn_cluster_elections_total": BRIEFLY}]),
     "PosthornConfigurationDiffers": lasting("posthorn_cluster_config_differences"),
+    "PosthornClocksDiffer": ([{"posthorn_cluster_clock_skew_seconds": 5}], [{"posthorn_cluster_clock_skew_seconds": 4}]),
 }
 
 
