@@ -13,14 +13,14 @@ from console.console_case import ConsoleCase, letter
 from console.sample_site import fill_site
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB
-from fixtures.posthorn_node import FAKETIME, POSTHORN, ROOT
+from fixtures.posthorn_node import POSTHORN, ROOT, preload_faketime
 
 QUARTERS = 96
 
 
 class ReadmePictures(ConsoleCase):
     def make_node(self, *arguments, **options):
-        program = ["env", f"LD_PRELOAD={FAKETIME}", f"FAKETIME_TIMESTAMP_FILE={self.set_clock(QUARTERS)}", "FAKETIME_NO_CACHE=1",
+        program = ["env", preload_faketime(), f"FAKETIME_TIMESTAMP_FILE={self.set_clock(QUARTERS)}", "FAKETIME_NO_CACHE=1",
                    "DONT_FAKE_MONOTONIC=1", POSTHORN]
         return super().make_node(*arguments, program=program, **options)
 

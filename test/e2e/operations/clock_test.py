@@ -9,7 +9,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.mailbox_user import MailboxUser
-from fixtures.posthorn_node import FAKETIME, POSTHORN, await_log, pretend_long_uptime, wait_until, with_clock
+from fixtures.posthorn_node import FAKETIME, POSTHORN, await_log, preload_faketime, pretend_long_uptime, wait_until, with_clock
 from fixtures.remote_server import RemoteServer
 
 # tools/ is on the path by posthorn_node.
@@ -23,7 +23,7 @@ def set_clock(node, days_off):
     path = os.path.join(node.folder, "faketime")
     pathlib.Path(path + ".new").write_text(f"{days_off:+}d")
     os.replace(path + ".new", path)
-    node.program = ["env", f"LD_PRELOAD={FAKETIME}", f"FAKETIME_TIMESTAMP_FILE={path}", "FAKETIME_NO_CACHE=1", "DONT_FAKE_MONOTONIC=1",
+    node.program = ["env", preload_faketime(), f"FAKETIME_TIMESTAMP_FILE={path}", "FAKETIME_NO_CACHE=1", "DONT_FAKE_MONOTONIC=1",
                     POSTHORN]
 
 
