@@ -12,6 +12,7 @@ FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=
 SEED ?=
+NODES ?=
 FROM ?= fc27dab5
 CONFIG ?= config/dev.toml
 IMAGE ?= posthorn
@@ -33,7 +34,7 @@ TOGETHER := --no-print-directory -j2 IS_PARALLEL=1
 ifndef IS_PARALLEL
 .NOTPARALLEL:
 endif
-.PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
+.PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak life-test mutants crash-matrix upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
         install-build install-cluster install-test install-lint install-bench install-systems peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan \
         configure-fuzzers build-tests run-tests build-parsers release-check packaged-test sanitizers
 
@@ -125,6 +126,10 @@ tsan: install-test configure-tsan ## run the tests of async, mffs, replog, gatew
 
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
 	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) build/release -C soak -L soak --verbose
+
+life-test: install-test configure-release ## random lives of a whole site against a model, for SECONDS=900; SEED=N and NODES=3 replay one
+	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
+	test/released/in_own_network.sh /usr/bin/python3 test/e2e/life/life_test.py --seconds $(SECONDS) $(SEED:%=--seed %) $(if $(NODES),--nodes $(NODES))
 
 release-check: packaged-test upgrade-test deb-test image-test sanitizers ## run what CI has no time for; each step is a target too (needs root; hours)
 

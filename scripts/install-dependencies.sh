@@ -70,6 +70,7 @@ test   tmux                  the terminal of neomutt
 test   libsasl2-modules      SASL for mbsync: PLAIN, SCRAM-SHA-256
 test   openssl               client of the end-to-end tests: s_client
 test   python3               the end-to-end tests; smtplib, poplib, imaplib
+test   python3-hypothesis    the life test: plans and shrinks its steps
 test   strace                the flags of a node's signal handlers
 test   python3-certbot       renewals of the certificate
 test   pebble                the certificate authority for those

@@ -129,6 +129,10 @@ function(posthorn_deb_test name script)
 endfunction()
 posthorn_deb_test(deb package/deb_test.py)
 posthorn_deb_test(deb_systemd package/systemd_test.py)
+# Debian's interpreter has Hypothesis. The wrapper lets a user who is not root make network namespaces.
+posthorn_test(e2e_life ${CMAKE_SOURCE_DIR}/test/released/in_own_network.sh /usr/bin/python3 test/e2e/life/life_test.py
+              --tour --seed 1 --nodes 1 3 --shrink-seconds 0)
+set_tests_properties(e2e_life PROPERTIES LABELS e2e TIMEOUT 1800 SKIP_RETURN_CODE 77 ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>")
 # Only for `make soak`.
 add_test(NAME soak COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/storage/soak_test.py CONFIGURATIONS soak
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e)

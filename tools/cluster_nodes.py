@@ -58,6 +58,14 @@ CHEAP_HASH = "$5$rounds=1000$bench$wXSfZXKBZvtmBjnIYOy.7qkHoPhRhIWYdeJbEP4rMJ1" 
 Json = dict[str, Any]
 
 
+class CommandFailed(AssertionError):
+    """An error from the control socket. `code` is one of those in docs/reference/cli.md."""
+
+    def __init__(self, code: str, text: str) -> None:
+        super().__init__(text)
+        self.code = code
+
+
 def partition_of(account: str) -> int:
     partition: int = crc32c(account.encode()) >> 24
     return partition
@@ -99,7 +107,7 @@ class ClusterNode(NodeProcess):
             control.sendall(json.dumps({"command": command, **arguments}).encode() + b"\n")
             answer = json.loads(answers.readline())
         if not answer["ok"]:
-            raise AssertionError(f"{command} has failed at node {self.number}: {answer['error']}")
+            raise CommandFailed(answer["code"], f"{command} has failed at node {self.number}: {answer['error']}")
         result: Json = answer.get("result", {})
         return result
 

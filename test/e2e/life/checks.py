@@ -1,0 +1,122 @@
+"""What must hold after every step. Only mail in transit and temporary errors are waited for: a wrong answer fails at once."""
+
+import collections
+import contextlib
+
+from life.clients import STRANGER, TEMPORARY, Imap, NotYet, Refused, expect_positive, smtp_session
+from life.model import FOLDERS, kind_of
+
+
+def check_all(site):
+    for check in (queue, quarantine, accounts, mailboxes, deleted_mail, forbidden_folders, ended_access, recipients):
+        site.persist(lambda: check(site, site.expected))
+    site.in_transit.clear()
+    site.assert_no_crash()
+
+
+def compare(site, what, found, expected):
+    """Both are lists of tuples that begin with a mail."""
+    missing = sorted(set(expected) - set(found))
+    unexpected = sorted(set(found) - set(expected))
+    excused = site.resent | site.expected.discarded_twice
+    doubled = [row for row, count in collections.Counter(found).items() if count > 1 and row[0] not in excused]
+    report = f"{what} at node {site.node.number}: missing {missing}, unexpected {unexpected}, doubled {doubled}"
+    assert not unexpected and not doubled and all(row[0] in site.in_transit for row in missing), report
+    if missing:
+        raise NotYet(report)
+
+
+def queue(site, model):
+    """All local deliveries end, and deferred mail stays."""
+    page = site.command("queue.list", subjects=True, limit=200)
+    if page.get("missing") or not all(row.get("subject") for row in page["mails"]):
+        raise NotYet("a part of the queue cannot be read")
+    for row in page["mails"]:
+        if row["waiting"] + row["claimed"] > (row["subject"] in model.outgoing):
+            raise NotYet(f"not delivered: {row}")
+    found = [(row["subject"],) for row in page["mails"] if kind_of(row["subject"]) != "spam"]
+    compare(site, "the queue", found, [(mail,) for mail in model.outgoing])
+
+
+def quarantine(site, model):
+    for account in model.accounts.values():
+        found = [(row["subject"],) for row in list_quarantine(site, account.address, account.quarantine)]
+        compare(site, f"the quarantine of {account.address}", found, [(mail,) for mail in account.quarantine])
+
+
+def list_quarantine(site, address, mails):
+    """The command leaves out a queue that has no leader without saying so. Hence `mails` are waited for."""
+    rows = site.rows("quarantine.list", "mails", address=address)
+    listed = {row.get("subject") for row in rows}
+    if None in listed or not listed.issuperset(mails):
+        raise NotYet(f"the quarantine of {address} has {listed}, and should have {mails}")
+    return rows
+
+
+def accounts(site, model):
+    """The number of messages covers the accounts that nobody can read at the moment."""
+    rows = {row["address"]: row for row in site.rows("user.list", "accounts")}
+    found = {address: row["locked"] for address, row in rows.items()}
+    expected = {account.address: account.is_locked for account in model.accounts.values()}
+    assert found == expected, f"the accounts and their locks are {found}, and should be {expected}"
+    for account in model.accounts.values():
+        count = rows[account.address]["mails"]
+        if count < len(account.mails):
+            is_late = count >= len(account.mails.keys() - site.in_transit)
+            raise (NotYet if is_late else AssertionError)(f"{account.address} has only {count} of {list(account.mails)}")
+
+
+def mailboxes(site, model):
+    """Each user reads every message in every folder that the server lists."""
+    for user in model.users():
+        found = site.imap(user.address, lambda session: [row for path in session.paths() for row in session.read(path)])
+        compare(site, f"the folders of {user.address}", found, model.visible_to(user))
+
+
+def deleted_mail(site, model):
+    for account in model.accounts.values():
+        rows = site.rows("undelete.list", "items", address=account.address)
+        found = [(row["subject"], row["folder"]) for row in rows]
+        compare(site, f"the deleted mail of {account.address}", found, [(mail, copy.folder) for mail, copy in account.deleted.items()])
+
+
+def is_refused(attempt):
+    try:
+        attempt()
+    except Refused:
+        return True
+    return False
+
+
+def forbidden_folders(site, model):
+    """Knowing a folder's name does not open it."""
+    for user in model.users():
+        for owner in model.accounts.values():
+            for path in [owner.path_for(user, folder) for folder in FOLDERS if not owner.rights_of(user, folder)][:1]:
+                assert is_refused(lambda: site.imap(user.address, lambda session: session.read(path))), f"{user.address} reads {path}"
+
+
+def ended_access(site, model):
+    """An address that is locked, renamed or removed has no session and gets none."""
+    users = {user.address for user in model.users()}
+    site.refused_logins = {(address, process) for address, process in site.refused_logins if address not in users}
+    for address in sorted(set(model.addresses()) - users):
+        if session := site.sessions.pop((address, site.node), None):
+            with contextlib.closing(session), contextlib.suppress(Refused, *TEMPORARY):
+                raise AssertionError(f"an old session of {address} still reads {session.read('INBOX')}")
+        # A refusal costs a password hash, so each process is asked once.
+        if address.startswith("user") and (address, site.node.process) not in site.refused_logins:
+            assert is_refused(lambda: Imap(site.node, address).close()), f"{address} can log in"
+            site.refused_logins.add((address, site.node.process))
+
+
+def recipients(site, model):
+    """Exactly the valid addresses are accepted. This uses LMTP, where rejections do not harm the client's reputation."""
+    with smtp_session(site.node, "lmtp") as client:
+        expect_positive(client.mail(STRANGER), "MAIL")
+        for address in model.addresses():
+            reply = client.rcpt(address)
+            if model.resolve(address):
+                expect_positive(reply, f"the valid address {address}")
+            elif not is_refused(lambda: expect_positive(reply, address)):
+                raise (NotYet if site.may_recall(address) else AssertionError)(f"the invalid address {address} is accepted")

@@ -1,0 +1,136 @@
+"""The mail clients of the life test. They tell a temporary failure, which is retried, from a final one, which is a fault."""
+
+import base64
+import contextlib
+import functools
+import imaplib
+import random
+import re
+import smtplib
+import socket
+import ssl
+import time
+
+from life.model import kind_of
+
+PATIENCE = 240  # Seconds. Only a site that hangs should reach this, however busy the machine is.
+PASSWORD = "posthorn"
+STRANGER = "stranger@remote.test"
+PORTS = {"smtp": 2525, "submission": 2587, "lmtp": 2024, "imap": 2143, "pop3": 2110, "http": 2080, "cluster": 7770}
+
+TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE  # The nodes' certificates are self-signed.
+
+
+class NotYet(Exception):
+    """A temporary failure, or work that is still in progress."""
+
+
+class Refused(AssertionError):
+    """A final refusal."""
+
+
+TEMPORARY = (NotYet, OSError, imaplib.IMAP4.abort)  # The errors of smtplib are OSErrors.
+
+
+def persist(attempt, before_retry=lambda: None):
+    """Repeats `attempt` while it fails temporarily, and returns its result."""
+    deadline, pause = time.monotonic() + PATIENCE, 0.02
+    while True:
+        is_last = time.monotonic() > deadline
+        try:
+            return attempt()
+        except TEMPORARY as error:
+            if is_last:
+                raise AssertionError(f"still after {PATIENCE} s: {error!r}") from error
+        before_retry()
+        time.sleep(pause)
+        pause = min(1.5 * pause, 1)
+
+
+@functools.lru_cache(maxsize=1000)
+def body_of(mail):
+    size = 150_000 if kind_of(mail) == "photo" else 300
+    return base64.encodebytes(random.Random(mail).randbytes(size)).replace(b"\n", b"\r\n")
+
+
+def text_of(mail, sender=STRANGER):
+    header = f"From: {sender}\r\nDate: Mon, 01 Jan 2024 00:00:00 +0000\r\nMessage-ID: <{mail}@remote.test>\r\nSubject: {mail}\r\n\r\n"
+    return header.encode() + body_of(mail)
+
+
+def identify(text):
+    """Returns which mail this is, and checks that it is intact."""
+    header, _, body = text.partition(b"\r\n\r\n")
+    mail = re.search(rb"^Subject: ([^\r]*)", header, re.MULTILINE)[1].decode()
+    assert body == body_of(mail), f"{mail!r} is damaged, or nobody has sent it: {body[:600]}"
+    return mail
+
+
+def expect_positive(reply, what):
+    code, text = reply
+    if not 200 <= code < 400:
+        raise (Refused if code >= 500 else NotYet)(f"{what} got {code} {text.decode()}")
+
+
+@contextlib.contextmanager
+def smtp_session(node, protocol, sender=STRANGER):
+    """A session of "smtp", "lmtp" or "submission" that is ready for MAIL."""
+    client = (smtplib.LMTP if protocol == "lmtp" else smtplib.SMTP)(local_hostname="mail.remote.test", timeout=PATIENCE)
+    client._host = node.ip  # starttls() needs it, and connect() does not set it.
+    with contextlib.closing(client):
+        expect_positive(client.connect(node.ip, PORTS[protocol]), "the connection")
+        client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        expect_positive(client.ehlo(), "EHLO")
+        if protocol == "submission":
+            client.starttls(context=TLS)
+            expect_positive(client.ehlo(), "EHLO")
+            credentials = base64.b64encode(f"\0{sender}\0{PASSWORD}".encode()).decode()
+            expect_positive(client.docmd("AUTH PLAIN", credentials), f"the login of {sender}")
+        yield client
+
+
+class Imap:
+    """A session that is logged in."""
+
+    def __init__(self, node, address):
+        self.address = address
+        self.client = imaplib.IMAP4(node.ip, PORTS["imap"], PATIENCE)
+        try:
+            self.client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            self.client.starttls(TLS)
+            self.do("login", address, PASSWORD)
+        except Exception:
+            self.close()
+            raise
+
+    def close(self):
+        with contextlib.suppress(OSError):
+            self.client.shutdown()
+
+    def do(self, method, *arguments):
+        """Calls that method of imaplib, and returns the data of its response."""
+        try:
+            status, data = getattr(self.client, method)(*arguments)
+        except imaplib.IMAP4.abort:
+            raise
+        except imaplib.IMAP4.error as error:
+            status, data = "NO", error
+        if status != "OK":
+            raise (NotYet if "[UNAVAILABLE]" in str(data) else Refused)(f"{method} {arguments[:3]} of {self.address} got {data}")
+        return data
+
+    def paths(self):
+        rows = [re.fullmatch(r'\((.*?)\) "/" "?(.*?)"?', row.decode()).groups() for row in self.do("list")]
+        return [path for attributes, path in rows if "\\Noselect" not in attributes]
+
+    def read(self, path):
+        """(mail, path, is_flagged) of each message in that folder."""
+        is_empty = self.do("select", f'"{path}"', True) == [b"0"]
+        rows = [] if is_empty else self.do("fetch", "1:*", "(FLAGS BODY.PEEK[])")
+        return [(identify(row[1]), path, b"\\Flagged" in row[0]) for row in rows if isinstance(row, tuple)]
+
+    def select_mail(self, path, mail):
+        """Selects the folder, and returns the UIDs of that mail as a sequence set."""
+        self.do("select", f'"{path}"')
+        return self.do("uid", "SEARCH", "HEADER", "Message-ID", f'"<{mail}@"')[0].decode().replace(" ", ",")

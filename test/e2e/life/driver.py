@@ -1,0 +1,175 @@
+"""The real site: nodes in a network of their own, and the way in which clients and commands reach them."""
+
+import contextlib
+import os
+import pathlib
+import subprocess
+
+from fixtures.posthorn_node import POSTHORN, SESSION_THREADS
+from life.clients import PATIENCE, PORTS, TEMPORARY, Imap, NotYet, persist
+from life.model import DOMAIN, Model
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import CommandFailed, settled_server
+from wired_nodes import NETWORK, WiredNode, bridge
+
+# Only the rule decides what is spam. Nothing is due to expire, unless a node believes a clock that has jumped by months.
+CONFIG = """
+dev = true
+hostname = "node{node.number}.{domain}"
+data_folder = "{node.data}"
+control_socket = "{node.folder}/control.sock"
+session_threads = {threads}
+volume.size = "96MiB"
+mail.domains = ["{domain}"]
+lmtp.networks = ["{network}.0/24"]
+auth.shared_networks = ["{network}.0/24"]
+limits.by_load = false
+dns.servers = ["127.0.0.1"]
+deliver.routes = ["unreachable.test smtp:127.0.0.1:25"]
+filter.rules = "{node.folder}/rules"
+filter.steps_off = ["header", "attachment", "signals", "reverse_dns", "spf", "dkim", "dmarc", "learn"]
+filter.suspect_at = 40
+filter.held_at = 50
+filter.digest = "off"
+queue.retry_min = 1
+queue.lifetime = 8640000
+queue.delay_notice_after = 8000000
+undelete.keep_days = 100
+"""
+TEMPORARY_CODES = ("busy", "timeout", "closed")
+
+
+class SiteNode(WiredNode):
+    """Its configuration and its log are outside `data`, and survive the loss of that."""
+
+    def __init__(self, number, folder, is_clustered):
+        super().__init__(number, folder, PORTS, network=NETWORK)
+        self.data = os.path.join(folder, "data")
+        listeners = [f'{name}.listen = ["{self.ip}:{port}"]\n' for name, port in PORTS.items() if is_clustered or name != "cluster"]
+        keys = CONFIG.format(node=self, domain=DOMAIN, network=NETWORK, threads=SESSION_THREADS)
+        pathlib.Path(self.config).write_text(keys + "".join(listeners))
+        pathlib.Path(folder, "rules").write_text("spam 100 Subject: ^spam-\n")
+
+    def posthorn(self, *words):
+        """Runs a command that must succeed, by the true clock, and returns its output."""
+        done = subprocess.run([POSTHORN, "--config", self.config, *words], capture_output=True, text=True, timeout=PATIENCE)
+        assert done.returncode == 0, f"{words} exits with {done.returncode} at node {self.number}: {done.stdout}{done.stderr}"
+        return done.stdout
+
+    def dispose(self):
+        if self.process:
+            self.kill()
+        if self.own is not None:
+            os.close(self.own)
+
+
+class Site(contextlib.ExitStack):
+    """A context manager. Within it, this thread and those that it starts reach this site's nodes and nothing else."""
+
+    def __init__(self, folder, node_count):
+        super().__init__()
+        self.folder = folder
+        self.is_cluster = node_count > 1
+        self.nodes = [SiteNode(number, os.path.join(folder, str(number)), self.is_cluster) for number in range(1, node_count + 1)]
+        self.node = self.nodes[0]  # Where clients and commands go at the moment.
+        self.expected = Model()  # The state after the current step.
+        self.repairs = contextlib.ExitStack()  # Closing it ends the current fault.
+        self.runs = {}  # The program's name for each backup of the plan.
+        self.resent = set()  # Mail that was offered again after an unknown outcome, and may therefore be there twice.
+        self.in_transit = set()  # Mail that was accepted in this step, and may still be in the queue.
+        self.sessions = {}  # By address and node. They stay open, as those of mail programs do.
+        self.refused_logins = set()
+
+    def __enter__(self):
+        self.enter_context(bridge())
+        for node in self.nodes:
+            self.callback(node.dispose)
+        self.callback(lambda: [session.close() for session in self.sessions.values()])
+        return self
+
+    def create(self):
+        first, *others = self.nodes
+        for node in self.nodes:
+            node.start()
+        if others:
+            first.posthorn("cluster", "init", "--partitions", "16")
+        for node in others:
+            node.posthorn("cluster", "join", first.cluster_address, "--token", self.command("cluster.token")["token"], "--json")
+        self.await_health()
+
+    def await_health(self):
+        def attempt():
+            if settled_server(self.nodes) is None:
+                raise NotYet(self.node.call("cluster.status"))
+        if self.is_cluster:
+            self.persist(attempt)
+
+    def assert_no_crash(self):
+        for node in self.nodes:
+            process = node.process
+            # Another thread may be killing or stopping it.
+            assert not process or process.poll() in (None, 0, -9), f"node {node.number} has crashed:\n{node.log()[-3000:]}"
+
+    def persist(self, attempt):
+        return persist(attempt, self.assert_no_crash)
+
+    def command(self, command, **arguments):
+        """Runs a command of the control socket until it has succeeded, and returns its result."""
+        attempts = 0
+
+        def attempt():
+            nonlocal attempts
+            attempts += 1
+            try:
+                return self.node.call(command, **arguments)
+            except CommandFailed as error:
+                if error.code in TEMPORARY_CODES:
+                    raise NotYet(error) from error
+                if attempts > 1 and error.code in ("exists", "not_found"):
+                    return {}  # An earlier attempt may have done it. The checks will tell.
+                raise
+        return self.persist(attempt)
+
+    def posthorn(self, *words):
+        """Runs a command that can be repeated until it exits with 0, and returns its output. An election may make it fail."""
+        def attempt():
+            try:
+                return self.node.posthorn(*words)
+            except AssertionError as error:
+                if self.is_cluster:
+                    raise NotYet(error) from error
+                raise
+        return self.persist(attempt)
+
+    def rows(self, command, key, **arguments):
+        """All pages of a listing."""
+        page = self.command(command, **arguments)
+        return page[key] + (self.rows(command, key, **arguments | {"after": page["next"]}) if "next" in page else [])
+
+    def may_recall(self, address):
+        """While a partition is slow, a cluster accepts mail for a removed account from its cache (docs/design/cluster.md)."""
+        return self.is_cluster and self.expected.leads_to_removed_account(address)
+
+    @contextlib.contextmanager
+    def storing(self, mail):
+        """Around a request that may have stored the mail even if it fails temporarily."""
+        try:
+            yield
+        except TEMPORARY:
+            self.resent.add(mail)
+            raise
+
+    def imap(self, address, work):
+        """Returns work(session). After a temporary failure it is repeated in a new session."""
+        key = address, self.node
+
+        def attempt():
+            if key not in self.sessions:
+                self.sessions[key] = Imap(self.node, address)
+            try:
+                return work(self.sessions[key])
+            except TEMPORARY:
+                self.sessions.pop(key).close()
+                raise
+        return self.persist(attempt)

@@ -1,0 +1,145 @@
+"""What a site should contain, and who may see it. The model is plain data with rules; it never talks to a node.
+
+A mail is identified by its subject, such as "news-17". An account is identified by `id`, which a rename does not change.
+"""
+
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+DOMAIN = "example.test"
+OUTSIDER = "friend@unreachable.test"  # Its server is always down, so its mail stays in the queue.
+FOLDERS = ("INBOX", "Drafts", "Trash")  # Every account has these.
+ALL_FOLDERS = "*"
+
+
+class NotApplicable(Exception):
+    """The operation makes no sense in the current state, and is left out of the life."""
+
+
+def require(condition):
+    if not condition:
+        raise NotApplicable
+
+
+def kind_of(mail):
+    """Sieve scripts act on "news", the filter quarantines "spam", a "photo" is large, and a "note" is none of these."""
+    return mail.partition("-")[0]
+
+
+class Copy(NamedTuple):
+    folder: str
+    is_flagged: bool = False
+
+
+class Grant(NamedTuple):
+    folder: str
+    rights: str
+
+
+class Alias(NamedTuple):
+    kind: str  # "alias", "list" or "members-only list"
+    targets: tuple[str, ...]  # Account ids.
+
+
+class Script(NamedTuple):
+    action: str = "keep"  # Or "fileinto", "discard", "redirect".
+    target: str = ""  # The folder, or the account id.
+
+
+@dataclass
+class Account:
+    id: str
+    address: str
+    is_team: bool = False
+    is_locked: bool = False
+    script: Script = Script()
+    grants: dict[str, Grant] = field(default_factory=dict)  # By the id of the reader.
+    mails: dict[str, Copy] = field(default_factory=dict)
+    deleted: dict[str, Copy] = field(default_factory=dict)
+    quarantine: list[str] = field(default_factory=list)
+
+    def store(self, mail, copy):
+        require(mail not in self.mails)  # With one copy for each account, any second one is a fault.
+        self.mails[mail] = copy
+
+    def expunge(self, mail):
+        require(mail not in self.deleted)
+        self.deleted[mail] = self.mails.pop(mail)
+
+    def rights_of(self, user, folder):
+        """Returns "write", "read" or None."""
+        grant = Grant(ALL_FOLDERS, "write") if user is self else self.grants.get(user.id)
+        return grant.rights if grant and grant.folder in (folder, ALL_FOLDERS) else None
+
+    def path_for(self, user, folder):
+        """The name of this account's folder in that user's IMAP session."""
+        return folder if user is self else f"{'Shared' if self.is_team else 'Other Users'}/{self.address}/{folder}"
+
+
+@dataclass
+class Model:
+    """All that a backup contains."""
+
+    accounts: dict[str, Account] = field(default_factory=dict)  # By id.
+    aliases: dict[str, Alias] = field(default_factory=dict)  # By address, including the former addresses of accounts.
+    retired: list[str] = field(default_factory=list)  # Addresses that once were an account or an alias.
+    removed: set[str] = field(default_factory=set)  # The ids and last addresses of removed accounts.
+    outgoing: list[str] = field(default_factory=list)  # Mail for OUTSIDER.
+    discarded_twice: set[str] = field(default_factory=set)
+
+    def people(self):
+        return [account for account in self.accounts.values() if not account.is_team]
+
+    def users(self):
+        """The accounts that can log in."""
+        return [account for account in self.people() if not account.is_locked]
+
+    def resolve(self, address, sender=None):
+        """The accounts that get mail for this address from `sender`, who is None for a stranger. Empty: it is rejected."""
+        if address not in self.aliases:
+            return [account for account in self.accounts.values() if account.address == address]
+        alias = self.aliases[address]
+        members = [account for account in self.accounts.values() if account.id in alias.targets]
+        return [] if alias.kind == "members-only list" and sender not in members else members
+
+    def leads_to_removed_account(self, address):
+        return not self.removed.isdisjoint(self.aliases[address].targets if address in self.aliases else [address])
+
+    def addresses(self):
+        return sorted({*(account.address for account in self.accounts.values()), *self.aliases, *self.retired})
+
+    def valid_addresses(self, sender=None):
+        return [address for address in self.addresses() if self.resolve(address, sender)]
+
+    def accept(self, mail, recipients, sender=None):
+        if OUTSIDER in recipients:
+            self.outgoing.append(mail)
+        reached = [account for address in recipients for account in self.resolve(address, sender)]
+        for account in {account.id: account for account in reached}.values():
+            if kind_of(mail) == "spam":
+                account.quarantine.append(mail)
+            else:
+                self.deliver(mail, account)
+            # A script runs for each address of its account until it stores a copy (docs/reference/sieve.md).
+            if mail in account.deleted and reached.count(account) > 1:
+                self.discarded_twice.add(mail)
+
+    def deliver(self, mail, account):
+        action, target = account.script if kind_of(mail) == "news" else Script()
+        account.store(mail, Copy(target if action == "fileinto" else "INBOX"))
+        if action == "discard":
+            account.expunge(mail)
+        elif action == "redirect":
+            self.deliver(mail, self.accounts[target])
+
+    def remove(self, account):
+        del self.accounts[account.id]
+        self.retired.append(account.address)
+        self.removed |= {account.id, account.address}
+        for owner in self.accounts.values():
+            owner.grants.pop(account.id, None)
+
+    def visible_to(self, user):
+        """(mail, path, is_flagged) of all that the user must see. The user must see nothing else."""
+        return [(mail, owner.path_for(user, copy.folder), copy.is_flagged)
+                for owner in self.accounts.values() for mail, copy in owner.mails.items() if owner.rights_of(user, copy.folder)]

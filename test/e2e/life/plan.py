@@ -1,0 +1,102 @@
+"""A life is planned on the model alone, and only then played on real nodes. So no timing can change its steps."""
+
+import copy
+import random
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from life.model import DOMAIN, Model, NotApplicable, require
+
+OPERATIONS = {}  # By name.
+
+
+@dataclass(frozen=True)
+class Operation:
+    plan: Callable
+    weight: int
+    nodes_min: int
+
+
+def operation(weight=1, nodes_min=1):
+    """Registers a function of a Life, which changes `life.model` and then calls `life.step`. `weight` is its relative frequency."""
+    def register(plan):
+        assert plan.__name__ not in OPERATIONS
+        OPERATIONS[plan.__name__] = Operation(plan, weight, nodes_min)
+        return plan
+    return register
+
+
+class Call:
+    """A function of a Site, with its other arguments."""
+
+    def __init__(self, function, *arguments, **named):
+        self.function, self.arguments, self.named = function, arguments, named
+
+    def __call__(self, site):
+        self.function(site, *self.arguments, **self.named)
+
+    def __str__(self):
+        arguments = [*map(repr, self.arguments), *(f"{name}={value!r}" for name, value in self.named.items())]
+        return f"{self.function.__name__}({', '.join(arguments)})"
+
+
+@dataclass(frozen=True)
+class Step:
+    draws: tuple  # Those of the life, up to the one that made this step.
+    calls: tuple[Call, ...]  # They run at the same time.
+    node: int  # Where clients and commands go.
+    witness: int  # Where the result is checked.
+    expected: Model
+
+    def __str__(self):
+        return f"[{self.node}>{self.witness}] {' & '.join(map(str, self.calls))}"
+
+
+class Life:
+    """A plan in the making: the steps so far, and the state after them."""
+
+    def __init__(self, node_count):
+        self.nodes = range(1, node_count + 1)
+        self.model = Model()
+        self.impaired = None  # The node that is dead, cut off or paused.
+        self.backups = {}  # The model at each run that is still kept.
+        self.names_used = 0
+        self.steps = []
+        self.draws = ()  # For each operation so far: its name, and the bytes from which its choices follow.
+        self.random = random.Random(0)
+
+    def after(self, draw):
+        """The life with one more operation, or this one if the operation does not apply."""
+        name, dice = draw
+        life = copy.copy(self)
+        life.model, life.backups, life.steps = copy.deepcopy(self.model), dict(self.backups), list(self.steps)
+        life.draws = (*self.draws, draw)
+        life.random = random.Random(dice)
+        try:
+            OPERATIONS[name].plan(life)
+        except NotApplicable:
+            return self
+        return life
+
+    def one_of(self, choices):
+        choices = list(choices)
+        require(choices)
+        return self.random.choice(choices)
+
+    def some_of(self, choices, count_max=3):
+        choices = list(choices)
+        require(choices)
+        return self.random.sample(choices, self.random.randint(1, min(count_max, len(choices))))
+
+    def new_name(self, kind):
+        """No name is used twice, not even after a restore."""
+        self.names_used += 1
+        return f"{kind}-{self.names_used}"
+
+    def new_address(self, kind):
+        return f"{self.new_name(kind)}@{DOMAIN}"
+
+    def step(self, *calls):
+        """Adds a step, after which the site must match the model as it is now."""
+        healthy = [node for node in self.nodes if node != self.impaired]
+        self.steps.append(Step(self.draws, calls, self.one_of(healthy), self.one_of(healthy), copy.deepcopy(self.model)))

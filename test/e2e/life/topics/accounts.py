@@ -1,0 +1,78 @@
+"""Accounts are created, locked, renamed, removed and erased."""
+
+import pathlib
+
+from life.clients import PASSWORD, NotYet, body_of
+from life.driver import Site
+from life.model import Account, Alias, kind_of, require
+from life.plan import Call, operation
+from life.topics.faults import ensure_health
+from life.topics.incoming import some_mail
+
+PEOPLE_MIN, PEOPLE_MAX = 2, 5  # Few accounts make operations meet, and keep the checks cheap.
+
+
+@operation(weight=2)
+def add_user(life):
+    require(len(life.model.people()) < PEOPLE_MAX)
+    address = life.new_address("user")
+    life.model.accounts[address] = Account(address, address)
+    life.step(Call(Site.command, "user.add", address=address, password=PASSWORD))
+
+
+@operation()
+def lock(life):
+    user = life.one_of(life.model.users())
+    user.is_locked = True
+    life.step(Call(Site.command, "user.lock", address=user.address))
+
+
+@operation(weight=2)
+def unlock(life):
+    person = life.one_of(person for person in life.model.people() if person.is_locked)
+    person.is_locked = False
+    life.step(Call(Site.command, "user.unlock", address=person.address))
+
+
+@operation(weight=2)
+def rename(life):
+    mail = some_mail(life)
+    account = life.one_of(life.model.accounts.values())
+    former, account.address = account.address, life.new_address("team" if account.is_team else "user")
+    life.model.aliases[former] = Alias("alias", (account.id,))
+    life.step(Call(Site.command, "user.rename", address=former, to=account.address), *mail)
+
+
+@operation()
+def remove(life):
+    life.step(Call(Site.command, "user.remove", address=take_leaver(life).address))
+
+
+@operation()
+def erase(life):
+    ensure_health(life)  # An erasure waits for every node.
+    account = take_leaver(life)
+    kept = {mail for other in life.model.accounts.values() for mail in other.mails | other.deleted} | set(life.model.outgoing)
+    # Released spam may still be in the queue for a recipient that was removed.
+    private = [mail for mail in account.mails | account.deleted if mail not in kept and kind_of(mail) != "spam"]
+    life.step(Call(erase_and_search, account.address, private))
+
+
+def take_leaver(life):
+    require(len(life.model.people()) > PEOPLE_MIN)
+    redirected_to = {account.script.target for account in life.model.accounts.values()}  # The model has no bounces.
+    account = life.one_of(account for account in life.model.accounts.values() if account.id not in redirected_to)
+    life.model.remove(account)
+    return account
+
+
+def erase_and_search(site, address, mails):
+    def await_end():
+        if erasures := site.command("user.erasures")["erasures"]:
+            raise NotYet(erasures)
+    site.command("user.erase", address=address)
+    site.persist(await_end)
+    for node in site.nodes if mails else []:
+        volume = pathlib.Path(node.data, "volume.mffs").read_bytes()
+        left = [mail for mail in mails if body_of(mail)[:60] in volume]
+        assert not left, f"the volume of node {node.number} still has {left} of the erased account {address}"

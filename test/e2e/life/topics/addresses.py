@@ -1,0 +1,40 @@
+"""Aliases and lists."""
+
+from life.driver import Site
+from life.model import Alias, require
+from life.plan import Call, operation
+
+
+@operation()
+def set_alias(life):
+    address, targets = define(life, "alias", "alias")
+    life.step(Call(Site.command, "alias.add", address=address, targets=targets, replace=True))
+
+
+@operation()
+def set_list(life):
+    kind = life.one_of(["list", "members-only list"])
+    address, members = define(life, "list", kind)
+    life.step(Call(Site.command, "list.add", address=address, members=members, members_only=kind != "list", replace=True))
+
+
+@operation()
+def remove_alias_or_list(life):
+    # The text of a Sieve script may name a former address, and the model has no bounces.
+    redirected_to = {account.script.target for account in life.model.accounts.values()}
+    address = life.one_of(address for address, alias in life.model.aliases.items()
+                          if life.model.accounts.keys() & set(alias.targets) - redirected_to)
+    alias = life.model.aliases.pop(address)
+    # The quarantine knows an account by the address that it had when the mail arrived, and finds it through this alias.
+    is_former_address = address.startswith(("user", "team"))
+    require(not (is_former_address and life.model.accounts[alias.targets[0]].quarantine))
+    life.model.retired.append(address)
+    life.step(Call(Site.command, "alias.remove" if alias.kind == "alias" else "list.remove", address=address))
+
+
+def define(life, prefix, kind):
+    """Gives a new or an existing address new targets."""
+    address = life.one_of([life.new_address(prefix), *(address for address in life.model.aliases if address.startswith(prefix))])
+    targets = life.some_of(life.model.accounts.values())
+    life.model.aliases[address] = Alias(kind, tuple(account.id for account in targets))
+    return address, [account.address for account in targets]

@@ -1,0 +1,90 @@
+"""Mail comes in by SMTP, LMTP and submission, and passes the quarantine and Sieve."""
+
+import pathlib
+
+from life.checks import list_quarantine
+from life.clients import STRANGER, expect_positive, smtp_session, text_of
+from life.model import OUTSIDER, Script
+from life.plan import Call, operation
+
+GOOD_KINDS = ("note", "news", "news", "photo")
+
+
+@operation(weight=3)
+def smtp(life):
+    life.step(*some_mail(life, "smtp"))
+
+
+@operation(weight=2)
+def lmtp(life):
+    life.step(*some_mail(life, "lmtp"))
+
+
+@operation(weight=2)
+def submission(life):
+    user, mail = life.one_of(life.model.users()), life.new_name(life.one_of(GOOD_KINDS))
+    recipients = life.some_of(life.model.valid_addresses(user)) + life.one_of([[], [OUTSIDER]])
+    life.model.accept(mail, recipients, user)
+    life.step(Call(send, "submission", mail, recipients, user.address))
+
+
+@operation()
+def spam(life):
+    life.step(*some_mail(life, "smtp", ["spam"]))
+
+
+@operation()
+def release_from_quarantine(life):
+    account, mail = life.one_of((account, mail) for account in life.model.accounts.values() for mail in account.quarantine)
+    account.quarantine.remove(mail)
+    life.model.deliver(mail, account)
+    life.step(Call(release, account.address, mail))
+
+
+@operation(weight=2)
+def sieve(life):
+    account = life.one_of(life.model.accounts.values())
+    colleague = life.one_of(other for other in life.model.accounts.values() if other is not account)
+    account.script, action = life.one_of([(Script("fileinto", "News"), 'fileinto :create "News"'),
+                                          (Script("redirect", colleague.id), f'redirect :copy "{colleague.address}"'),
+                                          (Script("discard"), "discard")])
+    life.step(Call(put_script, account.address, action))
+
+
+def some_mail(life, protocol="smtp", kinds=GOOD_KINDS):
+    """Adds mail from a stranger to the model, and returns the calls that send it. Other topics run them beside their own."""
+    calls = []
+    for _ in range(life.one_of([1, 2, 3])):
+        mail, recipients = life.new_name(life.one_of(kinds)), life.some_of(life.model.valid_addresses())
+        life.model.accept(mail, recipients)
+        calls.append(Call(send, protocol, mail, recipients))
+    return calls
+
+
+def send(site, protocol, mail, recipients, sender=STRANGER):
+    """Offers the mail until it is accepted for all recipients, as a mail server does."""
+    def attempt():
+        with smtp_session(site.node, protocol, sender) as client:
+            expect_positive(client.mail(sender), f"the sender of {mail}")
+            for recipient in recipients:
+                options = ["NOTIFY=NEVER"] if client.has_extn("dsn") and site.may_recall(recipient) else []  # The model has no bounces.
+                expect_positive(client.rcpt(recipient, options), f"{mail} for the valid address {recipient}")
+            with site.storing(mail):
+                expect_positive(client.data(text_of(mail, sender)), mail)
+                for _ in recipients[1:] if protocol == "lmtp" else []:
+                    expect_positive(client.getreply(), mail)
+    site.in_transit.add(mail)
+    site.persist(attempt)
+
+
+def release(site, address, mail):
+    site.in_transit.add(mail)
+    for row in site.persist(lambda: list_quarantine(site, address, [mail])):
+        if row["subject"] == mail:
+            site.command("quarantine.release", id=row["id"], address=address)
+
+
+def put_script(site, address, action):
+    script = pathlib.Path(site.folder, "script")
+    script.write_text(f'require ["fileinto", "mailbox", "copy"];\nif header :contains "subject" "news-" {{ {action}; }}\n')
+    site.posthorn("sieve", "put", address, "news", str(script), "--activate")
