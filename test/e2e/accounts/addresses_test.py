@@ -7,6 +7,7 @@ import ssl
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.api_client import client_with_role
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.posthorn_node import wait_until
@@ -89,7 +90,11 @@ class AddressesTest(OrganisationCase):
         lines = "".join(f"alias{n:04}@example.test\t{BOB},\n  {ALICE}\n" for n in range(2500))
         self.fails("-:5001: elsewhere.test is no domain", "alias", "import", "-", stdin=lines + f"x@elsewhere.test {BOB}\n")
         self.assertEqual(self.rows("alias", "list"), [])
-        self.assertIn("created: 2500", self.posthorn("alias", "import", "-", stdin=lines))
+        self.assertIn("created: 2500", self.posthorn("alias", "import", "-", stdin=lines + f"Alias0000@Example.Test {CAROL}, {BOB}\n"))
+        self.assertIn("alias0000@example.test gets the targets of 2 lines", self.warnings)
+        entries = [{"address": "alias0001@example.test", "targets": [target]} for target in (CAROL, BOB)]
+        client_with_role(self, "admin").call("POST", "/alias-imports", {"aliases": entries})
+        self.assertEqual([row["targets"] for row in self.rows("alias", "list")[:2]], [[BOB, ALICE, CAROL], [CAROL, BOB]])
         self.assertEqual([row["address"] for row in self.rows("alias", "list")], [f"alias{n:04}@example.test" for n in range(2500)])
         self.assertEqual(self.deliver("last", "alias2499@example.test"), 250)
         self.await_subjects(BOB, "last")

@@ -426,10 +426,12 @@ class UnusableServer(MigrationCase):
 
 
 class InCluster(MigrationCase, ClusterCase):
-    def test_a_first_login_at_a_node_that_is_not_the_coordinator(self):
+    def test_a_first_login_at_a_node_that_is_not_the_coordinator_and_an_unreadable_file(self):
         require_raft_engine()
         folders = self.small_account(CAROL)
         dovecot = self.start_dovecot({CAROL: folders})
+        unreadable = min(pathlib.Path(dovecot.folder, "home", CAROL, "Maildir/cur").iterdir())
+        unreadable.chmod(0)
         table = "[migration]\n" + self.keys(f"imaps://{OLD_HOST}:{dovecot.tls_port}").replace("migration.", "")
         nodes = self.make_nodes(3, more=table)
         coordinator = form(nodes)
@@ -439,6 +441,17 @@ class InCluster(MigrationCase, ClusterCase):
         self.assertEqual(try_login(first, CAROL), OK)
         await_log(first, "password_renewed")  # So it has not passed the connection on.
         await_state(second, [CAROL], "following")
+        self.assert_has(read_account(second, CAROL), {**folders, "INBOX": folders["INBOX"][1:]})
+        for node in nodes:
+            wait_until(lambda: self.metric(node, "posthorn_migrations_stuck") == 1, "the metric")
+            for command in (("status",), ("cluster", "status")):
+                said = node.run(*command, check=False).stdout
+                self.assertIn(f"{CAROL} is stuck (INBOX, UID 1 left out", " ".join(said.split()))
+                self.assertNotIn("Mail is safe", said)
+        unreadable.chmod(0o644)
+        first.run("migrate", "finish", CAROL)
+        await_state(second, [CAROL], "done")
+        wait_until(lambda: self.metric(second, "posthorn_migrations_stuck") == 0, "the end of the warning")
         dovecot.stop()
         for node in nodes:
             self.assert_has(read_account(node, CAROL), folders)

@@ -10,6 +10,7 @@ import sys
 import threading
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.api_client import client_with_role
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.posthorn_node import PEERS, await_log, message
@@ -63,6 +64,28 @@ class ImportTest(OrganisationCase):
                 listed = [(row["bytes_max"], row["password"], row["locked"]) for row in self.rows("user", "list", form)]
                 self.assertEqual(listed, [(3 << 29, "own", False), (0, "none", False), (0, "own", True)])
                 self.assertEqual(self.rows("user", "show", f"{form}1@example.test")[0]["name"], 'Zoë "Z" Example')
+
+    def test_no_placeholder_or_hash_becomes_a_password(self):
+        cells = ["******", "NULL", "<hidden>", "{PLAIN}****"]
+        rows = "".join(f"masked{n}@example.test,{cell}\n" for n, cell in enumerate(cells))
+        self.posthorn("user", "import", "-", stdin="Email Address [Required],Password [Required]\n" + rows)
+        self.assertIn("cannot log in: 4", self.warnings)
+        self.assertEqual([row["password"] for row in self.rows("user", "list", "masked")], ["none"] * 4)
+        digest = hashlib.sha1(b"secret").hexdigest()
+        for cell in (f"$new-scheme$salt${digest}", f"sha1$salt${digest}", digest):
+            self.fails("hash", "user", "import", "-", stdin=f"address,password\n{CAROL},{cell}\n")
+        api, scim = client_with_role(self, "admin"), client_with_role(self, "domain-admin", "--domain", "example.test", prefix="/scim/v2")
+        for text in ("****", f"$new-scheme$salt${digest}"):
+            self.fails("looks like", "user", "add", CAROL, "--password-stdin", stdin=text)
+            self.fails("looks like", "user", "passwd", BOB, "--password-stdin", stdin=text)
+            batch = [{"address": CAROL, "password_hash": "{PLAIN}" + text}]
+            for answer in (api.call("POST", "/accounts", {"address": CAROL, "password": text}, 400),
+                           api.call("PUT", f"/accounts/{BOB}/password", {"password": text}, 400),
+                           api.call("POST", "/account-imports", {"accounts": batch}),
+                           scim.call("POST", "/Users", {"userName": CAROL, "password": text}, 400)):
+                self.assertIn("looks like", str(answer))
+        self.assertIn("created: 1", self.posthorn("user", "import", "-", stdin=f"address,password\n{CAROL},{{PLAIN}}{digest}\n"))
+        self.assertTrue(self.logs_in(CAROL, digest))
 
     def test_errors_name_their_lines_and_a_dry_run_changes_nothing(self):
         good = "address,password\ncarol@example.test,first\nalice@example.test,other\n"

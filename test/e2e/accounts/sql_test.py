@@ -65,6 +65,8 @@ class SqlTests:
                 user = f"user{number}@corp.test"
                 self.sql.add_mailbox(user, stored)
                 self.assertEqual([log_in(self.node, user, guess) for guess in ("guess", PASSWORD, stored)], [WRONG, ACCEPTED, WRONG])
+        self.sql.add_mailbox(EVA, "{PLAIN}****")
+        self.assertEqual(log_in(self.node, EVA, "****"), WRONG)
 
     def test_a_bare_digest_needs_password_scheme(self):
         self.sql.add_mailbox(EVA, SHA256_HEX)

@@ -582,6 +582,7 @@ class TransferTest(unittest.TestCase):
 
         def serve():
             client, _ = listener.accept()
+            listener.close()
             with client, socket.create_connection(("127.0.0.1", port)) as server:
                 sender = threading.Thread(target=send_on, args=(client, server))
                 sender.start()
