@@ -4,7 +4,9 @@
 #include <deque>
 #include <iterator>
 #include <map>
+#include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "async/side_by_side.h"
@@ -94,6 +96,18 @@ class OnlyCopy {
   replog::PartitionId partition_;
 };
 
+// The new address of `account` if that has been renamed, and otherwise `account` itself.
+async::Task<base::Result<std::string>> FollowRename(std::shared_ptr<const routing::AddressBook> book,
+                                                    gateway::Client* mailboxes, std::string account) {
+  const auto existing = co_await mailboxes->FindAccount(account);
+  if (existing) co_return account;
+  if (!IsMissing(existing.error())) co_return base::Error(existing.error());
+  ASSIGN_OR_CO_RETURN(const auto found, co_await LookUpAgain(book, mailboxes, account));
+  const bool is_renamed =
+      found.size() == 1 && found.front().is_local() && !found.front().is_discard() && book->OtherAddressOf(account);
+  co_return is_renamed ? found.front().account : account;
+}
+
 }  // namespace
 
 async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
@@ -111,6 +125,9 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
       continue;
     }
     Stop stop{recipient, AccountOf(address), PrefixFor(claim, address)};
+    // An account gets one copy only if all its recipients go into one entry, under one address.
+    if (tables_ && tables_()->OtherAddressOf(stop.account))
+      stop.account = (co_await FollowRename(tables_(), mailboxes_, stop.account)).value_or(stop.account);
     stops_of[mailboxes_->PartitionOf(stop.account)].push_back(std::move(stop));
   }
   std::deque<Entry> entries = LineUp(&stops_of);
@@ -193,14 +210,20 @@ async::Task<void> LocalCourier::DeliverOneByOne(const queue::Claim* claim, std::
 
 async::Task<void> LocalCourier::DeliverToPartition(const queue::Claim* claim, Stops stops,
                                                    std::vector<queue::RecipientOutcome>* outcomes) {
+  const replog::PartitionId partition = mailboxes_->PartitionOf(stops.front().account);
   base::Result<std::vector<std::size_t>> delivered = co_await DeliverWithScripts(claim, &stops, outcomes);
   // Accounts can go at any moment, so asking for each of them beforehand would not do.
   while (!delivered && IsMissing(delivered.error())) {
-    const std::size_t stops_before = stops.size();
+    const Stops before = stops;
+    for (Stop& stop : stops) {
+      if (!tables_) break;
+      const auto current = co_await FollowRename(tables_(), mailboxes_, stop.account);
+      if (current && mailboxes_->PartitionOf(*current) == partition) stop.account = *current;
+    }
     co_await ServeMissing(claim, &stops, outcomes);
     if (stops.empty()) co_return;
     // Made again meanwhile, or the mail is gone.
-    if (stops.size() == stops_before) break;
+    if (std::ranges::equal(stops, before, {}, &Stop::account, &Stop::account)) break;
     delivered = co_await DeliverWithScripts(claim, &stops, outcomes);
   }
   if (!delivered) failed_at_[mailboxes_->PartitionOf(stops.front().account)] = clock_->SteadyNow();
@@ -420,9 +443,9 @@ async::Task<void> LocalCourier::FileSentCopy(const queue::Claim* claim, Stop sto
   auto filing = co_await FilingOfSentCopy(mailboxes_, stop.account, claim->envelope.auth_account);
   if (!filing && IsMissing(filing.error()) && tables_) {
     // The team may have been renamed. A catch-all or an alias of its name must not get its Sent copy.
-    const auto found = co_await LookUpAgain(tables_(), mailboxes_, stop.account);
+    const auto found = co_await FollowRename(tables_(), mailboxes_, stop.account);
     if (!found) co_return outcomes->push_back(OutcomeOfFailure(stop.recipient, found.error()));
-    if (found->size() == 1 && tables_()->OtherAddressOf(stop.account)) stop.account = found->front().account;
+    stop.account = *found;
     filing = co_await FilingOfSentCopy(mailboxes_, stop.account, claim->envelope.auth_account);
   }
   if (!filing) {

@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.api_client import client_with_role
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
-from fixtures.posthorn_node import PEERS, await_log, message
+from fixtures.posthorn_node import PEERS, await_log, message, wait_until
 from fixtures.user_sessions import OpenSessions, rest_of
 
 SCHEMES = ["MD5-CRYPT", "SHA256-CRYPT", "SHA512-CRYPT", "BLF-CRYPT", "ARGON2I", "ARGON2ID", "SSHA", "SSHA256", "SSHA512", "SHA512.HEX",
@@ -119,6 +119,18 @@ class PeopleTest(OrganisationCase):
         self.assertRegex(self.posthorn("user", "list"), r"carol@example.test .* locked\n")
         self.posthorn("user", "unlock", CAROL)
         self.assertEqual([self.logs_in(CAROL, password) for password in ("second", phone)], [True, True])
+
+    def test_mail_in_transit_for_several_addresses_of_a_renamed_account_arrives_once(self):
+        new = "carol.new@example.test"
+        self.posthorn("alias", "add", "sales@example.test", CAROL)
+        with smtplib.SMTP(self.node.ip, self.node.ports["smtp"], "client.test", 60) as client:
+            client.ehlo()
+            replies = [client.mail("you@example.org"), *map(client.rcpt, (CAROL, "sales@example.test", BOB))]
+            self.posthorn("user", "rename", CAROL, new)
+            replies += [client.rcpt(new), client.data(message("once"))]
+        self.assertEqual({code for code, _ in replies}, {250})
+        wait_until(lambda: not self.rows("queue", "list"), "an empty queue")
+        self.await_subjects(new, "once")
 
     def test_a_renamed_account_keeps_all_and_no_mail_is_refused_meanwhile(self):
         new = "carol.new@example.test"
