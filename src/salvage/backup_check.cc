@@ -19,7 +19,7 @@ using RunDamage = std::optional<std::string>;
 async::Task<base::Result<RunDamage>> FindDamageOn(BackupDevice* backup, mffs::VolumeCheckOptions options) {
   ASSIGN_OR_CO_RETURN(const mffs::Recovered recovered,
                       co_await mffs::Recover(backup, mffs::kSurveyDeadline, mffs::RecoveryBase::kSuperblock));
-  bool is_mixed = false;
+  bool is_mixed = backup->LacksOwnCheckpoint();
   options.visit = [&](const mffs::CheckedRecord& record) {
     is_mixed = is_mixed || IsOfOtherHistory(recovered.table, record.location, record.lsn);
   };

@@ -30,6 +30,7 @@ class BackupDevice final : public mffs::BlockDevice {
   void RegisterBuffers(base::MutableByteSpan) override {}
 
   const BackupRun& run() const { return run_; }
+  bool LacksOwnCheckpoint() const { return folder_.LacksOwnCheckpoint(run_); }
   const mffs::Geometry& geometry() const { return run_.volume.superblock.geometry; }
 
  private:

@@ -54,6 +54,7 @@ json::object ToJson(const BackupRun& run, std::uint64_t version) {
   json::array files;
   for (const std::string& file : run.files) files.emplace_back(file);
   out["files"] = std::move(files);
+  out["compared"] = run.is_compared;
   json::array variants;
   for (const auto& [segment, variant] : run.variants) variants.push_back(json::array{segment, variant});
   if (!variants.empty()) out["variants"] = std::move(variants);
@@ -70,6 +71,7 @@ Result<BackupRun> RunFromJson(const json::object& in) {
   run.program = in.at("program").as_string();
   ASSIGN_OR_RETURN(run.volume, PlanFromJson(in));
   for (const json::value& file : in.at("files").as_array()) run.files.emplace_back(file.as_string());
+  run.is_compared = in.contains("compared") && in.at("compared").as_bool();
   if (version < kVersionWithVariants) return run;
   for (const json::value& row : in.at("variants").as_array())
     run.variants[row.at(0).to_number<std::uint32_t>()] = row.at(1).to_number<std::uint32_t>();
@@ -184,6 +186,22 @@ Result<BackupRun> BackupFolder::ReadRun(const std::string& name) const {
 Result<BackupRun> BackupFolder::FindRun(const std::string& name) const {
   ASSIGN_OR_RETURN(const std::string chosen, ChooseRun(path_, runs_, name));
   return ReadRun(chosen);
+}
+
+bool BackupFolder::LacksOwnCheckpoint(const BackupRun& run) const {
+  if (run.is_compared) return false;
+  const mffs::Location root = run.volume.superblock.newest.root;
+  const SegmentName of_root{run.volume.superblock.geometry.uuid, root.segment, root.generation};
+  std::uint32_t end_sector = 0;
+  for (const std::string& name : runs_) {
+    if (name >= run.name) break;
+    const auto earlier = ReadRun(name);
+    if (!earlier) continue;
+    for (const mffs::CopiedSegment& segment : earlier->volume.segments) {
+      if (earlier->NameOf(segment) == of_root) end_sector = segment.end_sector;
+    }
+  }
+  return root.offset < end_sector * mffs::kSectorBytes;
 }
 
 Result<> BackupFolder::NoteSegments() {

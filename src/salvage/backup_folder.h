@@ -31,6 +31,7 @@ struct BackupRun {
   mffs::CopyPlan volume;
   std::vector<std::string> files;                     // Configuration that was copied too, as absolute paths.
   std::map<std::uint32_t, std::uint32_t> variants{};  // By segment, unless it is 0.
+  bool is_compared = true;                            // False: an older release took stored segments on trust.
 
   SegmentName NameOf(const mffs::CopiedSegment& segment) const;
 };
@@ -79,6 +80,9 @@ class BackupFolder {
   base::Result<BackupRun> ReadRun(const std::string& name) const;
   // The same for a name that an operator gave, after OpenToRead; empty: the newest. kNotFound lists the runs.
   base::Result<BackupRun> FindRun(const std::string& name) const;
+  // Each run begins with a new checkpoint. If an earlier run already had its sectors, an older release did not copy it,
+  // and the run may read as a flawless volume with the mail of that earlier run.
+  bool LacksOwnCheckpoint(const BackupRun& run) const;
 
   // The newest variant of a segment in this generation.
   StoredSegment Have(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) const;

@@ -30,7 +30,7 @@ Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup,
   auto mail = std::unique_ptr<BackupMail>(new BackupMail(backup, options.records_max));
   ASSIGN_OR_CO_RETURN(const mffs::Recovered recovered,
                       co_await mffs::Recover(backup, mffs::kSurveyDeadline, mffs::RecoveryBase::kSuperblock));
-  bool fits_checkpoint = recovered.report.corruptions.empty();
+  bool fits_checkpoint = recovered.report.corruptions.empty() && !backup->LacksOwnCheckpoint();
   mffs::ImageScanOptions scan;
   scan.visit = [&, records = &mail->records_, left = &mail->left_](const mffs::SurveyedRecord& record) {
     if (IsOfOtherHistory(recovered.table, record.location, record.lsn)) fits_checkpoint = false;

@@ -409,6 +409,11 @@ class VolumeHistoryTest(BackupCase):
         self.assertEqual(self.restored(), COMMON | CURRENT)
         self.assertEqual(self.restored("--run", good), COMMON | ABANDONED)
 
+        # What that release writes when two histories have the same layout: all checksums fit, but the mail is the other one's.
+        shutil.copy(f"{self.backups}/{good}.backup.json", f"{self.backups}/{corrupt}.backup.json")
+        self.node.stop()
+        self.assertIn("is damaged", self.posthorn("restore", self.backups, "--run", corrupt, code=1))
+
     def test_damage_in_the_folder_is_copied_again(self):
         damaged = self.back_up(["one"])["name"]
         self.damage("one", pathlib.Path(self.backups).rglob("*.segment"))
