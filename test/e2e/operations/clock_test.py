@@ -65,9 +65,15 @@ class ClockTest(ClusterCase):
     def assert_only_old_mail_expires(self, node):
         def deleted():
             return re.findall(r"mail-\w+", node.run("undelete", "list", ALICE).stdout)
-        self.edit(node, "keep_days = 14", "keep_days = 15")
-        node.run("reload")
-        wait_until(lambda: "mail-old" not in deleted(), "the expiry")
+        keep_days = ["keep_days = 14", "keep_days = 15"]
+
+        def has_expired():
+            """A changed key starts an expiry, but only in the partitions that the node leads by then."""
+            self.edit(node, *keep_days)
+            keep_days.reverse()
+            node.run("reload")
+            return "mail-old" not in deleted()
+        wait_until(has_expired, "the expiry", PATIENCE)
         self.assertEqual(deleted(), ["mail-new"])
         self.assert_still_retried(node)
         self.assertIn(ALICE, node.run("trace", "--subject", "mail-new").stdout)
@@ -110,18 +116,28 @@ class ClockTest(ClusterCase):
         self.assert_still_retried(self.node)
         await_log(self.node, "clock_file_failed")
 
+    def hand_over_to_new_node(self, days_off):
+        heir = self.make_node(2, **self.keys)
+        heir.stop()
+        pretend_long_uptime(heir, days_off)
+        self.restart(heir, days_off)
+        nodes = [self.node, heir]
+        form(nodes)
+        heir.ask("drain", "1")
+        wait_until(lambda: settle(nodes) is heir, "the handover", PATIENCE)
+        return heir
+
+    def test_a_node_learns_of_a_clock_that_was_corrected_before_it_came(self):
+        set_clock(self.node, -50)
+        self.add_mail(self.node)
+        set_clock(self.node, 0)
+        self.assert_only_old_mail_expires(self.hand_over_to_new_node(0))
+
     def test_a_node_whose_clock_was_always_ahead_joins_and_becomes_coordinator(self):
         self.add_mail(self.node)
-        ahead = self.make_node(2, **self.keys)
-        ahead.stop()
-        pretend_long_uptime(ahead, 400)
-        self.restart(ahead, 400)
-        nodes = [self.node, ahead]
-        form(nodes)
-        ahead.ask("drain", "1")
-        wait_until(lambda: settle(nodes) is ahead, "the handover", PATIENCE)
+        ahead = self.hand_over_to_new_node(400)
         self.assert_only_old_mail_expires(ahead)
-        for node in nodes:
+        for node in (self.node, ahead):
             self.assertEqual(round(self.metric(node, "posthorn_cluster_clock_skew_seconds") / DAY), 400)
 
 
