@@ -1,4 +1,5 @@
 // How the index and the log agree at a restart. docs/format/store.md "Restart".
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -10,6 +11,17 @@
 namespace store {
 
 namespace {
+
+// Each earlier raise has put the ids a step ahead of the clock. Unless the clock's ids get the same lead, only the step
+// counts, and it gives the same ids each time that one backup is restored. The partition's next number has taken the
+// same steps.
+FreshIds AboveEarlierRaises(FreshIds ids, const PartitionRow& state) {
+  constexpr std::uint32_t kStep = Raised(0, 0);
+  constexpr std::uint32_t kRaisesCountedMax = 1000;  // The result must stay within the limits of the entry.
+  const std::uint32_t raises = std::min(state.id_next / kStep, kRaisesCountedMax);
+  ids.uid_next += raises * kStep;
+  return ids;
+}
 
 // The bodies in the release journal of a partition above `snapshot`.
 base::Result<std::vector<replog::BodyRef>> QueryJournal(const ReadView& view, replog::PartitionId partition,
@@ -230,7 +242,11 @@ async::Task<base::Result<>> MailStore::Engine::RaiseIdsPutBack() {
 // Cut short, it begins anew with the next start: the log still counts as put back.
 async::Task<base::Result<>> MailStore::Engine::RaiseIds(replog::PartitionId partition) {
   if (text_index_ != nullptr) text_index_->Reset(partition);
-  const FreshIds ids = IdsOfNow();
+  const base::Result<PartitionRow> state = co_await Read(partition, [partition](const ReadView& view) {
+    return view.GetRow<PartitionRow>(RowKey(partition, RowKind::kPartition));
+  });
+  if (!state && state.error().code() != base::Errc::kNotFound) co_return base::Error(state.error());
+  const FreshIds ids = AboveEarlierRaises(IdsOfNow(), state.value_or(PartitionRow()));
   RaiseIdsEntry entry{.uid_validity = ids.uid_validity, .uid_next = ids.uid_next, .modseq = ids.modseq};
   do {
     ASSIGN_OR_CO_RETURN(const std::string next, co_await Propose(partition, EntryType::kRaiseIds, entry));

@@ -434,6 +434,18 @@ class VolumeHistoryTest(BackupCase):
         self.back_up((), "--keep", "1", code=1)
         self.assertEqual(self.restored("--run", good), {"one"})
 
+    def test_each_restore_of_a_run_gives_new_uids_also_if_its_volume_was_restored_before(self):
+        self.back_up(["one"])
+        self.restored()
+        self.back_up(["two"])
+        uids = set()
+        for offset in ("+1h", "+2h"):
+            self.node.program = with_clock(offset)
+            self.restored()
+            send(self.node, [offset])
+            uids.add(self.mails()[offset][1])
+        self.assertEqual(len(uids), 2)
+
     def test_the_last_run_of_another_volume_is_never_pruned(self):
         self.back_up(["one"])
         last = self.back_up(["two"])["name"]
