@@ -19,12 +19,14 @@
 #include "app/privileges.h"
 #include "async/run_to_end.h"
 #include "async/shard.h"
+#include "base/replace_file.h"
 #include "mffs/device/open_device.h"
 #include "mffs/device/preallocate.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/hosting.h"
 #include "node/cluster/restored_cluster.h"
 #include "node/storage/backup_commands.h"
+#include "node/storage/volume_file.h"
 #include "node/version.h"
 #include "salvage/backup.h"
 #include "salvage/backup_check.h"
@@ -57,6 +59,16 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
       return base::ErrnoError("change the owner of " + path, errno);
   }
   return {};
+}
+
+// The run may be that of a node which had started without its data. The node removes that mark if it finds accounts.
+Result<> MarkRestored(const node::NodeConfig& config, bool is_with_cluster) {
+  if (node::DependsOnStoredAccounts(config)) {
+    std::error_code failed;
+    fs::create_directories(config.data_folder, failed);
+    RETURN_IF_ERROR(base::ReplaceFile(node::NewVolumeMarkPath(config), ""));
+  }
+  return node::MarkRestoredWithCluster(config, is_with_cluster);
 }
 
 // Removes what describes the volume that is being replaced.
@@ -159,8 +171,14 @@ int BackupSubcommands::Backup() {
   if (!report) return invocation_->Fail(report.error());
   const auto is_intact = Verify(name);
   if (!is_intact) return invocation_->Fail(is_intact.error());
-  // A damaged run must not take the place of a good one.
-  if (const auto pruned = *is_intact ? folder->Prune(keep_) : Result<>(); !pruned)
+  std::error_code unknown;
+  const bool may_lack_data =
+      node::DependsOnStoredAccounts(*config) && fs::exists(node::NewVolumeMarkPath(*config), unknown);
+  if (may_lack_data)
+    invocation_->Warn(
+        "posthorn: this node may have started without its data, so no older backup was removed; see `posthorn status`\n");
+  // A damaged or empty run must not take the place of a good one.
+  if (const auto pruned = *is_intact && !may_lack_data ? folder->Prune(keep_) : Result<>(); !pruned)
     return invocation_->Fail(pruned.error());
 
   WarnOfRecopied(report->segments_recopied);
@@ -381,8 +399,7 @@ int BackupSubcommands::RestoreVolume() {
   const std::string path = config->VolumePath();
   const auto is_of_cluster = RestorePartInCluster((*backup)->run(), *config);
   if (!is_of_cluster) return invocation_->Fail(is_of_cluster.error());
-  if (const auto marked = node::MarkRestoredWithCluster(*config, restores_cluster_); !marked)
-    return invocation_->Fail(marked.error());
+  if (const auto marked = MarkRestored(*config, restores_cluster_); !marked) return invocation_->Fail(marked.error());
   if (const auto given = GiveToNode(*config, *files); !given) return invocation_->Fail(given.error());
   const int exit_code = *is_intact ? kExitOk : kExitFailed;
   if (invocation_->is_json()) {

@@ -73,6 +73,19 @@ class MissingDataTest(unittest.TestCase):
         node.run("user", "add", "bob@example.test", "--password-stdin", stdin="a-long-password\n")
         self.assertEqual(self.answers(UNKNOWN), [550])
 
+    def test_its_backup_prunes_nothing_and_is_no_new_site_when_restored(self):
+        node = self.make_node()
+        backups = os.path.join(node.folder, "backups")
+        node.start()
+        runs = [node.run("backup", backups, "--keep", "1", "--json") for _ in range(2)]
+        self.assertIn("without its data", runs[1].stderr)
+        self.assertIn(json.loads(runs[0].stdout)["name"], node.run("restore", backups, "--list").stdout)
+        node.stop()
+        os.remove(os.path.join(node.folder, "new-volume"))
+        node.run("restore", backups)
+        node.start()
+        self.assertEqual(self.answers(ALICE), [451])
+
     def test_a_gateway_relays_without_accounts(self):
         node = self.make_node(mail='relay_domains = ["far.test"]')
         node.start()
