@@ -49,6 +49,15 @@ class MilterThatRemovesAlice(socketserver.StreamRequestHandler):
 
 
 class HeldMail(unittest.TestCase):
+    def test_it_is_released_to_a_renamed_account_that_has_a_script(self):
+        with Node(top="filter.held_at = 8") as node:
+            held, renamed = hold(node, recipients=(BOB,)), "robert@example.test"
+            node.run("sieve", "put", BOB, "main", "-", "--activate", stdin="keep;")
+            node.run("user", "rename", BOB, renamed)
+            node.run("quarantine", "release", held["id"], renamed)
+            wait_until(lambda: not rows(node, "queue", "list"), "an empty queue")
+            self.assertEqual(list(mails(node, "INBOX", renamed)), ["worst"])
+
     def test_users_hear_of_it_once_and_release_it_for_themselves(self):
         with Node(top="filter.held_at = 8") as node:
             held = hold(node)
