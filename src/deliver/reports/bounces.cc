@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "deliver/local/script_note.h"
@@ -110,7 +111,7 @@ std::optional<mail::DsnAction> Bounces::Settle(const queue::Claim& claim, const 
     return (notify & mail::kNotifySuccess) != 0 ? ActionOf(outcome.handover) : std::nullopt;
   }
   const bool is_late =
-      options_.delay_notice_after.count() > 0 && clock_->WallNow() - claim.queued_at >= options_.delay_notice_after;
+      options_.delay_notice_after.count() > 0 && base::AgeOf(*clock_, claim.queued_at) >= options_.delay_notice_after;
   // RFC 3461 §4.1 leaves it to us where nothing was asked. People who write here want to know; the world's mailing
   // programs do not.
   const bool is_wanted = (notify & mail::kNotifyDelay) != 0 || (notify == 0 && !claim.envelope.auth_account.empty());

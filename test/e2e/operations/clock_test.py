@@ -3,6 +3,7 @@
 import os
 import pathlib
 import re
+import smtplib
 import sys
 import unittest
 
@@ -110,11 +111,18 @@ class ClockTest(ClusterCase):
 
     def test_a_node_that_cannot_check_its_clock_does_not_believe_it(self):
         self.add_mail(self.node)
+        with smtplib.SMTP(self.node.ip, self.node.ports["submission"], "client.test", PATIENCE) as client:
+            client.login(ALICE, "posthorn")
+            client.sendmail(ALICE, "who@far.test", "Subject: own\r\n\r\n")
         self.node.stop()
+        self.edit(self.node, "[queue]", f"[queue]\ndelay_notice_after = {3 * DAY}")
         pathlib.Path(self.node.folder, "clock-history").write_bytes(b"")
         self.restart(self.node, 400)
         self.assert_still_retried(self.node)
         await_log(self.node, "clock_file_failed")
+        own_attempt = f"from={ALICE} to=who@far.test relay="
+        await_log(self.node, own_attempt, self.node.log().count(own_attempt) + 2)
+        self.assertNotIn("Your mail is delayed", self.subjects(self.node))
 
     def hand_over_to_new_node(self, days_off):
         heir = self.make_node(2, **self.keys)
