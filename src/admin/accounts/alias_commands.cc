@@ -20,6 +20,7 @@
 #include "accounts/group_rights.h"
 #include "accounts/profile.h"
 #include "admin/control/json_values.h"
+#include "admin/queue/queue_walk.h"
 #include "routing/lookup.h"
 
 namespace admin {
@@ -177,6 +178,36 @@ Result<> AddTargets(const std::string& address, const std::vector<std::string>& 
                fmt::format("{} may have at most {} {}", address, accounts::kTargetsMax, AliasKind<Row>::kTargets));
 }
 
+bool WaitsForAccount(const queue::QueuedMail& mail, const routing::AddressBook& book, const std::string& account) {
+  for (std::size_t i = 0; i < mail.recipients.size(); ++i) {
+    if (queue::IsOver(mail.recipients[i].state)) continue;
+    const auto recipient = mail::Address::Parse(mail.envelope.recipients[i].address, mail::kStoredAddress);
+    if (recipient && book.AccountOf(*recipient) == account) return true;
+  }
+  return false;
+}
+
+// Mail that was queued or quarantined before a rename finds its account only through the alias of the former address.
+async::Task<Result<>> CheckNoMailNeedsFormerAddress(const AccountParts* parts, std::string address) {
+  constexpr std::uint64_t kMailsAtOnce = 100;
+  const auto book = parts->site->addresses();
+  if (!book->OtherAddressOf(address)) co_return Result<>();
+  QueueWalk walk(parts->mail()->queues(), {});
+  for (auto mails = co_await walk.Next(kMailsAtOnce); !mails.empty(); mails = co_await walk.Next(kMailsAtOnce)) {
+    for (const queue::QueuedMail& mail : mails) {
+      if (!WaitsForAccount(mail, *book, address)) continue;
+      co_return Error(
+          Errc::kBusy,
+          fmt::format(
+              "mail from before the rename still needs the alias {}, such as {}; release or remove it first, see `posthorn queue list`",
+              address, mail.id.ToString()));
+    }
+  }
+  if (walk.missing() > 0)
+    co_return Error(Errc::kBusy, "a part of the queue cannot be read now, and may have mail for " + address);
+  co_return Result<>();
+}
+
 template <class Row>
 CommandAnswer AddAlias(const AccountParts* parts, Arguments arguments) {
   constexpr bool kIsAlias = std::is_same_v<Row, Alias>;
@@ -192,6 +223,7 @@ CommandAnswer AddAlias(const AccountParts* parts, Arguments arguments) {
   if (!old)
     CO_RETURN_IF_ERROR(
         co_await accounts::CheckRoomForAliases(parts->mail(), std::string(accounts::DomainOf(address)), 1));
+  CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerAddress(parts, address));
   Row row = old.value_or(Row());
   if (replaces) row.targets.clear();
   CO_RETURN_IF_ERROR(AddTargets(address, added, &row));
@@ -214,6 +246,7 @@ CommandAnswer RemoveAlias(const AccountParts* parts, Arguments arguments) {
       co_return Error(Errc::kNotFound,
                       fmt::format("{} is not among the {} of {}", target, AliasKind<Row>::kTargets, address));
   }
+  CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerAddress(parts, address));
   const bool is_removed =
       !arguments.Has(AliasKind<Row>::kTargets) || (std::is_same_v<Row, Alias> && row.targets.empty());
   const std::string key = AliasKey(address);
@@ -279,6 +312,7 @@ CommandAnswer ImportAliases(const AccountParts* parts, Arguments arguments) {
   json::array errors;
   for (std::size_t i = 0; i < entries.size(); ++i) {
     Result<std::pair<std::string, Alias>> read = ReadImportedAlias(parts, entries[i], rows);
+    if (read) CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerAddress(parts, read->first));
     if (!read) {
       errors.push_back(json::object{{"index", i}, {"error", JsonText(read.error().message())}});
       continue;

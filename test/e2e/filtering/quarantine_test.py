@@ -54,9 +54,12 @@ class HeldMail(unittest.TestCase):
             held, renamed = hold(node, recipients=(BOB,)), "robert@example.test"
             node.run("sieve", "put", BOB, "main", "-", "--activate", stdin="keep;")
             node.run("user", "rename", BOB, renamed)
+            for change in (("remove", BOB), ("add", BOB, ALICE)):
+                self.assertIn(held["id"], node.run("alias", *change, check=False).stderr)
             node.run("quarantine", "release", held["id"], renamed)
             wait_until(lambda: not rows(node, "queue", "list"), "an empty queue")
             self.assertEqual(list(mails(node, "INBOX", renamed)), ["worst"])
+            node.run("alias", "remove", BOB)
 
     def test_users_hear_of_it_once_and_release_it_for_themselves(self):
         with Node(top="filter.held_at = 8") as node:

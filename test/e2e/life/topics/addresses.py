@@ -25,7 +25,7 @@ def remove_alias_or_list(life):
     address = life.one_of(address for address, alias in life.model.aliases.items()
                           if life.model.accounts.keys() & set(alias.targets) - redirected_to)
     alias = life.model.aliases.pop(address)
-    # The quarantine knows an account by the address that it had when the mail arrived, and finds it through this alias.
+    # The command refuses a former address for which mail is quarantined.
     is_former_address = address.startswith(("user", "team"))
     require(not (is_former_address and life.model.accounts[alias.targets[0]].quarantine))
     life.model.retired.append(address)
