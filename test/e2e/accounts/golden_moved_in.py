@@ -12,7 +12,7 @@ import tempfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.authority import Authority
-from fixtures.faulty_imap import WITHHELD, FaultyImap
+from accounts.faulty_imap import WITHHELD, FaultyImap
 from fixtures.posthorn_node import Node, message, wait_until
 
 ALICE, CAROL, TEAM = (f"{name}@example.test" for name in ("alice", "carol", "team"))

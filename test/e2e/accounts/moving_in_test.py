@@ -13,7 +13,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from accounts.golden_moved_in import ALICE, CAROL, HIDDEN, OLD_FOLDERS, PEOPLE, SCRIPT, TEAM, file_into, make_node
 from fixtures.authority import Authority
-from fixtures.faulty_imap import BYE, DROP, WITHHELD, FaultyImap
+from accounts.faulty_imap import BYE, DROP, WITHHELD, FaultyImap
 from fixtures.posthorn_node import ROOT, await_log, wait_until
 from fixtures.run_tests import run_tests
 

@@ -13,7 +13,7 @@ from fixtures.directory_case import (ACCEPTED, ALICE, ANN, BEN, EVA, LATER, PASS
 from fixtures.peer_server import unrelated_ca_file
 from fixtures.posthorn_node import await_log
 from fixtures.run_tests import run_tests
-from fixtures.sql_servers import MariadbServer, PostgresqlServer, quoted
+from accounts.sql_servers import MariadbServer, PostgresqlServer, quoted
 
 # Of PASSWORD, made with libxcrypt and libargon2.
 SHA512_CRYPT = "$6$saltsalt$xU5JliFVxlnWORuk5nDISf5P7f0NihCplRWnCw/Yt2INGnQ01vkM6uLM0Lr9pFyhZmAb0Wzm2M2/5.f8DE/Wi/"

@@ -18,7 +18,7 @@ import urllib.request
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.authority import Authority
 from fixtures.cluster_case import PATIENCE, ClusterCase, require_raft_engine
-from fixtures.pebble import PEBBLE, Pebble
+from operations.pebble import PEBBLE, Pebble
 from fixtures.posthorn_node import POSTHORN, ROOT, Node, await_log, wait_until
 from fixtures.run_tests import long_test, run_tests
 
