@@ -10,6 +10,7 @@ from console.report_mails import dmarc_mail, tls_mail
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import long_test
 
 from cluster_nodes import CHEAP_HASH, PASSWORD
 
@@ -223,6 +224,7 @@ class AdminWeekTest(ConsoleCase):
                 self.browser.picture(f"console-domain-admin-{page.split()[0].lower()}-{self.node_count}")
 
 
+@long_test
 class AdminWeekInClusterTest(AdminWeekTest):
     node_count = 3
 
