@@ -316,7 +316,9 @@ bool NeedsKey(const Node::Parts* parts, const std::string& domain) {
 
 // The cluster would never get the change, and a node whose log is not empty cannot join.
 async::Task<base::Result<>> RefuseChangeBeforeJoin(Node::Parts* parts, std::string command) {
-  if (admin::IsAboutOwnNode(command)) co_return base::Result<>();
+  // With its first account the node becomes a site of its own, from which `cluster init` can make a cluster.
+  const bool creates_account = command == "user.add" || command == "user.import" || command == "user.restore";
+  if (creates_account || admin::IsAboutOwnNode(command)) co_return base::Result<>();
   if (co_await parts->join_gate->AwaitsJoin())
     co_return base::Error(base::Errc::kBusy, "nothing was changed: " + parts->join_gate->Why());
   co_return base::Result<>();
