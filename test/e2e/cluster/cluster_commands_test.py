@@ -150,18 +150,16 @@ class CommandsTest(ClusterCase):
             self.assertIn(b"posthorn cluster join", page.read())
         self.assertTrue(node.run("status").stdout.startswith("This node is empty"))
         for command in (f"alias add info@example.test {ALICE}", "domain add other.test", "dkim add example.test",
-                        f"user add {ALICE} --password-stdin", "filter bad spam@remote.test"):
-            refused = node.run(*command.split(), stdin="a-long-password\n", check=False)
+                        "filter bad spam@remote.test"):
+            refused = node.run(*command.split(), check=False)
             self.assertEqual(refused.returncode, 1, command)
             self.assertRegex(refused.stderr, "nothing was changed.*cluster join")
         node.run("reload")
 
-    def test_an_empty_node_defers_all_until_it_is_in_a_cluster(self):
+    def test_an_empty_node_defers_all_until_it_has_an_account(self):
         node = self.make_node(2, "128MiB")
         self.assert_defers_all(node)
-        node.ask("init", "--partitions", "16")
-        settle([node])
-        node.add_accounts([ALICE])
+        node.run("user", "add", ALICE, "--password-stdin", stdin="a-long-password\n")
         self.assertEqual([self.answer_to(node, recipient) for recipient in (ALICE, "nobody@example.test")], [250, 550])
         self.assertEqual(self.page(node, "/readyz"), "ready\n")
 
