@@ -125,7 +125,8 @@ class ClusterTest(ClusterCase):
             first.run("reload")
             with smtplib.SMTP(first.ip, first.ports["smtp"], "client.test") as client:
                 client.ehlo()
-                self.assertEqual(client.mail("you@example.org")[0], 451)
+                # Session threads learn a moment later that no mail can be taken.
+                wait_until(lambda: client.rset() and client.mail("you@example.org")[0] == 451, "that MAIL is deferred")
         self.send(first, ALICE, "on both again")
         wait_until(lambda: "posthorn_cluster_one_copy 0" in self.page(first, "/metrics"), "the end of the alarm", PATIENCE)
 
