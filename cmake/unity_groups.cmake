@@ -1,10 +1,13 @@
-# posthorn_compile_in_pieces(TARGET FILES...): says which files of a target are compiled in one piece. Most of a file's time goes into the same
-# headers, so a piece of sixteen files takes a quarter of what they take alone.
+# posthorn_compile_in_pieces(TARGET KIND FILES...): says which files of a target are compiled in one piece. Most of a file's time goes into
+# the same headers, so a piece of sixteen files takes a quarter of what they take alone. KIND is as in cmake/precompiled_headers.cmake.
 #
 # Files keep names for themselves (anonymous namespaces), and two of them may have the same one: those come into different
 # pieces. The names are found by how they stand at the beginning of a line, as clang-format puts them. When a new name
 # collides, the compiler says "redefinition": run cmake again (`make configure`), which groups anew.
-set(POSTHORN_FILES_PER_PIECE 16)
+set(POSTHORN_FILES_PER_PIECE_hot 16)
+# Without the optimiser, half of the time of sixteen files still goes into headers.
+set(POSTHORN_FILES_PER_PIECE_cold 64)
+set(POSTHORN_FILES_PER_PIECE_tests 64)
 
 # The names that a file has for itself (`defined`), and those that others may have too (`taken`): of its public functions, and what a
 # using declaration brings.
@@ -38,7 +41,7 @@ function(posthorn_names_of file defined taken)
   set(${taken} "${takes}" PARENT_SCOPE)
 endfunction()
 
-function(posthorn_compile_in_pieces target)
+function(posthorn_compile_in_pieces target kind)
   if(NOT POSTHORN_UNITY)
     return()
   endif()
@@ -50,7 +53,7 @@ function(posthorn_compile_in_pieces target)
     while(TRUE)
       set(fits TRUE)
       if(piece LESS pieces)
-        if(count_${piece} GREATER_EQUAL POSTHORN_FILES_PER_PIECE)
+        if(count_${piece} GREATER_EQUAL POSTHORN_FILES_PER_PIECE_${kind})
           set(fits FALSE)
         endif()
         foreach(name IN LISTS defined)
