@@ -2,6 +2,7 @@
 // own.
 #pragma once
 
+#include <functional>
 #include <type_traits>
 #include <utility>
 
@@ -21,8 +22,12 @@ namespace hop {
 // Runs `task` on the thread of `there`. Its exception comes out here.
 Task<void> Carry(Executor there, Task<void> task, bool may_be_cancelled);
 
-template <class F, class T>
-Task<void> Fill(F* call, Outcome<T>* value) {
+// Erases the caller's lambda, so that the coroutines below are compiled once for each result type, not for each caller.
+template <class T>
+using Call = std::move_only_function<Task<T>()>;
+
+template <class T>
+Task<void> Fill(Call<T>* call, Outcome<T>* value) {
   if constexpr (std::is_void_v<T>) {
     co_await (*call)();
   } else {
@@ -32,10 +37,10 @@ Task<void> Fill(F* call, Outcome<T>* value) {
 
 // `call` gives the task; both run on the thread of `there`. Its caller's frame waits here, so that it may borrow from
 // it.
-template <class T, class F>
-Task<T> Cross(Executor there, F call, bool may_be_cancelled) {
+template <class T>
+Task<T> Cross(Executor there, Call<T> call, bool may_be_cancelled) {
   Outcome<T> value;
-  co_await Carry(there, Fill<F, T>(&call, &value), may_be_cancelled);
+  co_await Carry(there, Fill<T>(&call, &value), may_be_cancelled);
   if constexpr (!std::is_void_v<T>) co_return *std::move(value);
 }
 

@@ -11,6 +11,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "async/given.h"
 #include "gateway/host.h"
 #include "store/account_admin.h"
 #include "store/deleted/deleted_mail.h"
@@ -73,7 +74,7 @@ struct Call<method, nature, cache, version, repeat> {
   static bool IsUrgent(const Arguments& /*arguments*/) { return true; }
   // What is done instead if the leader runs a program that does not know the call (mixed_versions/fallbacks.cc).
   static async::Task<Answer> Fallback(Router* /*router*/, Arguments /*arguments*/) {
-    co_return LeaderIsTooOld(version);
+    return async::Given<Answer>(LeaderIsTooOld(version));
   }
 
   // The arguments are moved from.
@@ -291,20 +292,46 @@ inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>
 }(static_cast<All*>(nullptr));
 static_assert(std::ranges::is_sorted(kVersionsOfCalls), "a new call goes to the end of All, with the newest version");
 
-template <class One, std::size_t kPlace = 0>
+template <class One>
 constexpr std::uint8_t NumberOf() {
-  if constexpr (std::is_same_v<One, std::tuple_element_t<kPlace, All>>) {
-    return kPlace + 1;
-  } else {
-    return NumberOf<One, kPlace + 1>();
-  }
+  constexpr auto kMatches = []<class... Calls>(std::tuple<Calls...>* /*all*/) {
+    return std::array{std::is_same_v<One, Calls>...};
+  }(static_cast<All*>(nullptr));
+  constexpr std::size_t kPlace = std::ranges::find(kMatches, true) - kMatches.begin();
+  static_assert(kPlace < kMatches.size(), "the call is missing from All");
+  return kPlace + 1;
 }
 
-// A mail is refused for good by it, so it never rests on an earlier confirmation of the lead.
+// What a call declares, as values. The code that routes and answers calls reads these, and so is compiled only once.
+struct Traits {
+  std::uint8_t number = 0;
+  Nature nature = kReads;
+  CachePolicy cache = kKeeps;
+  bool has_fallback = false;
+  bool needs_confirmation = false;
+  bool reads_any_replica = false;
+  bool has_mail_of_client = false;
+  bool may_be_full = false;
+  bool needs_site_queue = false;
+
+  bool is_change() const { return nature >= kChanges; }
+  bool changes_accounts() const { return cache == kInvalidates || cache == kDropsRefused; }
+  // Such an error rejects a mail permanently, so it never rests on an earlier confirmation of the lead.
+  bool IsFinalNo(const base::Error* error) const {
+    return cache == kFills && error != nullptr && error->code() == base::Errc::kNotFound;
+  }
+};
+
 template <class One>
-bool IsFinalNo(const typename One::Answer& answer) {
-  return One::kCache == kFills && !answer && answer.error().code() == base::Errc::kNotFound;
-}
+inline constexpr Traits kTraitsOf{.number = NumberOf<One>(),
+                                  .nature = One::kNature,
+                                  .cache = One::kCache,
+                                  .has_fallback = One::kVersion > kFirstRpcVersion,
+                                  .needs_confirmation = One::kNeedsConfirmation,
+                                  .reads_any_replica = One::kReadsAnyReplica,
+                                  .has_mail_of_client = One::kHasMailOfClient,
+                                  .may_be_full = One::kMayBeFull,
+                                  .needs_site_queue = One::kNeedsSiteQueue};
 
 // ---- The partition that a first argument names. One that there is not, for an argument that names none. ----
 

@@ -99,16 +99,6 @@ void Router::NoteChange(const PendingCall& pending) {
   if (world_.on_change) world_.on_change(pending.partition, pending.is_urgent);
 }
 
-void Router::DropTargets(const store::Delivery& delivery) {
-  for (const store::DeliveryTarget& target : delivery.targets) far_accounts_.Drop(target.address);
-}
-
-void Router::DropTargets(const store::Delivery& delivery, const std::vector<std::size_t>& refused) {
-  for (const std::size_t at : refused) {
-    if (at < delivery.targets.size()) far_accounts_.Drop(delivery.targets[at].address);
-  }
-}
-
 // ---- Partitions that are held up ----
 
 // Where one node leads all, their voters are those of the queue.
@@ -123,28 +113,79 @@ Task<Result<queue::QueueId>> Router::EnqueueHere(call::Enqueue::Arguments argume
   return Watch(replog::kFirstQueuePartition, size_bytes, std::move(bringing));
 }
 
-bool Router::RefusesAccount(const Error& error) {
-  return error.code() == Errc::kNotFound || error.code() == Errc::kMayBeFull;
-}
-
 bool Router::RefusesAll(const Error& error) {
   return error.code() == Errc::kNoSpace || error.code() == Errc::kBusy || error.code() == Errc::kReadOnly;
 }
 
 // ---- One partition ----
 
+Task<void> Router::Route(PendingCall pending, OutgoingCall* call) {
+  pending.era = leaders_.era();
+  pending.lacks_confirmation = pending.call.needs_confirmation;
+  ReadFence* const fence = pending.fence;
+  if (pending.call.nature == Nature::kReads && co_await TryOwnReplica(&pending, call)) co_return;
+  // Its effect may lie behind the fence, and only its answer says where.
+  if (fence != nullptr && pending.call.is_change()) fence->Lift(pending.partition);
+  while (!IsForHere(pending)) {
+    if (pending.arguments.empty()) pending.arguments = call->EncodeArguments();
+    const FarAccounts::Moment before = far_accounts_.Now(pending.partition);
+    const Result<std::optional<std::string>> said = co_await AskLeader(&pending);
+    if (!said) co_return call->Fail(said.error());
+    const std::optional<std::string>& answer = *said;
+    if (!answer) continue;
+    // The leader's refusal decides, and not the version in the user map, which may be out of date on this node.
+    if (pending.call.has_fallback && *answer == UnknownCallAnswer()) co_return co_await call->RunFallback(this);
+    co_return TakeAnswer(pending, *answer, before, call);
+  }
+  std::optional<Leaders::Visit> visit;
+  if (pending.call.nature != Nature::kWaits && leaders_.IsHere(pending.partition)) {
+    visit.emplace(&leaders_, pending.partition, pending.call.has_mail_of_client);
+  }
+  // The lead may have come here since the guess.
+  const bool has_guess = pending.call.is_change() && fence != nullptr && fence->HasGuess(pending.partition);
+  if (has_guess && co_await IsGuessWrong(fence, pending.partition)) co_return call->Fail(WrongGuess());
+  co_await call->Run(&host_, pending.is_repeat);
+  if (visit && pending.call.IsFinalNo(call->error()) && !co_await leaders_.Confirm(pending.partition)) {
+    co_return call->Fail(Unled());
+  }
+  if (pending.call.changes_accounts() && call->error() == nullptr) NoteChange(pending);
+  if (LeavesDoubt(pending, call->error())) call->Fail(InDoubt());
+}
+
+Task<bool> Router::TryOwnReplica(const PendingCall* pending, OutgoingCall* call) {
+  const PartitionId partition = pending->partition;
+  ReadFence* const fence = pending->fence;
+  const bool is_current = fence != nullptr && fence->HasAsked(partition) && co_await CatchUp(fence, partition);
+  const bool may_be_stale =
+      pending->call.reads_any_replica && !leaders_.MayRead(partition) && leaders_.IsInStep(partition);
+  if (!is_current && !may_be_stale) co_return false;
+  co_await call->TryReplica(&host_);
+  co_return call->error() == nullptr || (is_current && HoldsForAllReplicas(*call->error()));
+}
+
+void Router::TakeAnswer(const PendingCall& pending, std::string_view said, FarAccounts::Moment before,
+                        OutgoingCall* call) {
+  if (!call->DecodeAnswer(said.substr(1))) return call->Fail(wire::Unreadable());
+  if (const Error* const error = call->error(); pending.call.may_be_full && error && error->code() == Errc::kLimit) {
+    call->Fail(Error(Errc::kMayBeFull, error->message()));  // It travels as kLimit.
+  }
+  call->UpdateCache(&far_accounts_, pending.partition, before);
+  if (pending.call.changes_accounts()) NoteChange(pending);
+  if (LeavesDoubt(pending, call->error())) call->Fail(InDoubt());
+}
+
 bool Router::IsForHere(const PendingCall& pending) const {
   // Store or queue say what is wrong with a call that names no partition.
   if (!leaders_.Knows(pending.partition)) return true;
-  if (pending.needs_site_queue && !leaders_.runs_site_queue()) return false;
+  if (pending.call.needs_site_queue && !leaders_.runs_site_queue()) return false;
   if (pending.lacks_confirmation ? leaders_.MayRead(pending.partition) : leaders_.IsHere(pending.partition))
     return true;
-  return pending.nature < Nature::kChanges && leaders_.ShowsOwnCopy(pending.partition);
+  return !pending.call.is_change() && leaders_.ShowsOwnCopy(pending.partition);
 }
 
 // A client that was sent away brings its mail to another node, which may have looked for it already.
 bool Router::IsOrphaned(const PendingCall& pending) const {
-  return pending.has_mail_of_client && pending.era != leaders_.era();
+  return pending.call.has_mail_of_client && pending.era != leaders_.era();
 }
 
 Task<Result<std::optional<std::string>>> Router::AskLeader(PendingCall* pending) {
@@ -161,9 +202,9 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(PendingCall* pending)
       Result<std::string> answer = co_await Attempt(leader, pending);
       if (Says(answer, Verdict::kAnswered)) co_return *std::move(answer);
       const bool did_nothing = Says(answer, Verdict::kNotLed) || (!answer && answer.error().code() == Errc::kBusy);
-      if (!did_nothing && pending->nature >= Nature::kChanges) {
+      if (!did_nothing && pending->call.is_change()) {
         far_accounts_.Forget(pending->partition);
-        if (pending->nature == Nature::kChangesAgain) co_return InDoubt();
+        if (pending->call.nature == Nature::kChangesAgain) co_return InDoubt();
         pending->is_repeat = true;
       }
     }
@@ -174,12 +215,13 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(PendingCall* pending)
 }
 
 Task<Result<std::string>> Router::Attempt(NodeNumber leader, const PendingCall* pending) {
-  const bool is_fenced = pending->fence != nullptr && pending->nature != Nature::kWaits && version() >= kFencedVersion;
+  const bool is_fenced =
+      pending->fence != nullptr && pending->call.nature != Nature::kWaits && version() >= kFencedVersion;
   return is_fenced ? AttemptFenced(leader, pending) : SendQuestion(leader, pending, std::nullopt);
 }
 
 Task<Result<std::string>> Router::AttemptFenced(NodeNumber leader, const PendingCall* pending) {
-  const FenceRequest request = pending->fence->RequestFor(pending->partition, pending->nature >= Nature::kChanges);
+  const FenceRequest request = pending->fence->RequestFor(pending->partition, pending->call.is_change());
   Result<std::string> answer = co_await SendQuestion(leader, pending, request);
   // An older node that is being removed no longer counts for the version, but may still lead. It can check no guess.
   if (answer && *answer == UnknownCallAnswer()) {
@@ -195,12 +237,13 @@ Task<Result<std::string>> Router::AttemptFenced(NodeNumber leader, const Pending
 
 Task<Result<std::string>> Router::SendQuestion(NodeNumber leader, const PendingCall* pending,
                                                std::optional<FenceRequest> fence) {
-  const Question question{.call = pending->call,
+  const Question question{.call = pending->call.number,
                           .is_repeat = pending->is_repeat,
                           .need = pending->mail.need,
                           .mail = {},
                           .arguments = pending->arguments,
                           .fence = std::move(fence)};
+  rpcs_sent_ += 1;
   const replog::Body* const body = pending->mail.body;
   if (body == nullptr) return world_.send(leader, Encode(question));
   if (body->has_parts()) return SendInPieces(leader, question, pending);

@@ -9,7 +9,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -27,6 +26,7 @@
 #include "gateway/hold_ups.h"
 #include "gateway/host.h"
 #include "gateway/leaders.h"
+#include "gateway/outgoing_call.h"
 #include "gateway/queue_choice.h"
 #include "gateway/rpc.h"
 #include "gateway/rpc_server.h"
@@ -72,6 +72,8 @@ class Router {
   // From any thread.
   const FarAccounts& far_accounts() const { return far_accounts_; }
   bool IsHeldUp(replog::PartitionId partition) const;
+  // Requests that this node has sent to leaders, not counting the pieces of large mails.
+  std::uint64_t rpcs_sent() const { return rpcs_sent_; }
   bool IsMailLate() const { return hold_ups_.IsMailLate(); }
   QueueChoice& queue_choice() { return queue_choice_; }
   // Of the cluster, by this node's map: it may be too low for a moment.
@@ -110,14 +112,11 @@ class Router {
   // A call, over all its attempts.
   struct PendingCall {
     replog::PartitionId partition;
-    std::uint8_t call = 0;
-    Nature nature = Nature::kReads;
+    call::Traits call;
     call::Mail mail;
-    bool has_mail_of_client = false;
-    bool needs_site_queue = false;
     bool is_urgent = false;
-    std::uint32_t era = 0;  // In which it began.
     ReadFence* fence = nullptr;
+    std::uint32_t era = 0;  // In which it began.
     std::string arguments{};
     bool is_repeat = false;
     bool lacks_confirmation = false;              // It needs one that this node leads, and has had none since it began.
@@ -125,25 +124,21 @@ class Router {
   };
   struct Wait;
 
-  template <class Call>
-  static constexpr bool kChangesAccounts =
-      Call::kCache == CachePolicy::kInvalidates || Call::kCache == CachePolicy::kDropsRefused;
-
+  // Sets the call's answer, from a replica, from the leader or from this node.
+  async::Task<void> Route(PendingCall pending, OutgoingCall* call);
+  // Whether this node's replica has given an answer that holds.
+  async::Task<bool> TryOwnReplica(const PendingCall* pending, OutgoingCall* call);
+  void TakeAnswer(const PendingCall& pending, std::string_view said, FarAccounts::Moment before, OutgoingCall* call);
   template <class Answer>
   async::Task<Answer> Watch(replog::PartitionId partition, std::uint64_t size_bytes, async::Task<Answer> bringing);
-  // Whether the error says that an account is gone, or may be full.
-  static bool RefusesAccount(const base::Error& error);
   // Whether it is of the partition, and not of one mail or account.
   static bool RefusesAll(const base::Error& error);
   // Such a refusal of one attempt says nothing about an earlier one. For a client's mail no error does: it may come
   // from the search for the earlier attempt, and a caller that believed it would store the mail a second time.
-  static bool LeavesDoubt(const PendingCall& pending, const base::Error& error) {
-    return pending.is_repeat && (pending.has_mail_of_client || RefusesAll(error));
+  static bool LeavesDoubt(const PendingCall& pending, const base::Error* error) {
+    return error != nullptr && pending.is_repeat && (pending.call.has_mail_of_client || RefusesAll(*error));
   }
   void NoteChange(const PendingCall& pending);
-  // All, or those at these positions.
-  void DropTargets(const store::Delivery& delivery);
-  void DropTargets(const store::Delivery& delivery, const std::vector<std::size_t>& refused);
   static base::Error Unled();
   static base::Error InDoubt();
   NodeNumber WhoTakesPartsOf(replog::PartitionId partition) const;
@@ -165,9 +160,6 @@ class Router {
   // Of the first partition that is left, and of others that its leader has. Errors: why not of the first.
   async::Task<base::Result<>> TakeOpenAnswers(Host::Partitions* left, std::vector<replog::OpenAnswer>* answers);
   async::Task<void> WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq);
-  template <class Call>
-  void Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const PendingCall& pending,
-             FarAccounts::Moment before);
 
   const World world_;
   Leaders leaders_;
@@ -178,6 +170,7 @@ class Router {
   HoldUps hold_ups_;
   QueueChoice queue_choice_{&hold_ups_, base::SecureRandom64()};
   Uploads uploads_;
+  std::uint64_t rpcs_sent_ = 0;
   std::atomic<bool> others_lack_scram_keys_{false};
   std::atomic<std::uint32_t> version_{0};
   std::map<std::pair<store::MailboxId, std::uint64_t>, std::shared_ptr<Wait>> open_waits_;  // By mailbox and MODSEQ.
@@ -186,64 +179,14 @@ class Router {
 
 template <class Call>
 async::Task<typename Call::Answer> Router::AskBehind(ReadFence* fence, typename Call::Arguments arguments) {
-  PendingCall pending{.partition = call::PartitionIn(*world_.store, std::get<0>(arguments)),
-                      .call = call::NumberOf<Call>(),
-                      .nature = Call::kNature,
-                      .mail = call::MailIn(&arguments),
-                      .has_mail_of_client = Call::kHasMailOfClient,
-                      .needs_site_queue = Call::kNeedsSiteQueue,
-                      .is_urgent = Call::IsUrgent(arguments),
-                      .era = leaders_.era(),
-                      .fence = fence,
-                      .lacks_confirmation = Call::kNeedsConfirmation};
-  if constexpr (Call::kNature == Nature::kReads) {
-    const bool is_current =
-        fence != nullptr && fence->HasAsked(pending.partition) && co_await CatchUp(fence, pending.partition);
-    if (is_current ||
-        (Call::kReadsAnyReplica && !leaders_.MayRead(pending.partition) && leaders_.IsInStep(pending.partition))) {
-      typename Call::Arguments the_same = arguments;
-      typename Call::Answer own = co_await Call::Make(&host_, false, &the_same);
-      if (own || (is_current && HoldsForAllReplicas(own.error()))) co_return own;
-    }
-  }
-  // Its effect may lie behind the fence, and only its answer says where.
-  if (fence != nullptr && Call::kNature >= Nature::kChanges) fence->Lift(pending.partition);
-  while (!IsForHere(pending)) {
-    if (pending.arguments.empty()) base::FieldWriter(pending.arguments).PutAll(arguments);
-    const FarAccounts::Moment before = far_accounts_.Now(pending.partition);
-    ASSIGN_OR_CO_RETURN(const std::optional<std::string> said, co_await AskLeader(&pending));
-    if (!said) continue;
-    // The leader's refusal decides, and not the version in the user map, which may be out of date on this node.
-    if constexpr (Call::kVersion > kFirstRpcVersion) {
-      if (*said == UnknownCallAnswer()) co_return co_await Call::Fallback(this, std::move(arguments));
-    }
-    typename Call::Answer answer;
-    base::FieldReader in(std::string_view(*said).substr(1));
-    in.Get(answer);
-    if (!in.AtEnd()) co_return wire::Unreadable();
-    if (Call::kMayBeFull && !answer && answer.error().code() == base::Errc::kLimit) {
-      answer = base::Error(base::Errc::kMayBeFull, answer.error().message());  // It travels as kLimit.
-    }
-    Learn<Call>(arguments, answer, pending, before);
-    if (!answer && LeavesDoubt(pending, answer.error())) co_return InDoubt();
-    co_return answer;
-  }
-  std::optional<Leaders::Visit> visit;
-  if (Call::kNature != Nature::kWaits && leaders_.IsHere(pending.partition)) {
-    visit.emplace(&leaders_, pending.partition, pending.has_mail_of_client);
-  }
-  if constexpr (Call::kNature >= Nature::kChanges) {
-    // The lead may have come here since the guess.
-    if (fence != nullptr && fence->HasGuess(pending.partition) && co_await IsGuessWrong(fence, pending.partition))
-      co_return WrongGuess();
-  }
-  typename Call::Answer answer = co_await Call::Make(&host_, pending.is_repeat, &arguments);
-  if (visit && call::IsFinalNo<Call>(answer)) {
-    if (!co_await leaders_.Confirm(pending.partition)) co_return Unled();
-  }
-  if (kChangesAccounts<Call> && answer) NoteChange(pending);
-  if (!answer && LeavesDoubt(pending, answer.error())) co_return InDoubt();
-  co_return answer;
+  TypedOutgoingCall<Call> outgoing(&arguments);
+  co_await Route({.partition = call::PartitionIn(*world_.store, std::get<0>(arguments)),
+                  .call = call::kTraitsOf<Call>,
+                  .mail = call::MailIn(&arguments),
+                  .is_urgent = Call::IsUrgent(arguments),
+                  .fence = fence},
+                 &outgoing);
+  co_return outgoing.TakeAnswer();
 }
 
 template <class Call>
@@ -275,34 +218,6 @@ async::Task<Answer> Router::Watch(replog::PartitionId partition, std::uint64_t s
   // Mail of clients that were sent away is refused by this node.
   if (!answer && RefusesAll(answer.error()) && era == leaders_.era()) passage.WasRefused();
   co_return answer;
-}
-
-template <class Call>
-void Router::Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer,
-                   const PendingCall& pending, FarAccounts::Moment before) {
-  if constexpr (Call::kCache == CachePolicy::kFills) {
-    if (answer) return far_accounts_.Keep(std::get<0>(arguments), *answer, before);
-    if (answer.error().code() == base::Errc::kNotFound) far_accounts_.Drop(std::get<0>(arguments));
-  } else if constexpr (Call::kCache == CachePolicy::kAddsUsage) {
-    const auto& delivery = std::get<store::Delivery>(arguments);
-    if (!answer) {
-      if (RefusesAccount(answer.error())) DropTargets(delivery);
-      return far_accounts_.Forget(pending.partition);
-    }
-    std::set<std::string_view> counted;  // An account gets one copy, under however many names.
-    for (const store::DeliveryTarget& target : delivery.targets) {
-      if (!counted.insert(target.address).second) continue;
-      far_accounts_.AddUsage(target.address, {.bytes = delivery.body.size_bytes() + target.prefix.size(), .mails = 1},
-                             before);
-    }
-  } else if constexpr (kChangesAccounts<Call>) {
-    if constexpr (Call::kCache == CachePolicy::kDropsRefused) {
-      const auto& delivery = std::get<store::Delivery>(arguments);
-      if (answer) DropTargets(delivery, *answer);
-      if (!answer && RefusesAccount(answer.error())) DropTargets(delivery);
-    }
-    NoteChange(pending);
-  }
 }
 
 }  // namespace gateway

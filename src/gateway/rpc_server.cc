@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "async/deadline.h"
-#include "gateway/calls.h"
+#include "async/outcome.h"
 
 namespace gateway {
 
@@ -31,6 +31,45 @@ bool IsChange(std::uint8_t call) {
 }
 
 }  // namespace
+
+// The arguments and the answer of one call without their types, so that Serve() is compiled only once.
+class RpcServer::IncomingCall {
+ public:
+  virtual ~IncomingCall() = default;
+  // False if the bytes are not exactly the call's arguments.
+  virtual bool DecodeArguments(std::string_view bytes) = 0;
+  // Null if the call brings no mail.
+  virtual replog::Body* body() = 0;
+  virtual replog::PartitionId PartitionIn(const store::MailStore& store) const = 0;
+  // Consumes the arguments, and sets the answer.
+  virtual Task<void> Run(Host* host, bool is_repeat) = 0;
+  // Null if the answer is a success.
+  virtual const Error* error() const = 0;
+  virtual std::string EncodeAnswer() const = 0;
+};
+
+template <class Call>
+class RpcServer::TypedIncomingCall final : public IncomingCall {
+ public:
+  bool DecodeArguments(std::string_view bytes) override {
+    base::FieldReader in(bytes);
+    in.GetAll(arguments_);
+    return in.AtEnd();
+  }
+  replog::Body* body() override { return call::MailIn(&arguments_).body; }
+  replog::PartitionId PartitionIn(const store::MailStore& store) const override {
+    return call::PartitionIn(store, std::get<0>(arguments_));
+  }
+  Task<void> Run(Host* host, bool is_repeat) override {
+    return async::RunInto(Call::Make(host, is_repeat, &arguments_), &answer_);
+  }
+  const Error* error() const override { return answer_.value() ? nullptr : &answer_.value().error(); }
+  std::string EncodeAnswer() const override { return Answered(answer_.value()); }
+
+ private:
+  typename Call::Arguments arguments_;
+  async::Outcome<typename Call::Answer> answer_;
+};
 
 Task<std::string> RpcServer::Answer(std::string question) {
   const Result<Question> read = DecodeQuestion(question);
@@ -71,30 +110,33 @@ RpcServer::Answerer RpcServer::AnswererOf(std::uint8_t call) {
 
 template <class Call>
 Task<std::string> RpcServer::AnswerCall(const Question* question) {
-  typename Call::Arguments arguments;
-  base::FieldReader in(question->arguments);
-  in.GetAll(arguments);
-  if (!in.AtEnd()) co_return UnknownCallAnswer();
-  if (replog::Body* const body = call::MailIn(&arguments).body) {
+  // std::make_unique would instantiate std::unique_ptr for each call.
+  return Serve(question, call::kTraitsOf<Call>, std::unique_ptr<IncomingCall>(new TypedIncomingCall<Call>));
+}
+
+Task<std::string> RpcServer::Serve(const Question* question, call::Traits traits, std::unique_ptr<IncomingCall> call) {
+  if (!call->DecodeArguments(question->arguments)) co_return UnknownCallAnswer();
+  if (replog::Body* const body = call->body()) {
     Result<replog::Body> mail = co_await TakeMail(question);
     if (!mail) co_return Refusal(std::move(mail).error());
     *body = *std::move(mail);
   }
   const std::uint64_t site_revision = host_->store()->site_table().revision();
-  const replog::PartitionId partition = call::PartitionIn(*host_->store(), std::get<0>(arguments));
-  if (Call::kNeedsConfirmation && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
+  const replog::PartitionId partition = call->PartitionIn(*host_->store());
+  if (traits.needs_confirmation && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
     if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);
   }
-  if (!leaders_->IsHere(partition) || (Call::kNeedsSiteQueue && !leaders_->runs_site_queue()))
+  if (!leaders_->IsHere(partition) || (traits.needs_site_queue && !leaders_->runs_site_queue()))
     co_return Say(Verdict::kNotLed);
   std::optional<Leaders::Visit> visit;
-  if (Call::kNature != Nature::kWaits) visit.emplace(leaders_, partition, Call::kHasMailOfClient);
-  const typename Call::Answer answer = co_await Call::Make(host_, question->is_repeat, &arguments);
-  if (call::IsFinalNo<Call>(answer)) {
+  if (traits.nature != Nature::kWaits) visit.emplace(leaders_, partition, traits.has_mail_of_client);
+  co_await call->Run(host_, question->is_repeat);
+  const Error* const error = call->error();
+  if (traits.IsFinalNo(error)) {
     if (!co_await ConfirmMissingAccount(partition, site_revision)) co_return Say(Verdict::kNotLed);
   }
-  const bool is_in_doubt = !answer && IsOfLeads(answer.error()) && !leaders_->IsHere(partition);
-  co_return is_in_doubt ? Say(Verdict::kLeadLost) : Answered(answer);
+  const bool is_in_doubt = error != nullptr && IsOfLeads(*error) && !leaders_->IsHere(partition);
+  co_return is_in_doubt ? Say(Verdict::kLeadLost) : call->EncodeAnswer();
 }
 
 // The site table says in which partition a renamed account is, so an outdated one makes this node search the wrong one.

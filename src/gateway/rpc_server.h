@@ -4,11 +4,13 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 
 #include "async/asio.h"
 #include "async/task_group.h"
 #include "base/result.h"
+#include "gateway/calls.h"
 #include "gateway/host.h"
 #include "gateway/leaders.h"
 #include "gateway/rpc.h"
@@ -41,11 +43,15 @@ class RpcServer {
     replog::BodyWriter writer;
     std::chrono::steady_clock::time_point last;
   };
+  class IncomingCall;
+  template <class Call>
+  class TypedIncomingCall;
   using Answerer = async::Task<std::string> (RpcServer::*)(const Question*);
 
   static Answerer AnswererOf(std::uint8_t call);
   template <class Call>
   async::Task<std::string> AnswerCall(const Question* question);
+  async::Task<std::string> Serve(const Question* question, call::Traits traits, std::unique_ptr<IncomingCall> call);
   async::Task<bool> ConfirmMissingAccount(replog::PartitionId partition, std::uint64_t site_revision);
   async::Task<std::string> AnswerFenced(const Question* question);
   async::Task<std::string> AnswerPiece(const Question* question);
