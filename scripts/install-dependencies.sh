@@ -27,6 +27,7 @@ build  npm                   fetches the libraries of the web console (web/packa
 build  esbuild               bundles the web console
 build  libboost$boost-dev    network and coroutines (Asio), HTTP (Beast)
 build  libboost-json$boost-dev JSON
+build  libboost-url$boost-dev URLs
 build  libfmt-dev            text formatting
 build  libspdlog-dev         the log's file writing
 build  libtomlplusplus-dev   the configuration file

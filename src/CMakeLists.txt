@@ -7,7 +7,7 @@ posthorn_module(mffs SUBFOLDERS format write read recovery space check DEPS post
 posthorn_test_apart(mffs_test mffs_matrix CrashMatrix.*)
 posthorn_test_apart(mffs_test mffs_cuts CrashTest.*:*CrashLoops*)
 posthorn_module(raft DEPS posthorn_base ${CMAKE_DL_LIBS})
-posthorn_module(net DEPS posthorn_async OpenSSL::SSL OpenSSL::Crypto unbound::unbound)
+posthorn_module(net DEPS posthorn_async OpenSSL::SSL OpenSSL::Crypto unbound::unbound $<LINK_ONLY:Boost::url>)
 posthorn_module(net/http DEPS posthorn_net posthorn_mail)
 posthorn_module(acme COLD DEPS posthorn_net_http Boost::json)
 posthorn_module(smtp/proto DEPS posthorn_mail)

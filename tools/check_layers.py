@@ -58,6 +58,7 @@ CONTAINED = [
                    "admin/queue/queue_keys.cc", "oidc", "console"]),
     (r"boost/asio/ssl", ["net"]),
     (r"boost/asio", IMPURE),
+    (r"boost/url", ["net/url.cc"]),
     (r"boost/beast", ["net/http/codec.cc"]),
     (r"unbound", ["net"]),
     (r"unicode/|idn2|libpsl", ["mail", "net", "auth", "filter/sender", "filter/learn", "filter/signals", "imap/sort"]),

@@ -11,6 +11,7 @@
 #include "base/printable.h"
 #include "mail/address.h"
 #include "mail/date.h"
+#include "net/url.h"
 
 namespace acme {
 namespace {
@@ -90,22 +91,18 @@ bool ReadNumber(std::string_view digits, Number* number) {
 }  // namespace
 
 base::Result<Url> ParseUrl(std::string_view text) {
-  constexpr std::string_view kScheme = "https://";
-  base::Error invalid(base::Errc::kInvalid,
-                      fmt::format("\"{}\" is not an https URL with a host name",
-                                  base::ReplaceUnprintable(text.substr(0, kDetailBytesMax), " ")));
-  const auto is_odd = [](unsigned char c) { return c <= ' ' || c > '~'; };
-  if (!text.starts_with(kScheme) || std::ranges::any_of(text, is_odd)) return invalid;
-  text.remove_prefix(kScheme.size());
-  const std::string_view authority = text.substr(0, text.find('/'));
-  const std::string_view host = authority.substr(0, authority.find(':'));
-  Url url;
-  if (authority.size() < text.size()) url.target = text.substr(authority.size());
-  if (host.size() < authority.size() && !ReadNumber(authority.substr(host.size() + 1), &url.port)) return invalid;
-  const bool is_address = host.starts_with('[') || host.find_first_not_of("0123456789.") == std::string_view::npos;
-  if (is_address || url.port == 0 || !mail::CanonicalDomain(host)) return invalid;
-  url.host = host;
-  return url;
+  const base::Result<net::Url> url = net::ParseUrl(text);
+  const bool has_name = url && url->host.find_first_not_of("0123456789.") != std::string::npos &&
+                        !url->host.contains(':') && mail::CanonicalDomain(url->host);
+  if (!has_name || url->scheme != "https") {
+    return base::Error(base::Errc::kInvalid,
+                       fmt::format("\"{}\" is not an https URL with a host name",
+                                   base::ReplaceUnprintable(text.substr(0, kDetailBytesMax), " ")));
+  }
+  Url endpoint{.host = url->host};
+  if (url->port != 0) endpoint.port = url->port;
+  if (!url->path.empty()) endpoint.target = url->path;
+  return endpoint;
 }
 
 std::string Problem::ToString() const {

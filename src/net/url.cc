@@ -1,10 +1,10 @@
 #include "net/url.h"
 
-#include <algorithm>
-#include <charconv>
-#include <cstddef>
 #include <string>
 #include <string_view>
+
+#include <boost/url/parse.hpp>
+#include <boost/url/url_view.hpp>
 
 namespace net {
 
@@ -14,22 +14,18 @@ std::string Url::Authority() const {
 }
 
 base::Result<Url> ParseUrl(std::string_view text) {
-  const base::Error invalid(base::Errc::kInvalid, "it is not a URL of the form scheme://host:port/path");
-  const std::size_t colon = text.find("://");
-  const auto is_odd = [](unsigned char c) { return c <= ' ' || c > '~'; };
-  if (colon == 0 || colon == std::string_view::npos || std::ranges::any_of(text, is_odd)) return base::Error(invalid);
-  Url url;
-  for (const char c : text.substr(0, colon)) url.scheme += static_cast<char>(c | ' ');
-  text.remove_prefix(colon + 3);
-  std::string_view host = text.substr(0, text.find('/'));
-  url.path = text.substr(host.size());
-  if (host.contains('@')) return base::Error(base::Errc::kInvalid, "a user or a password does not belong into the URL");
-  if (const std::size_t at = host.rfind(':'); at != std::string_view::npos && !host.ends_with(']')) {
-    const auto [end, error] = std::from_chars(host.data() + at + 1, host.data() + host.size(), url.port);
-    if (error != std::errc() || end != host.data() + host.size() || url.port == 0) return base::Error(invalid);
-    host = host.substr(0, at);
+  const auto parsed = boost::urls::parse_uri(text);
+  if (parsed && parsed->has_userinfo()) {
+    return base::Error(base::Errc::kInvalid, "a user or a password does not belong into the URL");
   }
-  url.host = host.starts_with('[') && host.ends_with(']') ? host.substr(1, host.size() - 2) : host;
+  // A port beyond 65535 is read as 0.
+  if (!parsed || !parsed->has_authority() || (parsed->has_port() && parsed->port_number() == 0)) {
+    return base::Error(base::Errc::kInvalid, "it is not a URL of the form scheme://host:port/path");
+  }
+  Url url{.host = std::string(parsed->encoded_host_address()), .port = parsed->port_number()};
+  for (const char c : parsed->scheme()) url.scheme += static_cast<char>(c | ' ');
+  url.path = parsed->encoded_resource();
+  if (!url.path.empty() && !url.path.starts_with('/')) url.path.insert(0, "/");
   return url;
 }
 
