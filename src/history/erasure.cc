@@ -1,6 +1,7 @@
 #include "history/erasure.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <optional>
 #include <span>
@@ -13,13 +14,16 @@
 namespace history {
 namespace {
 
+// Another node's clock may have stamped an event that has just happened.
+constexpr std::chrono::seconds kClockSkewMax{5};
+
 bool MayBeInName(char c) {
   return mail::IsAsciiAlnum(c) || mail::IsHighByte(c) || c == '.' || c == '-' || c == '_';
 }
 
 }  // namespace
 
-bool EventEraser::Erase(std::span<char> events) {
+bool EventEraser::Erase(std::span<char> events, base::WallTime now) {
   bool has_changed = false;
   bool is_own = false;
   bool is_late = false;
@@ -31,7 +35,7 @@ bool EventEraser::Erase(std::span<char> events) {
     const std::span<char> place = events.subspan(events.size() - in.remaining() - bytes.size(), bytes.size());
     // A headline is no event by itself, and shares the fate of the arrival before it.
     if (const base::Result<Event> event = Event::Decode(bytes)) {
-      is_late = event->time > until_;
+      is_late = event->time > until_ && event->time <= now + kClockSkewMax;
       is_own = !is_late && IsOfOwnMail(*event);
     }
     if (is_own) std::ranges::fill(place, '\0');

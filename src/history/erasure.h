@@ -24,8 +24,9 @@ class EventEraser {
   EventEraser(std::vector<std::string> addresses, char recipient_delimiter, base::WallTime until)
       : addresses_(std::move(addresses)), delimiter_(recipient_delimiter), until_(until) {}
 
-  // The events of one record; records must come in their order. False: nothing has changed.
-  bool Erase(std::span<char> events);
+  // The events of one record; records must come in their order. False: nothing has changed. An event that is later than
+  // `now` was written before the clock went back, and so counts as earlier than `until`.
+  bool Erase(std::span<char> events, base::WallTime now);
 
  private:
   bool IsOwn(std::string_view address) const;

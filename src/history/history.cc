@@ -69,8 +69,9 @@ async::Task<base::Result<bool>> History::EraseIn(RunNumber run, Slot slot, Event
   if (!record && !volume_->IsLive(place)) co_return true;
   CO_RETURN_IF_ERROR(record);
   const std::span<char> events(record->body.data(), std::min<std::size_t>(event_bytes, record->body.size()));
-  ASSIGN_OR_CO_RETURN(const bool has_changed,
-                      co_await workers_->Run([eraser, events] { return eraser->Erase(events); }));
+  ASSIGN_OR_CO_RETURN(const bool has_changed, co_await workers_->Run([eraser, events, now = clock_->WallNow()] {
+    return eraser->Erase(events, now);
+  }));
   if (has_changed) CO_RETURN_IF_ERROR(co_await volume_->Replace(place, *std::move(record)));
   co_return has_changed;
 }

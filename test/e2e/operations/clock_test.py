@@ -109,6 +109,13 @@ class ClockTest(ClusterCase):
         self.assert_only_old_mail_expires(self.node)
         self.assert_reported(50, "jumped ahead")
 
+    def test_an_erasure_takes_the_history_from_before_the_clock_went_back(self):
+        self.receive_and_delete(self.node, "mail-private")
+        set_clock(self.node, -3)
+        await_log(self.node, "clock_jumped")
+        self.node.run("user", "erase", ALICE, "--yes")
+        self.assertFalse(b"mail-private" in pathlib.Path(self.node.folder, "volume.mffs").read_bytes())
+
     def test_a_node_that_cannot_check_its_clock_does_not_believe_it(self):
         self.add_mail(self.node)
         with smtplib.SMTP(self.node.ip, self.node.ports["submission"], "client.test", PATIENCE) as client:
