@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -22,6 +21,7 @@
 #include "auth/foreign_hash.h"
 #include "auth/password_mistakes.h"
 #include "base/base64.h"
+#include "base/size.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
@@ -52,30 +52,17 @@ std::string PlainTitle(const std::string& cell) {
   return title;
 }
 
-// "5G", "500 MB", "1.5 GiB", "1,5 GB"; a plain number is bytes.
 Result<std::uint64_t> ParseQuotaSize(const std::string& cell) {
   std::string text = mail::LowerAscii(mail::AsSeen(cell));
   std::erase(text, ' ');
   if (text == "none" || text == "unlimited") return 0;
-  const std::size_t digits = std::min(text.find_first_not_of("0123456789.,"), text.size());
-  std::string unit = text.substr(digits);
-  // "1,024" and "1.024" may be a thousand.
-  const std::size_t point = std::min(text.find_first_of(".,"), digits);
-  const bool is_ambiguous = point < digits && (digits - point > 3 || unit.empty());
-  std::ranges::replace(text, ',', '.');
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + digits, number);
-  if (unit.ends_with('b')) unit.resize(unit.size() - (unit.ends_with("ib") ? 2 : 1));
-  constexpr std::array<std::string_view, 5> kUnits = {"", "k", "m", "g", "t"};
-  const auto power = std::ranges::find(kUnits, unit) - kUnits.begin();
-  const double bytes = std::ldexp(number, 10 * static_cast<int>(power));
-  if (error != std::errc() || end != text.data() + digits || is_ambiguous || std::cmp_equal(power, kUnits.size()) ||
-      bytes > 0x1p60) {
+  const Result<std::uint64_t> bytes = base::ParseSize(text);
+  if (!bytes || *bytes > 1ull << 60) {
     return Error(Errc::kInvalid, fmt::format("the quota \"{}\" is not a size, such as 5GB or 500MB", cell));
   }
-  if (bytes > 0 && bytes < 0x1p16)
+  if (*bytes > 0 && *bytes < 1u << 16)
     return Error(Errc::kInvalid, fmt::format("the quota \"{}\" would hold no mail; give it a unit, such as MB", cell));
-  return static_cast<std::uint64_t>(bytes);
+  return *bytes;
 }
 
 Result<bool> ParseYesOrNo(const std::string& cell) {

@@ -1,6 +1,6 @@
 #include "directory/connection.h"
 
-#include <charconv>
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/size.h"
 #include "directory/ldap_connection.h"
 #include "directory/sql_connection.h"
 #include "mail/address.h"
@@ -26,14 +27,11 @@ std::optional<std::string> CanonicalAddress(std::string_view text) {
 
 std::optional<std::uint64_t> ParseQuota(std::string_view text) {
   text = mail::Trim(text);
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const std::string_view unit = mail::Trim(text.substr(static_cast<std::size_t>(end - text.data())));
-  if (error != std::errc() || number == UINT64_MAX) return std::nullopt;
-  if (unit.empty() || mail::LowerAscii(unit.front()) == 's') return number;
-  const std::size_t power = std::string_view("bkmgt").find(mail::LowerAscii(unit.front()));
-  if (power == std::string_view::npos || number > UINT64_MAX >> (10 * power)) return std::nullopt;
-  return number << (10 * power);
+  // Only the first letter of a unit counts, as in "500 megabytes". Courier ends its bytes with an S.
+  const auto unit = std::ranges::find_if(text, mail::IsAsciiAlpha);
+  const bool has_unit = unit != text.end() && mail::LowerAscii(*unit) != 's';
+  const base::Result<std::uint64_t> bytes = base::ParseSize(std::string_view(text.begin(), unit + (has_unit ? 1 : 0)));
+  return bytes && *bytes != UINT64_MAX ? std::optional(*bytes) : std::nullopt;
 }
 
 }  // namespace directory

@@ -48,7 +48,7 @@ base::Result<std::unique_ptr<Connection>> Connect(const Settings* settings, net:
 
 // The canonical form of an address that a directory has; nothing if it is none.
 std::optional<std::string> CanonicalAddress(std::string_view text);
-// "1073741824", "1G", "500 MB", or Courier's "1000000S". Nothing for anything else.
+// "1073741824", "1.5G", "500 MB", or Courier's "1000000S". Nothing for anything else.
 std::optional<std::uint64_t> ParseQuota(std::string_view text);
 
 }  // namespace directory

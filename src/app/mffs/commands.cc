@@ -9,6 +9,7 @@
 #include "app/cli/text.h"
 #include "async/run_to_end.h"
 #include "async/shard.h"
+#include "base/size.h"
 #include "mffs/device/open_device.h"
 #include "mffs/device/preallocate.h"
 #include "mffs/volume.h"
@@ -95,7 +96,7 @@ int MffsSubcommands::Format() {
                                                                  {&segment_text_, &format_.segment_bytes}};
   for (const auto& [text, bytes] : sizes) {
     if (text->empty()) continue;
-    const auto parsed = node::ParseBytes(*text);
+    const auto parsed = base::ParseSize(*text);
     if (!parsed) {
       invocation_->Fail(parsed.error());
       return kExitUsage;

@@ -11,6 +11,7 @@
 #include "async/run_to_end.h"
 #include "async/shard.h"
 #include "base/clock.h"
+#include "base/size.h"
 #include "mffs/device/open_device.h"
 #include "mffs/device/preallocate.h"
 #include "mffs/volume.h"
@@ -48,7 +49,7 @@ Result<json::object> GrowFile(const std::string& path, const std::string& size) 
   // First, for its lock: a file that a node has open is that node's to change.
   ASSIGN_OR_RETURN(const auto device, mffs::OpenDevice(shard.executor(), path, {}));
   if (!size.empty()) {
-    ASSIGN_OR_RETURN(const std::uint64_t bytes, node::ParseBytes(size));
+    ASSIGN_OR_RETURN(const std::uint64_t bytes, base::ParseSize(size));
     RETURN_IF_ERROR(mffs::LengthenFile(path, bytes));
   }
   return async::RunToEnd<json::object>(&shard, GrowVolume(device.get()));
@@ -67,7 +68,7 @@ Result<json::object> GrowVolumeOfNode(const Invocation& invocation, const std::s
 
 int MffsGrow(const Invocation& invocation, const MffsGrowOptions& options) {
   if (!options.size.empty()) {
-    if (const auto bytes = node::ParseBytes(options.size); !bytes) {
+    if (const auto bytes = base::ParseSize(options.size); !bytes) {
       invocation.Fail(bytes.error());
       return kExitUsage;
     }

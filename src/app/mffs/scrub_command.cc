@@ -16,6 +16,7 @@
 #include "app/cli/text.h"
 #include "app/mffs/tools.h"
 #include "base/clock.h"
+#include "base/size.h"
 #include "node/config/config.h"
 
 namespace app {
@@ -31,7 +32,7 @@ constexpr std::chrono::milliseconds kBetweenLooks{500};
 constexpr std::chrono::seconds kBetweenLines{5};
 
 Result<std::uint32_t> ParseRate(const std::string& text) {
-  const auto bytes = node::ParseBytes(text);
+  const auto bytes = base::ParseSize(text);
   if (bytes.has_value() && *bytes > 0 && *bytes <= std::numeric_limits<std::uint32_t>::max()) {
     return static_cast<std::uint32_t>(*bytes);
   }

@@ -16,6 +16,7 @@
 #include <toml++/toml.h>
 #include <unistd.h>
 
+#include "base/size.h"
 #include "deliver/quarantine/time_of_day.h"
 #include "filter/dnsbl/list_set.h"
 #include "filter/external/endpoint.h"
@@ -77,7 +78,7 @@ struct Reader {
   }
   base::Result<> operator()(std::uint64_t NodeConfig::* member) const {
     if (const auto text = node.value_exact<std::string>(); text && key.form == ConfigKey::Form::kSize) {
-      auto bytes = ParseBytes(mail::AsSeen(*text));
+      auto bytes = base::ParseSize(mail::AsSeen(*text));
       if (!bytes) return Bad(key.name, bytes.error().message());
       config.*member = *bytes;
       return {};
@@ -585,23 +586,6 @@ std::string FormatBytes(std::uint64_t bytes) {
     ++unit;
   }
   return fmt::format("{}{}", bytes, kUnits[unit]);
-}
-
-base::Result<std::uint64_t> ParseBytes(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  std::string_view unit = text.substr(static_cast<std::size_t>(end - text.data()));
-  while (!unit.empty() && unit.front() == ' ') unit.remove_prefix(1);
-  // "GB" and "G" mean GiB, as in Dovecot's quotas and in mail clients.
-  constexpr std::pair<std::string_view, int> kUnits[] = {{"", 0},    {"k", 10},   {"kb", 10}, {"kib", 10}, {"m", 20},
-                                                         {"mb", 20}, {"mib", 20}, {"g", 30},  {"gb", 30},  {"gib", 30},
-                                                         {"t", 40},  {"tb", 40},  {"tib", 40}};
-  for (const auto& [name, shift] : kUnits) {
-    const bool fits = number <= (~std::uint64_t{0} >> shift);
-    if (error == std::errc() && mail::EqualsIgnoreCase(unit, name) && fits) return number << shift;
-  }
-  return base::Error(base::Errc::kInvalid,
-                     fmt::format("\"{}\" is not a size; write a whole number with KiB, MiB, GiB or TiB", text));
 }
 
 base::Result<NodeConfig> ParseConfig(std::string_view text, std::string_view name,

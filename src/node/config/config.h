@@ -298,8 +298,5 @@ std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string
 
 // "16GiB", "1000" as the configuration has it.
 std::string FormatBytes(std::uint64_t bytes);
-// A whole number with KiB, MiB, GiB or TiB, or without a unit: "4GiB", "512 MiB", "4096". "4 GB" and "4g" are the
-// same as "4GiB". Errors: kInvalid.
-base::Result<std::uint64_t> ParseBytes(std::string_view text);
 
 }  // namespace node

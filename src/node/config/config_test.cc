@@ -168,13 +168,6 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
   }
 }
 
-TEST(ParseBytes, TakesTheUsualSpellingsOfAUnit) {
-  for (const char* text : {"1GiB", "1 GB", "1G", "1gb", "1024 mb", "1048576K", "1073741824"}) {
-    EXPECT_EQ(ParseBytes(text).value_or(0), 1u << 30) << text;
-  }
-  for (const char* text : {"GB", "1.5 GB", "1 Gbit", "-1G", "16777216TB"}) EXPECT_FALSE(ParseBytes(text)) << text;
-}
-
 TEST(Config, TakesANumberOfSessionThreadsOrNone) {
   EXPECT_EQ(ParseConfig("", "test")->session_threads, "auto");
   EXPECT_EQ(ParseConfig("session_threads = \"auto\"", "test")->session_threads, "auto");

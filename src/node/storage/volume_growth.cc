@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/size.h"
 #include "mffs/device/file/background_zeroer.h"
 #include "mffs/device/preallocate.h"
 #include "node/node_parts.h"
@@ -32,7 +33,7 @@ void ZeroAhead(Node::Parts* parts, std::uint64_t from, std::uint64_t to) {
 async::Task<base::Result<json::object>> Grow(Node::Parts* parts, admin::Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string size, arguments.OptionalText("size", kSizeTextMax));
   if (!size.empty()) {
-    ASSIGN_OR_CO_RETURN(const std::uint64_t bytes, ParseBytes(size));
+    ASSIGN_OR_CO_RETURN(const std::uint64_t bytes, base::ParseSize(size));
     auto longer = co_await parts->file_worker.Run(
         [path = parts->volume_file.path, bytes] { return mffs::LengthenFile(path, bytes); });
     CO_RETURN_IF_ERROR(longer);

@@ -13,6 +13,7 @@
 #include "app/cli/pages.h"
 #include "app/cli/password.h"
 #include "app/cli/text.h"
+#include "base/size.h"
 #include "node/config/config.h"
 #include "node/config/password_file.h"
 
@@ -26,7 +27,7 @@ namespace {
 // "2GiB" as the node wants it; the words stay.
 Result<std::string> LimitArgument(const std::string& text) {
   if (text == "none" || text == "default") return text;
-  ASSIGN_OR_RETURN(const std::uint64_t bytes, node::ParseBytes(text));
+  ASSIGN_OR_RETURN(const std::uint64_t bytes, base::ParseSize(text));
   return std::to_string(bytes);
 }
 

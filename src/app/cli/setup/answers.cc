@@ -10,6 +10,7 @@
 #include "app/cli/setup/hostname.h"
 #include "app/cli/setup/machine.h"
 #include "app/cli/text.h"
+#include "base/size.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
 #include "node/addresses/routes.h"
@@ -60,7 +61,7 @@ std::uint64_t VolumeThere() {
 }
 
 Result<std::string> CheckVolumeSize(const std::string& text, std::uint64_t free_bytes) {
-  ASSIGN_OR_RETURN(const std::uint64_t bytes, node::ParseBytes(text));
+  ASSIGN_OR_RETURN(const std::uint64_t bytes, base::ParseSize(text));
   const std::uint64_t there = VolumeThere();
   if (there != 0 && bytes != there) {
     return Error(Errc::kExists,
@@ -87,7 +88,7 @@ Result<> AskForVolume(const Questions& questions, const SetupOptions& given, Set
                      .proposal = node::FormatBytes(proposal),
                      .given = given.volume_size,
                      .check = check}));
-  ASSIGN_OR_RETURN(answers->volume_bytes, node::ParseBytes(size));
+  ASSIGN_OR_RETURN(answers->volume_bytes, base::ParseSize(size));
   return {};
 }
 
