@@ -103,7 +103,7 @@ constexpr std::pair<std::string_view, std::string_view> kSchemas[] = {
     {"Lists", "lists:List[] next?:s"},
     {"QuarantinedMail",
      "id:s address:s sender:s queued_at:s bytes:i why:s reasons:s[] may_release:b from?:s subject?:s"},
-    {"Quarantine", "mails:QuarantinedMail[] next?:s"},
+    {"Quarantine", "mails:QuarantinedMail[] next?:s missing?:i"},
     {"TracedRecipient", "address:s attempts:i now?:s answer?:s"},
     {"TracedMail", "time?:s mail_id?:s queue_id?:s sender?:s subject?:s recipients:TracedRecipient[] events:Object[]"},
     {"Trace", "mails:TracedMail[] more:b next?:s"},

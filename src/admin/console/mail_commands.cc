@@ -90,8 +90,9 @@ CommandAnswer MailCommands::Find(Arguments arguments) {
   for (json::value& row : mails) {
     if (!was_all_searched && row.at("state") == "gone") row.at("state") = "not_found";
   }
-  co_return json::object{
-      {"mails", std::move(mails)}, {"more", has_more}, {"incomplete", !has_all_nodes || !held.is_whole}};
+  co_return json::object{{"mails", std::move(mails)},
+                         {"more", has_more},
+                         {"incomplete", !has_all_nodes || !held.is_whole || held.lacks_partitions}};
 }
 
 // The history has no index for a part of a sender's address, so that is looked for in the account's newest mails.
@@ -124,6 +125,7 @@ Task<Result<MailCommands::Listing>> MailCommands::ReadPages(std::string command,
     ASSIGN_OR_CO_RETURN(const json::object answer, co_await table_->Run(command, arguments, {}));
     std::ranges::copy(answer.at(rows).as_array(), std::back_inserter(listing.rows));
     listing.is_whole = !answer.contains("next");
+    listing.lacks_partitions = listing.lacks_partitions || answer.contains("missing");
     arguments["after"] = StringIn(answer, "next");
   }
   co_return listing;

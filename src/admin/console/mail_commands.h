@@ -28,6 +28,7 @@ class MailCommands {
   struct Listing {
     boost::json::array rows;
     bool is_whole = false;
+    bool lacks_partitions = false;  // Some queues have no leader.
   };
 
   // False: a node has not answered.

@@ -84,6 +84,7 @@ QuarantineCommands::Answer QuarantineCommands::List(Arguments arguments) {
   }
   json::object answer{{"mails", std::move(rows)}};
   if (!is_end) answer["next"] = walk.reached().ToString();
+  AddMissing(walk.missing(), &answer);
   co_return answer;
 }
 

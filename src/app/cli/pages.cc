@@ -98,4 +98,15 @@ base::Result<> ForEachRow(admin::ControlClient* node, const PagedCommand& comman
   }
 }
 
+base::Result<> ForEachRowOrWarn(const Invocation& invocation, admin::ControlClient* node, PagedCommand command,
+                                const std::function<void(const json::object&)>& visit) {
+  std::string warning;
+  command.on_page = [&warning](const json::object& page) {
+    if (warning.empty()) warning = WarningOfMissing(page);
+  };
+  RETURN_IF_ERROR(ForEachRow(node, command, visit));
+  if (!warning.empty()) invocation.Warn(warning);
+  return {};
+}
+
 }  // namespace app

@@ -10,6 +10,7 @@
 #include <boost/json/object.hpp>
 
 #include "admin/control/control_client.h"
+#include "app/cli/invocation.h"
 #include "base/result.h"
 
 namespace app {
@@ -43,5 +44,8 @@ std::string WarningOfMissing(const boost::json::object& answer);
 // Hands `visit` each row of all pages. Errors: those of the calls.
 base::Result<> ForEachRow(admin::ControlClient* node, const PagedCommand& command,
                           const std::function<void(const boost::json::object&)>& visit);
+// The same, and prints WarningOfMissing() once if any page has it. It replaces the command's `on_page`.
+base::Result<> ForEachRowOrWarn(const Invocation& invocation, admin::ControlClient* node, PagedCommand command,
+                                const std::function<void(const boost::json::object&)>& visit);
 
 }  // namespace app

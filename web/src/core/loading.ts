@@ -44,6 +44,8 @@ export function useRefreshEvery(seconds: number): void {
 
 export interface Paging<Row> extends Loading<Row[]> {
   number: number;
+  /** Part of the cluster did not answer, so rows may be missing. */
+  isIncomplete: boolean;
   previous?: () => void;
   next?: () => void;
 }
@@ -61,6 +63,7 @@ export function usePaging<Row>(path: string, name: string, parameters: Arguments
   const page = useLoading(query + starts.join("\n"), async (isWanted) => {
     const rows: Row[] = [];
     let after = starts[starts.length - 1];
+    let isIncomplete = false;
     do {
       const answer = await api.get<{ next?: string } & Record<string, Row[]>>(path, {
         ...parameters,
@@ -69,14 +72,16 @@ export function usePaging<Row>(path: string, name: string, parameters: Arguments
       });
       rows.push(...(answer[name] ?? []));
       after = answer.next;
+      isIncomplete ||= "missing" in answer;
     } while (after !== undefined && rows.length < PAGE_ROWS && isWanted());
-    return { rows, after };
+    return { rows, after, isIncomplete };
   });
   const after = page.data?.after;
   return {
     data: page.data?.rows,
     error: page.error,
     number: starts.length,
+    isIncomplete: page.data?.isIncomplete ?? false,
     previous: starts.length > 1 ? () => setVisited({ query, starts: starts.slice(0, -1) }) : undefined,
     next: after === undefined ? undefined : () => setVisited({ query, starts: [...starts, after] }),
   };

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import type { Paging } from "../core/loading";
 import { t } from "../core/texts";
+import { Notice } from "./layout";
 import { Empty, Loaded } from "./states";
 
 /** The first column names the row. "short" and "number" ones never wrap. */
@@ -82,6 +83,7 @@ export function PagedTable<Row>({
   if (paging.previous) why = t("common.no_more");
   return (
     <>
+      {paging.isIncomplete && <Notice tone="warning">{t("common.incomplete")}</Notice>}
       <Loaded from={paging}>{(rows) => <Table rows={rows} empty={why} {...table} />}</Loaded>
       <Pager paging={paging} />
     </>

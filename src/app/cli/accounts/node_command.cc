@@ -17,6 +17,7 @@
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
 #include "base/printable.h"
+#include "base/size.h"
 #include "node/config/config.h"
 
 namespace app {
@@ -44,7 +45,7 @@ std::string ExamplesOf(const CLI::App* group, std::span<const NodeCommand> comma
 
 std::uint64_t NumberOfOption(const CommandOption& option, const std::string& text) {
   if (text == "none") return 0;
-  const Result<std::uint64_t> number = node::ParseBytes(text);
+  const Result<std::uint64_t> number = base::ParseSize(text);
   const bool has_unit = text.find_first_not_of("0123456789") != std::string::npos;
   if (number && (option.kind == Kind::kSize || !has_unit)) return *number;
   throw CLI::ValidationError(
@@ -132,11 +133,9 @@ NodeCommand::Run Table(const char* command, const char* rows, std::vector<ListCo
       table.AddRow(std::move(cells));
     };
     if (is_paged) {
-      const std::uint64_t rows_max = NumberOf(arguments, "limit");
-      RETURN_IF_ERROR(ForEachRow(
-          node,
-          {.command = command, .rows = rows, .page_size = 200, .arguments = std::move(arguments), .rows_max = rows_max},
-          show));
+      PagedCommand paged{.command = command, .rows = rows, .page_size = 200, .rows_max = NumberOf(arguments, "limit")};
+      paged.arguments = std::move(arguments);
+      RETURN_IF_ERROR(ForEachRowOrWarn(invocation, node, std::move(paged), show));
     } else {
       ASSIGN_OR_RETURN(const json::object answer, node->Call(command, std::move(arguments)));
       std::ranges::for_each(RowsOf(answer, rows), show);

@@ -111,20 +111,14 @@ int QueueSubcommands::ListMails(admin::ControlClient* node) {
     if (mails == 1) invocation_->out() << QueueListHead();
     invocation_->Print(QueueListLines(mail));
   };
-  std::string warning;
-  const auto note_missing = [&warning](const json::object& page) {
-    if (warning.empty()) warning = WarningOfMissing(page);
-  };
-  const auto listed = ForEachRow(node,
-                                 {.command = "queue.list",
-                                  .rows = "mails",
-                                  .page_size = limit_ > 0 ? std::min(limit_, 200u) : 200,
-                                  .arguments = criteria_.ToArguments(),
-                                  .rows_max = limit_,
-                                  .on_page = note_missing},
-                                 print);
+  const auto listed = ForEachRowOrWarn(*invocation_, node,
+                                       {.command = "queue.list",
+                                        .rows = "mails",
+                                        .page_size = limit_ > 0 ? std::min(limit_, 200u) : 200,
+                                        .arguments = criteria_.ToArguments(),
+                                        .rows_max = limit_},
+                                       print);
   if (!listed) return invocation_->Fail(listed.error());
-  if (!warning.empty()) invocation_->Warn(warning);
   if (invocation_->is_json()) return kExitOk;
   if (mails == 0) {
     invocation_->out() << (criteria_.IsEmpty() ? "the queue is empty\n" : "no queued mail matches\n");
