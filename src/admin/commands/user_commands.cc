@@ -105,6 +105,9 @@ void UserCommands::AddTo(CommandTable* table) {
   table->Add("user.restore", {.effect = Effect::kChanges,
                               .arguments = {"address", "password_hash", "scram_keys"},
                               .handler = std::bind_front(&UserCommands::Restore, this)});
+  table->Add(
+      "user.address",
+      {.effect = Effect::kReads, .arguments = {"id"}, .handler = std::bind_front(&UserCommands::AddressOfId, this)});
   table->Add("user.passwd", {.effect = Effect::kChanges,
                              .arguments = {"address", "password", "keep_sessions", "keep_app_passwords"},
                              .handler = std::bind_front(&UserCommands::SetPassword, this)});
@@ -192,6 +195,16 @@ UserCommands::Answer UserCommands::Restore(Arguments arguments) {
   if (!existed) CO_RETURN_IF_ERROR(account);
   json::object answer{{"address", JsonText(address)}, {"made", !existed}};
   co_return answer;
+}
+
+UserCommands::Answer UserCommands::AddressOfId(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("id", kLimitBytesMax));
+  std::uint64_t id = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
+  if (error != std::errc() || end != text.data() + text.size())
+    co_return Error(Errc::kInvalid, "give the account's id as a string of digits");
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_.mail->FindAccount(store::AccountId(id)));
+  co_return json::object{{"address", JsonText(account.address)}};
 }
 
 UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {

@@ -69,6 +69,8 @@ class UserCommands {
   Answer Add(Arguments arguments);
   // Makes the account with the credentials that a backup has of it, unless it exists.
   Answer Restore(Arguments arguments);
+  // An account keeps its id when it is renamed.
+  Answer AddressOfId(Arguments arguments);
   Answer SetPassword(Arguments arguments);
   Answer Remove(Arguments arguments);
   Answer Quota(Arguments arguments);

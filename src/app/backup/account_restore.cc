@@ -53,7 +53,31 @@ Result<std::string> WithoutGrants(const store::AccountValue& value, const auto& 
   return base::EncodeRecord(store::AccessList{.is_team = list.record.is_team});
 }
 
+// The export id cannot tell: it names a volume, and each node of a cluster has its own. An INBOX cannot be deleted or
+// renamed, and has the id of its account.
+Relation RelationOf(const AccountListing& account, const store::SalvagedAccount& saved) {
+  const AccountMailbox* const inbox = MailboxNamed(account, store::kInbox);
+  const auto saved_inbox = std::ranges::find(saved.mailboxes, store::kInbox, &store::Mailbox::name);
+  if (inbox == nullptr || saved_inbox == saved.mailboxes.end() ||
+      inbox->target.uid_validity != saved_inbox->uid_validity) {
+    return Relation::kOther;
+  }
+  return inbox->id == std::to_string(saved_inbox->id.value()) ? Relation::kSame : Relation::kRestored;
+}
+
 }  // namespace
+
+Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const store::SalvagedAccount& saved) {
+  const Result<json::object> found = node->Call("user.address", {{"id", std::to_string(saved.id.value())}});
+  // kInvalid: the coordinator runs an older release, which lacks the command.
+  if (!found && (found.error().code() == Errc::kNotFound || found.error().code() == Errc::kInvalid))
+    return std::nullopt;
+  RETURN_IF_ERROR(found);
+  const std::string address = TextOf(*found, "address");
+  // Another site has given the same ids to other people.
+  ASSIGN_OR_RETURN(const AccountListing account, ListAccount(node, address));
+  return RelationOf(account, saved) == Relation::kSame ? std::optional(address) : std::nullopt;
+}
 
 bool RestoreReport::HasChanges() const {
   return account_created || quota_restored || !mailboxes_created.empty() ||
@@ -78,7 +102,7 @@ Result<RestoreReport> AccountRestore::Run() {
   ASSIGN_OR_RETURN(const AccountListing before, ListAccount(node_, address()));
   ASSIGN_OR_RETURN(pop3::UidlFormat uidl_format, pop3::UidlFormat::Parse(before.uidl_format));
   source_->set_uidl_format(std::move(uidl_format));
-  const Relation relation = RelationOf(before);
+  const Relation relation = report_.account_created ? Relation::kOther : RelationOf(before, saved());
   // Before the mail: a value may restrict who can log in and read it.
   if (report_.account_created || (source_->selects_all() && relation != Relation::kSame)) {
     RETURN_IF_ERROR(RestoreValues());
@@ -106,18 +130,6 @@ Result<> AccountRestore::CreateAccount() {
                                                 {"scram_keys", saved().credentials.scram_keys}}));
   report_.account_created = FlagOf(answer, "made");
   return {};
-}
-
-// The export id cannot tell: it names a volume, and each node of a cluster has its own. An INBOX cannot be deleted or
-// renamed, and has the id of its account.
-AccountRestore::Relation AccountRestore::RelationOf(const AccountListing& account) const {
-  const AccountMailbox* const inbox = MailboxNamed(account, store::kInbox);
-  const auto saved_inbox = std::ranges::find(saved().mailboxes, store::kInbox, &store::Mailbox::name);
-  if (report_.account_created || inbox == nullptr || saved_inbox == saved().mailboxes.end() ||
-      inbox->target.uid_validity != saved_inbox->uid_validity) {
-    return Relation::kOther;
-  }
-  return inbox->id == std::to_string(saved_inbox->id.value()) ? Relation::kSame : Relation::kRestored;
 }
 
 bool AccountRestore::IsSelected(const std::string& mailbox) const {

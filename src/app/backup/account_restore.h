@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,28 +29,33 @@ struct RestoreReport {
 };
 boost::json::object ToJson(const RestoreReport& report);
 
+// How an account in the node relates to the one in a backup.
+enum class Relation : std::uint8_t {
+  kSame,      // It was never removed, so its settings are newer than the backup's.
+  kRestored,  // An earlier restore has created it, and its mailboxes have their old UIDVALIDITY.
+  kOther,     // It only has the same address or id.
+};
+
+// The address that the backup's account has in the node now, which differs after a rename. Nothing: it was removed, or
+// the node is of another site.
+base::Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const store::SalvagedAccount& saved);
+
 // Adds what is missing, and neither deletes mail nor replaces a setting. Every step may be repeated, so a run that was
 // interrupted is simply started again.
 //
 // Thread: one; calls block. Borrows node, source and progress, which outlive it.
 class AccountRestore {
  public:
-  AccountRestore(TransferNode* node, BackupSource* source, TransferProgress* progress, ImportRun::Listener tell)
-      : node_(node), source_(source), progress_(progress), tell_(std::move(tell)) {}
+  // `address` is that of the node's account, which is created if it is missing.
+  AccountRestore(TransferNode* node, std::string address, BackupSource* source, TransferProgress* progress,
+                 ImportRun::Listener tell)
+      : node_(node), address_(std::move(address)), source_(source), progress_(progress), tell_(std::move(tell)) {}
 
   // Errors: what stops the whole restore. A single mail or setting that fails is told and counted.
   base::Result<RestoreReport> Run();
 
  private:
-  // How the account in the node relates to the one in the backup.
-  enum class Relation : std::uint8_t {
-    kSame,      // It was never removed, so its settings are newer than the backup's.
-    kRestored,  // An earlier restore has created it, and its mailboxes have their old UIDVALIDITY.
-    kOther,     // It only has the same address.
-  };
-
   base::Result<> CreateAccount();
-  Relation RelationOf(const AccountListing& account) const;
   bool IsSelected(const std::string& mailbox) const;
   base::Result<> RestoreValues();
   base::Result<> RestoreValue(const store::AccountValue& value);
@@ -64,9 +70,10 @@ class AccountRestore {
   void CountChanges(const AccountListing& before, const AccountListing& after);
 
   const store::SalvagedAccount& saved() const { return source_->contents().account(); }
-  const std::string& address() const { return source_->address(); }
+  const std::string& address() const { return address_; }
 
   TransferNode* node_;
+  const std::string address_;
   BackupSource* source_;
   TransferProgress* progress_;
   ImportRun::Listener tell_;

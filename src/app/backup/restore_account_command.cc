@@ -1,15 +1,19 @@
 // `posthorn restore --account`: the restore itself, and which runs of the backup have what is asked for.
 #include <algorithm>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "admin/control/json_values.h"
 #include "app/backup/account_restore.h"
 #include "app/backup/backup_contents.h"
 #include "app/backup/backup_holders.h"
 #include "app/backup/commands.h"
+#include "app/cli/pages.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
@@ -46,6 +50,23 @@ std::string Summary(const RestoreReport& report, const std::string& run) {
   if (report.values > 0) text += fmt::format("restored {} account values\n", report.values);
   if (report.senders > 0) text += fmt::format("restored {} listed senders\n", report.senders);
   return text;
+}
+
+// A run from before a rename has the account under one of its former addresses.
+base::Result<std::unique_ptr<BackupSource>> OpenUnderAnyAddress(TransferNode* node, BackupSource::Options options) {
+  auto source = BackupSource::Open(options);
+  if (source || source.error().code() != Errc::kNotFound) return source;
+  const std::string address = options.address;
+  const auto person = node->Call("user.show", {{"address", address}});
+  if (!person) return source;
+  for (std::string& former : TextsOf(*person, "former_addresses")) {
+    options.address = std::move(former);
+    auto earlier = BackupSource::Open(options);
+    if (!earlier) continue;
+    ASSIGN_OR_RETURN(const auto current, FindCurrentAddress(node, (*earlier)->contents().account()));
+    if (current == address) return earlier;
+  }
+  return source;
 }
 
 }  // namespace
@@ -104,13 +125,18 @@ int BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, 
   TransferNode node([this] { return invocation_->ConnectToNode(); });
   if (auto opened = node.Open(); !opened) return invocation_->Fail(opened.error());
   ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
-  auto source = BackupSource::Open(SelectionOf(run, &bar));
+  auto source = OpenUnderAnyAddress(&node, SelectionOf(run, &bar));
   bar.Finish();
   if (!source) return FailWithOtherRuns(all_runs, run, source.error());
+  const auto current = FindCurrentAddress(&node, (*source)->contents().account());
+  if (!current) return invocation_->Fail(current.error());
+  const std::string address = current->value_or(address_);
 
   TransferProgress progress(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   const auto tell = [this](const std::string& sentence) { invocation_->Warn("posthorn: " + sentence + "\n"); };
-  const auto report = AccountRestore(&node, source->get(), &progress, tell).Run();
+  if (address != address_)
+    tell(Printable(fmt::format("{} has been renamed, so its mail goes to {}", address_, address)));
+  const auto report = AccountRestore(&node, address, source->get(), &progress, tell).Run();
   if (!report) return invocation_->Fail(report.error());
   const bool did_nothing = !report->HasChanges() && report->mail.failed == 0;
   if (did_nothing && report->mail.were_there == 0) {
@@ -120,6 +146,7 @@ int BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, 
   if (invocation_->is_json()) {
     boost::json::object answer = ToJson(*report);
     answer["run"] = run;
+    answer["address"] = admin::JsonText(address);
     invocation_->PrintJson(answer);
   } else {
     invocation_->out() << Summary(*report, run);

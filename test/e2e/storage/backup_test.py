@@ -175,6 +175,45 @@ class BackupTest(BackupCase):
         self.assertEqual(self.posthorn("restore", self.backups, "--account", f"Alice <{ALICE}>")["imported"], 0)
         self.assertIn("write it as", self.posthorn("restore", self.backups, "--account", "alice", code=2))
 
+    def test_a_renamed_account_gets_its_mail_back_and_nobody_else_does(self):
+        married = "married@example.test"
+
+        def counts():
+            return [self.posthorn("user", "show", address)["mails"] for address in (married, ALICE)]
+
+        def delete_all():
+            with imaplib.IMAP4("127.0.0.1", self.node.ports["imap"]) as client:
+                client.login(married, "posthorn")
+                client.select("INBOX")
+                client.store("1:*", "+FLAGS", "\\Deleted")
+                client.expunge()
+        self.node.start()
+        with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
+            client.sendmail("ann@x.test", [ALICE], message("private"))
+        self.posthorn("backup", self.backups)
+        self.posthorn("user", "rename", ALICE, married)
+        delete_all()
+        self.assertEqual(self.posthorn("restore", self.backups, "--account", ALICE)["address"], married)
+        self.assertIn("no account", self.posthorn("user", "show", ALICE, code=1))
+
+        self.posthorn("alias", "remove", ALICE)
+        self.node.run("user", "add", ALICE, "--password-stdin", stdin="the newcomer's password\n")
+        for name in (ALICE, married):
+            delete_all()
+            self.assertEqual(self.posthorn("restore", self.backups, "--account", name)["imported"], 1)
+            self.assertEqual(counts(), [1, 0])
+
+    def test_an_account_of_another_site_with_the_same_id_gets_nothing(self):
+        self.node.start()
+        with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
+            client.sendmail("ann@x.test", [ALICE], message("private"))
+        self.posthorn("backup", self.backups)
+        with Node() as other:
+            other.run("user", "rename", ALICE, "stranger@example.test")
+            other.run("alias", "remove", ALICE)
+            restored = json.loads(other.run("restore", self.backups, "--account", ALICE, "--json").stdout)
+            self.assertEqual((restored["address"], restored["account_created"]), (ALICE, True))
+
     def imap(self):
         client = imaplib.IMAP4("127.0.0.1", self.node.ports["imap"])
         client.login(ALICE, "posthorn")

@@ -35,10 +35,10 @@ def restore_site(life):
 def restore_account(life):
     run = life.one_of(life.backups)
     account, saved = life.one_of((account, saved) for account in life.model.accounts.values()
-                                 for saved in life.backups[run].accounts.values() if saved.address == account.address and saved.mails)
+                                 for saved in life.backups[run].accounts.values() if saved.id == account.id and saved.mails)
     account.mails = saved.mails | account.mails
     life.model.discarded_twice |= life.backups[run].discarded_twice
-    life.step(Call(restore_missing_mail, run, account.address))
+    life.step(Call(restore_missing_mail, run, life.one_of(sorted({account.address, saved.address}))))
 
 
 def folder_of(site):
