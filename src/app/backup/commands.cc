@@ -19,13 +19,13 @@
 #include "app/privileges.h"
 #include "async/run_to_end.h"
 #include "async/shard.h"
-#include "base/replace_file.h"
 #include "mffs/device/open_device.h"
 #include "mffs/device/preallocate.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/hosting.h"
 #include "node/cluster/restored_cluster.h"
 #include "node/storage/backup_commands.h"
+#include "node/storage/new_volume.h"
 #include "node/storage/volume_file.h"
 #include "node/version.h"
 #include "salvage/backup.h"
@@ -61,13 +61,8 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
   return {};
 }
 
-// The run may be that of a node which had started without its data. The node removes that mark if it finds accounts.
 Result<> MarkRestored(const node::NodeConfig& config, bool is_with_cluster) {
-  if (node::DependsOnStoredAccounts(config)) {
-    std::error_code failed;
-    fs::create_directories(config.data_folder, failed);
-    RETURN_IF_ERROR(base::ReplaceFile(node::NewVolumeMarkPath(config), ""));
-  }
+  RETURN_IF_ERROR(node::MarkRestoredVolume(config));
   return node::MarkRestoredWithCluster(config, is_with_cluster);
 }
 
@@ -171,9 +166,7 @@ int BackupSubcommands::Backup() {
   if (!report) return invocation_->Fail(report.error());
   const auto is_intact = Verify(name);
   if (!is_intact) return invocation_->Fail(is_intact.error());
-  std::error_code unknown;
-  const bool may_lack_data =
-      node::DependsOnStoredAccounts(*config) && fs::exists(node::NewVolumeMarkPath(*config), unknown);
+  const bool may_lack_data = node::IsVolumeMarkedAsNew(*config);
   if (may_lack_data)
     invocation_->Warn(
         "posthorn: this node may have started without its data, so no older backup was removed; see `posthorn status`\n");

@@ -43,7 +43,8 @@ constexpr replog::PartitionId kTablePartition = cluster::member::kFirstPartition
 
 // A mail client that hears "wrong password" asks its user for a new one.
 Task<Result<>> CheckJoinGate(JoinGate* gate) {
-  if (!gate->serves_first_account() && co_await gate->IsClosed()) co_return base::Error(base::Errc::kBusy, gate->Why());
+  if (gate->reason() != JoinGate::Reason::kUnconfirmedSite && co_await gate->IsClosed())
+    co_return base::Error(base::Errc::kBusy, gate->why());
   co_return Result<>();
 }
 

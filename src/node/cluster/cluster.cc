@@ -11,14 +11,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "admin/cluster/cluster_json.h"
 #include "admin/cluster/cluster_warnings.h"
 #include "async/hop.h"
-#include "base/checked_clock.h"
-#include "mail/spam_trap.h"
+#include "gateway/router.h"
 #include "net/loopback_pair.h"
 #include "node/cluster/fronts.h"
 #include "node/cluster/hosting.h"
@@ -26,6 +24,7 @@
 #include "node/node_parts.h"
 #include "node/outgoing/queue_runner.h"
 #include "node/storage/kept_state.h"
+#include "node/storage/new_volume.h"
 #include "node/version.h"
 #include "replog/log.h"
 
@@ -62,24 +61,6 @@ async::Task<base::Result<>> CheckThatItIsEmpty(const Node::Parts* parts) {
                         "this node has " + what +
                             ", and only an empty one can join; bring them into the cluster with `posthorn export` and "
                             "`posthorn import`, then start this node with an empty data_folder");
-}
-
-// A site may stay with its first account. After this long, senders have given up on deferred mail anyway.
-bool IsSiteOfOneAccount(const Node::Parts& parts, base::WallTime created_at) {
-  constexpr std::chrono::days kUsualQueueLifetime{5};
-  return base::AgeOf(*parts.world.clock, created_at) >= kUsualQueueLifetime;
-}
-
-// The account of the spam traps does not count, because any client can have it created.
-async::Task<base::Result<bool>> UnmarkIfHasAccount(Node::Parts* parts, base::WallTime created_at) {
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 3));
-  const auto is_trap = [](const store::Account& account) { return account.address == mail::kSpamTrapAccount; };
-  const bool needs_second = !parts->config.first_account_address.empty() && !IsSiteOfOneAccount(*parts, created_at);
-  if (std::ranges::count_if(accounts, std::not_fn(is_trap)) < (needs_second ? 2 : 1)) co_return false;
-  // After a failure the next start tries again.
-  base::Ignore(
-      co_await parts->file_worker.Run([path = NewVolumeMarkPath(parts->config)] { return ::unlink(path.c_str()); }));
-  co_return true;
 }
 
 // As if the client had come to this node.
@@ -161,6 +142,9 @@ void AddClusterMetrics(Node::Parts* parts) {
   parts->metrics.AddCounterCallback(
       "posthorn_cluster_elections", "Leader elections in partitions that have a replica on this node.",
       [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountElections()); });
+  parts->metrics.AddCounterCallback(
+      "posthorn_cluster_rpcs", "Requests that this node has sent to the leaders of partitions at other nodes.",
+      [parts] { return parts->router == nullptr ? 0.0 : static_cast<double>(parts->router->rpcs_sent()); });
   parts->metrics.AddCounter("posthorn_cluster_convoys", "Always 0. Kept for existing dashboards and alerts.");
   parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster that this node cannot reach.",
                              [parts] { return CountSilentNodes(*parts); });
@@ -192,18 +176,13 @@ void MakeJoinGate(Node::Parts* parts) {
     const bool is_member = parts->cluster != nullptr && parts->cluster->member() != nullptr;
     return was_alone && !parts->config.cluster_listen.empty() && !is_member;
   };
-  const std::string mark = NewVolumeMarkPath(parts->config);
-  struct stat file{};
-  const bool is_new =
-      DependsOnStoredAccounts(parts->config) && parts->replicas == nullptr && ::stat(mark.c_str(), &file) == 0;
-  const base::WallTime created_at{std::chrono::seconds(file.st_mtime)};
-  parts->join_gate = std::make_unique<JoinGate>(JoinGate::World{
+  parts->join_gate = std::make_unique<JoinGate>(GateOfNewVolume(parts).value_or(JoinGate::World{
       .executor = parts->executor(),
+      .reason = JoinGate::Reason::kNotInCluster,
       .may_join = may_join,
-      .has_account = [parts, is_new,
-                      created_at] { return is_new ? UnmarkIfHasAccount(parts, created_at) : HasAnyAccount(parts); },
-      .new_volume_mark = is_new ? mark : "",
-      .has_first_account = !parts->config.first_account_address.empty()});
+      .is_confirmed = std::bind_front(HasAnyAccount, parts),
+      .why = "this node has no account and is in no cluster, so it defers all mail and logins: run `posthorn cluster "
+             "join`, or `posthorn cluster init` on the first node of a new cluster"}));
 }
 
 void MakeCluster(Node::Parts* parts) {

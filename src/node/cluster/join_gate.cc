@@ -16,7 +16,7 @@ constexpr std::chrono::seconds kJoinGateInterval{1};
 
 JoinGate::JoinGate(World world)
     : world_(std::move(world)),
-      was_closed_(is_for_new_volume() || world_.may_join()),
+      was_closed_(reason() != Reason::kNotInCluster || world_.may_join()),
       tasks_(world_.executor, "join gate") {}
 
 async::Task<bool> JoinGate::IsClosed() {
@@ -25,24 +25,7 @@ async::Task<bool> JoinGate::IsClosed() {
 }
 
 async::Task<bool> JoinGate::AwaitsJoin() {
-  const bool is_closed = co_await IsClosed();
-  co_return is_closed && !is_for_new_volume();
-}
-
-std::string JoinGate::Why() const {
-  if (serves_first_account()) {
-    return "this node found no data and has only its first account, so it defers mail for unknown recipients: if it had "
-           "data, stop it and mount its disk or restore a backup; on a new site this ends with the second account, or "
-           "after five days";
-  }
-  if (is_for_new_volume()) {
-    return "this node found no data and has no account, so it defers logins and mail for unknown recipients: if it had "
-           "data, stop it and mount its disk or restore a backup; on a new site run `posthorn user add`; if it needs no "
-           "accounts, delete " +
-           world_.new_volume_mark + " and restart it";
-  }
-  return "this node has no account and is in no cluster, so it defers all mail and logins: run `posthorn cluster join`, or "
-         "`posthorn cluster init` on the first node of a new cluster";
+  co_return reason() == Reason::kNotInCluster&& co_await IsClosed();
 }
 
 async::Task<void> JoinGate::Watch() {
@@ -50,10 +33,10 @@ async::Task<void> JoinGate::Watch() {
     const bool is_closed = co_await Refresh();
     if (!Applies()) co_return;
     const bool is_news = !std::exchange(is_logged, is_closed) && is_closed;
-    if (is_news && is_for_new_volume()) {
-      base::LogWarning("volume_empty", {{"why", Why()}});
+    if (is_news && reason() == Reason::kNotInCluster) {
+      base::LogWarning("cluster_awaits_join", {{"why", why()}});
     } else if (is_news) {
-      base::LogWarning("cluster_awaits_join", {{"why", Why()}});
+      base::LogWarning("volume_empty", {{"why", why()}});
     }
     co_await async::Sleep(kJoinGateInterval);
   }
@@ -62,8 +45,8 @@ async::Task<void> JoinGate::Watch() {
 async::Task<bool> JoinGate::Refresh() {
   if (Applies()) {
     // An index that cannot be read changes nothing: it defers mail and logins by itself.
-    const base::Result<bool> has_account = co_await world_.has_account();
-    if (has_account && Applies()) was_closed_ = !*has_account;
+    const base::Result<bool> is_confirmed = co_await world_.is_confirmed();
+    if (is_confirmed && Applies()) was_closed_ = !*is_confirmed;
   }
   if (!Applies()) was_closed_ = false;
   co_return MayBeClosed();

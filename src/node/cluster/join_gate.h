@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <string>
 
@@ -12,25 +13,29 @@
 
 namespace node {
 
-// The gate is closed while the node has `cluster.listen`, is in no cluster and has no account. Such a node may have
-// lost its disk while the DNS still names it. It would bounce all mail, and mail that it accepted would keep it from
-// joining.
-//
-// It is also closed on a standalone node from the creation of its volume until its first account, because a disk that
-// is not mounted looks like a new site. That node accepts commands, and defers only the recipients that it would
-// reject. The account of `[first_account]` does not open it, because that is created on every new volume.
+// A node that has lost its disk, or whose disk is not mounted, looks like a new one while the DNS still names it. It
+// would bounce valid mail. The gate is closed until something shows that the node is really new.
 //
 // Thread: the node's shard, unless a call says otherwise. Stop() before destruction.
 class JoinGate {
  public:
+  enum class Reason : std::uint8_t {
+    // It has `cluster.listen`, no cluster and no account. It defers all mail, which would keep it from joining.
+    kNotInCluster,
+    // A standalone node with a new volume. It defers logins, and the recipients that it would reject.
+    kNoAccount,
+    // The same, but it can serve somebody without stored accounts, so it takes logins and is ready.
+    kUnconfirmedSite,
+  };
   struct World {
     async::Executor executor;
-    // It has `cluster.listen` and is in no cluster. Once false, it stays so.
+    Reason reason = Reason::kNotInCluster;
+    // For kNotInCluster: it has `cluster.listen` and is in no cluster. Once false, it stays so.
     std::function<bool()> may_join;
-    std::function<async::Task<base::Result<bool>>()> has_account;
-    // Of a standalone node with a new volume: the file that says so. Otherwise empty.
-    std::string new_volume_mark;
-    bool has_first_account = false;
+    // Whether the gate may open.
+    std::function<async::Task<base::Result<bool>>()> is_confirmed;
+    // Tells the operator what is deferred, and how to end that.
+    std::string why;
   };
 
   explicit JoinGate(World world);
@@ -47,15 +52,13 @@ class JoinGate {
   // IsClosed(), on a node that is meant for a cluster.
   async::Task<bool> AwaitsJoin();
 
-  // From any thread. The reason for which the gate is or was closed.
-  bool is_for_new_volume() const { return !world_.new_volume_mark.empty(); }
-  // From any thread. Whether the node takes logins and is ready even while the gate is closed.
-  bool serves_first_account() const { return is_for_new_volume() && world_.has_first_account; }
-  std::string Why() const;
+  // From any thread. Why the gate is or was closed.
+  Reason reason() const { return world_.reason; }
+  const std::string& why() const { return world_.why; }
 
  private:
   // Once false, it stays so.
-  bool Applies() const { return is_for_new_volume() ? MayBeClosed() : world_.may_join(); }
+  bool Applies() const { return reason() == Reason::kNotInCluster ? world_.may_join() : MayBeClosed(); }
   async::Task<void> Watch();
   async::Task<bool> Refresh();
 

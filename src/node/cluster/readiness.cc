@@ -70,9 +70,9 @@ std::optional<std::string> WhyLeadersAreOutOfReach(const Node::Parts& parts) {
 
 std::optional<std::string> WhyNotReady(const Node::Parts& parts, admin::ReadyFor what) {
   // A gateway relays without accounts.
-  const bool relays = parts.join_gate->is_for_new_volume() && !parts.config.relay_domains.empty();
-  if (parts.join_gate->WasClosed() && !relays && !parts.join_gate->serves_first_account())
-    return parts.join_gate->Why();
+  const JoinGate& gate = *parts.join_gate;
+  const bool relays = gate.reason() == JoinGate::Reason::kNoAccount && !parts.config.relay_domains.empty();
+  if (gate.WasClosed() && !relays && gate.reason() != JoinGate::Reason::kUnconfirmedSite) return gate.why();
   const bool has_other_coordinator = parts.cluster->PassesOn();
   std::optional<std::string> why =
       has_other_coordinator ? WhyCoordinatorIsNotReady(*parts.cluster, what) : WhyOwnStorageIsNotReady(parts, what);

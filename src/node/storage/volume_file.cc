@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 
 #include "base/log.h"
-#include "base/replace_file.h"
 #include "mffs/device/open_device.h"
 #include "mffs/device/preallocate.h"
+#include "node/storage/new_volume.h"
 
 namespace node {
 namespace {
@@ -119,7 +119,7 @@ async::Task<base::Result<>> FormatIfNew(OpenedVolumeFile* file, const NodeConfig
   if (!file->is_new) co_return base::Result<>();
   auto formatted = co_await mffs::Volume::Format(
       file->device.get(), {.segment_bytes = static_cast<std::uint32_t>(config->volume_segment_size)});
-  if (formatted && DependsOnStoredAccounts(*config)) formatted = base::ReplaceFile(NewVolumeMarkPath(*config), "");
+  if (formatted) formatted = MarkNewVolume(*config);
   if (formatted) formatted = mffs::NameFile(file->path, config->VolumePath());
   if (!formatted) {
     DeleteNewFile(*file);
@@ -130,18 +130,6 @@ async::Task<base::Result<>> FormatIfNew(OpenedVolumeFile* file, const NodeConfig
   ASSIGN_OR_CO_RETURN(file->device,
                       mffs::OpenDevice(co_await asio::this_coro::executor, file->path, DeviceOptionsOf(*config)));
   co_return base::Result<>();
-}
-
-bool DependsOnStoredAccounts(const NodeConfig& config) {
-  const bool only_relays =
-      config.domains.empty() && (!config.relay_domains.empty() || !config.trusted_networks.empty());
-  const bool creates_accounts =
-      !config.dev_accounts.empty() || !config.auto_create_accounts.empty() || !config.directories.empty();
-  return config.cluster_listen.empty() && !only_relays && !creates_accounts;
-}
-
-std::string NewVolumeMarkPath(const NodeConfig& config) {
-  return config.data_folder + "/new-volume";
 }
 
 mffs::VolumeOptions WithClaims(OpenedVolumeFile* file, mffs::VolumeOptions options) {

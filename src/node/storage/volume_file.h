@@ -32,11 +32,6 @@ base::Result<OpenedVolumeFile> OpenVolumeFile(async::Executor executor, const No
 // configuration, begins anew. Both arguments outlive the task.
 async::Task<base::Result<>> FormatIfNew(OpenedVolumeFile* file, const NodeConfig* config);
 
-// Whether a standalone node needs accounts that its configuration neither creates nor finds in a directory.
-bool DependsOnStoredAccounts(const NodeConfig& config);
-// An empty file that such a node has from the creation of its volume until its first account.
-std::string NewVolumeMarkPath(const NodeConfig& config);
-
 // Options of a volume that asks the zeroer before it takes unused space. `file` outlives the volume.
 mffs::VolumeOptions WithClaims(OpenedVolumeFile* file, mffs::VolumeOptions options);
 

@@ -93,8 +93,8 @@ void AddAliases(const RcptTo& rcpt, const routing::Expansion& expansion, Transac
   if (!rcpt.original.empty()) add(mail::FromXtext(rcpt.original.substr(rcpt.original.find(';') + 1)));
 }
 
-bool IsNodeEmpty(const Services& services) {
-  return services.is_node_empty && services.is_node_empty();
+Gate GateOf(const Services& services) {
+  return services.gate ? services.gate() : Gate::kOpen;
 }
 
 }  // namespace
@@ -124,10 +124,13 @@ Session::Next Session::Handle(RcptTo&& rcpt) {
 // The usual case, in which the site table is known to be current and all accounts are cached. Otherwise nothing.
 std::optional<Session::Resolution> Session::ResolveAtOnce(const RcptTo& rcpt) const {
   const std::optional<std::uint64_t> revision = services_->mail->CurrentSiteRevision();
-  if (!revision || IsForRelease(rcpt) || LooksForwarded(rcpt.recipient) || IsNodeEmpty(*services_)) return std::nullopt;
+  const Gate gate = GateOf(*services_);
+  if (!revision || IsForRelease(rcpt) || LooksForwarded(rcpt.recipient) || gate == Gate::kDefersAll)
+    return std::nullopt;
   routing::Expansion expansion = services_->addresses->Resolve(rcpt.recipient);
   if (expansion.outcome == routing::Outcome::kPending) return std::nullopt;
   std::optional<Refusal> refusal = CheckRecipient(rcpt, expansion);
+  if ((refusal || expansion.destinations.empty()) && gate != Gate::kOpen) return std::nullopt;
   const auto is_found = [this](const routing::Destination& destination) {
     if (destination.is_local()) return services_->mail->IsKnownRecipient(destination.account);
     return !MustBeChecked(destination);
@@ -139,10 +142,8 @@ std::optional<Session::Resolution> Session::ResolveAtOnce(const RcptTo& rcpt) co
 
 async::Task<void> Session::AskOfAddress() {
   RcptTo rcpt = *std::exchange(pending_recipient_, std::nullopt);
-  if (IsNodeEmpty(*services_)) {
-    const bool awaits_join = co_await services_->awaits_join();
-    if (awaits_join) co_return RefuseRecipient(rcpt, 451, kNotReady);
-  }
+  if (GateOf(*services_) == Gate::kDefersAll && co_await services_->refresh_gate())
+    co_return RefuseRecipient(rcpt, 451, kNotReady);
   // A release address is recognised by its domain.
   if (!co_await services_->mail->AwaitSiteRevision()) co_return RefuseRecipient(rcpt, 451, kNotLookedUp);
   if (IsForRelease(rcpt)) {
@@ -223,7 +224,7 @@ std::optional<Refusal> Session::CheckPoster(const routing::Expansion& expansion)
 
 void Session::RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text) {
   // An empty node may have lost its accounts, aliases and domains. Relay domains are in its configuration.
-  if (code == 550 && IsNodeEmpty(*services_) && !services_->addresses->IsRelayDomain(rcpt.recipient.domain))
+  if (code == 550 && GateOf(*services_) != Gate::kOpen && !services_->addresses->IsRelayDomain(rcpt.recipient.domain))
     return RefuseRecipient(rcpt, 451, kNotReady);
   CountRefusal(code);
   // A trusted client that has not logged in answers for what it sends.
@@ -330,6 +331,9 @@ async::Task<base::Result<bool>> Session::FindOrCreateAccount(std::string account
 
 async::Task<void> Session::AnswerRcpt(const RcptTo* rcpt, base::Result<Resolution> resolution) {
   if (!resolution) co_return RefuseRecipient(*rcpt, 451, kNotLookedUp);
+  // The operator may have added the first account a moment ago.
+  const bool is_refused = resolution->refusal || resolution->expansion.destinations.empty();
+  if (is_refused && GateOf(*services_) != Gate::kOpen) co_await services_->refresh_gate();
   if (resolution->refusal) co_return RefuseRecipient(*rcpt, resolution->refusal->code, resolution->refusal->text);
   // Last, since a catch-all may lead to relay domains too.
   if (co_await AskForRecipients(rcpt, &resolution->expansion)) AddRecipients(*rcpt, resolution->expansion);

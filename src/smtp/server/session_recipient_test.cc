@@ -30,8 +30,8 @@ async::Task<bool> ValueOfFlag(const bool* flag) {
 TEST(Session, EveryRecipientIsDeferredWhileTheNodeAwaitsItsJoin) {
   bool awaits_join = true;
   TestBed bed;
-  bed.services().is_node_empty = [&awaits_join] { return awaits_join; };
-  bed.services().awaits_join = [&awaits_join] { return ValueOfFlag(&awaits_join); };
+  bed.services().gate = [&awaits_join] { return awaits_join ? Gate::kDefersAll : Gate::kOpen; };
+  bed.services().refresh_gate = [&awaits_join] { return ValueOfFlag(&awaits_join); };
   TestClient& client = bed.Connect();
   client.Ask("EHLO client.remote.test");
   client.Ask("MAIL FROM:<a@remote.test>");

@@ -79,6 +79,13 @@ struct RefusedDelivery {
   std::string_view reply;
 };
 
+// What a node that may lack its site's data does with recipients (node::JoinGate).
+enum class Gate : std::uint8_t {
+  kOpen,
+  kDefersUnknown,  // It answers 451 in place of 550.
+  kDefersAll,
+};
+
 // All borrowed; they outlive every session. `random` makes mail ids.
 struct Services : IntakeServices {
   // Never null. A reload puts another one here, on the sessions' shard; whoever waits in between keeps the one it began
@@ -96,10 +103,10 @@ struct Services : IntakeServices {
   // Whether a mail to this release address would let something through (deliver::held::Releases::Check); kBusy: that is
   // not known now. Null: no address is one.
   std::function<async::Task<base::Result<>>(mail::Address address)> check_release{};
-  // Whether the node was empty at the last look, so that it must reject no recipient. Null: it never is.
-  std::function<bool()> is_node_empty{};
-  // Looks again. True: it is empty and has yet to join its cluster, so it must accept no recipient either.
-  std::function<async::Task<bool>()> awaits_join{};
+  // As it was at the last refresh, without I/O. Null: it is always open.
+  std::function<Gate()> gate{};
+  // Brings `gate` up to date. True: it is not open.
+  std::function<async::Task<bool>()> refresh_gate{};
   // These hear of each mail, on the session's thread. `account` has logged in, or is empty. Null: nobody does.
   std::function<void(std::string_view account, const std::vector<Accepted>& recipients)> on_accepted{};
   std::function<void(const RefusedDelivery&)> on_refused{};

@@ -5,14 +5,16 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import smtplib
 import sys
+import time
 import unittest
 import urllib.error
 import urllib.request
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.posthorn_node import Node, await_log
+from fixtures.posthorn_node import Node, await_log, pretend_long_uptime
 from fixtures.run_tests import run_tests
 
 ALICE, UNKNOWN, FAR = "alice@example.test", "nobody@example.test", "carol@far.test"
@@ -93,7 +95,40 @@ class MissingDataTest(unittest.TestCase):
         node.stop()
         node.change_config('domains = ["example.test"]\npostmaster = "alice@example.test"', "domains = []")
         node.start()
+        # Its domains may have been in the site table.
+        self.assertEqual((self.answers(FAR, "you@elsewhere.test"), self.readiness()), ([250, 451], "200 ready\n"))
+        os.remove(os.path.join(node.folder, "new-volume"))
         self.assertEqual(self.answers(FAR, "you@elsewhere.test"), [250, 550])
+
+    def test_accounts_that_mail_creates_are_no_proof_of_a_new_site(self):
+        node = self.make_node(mail='auto_create_accounts = ["example.test"]')
+        backups = os.path.join(node.folder, "backups")
+        node.start()
+        node.run("domain", "add", "other.test")
+        node.run("alias", "add", "sales@other.test", ALICE)
+        self.assertEqual(self.answers(ALICE, "sales@other.test"), [250, 250])
+        node.run("backup", backups)
+        node.stop()
+        os.remove(os.path.join(node.folder, "volume.mffs"))
+        shutil.rmtree(os.path.join(node.folder, "index"))
+        node.start()
+        self.assertEqual(self.answers(ALICE, "bob@example.test", "carol@example.test", "sales@other.test"), [250, 250, 250, 451])
+        self.assertEqual(self.readiness(), "200 ready\n")
+        self.assertRegex(node.run("status").stdout, r"(?s)found no data.*new-volume")
+        node.stop()
+        node.run("restore", backups)
+        node.start()
+        self.assertEqual(self.answers("sales@other.test", "nobody@other.test"), [250, 550])
+
+    def test_a_site_that_serves_counts_as_new_after_five_days(self):
+        node = self.make_node(top=FIRST_ACCOUNT)
+        node.start()
+        for days, answer in ((4, 451), (6, 550)):
+            node.stop()
+            pretend_long_uptime(node)
+            os.utime(os.path.join(node.folder, "new-volume"), (time.time() - days * 86400,) * 2)
+            node.start()
+            self.assertEqual(self.answers(UNKNOWN), [answer], days)
 
     def test_a_volume_that_must_exist_is_not_created(self):
         node = self.make_node(top=FIRST_ACCOUNT, volume="must_exist = true")

@@ -1,0 +1,289 @@
+#include "node/operator_services.h"
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "accounts/aliases.h"
+#include "admin/control/forwarded_commands.h"
+#include "admin/control/json_values.h"
+#include "admin/node_metrics.h"
+#include "admin/pages/http_pages.h"
+#include "mail/address.h"
+#include "node/accounts/account_service.h"
+#include "node/addresses/served_domains.h"
+#include "node/cluster/cluster.h"
+#include "node/cluster/fronts.h"
+#include "node/cluster/readiness.h"
+#include "node/cluster/shared_config/shared_config_commands.h"
+#include "node/config/certificate_warnings.h"
+#include "node/config/settings.h"
+#include "node/config/start_warnings.h"
+#include "node/console/console_service.h"
+#include "node/dns/dns_records.h"
+#include "node/filter/filter_check.h"
+#include "node/filter/known_senders.h"
+#include "node/filter/mail_filter.h"
+#include "node/health/health_checks.h"
+#include "node/health/process_metrics.h"
+#include "node/node_parts.h"
+#include "node/sessions/services.h"
+#include "node/sieve/sieve_service.h"
+#include "node/storage/backup_commands.h"
+#include "node/storage/last_backup.h"
+#include "node/storage/search_index.h"
+#include "node/storage/volume_growth.h"
+#include "node/tls/acme_commands.h"
+#include "node/tls/acme_service.h"
+#include "node/version.h"
+
+namespace node {
+
+namespace json = boost::json;
+
+namespace {
+
+std::vector<std::pair<std::string, std::uint64_t>> SessionsByProtocol(const Node::Parts& parts) {
+  std::vector<std::pair<std::string, std::uint64_t>> sessions;
+  for (const auto& [protocol, address] : parts.listeners->addresses()) {
+    const bool counted = !sessions.empty() && sessions.back().first == protocol;
+    if (!counted) sessions.emplace_back(protocol, parts.listeners->sessions(protocol));
+  }
+  return sessions;
+}
+
+json::array ToJson(const std::vector<std::string_view>& keys) {
+  json::array array;
+  for (const std::string_view key : keys) array.emplace_back(std::string(key));
+  return array;
+}
+
+async::Task<base::Result<json::object>> Reload(Node::Parts* parts) {
+  auto changes = co_await parts->world.reload();
+  if (!changes) co_return std::move(changes).error().In("nothing has changed");
+  json::object answer;
+  answer["changed"] = ToJson(changes->applied);
+  answer["need_restart"] = ToJson(changes->need_restart);
+  std::vector<routing::Problem> found = co_await CertificateWarnings(parts);
+  AddFilterWarnings(*parts, &found);
+  json::array warnings;
+  for (const routing::Problem& warning : found) {
+    warnings.push_back(json::object{{"key", warning.where}, {"warning", admin::JsonText(warning.text)}});
+  }
+  if (!warnings.empty()) answer["warnings"] = std::move(warnings);
+  if (parts->cluster->member() != nullptr) answer["config_differs"] = admin::JsonTexts(OwnDifferences(*parts));
+  co_return answer;
+}
+
+// Whether mail to the account's address goes to others alone, by the tables in force.
+bool IsBypassed(const Node::Parts* parts, const std::string& account) {
+  const auto address = mail::Address::Parse(account, mail::kStoredAddress);
+  if (!address) return false;
+  const routing::Expansion expansion = parts->smtp_services.addresses->Resolve(*address);
+  return expansion.outcome != routing::Outcome::kPending &&
+         std::ranges::count(expansion.destinations, account, &routing::Destination::account) == 0;
+}
+
+// On a worker: the tables may have a million entries.
+async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* parts, std::string account) {
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> aliases,
+                      co_await parts->file_worker.Run(
+                          [book = parts->smtp_services.addresses, &account] { return book->AliasesOf(account); }));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> managed,
+                      co_await accounts::FindAliasesOf(parts->accounts->site(), account));
+  aliases.insert(aliases.end(), managed.begin(), managed.end());
+  co_return aliases;
+}
+
+async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
+  std::vector<admin::StatusWarning> warnings;
+  if (co_await parts->join_gate->IsClosed()) {
+    const JoinGate::Reason reason = parts->join_gate->reason();
+    warnings.push_back({.key = reason == JoinGate::Reason::kNotInCluster ? "cluster.listen" : "data_folder",
+                        .text = parts->join_gate->why(),
+                        .is_critical = reason == JoinGate::Reason::kNoAccount});
+  }
+  if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
+  for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
+  for (std::string& text : parts->acme->Warnings()) warnings.push_back({"acme", std::move(text)});
+  if (const auto failure = parts->search_index->Status().failure) {
+    warnings.push_back({"search.index", "mail is not being indexed, so searches get slower: " + failure->message()});
+  }
+  std::vector<routing::Problem> found = parts->accounts->Warnings();
+  std::ranges::move(co_await FindWarnings(parts), std::back_inserter(found));
+  for (routing::Problem& warning : found) {
+    warnings.push_back({std::move(warning.where), std::move(warning.text)});
+  }
+  co_return warnings;
+}
+
+async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts) {
+  std::vector<admin::StatusWarning> notes;
+  if (parts->cluster->PassesOn()) {
+    notes.push_back({"cluster", TakesAsFront(*parts)
+                                    ? "this node serves its clients itself, while another node is the coordinator"
+                                    : "this node proxies its clients to the coordinator"});
+  }
+  if (auto risk = co_await FindSpaceRisk(parts); risk && !risk->needs_action) {
+    notes.push_back({"volume.path", std::move(risk->text)});
+  }
+  if (auto note = parts->masked_clients.Note()) notes.push_back({"smtp.listen", *std::move(note)});
+  if (auto note = NoteOnLastBackup(*parts)) notes.push_back({"backup", *std::move(note)});
+  co_return notes;
+}
+
+// The plain ones come first, because a browser warns of a certificate that does not name the loopback address.
+std::vector<admin::QueuePageCommand::Address> HttpAddresses(const Node::Parts& parts) {
+  std::vector<admin::QueuePageCommand::Address> addresses;
+  for (const auto& [protocol, address] : parts.listeners->addresses()) {
+    if (protocol.starts_with("http")) addresses.push_back({.socket = address, .is_tls = protocol == "https"});
+  }
+  return addresses;
+}
+
+// What an operator lets go was good mail, and so is its sender.
+async::Task<void> BeforeRelease(Node::Parts* parts, queue::QueueId id) {
+  co_await LearnFromReleased(parts, id, {});
+  co_await TrustSenderOf(parts, id);
+}
+
+bool NeedsKey(const Node::Parts* parts, const std::string& domain) {
+  return parts->smtp_services.addresses->IsOwnDomain(domain) || HasUseForKey(parts->config, domain);
+}
+
+// The cluster would never get the change, and a node whose log is not empty cannot join.
+async::Task<base::Result<>> RefuseChangeBeforeJoin(Node::Parts* parts, std::string command) {
+  // With its first account the node becomes a site of its own, from which `cluster init` can make a cluster.
+  const bool creates_account = command == "user.add" || command == "user.import" || command == "user.restore";
+  if (creates_account || admin::IsAboutOwnNode(command)) co_return base::Result<>();
+  if (co_await parts->join_gate->AwaitsJoin())
+    co_return base::Error(base::Errc::kBusy, "nothing was changed: " + parts->join_gate->why());
+  co_return base::Result<>();
+}
+
+}  // namespace
+
+void RegisterReadings(Node::Parts* parts) {
+  admin::NodeReadings readings;
+  readings.volume = [parts] { return parts->volume->Status(); };
+  readings.scrub = [parts] { return parts->volume->Scrub(); };
+  readings.log = [parts] { return parts->log->Status(); };
+  readings.queue = [parts] { return parts->queue->Status(); };
+  readings.oldest_queued = [parts](queue::RecipientState state) { return parts->queue->OldestAge(state); };
+  readings.certificate_expiry = [parts] { return parts->tls->CertificateExpiry(); };
+  readings.full_accounts = [parts] { return parts->store->full_accounts(); };
+  readings.mailbox_memory_bytes = [parts] { return parts->store->mailbox_memory_bytes(); };
+  readings.index_failed = [parts] { return parts->store->index_failure().has_value(); };
+  readings.history = [parts] { return parts->history->Status(); };
+  readings.buffers_used_bytes = [parts] { return parts->buffers->used_bytes(); };
+  for (const std::string_view protocol : {"smtp", "submission", "submissions", "lmtp", "pop3", "pop3s", "imap", "imaps",
+                                          "managesieve", "http", "https", "public-http", "public-https"}) {
+    readings.sessions.push_back(
+        {std::string(protocol), [parts, protocol] { return std::uint64_t{parts->listeners->sessions(protocol)}; }});
+  }
+  admin::RegisterNodeMetrics(&parts->metrics, std::move(readings));
+  AddProcessMetrics(&parts->metrics);
+}
+
+base::Result<> OpenControl(Node::Parts* parts) {
+  std::function<async::Task<base::Result<json::object>>()> reload;
+  if (parts->world.reload) reload = [parts] { return Reload(parts); };
+  admin::QueueChanges::BeforeRelease before_release;
+  if (parts->teacher) before_release = std::bind_front(BeforeRelease, parts);
+  parts->commands = std::make_unique<admin::Commands>(
+      parts->executor(),
+      admin::NodeParts{.mail = parts->mail.get(),
+                       .store = parts->store.get(),
+                       .volume = parts->volume.get(),
+                       .log = parts->log.get(),
+                       .history = parts->history.get(),
+                       .cluster = parts->cluster.get(),
+                       .authenticator = parts->authenticator.get(),
+                       .site = parts->accounts->site(),
+                       .clock = parts->world.clock,
+                       .version = std::string(Build().version),
+                       .hostname = parts->config.HostName(),
+                       .volume_id = parts->volume->id(),
+                       .domains = &parts->config.domains,
+                       .uidl_format = parts->pop3_settings.uidl_format,
+                       .message_bytes_max = &parts->config.mail_size_max,
+                       .undelete_keep_days = &parts->config.undelete_keep_days,
+                       .recipient_delimiter = &parts->config.recipient_delimiter,
+                       .is_bypassed = std::bind_front(IsBypassed, parts),
+                       .aliases_of = std::bind_front(FindAliasesOf, parts),
+                       .remote_sessions = parts->home ? parts->home->sessions() : nullptr,
+                       .reload = std::move(reload),
+                       .http_addresses = [parts] { return HttpAddresses(*parts); },
+                       .sessions = [parts] { return SessionsByProtocol(*parts); },
+                       .warnings = [parts] { return WarningsForStatus(parts); },
+                       .health = [parts] { return parts->health->All(); },
+                       .notes = [parts] { return NotesForStatus(parts); },
+                       .serving = [parts] { return FindServing(parts); },
+                       .cluster_status = [parts] { return parts->cluster_commands->Status(admin::Arguments({})); },
+                       .signing_keys = parts->signing_keys.get(),
+                       .teacher = parts->teacher.get(),
+                       .before_release = std::move(before_release),
+                       .is_configured_domain = std::bind_front(NeedsKey, parts),
+                       .served_domains = &parts->accounts->domains().served(),
+                       .check_removal = std::bind_front(&AccountService::PrepareRemoval, parts->accounts.get())});
+  parts->commands->table()->SetChangeGuard(std::bind_front(RefuseChangeBeforeJoin, parts));
+  AddVolumeGrowth(parts);
+  AddLastBackup(parts);
+  AddBackupCommands(parts);
+  MakeSearchIndex(parts);
+  AddAcmeCommands(parts);
+  AddFilterCheck(parts);
+  AddSieveCommands(parts);
+  AddSharedConfigCommands(parts);
+  parts->cluster_commands = std::make_unique<admin::ClusterCommands>(
+      parts->cluster.get(), ClusterConfigOf(parts),
+      admin::ClusterHealth{.of_node = [parts] { return parts->health->OfNode(); },
+                           .of_site = [parts] { return parts->health->OfSite(); }},
+      [parts] { return NoteOnLastBackup(*parts); });
+  parts->cluster_commands->AddTo(parts->commands->table());
+  parts->held_mail->replay()->AddTo(parts->commands->table());
+  parts->console->AddCommands();
+  parts->accounts->AddCommands();
+  ASSIGN_OR_RETURN(admin::ControlSocket socket, admin::ControlSocket::Open(parts->config.ControlSocketPath()));
+  parts->control = std::make_unique<admin::ControlServer>(parts->executor(), std::move(socket),
+                                                          parts->commands->table(), admin::ControlServerOptions{});
+  return {};
+}
+
+base::Result<> OpenPages(Node::Parts* parts) {
+  parts->queue_controls =
+      std::make_unique<admin::QueueControls>(parts->commands->table(), parts->commands->queue_keys());
+  parts->queue_pages = std::make_unique<admin::QueuePages>(
+      parts->executor(), parts->mail->queues(), parts->world.clock, parts->queue_controls.get(),
+      admin::QueuePagesOptions{.is_for_loopback_only = IsQueuePageForLoopbackOnly(parts->config),
+                               .hostname = parts->config.HostName(),
+                               .load = [parts] { return parts->load_watch->Warning(); }});
+  parts->cluster_pages = std::make_unique<admin::ClusterPages>(parts->cluster_commands.get(), parts->queue_pages.get(),
+                                                               parts->world.clock, parts->config.HostName());
+  parts->http_routes =
+      admin::RoutesOf({.node_shard = parts->executor(),
+                       .metrics = &parts->metrics,
+                       .why_not_ready = [parts](admin::ReadyFor what) { return WhyNotReady(*parts, what); },
+                       .queue = parts->queue_pages.get(),
+                       .cluster = parts->cluster_pages.get()});
+  parts->http =
+      std::make_unique<net::http::Server>(&parts->http_routes, parts->world.clock, net::http::ServerOptions{});
+  return OpenPlainAndTls(
+      parts,
+      {.protocol = "http",
+       .addresses = parts->config.http_listen,
+       .session = [parts](std::unique_ptr<net::Connection> c) { return parts->http->Serve(std::move(c)); },
+       .refusal_line =
+           [](net::Refusal) { return std::string("HTTP/1.1 503 Too many connections\r\nConnection: close\r\n\r\n"); },
+       .is_for_operators = true},
+      parts->config.http_listen_tls);
+}
+
+}  // namespace node

@@ -1,0 +1,182 @@
+#include "node/outgoing/outgoing_services.h"
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "accounts/aliases.h"
+#include "async/hop.h"
+#include "mail/address.h"
+#include "node/accounts/account_service.h"
+#include "node/addresses/forwarding.h"
+#include "node/addresses/routes.h"
+#include "node/config/settings.h"
+#include "node/filter/known_senders.h"
+#include "node/filter/mail_filter.h"
+#include "node/health/health_checks.h"
+#include "node/node_parts.h"
+#include "node/outgoing/outgoing_metrics.h"
+#include "node/outgoing/outgoing_resolver.h"
+#include "node/outgoing/queue_runner.h"
+
+namespace node {
+namespace {
+
+void UseCallouts(Node::Parts* parts, const NodeConfig& config) {
+  parts->smtp_services.recipient_check = config.callout_relay_domains ? parts->outgoing->recipient_check() : nullptr;
+}
+
+// A new resolver has an empty cache, so the old one stays when nothing has changed for it. One that goes by
+// /etc/resolv.conf follows that itself.
+base::Result<Reloader::Apply> PrepareDns(Node::Parts* parts, const NodeConfig& effective) {
+  const NodeConfig& in_force = parts->config;
+  if (effective.dns_servers == in_force.dns_servers && effective.dns_from_root == in_force.dns_from_root &&
+      effective.dns_validate == in_force.dns_validate) {
+    return [] {};
+  }
+  ASSIGN_OR_RETURN(std::shared_ptr<net::Resolver> resolver,
+                   MakeResolver(effective, {.worker = &parts->file_worker, .clock = parts->world.clock}));
+  return [parts, resolver] { parts->outgoing->SetResolver(resolver); };
+}
+
+// One whose cache knows nothing of a record that was just made. A test's own serves as it is.
+async::Task<base::Result<std::shared_ptr<net::Resolver>>> FreshResolver(Node::Parts* parts, bool is_scripted) {
+  using Shared = std::shared_ptr<net::Resolver>;
+  if (is_scripted) co_return Shared(std::shared_ptr<void>(), parts->outgoing->resolver());
+  auto made = co_await parts->file_worker.Run([parts, config = parts->config] {
+    return MakeResolver(config, {.worker = &parts->file_worker, .clock = parts->world.clock});
+  });
+  if (!made) co_return std::move(made).error();
+  if (!*made) co_return std::move(*made).error();
+  co_return Shared(**std::move(made));
+}
+
+bool LeavesSiteToAnother(const Node::Parts* parts) {
+  return parts->cluster->IsHosting() && !parts->replicas->serves();
+}
+
+void MakeSigner(Node::Parts* parts) {
+  const bool is_scripted = parts->world.resolver != nullptr;
+  parts->fresh_resolver = std::bind_front(FreshResolver, parts, is_scripted);
+  parts->signing_keys = std::make_unique<deliver::KeyRing>(
+      deliver::KeyRing::World{.executor = parts->executor(),
+                              .store = parts->store.get(),
+                              .clock = parts->world.clock,
+                              .worker = &parts->file_worker,
+                              .fresh_resolver = parts->fresh_resolver,
+                              .is_kept_elsewhere = std::bind_front(LeavesSiteToAnother, parts)});
+  const auto postmaster = mail::Address::Parse(PostmasterOf(parts->config), mail::kStoredAddress);
+  parts->mail_signer = std::make_unique<deliver::MailSigner>(deliver::MailSigner::World{
+      .executor = parts->executor(),
+      .keys = parts->signing_keys.get(),
+      .clock = parts->world.clock,
+      .worker = &parts->signing_worker,
+      .is_trusted =
+          [parts](const std::string& ip) {
+            return parts->smtp_services.addresses->IsTrusted(ip) && !IsInFront(parts->config, ip);
+          },
+      .signed_mails = &parts->metrics.AddCounter("posthorn_dkim_signed_mails", "Outgoing messages signed with DKIM."),
+      .forwarding = parts->forwarding.get(),
+      .hostname = parts->config.HostName(),
+      .postmaster_domain = postmaster ? postmaster->domain : ""});
+}
+
+}  // namespace
+
+deliver::NoticeRecipients NoticeRecipientsOf(Node::Parts* parts) {
+  return [parts](std::string address) {
+    return async::RunOn(parts->executor(), [parts, address = std::move(address)]() mutable {
+      return deliver::FindNoticeRecipients(parts->smtp_services.addresses, parts->mail.get(),
+                                           NoticeAddressOf(*parts, std::move(address)));
+    });
+  };
+}
+
+base::Result<> MakeOutgoing(Node::Parts* parts) {
+  const NodeConfig& config = parts->config;
+  MakeForwarding(parts);
+  MakeSigner(parts);
+  parts->notices = std::make_unique<deliver::Bounces>(
+      parts->queue.get(), parts->world.clock,
+      deliver::NoticesOptions{.hostname = config.HostName(),
+                              .postmaster = PostmasterOf(config),
+                              .delay_notice_after = config.delay_notice_after,
+                              .recipients_of = NoticeRecipientsOf(parts),
+                              .on_unknown_recipient = std::bind_front(SeeUnknownRecipientOf, parts),
+                              .on_unreported = std::bind_front(&ArchiveWatch::Observe, parts->health->archives()),
+                              .metrics = AddNoticeMetrics(&parts->metrics)});
+  // A test's own stays.
+  if (parts->world.resolver == nullptr) {
+    parts->reloader.Add("dns", [parts](const NodeConfig& effective) { return PrepareDns(parts, effective); });
+  }
+  ASSIGN_OR_RETURN(
+      parts->outgoing,
+      Outgoing::Make(config, {.executor = parts->executor(),
+                              .clock = parts->world.clock,
+                              .metrics = &parts->metrics,
+                              .queue = parts->queue.get(),
+                              .store = parts->store.get(),
+                              .notices = parts->notices.get(),
+                              .table = &parts->next_hops,
+                              .worker = &parts->file_worker,
+                              .resolver = std::move(parts->world.resolver),
+                              .signer = parts->mail_signer.get(),
+                              .forwarding = parts->forwarding.get(),
+                              .confirm = ConfirmerOf(parts),
+                              .mail = parts->mail.get(),
+                              .is_in_cluster = [parts] { return parts->cluster->IsHosting(); },
+                              .report_mark = parts->router == nullptr ? "" : parts->volume->id().substr(0, 8)}));
+  parts->reloader.Add("routes", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
+    ASSIGN_OR_RETURN(deliver::NextHopTable table, ReadRoutes(effective));
+    return [parts, table = std::move(table)]() mutable {
+      table.KeepSettings(parts->next_hops);
+      table.SetManaged(parts->accounts->domains().Test());
+      parts->next_hops = std::move(table);
+    };
+  });
+  UseCallouts(parts, config);
+  parts->reloader.Add("callouts", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
+    return [parts, effective] { UseCallouts(parts, effective); };
+  });
+  return {};
+}
+
+void MakeHeldMail(Node::Parts* parts) {
+  const auto account_of = [parts](const std::string& recipient) {
+    const bool is_elsewhere = deliver::IsRemoteDestination(parts->next_hops.DestinationOf(recipient));
+    return is_elsewhere ? std::string()
+                        : accounts::CurrentAddress(parts->store->site_table(), parts->courier->AccountOf(recipient));
+  };
+  // A user who wants a mail says that it is good, but vouches for no account of ours that was stopped.
+  std::function<async::Task<void>(queue::QueueId, std::string account)> before_release;
+  if (parts->teacher) before_release = std::bind_front(LearnFromReleased, parts);
+  parts->held_mail = std::make_unique<Quarantine>(
+      Quarantine::World{.executor = parts->executor(),
+                        .queue = parts->queue.get(),
+                        .store = parts->store.get(),
+                        .mailboxes = parts->mail.get(),
+                        .clock = parts->world.clock,
+                        .metrics = &parts->metrics,
+                        .judge = parts->judge,
+                        .account_of = account_of,
+                        .before_release = std::move(before_release),
+                        .node_queues =
+                            [parts] {
+                              return parts->queue_runner ? parts->queue_runner->Running()
+                                                         : std::vector<replog::PartitionId>();
+                            }},
+      parts->config);
+  parts->late_judge = std::make_unique<deliver::LateJudge>(
+      parts->executor(),
+      deliver::QueuedJudging{.queue = parts->queue.get(), .judge = parts->judge, .account_of = account_of});
+  parts->outgoing->SetLateJudge(parts->late_judge.get());
+  parts->smtp_services.check_release = [parts](mail::Address address) {
+    return async::RunOn(parts->executor(), [parts, address = std::move(address)]() mutable {
+      return parts->held_mail->releases()->Check(std::move(address));
+    });
+  };
+}
+
+}  // namespace node

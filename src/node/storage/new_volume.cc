@@ -1,0 +1,121 @@
+#include "node/storage/new_volume.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include "base/checked_clock.h"
+#include "base/replace_file.h"
+#include "mail/spam_trap.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+// After this long, senders have given up on deferred mail anyway.
+constexpr std::chrono::days kUsualQueueLifetime{5};
+
+// What a node can do on an empty volume. That decides which stored accounts show that its site is new.
+enum class SiteKind : std::uint8_t {
+  kStoredAccounts,   // Nothing.
+  kFirstAccount,     // It creates one account on every new volume.
+  kGateway,          // It relays, and may never get an account.
+  kCreatesAccounts,  // Mail and logins create them, so none shows anything.
+};
+
+SiteKind KindOfSite(const NodeConfig& config) {
+  if (!config.auto_create_accounts.empty() || !config.directories.empty()) return SiteKind::kCreatesAccounts;
+  if (!config.first_account_address.empty()) return SiteKind::kFirstAccount;
+  const bool relays = !config.relay_domains.empty() || !config.trusted_networks.empty();
+  return config.domains.empty() && relays ? SiteKind::kGateway : SiteKind::kStoredAccounts;
+}
+
+bool UsesMark(const NodeConfig& config) {
+  return config.cluster_listen.empty() && config.dev_accounts.empty();
+}
+
+std::string PathOfMark(const NodeConfig& config) {
+  return config.data_folder + "/new-volume";
+}
+
+std::string WhyNewVolumeDefers(SiteKind kind, const std::string& mark) {
+  constexpr std::string_view kIfItHadData = "if it had data, stop it and mount its disk or restore a backup";
+  if (kind == SiteKind::kStoredAccounts) {
+    return fmt::format(
+        "this node found no data and has no account, so it defers logins and mail for unknown recipients: {}; on a new "
+        "site run `posthorn user add`; if it needs no accounts, delete {}",
+        kIfItHadData, mark);
+  }
+  return fmt::format(
+      "this node found no data, so it defers mail for unknown recipients: {}; on a new site {}delete {}, or wait five "
+      "days",
+      kIfItHadData, kind == SiteKind::kFirstAccount ? "add a second account, " : "", mark);
+}
+
+// The account of the spam traps does not count, because any client can have it created.
+async::Task<base::Result<bool>> HasAccountOfOperator(const Node::Parts* parts, SiteKind kind) {
+  if (kind == SiteKind::kCreatesAccounts) co_return false;
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 3));
+  const auto is_trap = [](const store::Account& account) { return account.address == mail::kSpamTrapAccount; };
+  co_return std::ranges::count_if(accounts, std::not_fn(is_trap)) >= (kind == SiteKind::kFirstAccount ? 2 : 1);
+}
+
+async::Task<base::Result<bool>> UnmarkIfConfirmed(Node::Parts* parts, SiteKind kind, base::WallTime marked_at) {
+  ASSIGN_OR_CO_RETURN(const bool has_account, co_await HasAccountOfOperator(parts, kind));
+  const bool has_waited =
+      kind != SiteKind::kStoredAccounts && base::AgeOf(*parts->world.clock, marked_at) >= kUsualQueueLifetime;
+  const bool is_confirmed = has_account || has_waited;
+  const base::Result<bool> is_marked =
+      co_await parts->file_worker.Run([mark = PathOfMark(parts->config), is_confirmed] {
+        std::error_code failed;
+        // After a failure the next start tries again.
+        if (is_confirmed) std::filesystem::remove(mark, failed);
+        return std::filesystem::exists(mark, failed) || failed;
+      });
+  co_return is_confirmed || !is_marked.value_or(true);
+}
+
+}  // namespace
+
+base::Result<> MarkNewVolume(const NodeConfig& config) {
+  return UsesMark(config) ? base::ReplaceFile(PathOfMark(config), "") : base::Result<>();
+}
+
+base::Result<> MarkRestoredVolume(const NodeConfig& config) {
+  const SiteKind kind = KindOfSite(config);
+  std::error_code failed;
+  // These would defer for five days after every restore. The others lose the mark as soon as they find their accounts.
+  if (kind == SiteKind::kGateway || kind == SiteKind::kCreatesAccounts) {
+    std::filesystem::remove(PathOfMark(config), failed);
+    return {};
+  }
+  if (UsesMark(config)) std::filesystem::create_directories(config.data_folder, failed);
+  return MarkNewVolume(config);
+}
+
+bool IsVolumeMarkedAsNew(const NodeConfig& config) {
+  std::error_code unknown;
+  return UsesMark(config) && std::filesystem::exists(PathOfMark(config), unknown);
+}
+
+std::optional<JoinGate::World> GateOfNewVolume(Node::Parts* parts) {
+  const std::string mark = PathOfMark(parts->config);
+  struct stat file{};
+  if (!UsesMark(parts->config) || parts->replicas != nullptr || ::stat(mark.c_str(), &file) != 0) return std::nullopt;
+  const SiteKind kind = KindOfSite(parts->config);
+  const base::WallTime marked_at{std::chrono::seconds(file.st_mtime)};
+  return JoinGate::World{
+      .executor = parts->executor(),
+      .reason = kind == SiteKind::kStoredAccounts ? JoinGate::Reason::kNoAccount : JoinGate::Reason::kUnconfirmedSite,
+      .is_confirmed = std::bind_front(UnmarkIfConfirmed, parts, kind, marked_at),
+      .why = WhyNewVolumeDefers(kind, mark)};
+}
+
+}  // namespace node

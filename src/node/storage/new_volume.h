@@ -1,0 +1,24 @@
+// The file `new-volume`, which marks a standalone node that may have started without its data.
+// docs/reference/recovery.md, "Missing data"
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "node/cluster/join_gate.h"
+#include "node/config/config.h"
+#include "node/node.h"
+
+namespace node {
+
+// Call it before a new volume gets its name. A node that is meant for a cluster or has `[[account]]` gets no mark.
+base::Result<> MarkNewVolume(const NodeConfig& config);
+// Call it after a restore, which may be of a run that an empty node has made.
+base::Result<> MarkRestoredVolume(const NodeConfig& config);
+bool IsVolumeMarkedAsNew(const NodeConfig& config);
+
+// The gate of a node with the mark, which removes the mark when it opens. Nothing for any other node.
+std::optional<JoinGate::World> GateOfNewVolume(Node::Parts* parts);
+
+}  // namespace node
