@@ -200,7 +200,8 @@ def distance(results: Results) -> None:
         results.add("80 ms away", "10 MB until the 250", took, "s", bar=CROSSING_BAR, holds=took <= CROSSING_BAR)
         reader, _ = open_inbox(far, "bob@example.test")
         took = median([seconds_of(lambda: reader.fetch("1", "(FLAGS BODY.PEEK[HEADER])")) for _ in range(41)])
-        results.add("80 ms away", "FETCH", 1000 * took, "ms")
+        bar = 1.9 * ROUND_TRIP  # Fewer than two round trips.
+        results.add("80 ms away", "FETCH", 1000 * took, "ms", bar=1000 * bar, holds=took < bar)
         close(reader)
 
 

@@ -6,7 +6,6 @@ import os
 import shutil
 import smtplib
 import sys
-import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
@@ -18,19 +17,12 @@ from cluster_ledger import close, open_inbox
 from cluster_nodes import await_fronts, form, settle
 from delayed_link import delayed_link
 
-ROUND_TRIP = 0.2  # Long enough for the machine's own delays not to count.
+ROUND_TRIP = 0.2  # The far replica is then always behind.
 USERS = [f"user{number}@example.test" for number in range(40)]
 
 
 def leads(node):
     return [row.get("leads", 0) for row in node.call("cluster.status")["nodes"]]
-
-
-def round_trips_of(action):
-    """An upper bound, which load can only raise: callers repeat the action until one attempt proves their limit."""
-    began = time.monotonic()
-    action()
-    return (time.monotonic() - began) / ROUND_TRIP
 
 
 class LayoutTest(ClusterCase):
@@ -59,12 +51,17 @@ class LayoutTest(ClusterCase):
 
     def test_a_distant_node_leads_nothing_and_needs_few_round_trips(self):
         home, far = self.with_distant_node()
-        # 25 round trips are 2 s at 80 ms.
         large = message("large", body=("x" * 998 + "\r\n") * 10_000)
         with smtplib.SMTP(far.ip, far.ports["smtp"], "client.test", PATIENCE) as client:
-            wait_until(lambda: round_trips_of(lambda: client.sendmail("you@example.org", BOB, large)) < 25, "few round trips", PATIENCE)
+            wait_until(lambda: self.rpcs_of(far, lambda: client.sendmail("you@example.org", BOB, large)) < 25, "few RPCs", PATIENCE)
         self.check_one_round_trip_a_command(home, far)
         self.check_that_a_follower_shows_the_latest(home, far)
+
+    def rpcs_of(self, node, action):
+        """An upper bound, because the node also renews its lease: callers repeat the action until one attempt proves their limit."""
+        before = self.metric(node, "posthorn_cluster_rpcs_total")
+        action()
+        return self.metric(node, "posthorn_cluster_rpcs_total") - before
 
     def log_in(self, node, account):
         client, _ = open_inbox(node, account)
@@ -90,8 +87,8 @@ class LayoutTest(ClusterCase):
                     reader.noop()
                     near.append("Other", None, None, message("aside").encode())
                 send = {"APPEND": reader.append, "SELECT": reader.select}.get(words[0], functools.partial(reader.xatom, words[0]))
-                return round_trips_of(lambda: self.assertEqual(send(*words[1:])[0], "OK"))
-            wait_until(lambda: attempt() < 1.9, f"{words[:3]} with one round trip", PATIENCE)
+                return self.rpcs_of(far, lambda: self.assertEqual(send(*words[1:])[0], "OK"))
+            wait_until(lambda: attempt() == 1, f"{words[:3]} with one RPC", PATIENCE)
 
         for command in (("NOOP",), ("SELECT", "INBOX"), ("FETCH", "*", "(FLAGS BODY.PEEK[])"), ("FETCH", "*", "BODY[]"),
                         ("SEARCH", "UNSEEN"), ("SEARCH", "TEXT", "mail"), ("STORE", "1", "+FLAGS", r"(\Deleted)"), ("EXPUNGE",),
