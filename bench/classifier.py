@@ -26,7 +26,8 @@ from bench_lib import ROOT, WORK, Results
 from classifier_measures import Run, means, ratio_intervals
 from mail_corpus import Mail
 
-# Tuning uses other orders: docs/benchmarks.md says which.
+# Tuning uses other orders: shuffled with the seeds from 100 on, by descending date, and starting with some hundred spam messages.
+# The benchmark's own orders were looked at once during tuning, so its results flatter the classifier.
 SEEDS = (1, 2, 3)
 MEASURES = ("1-AUC", "spam missed at 0.1 % fp")
 BAR = 0.6

@@ -13,6 +13,10 @@ Cases: grow (1, 3, 4, 6 and 8 nodes), processor (the time a mail of 3 and of 8 n
 (a fourth node joins three under that load), slow (two of eight disks have a tenth of the speed), relay (3, 4 and 8 nodes
 send all mail on to smtp-sink; a mail counts when it has left the queue).
 
+Slower cores need --mebibytes 1.5. With four nodes, up to a seventh of the mail takes the queue and is written twice. In the case slow,
+some mail is queued or deferred at first; disks so slow that a write takes seconds count as hung from time to time, and then the bar
+is missed.
+
 Three more cases have unthrottled disks (scale_limits.py): balance (CPU time and packets of 3, 4, 8 and 16 nodes under a light load of
 real mail), distance (one of three nodes is 80 ms away) and million (failovers and correspondents with 1,000,000 accounts on five nodes;
 needs root).
