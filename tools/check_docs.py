@@ -16,6 +16,7 @@ In CONTRIBUTING.md and docs/testing.md, every file in backquotes exists, by its 
 In the sources, what is cited as docs/PAGE.md, "Heading" exists.
 Every link to a heading finds it, and every decision that is cited by its number has a row in docs/decisions/README.md.
 The guide has a heading for each term that administrators search for, stays short, and links to no design page.
+Each figure of the README's "Performance" table stands in its section of docs/benchmarks.md (readme_figures.py).
 
 Usage: check_docs.py [CHECKOUT]
 Prints one line a fault; exit code 1 if there is one.
@@ -25,6 +26,8 @@ import fnmatch
 import pathlib
 import re
 import sys
+
+from readme_figures import anchor_of, check_figures
 
 SKIPPED = {"build", "var", ".git", "bench-results", "__pycache__", "node_modules"}
 SOURCE = {".cc", ".h", ".py", ".sh", ".txt", ".cmake"}
@@ -189,7 +192,7 @@ def check_citations(checkout):
 def anchors_of(page: pathlib.Path) -> set[str]:
     """The anchors that GitHub makes of the headings of a page."""
     prose = re.sub(r"```.*?```", "", page.read_text(), flags=re.DOTALL)
-    return {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in re.findall(r"^#+ (.*)$", prose, re.MULTILINE)}
+    return {anchor_of(heading) for heading in re.findall(r"^#+ (.*)$", prose, re.MULTILINE)}
 
 
 def check_anchors(checkout: Checkout) -> list[str]:
@@ -238,7 +241,7 @@ def main():
     checkout = Checkout(root)
     faults, rows = check_claims(checkout)
     faults += check_pages(checkout) + check_named_files(checkout) + check_citations(checkout) + check_guide(checkout)
-    faults += check_anchors(checkout) + check_decisions(checkout)
+    faults += check_anchors(checkout) + check_decisions(checkout) + check_figures(root)
     for fault in faults:
         print(fault)
     if not faults:

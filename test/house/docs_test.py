@@ -3,6 +3,7 @@
 
 import pathlib
 import re
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -147,6 +148,57 @@ class Guide(unittest.TestCase):
         self.assertIn("move details to docs/reference", "".join(self.faults(full + "more")))
 
 
+class Figures(unittest.TestCase):
+    ROW = "| [Wait](docs/benchmarks.md#failover) of 8 clients | 90 to 151 ms after `kill -9` (p99), 4.4 times as fast, 72,427 per second |"
+    BENCHMARKS = ("## Failover\n\n| 90 ms | **4.4 x** | 72,427 |\n```\n# 7 ms\n```\n### Five nodes\n\nIt takes 151\nms.\n\n"
+                  "## IMAP\n\n37 ms\n")
+
+    def files(self, row=ROW, benchmarks=BENCHMARKS):
+        readme = f"## Performance\n\n| Measurement | Result |\n| --- | --- |\n{row}\n\n## Other\n\n| 1 | 2 |\n"
+        return {"README.md": readme, "docs/benchmarks.md": benchmarks}
+
+    def faults(self, files):
+        return faults_of(files, lambda checkout: check_docs.check_figures(checkout.root))
+
+    def lacks(self, figure):
+        return f"README.md:5: docs/benchmarks.md#failover has no figure '{figure}'"
+
+    def test_those_of_the_section_and_its_subsections_pass(self):
+        self.assertEqual(self.faults(self.files()), [])
+
+    def test_a_changed_figure_of_the_readme_is_found(self):
+        for label, old, new, figure in (("the start of a range", "90 to", "91 to", "91 ms"),
+                                        ("the end of a range", "151 ms", "150 ms", "150 ms"),
+                                        ("a ratio", "4.4 times", "4.5 times", "4.5 x"),
+                                        ("a count", "72,427", "72,428", "72,428"),
+                                        ("another unit", "4.4 times", "4.4 s", "4.4 s"),
+                                        ("no unit", "4.4 times", "4.4", "4.4"),
+                                        ("a part of a number", "151 ms", "51 ms", "51 ms"),
+                                        ("from another section", "151 ms", "37 ms", "37 ms"),
+                                        ("from a block of code", "151 ms", "7 ms", "7 ms")):
+            with self.subTest(label):
+                self.assertEqual(self.faults(self.files(row=self.ROW.replace(old, new))), [self.lacks(figure)])
+
+    def test_a_changed_figure_of_the_benchmarks_is_found(self):
+        self.assertEqual(self.faults(self.files(benchmarks=self.BENCHMARKS.replace("90 ms", "190 ms"))), [self.lacks("90 ms")])
+
+    def test_a_row_without_a_link_is_a_fault(self):
+        self.assertEqual(self.faults(self.files(row="| Wait | 90 ms |")),
+                         ["README.md:5: the row links to no section of docs/benchmarks.md"])
+
+    def test_a_missing_section_has_no_figures(self):
+        self.assertIn(self.lacks("90 ms"), self.faults(self.files(benchmarks=self.BENCHMARKS.replace("Failover", "Takeover"))))
+
+    def test_a_missing_table_is_a_fault(self):
+        self.assertEqual(self.faults({"README.md": "## Speed\n"}), ['README.md has no table under "Performance"'])
+
+    def test_the_command_reports_a_changed_figure(self):
+        def run(checkout):
+            return subprocess.run([sys.executable, check_docs.__file__, checkout.root], capture_output=True, text=True).stdout
+
+        self.assertIn(self.lacks("91 ms"), faults_of(self.files(row=self.ROW.replace("90 to", "91 to")), run))
+
+
 class ThisCheckout(unittest.TestCase):
     def test_names_only_what_exists(self):
         checkout = check_docs.Checkout(CHECKOUT)
@@ -157,6 +209,9 @@ class ThisCheckout(unittest.TestCase):
         self.assertEqual(check_docs.check_anchors(checkout), [])
         self.assertEqual(check_docs.check_decisions(checkout), [])
         self.assertEqual(check_docs.check_guide(checkout), [])
+
+    def test_the_readme_has_the_figures_of_the_benchmarks(self):
+        self.assertEqual(check_docs.check_figures(CHECKOUT), [])
 
     def test_the_page_of_protocols_has_every_extension_that_is_offered(self):
         page = (CHECKOUT / "docs/reference/protocols.md").read_text()
