@@ -1,8 +1,10 @@
+# Debian's, whatever comes first in PATH: it is compiled with a profile, which one from pyenv is not, and has Debian's modules.
+set(Python3_EXECUTABLE /usr/bin/python3)
+
 add_subdirectory(node)
 add_subdirectory(house)
 
 # End-to-end tests: the real program, real clients. Each is a Python script of the standard library only.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(posthorn_e2e name script)
   posthorn_test(e2e_${name} ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/${script} ${ARGN})
   # 77: nothing of it could run, for want of root or of a peer (test/e2e/fixtures/run_tests.py).
@@ -129,8 +131,8 @@ function(posthorn_deb_test name script)
 endfunction()
 posthorn_deb_test(deb package/deb_test.py)
 posthorn_deb_test(deb_systemd package/systemd_test.py)
-# Debian's interpreter has Hypothesis. The wrapper lets a user who is not root make network namespaces.
-posthorn_test(e2e_life ${CMAKE_SOURCE_DIR}/test/released/in_own_network.sh /usr/bin/python3 test/e2e/life/life_test.py
+# The wrapper lets a user who is not root make network namespaces.
+posthorn_test(e2e_life ${CMAKE_SOURCE_DIR}/test/released/in_own_network.sh ${Python3_EXECUTABLE} test/e2e/life/life_test.py
               --tour --seed 1 --nodes 1 3 --shrink-seconds 0)
 set_tests_properties(e2e_life PROPERTIES LABELS e2e TIMEOUT 1800 SKIP_RETURN_CODE 77 ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>")
 # Only for `make soak`.
