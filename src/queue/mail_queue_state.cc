@@ -47,8 +47,8 @@ void MailQueue::State::SetRetry(const RetrySchedule& retry, std::chrono::seconds
   SetAges();
   for (Age& age : ages_) {
     // Mail that has reached an age which stays is not tried again for it. Any may have reached a new one already.
-    const auto same = std::ranges::find(before, age.age, &Age::age);
-    if (same != before.end()) {
+    const auto same = std::ranges::find(before, age.is_lifetime, &Age::is_lifetime);
+    if (same != before.end() && same->age == age.age) {
       age = *same;
     } else {
       age.next = clock->WallNow();
@@ -60,7 +60,7 @@ void MailQueue::State::SetRetry(const RetrySchedule& retry, std::chrono::seconds
 void MailQueue::State::SetAges() {
   ages_.clear();
   if (options.delay_notice_after.count() > 0) ages_.push_back({.age = options.delay_notice_after});
-  ages_.push_back({.age = options.retry.give_up_after});
+  ages_.push_back({.age = options.retry.give_up_after, .is_lifetime = true});
 }
 
 MailQueue::State::Hosted& MailQueue::State::Of(replog::PartitionId id) {

@@ -129,6 +129,7 @@ class MailQueue::State {
   // How far the mails of each partition, which lie in the order of their age, have reached an age.
   struct Age {
     base::WallTime::duration age;
+    bool is_lifetime = false;  // Otherwise that of the delay warning.
     std::map<replog::PartitionId, replog::Index> reached_by{};
     base::WallTime next = base::WallTime::max();  // When the next one reaches it; or earlier.
   };

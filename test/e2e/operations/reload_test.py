@@ -264,6 +264,8 @@ class SettingsTest(unittest.TestCase):
             self.change(("delay_notice_after = 7200", "delay_notice_after = 1"))
             wait_until(lambda: actions() == ["delayed"], "the sender is told of the delay")
             self.change(("retry_min = 1\nretry_max = 1", "retry_min = 3600"))
+            # Otherwise the next attempt would end the mail, and not the reload.
+            wait_until(lambda: json.loads(self.node.run("queue", "list", "--json").stdout).get("due_in_seconds", 0) > 60, "a long wait")
             self.change(("lifetime = 360000", "lifetime = 1"))
             wait_until(lambda: queue_is_empty(self.node), "the mail is given up")
             self.assertEqual(actions(), ["delayed", "failed"])
