@@ -1,6 +1,7 @@
 #include "salvage/backup_device.h"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 #include <fmt/format.h>
@@ -43,7 +44,7 @@ Result<> BackupDevice::ReadRange(std::uint64_t offset, base::MutableByteSpan int
   if (offset > size_bytes() || into.size() > size_bytes() - offset) {
     return Error(Errc::kIo, fmt::format("{} bytes at {} lie behind the end of the volume", into.size(), offset));
   }
-  std::ranges::fill(into, std::byte{0});
+  std::memset(into.data(), 0, into.size());  // Without the optimiser, std::ranges::fill takes most of a restore.
   for (std::size_t copy = 0; copy < mffs::kSuperblockCopies; ++copy) {
     const std::uint64_t at = mffs::SuperblockOffset(copy, geometry().end);
     if (at >= offset && at < offset + into.size()) {

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -120,13 +121,13 @@ Result<> SharedSegments::Read(const SegmentName& name, std::uint64_t offset, bas
     ASSIGN_OR_RETURN(const std::int64_t id, IdOf(name));
     read_last_ = {name, id};
   }
-  std::ranges::fill(into, std::byte{0});
+  std::memset(into.data(), 0, into.size());  // Without the optimiser, std::ranges::fill takes most of a restore.
   const auto copy = [&](const SqlRow& row) {
     const auto start = static_cast<std::uint64_t>(row.Number(0));
     const base::ByteSpan bytes = base::AsBytes(row.Bytes(1));
     const std::uint64_t from = std::max(start, offset);
     const std::uint64_t to = std::min(start + bytes.size(), offset + into.size());
-    if (from < to) std::ranges::copy(bytes.subspan(from - start, to - from), into.subspan(from - offset).begin());
+    if (from < to) std::memcpy(&into[from - offset], &bytes[from - start], to - from);
     return true;
   };
   return database_.Run(
