@@ -13,6 +13,7 @@ from cluster.cluster_queue_test import queue_of, queued
 from filtering.filter_test import spam
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import message, wait_until
+from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
@@ -147,6 +148,21 @@ class EqualsTest(ClusterCase):
         fronts[0].run("filter", "replay")
         wait_until(lambda: not queued(home), "that the quarantine is empty", PATIENCE)
         self.assertEqual(len(self.subjects(home, USERS[-1]) + self.subjects(home, USERS[-1], "Junk")), 3)
+
+    @long_test
+    def test_a_listing_of_the_quarantine_says_when_a_queue_is_unavailable(self):
+        nodes = self.make_nodes(5)
+        home = form(nodes)
+        self.assertNotIn("missing", home.call("quarantine.list"))
+        rows = home.call("cluster.map")["partitions"]
+        # Two nodes that take the quorum of a queue with them, but not that of the coordinator.
+        lost = [node for node in nodes if node.number not in rows[0]["copies"]]
+        self.assertTrue(any(home.number not in row["copies"] and all(node.number in row["copies"] for node in lost)
+                            for row in rows if row["kind"] == "queue"), rows)
+        for node in lost:
+            self.kill(node, self.without(nodes, *lost))
+        wait_until(lambda: "missing" in home.call("quarantine.list"), "a queue without a leader", PATIENCE)
+        self.assertIn("part of the queue is unavailable", home.run("quarantine", "list").stderr)
 
 
 if __name__ == "__main__":
