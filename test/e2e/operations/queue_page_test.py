@@ -219,6 +219,7 @@ class QueuePageTest(PageTest):
         self.browser.wait_for("#live", "live, as of", PATIENCE)
         self.browser.do("complaints")  # Chromium logs each fetch that failed.
 
+    @long_test
     def test_pictures_of_it_light_dark_and_on_a_phone(self):
         self.node.run("user", "add", CAROL, "--password-stdin", stdin="secret\n")
         for i in range(12):

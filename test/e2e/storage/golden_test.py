@@ -28,7 +28,7 @@ from storage.golden_volume import (ERASED, FORMER_ADDRESS, GOLDEN, LOCKED, RENAM
                                    secrets_of, start, unpack)
 from filtering.quarantine_test import BOB, write
 from fixtures.posthorn_node import ROOT, free_port, message, wait_until
-from fixtures.run_tests import run_tests
+from fixtures.run_tests import IS_LONG_RUN, run_tests
 
 from mffs_read import queue, store  # tools/ is on the path by golden_state
 
@@ -85,16 +85,18 @@ class GoldenVolumes(unittest.TestCase):
             seen = without_next_ids if is_backup(name) else lambda state: state
             for without_index in (False,) if is_backup(name) else (False, True):
                 with self.subTest(volume=name, without_index=without_index), opened(name, without_index) as node:
-                    self.assert_same(seen(state_of(node)), seen(expected_of(name)))
-                    changed = self.change(node)
+                    self.assert_same(seen(state := state_of(node)), seen(expected_of(name)))
+                    if without_index and not IS_LONG_RUN:
+                        self.assert_quiet(node)
+                        continue
+                    changed = self.change(node, state)
                     node.kill()
                     start(node)
                     self.assert_same(state_of(node), changed)
                     self.assert_quiet(node)
 
-    def change(self, node):
+    def change(self, node, expected):
         """A mail comes, is copied and removed, and another one is flagged. All else stays as it is. The state after it."""
-        expected = state_of(node)
         send(node, message("new"))
         with User(node) as alice:
             alice.client.select("INBOX")
