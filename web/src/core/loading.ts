@@ -45,7 +45,7 @@ export function useRefreshEvery(seconds: number): void {
 export interface Paging<Row> extends Loading<Row[]> {
   number: number;
   /** Part of the cluster did not answer, so rows may be missing. */
-  isIncomplete: boolean;
+  isIncomplete?: boolean;
   previous?: () => void;
   next?: () => void;
 }
@@ -81,7 +81,7 @@ export function usePaging<Row>(path: string, name: string, parameters: Arguments
     data: page.data?.rows,
     error: page.error,
     number: starts.length,
-    isIncomplete: page.data?.isIncomplete ?? false,
+    isIncomplete: page.data?.isIncomplete,
     previous: starts.length > 1 ? () => setVisited({ query, starts: starts.slice(0, -1) }) : undefined,
     next: after === undefined ? undefined : () => setVisited({ query, starts: [...starts, after] }),
   };
