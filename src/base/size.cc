@@ -48,7 +48,9 @@ std::optional<std::uint64_t> BytesOfSize(std::string_view text) {
 
 Result<std::uint64_t> ParseSize(std::string_view text) {
   if (const std::optional<std::uint64_t> bytes = BytesOfSize(text)) return *bytes;
-  return Error(Errc::kInvalid, fmt::format("\"{}\" is not a size; write a number with KiB, MiB, GiB or TiB", text));
+  return Error(
+      Errc::kInvalid,
+      fmt::format("\"{}\" is not a size; write a number with at most two decimals, and KiB, MiB, GiB or TiB", text));
 }
 
 }  // namespace base
