@@ -186,14 +186,19 @@ async::Task<Result<store::Account>> UserCommands::AddWithoutPassword(std::string
 
 UserCommands::Answer UserCommands::Restore(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(std::string password_hash, arguments.Text("password_hash", kPasswordBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string password_hash, arguments.Text("password_hash", kPasswordBytesMax));
   ASSIGN_OR_CO_RETURN(std::string scram_keys, arguments.OptionalText("scram_keys", store::kScramKeysBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(text));
   const auto account = co_await parts_.mail->CreateAccount(
-      address, {.password_hash = std::move(password_hash), .scram_keys = std::move(scram_keys)});
+      address, {.password_hash = password_hash, .scram_keys = std::move(scram_keys)});
   const bool existed = !account && account.error().code() == Errc::kExists;
   if (!existed) CO_RETURN_IF_ERROR(account);
   json::object answer{{"address", JsonText(address)}, {"made", !existed}};
+  if (existed) {
+    ASSIGN_OR_CO_RETURN(const store::Credentials present, co_await parts_.mail->FindCredentials(address));
+    answer["other_password"] = present.password_hash != password_hash;
+  }
+  if (parts_.is_bypassed && parts_.is_bypassed(address)) answer["bypassed"] = true;
   co_return answer;
 }
 

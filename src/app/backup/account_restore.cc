@@ -97,12 +97,14 @@ json::object ToJson(const RestoreReport& report) {
   return out;
 }
 
-Result<RestoreReport> AccountRestore::Run() {
-  RETURN_IF_ERROR(CreateAccount());
+Result<RestoreReport> AccountRestore::Run(bool may_merge) {
+  ASSIGN_OR_RETURN(const bool has_other_password, CreateAccount());
   ASSIGN_OR_RETURN(const AccountListing before, ListAccount(node_, address()));
   ASSIGN_OR_RETURN(pop3::UidlFormat uidl_format, pop3::UidlFormat::Parse(before.uidl_format));
   source_->set_uidl_format(std::move(uidl_format));
   const Relation relation = report_.account_created ? Relation::kOther : RelationOf(before, saved());
+  // An account that an earlier restore has created may have a new UIDVALIDITY, but it has the backup's password.
+  if (relation == Relation::kOther && has_other_password) RETURN_IF_ERROR(CheckMerge(may_merge));
   // Before the mail: a value may restrict who can log in and read it.
   if (report_.account_created || (source_->selects_all() && relation != Relation::kSame)) {
     RETURN_IF_ERROR(RestoreValues());
@@ -123,12 +125,28 @@ Result<RestoreReport> AccountRestore::Run() {
   return report_;
 }
 
-Result<> AccountRestore::CreateAccount() {
+Result<bool> AccountRestore::CreateAccount() {
   ASSIGN_OR_RETURN(const json::object answer,
                    node_->Call("user.restore", {{"address", address()},
                                                 {"password_hash", saved().credentials.password_hash},
                                                 {"scram_keys", saved().credentials.scram_keys}}));
   report_.account_created = FlagOf(answer, "made");
+  if (FlagOf(answer, "bypassed")) {
+    tell_(Printable(fmt::format(
+        "{0} gets no new mail: an alias or mail.postmaster sends that elsewhere; see `posthorn config resolve {0}`",
+        address())));
+  }
+  return FlagOf(answer, "other_password");
+}
+
+// An empty account is usually one that the operator has just recreated for this restore.
+Result<> AccountRestore::CheckMerge(bool may_merge) {
+  ASSIGN_OR_RETURN(const json::object account, node_->Call("user.quota", {{"address", address()}}));
+  const std::string fact = address() + " is not the account of the backup, but a later one with the same address";
+  if (NumberOf(account, "mails") > 0 && !may_merge) {
+    return Error(Errc::kExists, fact + ", and has mail of its own; if it is the same person's, add --force");
+  }
+  tell_(Printable(fact + "; it gets the earlier one's mail and rules"));
   return {};
 }
 

@@ -51,11 +51,14 @@ class AccountRestore {
                  ImportRun::Listener tell)
       : node_(node), address_(std::move(address)), source_(source), progress_(progress), tell_(std::move(tell)) {}
 
-  // Errors: what stops the whole restore. A single mail or setting that fails is told and counted.
-  base::Result<RestoreReport> Run();
+  // Errors: what stops the whole restore. A single mail or setting that fails is told and counted. kExists: the account
+  // has mail and may be another person's, and `may_merge` is false.
+  base::Result<RestoreReport> Run(bool may_merge);
 
  private:
-  base::Result<> CreateAccount();
+  // True: it existed, with another password hash than the backup's.
+  base::Result<bool> CreateAccount();
+  base::Result<> CheckMerge(bool may_merge);
   bool IsSelected(const std::string& mailbox) const;
   base::Result<> RestoreValues();
   base::Result<> RestoreValue(const store::AccountValue& value);

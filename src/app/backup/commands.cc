@@ -2,6 +2,7 @@
 
 #include <cerrno>
 #include <filesystem>
+#include <ranges>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -64,6 +65,20 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
 Result<> MarkRestored(const node::NodeConfig& config, bool is_with_cluster) {
   RETURN_IF_ERROR(node::MarkRestoredVolume(config));
   return node::MarkRestoredWithCluster(config, is_with_cluster);
+}
+
+// A node that has started without its data goes on taking backups, so the newest one may be empty.
+void WarnOfOtherVolume(const Invocation& invocation, const std::string& path, const salvage::BackupRun& newest) {
+  const auto folder = salvage::BackupFolder::OpenToRead(path);
+  if (!folder) return;
+  for (const std::string& name : folder->runs() | std::views::reverse) {
+    const auto run = folder->ReadRun(name);
+    if (!run || run->volume.superblock.geometry.uuid == newest.volume.superblock.geometry.uuid) continue;
+    invocation.Warn(fmt::format(
+        "posthorn: backup {} is of a new volume; if the node had lost its data, restore again with `--run {}`\n",
+        newest.name, Printable(name)));
+    return;
+  }
 }
 
 // Removes what describes the volume that is being replaced.
@@ -242,7 +257,9 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
                    "Of a backup made with --cluster: this machine's node, if its address does not tell")
       ->check(CLI::PositiveNumber)
       ->type_name("NUMBER");
-  restore->add_flag("--force", force_, "Overwrite a block device that holds a volume");
+  restore->add_flag(
+      "--force", force_,
+      "Overwrite a block device that holds a volume; with --account, restore into a later account that has the same address and mail of its own");
   restore->add_flag("--allow-damage", allows_damage_,
                     "Restore the volume even from a damaged backup; the exit code is 1");
   restore->add_flag("--quiet", is_quiet_, "Show no progress");
@@ -380,6 +397,7 @@ int BackupSubcommands::RestoreVolume() {
   auto backup = salvage::OpenBackup(shard.executor(), folder_, run_);
   if (!backup) return invocation_->Fail(backup.error());
   const std::string& name = (*backup)->run().name;
+  if (run_.empty()) WarnOfOtherVolume(*invocation_, folder_, (*backup)->run());
   const auto is_intact = Verify(name);
   if (!is_intact) return invocation_->Fail(is_intact.error());
   if (!*is_intact && !allows_damage_) {

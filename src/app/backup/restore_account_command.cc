@@ -19,6 +19,8 @@
 #include "app/mffs/image.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
+#include "node/config/config.h"
+#include "node/storage/new_volume.h"
 #include "salvage/backup_io.h"
 
 namespace app {
@@ -136,7 +138,12 @@ int BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, 
   const auto tell = [this](const std::string& sentence) { invocation_->Warn("posthorn: " + sentence + "\n"); };
   if (address != address_)
     tell(Printable(fmt::format("{} has been renamed, so its mail goes to {}", address_, address)));
-  const auto report = AccountRestore(&node, address, source->get(), &progress, tell).Run();
+  if (const auto config = node::LoadConfig(invocation_->ConfigPath()); config && node::IsVolumeMarkedAsNew(*config)) {
+    tell(
+        "this node started without its data, and once it has an account it may reject mail for all others; to bring "
+        "back the whole site, stop it and restore without --account");
+  }
+  const auto report = AccountRestore(&node, address, source->get(), &progress, tell).Run(force_);
   if (!report) return invocation_->Fail(report.error());
   const bool did_nothing = !report->HasChanges() && report->mail.failed == 0;
   if (did_nothing && report->mail.were_there == 0) {

@@ -203,6 +203,28 @@ class BackupTest(BackupCase):
             self.assertEqual(self.posthorn("restore", self.backups, "--account", name)["imported"], 1)
             self.assertEqual(counts(), [1, 0])
 
+    def test_a_newcomer_with_mail_gets_a_leavers_mail_only_by_force(self):
+        def receive(subject):
+            with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
+                client.sendmail("ann@x.test", [ALICE], message(subject))
+        self.node.start()
+        receive("private")
+        self.posthorn("backup", self.backups)
+        self.posthorn("user", "remove", ALICE, "--yes")
+        self.node.run("user", "add", ALICE, "--password-stdin", stdin="posthorn\n")
+        receive("welcome")
+        self.assertIn("--force", self.posthorn("restore", self.backups, "--account", ALICE, code=1))
+        self.assertEqual(set(self.mails()), {"welcome"})
+        self.assertIn("a later one", self.node.run("restore", self.backups, "--account", ALICE, "--force").stderr)
+        self.assertEqual(set(self.mails()), {"welcome", "private"})
+
+    def test_a_restored_account_that_an_alias_hides_is_named(self):
+        self.node.start()
+        self.posthorn("backup", self.backups)
+        self.posthorn("user", "rename", ALICE, "married@example.test")
+        self.posthorn("user", "remove", "married@example.test", "--yes")
+        self.assertIn("gets no new mail", self.node.run("restore", self.backups, "--account", ALICE).stderr)
+
     def test_an_account_of_another_site_with_the_same_id_gets_nothing(self):
         self.node.start()
         with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:

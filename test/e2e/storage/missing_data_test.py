@@ -107,7 +107,7 @@ class MissingDataTest(unittest.TestCase):
         node.run("domain", "add", "other.test")
         node.run("alias", "add", "sales@other.test", ALICE)
         self.assertEqual(self.answers(ALICE, "sales@other.test"), [250, 250])
-        node.run("backup", backups)
+        good = json.loads(node.run("backup", backups, "--json").stdout)["name"]
         node.stop()
         os.remove(os.path.join(node.folder, "volume.mffs"))
         shutil.rmtree(os.path.join(node.folder, "index"))
@@ -115,8 +115,11 @@ class MissingDataTest(unittest.TestCase):
         self.assertEqual(self.answers(ALICE, "bob@example.test", "carol@example.test", "sales@other.test"), [250, 250, 250, 451])
         self.assertEqual(self.readiness(), "200 ready\n")
         self.assertRegex(node.run("status").stdout, r"(?s)found no data.*new-volume")
+        self.assertIn("started without its data", node.run("restore", backups, "--account", ALICE, check=False).stderr)
+        node.run("backup", backups)
         node.stop()
-        node.run("restore", backups)
+        self.assertIn(f"--run {good}`", node.run("restore", backups).stderr)
+        node.run("restore", backups, "--run", good)
         node.start()
         self.assertEqual(self.answers("sales@other.test", "nobody@other.test"), [250, 550])
 
