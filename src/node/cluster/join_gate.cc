@@ -25,7 +25,8 @@ async::Task<bool> JoinGate::IsClosed() {
 }
 
 async::Task<bool> JoinGate::AwaitsJoin() {
-  co_return reason() == Reason::kNotInCluster&& co_await IsClosed();
+  if (reason() != Reason::kNotInCluster) co_return false;
+  co_return co_await IsClosed();
 }
 
 async::Task<void> JoinGate::Watch() {
