@@ -54,12 +54,12 @@ def plan(folder: pathlib.Path, targets: list[str]) -> dict[str, float]:
     (folder / "plan.ninja").write_text("include build.ninja\n")
     lines = run_ninja(folder, ["-f", "plan.ninja", "-n", *targets]).communicate()[0].splitlines()
     weights = {line.removeprefix(STEP): 1.0 for line in lines if line.startswith(STEP)}
-    database = folder / "compile_commands.json"
-    if weights and database.exists():
-        for row in json.loads(database.read_text()):
-            step = "Building CXX object " + row["command"].rpartition(" -o ")[2].partition(" -c ")[0]
+    if weights:
+        # Not compile_commands.json, which leaves out the package's second compilation of the cold modules.
+        for row in json.loads(run_ninja(folder, ["-t", "compdb"]).communicate()[0]):
+            step = "Building CXX object " + row["output"]
             if step in weights:
-                weights[step] = weight_of_compilation(row["command"], pathlib.Path(row["file"]))
+                weights[step] = weight_of_compilation(row["command"], folder / row["file"])
     return weights
 
 

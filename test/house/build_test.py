@@ -2,7 +2,6 @@
 """tools/build.py estimates the remaining time from the observed speed, stays calm, and passes errors through."""
 
 import io
-import json
 import pathlib
 import subprocess
 import sys
@@ -92,8 +91,6 @@ class WithNinja(unittest.TestCase):
         (self.folder / "build.ninja").write_text(MANIFEST)
         (self.folder / "small.cc").write_text("")
         (self.folder / "large.cc").write_text("#" * 100_000)
-        rows = [{"command": f"c++ -O2 -o {name}.o -c {name}.cc", "file": str(self.folder / f"{name}.cc")} for name in ("small", "large")]
-        (self.folder / "compile_commands.json").write_text(json.dumps(rows))
 
     def build(self, *arguments):
         return subprocess.run([CHECKOUT / "tools/build.py", self.folder, *arguments], capture_output=True, text=True)
