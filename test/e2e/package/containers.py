@@ -31,7 +31,8 @@ class Image:
         self.user, self.group = self.config["User"].split(":")
         (self.volume,) = self.config["Volumes"]
         # An engine makes the mount points.
-        (self.root / "run/secrets").mkdir(exist_ok=True)
+        for path in ("run/secrets", "backup"):
+            (self.root / path).mkdir(exist_ok=True)
 
     def make_volume(self, folder):
         """A named volume starts as a copy of what the image has there, with its owner."""

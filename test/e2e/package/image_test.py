@@ -178,17 +178,17 @@ class RunningImage(unittest.TestCase):
         backups = self.folder / "backups"
         backups.mkdir()
         os.chown(backups, int(self.image.user), int(self.image.group))
-        node = self.run_service(SINGLE, "posthorn", {"/mnt": backups})
+        node = self.run_service(SINGLE, "posthorn", {"/backup": backups})
         ports = published(SINGLE["services"]["posthorn"])
         self.exchange_mail(node.address, ports, "saved")
-        node.exec("posthorn", "backup", "/mnt")
-        node.exec("posthorn", "mffs", "check", "/mnt")
+        node.exec("posthorn", "backup", "/backup")
+        node.exec("posthorn", "mffs", "check", "/backup")
         with imaplib.IMAP4_SSL(node.address, ports[993], ssl_context=UNVERIFIED) as imap:
             imap.login(ALICE, PASSWORD)
             imap.select()
             imap.store("1", "+FLAGS", "\\Deleted")
             self.assertEqual(imap.expunge(), ("OK", [b"1"]))
-        node.exec("posthorn", "restore", "/mnt", "--account", ALICE)
+        node.exec("posthorn", "restore", "/backup", "--account", ALICE)
         self.assertIn("saved", self.inbox(node.address, ports))
 
     def test_the_console_is_served(self):
