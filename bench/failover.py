@@ -7,8 +7,8 @@ of one client in one round: it includes the client's own pause. The same is meas
 clients wait then is due to the load alone.
 
 Cases, of three nodes: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop
-(SIGTERM: it hands over), follower (kill -9 of another node). Of five: others (kill -9 of one that leads a part of the
-mailboxes; only users of whom it has no replica count).
+(SIGTERM: it hands over), follower (kill -9 of another node), link (from the coordinator to that node; needs root too). Of
+five: others (kill -9 of one that leads a part of the mailboxes; only users of whom it has no replica count).
 
 A reader whose command fails logs in anew. So that this does not measure the hashing of their passwords, those have
 hashes that cost next to nothing; --real-passwords gives them those of `posthorn user add`.
@@ -34,7 +34,8 @@ from cluster_ledger import Ledger
 from cluster_nodes import ANY_PORTS, PASSWORD, ClusterNode, await_fronts, form, partition_of, settle
 from wired_nodes import NETWORK, WiredNode, bridge
 
-BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000, "others": 1000}
+BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000, "link": 5000, "others": 1000}
+WIRED_CASES = ("cut", "link")
 PAUSE = 0.025
 
 
@@ -85,27 +86,38 @@ def await_gaps(ledger: Ledger, since: float) -> Gaps:
     return Gaps(longest_gaps(ledger.deliveries, since), longest_gaps(ledger.reads, since))
 
 
+@contextlib.contextmanager
+def failed(case: str, victim: ClusterNode, coordinator: ClusterNode) -> Iterator[None]:
+    if case == "link" and isinstance(coordinator, WiredNode):
+        coordinator.cut_link_to(victim)
+        yield
+        coordinator.cut_link_to(victim, False)
+    elif isinstance(victim, WiredNode):
+        victim.plug(False)
+        yield
+        victim.plug(True)
+    else:
+        if case == "stop":
+            victim.stop()
+        else:
+            victim.kill()
+        yield
+        victim.start()
+
+
 def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[Gaps, Gaps]:
     """The gaps before the failure and through it. The node is back when this returns."""
     home = settle(nodes)
-    victim = {"follower": nodes[nodes.index(home) - 1], "others": nodes[-1]}.get(case, home)
+    follower = nodes[nodes.index(home) - 1]
+    victim = {"follower": follower, "link": follower, "others": nodes[-1]}.get(case, home)
     await_fronts([node for node in nodes if node is not home])
     ledger.nodes = [node for node in nodes if node is not victim]
     ledger.start()
     ledger.await_progress(10)
     before = await_gaps(ledger, time.monotonic())
     since = time.monotonic()
-    if isinstance(victim, WiredNode):
-        victim.plug(False)
-    elif case == "stop":
-        victim.stop()
-    else:
-        victim.kill()
-    through = await_gaps(ledger, since)
-    if isinstance(victim, WiredNode):
-        victim.plug(True)
-    else:
-        victim.start()
+    with failed(case, victim, home):
+        through = await_gaps(ledger, since)
     ledger.stop()
     return before, through
 
@@ -113,7 +125,7 @@ def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[
 def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
     rounds = arguments.rounds
     with contextlib.ExitStack() as stack:
-        nodes = make_nodes(stack, 5 if case == "others" else 3, is_wired=case == "cut")
+        nodes = make_nodes(stack, 5 if case == "others" else 3, is_wired=case in WIRED_CASES)
         home = form(nodes)
         names = (name for name in one_of_each_partition() if case != "others" or nodes[-1].number not in home.copies_of(name))
         ledgers = [Ledger(nodes, list(itertools.islice(names, arguments.accounts)), PAUSE) for _ in range(rounds)]
@@ -152,8 +164,8 @@ def main() -> None:
         parser.error(f"there is no case {unknown.pop()}")
     results = Results("failover")
     for case in arguments.cases or BARS_MS:
-        if case == "cut" and (os.geteuid() != 0 or shutil.which("ip") is None):
-            print("cut: left out; it needs root and the command ip")
+        if case in WIRED_CASES and (os.geteuid() != 0 or shutil.which("ip") is None):
+            print(f"{case}: left out; it needs root and the command ip")
         else:
             measure(case, arguments, results)
 

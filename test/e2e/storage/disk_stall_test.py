@@ -146,14 +146,22 @@ class Asker:
         with urllib.request.urlopen(f"http://127.0.0.1:{self.node.ports['http']}/healthz") as page:
             assert page.status == 200
 
-    def ask_all(self):
-        self.greeting()
+    def smtp_noop(self):
         assert self.smtp.noop()[0] == 250
+
+    def imap_noop(self):
         assert self.imap.noop()[0] == "OK"
-        self.login().logout()
+
+    def listing(self):
         assert self.imap.fetch("1:*", "(UID FLAGS RFC822.SIZE)")[0] == "OK"
-        self.mail()
-        self.health()
+
+    def questions(self):
+        return {"greeting": self.greeting, "SMTP NOOP": self.smtp_noop, "IMAP NOOP": self.imap_noop, "login": lambda: self.login().logout(),
+                "message list": self.listing, "cached message": self.mail, "/healthz": self.health}
+
+    def ask_all(self):
+        for question in self.questions().values():
+            question()
 
 
 class DiskStallTest(unittest.TestCase):
