@@ -22,7 +22,6 @@ WAITING_MAILS = 20
 def measure(disk_folder: str) -> dict[str, list[float]]:
     """The seconds of each answer, by the kind of request."""
     with freezable_disk(disk_folder, 300 << 20) as (disk, freezer), Node("72MiB", "1MiB", volume=f'path = "{disk}/volume.mffs"') as node:
-        node.start()
         assert Delivery(node.ports["smtp"], "before").result(30) == 250
         asker = Asker(node)
         asker.ask_all()  # The password and the mailbox are in memory now.
