@@ -354,7 +354,10 @@ Result<std::string> BackupSubcommands::ReplaceVolume(async::Shard* shard, salvag
 Result<std::string> BackupSubcommands::SetAside(const std::string& path) const {
   std::error_code failed;
   if (!fs::exists(path, failed)) return std::string();
-  const std::string aside = fmt::format("{}.before-{}", path, NameOfRun(clock_.WallNow()));
+  const std::string dated = fmt::format("{}.before-{}", path, NameOfRun(clock_.WallNow()));
+  std::string aside = dated;
+  // Two restores can end in the same second.
+  for (int number = 2; fs::exists(aside, failed); ++number) aside = fmt::format("{}.{}", dated, number);
   RETURN_IF_ERROR(mffs::NameFile(path, aside));
   return aside;
 }
