@@ -139,9 +139,10 @@ int BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, 
   if (address != address_)
     tell(Printable(fmt::format("{} has been renamed, so its mail goes to {}", address_, address)));
   if (const auto config = node::LoadConfig(invocation_->ConfigPath()); config && node::IsVolumeMarkedAsNew(*config)) {
+    if (const auto kept = node::KeepMarkDespiteAccounts(*config); !kept) return invocation_->Fail(kept.error());
     tell(
-        "this node started without its data, and once it has an account it may reject mail for all others; to bring "
-        "back the whole site, stop it and restore without --account");
+        "this node started without its data, so it goes on deferring mail for unknown recipients; to bring back the "
+        "whole site, stop it and restore without --account");
   }
   const auto report = AccountRestore(&node, address, source->get(), &progress, tell).Run(force_);
   if (!report) return invocation_->Fail(report.error());

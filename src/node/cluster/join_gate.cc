@@ -16,6 +16,8 @@ constexpr std::chrono::seconds kJoinGateInterval{1};
 
 JoinGate::JoinGate(World world)
     : world_(std::move(world)),
+      reason_(world_.reason),
+      why_(world_.why),
       was_closed_(reason() != Reason::kNotInCluster || world_.may_join()),
       tasks_(world_.executor, "join gate") {}
 
@@ -27,6 +29,15 @@ async::Task<bool> JoinGate::IsClosed() {
 async::Task<bool> JoinGate::AwaitsJoin() {
   if (reason() != Reason::kNotInCluster) co_return false;
   co_return co_await IsClosed();
+}
+
+std::string JoinGate::why() const {
+  return why_.With([](const std::string& text) { return text; });
+}
+
+void JoinGate::Change(Reason reason, std::string why) {
+  why_.With([&why](std::string& text) { text = std::move(why); });
+  reason_ = reason;
 }
 
 async::Task<void> JoinGate::Watch() {

@@ -9,6 +9,7 @@
 
 #include "async/asio.h"
 #include "async/task_group.h"
+#include "base/guarded.h"
 #include "base/result.h"
 
 namespace node {
@@ -53,8 +54,10 @@ class JoinGate {
   async::Task<bool> AwaitsJoin();
 
   // From any thread. Why the gate is or was closed.
-  Reason reason() const { return world_.reason; }
-  const std::string& why() const { return world_.why; }
+  Reason reason() const { return reason_.load(); }
+  std::string why() const;
+  // For `is_confirmed`, when it finds that the gate stays closed for another reason.
+  void Change(Reason reason, std::string why);
 
  private:
   // Once false, it stays so.
@@ -63,6 +66,8 @@ class JoinGate {
   async::Task<bool> Refresh();
 
   const World world_;
+  std::atomic<Reason> reason_;
+  mutable base::Guarded<std::string> why_;
   std::atomic<bool> was_closed_;
   async::TaskGroup tasks_;
 };

@@ -1,6 +1,7 @@
 #include "node/storage/new_volume.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -10,6 +11,7 @@
 
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/checked_clock.h"
 #include "base/replace_file.h"
@@ -27,7 +29,7 @@ enum class SiteKind : std::uint8_t {
   kStoredAccounts,   // Nothing.
   kFirstAccount,     // It creates one account on every new volume.
   kGateway,          // It relays, and may never get an account.
-  kCreatesAccounts,  // Mail and logins create them, so none shows anything.
+  kCreatesAccounts,  // Mail, logins or `restore --account` create them, so none shows anything.
 };
 
 SiteKind KindOfSite(const NodeConfig& config) {
@@ -67,19 +69,35 @@ async::Task<base::Result<bool>> HasAccountOfOperator(const Node::Parts* parts, S
   co_return std::ranges::count_if(accounts, std::not_fn(is_trap)) >= (kind == SiteKind::kFirstAccount ? 2 : 1);
 }
 
-async::Task<base::Result<bool>> UnmarkIfConfirmed(Node::Parts* parts, SiteKind kind, base::WallTime marked_at) {
+struct Mark {
+  base::WallTime written_at;
+  bool has_restored_accounts = false;
+};
+
+// Errors: kNotFound if the operator has deleted it.
+base::Result<Mark> ReadMark(const std::string& path) {
+  struct stat file{};
+  if (::stat(path.c_str(), &file) == 0)
+    return Mark{base::WallTime(std::chrono::seconds(file.st_mtime)), file.st_size > 0};
+  return errno == ENOENT ? base::Error(base::Errc::kNotFound, path) : base::ErrnoError("read " + path, errno);
+}
+
+async::Task<base::Result<bool>> UnmarkIfConfirmed(Node::Parts* parts, SiteKind kind) {
+  const std::string path = PathOfMark(parts->config);
+  // Before the mark is read, because a restore writes to the mark before it creates its account.
   ASSIGN_OR_CO_RETURN(const bool has_account, co_await HasAccountOfOperator(parts, kind));
-  const bool has_waited =
-      kind != SiteKind::kStoredAccounts && base::AgeOf(*parts->world.clock, marked_at) >= kUsualQueueLifetime;
-  const bool is_confirmed = has_account || has_waited;
-  const base::Result<bool> is_marked =
-      co_await parts->file_worker.Run([mark = PathOfMark(parts->config), is_confirmed] {
-        std::error_code failed;
-        // After a failure the next start tries again.
-        if (is_confirmed) std::filesystem::remove(mark, failed);
-        return std::filesystem::exists(mark, failed) || failed;
-      });
-  co_return is_confirmed || !is_marked.value_or(true);
+  ASSIGN_OR_CO_RETURN(const base::Result<Mark> mark,
+                      co_await parts->file_worker.Run([path] { return ReadMark(path); }));
+  if (!mark && mark.error().code() == base::Errc::kNotFound) co_return true;
+  CO_RETURN_IF_ERROR(mark);
+  if (mark->has_restored_accounts)
+    parts->join_gate->Change(JoinGate::Reason::kUnconfirmedSite, WhyNewVolumeDefers(SiteKind::kCreatesAccounts, path));
+  const bool serves = kind != SiteKind::kStoredAccounts || mark->has_restored_accounts;
+  const bool has_waited = serves && base::AgeOf(*parts->world.clock, mark->written_at) >= kUsualQueueLifetime;
+  if (!has_waited && (!has_account || mark->has_restored_accounts)) co_return false;
+  // After a failure the next start tries again.
+  base::Ignore(co_await parts->file_worker.Run([path] { return ::unlink(path.c_str()); }));
+  co_return true;
 }
 
 }  // namespace
@@ -105,16 +123,18 @@ bool IsVolumeMarkedAsNew(const NodeConfig& config) {
   return UsesMark(config) && std::filesystem::exists(PathOfMark(config), unknown);
 }
 
+base::Result<> KeepMarkDespiteAccounts(const NodeConfig& config) {
+  return base::ReplaceFile(PathOfMark(config), "Single accounts were restored. Others may be missing.\n");
+}
+
 std::optional<JoinGate::World> GateOfNewVolume(Node::Parts* parts) {
   const std::string mark = PathOfMark(parts->config);
-  struct stat file{};
-  if (!UsesMark(parts->config) || parts->replicas != nullptr || ::stat(mark.c_str(), &file) != 0) return std::nullopt;
+  if (parts->replicas != nullptr || !IsVolumeMarkedAsNew(parts->config)) return std::nullopt;
   const SiteKind kind = KindOfSite(parts->config);
-  const base::WallTime marked_at{std::chrono::seconds(file.st_mtime)};
   return JoinGate::World{
       .executor = parts->executor(),
       .reason = kind == SiteKind::kStoredAccounts ? JoinGate::Reason::kNoAccount : JoinGate::Reason::kUnconfirmedSite,
-      .is_confirmed = std::bind_front(UnmarkIfConfirmed, parts, kind, marked_at),
+      .is_confirmed = std::bind_front(UnmarkIfConfirmed, parts, kind),
       .why = WhyNewVolumeDefers(kind, mark)};
 }
 

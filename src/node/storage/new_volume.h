@@ -17,6 +17,8 @@ base::Result<> MarkNewVolume(const NodeConfig& config);
 // Call it after a restore, which may be of a run that an empty node has made.
 base::Result<> MarkRestoredVolume(const NodeConfig& config);
 bool IsVolumeMarkedAsNew(const NodeConfig& config);
+// Call it before restoring one account into a marked node. The site had data, so other accounts may be missing.
+base::Result<> KeepMarkDespiteAccounts(const NodeConfig& config);
 
 // The gate of a node with the mark, which removes the mark when it opens. Nothing for any other node.
 std::optional<JoinGate::World> GateOfNewVolume(Node::Parts* parts);

@@ -17,7 +17,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.posthorn_node import Node, await_log, pretend_long_uptime
 from fixtures.run_tests import run_tests
 
-ALICE, UNKNOWN, FAR = "alice@example.test", "nobody@example.test", "carol@far.test"
+ALICE, BOB, UNKNOWN, FAR = "alice@example.test", "bob@example.test", "nobody@example.test", "carol@far.test"
 FIRST_ACCOUNT = f'first_account = {{address = "{ALICE}", password = "a-long-password"}}'
 
 
@@ -28,6 +28,10 @@ class MissingDataTest(unittest.TestCase):
         config = pathlib.Path(self.node.config)
         config.write_text(re.sub(r"\[\[account]]\n.*\n.*\n", "", config.read_text()))
         return self.node
+
+    def lose_data(self):
+        os.remove(os.path.join(self.node.folder, "volume.mffs"))
+        shutil.rmtree(os.path.join(self.node.folder, "index"))
 
     def answers(self, *recipients):
         with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"], "client.test") as client:
@@ -72,7 +76,7 @@ class MissingDataTest(unittest.TestCase):
         with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
             self.assertEqual(client.login(ALICE, "a-long-password")[0], "OK")
         self.assertIn("found no data", node.run("status").stdout)
-        node.run("user", "add", "bob@example.test", "--password-stdin", stdin="a-long-password\n")
+        node.run("user", "add", BOB, "--password-stdin", stdin="a-long-password\n")
         self.assertEqual(self.answers(UNKNOWN), [550])
 
     def test_its_backup_prunes_nothing_and_is_no_new_site_when_restored(self):
@@ -87,6 +91,40 @@ class MissingDataTest(unittest.TestCase):
         node.run("restore", backups)
         node.start()
         self.assertEqual(self.answers(ALICE), [451])
+
+    def test_one_restored_account_is_no_proof_that_there_were_no_others(self):
+        node = self.make_node()
+        backups = os.path.join(node.folder, "backups")
+        node.start()
+        for address in (ALICE, BOB):
+            node.run("user", "add", address, "--password-stdin", stdin="a-long-password\n")
+        node.run("backup", backups)
+        node.stop()
+        self.lose_data()
+        node.start()
+        node.run("restore", backups, "--account", ALICE)
+        for _ in range(2):
+            self.assertEqual((self.answers(ALICE, BOB), self.readiness()), ([250, 451], "200 ready\n"))
+            with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
+                self.assertEqual(client.login(ALICE, "a-long-password")[0], "OK")
+            self.assertRegex(node.run("status").stdout, r"(?s)found no data.*five\s+days")
+            node.stop()
+            node.start()
+        os.remove(os.path.join(node.folder, "new-volume"))
+        self.assertEqual(self.answers(BOB), [550])
+
+    def test_restores_in_quick_succession_keep_every_replaced_volume(self):
+        node = self.make_node(top=FIRST_ACCOUNT)
+        backups = os.path.join(node.folder, "backups")
+        node.start()
+        node.run("backup", backups)
+        node.stop()
+        # Whenever the restore runs, an earlier one seems to have run in the same second.
+        for ahead in range(120):
+            pathlib.Path(node.folder, time.strftime("volume.mffs.before-%Y-%m-%dT%H%M%SZ", time.gmtime(time.time() + ahead))).touch()
+        kept = [json.loads(node.run("restore", backups, "--json").stdout)["kept"] for _ in range(2)]
+        self.assertNotEqual(*kept)
+        self.assertTrue(all(os.path.getsize(path) > 0 for path in kept))
 
     def test_a_gateway_relays_without_accounts(self):
         node = self.make_node(mail='relay_domains = ["far.test"]')
@@ -109,10 +147,9 @@ class MissingDataTest(unittest.TestCase):
         self.assertEqual(self.answers(ALICE, "sales@other.test"), [250, 250])
         good = json.loads(node.run("backup", backups, "--json").stdout)["name"]
         node.stop()
-        os.remove(os.path.join(node.folder, "volume.mffs"))
-        shutil.rmtree(os.path.join(node.folder, "index"))
+        self.lose_data()
         node.start()
-        self.assertEqual(self.answers(ALICE, "bob@example.test", "carol@example.test", "sales@other.test"), [250, 250, 250, 451])
+        self.assertEqual(self.answers(ALICE, BOB, "carol@example.test", "sales@other.test"), [250, 250, 250, 451])
         self.assertEqual(self.readiness(), "200 ready\n")
         self.assertRegex(node.run("status").stdout, r"(?s)found no data.*new-volume")
         self.assertIn("started without its data", node.run("restore", backups, "--account", ALICE, check=False).stderr)
