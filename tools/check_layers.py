@@ -28,6 +28,7 @@ LEVELS = [
     ["filter/signals"],
     ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/quarantine",
      "cluster/member", "search", "directory", "oidc", "transfer"],
+    ["mailboxes"],
     ["smtp/intake", "sieve/account", "accounts"],
     ["smtp/server", "imap/server", "pop3/server", "managesieve/server", "deliver", "campaign", "retention", "discovery", "salvage",
      "migration", "console"],

@@ -4,9 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "gateway/sharing.h"
 #include "imap/proto/response.h"
-#include "imap/server/namespaces.h"
 #include "mail/address.h"
 
 namespace imap {
@@ -34,20 +32,16 @@ base::Result<store::RightsUpdate> ParseUpdate(std::string_view rights) {
   return update;
 }
 
-async::Task<base::Result<FoundMailbox>> FindAdministered(Conversation* c, std::string name) {
-  ASSIGN_OR_CO_RETURN(FoundMailbox found, co_await FindMailbox(c, std::move(name), store::MailboxDetail::kName));
-  CO_RETURN_IF_ERROR(store::CheckRights(found.mail.rights(), store::right::kAdminister));
+async::Task<base::Result<mailboxes::FoundFolder>> FindAdministered(Conversation* c, std::string name) {
+  ASSIGN_OR_CO_RETURN(mailboxes::FoundFolder found, co_await c->mail->Find(std::move(name), store::MailboxDetail::kName));
+  CO_RETURN_IF_ERROR(found.folder.Require(store::right::kAdminister));
   co_return found;
 }
 
 async::Task<base::Result<>> ChangeRights(Conversation* c, SetAcl set, store::RightsUpdate update) {
-  ASSIGN_OR_CO_RETURN(const FoundMailbox found, co_await FindAdministered(c, std::move(set.mailbox)));
-  ASSIGN_OR_CO_RETURN(update.user, UserOf(set.identifier, found.owner));
-  // Rights can be taken from an account that is gone.
-  const bool grants = update.rights != 0 && update.change != store::FlagsChange::kRemove;
-  if (grants || update.user == found.owner)
-    CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(c->store(), found.owner, update.user));
-  co_return co_await found.mail.account().ChangeRights(found.name, std::move(update));
+  ASSIGN_OR_CO_RETURN(const mailboxes::FoundFolder found, co_await FindAdministered(c, std::move(set.mailbox)));
+  ASSIGN_OR_CO_RETURN(update.user, UserOf(set.identifier, found.folder.owner()));
+  co_return co_await found.folder.ChangeRights(std::move(update));
 }
 
 }  // namespace
@@ -63,9 +57,9 @@ async::Task<Reply> Run(Conversation* c, SetAcl set) {
 async::Task<Reply> Run(Conversation* c, GetAcl get) {
   const auto found = co_await FindAdministered(c, std::move(get.mailbox));
   if (!found.has_value()) co_return ReplyTo(found.error());
-  const auto grants = co_await found->mail.account().ListGrants(found->name);
+  const auto grants = co_await found->folder.ListGrants();
   if (!grants.has_value()) co_return ReplyTo(grants.error());
-  std::vector<std::string> words{found->owner, store::FormatRightsForImap(store::right::kAll)};
+  std::vector<std::string> words{found->folder.owner(), store::FormatRightsForImap(store::right::kAll)};
   for (const store::Grant& grant : *grants) {
     words.push_back(grant.user);
     words.push_back(store::FormatRightsForImap(grant.rights));
@@ -77,11 +71,11 @@ async::Task<Reply> Run(Conversation* c, GetAcl get) {
 async::Task<Reply> Run(Conversation* c, ListRights list) {
   const auto found = co_await FindAdministered(c, std::move(list.mailbox));
   if (!found.has_value()) co_return ReplyTo(found.error());
-  const base::Result<std::string> user = UserOf(list.identifier, found->owner);
+  const base::Result<std::string> user = UserOf(list.identifier, found->folder.owner());
   const std::string all = store::FormatRightsForImap(store::right::kAll);
   // First the rights that the user always has, then those that can be granted one by one.
-  std::vector<std::string> words{list.identifier, user.has_value() && *user == found->owner ? all : ""};
-  if (user.has_value() && *user != found->owner) {
+  std::vector<std::string> words{list.identifier, user.has_value() && *user == found->folder.owner() ? all : ""};
+  if (user.has_value() && *user != found->folder.owner()) {
     for (const char letter : all) words.emplace_back(1, letter);
   }
   c->out.Add(AclLine("LISTRIGHTS", found->listing.mailbox.name, words, c->names));
@@ -89,10 +83,10 @@ async::Task<Reply> Run(Conversation* c, ListRights list) {
 }
 
 async::Task<Reply> Run(Conversation* c, MyRights mine) {
-  const auto found = co_await FindMailbox(c, std::move(mine.mailbox), store::MailboxDetail::kName);
+  const auto found = co_await c->mail->Find(std::move(mine.mailbox), store::MailboxDetail::kName);
   if (!found.has_value()) co_return ReplyTo(found.error());
   c->out.Add(AclLine("MYRIGHTS", found->listing.mailbox.name,
-                     std::array{store::FormatRightsForImap(found->mail.rights())}, c->names));
+                     std::array{store::FormatRightsForImap(found->folder.rights())}, c->names));
   co_return Ok("MYRIGHTS completed");
 }
 

@@ -38,21 +38,10 @@ async::Task<bool> TakeOverInTime(Conversation* c, MailboxView::Expunges expunges
   co_return changes.has_value() && changes->has_value();
 }
 
-// Whether no other node can have changed the mailbox. What this node's own store is slow to tell comes later.
-bool IsLedHere(const Conversation* c) {
-  return c->store()->MayRead(store::PartitionOf(c->selected->mail.id()));
-}
-
-bool IsLedElsewhere(const Conversation* c) {
-  return !c->store()->IsHere(store::PartitionOf(c->selected->mail.id()));
-}
-
 }  // namespace
 
 void AskAlongForSelected(Conversation* c) {
-  if (c->selected.has_value() && c->selected->mail.is_owner() && !c->rev2 && IsLedElsewhere(c)) {
-    c->fence.AskAlong({.mailbox = c->selected->mail.id(), .claims = !c->selected->read_only});
-  }
+  if (c->selected.has_value() && !c->rev2) c->selected->mail.PrefetchRecent(!c->selected->read_only);
 }
 
 async::Task<bool> MayGoOn(Conversation* c) {
@@ -61,26 +50,13 @@ async::Task<bool> MayGoOn(Conversation* c) {
   co_return !c->out.failed();
 }
 
-async::Task<std::uint32_t> FirstRecent(const Conversation* c, const gateway::MailboxAccess* access,
+async::Task<std::uint32_t> FirstRecent(const Conversation* c, const mailboxes::Folder* folder,
                                        std::optional<std::uint32_t> claimed_below) {
-  // Only its owner sees a mailbox's \Recent, and takes it away.
-  if (c->rev2 || !access->is_owner()) co_return UINT32_MAX;
-  const store::MailboxId mailbox = access->id();
-  // This node may remember more than a new leader of the partition.
-  const std::uint32_t here = c->services->recent->First(mailbox, claimed_below);
-  if (!c->services->far_recent) co_return here;
-  const std::optional<gateway::RecentAnswer> told = c->fence.RecentOf(mailbox);
-  if (told && told->claimed_below >= claimed_below.value_or(0)) co_return std::max(here, told->first);
-  // A call of its own is needed if the leader is too old for fenced calls, if this node has no replica in which to look
-  // up the mailbox, or if mail has come since the first claim.
-  const std::uint32_t far = co_await c->services->far_recent(mailbox, claimed_below);
-  // If nobody else has claimed any of that mail, the two claims are one.
-  co_return std::max(here, told && told->claimed_below == far ? told->first : far);
+  co_return c->rev2 ? UINT32_MAX : co_await folder->FirstRecent(claimed_below);
 }
 
 async::Task<base::Result<>> ConfirmRightToRead(Conversation* c) {
-  base::Result<> confirmed = co_await c->selected->mail.RefreshRights();
-  if (confirmed.has_value()) confirmed = store::CheckRights(c->selected->mail.rights(), store::right::kRead);
+  const base::Result<> confirmed = co_await c->selected->mail.ConfirmRightToRead();
   if (!confirmed.has_value() && IsOutOfReach(confirmed.error())) c->selected->gone = true;
   co_return confirmed;
 }
@@ -102,7 +78,7 @@ async::Task<void> TellChanges(Conversation* c, MailboxView::Expunges expunges) {
 async::Task<void> TellChangesInTime(Conversation* c, MailboxView::Expunges expunges) {
   if (!c->selected.has_value()) co_return;
   // Another node may take long, and the command is right without it.
-  if (IsLedElsewhere(c)) co_return;
+  if (c->selected->mail.IsLedElsewhere()) co_return;
   // The feed answers from memory, where nobody checks rights.
   if (!c->selected->mail.is_owner()) co_return co_await TellChanges(c, expunges);
   co_await TakeOverInTime(c, expunges);
@@ -110,13 +86,13 @@ async::Task<void> TellChangesInTime(Conversation* c, MailboxView::Expunges expun
 
 async::Task<base::Result<>> TellChangesOrFail(Conversation* c, MailboxView::Expunges expunges, bool in_time) {
   if (!c->selected.has_value()) co_return base::Result<>();
-  if (in_time && c->selected->mail.is_owner() && !IsLedElsewhere(c)) {
+  if (in_time && c->selected->mail.is_owner() && !c->selected->mail.IsLedElsewhere()) {
     const bool is_told = co_await TakeOverInTime(c, expunges);
-    if (is_told || IsLedHere(c)) co_return base::Result<>();
+    if (is_told || c->selected->mail.IsLedHere()) co_return base::Result<>();
   }
   const auto changes = co_await c->selected->mail.ChangesSince(c->selected->view.modseq());
   co_await TakeOver(c, &changes, expunges);
-  if (changes.has_value() || c->selected->gone || IsLedHere(c)) co_return base::Result<>();
+  if (changes.has_value() || c->selected->gone || c->selected->mail.IsLedHere()) co_return base::Result<>();
   co_return base::Error(changes.error());
 }
 

@@ -2,39 +2,32 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "async/turn.h"
-#include "gateway/mail_access.h"
-#include "imap/server/change_feed.h"
-#include "imap/server/decoded_part.h"
+#include "mailboxes/mailboxes.h"
+#include "mailboxes/read/message_reader.h"
+#include "mailboxes/read/snapshot.h"
+#include "mailboxes/change_feed.h"
+#include "mailboxes/read/decoded_part.h"
 #include "imap/server/mailbox_view.h"
 #include "imap/server/output.h"
 #include "imap/server/settings.h"
-#include "mail/section.h"
 #include "store/types.h"
 
 namespace imap {
 
-// Where a section of a message lies. Clients fetch a large attachment in pieces, with a command for each, and the
-// message is taken apart for the first of them only.
-struct FoundSection {
-  std::uint32_t uid = 0;
-  mail::Section section;
-  mail::Range range;
-};
-
 // The mailbox that is selected.
 struct Selected {
-  gateway::MailboxAccess mail;
+  mailboxes::Folder mail;
   std::uint32_t uid_validity = 0;
-  filter::FolderRole role = filter::FolderRole::kOrdinary;
   bool read_only = false;
   bool gone = false;  // Somebody deleted it, or the right to read it: the session has to end (RFC 2180 §3).
   MailboxView view;
-  std::optional<FoundSection> last_found{};   // A message never changes: it stays true.
-  std::optional<DecodedPart> last_decoded{};  // The same for BINARY.
+  std::optional<mailboxes::FoundSection> last_found{};   // A message never changes: it stays true.
+  std::optional<mailboxes::DecodedPart> last_decoded{};  // The same for BINARY.
 };
 
 // Owned by the session; commands get a pointer that is never null and outlives them. One command runs at a time, so
@@ -43,27 +36,28 @@ struct Conversation {
   Conversation(net::Connection* connection, const Settings* settings_in, const Services* services_in)
       : out(connection, settings_in->transfer_timeout),
         settings(settings_in),
-        services(services_in),
-        client(*services_in->mail, &fence) {}
+        services(services_in) {}
 
-  gateway::Client* store() const { return &client; }
-  bool logged_in() const { return !address.empty(); }
+  bool logged_in() const { return mail != nullptr; }
+  void BeginCommand() const {
+    if (logged_in()) mail->BeginRequest();
+  }
+  // These two are for the selected mailbox.
+  mailboxes::Snapshot snapshot() { return {&selected->mail, &selected->view.uids(), &turn}; }
+  mailboxes::MessageReader ReaderOf(const store::MessageState& message) { return {&selected->mail, &turn, message.uid, message.size_bytes}; }
 
   Output out;
   const Settings* settings;
   const Services* services;
-  gateway::ReadFence fence;
-  mutable gateway::Client client;
+  std::unique_ptr<mailboxes::Mailboxes> mail;  // From the login on.
   std::string_view tag;  // Of the command that runs, and only while it does.
-  std::string address;   // Of the account; empty: not logged in.
-  store::AccountId account;
   std::optional<Selected> selected;
   bool condstore = false;  // The client is told MODSEQs (RFC 7162 §3.1).
   bool qresync = false;    // RFC 7162 §3.2. It implies `condstore`.
   bool rev2 = false;       // IMAP4rev2 (RFC 9051), which has no \Recent and answers SEARCH with ESEARCH.
   NameEncoding names = NameEncoding::kUtf7;
   async::Turn turn;                // Passed on by commands that compute for long.
-  std::optional<ChangeFeed> feed;  // There while the session runs.
+  std::optional<mailboxes::ChangeFeed> feed;  // There while the session runs.
 };
 
 // For a command that will end by telling the changes of the selected mailbox: a follower's one RPC claims \Recent too.
@@ -73,8 +67,8 @@ void AskAlongForSelected(Conversation* c);
 // client is gone, and nobody waits for the rest.
 async::Task<bool> MayGoOn(Conversation* c);
 
-// As RecentTracker::First, for the sessions of all nodes.
-async::Task<std::uint32_t> FirstRecent(const Conversation* c, const gateway::MailboxAccess* access,
+// As Folder::FirstRecent, but IMAP4rev2 has no \Recent.
+async::Task<std::uint32_t> FirstRecent(const Conversation* c, const mailboxes::Folder* folder,
                                        std::optional<std::uint32_t> claimed_below);
 
 // Before a command on a selected mailbox of another account, since some are answered from the view alone. Errors:

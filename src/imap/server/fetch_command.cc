@@ -9,9 +9,8 @@
 #include "imap/proto/preview.h"
 #include "imap/proto/response.h"
 #include "imap/server/fetch_needs.h"
-#include "imap/server/message_batches.h"
-#include "imap/server/message_reader.h"
-#include "imap/server/told_labels.h"
+#include "mailboxes/read/message_batches.h"
+#include "mailboxes/read/message_reader.h"
 #include "imap/server/vanished.h"
 #include "mail/envelope_fields.h"
 
@@ -20,6 +19,8 @@ namespace {
 
 using base::Error;
 using base::Result;
+using mailboxes::DecodedPart;
+using mailboxes::MessageReader;
 
 std::chrono::sys_seconds Seconds(base::WallTime time) {
   return std::chrono::floor<std::chrono::seconds>(time);
@@ -123,7 +124,6 @@ async::Task<std::vector<store::Message>> Fetcher::SetSeen(std::vector<std::uint3
   auto stored = co_await c_->selected->mail.StoreFlags(std::move(uids),
                                                        {.flags = {.system = store::Flags::kSeen, .keywords = {}}});
   if (!stored.has_value()) co_return std::vector<store::Message>();
-  TellRead(c_, stored->changed);
   for (const store::MessageState& now : stored->changed) {
     const bool is_told_anyway = needs_.flags || now.modseq == now.modseq_before;
     if (!is_told_anyway) newly_seen_.insert(std::ranges::upper_bound(newly_seen_, now.uid), now.uid);
@@ -133,9 +133,9 @@ async::Task<std::vector<store::Message>> Fetcher::SetSeen(std::vector<std::uint3
 
 // A follower begins with those that its replica shows as unseen, so that its reads need no RPC of their own.
 async::Task<void> Fetcher::MarkSeenAhead(const std::vector<std::uint32_t>* numbers) {
-  if (numbers->empty()) co_return;
+  if (numbers->empty() || !c_->selected->mail.is_owner()) co_return;
   const MailboxView& view = c_->selected->view;
-  const auto guess = co_await c_->store()->GuessStates(c_->selected->mail.id(), view.uid(numbers->front()),
+  const auto guess = co_await c_->selected->mail.GuessStates(view.uid(numbers->front()),
                                                        view.uid(numbers->back()), BatchFor(needs_));
   if (!guess.has_value()) co_return;
   std::vector<std::uint32_t> unseen = UnseenOf(*guess);
@@ -169,7 +169,7 @@ async::Task<Result<std::vector<std::optional<std::string>>>> Fetcher::ReadParts(
 
 async::Task<Result<>> Fetcher::Send(const store::MessageState* message, std::uint32_t sequence,
                                     std::optional<std::string> part) {
-  MessageReader reader(c_, message->uid, message->size_bytes);
+  MessageReader reader = c_->ReaderOf(*message);
   if (part.has_value()) reader.Provide(*std::move(part), needs_.part);
   if (needs_.decodes_among_sections) CO_RETURN_IF_ERROR(co_await CheckEncodings(&reader));
   line_has_left_ = false;
@@ -304,7 +304,7 @@ async::Task<Result<>> Fetcher::SendStructure(bool extended, MessageReader* reade
 }
 
 async::Task<Result<>> Fetcher::SendSection(const FetchSection* item, MessageReader* reader, FetchLine* line) {
-  ASSIGN_OR_CO_RETURN(const auto found, co_await reader->Find(item->section));
+  ASSIGN_OR_CO_RETURN(const auto found, co_await reader->Find(item->section, &c_->selected->last_found));
   line->Name(SectionLabel(*item));
   std::string& out = c_->out.buffer();
   if (!found.has_value()) {
@@ -345,7 +345,7 @@ async::Task<Result<>> Fetcher::SendDecoded(const FetchSection* item, std::uint32
                                            FetchLine* line) {
   const FetchSection::Partial partial = item->partial.value_or(FetchSection::Partial{.offset = 0, .size = UINT32_MAX});
   ASSIGN_OR_CO_RETURN(std::optional<DecodedPart> part,
-                      co_await DecodedPart::Open(c_, reader, {uid, item->section.path, partial.offset, partial.size}));
+                      co_await DecodedPart::Open(reader, &c_->selected->last_decoded, {uid, item->section.path, partial.offset, partial.size}));
   std::uint64_t size = 0;
   bool has_nul = false;
   for (std::optional<DecodedPart> counted = part; counted.has_value() && !counted->done();) {
@@ -462,7 +462,7 @@ async::Task<Reply> Run(Conversation* c, Fetch fetch) {
     co_return Ok("FETCH completed");
   }
   if (fetcher.needs().seen) co_await fetcher.MarkSeenAhead(&*numbers);
-  MessageBatches batches(c, *std::move(numbers), BatchFor(fetcher.needs()));
+  mailboxes::MessageBatches batches(c->snapshot(), *std::move(numbers), BatchFor(fetcher.needs()));
   std::size_t missing = 0;
   while (!batches.done()) {
     auto messages = co_await batches.Next();

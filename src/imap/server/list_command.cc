@@ -11,7 +11,6 @@
 #include "imap/proto/mailbox_pattern.h"
 #include "imap/proto/response.h"
 #include "imap/server/mailbox_commands.h"
-#include "imap/server/namespaces.h"
 #include "imap/server/special_use_names.h"
 #include "mail/shared_names.h"
 
@@ -106,9 +105,12 @@ async::Task<void> TellList(Conversation* c, Tree* tree, const List* list) {
                         listed.has_hidden_below ? R"(("CHILDINFO" ("SUBSCRIBED")))" : "", c->names));
     if (list->status.empty() || !listed.exists() || !IsSelected(listed, list->selection)) continue;
     // RFC 5819 §2: a STATUS that fails is left out, and the command succeeds.
-    const gateway::MailboxAccess own({c->store(), c->account}, listed.mailbox->id, store::right::kAll);
-    static_cast<void>(co_await (mail::LooksShared(name) ? TellStatusOf(c, name, &list->status)
-                                                        : TellStatus(c, &own, listed.mailbox, &list->status)));
+    if (mail::LooksShared(name)) {
+      base::Ignore(co_await TellStatusOf(c, name, &list->status));
+    } else {
+      const mailboxes::Folder own = c->mail->OpenOwn(*listed.mailbox);
+      base::Ignore(co_await TellStatus(c, &own, listed.mailbox, &list->status));
+    }
   }
 }
 
@@ -141,15 +143,6 @@ async::Task<void> TellSubscribed(Conversation* c, const std::vector<store::Mailb
   }
 }
 
-// So that a follower needs no RPC for the \Recent of each mailbox.
-async::Task<void> AskAlongForAllRecent(Conversation* c) {
-  const auto guess = co_await c->store()->GuessMailboxes(c->account);
-  if (!guess.has_value()) co_return;
-  for (const store::Mailbox& mailbox : *guess) {
-    if (mailbox.exists) c->fence.AskAlong({.mailbox = mailbox.id});
-  }
-}
-
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, List list) {
@@ -160,15 +153,14 @@ async::Task<Reply> Run(Conversation* c, List list) {
     c->out.Add(ListLine(NameOfCommand(list), "\\Noselect", ""));
     co_return Ok(completed);
   }
-  if (AsksForRecent(list.status)) co_await AskAlongForAllRecent(c);
-  auto mailboxes = co_await ListOwnMailboxes(c);
+  if (AsksForRecent(list.status)) co_await c->mail->PrefetchAllRecent();
+  const bool has_shared = !list.lsub && std::ranges::any_of(list.patterns, [&list](const std::string& pattern) {
+    const std::string whole = list.reference + pattern;
+    return mailboxes::MayBeShared(std::string_view(whole).substr(0, whole.find_first_of("*%")));
+  });
+  // If the shared ones cannot be listed, the command fails. A client would take a mailbox that is left out for deleted.
+  const auto mailboxes = co_await (has_shared ? c->mail->ListAll() : c->mail->ListOwn());
   if (!mailboxes.has_value()) co_return ReplyTo(mailboxes.error());
-  const auto reaches_shared = [&list](const std::string& pattern) { return MayMatchShared(list.reference + pattern); };
-  if (!list.lsub && std::ranges::any_of(list.patterns, reaches_shared)) {
-    // A client would take a mailbox that is left out for deleted.
-    if (const auto added = co_await AddSharedMailboxes(c, &*mailboxes); !added.has_value())
-      co_return ReplyTo(added.error());
-  }
   if (list.lsub) {
     co_await TellSubscribed(c, &*mailboxes, list.reference + list.patterns.front());
   } else {

@@ -7,10 +7,7 @@
 #include "imap/proto/mailbox_name.h"
 #include "imap/proto/response.h"
 #include "imap/server/fetch_command.h"
-#include "imap/server/metadata_commands.h"
-#include "imap/server/namespaces.h"
 #include "imap/server/special_use_names.h"
-#include "mail/shared_names.h"
 
 namespace imap {
 namespace {
@@ -22,19 +19,9 @@ Reply ReplyToFinding(const base::Error& error) {
   return error.code() == base::Errc::kNotFound ? No(kCodeNonExistent, "there is no such mailbox") : ReplyTo(error);
 }
 
-// For CREATE and RENAME.
-async::Task<Result<Location>> LocateNew(const Conversation* c, std::string name) {
-  CO_RETURN_IF_ERROR(CheckMailboxName(name));
-  ASSIGN_OR_CO_RETURN(Location location, co_await Locate(c, std::move(name)));
-  if (location.account.is_owner() && mail::LooksShared(location.name)) {
-    co_return base::Error(base::Errc::kDenied, "you do not have the right to create a mailbox there");
-  }
-  co_return location;
-}
-
 std::string CodeOfPermanentFlags(const Selected& selected, const std::vector<std::string>& keywords) {
   const auto has = [&selected](store::Rights right) {
-    return !selected.read_only && store::HasAll(selected.mail.rights(), right);
+    return !selected.read_only && selected.mail.Has(right);
   };
   FlagSet flags;
   if (has(store::right::kWrite))
@@ -81,13 +68,13 @@ void TellState(Conversation* c, const Selected* selected, const store::Mailbox* 
   tell(CodeHighestModseq(selected->view.modseq()), "highest");
 }
 
-async::Task<base::Result<std::uint32_t>> CountRecent(Conversation* c, const gateway::MailboxAccess* mailbox,
+async::Task<base::Result<std::uint32_t>> CountRecent(Conversation* c, const mailboxes::Folder* mailbox,
                                                      const store::Mailbox* state) {
   const std::uint32_t first = co_await FirstRecent(c, mailbox, std::nullopt);
   // Nobody has opened it since the start: no message has to be looked at.
   if (first <= 1) co_return state->messages;
   if (first >= state->uid_next) co_return 0;
-  co_return co_await c->store()->CountFrom(state->id, first);
+  co_return co_await mailbox->CountFrom(first);
 }
 
 // RFC 7162 §3.2.5.1: what has changed in the selected mailbox since the client last saw it.
@@ -99,40 +86,13 @@ async::Task<Reply> Resynchronise(Conversation* c, KnownState known) {
                       .vanished = true});
 }
 
-// RFC 6154 §3.
-async::Task<Reply> CreateForUse(Conversation* c, Create create) {
-  const auto* const named = std::ranges::find_if(kSpecialUseNames, [&create](const SpecialUseName& one) {
-    return EqualsIgnoreCase(one.attribute, create.uses.front());
+// RFC 6154 §3. Nothing: no mailbox can have these attributes.
+std::optional<store::SpecialUse> UseOf(const std::vector<std::string>& attributes) {
+  if (attributes.empty()) return store::SpecialUse::kNone;
+  const auto* const named = std::ranges::find_if(kSpecialUseNames, [&attributes](const SpecialUseName& one) {
+    return EqualsIgnoreCase(one.attribute, attributes.front());
   });
-  if (create.uses.size() > 1 || named == kSpecialUseNames.end()) {
-    co_return No(kCodeUseAttribute, R"(a mailbox can have one of \Drafts, \Sent, \Junk, \Trash and \Archive)");
-  }
-  const auto made = co_await c->store()->CreateSpecialMailbox(c->account, std::move(create.mailbox), named->use);
-  if (made.has_value()) co_return Ok("CREATE completed");
-  const bool is_about_use =
-      made.error().code() == base::Errc::kDenied || made.error().code() == base::Errc::kUnsupported;
-  co_return is_about_use ? No(kCodeUseAttribute, made.error().message()) : ReplyTo(made.error());
-}
-
-// For a name that the lookup has refused: the store decides whether it can be deleted, and gives the reason.
-async::Task<Reply> DeleteUnlisted(Conversation* c, std::string name) {
-  const auto location = co_await Locate(c, std::move(name));
-  if (!location.has_value()) co_return ReplyTo(location.error());
-  const auto deleted = co_await location->account.Delete(location->name);
-  co_return deleted.has_value() ? Ok("DELETE completed") : ReplyToFinding(deleted.error());
-}
-
-async::Task<Reply> DeleteMailbox(Conversation* c, std::string name) {
-  const auto doomed = co_await FindMailboxToChange(c, name);
-  if (!doomed.has_value()) co_return co_await DeleteUnlisted(c, std::move(name));
-  const gateway::AccountAccess& account = doomed->mail.account();
-  const auto deleted = co_await account.Delete(doomed->name);
-  if (!deleted.has_value()) co_return ReplyToFinding(deleted.error());
-  // Deleting the selected mailbox leaves it. It may have been renamed since SELECT, so the ids are compared.
-  const store::Mailbox& mailbox = doomed->listing.mailbox;
-  if (c->selected.has_value() && c->selected->mail.id() == mailbox.id) c->selected.reset();
-  co_await RemoveMetadata(c, account.id(), mailbox.uid_validity);
-  co_return Ok("DELETE completed");
+  return attributes.size() > 1 || named == kSpecialUseNames.end() ? std::nullopt : std::optional(named->use);
 }
 
 }  // namespace
@@ -143,19 +103,18 @@ async::Task<Reply> Run(Conversation* c, Select select) {
   if (c->selected.has_value()) c->out.Add(StatusLine("*", Condition::kOk, "CLOSED", "left the mailbox"));
   c->selected.reset();  // RFC 3501 §6.3.1: also when the SELECT fails.
   if (select.condstore) EnableCondstore(c);
-  co_await AskAlongForRecent(c, select.mailbox, !select.read_only);
-  auto found = co_await FindMailbox(c, std::move(select.mailbox), store::MailboxDetail::kUids);
+  if (!c->rev2) co_await c->mail->PrefetchRecent(select.mailbox, !select.read_only);
+  auto found = co_await c->mail->Find(std::move(select.mailbox), store::MailboxDetail::kUids);
   if (!found.has_value()) co_return ReplyToFinding(found.error());
   store::MailboxListing* const listing = &found->listing;
   const store::Mailbox& state = listing->mailbox;
   // RFC 4314 §5.2.
   constexpr store::Rights kChanges = store::right::kAllFlags | store::right::kInsert | store::right::kExpunge;
-  const bool is_read_only = select.read_only || (found->mail.rights() & kChanges) == 0;
+  const bool is_read_only = select.read_only || (found->folder.rights() & kChanges) == 0;
   const std::uint32_t first_recent =
-      co_await FirstRecent(c, &found->mail, is_read_only ? std::nullopt : std::optional(state.uid_next));
-  Selected selected{.mail = std::move(found->mail),
+      co_await FirstRecent(c, &found->folder, is_read_only ? std::nullopt : std::optional(state.uid_next));
+  Selected selected{.mail = std::move(found->folder),
                     .uid_validity = state.uid_validity,
-                    .role = filter::RoleOf(state.name, state.use),
                     .read_only = is_read_only,
                     .view = MailboxView(std::move(listing->uids), state.highest_modseq, first_recent, state.keywords)};
   selected.view.TellModseqs(c->condstore);
@@ -183,45 +142,41 @@ async::Task<Reply> Run(Conversation* c, Select select) {
 }
 
 async::Task<Reply> Run(Conversation* c, Create create) {
-  const auto location = co_await LocateNew(c, create.mailbox);
-  if (!location.has_value()) co_return ReplyTo(location.error());
-  if (!create.uses.empty()) {
-    if (location->account.is_owner()) co_return co_await CreateForUse(c, std::move(create));
-    co_return No(kCodeUseAttribute, "only its owner can give a mailbox a special use");
+  if (const auto valid = CheckMailboxName(create.mailbox); !valid.has_value()) co_return ReplyTo(valid.error());
+  const std::optional<store::SpecialUse> use = UseOf(create.uses);
+  if (!use.has_value()) {
+    co_return No(kCodeUseAttribute, R"(a mailbox can have one of \Drafts, \Sent, \Junk, \Trash and \Archive)");
   }
-  const auto made = co_await location->account.Create(location->name);
-  if (!made.has_value()) co_return ReplyTo(made.error());
-  co_return Ok("CREATE completed");
+  const auto made = co_await c->mail->Create(std::move(create.mailbox), *use);
+  if (made.has_value()) co_return Ok("CREATE completed");
+  const bool is_about_use = !create.uses.empty() && made.error().code() == base::Errc::kUnsupported;
+  co_return is_about_use ? No(kCodeUseAttribute, made.error().message()) : ReplyTo(made.error());
 }
 
 async::Task<Reply> Run(Conversation* c, Delete deletion) {
-  const Reply reply = co_await DeleteMailbox(c, deletion.mailbox);
-  co_return c->fence.TakeWrongGuess() ? co_await DeleteMailbox(c, deletion.mailbox) : reply;
+  const auto deleted = co_await c->mail->Delete(std::move(deletion.mailbox));
+  if (!deleted.has_value()) co_return ReplyToFinding(deleted.error());
+  // Deleting the selected mailbox leaves it. It may have been renamed since SELECT, so the ids are compared.
+  if (c->selected.has_value() && c->selected->mail.id() == *deleted) c->selected.reset();
+  co_return Ok("DELETE completed");
 }
 
 async::Task<Reply> Run(Conversation* c, Rename rename) {
-  const auto to = co_await LocateNew(c, std::move(rename.to));
-  if (!to.has_value()) co_return ReplyTo(to.error());
-  const auto from = co_await Locate(c, std::move(rename.from));
-  if (!from.has_value()) co_return ReplyTo(from.error());
-  if (from->account.id() != to->account.id()) {
-    co_return No(kCodeCannot, "a mailbox cannot be renamed into another account; move its messages instead");
-  }
-  const auto renamed = co_await from->account.Rename(from->name, to->name);
-  if (!renamed.has_value()) co_return ReplyToFinding(renamed.error());
-  co_return Ok("RENAME completed");
+  if (const auto valid = CheckMailboxName(rename.to); !valid.has_value()) co_return ReplyTo(valid.error());
+  const auto renamed = co_await c->mail->Rename(std::move(rename.from), std::move(rename.to));
+  co_return renamed.has_value() ? Ok("RENAME completed") : ReplyToFinding(renamed.error());
 }
 
 async::Task<Reply> Run(Conversation* c, Subscribe subscribe) {
   const auto valid = CheckMailboxName(subscribe.mailbox);
   if (!valid.has_value()) co_return ReplyTo(valid.error());
-  const auto done = co_await c->store()->Subscribe(c->account, std::move(subscribe.mailbox), subscribe.subscribe);
+  const auto done = co_await c->mail->Subscribe(std::move(subscribe.mailbox), subscribe.subscribe);
   if (!done.has_value()) co_return ReplyTo(done.error());
   co_return Ok(subscribe.subscribe ? "SUBSCRIBE completed" : "UNSUBSCRIBE completed");
 }
 
 async::Task<Reply> Run(Conversation* c, Status status) {
-  if (AsksForRecent(status.items)) co_await AskAlongForRecent(c, status.mailbox, false);
+  if (AsksForRecent(status.items) && !c->rev2) co_await c->mail->PrefetchRecent(status.mailbox, false);
   const auto told = co_await TellStatusOf(c, std::move(status.mailbox), &status.items);
   co_return told.has_value() ? Ok("STATUS completed") : ReplyToFinding(told.error());
 }
@@ -231,12 +186,12 @@ bool AsksForRecent(const std::vector<StatusItem>& items) {
 }
 
 async::Task<Result<>> TellStatusOf(Conversation* c, std::string name, const std::vector<StatusItem>* items) {
-  ASSIGN_OR_CO_RETURN(const FoundMailbox found,
-                      co_await FindMailbox(c, std::move(name), store::MailboxDetail::kCounts));
-  co_return co_await TellStatus(c, &found.mail, &found.listing.mailbox, items);
+  ASSIGN_OR_CO_RETURN(const mailboxes::FoundFolder found,
+                      co_await c->mail->Find(std::move(name), store::MailboxDetail::kCounts));
+  co_return co_await TellStatus(c, &found.folder, &found.listing.mailbox, items);
 }
 
-async::Task<Result<>> TellStatus(Conversation* c, const gateway::MailboxAccess* mailbox, const store::Mailbox* state,
+async::Task<Result<>> TellStatus(Conversation* c, const mailboxes::Folder* mailbox, const store::Mailbox* state,
                                  const std::vector<StatusItem>* items) {
   const auto asks = [items](StatusItem item) { return std::ranges::find(*items, item) != items->end(); };
   MailboxCounts counts{.messages = state->messages,

@@ -21,16 +21,6 @@ MailboxView::MailboxView(store::UidList uids, std::uint64_t modseq, std::uint32_
   if (last_uid() >= first_recent_uid) recent_.push_back({first_recent_uid, last_uid()});
 }
 
-std::optional<std::uint32_t> MailboxView::SequenceOf(std::uint32_t uid) const {
-  if (uids_.Find(uid) == nullptr) return std::nullopt;
-  return static_cast<std::uint32_t>(uids_.CountBefore(uid)) + 1;
-}
-
-bool MailboxView::IsRecent(std::uint32_t uid) const {
-  const auto after = std::ranges::upper_bound(recent_, uid, {}, &NumberRange::first);
-  return after != recent_.begin() && uid <= std::prev(after)->last;
-}
-
 std::uint32_t MailboxView::recent_count() const {
   std::size_t count = 0;
   for (const NumberRange& range : recent_) count += uids_.CountUpTo(range.last) - uids_.CountBefore(range.first);
@@ -184,12 +174,6 @@ void MailboxView::LearnKeywords(const store::MessageState& message, std::string&
     learnt = true;
   }
   if (learnt) out += FlagsLine(flags_);
-}
-
-FlagSet ToFlagSet(const store::Flags& flags) {
-  FlagSet shown{.system = flags.system, .keywords = flags.keywords};
-  std::erase_if(shown.keywords, store::IsSeenMark);
-  return shown;
 }
 
 store::Flags ToStoreFlags(const FlagSet& flags) {

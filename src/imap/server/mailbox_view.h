@@ -10,6 +10,7 @@
 
 #include "imap/proto/flags.h"
 #include "imap/proto/sequence_set.h"
+#include "mailboxes/read/snapshot.h"
 #include "store/mail_store.h"
 
 namespace imap {
@@ -26,11 +27,11 @@ class MailboxView {
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(uids_.size()); }
   std::uint32_t uid(std::uint32_t sequence) const { return uids_[sequence - 1]; }
-  std::optional<std::uint32_t> SequenceOf(std::uint32_t uid) const;
-  // How many messages have a smaller UID.
-  std::uint32_t CountBefore(std::uint32_t uid) const { return static_cast<std::uint32_t>(uids_.CountBefore(uid)); }
+  std::optional<std::uint32_t> SequenceOf(std::uint32_t uid) const { return mailboxes::NumberOf(uids_, uid); }
+  const store::UidList& uids() const { return uids_; }
   std::uint32_t last_uid() const { return uids_.empty() ? 0 : uids_.back(); }
-  bool IsRecent(std::uint32_t uid) const;
+  bool IsRecent(std::uint32_t uid) const { return Contains(recent_, uid); }
+  std::span<const NumberRange> recent_uids() const { return recent_; }
   std::uint32_t recent_count() const;
   // What is known up to: ask the store for the changes since.
   std::uint64_t modseq() const { return modseq_; }
@@ -123,7 +124,7 @@ class MailboxView::Update {
 };
 
 // The store's flags in the protocol's words, and back.
-FlagSet ToFlagSet(const store::Flags& flags);
+using mailboxes::ToFlagSet;
 store::Flags ToStoreFlags(const FlagSet& flags);
 
 }  // namespace imap

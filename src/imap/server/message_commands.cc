@@ -6,9 +6,8 @@
 #include <vector>
 
 #include "imap/proto/response.h"
+#include "imap/server/append_target.h"
 #include "imap/server/fetch_command.h"
-#include "imap/server/namespaces.h"
-#include "imap/server/told_labels.h"
 
 namespace imap {
 namespace {
@@ -43,25 +42,13 @@ void TellSilently(Conversation* c, const store::MessageState& message) {
   line.End();
 }
 
-std::vector<std::uint32_t> UidsOf(const std::vector<store::Message>& messages) {
-  std::vector<std::uint32_t> uids;
-  for (const store::MessageState& message : messages) uids.push_back(message.uid);
-  return uids;
-}
-
 // Messages of one part of a STORE: a mailbox may have a million, and what is told of each takes 200 bytes.
 constexpr std::size_t kStoredAtOnce = 5'000;
 
 async::Task<void> TellStored(Conversation* c, const Store* store, const std::vector<store::Message>* changed) {
-  if (store->mode != Store::Mode::kRemove) {
-    const store::Flags flags = ToStoreFlags(store->flags);
-    TellLabel(c, c->selected->mail, filter::LabelOfFlags(flags, c->selected->role),
-              [changed] { return UidsOf(*changed); });
-    if (filter::IsRead(flags)) TellRead(c, *changed);
-  }
   for (const store::MessageState& message : *changed) {
     // A user who lacks some of the rights has not got the flags that the client expects.
-    if (store->silent && store::HasAll(c->selected->mail.rights(), store::right::kAllFlags)) {
+    if (store->silent && c->selected->mail.Has(store::right::kAllFlags)) {
       TellSilently(c, message);
     } else {
       TellFlags(c, message);
@@ -81,22 +68,6 @@ std::vector<std::uint32_t> AsNamed(const MailboxView& view, bool by_uid, std::ve
   return numbers;
 }
 
-std::vector<std::uint32_t> NewUidsOf(const store::Copied& copied) {
-  std::vector<std::uint32_t> uids;
-  for (const auto& [from, made] : copied.uids) uids.push_back(made);
-  return uids;
-}
-
-async::Task<std::optional<filter::Label>> LabelOfMoveTo(const Conversation* c, const store::Mailbox* to) {
-  const filter::FolderRole from = c->selected->role;
-  const auto label = filter::LabelOfMove(from, filter::RoleOf(to->name, to->use));
-  if (label != filter::Label::kGood || !to->name.contains('/')) co_return label;
-  // Its parent may be the trash or junk folder under a name of the user's own.
-  const auto all = co_await c->store()->ListMailboxes(c->account);
-  if (!all.has_value()) co_return std::nullopt;
-  co_return filter::LabelOfMove(from, filter::RoleOf(*to, *all));
-}
-
 std::string CodeOf(const store::Copied& copied) {
   std::vector<std::uint32_t> from_uids;
   std::vector<std::uint32_t> to_uids;
@@ -110,35 +81,6 @@ std::string CodeOf(const store::Copied& copied) {
 Reply ReadOnlyReply(const Selected& selected) {
   if (!selected.mail.is_owner()) return No(kCodeNoPermission, "the mailbox is open for reading only");
   return No(kCodeReadOnly, "the mailbox was opened with EXAMINE; SELECT it to change it");
-}
-
-async::Task<Reply> CopyMessages(Conversation* c, const Copy* copy) {
-  const auto to = co_await FindMailboxToChange(c, copy->mailbox);
-  if (!to.has_value() && to.error().code() != base::Errc::kNotFound) co_return ReplyTo(to.error());
-  if (!to.has_value()) co_return No(kCodeTryCreate, "there is no such mailbox");
-  // Checked first, because a move between accounts would otherwise fail after it has copied.
-  Result<> allowed = store::CheckRights(to->mail.rights(), store::right::kInsert);
-  if (allowed.has_value() && copy->move) {
-    allowed = store::CheckRights(c->selected->mail.rights(), store::right::kDeleteMessage | store::right::kExpunge);
-  }
-  if (!allowed.has_value()) co_return ReplyTo(allowed.error());
-  std::vector<std::uint32_t> uids = c->selected->view.Uids(copy->set, copy->uid);
-  if (uids.empty()) co_return Ok(copy->move ? "nothing to move" : "nothing to copy");
-  const Result<store::Copied> copied = co_await c->selected->mail.CopyTo(to->mail, std::move(uids), copy->move);
-  if (!copied.has_value() && copied.error().code() == base::Errc::kNotFound) {
-    co_return No(kCodeTryCreate, "the mailbox was deleted meanwhile");
-  }
-  if (!copied.has_value()) co_return ReplyToStoring(copied.error());
-  if (copied->uids.empty()) co_return Ok("all these messages are gone");
-  if (c->selected->mail.is_owner() && to->mail.is_owner()) {
-    TellLabel(c, to->mail, co_await LabelOfMoveTo(c, &to->listing.mailbox), [&copied] { return NewUidsOf(*copied); });
-  }
-  // RFC 4315 §3: the UIDs of a mailbox are told only to who may read it.
-  std::string code = store::HasAll(to->mail.rights(), store::right::kRead) ? CodeOf(*copied) : "";
-  if (!copy->move) co_return Reply{.condition = Condition::kOk, .code = std::move(code), .text = "COPY completed"};
-  // RFC 6851 §4.3: before the EXPUNGEs, which TellChanges() adds, so that the client knows where its messages went.
-  c->out.Add(StatusLine("*", Condition::kOk, code, "moved"));
-  co_return Ok("MOVE completed");
 }
 
 }  // namespace
@@ -171,8 +113,23 @@ async::Task<Reply> Run(Conversation* c, Store store) {
 
 async::Task<Reply> Run(Conversation* c, Copy copy) {
   if (copy.move && c->selected->read_only) co_return ReadOnlyReply(*c->selected);
-  const Reply reply = co_await CopyMessages(c, &copy);
-  co_return c->fence.TakeWrongGuess() ? co_await CopyMessages(c, &copy) : reply;
+  auto to = co_await OpenDestination(c, std::move(copy.mailbox));
+  if (!to.has_value()) co_return to.error();
+  const mailboxes::Folder* const from = &c->selected->mail;
+  // Asked here as well, because the same error of the move itself means the quota.
+  const Result<> allowed = copy.move ? mailboxes::Destination::CheckMoveFrom(*from) : Result<>();
+  if (!allowed.has_value()) co_return ReplyTo(allowed.error());
+  std::vector<std::uint32_t> uids = c->selected->view.Uids(copy.set, copy.uid);
+  if (uids.empty()) co_return Ok(copy.move ? "nothing to move" : "nothing to copy");
+  const auto copied = co_await (copy.move ? to->Move(from, std::move(uids)) : to->Copy(from, std::move(uids)));
+  if (!copied.has_value()) co_return ReplyToAdding(copied.error());
+  if (copied->uids.empty()) co_return Ok("all these messages are gone");
+  // RFC 4315 §3: the UIDs of a mailbox are told only to who may read it.
+  std::string code = to->folder().Has(store::right::kRead) ? CodeOf(*copied) : "";
+  if (!copy.move) co_return Reply{.condition = Condition::kOk, .code = std::move(code), .text = "COPY completed"};
+  // RFC 6851 §4.3: before the EXPUNGEs, which TellChanges() adds, so that the client knows where its messages went.
+  c->out.Add(StatusLine("*", Condition::kOk, code, "moved"));
+  co_return Ok("MOVE completed");
 }
 
 async::Task<Reply> Run(Conversation* c, Expunge expunge) {
@@ -189,7 +146,7 @@ async::Task<Reply> Run(Conversation* c, Expunge expunge) {
 
 async::Task<Reply> Run(Conversation* c, Close) {
   // RFC 4314 §4: without the right, the mailbox is closed all the same.
-  if (!c->selected->read_only && store::HasAll(c->selected->mail.rights(), store::right::kExpunge)) {
+  if (!c->selected->read_only && c->selected->mail.Has(store::right::kExpunge)) {
     const auto expunged = co_await c->selected->mail.Expunge({}, true);
     const bool gone = !expunged.has_value() && expunged.error().code() == base::Errc::kNotFound;
     if (!expunged.has_value() && !gone) co_return ReplyTo(expunged.error());

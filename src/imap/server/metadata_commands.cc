@@ -8,15 +8,14 @@
 
 #include <fmt/format.h>
 
-#include "gateway/account_records.h"
-#include "imap/server/mailbox_metadata.h"
-#include "imap/server/namespaces.h"
+#include "mailboxes/mailbox_metadata.h"
 #include "imap/server/special_use_names.h"
 
 namespace imap {
 namespace {
 
 using base::Result;
+using mailboxes::MailboxMetadata;
 using Annotations = std::map<std::string, std::string>;
 
 constexpr std::size_t kAnnotationBytesMax = 32u << 10;
@@ -30,8 +29,8 @@ constexpr std::string_view kSpecialUseEntry = "/private/specialuse";
 // owner's alone.
 async::Task<Result<std::optional<store::Mailbox>>> FindAnnotated(Conversation* c, std::string name) {
   if (name.empty()) co_return store::Mailbox();
-  ASSIGN_OR_CO_RETURN(FoundMailbox found, co_await FindMailbox(c, std::move(name), store::MailboxDetail::kName));
-  if (!found.mail.is_owner()) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(mailboxes::FoundFolder found, co_await c->mail->Find(std::move(name), store::MailboxDetail::kName));
+  if (!found.folder.is_owner()) co_return std::nullopt;
   co_return std::move(found.listing.mailbox);
 }
 
@@ -112,7 +111,7 @@ async::Task<Reply> Run(Conversation* c, GetMetadata get) {
     co_return Ok("GETMETADATA completed");
   }
   const auto record =
-      co_await gateway::ReadRecord<MailboxMetadata>(c->store(), c->account, std::to_string(mailbox->uid_validity));
+      co_await c->mail->ReadMetadata(mailbox->uid_validity);
   if (!record) co_return ReplyTo(record.error());
   Annotations annotations = AnnotationsOf(*record);
   if (mailbox->use != store::SpecialUse::kNone) annotations.emplace(kSpecialUseEntry, AttributeOf(mailbox->use));
@@ -129,20 +128,11 @@ async::Task<Reply> Run(Conversation* c, SetMetadata set) {
   if (!found) co_return ReplyTo(found.error());
   const std::optional<store::Mailbox>& mailbox = *found;
   if (!mailbox) co_return No(kCodeNoPermission, "only its owner can annotate a mailbox");
-  const Result<> changed = co_await gateway::UpdateRecord<MailboxMetadata>(
-      c->store(), c->account, std::to_string(mailbox->uid_validity),
+  const Result<> changed = co_await c->mail->EditMetadata(mailbox->uid_validity,
       [&set](std::optional<MailboxMetadata>& record) { return ChangeAnnotations(set, &record); });
   if (changed) co_return Ok("SETMETADATA completed");
   co_return changed.error().code() == base::Errc::kLimit ? No("METADATA TOOMANY", changed.error().message())
                                                          : ReplyTo(changed.error());
-}
-
-async::Task<void> RemoveMetadata(Conversation* c, store::AccountId account, std::uint32_t uid_validity) {
-  static_cast<void>(co_await gateway::UpdateRecord<MailboxMetadata>(c->store(), account, std::to_string(uid_validity),
-                                                                    [](std::optional<MailboxMetadata>& record) {
-                                                                      record.reset();
-                                                                      return Result<>();
-                                                                    }));
 }
 
 }  // namespace imap

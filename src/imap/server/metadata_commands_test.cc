@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "gateway/account_records_testing.h"
-#include "imap/server/mailbox_metadata.h"
+#include "mailboxes/mailbox_metadata.h"
 #include "imap/server/testing.h"
 
 namespace imap {
@@ -13,7 +13,7 @@ namespace {
 using ::testing::StartsWith;
 
 TEST(Metadata, MatchesItsGoldenSample) {
-  EXPECT_TRUE(gateway::MatchesGoldenSample(MailboxMetadata{.entries = {{"/private/comment", "Bills"}}}));
+  EXPECT_TRUE(gateway::MatchesGoldenSample(mailboxes::MailboxMetadata{.entries = {{"/private/comment", "Bills"}}}));
 }
 
 TEST(Metadata, IsReadByNameDepthAndSize) {

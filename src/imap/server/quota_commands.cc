@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "imap/proto/response.h"
-#include "imap/server/namespaces.h"
 #include "mail/shared_names.h"
 
 namespace imap {
@@ -18,16 +17,17 @@ std::uint64_t InUnits(std::uint64_t bytes) {
 }
 
 // What the account has of what is limited; empty: nothing is.
-std::vector<QuotaResource> ResourcesOf(const store::Account& account, const store::QuotaLimits& limits) {
+std::vector<QuotaResource> ResourcesOf(const mailboxes::Quota& quota) {
+  const auto& [usage, limits] = quota;
   std::vector<QuotaResource> resources;
-  if (limits.bytes != 0) resources.push_back({"STORAGE", InUnits(account.usage.bytes), InUnits(limits.bytes)});
-  if (limits.mails != 0) resources.push_back({"MESSAGE", account.usage.mails, limits.mails});
+  if (limits.bytes != 0) resources.push_back({"STORAGE", InUnits(usage.bytes), InUnits(limits.bytes)});
+  if (limits.mails != 0) resources.push_back({"MESSAGE", usage.mails, limits.mails});
   return resources;
 }
 
 async::Task<base::Result<std::vector<QuotaResource>>> FindResources(Conversation* c) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await c->store()->FindAccount(c->account));
-  co_return ResourcesOf(account, store::LimitsOf(account.own_quota, c->store()->quota_rule().limits));
+  ASSIGN_OR_CO_RETURN(const mailboxes::Quota quota, co_await c->mail->ReadQuota());
+  co_return ResourcesOf(quota);
 }
 
 }  // namespace

@@ -91,7 +91,7 @@ async::Task<void> Session::Run() {
   if (cancelled) end_reason_ = "shutdown";
   if (user_.is_ended()) end_reason_ = user_.reason();
   if (conversation_.logged_in()) {
-    base::LogInfo("imap_logout", {{"account", conversation_.address},
+    base::LogInfo("imap_logout", {{"account", conversation_.mail->actor().address},
                                   {"client", connection_->peer().ip},
                                   {"reason", end_reason_},
                                   {"commands", commands_}});
@@ -162,7 +162,7 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   const bool polls = PollsMailbox(command.command);
   const bool is_expunge = std::holds_alternative<Expunge>(command.command);
   conversation_.tag = command.tag;
-  conversation_.fence.BeginCommand();
+  conversation_.BeginCommand();
   if (rule.telling != Rule::kTellNothing && !LeavesMailbox(command.command)) AskAlongForSelected(&conversation_);
   Reply reply;
   if (const std::string_view why_not = WhyNotNow(rule.state, conversation_); !why_not.empty()) {

@@ -19,7 +19,9 @@ async::Task<std::expected<AppendTarget, Reply>> OpenTarget(Conversation* c, cons
   const auto* const append = std::get_if<Append>(command);
   if (append == nullptr) co_return std::unexpected(ReplyTo(std::get<BadCommand>(*command)));
   if (!c->logged_in()) co_return std::unexpected(Bad("log in first"));
-  co_return co_await AppendTarget::Open(c, append->mailbox);
+  auto destination = co_await OpenDestination(c, append->mailbox);
+  if (!destination.has_value()) co_return std::unexpected(destination.error());
+  co_return AppendTarget(c, *std::move(destination));
 }
 
 }  // namespace
@@ -31,7 +33,7 @@ async::Task<Reply> Session::Do(Append) {
 
 async::Task<void> Session::HandleAppend(AppendBegins begins) {
   ++commands_;
-  conversation_.fence.BeginCommand();
+  conversation_.BeginCommand();
   TaggedCommand command = ParseAppendHead(begins.head, settings_->parser, conversation_.names);
   auto target = co_await OpenTarget(&conversation_, &command.command);
   AskAlongForSelected(&conversation_);  // Not before: an APPEND that is refused at once tells no changes.

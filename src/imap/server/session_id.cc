@@ -22,7 +22,7 @@ async::Task<Reply> Session::Do(ClientId id) {
   };
   if (!id.fields.empty() && !client_named_) {
     client_named_ = true;
-    base::LogInfo("imap_client", {{"account", conversation_.address},
+    base::LogInfo("imap_client", {{"account", conversation_.logged_in() ? conversation_.mail->actor().address : ""},
                                   {"client", connection_->peer().ip},
                                   {"name", field("name")},
                                   {"version", field("version")},

@@ -32,7 +32,7 @@ async::Task<Reply> Session::Do(Idle) {
       is_between_responses_ = false;
       continue;
     }
-    conversation_.fence.BeginCommand();
+    conversation_.BeginCommand();
     AskAlongForSelected(&conversation_);
     co_await TellChanges(&conversation_, MailboxView::Expunges::kAllowed);
     co_await conversation_.out.Flush();
@@ -43,7 +43,7 @@ async::Task<Reply> Session::Do(Idle) {
   }
   auto line = std::move(idling_->line);
   co_await StopIdling();
-  conversation_.fence.BeginCommand();
+  conversation_.BeginCommand();
   AskAlongForSelected(&conversation_);
   if (!line.has_value()) co_return Ok("IDLE ended");  // The mailbox or the client is gone: BYE follows.
   if (!line->has_value()) {
@@ -64,7 +64,7 @@ async::Task<void> Session::ReadIdleLine() {
 async::Task<void> Session::WatchMailbox() {
   for (;;) {
     const std::uint64_t modseq = conversation_.selected->view.modseq();
-    co_await services_->mail->WaitForChange(conversation_.selected->mail.id(), modseq, kWatch);
+    co_await conversation_.selected->mail.WaitForChange(modseq, kWatch);
     idling_->changed = true;
     idling_->wake.NotifyAll();
     while (idling_->changed) co_await idling_->taken.Wait();

@@ -84,22 +84,15 @@ async::Task<Reply> Session::Do(Login login) {
 }
 
 async::Task<Reply> Session::OpenAccount(std::string address) {
-  const auto account = co_await services_->mail->FindAccount(address);
-  if (!account.has_value()) co_return RefuseLogin(address, account.error());
-  if (!account->has_special_mailboxes) {
-    // An account from before there were any. While nothing can be written it logs in all the same, without them.
-    const auto made = co_await services_->mail->MakeSpecialMailboxes(account->id);
-    if (!made.has_value())
-      base::LogInfo("special_mailboxes_not_made", {{"account", account->address}, {"reason", made.error().message()}});
-  }
+  auto actor = co_await mailboxes::FindActor(&services_->mail, address);
+  if (!actor.has_value()) co_return RefuseLogin(address, actor.error());
   const auto opened = user_.Open(co_await asio::this_coro::executor, "imap", *connection_, [this] { Disconnect(); });
   if (!opened.has_value()) co_return RefuseLogin(address, opened.error());
-  conversation_.address = std::move(address);
-  conversation_.account = account->id;
+  conversation_.mail = std::make_unique<mailboxes::Mailboxes>(&services_->mail, *std::move(actor), mailboxes::Mailboxes::Reads::kFenced);
   input_.SetEnd(std::nullopt);
   input_.reader().SetLimits(settings_->reader);
   if (services_->metrics.logins != nullptr) services_->metrics.logins->Add();
-  auth::LogLogin("imap", conversation_.address, *connection_);
+  auth::LogLogin("imap", address, *connection_);
   co_return Reply{.condition = Condition::kOk, .code = "CAPABILITY " + Capabilities(), .text = "logged in"};
 }
 

@@ -3,20 +3,16 @@
 
 #include <chrono>
 #include <cstdint>
-#include <functional>
-#include <optional>
 #include <string>
 
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/clock.h"
 #include "base/metrics.h"
-#include "filter/training/learn_labels.h"
-#include "gateway/client.h"
-#include "gateway/recent_tracker.h"
 #include "imap/proto/command.h"
 #include "imap/proto/command_reader.h"
 #include "imap/sort/key_cache.h"
+#include "mailboxes/services.h"
 #include "net/tls_context.h"
 #include "store/refusal_counters.h"
 
@@ -50,16 +46,12 @@ struct SessionMetrics {
 
 // All borrowed; they outlive every session.
 struct Services {
-  gateway::Client* mail = nullptr;
+  mailboxes::Services mail{};
   auth::Authenticator* authenticator = nullptr;
   net::TlsContext* tls = nullptr;  // Null: no STARTTLS.
   const base::Clock* clock = nullptr;
-  gateway::RecentTracker* recent = nullptr;
   KeyCache* sort_keys = nullptr;
   async::WorkerPool* sort_workers = nullptr;  // For SORT and THREAD.
-  // RecentTracker::First at another node of a cluster; 0: none keeps it now. Null: the node is alone.
-  std::function<async::Task<std::uint32_t>(store::MailboxId, std::optional<std::uint32_t> claimed_below)> far_recent{};
-  filter::Labels* labels = nullptr;  // Hears what users say of their mail by what they do with it. Null: nobody does.
   SessionMetrics metrics{};
 };
 

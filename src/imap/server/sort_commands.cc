@@ -12,8 +12,8 @@
 
 #include "async/worker_pool.h"
 #include "imap/server/mailbox_search.h"
-#include "imap/server/message_batches.h"
-#include "imap/server/message_reader.h"
+#include "mailboxes/read/message_batches.h"
+#include "mailboxes/read/message_reader.h"
 #include "imap/sort/key_cache.h"
 #include "imap/sort/sort_order.h"
 #include "imap/sort/threading.h"
@@ -77,7 +77,7 @@ class KeyedMessages {
 
   async::Task<Result<KeyColumn>> ReadKeys(KeyKind kind, std::vector<std::uint32_t> numbers) {
     KeyColumn column;
-    for (MessageBatches batches(c_, std::move(numbers), kBatchMessages); !batches.done();) {
+    for (mailboxes::MessageBatches batches(c_->snapshot(), std::move(numbers), kBatchMessages); !batches.done();) {
       if (c_->out.failed()) co_return base::Error(base::Errc::kClosed, "the client is gone");
       // The matches of a search can be scattered, and each run of neighbours is a batch of its own.
       std::vector<store::MessageState> messages;
@@ -124,7 +124,7 @@ class KeyedMessages {
 
   // A message that is damaged or expunged has none.
   async::Task<Result<std::optional<std::string>>> ReadHeader(const store::MessageState* message) {
-    MessageReader reader(c_, message->uid, message->size_bytes);
+    mailboxes::MessageReader reader = c_->ReaderOf(*message);
     const Result<std::string_view> header = co_await reader.Header();
     if (header) co_return std::optional<std::string>(*header);
     const base::Errc code = header.error().code();

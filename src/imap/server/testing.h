@@ -116,14 +116,12 @@ class TestBed {
     }
     mail_ = std::make_unique<gateway::Client>(gateway::Client::Engine{
         .executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = nullptr});
-    services_ = {.mail = mail_.get(),
+    services_ = {.mail = {.client = mail_.get(), .labels = options_.labels, .recent = &recent_},
                  .authenticator = &authenticator_,
                  .tls = options_.tls ? tls_.get() : nullptr,
                  .clock = &node_.clock(),
-                 .recent = &recent_,
                  .sort_keys = &sort_keys_,
-                 .sort_workers = &sort_workers_,
-                 .labels = options_.labels};
+                 .sort_workers = &sort_workers_};
   }
   ~TestBed() { Stop(); }
 

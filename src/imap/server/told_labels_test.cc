@@ -1,5 +1,4 @@
 // What users do with their mail reaches who learns from it.
-#include "imap/server/told_labels.h"
 
 #include <string>
 

@@ -139,7 +139,7 @@ void LetSessionsUseFront(Node::Parts* parts) {
   AskHomeInstead(parts, &services.original_sender, &front::Front::OriginalSender);
   if (parts->teacher == nullptr) return;
   parts->far_labels = std::make_unique<FarLabels>(parts);
-  parts->imap_services.labels = parts->far_labels.get();
+  parts->imap_services.mail.labels = parts->far_labels.get();
 }
 
 bool IsOfReaders(std::string_view protocol) {

@@ -95,7 +95,7 @@ void ShareMailState(Node::Parts* parts) {
         parts, parts->mail->PartitionOf(question.account),
         [parts, question] { return parts->peers->users().TakeAllowance(question); });
   });
-  parts->imap_services.far_recent = [parts](store::MailboxId mailbox, std::optional<std::uint32_t> claimed_below) {
+  parts->imap_services.mail.far_recent = [parts](store::MailboxId mailbox, std::optional<std::uint32_t> claimed_below) {
     return AskOtherLeader<std::uint32_t>(parts, store::PartitionOf(mailbox), [parts, mailbox, claimed_below] {
       return parts->peers->users().FirstRecent(mailbox, claimed_below);
     });

@@ -90,7 +90,7 @@ void MakeImplicitLabels(Node::Parts* parts) {
                             .list_read = std::bind_front(ListRead, parts->mail.get()),
                             .on_kept = on_kept,
                             .metrics = filter::AddImplicitMetrics(&parts->metrics)});
-  parts->imap_services.labels = parts->implicit_labels.get();
+  parts->imap_services.mail.labels = parts->implicit_labels.get();
   parts->known_senders->SetOnCorrespondent(std::bind_front(OfferFromCorrespondent, parts));
 }
 

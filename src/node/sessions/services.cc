@@ -108,7 +108,7 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
 base::Result<> OpenPop3(Node::Parts* parts) {
   ASSIGN_OR_RETURN(parts->pop3_settings.uidl_format, pop3::UidlFormat::Parse(parts->config.pop3_uidl_format));
   parts->pop3_settings.hostname = parts->config.HostName();
-  parts->pop3_services.mail = parts->mail.get();
+  parts->pop3_services.mail.client = parts->mail.get();
   parts->pop3_services.authenticator = parts->authenticator.get();
   parts->pop3_services.tls = parts->tls.get();
   parts->pop3_services.locks = &parts->maildrop_locks;
@@ -124,11 +124,11 @@ base::Result<> OpenPop3(Node::Parts* parts) {
 
 base::Result<> OpenImap(Node::Parts* parts) {
   parts->imap_settings.hostname = parts->config.HostName();
-  parts->imap_services.mail = parts->mail.get();
+  parts->imap_services.mail.client = parts->mail.get();
   parts->imap_services.authenticator = parts->authenticator.get();
   parts->imap_services.tls = parts->tls.get();
   parts->imap_services.clock = parts->world.clock;
-  parts->imap_services.recent = &parts->recent;
+  parts->imap_services.mail.recent = &parts->recent;
   parts->imap_services.sort_keys = &parts->sort_keys;
   parts->imap_services.sort_workers = &parts->sort_workers;
   parts->imap_services.metrics = AddImapMetrics(&parts->metrics);

@@ -24,14 +24,13 @@ class Maildrop {
     bool is_deleted = false;
   };
 
-  Maildrop(MaildropLocks::Lock lock, store::MailboxId mailbox, std::uint32_t uid_validity,
+  Maildrop(MaildropLocks::Lock lock, std::uint32_t uid_validity,
            const UidlFormat* uidl_format)
-      : lock_(std::move(lock)), mailbox_(mailbox), uid_validity_(uid_validity), uidl_format_(uidl_format) {}
+      : lock_(std::move(lock)), uid_validity_(uid_validity), uidl_format_(uidl_format) {}
 
   // In order of UID, before the session numbers them. `uidl`: the message's own unique id, if it has one.
   void Add(std::uint32_t uid, std::uint64_t size_bytes, std::string uidl = {});
 
-  store::MailboxId mailbox() const { return mailbox_; }
   std::uint32_t count() const { return static_cast<std::uint32_t>(entries_.size()); }
   // Null when there is no such message, or it is marked as deleted.
   const Entry* Find(std::uint32_t number) const;
@@ -48,7 +47,6 @@ class Maildrop {
 
  private:
   MaildropLocks::Lock lock_;
-  store::MailboxId mailbox_;
   std::uint32_t uid_validity_;
   const UidlFormat* uidl_format_;
   std::unordered_map<std::uint32_t, std::string> own_ids_;  // By UID.

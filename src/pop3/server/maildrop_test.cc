@@ -11,7 +11,7 @@ namespace {
 TEST(Maildrop, NumbersFromOneAndHidesWhatIsDeleted) {
   MaildropLocks locks;
   const UidlFormat format;
-  Maildrop drop(*locks.TryLock(store::AccountId(1)), store::MailboxId(2), 77, &format);
+  Maildrop drop(*locks.TryLock(store::AccountId(1)), 77, &format);
   drop.Add(5, 100, "own-id");
   drop.Add(9, 200);
   drop.Add(10, 300);

@@ -10,6 +10,7 @@
 #include "auth/session_registry.h"
 #include "base/line_buffer.h"
 #include "base/result.h"
+#include "mailboxes/mailboxes.h"
 #include "net/connection.h"
 #include "pop3/proto/command.h"
 #include "pop3/proto/multi_line.h"
@@ -67,7 +68,7 @@ class Session {
   async::Task<Next> LogIn(std::string address, std::string password);
   Next RefuseLogin(std::string_view address, const base::Error& error);
   async::Task<Next> OpenMaildrop(std::string address);
-  async::Task<base::Result<>> ListMaildrop(Maildrop* drop);
+  async::Task<base::Result<>> ListMaildrop(const mailboxes::Folder* inbox, Maildrop* drop);
   bool may_log_in() const;
   bool offers_stls() const;
 
@@ -102,7 +103,10 @@ class Session {
 
   std::string user_;              // From USER; empty: none.
   std::string account_;           // Logged in as; empty: not.
-  std::optional<Maildrop> drop_;  // Since login.
+  // These three since login.
+  std::unique_ptr<mailboxes::Mailboxes> mail_;
+  std::optional<mailboxes::Folder> inbox_;
+  std::optional<Maildrop> drop_;
   auth::UserSession login_;
   std::uint32_t retrieved_ = 0;
   std::uint32_t deleted_ = 0;

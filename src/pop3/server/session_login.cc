@@ -164,24 +164,27 @@ Session::Next Session::RefuseLogin(std::string_view address, const base::Error& 
 }
 
 Task<Session::Next> Session::OpenMaildrop(std::string address) {
-  const auto account = co_await services_->mail->FindAccount(address);
-  if (!account.has_value()) co_return RefuseLogin(address, account.error());
-  auto lock = co_await TryLock(services_, account->id);
+  const auto actor = co_await mailboxes::FindActor(&services_->mail, address);
+  if (!actor.has_value()) co_return RefuseLogin(address, actor.error());
+  auto lock = co_await TryLock(services_, actor->account);
   if (!lock.has_value()) co_return RefuseLogin(address, lock.error());
   if (!lock->has_value()) {
     Refuse("[IN-USE] another POP3 session has this maildrop open");
     co_return Next::kGoOn;
   }
-  const auto inbox = co_await services_->mail->FindMailbox(account->id, "INBOX");
+  auto mail = std::make_unique<mailboxes::Mailboxes>(&services_->mail, *actor);
+  const auto inbox = co_await mail->Find("INBOX", store::MailboxDetail::kName);
   if (!inbox.has_value()) co_return RefuseLogin(address, inbox.error());
-  Maildrop drop(**std::move(lock), inbox->id, inbox->uid_validity, &settings_->uidl_format);
-  const auto listed = co_await ListMaildrop(&drop);
+  Maildrop drop(**std::move(lock), inbox->listing.mailbox.uid_validity, &settings_->uidl_format);
+  const auto listed = co_await ListMaildrop(&inbox->folder, &drop);
   if (!listed.has_value()) co_return RefuseLogin(address, listed.error());
   const auto opened =
       login_.Open(co_await asio::this_coro::executor, "pop3", *connection_, [this] { connection_->Close(); });
   if (!opened.has_value()) co_return RefuseLogin(address, opened.error());
 
   account_ = std::move(address);
+  mail_ = std::move(mail);
+  inbox_ = inbox->folder;
   drop_.emplace(std::move(drop));
   Count(services_->metrics.logins);
   auth::LogLogin("pop3", account_, *connection_, base::LogField("messages", drop_->count()));
@@ -190,12 +193,12 @@ Task<Session::Next> Session::OpenMaildrop(std::string address) {
   co_return Next::kGoOn;
 }
 
-Task<Result<>> Session::ListMaildrop(Maildrop* drop) {
+Task<Result<>> Session::ListMaildrop(const mailboxes::Folder* inbox, Maildrop* drop) {
   constexpr std::uint32_t kLast = std::numeric_limits<std::uint32_t>::max();
   std::uint32_t first = 1;
   while (drop->count() < settings_->messages_max) {
     const std::uint32_t limit = std::min(kListBatch, settings_->messages_max - drop->count());
-    ASSIGN_OR_CO_RETURN(const auto batch, co_await services_->mail->ListMessages(drop->mailbox(), first, kLast, limit));
+    ASSIGN_OR_CO_RETURN(const auto batch, co_await inbox->ListMessages(first, limit));
     for (const store::Message& message : batch) drop->Add(message.uid, message.size_bytes, message.uidl);
     if (batch.size() < limit || batch.back().uid == kLast) break;
     first = batch.back().uid + 1;

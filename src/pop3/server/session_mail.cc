@@ -74,7 +74,7 @@ Task<Session::Next> Session::Handle(Quit) {
   if (drop_.has_value()) uids = drop_->DeletedUids();
   if (!uids.empty()) {
     const std::size_t asked = uids.size();
-    const auto removed = co_await services_->mail->Expunge(drop_->mailbox(), std::move(uids), /*only_deleted=*/false);
+    const auto removed = co_await inbox_->Expunge(std::move(uids), /*only_deleted=*/false);
     if (!removed.has_value()) {
       RefuseForError("maildrop_update_failed", removed.error());
       co_return Next::kClose;
@@ -131,8 +131,8 @@ Task<Session::Next> Session::SendMessage(Maildrop::Entry message, std::optional<
 }
 
 Task<base::Result<std::string>> Session::ReadPiece(Maildrop::Entry message, std::uint64_t offset) {
-  const bool is_remote = offset > 0 && !services_->mail->HasReplica(store::PartitionOf(drop_->mailbox()));
-  auto piece = co_await services_->mail->ReadMessage(drop_->mailbox(), message.uid, offset,
+  const bool is_remote = offset > 0 && inbox_->IsReadRemotely();
+  auto piece = co_await inbox_->ReadMessage(message.uid, offset,
                                                      is_remote ? kRemotePieceBytes : kPieceBytes);
   if (piece.has_value() && piece->empty() && offset < message.size_bytes) {
     co_return base::Error(Errc::kCorrupt, "message " + UniqueIdOf(message) + " is shorter than its size says");

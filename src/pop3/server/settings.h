@@ -9,7 +9,7 @@
 
 #include "auth/authenticator.h"
 #include "base/metrics.h"
-#include "gateway/client.h"
+#include "mailboxes/services.h"
 #include "net/tls_context.h"
 #include "pop3/proto/uidl_format.h"
 #include "pop3/server/maildrop_locks.h"
@@ -37,7 +37,7 @@ struct SessionMetrics {
 
 // All borrowed; they outlive every session.
 struct Services {
-  gateway::Client* mail = nullptr;
+  mailboxes::Services mail{};
   auth::Authenticator* authenticator = nullptr;
   net::TlsContext* tls = nullptr;  // Null: no STLS.
   MaildropLocks* locks = nullptr;

@@ -1,22 +1,21 @@
-#include "imap/server/decoded_part.h"
+#include "mailboxes/read/decoded_part.h"
 
 #include <algorithm>
 #include <array>
 #include <string_view>
 #include <utility>
 
-#include "imap/server/conversation.h"
-#include "imap/server/message_reader.h"
+#include "mailboxes/read/message_reader.h"
 #include "mail/section.h"
 
-namespace imap {
+namespace mailboxes {
 
 using base::Result;
 
-async::Task<Result<std::optional<DecodedPart>>> DecodedPart::Open(Conversation* c, MessageReader* reader,
+async::Task<Result<std::optional<DecodedPart>>> DecodedPart::Open(MessageReader* reader, std::optional<DecodedPart>* last,
                                                                   Wanted wanted) {
   // Clients fetch a large attachment in pieces. Each command continues from where the one before it began.
-  std::optional<DecodedPart> part = c->selected->last_decoded;
+  std::optional<DecodedPart> part = *last;
   if (!part || part->wanted_.uid != wanted.uid || part->wanted_.path != wanted.path || part->decoded_ > wanted.offset) {
     ASSIGN_OR_CO_RETURN(part, co_await Find(reader, &wanted.path));
   }
@@ -25,9 +24,9 @@ async::Task<Result<std::optional<DecodedPart>>> DecodedPart::Open(Conversation* 
   for (DecodedPart ahead = *part; !ahead.done() && ahead.decoded_ < ahead.wanted_.offset;) {
     CO_RETURN_IF_ERROR(co_await ahead.Next(reader));
     if (ahead.decoded_ <= ahead.wanted_.offset) part = ahead;
-    if (c->turn.IsOver()) co_await c->turn.Pass();
+    if (reader->turn()->IsOver()) co_await reader->turn()->Pass();
   }
-  c->selected->last_decoded = part;
+  *last = part;
   co_return part;
 }
 
@@ -56,4 +55,4 @@ async::Task<Result<std::optional<DecodedPart>>> DecodedPart::Find(MessageReader*
   co_return DecodedPart(part->body, part->transfer_encoding);
 }
 
-}  // namespace imap
+}  // namespace mailboxes

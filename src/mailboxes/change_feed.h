@@ -8,9 +8,9 @@
 #include "async/asio.h"
 #include "async/notifier.h"
 #include "async/task_group.h"
-#include "gateway/client.h"
+#include "mailboxes/services.h"
 
-namespace imap {
+namespace mailboxes {
 
 // NOOP is how clients ask whether the server is alive: it is answered in time even when the store stands still, and
 // what has changed is told with a later command. An answer that comes too late is kept for the next one: a client that
@@ -19,6 +19,8 @@ namespace imap {
 // Only the disk and the index stand still, though. The engine's thread never waits for them, and is at worst short of
 // CPU: when the store is late, that thread is asked for the changes that it has in memory, with more patience.
 //
+// It checks no rights, so it is only for a user's own folders.
+//
 // Owner: the session, which awaits Stop() before destruction. Thread: the session's shard. Borrows the client.
 class ChangeFeed {
  public:
@@ -26,8 +28,8 @@ class ChangeFeed {
   static constexpr std::chrono::milliseconds kPatienceWithOtherNodes{500};
   static constexpr std::chrono::milliseconds kPatienceWithEngine{2000};
 
-  ChangeFeed(async::Executor executor, gateway::Client* store)
-      : store_(store), reads_(executor, "imap changes"), done_(executor) {}
+  ChangeFeed(async::Executor executor, const Services& services)
+      : store_(services.client), reads_(executor, "imap changes"), done_(executor) {}
 
   using Answer = std::optional<base::Result<store::Changes>>;
 
@@ -58,4 +60,4 @@ class ChangeFeed {
   std::optional<store::Changes> in_memory_;
 };
 
-}  // namespace imap
+}  // namespace mailboxes

@@ -1,23 +1,32 @@
-#include "imap/server/search_candidates.h"
+#include "mailboxes/search/search_candidates.h"
 
 #include <algorithm>
 #include <iterator>
 #include <map>
 #include <numeric>
+#include <ranges>
 #include <string>
 #include <string_view>
 
 #include "imap/proto/search_evaluation.h"
 
-namespace imap {
+namespace mailboxes {
 namespace {
 
 // Combining lists takes time for each key, and the session does not yield meanwhile.
 constexpr std::size_t kCombinedUidsMax = 500'000;
 
+std::string_view LongestWordOf(std::string_view text) {
+  std::string_view longest;
+  for (const auto word : std::views::split(text, ' ')) {
+    if (word.size() > longest.size()) longest = {word.begin(), word.end()};
+  }
+  return longest;
+}
+
 }  // namespace
 
-SearchCandidates::SearchCandidates(const SearchKey* key) : key_(key) {
+SearchCandidates::SearchCandidates(const imap::SearchKey* key, bool ignores_spacing) : key_(key) {
   std::map<std::string_view, std::size_t> positions;
   const auto add = [&](std::string_view text, bool in_header) {
     const auto [known, is_new] = positions.emplace(text, texts_.size());
@@ -25,11 +34,11 @@ SearchCandidates::SearchCandidates(const SearchKey* key) : key_(key) {
     texts_[known->second].in_header |= in_header;
     return known->second;
   };
-  for (const ContentText& text : ContentTexts(*key)) content_texts_.push_back(add(text.text, text.in_header));
-  for (const HeaderText& text : HeaderTexts(*key)) header_texts_.push_back(add(text.text, true));
+  for (const imap::ContentText& text : ContentTexts(*key)) content_texts_.push_back(add(text.text, text.in_header));
+  for (const imap::HeaderText& text : HeaderTexts(*key)) header_texts_.push_back(add(ignores_spacing ? LongestWordOf(text.text) : text.text, true));
 }
 
-std::vector<std::uint32_t> SearchCandidates::Numbers(const MailboxView& view) const {
+std::vector<std::uint32_t> SearchCandidates::Numbers(const Snapshot& snapshot) const {
   std::size_t listed = 0;
   for (const auto* positions : {&content_texts_, &header_texts_}) {
     for (const std::size_t position : *positions)
@@ -40,12 +49,12 @@ std::vector<std::uint32_t> SearchCandidates::Numbers(const MailboxView& view) co
   std::uint32_t ruled_on = 0;  // The index has decided about so many messages.
   if (uids.has_value()) {
     for (const std::uint32_t uid : *uids) {
-      if (const auto number = view.SequenceOf(uid); number.has_value()) numbers.push_back(*number);
+      if (const auto number = snapshot.NumberOf(uid); number.has_value()) numbers.push_back(*number);
     }
-    ruled_on = view.CountBefore(candidates_.indexed_below);
+    ruled_on = static_cast<std::uint32_t>(snapshot.uids->CountBefore(candidates_.indexed_below));
   }
   const auto indexed = std::ssize(numbers);
-  numbers.resize(numbers.size() + view.size() - ruled_on);
+  numbers.resize(numbers.size() + snapshot.size() - ruled_on);
   std::iota(numbers.begin() + indexed, numbers.end(), ruled_on + 1);
   return numbers;
 }
@@ -55,8 +64,8 @@ const SearchCandidates::Uids* SearchCandidates::UidsOfText(std::size_t position)
   return is_narrowed ? &*candidates_.uids[position] : nullptr;
 }
 
-std::optional<SearchCandidates::Uids> SearchCandidates::UidsOfKey(const SearchKey& key) const {
-  using Kind = SearchKey::Kind;
+std::optional<SearchCandidates::Uids> SearchCandidates::UidsOfKey(const imap::SearchKey& key) const {
+  using Kind = imap::SearchKey::Kind;
   if (key.kind == Kind::kBody || key.kind == Kind::kText || key.kind == Kind::kHeader) {
     const Uids* const uids = UidsOfText((key.kind == Kind::kHeader ? header_texts_ : content_texts_)[key.text_index]);
     return uids == nullptr ? std::nullopt : std::optional(*uids);
@@ -64,7 +73,7 @@ std::optional<SearchCandidates::Uids> SearchCandidates::UidsOfKey(const SearchKe
   // A candidate need not contain its text, so NOT rules nothing out.
   if (key.kind != Kind::kAnd && key.kind != Kind::kOr) return std::nullopt;
   std::optional<Uids> combined;
-  for (const SearchKey& child : key.children) {
+  for (const imap::SearchKey& child : key.children) {
     std::optional<Uids> uids = UidsOfKey(child);
     if (!uids.has_value() && key.kind == Kind::kOr) return std::nullopt;
     if (!uids.has_value()) continue;
@@ -90,4 +99,4 @@ bool SearchCandidates::LacksAll(std::span<const std::size_t> positions, std::uin
   });
 }
 
-}  // namespace imap
+}  // namespace mailboxes

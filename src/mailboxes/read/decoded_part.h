@@ -11,9 +11,8 @@
 #include "mail/mime.h"
 #include "mail/transfer_decoder.h"
 
-namespace imap {
+namespace mailboxes {
 
-struct Conversation;
 class MessageReader;
 
 // A value: a copy reads the same bytes again. A literal begins with its size, so each part is read twice, and only one
@@ -21,14 +20,14 @@ class MessageReader;
 class DecodedPart {
  public:
   // Reads `size` decoded bytes from `offset` on. Nothing if the message has no such part. A part that has parts of its
-  // own is read as it is stored. Errors: also kUnsupported (an unknown transfer encoding).
+  // own is read as it is stored. Errors: also kUnsupported (an unknown transfer encoding). `last` is the caller's cache for this folder.
   struct Wanted {
     std::uint32_t uid = 0;
     std::vector<std::uint32_t> path;
     std::uint64_t offset = 0;
     std::uint64_t size = UINT32_MAX;
   };
-  static async::Task<base::Result<std::optional<DecodedPart>>> Open(Conversation* c, MessageReader* reader,
+  static async::Task<base::Result<std::optional<DecodedPart>>> Open(MessageReader* reader, std::optional<DecodedPart>* last,
                                                                     Wanted wanted);
 
   // The same for all of a part, without reading its body.
@@ -49,4 +48,4 @@ class DecodedPart {
   std::uint64_t decoded_ = 0;
 };
 
-}  // namespace imap
+}  // namespace mailboxes

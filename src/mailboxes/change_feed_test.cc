@@ -1,4 +1,4 @@
-#include "imap/server/change_feed.h"
+#include "mailboxes/change_feed.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include "gateway/router.h"
 #include "store/testing.h"
 
-namespace imap {
+namespace mailboxes {
 namespace {
 
 async::Task<base::Result<>> ConfirmFromAfar(replog::PartitionId /*partition*/) {
@@ -21,11 +21,11 @@ TEST(ChangeFeed, WaitsForAnAnswerThatNeedsOtherNodes) {
   gateway::Router router({node.executor(), &node.log(), &node.store(), &node.clock(), nullptr});
   router.leaders().SetConfirming({.ask = ConfirmFromAfar});
   gateway::Client client({.executor = node.executor(), .log = &node.log(), .store = &node.store(), .router = &router});
-  ChangeFeed feed(node.executor(), &client);
+  ChangeFeed feed(node.executor(), {.client = &client});
   EXPECT_TRUE(node.Run(feed.Ask(inbox, 0)).has_value());
   node.Run(feed.Stop());
   node.Run(router.Stop());
 }
 
 }  // namespace
-}  // namespace imap
+}  // namespace mailboxes

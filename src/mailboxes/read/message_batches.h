@@ -1,4 +1,4 @@
-// MessageBatches: the index entries of many messages of the selected mailbox, a bounded number at a time.
+// MessageBatches: the index entries of many messages of a snapshot, a bounded number at a time.
 #pragma once
 
 #include <cstdint>
@@ -6,18 +6,18 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "imap/server/conversation.h"
+#include "mailboxes/read/snapshot.h"
 #include "store/types.h"
 
-namespace imap {
+namespace mailboxes {
 
-// Borrows the conversation, whose mailbox stays selected meanwhile.
+// Borrows what the snapshot does.
 class MessageBatches {
  public:
   // `numbers`: ascending sequence numbers. A batch goes on over up to `gap_max` messages that are not among them.
-  MessageBatches(Conversation* c, std::vector<std::uint32_t> numbers, std::uint32_t batch_max,
+  MessageBatches(Snapshot snapshot, std::vector<std::uint32_t> numbers, std::uint32_t batch_max,
                  std::uint32_t gap_max = 0)
-      : c_(c), numbers_(std::move(numbers)), batch_max_(batch_max), gap_max_(gap_max) {}
+      : snapshot_(snapshot), numbers_(std::move(numbers)), batch_max_(batch_max), gap_max_(gap_max) {}
 
   bool done() const { return next_ == numbers_.size(); }
   // Messages with nearby numbers, by UID; those that were expunged meanwhile are left out. Errors: the store's.
@@ -26,7 +26,7 @@ class MessageBatches {
   std::size_t missing() const { return missing_; }
 
  private:
-  Conversation* c_;
+  Snapshot snapshot_;
   std::vector<std::uint32_t> numbers_;
   std::uint32_t batch_max_;
   std::uint32_t gap_max_;
@@ -34,4 +34,4 @@ class MessageBatches {
   std::size_t missing_ = 0;
 };
 
-}  // namespace imap
+}  // namespace mailboxes

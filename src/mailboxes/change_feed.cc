@@ -1,8 +1,8 @@
-#include "imap/server/change_feed.h"
+#include "mailboxes/change_feed.h"
 
 #include <utility>
 
-namespace imap {
+namespace mailboxes {
 
 async::Task<ChangeFeed::Answer> ChangeFeed::TakeLate(store::MailboxId mailbox, std::uint64_t modseq) {
   if (reading_) co_await done_.WaitFor(kPatience);
@@ -52,4 +52,4 @@ async::Task<void> ChangeFeed::Read(Question question) {
   done_.NotifyAll();
 }
 
-}  // namespace imap
+}  // namespace mailboxes

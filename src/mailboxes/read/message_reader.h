@@ -9,20 +9,29 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "imap/server/conversation.h"
+#include "async/turn.h"
+#include "mailboxes/folder.h"
 #include "mail/mime.h"
 #include "mail/section.h"
 #include "search/message_text.h"
 
-namespace imap {
+namespace mailboxes {
 
-// Thread: the store's shard, in turns. Borrows the conversation, whose mailbox stays selected meanwhile. Memory: the
+// Where a section of a message lies. Clients fetch a large attachment in pieces, with a request for each, and the
+// message is taken apart for the first of them only.
+struct FoundSection {
+  std::uint32_t uid = 0;
+  mail::Section section;
+  mail::Range range;
+};
+
+// Thread: the folder's, in turns. Borrows the folder and the turn. Memory: the
 // message when it is small, else its header, 256 KiB of it, and at most what mail::StructureScanner keeps. Errors of
 // every call: those of MailStore::ReadMessage; kNotFound: expunged meanwhile.
 class MessageReader {
  public:
-  MessageReader(Conversation* c, std::uint32_t uid, std::uint64_t size_bytes)
-      : c_(c), uid_(uid), size_bytes_(size_bytes) {}
+  MessageReader(const Folder* folder, async::Turn* turn, std::uint32_t uid, std::uint64_t size_bytes)
+      : folder_(folder), turn_(turn), uid_(uid), size_bytes_(size_bytes) {}
 
   // What was read already, with that of other messages. kListFields and kHeader: Header() gives it then, so these are
   // for who asks for no other field, or for nothing behind the header.
@@ -32,13 +41,14 @@ class MessageReader {
   async::Task<base::Result<std::string_view>> Header();
   // Valid as long as this.
   async::Task<base::Result<const mail::MimePart*>> Structure();
-  // Where a section lies; nothing when the message has no such section.
-  async::Task<base::Result<std::optional<mail::SectionBytes>>> Find(mail::Section section);
+  // Where a section lies; nothing when the message has no such section. `last` is the caller's cache for this folder.
+  async::Task<base::Result<std::optional<mail::SectionBytes>>> Find(mail::Section section, std::optional<FoundSection>* last);
   // A range of the message in memory: for headers and parts whose size the caller has checked.
   async::Task<base::Result<std::string>> Bytes(mail::Range range);
   // Up to 64 KiB from `offset` on: for what is sent piece by piece.
   async::Task<base::Result<std::string>> Piece(std::uint64_t offset, std::uint64_t size);
 
+  async::Turn* turn() const { return turn_; }
   std::uint64_t size_bytes() const { return size_bytes_; }
 
  private:
@@ -55,7 +65,8 @@ class MessageReader {
   async::Task<base::Result<>> ScanLarge();
   async::Task<base::Result<>> ReadHead(std::uint64_t size);
 
-  Conversation* c_;
+  const Folder* folder_;
+  async::Turn* turn_;
   std::uint32_t uid_;
   std::uint64_t size_bytes_;
   std::optional<std::string> provided_header_;
@@ -67,4 +78,4 @@ class MessageReader {
   std::optional<mail::MimePart> structure_;
 };
 
-}  // namespace imap
+}  // namespace mailboxes

@@ -9,25 +9,26 @@
 #include <vector>
 
 #include "imap/proto/search_key.h"
-#include "imap/server/mailbox_view.h"
+#include "mailboxes/read/snapshot.h"
 #include "mail/text_filter.h"
 #include "store/text_index.h"
 
-namespace imap {
+namespace mailboxes {
 
 // The index can only rule messages out. Whether another one matches is still decided by reading it.
 // Pure. Borrows the key.
 class SearchCandidates {
  public:
-  // Rules out nothing until Set().
-  explicit SearchCandidates(const SearchKey* key);
+  // Rules out nothing until Set(). The index has a header's white space as it was sent, so with `ignores_spacing` it is
+  // asked for the longest word of a header key.
+  SearchCandidates(const imap::SearchKey* key, bool ignores_spacing);
 
   // What to ask the index for, each text once.
   const std::vector<mail::TextFilter::Text>& texts() const { return texts_; }
   void Set(store::Candidates candidates) { candidates_ = std::move(candidates); }
 
   // The ascending sequence numbers of the messages that may match. Takes no time for the others.
-  std::vector<std::uint32_t> Numbers(const MailboxView& view) const;
+  std::vector<std::uint32_t> Numbers(const Snapshot& snapshot) const;
 
   // Whether the message has none of the texts of the BODY and TEXT keys, or none of those of the header keys.
   bool LacksContentTexts(std::uint32_t uid) const { return LacksAll(content_texts_, uid); }
@@ -39,10 +40,10 @@ class SearchCandidates {
   // Null: any message may contain the text at this position of texts().
   const Uids* UidsOfText(std::size_t position) const;
   // Of the indexed messages. Nothing: any of them may match.
-  std::optional<Uids> UidsOfKey(const SearchKey& key) const;
+  std::optional<Uids> UidsOfKey(const imap::SearchKey& key) const;
   bool LacksAll(std::span<const std::size_t> positions, std::uint32_t uid) const;
 
-  const SearchKey* key_;
+  const imap::SearchKey* key_;
   std::vector<mail::TextFilter::Text> texts_;
   // Positions in texts_, by SearchKey::text_index.
   std::vector<std::size_t> content_texts_;
@@ -50,4 +51,4 @@ class SearchCandidates {
   store::Candidates candidates_;
 };
 
-}  // namespace imap
+}  // namespace mailboxes

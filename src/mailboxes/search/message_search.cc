@@ -1,4 +1,4 @@
-#include "imap/server/message_search.h"
+#include "mailboxes/search/message_search.h"
 
 #include <algorithm>
 #include <functional>
@@ -10,7 +10,7 @@
 #include "mail/date.h"
 #include "search/message_text.h"
 
-namespace imap {
+namespace mailboxes {
 namespace {
 
 using base::Result;
@@ -26,22 +26,22 @@ bool AllFound(const std::vector<bool>& found) {
 
 }  // namespace
 
-MessageSearch::MessageSearch(const SearchKey& key, async::Turn* turn) : turn_(turn) {
-  for (const HeaderText& header : HeaderTexts(key)) {
+MessageSearch::MessageSearch(const imap::SearchKey& key, async::Turn* turn, std::string (*normalize_field)(std::string_view)) : turn_(turn), normalize_field_(normalize_field) {
+  for (const imap::HeaderText& header : HeaderTexts(key)) {
     headers_.push_back({.text = mail::TextSearch(header.text),
                         .field = mail::LowerAscii(header.field),
                         .of_addresses = header.of_addresses});
   }
-  for (const ContentText& text : ContentTexts(key)) {
+  for (const imap::ContentText& text : ContentTexts(key)) {
     texts_.push_back({.text = mail::TextSearch(text.text), .field = {}, .in_header = text.in_header});
     overlap_bytes_ = std::max(overlap_bytes_, texts_.back().text.size_bytes());
   }
   if (overlap_bytes_ > 0) --overlap_bytes_;
 }
 
-async::Task<Result<HeaderFacts>> MessageSearch::Header(MessageReader* reader) const {
+async::Task<Result<imap::HeaderFacts>> MessageSearch::Header(MessageReader* reader) const {
   ASSIGN_OR_CO_RETURN(const std::string_view header, co_await reader->Header());
-  HeaderFacts facts;
+  imap::HeaderFacts facts;
   facts.found.assign(headers_.size(), false);
   bool has_date = false;
   mail::HeaderReader fields(header);
@@ -57,8 +57,8 @@ async::Task<Result<HeaderFacts>> MessageSearch::Header(MessageReader* reader) co
       if (facts.found[i] || headers_[i].field != name) continue;
       std::optional<std::string>& folded = headers_[i].of_addresses ? folded_addresses : folded_field;
       if (!folded) {
-        folded = mail::FoldUtf8(headers_[i].of_addresses ? search::DecodeAddressText(field->body)
-                                                         : mail::DecodeHeaderText(field->body));
+        const std::string text = headers_[i].of_addresses ? search::DecodeAddressText(field->body) : mail::DecodeHeaderText(field->body);
+        folded = normalize_field_ == nullptr ? mail::FoldUtf8(text) : mail::FoldUtf8(normalize_field_(text));
       }
       facts.found[i] = headers_[i].text.MatchesFolded(*folded);
       if (turn_->IsOver()) co_await turn_->Pass();
@@ -119,4 +119,4 @@ async::Task<void> MessageSearch::Look(std::string_view folded, bool in_header, s
   }
 }
 
-}  // namespace imap
+}  // namespace mailboxes

@@ -1,11 +1,11 @@
-#include "imap/server/message_reader.h"
+#include "mailboxes/read/message_reader.h"
 
 #include <algorithm>
 
 #include "mail/header.h"
 #include "mail/structure_scanner.h"
 
-namespace imap {
+namespace mailboxes {
 
 using base::Result;
 
@@ -35,7 +35,7 @@ async::Task<Result<const mail::MimePart*>> MessageReader::Structure() {
     CO_RETURN_IF_ERROR(co_await ReadHead(size_bytes_));
     mail::MimeScan scan(head_);
     while (scan.Step(kStepBytes)) {
-      if (c_->turn.IsOver()) co_await c_->turn.Pass();
+      if (turn_->IsOver()) co_await turn_->Pass();
     }
     structure_ = scan.Take();
   } else {
@@ -51,18 +51,18 @@ async::Task<Result<>> MessageReader::ScanLarge() {
     ASSIGN_OR_CO_RETURN(const std::string bytes, co_await Read(at, size));
     for (std::size_t taken = 0; taken < bytes.size(); taken += kStepBytes) {
       scanner.Add(std::string_view(bytes).substr(taken, kStepBytes));
-      if (c_->turn.IsOver()) co_await c_->turn.Pass();
+      if (turn_->IsOver()) co_await turn_->Pass();
     }
   }
   scanner.End();
   while (scanner.Step(kStepBytes)) {
-    if (c_->turn.IsOver()) co_await c_->turn.Pass();
+    if (turn_->IsOver()) co_await turn_->Pass();
   }
   structure_ = scanner.Take();
   co_return Result<>();
 }
 
-async::Task<Result<std::optional<mail::SectionBytes>>> MessageReader::Find(mail::Section section) {
+async::Task<Result<std::optional<mail::SectionBytes>>> MessageReader::Find(mail::Section section, std::optional<FoundSection>* last) {
   using mail::SectionKind;
   if (section.path.empty()) {
     if (section.kind == SectionKind::kWhole) {
@@ -80,13 +80,13 @@ async::Task<Result<std::optional<mail::SectionBytes>>> MessageReader::Find(mail:
   if (section.kind == SectionKind::kHeaderFields || section.kind == SectionKind::kHeaderFieldsNot) {
     co_return co_await FindFields(std::move(section));
   }
-  if (const auto& last = c_->selected->last_found; last.has_value() && last->uid == uid_ && last->section == section) {
-    co_return mail::SectionBytes{.range = last->range, .built = {}};
+  if (last->has_value() && (*last)->uid == uid_ && (*last)->section == section) {
+    co_return mail::SectionBytes{.range = (*last)->range, .built = {}};
   }
   ASSIGN_OR_CO_RETURN(const mail::MimePart* root, co_await Structure());
   auto found = mail::FindSection({}, *root, section);
   if (found.has_value()) {
-    c_->selected->last_found = FoundSection{.uid = uid_, .section = std::move(section), .range = found->range};
+    *last = FoundSection{.uid = uid_, .section = std::move(section), .range = found->range};
   }
   co_return found;
 }
@@ -128,7 +128,7 @@ async::Task<Result<std::string>> MessageReader::ReadPart(std::uint64_t offset, s
   const bool follows = offset >= last_end_ && offset - last_end_ < kWholeBytesMax;
   last_end_ = offset + size;
   // Each read from another node costs a round trip, so there the reads of a large part grow too.
-  const bool is_remote = c_->selected->mail.IsReadRemotely();
+  const bool is_remote = folder_->IsReadRemotely();
   if (!follows || (size >= kPieceBytes && !is_remote)) co_return co_await Read(offset, size);
   const std::uint64_t wanted = is_remote && !ahead_.empty() ? kRemoteBytesMax : kWholeBytesMax;
   auto piece = co_await Read(offset, std::min(wanted, size_bytes_ - offset));
@@ -144,7 +144,7 @@ async::Task<Result<std::string>> MessageReader::Piece(std::uint64_t offset, std:
 }
 
 async::Task<Result<std::string>> MessageReader::Read(std::uint64_t offset, std::uint64_t size) {
-  return c_->selected->mail.ReadMessage(uid_, offset, size);
+  return folder_->ReadMessage(uid_, offset, size);
 }
 
 async::Task<Result<>> MessageReader::ReadHead(std::uint64_t size) {
@@ -157,4 +157,4 @@ async::Task<Result<>> MessageReader::ReadHead(std::uint64_t size) {
   co_return Result<>();
 }
 
-}  // namespace imap
+}  // namespace mailboxes

@@ -9,22 +9,23 @@
 #include "async/turn.h"
 #include "base/result.h"
 #include "imap/proto/search_evaluation.h"
-#include "imap/server/message_reader.h"
+#include "mailboxes/read/message_reader.h"
 #include "mail/header.h"
 #include "mail/text.h"
 
-namespace imap {
+namespace mailboxes {
 
 // The search index must see the same texts (search/message_text.h), or it would hide messages that match here.
 //
-// Thread: the store's shard, in turns: a message may be large and the texts many, and each step is small. Borrows the
+// Thread: the folder's, in turns: a message may be large and the texts many, and each step is small. Borrows the
 // key and the turn. Memory: a piece of a message. Errors: those of MessageReader.
 class MessageSearch {
  public:
-  MessageSearch(const SearchKey& key, async::Turn* turn);
+  // `normalize_field`: as in SearchOptions.
+  MessageSearch(const imap::SearchKey& key, async::Turn* turn, std::string (*normalize_field)(std::string_view));
 
   // What the key asks of the header.
-  async::Task<base::Result<HeaderFacts>> Header(MessageReader* reader) const;
+  async::Task<base::Result<imap::HeaderFacts>> Header(MessageReader* reader) const;
   // Which of the content texts the message has, by SearchKey::text_index.
   async::Task<base::Result<std::vector<bool>>> Content(MessageReader* reader) const;
 
@@ -43,9 +44,10 @@ class MessageSearch {
   async::Task<void> Look(std::string_view folded, bool in_header, std::vector<bool>* found) const;
 
   async::Turn* turn_;
+  std::string (*normalize_field_)(std::string_view);
   std::vector<Sought> headers_;    // By text_index, of the header keys.
   std::vector<Sought> texts_;      // By text_index, of the content keys.
   std::size_t overlap_bytes_ = 0;  // Of a folded text, what may be the beginning of a needle.
 };
 
-}  // namespace imap
+}  // namespace mailboxes

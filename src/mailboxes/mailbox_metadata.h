@@ -10,7 +10,7 @@
 
 #include "base/record.h"
 
-namespace imap {
+namespace mailboxes {
 
 // Its key is the mailbox's UIDVALIDITY, which no other mailbox of the account has, and which survives a rename and a
 // restore. The server's key is 0.
@@ -23,4 +23,4 @@ struct MailboxMetadata {
   friend auto Fields(base::Of<MailboxMetadata> auto& v) { return std::tie(v.entries); }
 };
 
-}  // namespace imap
+}  // namespace mailboxes

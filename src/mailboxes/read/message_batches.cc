@@ -1,8 +1,8 @@
-#include "imap/server/message_batches.h"
+#include "mailboxes/read/message_batches.h"
 
 #include <algorithm>
 
-namespace imap {
+namespace mailboxes {
 
 async::Task<base::Result<std::vector<store::MessageState>>> MessageBatches::Next() {
   constexpr std::uint32_t kSkippedMax = 4096;  // The store lists them too.
@@ -13,15 +13,14 @@ async::Task<base::Result<std::vector<store::MessageState>>> MessageBatches::Next
     if (gap > gap_max_ || skipped + gap > kSkippedMax) break;
     skipped += gap;
   }
-  const MailboxView& view = c_->selected->view;
-  const std::uint32_t first = view.uid(numbers_[begin]);
-  const std::uint32_t last = view.uid(numbers_[next_ - 1]);
+  const std::uint32_t first = snapshot_.uid(numbers_[begin]);
+  const std::uint32_t last = snapshot_.uid(numbers_[next_ - 1]);
   const auto count = static_cast<std::uint32_t>(next_ - begin);
-  // The store has no message between them that the view lacks, so the limit cuts nothing off.
-  ASSIGN_OR_CO_RETURN(auto messages, co_await c_->selected->mail.ListStates(first, last, count + skipped));
+  // The store has no message between them that the snapshot lacks, so the limit cuts nothing off.
+  ASSIGN_OR_CO_RETURN(auto messages, co_await snapshot_.folder->ListStates(first, last, count + skipped));
   if (skipped > 0) {
     std::vector<std::uint32_t> wanted;
-    for (std::size_t i = begin; i < begin + count; ++i) wanted.push_back(view.uid(numbers_[i]));
+    for (std::size_t i = begin; i < begin + count; ++i) wanted.push_back(snapshot_.uid(numbers_[i]));
     std::erase_if(messages,
                   [&](const store::MessageState& message) { return !std::ranges::binary_search(wanted, message.uid); });
   }
@@ -29,4 +28,4 @@ async::Task<base::Result<std::vector<store::MessageState>>> MessageBatches::Next
   co_return messages;
 }
 
-}  // namespace imap
+}  // namespace mailboxes

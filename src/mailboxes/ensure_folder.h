@@ -1,0 +1,28 @@
+// The folders that Posthorn creates for a user: for a rule, an import, an undelete or a Sent copy.
+#pragma once
+
+#include <string>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "gateway/client.h"
+
+namespace mailboxes {
+
+struct EnsureOptions {
+  store::SpecialUse use = store::SpecialUse::kNone;
+  bool subscribes = true;  // To a new folder, because many mail clients show only those.
+};
+
+struct EnsuredFolder {
+  store::Mailbox mailbox;
+  bool is_new = false;
+};
+
+// Finds or creates a folder of the account's own. A name that is reserved for shared folders becomes
+// mail::PersonalFolderName(). A new folder does not inherit the rights on its parent, because nobody has decided to
+// share that mail. Borrows the client. Errors: those of the store.
+async::Task<base::Result<EnsuredFolder>> EnsureFolder(gateway::Client* client, store::AccountId account,
+                                                      std::string name, EnsureOptions options = {});
+
+}  // namespace mailboxes
