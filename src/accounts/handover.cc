@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "accounts/import_batch.h"
+#include "mailboxes/ensure_folder.h"
 #include "mail/digest.h"
 
 namespace accounts {
@@ -54,8 +55,8 @@ Task<Result<HandoverStep>> CopySome(gateway::Client* mail, const Handover* hando
                                     std::uint32_t after) {
   ASSIGN_OR_CO_RETURN(const auto states, co_await mail->ListStates(from.id, after + 1, UINT32_MAX, kHandedOverAtOnce));
   if (states.empty()) co_return HandoverStep();
-  ASSIGN_OR_CO_RETURN(const store::Mailbox to,
-                      co_await EnsureMailbox(mail, handover->to, handover->folder + "/" + from.name, true));
+  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail, handover->to, handover->folder + "/" + from.name));
+  const store::Mailbox& to = ensured.mailbox;
   std::vector<store::Origin> origins;
   for (const store::MessageState& state : states) origins.push_back(OriginOfHandover(from, state.uid));
   ASSIGN_OR_CO_RETURN(const std::vector<store::KnownOrigin> known,

@@ -2,36 +2,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string>
 #include <utility>
 #include <vector>
 
-#include "accounts/site.h"
 #include "async/side_by_side.h"
-#include "gateway/sharing.h"
-#include "mail/shared_names.h"
 
 namespace accounts {
-
-async::Task<base::Result<std::string>> NameForImport(gateway::Client* mail, store::AccountId account,
-                                                     std::string name) {
-  if (!mail::LooksShared(name)) co_return name;
-  const base::Result<store::Mailbox> old = co_await mail->FindMailbox(account, name);
-  if (!old && !IsNotFound(old)) co_return base::Error(old.error());
-  co_return old && old->exists ? name : mail::PersonalFolderName(name);
-}
-
-async::Task<base::Result<store::Mailbox>> EnsureMailbox(gateway::Client* mail, store::AccountId account,
-                                                        std::string name, bool subscribes) {
-  ASSIGN_OR_CO_RETURN(name, co_await NameForImport(mail, account, name));
-  base::Result<store::Mailbox> mailbox = co_await mail->FindMailbox(account, name);
-  if (!IsNotFound(mailbox)) co_return mailbox;
-  base::Result<> made = co_await mail->CreateMailbox(account, name);
-  if (!made && made.error().code() != base::Errc::kExists)
-    co_return std::move(made).error().In("create the folder " + name);
-  if (subscribes) CO_RETURN_IF_ERROR(co_await mail->Subscribe(account, name, true));
-  co_return co_await mail->FindMailbox(account, std::move(name));
-}
 
 async::Task<base::Result<>> ImportBatch::Add(store::ImportedMessage message, replog::Body body,
                                              std::uint64_t size_bytes) {

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -13,14 +12,6 @@
 #include "store/mail_store.h"
 
 namespace accounts {
-
-// The mailbox that takes imported mail for the folder `name`: mail::PersonalFolderName(), unless an older version has
-// made one with the reserved name, which knows what was imported before.
-async::Task<base::Result<std::string>> NameForImport(gateway::Client* mail, store::AccountId account, std::string name);
-
-// Creates that mailbox, with its parents, unless it exists. `subscribes` applies to a new one.
-async::Task<base::Result<store::Mailbox>> EnsureMailbox(gateway::Client* mail, store::AccountId account,
-                                                        std::string name, bool subscribes);
 
 // Thread: the engine's. Borrows the client. It holds the buffers of 32 messages or 4 MiB, and of one message more.
 class ImportBatch {

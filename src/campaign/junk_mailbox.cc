@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "mailboxes/ensure_folder.h"
 #include "store/special_use.h"
 
 namespace campaign {
@@ -15,9 +15,8 @@ async::Task<base::Result<store::Mailbox>> FindJunk(gateway::Client* mail, store:
   if (junk != mailboxes.end()) co_return *junk;
   const std::vector<store::SpecialName> names = store::ChooseSpecialNames(mailboxes);
   const std::string name = std::ranges::find(names, store::SpecialUse::kJunk, &store::SpecialName::first)->second;
-  base::Result<> made = co_await mail->CreateMailbox(account, name);
-  if (!made && made.error().code() != base::Errc::kExists) co_return std::move(made).error();
-  co_return co_await mail->FindMailbox(account, name);
+  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail, account, name, {.subscribes = false}));
+  co_return ensured.mailbox;
 }
 
 }  // namespace campaign

@@ -17,6 +17,7 @@
 #include <fmt/ranges.h>
 
 #include "accounts/import_batch.h"
+#include "mailboxes/ensure_folder.h"
 #include "accounts/site.h"
 #include "base/hex.h"
 #include "mail/digest.h"
@@ -282,9 +283,8 @@ class Fetch {
       if (mailbox.exists && !folder->use.empty() && kUses.at(static_cast<std::size_t>(mailbox.use)) == folder->use)
         co_return mailbox.id;
     }
-    ASSIGN_OR_CO_RETURN(const store::Mailbox mailbox,
-                        co_await accounts::EnsureMailbox(mail_, account_, folder->mailbox, folder->subscribed));
-    co_return mailbox.id;
+    ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail_, account_, folder->mailbox, {.subscribes = folder->subscribed}));
+    co_return ensured.mailbox.id;
   }
 
   Task<Result<>> RemoveImported(store::MailboxId mailbox, std::vector<SourceMail>* mails,

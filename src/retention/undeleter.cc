@@ -10,6 +10,7 @@
 #include "gateway/mail_access.h"
 #include "gateway/sharing.h"
 #include "mail/shared_names.h"
+#include "mailboxes/ensure_folder.h"
 #include "store/deleted/deleted_mail.h"
 
 namespace retention {
@@ -70,11 +71,8 @@ Task<Result<store::Mailbox>> Undeleter::OpenFolder(FolderRef folder) {
   folder.name = mail::PersonalFolderName(folder.name);
   store::Mailbox made{.name = folder.name, .keywords = {}};
   if (!options_.is_dry_run) {
-    // Not through AccountAccess, which would share the folder with those who may read its parent.
-    const Result<> created = co_await mail_->CreateMailbox(account_, folder.name);
-    if (!created.has_value() && created.error().code() != base::Errc::kExists) co_return base::Error(created.error());
-    CO_RETURN_IF_ERROR(co_await mail_->Subscribe(account_, folder.name, true));
-    ASSIGN_OR_CO_RETURN(made, co_await mail_->FindMailbox(account_, folder.name));
+    ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail_, account_, folder.name));
+    made = ensured.mailbox;
     CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(mail_, account_, made.uid_validity));
   }
   report_.folders[made.name].is_made = true;

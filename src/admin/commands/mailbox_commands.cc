@@ -7,7 +7,7 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
-#include "accounts/import_batch.h"
+#include "mailboxes/ensure_folder.h"
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
 #include "base/base64.h"
@@ -113,15 +113,8 @@ MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
   const json::value* const subscribed = arguments.members().if_contains("subscribed");
   if (subscribed != nullptr && !subscribed->is_bool()) co_return BadSubscribedArgument();
-  ASSIGN_OR_CO_RETURN(name, co_await accounts::NameForImport(parts_.mail, account, name));
-  auto mailbox = co_await parts_.mail->FindMailbox(account, name);
-  const bool is_missing = !mailbox && mailbox.error().code() == Errc::kNotFound;
-  if (is_missing) {
-    const auto made = co_await parts_.mail->CreateMailbox(account, name);
-    if (!made && made.error().code() != Errc::kExists) co_return Error(made.error());
-    mailbox = co_await parts_.mail->FindMailbox(account, name);
-  }
-  CO_RETURN_IF_ERROR(mailbox);
+  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(parts_.mail, account, std::move(name), {.subscribes = false}));
+  const store::Mailbox* const mailbox = &ensured.mailbox;
   Result<> set;
   if (uid_validity != 0 || uid_next != 0) {
     set = co_await parts_.mail->SetUids(mailbox->id, static_cast<std::uint32_t>(uid_validity),
@@ -130,10 +123,10 @@ MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
     if (!set && !is_refused) co_return Error(set.error());
   }
   if (subscribed != nullptr && subscribed->get_bool() != mailbox->subscribed) {
-    CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, name, subscribed->get_bool()));
+    CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, mailbox->name, subscribed->get_bool()));
   }
   ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.mail->MailboxState(mailbox->id));
-  if (is_missing) CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(parts_.mail, account, state.uid_validity));
+  if (ensured.is_new) CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(parts_.mail, account, state.uid_validity));
   json::object answer = ToJson(state);
   answer["message_bytes_max"] = *parts_.message_bytes_max;
   answer["uids_kept"] = set.has_value();

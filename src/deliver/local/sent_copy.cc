@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "mailboxes/ensure_folder.h"
 #include "store/sharing/user_view.h"
 
 namespace deliver {
@@ -13,11 +14,8 @@ async::Task<base::Result<store::MailboxId>> OpenSentFolder(gateway::Client* mail
   ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(team));
   const auto sent = std::ranges::find(folders, store::SpecialUse::kSent, &store::Mailbox::use);
   if (sent != folders.end()) co_return sent->id;
-  const std::string name = "Sent";
-  base::Result<> created = co_await mail->CreateMailbox(team, name);
-  if (!created && created.error().code() != base::Errc::kExists) co_return std::move(created).error();
-  ASSIGN_OR_CO_RETURN(const store::Mailbox folder, co_await mail->FindMailbox(team, name));
-  co_return folder.id;
+  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail, team, "Sent", {.subscribes = false}));
+  co_return ensured.mailbox.id;
 }
 
 }  // namespace
