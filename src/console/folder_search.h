@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "accounts/site.h"
 #include "base/clock.h"
 #include "filter/training/folder_role.h"
 #include "mail/verdict.h"
+#include "mailboxes/mailboxes.h"
 
 namespace console {
 
@@ -30,11 +30,11 @@ struct StoredMails {
   bool has_more = false;            // More match, or not all could be searched.
 };
 
-// The newest `limit` mails that have `text` in From or Subject, or in To if they were sent. It reads at most 50,000
+// The user's own newest `limit` mails that have `text` in From or Subject, or in To if they were sent. It reads at most 50,000
 // headers, and in a folder with a search index only those of possible matches.
 //
-// Thread: the engine's. Errors: those of the store.
-async::Task<base::Result<StoredMails>> SearchFolders(const accounts::Site* site, store::AccountId account,
+// Thread: that of `user`. Errors: those of the store.
+async::Task<base::Result<StoredMails>> SearchFolders(mailboxes::Mailboxes* user,
                                                      std::string text, std::size_t limit);
 
 }  // namespace console

@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "console/mail_headers.h"
 #include "mail/header.h"
 
 namespace console {

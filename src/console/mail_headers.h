@@ -1,4 +1,4 @@
-// The headers of stored messages, for searches and for the reader of reports.
+// The headers of stored messages, for the reader of reports.
 #pragma once
 
 #include <cstdint>
@@ -8,12 +8,6 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "gateway/client.h"
-
-#pragma once
-
-#include <cstdint>
-#include <string>
-#include <vector>
 
 namespace console {
 

@@ -23,7 +23,7 @@
 #include "admin/queue/queue_walk.h"
 #include "console/folder_search.h"
 #include "console/mail_preview.h"
-#include "filter/training/folder_role.h"
+#include "mailboxes/destination.h"
 
 namespace admin {
 namespace {
@@ -67,8 +67,9 @@ CommandAnswer MailCommands::Find(Arguments arguments) {
   const std::unique_ptr<std::multiset<store::AccountId>, decltype(end_search)> running(&searching_, end_search);
 
   Whereabouts found(account.address, text);
+  mailboxes::Mailboxes user(&mail_, {account.address, account.id});
   ASSIGN_OR_CO_RETURN(const console::StoredMails stored,
-                      co_await console::SearchFolders(site_, account.id, text, kFoundMailsMax));
+                      co_await console::SearchFolders(&user, text, kFoundMailsMax));
   found.AddStored(stored.mails);
   const json::object of_deleted{
       {"address", account.address}, {"text", text}, {"limit", text.empty() ? 2 * kFoundMailsMax : 1000}};
@@ -131,22 +132,19 @@ Task<Result<MailCommands::Listing>> MailCommands::ReadPages(std::string command,
   co_return listing;
 }
 
-// It teaches the filter as the same move in a mail client does.
 CommandAnswer MailCommands::MoveToInbox(Arguments arguments) const {
   ASSIGN_OR_CO_RETURN(const std::string name, arguments.Text("folder", kArgumentBytesMax));
   ASSIGN_OR_CO_RETURN(const std::uint32_t uid, arguments.Count("uid", 0, UINT32_MAX));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(std::move(arguments)));
-  ASSIGN_OR_CO_RETURN(const store::Mailbox folder, co_await site_->mail->FindMailbox(account.id, name));
-  ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await site_->mail->FindMailbox(account.id, "INBOX"));
-  if (uid == 0 || folder.id == inbox.id)
+  mailboxes::Mailboxes user(&mail_, {account.address, account.id});
+  ASSIGN_OR_CO_RETURN(const mailboxes::FoundFolder from, co_await user.Find(name, store::MailboxDetail::kName));
+  ASSIGN_OR_CO_RETURN(auto inbox, co_await mailboxes::Destination::Open(&user, "INBOX"));
+  // The caller may manage this account, which gives no right to the folders that others share with it.
+  if (!from.folder.is_owner()) co_return Error(Errc::kNotFound, "there is no such mailbox");
+  if (uid == 0 || from.folder.id() == inbox.folder().id())
     co_return Error(Errc::kInvalid, "give the UID of a mail in another folder than INBOX");
-  ASSIGN_OR_CO_RETURN(const store::Copied moved, co_await site_->mail->Move(folder.id, {uid}, inbox.id));
+  ASSIGN_OR_CO_RETURN(const store::Copied moved, co_await inbox.Move(&from.folder, {uid}));
   if (moved.uids.empty()) co_return Error(Errc::kNotFound, fmt::format("that mail is no longer in {}", name));
-  const std::optional<filter::Label> label =
-      filter::LabelOfMove(filter::RoleOf(folder.name, folder.use), filter::FolderRole::kOrdinary);
-  if (label && labels_ != nullptr)
-    labels_->Add(
-        {.account = account.address, .mailbox = inbox.id, .uids = {moved.uids.front().second}, .label = *label});
   co_return json::object{{"address", JsonText(account.address)}};
 }
 

@@ -6,7 +6,7 @@
 #include "admin/accounts/parts.h"
 #include "admin/console/whereabouts.h"
 #include "console/activity.h"
-#include "filter/training/learn_labels.h"
+#include "mailboxes/services.h"
 
 namespace admin {
 
@@ -15,7 +15,7 @@ class MailCommands {
  public:
   MailCommands(const accounts::Site* site, const UserCommands* users, console::Activity* activity,
                filter::Labels* labels)
-      : site_(site), users_(users), activity_(activity), labels_(labels) {}
+      : site_(site), users_(users), activity_(activity), mail_{.client = site->mail, .labels = labels} {}
 
   // These commands run others of the same table.
   void AddTo(CommandTable* table);
@@ -40,7 +40,7 @@ class MailCommands {
   const accounts::Site* site_;
   const UserCommands* users_;
   console::Activity* activity_;
-  filter::Labels* labels_;
+  mailboxes::Services mail_;
   const CommandTable* table_ = nullptr;
   std::multiset<store::AccountId> searching_;
 };
