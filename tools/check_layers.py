@@ -3,6 +3,7 @@
 
   - No include goes up a level, none goes sideways to another folder of its level.
   - A third-party library stays in the folders that contain it.
+  - The protocols reach mail only through the mail service.
   - Pure folders know nothing of Asio, coroutines or the disk.
   - Each header has #pragma once; each foo.cc includes its own foo.h first; includes are written by path from src/.
   - The large modules and test/e2e stay divided into folders of about 30 files.
@@ -30,6 +31,7 @@ LEVELS = [
      "cluster/member", "search", "directory", "oidc", "transfer"],
     ["mailboxes"],
     ["smtp/intake", "sieve/account", "accounts"],
+    ["smtp/submission"],
     ["smtp/server", "imap/server", "pop3/server", "managesieve/server", "deliver", "campaign", "retention", "discovery", "salvage",
      "migration", "console"],
     ["admin", "front"],
@@ -68,6 +70,15 @@ CONTAINED = [
     (r"CLI/", ["app"]),
     (r"(mutex|shared_mutex|condition_variable)$", ["base", "async"]),
 ]
+
+# Folder -> what its sessions would need to go around the mail service (docs/design/mail-service.md), and the way through it.
+AROUND_MAILBOXES = (r'\b(gateway|filter)(::|/)|\bmail\.(client|labels)\b', "mailboxes::Mailboxes")
+BYPASSES = {
+    "imap/server": AROUND_MAILBOXES,
+    "pop3/server": AROUND_MAILBOXES,
+    "smtp/server": (r'\bgateway(::|/)|routing/lookup|\bsubmission_limit->|\bIntakeContext\b|>Accept\(|\b(MaySendAs|MayPost|ArchivesOf)\b',
+                    "smtp::Submission"),
+}
 
 # Paths from the top of the checkout. The aim is 30 files a folder; the margin lets a change add a class without moving others.
 DIVIDED = ["src/admin", "src/app", "src/deliver", "src/filter", "src/mffs", "src/node", "src/store", "test/e2e"]
@@ -140,6 +151,16 @@ def shape_errors(root, source):
             yield (source.includes[0][0] if source.includes else 1), f'must include its own "{own_name}" first'
 
 
+def bypass_errors(source):
+    """The lines of a protocol's server that reach mail without the rules of the mail service. Tests may."""
+    if source.folder not in BYPASSES or source.path.stem.endswith(("_test", "_fuzz", "testing")):
+        return
+    pattern, service = BYPASSES[source.folder]
+    for number, line in enumerate(source.text.splitlines(), 1):
+        if match := re.search(pattern, line.partition("//")[0]):
+            yield number, f'"{match[0]}" goes around the mail service; use {service}'
+
+
 def check_file(root, source):
     if source.folder is None:
         yield 1, f"lies in no folder of the layers; add its folder to LEVELS in {pathlib.Path(__file__).name}"
@@ -154,6 +175,7 @@ def check_file(root, source):
             error = f'"{included}" is also the name of a file in a sub-folder here, which the compiler would take; rename that file'
         if error is not None:
             yield number, error
+    yield from bypass_errors(source)
     yield from shape_errors(root, source)
 
 

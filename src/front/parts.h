@@ -17,7 +17,7 @@
 #include "gateway/client.h"
 #include "gateway/recent_tracker.h"
 #include "pop3/server/maildrop_locks.h"
-#include "smtp/server/submission_limit.h"
+#include "smtp/submission/submission_limit.h"
 
 namespace front {
 

@@ -16,7 +16,7 @@
 #include "replog/types.h"
 #include "smtp/intake/answer.h"
 #include "smtp/intake/mail_mark.h"
-#include "smtp/server/submission_limit.h"
+#include "smtp/submission/submission_limit.h"
 #include "store/types.h"
 
 namespace front {

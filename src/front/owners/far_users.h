@@ -14,7 +14,7 @@
 #include "front/owners/mesh.h"
 #include "front/parts.h"
 #include "pop3/server/maildrop_locks.h"
-#include "smtp/server/submission_limit.h"
+#include "smtp/submission/submission_limit.h"
 #include "store/types.h"
 
 namespace front {

@@ -6,7 +6,7 @@
 
 #include "async/hop.h"
 #include "deliver/remote/recipient_callout.h"
-#include "smtp/server/recipient_check.h"
+#include "smtp/submission/recipient_check.h"
 
 namespace node {
 

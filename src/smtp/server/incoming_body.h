@@ -17,7 +17,7 @@
 #include "replog/body.h"
 #include "smtp/intake/mail_intake.h"
 #include "smtp/proto/data_scanner.h"
-#include "smtp/server/submission_header.h"
+#include "smtp/submission/submission_header.h"
 
 namespace smtp {
 

@@ -140,8 +140,8 @@ async::Task<bool> Session::Await(Next next) {
       co_return true;
     case Next::kClose:
       co_return false;
-    case Next::kFindTeam:
-      co_await FindTeam();
+    case Next::kCheckSender:
+      co_await CheckSender();
       co_return true;
     case Next::kAskOfAddress:
       co_await AskOfAddress();
@@ -198,39 +198,38 @@ Session::Next Session::Handle(MailFrom&& from) {
   // Door phones and scripts say none; what strangers are is still asked.
   if (helo_.empty() && (settings_->lmtp || !services_->addresses->IsTrusted(connection_->peer().ip))) {
     Reply(503, settings_->lmtp ? "5.5.1 Say LHLO first" : "5.5.1 Say EHLO first");
-  } else if (transaction_) {
+  } else if (submission_) {
     Reply(503, "5.5.1 A transaction is already in progress; use RSET to start over");
   } else if (settings_->submission && account_.empty()) {
     RefuseSender(from, 530, "5.7.0 Authentication required");
-  } else if (!account_.empty() && !from.null_path && services_->addresses->AccountOf(from.sender) != account_) {
-    pending_sender_ = std::move(from);
-    return Next::kFindTeam;
   } else {
-    // Everybody may use the null sender, which receipts need (RFC 8098 §3).
-    team_.clear();
-    BeginTransaction(std::move(from));
+    submission_.emplace(context(), std::move(from));
+    if (submission_->NeedsSenderCheck()) return Next::kCheckSender;
+    AnswerMail(std::nullopt);
   }
   return Next::kNothing;
 }
 
-void Session::BeginTransaction(MailFrom from) {
-  if (from.size_bytes > settings_->message_bytes_max) {
-    RefuseSender(from, 552, "5.3.4 The mail is larger than this server accepts");
-  } else if (const auto admitted = services_->mail->Admit(mffs::Stream::kTransit, from.size_bytes); !admitted) {
-    const Refusal refusal = RefusalOf(admitted.error());
-    CountStoreRefusal(refusal);
-    RefuseSender(from, refusal.code, refusal.text);
-  } else if (!IsPutOff(from)) {
-    transaction_.emplace(std::move(from), fmt::format("{:016x}", services_->random->Next()));
-    if (settings_->lmtp) replies_.emplace();
-    Reply(250, "2.1.0 Ok");
+async::Task<void> Session::CheckSender() {
+  AnswerMail(co_await submission_->CheckSender());
+}
+
+void Session::AnswerMail(std::optional<Refusal> refusal) {
+  if (!refusal) refusal = submission_->CheckSize();
+  if (!refusal && IsPutOff()) refusal = Refusal{450, std::string(kOverloaded)};
+  if (refusal) {
+    CountStoreRefusal(*refusal);
+    RefuseSender(transaction().from(), refusal->code, refusal->text);
+    return ResetTransaction();
   }
+  if (settings_->lmtp) replies_.emplace();
+  Reply(250, "2.1.0 Ok");
 }
 
 Session::Next Session::Handle(Data&&) {
-  if (!transaction_ || body_) {  // RFC 3030 §2: DATA and BDAT do not mix.
+  if (!submission_ || body_) {  // RFC 3030 §2: DATA and BDAT do not mix.
     Reply(503, body_ ? "5.5.1 BDAT has begun; end it with LAST" : "5.5.1 Say MAIL first");
-  } else if (transaction_->recipients().empty()) {
+  } else if (transaction().recipients().empty()) {
     Reply(settings_->lmtp ? 503 : 554, "5.5.1 No valid recipients");  // RFC 2033 §4.2.
   } else {
     return Next::kData;
@@ -286,7 +285,7 @@ Session::Next Session::Handle(StartTls&&) {
 Session::Next Session::Handle(Auth&& auth) {
   if (!extended_) {
     Reply(503, "5.5.1 Say EHLO first");
-  } else if (!account_.empty() || transaction_) {
+  } else if (!account_.empty() || submission_) {
     Reply(503, "5.5.1 Not now");
   } else if (!may_authenticate()) {
     Reply(538, "5.7.11 Say STARTTLS first");
@@ -355,17 +354,11 @@ void Session::RefuseMail(const Refusal& refusal) {
   ResetTransaction();
 }
 
-// Of what clients can cause as often as they like.
-bool Session::MayLog() const {
-  return services_->log_limit->Take(connection_->peer().ip, services_->clock->SteadyNow());
-}
-
 void Session::ResetTransaction() {
   body_.reset();
-  intake_.reset();
+  submission_.reset();
   replies_.reset();
   receiving_.reset();
-  transaction_.reset();
   pending_recipient_.reset();
 }
 

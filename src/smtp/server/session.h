@@ -1,10 +1,9 @@
 // Session: one SMTP or LMTP connection, from the greeting to QUIT (RFC 5321, 2033). A thin shell: smtp/proto parses,
-// this moves bytes, and MailIntake decides what becomes of a mail.
+// this moves bytes, and Submission decides what becomes of a mail.
 #pragma once
 
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,7 +13,7 @@
 #include "base/line_buffer.h"
 #include "base/result.h"
 #include "net/connection.h"
-#include "smtp/intake/mail_intake.h"
+#include "smtp/submission/submission.h"
 #include "smtp/proto/command.h"
 #include "smtp/server/incoming_body.h"
 #include "smtp/server/patience.h"
@@ -38,15 +37,8 @@ class Session final : private MailSource {
   async::Task<void> Run();
 
  private:
-  static constexpr std::string_view kNotLookedUp = "4.3.0 The address could not be looked up, try again later";
-
   // What has to be awaited after a command line was handled.
-  enum class Next : std::uint8_t { kNothing, kFindTeam, kAskOfAddress, kData, kBdat, kAuth, kStartTls, kClose };
-  // What one version of the address tables says of a RCPT.
-  struct Resolution {
-    routing::Expansion expansion;
-    std::optional<Refusal> refusal;
-  };
+  enum class Next : std::uint8_t { kNothing, kCheckSender, kAskOfAddress, kData, kBdat, kAuth, kStartTls, kClose };
 
   // ---- session.cc: the dialogue ----
   async::Task<bool> HandleBufferedLines();
@@ -58,7 +50,8 @@ class Session final : private MailSource {
   async::Task<void> SayGoodbye(base::Error error);
   Next Handle(Helo&& helo);
   Next Handle(MailFrom&& from);
-  void BeginTransaction(MailFrom from);
+  async::Task<void> CheckSender();
+  void AnswerMail(std::optional<Refusal> refusal);
   Next Handle(RcptTo&& rcpt);
   Next Handle(Data&&);
   Next Handle(Bdat&& bdat);
@@ -76,57 +69,22 @@ class Session final : private MailSource {
   void Reply(int code, std::string_view text);
   void ResetTransaction();
   bool may_authenticate() const;
-  bool MayLog() const;
+  SubmissionContext context() const { return {settings_, services_, account_, connection_->peer().ip}; }
+  bool is_trusted() const { return context().is_trusted(); }
+  bool MayLog() const { return context().MayLog(); }
+  const Transaction& transaction() const { return submission_->transaction(); }
   const SessionMetrics& metrics() const { return settings_->lmtp ? services_->lmtp_metrics : services_->metrics; }
   void CountRefusal(int code) const;
   void CountStoreRefusal(const Refusal& refusal) const;
   void RefuseMail(const Refusal& refusal);
   void RefuseSender(const MailFrom& from, int code, std::string_view text);
 
-  // ---- session_submission.cc: what our users send (RFC 6409) ----
-  async::Task<void> FindTeam();
-  async::Task<base::Result<std::optional<Refusal>>> CheckSender(const mail::Address* sender);
-  Refusal RefusalOfRight(std::string text) const;
-  void AddSentCopy();
-  async::Task<std::optional<Refusal>> TakeFromAllowance();
-  std::optional<MissingFields> FieldsForSubmission() const;
-  bool ChecksAuthors() const;
-  async::Task<void> CheckAuthors();
-  async::Task<base::Result<std::optional<Refusal>>> CheckAuthor(const mail::Address* author);
-  std::optional<Refusal> CheckPermission() override;
-
-  // ---- session_release.cc: mail that lets held mail through ----
-  bool IsForRelease(const RcptTo& rcpt) const;
-  async::Task<void> TakeRelease(RcptTo rcpt);
-
   // ---- session_recipient.cc: RCPT ----
-  std::optional<Resolution> ResolveAtOnce(const RcptTo& rcpt) const;
   async::Task<void> AskOfAddress();
-  async::Task<base::Result<Resolution>> Resolve(const RcptTo* rcpt);
-  async::Task<base::Result<routing::Expansion>> ExpandForwarded(const mail::Address* recipient);
-  std::optional<Refusal> CheckRecipient(const RcptTo& rcpt, const routing::Expansion& expansion) const;
-  std::optional<Refusal> CheckTable(const RcptTo& rcpt, const routing::Expansion& expansion) const;
-  std::optional<Refusal> CheckPoster(const routing::Expansion& expansion) const;
-  bool is_trusted() const;
-  bool IsRelayAttempt(const RcptTo& rcpt, const routing::Expansion& expansion) const;
+  void AnswerRcpt(const RcptTo& rcpt, const Recipients::Added& added);
   async::Task<std::optional<Refusal>> AddRecipient(mail::Address address) override;
-  async::Task<base::Result<Resolution>> ResolveAdded(const RcptTo* rcpt);
-  async::Task<base::Result<Resolution>> FindAccounts(const RcptTo* rcpt, routing::Expansion expansion);
-  async::Task<base::Result<bool>> FindOrCreateAccount(std::string account);
-  async::Task<void> AnswerRcpt(const RcptTo* rcpt, base::Result<Resolution> resolution);
-  bool MustBeChecked(const routing::Destination& destination) const;
-  async::Task<bool> AskForRecipients(const RcptTo* rcpt, routing::Expansion* expansion);
-  void AddRecipients(const RcptTo& rcpt, const routing::Expansion& expansion);
-  void AcceptRcpt(const RcptTo& rcpt, const std::vector<routing::Destination>& destinations);
-  void RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text);
-  void ReportRefusal(const RcptTo& rcpt, const std::string& reply) const;
-  bool RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansion);
-  bool RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original,
-                      const std::set<std::string>& archives);
-
-  // ---- session_archive.cc: copies of all mail ----
-  std::set<std::string> ArchivesWith(const RcptTo& rcpt, const routing::Expansion& expansion) const;
-  void AddArchiveCopies();
+  void RefuseRecipient(const RcptTo& rcpt, const Refusal& refusal);
+  void ReportRefusal(const RcptTo& rcpt, const Refusal& refusal) const;
 
   // ---- session_data.cc: DATA and BDAT ----
   async::Task<base::Result<>> ReceiveData();
@@ -148,7 +106,7 @@ class Session final : private MailSource {
   bool IsRefusedAtStartTls();
   void TurnAway();
   bool IsWithinRateLimit(bool is_connection) const;
-  bool IsPutOff(const MailFrom& from);
+  bool IsPutOff();
   std::chrono::seconds PatienceFor(std::chrono::seconds usual) const;
   async::Task<base::Result<std::size_t>> ReadPatiently(std::span<char> into, std::chrono::seconds usual);
   bool KeepBuffers();
@@ -172,6 +130,7 @@ class Session final : private MailSource {
   async::Task<base::Result<>> AuthenticateLogin();
   async::Task<base::Result<>> RunSasl();
   async::Task<void> LoggedIn(std::string account);
+  std::optional<Refusal> CheckPermission() override;
   void Disconnect();
   void ReplyEnded();
   void RefuseLogin(std::string_view name, const base::Error& error);
@@ -195,16 +154,13 @@ class Session final : private MailSource {
   auth::UserSession user_;
   Bdat chunk_;
 
-  std::optional<MailFrom> pending_sender_;  // While the store is asked whether it is a team.
-  std::string team_;                        // That the user sends this mail as; empty: none.
-  std::optional<Transaction> transaction_;
   std::optional<RcptTo> pending_recipient_;  // Whose lookup has to wait for something.
   std::optional<mail::Digest> digest_;       // Since the first mail.
   std::optional<Admission::Reservation> receiving_;
-  std::optional<RecipientReplies> replies_;  // Of LMTP, like the transaction.
-  std::optional<MailIntake> intake_;         // From DATA or the first BDAT on, like the body.
-  std::optional<IncomingBody> body_;
-  // Answers use the connection, so these and the intake are destroyed before it.
+  std::optional<RecipientReplies> replies_;  // Of LMTP, like the submission.
+  std::optional<Submission> submission_;  // From MAIL on.
+  std::optional<IncomingBody> body_;  // From DATA or the first BDAT on.
+  // Answers use the connection, so these and the submission are destroyed before it.
   std::vector<std::unique_ptr<Answer>> answers_;  // Given, and perhaps not yet with the client.
 };
 

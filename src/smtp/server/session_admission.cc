@@ -42,7 +42,7 @@ bool Session::IsWithinRateLimit(bool is_connection) const {
 }
 
 // The rate limit has counted the first mail with its connection.
-bool Session::IsPutOff(const MailFrom& from) {
+bool Session::IsPutOff() {
   if (services_->admission == nullptr) return false;
   const bool follows_handshake = !has_begun_mail_ && connection_->is_tls() && !settings_->submission;
   if (services_->admission->TakesSender(connection_->peer().ip, is_trusted(), follows_handshake) &&
@@ -50,7 +50,6 @@ bool Session::IsPutOff(const MailFrom& from) {
     has_begun_mail_ = true;
     return false;
   }
-  RefuseSender(from, 450, kOverloaded);
   return true;
 }
 

@@ -130,7 +130,7 @@ async::Task<void> Session::LoggedIn(std::string account) {
 // The operator has ended the session. This may be called at any of its waits.
 void Session::Disconnect() {
   // A mail that is being stored gets its reply first, or its client would send it again. The session ends after that.
-  if (intake_ && intake_->may_store()) return;
+  if (body_ && submission_->intake()->may_store()) return;
   NoteArrival();
   // Otherwise a write may be under way, and have sent half a reply.
   if (out_.empty()) {
@@ -159,6 +159,11 @@ void Session::RefuseLogin(std::string_view name, const base::Error& error) {
       Reply(454, "4.7.0 Temporary authentication failure, try again later");
       break;
   }
+}
+
+std::optional<Refusal> Session::CheckPermission() {
+  if (!user_.is_ended()) return std::nullopt;
+  return Refusal{451, "4.7.0 Not sent: " + std::string(user_.reason())};
 }
 
 }  // namespace smtp

@@ -1,4 +1,4 @@
-// DATA and BDAT: receives the bytes of a mail, hands it to MailIntake, and turns the outcome into a reply.
+// DATA and BDAT: receives the bytes of a mail, hands it to its Submission, and turns the outcome into a reply.
 #include <algorithm>
 #include <cstring>
 #include <utility>
@@ -13,18 +13,12 @@
 namespace smtp {
 
 async::Task<base::Result<>> Session::ReceiveData() {
-  if (const auto limited = co_await TakeFromAllowance()) {
-    RefuseMail(*limited);
-    co_return base::Result<>();
-  }
-  AddSentCopy();
   co_await BeginBody(DataScanner::Framing::kDots);
   if (body_->refusal()) {
     // Better said before the client has sent its bytes.
     RefuseMail(*body_->refusal());
     co_return base::Result<>();
   }
-  AddArchiveCopies();
   Reply(354, "End data with <CR><LF>.<CR><LF>");
   if (input_.buffered().empty()) {
     if (BatchesReplies()) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
@@ -49,13 +43,8 @@ async::Task<base::Result<>> Session::ReceiveData() {
 }
 
 async::Task<base::Result<>> Session::ReceiveChunk() {
-  const bool in_order = !chunk_.malformed && transaction_ && !transaction_->recipients().empty();
-  if (in_order && !body_) {
-    co_await BeginBody(DataScanner::Framing::kChunk);
-    if (auto refusal = co_await TakeFromAllowance()) body_->Refuse(*std::move(refusal));
-    AddSentCopy();
-    AddArchiveCopies();
-  }
+  const bool in_order = !chunk_.malformed && submission_ && !transaction().recipients().empty();
+  if (in_order && !body_) co_await BeginBody(DataScanner::Framing::kChunk);
   std::vector<char> discarded(in_order ? 0 : 16u << 10);
   for (std::uint64_t left = chunk_.size_bytes; left > 0;) {
     std::span<char> space = in_order ? SpaceForMail() : std::span<char>(discarded);
@@ -90,26 +79,27 @@ async::Task<base::Result<>> Session::ReceiveChunk() {
   co_return base::Result<>();
 }
 
-// If the store cannot take the mail, the body has a refusal afterwards.
+// If the mail cannot be taken, the body has a refusal afterwards.
 async::Task<void> Session::BeginBody(DataScanner::Framing framing) {
   MailSource* const source = this;
-  intake_.emplace(IntakeContext{settings_, services_, &*transaction_, DescribeClient()}, source);
+  std::optional<Refusal> refusal = co_await submission_->BeginMessage(DescribeClient(), source);
+  const MailIntake* const intake = submission_->intake();
   if (!digest_) digest_.emplace();
   if (services_->admission != nullptr && !is_trusted()) receiving_.emplace();
   // A user may forward a mail together with the verdict fields that we gave it.
-  const bool removes_our_fields = intake_->inspection() != nullptr && account_.empty();
-  body_.emplace(intake_->NewBody(),
+  const bool removes_our_fields = intake->inspection() != nullptr && account_.empty();
+  body_.emplace(intake->NewBody(),
                 IncomingBody::Options{.framing = framing,
                                       .bytes_max = settings_->message_bytes_max,
                                       .mends_line_ends = MendsLineEnds(framing),
                                       .digest = &*digest_,
-                                      .submission = FieldsForSubmission(),
+                                      .submission = submission_->FieldsToAdd(),
                                       .takes_long_header = account_.empty(),
-                                      .inspection = intake_->inspection(),
+                                      .inspection = intake->inspection(),
                                       .forged_server = removes_our_fields ? &settings_->hostname : nullptr,
                                       .spam_fields = SpamFieldsOfClient(),
                                       .removes_delivery_fields = settings_->lmtp});
-  if (auto refusal = intake_->CheckSpace()) co_return body_->Refuse(*std::move(refusal));
+  if (refusal) co_return body_->Refuse(*std::move(refusal));
   const base::Result<> written = co_await body_->WriteTrace(TraceHeader());
   if (!written) body_->Refuse(RefusalOf(written.error()));
 }
@@ -125,7 +115,7 @@ bool Session::MendsLineEnds(DataScanner::Framing framing) const {
 filter::SpamFields Session::SpamFieldsOfClient() const {
   const bool is_stranger = !is_trusted() && filter::IsPublicAddress(connection_->peer().ip);
   if (!is_stranger) return filter::SpamFields::kHonest;
-  const bool is_forwarded = std::ranges::any_of(transaction_->recipients(), [](const Accepted& accepted) {
+  const bool is_forwarded = std::ranges::any_of(transaction().recipients(), [](const Accepted& accepted) {
     return !accepted.is_local() && !accepted.alias.empty();
   });
   return is_forwarded ? filter::SpamFields::kForgedUnlessSigned : filter::SpamFields::kForged;
@@ -154,14 +144,13 @@ async::Task<void> Session::Complete() {
   if (!body_->refusal() && body_->needs_end()) {
     if (const auto ended = co_await body_->End(); !ended) body_->Refuse(RefusalOf(ended.error()));
   }
-  if (!body_->refusal() && ChecksAuthors()) co_await CheckAuthors();
   IntakeOutcome outcome;
   if (body_->refusal()) {
     outcome.refusal = *body_->refusal();
   } else {
     ReceivedMail received = body_->TakeMail();
     if (replies_) received.replies = &*replies_;
-    outcome = co_await intake_->Accept(std::move(received));
+    outcome = co_await submission_->Send(std::move(received), body_->submission());
   }
   if (outcome.is_accepted()) {
     ReplyAccepted(std::move(outcome), began);
@@ -180,7 +169,7 @@ void Session::ReplyAccepted(IntakeOutcome outcome, base::SteadyTime began) {
       outcome.disposition == Disposition::kDelivered ? metrics().mails_direct : metrics().mails_queued;
   if (mails != nullptr && outcome.disposition != Disposition::kDuplicate) mails->Add();
   if (services_->on_accepted && outcome.disposition != Disposition::kDuplicate)
-    services_->on_accepted(account_, transaction_->recipients());
+    services_->on_accepted(account_, transaction().recipients());
   if (metrics().bytes != nullptr) metrics().bytes->Add(body_->received_bytes());
   if (metrics().commit_seconds != nullptr) {
     metrics().commit_seconds->Observe(std::chrono::duration<double>(services_->clock->SteadyNow() - began).count());
@@ -197,9 +186,9 @@ void Session::ReplyAccepted(IntakeOutcome outcome, base::SteadyTime began) {
 
 void Session::ReplyRefused(const Refusal& refusal, std::string_view head) {
   const std::string reply = fmt::format("{} {}", refusal.code, refusal.text);
-  const std::vector<Accepted>& recipients = transaction_->recipients();
-  base::LogInfo("mail_refused", {{"id", transaction_->id()},
-                                 {"from", transaction_->sender()},
+  const std::vector<Accepted>& recipients = transaction().recipients();
+  base::LogInfo("mail_refused", {{"id", transaction().id()},
+                                 {"from", transaction().sender()},
                                  {"client", connection_->peer().ip},
                                  {"reply", reply},
                                  {"to", recipients.empty() ? "" : recipients.front().recipient.address}});
@@ -207,7 +196,7 @@ void Session::ReplyRefused(const Refusal& refusal, std::string_view head) {
     // LMTP refuses each recipient below.
     if (replies_ || !services_->on_refused || !accepted.is_local() || accepted.is_archive) continue;
     services_->on_refused(
-        {.account = accepted.account, .sender = transaction_->sender(), .header = head, .reply = reply});
+        {.account = accepted.account, .sender = transaction().sender(), .header = head, .reply = reply});
   }
   if (!replies_) return RefuseMail(refusal);
   ReplyToEachRcpt(refusal);
@@ -215,7 +204,7 @@ void Session::ReplyRefused(const Refusal& refusal, std::string_view head) {
 }
 
 void Session::ReplyOk() {
-  Reply(250, fmt::format("2.0.0 Ok: {}", transaction_->id()));
+  Reply(250, fmt::format("2.0.0 Ok: {}", transaction().id()));
 }
 
 // RFC 2033 §4.2.
@@ -225,8 +214,7 @@ void Session::ReplyToEachRcpt(const std::optional<Refusal>& of_mail) {
       ReplyOk();
       continue;
     }
-    CountStoreRefusal(*reply.refusal);
-    RefuseRecipient(RcptTo{.recipient = std::move(reply.recipient)}, reply.refusal->code, reply.refusal->text);
+    RefuseRecipient(RcptTo{.recipient = std::move(reply.recipient)}, *reply.refusal);
   }
   if (std::unique_ptr<Answer> answer = replies_->TakeAnswer()) answers_.push_back(std::move(answer));
 }
@@ -247,9 +235,9 @@ std::string Session::TraceHeader() const {
   trace.client_ip = connection_->peer().ip;
   trace.by = settings_->hostname;
   trace.protocol = protocol();
-  trace.id = transaction_->id();
-  const std::string_view forwarder = transaction_->forwarded_from();
-  const auto& recipients = transaction_->recipients();
+  trace.id = transaction().id();
+  const std::string_view forwarder = transaction().forwarded_from();
+  const auto& recipients = transaction().recipients();
   if (!forwarder.empty()) {
     trace.recipient = forwarder;
   } else if (recipients.size() == 1) {
@@ -268,7 +256,7 @@ std::string Session::TraceHeader() const {
 // RFC 3848, RFC 6531 §4.3.
 std::string_view Session::protocol() const {
   if (!extended_) return "SMTP";
-  const bool utf8 = transaction_ && transaction_->from().smtputf8;
+  const bool utf8 = submission_ && transaction().from().smtputf8;
   const bool tls = connection_->is_tls();
   if (settings_->lmtp) return utf8 ? (tls ? "UTF8LMTPS" : "UTF8LMTP") : (tls ? "LMTPS" : "LMTP");
   if (!account_.empty()) return utf8 ? (tls ? "UTF8SMTPSA" : "UTF8SMTPA") : (tls ? "ESMTPSA" : "ESMTPA");

@@ -1,4 +1,4 @@
-#include "smtp/server/submission_limit.h"
+#include "smtp/submission/submission_limit.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "smtp/server/submission_header.h"
+#include "smtp/submission/submission_header.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

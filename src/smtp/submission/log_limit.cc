@@ -1,4 +1,4 @@
-#include "smtp/server/log_limit.h"
+#include "smtp/submission/log_limit.h"
 
 #include <utility>
 

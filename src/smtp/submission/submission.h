@@ -1,0 +1,65 @@
+// Submission: one mail from its sender to MailIntake, and the rules for who may send what.
+// docs/design/mail-service.md
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "smtp/intake/mail_intake.h"
+#include "smtp/submission/recipients.h"
+#include "smtp/submission/submission_context.h"
+#include "smtp/submission/submission_header.h"
+
+namespace smtp {
+
+// The steps, in order: CheckSender(), recipients(), BeginMessage(), writing the mail to intake()->NewBody(), Send(). It
+// may be dropped before Send(). Mail from other servers takes the same steps without an acting user.
+//
+// Thread: any one. Borrows what the context does. Durability: that of MailIntake. Errors: every failure of ours is a
+// 4xx refusal (promise 2).
+class Submission {
+ public:
+  Submission(SubmissionContext context, MailFrom from);
+  Submission(const Submission&) = delete;
+  Submission& operator=(const Submission&) = delete;
+
+  const Transaction& transaction() const { return transaction_; }
+
+  // False: the sender is the user's own address, or there is no user, and CheckSender() would refuse nothing.
+  bool NeedsSenderCheck() const;
+  // Whether the user may send as that sender. It is asked for each mail, so a right that was taken away ends at once.
+  async::Task<std::optional<Refusal>> CheckSender();
+  // Whether a mail of the announced size can be taken now.
+  std::optional<Refusal> CheckSize() const;
+
+  Recipients* recipients() { return &recipients_; }
+
+  // Once there is a recipient. Counts the mail against the user's rate limit, adds a team's Sent copy, and checks for
+  // space. There is an intake() afterwards, also after a refusal.
+  async::Task<std::optional<Refusal>> BeginMessage(ClientFacts client, MailSource* source);
+  MailIntake* intake() { return intake_ ? &*intake_ : nullptr; }
+  // What the header gets where it has none (RFC 6409 §8.2, §8.3). Nothing: it is a stranger's mail, and stays as it is.
+  std::optional<MissingFields> FieldsToAdd() const;
+
+  // Checks the authors in `header`, which is null for a stranger's mail, adds the archives' copies, and stores the mail.
+  async::Task<IntakeOutcome> Send(ReceivedMail received, const SubmissionHeader* header);
+
+ private:
+  using Decision = async::Task<base::Result<std::optional<Refusal>>>;
+
+  Decision DecideSender();
+  async::Task<std::optional<Refusal>> TakeFromRateLimit();
+  bool checks_authors() const { return !context_.account.empty() && context_.settings->check_from; }
+  async::Task<std::optional<Refusal>> CheckAuthors(const SubmissionHeader* header);
+  Decision DecideAuthor(const mail::Address* author);
+
+  const SubmissionContext context_;
+  Transaction transaction_;
+  Recipients recipients_;
+  std::string team_;  // That the user sends this mail as; empty: none.
+  std::optional<MailIntake> intake_;
+};
+
+}  // namespace smtp
