@@ -61,7 +61,9 @@ OutgoingLimits OutgoingLimitsOf(const NodeConfig& config) {
           .workers = static_cast<std::uint32_t>(config.remote_workers),
           .callouts = CalloutTimesOf(config),
           .tls = TlsPoliciesOf(config),
-          .vouching = VouchingServersOf(config)};
+          .vouching = VouchingServersOf(config),
+// Half, so that the next server still has time to take the mail.
+.scripts = {config.sieve_recipients_per_hour, config.queue_lifetime / 2}};
 }
 
 base::Result<std::unique_ptr<Outgoing>> Outgoing::Make(const NodeConfig& config, World world) {
@@ -100,8 +102,10 @@ base::Result<> Outgoing::Prepare(const NodeConfig& config) {
           .confirm = world_.confirm,
           .await_domains = [mail = world_.mail] { return mail->AwaitSiteRevision(); }},
       std::move(options));
+  script_limit_.emplace(deliver::ScriptLimit::World{courier_.get(), world_.queue, world_.rate_limits, world_.clock});
+  script_limit_->Set(OutgoingLimitsOf(config).scripts);
   dispatcher_ = std::make_unique<deliver::Dispatcher>(
-      world_.executor, world_.queue, courier_.get(), world_.notices,
+      world_.executor, world_.queue, &*script_limit_, world_.notices,
       deliver::DispatcherOptions{.lane = queue::Lane::kRemote,
                                  .workers = static_cast<std::uint32_t>(config.remote_workers),
                                  .away_max = AwayMax(),
@@ -177,6 +181,7 @@ void Outgoing::SetLimits(const OutgoingLimits& limits) {
   dispatcher_->SetWorkers(limits.workers);
   tls_->SetOptions(limits.tls, is_scripted_ ? net::VouchingServers{.may_vouch = false} : limits.vouching);
   callouts_->SetTimes(limits.callouts);
+  script_limit_->Set(limits.scripts);
 }
 
 void Outgoing::Start() {

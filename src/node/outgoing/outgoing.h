@@ -15,6 +15,7 @@
 #include "deliver/remote/next_hop_table.h"
 #include "deliver/remote/recipient_callout.h"
 #include "deliver/remote/remote_courier.h"
+#include "deliver/remote/script_limit.h"
 #include "deliver/reports/bounces.h"
 #include "net/deadline_sweep.h"
 #include "net/measured_resolver.h"
@@ -34,6 +35,7 @@ struct OutgoingLimits {
   deliver::CalloutTimes callouts{};
   deliver::tls_policy::PoliciesOptions tls{};
   net::VouchingServers vouching{};
+  deliver::ScriptLimit::Settings scripts{};
   friend bool operator==(const OutgoingLimits&, const OutgoingLimits&) = default;
 };
 OutgoingLimits OutgoingLimitsOf(const NodeConfig& config);
@@ -59,6 +61,7 @@ class Outgoing {
     gateway::Client* mail = nullptr;
     std::function<bool()> is_in_cluster{};  // These two as in OutgoingTls::World.
     std::string report_mark{};
+    smtp::SubmissionLimit* rate_limits = nullptr;
   };
   // Errors: one sentence that names the key of the configuration, or says what is missing.
   static base::Result<std::unique_ptr<Outgoing>> Make(const NodeConfig& config, World world);
@@ -99,6 +102,7 @@ class Outgoing {
   net::DeadlineSweep sweep_;
   std::unique_ptr<OutgoingTls> tls_;
   std::unique_ptr<deliver::RemoteCourier> courier_;
+  std::optional<deliver::ScriptLimit> script_limit_;
   std::unique_ptr<deliver::Dispatcher> dispatcher_;
   std::unique_ptr<deliver::RecipientCallout> callouts_;
   std::optional<CalloutCheck> check_;

@@ -113,7 +113,9 @@ base::Result<> OpenSieve(Node::Parts* parts) {
                                      .runner = parts->sieve_runner.get(),
                                      .clock = parts->world.clock,
                                      .tables = [parts] { return parts->smtp_services.addresses; },
-                                     .recipients_of = parts->smtp_services.notice_recipients,
+ .submission_settings = &parts->submission_settings,
+.submission_services = &parts->smtp_services,
+.recipients_of = parts->smtp_services.notice_recipients,
                                      .metrics = AddScriptMetrics(&parts->metrics)});
   return OpenManageSieve(parts);
 }
