@@ -12,6 +12,7 @@ struct Folder {
   std::string name;
   std::string_view use{};  // Its attribute of RFC 6154, such as "\\Junk"; may be empty.
   std::uint64_t id = 0;    // The caller's.
+  bool is_shared = false;  // It belongs to another account.
 };
 using Folders = std::vector<Folder>;
 
@@ -22,7 +23,7 @@ const Folder* FindFolder(const Folders& folders, std::string_view name);
 // that gives it a parent.
 std::string NameOfNewFolder(const Folders& folders, std::string_view name);
 const Folder* FindFolderByUse(const Folders& folders, std::string_view use);
-// The folder for "user+detail@": of that name, or else of that name in another case. Never one with a special use.
+// The folder for "user+detail@": of that name, or else of that name in another case. Never a shared one, or one with a special use.
 const Folder* FindFolderOfDetail(const Folders& folders, std::string_view detail);
 
 }  // namespace sieve

@@ -265,9 +265,9 @@ async::Task<void> LocalCourier::ServeScripts(const queue::Claim* claim, Stops* s
 
 async::Task<std::optional<queue::RecipientOutcome>> LocalCourier::RunScripts(const queue::Claim* claim, Stop stop,
                                                                              bool trusts_cache, bool* has_copy) {
-  const auto file = [&](store::Filing filing) {
-    *has_copy = !filing.copies.empty();
-    return File(claim, stop, std::move(filing));
+  const auto file = [&](std::string account, store::Filing filing) {
+    *has_copy = *has_copy || !filing.copies.empty();
+    return File(claim, {stop.recipient, std::move(account), stop.prefix}, std::move(filing));
   };
   auto outcome = co_await scripts_->Deliver({.claim = claim,
                                              .recipient = stop.recipient,

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <vector>
 
 #include "deliver/local/script_follow_ups.h"
 #include "deliver/local/script_note.h"
+#include "mail/shared_names.h"
 #include "mail/spam_trap.h"
+#include "mailboxes/destination.h"
+#include "mailboxes/ensure_folder.h"
 #include "queue/delivery_log.h"
 #include "sieve/account/evaluation.h"
 #include "sieve/lexer.h"
@@ -45,22 +49,6 @@ store::Flags StoredFlagsOf(const std::vector<std::string>& names) {
   return flags;
 }
 
-// Nothing: the store does not take a folder of this name, or no further one.
-Task<Result<std::optional<sieve::Folder>>> CreateFolder(gateway::Client* client, store::AccountId account,
-                                                        sieve::Store store) {
-  const store::SpecialUse use = sieve::UseOfAttribute(store.special_use);
-  Result<> created =
-      co_await (use == store::SpecialUse::kNone ? client->CreateMailbox(account, *store.folder)
-                                                : client->CreateSpecialMailbox(account, *store.folder, use));
-  const Errc code = created ? Errc::kExists : created.error().code();
-  if (code == Errc::kInvalid || code == Errc::kLimit) co_return std::nullopt;
-  if (code != Errc::kExists) co_return std::move(created).error();
-  // Many clients show only subscribed folders. If this fails, the mail is still in the right place.
-  base::Ignore(co_await client->Subscribe(account, *store.folder, true));
-  ASSIGN_OR_CO_RETURN(const store::Mailbox mailbox, co_await client->FindMailbox(account, *store.folder));
-  co_return sieve::Folder{.name = mailbox.name, .id = mailbox.id.value()};
-}
-
 }  // namespace
 
 // With one revision of the account's scripts.
@@ -75,17 +63,25 @@ class ScriptDelivery::Attempt {
     if (IsQuarantined() && WasReleasedFromScript(*world_->queue, mail_->claim->id, mail_->recipient)) {
       CO_RETURN_IF_ERROR(co_await Evaluate(true));
     }
+    follow_ups_.emplace(world_, mail_, &*evaluation_);
     CO_RETURN_IF_ERROR(co_await PlaceCopies());
     if (IsUsual() && account_.script_revision == 0) co_return std::nullopt;
+    // Before the account's own copies, which are filed only once, and take in each shared one that finds no room.
+    if (!shared_copies_.empty() && !IsQuarantined()) CO_RETURN_IF_ERROR(co_await FileSharedCopies());
     // Only the store knows for sure that the scripts are current, so this comes before any mail is sent.
     const bool files = !IsQuarantined() && (!copies_.empty() || plan_.FinalDiscard() != nullptr);
-    CO_RETURN_IF_ERROR(co_await (files ? mail_->file({.copies = copies_, .script_revision = account_.script_revision})
+    CO_RETURN_IF_ERROR(co_await (files ? mail_->file(mail_->account, {.copies = copies_, .script_revision = account_.script_revision})
                                        : CheckRevision()));
     if (!IsQuarantined()) CO_RETURN_IF_ERROR(co_await FollowUp());
     co_return MakeOutcome();
   }
 
  private:
+  struct SharedCopy {
+    std::size_t action = 0;
+    store::Filing::Copy copy;
+  };
+
   Task<Result<>> Evaluate(bool ignores_site_discard) {
     const queue::Claim* const claim = mail_->claim;
     ASSIGN_OR_CO_RETURN(auto scripts, co_await world_->runner->ActiveScriptsOf(account_));
@@ -128,32 +124,76 @@ class ScriptDelivery::Attempt {
     for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
       const sieve::Action& action = plan_.actions[i];
       if (std::holds_alternative<sieve::Store>(action.what)) {
-        ASSIGN_OR_CO_RETURN(remarks_[i], co_await Place(&action));
+        CO_RETURN_IF_ERROR(co_await Place(i));
       } else if (const std::string_view why = evaluation_->WhyLeftOut(action); !why.empty()) {
         remarks_[i] = "not sent: " + std::string(why);
         if (std::holds_alternative<sieve::Redirect>(action.what)) copies_.emplace_back();  // It must not vanish.
+      } else {
+        ASSIGN_OR_CO_RETURN(const std::string refusal, co_await follow_ups_->ResolveRecipients(&action));
+        if (!refusal.empty()) KeepInstead(i, refusal);
       }
     }
     co_return Result<>();
   }
 
-  // Returns the remark on the action.
-  Task<Result<std::string>> Place(const sieve::Action* action) {
-    const auto& store = std::get<sieve::Store>(action->what);
+  Task<Result<>> Place(std::size_t action) {
+    const auto& store = std::get<sieve::Store>(plan_.actions[action].what);
     ASSIGN_OR_CO_RETURN(std::optional<sieve::Folder> folder, co_await evaluation_->FolderFor(store));
     if (!folder && store.creates) {
-      const sieve::Store named{.folder = evaluation_->NameToCreate(store), .special_use = store.special_use};
-      ASSIGN_OR_CO_RETURN(folder, co_await CreateFolder(client_, account_.id, named));
+      ASSIGN_OR_CO_RETURN(folder, co_await CreateFolder(&store));
     }
     if (!folder) {
-      const std::string why = store.creates ? " cannot be created" : " does not exist";
-      plan_.failures.push_back({"the folder " + sieve::Quoted(*store.folder) + why, action->origin});
-      copies_.emplace_back();
-      co_return "kept instead";
+      KeepInstead(action, "the folder " + sieve::Quoted(*store.folder) + (store.creates ? " cannot be created" : " does not exist"));
+      co_return Result<>();
     }
-    copies_.push_back({store::MailboxId(folder->id), StoredFlagsOf(store.flags)});
-    if (folder->id == 0) co_return mail_->claim->cls == mail::Class::kSuspect ? "in Junk" : "";
-    co_return folder->name == store.folder ? "" : "in " + sieve::Quoted(folder->name);
+    if (folder->is_shared) {
+      ASSIGN_OR_CO_RETURN(const auto shared, co_await mailboxes::Destination::Open(evaluation_->mailboxes(), folder->name));
+      shared_copies_[shared.folder().owner()].push_back({action, shared.CopyToFile(StoredFlagsOf(store.flags))});
+    } else {
+      copies_.push_back({store::MailboxId(folder->id), StoredFlagsOf(store.flags)});
+    }
+    if (folder->id == 0 && mail_->claim->cls == mail::Class::kSuspect) remarks_[action] = "in Junk";
+    if (folder->id != 0 && folder->name != store.folder) remarks_[action] = "in " + sieve::Quoted(folder->name);
+    co_return Result<>();
+  }
+
+  // A shared folder if the account has the right to create it, and else a personal one. Nothing: the store does not
+  // take a folder of this name, or no further one.
+  Task<Result<std::optional<sieve::Folder>>> CreateFolder(const sieve::Store* store) {
+    if (mail::LooksShared(*store->folder)) {
+      const Result<> created = co_await evaluation_->mailboxes()->Create(*store->folder);
+      if (!created && created.error().code() != Errc::kExists && !sieve::IsAboutName(created.error())) co_return base::Error(created.error());
+      if (created) CO_RETURN_IF_ERROR(co_await evaluation_->mailboxes()->Subscribe(*store->folder, true));
+      ASSIGN_OR_CO_RETURN(const auto shared, co_await evaluation_->FolderFor(*store));
+      if (shared) co_return shared;
+    }
+    const auto own = co_await mailboxes::EnsureFolder(client_, account_.id, evaluation_->NameToCreate(*store), {.use = sieve::UseOfAttribute(store->special_use)});
+    if (own) co_return sieve::Folder{.name = own->mailbox.name, .id = own->mailbox.id.value()};
+    if (own.error().code() == Errc::kInvalid || own.error().code() == Errc::kLimit) co_return std::nullopt;
+    co_return base::Error(own.error());
+  }
+
+  // The script's owner gets a report, and the mail of a `fileinto` or `redirect` goes where it would without a script.
+  void KeepInstead(std::size_t action, std::string why) {
+    const bool keeps = !std::holds_alternative<sieve::Notify>(plan_.actions[action].what);
+    plan_.failures.push_back({std::move(why), plan_.actions[action].origin});
+    remarks_[action] = keeps ? "kept instead" : "not sent";
+    if (keeps) copies_.emplace_back();
+  }
+
+  // The owner's partition knows the delivery id as the account's own does, so this too may be repeated.
+  Task<Result<>> FileSharedCopies() {
+    CO_RETURN_IF_ERROR(co_await CheckRevision());
+    for (const auto& [owner, shared] : shared_copies_) {
+      ASSIGN_OR_CO_RETURN(const store::Recipient account, co_await client_->FindRecipient(owner));
+      store::Filing filing{.script_revision = account.script_revision};
+      for (const SharedCopy& one : shared) filing.copies.push_back(one.copy);
+      const Result<> filed = co_await mail_->file(owner, std::move(filing));
+      if (filed) continue;
+      if (filed.error().code() != Errc::kDenied) co_return filed;
+      for (const SharedCopy& one : shared) KeepInstead(one.action, owner + " is over quota");
+    }
+    co_return Result<>();
   }
 
   Task<Result<>> CheckRevision() {
@@ -163,13 +203,12 @@ class ScriptDelivery::Attempt {
   }
 
   Task<Result<>> FollowUp() {
-    ScriptFollowUps follow_ups(world_, mail_, &*evaluation_);
     for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
       if (!remarks_[i].empty()) continue;
-      ASSIGN_OR_CO_RETURN(remarks_[i], co_await follow_ups.Send(&plan_.actions[i]));
+      ASSIGN_OR_CO_RETURN(remarks_[i], co_await follow_ups_->Send(&plan_.actions[i]));
     }
     for (const sieve::Failure& failure : plan_.failures)
-      CO_RETURN_IF_ERROR(co_await follow_ups.ReportFailure(&failure));
+      CO_RETURN_IF_ERROR(co_await follow_ups_->ReportFailure(&failure));
     // Last, because a mail that was not delivered must not make its next copy a duplicate (RFC 7352 §3).
     for (const sieve::TrackedId& tracked : plan_.tracked) {
       CO_RETURN_IF_ERROR(co_await evaluation_->seen().Insert(sieve::SeenIds::Kind::kDuplicates, tracked));
@@ -213,9 +252,11 @@ class ScriptDelivery::Attempt {
   gateway::Client* client_;
   store::Recipient account_;
   std::optional<sieve::Evaluation> evaluation_;
+  std::optional<ScriptFollowUps> follow_ups_;
   sieve::Plan plan_;
   std::vector<std::string> remarks_;  // For each action: what became of it, unless it was done as it stands.
   std::vector<store::Filing::Copy> copies_;
+  std::map<std::string, std::vector<SharedCopy>> shared_copies_;  // By the address of the folders' owner.
 };
 
 bool ScriptDelivery::SiteAppliesTo(const std::string& address) const {

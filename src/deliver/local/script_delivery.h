@@ -15,6 +15,7 @@
 #include "deliver/reports/bounce_recipients.h"
 #include "queue/mail_queue.h"
 #include "routing/address_book.h"
+#include "smtp/submission/submission_context.h"
 #include "store/mail_store.h"
 
 namespace sieve {
@@ -39,7 +40,8 @@ struct ScriptedMail {
   std::string account;
   std::string prefix;
   bool trusts_cache = true;  // False: the store has just refused a delivery that left out a script.
-  std::function<async::Task<base::Result<>>(store::Filing)> file;  // Adds the delivery to the filing.
+  // Adds the delivery for that account to the filing, and stores it.
+  std::function<async::Task<base::Result<>>(std::string account, store::Filing)> file;
   std::function<async::Task<base::Result<replog::Body>>(replog::BodyWriter)> copy_body;
 };
 
@@ -54,7 +56,10 @@ class ScriptDelivery {
     sieve::Runner* runner = nullptr;
     const base::Clock* clock = nullptr;
     std::function<std::shared_ptr<const routing::AddressBook>()> tables;  // Those in force.
-    NoticeRecipients recipients_of;
+    // What scripts send meets the rules for what their account submits.
+    const smtp::SubmissionSettings* submission_settings = nullptr;
+    const smtp::SubmissionServices* submission_services = nullptr;
+    NoticeRecipients recipients_of;  // Of a vacation reply, which anybody can cause.
     ScriptMetrics metrics;
   };
   explicit ScriptDelivery(World world) : world_(std::move(world)) {}

@@ -7,10 +7,12 @@
 
 #include "base/log.h"
 #include "base/random.h"
+#include "deliver/remote/script_limit.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
 #include "mail/header.h"
 #include "sieve/reply_rules.h"
+#include "smtp/submission/submission.h"
 
 namespace deliver {
 namespace {
@@ -37,17 +39,49 @@ bool NeedsSmtpUtf8(const std::vector<mail::Recipient>& recipients) {
   return std::ranges::any_of(recipients, [](const mail::Recipient& one) { return !mail::IsAscii(one.address); });
 }
 
+std::vector<mail::Address> AddressesOf(const sieve::Action& action) {
+  if (const auto* const redirect = std::get_if<sieve::Redirect>(&action.what)) return {redirect->to};
+  const auto* const notify = std::get_if<sieve::Notify>(&action.what);
+  if (notify == nullptr) return {};
+  std::vector<mail::Address> addresses = notify->mailto.to;
+  addresses.insert(addresses.end(), notify->mailto.cc.begin(), notify->mailto.cc.end());
+  return addresses;
+}
+
 }  // namespace
 
 bool IsFailureReport(const mail::Envelope& envelope) {
   return envelope.fields == kReportField;
 }
 
+Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action* action) {
+  const std::vector<mail::Address> addresses = AddressesOf(*action);
+  if (addresses.empty()) co_return std::string();
+  smtp::Submission submission({world_->submission_settings, world_->submission_services, mail_->account, {}}, {.null_path = true, .smtputf8 = true});
+  const bool is_redirect = std::holds_alternative<sieve::Redirect>(action->what);
+  const std::string original = is_redirect ? mail_->claim->envelope.recipients[mail_->recipient].original : "";
+  for (const mail::Address& address : addresses) {
+    const smtp::RcptTo rcpt{.recipient = address, .original = original};
+    const smtp::Recipients::Added added = co_await submission.recipients()->Add(&rcpt);
+    if (added) continue;
+    // Only a failed lookup passes by itself. For any other reason the mail should not wait.
+    if (added.error().text.starts_with("4.3.0")) co_return base::Error(base::Errc::kBusy, "look up " + address.ToString());
+    co_return fmt::format("{} is refused: {}", address.ToString(), added.error().text);
+  }
+  std::vector<mail::Recipient>& recipients = recipients_of_[action];
+  for (const smtp::Accepted& accepted : submission.transaction().recipients()) {
+    // A report must not tell the sender the name of the alias that the script has named.
+    mail::Recipient recipient{.address = accepted.recipient.address, .original = original.empty() ? "" : accepted.recipient.original};
+    if (std::ranges::find(recipients, recipient) == recipients.end()) recipients.push_back(std::move(recipient));
+  }
+  co_return std::string();
+}
+
 Task<Result<std::string>> ScriptFollowUps::Send(const sieve::Action* action) {
   if (const auto* const vacation = std::get_if<sieve::Vacation>(&action->what)) co_return co_await Reply(vacation);
-  if (const auto* const notify = std::get_if<sieve::Notify>(&action->what)) CO_RETURN_IF_ERROR(co_await Notify(notify));
+  if (const auto* const notify = std::get_if<sieve::Notify>(&action->what)) CO_RETURN_IF_ERROR(co_await Notify(notify, recipients_of_.at(action)));
   if (const auto* const redirect = std::get_if<sieve::Redirect>(&action->what))
-    co_return co_await RedirectOnce(redirect->to);
+    co_return co_await RedirectOnce(redirect->to, recipients_of_.at(action));
   co_return std::string();
 }
 
@@ -62,7 +96,7 @@ Task<Result<>> ScriptFollowUps::ReportFailure(const sieve::Failure* failure) {
   const sieve::TrackedId report{.id = fmt::format("report {}", job.account.script_revision), .period = kBetweenReports};
   ASSIGN_OR_CO_RETURN(const bool is_due, co_await evaluation_->seen().Insert(sieve::SeenIds::Kind::kReplies, report));
   if (!is_due) co_return Result<>();
-  sieve::Letterhead head = LetterheadFor("");
+  sieve::Letterhead head = co_await LetterheadFor("");
   head.from = {"Mail system", {.local = "postmaster", .domain = StoredAddress(job.address).domain}};
   co_return co_await Queue(
       kReportSlot, {.id = head.id, .recipients = {{.address = job.address}}, .fields = std::string(kReportField)},
@@ -71,7 +105,7 @@ Task<Result<>> ScriptFollowUps::ReportFailure(const sieve::Failure* failure) {
 
 // An account can get a mail several times, by two addresses or by the redirects of others. Passing on each of them
 // would multiply it among accounts that redirect to each other.
-Task<Result<std::string>> ScriptFollowUps::RedirectOnce(mail::Address to) {
+Task<Result<std::string>> ScriptFollowUps::RedirectOnce(mail::Address to, std::vector<mail::Recipient> recipients) {
   const mail::Envelope& envelope = mail_->claim->envelope;
   const std::uint8_t slot = redirects_++;
   const bool may_repeat = envelope.recipients.size() > 1 || envelope.fields.contains(sieve::kRedirectedField);
@@ -86,12 +120,12 @@ Task<Result<std::string>> ScriptFollowUps::RedirectOnce(mail::Address to) {
       if (is_sent) co_return "not sent: already redirected";
     }
   }
-  CO_RETURN_IF_ERROR(co_await Redirect(slot, std::move(to)));
+  CO_RETURN_IF_ERROR(co_await Redirect(slot, std::move(recipients)));
   co_return std::string();
 }
 
 // The envelope stays as it came, as for an alias, so that the mail gets SRS and ARC when it leaves.
-Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, mail::Address to) {
+Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, std::vector<mail::Recipient> recipients) {
   const queue::Claim& claim = *mail_->claim;
   const mail::Recipient& before = claim.envelope.recipients[mail_->recipient];
   queue::Notice notice{.envelope = claim.envelope};
@@ -99,13 +133,12 @@ Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, mail::Address to) {
   envelope.cls = claim.cls;
   envelope.fields += fmt::format("{}: {}\r\n", sieve::kRedirectedField, mail_->account);
   envelope.aliases = {before.address};
-  envelope.recipients = co_await RecipientsOf({std::move(to)});
+  envelope.recipients = std::move(recipients);
   envelope.smtputf8 = envelope.smtputf8 || NeedsSmtpUtf8(envelope.recipients);
   for (mail::Recipient& recipient : envelope.recipients) {
     // The sender hears of the success from this delivery, and must not learn the address from a second report.
     recipient.notify =
         before.notify == mail::kNotifySuccess ? mail::kNotifyNever : before.notify & ~mail::kNotifySuccess;
-    recipient.original = before.original;
   }
   ASSIGN_OR_CO_RETURN(notice.body, co_await mail_->copy_body(world_->queue->NewNoticeBody()));
   CO_RETURN_IF_ERROR(co_await world_->queue->FollowUp(claim.id, mail_->recipient, slot, std::move(notice)));
@@ -121,36 +154,23 @@ Task<Result<std::string>> ScriptFollowUps::Reply(const sieve::Vacation* vacation
     ASSIGN_OR_CO_RETURN(const bool is_due, co_await evaluation_->seen().Insert(sieve::SeenIds::Kind::kReplies, reply));
     if (!is_due) co_return "not sent: already answered";
   }
-  const sieve::Letterhead head = LetterheadFor(vacation->from);
+  const sieve::Letterhead head = co_await LetterheadFor(vacation->from);
   mail::Envelope envelope{.id = head.id};
-  envelope.recipients = co_await RecipientsOf({to});
+  envelope.recipients = co_await world_->recipients_of(to.ToString());
   CO_RETURN_IF_ERROR(co_await Queue(kVacationSlot, std::move(envelope),
                                     sieve::ComposeVacation(head, *vacation, to, evaluation_->message())));
   world_->metrics.vacation_replies->Add();
   co_return std::string();
 }
 
-Task<Result<>> ScriptFollowUps::Notify(const sieve::Notify* notify) {
-  std::vector<mail::Address> addresses = notify->mailto.to;
-  addresses.insert(addresses.end(), notify->mailto.cc.begin(), notify->mailto.cc.end());
-  const sieve::Letterhead head = LetterheadFor(notify->from);
+Task<Result<>> ScriptFollowUps::Notify(const sieve::Notify* notify, std::vector<mail::Recipient> recipients) {
+  const sieve::Letterhead head = co_await LetterheadFor(notify->from);
   mail::Envelope envelope{.id = head.id};
-  envelope.recipients = co_await RecipientsOf(std::move(addresses));
+  envelope.recipients = std::move(recipients);
   CO_RETURN_IF_ERROR(co_await Queue(kFirstNotificationSlot + notifications_++, std::move(envelope),
                                     sieve::ComposeNotification(head, *notify, mail_->account, evaluation_->message())));
   world_->metrics.notifications->Add();
   co_return Result<>();
-}
-
-Task<std::vector<mail::Recipient>> ScriptFollowUps::RecipientsOf(std::vector<mail::Address> addresses) const {
-  std::vector<mail::Recipient> recipients;
-  for (const mail::Address& address : addresses) {
-    std::vector<mail::Recipient> found = co_await world_->recipients_of(address.ToString());
-    for (mail::Recipient& recipient : found) {
-      if (std::ranges::find(recipients, recipient) == recipients.end()) recipients.push_back(std::move(recipient));
-    }
-  }
-  co_return recipients;
 }
 
 Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, mail::Envelope envelope, std::string text) {
@@ -159,6 +179,7 @@ Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, mail::Envelope envelope
   envelope.smtputf8 = NeedsSmtpUtf8(envelope.recipients) || !mail::IsAscii(text.substr(0, mail::HeaderSize(text)));
   envelope.body = mail::IsAscii(text) ? mail::BodyType::k7Bit : mail::BodyType::k8BitMime;
   envelope.received = evaluation_->job().now;
+  if (!IsFailureReport(envelope)) MarkAsSentByScript(mail_->account, &envelope);
   replog::BodyWriter writer = world_->queue->NewNoticeBody();
   CO_RETURN_IF_ERROR(co_await writer.Write(text));
   queue::Notice notice{.envelope = std::move(envelope)};
@@ -167,7 +188,7 @@ Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, mail::Envelope envelope
 }
 
 // We sign these mails, so the author can only be an address that the account could also send as.
-sieve::Letterhead ScriptFollowUps::LetterheadFor(const std::string& from) const {
+Task<sieve::Letterhead> ScriptFollowUps::LetterheadFor(std::string from) const {
   const sieve::Job& job = evaluation_->job();
   sieve::Letterhead head{.from = {"", StoredAddress(job.address)}, .id = base::RandomHex(8), .now = job.now};
   // Who wrote to an alias of the user hears from that, and does not learn the name of the account.
@@ -176,9 +197,12 @@ sieve::Letterhead ScriptFollowUps::LetterheadFor(const std::string& from) const 
   if (alias && evaluation_->IsOwn(alias->address)) head.from.address = alias->address;
   if (const auto wanted = sieve::ParseMailbox(from)) {
     head.from.name = wanted->name;
-    if (job.tables->MaySendAs(job.address, wanted->address)) head.from.address = wanted->address;
+    smtp::SubmissionSettings strict = *world_->submission_settings;
+    strict.check_sender = true;
+    smtp::Submission submission({&strict, world_->submission_services, job.address, {}}, {.sender = wanted->address});
+    if (!co_await submission.CheckSender()) head.from.address = wanted->address;
   }
-  return head;
+  co_return head;
 }
 
 }  // namespace deliver

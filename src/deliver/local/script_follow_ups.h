@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,25 +26,28 @@ class ScriptFollowUps {
   ScriptFollowUps(const ScriptDelivery::World* world, const ScriptedMail* mail, sieve::Evaluation* evaluation)
       : world_(world), mail_(mail), evaluation_(evaluation) {}
 
+  // For each action, before the mail is filed. The addresses of a redirect or a notification are expanded and checked as
+  // if the account had submitted the mail. Returns why one of them is refused, or an empty text.
+  async::Task<base::Result<std::string>> ResolveRecipients(const sieve::Action* action);
   // Returns why nothing was sent after all, or an empty text. Actions that cause no mail are ignored.
   async::Task<base::Result<std::string>> Send(const sieve::Action* action);
   // Logs it, and tells the owner of the script once a day and after each change of the scripts.
   async::Task<base::Result<>> ReportFailure(const sieve::Failure* failure);
 
  private:
-  async::Task<base::Result<std::string>> RedirectOnce(mail::Address to);
-  async::Task<base::Result<>> Redirect(std::uint8_t slot, mail::Address to);
+  async::Task<base::Result<std::string>> RedirectOnce(mail::Address to, std::vector<mail::Recipient> recipients);
+  async::Task<base::Result<>> Redirect(std::uint8_t slot, std::vector<mail::Recipient> recipients);
   async::Task<base::Result<std::string>> Reply(const sieve::Vacation* vacation);
-  async::Task<base::Result<>> Notify(const sieve::Notify* notify);
-  async::Task<std::vector<mail::Recipient>> RecipientsOf(std::vector<mail::Address> addresses) const;
+  async::Task<base::Result<>> Notify(const sieve::Notify* notify, std::vector<mail::Recipient> recipients);
   // Queues a mail of our own, with the null sender.
   async::Task<base::Result<>> Queue(std::uint8_t slot, mail::Envelope envelope, std::string text);
   // `from` is what the script asks for; may be empty.
-  sieve::Letterhead LetterheadFor(const std::string& from) const;
+  async::Task<sieve::Letterhead> LetterheadFor(std::string from) const;
 
   const ScriptDelivery::World* world_;
   const ScriptedMail* mail_;
   sieve::Evaluation* evaluation_;
+  std::map<const sieve::Action*, std::vector<mail::Recipient>> recipients_of_;
   std::uint8_t redirects_ = 0;
   std::uint8_t notifications_ = 0;
 };

@@ -35,8 +35,8 @@ std::vector<Stage> StagesOf(const SiteScripts& site, const CompiledScripts& own)
   return stages;
 }
 
-Folder FolderOf(const store::Mailbox& mailbox) {
-  return {.name = mailbox.name, .use = AttributeOf(mailbox.use), .id = mailbox.id.value()};
+Folder FolderOf(const store::Mailbox& mailbox, bool is_shared) {
+  return {.name = mailbox.name, .use = AttributeOf(mailbox.use), .id = mailbox.id.value(), .is_shared = is_shared};
 }
 
 }  // namespace
@@ -44,6 +44,7 @@ Folder FolderOf(const store::Mailbox& mailbox) {
 Evaluation::Evaluation(Runner* runner, Job job)
     : runner_(runner),
       job_(std::move(job)),
+      mailboxes_(runner->mail(), {job_.address, job_.account.id}),
       seen_(runner->client(), job_.account.id, job_.delivery_id, job_.now),
       inputs_{.sender = job_.envelope->sender,
               .recipient = job_.envelope->recipients[job_.recipient].address,
@@ -82,14 +83,16 @@ Task<Result<std::optional<Folder>>> Evaluation::FolderFor(Store store) {
     CO_RETURN_IF_ERROR(co_await ListFolders());
     co_return optional_of(FindFolderOfDetail(folders_, address->Detail(inputs_.delimiter))).value_or(Folder{});
   }
-  // An account may have thousands of folders, so the usual case does without their list.
-  if (inputs_.folders == nullptr && store.special_use.empty()) {
-    const auto mailbox = co_await runner_->client()->FindMailbox(job_.account.id, *store.folder);
-    if (mailbox && mailbox->exists) co_return FolderOf(*mailbox);
+  if (!store.special_use.empty()) {
+    CO_RETURN_IF_ERROR(co_await ListFolders());
+    if (const Folder* const by_use = FindFolderByUse(folders_, store.special_use)) co_return *by_use;
   }
+  // An account may have thousands of folders, so the usual case does without their list.
+  const auto found = co_await mailboxes_.Find(*store.folder, store::MailboxDetail::kName);
+  if (found && found->folder.Has(store::right::kInsert)) co_return FolderOf(found->listing.mailbox, !found->folder.is_owner());
+  if (!found && !IsAboutName(found.error())) co_return base::Error(found.error());
   CO_RETURN_IF_ERROR(co_await ListFolders());
-  const Folder* const by_use = FindFolderByUse(folders_, store.special_use);
-  co_return optional_of(by_use != nullptr ? by_use : FindFolder(folders_, *store.folder));
+  co_return optional_of(FindFolder(folders_, *store.folder));
 }
 
 std::string_view Evaluation::WhyLeftOut(const Action& action) {
@@ -126,7 +129,10 @@ Task<Result<>> Evaluation::Read(std::uint64_t size) {
 
 Task<Result<>> Evaluation::Fetch(Need need) {
   if (need.kind == Need::Kind::kBody) co_return co_await Read(kMessageBytesMax);
-  if (need.kind == Need::Kind::kFolders) co_return co_await ListFolders();
+  if (need.kind == Need::Kind::kFolders) {
+    CO_RETURN_IF_ERROR(co_await ListSharedFolders());
+    co_return co_await ListFolders();
+  }
   if (need.kind == Need::Kind::kMoreSteps) inputs_.steps_max = kStepsMax;
   if (need.kind == Need::Kind::kGlobalScripts) {
     ASSIGN_OR_CO_RETURN(global_scripts_, co_await runner_->GlobalScripts());
@@ -141,12 +147,26 @@ Task<Result<>> Evaluation::Fetch(Need need) {
 
 Task<Result<>> Evaluation::ListFolders() {
   if (inputs_.folders != nullptr) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const auto mailboxes, co_await runner_->client()->ListMailboxes(job_.account.id));
+  ASSIGN_OR_CO_RETURN(const auto mailboxes, co_await mailboxes_.ListOwn());
   for (const store::Mailbox& mailbox : mailboxes) {
-    if (mailbox.exists) folders_.push_back(FolderOf(mailbox));
+    if (mailbox.exists) folders_.push_back(FolderOf(mailbox, false));
   }
   inputs_.folders = &folders_;
   co_return Result<>();
+}
+
+// `mailboxexists` is true only of a folder into which the account may file (RFC 5490 §3.1).
+Task<Result<>> Evaluation::ListSharedFolders() {
+  ASSIGN_OR_CO_RETURN(const auto shared, co_await mailboxes_.ListShared());
+  for (const mailboxes::FoundFolder& found : shared) {
+    if (found.folder.Has(store::right::kInsert)) folders_.push_back(FolderOf(found.listing.mailbox, true));
+  }
+  co_return Result<>();
+}
+
+bool IsAboutName(const base::Error& error) {
+  using enum base::Errc;
+  return error.code() == kNotFound || error.code() == kInvalid || error.code() == kLimit || error.code() == kDenied;
 }
 
 std::string_view AttributeOf(store::SpecialUse use) {

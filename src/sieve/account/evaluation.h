@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "mail/delivery_id.h"
 #include "mail/envelope.h"
+#include "mailboxes/mailboxes.h"
 #include "routing/address_book.h"
 #include "sieve/account/runner.h"
 #include "sieve/account/seen_ids.h"
@@ -50,7 +51,7 @@ class Evaluation {
   // destroyed.
   async::Task<base::Result<Plan>> Run();
 
-  // Where the copy goes. The id is 0 where the mail would go without a script. Nothing: there is no such folder.
+  // Where the copy goes. The id is 0 where the mail would go without a script. Nothing: there is no such folder into which the account may file.
   async::Task<base::Result<std::optional<Folder>>> FolderFor(Store store);
   // For a folder that FolderFor() has not found.
   std::string NameToCreate(const Store& store) const { return NameOfNewFolder(folders_, *store.folder); }
@@ -60,6 +61,8 @@ class Evaluation {
   bool IsOwn(const mail::Address& address) const;
 
   const Job& job() const { return job_; }
+  // The account's, in whose name the scripts act.
+  mailboxes::Mailboxes* mailboxes() { return &mailboxes_; }
   Message* message() { return &*message_; }
   const SeenIds& seen() const { return seen_; }
 
@@ -67,9 +70,11 @@ class Evaluation {
   async::Task<base::Result<>> Read(std::uint64_t size);
   async::Task<base::Result<>> Fetch(Need need);
   async::Task<base::Result<>> ListFolders();
+  async::Task<base::Result<>> ListSharedFolders();
 
   Runner* runner_;
   Job job_;
+  mailboxes::Mailboxes mailboxes_;
   SeenIds seen_;
   Inputs inputs_;
   std::optional<Message> message_;
@@ -77,6 +82,9 @@ class Evaluation {
   std::shared_ptr<const CompiledScripts> global_scripts_;
   async::TaskLock::Held duplicates_lock_;
 };
+
+// Whether finding or creating a folder has failed because of its name or the rights on it, and not for the moment.
+bool IsAboutName(const base::Error& error);
 
 // "\\Junk" and back; kNone is the empty text, and what any other name gives.
 std::string_view AttributeOf(store::SpecialUse use);

@@ -27,14 +27,14 @@ async::Task<base::Result<SharedScripts>> Runner::ActiveScriptsOf(store::Recipien
 // That account needs no active script, so only the revision of all its values tells of a change.
 async::Task<base::Result<SharedScripts>> Runner::GlobalScripts() {
   if (settings_.global_account.empty()) co_return none_;
-  auto account = co_await client_->FindAccount(settings_.global_account);
+  auto account = co_await client()->FindAccount(settings_.global_account);
   if (!account && account.error().code() == base::Errc::kNotFound) co_return none_;
   if (!account) co_return std::move(account).error();
   co_return co_await Load(account->id, account->values_revision, true);
 }
 
 async::Task<async::TaskLock::Held> Runner::LockDuplicates(store::AccountId account) {
-  return duplicate_locks_.try_emplace(store::PartitionOf(account), client_->home()).first->second.Take();
+  return duplicate_locks_.try_emplace(store::PartitionOf(account), client()->home()).first->second.Take();
 }
 
 async::Task<base::Result<SharedScripts>> Runner::Load(store::AccountId account, std::uint64_t revision,
@@ -43,7 +43,7 @@ async::Task<base::Result<SharedScripts>> Runner::Load(store::AccountId account, 
   if (const Cached* const cached = cache_.Find(key); cached != nullptr && cached->revision == revision) {
     co_return cache_.Touch(key).compiled;
   }
-  const AccountScripts scripts(client_, account);
+  const AccountScripts scripts(client(), account);
   ASSIGN_OR_CO_RETURN(const ScriptListing listing, co_await scripts.List());
   ASSIGN_OR_CO_RETURN(SharedScripts compiled, co_await worker_.Run([&] { return CompileListing(listing, is_global); }));
   Keep(key, {revision, compiled, kCachedBytesMin + compiled->scripts.memory_bytes()});

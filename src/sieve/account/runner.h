@@ -13,7 +13,7 @@
 #include "async/worker_pool.h"
 #include "base/bounded_table.h"
 #include "base/result.h"
-#include "gateway/client.h"
+#include "mailboxes/services.h"
 #include "sieve/script_set.h"
 
 namespace sieve {
@@ -44,12 +44,13 @@ class Runner {
  public:
   static constexpr std::size_t kCacheBytesMax = 128u << 20;
 
-  explicit Runner(gateway::Client* client) : client_(client) {}
+  explicit Runner(gateway::Client* client) : mail_{.client = client} {}
 
   void SetSiteScripts(std::shared_ptr<const SiteScripts> scripts) { site_scripts_ = std::move(scripts); }
   void SetSettings(SiteSettings settings) { settings_ = std::move(settings); }
 
-  gateway::Client* client() const { return client_; }
+  gateway::Client* client() const { return mail_.client; }
+  const mailboxes::Services* mail() const { return &mail_; }
   const std::shared_ptr<const SiteScripts>& site_scripts() const { return site_scripts_; }
   bool has_site_scripts() const { return !site_scripts_->before.empty() || !site_scripts_->after.empty(); }
   const SiteSettings& settings() const { return settings_; }
@@ -74,7 +75,7 @@ class Runner {
                                                                          std::uint64_t revision, bool is_global);
   void Keep(const std::string& key, Cached cached);
 
-  gateway::Client* client_;
+  mailboxes::Services mail_;
   std::shared_ptr<const SiteScripts> site_scripts_ = std::make_shared<SiteScripts>();
   SiteSettings settings_;
   std::shared_ptr<const CompiledScripts> none_ = std::make_shared<CompiledScripts>();

@@ -4,7 +4,7 @@ import pathlib
 
 from life.checks import list_quarantine
 from life.clients import STRANGER, expect_positive, smtp_session, text_of
-from life.model import OUTSIDER, Script
+from life.model import OUTSIDER, Copy, Script
 from life.plan import Call, operation
 
 GOOD_KINDS = ("note", "news", "news", "photo")
@@ -49,6 +49,19 @@ def sieve(life):
                                           (Script("redirect", colleague.id), f'redirect :copy "{colleague.address}"'),
                                           (Script("discard"), "discard")])
     life.step(Call(put_script, account.address, action))
+
+
+@operation()
+def sieve_into_shared_folder(life):
+    """The rule holds for one mail only, because it names the owner by an address that a rename would change."""
+    owner, user, folder = life.one_of((owner, user, folder) for owner in life.model.accounts.values() for user in life.model.people()
+                                      for folder in ("INBOX", "Archive") if owner is not user and owner.rights_of(user, folder) == "write")
+    life.step(Call(put_script, user.address, f'fileinto "{owner.path_for(user, folder)}"'))
+    mail = life.new_name("news")
+    owner.store(mail, Copy(folder))
+    life.step(Call(send, "smtp", mail, [user.address]))
+    user.script = Script()
+    life.step(Call(put_script, user.address, "keep"))
 
 
 def some_mail(life, protocol="smtp", kinds=GOOD_KINDS):

@@ -1,0 +1,224 @@
+"""The rules for a user's mail, each tried at every entrance that it applies to (docs/design/mail-service.md)."""
+
+import email.utils
+import itertools
+import os
+import smtplib
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.posthorn_node import await_log, wait_until
+from fixtures.run_tests import run_tests
+from fixtures.sieve_node import ALICE, BOB, SieveCase, mail_text
+
+TEAM, FAR = "info@example.test", "who@far.test"
+BOBS = f"Other Users/{BOB}/"
+
+# Alice adds a flagged message to a folder of Bob's. Her rights, his quota in messages, and the flags of his copy.
+ADDING_RULES = {
+    "the right to write": ("write", "none", {"\\Flagged"}),
+    "no right to set flags": ("lri", "none", set()),
+    "only the right to read": ("read", "none", None),
+    "no right": (None, "none", None),
+    "the owner's quota": ("write", "1", None),
+}
+# Alice creates a folder. Her rights on Bob's folders, the name, and whether Bob then has it.
+CREATING_RULES = {
+    "the right to create": ("admin", BOBS, True),
+    "only the right to read": ("read", BOBS, False),
+    "an account that shares nothing": (None, "Shared/nobody@example.test/", False),
+}
+# Alice sends to an address, and so many recipients at another server get the mail.
+RECIPIENT_RULES = {
+    "another server": (FAR, 1),
+    "a members-only list of hers": ("staff@example.test", 1),
+    "a members-only list of others": ("board@example.test", 0),
+    "a long list": ("all@example.test", 150),
+    "an address that does not exist": ("nobody@example.test", 0),
+}
+# Alice sends as an address, and whether she may.
+SENDER_RULES = {"her alias": ("al@example.test", True), "her team": (TEAM, True), "a colleague": (BOB, False)}
+
+
+class RulesCase(SieveCase):
+    def each(self, rules, entrances):
+        """Yields a new subject with each pair."""
+        for number, ((rule, row), entrance) in enumerate(itertools.product(rules.items(), entrances)):
+            yield self.subTest(rule=rule, entrance=entrance.__name__), f"mail{number}", row, entrance
+
+    def by_script(self, subject, action):
+        self.put(action)
+        self.send(subject)
+        self.settle()
+        self.node.run("sieve", "activate", ALICE, "--none")
+
+    def grant(self, rights):
+        self.node.run("acl", "revoke", BOB, ALICE, check=False)
+        if rights:
+            self.node.run("acl", "grant", BOB, ALICE, "--rights", rights)
+
+    def folders(self, account):
+        with self.imap(account) as client:
+            return [line.decode().split(' "/" ')[1].strip('"') for line in client.list()[1]]
+
+
+class Folders(RulesCase):
+    def append(self, subject, folder):
+        with self.imap() as client:
+            client.append(f'"{folder}"', "(\\Flagged)", None, mail_text(subject).encode())
+
+    def transfer(self, subject, folder, command):
+        self.append(subject, "INBOX")
+        with self.imap() as client:
+            client.select()
+            client.uid(command, "*", f'"{folder}"')
+
+    def copy(self, subject, folder):
+        self.transfer(subject, folder, "COPY")
+
+    def move(self, subject, folder):
+        self.transfer(subject, folder, "MOVE")
+
+    def fileinto(self, subject, folder):
+        self.by_script(subject, f'fileinto :flags "\\\\Flagged" "{folder}";')
+
+    def test_adding_a_message(self):
+        self.start()
+        self.send("his own", to=BOB)
+        for case, subject, (rights, quota, flags), entrance in self.each(ADDING_RULES, (self.append, self.copy, self.move, self.fileinto)):
+            with case:
+                self.grant(rights)
+                self.node.run("user", "quota", BOB, "--mails", quota)
+                entrance(subject, BOBS + "Archive")
+                copies = [mail.flags for mail in self.mails("Archive", BOB) if mail["Subject"] == subject]
+                self.assertEqual(copies, [] if flags is None else [flags])
+                if entrance in (self.move, self.fileinto):
+                    self.assertEqual(self.subjects().count(subject), 1 if flags is None else 0)
+
+    def create(self, _subject, folder):
+        with self.imap() as client:
+            client.create(f'"{folder}"')
+
+    def fileinto_create(self, subject, folder):
+        self.by_script(subject, f'fileinto :create "{folder}";')
+        self.assertEqual(sum(self.subjects(f'"{name}"').count(subject) for name in self.folders(ALICE) if name.endswith(subject)), 1)
+
+    def test_creating_a_folder(self):
+        self.start()
+        for case, subject, (rights, prefix, is_created), entrance in self.each(CREATING_RULES, (self.create, self.fileinto_create)):
+            with case:
+                self.grant(rights)
+                entrance(subject, prefix + subject)
+                self.assertEqual((subject in self.folders(BOB), prefix + subject in self.folders(ALICE)), (is_created, is_created))
+
+    def test_an_import_creates_no_folder_that_a_shared_one_would_hide(self):
+        self.start()
+        self.grant("admin")
+        path = self.write("mbox", "From ann Thu Dec 24 06:00:00 2026\n" + mail_text("imported").replace("\r", ""))
+        self.node.run("import", "mbox", ALICE, path, "--mailbox", BOBS + "Old")
+        self.assertEqual((self.subjects(f'"Other Users_{BOB}/Old"'), "Old" in self.folders(BOB)), (["imported"], False))
+
+    def test_a_script_files_for_itself_and_a_team_that_gets_the_mail_too(self):
+        self.start(mail="file_by_detail = true")
+        self.node.run("team", "add", TEAM, ALICE, BOB)
+        archive = f"Shared/{TEAM}/Archive"
+        self.put(f'if mailboxexists "{archive}" {{ fileinto :copy :flags "\\\\Seen" "{archive}"; }}')
+        self.send("both", to=[ALICE, TEAM])
+        self.settle()
+        self.assertEqual((self.subjects(), self.subjects(f"Shared/{TEAM}/INBOX")), (["both"], ["both"]))
+        self.assertEqual([[mail.flags for mail in self.mails(archive, user)] for user in (ALICE, BOB)], [[{"\\Seen"}], [set()]])
+        self.put(f'if mailboxexists "{archive}" {{ keep; }}')
+        self.send("planted", to=f'"alice+{archive}"@example.test')
+        self.settle()
+        self.assertEqual((self.subjects(), self.subjects(archive)), (["both", "planted"], ["both"]))
+
+
+class Sending(RulesCase):
+    def submit(self, subject, sender, to, finish):
+        """Returns the code of the first refusal, or 250."""
+        with smtplib.SMTP("127.0.0.1", self.node.ports["submission"], "client.test", 60) as client:
+            client.login(ALICE, "posthorn")
+            for step in (lambda: client.mail(sender), lambda: client.rcpt(to), lambda: finish(client, mail_text(subject, sender, to).encode())):
+                try:
+                    code = step()[0]
+                except smtplib.SMTPDataError as error:
+                    code = error.smtp_code
+                if code != 250:
+                    return code
+        self.settle()
+        return 250
+
+    def data(self, subject, sender, to):
+        return self.submit(subject, sender, to, smtplib.SMTP.data)
+
+    def bdat(self, subject, sender, to):
+        def send_chunk(client, text):
+            client.send(b"BDAT %d LAST\r\n%s" % (len(text), text))
+            return client.getreply()
+        return self.submit(subject, sender, to, send_chunk)
+
+    def redirect(self, subject, _sender, to):
+        self.by_script(subject, f'redirect "{to}";')
+
+    def notify(self, subject, sender, to):
+        self.by_script(subject, f'notify :from "{sender}" :message "{subject}" "mailto:{to}";')
+
+    def vacation(self, subject, sender, _to):
+        self.by_script(subject, f'vacation :from "{sender}" :subject "{subject}" "away";')
+
+    def sent(self, subject):
+        return [mail for mail in self.remote.mails if f"Subject: {subject}\r\n".encode() in mail.text]
+
+    def test_recipients(self):
+        self.start()
+        self.node.run("list", "add", "staff@example.test", "al@example.test", FAR, "--members-only", "--sender", ALICE)
+        self.node.run("list", "add", "board@example.test", BOB, FAR, "--members-only")
+        self.node.run("list", "add", "all@example.test", *(f"member{number}@far.test" for number in range(150)))
+        for case, subject, (to, count), entrance in self.each(RECIPIENT_RULES, (self.data, self.bdat, self.redirect, self.notify)):
+            with case:
+                entrance(subject, ALICE, to)
+                self.assertEqual(sum(len(mail.recipients) for mail in self.sent(subject)), count)
+                if entrance == self.redirect:
+                    self.assertEqual(self.subjects().count(subject), 0 if count else 1)
+
+    def test_senders(self):
+        self.start()
+        self.node.run("alias", "add", "al@example.test", ALICE)
+        self.node.run("team", "add", TEAM, ALICE)
+        for case, subject, (sender, may), entrance in self.each(SENDER_RULES, (self.data, self.bdat, self.vacation, self.notify)):
+            with case:
+                entrance(subject, sender, FAR)
+                authors = [email.utils.parseaddr(email.message_from_bytes(mail.text)["From"])[1] for mail in self.sent(subject)]
+                self.assertEqual(sender in authors, may)
+        self.assertEqual(self.subjects(f"Shared/{TEAM}/Sent"), ["mail4", "mail5"])
+
+    def test_a_submission_over_the_rate_limit_is_deferred(self):
+        self.start()
+        self.node.change_config("[submission]", "[submission]\nrecipients_per_hour = 2")
+        self.node.run("reload")
+        self.assertEqual([entrance("limited", ALICE, FAR) for entrance in (self.data, self.bdat) * 2], [250, 250, 450, 450])
+
+    def test_what_scripts_send_over_their_limit_waits_and_the_users_copy_does_not(self):
+        self.start(top="sieve.recipients_per_hour = 3")
+        self.put(f'redirect :copy "{FAR}"; redirect :copy "{BOB}"; if header :is "subject" "b" {{ notify "mailto:pager@far.test"; }}')
+        self.put(f'if header :is "subject" "his" {{ redirect "{FAR}"; }}', BOB)
+        for subject in ("spam 1", "spam 2", "spam 3", "a", "b"):
+            self.send(subject)
+        self.settle()
+        for subject in "cd":
+            self.send(subject)
+        self.send("his", to=BOB)
+        await_log(self.node, "status=deferred.*delayed by sieve.recipients_per_hour", 2)
+        wait_until(lambda: self.subjects() == self.subjects(account=BOB) == list("abcd") and self.sent("his"), "all other copies")
+        self.assertEqual((self.sent("c"), self.sent("d")), ([], []))
+        self.assertIn("delayed by sieve.recipients_per_hour", self.trace("c"))
+
+        # It goes after half its lifetime at the latest, whatever the limit says.
+        self.node.change_config("[deliver]", '[queue]\nlifetime = "2s"\n[deliver]')
+        self.node.run("reload")
+        self.settle()
+        self.assertEqual([len(self.sent(subject)) for subject in "cd"], [1, 1])
+
+
+if __name__ == "__main__":
+    run_tests()
