@@ -18,6 +18,7 @@
 #include "base/result.h"
 #include "gateway/account_records.h"
 #include "gateway/client.h"
+#include "mail/address_domain.h"
 #include "routing/address_book.h"
 #include "store/site_table.h"
 
@@ -37,9 +38,7 @@ struct Site {
   async::TaskLock* group_sync = nullptr;
 };
 
-inline std::string_view DomainOf(std::string_view address) {
-  return address.substr(address.rfind('@') + 1);
-}
+using mail::DomainOf;
 
 // An account's id as the key of a row.
 std::string KeyOf(store::AccountId account);

@@ -5,6 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/crc32c.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 
 namespace history {
@@ -273,11 +274,6 @@ std::uint32_t HashOf(queue::QueueId id) {
   return static_cast<std::uint32_t>(id.index.value() << 2 | (id.partition.value() & 3));
 }
 
-std::string_view DomainOf(std::string_view address) {
-  const std::size_t at = address.rfind('@');
-  return at == std::string_view::npos ? std::string_view() : address.substr(at + 1);
-}
-
 std::string WithoutPlusDetail(std::string_view address) {
   const std::size_t plus = address.find('+');
   const std::size_t at = address.rfind('@');
@@ -301,16 +297,16 @@ void AddHashes(const Event& event, std::vector<std::uint32_t>* hashes) {
   hashes->push_back(HashOf(KeyKind::kMailId, arrival->mail_id));
   const std::size_t first = hashes->size();
   hashes->push_back(HashOf(KeyKind::kSender, arrival->sender));
-  hashes->push_back(HashOf(KeyKind::kSenderDomain, DomainOf(arrival->sender)));
+  hashes->push_back(HashOf(KeyKind::kSenderDomain, mail::DomainOf(arrival->sender)));
   if (const std::string& from = arrival->headline.from; !from.empty()) {
     hashes->push_back(HashOf(KeyKind::kSender, from));
-    hashes->push_back(HashOf(KeyKind::kSenderDomain, DomainOf(from)));
+    hashes->push_back(HashOf(KeyKind::kSenderDomain, mail::DomainOf(from)));
   }
   if (!arrival->auth_account.empty()) hashes->push_back(HashOf(KeyKind::kSender, arrival->auth_account));
   const auto add_recipient = [hashes](std::string_view address) {
     if (address.empty()) return;
     hashes->push_back(HashOf(KeyKind::kRecipient, address));
-    hashes->push_back(HashOf(KeyKind::kRecipientDomain, DomainOf(address)));
+    hashes->push_back(HashOf(KeyKind::kRecipientDomain, mail::DomainOf(address)));
   };
   for (const Arrival::Recipient& recipient : arrival->recipients) {
     add_recipient(recipient.address);

@@ -116,8 +116,6 @@ enum class KeyKind : std::uint8_t {
 };
 std::uint32_t HashOf(KeyKind kind, std::string_view text);
 std::uint32_t HashOf(queue::QueueId id);
-// What follows the last '@'; empty: there is none.
-std::string_view DomainOf(std::string_view address);
 // "rfc822;user@example.com" without its type.
 std::string_view WithoutType(std::string_view original);
 // Adds all that find it.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/text.h"
 
@@ -22,7 +23,8 @@ constexpr std::uint32_t kReadsMax = 3;  // Of a record that cleaning moves meanw
 
 // "@example.org", or an address.
 bool Matches(std::string_view address, std::string_view sought) {
-  if (sought.starts_with('@')) return mail::EqualsIgnoreCase(DomainOf(address), sought.substr(1));
+  if (sought.starts_with('@') && address.contains('@'))
+    return mail::EqualsIgnoreCase(mail::DomainOf(address), sought.substr(1));
   return mail::EqualsIgnoreCase(address, sought == "<>" ? std::string_view() : sought);
 }
 

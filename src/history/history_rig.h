@@ -86,7 +86,7 @@ class HistoryRig {
     log = std::make_unique<replog::Log>(
         context.get_executor(), volume.get(), &pool, &coordinator,
         replog::LogOptions{.mailbox_partitions = 2, .queue_partitions = 2, .guest = history.get()});
-    queue = std::make_unique<queue::MailQueue>(context.get_executor(), log.get(), clock, queue::DomainOf,
+    queue = std::make_unique<queue::MailQueue>(context.get_executor(), log.get(), clock, queue::RouteByDomain,
                                                queue::MailQueueOptions{});
     mailbox_watch = std::make_unique<MailboxWatch>(&mailboxes, history.get());
     queue_watch = std::make_unique<QueueWatch>(queue.get(), history.get());

@@ -5,7 +5,6 @@
 #include <cstring>
 #include <utility>
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netdb.h>
 #include <openssl/ssl.h>
@@ -14,6 +13,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "net/ip_text.h"
 #include "net/network.h"
 #include "net/tls_context.h"
 
@@ -52,11 +52,6 @@ Error SocketFailure(std::string_view doing, const std::string& host, int code) {
 // goodbye, which OpenSSL takes for a breach of the protocol.
 Error Ended(const Error& error) {
   return error.code() == Errc::kTimeout ? error : Error(Errc::kClosed, error.message());
-}
-
-bool IsAddress(const std::string& host) {
-  in6_addr ignored{};
-  return ::inet_pton(AF_INET, host.c_str(), &ignored) == 1 || ::inet_pton(AF_INET6, host.c_str(), &ignored) == 1;
 }
 
 }  // namespace
@@ -116,7 +111,7 @@ Result<> ClientSocket::StartTls() {
   if (tls_ == nullptr || ::SSL_set_fd(tls_.get(), descriptor_) != 1) {
     return Error(Errc::kIo, "start TLS: " + TlsErrorText());
   }
-  if (IsAddress(options_.host)) {
+  if (IsIpAddress(options_.host)) {
     ::X509_VERIFY_PARAM_set1_ip_asc(::SSL_get0_param(tls_.get()), options_.host.c_str());
   } else {
     ::SSL_set1_host(tls_.get(), options_.host.c_str());

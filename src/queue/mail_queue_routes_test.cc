@@ -44,7 +44,7 @@ class MailQueueRoutesTest : public ::testing::Test {
   base::SimClock clock_;
   std::map<std::string, std::string> routes_{{"a.test", "old"}, {"b.test", "old"}, {"c.test", "other"}};
   QueueRig rig_{&clock_, std::nullopt, {.retry = {.jitter_percent = 0}}, {}, [this](const std::string& recipient) {
-                  return routes_.at(DomainOf(recipient));
+                  return routes_.at(RouteByDomain(recipient));
                 }};
 };
 

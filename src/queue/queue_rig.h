@@ -49,7 +49,7 @@ inline mail::Envelope EnvelopeTo(std::vector<std::string> recipients, mail::Clas
 class QueueRig {
  public:
   QueueRig(const base::Clock* clock, std::optional<mffs::SimImage> image, MailQueueOptions options,
-           replog::LogOptions with = {}, Router by_router = DomainOf)
+           replog::LogOptions with = {}, Router by_router = RouteByDomain)
       : log_options(std::move(with)),
         router(std::move(by_router)),
         device(context.get_executor(), image.has_value() ? *image : mffs::SimImage(22u << 20)),

@@ -5,16 +5,17 @@
 #include <string>
 #include <utility>
 
+#include "mail/address_domain.h"
 #include "queue/mail_queue.h"
 
 namespace queue {
 
-inline std::string DomainOf(const std::string& address) {
-  return address.substr(address.rfind('@') + 1);
+inline std::string RouteByDomain(const std::string& address) {
+  return std::string(mail::DomainOf(address));
 }
 
 // For store::TestNodeOptions::make_queue: the node's queue, which `*made` points to from then on.
-inline auto MakeQueueInto(MailQueue** made, Router router = DomainOf) {
+inline auto MakeQueueInto(MailQueue** made, Router router = RouteByDomain) {
   return [made, router](async::Executor executor, replog::Log* log, const base::Clock* clock) {
     auto queue = std::make_unique<MailQueue>(executor, log, clock, router, MailQueueOptions{});
     *made = queue.get();

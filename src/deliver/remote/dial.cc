@@ -2,10 +2,9 @@
 
 #include <utility>
 
-#include <boost/asio/ip/address.hpp>
-
 #include "net/connector.h"
 #include "net/interface_addresses.h"
+#include "net/ip_text.h"
 #include "net/unix_connector.h"
 
 namespace deliver {
@@ -13,15 +12,10 @@ namespace {
 
 using Connected = base::Result<std::unique_ptr<net::Connection>>;
 
-bool IsLoopback(const std::string& ip) {
-  boost::system::error_code not_an_address;
-  return asio::ip::make_address(ip, not_an_address).is_loopback();
-}
-
 std::string ConfiguredSourceOf(const DialOptions& options, const std::string& ip) {
   const std::string& source = ip.contains(':') ? options.source_v6 : options.source_v4;
   // Who listens at loopback expects this machine, and not the address that it has for others.
-  return IsLoopback(source) == IsLoopback(ip) ? source : "";
+  return net::IsLoopback(source) == net::IsLoopback(ip) ? source : "";
 }
 
 async::Task<Connected> DialOnce(Endpoint endpoint, net::DeadlineSweep* sweep, DialOptions options) {

@@ -3,21 +3,16 @@
 #include <ranges>
 #include <utility>
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include "base/check.h"
 #include "net/dns_rdata.h"
+#include "net/ip_text.h"
 
 namespace deliver {
 namespace {
 
 using HostsKind = MailHosts::Kind;
-
-bool IsAddress(const std::string& host) {
-  in6_addr ignored{};
-  return ::inet_pton(AF_INET, host.c_str(), &ignored) == 1 || ::inet_pton(AF_INET6, host.c_str(), &ignored) == 1;
-}
 
 Endpoints ByMx(MailHosts hosts) {
   Endpoints endpoints{
@@ -62,7 +57,8 @@ async::Task<Endpoints> FindEndpoints(net::Resolver* resolver, NextHop hop, const
     co_return Endpoints{.kind = HostsKind::kHosts,
                         .list = {{hop.host, "127.0.0.1", hop.port}, {hop.host, "::1", hop.port}}};
   }
-  if (IsAddress(hop.host)) co_return Endpoints{.kind = HostsKind::kHosts, .list = {{hop.host, hop.host, hop.port}}};
+  if (net::IsIpAddress(hop.host))
+    co_return Endpoints{.kind = HostsKind::kHosts, .list = {{hop.host, hop.host, hop.port}}};
   co_return co_await ByName(resolver, std::move(hop.host), hop.port, options->ip_versions);
 }
 

@@ -15,6 +15,7 @@
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/dns_name.h"
 #include "filter/sender/srs.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
 #include "mail/header.h"
@@ -33,10 +34,9 @@ constexpr std::string_view kVersionLine = "Posthorn forwarding secrets, version 
 constexpr std::string_view kAnyVersion = "Posthorn forwarding secrets, version ";
 
 // In A-labels; empty: it has none.
-std::string DomainOf(std::string_view address) {
-  const std::size_t at = address.rfind('@');
-  if (at == std::string_view::npos) return {};
-  return mail::CanonicalDomain(address.substr(at + 1), mail::kStoredAddress).value_or("");
+std::string CanonicalDomainOf(std::string_view address) {
+  if (!address.contains('@')) return {};
+  return mail::CanonicalDomain(mail::DomainOf(address), mail::kStoredAddress).value_or("");
 }
 
 // Empty: it has no other name.
@@ -52,7 +52,7 @@ std::vector<std::string> NamesOf(const mail::Envelope& envelope, const mail::Rec
 }
 
 // The author's domain, if our filter has found that nobody vouches for it (DMARC); else empty.
-std::string ForgedDomainOf(const mail::Envelope& envelope) {
+std::string ForgedCanonicalDomainOf(const mail::Envelope& envelope) {
   using Results = filter::sender::AuthenticationResults;
   if (!envelope.fields.contains("dmarc=fail")) return {};  // Most mail is spared the rest.
   const auto results =
@@ -87,14 +87,14 @@ async::Task<std::vector<Departure>> Forwarding::DeparturesOf(const queue::Claim*
   const mail::Envelope& envelope = claim->envelope;
   std::vector<Departure> departures;
   const bool may_be_rewritten = settings_.rewrites_sender && MustBeRewritten(envelope);
-  const std::string forged = settings_.rewrites_sender ? ForgedDomainOf(envelope) : "";
+  const std::string forged = settings_.rewrites_sender ? ForgedCanonicalDomainOf(envelope) : "";
   for (const std::uint32_t recipient : claim->recipients) {
     std::string sender = envelope.sender;
     const bool may_change = may_be_rewritten || !forged.empty();
     const std::string forwarder = may_change ? ForwarderOf(envelope, envelope.recipients[recipient]) : "";
     if (!forwarder.empty() && IsOurName(forged, forwarder)) {
       // With any sender of ours SPF would vouch for the forgery at the next server.
-      if (IsOurName(DomainOf(sender), forwarder)) sender.clear();
+      if (IsOurName(CanonicalDomainOf(sender), forwarder)) sender.clear();
     } else if (!forwarder.empty() && may_be_rewritten) {
       if (secrets_.empty()) co_await EnsureSecret();
       sender = SenderFor(*claim, forwarder);
@@ -116,7 +116,8 @@ async::Task<std::vector<Departure>> Forwarding::DeparturesOf(const queue::Claim*
 // A sender of ours may send from here, and nobody is to hear of mail that has none.
 bool Forwarding::MustBeRewritten(const mail::Envelope& envelope) const {
   const bool is_from_outside = envelope.auth_account.empty() && !envelope.client_ip.empty();
-  return is_from_outside && !envelope.sender.empty() && !world_.tables()->IsOwnDomain(DomainOf(envelope.sender));
+  return is_from_outside && !envelope.sender.empty() &&
+         !world_.tables()->IsOwnDomain(CanonicalDomainOf(envelope.sender));
 }
 
 bool Forwarding::IsOurName(const std::string& domain, const std::string& forwarder) const {
@@ -128,14 +129,14 @@ bool Forwarding::IsOurName(const std::string& domain, const std::string& forward
 std::string Forwarding::ForwarderOf(const mail::Envelope& envelope, const mail::Recipient& recipient) const {
   if (!envelope.auth_account.empty() || envelope.client_ip.empty()) return {};
   const std::shared_ptr<const routing::AddressBook> book = world_.tables();
-  const std::string destination = DomainOf(recipient.address);
+  const std::string destination = CanonicalDomainOf(recipient.address);
   // Who has his mail taken here expects all of it from us.
   if (book->IsOwnDomain(destination) || book->IsRelayDomain(destination)) return {};
   // Strangers reach others only by an address of ours, also if its name has not been kept.
   std::string relay;
   bool is_forwarded = !book->IsTrusted(envelope.client_ip);
   for (const std::string& name : NamesOf(envelope, recipient)) {
-    std::string domain = DomainOf(name);
+    std::string domain = CanonicalDomainOf(name);
     if (book->IsOwnDomain(domain)) return domain;
     if (relay.empty() && book->IsRelayDomain(domain)) relay = std::move(domain);
   }

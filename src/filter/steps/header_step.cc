@@ -2,30 +2,20 @@
 
 #include <algorithm>
 
-#include <boost/asio/ip/address.hpp>
 #include <fmt/format.h>
 
 #include "filter/client_address.h"
 #include "mail/address.h"
+#include "mail/address_domain.h"
 #include "mail/address_list.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
+#include "net/ip_text.h"
 
 namespace filter {
 namespace {
 
 constexpr std::size_t kAuthorsMax = 20;
-
-std::string_view DomainOf(std::string_view address) {
-  const std::size_t at = address.rfind('@');
-  return at == std::string_view::npos ? std::string_view() : address.substr(at + 1);
-}
-
-bool IsAddress(std::string_view text) {
-  boost::system::error_code error;
-  asio::ip::make_address(std::string(text), error);
-  return !error;
-}
 
 // "[192.0.2.1]" and "[IPv6:2001:db8::1]" (RFC 5321 §4.1.3) without the rest; else the text itself.
 std::string_view WithoutBrackets(std::string_view helo) {
@@ -90,7 +80,7 @@ void HeaderStep::LookAtSender(const Mail& mail, const std::vector<std::string_vi
     }
   }
   for (const std::string& address : claimed) {
-    const auto domain = mail::CanonicalDomain(DomainOf(address), {.utf8 = true, .underscores = true});
+    const auto domain = mail::CanonicalDomain(mail::DomainOf(address), {.utf8 = true, .underscores = true});
     if (!domain || !IsOurs(*domain)) continue;
     findings->Add("own_domain", 2, address + " has not logged in");
     return;
@@ -104,7 +94,7 @@ void HeaderStep::LookAtHelo(const Mail& mail, Findings* findings) const {
   if (helo.empty()) return;
   if (mail::EqualsIgnoreCase(helo, options_.hostname) || IsOurs(mail::LowerAscii(helo))) {
     findings->Add("helo_is_ours", 3.5, "the client calls itself " + mail.helo);
-  } else if (IsAddress(address)) {
+  } else if (net::IsIpAddress(std::string(address))) {
     if (!IsSameAddress(address, mail.client_ip)) {
       findings->Add("helo_other_address", 1.5, fmt::format("{} calls itself {}", mail.client_ip, helo));
     } else if (address == helo) {

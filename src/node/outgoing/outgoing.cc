@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/asio/ip/address.hpp>
 #include <sys/resource.h>
 
 #include "net/interface_addresses.h"
+#include "net/ip_text.h"
 #include "net/measured_resolver.h"
 #include "net/tls_session_cache.h"
 #include "node/outgoing/outgoing_metrics.h"
@@ -19,11 +19,6 @@ namespace {
 constexpr std::chrono::seconds kStopGrace{5};
 // The deadline of a question ends it sooner: `callout.deadline` is no longer than that.
 constexpr std::chrono::seconds kCalloutDialMax{60};
-
-bool IsLoopback(const std::string& ip) {
-  boost::system::error_code not_an_address;
-  return asio::ip::make_address(ip, not_an_address).is_loopback();
-}
 
 deliver::CalloutTimes CalloutTimesOf(const NodeConfig& config) {
   return {.deadline = config.callout_deadline,
@@ -83,7 +78,7 @@ base::Result<> Outgoing::Prepare(const NodeConfig& config) {
   deliver::RemoteCourierOptions options = CourierOptions(config);
   ASSIGN_OR_RETURN(options.hosts.own_addresses, net::InterfaceAddresses());
   // Loopback's own among them: where other servers may listen at loopback addresses, they may at these too.
-  if (!options.hosts.loopback_is_own) std::erase_if(options.hosts.own_addresses, IsLoopback);
+  if (!options.hosts.loopback_is_own) std::erase_if(options.hosts.own_addresses, net::IsLoopback);
   MakeCallouts(config, options);
   MakeTls(config);
   courier_ = std::make_unique<deliver::RemoteCourier>(

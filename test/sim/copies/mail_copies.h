@@ -86,7 +86,7 @@ struct Mail final : Machines {
         executor, log, clock, {.index_folder = folder, .index_memory_bytes = 8u << 20, .special_mailboxes = false});
     CHECK(opened.has_value());
     store = *std::move(opened);
-    queue = std::make_unique<queue::MailQueue>(executor, log, clock, queue::DomainOf, queue::MailQueueOptions{});
+    queue = std::make_unique<queue::MailQueue>(executor, log, clock, queue::RouteByDomain, queue::MailQueueOptions{});
   }
   replog::StateMachine* mailboxes() override { return store.get(); }
   replog::StateMachine* queues() override { return queue.get(); }

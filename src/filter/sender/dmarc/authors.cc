@@ -14,7 +14,7 @@ constexpr std::size_t kFieldsMax = 10;
 constexpr std::size_t kAddressesMax = 1000;  // Of one field.
 
 // In A-labels; empty when the DNS cannot know the domain.
-std::string DomainOf(std::string_view host);
+std::string CanonicalAuthorDomain(std::string_view host);
 
 }  // namespace
 
@@ -29,7 +29,7 @@ Authors FindAuthors(std::string_view header) {
     if (addresses.size() >= kAddressesMax) authors.is_cut = true;
     for (const mail::ListedAddress& address : addresses) {
       if (!address.host.has_value()) continue;
-      std::string domain = DomainOf(*address.host);
+      std::string domain = CanonicalAuthorDomain(*address.host);
       if (domain.empty() || std::ranges::find(authors.domains, domain) != authors.domains.end()) continue;
       if (authors.domains.size() == kAuthorDomainsMax) {
         authors.is_cut = true;
@@ -43,7 +43,7 @@ Authors FindAuthors(std::string_view header) {
 
 namespace {
 
-std::string DomainOf(std::string_view host) {
+std::string CanonicalAuthorDomain(std::string_view host) {
   if (host == mail::kMissingHost || host.starts_with('[')) return "";
   if (host.ends_with('.')) host.remove_suffix(1);
   const auto domain = mail::CanonicalDomain(host, {.utf8 = true, .underscores = true});

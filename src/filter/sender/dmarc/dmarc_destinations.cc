@@ -5,10 +5,12 @@
 #include <optional>
 #include <utility>
 
+#include "base/hex.h"
 #include "filter/sender/dmarc/dmarc_record.h"
 #include "filter/sender/dmarc/dmarc_tree.h"
 #include "filter/sender/dns_name.h"
 #include "mail/address.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "net/dns_rdata.h"
 
@@ -20,9 +22,6 @@ using base::Result;
 std::optional<ReportAddress> ParseUri(std::string_view uri);
 // "10m" (RFC 7489 §6.4; RFC 9989 has no sizes, and records still do); nothing: it is none.
 std::optional<std::uint64_t> ParseSize(std::string_view text);
-// RFC 3986 §2.1. What is no hexadecimal stays.
-std::string Unescape(std::string_view text);
-std::string HostOf(const ReportAddress& address);
 
 // What the place says that shall get the reports of somebody else.
 struct Consent {
@@ -52,7 +51,7 @@ async::Task<Result<std::vector<ReportAddress>>> FindReportAddresses(net::Resolve
   ASSIGN_OR_CO_RETURN(const std::string organization, co_await OrganizationAt(&tree, domain));
   std::vector<ReportAddress> found;
   for (ReportAddress& address : ParseReportUris(reports_to)) {
-    const std::string host = HostOf(address);
+    const std::string host(mail::DomainOf(address.address));
     ASSIGN_OR_CO_RETURN(const std::string other, co_await OrganizationAt(&tree, host));
     if (other == organization) {
       found.push_back(std::move(address));
@@ -86,7 +85,7 @@ async::Task<Result<Consent>> AskForConsent(net::Resolver* resolver, std::string 
     if (!record.has_value()) continue;
     consent.is_given = true;
     for (ReportAddress& address : ParseReportUris(record->reports_to)) {
-      if (HostOf(address) != host) co_return Consent{};
+      if (mail::DomainOf(address.address) != host) co_return Consent{};
       consent.instead.push_back(std::move(address));
     }
   }
@@ -104,7 +103,7 @@ std::optional<ReportAddress> ParseUri(std::string_view uri) {
     address.bytes_max = *size;
     uri = uri.substr(0, mark);
   }
-  const auto parsed = mail::Address::Parse(Unescape(uri.substr(0, uri.find('?'))));
+  const auto parsed = mail::Address::Parse(base::UnescapeHex(uri.substr(0, uri.find('?')), '%'));
   if (!parsed || parsed->domain.empty() || parsed->IsLiteral()) return std::nullopt;
   address.address = parsed->ToString();
   return address;
@@ -122,24 +121,6 @@ std::optional<std::uint64_t> ParseSize(std::string_view text) {
   const std::size_t unit = kUnits.find(mail::LowerAscii(text.front()));
   if (text.size() != 1 || unit == std::string_view::npos) return std::nullopt;
   return number << (10 * (unit + 1));
-}
-
-std::string Unescape(std::string_view text) {
-  std::string plain;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned char byte = 0;
-    const std::string_view digits = text.substr(i + 1, 2);
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
-    const bool is_escape =
-        text[i] == '%' && digits.size() == 2 && error == std::errc() && end == digits.data() + digits.size();
-    plain.push_back(is_escape ? static_cast<char>(byte) : text[i]);
-    if (is_escape) i += 2;
-  }
-  return plain;
-}
-
-std::string HostOf(const ReportAddress& address) {
-  return address.address.substr(address.address.rfind('@') + 1);
 }
 
 }  // namespace
