@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "accounts/import_batch.h"
+#include "gateway/copy_between_accounts.h"
 #include "mail/digest.h"
 
 namespace accounts {
@@ -29,24 +30,17 @@ store::Origin OriginOfHandover(const store::Mailbox& mailbox, std::uint32_t uid)
 }
 
 // A message that has been expunged meanwhile is left out.
-Task<Result<>> CopyMessage(gateway::Client* mail, const store::Mailbox* from, store::MessageState state,
+Task<Result<>> CopyMessage(const gateway::AccountAccess* leaver, const store::Mailbox* from, store::MessageState state,
                            ImportBatch* batch) {
-  constexpr std::uint64_t kPieceBytes = 256u << 10;
-  replog::BodyWriter writer = batch->NewBody();
-  writer.Expect(state.size_bytes);
-  for (std::uint64_t offset = 0; offset < state.size_bytes; offset += kPieceBytes) {
-    const Result<std::string> piece = co_await mail->ReadMessage(from->id, state.uid, offset, kPieceBytes);
-    if (IsNotFound(piece)) co_return Result<>();
-    CO_RETURN_IF_ERROR(piece);
-    CO_RETURN_IF_ERROR(co_await writer.Write(*piece));
-  }
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+  const gateway::MailboxAccess source(*leaver, from->id, store::right::kAll);
+  ASSIGN_OR_CO_RETURN(auto body, co_await gateway::CopyBody(&source, &state, batch->NewBody()));
+  if (!body.has_value()) co_return Result<>();
   std::erase_if(state.flags.keywords, store::IsSeenMark);
   store::ImportedMessage message{.flags = std::move(state.flags),
                                  .internal_date = state.internal_date,
                                  .origin = OriginOfHandover(*from, state.uid),
                                  .uidl = {}};
-  co_return co_await batch->Add(std::move(message), std::move(body), state.size_bytes);
+  co_return co_await batch->Add(std::move(message), *std::move(body), state.size_bytes);
 }
 
 // Without a `next` if the mailbox has nothing left.
@@ -60,12 +54,13 @@ Task<Result<HandoverStep>> CopySome(gateway::Client* mail, const Handover* hando
   for (const store::MessageState& state : states) origins.push_back(OriginOfHandover(from, state.uid));
   ASSIGN_OR_CO_RETURN(const std::vector<store::KnownOrigin> known,
                       co_await mail->FindOrigins(to.id, std::move(origins)));
+  const gateway::AccountAccess leaver(mail, handover->from);
   ImportBatch batch(mail, to.id);
   std::size_t count = 0;
   for (std::uint64_t bytes = 0; count < states.size() && bytes < kHandedOverBytesMax; ++count) {
     if (known[count].uid != 0) continue;
     bytes += states[count].size_bytes;
-    CO_RETURN_IF_ERROR(co_await CopyMessage(mail, &from, states[count], &batch));
+    CO_RETURN_IF_ERROR(co_await CopyMessage(&leaver, &from, states[count], &batch));
   }
   CO_RETURN_IF_ERROR(co_await batch.Flush());
   co_return HandoverStep{

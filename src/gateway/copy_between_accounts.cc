@@ -55,16 +55,10 @@ class StagedCopy {
     const store::Usage earlier = std::exchange(usage_, usage_ + store::Usage{.bytes = message->size_bytes, .mails = 1});
     Client* const client = to_->account().client();
     replog::BodyWriter writer = client->NewBodyFor(store::PartitionOf(to_->id()), client->StreamOf(to_->id()));
-    writer.Expect(message->size_bytes);
-    for (std::uint64_t offset = 0; offset < message->size_bytes; offset += kCopyPieceBytes) {
-      Result<std::string> piece = co_await from_->ReadMessage(message->uid, offset, kCopyPieceBytes);
-      if (!piece.has_value() && piece.error().code() == base::Errc::kNotFound) co_return 0;
-      if (!piece.has_value()) co_return std::move(piece).error();
-      CO_RETURN_IF_ERROR(co_await writer.Write(*piece));
-    }
-    ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+    ASSIGN_OR_CO_RETURN(std::optional<replog::Body> body, co_await CopyBody(from_, message, std::move(writer)));
+    if (!body.has_value()) co_return 0;
     co_return co_await to_->Stage(
-        {.flags = message->flags, .internal_date = message->internal_date, .earlier = earlier}, std::move(body));
+        {.flags = message->flags, .internal_date = message->internal_date, .earlier = earlier}, *std::move(body));
   }
 
   const MailboxAccess* from_;
@@ -95,6 +89,18 @@ Task<Result<store::Copied>> CopyBetweenAccounts(MailboxAccess from, MailboxAcces
     CO_RETURN_IF_ERROR(co_await from.Expunge(std::move(sources), false));
   }
   co_return all;
+}
+
+Task<Result<std::optional<replog::Body>>> CopyBody(const MailboxAccess* from, const store::MessageState* message,
+                                                   replog::BodyWriter writer) {
+  writer.Expect(message->size_bytes);
+  for (std::uint64_t offset = 0; offset < message->size_bytes; offset += kCopyPieceBytes) {
+    const Result<std::string> piece = co_await from->ReadMessage(message->uid, offset, kCopyPieceBytes);
+    if (!piece.has_value() && piece.error().code() == base::Errc::kNotFound) co_return std::nullopt;
+    CO_RETURN_IF_ERROR(piece);
+    CO_RETURN_IF_ERROR(co_await writer.Write(*piece));
+  }
+  co_return co_await writer.Finish();
 }
 
 }  // namespace gateway

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "async/asio.h"
@@ -15,5 +16,11 @@ namespace gateway {
 // copy is all or nothing for 20,000 messages at a time, and a move for 1,000. `uids` ascend.
 async::Task<base::Result<store::Copied>> CopyBetweenAccounts(MailboxAccess from, MailboxAccess to,
                                                              std::vector<std::uint32_t> uids, bool is_move);
+
+// Copies the bytes of one message into `writer`. Nothing: it has been expunged meanwhile. The pointers outlive the
+// task.
+async::Task<base::Result<std::optional<replog::Body>>> CopyBody(const MailboxAccess* from,
+                                                                const store::MessageState* message,
+                                                                replog::BodyWriter writer);
 
 }  // namespace gateway
