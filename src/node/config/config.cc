@@ -519,6 +519,7 @@ void Check(NodeConfig& config, Findings& findings) {
 NodeConfig ReadConfig(std::string_view text, std::string_view name, std::span<const std::string> variables,
                       routing::Problems* problems) {
   NodeConfig config;
+  config.filter_after_commit = "under_load";  // Tells a missing key from "never".
   const std::string toml = PlainToml(text);
   try {
     const toml::table table = toml::parse(std::string_view(toml), name);
@@ -532,6 +533,8 @@ NodeConfig ReadConfig(std::string_view text, std::string_view name, std::span<co
         problems->Add(setting.variable, 0, parsed.error().message());
       }
     }
+    config.spells_out_never = config.filter_after_commit == "never";
+    if (config.filter_after_commit == "under_load") config.filter_after_commit = "never";
     Check(config, findings);
     if (config.postmaster.empty()) config.postmaster = FirstAddressOf(config).value_or(std::string());
     CheckLmtp(config, findings);

@@ -122,7 +122,8 @@ struct NodeConfig {
   bool filter_learn_kept = true;
   std::chrono::seconds filter_kept_after{86'400};
   // Means the same as "never". Another default would differ from the configuration that older clusters have stored.
-  std::string filter_after_commit = "under_load";
+  std::string filter_after_commit = "never";  // "under_load" is read as "never".
+  bool spells_out_never = false;  // The configuration has that very word for it: docs/format/cluster-config.md.
   std::vector<std::string> filter_steps_off;
   std::vector<std::string> filter_dns_lists;
   std::vector<std::string> filter_dns_domain_lists;
@@ -273,11 +274,15 @@ struct ConfigKey {
   // How its value is written, where the member's type does not tell: "64MiB"; 4 or "auto".
   enum class Form : std::uint8_t { kOfItsType, kSize, kNumberOrWord };
   enum class TakesEffect : std::uint8_t { kRestart, kReload };  // kReload: at SIGHUP too (reloader.h).
+  // What the nodes of a cluster share of a key with kReload: its value, nothing, or the contents of the files that it
+  // names. Such files are also checked and backed up. No command or message shows the contents of a kSecretFile.
+  enum class Sharing : std::uint8_t { kValue, kPerNode, kFile, kSecretFile };
 
   std::string_view name;  // "smtp.listen".
   Member member;
   std::string_view meaning;
   TakesEffect takes_effect = TakesEffect::kRestart;
+  Sharing sharing = Sharing::kValue;
   Form form = Form::kOfItsType;
   std::vector<std::string_view> words{};  // Of a text: all that it may be. Empty: any.
 };

@@ -1,6 +1,7 @@
 #include "node/config/config_files.h"
 
 #include <utility>
+#include <variant>
 
 namespace node {
 
@@ -12,25 +13,15 @@ std::vector<NamedFile> FilesOf(const NodeConfig& config) {
 }
 
 std::vector<std::pair<std::string, std::string*>> PathsOf(NodeConfig* config) {
-  std::vector<std::pair<std::string, std::string*>> files{{"tls.certificate", &config->tls_certificate},
-                                                          {"tls.key", &config->tls_key},
-                                                          {"filter.good_senders", &config->filter_good_senders},
-                                                          {"filter.bad_senders", &config->filter_bad_senders}};
-  const std::pair<const char*, std::vector<std::string>*> lists[] = {
-      {"mail.alias_files", &config->alias_files},
-      {"mail.virtual_files", &config->virtual_files},
-      {"mail.relay_recipient_files", &config->relay_recipient_files},
-      {"sieve.before", &config->sieve_before},
-      {"sieve.after", &config->sieve_after},
-      {"submission.sender_login_files", &config->sender_login_files}};
-  for (const auto& [key, paths] : lists) {
-    for (std::string& file : *paths) files.emplace_back(key, &file);
+  std::vector<std::pair<std::string, std::string*>> files;
+  for (const ConfigKey& key : ConfigKeys()) {
+    if (key.sharing != ConfigKey::Sharing::kFile && key.sharing != ConfigKey::Sharing::kSecretFile) continue;
+    if (const auto* list = std::get_if<std::vector<std::string> NodeConfig::*>(&key.member)) {
+      for (std::string& path : config->**list) files.emplace_back(key.name, &path);
+    } else {
+      files.emplace_back(key.name, &(config->*std::get<std::string NodeConfig::*>(key.member)));
+    }
   }
-  files.emplace_back("filter.rules", &config->filter_rules);
-  files.emplace_back("filter.domain_lists", &config->filter_domain_lists);
-  files.emplace_back("filter.dns_list_keys", &config->filter_dns_list_keys);
-  files.emplace_back("acme.ca_file", &config->acme_ca_file);
-  files.emplace_back("acme.eab_key_file", &config->acme_eab_key_file);
   for (NextHopConfig& hop : config->next_hops) {
     files.emplace_back("next_hop", &hop.password_file);
     files.emplace_back("next_hop", &hop.ca_file);
@@ -39,10 +30,6 @@ std::vector<std::pair<std::string, std::string*>> PathsOf(NodeConfig* config) {
     files.emplace_back("directory", &settings.password_file);
     files.emplace_back("directory", &settings.ca_file);
   }
-  files.emplace_back("oidc.ca_file", &config->oidc_ca_file);
-  files.emplace_back("oidc.client_secret_file", &config->oidc_client_secret_file);
-  files.emplace_back("console.oidc_client_secret_file", &config->console_oidc_client_secret_file);
-  files.emplace_back("migration.ca_file", &config->migration_ca_file);
   std::erase_if(files, [](const auto& file) { return file.second->empty(); });
   return files;
 }

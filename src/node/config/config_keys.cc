@@ -1,5 +1,5 @@
 // The table of all configuration keys: the one place where a key, its member, what it takes, its meaning and what a
-// reload does with it stand together.
+// reload and a cluster do with it stand together.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -11,6 +11,9 @@ namespace {
 
 using C = NodeConfig;
 constexpr ConfigKey::TakesEffect kReload = ConfigKey::TakesEffect::kReload;
+constexpr ConfigKey::Sharing kPerNode = ConfigKey::Sharing::kPerNode;
+constexpr ConfigKey::Sharing kFile = ConfigKey::Sharing::kFile;
+constexpr ConfigKey::Sharing kSecretFile = ConfigKey::Sharing::kSecretFile;
 
 ConfigKey Size(ConfigKey key) {
   key.form = ConfigKey::Form::kSize;
@@ -42,7 +45,7 @@ std::vector<ConfigKey> StorageKeys() {
        "effect with `dev = true`, or if another user starts the node."},
       OneOf({"debug", "info", "warning", "error"},
             {"log.level", &C::log_level, "Lowest severity that is logged: `debug`, `info`, `warning` or `error`.",
-             kReload}),
+             kReload, kPerNode}),
       OneOf({"text", "json"}, {"log.format", &C::log_format,
                                "`text` writes `key=value` fields (logfmt), and `json` one JSON object per line."}),
       OneOf({"stderr", "stdout"}, {"log.output", &C::log_output, "The stream that the log is written to."}),
@@ -83,11 +86,11 @@ std::vector<ConfigKey> StorageKeys() {
 std::vector<ConfigKey> ResourceKeys() {
   return {
       {"history.keep_days", &C::history_keep_days,
-       "Number of days of delivery history kept for `posthorn trace`. 0: no history.", kReload},
+       "Number of days of delivery history kept for `posthorn trace`. 0: no history.", kReload, kPerNode},
       Size({"history.space_max", &C::history_space_max,
             "Maximum volume space for the history. The oldest events are dropped first, and all of them before mail "
             "would be refused. 0: a tenth of the volume.",
-            kReload}),
+            kReload, kPerNode}),
       {"undelete.keep_days", &C::undelete_keep_days,
        "Number of days for which `posthorn undelete` can bring back expunged mail and deleted folders (Dovecot: "
        "`lazy_expunge`). They count for no quota, and the oldest go early if the volume is short of space. 0: off.",
@@ -109,11 +112,11 @@ std::vector<ConfigKey> ResourceKeys() {
             {"search.index", &C::search_index,
              "The full-text index for IMAP searches, in `search` in `data_folder`. `paused` uses it but adds nothing, "
              "for example during a migration. `off` removes it. Searches find the same mail in each case.",
-             kReload}),
+             kReload, kPerNode}),
       Size({"search.mailbox_size_min", &C::search_mailbox_size_min,
             "Smallest mailbox that gets a full-text index. New mail is indexed whenever a quarter of this size, or "
             "512 messages, have arrived.",
-            kReload}),
+            kReload, kPerNode}),
       NumberOrWord({"session_threads", &C::session_threads,
                     "Number of threads for SMTP, IMAP and POP3 sessions, in addition to the engine thread that runs "
                     "storage and the queue. With 0, sessions run on the engine thread, which handles thousands of "
@@ -133,7 +136,7 @@ std::vector<ConfigKey> MailKeys() {
        "Directory in which `sendmail` spools mail while the node is down. Empty: `/var/spool/posthorn` with the "
        "default `data_folder`, otherwise `spool` in `data_folder`."},
       {"mail.auto_create_accounts", &C::auto_create_accounts,
-       "Domains in which an account is created when its first mail arrives. Requires `dev = true`.", kReload},
+       "Domains in which an account is created when its first mail arrives. Requires `dev = true`.", kReload, kPerNode},
       {"mail.postmaster", &C::postmaster,
        "Account that receives mail for postmaster in every domain, and for root if nobody else does. Empty: "
        "`first_account.address`, or else the account postmaster@DOMAIN.",
@@ -186,15 +189,15 @@ std::vector<ConfigKey> AddressKeys() {
        kReload},
       {"mail.alias_files", &C::alias_files,
        "Files in `/etc/aliases` format, with aliases for the first domain of `mail.domains` (Postfix: `alias_maps`).",
-       kReload},
+       kReload, kFile},
       {"mail.virtual_files", &C::virtual_files,
        "Files of virtual aliases such as `info@example.org  alice, bob@example.com`, and of catch-alls such as "
        "`@example.org  alice` (Postfix: `virtual_alias_maps`).",
-       kReload},
+       kReload, kFile},
       {"mail.relay_recipient_files", &C::relay_recipient_files,
        "Files that list the valid addresses in `mail.relay_domains`, one address or `@domain` per line; all others are "
        "rejected (Postfix: `relay_recipient_maps`). Empty: every address is accepted.",
-       kReload},
+       kReload, kFile},
       {"mail.trusted_networks", &C::trusted_networks,
        "Networks whose clients may relay without logging in (Postfix: `mynetworks`): `\"192.0.2.0/24\"`, `\"::1\"`. "
        "They may also omit HELO, as some devices do.",
@@ -226,7 +229,7 @@ std::vector<ConfigKey> SubmissionKeys() {
       {"submission.sender_login_files", &C::sender_login_files,
        "Files that map an address or `@domain` to further accounts that may send as it: `news@example.org  alice, bob` "
        "(Postfix: `smtpd_sender_login_maps`).",
-       kReload},
+       kReload, kFile},
       {"submission.mails_per_hour", &C::submission_mails_per_hour,
        "Rate limit: messages per account and hour. 0: no limit.", kReload},
       {"submission.recipients_per_hour", &C::submission_recipients_per_hour,
@@ -281,13 +284,13 @@ std::vector<ConfigKey> FilterListKeys() {
       {"filter.dns_list_keys", &C::filter_dns_list_keys,
        "File with the secret access keys of DNSBLs, one `NAME KEY` per line. A list refers to its key as "
        "`\"{NAME}.bl.example.org 3\"`.",
-       kReload},
+       kReload, kSecretFile},
       {"filter.rules", &C::filter_rules, "File with your own filter rules (Postfix: `header_checks`, `body_checks`).",
-       kReload},
+       kReload, kFile},
       {"filter.domain_lists", &C::filter_domain_lists,
        "File that extends the built-in lists of URL shorteners, hosting domains, cheap top-level domains, free mail "
        "providers and brands.",
-       kReload},
+       kReload, kFile},
       {"filter.digest", &C::filter_digest,
        "Local time of day at which users get a digest of their newly quarantined mail, or `off`.", kReload},
       {"filter.held_days", &C::filter_held_days,
@@ -308,17 +311,18 @@ std::vector<ConfigKey> FilterPolicyKeys() {
        "Host and port of Rspamd's `normal` worker, such as `127.0.0.1:11333` or `rspamd:11333`, or the "
        "path of its socket. Empty: Rspamd is "
        "not used.",
-       kReload},
+       kReload, kPerNode},
       {"filter.clamd", &C::filter_clamd,
        "ClamAV daemon for virus scanning: a socket path such as `/run/clamav/clamd.ctl`, or a host and port. "
        "Empty: no virus scan.",
-       kReload},
+       kReload, kPerNode},
       {"filter.milters", &C::filter_milters,
-       "Milters such as OpenDKIM, in order: socket paths, or hosts with ports (Postfix: `smtpd_milters`).", kReload},
+       "Milters such as OpenDKIM, in order: socket paths, or hosts with ports (Postfix: `smtpd_milters`).", kReload,
+       kPerNode},
       {"filter.milters_defer", &C::filter_milters_defer,
        "Defers a message with `451` when a milter asks for that, as a greylisting milter does. Otherwise the message "
        "is scored without that milter.",
-       kReload},
+       kReload, kPerNode},
       {"filter.others_wait", &C::filter_others_wait,
        "Timeout for the external filters (Rspamd, ClamAV, milters); the message is then scored without them.", kReload},
       {"filter.others_refuse", &C::filter_others_refuse,
@@ -326,9 +330,9 @@ std::vector<ConfigKey> FilterPolicyKeys() {
       {"filter.good_senders", &C::filter_good_senders,
        "Allowlist (whitelist) file, with one address or domain per line. Their mail never goes to Junk, provided that "
        "SPF or DKIM authenticates the sender.",
-       kReload},
+       kReload, kFile},
       {"filter.bad_senders", &C::filter_bad_senders,
-       "Blocklist (blacklist) file in the same format. Mail from these senders always goes to Junk.", kReload},
+       "Blocklist (blacklist) file in the same format. Mail from these senders always goes to Junk.", kReload, kFile},
       {"filter.spam_traps", &C::filter_spam_traps,
        "Spam trap addresses, which only spammers write to. They need no account. The filter learns their mail as spam "
        "immediately.",
@@ -370,10 +374,10 @@ std::vector<ConfigKey> SieveKeys() {
       {"sieve.before", &C::sieve_before,
        "Files with Sieve scripts that run before each user's script (Dovecot: `sieve_before`). With any site script, all "
        "mail goes through the queue.",
-       kReload},
+       kReload, kFile},
       {"sieve.after", &C::sieve_after,
        "Files with Sieve scripts that run after the user's script, if that keeps the message (Dovecot: `sieve_after`).",
-       kReload},
+       kReload, kFile},
       {"sieve.global_account", &C::sieve_global_account,
        "Account whose scripts every script can use with `include :global` (Dovecot: `sieve_global`).", kReload},
   };
@@ -421,7 +425,7 @@ std::vector<ConfigKey> ListenKeys() {
       OneOf({"loopback", "all"}, {"http.queue_clients", &C::http_queue_clients,
                                   "Who may view `/queue`, which shows mail addresses: `loopback` (the node's own "
                                   "machine) or `all`. Changing the queue there needs a key from `posthorn queue page`.",
-                                  kReload}),
+                                  kReload, kPerNode}),
       {"public.listen", &C::public_listen,
        "Listen addresses of the public listener, for plain HTTP on port 80. It serves none of the pages of "
        "`http.listen`."},
@@ -464,14 +468,14 @@ std::vector<ConfigKey> SiteKeys() {
 std::vector<ConfigKey> ServiceKeys() {
   return {
       {"limits.connections", &C::limits_connections, "Maximum number of concurrent connections, over all protocols.",
-       kReload},
+       kReload, kPerNode},
       {"limits.connections_per_client", &C::limits_connections_per_client,
        "Maximum number of concurrent connections from one IP address (Postfix: `smtpd_client_connection_count_limit`).",
-       kReload},
+       kReload, kPerNode},
       {"limits.by_load", &C::limits_by_load,
        "Load shedding: while the node is overloaded it defers connections and mail, starting with unknown clients and "
        "suspected spam.",
-       kReload},
+       kReload, kPerNode},
       {"smtp.command_timeout", &C::smtp_command_timeout,
        "Idle timeout between SMTP commands (Postfix: `smtpd_timeout`).", kReload},
       {"smtp.data_timeout", &C::smtp_data_timeout, "Idle timeout while a client is sending a message.", kReload},
@@ -486,17 +490,18 @@ std::vector<ConfigKey> ServiceKeys() {
       OneOf({"auto", "queue"}, {"smtp.path", &C::smtp_path,
                                 "`auto` delivers a message directly, without queuing it, if all its recipients are in "
                                 "one partition. `queue` sends all mail through the queue.",
-                                kReload}),
+                                kReload, kPerNode}),
       {"deliver.workers", &C::deliver_workers,
-       "Maximum number of concurrent deliveries from the queue to local mailboxes.", kReload},
+       "Maximum number of concurrent deliveries from the queue to local mailboxes.", kReload, kPerNode},
       {"tls.certificate", &C::tls_certificate,
        "PEM file with the certificate and its chain. It may hold several, which are chosen by SNI; the first is the "
        "default (Postfix: `tls_server_sni_maps`). Empty: those from ACME, or else a self-signed certificate "
        "that is created in `data_folder`.",
-       kReload},
-      {"tls.key", &C::tls_key, "PEM file with the private key of each certificate, in any order.", kReload},
+       kReload, kSecretFile},
+      {"tls.key", &C::tls_key, "PEM file with the private key of each certificate, in any order.", kReload,
+       kSecretFile},
       {"auth.plaintext_on_loopback", &C::auth_plaintext_on_loopback,
-       "Allows clients on a loopback address to log in without TLS.", kReload},
+       "Allows clients on a loopback address to log in without TLS.", kReload, kPerNode},
       {"auth.hashing_threads", &C::hashing_threads, "Number of threads that verify password hashes."},
       {"auth.cache_ttl", &C::auth_cache_ttl,
        "How long a verified password is cached, as a keyed hash (Dovecot: `auth_cache_ttl`).", kReload},
@@ -529,7 +534,7 @@ std::vector<ConfigKey> OutgoingKeys() {
        "Maximum number of concurrent outgoing deliveries. One destination gets at most 20, a slow one (over 5 s per "
        "message) 5, and a failing one fewer. Up to 10,000 deliveries that wait for an unresponsive server do not "
        "count.",
-       kReload},
+       kReload, kPerNode},
       {"deliver.connect_timeout", &C::connect_timeout,
        "Timeout for connecting to another server before its next address is tried (Postfix: `smtp_connect_timeout`).",
        kReload},
@@ -538,11 +543,11 @@ std::vector<ConfigKey> OutgoingKeys() {
              "IP versions for outgoing mail: `any`, `ipv4` or `ipv6` (Postfix: `inet_protocols`). Choose `ipv4` if "
              "your IPv6 address has no PTR record, because large providers reject such mail. It does not apply to next "
              "hops given by address in `deliver.routes`.",
-             kReload}),
+             kReload, kPerNode}),
       {"deliver.source_addresses", &C::source_addresses,
        "Source addresses for outgoing mail: one IPv4 address, one IPv6 address, or both (Postfix: "
        "`smtp_bind_address`). Empty: the system chooses.",
-       kReload},
+       kReload, kPerNode},
       {"deliver.dane", &C::deliver_dane,
        "Enforces DANE: if an MX host has signed TLSA records, its certificate must match them. Needs a validating "
        "resolver on this machine, `dns.validate` or `dns.from_root`.",
@@ -574,14 +579,14 @@ std::vector<ConfigKey> OutgoingKeys() {
       {"dns.servers", &C::dns_servers,
        "DNS resolvers, in order of preference: `\"192.0.2.53\"`, `\"127.0.0.1@5353\"`. A later one is used only while "
        "the earlier ones fail. Empty: those in /etc/resolv.conf, which is watched for changes.",
-       kReload},
+       kReload, kPerNode},
       {"dns.from_root", &C::dns_from_root,
        "Resolves names recursively from the root servers and validates DNSSEC, instead of using `dns.servers`.",
-       kReload},
+       kReload, kPerNode},
       {"dns.validate", &C::dns_validate,
        "Validates DNSSEC on the answers of `dns.servers`. They must pass signatures through, as Unbound, BIND and Knot "
        "do. A lookup with missing or wrong signatures fails.",
-       kReload},
+       kReload, kPerNode},
   };
 }
 
@@ -605,7 +610,8 @@ std::vector<ConfigKey> ClusterKeys() {
        "replica, and a warning. 2: new mail is deferred with 451.",
        kReload},
       {"cluster.own_keys", &C::cluster_own_keys,
-       "Shared keys for which this node uses its own value instead of the cluster's: `\"tls.certificate\"`.", kReload},
+       "Shared keys for which this node uses its own value instead of the cluster's: `\"tls.certificate\"`.", kReload,
+       kPerNode},
   };
 }
 
@@ -629,15 +635,16 @@ std::vector<ConfigKey> AcmeKeys() {
       {"acme.dns_command", &C::acme_dns_command,
        "Program for `dns-01`, with its first arguments. It is run without a shell, and also gets `present` or "
        "`cleanup`, the name of a TXT record, and its value.",
-       kReload},
-      {"acme.dns_command_timeout", &C::acme_dns_command_timeout, "Time after which that program is killed.", kReload},
+       kReload, kPerNode},
+      {"acme.dns_command_timeout", &C::acme_dns_command_timeout, "Time after which that program is killed.", kReload,
+       kPerNode},
       {"acme.ca_file", &C::acme_ca_file,
        "PEM file with the certificate authorities to trust for the ACME server's own HTTPS. Empty: the system's.",
-       kReload},
+       kReload, kFile},
       {"acme.eab_key_id", &C::acme_eab_key_id, "Key id for external account binding (EAB), if the CA requires that.",
        kReload},
       {"acme.eab_key_file", &C::acme_eab_key_file, "File whose first line is the HMAC key for EAB, in base64url.",
-       kReload},
+       kReload, kSecretFile},
   };
 }
 
@@ -653,17 +660,17 @@ std::vector<ConfigKey> AccountKeys() {
       {"oidc.user_claim", &C::oidc_user_claim, "The claim that has the account's address.", kReload},
       {"oidc.scope", &C::oidc_scope, "A scope that a token must have. Empty: none.", kReload},
       {"oidc.ca_file", &C::oidc_ca_file,
-       "PEM file with the certificate authorities to trust for the provider. Empty: the system's.", kReload},
+       "PEM file with the certificate authorities to trust for the provider. Empty: the system's.", kReload, kFile},
       {"oidc.client_id", &C::oidc_client_id,
        "Client with which each token is introspected (RFC 7662). Empty: tokens must be JWTs, and are checked with the provider's keys.",
        kReload},
       {"oidc.client_secret_file", &C::oidc_client_secret_file, "File whose first line is that client's secret.",
-       kReload},
+       kReload, kSecretFile},
       {"migration.server", &C::migration_server,
        "The old IMAP server of the accounts of `posthorn migrate add`: `imaps://HOST`, or `imap://HOST` for STARTTLS. Empty: none.",
        kReload},
       {"migration.ca_file", &C::migration_ca_file,
-       "PEM file with the certificate authorities to trust for it. Empty: the system's.", kReload},
+       "PEM file with the certificate authorities to trust for it. Empty: the system's.", kReload, kFile},
       OneOf({"address", "local_part"},
             {"migration.login", &C::migration_login, "What users log in with there.", kReload}),
       {"migration.follow_days", &C::migration_follow_days,
@@ -679,7 +686,7 @@ std::vector<ConfigKey> AccountKeys() {
       {"console.oidc_client_id", &C::console_oidc_client_id,
        "Client with which users log in to the console at `oidc.issuer`. Empty: only with their passwords.", kReload},
       {"console.oidc_client_secret_file", &C::console_oidc_client_secret_file,
-       "File whose first line is that client's secret. Empty: it is a public client.", kReload},
+       "File whose first line is that client's secret. Empty: it is a public client.", kReload, kSecretFile},
       {"console.report_addresses", &C::console_report_addresses,
        "Addresses whose mailboxes are read for DMARC and TLS reports, beside the postmaster of each domain.", kReload},
       {"audit.keep_days", &C::audit_keep_days, "How long entries stay in the audit log.", kReload},

@@ -19,8 +19,9 @@ std::string_view TableOf(const ConfigKey& key) {
 
 std::string RowOf(const ConfigKey& key) {
   const bool reloads = key.takes_effect == ConfigKey::TakesEffect::kReload;
-  return fmt::format("| `{}` | {} | `{}` | {} | {} |\n", key.name, KindOf(key), DefaultOf(key),
-                     reloads ? "reload" : "restart", key.meaning);
+  const bool is_per_node = key.sharing == ConfigKey::Sharing::kPerNode;
+  return fmt::format("| `{}` | {} | `{}` | {}{} | {} |\n", key.name, KindOf(key), DefaultOf(key),
+                     reloads ? "reload" : "restart", is_per_node ? ", per node" : "", key.meaning);
 }
 
 }  // namespace

@@ -185,6 +185,23 @@ TEST(Config, IsDocumentedKeyByKey) {
   EXPECT_TRUE(ReadFile(path) == wanted) << path << " differs from config_keys.cc: run `make docs`";
 }
 
+// Otherwise a cluster would share the path instead of the contents, or show a secret.
+TEST(Config, MarksEachKeyThatNamesAFile) {
+  using Sharing = ConfigKey::Sharing;
+  for (const ConfigKey& key : ConfigKeys()) {
+    if (key.takes_effect != ConfigKey::TakesEffect::kReload) {
+      EXPECT_EQ(key.sharing, Sharing::kValue) << key.name << " needs a restart, so it is never shared";
+      continue;
+    }
+    const std::string_view opening = key.meaning.substr(0, 30);
+    const bool names_file = key.name.ends_with("_file") || key.name.ends_with("_files") ||
+                            opening.starts_with("File") || opening.contains(" file");
+    const bool is_secret = key.name.contains("secret") || key.name.contains("password") || key.name.contains("key");
+    EXPECT_EQ(key.sharing == Sharing::kFile || key.sharing == Sharing::kSecretFile, names_file) << key.name;
+    if (names_file && is_secret) EXPECT_EQ(key.sharing, Sharing::kSecretFile) << key.name;
+  }
+}
+
 TEST(Config, IsNotWaitedForAtAPipe) {
   const std::string pipe = testing::TempDir() + "posthorn_config_pipe_" + std::to_string(::getpid());
   ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);

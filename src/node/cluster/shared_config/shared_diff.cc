@@ -20,10 +20,11 @@ using ItemEntries = std::multiset<std::string>;
 constexpr std::size_t kDiffEntriesMax = 5;
 constexpr std::size_t kDiffEntryBytesMax = 100;
 
-// The file of a certificate may hold its private key too.
+// The tables have passwords, and no row among the keys.
 bool HasSecrets(std::string_view item) {
-  return item == "tls.certificate" || item == "next_hop" || item == "filter.dns_list_keys" ||
-         item == "acme.eab_key_file" || item == "directory" || item.ends_with("client_secret_file");
+  const auto key = std::ranges::find(ConfigKeys(), item, &ConfigKey::name);
+  if (key == ConfigKeys().end()) return item == "next_hop" || item == "directory";
+  return key->sharing == ConfigKey::Sharing::kSecretFile;
 }
 
 // Outside and inside of quotes in turns. The text of an item has its inner quotes escaped as \u0022.

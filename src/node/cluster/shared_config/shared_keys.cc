@@ -32,33 +32,12 @@ constexpr std::string_view kNextHops = "next_hop";
 constexpr std::string_view kDirectories = "directory";
 constexpr const char* kAliases = "mail.alias_files";
 
-// Of the keys that a reload changes all are shared, but those that tell of one machine.
-constexpr std::string_view kOfOneNode[] = {"log.",
-                                           "history.",
-                                           "search.",
-                                           "http.",
-                                           "limits.",
-                                           "dns.",
-                                           "mail.auto_create_accounts",
-                                           "filter.rspamd",
-                                           "filter.clamd",
-                                           "filter.milters",
-                                           "smtp.path",
-                                           "acme.dns_command",
-                                           "auth.plaintext_on_loopback",
-                                           "deliver.workers",
-                                           "deliver.remote_workers",
-                                           "deliver.ip_versions",
-                                           "deliver.source_addresses",
-                                           "cluster.own_keys"};
-
 std::string ItemOf(std::string_view key) {
   return std::string(key == "tls.key" ? "tls.certificate" : key);
 }
 
 bool IsShared(const ConfigKey& key) {
-  const auto covers = [&key](std::string_view beginning) { return key.name.starts_with(beginning); };
-  return key.takes_effect == ConfigKey::TakesEffect::kReload && std::ranges::none_of(kOfOneNode, covers);
+  return key.takes_effect == ConfigKey::TakesEffect::kReload && key.sharing != ConfigKey::Sharing::kPerNode;
 }
 
 bool IsKeptOwn(const NodeConfig& config, const std::string& item) {
@@ -102,6 +81,9 @@ std::map<std::string, std::string> ItemsOf(const NodeConfig& config) {
     const std::string value = std::visit([&config](auto member) { return AsToml()(config.*member); }, key.member);
     base::AppendFormat(&items[ItemOf(key.name)], "{} = {}\n", key.name, value);
   }
+  // Nodes compare items as text, and this is the text that released versions have for the default.
+  if (config.filter_after_commit == "never" && !config.spells_out_never)
+    items["filter.after_commit"] = "filter.after_commit = \"under_load\"\n";
   items[std::string(kNextHops)] = fmt::format("{} = {}\n", kNextHops, AsToml()(config.next_hops));
   items[std::string(kDirectories)] = fmt::format("{} = {}\n", kDirectories, AsToml()(config.directories));
   return items;

@@ -125,6 +125,25 @@ TEST_F(SharedKeysTest, KeysOfANewerVersionAreLeftOut) {
   EXPECT_THAT(WithSharedKeys({}, shared, "/folder")->domains, testing::ElementsAre("a.test"));
 }
 
+TEST_F(SharedKeysTest, AfterCommitHasTheTextThatReleasedVersionsShare) {
+  struct Row {
+    std::string line;
+    std::string value;
+    std::string shared;
+  };
+  const Row rows[] = {{"", "never", "under_load"},
+                      {"filter.after_commit = 'under_load'", "never", "under_load"},
+                      {"filter.after_commit = 'never'", "never", "never"},
+                      {"filter.after_commit = 'always'", "always", "always"}};
+  for (const Row& row : rows) {
+    const NodeConfig config = ParseConfig(row.line, "test").value();
+    EXPECT_EQ(config.filter_after_commit, row.value) << row.line;
+    EXPECT_EQ(ReadSharedKeys(config)->items.at("filter.after_commit"),
+              "filter.after_commit = \"" + row.shared + "\"\n");
+    EXPECT_EQ(Take(config, {})->filter_after_commit, row.value) << row.line;
+  }
+}
+
 TEST_F(SharedKeysTest, AFileThatIsTooLargeIsRefusedWithTheWayOut) {
   NodeConfig config;
   config.virtual_files = {Save("virtual", std::string(4u << 20, '#'))};
