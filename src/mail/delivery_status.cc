@@ -1,45 +1,24 @@
 #include "mail/delivery_status.h"
 
 #include <algorithm>
-#include <optional>
 
 #include <fmt/format.h>
 
 #include "base/hex.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
+#include "mail/composer.h"
 #include "mail/date.h"
 #include "mail/header.h"
-#include "mail/line_ends.h"
 #include "mail/text.h"
 
 namespace mail {
 namespace {
 
-constexpr std::size_t kColumns = 76;
 constexpr std::size_t kFieldBytesMax = 800;  // One word of that size still fits a line of RFC 5322.
 
-// A part of the report, without its boundary.
-struct Part {
-  std::string_view type;
-  std::string bytes;  // With CRLF at the end.
-};
-
-std::string_view NameOf(DsnAction action) {
-  switch (action) {
-    case DsnAction::kFailed:
-      return "failed";
-    case DsnAction::kDelayed:
-      return "delayed";
-    case DsnAction::kDelivered:
-      return "delivered";
-    case DsnAction::kRelayed:
-      return "relayed";
-    case DsnAction::kExpanded:
-      return "expanded";
-  }
-  return "failed";
-}
+// In the order of DsnAction.
+constexpr std::string_view kActionNames[] = {"failed", "delayed", "delivered", "relayed", "expanded"};
 
 // One line: no control character, of bounded length, and in ASCII or valid UTF-8.
 std::string OneLine(std::string_view text, bool utf8) {
@@ -52,23 +31,8 @@ std::string OneLine(std::string_view text, bool utf8) {
   return std::string(Trim(line));
 }
 
-// "Name: value", folded before its spaces, all of which are kept.
 void AddField(std::string_view name, std::string_view value, bool utf8, std::string* out) {
-  const std::string line = " " + OneLine(value, utf8);
-  out->append(name).append(":");
-  std::size_t column = name.size() + 1;
-  for (std::size_t at = 0; at < line.size();) {
-    const std::size_t end =
-        std::min(line.find(' ', std::min(line.find_first_not_of(' ', at), line.size())), line.size());
-    if (at > 0 && column + end - at > kColumns) {
-      out->append("\r\n");
-      column = 0;
-    }
-    out->append(line, at, end - at);
-    column += end - at;
-    at = end;
-  }
-  out->append("\r\n");
+  out->append(FormatField(name, OneLine(value, utf8)));
 }
 
 bool NeedsUtf8(const DeliveryStatus& status) {
@@ -82,7 +46,7 @@ void AddRecipient(const DeliveryStatus& status, const DsnRecipient& recipient, b
   if (!recipient.original.empty()) AddField("Original-Recipient", FromXtext(recipient.original), utf8, out);
   const std::string_view address_type = IsAscii(recipient.address) ? "rfc822; " : "utf-8; ";
   AddField("Final-Recipient", std::string(address_type) + recipient.address, utf8, out);
-  AddField("Action", NameOf(recipient.action), utf8, out);
+  AddField("Action", kActionNames[static_cast<std::size_t>(recipient.action)], utf8, out);
   AddField("Status", StatusCodeOf(recipient), utf8, out);
   if (!recipient.remote_mta.empty()) AddField("Remote-MTA", "dns; " + recipient.remote_mta, utf8, out);
   if (!recipient.answer.empty()) {
@@ -96,7 +60,7 @@ void AddRecipient(const DeliveryStatus& status, const DsnRecipient& recipient, b
 }
 
 // RFC 3464 §2.1.
-Part PartForPrograms(const DeliveryStatus& status) {
+BodyPart PartForPrograms(const DeliveryStatus& status) {
   const bool utf8 = NeedsUtf8(status);
   std::string fields;
   if (!status.envelope_id.empty()) AddField("Original-Envelope-Id", FromXtext(status.envelope_id), utf8, &fields);
@@ -108,31 +72,14 @@ Part PartForPrograms(const DeliveryStatus& status) {
 }
 
 // RFC 6522 §3: the mail, or its header.
-Part PartOfOriginal(const DeliveryStatus& status) {
+BodyPart PartOfOriginal(const DeliveryStatus& status) {
   const bool is_whole = status.is_whole && !status.original.contains('\0');
   const std::size_t size = is_whole ? status.original.size() : HeaderSize(status.original);
-  std::string bytes;
-  LineEndNormalizer line_ends;
-  line_ends.Append(status.original.substr(0, size), bytes);
-  line_ends.Finish(bytes);
-  std::erase(bytes, '\0');
+  std::string bytes(status.original.substr(0, size));
   // UTF-8 in a header is a matter of RFC 6532, other bytes are what old programs send.
   const bool global = !IsAscii(status.original.substr(0, HeaderSize(status.original))) && NeedsUtf8(status);
   if (is_whole) return {global ? "message/global" : "message/rfc822", std::move(bytes)};
   return {global ? "message/global-headers" : "text/rfc822-headers", std::move(bytes)};
-}
-
-// The first message id of a field; nothing when what stands there could not stand in ours.
-std::optional<std::string> MessageIdIn(std::string_view header) {
-  const auto field = FindHeader(header, "Message-ID");
-  if (!field.has_value()) return std::nullopt;
-  const std::size_t begin = field->find('<');
-  const std::size_t end = field->find('>', begin);
-  if (begin == std::string_view::npos || end == std::string_view::npos) return std::nullopt;
-  const std::string_view id = field->substr(begin, end + 1 - begin);
-  const bool is_plain = std::ranges::all_of(id, [](char c) { return c > ' ' && c <= '~'; });
-  if (!is_plain || id.size() > kFieldBytesMax) return std::nullopt;
-  return std::string(id);
 }
 
 std::string_view SubjectOf(const DeliveryStatus& status) {
@@ -145,32 +92,16 @@ std::string_view SubjectOf(const DeliveryStatus& status) {
   return has(DsnAction::kDelivered) ? "Your mail was delivered" : "Your mail was relayed";
 }
 
-std::string Header(const DeliveryStatus& status, std::string_view boundary) {
-  std::string header;
-  AddField("From", "Mail Delivery System <MAILER-DAEMON@" + status.hostname + ">", false, &header);
-  AddField("To", "<" + status.to + ">", true, &header);
-  AddField("Subject", SubjectOf(status), false, &header);
-  AddField("Date", FormatDate(status.now), false, &header);
-  AddField("Message-ID", "<" + status.id + "@" + status.hostname + ">", false, &header);
-  if (const auto replied_to = MessageIdIn(status.original)) {
-    AddField("In-Reply-To", *replied_to, false, &header);
-    AddField("References", *replied_to, false, &header);
-  }
-  // RFC 3834 §5: nobody's program shall answer.
-  AddField("Auto-Submitted", "auto-replied", false, &header);
-  AddField("MIME-Version", "1.0", false, &header);
-  header +=
-      fmt::format("Content-Type: multipart/report; report-type=delivery-status;\r\n boundary=\"{}\"\r\n\r\n", boundary);
-  return header;
-}
-
-// One that occurs in no part.
-std::string BoundaryFor(const std::vector<Part>& parts, std::string_view id) {
-  for (std::uint64_t number = 1;; ++number) {
-    std::string boundary = fmt::format("=_report-{}-{}", id, number);
-    const bool occurs = std::ranges::any_of(parts, [&](const Part& part) { return part.bytes.contains(boundary); });
-    if (!occurs) return boundary;
-  }
+MessageHeader HeaderOf(const DeliveryStatus& status) {
+  std::vector<std::string> replied_to = MessageIdsIn(FindHeader(status.original, "Message-ID").value_or(""));
+  if (replied_to.size() > 1) replied_to.resize(1);
+  return {.from = {"Mail Delivery System", OneLine("MAILER-DAEMON@" + status.hostname, false)},
+          .to = {{.address = OneLine(status.to, true)}},
+          .subject = std::string(SubjectOf(status)),
+          .date = status.now,
+          .message_id = OneLine(status.id + "@" + status.hostname, false),
+          .references = std::move(replied_to),
+          .other_fields = {{"Auto-Submitted", "auto-replied"}}};  // RFC 3834 §5: no program shall answer.
 }
 
 // RFC 3463 §2: class, subject, detail.
@@ -210,25 +141,14 @@ std::string FromXtext(std::string_view text) {
 
 DeliveryNotice ComposeNotice(const DeliveryStatus& status) {
   const auto subject = FindHeader(status.original, "Subject");
-  std::vector<Part> parts;
-  parts.push_back({"text/plain; charset=utf-8",
-                   TextForPeople(status, subject.has_value() ? DecodeHeaderText(*subject) : std::string())});
-  parts.push_back(PartForPrograms(status));
-  if (!status.original.empty()) parts.push_back(PartOfOriginal(status));
-
-  const std::string boundary = BoundaryFor(parts, OneLine(status.id, false));
-  DeliveryNotice notice{.text = Header(status, boundary), .smtputf8 = !IsAscii(status.to)};
-  notice.text += "This is a report in MIME format (RFC 6522).\r\n";
-  for (const Part& part : parts) {
-    notice.text += fmt::format("\r\n--{}\r\nContent-Type: {}\r\n", boundary, part.type);
-    if (!IsAscii(part.bytes)) {
-      notice.body = BodyType::k8BitMime;
-      notice.text += "Content-Transfer-Encoding: 8bit\r\n";
-    }
-    notice.text += "\r\n" + part.bytes;
-  }
-  notice.text += fmt::format("\r\n--{}--\r\n", boundary);
-  return notice;
+  BodyPart report{.type = "multipart/report; report-type=delivery-status"};
+  report.parts.push_back({.content = TextForPeople(status, DecodeHeaderText(subject.value_or("")))});
+  report.parts.push_back(PartForPrograms(status));
+  if (!status.original.empty()) report.parts.push_back(PartOfOriginal(status));
+  const bool is_ascii = std::ranges::all_of(report.parts, IsAscii, &BodyPart::content);
+  return {.text = ComposeMessage(HeaderOf(status), report),
+          .body = is_ascii ? BodyType::k7Bit : BodyType::k8BitMime,
+          .smtputf8 = !IsAscii(status.to)};
 }
 
 }  // namespace mail

@@ -274,10 +274,10 @@ TEST(DeliveryStatus, RemoteWordsCannotAddLinesOrParts) {
 
 TEST(DeliveryStatus, AMailWithItsBoundaryDoesNotEndTheReport) {
   DeliveryStatus status = Failure();
-  const std::string original =
-      std::string(kOriginal) + "\r\n--=_report-0011223344556677-1--\r\n--=_report-0011223344556677-2\r\n";
-  status.original = original;
   status.is_whole = true;
+  // An earlier report with the same id has the boundary that is most likely to come again.
+  const std::string original = ComposeNotice(status).text;
+  status.original = original;
   const DeliveryNotice notice = ComposeNotice(status);
   const MimePart root = ExpectReport(notice, 3);
   EXPECT_EQ(BytesOf(notice.text, root.children[2].body), original);

@@ -7,13 +7,13 @@
 #include "base/printable.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
+#include "mail/composer.h"
 #include "mail/date.h"
 #include "mail/delivery_status.h"
 
 namespace mail {
 namespace {
 
-constexpr std::size_t kTextColumns = 76;
 constexpr std::size_t kQuotedBytesMax = 800;
 
 // What to make of a status code, whose first digit counts for nothing here. The first that fits.
@@ -64,24 +64,6 @@ std::string Quoted(std::string_view words) {
   return std::string(Trim(text));
 }
 
-// Adds a paragraph whose lines begin with `indent`.
-void AddParagraph(std::string_view indent, std::string_view words, std::string* out) {
-  std::size_t column = 0;
-  for (std::size_t at = 0; at < words.size();) {
-    const std::size_t end = std::min(words.find(' ', at), words.size());
-    const std::string_view word = words.substr(at, end - at);
-    at = end + 1;
-    if (word.empty()) continue;
-    if (column > 0 && column + 1 + word.size() > kTextColumns) {
-      out->append("\r\n");
-      column = 0;
-    }
-    out->append(column == 0 ? indent : " ").append(word);
-    column += (column == 0 ? indent.size() : 1) + word.size();
-  }
-  out->append("\r\n");
-}
-
 std::string LeadOf(DsnAction action, const DeliveryStatus& status) {
   const bool has_one = std::ranges::count(status.recipients, action, &DsnRecipient::action) == 1;
   const std::string_view whom = has_one ? "this address" : "these addresses";
@@ -112,28 +94,28 @@ std::string LeadOf(DsnAction action, const DeliveryStatus& status) {
 
 void AddRecipient(const DsnRecipient& recipient, std::string* out) {
   out->append("\r\n");
-  AddParagraph("  ", "<" + Quoted(recipient.address) + ">", out);
+  *out += Paragraph("  ", "<" + Quoted(recipient.address) + ">");
   const bool is_good = recipient.action != DsnAction::kFailed && recipient.action != DsnAction::kDelayed;
   const std::string answer = Quoted(recipient.answer);
   if (!is_good && !answer.empty()) {
     const std::string who = Quoted(recipient.remote_mta);
-    AddParagraph("    ", who.empty() ? "What happened:" : fmt::format("The mail server {} answered:", who), out);
-    AddParagraph("      ", answer, out);
+    *out += Paragraph("    ", who.empty() ? "What happened:" : fmt::format("The mail server {} answered:", who));
+    *out += Paragraph("      ", answer);
   }
-  if (recipient.action == DsnAction::kFailed) AddParagraph("    ", AdviceFor(StatusCodeOf(recipient)), out);
+  if (recipient.action == DsnAction::kFailed) *out += Paragraph("    ", AdviceFor(StatusCodeOf(recipient)));
 }
 
 }  // namespace
 
 std::string TextForPeople(const DeliveryStatus& status, std::string_view subject) {
   std::string text;
-  AddParagraph("", fmt::format("This is the mail system of {}.", Quoted(status.hostname)), &text);
+  text += Paragraph("", fmt::format("This is the mail system of {}.", Quoted(status.hostname)));
   if (status.to_postmaster) {
     text += "\r\n";
-    AddParagraph("",
-                 "You receive this as its postmaster: a message without a sender address, usually a bounce itself, "
-                 "could not be delivered, and there is nobody else to notify.",
-                 &text);
+    text +=
+        Paragraph("",
+                  "You receive this as its postmaster: a message without a sender address, usually a bounce itself, "
+                  "could not be delivered, and there is nobody else to notify.");
   }
   for (const DsnAction action :
        {DsnAction::kFailed, DsnAction::kDelayed, DsnAction::kDelivered, DsnAction::kRelayed, DsnAction::kExpanded}) {
@@ -142,16 +124,16 @@ std::string TextForPeople(const DeliveryStatus& status, std::string_view subject
       if (recipient.action != action) continue;
       if (!has_lead) {
         text += "\r\n";
-        AddParagraph("", LeadOf(action, status), &text);
+        text += Paragraph("", LeadOf(action, status));
       }
       has_lead = true;
       AddRecipient(recipient, &text);
     }
   }
   text += "\r\n";
-  if (!subject.empty()) AddParagraph("", "Subject of the message: " + Quoted(subject), &text);
-  AddParagraph("", "Received from its sender: " + FormatDate(status.arrival), &text);
-  AddParagraph("", "Its id, for questions to your postmaster: " + Quoted(status.mail_id), &text);
+  if (!subject.empty()) text += Paragraph("", "Subject of the message: " + Quoted(subject));
+  text += Paragraph("", "Received from its sender: " + FormatDate(status.arrival));
+  text += Paragraph("", "Its id, for questions to your postmaster: " + Quoted(status.mail_id));
   return text;
 }
 

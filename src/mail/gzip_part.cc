@@ -5,7 +5,6 @@
 #include <zlib.h>
 
 #include "base/check.h"
-#include "mail/transfer_encoder.h"
 
 namespace mail {
 namespace {
@@ -33,14 +32,6 @@ std::string Gzip(std::string_view content) {
   packed.resize(stream.total_out);
   ::deflateEnd(&stream);
   return packed;
-}
-
-std::string EncodeGzipPart(std::string_view content) {
-  std::string lines;
-  Base64Encoder encoder;
-  encoder.Append(Gzip(content), lines);
-  encoder.Finish(lines);
-  return lines;
 }
 
 bool IsGzip(std::string_view bytes) {

@@ -10,8 +10,6 @@
 namespace mail {
 
 std::string Gzip(std::string_view content);
-// As the body of a MIME part: compressed, in lines of base64.
-std::string EncodeGzipPart(std::string_view content);
 
 // By its first bytes.
 bool IsGzip(std::string_view bytes);

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/date.h"
+#include "mail/composer.h"
 
 namespace mail {
 namespace {
@@ -37,14 +37,8 @@ std::string UsedText(const QuotaWarning& warning) {
 
 std::string ComposeQuotaWarning(const QuotaWarning& warning) {
   const bool is_full = warning.percent >= kFullPercent;
-  const std::string domain = warning.address.substr(warning.address.rfind('@') + 1);
   const std::string state = is_full ? "Your mailbox is full" : fmt::format("Your mailbox is {}% full", warning.percent);
-  std::string text = fmt::format(
-      "From: Mail system <postmaster@{0}>\r\nTo: <{1}>\r\nSubject: {2}\r\nDate: {3}\r\n"
-      "Message-ID: <quota-{4}@{0}>\r\nAuto-Submitted: auto-generated\r\nPrecedence: bulk\r\n"
-      "MIME-Version: 1.0\r\nContent-Type: text/plain; charset=us-ascii\r\nContent-Transfer-Encoding: 7bit\r\n\r\n",
-      domain, warning.address, state, FormatDate(warning.now), warning.id);
-  text += state + ".\r\n\r\n" + UsedText(warning) + "\r\n";
+  std::string text = state + ".\r\n\r\n" + UsedText(warning) + "\r\n";
   text += is_full ? "New mail can no longer be delivered to you, and its senders are told so.\r\n"
                   : "When it is full, new mail can no longer be delivered to you, and its\r\nsenders are told so.\r\n";
   text +=
@@ -54,7 +48,7 @@ std::string ComposeQuotaWarning(const QuotaWarning& warning) {
       "\r\n"
       "This mail was written by the mail system. Please ask your administrator if\r\n"
       "you need a larger mailbox.\r\n";
-  return text;
+  return ComposeMessage(NoticeHeader(warning.address, state, "quota-" + warning.id, warning.now), {.content = text});
 }
 
 }  // namespace mail

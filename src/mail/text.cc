@@ -4,22 +4,15 @@
 #include <cstring>
 #include <memory>
 
-#include <gmime/gmime.h>
-
 #include "base/format.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
+#include "mail/gmime.h"
 #include "mail/header.h"
 #include "mail/transfer_decoder.h"
 
 namespace mail {
 namespace {
-
-// GMime's set-up is process-wide; it stays set up.
-void SetUpGMime() {
-  static const bool is_set_up = (g_mime_init(), true);
-  static_cast<void>(is_set_up);
-}
 
 // GMime joins neighbouring encoded words before it decodes them, and then stops at the first padding of base64, which
 // would cut the text short. So those words are rewritten in the Q encoding, and they are still joined.

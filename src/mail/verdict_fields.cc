@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "mail/ascii.h"
+#include "mail/composer.h"
 #include "mail/header.h"
 
 namespace mail {
@@ -19,7 +20,6 @@ namespace {
 constexpr std::size_t kReasonsMax = 16;
 constexpr std::size_t kNameBytesMax = 40;
 constexpr std::size_t kDetailBytesMax = 120;
-constexpr std::size_t kLineBytes = 78;    // RFC 5322 §2.1.1.
 constexpr std::size_t kUsualBytes = 256;  // Of a field.
 
 // Letters, digits, '_', '-' and '.': what can stand in all three fields.
@@ -39,30 +39,10 @@ std::string SafeDetail(std::string_view detail) {
     if (IsBlank(c)) c = ' ';
     if (c < ' ' || c > '~' || c == '(' || c == ')' || c == ';' || c == '\\') c = '?';
   }
+  safe.erase(std::ranges::unique(safe, [](char a, char b) { return a == ' ' && b == ' '; }).begin(), safe.end());
   safe = Trim(safe);
   if (is_cut) safe += "...";
   return safe;
-}
-
-// Appends a field: its words on lines that are as long as they may be. A word that is longer stays whole.
-void AppendFolded(std::string_view name, std::string_view words, std::string* out) {
-  out->append(name).push_back(':');
-  std::size_t column = name.size() + 1;
-  while (!words.empty()) {
-    const auto size = static_cast<std::size_t>(std::ranges::find(words, ' ') - words.begin());
-    // Not the nothing between two spaces: a line of spaces alone would end the header for some readers.
-    if (size > 0) {
-      if (column + 1 + size > kLineBytes) {
-        out->append("\r\n");
-        column = 0;
-      }
-      out->push_back(' ');
-      out->append(words.substr(0, size));
-      column += 1 + size;
-    }
-    words.remove_prefix(std::min(size + 1, words.size()));
-  }
-  out->append("\r\n");
 }
 
 // Of the same weight in the order in which they were found. Of very many the least are one, `others`, so that all add
@@ -146,12 +126,9 @@ std::string MakeVerdictFields(const Verdict& verdict, double spam_from) {
     status.append(std::exchange(comma, ", ")).append(name);
   }
   if (verdict.reasons.empty()) status.append("none");
-  std::string fields;
-  fields.reserve(2 * kUsualBytes);
-  AppendFolded(kVerdictField, ours, &fields);
+  std::string fields = FormatField(kVerdictField, ours);
   if (is_spam) fields.append("X-Spam-Flag: YES\r\n");
-  AppendFolded("X-Spam-Status", status, &fields);
-  return fields;
+  return std::move(fields) + FormatField("X-Spam-Status", status);
 }
 
 std::string FieldsForClass(std::string_view fields, Class cls) {

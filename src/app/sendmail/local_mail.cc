@@ -10,13 +10,13 @@
 #include "mail/address_list.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
+#include "mail/composer.h"
 #include "mail/date.h"
 #include "mail/display_name.h"
 #include "mail/header.h"
 #include "mail/line_ends.h"
 #include "mail/submitted_field.h"
 #include "mail/typed_text.h"
-#include "mail/written_fields.h"
 
 namespace app {
 namespace {
@@ -139,9 +139,9 @@ std::string MissingFields(const ReadHeader& header, const SendmailOptions& optio
                           const std::string& sender) {
   std::string added;
   if (!header.has_from) {
-    const std::string name = mail::DisplayName(options.full_name.empty() ? writer.full_name : options.full_name);
+    const std::string& name = options.full_name.empty() ? writer.full_name : options.full_name;
     const std::string address = sender.empty() ? writer.login + "@" + writer.domain : sender;
-    added += fmt::format("From: {}<{}>\r\n", name, address);
+    added += "From: " + mail::FormatAddress({name, address}) + "\r\n";
   }
   if (!header.has_date) added += "Date: " + mail::FormatDate(writer.now, writer.zone) + "\r\n";
   if (!header.has_message_id) added += fmt::format("Message-ID: <{}@{}>\r\n", writer.unique, writer.hostname);

@@ -1,6 +1,5 @@
 #include "deliver/quarantine/digest_text.h"
 
-#include <algorithm>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -8,12 +7,14 @@
 #include "base/markup.h"
 #include "base/printable.h"
 #include "mail/ascii.h"
+#include "mail/composer.h"
 #include "mail/date.h"
 
 namespace deliver::held {
 namespace {
 
-constexpr std::size_t kColumns = 76;
+using mail::Paragraph;
+
 constexpr std::size_t kCharactersMax = 100;
 constexpr std::string_view kWordJoiner = "\xe2\x81\xa0";  // U+2060: nobody sees it.
 constexpr std::string_view kCut = "\xe2\x80\xa6";         // U+2026, an ellipsis.
@@ -36,33 +37,6 @@ bool IsUnseen(std::string_view character) {
 // What mail programs know a link by.
 bool MayBeginLink(char c) {
   return c == '.' || c == ':' || c == '@';
-}
-
-std::size_t WidthOf(std::string_view word) {
-  return static_cast<std::size_t>(std::ranges::count_if(word, [](char c) { return (c & 0xc0) != 0x80; }));
-}
-
-// A paragraph whose first line begins with `first`, the others with as many blanks.
-std::string Paragraph(std::string_view first, std::string_view words) {
-  std::string text(first);
-  std::size_t column = first.size();
-  bool begins_line = true;
-  while (!words.empty()) {
-    const std::size_t end = std::min(words.find(' '), words.size());
-    const std::string_view word = words.substr(0, end);
-    words.remove_prefix(std::min(end + 1, words.size()));
-    if (word.empty()) continue;
-    if (!begins_line && column + 1 + WidthOf(word) > kColumns) {
-      text += "\r\n" + std::string(first.size(), ' ');
-      column = first.size();
-      begins_line = true;
-    }
-    if (!begins_line) text.push_back(' ');
-    text += word;
-    column += WidthOf(word) + (begins_line ? 0 : 1);
-    begins_line = false;
-  }
-  return text + "\r\n";
 }
 
 std::string SubjectOf(const DigestItem& item) {
@@ -163,22 +137,13 @@ std::string AsPlainText(std::string_view text) {
 }
 
 std::string ComposeDigest(const Digest& digest) {
-  const std::string domain = digest.account.substr(digest.account.rfind('@') + 1);
-  const std::string boundary = "held-" + digest.id;
   const Words words = WordsOf(digest);
-  std::string mail = fmt::format(
-      "From: Mail system <postmaster@{0}>\r\nTo: <{1}>\r\nSubject: {2}\r\nDate: {3}\r\nMessage-ID: <held-{4}@{0}>\r\n"
-      "Auto-Submitted: auto-generated\r\nPrecedence: bulk\r\n",
-      domain, digest.account, words.title, mail::FormatDate(digest.now, digest.zone), digest.id);
-  if (digest.items.size() == 1) mail += fmt::format("Reply-To: <{}>\r\n", digest.items.front().release_address);
-  mail += fmt::format("MIME-Version: 1.0\r\nContent-Type: multipart/alternative; boundary=\"{}\"\r\n\r\n", boundary);
-  const auto add_part = [&](std::string_view type, const std::string& text) {
-    mail += fmt::format("--{}\r\nContent-Type: {}; charset=utf-8\r\nContent-Transfer-Encoding: 8bit\r\n\r\n{}\r\n",
-                        boundary, type, text);
-  };
-  add_part("text/plain", TextPart(digest, words));
-  add_part("text/html", HtmlPart(digest, words));
-  return mail + fmt::format("--{}--\r\n", boundary);
+  mail::MessageHeader header = mail::NoticeHeader(digest.account, words.title, "held-" + digest.id, digest.now);
+  header.zone = digest.zone;
+  if (digest.items.size() == 1) header.reply_to = {{.address = digest.items.front().release_address}};
+  const mail::BodyPart text{.content = TextPart(digest, words)};
+  const mail::BodyPart html{.type = "text/html; charset=utf-8", .content = HtmlPart(digest, words)};
+  return mail::ComposeMessage(header, {.type = "multipart/alternative", .parts = {text, html}});
 }
 
 }  // namespace deliver::held

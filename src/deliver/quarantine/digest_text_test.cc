@@ -5,6 +5,7 @@
 
 #include "deliver/quarantine/reasons.h"
 #include "mail/charset.h"
+#include "mail/mime.h"
 
 namespace deliver::held {
 namespace {
@@ -74,7 +75,8 @@ TEST(DigestText, ShowsWhatStrangersWriteAsText) {
     EXPECT_THAT(text, Not(HasSubstr("evil.test")));
     EXPECT_THAT(text, Not(HasSubstr("\xe2\x80\xae")));
     EXPECT_THAT(text, Not(HasSubstr("\x1b")));
-    EXPECT_EQ(text.find("\r\n--held-0123456789abcdef--\r\n"), text.rfind("--held-0123456789abcdef--\r\n") - 2);
+    EXPECT_THAT(mail::ScanMime(text).children, testing::SizeIs(2));
+    EXPECT_THAT(text, Not(HasSubstr("\n--held")));
     for (std::size_t at = 0; at < text.size(); at = text.find("\r\n", at) + 2) {
       EXPECT_LE(text.find("\r\n", at) - at, 998u);
     }

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/base64.h"
 #include "base/random.h"
 #include "base/seed_testing.h"
 #include "deliver/tls_policy/report_mail.h"
@@ -48,7 +49,7 @@ TEST(ReceivedReports, AddsUpTheDaysOfAReporterAndCountsNoneTwice) {
 
 TEST(ReceivedReports, ReadsEachFormThatOneComesIn) {
   const std::string json = ReportOfDay(1);
-  const std::string packed = mail::EncodeGzipPart(json);
+  const std::string packed = base::EncodeBase64(mail::Gzip(json)) + "\r\n";
   for (const std::string& bytes :
        {"\xef\xbb\xbf\r\n" + json, mail::Gzip(json), MailWith("application/tlsrpt+json", "7bit", json),
         MailWith("application/tlsrpt+json", "quoted-printable", "=20=\n" + json),

@@ -9,6 +9,7 @@
 #include "deliver/tls_policy/report_mail.h"
 #include "deliver/tls_policy/report_sender.h"
 #include "mail/gzip_part.h"
+#include "mail/header.h"
 
 namespace deliver::tls_policy {
 namespace {
@@ -77,14 +78,15 @@ TEST(TlsReports, AreBounded) {
 TEST(ReportMail, CarriesTheReportPacked) {
   const TlsReport report{.domain = "a.test", .id = "1.a.test@mx.us.test", .begin = 1, .end = 2, .json = "{\"a\":1}"};
   const std::string mail = ComposeReport(report, kUs, "tls@a.test", kDay);
-  for (const std::string line :
-       {"From: <postmaster@us.test>", "To: <tls@a.test>", "TLS-Report-Domain: a.test", "TLS-Report-Submitter: us.test",
-        "Subject: Report Domain: a.test", "Content-Type: multipart/report; report-type=\"tlsrpt\";",
-        "Content-Type: application/tlsrpt+gzip", " filename=\"us.test!a.test!1!2.json.gz\""}) {
+  for (const std::string line : {"From: <postmaster@us.test>", "To: <tls@a.test>", "TLS-Report-Domain: a.test",
+                                 "TLS-Report-Submitter: us.test", "Content-Type: multipart/report; report-type=tlsrpt;",
+                                 "Content-Type: application/tlsrpt+gzip", " filename=\"us.test!a.test!1!2.json.gz\""}) {
     EXPECT_NE(mail.find(line + "\r\n"), std::string::npos) << line;
   }
-  const std::size_t begin = mail.rfind("\r\n\r\n") + 4;
-  const std::size_t end = mail.find("\r\n--", begin);
+  EXPECT_EQ(mail::Unfold(*mail::FindHeader(mail, "Subject")),
+            "Report Domain: a.test Submitter: us.test Report-ID: <" + report.id + ">");
+  const std::size_t begin = mail.find("\r\n\r\n", mail.find(" filename=")) + 4;
+  const std::size_t end = mail.find("\r\n\r\n--", begin);
   const auto packed = base::DecodeBase64(mail.substr(begin, end - begin));
   ASSERT_TRUE(packed.has_value());
   EXPECT_EQ(Gunzip(*packed), report.json);

@@ -25,7 +25,7 @@
 #include "base/log.h"
 #include "gateway/calls.h"
 #include "gateway/router.h"
-#include "mail/date.h"
+#include "mail/composer.h"
 #include "node/addresses/address_resolution.h"
 #include "node/config/settings.h"
 #include "node/console/console_service.h"
@@ -78,12 +78,14 @@ Task<Result<>> NotifyAccount(Node::Parts* parts, std::string address, std::strin
                           .smtputf8 = !mail::IsAscii(text),
                           .body = mail::BodyType::k8BitMime,
                           .received = parts->world.clock->WallNow()};
+  const mail::MessageHeader header{.from = {"Mail system", PostmasterOf(parts->config)},
+                                   .to = {{.address = std::move(address)}},
+                                   .subject = std::move(subject),
+                                   .date = envelope.received,
+                                   .message_id = envelope.id + "@" + parts->config.HostName(),
+                                   .other_fields = {{"Auto-Submitted", "auto-generated"}}};
   replog::BodyWriter writer = parts->mail->NewNoticeBody();
-  CO_RETURN_IF_ERROR(co_await writer.Write(fmt::format(
-      "From: Mail system <{}>\r\nTo: <{}>\r\nSubject: {}\r\nDate: {}\r\nMessage-ID: <{}@{}>\r\nAuto-Submitted: auto-generated\r\n"
-      "MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: 8bit\r\n\r\n{}",
-      PostmasterOf(parts->config), address, subject, mail::FormatDate(envelope.received), envelope.id,
-      parts->config.HostName(), text)));
+  CO_RETURN_IF_ERROR(co_await writer.Write(mail::ComposeMessage(header, {.content = std::move(text)})));
   ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
   CO_RETURN_IF_ERROR(co_await parts->mail->Enqueue(std::move(envelope), std::move(body)));
   co_return Result<>();

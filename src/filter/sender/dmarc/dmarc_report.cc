@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/markup.h"
-#include "mail/date.h"
+#include "mail/composer.h"
 #include "mail/gzip_part.h"
 
 namespace filter::sender {
@@ -65,22 +65,19 @@ std::string DmarcFileName(const DmarcReport& report) {
 }
 
 std::string WriteDmarcMail(const DmarcReport& report, const std::string& to, base::WallTime now) {
-  const std::string boundary = "=_" + report.id;
-  const std::string file = DmarcFileName(report);
-  std::string text = fmt::format(
-      "From: <{0}>\r\nTo: <{1}>\r\nDate: {2}\r\nMessage-ID: <{3}@{4}>\r\n"
-      "Subject: Report Domain: {5}\r\n Submitter: {4}\r\n Report-ID: <{3}@{4}>\r\n"
-      "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n"
-      "Content-Type: multipart/mixed; boundary=\"{6}\"\r\n\r\n",
-      report.contact, to, mail::FormatDate(now), report.id, report.reporter, report.domain, boundary);
-  text += fmt::format(
-      "--{0}\r\nContent-Type: text/plain; charset=us-ascii\r\n\r\n"
-      "This is a DMARC aggregate report about mail that showed\r\n{1}\r\n"
-      "or a domain below it as its author's. Its DMARC record asks for such reports.\r\n\r\n"
-      "--{0}\r\nContent-Type: application/gzip\r\nContent-Transfer-Encoding: base64\r\n"
-      "Content-Disposition: attachment;\r\n filename=\"{2}\"\r\n\r\n{3}--{0}--\r\n",
-      boundary, report.domain, file, mail::EncodeGzipPart(WriteDmarcXml(report)));
-  return text;
+  const std::string id = report.id + "@" + report.reporter;
+  const mail::MessageHeader header{
+      .from = {.address = report.contact},
+      .to = {{.address = to}},
+      .subject = fmt::format("Report Domain: {} Submitter: {} Report-ID: <{}>", report.domain, report.reporter, id),
+      .date = now,
+      .message_id = id,
+      .other_fields = {{"Auto-Submitted", "auto-generated"}}};
+  const std::string text = "This is a DMARC aggregate report about mail that showed\n" + report.domain +
+                           "\nor a domain below it as its author's. Its DMARC record asks for such reports.\n";
+  const mail::BodyPart xml{"application/gzip", mail::Gzip(WriteDmarcXml(report)), mail::PartEncoding::kBase64,
+                           DmarcFileName(report)};
+  return mail::ComposeMessage(header, {.type = "multipart/mixed", .parts = {{.content = text}, xml}});
 }
 
 namespace {

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "mail/date.h"
+#include "mail/header.h"
 
 namespace filter::sender {
 namespace {
@@ -131,8 +132,8 @@ TEST_F(DmarcReportTest, SaysWhetherThePolicyWasFollowed) {
 TEST_F(DmarcReportTest, IsAMailWithTheNamesThatReadersLookFor) {
   const DmarcReport report = ReportOf(DmarcOf(Dmarc::State::kPass));
   const std::string mail = WriteDmarcMail(report, "reports@x.test", report.end);
-  EXPECT_THAT(mail,
-              HasSubstr("\r\nSubject: Report Domain: x.test\r\n Submitter: mx.example.test\r\n Report-ID: <0a1b@"));
+  EXPECT_EQ(mail::Unfold(*mail::FindHeader(mail, "Subject")),
+            "Report Domain: x.test Submitter: mx.example.test Report-ID: <0a1b@mx.example.test>");
   EXPECT_THAT(mail, HasSubstr("filename=\"mx.example.test!x.test!1800000000!1800086400!0a1b.xml.gz\""));
   EXPECT_THAT(mail, HasSubstr("Content-Type: application/gzip\r\n"));
   EXPECT_THAT(mail, HasSubstr("\r\n\r\nH4sI")) << "RFC 1952: what gzip begins with, in base64";
