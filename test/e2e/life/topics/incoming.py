@@ -4,7 +4,7 @@ import pathlib
 
 from life.checks import list_quarantine
 from life.clients import STRANGER, expect_positive, smtp_session, text_of
-from life.model import OUTSIDER, Copy, Script
+from life.model import FOLDERS, OUTSIDER, Copy, Script
 from life.plan import Call, operation
 
 GOOD_KINDS = ("note", "news", "news", "photo")
@@ -55,7 +55,7 @@ def sieve(life):
 def sieve_into_shared_folder(life):
     """The rule holds for one mail only, because it names the owner by an address that a rename would change."""
     owner, user, folder = life.one_of((owner, user, folder) for owner in life.model.accounts.values() for user in life.model.people()
-                                      for folder in ("INBOX", "Archive") if owner is not user and owner.rights_of(user, folder) == "write")
+                                      for folder in FOLDERS if owner is not user and owner.rights_of(user, folder) == "write")
     life.step(Call(put_script, user.address, f'fileinto "{owner.path_for(user, folder)}"'))
     mail = life.new_name("news")
     owner.store(mail, Copy(folder))
