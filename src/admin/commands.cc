@@ -1,5 +1,7 @@
 #include "admin/commands.h"
 
+#include "admin/operations/node.h"
+
 namespace admin {
 namespace {
 
@@ -9,10 +11,24 @@ async::Task<base::Result<boost::json::object>> TakeCheckpoint(mffs::Volume* volu
   co_return boost::json::object();
 }
 
+// tools/write_reference.py makes the reference table of the control calls from this.
+Answer DescribeOperations(const CommandTable* table) {
+  boost::json::object operations;
+  boost::json::object schemas;
+  for (const op::Operation* const operation : table->Operations()) {
+    if (operation->result == nullptr) continue;
+    operations[operation->name] = {{"summary", operation->summary},
+                                   {"arguments", operation->SchemaOfArguments(&schemas)},
+                                   {"result", op::SchemaOf(*operation->result, &schemas)}};
+  }
+  co_return boost::json::object{{"operations", std::move(operations)}, {"schemas", std::move(schemas)}};
+}
+
 }  // namespace
 
 Commands::Commands(async::Executor executor, const NodeParts& parts)
-    : users_({.mail = parts.mail,
+    : parts_(parts),
+      users_({.mail = parts.mail,
               .authenticator = parts.authenticator,
               .site = parts.site,
               .domains = parts.domains,
@@ -21,19 +37,13 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
               .aliases_of = parts.aliases_of,
               .remote_sessions = parts.remote_sessions,
               .check_removal = parts.check_removal}),
-      values_(parts.mail, &users_),
-      sharing_(parts.site, &users_),
-      undelete_(parts.mail, &users_, parts.site->worker, parts.undelete_keep_days),
       mailboxes_(executor, {.mail = parts.mail,
                             .log = parts.log,
                             .volume_id = parts.volume_id,
                             .uidl_format = parts.uidl_format,
                             .message_bytes_max = parts.message_bytes_max}),
-      queue_(parts.mail->queues(), parts.clock),
       queue_changes_(std::move(executor), parts.mail->queues(), parts.clock, parts.before_release),
       queue_keys_(parts.clock),
-      queue_page_(&queue_keys_, parts.http_addresses),
-      scrub_(parts.volume, parts.store),
       status_({.queues = parts.mail->queues(),
                .volume = parts.volume,
                .log = parts.log,
@@ -45,32 +55,23 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .health = parts.health,
                .notes = parts.notes,
                .serving = parts.serving,
-               .cluster_status = parts.cluster_status}),
-      trace_(parts.history, parts.mail->queues(), parts.clock, parts.cluster),
-      dkim_(parts.signing_keys, parts.served_domains, parts.is_configured_domain),
-      learn_(parts.teacher, parts.mail) {
+               .cluster_status = parts.cluster_status}) {
+  parts_.users = &users_;
+  parts_.queue_keys = &queue_keys_;
   users_.AddTo(&table_);
-  values_.AddTo(&table_);
-  sharing_.AddTo(&table_);
-  undelete_.AddTo(&table_);
   mailboxes_.AddTo(&table_);
-  queue_.AddTo(&table_);
   queue_changes_.AddTo(&table_);
-  if (parts.http_addresses) queue_page_.AddTo(&table_);
-  scrub_.AddTo(&table_);
   status_.AddTo(&table_);
-  trace_.AddTo(&table_);
-  if (parts.signing_keys != nullptr) dkim_.AddTo(&table_);
-  if (parts.teacher != nullptr) learn_.AddTo(&table_);
-  table_.Add("volume.checkpoint",
-             {.effect = Effect::kChanges, .arguments = {}, .handler = [volume = parts.volume](const Arguments&) {
-                return TakeCheckpoint(volume);
-              }});
-  if (parts.reload) {
-    table_.Add("reload", {.effect = Effect::kChanges,
-                          .arguments = {},
-                          .handler = [reload = parts.reload](const Arguments&) { return reload(); }});
-  }
+  for (const auto add :
+       {AddValueCommands, AddSharingCommands, AddUndeleteCommands, AddQueueCommands, AddScrubCommands, AddTraceCommand})
+    add(&parts_, &table_);
+  if (parts.http_addresses) AddQueuePageCommand(&parts_, &table_);
+  if (parts.signing_keys != nullptr) AddDkimCommands(&parts_, &table_);
+  if (parts.teacher != nullptr) AddLearnCommands(&parts_, &table_);
+  if (parts.sieve_runner != nullptr) AddSieveCommands(&parts_, &table_);
+  if (parts.reload) table_.Add<op::Reload>([](const NodeParts* node) { return node->reload(); }, &parts_);
+  table_.Add<op::VolumeCheckpoint>(TakeCheckpoint, parts.volume);
+  table_.Add<op::NodeOperations>(DescribeOperations, &table_);
 }
 
 async::Task<void> Commands::Stop() {

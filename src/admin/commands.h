@@ -1,29 +1,35 @@
 // Commands: what the control socket can do to a node.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "admin/commands/dkim_commands.h"
-#include "admin/commands/learn_command.h"
 #include "admin/commands/mailbox_commands.h"
-#include "admin/commands/scrub_commands.h"
-#include "admin/commands/sharing_commands.h"
 #include "admin/commands/status_command.h"
-#include "admin/commands/undelete_commands.h"
 #include "admin/commands/user_commands.h"
-#include "admin/commands/value_commands.h"
 #include "admin/control/command_table.h"
 #include "admin/queue/queue_changes.h"
-#include "admin/queue/queue_commands.h"
-#include "admin/queue/queue_page_command.h"
-#include "admin/trace/trace_command.h"
+#include "admin/queue/queue_keys.h"
+#include "cluster/member/cluster.h"
+#include "deliver/signing/key_ring.h"
+#include "filter/training/learn_trainer.h"
+#include "history/history.h"
+#include "net/listen_socket.h"
+
+namespace sieve {
+class Runner;
+}
 
 namespace admin {
+
+// Where the queue page is served.
+struct PageAddress {
+  net::ListenAddress socket;
+  bool is_tls = false;
+};
 
 // The parts of a node that commands work on. The pointers are borrowed and outlive the Commands.
 struct NodeParts {
@@ -55,8 +61,8 @@ struct NodeParts {
   auth::RemoteSessions* remote_sessions = nullptr;  // Null: the node cannot come into a cluster.
   // Reads the configuration and the files that it names again: the command `reload`. Null: there is none.
   std::function<async::Task<base::Result<boost::json::object>>()> reload;
-  // Where the queue page is served. Null: it is not.
-  QueuePageCommand::Addresses http_addresses;
+  // The first that is reachable over loopback is used. Null: there is no queue page.
+  std::function<std::vector<PageAddress>()> http_addresses;
   // Sessions open now, by protocol: {"imap", 12}.
   std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
   StatusCommand::FindWarnings warnings{};
@@ -67,10 +73,26 @@ struct NodeParts {
   deliver::KeyRing* signing_keys = nullptr;  // Null: mail is not signed here.
   filter::Trainer* teacher = nullptr;        // Null: the filter learns nothing.
   QueueChanges::BeforeRelease before_release{};
-  DkimCommands::IsConfigured is_configured_domain{};         // Needed with `signing_keys`.
+  // Whether the configuration has a use for keys of a domain. Needed with `signing_keys`.
+  std::function<bool(const std::string& domain)> is_configured_domain{};
   const std::vector<std::string>* served_domains = nullptr;  // The same: `domains`, and those that commands manage.
   UserCommands::CheckRemoval check_removal{};
+  sieve::Runner* sieve_runner = nullptr;  // Null: there are no scripts.
+  UserCommands* users = nullptr;          // Commands sets these two.
+  QueueKeys* queue_keys = nullptr;
 };
+
+// Each adds the handlers of the file of that name.
+void AddDkimCommands(const NodeParts* parts, CommandTable* table);
+void AddLearnCommands(const NodeParts* parts, CommandTable* table);
+void AddQueueCommands(const NodeParts* parts, CommandTable* table);
+void AddQueuePageCommand(const NodeParts* parts, CommandTable* table);
+void AddScrubCommands(const NodeParts* parts, CommandTable* table);
+void AddSharingCommands(const NodeParts* parts, CommandTable* table);
+void AddSieveCommands(const NodeParts* parts, CommandTable* table);
+void AddTraceCommand(const NodeParts* parts, CommandTable* table);
+void AddUndeleteCommands(const NodeParts* parts, CommandTable* table);
+void AddValueCommands(const NodeParts* parts, CommandTable* table);
 
 // Thread: the node's shard.
 class Commands {
@@ -88,20 +110,12 @@ class Commands {
   QueueKeys* queue_keys() { return &queue_keys_; }
 
  private:
+  NodeParts parts_;
   UserCommands users_;
-  ValueCommands values_;
-  SharingCommands sharing_;
-  UndeleteCommands undelete_;
   MailboxCommands mailboxes_;
-  QueueCommands queue_;
   QueueChanges queue_changes_;
   QueueKeys queue_keys_;
-  QueuePageCommand queue_page_;
-  ScrubCommands scrub_;
   StatusCommand status_;
-  TraceCommand trace_;
-  DkimCommands dkim_;
-  LearnCommand learn_;
   CommandTable table_;
 };
 

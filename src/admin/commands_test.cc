@@ -86,6 +86,7 @@ class CommandsTest : public testing::Test {
                   .recipient_delimiter = &recipient_delimiter_,
                   .http_addresses = [this] { return http_addresses_; },
                   .sessions = [] { return std::vector<std::pair<std::string, std::uint64_t>>{{"imap", 2}}; }});
+    commands_->table()->CheckResults();
   }
   ~CommandsTest() override {
     Run(commands_->Stop());
@@ -150,7 +151,7 @@ class CommandsTest : public testing::Test {
   const std::vector<std::string> domains_{"example.test", "xn--bcher-kva.example"};
   const std::uint64_t message_bytes_max_ = 50u << 20;
   const std::string recipient_delimiter_ = "+";
-  std::vector<QueuePageCommand::Address> http_addresses_;
+  std::vector<PageAddress> http_addresses_;
   std::optional<Commands> commands_;
 };
 

@@ -6,31 +6,12 @@
 #include <CLI/CLI.hpp>
 
 #include "app/backup/commands.h"
-#include "app/cli/accounts/addresses.h"
-#include "app/cli/accounts/people.h"
 #include "app/cli/completion.h"
-#include "app/cli/dns/dkim.h"
-#include "app/cli/dns/dns.h"
-#include "app/cli/dns/tls_reports.h"
-#include "app/cli/filter/commands.h"
-#include "app/cli/filter/learn.h"
-#include "app/cli/filter/senders.h"
 #include "app/cli/hint.h"
 #include "app/cli/invocation.h"
-#include "app/cli/mail/sharing.h"
-#include "app/cli/mail/undelete.h"
 #include "app/cli/man_pages.h"
-#include "app/cli/node/acme.h"
-#include "app/cli/node/cluster.h"
-#include "app/cli/node/config.h"
-#include "app/cli/node/reload.h"
-#include "app/cli/node/search.h"
-#include "app/cli/node/sieve.h"
-#include "app/cli/node/status.h"
-#include "app/cli/node/user.h"
-#include "app/cli/queue/queue.h"
-#include "app/cli/queue/trace.h"
 #include "app/cli/setup/setup.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 #include "app/mffs/commands.h"
 #include "app/sendmail/sendmail.h"
@@ -88,28 +69,19 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   Invocation invocation(terminal);
   invocation.AddOptions(&root);
   AddServe(&root, &invocation);
-  ConfigSubcommands config(&root, &invocation);
+  AddSubcommand(&root, &invocation, ConfigSubcommand());
   SetupSubcommand setup(&root, &invocation);
-  DnsSubcommand dns(&root, &invocation);
-  DkimSubcommands dkim(&root, &invocation);
-  AcmeSubcommands acme(&root, &invocation);
-  TlsReportsSubcommand tls_reports(&root, &invocation);
-  UserSubcommands users(&root, &invocation);
-  AddAddressSubcommands(&root, &invocation);
-  AddPeopleSubcommands(&root, &invocation);
-  SharingSubcommands sharing(&root, &invocation);
-  UndeleteSubcommands undelete(&root, &invocation);
-  SieveSubcommands sieve(&root, &invocation);
-  QueueSubcommands queue(&root, &invocation);
-  TraceSubcommand trace(&root, &invocation);
-  FilterSubcommands filter(&root, &invocation);
-  FilterLearnSubcommand filter_learn(&root, &invocation);
-  FilterSendersSubcommands senders(&root, &invocation);
-  ClusterSubcommands cluster(&root, &invocation);
+  for (const auto make :
+       {DnsSubcommand,    DkimSubcommand,     AcmeSubcommand,        TlsReportsSubcommand,  UserSubcommand,
+        DomainSubcommand, AliasSubcommand,    MailingListSubcommand, AppPasswordSubcommand, RoleSubcommand,
+        TokenSubcommand,  MigrateSubcommand,  QuarantineSubcommand,  AuditSubcommand,       TeamSubcommand,
+        AclSubcommand,    UndeleteSubcommand, SieveSubcommand,       QueueSubcommand,       TraceSubcommand,
+        FilterSubcommand, ClusterSubcommand}) {
+    AddSubcommand(&root, &invocation, make());
+  }
   AddSendmail(&root, &invocation);
-  AddStatusSubcommand(&root, &invocation);
-  AddReloadSubcommand(&root, &invocation);
-  AddSearchSubcommands(&root, &invocation);
+  for (const auto make : {StatusSubcommand, ReloadSubcommand, SearchSubcommand})
+    AddSubcommand(&root, &invocation, make());
   BackupSubcommands backups(&root, &invocation);
   TransferSubcommands transfers(&root, &invocation);
   MffsSubcommands mffs(&root, &invocation);

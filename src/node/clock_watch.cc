@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "admin/control/control_client.h"
+#include "admin/operations/node.h"
 #include "admin/readable.h"
 #include "async/deadline.h"
 #include "base/checked_clock.h"
@@ -96,10 +97,7 @@ ClockWatch::ClockWatch(Node::Parts* parts)
 
 async::Task<void> ClockWatch::Start() {
   is_started_ = true;
-  parts_->commands->table()->Add(
-      "node.clocks", {.effect = admin::Effect::kReads, .arguments = {}, .handler = [this](const admin::Arguments&) {
-                        return ListKnownClocks(&parts_->checked_clock);
-                      }});
+  parts_->commands->table()->Add<admin::op::NodeClocks>(ListKnownClocks, &parts_->checked_clock);
   co_await Save();
   tasks_.Spawn(Run());
   tasks_.Spawn(KeepLearningClocks(parts_));

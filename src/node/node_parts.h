@@ -4,13 +4,11 @@
 #include <algorithm>
 #include <atomic>
 #include <memory>
-#include <string>
 #include <thread>
 #include <vector>
 
 #include "admin/cluster/cluster_commands.h"
 #include "admin/commands.h"
-#include "admin/commands/sieve_commands.h"
 #include "admin/control/control_server.h"
 #include "admin/pages/cluster_pages.h"
 #include "admin/pages/queue_pages.h"
@@ -192,7 +190,6 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<HealthChecks> health;
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;
-  std::unique_ptr<admin::SieveCommands> sieve_commands;
   std::unique_ptr<admin::ControlServer> control;
   std::unique_ptr<admin::QueueControls> queue_controls;
   std::unique_ptr<admin::QueuePages> queue_pages;

@@ -1,6 +1,7 @@
 #include "node/operator_services.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <functional>
 #include <iterator>
 #include <memory>
@@ -16,6 +17,7 @@
 #include "admin/control/json_values.h"
 #include "admin/node_metrics.h"
 #include "admin/pages/http_pages.h"
+#include "front/home.h"
 #include "mail/address.h"
 #include "node/accounts/account_service.h"
 #include "node/addresses/served_domains.h"
@@ -140,8 +142,8 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
 }
 
 // The plain ones come first, because a browser warns of a certificate that does not name the loopback address.
-std::vector<admin::QueuePageCommand::Address> HttpAddresses(const Node::Parts& parts) {
-  std::vector<admin::QueuePageCommand::Address> addresses;
+std::vector<admin::PageAddress> HttpAddresses(const Node::Parts& parts) {
+  std::vector<admin::PageAddress> addresses;
   for (const auto& [protocol, address] : parts.listeners->addresses()) {
     if (protocol.starts_with("http")) addresses.push_back({.socket = address, .is_tls = protocol == "https"});
   }
@@ -226,13 +228,15 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .health = [parts] { return parts->health->All(); },
                        .notes = [parts] { return NotesForStatus(parts); },
                        .serving = [parts] { return FindServing(parts); },
-                       .cluster_status = [parts] { return parts->cluster_commands->Status(admin::Arguments({})); },
+                       .cluster_status = [parts] { return parts->cluster_commands->Status(); },
                        .signing_keys = parts->signing_keys.get(),
                        .teacher = parts->teacher.get(),
                        .before_release = std::move(before_release),
                        .is_configured_domain = std::bind_front(NeedsKey, parts),
                        .served_domains = &parts->accounts->domains().served(),
-                       .check_removal = std::bind_front(&AccountService::PrepareRemoval, parts->accounts.get())});
+                       .check_removal = std::bind_front(&AccountService::PrepareRemoval, parts->accounts.get()),
+                       .sieve_runner = parts->sieve_runner.get()});
+  if (std::getenv("POSTHORN_TEST_RESULTS") != nullptr) parts->commands->table()->CheckResults();
   parts->commands->table()->SetChangeGuard(std::bind_front(RefuseChangeBeforeJoin, parts));
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
@@ -240,7 +244,6 @@ base::Result<> OpenControl(Node::Parts* parts) {
   MakeSearchIndex(parts);
   AddAcmeCommands(parts);
   AddFilterCheck(parts);
-  AddSieveCommands(parts);
   AddSharedConfigCommands(parts);
   parts->cluster_commands = std::make_unique<admin::ClusterCommands>(
       parts->cluster.get(), ClusterConfigOf(parts),

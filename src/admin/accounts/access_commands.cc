@@ -20,6 +20,7 @@
 #include "accounts/app_passwords.h"
 #include "accounts/role.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/access.h"
 #include "auth/scram_keys.h"
 #include "gateway/sharing.h"
 #include "mail/ascii.h"
@@ -34,8 +35,8 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-async::Task<Result<store::Account>> FindPerson(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+async::Task<Result<store::Account>> FindPerson(const AccountParts* parts, op::ScopedAddress address) {
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(std::move(address)));
   ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(parts->mail(), account.id));
   if (list.is_team) co_return Error(Errc::kInvalid, account.address + " is a team; its members log in as themselves");
   co_return account;
@@ -57,9 +58,7 @@ json::object AppPasswordJson(const auth::AppPassword& password) {
   return out;
 }
 
-Result<std::uint8_t> ScopeIn(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::vector<std::string> names,
-                   arguments.Texts("scope", 2 * auth::kMailServices.size(), kSecretNameBytesMax));
+Result<std::uint8_t> ServicesOfScope(const std::vector<std::string>& names) {
   unsigned services = names.empty() ? (1u << auth::kMailServices.size()) - 1 : 0;
   for (const std::string& name : names) {
     const auto* const found = std::ranges::find(auth::kMailServices, mail::LowerAscii(mail::Trim(name)));
@@ -71,13 +70,13 @@ Result<std::uint8_t> ScopeIn(const Arguments& arguments) {
   return static_cast<std::uint8_t>(services);
 }
 
-CommandAnswer AddAppPassword(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, arguments));
+Answer AddAppPassword(const AccountParts* parts, op::AppPasswordAdd request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, request.address));
   const std::string text = auth::NewAppPassword();
   auth::AppPassword password{
       .name = {}, .digest = auth::DigestOfAppPassword(text).value_or(""), .created = parts->site->clock->WallNow()};
-  ASSIGN_OR_CO_RETURN(password.name, SecretNameIn(arguments));
-  ASSIGN_OR_CO_RETURN(password.services, ScopeIn(arguments));
+  ASSIGN_OR_CO_RETURN(password.name, SecretName(request.name));
+  ASSIGN_OR_CO_RETURN(password.services, ServicesOfScope(request.scope));
   ASSIGN_OR_CO_RETURN(const store::Credentials own, co_await parts->mail()->FindCredentials(account.address));
   if (const std::optional<auth::ScramKeys> keys = auth::ScramKeys::Parse(own.scram_keys)) {
     ASSIGN_OR_CO_RETURN(password.scram_keys, co_await parts->site->worker->Run([&] {
@@ -102,8 +101,8 @@ CommandAnswer AddAppPassword(const AccountParts* parts, Arguments arguments) {
   co_return answer;
 }
 
-CommandAnswer ListAppPasswords(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer ListAppPasswords(const AccountParts* parts, op::AppPasswordList request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const std::vector<auth::AppPassword> all,
                       co_await accounts::ReadAppPasswords(parts->mail(), account.id));
   json::array rows;
@@ -111,9 +110,9 @@ CommandAnswer ListAppPasswords(const AccountParts* parts, Arguments arguments) {
   co_return json::object{{"app_passwords", std::move(rows)}};
 }
 
-CommandAnswer RevokeAppPassword(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string name, SecretNameIn(arguments));
+Answer RevokeAppPassword(const AccountParts* parts, op::AppPasswordRevoke request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(const std::string name, SecretName(request.name));
   CO_RETURN_IF_ERROR(co_await accounts::EditAppPasswords(
       parts->mail(), account.id, [&](std::vector<auth::AppPassword>* all) -> Result<> {
         if (std::erase_if(*all, [&name](const auth::AppPassword& one) { return one.name == name; }) > 0) return {};
@@ -127,12 +126,6 @@ CommandAnswer RevokeAppPassword(const AccountParts* parts, Arguments arguments) 
 
 // ---- Roles ----
 
-Result<Role> RoleIn(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::string level, arguments.Text("role", kSecretNameBytesMax));
-  ASSIGN_OR_RETURN(std::vector<std::string> domains, arguments.Texts("domains", Role::kDomainsMax, kArgumentBytesMax));
-  return Role::Parse(level, std::move(domains));
-}
-
 json::object RoleJson(const std::string& address, const Role& role) {
   return {{"address", JsonText(address)}, {"role", role.name()}, {"domains", JsonTexts(role.domains)}};
 }
@@ -145,18 +138,18 @@ Result<> CheckDomainsOfRole(const AccountParts* parts, const Role& role) {
   return {};
 }
 
-CommandAnswer SetRole(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const Role role, RoleIn(arguments));
+Answer SetRole(const AccountParts* parts, op::RoleSet request) {
+  ASSIGN_OR_CO_RETURN(const Role role, Role::Parse(request.role, request.domains));
   CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, role));
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, request.address));
   const std::string key = accounts::KeyOf(account.id);
   CO_RETURN_IF_ERROR(co_await accounts::Commit(
       parts->site, {role == Role() ? accounts::RemoveRow<Role>(key) : accounts::PutRow(key, role)}));
   co_return RoleJson(account.address, role);
 }
 
-CommandAnswer ListRoles(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
+Answer ListRoles(const AccountParts* parts, op::RoleList request) {
+  const store::ValueQuery page{.after = request.after, .limit = request.limit};
   ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<Role>(parts->mail(), page));
   std::map<std::string, std::string> addresses;
   for (const auto& [key, role] : rows) {
@@ -179,25 +172,25 @@ json::object TokenJson(const ApiToken& token) {
   return out;
 }
 
-// The account of the argument "address", or else the site.
-async::Task<Result<store::AccountId>> TokenOwnerIn(const AccountParts* parts, Arguments arguments) {
-  if (!arguments.Has("address")) co_return store::kSiteTableAccount;
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, std::move(arguments)));
+// That account, or else the site.
+async::Task<Result<store::AccountId>> FindTokenOwner(const AccountParts* parts,
+                                                     std::optional<op::ScopedAddress> address) {
+  if (!address) co_return store::kSiteTableAccount;
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, *address));
   co_return account.id;
 }
 
-CommandAnswer AddToken(const AccountParts* parts, Arguments arguments) {
+Answer AddToken(const AccountParts* parts, op::TokenAdd request) {
   ApiToken token{.created = parts->site->clock->WallNow()};
-  ASSIGN_OR_CO_RETURN(token.name, SecretNameIn(arguments));
-  ASSIGN_OR_CO_RETURN(token.role, RoleIn(arguments));
+  ASSIGN_OR_CO_RETURN(token.name, SecretName(request.name));
+  ASSIGN_OR_CO_RETURN(token.role, Role::Parse(request.role, request.domains));
   CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, token.role));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t days, arguments.Count("days", 0, 36'500));
-  if (days != 0) token.expires = token.created + std::chrono::days(days);
-  if (arguments.Has("address") != (token.role.level == accounts::Level::kUser)) {
+  if (request.days != 0) token.expires = token.created + std::chrono::days(request.days);
+  if (request.address.has_value() != (token.role.level == accounts::Level::kUser)) {
     co_return Error(Errc::kInvalid,
                     "a token with the role user needs an account's address, and other tokens take none");
   }
-  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await TokenOwnerIn(parts, std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await FindTokenOwner(parts, request.address));
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   json::object answer = TokenJson(token);
   ASSIGN_OR_CO_RETURN(answer["token"],
@@ -205,17 +198,17 @@ CommandAnswer AddToken(const AccountParts* parts, Arguments arguments) {
   co_return answer;
 }
 
-CommandAnswer ListTokens(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await TokenOwnerIn(parts, std::move(arguments)));
+Answer ListTokens(const AccountParts* parts, op::TokenList request) {
+  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await FindTokenOwner(parts, request.address));
   ASSIGN_OR_CO_RETURN(const auto tokens, co_await gateway::ListRecords<ApiToken>(parts->mail(), owner));
   json::array rows;
   for (const auto& [id, token] : tokens) rows.push_back(TokenJson(token));
   co_return json::object{{"tokens", std::move(rows)}};
 }
 
-CommandAnswer RevokeToken(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string name, SecretNameIn(arguments));
-  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await TokenOwnerIn(parts, std::move(arguments)));
+Answer RevokeToken(const AccountParts* parts, op::TokenRevoke request) {
+  ASSIGN_OR_CO_RETURN(const std::string name, SecretName(request.name));
+  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await FindTokenOwner(parts, request.address));
   ASSIGN_OR_CO_RETURN(const auto tokens, co_await gateway::ListRecords<ApiToken>(parts->mail(), owner));
   std::vector<store::ValueChange> removals;
   for (const auto& [id, token] : tokens) {
@@ -248,14 +241,13 @@ bool IsAboutDomains(const accounts::AuditEntry& entry, const std::vector<std::st
 }
 
 // A page has the matches among `limit` entries, so it may be empty although more follow.
-CommandAnswer ListAudit(accounts::AuditLog* audit, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string text, SearchTextIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> domains, DomainsIn(arguments));
+Answer ListAudit(accounts::AuditLog* audit, op::AuditList request) {
+  const store::ValueQuery page{.after = request.after, .limit = request.limit};
+  const std::string text = SearchText(request.text);
   ASSIGN_OR_CO_RETURN(auto rows, co_await audit->List(page.after, page.limit));
   const auto is_left_out = [&](const auto& row) {
     const accounts::AuditEntry& entry = row.second;
-    if (!domains.empty() && !IsAboutDomains(entry, domains)) return true;
+    if (!request.domains.empty() && !IsAboutDomains(entry, request.domains)) return true;
     return !mail::LowerAscii(
                 fmt::format("{}\n{}\n{}\n{}\n{}", entry.actor, entry.source, entry.action, entry.target, entry.details))
                 .contains(text);
@@ -280,24 +272,15 @@ async::Task<void> AuditCommand(accounts::AuditLog* audit, CommandReport report) 
 }  // namespace
 
 void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, CommandTable* table) {
-  const auto add = [&](std::string_view name, Effect effect, CommandAnswer (*handler)(const AccountParts*, Arguments),
-                       std::vector<std::string_view> arguments) {
-    table->Add(name, {.effect = effect,
-                      .arguments = std::move(arguments),
-                      .handler = std::bind_front(handler, parts),
-                      .target = TargetFrom({name.starts_with("token.") ? "name" : "address"})});
-  };
-  add("app_password.add", Effect::kChanges, AddAppPassword, {"address", "name", "scope"});
-  add("app_password.list", Effect::kReads, ListAppPasswords, {"address"});
-  add("app_password.revoke", Effect::kChanges, RevokeAppPassword, {"address", "name"});
-  add("role.set", Effect::kChanges, SetRole, {"address", "role", "domains"});
-  add("role.list", Effect::kReads, ListRoles, {"after", "limit"});
-  add("token.add", Effect::kChanges, AddToken, {"name", "role", "domains", "address", "days"});
-  add("token.list", Effect::kReads, ListTokens, {"address"});
-  add("token.revoke", Effect::kChanges, RevokeToken, {"name", "address"});
-  table->Add("audit.list", {.effect = Effect::kReads,
-                            .arguments = {"text", "domains", "after", "limit"},
-                            .handler = std::bind_front(ListAudit, audit)});
+  table->Add<op::AppPasswordAdd>(AddAppPassword, parts);
+  table->Add<op::AppPasswordList>(ListAppPasswords, parts);
+  table->Add<op::AppPasswordRevoke>(RevokeAppPassword, parts);
+  table->Add<op::RoleSet>(SetRole, parts);
+  table->Add<op::RoleList>(ListRoles, parts);
+  table->Add<op::TokenAdd>(AddToken, parts);
+  table->Add<op::TokenList>(ListTokens, parts);
+  table->Add<op::TokenRevoke>(RevokeToken, parts);
+  table->Add<op::AuditList>(ListAudit, audit);
   table->SetAuditor(std::bind_front(AuditCommand, audit));
 }
 

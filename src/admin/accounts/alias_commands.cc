@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <iterator>
 #include <map>
 #include <memory>
@@ -18,8 +17,8 @@
 
 #include "accounts/aliases.h"
 #include "accounts/group_rights.h"
-#include "accounts/profile.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/addresses.h"
 #include "admin/queue/queue_walk.h"
 #include "routing/lookup.h"
 
@@ -34,7 +33,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-constexpr std::size_t kAliasesImportedMax = 1000;
 constexpr std::size_t kTargetsCheckedMax = 50;
 
 // What differs between the two kinds of rows.
@@ -43,6 +41,9 @@ struct AliasKind;
 template <>
 struct AliasKind<Alias> {
   using Other = MailingList;
+  using Add = op::AliasAdd;
+  using Remove = op::AliasRemove;
+  using Show = op::AliasShow;
   static constexpr std::string_view kWord = "alias";
   static constexpr std::string_view kPlural = "aliases";
   static constexpr std::string_view kTargets = "targets";
@@ -50,6 +51,9 @@ struct AliasKind<Alias> {
 template <>
 struct AliasKind<MailingList> {
   using Other = Alias;
+  using Add = op::ListAdd;
+  using Remove = op::ListRemove;
+  using Show = op::ListShow;
   static constexpr std::string_view kWord = "list";
   static constexpr std::string_view kPlural = "lists";
   static constexpr std::string_view kTargets = "members";
@@ -69,11 +73,6 @@ json::object AliasJson(const std::string& key, const MailingList& list) {
           {"external_id", JsonText(list.external_id)}};
 }
 
-Result<std::string> AliasAddressIn(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::string text, arguments.Text("address", kArgumentBytesMax));
-  return CanonicalAddressOrDomain(text);
-}
-
 Result<> CheckIsOwnAlias(const AccountParts* parts, const std::string& address) {
   const std::string_view domain = accounts::DomainOf(address);
   const std::shared_ptr<const routing::AddressBook> book = parts->site->addresses();
@@ -82,9 +81,7 @@ Result<> CheckIsOwnAlias(const AccountParts* parts, const std::string& address) 
                fmt::format("{0} is no domain with accounts here; `posthorn domain add {0}` adds it", domain));
 }
 
-Result<std::vector<std::string>> AddressesIn(const Arguments& arguments, std::string_view name, bool takes_domains) {
-  ASSIGN_OR_RETURN(const std::vector<std::string> texts,
-                   arguments.Texts(name, accounts::kTargetsMax, kArgumentBytesMax));
+Result<std::vector<std::string>> CanonicalAddresses(const std::vector<std::string>& texts, bool takes_domains) {
   std::vector<std::string> addresses;
   for (const std::string& text : texts) {
     ASSIGN_OR_RETURN(std::string address, takes_domains ? CanonicalAddressOrDomain(text) : CanonicalAddress(text));
@@ -93,26 +90,22 @@ Result<std::vector<std::string>> AddressesIn(const Arguments& arguments, std::st
   return addresses;
 }
 
-Result<> ReadAliasSettings(const Arguments& /*arguments*/, Alias* alias) {
+Result<> ReadAliasSettings(const op::AliasEntry& /*request*/, Alias* alias) {
   alias->use = Alias::Use::kPlain;
   if (alias->targets.empty()) return Error(Errc::kInvalid, "an alias needs at least one target");
   return {};
 }
 
-Result<> ReadAliasSettings(const Arguments& arguments, MailingList* list) {
-  if (arguments.Has("members_only")) {
-    ASSIGN_OR_RETURN(list->is_for_members_only, arguments.Flag("members_only"));
+Result<> ReadAliasSettings(const op::ListAdd& request, MailingList* list) {
+  list->is_for_members_only = request.members_only.value_or(list->is_for_members_only);
+  list->name = request.name.value_or(list->name);
+  list->external_id = request.external_id.value_or(list->external_id);
+  if (request.senders) {
+    ASSIGN_OR_RETURN(list->senders, CanonicalAddresses(*request.senders, true));
   }
-  if (arguments.Has("senders")) {
-    ASSIGN_OR_RETURN(list->senders, AddressesIn(arguments, "senders", true));
-  }
-  if (arguments.Has("owner")) {
-    ASSIGN_OR_RETURN(const std::string text, arguments.Text("owner", kArgumentBytesMax));
+  if (request.owner) {
+    const std::string& text = request.owner->text();
     ASSIGN_OR_RETURN(list->owner, text.empty() || text == "none" ? std::string() : CanonicalAddress(text));
-  }
-  for (const auto& [name, text] : {std::pair("name", &list->name), std::pair("external_id", &list->external_id)}) {
-    if (!arguments.Has(name)) continue;
-    ASSIGN_OR_RETURN(*text, arguments.Text(name, accounts::Profile::kTextBytesMax));
   }
   return {};
 }
@@ -209,11 +202,10 @@ async::Task<Result<>> CheckNoMailNeedsFormerAddress(const AccountParts* parts, s
 }
 
 template <class Row>
-CommandAnswer AddAlias(const AccountParts* parts, Arguments arguments) {
+Answer AddAlias(const AccountParts* parts, typename AliasKind<Row>::Add request) {
   constexpr bool kIsAlias = std::is_same_v<Row, Alias>;
-  ASSIGN_OR_CO_RETURN(const std::string address, AliasAddressIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> added, AddressesIn(arguments, AliasKind<Row>::kTargets, kIsAlias));
-  ASSIGN_OR_CO_RETURN(const bool replaces, arguments.Flag("replace"));
+  ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddressOrDomain(request.address.text()));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> added, CanonicalAddresses(request.targets, kIsAlias));
   if (!kIsAlias && address.starts_with('@')) co_return Error(Errc::kInvalid, "a list needs an address: name@domain");
   async::TaskLock::Held held = co_await parts->site->changes->Take();
   CO_RETURN_IF_ERROR(CheckIsOwnAlias(parts, address));
@@ -225,9 +217,9 @@ CommandAnswer AddAlias(const AccountParts* parts, Arguments arguments) {
         co_await accounts::CheckRoomForAliases(parts->mail(), std::string(accounts::DomainOf(address)), 1));
   CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerAddress(parts, address));
   Row row = old.value_or(Row());
-  if (replaces) row.targets.clear();
+  if (request.replace) row.targets.clear();
   CO_RETURN_IF_ERROR(AddTargets(address, added, &row));
-  CO_RETURN_IF_ERROR(ReadAliasSettings(arguments, &row));
+  CO_RETURN_IF_ERROR(ReadAliasSettings(request, &row));
   CO_RETURN_IF_ERROR(co_await CommitAlias(parts, accounts::PutRow(key, row), std::move(held)));
   json::object answer = AliasJson(key, row);
   answer["warnings"] = co_await WarningsOfAlias(parts, address, added);
@@ -236,9 +228,10 @@ CommandAnswer AddAlias(const AccountParts* parts, Arguments arguments) {
 
 // Without targets it removes the whole. An alias goes with its last target, whereas a list may be empty.
 template <class Row>
-CommandAnswer RemoveAlias(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string address, AliasAddressIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> targets, AddressesIn(arguments, AliasKind<Row>::kTargets, true));
+Answer RemoveAlias(const AccountParts* parts, typename AliasKind<Row>::Remove request) {
+  ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddressOrDomain(request.address.text()));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> targets,
+                      CanonicalAddresses(request.targets.value_or(std::vector<std::string>()), true));
   async::TaskLock::Held held = co_await parts->site->changes->Take();
   ASSIGN_OR_CO_RETURN(Row row, co_await FindAlias<Row>(parts, address));
   for (const std::string& target : targets) {
@@ -247,8 +240,7 @@ CommandAnswer RemoveAlias(const AccountParts* parts, Arguments arguments) {
                       fmt::format("{} is not among the {} of {}", target, AliasKind<Row>::kTargets, address));
   }
   CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerAddress(parts, address));
-  const bool is_removed =
-      !arguments.Has(AliasKind<Row>::kTargets) || (std::is_same_v<Row, Alias> && row.targets.empty());
+  const bool is_removed = !request.targets || (std::is_same_v<Row, Alias> && row.targets.empty());
   const std::string key = AliasKey(address);
   CO_RETURN_IF_ERROR(co_await CommitAlias(
       parts, is_removed ? accounts::RemoveRow<Row>(key) : accounts::PutRow(key, row), std::move(held)));
@@ -258,18 +250,18 @@ CommandAnswer RemoveAlias(const AccountParts* parts, Arguments arguments) {
 }
 
 template <class Row>
-CommandAnswer ShowAlias(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string address, AliasAddressIn(arguments));
+Answer ShowAlias(const AccountParts* parts, typename AliasKind<Row>::Show request) {
+  ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddressOrDomain(request.address.text()));
   ASSIGN_OR_CO_RETURN(const Row row, co_await FindAlias<Row>(parts, address));
   co_return AliasJson(AliasKey(address), row);
 }
 
 // A page has the matches among `limit` rows, so it may be empty although more follow.
 template <class Row>
-CommandAnswer ListAliases(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, SearchTextIn(arguments));
-  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
-  ASSIGN_OR_CO_RETURN(std::vector<std::string> prefixes, DomainsIn(arguments));
+Answer ListAliases(const AccountParts* parts, op::AliasSearch request) {
+  const std::string text = SearchText(request.text);
+  const store::ValueQuery page{.after = request.after, .limit = request.limit};
+  std::vector<std::string> prefixes = request.domains;
   for (std::string& prefix : prefixes) prefix += '/';
   std::ranges::sort(prefixes);
   if (prefixes.empty()) prefixes.emplace_back();
@@ -289,29 +281,28 @@ CommandAnswer ListAliases(const AccountParts* parts, Arguments arguments) {
 }
 
 // With the targets that earlier entries, in `rows`, have for the same address.
-Result<std::pair<std::string, Alias>> ReadImportedAlias(const AccountParts* parts, const Arguments& entry,
+Result<std::pair<std::string, Alias>> ReadImportedAlias(const AccountParts* parts, const Arguments& given,
                                                         const std::map<std::string, Alias>& rows) {
-  ASSIGN_OR_RETURN(std::string address, AliasAddressIn(entry));
+  ASSIGN_OR_RETURN(const op::AliasEntry entry, op::Parse<op::AliasEntry>(given));
+  ASSIGN_OR_RETURN(std::string address, CanonicalAddressOrDomain(entry.address.text()));
   RETURN_IF_ERROR(CheckIsOwnAlias(parts, address));
   RETURN_IF_ERROR(CheckIsNotOtherKind<Alias>(parts, address));
   const auto earlier = rows.find(AliasKey(address));
   Alias alias = earlier == rows.end() ? Alias() : earlier->second;
-  ASSIGN_OR_RETURN(const std::vector<std::string> added, AddressesIn(entry, "targets", true));
+  ASSIGN_OR_RETURN(const std::vector<std::string> added, CanonicalAddresses(entry.targets, true));
   RETURN_IF_ERROR(AddTargets(address, added, &alias));
   RETURN_IF_ERROR(ReadAliasSettings(entry, &alias));
   return std::pair(std::move(address), std::move(alias));
 }
 
 // The entries of an address together replace its alias. If any is wrong, none is stored.
-CommandAnswer ImportAliases(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::vector<Arguments> entries, arguments.Objects("aliases", kAliasesImportedMax));
-  ASSIGN_OR_CO_RETURN(const bool is_dry_run, arguments.Flag("dry_run"));
+Answer ImportAliases(const AccountParts* parts, op::AliasImport request) {
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   std::map<std::string, Alias> rows;
   std::map<std::string, std::uint64_t> new_by_domain;
   json::array errors;
-  for (std::size_t i = 0; i < entries.size(); ++i) {
-    Result<std::pair<std::string, Alias>> read = ReadImportedAlias(parts, entries[i], rows);
+  for (std::size_t i = 0; i < request.aliases.size(); ++i) {
+    Result<std::pair<std::string, Alias>> read = ReadImportedAlias(parts, request.aliases[i], rows);
     if (read) CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerAddress(parts, read->first));
     if (!read) {
       errors.push_back(json::object{{"index", i}, {"error", JsonText(read.error().message())}});
@@ -329,7 +320,8 @@ CommandAnswer ImportAliases(const AccountParts* parts, Arguments arguments) {
   }
   std::vector<store::ValueChange> changes;
   for (const auto& [key, alias] : rows) changes.push_back(accounts::PutRow(key, alias));
-  if (errors.empty() && !is_dry_run) CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, std::move(changes)));
+  if (errors.empty() && !request.dry_run)
+    CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, std::move(changes)));
   const bool is_valid = errors.empty();
   co_return json::object{{"created", is_valid ? created : 0},
                          {"existing", is_valid ? rows.size() - created : 0},
@@ -339,23 +331,15 @@ CommandAnswer ImportAliases(const AccountParts* parts, Arguments arguments) {
 }  // namespace
 
 void AddAliasCommands(const AccountParts* parts, CommandTable* table) {
-  const auto add = [&](std::string_view name, Effect effect, CommandAnswer (*handler)(const AccountParts*, Arguments),
-                       std::vector<std::string_view> arguments) {
-    table->Add(name, {.effect = effect, .arguments = std::move(arguments), .handler = std::bind_front(handler, parts)});
-  };
-  add("alias.add", Effect::kChanges, AddAlias<Alias>, {"address", "targets", "replace"});
-  add("alias.remove", Effect::kChanges, RemoveAlias<Alias>, {"address", "targets"});
-  add("alias.show", Effect::kReads, ShowAlias<Alias>, {"address"});
-  add("alias.list", Effect::kReads, ListAliases<Alias>, {"domains", "text", "after", "limit"});
-  add("list.add", Effect::kChanges, AddAlias<MailingList>,
-      {"address", "members", "replace", "members_only", "senders", "owner", "name", "external_id"});
-  add("list.remove", Effect::kChanges, RemoveAlias<MailingList>, {"address", "members"});
-  add("list.show", Effect::kReads, ShowAlias<MailingList>, {"address"});
-  add("list.list", Effect::kReads, ListAliases<MailingList>, {"domains", "text", "after", "limit"});
-  table->Add("alias.import", {.effect = Effect::kChanges,
-                              .arguments = {"aliases", "dry_run"},
-                              .handler = std::bind_front(ImportAliases, parts),
-                              .target = TargetOfBatch("aliases")});
+  table->Add<op::AliasAdd>(AddAlias<Alias>, parts);
+  table->Add<op::AliasRemove>(RemoveAlias<Alias>, parts);
+  table->Add<op::AliasShow>(ShowAlias<Alias>, parts);
+  table->Add<op::AliasList>(ListAliases<Alias>, parts);
+  table->Add<op::AliasImport>(ImportAliases, parts);
+  table->Add<op::ListAdd>(AddAlias<MailingList>, parts);
+  table->Add<op::ListRemove>(RemoveAlias<MailingList>, parts);
+  table->Add<op::ListShow>(ShowAlias<MailingList>, parts);
+  table->Add<op::ListList>(ListAliases<MailingList>, parts);
 }
 
 }  // namespace admin

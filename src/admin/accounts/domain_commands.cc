@@ -1,7 +1,6 @@
 #include "admin/accounts/domain_commands.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -18,8 +17,8 @@
 #include "accounts/aliases.h"
 #include "accounts/domains.h"
 #include "accounts/role.h"
-#include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/addresses.h"
 #include "base/random.h"
 
 namespace admin {
@@ -31,21 +30,8 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-constexpr std::array<std::pair<std::string_view, std::uint64_t Domain::*>, 5> kDomainNumbers{{
-    {"quota_bytes", &Domain::quota_bytes},
-    {"quota_mails", &Domain::quota_mails},
-    {"quota_bytes_max", &Domain::quota_bytes_max},
-    {"accounts_max", &Domain::accounts_max},
-    {"aliases_max", &Domain::aliases_max},
-}};
-
 bool IsConfigured(const AccountParts* parts, const std::string& name) {
   return std::ranges::count(*parts->configured_domains, name) > 0;
-}
-
-Result<std::string> DomainNameIn(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::string text, arguments.Text("domain", kArgumentBytesMax));
-  return CanonicalDomainName(text);
 }
 
 json::object DomainJson(const AccountParts* parts, const std::string& name, const Domain& domain) {
@@ -53,17 +39,22 @@ json::object DomainJson(const AccountParts* parts, const std::string& name, cons
   out["directory"] = parts->site->addresses()->live()->HasDirectory(name);
   if (!domain.alias_of.empty()) out["alias_of"] = domain.alias_of;
   if (!domain.archive.empty()) out["archive"] = JsonText(domain.archive);
-  for (const auto& [key, member] : kDomainNumbers) out[key] = domain.*member;
+  out["quota_bytes"] = domain.quota_bytes;
+  out["quota_mails"] = domain.quota_mails;
+  out["quota_bytes_max"] = domain.quota_bytes_max;
+  out["accounts_max"] = domain.accounts_max;
+  out["aliases_max"] = domain.aliases_max;
   return out;
 }
 
-Result<> ReadDomainSettings(const Arguments& arguments, Domain* domain) {
-  for (const auto& [key, member] : kDomainNumbers) {
-    if (!arguments.Has(key)) continue;
-    ASSIGN_OR_RETURN(domain->*member, NumberIn(arguments.members(), key, INT64_MAX));
-  }
-  if (arguments.Has("archive")) {
-    ASSIGN_OR_RETURN(const std::string text, arguments.Text("archive", kArgumentBytesMax));
+Result<> ReadDomainSettings(const op::DomainSettings& request, Domain* domain) {
+  domain->quota_bytes = request.quota_bytes.value_or(domain->quota_bytes);
+  domain->quota_mails = request.quota_mails.value_or(domain->quota_mails);
+  domain->quota_bytes_max = request.quota_bytes_max.value_or(domain->quota_bytes_max);
+  domain->accounts_max = request.accounts_max.value_or(domain->accounts_max);
+  domain->aliases_max = request.aliases_max.value_or(domain->aliases_max);
+  if (request.archive) {
+    const std::string& text = request.archive->text();
     ASSIGN_OR_RETURN(domain->archive, text.empty() || text == "none" ? std::string() : CanonicalAddress(text));
   }
   if (domain->quota_bytes_max != 0 && domain->quota_bytes > domain->quota_bytes_max) {
@@ -95,9 +86,8 @@ store::ValueChange NewDomainStamp() {
   return accounts::PutRow(accounts::DomainStamp::kKey, accounts::DomainStamp{base::SecureRandom64()});
 }
 
-CommandAnswer AddDomain(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string name, DomainNameIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string target, arguments.OptionalText("alias_of", kArgumentBytesMax));
+Answer AddDomain(const AccountParts* parts, op::DomainAdd request) {
+  ASSIGN_OR_CO_RETURN(const std::string name, CanonicalDomainName(request.domain));
   if (!name.contains('.'))
     co_return Error(Errc::kInvalid, fmt::format("\"{}\" is not a full domain name, such as example.org", name));
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
@@ -106,23 +96,23 @@ CommandAnswer AddDomain(const AccountParts* parts, Arguments arguments) {
     co_return Error(Errc::kExists, fmt::format("{} is a domain of this server already", name));
   }
   Domain domain{.is_served = true};
-  if (!target.empty()) {
-    ASSIGN_OR_CO_RETURN(domain.alias_of, CanonicalDomainName(target));
+  if (!request.alias_of.empty()) {
+    ASSIGN_OR_CO_RETURN(domain.alias_of, CanonicalDomainName(request.alias_of));
     if (!book->IsLocalDomain(domain.alias_of))
       co_return Error(Errc::kNotFound, domain.alias_of + " is no domain with accounts here");
   }
-  CO_RETURN_IF_ERROR(ReadDomainSettings(arguments, &domain));
+  CO_RETURN_IF_ERROR(ReadDomainSettings(request, &domain));
   CO_RETURN_IF_ERROR(co_await PrepareArchive(parts, domain.archive));
   CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(name, domain), NewDomainStamp()}));
   co_return DomainJson(parts, name, domain);
 }
 
-CommandAnswer SetDomain(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string name, DomainNameIn(arguments));
+Answer SetDomain(const AccountParts* parts, op::DomainSet request) {
+  ASSIGN_OR_CO_RETURN(const std::string name, CanonicalDomainName(request.domain));
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   ASSIGN_OR_CO_RETURN(Domain domain, co_await FindDomain(parts, name));
-  CO_RETURN_IF_ERROR(ReadDomainSettings(arguments, &domain));
-  if (arguments.Has("archive")) CO_RETURN_IF_ERROR(co_await PrepareArchive(parts, domain.archive));
+  CO_RETURN_IF_ERROR(ReadDomainSettings(request, &domain));
+  if (request.archive) CO_RETURN_IF_ERROR(co_await PrepareArchive(parts, domain.archive));
   CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(name, domain)}));
   co_return DomainJson(parts, name, domain);
 }
@@ -146,8 +136,8 @@ async::Task<Result<std::string>> FindUseOfDomain(const AccountParts* parts, std:
   });
 }
 
-CommandAnswer RemoveDomain(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string name, DomainNameIn(arguments));
+Answer RemoveDomain(const AccountParts* parts, op::DomainRemove request) {
+  ASSIGN_OR_CO_RETURN(const std::string name, CanonicalDomainName(request.domain));
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   CO_RETURN_IF_ERROR(co_await FindDomain(parts, name));
   if (IsConfigured(parts, name))
@@ -158,19 +148,18 @@ CommandAnswer RemoveDomain(const AccountParts* parts, Arguments arguments) {
   co_return json::object{{"domain", name}};
 }
 
-CommandAnswer ShowDomain(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string name, DomainNameIn(arguments));
+Answer ShowDomain(const AccountParts* parts, op::DomainShow request) {
+  ASSIGN_OR_CO_RETURN(const std::string name, CanonicalDomainName(request.domain));
   ASSIGN_OR_CO_RETURN(const Domain domain, co_await FindDomain(parts, name));
   json::object answer = DomainJson(parts, name, domain);
   ASSIGN_OR_CO_RETURN(answer["accounts"], co_await accounts::CountAccounts(parts->mail(), name, UINT64_MAX));
   co_return answer;
 }
 
-CommandAnswer ListDomains(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> wanted, DomainsIn(arguments));
+Answer ListDomains(const AccountParts* parts, op::DomainList request) {
+  const store::ValueQuery page{.after = request.after, .limit = request.limit};
   std::map<std::string, Domain> found;
-  if (wanted.empty()) {
+  if (request.domains.empty()) {
     // Rows that have only settings are left out of the page, and there are no more of them than domains were
     // configured.
     for (store::ValueQuery query = page; found.size() < page.limit;) {
@@ -181,13 +170,13 @@ CommandAnswer ListDomains(const AccountParts* parts, Arguments arguments) {
       query.after = rows.back().first;
     }
   }
-  for (const std::string& name : wanted.empty() ? *parts->configured_domains : wanted) {
+  for (const std::string& name : request.domains.empty() ? *parts->configured_domains : request.domains) {
     const Domain domain = accounts::FindRow<Domain>(parts->mail()->site_table(), name).value_or(Domain());
     if (name > page.after && (domain.is_served || IsConfigured(parts, name))) found.emplace(name, domain);
   }
   std::vector<std::pair<std::string, Domain>> rows(found.begin(), found.end());
   rows.resize(std::min<std::size_t>(rows.size(), page.limit));
-  ASSIGN_OR_CO_RETURN(const std::string text, SearchTextIn(arguments));
+  const std::string text = SearchText(request.text);
   const auto lacks_text = [&text](const auto& row) { return !row.first.contains(text); };
   co_return PageOfMatches("domains", std::move(rows), page.limit, lacks_text, std::bind_front(DomainJson, parts));
 }
@@ -195,21 +184,11 @@ CommandAnswer ListDomains(const AccountParts* parts, Arguments arguments) {
 }  // namespace
 
 void AddDomainCommands(const AccountParts* parts, CommandTable* table) {
-  const auto add = [&](std::string_view name, Effect effect, CommandAnswer (*handler)(const AccountParts*, Arguments),
-                       std::vector<std::string_view> arguments) {
-    table->Add(name, {.effect = effect,
-                      .arguments = std::move(arguments),
-                      .handler = std::bind_front(handler, parts),
-                      .target = TargetFrom({"domain"})});
-  };
-  std::vector<std::string_view> settings{"domain", "archive"};
-  for (const auto& [key, member] : kDomainNumbers) settings.push_back(key);
-  add("domain.set", Effect::kChanges, SetDomain, settings);
-  settings.emplace_back("alias_of");
-  add("domain.add", Effect::kChanges, AddDomain, settings);
-  add("domain.remove", Effect::kChanges, RemoveDomain, {"domain"});
-  add("domain.show", Effect::kReads, ShowDomain, {"domain"});
-  add("domain.list", Effect::kReads, ListDomains, {"domains", "text", "after", "limit"});
+  table->Add<op::DomainAdd>(AddDomain, parts);
+  table->Add<op::DomainSet>(SetDomain, parts);
+  table->Add<op::DomainRemove>(RemoveDomain, parts);
+  table->Add<op::DomainShow>(ShowDomain, parts);
+  table->Add<op::DomainList>(ListDomains, parts);
 }
 
 }  // namespace admin

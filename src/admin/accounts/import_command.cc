@@ -1,10 +1,8 @@
 #include "admin/accounts/import_command.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -17,8 +15,8 @@
 #include "accounts/domains.h"
 #include "accounts/login_state.h"
 #include "accounts/profile.h"
-#include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/accounts.h"
 #include "async/side_by_side.h"
 #include "auth/foreign_hash.h"
 #include "auth/password_hash.h"
@@ -34,7 +32,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-constexpr std::size_t kAccountsImportedMax = 1000;
 constexpr std::size_t kPasswordsHashedMax = 100;  // Each takes some 50 ms.
 
 struct NewAccount {
@@ -47,31 +44,30 @@ struct NewAccount {
   Result<> outcome{};
 };
 
-Result<> ReadImportedPassword(const Arguments& entry, NewAccount* account) {
-  ASSIGN_OR_RETURN(account->password, entry.OptionalText("password", kArgumentBytesMax));
-  ASSIGN_OR_RETURN(const std::string hash, entry.OptionalText("password_hash", kArgumentBytesMax));
+Result<> ReadImportedPassword(const op::AccountEntry& entry, NewAccount* account) {
+  account->password = entry.password;
   account->state.hash = accounts::kNoPassword;
-  if (hash.empty()) return auth::CheckIsPassword(account->password);
+  if (entry.password_hash.empty()) return auth::CheckIsPassword(account->password);
   if (!account->password.empty()) return Error(Errc::kInvalid, "give a password or its hash, not both");
-  ASSIGN_OR_RETURN(auth::ForeignPassword parsed, auth::ParseForeignPassword(hash));
+  ASSIGN_OR_RETURN(auth::ForeignPassword parsed, auth::ParseForeignPassword(entry.password_hash));
   (parsed.is_plaintext ? account->password : account->state.hash) = std::move(parsed.text);
   return auth::CheckIsPassword(account->password);
 }
 
-Result<> ReadNewAccount(const AccountParts* parts, const Arguments& entry, NewAccount* account) {
-  constexpr std::array<std::string_view, 6> kMembers = {"address", "password",    "password_hash",
-                                                        "name",    "quota_bytes", "locked"};
-  for (const auto& member : entry.members()) {
-    if (std::ranges::count(kMembers, std::string_view(member.key())) > 0) continue;
-    return Error(Errc::kInvalid, fmt::format("an account has only the members {}", fmt::join(kMembers, ", ")));
+Result<> ReadNewAccount(const AccountParts* parts, const Arguments& given, NewAccount* account) {
+  for (const auto& member : given.members()) {
+    if (op::kNewAccount.Find(member.key()) != nullptr) continue;
+    std::vector<std::string_view> names;
+    for (const op::Argument& argument : op::ArgumentsOf<op::AccountEntry>()) names.push_back(argument.name);
+    return Error(Errc::kInvalid, fmt::format("an account has only the members {}", fmt::join(names, ", ")));
   }
-  ASSIGN_OR_RETURN(const std::string text, entry.Text("address", kArgumentBytesMax));
-  ASSIGN_OR_RETURN(account->address, parts->users->NewAddress(text));
+  ASSIGN_OR_RETURN(const op::AccountEntry entry, op::Parse<op::AccountEntry>(given));
+  ASSIGN_OR_RETURN(account->address, parts->users->NewAddress(entry.address));
   RETURN_IF_ERROR(ReadImportedPassword(entry, account));
-  ASSIGN_OR_RETURN(account->state.is_locked, entry.Flag("locked"));
-  ASSIGN_OR_RETURN(account->name, entry.OptionalText("name", accounts::Profile::kTextBytesMax));
-  if (!entry.Has("quota_bytes")) return {};
-  ASSIGN_OR_RETURN(account->quota.bytes, NumberIn(entry.members(), "quota_bytes", INT64_MAX));
+  account->state.is_locked = entry.locked;
+  account->name = entry.name;
+  account->quota.bytes = entry.quota_bytes;
+  if (!entry.quota_bytes) return {};
   return accounts::CheckQuota(*parts->mail(), accounts::DomainOf(account->address), account->quota);
 }
 
@@ -126,9 +122,8 @@ async::Task<Result<>> CheckLimitsOfImport(gateway::Client* mail, std::vector<New
 }
 
 // If any entry is wrong, no account is created. One that exists is left as it is, so an import can be run again.
-CommandAnswer ImportAccounts(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::vector<Arguments> entries, arguments.Objects("accounts", kAccountsImportedMax));
-  ASSIGN_OR_CO_RETURN(const bool is_dry_run, arguments.Flag("dry_run"));
+Answer ImportAccounts(const AccountParts* parts, op::UserImport request) {
+  const std::vector<Arguments>& entries = request.accounts;
   std::vector<NewAccount> batch(entries.size());
   for (std::size_t i = 0; i < entries.size(); ++i) batch[i].outcome = ReadNewAccount(parts, entries[i], &batch[i]);
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
@@ -136,7 +131,7 @@ CommandAnswer ImportAccounts(const AccountParts* parts, Arguments arguments) {
   const bool is_valid = AreAllWell(batch);
   std::vector<async::Task<void>> creations;
   for (NewAccount& account : batch) {
-    if (is_valid && !is_dry_run && !account.exists) creations.push_back(CreateAndNote(parts, &account));
+    if (is_valid && !request.dry_run && !account.exists) creations.push_back(CreateAndNote(parts, &account));
   }
   co_await async::SideBySide(std::move(creations));
   json::array errors;
@@ -152,12 +147,10 @@ CommandAnswer ImportAccounts(const AccountParts* parts, Arguments arguments) {
 }
 
 // For a client that cannot parse the file itself. It changes nothing.
-CommandAnswer ReadAccountFile(const AccountParts* parts, Arguments arguments) {
-  constexpr std::size_t kEncodedBytesMax = 512u << 10;
-  ASSIGN_OR_CO_RETURN(const std::string encoded, arguments.Text("base64", kEncodedBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string bytes, base::DecodeBase64(encoded));
+Answer ReadAccountFile(const AccountParts* parts, op::UserReadFile request) {
+  ASSIGN_OR_CO_RETURN(const std::string bytes, base::DecodeBase64(request.base64));
   accounts::AccountFileOptions options;
-  ASSIGN_OR_CO_RETURN(options.domain, arguments.OptionalText("domain", kArgumentBytesMax));
+  options.domain = request.domain;
   ASSIGN_OR_CO_RETURN(const Result<accounts::AccountFile> file,
                       co_await parts->site->worker->Run([&] { return accounts::ParseAccountFile(bytes, options); }));
   CO_RETURN_IF_ERROR(file);
@@ -176,13 +169,11 @@ CommandAnswer ReadAccountFile(const AccountParts* parts, Arguments arguments) {
                          {"ignored_columns", JsonTexts(file->ignored_columns)}};
 }
 
-// Unlike a login it is not throttled and sees through a lock, so it must not get a route in the HTTP API.
-CommandAnswer HasPassword(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer HasPassword(const AccountParts* parts, op::UserHasPassword request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await parts->mail()->FindCredentials(account.address));
   const accounts::LoginState state = accounts::LoginState::Of(credentials.password_hash);
-  ASSIGN_OR_CO_RETURN(const bool matches, co_await parts->site->worker->Run([password, state] {
+  ASSIGN_OR_CO_RETURN(const bool matches, co_await parts->site->worker->Run([password = request.password, state] {
     return state.has_password() && auth::MatchesHash(auth::PreparedPassword(password), state.hash);
   }));
   co_return json::object{{"matches", matches}};
@@ -201,16 +192,9 @@ json::object EntryOfAccount(const accounts::AccountLine& account) {
 }
 
 void AddImportCommand(const AccountParts* parts, CommandTable* table) {
-  table->Add("user.read_file", {.effect = Effect::kReads,
-                                .arguments = {"base64", "domain"},
-                                .handler = std::bind_front(ReadAccountFile, parts)});
-  table->Add(
-      "user.has_password",
-      {.effect = Effect::kReads, .arguments = {"address", "password"}, .handler = std::bind_front(HasPassword, parts)});
-  table->Add("user.import", {.effect = Effect::kChanges,
-                             .arguments = {"accounts", "dry_run"},
-                             .handler = std::bind_front(ImportAccounts, parts),
-                             .target = TargetOfBatch("accounts")});
+  table->Add<op::UserReadFile>(ReadAccountFile, parts);
+  table->Add<op::UserHasPassword>(HasPassword, parts);
+  table->Add<op::UserImport>(ImportAccounts, parts);
 }
 
 }  // namespace admin

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <functional>
 #include <iterator>
 #include <optional>
 #include <string>
@@ -15,6 +14,7 @@
 #include "accounts/login_state.h"
 #include "accounts/migration_row.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/accounts.h"
 #include "gateway/sharing.h"
 
 namespace admin {
@@ -48,11 +48,10 @@ async::Task<Result<>> CheckMayMigrate(gateway::Client* mail, store::Account acco
 }
 
 // An account that has begun to move in is left as it is, so a list can be given again.
-CommandAnswer AddMigration(const AccountParts* parts, const migration::Migrator* migrator, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, parts->users->NewAddress(text));
+Answer AddMigration(const AccountParts* parts, const migration::Migrator* migrator, op::MigrateAdd request) {
+  ASSIGN_OR_CO_RETURN(const std::string address, parts->users->NewAddress(request.address));
   Migration row;
-  ASSIGN_OR_CO_RETURN(row.login, arguments.OptionalText("login", kArgumentBytesMax));
+  row.login = request.login;
   if (migrator->settings().server.empty())
     co_return Error(Errc::kInvalid, "set migration.server in the configuration, and reload");
   if (row.login.empty())
@@ -60,7 +59,7 @@ CommandAnswer AddMigration(const AccountParts* parts, const migration::Migrator*
   ASSIGN_OR_CO_RETURN(const std::optional<Migration> old,
                       co_await accounts::ReadRow<Migration>(parts->mail(), address));
   if (old && old->first_login != base::WallTime()) co_return MigrationJson(address, *old);
-  Result<store::Account> account = co_await parts->users->AddWithoutPassword(address, false);
+  Result<store::Account> account = co_await parts->users->AddWithoutPassword(request.address, false);
   if (!account && account.error().code() == Errc::kExists) account = co_await parts->users->FindAccount(address);
   CO_RETURN_IF_ERROR(account);
   CO_RETURN_IF_ERROR(co_await CheckMayMigrate(parts->mail(), *account));
@@ -69,10 +68,9 @@ CommandAnswer AddMigration(const AccountParts* parts, const migration::Migrator*
   co_return MigrationJson(address, row);
 }
 
-CommandAnswer ListMigrations(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> domains, DomainsIn(arguments));
-  const store::AccountQuery wanted{.domains = domains};
+Answer ListMigrations(const AccountParts* parts, op::MigrateStatus request) {
+  const store::ValueQuery page{.after = request.after, .limit = request.limit};
+  const store::AccountQuery wanted{.domains = request.domains};
   std::vector<std::pair<std::string, Migration>> found;
   for (store::ValueQuery query = page; found.size() < page.limit;) {
     ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<Migration>(parts->mail(), query));
@@ -89,8 +87,8 @@ Error NotMovingIn(const std::string& address) {
   return Error(Errc::kNotFound, address + " is not moving in; `posthorn migrate status` shows who is");
 }
 
-CommandAnswer FinishMigration(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer FinishMigration(const AccountParts* parts, op::MigrateFinish request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   json::object answer;
   CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<Migration>(parts->site, account.address,
                                                              [&](std::optional<Migration>& row) -> Result<> {
@@ -105,8 +103,8 @@ CommandAnswer FinishMigration(const AccountParts* parts, Arguments arguments) {
   co_return answer;
 }
 
-CommandAnswer ListLeftOut(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer ListLeftOut(const AccountParts* parts, op::MigrateLeftOut request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const auto folders,
                       co_await gateway::ListRecords<migration::FolderProgress>(parts->mail(), account.id));
   json::array rows;
@@ -120,8 +118,8 @@ CommandAnswer ListLeftOut(const AccountParts* parts, Arguments arguments) {
 }
 
 // The password goes first, so that no crash leaves it behind without a row.
-CommandAnswer RemoveMigration(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer RemoveMigration(const AccountParts* parts, op::MigrateRemove request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const auto row, co_await accounts::ReadRow<Migration>(parts->mail(), account.address));
   if (!row) co_return NotMovingIn(account.address);
   CO_RETURN_IF_ERROR(
@@ -133,20 +131,11 @@ CommandAnswer RemoveMigration(const AccountParts* parts, Arguments arguments) {
 }  // namespace
 
 void AddMigrateCommands(const AccountParts* parts, const migration::Migrator* migrator, CommandTable* table) {
-  table->Add("migrate.add", {.effect = Effect::kChanges,
-                             .arguments = {"address", "login"},
-                             .handler = std::bind_front(AddMigration, parts, migrator)});
-  table->Add("migrate.status", {.effect = Effect::kReads,
-                                .arguments = {"domains", "after", "limit"},
-                                .handler = std::bind_front(ListMigrations, parts)});
-  table->Add(
-      "migrate.finish",
-      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(FinishMigration, parts)});
-  table->Add("migrate.left_out",
-             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ListLeftOut, parts)});
-  table->Add(
-      "migrate.remove",
-      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(RemoveMigration, parts)});
+  table->Add<op::MigrateAdd>(AddMigration, parts, migrator);
+  table->Add<op::MigrateStatus>(ListMigrations, parts);
+  table->Add<op::MigrateFinish>(FinishMigration, parts);
+  table->Add<op::MigrateLeftOut>(ListLeftOut, parts);
+  table->Add<op::MigrateRemove>(RemoveMigration, parts);
 }
 
 }  // namespace admin

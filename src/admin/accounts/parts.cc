@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "admin/control/json_values.h"
 #include "base/printable.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
@@ -35,26 +34,7 @@ base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed) {
   return "@" + domain;
 }
 
-std::function<std::string(const Arguments&)> TargetOfBatch(std::string name) {
-  return [name = std::move(name)](const Arguments& arguments) {
-    const boost::json::value* const value = arguments.members().if_contains(name);
-    const boost::json::array* const list = value == nullptr ? nullptr : value->if_array();
-    if (list == nullptr || list->empty() || !list->front().is_object() || !list->back().is_object())
-      return std::string();
-    return fmt::format("{} {}, {} to {}", list->size(), name, StringIn(list->front().get_object(), "address"),
-                       StringIn(list->back().get_object(), "address"));
-  };
-}
-
-base::Result<store::ValueQuery> PageIn(const Arguments& arguments) {
-  store::ValueQuery query;
-  ASSIGN_OR_RETURN(query.after, arguments.OptionalText("after", kArgumentBytesMax));
-  ASSIGN_OR_RETURN(query.limit, arguments.Count("limit", 100, 1000));
-  return query;
-}
-
-base::Result<std::string> SecretNameIn(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::string text, arguments.Text("name", kSecretNameBytesMax));
+base::Result<std::string> SecretName(const std::string& text) {
   const std::string_view name = mail::Trim(text);
   if (name.empty() || base::ReplaceUnprintable(name, "") != name)
     return base::Error(base::Errc::kInvalid, "the name must be printable text");
@@ -63,8 +43,7 @@ base::Result<std::string> SecretNameIn(const Arguments& arguments) {
   return std::string(name);
 }
 
-base::Result<std::string> SearchTextIn(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::string typed, arguments.OptionalText("text", kArgumentBytesMax));
+std::string SearchText(const std::string& typed) {
   return mail::LowerAscii(mail::Trim(typed));
 }
 

@@ -1,9 +1,7 @@
 // What the commands about an organisation's accounts work on, and how they read addresses.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,8 +17,6 @@
 
 namespace admin {
 
-using CommandAnswer = async::Task<base::Result<boost::json::object>>;
-
 // All borrowed; they outlive the table's tasks. Thread: the node's shard.
 struct AccountParts {
   const accounts::Site* site = nullptr;
@@ -31,9 +27,6 @@ struct AccountParts {
   gateway::Client* mail() const { return site->mail; }
 };
 
-inline constexpr std::size_t kArgumentBytesMax = 1024;
-inline constexpr std::size_t kSecretNameBytesMax = 64;
-
 // The canonical form of an address as a person types it. Errors: kInvalid.
 base::Result<std::string> CanonicalAddress(const std::string& typed);
 // The same for a domain.
@@ -41,16 +34,10 @@ base::Result<std::string> CanonicalDomainName(const std::string& typed);
 // The same for an address or "@domain".
 base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed);
 
-// A command's target, for a list of objects with an "address": "250 accounts, a@example.org to z@example.org".
-std::function<std::string(const Arguments&)> TargetOfBatch(std::string name);
-
-// The argument "name" of an app password, a token or a passkey.
-base::Result<std::string> SecretNameIn(const Arguments& arguments);
-// The argument "text" that a list is searched for, in lower case.
-base::Result<std::string> SearchTextIn(const Arguments& arguments);
-
-// The arguments "after" and "limit" of a list.
-base::Result<store::ValueQuery> PageIn(const Arguments& arguments);
+// The name of an app password, a token or a passkey, trimmed. Errors: kInvalid.
+base::Result<std::string> SecretName(const std::string& text);
+// What a list is searched for, in lower case.
+std::string SearchText(const std::string& typed);
 
 // The answer of a list, with "next" if the page is full. `to_json(key, row)` gives a row.
 template <class Row>

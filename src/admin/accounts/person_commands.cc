@@ -1,9 +1,6 @@
 #include "admin/accounts/person_commands.h"
 
-#include <array>
-#include <functional>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "accounts/aliases.h"
@@ -14,6 +11,8 @@
 #include "accounts/rename.h"
 #include "accounts/role.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/accounts.h"
+#include "admin/operations/common.h"
 #include "mail/shared_names.h"
 #include "store/names.h"
 
@@ -26,20 +25,16 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-constexpr std::array<std::pair<std::string_view, std::string Profile::*>, 4> kProfileTexts{{
-    {"name", &Profile::name},
-    {"given_name", &Profile::given_name},
-    {"family_name", &Profile::family_name},
-    {"external_id", &Profile::external_id},
-}};
-
-CommandAnswer ShowPerson(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer ShowPerson(const AccountParts* parts, op::OfAccount request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await parts->mail()->FindCredentials(account.address));
   ASSIGN_OR_CO_RETURN(const Profile profile, co_await accounts::ReadProfile(parts->mail(), account));
   ASSIGN_OR_CO_RETURN(const accounts::Role role, co_await accounts::ReadRole(parts->mail(), account.id));
   json::object answer = parts->users->ToJson(store::ListedAccount{account, credentials.password_hash});
-  for (const auto& [name, member] : kProfileTexts) answer[name] = JsonText(profile.*member);
+  answer["name"] = JsonText(profile.name);
+  answer["given_name"] = JsonText(profile.given_name);
+  answer["family_name"] = JsonText(profile.family_name);
+  answer["external_id"] = JsonText(profile.external_id);
   answer["deprovisioned"] = profile.is_deprovisioned;
   answer["role"] = role.name();
   answer["domains"] = JsonTexts(role.domains);
@@ -54,25 +49,21 @@ CommandAnswer ShowPerson(const AccountParts* parts, Arguments arguments) {
   co_return answer;
 }
 
-CommandAnswer SetPerson(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
-  Profile given;
-  for (const auto& [name, member] : kProfileTexts) {
-    ASSIGN_OR_CO_RETURN(given.*member, arguments.OptionalText(name, Profile::kTextBytesMax));
-  }
-  ASSIGN_OR_CO_RETURN(given.is_deprovisioned, arguments.Flag("deprovisioned"));
-  CO_RETURN_IF_ERROR(co_await accounts::EditProfile(parts->mail(), account.id, [&](Profile* profile) {
-    for (const auto& [name, member] : kProfileTexts) {
-      if (arguments.Has(name)) profile->*member = given.*member;
-    }
-    if (arguments.Has("deprovisioned")) profile->is_deprovisioned = given.is_deprovisioned;
+Answer SetPerson(const AccountParts* parts, op::UserSet request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  CO_RETURN_IF_ERROR(co_await accounts::EditProfile(parts->mail(), account.id, [&request](Profile* profile) {
+    profile->name = request.name.value_or(profile->name);
+    profile->given_name = request.given_name.value_or(profile->given_name);
+    profile->family_name = request.family_name.value_or(profile->family_name);
+    profile->external_id = request.external_id.value_or(profile->external_id);
+    profile->is_deprovisioned = request.deprovisioned.value_or(profile->is_deprovisioned);
   }));
-  co_return co_await ShowPerson(parts, std::move(arguments));
+  co_return co_await ShowPerson(parts, request);
 }
 
 // Mail is still delivered to a locked account, and its password is kept.
-CommandAnswer SetLocked(const AccountParts* parts, bool is_locked, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer SetLocked(const AccountParts* parts, bool is_locked, op::OfAccount request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   async::TaskLock::Held held = co_await parts->site->changes->Take();
   const Result<std::string> before = co_await accounts::EditLogin(
       parts->mail(), account.address, [is_locked](accounts::LoginState* state, std::string*) {
@@ -92,12 +83,10 @@ CommandAnswer SetLocked(const AccountParts* parts, bool is_locked, Arguments arg
   co_return answer;
 }
 
-CommandAnswer RenamePerson(const AccountParts* parts, AfterRename after_rename, Arguments arguments) {
+Answer RenamePerson(const AccountParts* parts, AfterRename after_rename, op::UserRename request) {
   const auto from_leaders = parts->mail()->ReadFromLeaders();
-  ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("address", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string from, co_await parts->users->NameOf(std::move(text)));
-  ASSIGN_OR_CO_RETURN(text, arguments.Text("to", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string to, parts->users->NewAddress(text));
+  ASSIGN_OR_CO_RETURN(const std::string from, co_await parts->users->NameOf(request.address));
+  ASSIGN_OR_CO_RETURN(const std::string to, parts->users->NewAddress(request.to));
   if (from == to) co_return Error(Errc::kInvalid, "the two addresses are the same");
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   if (const Result<store::Account> account = co_await parts->mail()->FindAccount(from);
@@ -120,18 +109,14 @@ CommandAnswer RenamePerson(const AccountParts* parts, AfterRename after_rename, 
   co_return answer;
 }
 
-CommandAnswer HandOverMail(const AccountParts* parts, Arguments arguments) {
+Answer HandOverMail(const AccountParts* parts, op::UserHandover request) {
   const auto from_leaders = parts->mail()->ReadFromLeaders();
-  ASSIGN_OR_CO_RETURN(const store::Account from, co_await parts->users->FindNamedAccount(arguments));
-  ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("to", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(text, co_await parts->users->NameOf(std::move(text)));
-  ASSIGN_OR_CO_RETURN(const store::Account to, co_await parts->users->FindAccount(std::move(text)));
+  ASSIGN_OR_CO_RETURN(const store::Account from, co_await parts->users->FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(const store::Account to, co_await parts->users->FindNamedAccount(request.to));
   if (from.id == to.id) co_return Error(Errc::kInvalid, "the two accounts are the same");
-  accounts::Handover handover{.from = from.id, .to = to.id, .folder = {}, .after = {}};
-  ASSIGN_OR_CO_RETURN(text, arguments.OptionalText("folder", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(handover.folder,
-                      store::CanonicalMailboxName(text.empty() ? from.address : text, kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(handover.after, arguments.OptionalText("after", 2 * kArgumentBytesMax));
+  accounts::Handover handover{.from = from.id, .to = to.id, .folder = {}, .after = request.after};
+  ASSIGN_OR_CO_RETURN(handover.folder, store::CanonicalMailboxName(
+                                           request.folder.empty() ? from.address : request.folder, kArgumentBytesMax));
   ASSIGN_OR_CO_RETURN(const accounts::HandoverStep step, co_await accounts::HandOver(parts->mail(), handover));
   json::object answer{{"address", JsonText(from.address)},
                       {"to", JsonText(to.address)},
@@ -148,26 +133,12 @@ CommandAnswer HandOverMail(const AccountParts* parts, Arguments arguments) {
 }  // namespace
 
 void AddPersonCommands(const AccountParts* parts, AfterRename after_rename, CommandTable* table) {
-  table->Add("user.show",
-             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ShowPerson, parts)});
-  table->Add("user.set", {.effect = Effect::kChanges,
-                          .arguments = {"address", "name", "given_name", "family_name", "external_id", "deprovisioned"},
-                          .handler = std::bind_front(SetPerson, parts)});
-  table->Add(
-      "user.lock",
-      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(SetLocked, parts, true)});
-  table->Add(
-      "user.unlock",
-      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(SetLocked, parts, false)});
-  table->Add("user.rename", {.effect = Effect::kChanges,
-                             .arguments = {"address", "to"},
-                             .handler = std::bind_front(RenamePerson, parts, std::move(after_rename)),
-                             .target = TargetFrom({"address", "to"})});
-  table->Add("user.handover", {.effect = Effect::kChanges,
-                               .arguments = {"address", "to", "folder", "after"},
-                               .handler = std::bind_front(HandOverMail, parts),
-                               .target = TargetFrom({"address", "to"}),
-                               .is_batch = true});
+  table->Add<op::UserShow>(ShowPerson, parts);
+  table->Add<op::UserSet>(SetPerson, parts);
+  table->Add<op::UserLock>(SetLocked, parts, true);
+  table->Add<op::UserUnlock>(SetLocked, parts, false);
+  table->Add<op::UserRename>(RenamePerson, parts, std::move(after_rename));
+  table->Add<op::UserHandover>(HandOverMail, parts);
 }
 
 }  // namespace admin

@@ -1,6 +1,5 @@
 #include "admin/api/access.h"
 
-#include <algorithm>
 #include <functional>
 #include <map>
 #include <optional>
@@ -14,6 +13,7 @@
 
 #include "accounts/login_state.h"
 #include "admin/accounts/parts.h"
+#include "admin/api/messages.h"
 #include "admin/api/trace_view.h"
 #include "admin/control/json_values.h"
 #include "base/log.h"
@@ -55,17 +55,32 @@ Task<Result<bool>> MayManageAddress(const accounts::Site* site, const Actor* act
   co_return co_await accounts::MayManage(site, actor->role, *account);
 }
 
-Result<> PermitTrace(const Actor& actor, json::object* arguments) {
-  if (actor.role.level == Level::kUser && !arguments->contains("address")) (*arguments)["address"] = actor.address;
-  for (const std::string_view name : {"address", "from", "to"}) {
-    json::value argument(StringIn(*arguments, name));
+Result<> PermitTrace(const Actor& actor, const op::Operation& operation, json::object* arguments) {
+  if (actor.role.level == Level::kUser) arguments->emplace(operation.Find(op::kTraced)->name, actor.address);
+  for (const op::Argument& declared : operation.arguments) {
+    if (declared.scope != op::kTraced) continue;
+    json::value argument(StringIn(*arguments, declared.name));
     const Result<std::string> address = PinDown(&argument, CanonicalAddressOrDomain);
     if (!address || !IsInScope(actor, *address)) continue;
-    (*arguments)[name] = std::move(argument);
+    (*arguments)[declared.name] = std::move(argument);
     return {};
   }
   return NotPermitted(
       actor, "a trace unless \"address\", \"from\" or \"to\" is one of its addresses, or \"@\" and one of its domains");
+}
+
+Result<> PermitDomain(const Actor& actor, json::value* argument) {
+  ASSIGN_OR_RETURN(const std::string domain, PinDown(argument, CanonicalDomainName));
+  return actor.role.HasDomain(domain) ? Result<>() : NotPermitted(actor, "the domain " + domain);
+}
+
+Result<> NarrowListing(const Actor& actor, std::string_view name, json::object* arguments) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> domains, Arguments(*arguments).Domains(name));
+  for (const std::string& domain : domains) {
+    if (!actor.role.HasDomain(domain)) return NotPermitted(actor, "the domain " + domain);
+  }
+  (*arguments)[name] = JsonTexts(domains.empty() ? actor.role.domains : domains);
+  return {};
 }
 
 }  // namespace
@@ -125,65 +140,80 @@ Task<Result<std::optional<Actor>>> Access::FindActor(std::string token) const {
   co_return actor;
 }
 
-Task<Result<json::object>> Access::Run(const Actor* actor, const Route* route, json::object arguments) const {
+Answer Access::Run(const Actor* actor, const op::Operation* operation, const op::Route* route,
+                   json::object arguments) const {
   const bool has_all = actor->role.level == Level::kAdministrator;
-  if (!has_all) CO_RETURN_IF_ERROR(co_await Permit(actor, route, &arguments));
-  if (route->NeedsCurrentPassword()) CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, &arguments));
-  const bool is_own = StringIn(arguments, "address") == actor->address;
+  if (!has_all) CO_RETURN_IF_ERROR(co_await Permit(actor, operation, route, &arguments));
+  const op::Argument* const account = operation->Find(op::kAccount);
+  const std::string address = account == nullptr ? "" : StringIn(arguments, account->name);
+  if ((route->own_account & op::kNeedsPassword) != 0)
+    CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, address, &arguments));
   const Caller caller{.actor = actor->name, .client_ip = actor->client_ip};
   ASSIGN_OR_CO_RETURN(json::object answer,
-                      co_await world_.table->Run(std::string(route->command), std::move(arguments), caller));
+                      co_await world_.table->Run(std::string(operation->name), std::move(arguments), caller));
   // Whoever has logged in with a stolen password must not stay in.
-  if (is_own && actor->login && route->command.starts_with("second_factor.") && route->method != "GET")
+  if ((route->own_account & op::kEndsOtherLogins) != 0 && actor->login && address == actor->address)
     CO_RETURN_IF_ERROR(co_await accounts::RemoveLoginTokens(mail(), actor->login->owner, actor->login->id));
   if (has_all) co_return answer;
-  if (route->command == "audit.list")
-    CO_RETURN_IF_ERROR(co_await HideUnmanaged(actor, "target", &answer.at("entries").as_array()));
-  if (route->command == "quarantine.list")
-    CO_RETURN_IF_ERROR(co_await HideUnmanaged(actor, "address", &answer.at("mails").as_array()));
-  if (route->scope != Scope::kTrace) co_return answer;
+  if (!route->hides.list.empty())
+    CO_RETURN_IF_ERROR(co_await HideUnmanaged(actor, route->hides.member, &answer.at(route->hides.list).as_array()));
+  if (operation->Find(op::kTraced) == nullptr) co_return answer;
   const TraceViewer viewer{.is_in_scope = std::bind_front(IsInScope, *actor), .addresses = world_.site->addresses()};
   co_return CutTraceDown(std::move(answer), viewer);
 }
 
-Task<Result<json::object>> Access::Run(const Actor* actor, std::string_view command, json::object arguments) const {
-  const auto route = std::ranges::find(Routes(), command, &Route::command);
-  CHECK(route != Routes().end());
-  return Run(actor, &*route, std::move(arguments));
+Answer Access::Run(const Actor* actor, std::string_view command, json::object arguments) const {
+  const op::Operation* const operation = world_.table->Find(command);
+  CHECK(operation != nullptr && operation->routes.size() > 0);
+  return Run(actor, operation, operation->routes.begin(), std::move(arguments));
 }
 
-Task<Result<>> Access::Permit(const Actor* actor, const Route* route, json::object* arguments) const {
-  const bool may_be_own = route->is_for_own_account && !actor->address.empty();
-  if (actor->role.level < route->level && !may_be_own) co_return NotPermitted(*actor, route->command);
-  switch (route->scope) {
-    case Scope::kSite:
-      break;
-    case Scope::kAddress:
-      CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, arguments->if_contains("address")));
-      // Users share their own folders with whom they like, as they can over IMAP.
-      if (route->is_for_own_account && StringIn(*arguments, "address") == actor->address) co_return Result<>();
-      for (const std::string_view name : {"to", "user", "group"}) {
-        if (arguments->contains(name)) CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, &arguments->at(name)));
-      }
-      co_return Result<>();
-    case Scope::kDomain: {
-      ASSIGN_OR_CO_RETURN(const std::string domain, PinDown(arguments->if_contains("domain"), CanonicalDomainName));
-      co_return actor->role.HasDomain(domain) ? Result<>() : NotPermitted(*actor, "the domain " + domain);
-    }
-    case Scope::kListing:
-      co_return co_await PermitListing(actor, route, arguments);
-    case Scope::kBatch:
-      co_return co_await PermitBatch(actor, route, arguments);
-    case Scope::kTrace:
-      co_return PermitTrace(*actor, arguments);
+// Operation::Validate() has made sure that there is an argument with a scope.
+Task<Result<>> Access::Permit(const Actor* actor, const op::Operation* operation, const op::Route* route,
+                              json::object* arguments) const {
+  const bool is_own_only = actor->role.level < route->level;
+  if (is_own_only && ((route->own_account & op::kOrOwn) == 0 || actor->address.empty()))
+    co_return NotPermitted(*actor, operation->name);
+  if (operation->Find(op::kTraced) != nullptr) CO_RETURN_IF_ERROR(PermitTrace(*actor, *operation, arguments));
+  std::vector<op::Argument> declared = operation->arguments;
+  const op::Argument* const account = operation->Find(op::kAccount);
+  if (account != nullptr && operation->Find(op::kDomains) != nullptr) {
+    // Such a listing is of one account, or else of some domains.
+    if (is_own_only) arguments->emplace(account->name, actor->address);
+    const op::Scope unused = arguments->contains(account->name) ? op::kDomains : op::kAccount;
+    std::erase_if(declared, [unused](const op::Argument& one) { return one.scope == unused; });
   }
-  co_return NotPermitted(*actor, route->command);
+  co_return co_await PermitArguments(actor, std::move(declared), route, arguments);
+}
+
+Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argument> declared, const op::Route* route,
+                                       json::object* arguments) const {
+  bool is_own = false;
+  for (const op::Argument& argument : declared) {
+    json::value* const value = arguments->if_contains(argument.name);
+    if (argument.scope == op::kAccount) {
+      CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, value));
+      is_own = (route->own_account & op::kOrOwn) != 0 && StringIn(*arguments, argument.name) == actor->address;
+    }
+    // Users share their own folders with whom they like, as they can over IMAP.
+    if (argument.scope == op::kPeer && value != nullptr && !is_own)
+      CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, value));
+    if (argument.scope == op::kDomain) CO_RETURN_IF_ERROR(PermitDomain(*actor, value));
+    if (argument.scope == op::kDomains) CO_RETURN_IF_ERROR(NarrowListing(*actor, argument.name, arguments));
+    if (argument.of_entry == nullptr || value == nullptr || !value->is_array()) continue;
+    for (json::value& entry : value->get_array()) {
+      json::object none;
+      CO_RETURN_IF_ERROR(
+          co_await PermitArguments(actor, argument.of_entry(), route, entry.is_object() ? &entry.get_object() : &none));
+    }
+  }
+  co_return Result<>();
 }
 
 // An alias of an account's address, or of a sub-address of it, would get that account's mail.
-Task<Result<>> Access::PermitAddress(const Actor* actor, const Route* route, json::value* argument) const {
+Task<Result<>> Access::PermitAddress(const Actor* actor, const op::Route* route, json::value* argument) const {
   ASSIGN_OR_CO_RETURN(const std::string address, PinDown(argument, CanonicalAddressOrDomain));
-  if (route->is_for_own_account && address == actor->address) co_return Result<>();
+  if ((route->own_account & op::kOrOwn) != 0 && address == actor->address) co_return Result<>();
   if (actor->role.level < route->level || !actor->role.HasDomain(accounts::DomainOf(address)))
     co_return NotPermitted(*actor, "this for " + address);
   const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
@@ -192,29 +222,6 @@ Task<Result<>> Access::PermitAddress(const Actor* actor, const Route* route, jso
        std::set{address, parsed->WithoutDetail(world_.recipient_delimiter->front()).CanonicalKey()}) {
     ASSIGN_OR_CO_RETURN(const bool may, co_await MayManageAddress(site(), actor, name));
     if (!may) co_return NotPermitted(*actor, fmt::format("this for {}, which has more rights or is an archive", name));
-  }
-  co_return Result<>();
-}
-
-Task<Result<>> Access::PermitListing(const Actor* actor, const Route* route, json::object* arguments) const {
-  const bool is_own_only = actor->role.level < route->level;
-  if (is_own_only && !arguments->contains("address")) (*arguments)["address"] = actor->address;
-  if (arguments->contains("address")) co_return co_await PermitAddress(actor, route, &arguments->at("address"));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> domains, DomainsIn(Arguments(*arguments)));
-  for (const std::string& domain : domains) {
-    if (!actor->role.HasDomain(domain)) co_return NotPermitted(*actor, "the domain " + domain);
-  }
-  (*arguments)["domains"] = JsonTexts(domains.empty() ? actor->role.domains : domains);
-  co_return Result<>();
-}
-
-Task<Result<>> Access::PermitBatch(const Actor* actor, const Route* route, json::object* arguments) const {
-  for (auto& [name, list] : *arguments) {
-    if (!list.is_array()) continue;
-    for (json::value& entry : list.get_array()) {
-      CO_RETURN_IF_ERROR(co_await PermitAddress(
-          actor, route, entry.is_object() ? entry.get_object().if_contains("address") : nullptr));
-    }
   }
   co_return Result<>();
 }
@@ -235,11 +242,10 @@ Task<Result<>> Access::HideUnmanaged(const Actor* actor, std::string_view member
 }
 
 // Whoever has found a token must not be able to lock its user out.
-Task<Result<>> Access::CheckCurrentPassword(const Actor* actor, json::object* arguments) const {
-  std::string current = StringIn(*arguments, "current_password");
-  arguments->erase("current_password");
-  if (actor->address.empty() || CanonicalAddress(StringIn(*arguments, "address")).value_or("") != actor->address)
-    co_return Result<>();
+Task<Result<>> Access::CheckCurrentPassword(const Actor* actor, std::string address, json::object* arguments) const {
+  std::string current = StringIn(*arguments, kCurrentPassword);
+  arguments->erase(kCurrentPassword);
+  if (actor->address.empty() || CanonicalAddress(address).value_or("") != actor->address) co_return Result<>();
   if (current.empty())
     co_return Error(Errc::kDenied, "for this change of your own account, give your password as \"current_password\"");
   CO_RETURN_IF_ERROR(co_await world_.authenticator->Verify(actor->address, std::move(current),

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <boost/json.hpp>
 
@@ -12,7 +13,6 @@
 #include "accounts/logins.h"
 #include "accounts/role.h"
 #include "accounts/site.h"
-#include "admin/api/routes.h"
 #include "admin/control/command_table.h"
 #include "auth/authenticator.h"
 #include "console/activity.h"
@@ -55,9 +55,9 @@ class Access {
   // The same without slowing. Nothing: the token lets nobody in.
   async::Task<base::Result<std::optional<Actor>>> FindActor(std::string token) const;
 
-  // Runs the route's command, if the actor may. Errors: kDenied, and those of the command.
-  async::Task<base::Result<boost::json::object>> Run(const Actor* actor, const Route* route,
-                                                     boost::json::object arguments) const;
+  // Runs the operation, if the actor may by this route. Errors: kDenied, and those of the operation.
+  Answer Run(const Actor* actor, const op::Operation* operation, const op::Route* route,
+             boost::json::object arguments) const;
   // The same by the first route of this command.
   async::Task<base::Result<boost::json::object>> Run(const Actor* actor, std::string_view command,
                                                      boost::json::object arguments) const;
@@ -69,15 +69,17 @@ class Access {
  private:
   async::Task<base::Result<bool>> CheckToken(std::string token, std::optional<Actor>* actor) const;
   // These may change the arguments: to their canonical form, and to narrow a list down.
-  async::Task<base::Result<>> Permit(const Actor* actor, const Route* route, boost::json::object* arguments) const;
-  async::Task<base::Result<>> PermitAddress(const Actor* actor, const Route* route, boost::json::value* address) const;
-  async::Task<base::Result<>> PermitListing(const Actor* actor, const Route* route,
-                                            boost::json::object* arguments) const;
-  async::Task<base::Result<>> PermitBatch(const Actor* actor, const Route* route, boost::json::object* arguments) const;
+  async::Task<base::Result<>> Permit(const Actor* actor, const op::Operation* operation, const op::Route* route,
+                                     boost::json::object* arguments) const;
+  async::Task<base::Result<>> PermitArguments(const Actor* actor, std::vector<op::Argument> declared,
+                                              const op::Route* route, boost::json::object* arguments) const;
+  async::Task<base::Result<>> PermitAddress(const Actor* actor, const op::Route* route,
+                                            boost::json::value* address) const;
   // Removes the rows whose `member` begins with the address of an account that the actor may not manage.
   async::Task<base::Result<>> HideUnmanaged(const Actor* actor, std::string_view member,
                                             boost::json::array* rows) const;
-  async::Task<base::Result<>> CheckCurrentPassword(const Actor* actor, boost::json::object* arguments) const;
+  async::Task<base::Result<>> CheckCurrentPassword(const Actor* actor, std::string address,
+                                                   boost::json::object* arguments) const;
 
   const World world_;
 };

@@ -69,9 +69,10 @@ ApiServer::ApiServer(const Access::World& world, std::string_view version)
   AddWithToken("POST", prefix + "/logout", std::bind_front(&ApiServer::LogOut, this));
   AddWithToken("GET", prefix + "/me", DescribeActor);
   browser_sessions_.AddTo(&routes_);
-  for (const Route& route : Routes()) {
-    if (world.table->Find(route.command) == nullptr) continue;
-    AddWithToken(route.method, prefix + std::string(route.path), std::bind_front(&ApiServer::RunCommand, this, &route));
+  for (const op::Operation* const operation : world.table->Operations()) {
+    for (const op::Route& route : operation->routes)
+      AddWithToken(route.method, prefix + std::string(route.path),
+                   std::bind_front(&ApiServer::RunCommand, this, operation, &route));
   }
   for (const Scim::Endpoint& endpoint : Scim::Endpoints()) {
     AddWithToken(endpoint.method, fmt::format("{}{}", kScimPrefix, endpoint.path),
@@ -161,9 +162,10 @@ Task<Result<Actor>> ApiServer::ActorOf(const Request* request) const {
                         "send \"Authorization: Bearer TOKEN\"; `posthorn token add` creates a token");
 }
 
-Task<Response> ApiServer::RunCommand(const Route* route, const Actor* actor, Request request) const {
-  Result<json::object> arguments = ArgumentsOf(request);
-  co_return ResponseOf(arguments ? co_await access_.Run(actor, route, *std::move(arguments)) : arguments);
+Task<Response> ApiServer::RunCommand(const op::Operation* operation, const op::Route* route, const Actor* actor,
+                                     Request request) const {
+  Result<json::object> arguments = ArgumentsOf(request, *operation, *route);
+  co_return ResponseOf(arguments ? co_await access_.Run(actor, operation, route, *std::move(arguments)) : arguments);
 }
 
 Task<Response> ApiServer::LogIn(Request request) const {

@@ -58,7 +58,8 @@ class ApiServer {
   std::optional<std::chrono::seconds> ConsoleIdleTimeout();
   async::Task<base::Result<Actor>> ActorOf(const net::http::Request* request) const;
   async::Task<net::http::Response> ServeWithToken(Handler handler, net::http::Request request) const;
-  async::Task<net::http::Response> RunCommand(const Route* route, const Actor* actor, net::http::Request request) const;
+  async::Task<net::http::Response> RunCommand(const op::Operation* operation, const op::Route* route,
+                                              const Actor* actor, net::http::Request request) const;
   async::Task<net::http::Response> LogIn(net::http::Request request) const;
   async::Task<net::http::Response> LogOut(const Actor* actor, net::http::Request request) const;
 

@@ -10,7 +10,6 @@
 
 #include <fmt/format.h>
 
-#include "admin/api/routes.h"
 #include "admin/control/json_values.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
@@ -60,24 +59,41 @@ std::string_view TitleOf(unsigned status) {
 }
 
 // What is not of its type stays a string, and the command says what is wrong with it.
-json::value TypedValue(ArgumentType type, const std::string& text) {
+json::value TypedValue(op::Type::Kind kind, const std::string& text) {
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (type == ArgumentType::kInteger && error == std::errc() && end == text.data() + text.size()) return number;
-  if (type == ArgumentType::kBoolean && (text == "true" || text == "false")) return text == "true";
+  if (kind == op::Type::Kind::kInteger && error == std::errc() && end == text.data() + text.size()) return number;
+  if (kind == op::Type::Kind::kBoolean && (text == "true" || text == "false")) return text == "true";
   return json::string(text);
 }
 
-Result<> AddParameter(const std::string& name, const std::string& text, json::object* arguments) {
+Result<> AddParameter(const op::Argument* declared, const std::string& name, const std::string& text,
+                      json::object* arguments) {
   if (!mail::IsValidUtf8(name) || !mail::IsValidUtf8(text)) return Error(Errc::kInvalid, "the URL is not UTF-8");
-  const ArgumentType type = TypeOfArgument(name);
-  if (type == ArgumentType::kStrings && !arguments->contains(name)) (*arguments)[name].emplace_array();
-  if (type == ArgumentType::kStrings && arguments->at(name).is_array()) {
-    arguments->at(name).get_array().emplace_back(text);
-  } else if (!arguments->emplace(name, TypedValue(type, text)).second) {
+  const op::Type type = declared == nullptr ? op::kText : declared->type;
+  if (type.list_depth > 0 && !arguments->contains(name)) (*arguments)[name].emplace_array();
+  if (type.list_depth > 0 && arguments->at(name).is_array()) {
+    arguments->at(name).get_array().push_back(TypedValue(type.kind, text));
+  } else if (!arguments->emplace(name, TypedValue(type.kind, text)).second) {
     return Error(Errc::kInvalid, fmt::format("the argument \"{}\" is given twice", name));
   }
   return {};
+}
+
+// Lets a client change what GET has returned and send it back. In a partial body a read-only member stays an error,
+// because there the client means to change it.
+void RemoveReadOnlyMembers(const net::http::Request& request, const op::Operation& operation, const op::Shape& shape,
+                           json::object* body) {
+  if (!shape.FindMissing(*body).empty()) return;
+  json::object kept;
+  for (const auto& member : *body) {
+    const op::Argument* const declared = operation.Find(member.key());
+    const auto in_path = request.path_parameters.find(std::string(member.key()));
+    const bool repeats_path = declared != nullptr && in_path != request.path_parameters.end() &&
+                              TypedValue(declared->type.kind, in_path->second) == member.value();
+    if (declared == nullptr ? shape.Find(member.key()) == nullptr : !repeats_path) kept.insert(member);
+  }
+  *body = std::move(kept);
 }
 
 }  // namespace
@@ -130,18 +146,22 @@ Result<json::object> ParseBody(std::string_view body) {
   return std::move(value.get_object());
 }
 
-Result<json::object> ArgumentsOf(const net::http::Request& request) {
+Result<json::object> ArgumentsOf(const net::http::Request& request, const op::Operation& operation,
+                                 const op::Route& route) {
   ASSIGN_OR_RETURN(json::object arguments, ParseBody(request.body));
+  if (route.accepts != nullptr) RemoveReadOnlyMembers(request, operation, *route.accepts, &arguments);
   const net::http::Parameters query = net::http::ParseQuery(request.target, kQueryParametersMax + 1);
   if (query.size() > kQueryParametersMax)
     return Error(Errc::kInvalid, fmt::format("a query has at most {} parameters", kQueryParametersMax));
   for (const auto& [name, text] : query) {
+    const op::Argument* const declared = operation.Find(name);
     // A URL ends up in the logs of proxies.
-    if (name.contains("password") && name != "no_password")
+    if (name == kCurrentPassword || (declared != nullptr && declared->is_password))
       return Error(Errc::kInvalid, "a password belongs in the body");
-    RETURN_IF_ERROR(AddParameter(name, text, &arguments));
+    RETURN_IF_ERROR(AddParameter(declared, name, text, &arguments));
   }
-  for (const auto& [name, text] : request.path_parameters) RETURN_IF_ERROR(AddParameter(name, text, &arguments));
+  for (const auto& [name, text] : request.path_parameters)
+    RETURN_IF_ERROR(AddParameter(operation.Find(name), name, text, &arguments));
   return arguments;
 }
 

@@ -6,10 +6,15 @@
 
 #include <boost/json.hpp>
 
+#include "admin/operations/operation.h"
 #include "base/result.h"
 #include "net/http/message.h"
 
 namespace admin::api {
+
+inline constexpr std::string_view kApiPrefix = "/api/v1";
+// The argument of a route with op::kNeedsPassword. The operation does not see it.
+inline constexpr std::string_view kCurrentPassword = "current_password";
 
 // Why a request has failed.
 struct Problem {
@@ -31,8 +36,9 @@ net::http::Response EmptyResponseOf(const base::Result<>& done);
 
 // An empty body is an empty object. Takes hostile bytes. Errors: kInvalid.
 base::Result<boost::json::object> ParseBody(std::string_view body);
-// The members of its body, the parameters of its query and those of its path, with the types of TypeOfArgument().
+// The members of its body, the parameters of its query and those of its path, with the declared types.
 // Errors: kInvalid.
-base::Result<boost::json::object> ArgumentsOf(const net::http::Request& request);
+base::Result<boost::json::object> ArgumentsOf(const net::http::Request& request, const op::Operation& operation,
+                                              const op::Route& route);
 
 }  // namespace admin::api

@@ -1,4 +1,4 @@
-// The OpenAPI 3.0 document of the HTTP API, made from the routes and from the arguments of their commands.
+// The OpenAPI 3.0 document of the HTTP API, made from the declarations of the operations.
 #pragma once
 
 #include <string_view>
@@ -9,7 +9,6 @@
 
 namespace admin::api {
 
-// Routes whose command the table lacks are left out.
 boost::json::object OpenApiDocument(const CommandTable& table, std::string_view version);
 
 }  // namespace admin::api

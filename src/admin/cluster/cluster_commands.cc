@@ -1,8 +1,5 @@
 #include "admin/cluster/cluster_commands.h"
 
-#include <algorithm>
-#include <functional>
-#include <limits>
 #include <utility>
 
 #include <boost/json/array.hpp>
@@ -12,6 +9,7 @@
 #include "admin/commands/health_summary.h"
 #include "admin/control/forwarded_commands.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/node.h"
 
 namespace admin {
 
@@ -21,49 +19,21 @@ using base::Error;
 using base::Result;
 using State = cluster::map::Node::State;
 
-namespace {
-
-constexpr std::size_t kAddressBytesMax = 255;
-constexpr std::size_t kTokenBytesMax = 200;
-
-Result<raft::NodeId> NodeOf(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::uint32_t node, arguments.Count("node", 0, std::numeric_limits<std::int32_t>::max()));
-  if (node == 0) return Error(Errc::kInvalid, "name a node by its number, as `posthorn cluster status` shows it");
-  return raft::NodeId(node);
-}
-
-std::string NumberOfNode(const Arguments& arguments) {
-  return std::to_string(NodeOf(arguments).value_or(raft::NodeId()).value());
-}
-
-}  // namespace
+namespace {}  // namespace
 
 void ClusterCommands::AddTo(CommandTable* table) {
-  const auto add = [&](std::string_view name, Effect effect, auto method,
-                       std::vector<std::string_view> arguments = {}) {
-    table->Add(name, {.effect = effect, .arguments = std::move(arguments), .handler = std::bind_front(method, this)});
-  };
-  add("cluster.init", Effect::kChanges, &ClusterCommands::Init, {"partitions"});
-  add("cluster.token", Effect::kChanges, &ClusterCommands::Token);
-  add("cluster.join", Effect::kChanges, &ClusterCommands::Join, {"address", "token"});
-  add("cluster.status", Effect::kReads, &ClusterCommands::Status);
-  const auto add_state = [&](std::string_view name, State state) {
-    table->Add(name, {.effect = Effect::kChanges,
-                      .arguments = {"node"},
-                      .handler = std::bind_front(&ClusterCommands::SetState, this, state),
-                      .target = NumberOfNode});
-  };
-  add_state("cluster.drain", State::kDraining);
-  add_state("cluster.undrain", State::kActive);
-  add_state("cluster.remove", State::kRemoved);
-  table->Add("cluster.weight", {.effect = Effect::kChanges,
-                                .arguments = {"node", "weight"},
-                                .handler = std::bind_front(&ClusterCommands::SetWeight, this),
-                                .target = NumberOfNode});
-  add("cluster.force", Effect::kChanges, &ClusterCommands::Force, {"begin_empty"});
-  add("cluster.share", Effect::kChanges, &ClusterCommands::Share);
-  add("cluster.map", Effect::kReads, &ClusterCommands::Map);
-  add("cluster.plan", Effect::kReads, &ClusterCommands::Plan);
+  table->Add<op::ClusterInit>(&ClusterCommands::Init, this);
+  table->Add<op::ClusterToken>(&ClusterCommands::Token, this);
+  table->Add<op::ClusterJoin>(&ClusterCommands::Join, this);
+  table->Add<op::ClusterStatus>(&ClusterCommands::Status, this);
+  table->Add<op::ClusterDrain>(&ClusterCommands::SetState, this, State::kDraining);
+  table->Add<op::ClusterUndrain>(&ClusterCommands::SetState, this, State::kActive);
+  table->Add<op::ClusterRemove>(&ClusterCommands::SetState, this, State::kRemoved);
+  table->Add<op::ClusterWeight>(&ClusterCommands::SetWeight, this);
+  table->Add<op::ClusterForce>(&ClusterCommands::Force, this);
+  table->Add<op::ClusterShare>(&ClusterCommands::Share, this);
+  table->Add<op::ClusterMap>(&ClusterCommands::Map, this);
+  table->Add<op::ClusterPlan>(&ClusterCommands::Plan, this);
   health_.AddTo(table);
   PassCommandsOn(table, cluster_);
 }
@@ -77,18 +47,17 @@ Result<cluster::member::Member*> ClusterCommands::Member() const {
                "this node is not in a cluster; `posthorn cluster init` creates one, `posthorn cluster join` joins one");
 }
 
-ClusterCommands::Answer ClusterCommands::Init(Arguments arguments) {
+Answer ClusterCommands::Init(op::ClusterInit request) {
   using cluster::map::Limits;
-  ASSIGN_OR_CO_RETURN(const std::uint32_t partitions, arguments.Count("partitions", 0, Limits::kMailboxPartitionsMax));
-  if (arguments.Has("partitions") && partitions < Limits::kMailboxPartitionsMin) {
+  if (request.partitions && *request.partitions < Limits::kMailboxPartitionsMin) {
     co_return base::Error(base::Errc::kInvalid,
                           "a cluster needs at least " + std::to_string(Limits::kMailboxPartitionsMin) + " partitions");
   }
-  CO_RETURN_IF_ERROR(co_await cluster_->Found(partitions));
-  co_return co_await Status(Arguments({}));
+  CO_RETURN_IF_ERROR(co_await cluster_->Found(request.partitions.value_or(0)));
+  co_return co_await Status();
 }
 
-ClusterCommands::Answer ClusterCommands::Token(Arguments) {
+Answer ClusterCommands::Token() {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
   ASSIGN_OR_CO_RETURN(const cluster::peer::JoinToken token, co_await member->MakeToken());
   json::array addresses;
@@ -99,15 +68,13 @@ ClusterCommands::Answer ClusterCommands::Token(Arguments) {
   co_return json::object{{"token", JsonText(token.Text())}, {"addresses", std::move(addresses)}};
 }
 
-ClusterCommands::Answer ClusterCommands::Join(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string address, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("token", kTokenBytesMax));
-  ASSIGN_OR_CO_RETURN(cluster::peer::JoinToken token, cluster::peer::JoinToken::Parse(text));
-  CO_RETURN_IF_ERROR(co_await cluster_->Join(std::move(address), std::move(token)));
-  co_return co_await Status(Arguments({}));
+Answer ClusterCommands::Join(op::ClusterJoin request) {
+  ASSIGN_OR_CO_RETURN(cluster::peer::JoinToken token, cluster::peer::JoinToken::Parse(request.token));
+  CO_RETURN_IF_ERROR(co_await cluster_->Join(request.address, std::move(token)));
+  co_return co_await Status();
 }
 
-ClusterCommands::Answer ClusterCommands::Status(Arguments) {
+Answer ClusterCommands::Status() {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
   const std::vector<StatusWarning> health = co_await health_.Collect(member);
   const raft::Index known = member->map().applied();
@@ -134,48 +101,46 @@ ClusterCommands::Answer ClusterCommands::Status(Arguments) {
   co_return status;
 }
 
-ClusterCommands::Answer ClusterCommands::Share(Arguments) {
+Answer ClusterCommands::Share() {
   CO_RETURN_IF_ERROR(Member());
   ASSIGN_OR_CO_RETURN(const std::vector<std::string> changed, co_await config_.share());
   co_return json::object{{"changed", JsonTexts(changed)}};
 }
 
-ClusterCommands::Answer ClusterCommands::SetState(State state, Arguments arguments) {
+Answer ClusterCommands::SetState(State state, op::OfNode request) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  ASSIGN_OR_CO_RETURN(const raft::NodeId node, NodeOf(arguments));
+  const raft::NodeId node(request.node);
   if (state == State::kRemoved && node == member->self()) {
     co_return Error(
         Errc::kInvalid,
         "you are connected to that node, and it could not report the result; run the command on another node");
   }
   CO_RETURN_IF_ERROR(co_await member->SetState(node, state));
-  co_return co_await Status(Arguments({}));
+  co_return co_await Status();
 }
 
-ClusterCommands::Answer ClusterCommands::SetWeight(Arguments arguments) {
+Answer ClusterCommands::SetWeight(op::ClusterWeight request) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  ASSIGN_OR_CO_RETURN(const raft::NodeId node, NodeOf(arguments));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t weight, arguments.Count("weight", 0, cluster::map::Limits::kWeightMax));
-  CO_RETURN_IF_ERROR(co_await member->SetWeight(node, weight));
-  co_return co_await Status(Arguments({}));
+  const raft::NodeId node(request.node);
+  CO_RETURN_IF_ERROR(co_await member->SetWeight(node, request.weight));
+  co_return co_await Status();
 }
 
-ClusterCommands::Answer ClusterCommands::Force(Arguments arguments) {
+Answer ClusterCommands::Force(op::ClusterForce request) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  ASSIGN_OR_CO_RETURN(const bool may_begin_empty, arguments.Flag("begin_empty"));
   using enum cluster::member::Member::ForceMode;
-  CO_RETURN_IF_ERROR(co_await member->Force(may_begin_empty ? kBeginsEmpty : kKeepsAll));
-  co_return co_await Status(Arguments({}));
+  CO_RETURN_IF_ERROR(co_await member->Force(request.begin_empty ? kBeginsEmpty : kKeepsAll));
+  co_return co_await Status();
 }
 
-ClusterCommands::Answer ClusterCommands::Map(Arguments) {
+Answer ClusterCommands::Map() {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
   json::object out = MapJson(member->map().map());
   out["index"] = member->map().applied().value();
   co_return out;
 }
 
-ClusterCommands::Answer ClusterCommands::Plan(Arguments) {
+Answer ClusterCommands::Plan() {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
   json::array moves;
   for (const cluster::map::Move& move : member->PlanMoves()) moves.push_back(MoveJson(move));

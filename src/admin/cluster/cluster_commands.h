@@ -7,10 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include <boost/json/object.hpp>
-
 #include "admin/cluster/cluster_health.h"
 #include "admin/control/command_table.h"
+#include "admin/operations/node.h"
 #include "base/result.h"
 #include "cluster/map/planner.h"
 #include "cluster/member/cluster.h"
@@ -41,22 +40,21 @@ class ClusterCommands {
 
   void AddTo(CommandTable* table);
 
-  using Answer = async::Task<base::Result<boost::json::object>>;
   // Errors: kNotFound, with what to do.
-  Answer Status(Arguments arguments);
+  Answer Status();
   // Errors: the same.
   base::Result<cluster::member::Member*> Member() const;
 
  private:
-  Answer Init(Arguments arguments);
-  Answer Token(Arguments arguments);
-  Answer Join(Arguments arguments);
-  Answer Share(Arguments arguments);
-  Answer SetState(cluster::map::Node::State state, Arguments arguments);
-  Answer SetWeight(Arguments arguments);
-  Answer Force(Arguments arguments);
-  Answer Map(Arguments arguments);
-  Answer Plan(Arguments arguments);
+  Answer Init(op::ClusterInit request);
+  Answer Token();
+  Answer Join(op::ClusterJoin request);
+  Answer Share();
+  Answer SetState(cluster::map::Node::State state, op::OfNode request);
+  Answer SetWeight(op::ClusterWeight request);
+  Answer Force(op::ClusterForce request);
+  Answer Map();
+  Answer Plan();
 
   cluster::member::Cluster* cluster_;
   ClusterConfig config_;

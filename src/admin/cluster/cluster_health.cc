@@ -12,6 +12,7 @@
 
 #include "admin/control/control_client.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/node.h"
 #include "async/deadline.h"
 #include "async/side_by_side.h"
 
@@ -26,9 +27,9 @@ constexpr std::chrono::seconds kHealthAnswerWaitMax{2};
 // By text, and by whether it is critical.
 using NodesByWarning = std::map<std::pair<std::string, bool>, std::set<std::uint32_t>>;
 
-async::Task<base::Result<json::object>> HealthAnswer(std::vector<StatusWarning> warnings) {
+async::Task<base::Result<json::object>> HealthAnswer(const ClusterHealth* health) {
   json::array rows;
-  for (const StatusWarning& warning : warnings) {
+  for (const StatusWarning& warning : health->of_node()) {
     rows.push_back(json::object{{"warning", JsonText(warning.text)}, {"critical", warning.is_critical}});
   }
   co_return json::object{{"warnings", std::move(rows)}};
@@ -51,9 +52,7 @@ async::Task<void> AskForHealth(cluster::member::Member* member, raft::NodeId nod
 }  // namespace
 
 void ClusterHealth::AddTo(CommandTable* table) const {
-  table->Add("node.health", {.effect = Effect::kReads, .arguments = {}, .handler = [find = of_node](const Arguments&) {
-                               return HealthAnswer(find());
-                             }});
+  table->Add<op::NodeHealth>(HealthAnswer, this);
 }
 
 async::Task<std::vector<StatusWarning>> ClusterHealth::Collect(cluster::member::Member* member) const {

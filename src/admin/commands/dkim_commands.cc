@@ -1,7 +1,5 @@
-#include "admin/commands/dkim_commands.h"
-
+// DKIM keys. No result has a private key.
 #include <algorithm>
-#include <functional>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -9,7 +7,9 @@
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "admin/commands.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/addresses.h"
 #include "mail/address.h"
 
 namespace admin {
@@ -23,10 +23,6 @@ using deliver::KeyState;
 using filter::sender::KeyType;
 
 namespace {
-
-constexpr std::size_t kDomainBytesMax = 1024;
-constexpr std::size_t kSelectorBytesMax = 63;
-constexpr std::size_t kPemBytesMax = 16u << 10;
 
 std::string_view NameOf(KeyType type) {
   return type == KeyType::kEd25519 ? "ed25519" : "rsa";
@@ -59,8 +55,7 @@ json::object ToJson(const KeyReport& report, bool is_new = false) {
 }
 
 // Empty where none is given and none is needed.
-Result<std::string> DomainOf(const Arguments& arguments, bool is_needed) {
-  ASSIGN_OR_RETURN(const std::string text, arguments.OptionalText("domain", kDomainBytesMax));
+Result<std::string> KeyDomain(const std::string& text, bool is_needed) {
   if (text.empty() && !is_needed) return text;
   auto domain = mail::CanonicalDomain(text, {.utf8 = true, .underscores = true});
   if (!domain || domain->starts_with('[')) {
@@ -77,73 +72,42 @@ std::optional<KeyReport> CurrentOf(const std::vector<KeyReport>& reports, KeyTyp
   return *found;
 }
 
-std::string DomainArgument(const Arguments& arguments) {
-  return arguments.OptionalText("domain", kDomainBytesMax).value_or("");
-}
-
-}  // namespace
-
-void DkimCommands::AddTo(CommandTable* table) {
-  table->Add(
-      "dkim.list",
-      {.effect = Effect::kReads, .arguments = {"domain"}, .handler = std::bind_front(&DkimCommands::List, this)});
-  table->Add("dkim.add", {.effect = Effect::kChanges,
-                          .arguments = {"domain", "selector", "key", "ed25519", "now"},
-                          .handler = std::bind_front(&DkimCommands::Add, this),
-                          .target = DomainArgument});
-  table->Add("dkim.roll", {.effect = Effect::kChanges,
-                           .arguments = {"domain", "now"},
-                           .handler = std::bind_front(&DkimCommands::Roll, this),
-                           .target = DomainArgument});
-  table->Add("dkim.check", {.effect = Effect::kChanges,
-                            .arguments = {"domain"},
-                            .handler = std::bind_front(&DkimCommands::Check, this),
-                            .target = DomainArgument});
-  table->Add("dkim.remove", {.effect = Effect::kChanges,
-                             .arguments = {"domain", "selector"},
-                             .handler = std::bind_front(&DkimCommands::Remove, this),
-                             .target = DomainArgument});
-}
-
-DkimCommands::Answer DkimCommands::List(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string domain, DomainOf(arguments, false));
+Answer ListKeys(const NodeParts* parts, op::DkimList request) {
+  ASSIGN_OR_CO_RETURN(const std::string domain, KeyDomain(request.domain, false));
   json::array without;
-  for (const std::string& one : *domains_) {
+  for (const std::string& one : *parts->served_domains) {
     const bool is_asked_for = domain.empty() || one == domain;
-    if (is_asked_for && keys_->List(one).empty() && keys_->SignersOf(one).empty()) without.emplace_back(JsonText(one));
+    if (is_asked_for && parts->signing_keys->List(one).empty() && parts->signing_keys->SignersOf(one).empty())
+      without.emplace_back(JsonText(one));
   }
   json::array keys;
-  for (const KeyReport& report : keys_->List(domain)) {
+  for (const KeyReport& report : parts->signing_keys->List(domain)) {
     json::object key = ToJson(report);
-    key["configured"] = is_configured_(report.key.domain);
+    key["configured"] = parts->is_configured_domain(report.key.domain);
     keys.push_back(std::move(key));
   }
   co_return json::object{{"keys", std::move(keys)}, {"without_key", std::move(without)}};
 }
 
-DkimCommands::Answer DkimCommands::Add(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string domain, DomainOf(arguments, true));
-  ASSIGN_OR_CO_RETURN(const std::string selector, arguments.OptionalText("selector", kSelectorBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string pem, arguments.OptionalText("key", kPemBytesMax));
-  ASSIGN_OR_CO_RETURN(const bool wants_ed25519, arguments.Flag("ed25519"));
-  ASSIGN_OR_CO_RETURN(const bool signs_now, arguments.Flag("now"));
-  const std::vector<KeyReport> there = keys_->List(domain);
+Answer AddKey(const NodeParts* parts, op::DkimAdd request) {
+  ASSIGN_OR_CO_RETURN(const std::string domain, KeyDomain(request.domain, true));
+  const std::vector<KeyReport> there = parts->signing_keys->List(domain);
   std::vector<deliver::NewKey> wanted;
-  if (!pem.empty()) {
-    wanted.push_back({.domain = domain, .selector = selector, .pem = pem, .signs_now = signs_now});
+  if (!request.key.empty()) {
+    wanted.push_back({.domain = domain, .selector = request.selector, .pem = request.key, .signs_now = request.now});
   } else {
     const auto is_there = [&there](KeyType type) {
       return std::ranges::any_of(there, [type](const KeyReport& report) { return report.key.key.type() == type; });
     };
     if (!is_there(KeyType::kRsa)) {
-      wanted.push_back({.domain = domain, .selector = selector, .signs_now = signs_now});
+      wanted.push_back({.domain = domain, .selector = request.selector, .signs_now = request.now});
     }
-    if (wants_ed25519 && !is_there(KeyType::kEd25519)) {
-      const bool is_second = !wanted.empty() && !selector.empty();
+    if (request.ed25519 && !is_there(KeyType::kEd25519)) {
+      const bool is_second = !wanted.empty() && !request.selector.empty();
       wanted.push_back({.domain = domain,
                         .type = KeyType::kEd25519,
-                        .selector = is_second ? selector + "e" : selector,
-                        .signs_now = signs_now});
+                        .selector = is_second ? request.selector + "e" : request.selector,
+                        .signs_now = request.now});
     }
   }
   if (wanted.empty()) {
@@ -152,16 +116,16 @@ DkimCommands::Answer DkimCommands::Add(Arguments arguments) {
   }
   json::array made;
   for (deliver::NewKey& one : wanted) {
-    ASSIGN_OR_CO_RETURN(const KeyReport report, co_await keys_->Add(std::move(one)));
+    ASSIGN_OR_CO_RETURN(const KeyReport report, co_await parts->signing_keys->Add(std::move(one)));
     made.push_back(ToJson(report, true));
   }
   co_return json::object{{"keys", std::move(made)}};
 }
 
-DkimCommands::Answer DkimCommands::Roll(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string domain, DomainOf(arguments, true));
-  ASSIGN_OR_CO_RETURN(const bool signs_now, arguments.Flag("now"));
-  const std::vector<KeyReport> there = keys_->List(domain);
+// Makes the key that follows, of each type that signs now.
+Answer RollKeys(const NodeParts* parts, op::DkimRoll request) {
+  ASSIGN_OR_CO_RETURN(const std::string domain, KeyDomain(request.domain, true));
+  const std::vector<KeyReport> there = parts->signing_keys->List(domain);
   if (there.empty()) {
     co_return Error(Errc::kNotFound,
                     fmt::format("{} has no key yet; `posthorn dkim add {}` creates one", domain, domain));
@@ -172,22 +136,22 @@ DkimCommands::Answer DkimCommands::Roll(Arguments arguments) {
     if (const auto waiting = CurrentOf(there, type, KeyState::kWaiting)) {
       next.push_back(ToJson(*waiting));
     } else if (CurrentOf(there, type, KeyState::kSigning)) {
-      ASSIGN_OR_CO_RETURN(const KeyReport report,
-                          co_await keys_->Add({.domain = domain, .type = type, .signs_now = signs_now}));
+      ASSIGN_OR_CO_RETURN(const KeyReport report, co_await parts->signing_keys->Add(
+                                                      {.domain = domain, .type = type, .signs_now = request.now}));
       next.push_back(ToJson(report, true));
     }
   }
   co_return json::object{{"keys", std::move(next)}};
 }
 
-DkimCommands::Answer DkimCommands::Check(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string domain, DomainOf(arguments, false));
-  const std::vector<KeyReport> before = keys_->List(domain);
+Answer CheckKeys(const NodeParts* parts, op::DkimCheck request) {
+  ASSIGN_OR_CO_RETURN(const std::string domain, KeyDomain(request.domain, false));
+  const std::vector<KeyReport> before = parts->signing_keys->List(domain);
   if (before.empty() && !domain.empty()) {
     co_return Error(Errc::kNotFound,
                     fmt::format("{} has no key yet; `posthorn dkim add {}` creates one", domain, domain));
   }
-  ASSIGN_OR_CO_RETURN(const std::vector<KeyReport> reports, co_await keys_->Check(domain));
+  ASSIGN_OR_CO_RETURN(const std::vector<KeyReport> reports, co_await parts->signing_keys->Check(domain));
   json::array keys;
   for (const KeyReport& report : reports) {
     json::object one = ToJson(report);
@@ -200,11 +164,20 @@ DkimCommands::Answer DkimCommands::Check(Arguments arguments) {
   co_return json::object{{"keys", std::move(keys)}};
 }
 
-DkimCommands::Answer DkimCommands::Remove(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string domain, DomainOf(arguments, true));
-  ASSIGN_OR_CO_RETURN(const std::string selector, arguments.Text("selector", kSelectorBytesMax));
-  CO_RETURN_IF_ERROR(co_await keys_->Remove(domain, selector));
-  co_return json::object{{"domain", JsonText(domain)}, {"selector", JsonText(selector)}};
+Answer RemoveKey(const NodeParts* parts, op::DkimRemove request) {
+  ASSIGN_OR_CO_RETURN(const std::string domain, KeyDomain(request.domain, true));
+  CO_RETURN_IF_ERROR(co_await parts->signing_keys->Remove(domain, request.selector));
+  co_return json::object{{"domain", JsonText(domain)}, {"selector", JsonText(request.selector)}};
+}
+
+}  // namespace
+
+void AddDkimCommands(const NodeParts* parts, CommandTable* table) {
+  table->Add<op::DkimList>(ListKeys, parts);
+  table->Add<op::DkimAdd>(AddKey, parts);
+  table->Add<op::DkimRoll>(RollKeys, parts);
+  table->Add<op::DkimCheck>(CheckKeys, parts);
+  table->Add<op::DkimRemove>(RemoveKey, parts);
 }
 
 }  // namespace admin

@@ -1,18 +1,18 @@
 #include "admin/commands/mailbox_commands.h"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
-#include "mailboxes/ensure_folder.h"
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/mail.h"
 #include "base/base64.h"
 #include "gateway/sharing.h"
 #include "mail/address.h"
+#include "mailboxes/ensure_folder.h"
 
 namespace admin {
 
@@ -23,56 +23,27 @@ using base::Result;
 
 namespace {
 
-constexpr std::size_t kAddressBytesMax = 1024;
-constexpr std::size_t kNameBytesMax = 4096;  // The store has the real limit.
-constexpr std::uint32_t kPageDefault = 500;
-constexpr std::uint32_t kPageMax = 1000;
 constexpr std::uint32_t kReadBytesMax = 256u << 10;
 constexpr std::size_t kOriginsMax = 2000;
 constexpr std::size_t kUidsMax = 256;  // Their mails are in memory together.
 
-Error BadSubscribedArgument() {
-  return Error(Errc::kInvalid, "the argument \"subscribed\" must be true or false");
-}
-
 }  // namespace
 
 void MailboxCommands::AddTo(CommandTable* table) {
-  table->Add("mailbox.list", {.effect = Effect::kReads,
-                              .arguments = {"address", "after", "limit"},
-                              .handler = std::bind_front(&MailboxCommands::List, this)});
-  table->Add("mailbox.prepare", {.effect = Effect::kChanges,
-                                 .arguments = {"address", "mailbox", "uid_validity", "uid_next", "subscribed"},
-                                 .handler = std::bind_front(&MailboxCommands::Prepare, this)});
-  table->Add("mailbox.rename", {.effect = Effect::kChanges,
-                                .arguments = {"address", "mailbox", "to"},
-                                .handler = std::bind_front(&MailboxCommands::Rename, this)});
-  table->Add("mailbox.subscribe", {.effect = Effect::kChanges,
-                                   .arguments = {"address", "mailbox", "subscribed"},
-                                   .handler = std::bind_front(&MailboxCommands::Subscribe, this)});
-  table->Add("mailbox.mails", {.effect = Effect::kReads,
-                               .arguments = {"id", "after", "limit"},
-                               .handler = std::bind_front(&MailboxCommands::Mails, this)});
-  table->Add("mailbox.read", {.effect = Effect::kReads,
-                              .arguments = {"id", "uid", "offset"},
-                              .handler = std::bind_front(&MailboxCommands::Read, this)});
-  table->Add("mailbox.read_many", {.effect = Effect::kReads,
-                                   .arguments = {"id", "uids"},
-                                   .handler = std::bind_front(&MailboxCommands::ReadMany, this)});
-  table->Add("mailbox.known", {.effect = Effect::kReads,
-                               .arguments = {"id", "origins"},
-                               .handler = std::bind_front(&MailboxCommands::Known, this)});
-  table->Add("mailbox.flags", {.effect = Effect::kChanges,
-                               .arguments = {"id", "mails"},
-                               .handler = std::bind_front(&MailboxCommands::ImportFlags, this),
-                               .is_batch = true});
-  table->Add("mailbox.import", {.effect = Effect::kChanges,
-                                .arguments = {"id", "mails", kBodyBytesArgument},
-                                .body_handler = std::bind_front(&MailboxCommands::Import, this),
-                                .is_batch = true});
+  table->Add<op::MailboxList>(&MailboxCommands::List, this);
+  table->Add<op::MailboxPrepare>(&MailboxCommands::Prepare, this);
+  table->Add<op::MailboxRename>(&MailboxCommands::Rename, this);
+  table->Add<op::MailboxSubscribe>(&MailboxCommands::Subscribe, this);
+  table->Add<op::MailboxMails>(&MailboxCommands::Mails, this);
+  table->Add<op::MailboxRead>(&MailboxCommands::Read, this);
+  table->Add<op::MailboxReadMany>(&MailboxCommands::ReadMany, this);
+  table->Add<op::MailboxKnown>(&MailboxCommands::Known, this);
+  table->Add<op::MailboxFlags>(&MailboxCommands::ImportFlags, this);
+  table->Add<op::MailboxImport>(&MailboxCommands::Import, this);
 }
 
-async::Task<Result<store::AccountId>> MailboxCommands::FindAccount(std::string address) {
+async::Task<Result<store::AccountId>> MailboxCommands::FindAccount(op::ScopedAddress given) {
+  const std::string& address = given.text();
   ASSIGN_OR_CO_RETURN(const mail::Address parsed, mail::Address::Parse(address, {.utf8 = true}));
   const std::string key = parsed.CanonicalKey();
   if (const auto known = parts_.mail->FindKnownAccount(key); known.has_value()) co_return *known;
@@ -85,19 +56,16 @@ async::Task<Result<store::AccountId>> MailboxCommands::FindAccount(std::string a
   co_return account->id;
 }
 
-MailboxCommands::Answer MailboxCommands::List(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string address, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string after, arguments.OptionalText("after", kNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", kPageDefault, kPageMax));
-  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
+Answer MailboxCommands::List(op::MailboxList request) {
+  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(request.address));
   ASSIGN_OR_CO_RETURN(const auto mailboxes, co_await parts_.mail->ListMailboxes(account));
   json::array rows;
   for (const store::Mailbox& mailbox : mailboxes) {
-    if (rows.size() == limit) break;
-    if (mailbox.name > after) rows.push_back(ToJson(mailbox));
+    if (rows.size() == request.limit) break;
+    if (mailbox.name > request.after) rows.push_back(ToJson(mailbox));
   }
   json::object answer;
-  if (rows.size() == limit) answer["next"] = rows.back().at("name");
+  if (rows.size() == request.limit) answer["next"] = rows.back().at("name");
   answer["mailboxes"] = std::move(rows);
   answer["uidl_format"] = JsonText(parts_.uidl_format.text());
   answer["export_id"] = JsonText(ExportIdOf(parts_.volume_id, account));
@@ -105,25 +73,20 @@ MailboxCommands::Answer MailboxCommands::List(Arguments arguments) {
 }
 
 // Makes the mailbox if it is missing, and says in "uids_kept" whether it has the UIDVALIDITY that was asked for.
-MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string address, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(std::string name, arguments.Text("mailbox", kNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::uint64_t uid_validity, NumberIn(arguments.members(), "uid_validity", UINT32_MAX));
-  ASSIGN_OR_CO_RETURN(const std::uint64_t uid_next, NumberIn(arguments.members(), "uid_next", UINT32_MAX));
-  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
-  const json::value* const subscribed = arguments.members().if_contains("subscribed");
-  if (subscribed != nullptr && !subscribed->is_bool()) co_return BadSubscribedArgument();
-  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(parts_.mail, account, std::move(name), {.subscribes = false}));
+Answer MailboxCommands::Prepare(op::MailboxPrepare request) {
+  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(request.address));
+  ASSIGN_OR_CO_RETURN(const auto ensured,
+                      co_await mailboxes::EnsureFolder(parts_.mail, account, request.mailbox, {.subscribes = false}));
   const store::Mailbox* const mailbox = &ensured.mailbox;
   Result<> set;
-  if (uid_validity != 0 || uid_next != 0) {
-    set = co_await parts_.mail->SetUids(mailbox->id, static_cast<std::uint32_t>(uid_validity),
-                                        static_cast<std::uint32_t>(uid_next));
+  if (request.uid_validity != 0 || request.uid_next != 0) {
+    set = co_await parts_.mail->SetUids(mailbox->id, static_cast<std::uint32_t>(request.uid_validity),
+                                        static_cast<std::uint32_t>(request.uid_next));
     const bool is_refused = !set && (set.error().code() == Errc::kExists || set.error().code() == Errc::kInvalid);
     if (!set && !is_refused) co_return Error(set.error());
   }
-  if (subscribed != nullptr && subscribed->get_bool() != mailbox->subscribed) {
-    CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, mailbox->name, subscribed->get_bool()));
+  if (request.subscribed && *request.subscribed != mailbox->subscribed) {
+    CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, mailbox->name, *request.subscribed));
   }
   ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.mail->MailboxState(mailbox->id));
   if (ensured.is_new) CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(parts_.mail, account, state.uid_validity));
@@ -134,57 +97,48 @@ MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
   co_return answer;
 }
 
-MailboxCommands::Answer MailboxCommands::Rename(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string address, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(std::string from, arguments.Text("mailbox", kNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string to, arguments.Text("to", kNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
-  CO_RETURN_IF_ERROR(co_await parts_.mail->RenameMailbox(account, std::move(from), to));
-  co_return json::object{{"name", JsonText(to)}};
+Answer MailboxCommands::Rename(op::MailboxRename request) {
+  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(request.address));
+  CO_RETURN_IF_ERROR(co_await parts_.mail->RenameMailbox(account, request.mailbox, request.to));
+  co_return json::object{{"name", JsonText(request.to)}};
 }
 
-MailboxCommands::Answer MailboxCommands::Subscribe(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string address, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string name, arguments.Text("mailbox", kNameBytesMax));
-  const json::value* const subscribed = arguments.members().if_contains("subscribed");
-  if (subscribed == nullptr || !subscribed->is_bool()) co_return BadSubscribedArgument();
-  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
-  CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, name, subscribed->get_bool()));
-  co_return json::object{{"name", JsonText(name)}};
+Answer MailboxCommands::Subscribe(op::MailboxSubscribe request) {
+  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(request.address));
+  CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, request.mailbox, request.subscribed));
+  co_return json::object{{"name", JsonText(request.mailbox)}};
 }
 
-MailboxCommands::Answer MailboxCommands::Mails(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
-  ASSIGN_OR_CO_RETURN(const std::uint64_t after, NumberIn(arguments.members(), "after", UINT32_MAX - 1));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", kPageDefault, kPageMax));
-  ASSIGN_OR_CO_RETURN(const auto messages, co_await parts_.mail->ListMessages(
-                                               mailbox, static_cast<std::uint32_t>(after) + 1, UINT32_MAX, limit));
+Answer MailboxCommands::Mails(op::MailboxMails request) {
+  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(request.id));
+  ASSIGN_OR_CO_RETURN(const auto messages,
+                      co_await parts_.mail->ListMessages(mailbox, static_cast<std::uint32_t>(request.after) + 1,
+                                                         UINT32_MAX, request.limit));
   json::array rows;
   for (const store::Message& message : messages) rows.push_back(ToJson(message));
   json::object answer;
-  if (rows.size() == limit) answer["next"] = messages.back().uid;
+  if (rows.size() == request.limit) answer["next"] = messages.back().uid;
   answer["mails"] = std::move(rows);
   co_return answer;
 }
 
-MailboxCommands::Answer MailboxCommands::Read(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t uid, arguments.Count("uid", 0, UINT32_MAX));
-  ASSIGN_OR_CO_RETURN(const std::uint64_t offset, NumberIn(arguments.members(), "offset", INT64_MAX));
-  ASSIGN_OR_CO_RETURN(const std::string bytes, co_await parts_.mail->ReadMessage(mailbox, uid, offset, kReadBytesMax));
+Answer MailboxCommands::Read(op::MailboxRead request) {
+  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(request.id));
+  ASSIGN_OR_CO_RETURN(const std::string bytes,
+                      co_await parts_.mail->ReadMessage(mailbox, request.uid, request.offset, kReadBytesMax));
   json::object answer;
   answer["base64"] = base::EncodeBase64(bytes);
   co_return answer;
 }
 
-MailboxCommands::Answer MailboxCommands::ReadMany(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
-  const json::value* const list = arguments.members().if_contains("uids");
-  if (list == nullptr || !list->is_array() || list->get_array().size() > kUidsMax) {
+Answer MailboxCommands::ReadMany(op::MailboxReadMany request) {
+  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(request.id));
+  const json::array* const list = request.uids.if_array();
+  if (list == nullptr || list->size() > kUidsMax) {
     co_return Error(Errc::kInvalid, fmt::format("\"uids\" must be a list of at most {} numbers", kUidsMax));
   }
   std::vector<std::uint32_t> uids;
-  for (const json::value& value : list->get_array()) {
+  for (const json::value& value : *list) {
     const std::int64_t* const uid = value.if_int64();
     if (uid == nullptr || *uid < 1 || *uid > UINT32_MAX) {
       co_return Error(Errc::kInvalid, "\"uids\" must be whole numbers from 1 on");
@@ -209,14 +163,14 @@ MailboxCommands::Answer MailboxCommands::ReadMany(Arguments arguments) {
   co_return answer;
 }
 
-MailboxCommands::Answer MailboxCommands::Known(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
-  const json::value* const list = arguments.members().if_contains("origins");
-  if (list == nullptr || !list->is_array() || list->get_array().size() > kOriginsMax) {
+Answer MailboxCommands::Known(op::MailboxKnown request) {
+  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(request.id));
+  const json::array* const list = request.origins.if_array();
+  if (list == nullptr || list->size() > kOriginsMax) {
     co_return Error(Errc::kInvalid, fmt::format("\"origins\" must be a list of at most {} strings", kOriginsMax));
   }
   std::vector<store::Origin> origins;
-  for (const json::value& value : list->get_array()) {
+  for (const json::value& value : *list) {
     const json::string* const text = value.if_string();
     ASSIGN_OR_CO_RETURN(const store::Origin origin, ParseOrigin(text != nullptr ? std::string_view(*text) : ""));
     origins.push_back(origin);

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
 #include "admin/control/command_table.h"
+#include "admin/operations/mail.h"
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "base/result.h"
@@ -39,26 +39,26 @@ class MailboxCommands {
   async::Task<void> Stop() { return imports_.Stop(); }
 
  private:
-  using Answer = async::Task<base::Result<boost::json::object>>;
   struct IncomingMail {
     store::ImportedMessage message;
     std::uint64_t size_bytes = 0;
   };
   struct Batch;
 
-  Answer List(Arguments arguments);
-  Answer Prepare(Arguments arguments);
-  Answer Rename(Arguments arguments);
-  Answer Subscribe(Arguments arguments);
-  Answer Mails(Arguments arguments);
-  Answer Read(Arguments arguments);
-  Answer ReadMany(Arguments arguments);
-  Answer Known(Arguments arguments);
-  Answer ImportFlags(Arguments arguments);
-  Answer Import(Arguments arguments, RequestBody* body);
+  Answer List(op::MailboxList request);
+  Answer Prepare(op::MailboxPrepare request);
+  Answer Rename(op::MailboxRename request);
+  Answer Subscribe(op::MailboxSubscribe request);
+  Answer Mails(op::MailboxMails request);
+  Answer Read(op::MailboxRead request);
+  Answer ReadMany(op::MailboxReadMany request);
+  Answer Known(op::MailboxKnown request);
+  Answer ImportFlags(op::MailboxFlags request);
+  Answer Import(op::MailboxImport request);
 
-  async::Task<base::Result<store::AccountId>> FindAccount(std::string address);
-  base::Result<std::vector<IncomingMail>> ParseMails(const Arguments& arguments, std::uint32_t uid_validity) const;
+  async::Task<base::Result<store::AccountId>> FindAccount(op::ScopedAddress given);
+  base::Result<std::vector<IncomingMail>> ParseMails(const op::MailboxImport& request,
+                                                     std::uint32_t uid_validity) const;
   base::Result<IncomingMail> ParseMail(const boost::json::object& mail, std::uint32_t uid_validity) const;
   // Reads one mail to its end, whatever is wrong with it.
   async::Task<base::Result<replog::Body>> Receive(std::uint64_t size_bytes, RequestBody* body);

@@ -8,6 +8,7 @@
 #include "admin/commands/mailbox_commands.h"
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/mail.h"
 #include "store/incoming_message.h"
 
 namespace admin {
@@ -41,14 +42,14 @@ struct MailboxCommands::Batch {
   async::Notifier changed;
 };
 
-MailboxCommands::Answer MailboxCommands::Import(Arguments arguments, RequestBody* body) {
-  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
+Answer MailboxCommands::Import(op::MailboxImport request) {
+  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(request.id));
   ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.mail->MailboxState(mailbox));
-  ASSIGN_OR_CO_RETURN(std::vector<IncomingMail> mails, ParseMails(arguments, state.uid_validity));
+  ASSIGN_OR_CO_RETURN(std::vector<IncomingMail> mails, ParseMails(request, state.uid_validity));
   const async::Executor executor = co_await asio::this_coro::executor;
   const auto batch = std::make_shared<Batch>(executor, mails.size());
   for (std::size_t i = 0; i < mails.size(); ++i) {
-    auto received = co_await Receive(mails[i].size_bytes, body);
+    auto received = co_await Receive(mails[i].size_bytes, request.given().body());
     if (!received && received.error().code() == Errc::kClosed) co_return Error(received.error());
     if (!received) {
       batch->outcomes[i] = Refused(received.error());
@@ -65,15 +66,15 @@ MailboxCommands::Answer MailboxCommands::Import(Arguments arguments, RequestBody
   co_return answer;
 }
 
-MailboxCommands::Answer MailboxCommands::ImportFlags(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
-  const json::value* const list = arguments.members().if_contains("mails");
-  if (list == nullptr || !list->is_array() || list->get_array().size() > store::kSourceFlagsMax) {
+Answer MailboxCommands::ImportFlags(op::MailboxFlags request) {
+  ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(request.id));
+  const json::array* const list = request.mails.if_array();
+  if (list == nullptr || list->size() > store::kSourceFlagsMax) {
     co_return Error(Errc::kInvalid,
                     fmt::format("\"mails\" must be a list of at most {} mails", store::kSourceFlagsMax));
   }
   std::vector<store::SourceFlags> messages;
-  for (const json::value& value : list->get_array()) {
+  for (const json::value& value : *list) {
     const json::object* const mail = value.if_object();
     if (mail == nullptr) co_return Error(Errc::kInvalid, "each of \"mails\" must be an object");
     const Arguments texts(*mail);
@@ -86,24 +87,22 @@ MailboxCommands::Answer MailboxCommands::ImportFlags(Arguments arguments) {
   co_return json::object{{"changed", done.changed}, {"kept", done.kept}, {"refused", done.refused}};
 }
 
-Result<std::vector<MailboxCommands::IncomingMail>> MailboxCommands::ParseMails(const Arguments& arguments,
+Result<std::vector<MailboxCommands::IncomingMail>> MailboxCommands::ParseMails(const op::MailboxImport& request,
                                                                                std::uint32_t uid_validity) const {
-  const json::value* const list = arguments.members().if_contains("mails");
-  if (list == nullptr || !list->is_array() || list->get_array().size() > kMailsMax) {
+  const json::array* const list = request.mails.if_array();
+  if (list == nullptr || list->size() > kMailsMax) {
     return Error(Errc::kInvalid, fmt::format("\"mails\" must be a list of at most {} mails", kMailsMax));
   }
   std::vector<IncomingMail> mails;
   std::uint64_t bytes = 0;
-  for (const json::value& value : list->get_array()) {
+  for (const json::value& value : *list) {
     const json::object* const mail = value.if_object();
     if (mail == nullptr) return Error(Errc::kInvalid, "each of \"mails\" must be an object");
     ASSIGN_OR_RETURN(IncomingMail incoming, ParseMail(*mail, uid_validity));
     bytes += incoming.size_bytes;
     mails.push_back(std::move(incoming));
   }
-  ASSIGN_OR_RETURN(const std::uint64_t announced,
-                   NumberIn(arguments.members(), kBodyBytesArgument, kRequestBodyBytesMax));
-  if (announced != bytes) return Error(Errc::kInvalid, "the sizes of the mails are not those of the body");
+  if (request.body_bytes != bytes) return Error(Errc::kInvalid, "the sizes of the mails are not those of the body");
   return mails;
 }
 

@@ -99,25 +99,13 @@ std::string ExportIdOf(std::string_view volume_id, store::AccountId account) {
   return base::ToHex(std::as_bytes(std::span(id)));
 }
 
-Result<store::MailboxId> MailboxIdOf(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::string text, arguments.Text("id", 20));
+Result<store::MailboxId> MailboxIdOf(std::string_view text) {
   std::uint64_t number = 0;
   const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (failed != std::errc() || end != text.data() + text.size() || number == 0) {
     return Error(Errc::kInvalid, "the argument \"id\" must be what mailbox.list gave");
   }
   return store::MailboxId(number);
-}
-
-Result<std::uint64_t> NumberIn(const json::object& members, std::string_view name, std::uint64_t max) {
-  const json::value* const value = members.if_contains(name);
-  if (value == nullptr) return std::uint64_t{0};
-  // Whole numbers that fit are parsed as int64, whatever their sign.
-  const std::int64_t* const number = value->if_int64();
-  if (number == nullptr || *number < 0 || static_cast<std::uint64_t>(*number) > max) {
-    return Error(Errc::kInvalid, fmt::format("\"{}\" must be a whole number from 0 to {}", name, max));
-  }
-  return static_cast<std::uint64_t>(*number);
 }
 
 }  // namespace admin

@@ -1,14 +1,12 @@
 // How mailboxes, flags and origins look in the requests and answers of the mailbox commands.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
-#include "admin/control/arguments.h"
 #include "base/result.h"
 #include "store/types.h"
 
@@ -32,9 +30,6 @@ base::Result<store::Origin> ParseOrigin(std::string_view text);
 std::string ExportIdOf(std::string_view volume_id, store::AccountId account);
 
 // The argument "id" that `mailbox.list` and `mailbox.prepare` gave. Errors: kInvalid.
-base::Result<store::MailboxId> MailboxIdOf(const Arguments& arguments);
-
-// A whole number of a mail or a request from 0 to `max`; 0 when it is absent. Errors: kInvalid.
-base::Result<std::uint64_t> NumberIn(const boost::json::object& members, std::string_view name, std::uint64_t max);
+base::Result<store::MailboxId> MailboxIdOf(std::string_view text);
 
 }  // namespace admin

@@ -1,23 +1,20 @@
-#include "admin/commands/scrub_commands.h"
-
+// The volume's scrub. Its status comes from memory, unless the owners of damaged mail are asked for.
 #include <chrono>
-#include <functional>
-#include <limits>
 #include <utility>
 #include <vector>
 
 #include <boost/json/array.hpp>
 
+#include "admin/commands.h"
 #include "admin/commands/mail_holders.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/node.h"
 
 namespace admin {
 
 namespace json = boost::json;
 
 namespace {
-
-constexpr std::uint32_t kRateDefault = 32u << 20;  // Bytes a second.
 
 json::value TimeOf(std::uint64_t seconds) {
   if (seconds == 0) return nullptr;
@@ -65,39 +62,6 @@ async::Task<base::Result<>> NameHolders(store::MailStore* store, const mffs::Scr
   co_return base::Result<>();
 }
 
-}  // namespace
-
-void ScrubCommands::AddTo(CommandTable* table) {
-  table->Add(
-      "scrub.start",
-      {.effect = Effect::kChanges, .arguments = {"rate"}, .handler = std::bind_front(&ScrubCommands::Start, this)});
-  table->Add("scrub.stop",
-             {.effect = Effect::kChanges, .arguments = {}, .handler = std::bind_front(&ScrubCommands::Stop, this)});
-  table->Add(
-      "scrub.status",
-      {.effect = Effect::kReads, .arguments = {"holders"}, .handler = std::bind_front(&ScrubCommands::Status, this)});
-}
-
-ScrubCommands::Answer ScrubCommands::Start(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::uint32_t rate,
-                      arguments.Count("rate", kRateDefault, std::numeric_limits<std::uint32_t>::max()));
-  CO_RETURN_IF_ERROR(volume_->BeginScrub(rate));
-  co_return ToJson(volume_->Scrub());
-}
-
-ScrubCommands::Answer ScrubCommands::Stop(Arguments) {
-  volume_->EndScrub();
-  co_return ToJson(volume_->Scrub());
-}
-
-ScrubCommands::Answer ScrubCommands::Status(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const bool with_holders, arguments.Flag("holders"));
-  const mffs::ScrubStatus status = volume_->Scrub();
-  json::object out = ToJson(status);
-  if (with_holders) CO_RETURN_IF_ERROR(co_await NameHolders(store_, &status, &out["findings"].as_array()));
-  co_return out;
-}
-
 json::object ToJson(const mffs::ScrubStatus& status) {
   json::object out;
   out["on"] = status.is_on;
@@ -115,6 +79,31 @@ json::object ToJson(const mffs::ScrubStatus& status) {
   for (const mffs::Finding& finding : status.findings) findings.emplace_back(ToJson(finding));
   out["findings"] = std::move(findings);
   return out;
+}
+
+Answer StartScrub(const NodeParts* parts, op::ScrubStart request) {
+  CO_RETURN_IF_ERROR(parts->volume->BeginScrub(request.rate));
+  co_return ToJson(parts->volume->Scrub());
+}
+
+Answer StopScrub(const NodeParts* parts) {
+  parts->volume->EndScrub();
+  co_return ToJson(parts->volume->Scrub());
+}
+
+Answer ShowScrub(const NodeParts* parts, op::ScrubStatus request) {
+  const mffs::ScrubStatus status = parts->volume->Scrub();
+  json::object out = ToJson(status);
+  if (request.holders) CO_RETURN_IF_ERROR(co_await NameHolders(parts->store, &status, &out["findings"].as_array()));
+  co_return out;
+}
+
+}  // namespace
+
+void AddScrubCommands(const NodeParts* parts, CommandTable* table) {
+  table->Add<op::ScrubStart>(StartScrub, parts);
+  table->Add<op::ScrubStop>(StopScrub, parts);
+  table->Add<op::ScrubStatus>(ShowScrub, parts);
 }
 
 }  // namespace admin

@@ -1,7 +1,6 @@
 #include "admin/commands/sender_commands.h"
 
 #include <chrono>
-#include <functional>
 #include <optional>
 #include <utility>
 
@@ -9,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
+#include "admin/operations/queue.h"
 #include "async/deadline.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
@@ -24,48 +24,28 @@ using filter::known::SenderLists;
 
 namespace {
 
-constexpr std::size_t kAddressBytesMax = 1024;
-
 json::object ToJson(const SenderLists::Entry& entry) {
   json::object out{{"sender", JsonText(entry.sender)}, {"opinion", ToString(entry.opinion)}};
   if (!entry.user.empty()) out["user"] = JsonText(entry.user);
   return out;
 }
 
-std::string SenderArgument(const Arguments& arguments) {
-  return arguments.OptionalText("sender", kAddressBytesMax).value_or("");
-}
-
-Result<std::string> SenderOf(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::string text, arguments.Text("sender", kAddressBytesMax));
-  return filter::known::ParseListed(text);
-}
-
 }  // namespace
 
 void SenderCommands::AddTo(CommandTable* table) {
-  table->Add("senders.list", {.effect = Effect::kReads,
-                              .arguments = {"user", "address", "site_only"},
-                              .handler = std::bind_front(&SenderCommands::List, this)});
-  table->Add("senders.put", {.effect = Effect::kChanges,
-                             .arguments = {"sender", "opinion", "user", "address"},
-                             .handler = std::bind_front(&SenderCommands::Put, this),
-                             .target = SenderArgument});
-  table->Add("senders.remove", {.effect = Effect::kChanges,
-                                .arguments = {"sender", "user", "address"},
-                                .handler = std::bind_front(&SenderCommands::Remove, this),
-                                .target = SenderArgument});
+  table->Add<op::SendersList>(&SenderCommands::List, this);
+  table->Add<op::SendersPut>(&SenderCommands::Put, this);
+  table->Add<op::SendersRemove>(&SenderCommands::Remove, this);
 }
 
-async::Task<void> SenderCommands::AwaitTurn(const Arguments* arguments) {
-  if (arguments->caller().actor.empty()) co_return;
+async::Task<void> SenderCommands::AwaitTurn(const op::OfSenders* request) {
+  if (request->caller().actor.empty()) co_return;
   const async::TaskLock::Held held = co_await changing_.Take();
   co_await async::Sleep(std::chrono::milliseconds(100));
 }
 
-async::Task<Result<std::string>> SenderCommands::UserOf(const Arguments* arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text,
-                      arguments->OptionalText(arguments->Has("address") ? "address" : "user", kAddressBytesMax));
+async::Task<Result<std::string>> SenderCommands::UserOf(const op::OfSenders* request) {
+  const std::string text = request->address.value_or(request->user).text();
   if (text.empty()) co_return std::string();
   const auto address = mail::Address::Parse(mail::TypedAddress(text), {.utf8 = true});
   if (!address) co_return Error(address.error()).In("--user " + text);
@@ -78,36 +58,34 @@ async::Task<Result<std::string>> SenderCommands::UserOf(const Arguments* argumen
   co_return account;
 }
 
-SenderCommands::Answer SenderCommands::List(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&arguments));
+Answer SenderCommands::List(op::SendersList request) {
+  ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&request));
   json::array senders;
-  ASSIGN_OR_CO_RETURN(const bool is_site_only, arguments.Flag("site_only"));
-  const auto wanted = user.empty() && !is_site_only ? std::nullopt : std::optional(user);
+  const auto wanted = user.empty() && !request.site_only ? std::nullopt : std::optional(user);
   ASSIGN_OR_CO_RETURN(const auto entries, co_await senders_->List(wanted));
   for (const SenderLists::Entry& entry : entries) senders.push_back(ToJson(entry));
   co_return json::object{{"senders", std::move(senders)}};
 }
 
-SenderCommands::Answer SenderCommands::Put(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string sender, SenderOf(arguments));
+Answer SenderCommands::Put(op::SendersPut request) {
+  ASSIGN_OR_CO_RETURN(std::string sender, filter::known::ParseListed(request.sender.text()));
   CO_RETURN_IF_ERROR(filter::known::CheckHasNoWildcard(sender));
-  ASSIGN_OR_CO_RETURN(const std::string opinion, arguments.Text("opinion", kAddressBytesMax));
-  if (opinion != "good" && opinion != "bad") {
+  if (request.opinion != "good" && request.opinion != "bad") {
     co_return Error(Errc::kInvalid, "\"opinion\" must be \"good\" or \"bad\"");
   }
-  ASSIGN_OR_CO_RETURN(std::string user, co_await UserOf(&arguments));
+  ASSIGN_OR_CO_RETURN(std::string user, co_await UserOf(&request));
   const SenderLists::Entry entry{.user = std::move(user),
                                  .sender = std::move(sender),
-                                 .opinion = opinion == "good" ? Opinion::kGood : Opinion::kBad};
-  co_await AwaitTurn(&arguments);
+                                 .opinion = request.opinion == "good" ? Opinion::kGood : Opinion::kBad};
+  co_await AwaitTurn(&request);
   CO_RETURN_IF_ERROR(co_await senders_->Put(entry));
   co_return ToJson(entry);
 }
 
-SenderCommands::Answer SenderCommands::Remove(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string sender, SenderOf(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&arguments));
-  co_await AwaitTurn(&arguments);
+Answer SenderCommands::Remove(op::SendersRemove request) {
+  ASSIGN_OR_CO_RETURN(const std::string sender, filter::known::ParseListed(request.sender.text()));
+  ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&request));
+  co_await AwaitTurn(&request);
   CO_RETURN_IF_ERROR(co_await senders_->Remove(user, sender));
   co_return json::object{{"sender", JsonText(sender)}};
 }

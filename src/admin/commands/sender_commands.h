@@ -3,10 +3,9 @@
 
 #include <string>
 
-#include <boost/json/object.hpp>
-
 #include "accounts/listed_senders.h"
 #include "admin/control/command_table.h"
+#include "admin/operations/queue.h"
 #include "async/task_lock.h"
 #include "base/result.h"
 #include "gateway/client.h"
@@ -23,14 +22,13 @@ class SenderCommands {
   void AddTo(CommandTable* table);
 
  private:
-  using Answer = async::Task<base::Result<boost::json::object>>;
-  Answer List(Arguments arguments);
-  Answer Put(Arguments arguments);
-  Answer Remove(Arguments arguments);
+  Answer List(op::SendersList request);
+  Answer Put(op::SendersPut request);
+  Answer Remove(op::SendersRemove request);
   // Every node takes part in a change, and any user can ask for one through the API. So those take turns.
-  async::Task<void> AwaitTurn(const Arguments* arguments);
+  async::Task<void> AwaitTurn(const op::OfSenders* request);
   // The account that the argument "address" or "user" names; empty: all. Errors: kInvalid, kNotFound.
-  async::Task<base::Result<std::string>> UserOf(const Arguments* arguments);
+  async::Task<base::Result<std::string>> UserOf(const op::OfSenders* request);
 
   accounts::ListedSenders* senders_;
   gateway::Client* mail_;

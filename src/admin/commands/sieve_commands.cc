@@ -1,13 +1,13 @@
-#include "admin/commands/sieve_commands.h"
-
+// The Sieve scripts of accounts.
 #include <algorithm>
 #include <optional>
 #include <string>
 
 #include <boost/json/array.hpp>
 
-#include "admin/commands/mailbox_json.h"
+#include "admin/commands.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/mail.h"
 #include "mail/header.h"
 #include "mail/verdict_fields.h"
 #include "sieve/account/account_scripts.h"
@@ -19,7 +19,6 @@ namespace {
 using async::Task;
 using base::Result;
 
-constexpr std::size_t kSieveArgumentBytesMax = 1000;
 constexpr std::string_view kTriedScript = "(given)";
 
 Task<Result<std::string>> ReadScript(RequestBody* body, std::uint64_t size) {
@@ -40,16 +39,15 @@ Task<Result<std::shared_ptr<const sieve::CompiledScripts>>> CompileInPlaceOfActi
 }
 
 // What the arguments do not say is taken from the fields that an earlier delivery has left in the mail.
-Result<mail::Envelope> EnvelopeOfSavedMail(const Arguments& arguments, const std::string& account,
+Result<mail::Envelope> EnvelopeOfSavedMail(const op::SieveTry& request, const std::string& account,
                                            const std::string& text) {
-  ASSIGN_OR_RETURN(std::string from, arguments.OptionalText("from", kSieveArgumentBytesMax));
-  ASSIGN_OR_RETURN(const std::string to, arguments.SoughtAddress("to", kSieveArgumentBytesMax));
+  std::string from = request.from.text();
   sieve::Message message(text.substr(0, mail::HeaderSize(text)), 0, false);
   if (from.empty()) from = message.TextOf("Return-Path");
   if (from.empty()) from = message.TextOf("From");
   const auto sender = sieve::ParseMailbox(from);
   mail::Envelope envelope{.sender = sender ? sender->address.ToString() : "",
-                          .recipients = {{.address = to.empty() ? account : to}}};
+                          .recipients = {{.address = request.to.text().empty() ? account : request.to.text()}}};
   if (const auto verdict = mail::ReadVerdict(mail::FindVerdict(text))) {
     envelope.fields = std::string(mail::kVerdictField) + ": " + mail::FindVerdict(text) + "\r\n";
     envelope.cls = verdict->cls;
@@ -89,34 +87,13 @@ Task<Result<boost::json::object>> DescribeRun(sieve::Evaluation* evaluation) {
   co_return answer;
 }
 
-}  // namespace
-
-void SieveCommands::AddTo(CommandTable* table) {
-  table->Add(
-      "sieve.list",
-      {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(&SieveCommands::List, this)});
-  table->Add("sieve.get", {.effect = Effect::kReads,
-                           .arguments = {"address", "name"},
-                           .handler = std::bind_front(&SieveCommands::Get, this)});
-  table->Add("sieve.put", {.effect = Effect::kChanges,
-                           .arguments = {"address", "name", "activate", kBodyBytesArgument},
-                           .body_handler = std::bind_front(&SieveCommands::Put, this),
-                           .target = TargetFrom({"address", "name"})});
-  table->Add("sieve.activate", {.effect = Effect::kChanges,
-                                .arguments = {"address", "name"},
-                                .handler = std::bind_front(&SieveCommands::Activate, this),
-                                .target = TargetFrom({"address", "name"})});
-  table->Add("sieve.remove", {.effect = Effect::kChanges,
-                              .arguments = {"address", "name"},
-                              .handler = std::bind_front(&SieveCommands::Remove, this),
-                              .target = TargetFrom({"address", "name"})});
-  table->Add("sieve.try", {.effect = Effect::kReads,
-                           .arguments = {"address", "from", "to", "script_bytes", kBodyBytesArgument},
-                           .body_handler = std::bind_front(&SieveCommands::Try, this)});
+Task<Result<sieve::AccountScripts>> ScriptsOf(const NodeParts* parts, op::ScopedAddress address) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(address)));
+  co_return sieve::AccountScripts(parts->sieve_runner->client(), account.id);
 }
 
-SieveCommands::Answer SieveCommands::List(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(std::move(arguments)));
+Answer ListScripts(const NodeParts* parts, op::SieveList request) {
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
   boost::json::array rows;
   for (const auto& [name, text] : listing.texts) {
@@ -127,9 +104,9 @@ SieveCommands::Answer SieveCommands::List(Arguments arguments) {
   co_return answer;
 }
 
-SieveCommands::Answer SieveCommands::Get(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string name, arguments.OptionalText("name", kSieveArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(std::move(arguments)));
+Answer GetScript(const NodeParts* parts, op::SieveGet request) {
+  std::string name = request.name;
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
   if (name.empty()) {
     ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
     if (listing.active.empty()) co_return base::Error(base::Errc::kNotFound, "no script is active; name one");
@@ -140,59 +117,61 @@ SieveCommands::Answer SieveCommands::Get(Arguments arguments) {
   co_return answer;
 }
 
-SieveCommands::Answer SieveCommands::Put(Arguments arguments, RequestBody* body) {
-  ASSIGN_OR_CO_RETURN(std::string name, arguments.Text("name", kSieveArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const bool activates, arguments.Flag("activate"));
-  ASSIGN_OR_CO_RETURN(const auto size, NumberIn(arguments.members(), kBodyBytesArgument, kRequestBodyBytesMax));
-  ASSIGN_OR_CO_RETURN(std::string text, co_await ReadScript(body, size));
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(std::move(arguments)));
-  CO_RETURN_IF_ERROR(co_await sieve::CheckScript(parts_.runner->worker(), text));
-  CO_RETURN_IF_ERROR(co_await scripts.Put(std::move(name), std::move(text), activates));
+Answer PutScript(const NodeParts* parts, op::SievePut request) {
+  ASSIGN_OR_CO_RETURN(std::string text, co_await ReadScript(request.given().body(), request.body_bytes));
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
+  CO_RETURN_IF_ERROR(co_await sieve::CheckScript(parts->sieve_runner->worker(), text));
+  CO_RETURN_IF_ERROR(co_await scripts.Put(request.name, std::move(text), request.activate));
   co_return boost::json::object();
 }
 
-SieveCommands::Answer SieveCommands::Activate(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string name, arguments.Text("name", kSieveArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(std::move(arguments)));
-  CO_RETURN_IF_ERROR(co_await scripts.Activate(std::move(name)));
+Answer ActivateScript(const NodeParts* parts, op::SieveActivate request) {
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
+  CO_RETURN_IF_ERROR(co_await scripts.Activate(request.name));
   co_return boost::json::object();
 }
 
-SieveCommands::Answer SieveCommands::Remove(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string name, arguments.Text("name", kSieveArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(std::move(arguments)));
-  CO_RETURN_IF_ERROR(co_await scripts.Remove(std::move(name)));
+Answer RemoveScript(const NodeParts* parts, op::SieveRemove request) {
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
+  CO_RETURN_IF_ERROR(co_await scripts.Remove(request.name));
   co_return boost::json::object();
 }
 
-SieveCommands::Answer SieveCommands::Try(Arguments arguments, RequestBody* body) {
-  ASSIGN_OR_CO_RETURN(const auto size, NumberIn(arguments.members(), kBodyBytesArgument, kRequestBodyBytesMax));
-  ASSIGN_OR_CO_RETURN(const auto script_size, NumberIn(arguments.members(), "script_bytes", size));
-  ASSIGN_OR_CO_RETURN(std::string script, co_await ReadScript(body, script_size));
+Answer TryScript(const NodeParts* parts, op::SieveTry request) {
+  const std::uint64_t script_size = request.script_bytes.value_or(0);
+  ASSIGN_OR_CO_RETURN(std::string script, co_await ReadScript(request.given().body(), script_size));
   ASSIGN_OR_CO_RETURN(
       const std::string text,
-      co_await ReadFromBody(body, std::min<std::uint64_t>(size - script_size, sieve::kMessageBytesMax)));
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_.users->FindNamedAccount(arguments));
-  ASSIGN_OR_CO_RETURN(const mail::Envelope envelope, EnvelopeOfSavedMail(arguments, account.address, text));
-  ASSIGN_OR_CO_RETURN(auto scripts, co_await (arguments.members().contains("script_bytes")
-                                                  ? CompileInPlaceOfActive(parts_.runner, account.id, std::move(script))
-                                                  : parts_.runner->ActiveScriptsOf(store::RecipientOf(account))));
-  sieve::Evaluation evaluation(parts_.runner, {.address = account.address,
-                                               .account = store::RecipientOf(account),
-                                               .scripts = std::move(scripts),
-                                               .tables = parts_.tables(),
-                                               .envelope = &envelope,
-                                               .cls = envelope.cls,
-                                               .arrived = parts_.clock->WallNow(),
-                                               .now = parts_.clock->WallNow(),
-                                               .size_bytes = size - script_size,
-                                               .read_start = std::bind_front(StartOfText, &text)});
+      co_await ReadFromBody(request.given().body(),
+                            std::min<std::uint64_t>(request.body_bytes - script_size, sieve::kMessageBytesMax)));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(const mail::Envelope envelope, EnvelopeOfSavedMail(request, account.address, text));
+  ASSIGN_OR_CO_RETURN(
+      auto scripts,
+      co_await (request.script_bytes ? CompileInPlaceOfActive(parts->sieve_runner, account.id, std::move(script))
+                                     : parts->sieve_runner->ActiveScriptsOf(store::RecipientOf(account))));
+  sieve::Evaluation evaluation(parts->sieve_runner, {.address = account.address,
+                                                     .account = store::RecipientOf(account),
+                                                     .scripts = std::move(scripts),
+                                                     .tables = parts->site->addresses(),
+                                                     .envelope = &envelope,
+                                                     .cls = envelope.cls,
+                                                     .arrived = parts->clock->WallNow(),
+                                                     .now = parts->clock->WallNow(),
+                                                     .size_bytes = request.body_bytes - script_size,
+                                                     .read_start = std::bind_front(StartOfText, &text)});
   co_return co_await DescribeRun(&evaluation);
 }
 
-Task<Result<sieve::AccountScripts>> SieveCommands::ScriptsOf(Arguments arguments) const {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_.users->FindNamedAccount(std::move(arguments)));
-  co_return sieve::AccountScripts(parts_.runner->client(), account.id);
+}  // namespace
+
+void AddSieveCommands(const NodeParts* parts, CommandTable* table) {
+  table->Add<op::SieveList>(ListScripts, parts);
+  table->Add<op::SieveGet>(GetScript, parts);
+  table->Add<op::SievePut>(PutScript, parts);
+  table->Add<op::SieveActivate>(ActivateScript, parts);
+  table->Add<op::SieveRemove>(RemoveScript, parts);
+  table->Add<op::SieveTry>(TryScript, parts);
 }
 
 }  // namespace admin

@@ -1,12 +1,12 @@
 #include "admin/commands/status_command.h"
 
-#include <algorithm>
 #include <chrono>
 
 #include <boost/json/array.hpp>
 
 #include "admin/commands/health_summary.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/node.h"
 #include "admin/queue/queue_walk.h"
 #include "async/deadline.h"
 
@@ -39,11 +39,10 @@ json::object ServingJson(const Serving& serving) {
 }  // namespace
 
 void StatusCommand::AddTo(CommandTable* table) {
-  table->Add("status",
-             {.effect = Effect::kReads, .arguments = {}, .handler = std::bind_front(&StatusCommand::Status, this)});
+  table->Add<op::Status>(&StatusCommand::Status, this);
 }
 
-async::Task<base::Result<json::object>> StatusCommand::Status(Arguments) {
+async::Task<base::Result<json::object>> StatusCommand::Status() {
   json::object sessions;
   for (const auto& [protocol, count] : parts_.sessions()) sessions[protocol] = count;
   const auto uptime = parts_.clock->SteadyNow() - started_at_;

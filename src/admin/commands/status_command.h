@@ -74,7 +74,7 @@ class StatusCommand {
   void AddTo(CommandTable* table);
 
  private:
-  async::Task<base::Result<boost::json::object>> Status(Arguments arguments);
+  async::Task<base::Result<boost::json::object>> Status();
   // What `find` finds in time, each with its text under `name`.
   static async::Task<boost::json::array> Find(const FindWarnings* find, std::string_view name);
   async::Task<boost::json::object> QueueJson() const;

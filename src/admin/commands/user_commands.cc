@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <functional>
 #include <optional>
 #include <utility>
 
@@ -19,6 +18,8 @@
 #include "accounts/profile.h"
 #include "accounts/role.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/access.h"
+#include "admin/operations/accounts.h"
 #include "auth/password_mistakes.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
@@ -36,10 +37,6 @@ using base::Result;
 
 namespace {
 
-constexpr std::size_t kAddressBytesMax = 1024;  // mail::Address has the real limits; this one is for error sentences.
-constexpr std::size_t kPasswordBytesMax = 4096;
-constexpr std::uint32_t kPageDefault = 100;
-constexpr std::uint32_t kPageMax = 1000;
 constexpr std::size_t kAliasesNamedMax = 20;
 
 // An error of a call about this account, for the operator.
@@ -47,8 +44,6 @@ Error OfAccount(const Error& error, const std::string& address) {
   if (error.code() != Errc::kNotFound) return error;
   return Error(Errc::kNotFound, fmt::format("there is no account {}; `posthorn user list` shows all", address));
 }
-
-constexpr std::size_t kLimitBytesMax = 20;  // Of a number of 64 bits.
 
 // A limit as an operator gives it: "default", "none" (0 means the same) or a number; empty text leaves it as it is.
 Result<> ReadLimit(std::string_view name, std::string_view text, std::optional<std::uint64_t>* limit) {
@@ -99,47 +94,25 @@ async::Task<Result<>> RemoveRowsOf(const accounts::Site* site, const store::Acco
 }  // namespace
 
 void UserCommands::AddTo(CommandTable* table) {
-  table->Add("user.add", {.effect = Effect::kChanges,
-                          .arguments = {"address", "password", "no_password", "name"},
-                          .handler = std::bind_front(&UserCommands::Add, this)});
-  table->Add("user.restore", {.effect = Effect::kChanges,
-                              .arguments = {"address", "password_hash", "scram_keys"},
-                              .handler = std::bind_front(&UserCommands::Restore, this)});
-  table->Add(
-      "user.address",
-      {.effect = Effect::kReads, .arguments = {"id"}, .handler = std::bind_front(&UserCommands::AddressOfId, this)});
-  table->Add("user.passwd", {.effect = Effect::kChanges,
-                             .arguments = {"address", "password", "keep_sessions", "keep_app_passwords"},
-                             .handler = std::bind_front(&UserCommands::SetPassword, this)});
-  table->Add(
-      "user.remove",
-      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(&UserCommands::Remove, this)});
-  table->Add("user.quota", {.effect = Effect::kChanges,
-                            .arguments = {"address", "bytes_max", "mails_max"},
-                            .handler = std::bind_front(&UserCommands::Quota, this)});
-  table->Add("user.list", {.effect = Effect::kReads,
-                           .arguments = {"domains", "text", "after", "limit"},
-                           .handler = std::bind_front(&UserCommands::List, this)});
-  table->Add("user.sessions", {.effect = Effect::kReads,
-                               .arguments = {"address", "after", "limit"},
-                               .handler = std::bind_front(&UserCommands::Sessions, this)});
-  table->Add(
-      "user.kick",
-      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(&UserCommands::Kick, this)});
+  table->Add<op::UserAdd>(&UserCommands::Add, this);
+  table->Add<op::UserRestore>(&UserCommands::Restore, this);
+  table->Add<op::UserAddress>(&UserCommands::AddressOfId, this);
+  table->Add<op::UserPasswd>(&UserCommands::SetPassword, this);
+  table->Add<op::UserRemove>(&UserCommands::Remove, this);
+  table->Add<op::UserQuota>(&UserCommands::Quota, this);
+  table->Add<op::UserList>(&UserCommands::List, this);
+  table->Add<op::UserSessions>(&UserCommands::Sessions, this);
+  table->Add<op::UserKick>(&UserCommands::Kick, this);
 }
 
-UserCommands::Answer UserCommands::Add(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const bool has_no_password, arguments.Flag("no_password"));
-  ASSIGN_OR_CO_RETURN(const std::string name, arguments.OptionalText("name", accounts::Profile::kTextBytesMax));
-  if (has_no_password && arguments.Has("password"))
+Answer UserCommands::Add(op::UserAdd request) {
+  if (request.no_password && request.password)
     co_return Error(Errc::kInvalid, "give a password or no_password, not both");
-  ASSIGN_OR_CO_RETURN(const std::string password,
-                      has_no_password ? std::string() : arguments.Text("password", kPasswordBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(text));
+  if (!request.no_password) CO_RETURN_IF_ERROR(request.given().Text("password", op::kPasswordBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(request.address));
   store::Credentials made{.password_hash = std::string(accounts::kNoPassword), .scram_keys = {}};
-  if (!has_no_password) {
-    ASSIGN_OR_CO_RETURN(made, co_await MakeCredentials(password));
+  if (!request.no_password) {
+    ASSIGN_OR_CO_RETURN(made, co_await MakeCredentials(*request.password));
   }
   const auto account = co_await Create(address, std::move(made));
   if (!account && account.error().code() == Errc::kExists) {
@@ -147,9 +120,9 @@ UserCommands::Answer UserCommands::Add(Arguments arguments) {
                     fmt::format("the account {} exists; `posthorn user passwd` sets its password", address));
   }
   CO_RETURN_IF_ERROR(account);
-  if (!name.empty()) {
-    CO_RETURN_IF_ERROR(co_await accounts::EditProfile(parts_.mail, account->id,
-                                                      [&name](accounts::Profile* profile) { profile->name = name; }));
+  if (!request.name.empty()) {
+    CO_RETURN_IF_ERROR(co_await accounts::EditProfile(
+        parts_.mail, account->id, [&request](accounts::Profile* profile) { profile->name = request.name; }));
   }
   parts_.authenticator->Forget(address);
   json::object answer = ToJson(*account);
@@ -171,8 +144,8 @@ async::Task<Result<store::Account>> UserCommands::Create(std::string address, st
   co_return co_await accounts::CreateAccount(parts_.mail, std::move(address), std::move(credentials));
 }
 
-async::Task<Result<store::Account>> UserCommands::AddWithoutPassword(std::string text, bool may_exist) {
-  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(text));
+async::Task<Result<store::Account>> UserCommands::AddWithoutPassword(op::ScopedAddress given, bool may_exist) {
+  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(given));
   const store::Credentials none{.password_hash = std::string(accounts::kNoPassword), .scram_keys = {}};
   Result<store::Account> account = co_await Create(address, none);
   if (account || account.error().code() != Errc::kExists || !may_exist) co_return account;
@@ -184,40 +157,33 @@ async::Task<Result<store::Account>> UserCommands::AddWithoutPassword(std::string
   co_return old;
 }
 
-UserCommands::Answer UserCommands::Restore(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string password_hash, arguments.Text("password_hash", kPasswordBytesMax));
-  ASSIGN_OR_CO_RETURN(std::string scram_keys, arguments.OptionalText("scram_keys", store::kScramKeysBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(text));
+Answer UserCommands::Restore(op::UserRestore request) {
+  std::string scram_keys = request.scram_keys;
+  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(request.address));
   const auto account = co_await parts_.mail->CreateAccount(
-      address, {.password_hash = password_hash, .scram_keys = std::move(scram_keys)});
+      address, {.password_hash = request.password_hash, .scram_keys = std::move(scram_keys)});
   const bool existed = !account && account.error().code() == Errc::kExists;
   if (!existed) CO_RETURN_IF_ERROR(account);
   json::object answer{{"address", JsonText(address)}, {"made", !existed}};
   if (existed) {
     ASSIGN_OR_CO_RETURN(const store::Credentials present, co_await parts_.mail->FindCredentials(address));
-    answer["other_password"] = present.password_hash != password_hash;
+    answer["other_password"] = present.password_hash != request.password_hash;
   }
   if (parts_.is_bypassed && parts_.is_bypassed(address)) answer["bypassed"] = true;
   co_return answer;
 }
 
-UserCommands::Answer UserCommands::AddressOfId(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("id", kLimitBytesMax));
+Answer UserCommands::AddressOfId(op::UserAddress request) {
   std::uint64_t id = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
-  if (error != std::errc() || end != text.data() + text.size())
+  const auto [end, error] = std::from_chars(request.id.data(), request.id.data() + request.id.size(), id);
+  if (error != std::errc() || end != request.id.data() + request.id.size())
     co_return Error(Errc::kInvalid, "give the account's id as a string of digits");
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_.mail->FindAccount(store::AccountId(id)));
   co_return json::object{{"address", JsonText(account.address)}};
 }
 
-UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kPasswordBytesMax));
-  ASSIGN_OR_CO_RETURN(const bool keeps_sessions, arguments.Flag("keep_sessions"));
-  ASSIGN_OR_CO_RETURN(const bool keeps_app_passwords, arguments.Flag("keep_app_passwords"));
-  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
+Answer UserCommands::SetPassword(op::UserPasswd request) {
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(request.address));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(address));
   CO_RETURN_IF_ERROR(co_await CheckIsNoTeam(parts_.mail, account));
   const async::TaskLock::Held held = co_await parts_.site->changes->Take();
@@ -229,16 +195,17 @@ UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
   }
   ASSIGN_OR_CO_RETURN(const auto app_passwords, co_await accounts::ReadAppPasswords(parts_.mail, account.id));
   // Whoever had the old password may have made one. They share the salt of the account's SCRAM keys, if they stay.
-  const std::size_t revoked = keeps_sessions || keeps_app_passwords ? 0 : app_passwords.size();
-  ASSIGN_OR_CO_RETURN(store::Credentials made,
-                      co_await MakeCredentials(password, app_passwords.size() > revoked ? old->scram_keys : ""));
+  const std::size_t revoked = request.keep_sessions || request.keep_app_passwords ? 0 : app_passwords.size();
+  ASSIGN_OR_CO_RETURN(
+      store::Credentials made,
+      co_await MakeCredentials(request.password, app_passwords.size() > revoked ? old->scram_keys : ""));
   state.hash = std::move(made.password_hash);
   made.password_hash = state.ToStored();
   Result<> set = co_await parts_.mail->SetCredentials(address, made);
   Result<std::uint64_t> removed;
   if (set && revoked > 0)
     removed = co_await parts_.mail->ChangeValues(account.id, {accounts::RemoveRow<accounts::AppPasswords>({})});
-  if (!keeps_sessions) {
+  if (!request.keep_sessions) {
     ASSIGN_OR_CO_RETURN(json::object ended,
                         co_await EndSessions(address, std::move(set), auth::EndReason::kPasswordChanged));
     if (!removed) co_return std::move(removed).error().In("the password is set, but the app passwords are not revoked");
@@ -253,13 +220,12 @@ UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
   co_return answer;
 }
 
-UserCommands::Answer UserCommands::Remove(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
+Answer UserCommands::Remove(op::UserRemove request) {
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(request.address));
   co_return co_await RemoveAccount(address);
 }
 
-UserCommands::Answer UserCommands::RemoveAccount(std::string address) {
+Answer UserCommands::RemoveAccount(std::string address) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(address));
   if (parts_.check_removal) CO_RETURN_IF_ERROR(co_await parts_.check_removal(address));
   CO_RETURN_IF_ERROR(co_await RemoveRowsOf(parts_.site, account));
@@ -281,7 +247,7 @@ UserCommands::Answer UserCommands::RemoveAccount(std::string address) {
   co_return answer;
 }
 
-UserCommands::Answer UserCommands::EndSessions(std::string address, Result<> changed, auth::EndReason reason) {
+Answer UserCommands::EndSessions(std::string address, Result<> changed, auth::EndReason reason) {
   // After a failover nobody knows whether the change was committed. If it was not, the clients log in again.
   const bool is_in_doubt =
       !changed && (changed.error().code() == Errc::kTimeout || changed.error().code() == Errc::kClosed);
@@ -292,21 +258,17 @@ UserCommands::Answer UserCommands::EndSessions(std::string address, Result<> cha
   co_return answer;
 }
 
-UserCommands::Answer UserCommands::Sessions(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.OptionalText("address", kAddressBytesMax));
-  auth::SessionQuery query;
-  ASSIGN_OR_CO_RETURN(query.after, arguments.OptionalText("after", 2 * kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(query.limit, arguments.Count("limit", kPageDefault, kPageMax));
-  if (!text.empty()) {
-    ASSIGN_OR_CO_RETURN(query.account, co_await NameOf(text));
+Answer UserCommands::Sessions(op::UserSessions request) {
+  auth::SessionQuery query{.after = request.after, .limit = request.limit};
+  if (!request.address.text().empty()) {
+    ASSIGN_OR_CO_RETURN(query.account, co_await NameOf(request.address));
     CO_RETURN_IF_ERROR(co_await FindAccount(query.account));
   }
   co_return co_await sessions_.List(std::move(query));
 }
 
-UserCommands::Answer UserCommands::Kick(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
+Answer UserCommands::Kick(op::UserKick request) {
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(request.address));
   // First, since that needs no store. A mistyped address must not look like an account without sessions.
   json::object answer = co_await sessions_.End(address, auth::EndReason::kKicked);
   const Result<store::Account> account = co_await FindAccount(address);
@@ -316,9 +278,8 @@ UserCommands::Answer UserCommands::Kick(Arguments arguments) {
   co_return answer;
 }
 
-async::Task<Result<store::Account>> UserCommands::FindNamedAccount(Arguments arguments) const {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(std::string address, co_await NameOf(text));
+async::Task<Result<store::Account>> UserCommands::FindNamedAccount(op::ScopedAddress given) const {
+  ASSIGN_OR_CO_RETURN(std::string address, co_await NameOf(std::move(given)));
   co_return co_await FindAccount(std::move(address));
 }
 
@@ -329,17 +290,18 @@ async::Task<Result<store::Account>> UserCommands::FindAccount(std::string addres
 }
 
 // Without a limit it only tells.
-UserCommands::Answer UserCommands::Quota(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string bytes_max, arguments.OptionalText("bytes_max", kLimitBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string mails_max, arguments.OptionalText("mails_max", kLimitBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
+Answer UserCommands::Quota(op::UserQuota request) {
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(request.address));
   auto account = co_await FindAccount(address);
   CO_RETURN_IF_ERROR(account);
-  if (bytes_max.empty() && mails_max.empty()) co_return ToJson(*account);
+  if (request.bytes_max.empty() && request.mails_max.empty()) co_return ToJson(*account);
   store::OwnQuota own = account->own_quota;
-  CO_RETURN_IF_ERROR(ReadLimit("bytes_max", bytes_max, &own.bytes));
-  CO_RETURN_IF_ERROR(ReadLimit("mails_max", mails_max, &own.mails));
+  CO_RETURN_IF_ERROR(ReadLimit("bytes_max", request.bytes_max, &own.bytes));
+  CO_RETURN_IF_ERROR(ReadLimit("mails_max", request.mails_max, &own.mails));
+  // An account that is sent back as it was shown keeps following the configuration.
+  const store::QuotaLimits configured = parts_.mail->quota_rule().limits;
+  if (request.own_bytes_max == false && own.bytes == configured.bytes) own.bytes.reset();
+  if (request.own_mails_max == false && own.mails == configured.mails) own.mails.reset();
   CO_RETURN_IF_ERROR(accounts::CheckQuota(*parts_.mail, accounts::DomainOf(address), own));
   auto set = co_await parts_.mail->SetQuota(address, own);
   if (!set) co_return OfAccount(set.error(), address);
@@ -372,13 +334,9 @@ json::object UserCommands::ToJson(const store::ListedAccount& listed) const {
   return out;
 }
 
-UserCommands::Answer UserCommands::List(Arguments arguments) {
-  store::AccountQuery query;
-  ASSIGN_OR_CO_RETURN(query.after, arguments.OptionalText("after", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(query.limit, arguments.Count("limit", kPageDefault, kPageMax));
-  ASSIGN_OR_CO_RETURN(query.domains, DomainsIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.OptionalText("text", kAddressBytesMax));
-  query.text = mail::LowerAscii(mail::Trim(text));
+Answer UserCommands::List(op::UserList request) {
+  store::AccountQuery query{.after = request.after, .limit = request.limit, .domains = request.domains};
+  query.text = mail::LowerAscii(mail::Trim(request.text));
   ASSIGN_OR_CO_RETURN(const auto page, co_await parts_.mail->SearchAccounts(query));
   json::array rows;
   for (const store::ListedAccount& listed : page) rows.push_back(ToJson(listed));
@@ -388,11 +346,12 @@ UserCommands::Answer UserCommands::List(Arguments arguments) {
   co_return answer;
 }
 
-Result<std::string> UserCommands::NewAddress(std::string_view text) const {
-  return AccountAddress(text, *parts_.domains, parts_.recipient_delimiter->front(), &parts_.mail->site_table());
+Result<std::string> UserCommands::NewAddress(const op::ScopedAddress& given) const {
+  return AccountAddress(given.text(), *parts_.domains, parts_.recipient_delimiter->front(), &parts_.mail->site_table());
 }
 
-async::Task<Result<std::string>> UserCommands::NameOf(std::string text) const {
+async::Task<Result<std::string>> UserCommands::NameOf(op::ScopedAddress given) const {
+  const std::string& text = given.text();
   // An account may have been made of characters that nobody sees.
   if (const auto literal = mail::Address::Parse(text, {.utf8 = true}); literal && !mail::IsAscii(text)) {
     std::string address = literal->CanonicalKey();
@@ -436,17 +395,6 @@ Result<std::string> AccountAddress(std::string_view text, const std::vector<std:
                     parsed->ToString(), parsed->WithoutDetail(recipient_delimiter).ToString()));
   }
   return parsed->CanonicalKey();
-}
-
-Result<std::vector<std::string>> DomainsIn(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(std::vector<std::string> domains,
-                   arguments.Texts("domains", accounts::Role::kDomainsMax, kAddressBytesMax));
-  for (std::string& domain : domains) {
-    ASSIGN_OR_RETURN(domain, mail::CanonicalDomain(mail::TypedAddress(domain), {.utf8 = true}));
-  }
-  std::ranges::sort(domains);
-  domains.erase(std::ranges::unique(domains).begin(), domains.end());
-  return domains;
 }
 
 }  // namespace admin

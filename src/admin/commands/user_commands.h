@@ -10,6 +10,8 @@
 #include "accounts/site.h"
 #include "admin/commands/site_sessions.h"
 #include "admin/control/command_table.h"
+#include "admin/operations/access.h"
+#include "admin/operations/accounts.h"
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/result.h"
@@ -42,18 +44,17 @@ class UserCommands {
 
   void AddTo(CommandTable* table);
 
-  // The account that the argument "address" names. Errors: kInvalid, kNotFound.
-  async::Task<base::Result<store::Account>> FindNamedAccount(Arguments arguments) const;
+  // Errors: kInvalid, kNotFound.
+  async::Task<base::Result<store::Account>> FindNamedAccount(op::ScopedAddress given) const;
   // The canonical address of an account that is meant to exist. Its domain may have been taken out of the configuration
   // since.
-  async::Task<base::Result<std::string>> NameOf(std::string text) const;
+  async::Task<base::Result<std::string>> NameOf(op::ScopedAddress given) const;
   // Makes an account that nobody can log in to. With `may_exist`, an existing one loses its password and its sessions.
-  async::Task<base::Result<store::Account>> AddWithoutPassword(std::string text, bool may_exist);
+  async::Task<base::Result<store::Account>> AddWithoutPassword(op::ScopedAddress given, bool may_exist);
 
   // ---- For the other commands about accounts. Addresses are canonical. ----
-  using Answer = async::Task<base::Result<boost::json::object>>;
   // As AccountAddress(), with the domains that commands manage.
-  base::Result<std::string> NewAddress(std::string_view text) const;
+  base::Result<std::string> NewAddress(const op::ScopedAddress& given) const;
   // Errors: kNotFound, with a sentence for the operator.
   async::Task<base::Result<store::Account>> FindAccount(std::string address) const;
   async::Task<base::Result<store::Credentials>> MakeCredentials(std::string password,
@@ -66,17 +67,17 @@ class UserCommands {
   boost::json::object ToJson(const store::ListedAccount& listed) const;
 
  private:
-  Answer Add(Arguments arguments);
+  Answer Add(op::UserAdd request);
   // Makes the account with the credentials that a backup has of it, unless it exists.
-  Answer Restore(Arguments arguments);
+  Answer Restore(op::UserRestore request);
   // An account keeps its id when it is renamed.
-  Answer AddressOfId(Arguments arguments);
-  Answer SetPassword(Arguments arguments);
-  Answer Remove(Arguments arguments);
-  Answer Quota(Arguments arguments);
-  Answer List(Arguments arguments);
-  Answer Sessions(Arguments arguments);
-  Answer Kick(Arguments arguments);
+  Answer AddressOfId(op::UserAddress request);
+  Answer SetPassword(op::UserPasswd request);
+  Answer Remove(op::UserRemove request);
+  Answer Quota(op::UserQuota request);
+  Answer List(op::UserList request);
+  Answer Sessions(op::UserSessions request);
+  Answer Kick(op::UserKick request);
 
   async::Task<base::Result<store::Account>> Create(std::string address, store::Credentials credentials) const;
 
@@ -89,8 +90,5 @@ class UserCommands {
 // `table` has further domains, and may be null.
 base::Result<std::string> AccountAddress(std::string_view text, const std::vector<std::string>& domains,
                                          char recipient_delimiter, const store::SiteTable* table = nullptr);
-
-// The canonical form of the argument "domains", which narrows a list down.
-base::Result<std::vector<std::string>> DomainsIn(const Arguments& arguments);
 
 }  // namespace admin

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <iterator>
 #include <memory>
@@ -16,8 +15,9 @@
 #include <fmt/format.h>
 
 #include "admin/api/trace_view.h"
-#include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/mail.h"
+#include "admin/operations/queue.h"
 #include "admin/queue/queue_commands.h"
 #include "admin/queue/queue_selection.h"
 #include "admin/queue/queue_walk.h"
@@ -36,29 +36,21 @@ using base::Result;
 
 constexpr std::size_t kFoundMailsMax = 50;
 constexpr std::size_t kSearchesOfAccountMax = 3;
-constexpr std::size_t kSearchTextBytesMax = 300;
 constexpr int kPagesReadMax = 10;
 constexpr std::size_t kQuarantinedReadMax = 500;
 
 }  // namespace
 
 void MailCommands::AddTo(CommandTable* table) {
+  table->Add<op::MailFind>(&MailCommands::Find, this);
+  table->Add<op::MailMoveToInbox>(&MailCommands::MoveToInbox, this);
+  table->Add<op::TraceQueued>(&MailCommands::TraceQueued, this);
   table_ = table;
-  table->Add("mail.find", {.effect = Effect::kReads,
-                           .arguments = {"address", "text"},
-                           .handler = std::bind_front(&MailCommands::Find, this)});
-  table->Add("mail.move_to_inbox", {.effect = Effect::kChanges,
-                                    .arguments = {"address", "folder", "uid"},
-                                    .handler = std::bind_front(&MailCommands::MoveToInbox, this)});
-  table->Add("trace.queued", {.effect = Effect::kReads,
-                              .arguments = {"address", "after", "limit"},
-                              .handler = std::bind_front(&MailCommands::TraceQueued, this)});
 }
 
-CommandAnswer MailCommands::Find(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.OptionalText("text", kSearchTextBytesMax));
-  const std::string text = console::SingleSpaced(typed);
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(std::move(arguments)));
+Answer MailCommands::Find(op::MailFind request) {
+  const std::string text = console::SingleSpaced(request.text);
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(request.address));
   if (searching_.count(account.id) >= kSearchesOfAccountMax)
     co_return Error(Errc::kBusy, "other searches of this account are still running; try again");
   const auto end_search = [place = searching_.insert(account.id)](std::multiset<store::AccountId>* all) {
@@ -68,8 +60,7 @@ CommandAnswer MailCommands::Find(Arguments arguments) {
 
   Whereabouts found(account.address, text);
   mailboxes::Mailboxes user(&mail_, {account.address, account.id});
-  ASSIGN_OR_CO_RETURN(const console::StoredMails stored,
-                      co_await console::SearchFolders(&user, text, kFoundMailsMax));
+  ASSIGN_OR_CO_RETURN(const console::StoredMails stored, co_await console::SearchFolders(&user, text, kFoundMailsMax));
   found.AddStored(stored.mails);
   const json::object of_deleted{
       {"address", account.address}, {"text", text}, {"limit", text.empty() ? 2 * kFoundMailsMax : 1000}};
@@ -132,35 +123,32 @@ Task<Result<MailCommands::Listing>> MailCommands::ReadPages(std::string command,
   co_return listing;
 }
 
-CommandAnswer MailCommands::MoveToInbox(Arguments arguments) const {
-  ASSIGN_OR_CO_RETURN(const std::string name, arguments.Text("folder", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t uid, arguments.Count("uid", 0, UINT32_MAX));
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(std::move(arguments)));
+Answer MailCommands::MoveToInbox(op::MailMoveToInbox request) const {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(request.address));
   mailboxes::Mailboxes user(&mail_, {account.address, account.id});
-  ASSIGN_OR_CO_RETURN(const mailboxes::FoundFolder from, co_await user.Find(name, store::MailboxDetail::kName));
+  ASSIGN_OR_CO_RETURN(const mailboxes::FoundFolder from,
+                      co_await user.Find(request.folder, store::MailboxDetail::kName));
   ASSIGN_OR_CO_RETURN(auto inbox, co_await mailboxes::Destination::Open(&user, "INBOX"));
   // The caller may manage this account, which gives no right to the folders that others share with it.
   if (!from.folder.is_owner()) co_return Error(Errc::kNotFound, "there is no such mailbox");
-  if (uid == 0 || from.folder.id() == inbox.folder().id())
+  if (from.folder.id() == inbox.folder().id())
     co_return Error(Errc::kInvalid, "give the UID of a mail in another folder than INBOX");
-  ASSIGN_OR_CO_RETURN(const store::Copied moved, co_await inbox.Move(&from.folder, {uid}));
-  if (moved.uids.empty()) co_return Error(Errc::kNotFound, fmt::format("that mail is no longer in {}", name));
+  ASSIGN_OR_CO_RETURN(const store::Copied moved, co_await inbox.Move(&from.folder, {request.uid}));
+  if (moved.uids.empty()) co_return Error(Errc::kNotFound, fmt::format("that mail is no longer in {}", request.folder));
   co_return json::object{{"address", JsonText(account.address)}};
 }
 
 // The queue as a trace, which can be cut down to what the administrator of one domain may see.
-CommandAnswer MailCommands::TraceQueued(Arguments arguments) const {
-  ASSIGN_OR_CO_RETURN(const std::string address, arguments.SoughtAddress("address", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", 50, 200));
-  ASSIGN_OR_CO_RETURN(const queue::QueueId after, PlaceIn(arguments));
-  const QueueSelection from{.sender = address};
-  const QueueSelection to{.recipient = address};
+Answer MailCommands::TraceQueued(op::TraceQueued request) const {
+  ASSIGN_OR_CO_RETURN(const queue::QueueId after, PlaceIn(request.after));
+  const QueueSelection from{.sender = request.address.text()};
+  const QueueSelection to{.recipient = request.address.text()};
   const base::WallTime now = site_->clock->WallNow();
   QueueWalk walk(site_->mail->queues(), after);
   std::vector<std::string> ids;
   bool is_end = false;
-  while (ids.size() < limit && walk.examined() < kExaminedMax && !is_end) {
-    const auto mails = co_await walk.Next(limit - ids.size());
+  while (ids.size() < request.limit && walk.examined() < kExaminedMax && !is_end) {
+    const auto mails = co_await walk.Next(request.limit - ids.size());
     is_end = mails.empty();
     for (const queue::QueuedMail& mail : mails) {
       if (mail.cls != mail::Class::kHeld && (from.Matches(mail, now) || to.Matches(mail, now)))

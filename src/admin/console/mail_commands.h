@@ -5,6 +5,8 @@
 
 #include "admin/accounts/parts.h"
 #include "admin/console/whereabouts.h"
+#include "admin/operations/mail.h"
+#include "admin/operations/queue.h"
 #include "console/activity.h"
 #include "mailboxes/services.h"
 
@@ -21,9 +23,9 @@ class MailCommands {
   void AddTo(CommandTable* table);
 
  private:
-  CommandAnswer Find(Arguments arguments);
-  CommandAnswer MoveToInbox(Arguments arguments) const;
-  CommandAnswer TraceQueued(Arguments arguments) const;
+  Answer Find(op::MailFind request);
+  Answer MoveToInbox(op::MailMoveToInbox request) const;
+  Answer TraceQueued(op::TraceQueued request) const;
 
   struct Listing {
     boost::json::array rows;

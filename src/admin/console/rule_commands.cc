@@ -1,6 +1,5 @@
 #include "admin/console/rule_commands.h"
 
-#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,6 +8,8 @@
 
 #include "admin/console/rule_script.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/common.h"
+#include "admin/operations/mail.h"
 #include "base/bytes.h"
 #include "base/crc32c.h"
 #include "sieve/account/account_scripts.h"
@@ -17,7 +18,6 @@ namespace admin {
 namespace {
 
 namespace json = boost::json;
-using base::Result;
 
 // The console's place among an account's scripts.
 struct ConsoleScript {
@@ -45,8 +45,8 @@ std::string VersionOfRules(const RuleScript& script) {
   return fmt::format("{:08x}", base::Crc32c(base::AsBytes(rules == nullptr ? "[]" : json::serialize(*rules))));
 }
 
-CommandAnswer ShowRules(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer ShowRules(const AccountParts* parts, op::OfAccount request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing,
                       co_await sieve::AccountScripts(parts->mail(), account.id).List());
   const ConsoleScript found = FindConsoleScript(listing);
@@ -60,18 +60,17 @@ CommandAnswer ShowRules(const AccountParts* parts, Arguments arguments) {
 }
 
 // What the arguments leave out stays as it is.
-CommandAnswer SetRules(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
-  ASSIGN_OR_CO_RETURN(const bool may_include, arguments.Flag("include_own_script"));
+Answer SetRules(const AccountParts* parts, op::RulesSet request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   const sieve::AccountScripts scripts(parts->mail(), account.id);
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
   const ConsoleScript old = FindConsoleScript(listing);
-  if (arguments.Has("rules_version") && StringIn(arguments.members(), "rules_version") != VersionOfRules(old.script))
+  if (request.rules_version && *request.rules_version != VersionOfRules(old.script))
     co_return base::Error(base::Errc::kExists, "somebody has changed the rules meanwhile; load them again");
-  json::object settings = arguments.members();
+  json::object settings = request.given().members();
   settings.insert(old.script.settings.begin(), old.script.settings.end());
   ASSIGN_OR_CO_RETURN(const RuleScript script, MakeRuleScript(settings, old.own_script));
-  if (script.does_anything && !old.is_active && !old.own_script.empty() && !may_include) {
+  if (script.does_anything && !old.is_active && !old.own_script.empty() && !request.include_own_script) {
     co_return base::Error(
         base::Errc::kExists,
         fmt::format(
@@ -90,18 +89,14 @@ CommandAnswer SetRules(const AccountParts* parts, Arguments arguments) {
   CO_RETURN_IF_ERROR(co_await scripts.Put(old.name, script.text, script.does_anything));
   // Mail for an account without an active script is delivered faster.
   if (!script.does_anything && old.is_active) CO_RETURN_IF_ERROR(co_await scripts.Activate(old.own_script));
-  co_return co_await ShowRules(parts, std::move(arguments));
+  co_return co_await ShowRules(parts, request);
 }
 
 }  // namespace
 
 void AddRuleCommands(const AccountParts* parts, CommandTable* table) {
-  table->Add("rules.show",
-             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ShowRules, parts)});
-  table->Add("rules.set",
-             {.effect = Effect::kChanges,
-              .arguments = {"address", "vacation", "forward", "rules", "rules_version", "include_own_script"},
-              .handler = std::bind_front(SetRules, parts)});
+  table->Add<op::RulesShow>(ShowRules, parts);
+  table->Add<op::RulesSet>(SetRules, parts);
 }
 
 }  // namespace admin

@@ -1,19 +1,18 @@
 #include "admin/console/second_factor_commands.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <functional>
 #include <optional>
 #include <span>
 #include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 #include <fmt/format.h>
 
 #include "accounts/app_passwords.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/access.h"
+#include "admin/operations/common.h"
 #include "base/base64_url.h"
 #include "base/bytes.h"
 #include "base/random.h"
@@ -31,11 +30,8 @@ using base::Error;
 using base::Result;
 using console::SecondFactor;
 
-constexpr std::size_t kPasskeyFieldBytesMax = 2048;
-
 // It changes the record, and may add members to the answer. It may run more than once.
-using FactorEdit = Result<> (*)(const Arguments& arguments, base::WallTime now, SecondFactor* factor,
-                                json::object* answer);
+using FactorEdit = std::function<Result<>(base::WallTime now, SecondFactor* factor, json::object* answer)>;
 
 bool HasAppPasswordsOnly(const AccountParts* parts, store::AccountId account) {
   return parts->mail()->site_table().Find(AppPasswordsOnly::kName, accounts::KeyOf(account)).has_value();
@@ -48,8 +44,8 @@ async::Task<Result<>> SetAppPasswordsOnly(const AccountParts* parts, store::Acco
       parts->site, {is_on ? accounts::PutRow(key, AppPasswordsOnly()) : accounts::RemoveRow<AppPasswordsOnly>(key)});
 }
 
-CommandAnswer ShowSecondFactor(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+Answer ShowSecondFactor(const AccountParts* parts, op::SecondFactorShow request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<SecondFactor>(parts->mail(), account.id));
   const SecondFactor factor = stored.value_or(SecondFactor());
   json::array passkeys;
@@ -67,17 +63,17 @@ CommandAnswer ShowSecondFactor(const AccountParts* parts, Arguments arguments) {
                          {"app_passwords_only", HasAppPasswordsOnly(parts, account.id)}};
 }
 
-CommandAnswer SetSecondFactor(const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
-  ASSIGN_OR_CO_RETURN(const bool is_on, arguments.Flag("app_passwords_only"));
-  CO_RETURN_IF_ERROR(co_await SetAppPasswordsOnly(parts, account.id, is_on));
-  if (is_on) CO_RETURN_IF_ERROR(co_await parts->users->EndSessions(account.address, {}, auth::EndReason::kKicked));
+Answer SetSecondFactor(const AccountParts* parts, op::SecondFactorSet request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  CO_RETURN_IF_ERROR(co_await SetAppPasswordsOnly(parts, account.id, request.app_passwords_only));
+  if (request.app_passwords_only)
+    CO_RETURN_IF_ERROR(co_await parts->users->EndSessions(account.address, {}, auth::EndReason::kKicked));
   co_return json::object{{"address", JsonText(account.address)}};
 }
 
 // The first factor brings the recovery codes. They go with the last one, and so does the rule for mail clients.
-CommandAnswer EditSecondFactor(FactorEdit edit, const AccountParts* parts, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
+Answer EditSecondFactor(FactorEdit edit, const AccountParts* parts, op::OfAccount request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   json::object answer;
   bool is_removed = false;
   CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<SecondFactor>(
@@ -85,7 +81,7 @@ CommandAnswer EditSecondFactor(FactorEdit edit, const AccountParts* parts, Argum
         answer = {{"address", JsonText(account.address)}};
         SecondFactor factor = stored.value_or(SecondFactor());
         const bool was_on = factor.is_on();
-        RETURN_IF_ERROR(edit(arguments, parts->site->clock->WallNow(), &factor, &answer));
+        RETURN_IF_ERROR(edit(parts->site->clock->WallNow(), &factor, &answer));
         if (factor.is_on() && !was_on) answer["recovery_codes"] = JsonTexts(factor.NewRecoveryCodes());
         is_removed = !factor.is_on() && (was_on || factor.pending_totp_secret.empty());
         stored = is_removed ? std::nullopt : std::optional(std::move(factor));
@@ -95,27 +91,26 @@ CommandAnswer EditSecondFactor(FactorEdit edit, const AccountParts* parts, Argum
   co_return answer;
 }
 
-Result<> BeginTotp(const Arguments& /*arguments*/, base::WallTime /*now*/, SecondFactor* factor, json::object* answer) {
+Result<> BeginTotp(const op::SecondFactorBeginTotp& /*request*/, base::WallTime /*now*/, SecondFactor* factor,
+                   json::object* answer) {
   factor->pending_totp_secret.assign(console::kTotpSecretBytes, '\0');
   base::SecureRandom(std::as_writable_bytes(std::span(factor->pending_totp_secret)));
   (*answer)["secret"] = console::EncodeBase32(factor->pending_totp_secret);
   return {};
 }
 
-Result<> ConfirmTotp(const Arguments& arguments, base::WallTime now, SecondFactor* factor, json::object* /*answer*/) {
-  ASSIGN_OR_RETURN(const std::string code, arguments.Text("code", kArgumentBytesMax));
-  return factor->ConfirmTotp(code, now);
+Result<> ConfirmTotp(const op::SecondFactorConfirmTotp& request, base::WallTime now, SecondFactor* factor,
+                     json::object* /*answer*/) {
+  return factor->ConfirmTotp(request.code, now);
 }
 
-Result<> AddPasskey(const Arguments& arguments, base::WallTime now, SecondFactor* factor, json::object* /*answer*/) {
+Result<> AddPasskey(const op::SecondFactorAddPasskey& request, base::WallTime now, SecondFactor* factor,
+                    json::object* /*answer*/) {
   console::Passkey passkey{.created = now};
-  ASSIGN_OR_RETURN(passkey.name, SecretNameIn(arguments));
-  ASSIGN_OR_RETURN(const std::string host, arguments.Text("host", 255));
-  passkey.host = mail::LowerAscii(host);
-  for (const auto& [name, bytes] : {std::pair("id", &passkey.id), std::pair("public_key", &passkey.public_key)}) {
-    ASSIGN_OR_RETURN(const std::string text, arguments.Text(name, kPasskeyFieldBytesMax));
-    ASSIGN_OR_RETURN(*bytes, base::DecodeBase64Url(text));
-  }
+  ASSIGN_OR_RETURN(passkey.name, SecretName(request.name));
+  passkey.host = mail::LowerAscii(request.host);
+  ASSIGN_OR_RETURN(passkey.id, base::DecodeBase64Url(request.id));
+  ASSIGN_OR_RETURN(passkey.public_key, base::DecodeBase64Url(request.public_key));
   if (passkey.id.empty() || !console::IsUsablePublicKey(passkey.public_key))
     return Error(Errc::kInvalid, "a passkey needs an id, and a public key for ES256, RS256 or EdDSA");
   const auto is_same = [&passkey](const console::Passkey& other) {
@@ -130,32 +125,40 @@ Result<> AddPasskey(const Arguments& arguments, base::WallTime now, SecondFactor
 }
 
 // The passkey of that name, or without a name the authenticator app.
-Result<> RemoveFactor(const Arguments& arguments, base::WallTime /*now*/, SecondFactor* factor,
+Result<> RemoveFactor(const op::SecondFactorRemove& request, base::WallTime /*now*/, SecondFactor* factor,
                       json::object* /*answer*/) {
-  ASSIGN_OR_RETURN(const std::string name, arguments.OptionalText("name", kArgumentBytesMax));
-  const bool had_it =
-      name.empty()
-          ? !std::exchange(factor->totp_secret, {}).empty()
-          : std::erase_if(factor->passkeys, [&name](const console::Passkey& one) { return one.name == name; }) > 0;
+  const bool had_it = request.name.empty() ? !std::exchange(factor->totp_secret, {}).empty()
+                                           : std::erase_if(factor->passkeys, [&request](const console::Passkey& one) {
+                                               return one.name == request.name;
+                                             }) > 0;
   if (!had_it) return Error(Errc::kNotFound, "the account has no such second factor");
   return {};
 }
 
-Result<> RenewRecoveryCodes(const Arguments& /*arguments*/, base::WallTime /*now*/, SecondFactor* factor,
+Result<> RenewRecoveryCodes(const op::SecondFactorRenewCodes& /*request*/, base::WallTime /*now*/, SecondFactor* factor,
                             json::object* answer) {
   if (!factor->is_on()) return Error(Errc::kInvalid, "the account has no second factor");
   (*answer)["recovery_codes"] = JsonTexts(factor->NewRecoveryCodes());
   return {};
 }
 
-Result<> ResetFactors(const Arguments& /*arguments*/, base::WallTime /*now*/, SecondFactor* factor,
+Result<> ResetFactors(const op::SecondFactorReset& /*request*/, base::WallTime /*now*/, SecondFactor* factor,
                       json::object* /*answer*/) {
   *factor = SecondFactor();
   return {};
 }
 
-CommandAnswer ListLogins(const AccountParts* parts, console::Activity* activity, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+template <class Op>
+void AddFactorEdit(Result<> (*edit)(const Op&, base::WallTime, SecondFactor*, json::object*), const AccountParts* parts,
+                   CommandTable* table) {
+  const auto handler = [edit](const AccountParts* bound, const Op& request) {
+    return EditSecondFactor([edit, request](auto... rest) { return edit(request, rest...); }, bound, request);
+  };
+  table->Add<Op>(handler, parts);
+}
+
+Answer ListLogins(const AccountParts* parts, console::Activity* activity, op::UserLogins request) {
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const console::RecentActivity recent, co_await activity->Read(std::move(account)));
   json::array rows;
   for (const console::RecentLogin& login : recent.logins) {
@@ -168,25 +171,15 @@ CommandAnswer ListLogins(const AccountParts* parts, console::Activity* activity,
 }  // namespace
 
 void AddSecondFactorCommands(const AccountParts* parts, console::Activity* activity, CommandTable* table) {
-  const auto add = [&](std::string_view name, FactorEdit edit, std::vector<std::string_view> arguments) {
-    table->Add(name, {.effect = Effect::kChanges,
-                      .arguments = std::move(arguments),
-                      .handler = std::bind_front(EditSecondFactor, edit, parts)});
-  };
-  add("second_factor.begin_totp", BeginTotp, {"address"});
-  add("second_factor.confirm_totp", ConfirmTotp, {"address", "code"});
-  add("second_factor.add_passkey", AddPasskey, {"address", "name", "id", "public_key", "host"});
-  add("second_factor.remove", RemoveFactor, {"address", "name"});
-  add("second_factor.renew_codes", RenewRecoveryCodes, {"address"});
-  add("second_factor.reset", ResetFactors, {"address"});
-  table->Add("second_factor.set", {.effect = Effect::kChanges,
-                                   .arguments = {"address", "app_passwords_only"},
-                                   .handler = std::bind_front(SetSecondFactor, parts)});
-  table->Add("second_factor.show",
-             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ShowSecondFactor, parts)});
-  table->Add(
-      "user.logins",
-      {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ListLogins, parts, activity)});
+  AddFactorEdit(BeginTotp, parts, table);
+  AddFactorEdit(ConfirmTotp, parts, table);
+  AddFactorEdit(AddPasskey, parts, table);
+  AddFactorEdit(RemoveFactor, parts, table);
+  AddFactorEdit(RenewRecoveryCodes, parts, table);
+  AddFactorEdit(ResetFactors, parts, table);
+  table->Add<op::SecondFactorSet>(SetSecondFactor, parts);
+  table->Add<op::SecondFactorShow>(ShowSecondFactor, parts);
+  table->Add<op::UserLogins>(ListLogins, parts, activity);
 }
 
 }  // namespace admin

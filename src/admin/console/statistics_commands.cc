@@ -3,14 +3,15 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <string>
-#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include "admin/control/json_values.h"
+#include "admin/operations/addresses.h"
+#include "admin/operations/node.h"
+#include "admin/operations/queue.h"
 #include "console/day_rows.h"
 #include "console/reports.h"
 #include "deliver/tls_policy/received_reports.h"
@@ -58,23 +59,17 @@ json::object ToJson(const console::TlsResult& result) {
 }  // namespace
 
 void StatisticsCommands::AddTo(CommandTable* table) {
+  table->Add<op::StatisticsDay>(&StatisticsCommands::ShowDay, this);
+  table->Add<op::StatisticsReasons>(&StatisticsCommands::ShowReasons, this);
+  table->Add<op::ReportsShow>(&StatisticsCommands::ShowReports, this);
+  table->Add<op::NodeFlushStatistics>(&StatisticsCommands::FlushHere, this);
   table_ = table;
-  const auto add = [this, table](std::string_view name, CommandAnswer (StatisticsCommands::*handler)(Arguments) const,
-                                 std::vector<std::string_view> arguments) {
-    table->Add(
-        name, {.effect = Effect::kReads, .arguments = std::move(arguments), .handler = std::bind_front(handler, this)});
-  };
-  add("statistics.day", &StatisticsCommands::ShowDay, {"domains"});
-  add("statistics.reasons", &StatisticsCommands::ShowReasons, {"domains", "days"});
-  add("reports.show", &StatisticsCommands::ShowReports, {"domain", "days"});
-  add("node.flush_statistics", &StatisticsCommands::FlushHere, {"domains"});
 }
 
-CommandAnswer StatisticsCommands::ShowDay(Arguments arguments) const {
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> domains, DomainsIn(arguments));
+Answer StatisticsCommands::ShowDay(op::StatisticsDay request) const {
   ASSIGN_OR_CO_RETURN(const console::DayStatistics site, co_await Read({}, 2));
   Result<console::DayStatistics> own = site;
-  if (!domains.empty()) own = co_await Read(domains, 2);
+  if (!request.domains.empty()) own = co_await Read(request.domains, 2);
   CO_RETURN_IF_ERROR(own);
   ASSIGN_OR_CO_RETURN(const json::object status, co_await table_->Run("status", {}, {}));
   const std::uint32_t last = console::QuarterOf(world_.parts->site->clock->WallNow());
@@ -94,10 +89,8 @@ CommandAnswer StatisticsCommands::ShowDay(Arguments arguments) const {
   co_return json::object{{"health", status.at("health")}, {"quarters", std::move(quarters)}};
 }
 
-CommandAnswer StatisticsCommands::ShowReasons(Arguments arguments) const {
-  ASSIGN_OR_CO_RETURN(std::vector<std::string> domains, DomainsIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t days, arguments.Count("days", 7, console::kDaysKept));
-  ASSIGN_OR_CO_RETURN(console::DayStatistics sum, co_await Read(std::move(domains), days));
+Answer StatisticsCommands::ShowReasons(op::StatisticsReasons request) const {
+  ASSIGN_OR_CO_RETURN(console::DayStatistics sum, co_await Read(request.domains, request.days));
   std::ranges::sort(sum.reasons,
                     [](const auto& a, const auto& b) { return std::tie(b.mails, a.name) < std::tie(a.mails, b.name); });
   json::object answer{{"total", ToJson(console::ReasonCount())}, {"reasons", json::array()}};
@@ -111,14 +104,12 @@ CommandAnswer StatisticsCommands::ShowReasons(Arguments arguments) const {
   co_return answer;
 }
 
-CommandAnswer StatisticsCommands::ShowReports(Arguments arguments) const {
-  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.Text("domain", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string domain, CanonicalDomainName(typed));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t days, arguments.Count("days", console::kDaysKept, console::kDaysKept));
+Answer StatisticsCommands::ShowReports(op::ReportsShow request) const {
+  ASSIGN_OR_CO_RETURN(const std::string domain, CanonicalDomainName(request.domain));
   CO_RETURN_IF_ERROR(co_await world_.read_reports(domain));
   // A report of today may end at midnight, which is tomorrow.
   ASSIGN_OR_CO_RETURN(const auto sum, co_await console::SumOfDays<console::DayReports>(
-                                          world_.parts->mail(), {domain}, Today() + 1 - days, Today() + 1));
+                                          world_.parts->mail(), {domain}, Today() + 1 - request.days, Today() + 1));
   json::array sources;
   for (const filter::sender::ReportedSource& source : sum.sources) sources.push_back(ToJson(source));
   json::array tls;
@@ -129,9 +120,8 @@ CommandAnswer StatisticsCommands::ShowReports(Arguments arguments) const {
                          {"tls", std::move(tls)}};
 }
 
-CommandAnswer StatisticsCommands::FlushHere(Arguments arguments) const {
-  ASSIGN_OR_CO_RETURN(std::vector<std::string> domains, arguments.Texts("domains", SIZE_MAX, kArgumentBytesMax));
-  CO_RETURN_IF_ERROR(co_await world_.flush(std::move(domains)));
+Answer StatisticsCommands::FlushHere(op::NodeFlushStatistics request) const {
+  CO_RETURN_IF_ERROR(co_await world_.flush(request.domains));
   co_return json::object();
 }
 

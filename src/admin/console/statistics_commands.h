@@ -8,6 +8,9 @@
 #include <vector>
 
 #include "admin/accounts/parts.h"
+#include "admin/operations/addresses.h"
+#include "admin/operations/node.h"
+#include "admin/operations/queue.h"
 #include "console/statistics.h"
 
 namespace admin {
@@ -29,10 +32,10 @@ class StatisticsCommands {
   void AddTo(CommandTable* table);
 
  private:
-  CommandAnswer ShowDay(Arguments arguments) const;
-  CommandAnswer ShowReasons(Arguments arguments) const;
-  CommandAnswer ShowReports(Arguments arguments) const;
-  CommandAnswer FlushHere(Arguments arguments) const;
+  Answer ShowDay(op::StatisticsDay request) const;
+  Answer ShowReasons(op::StatisticsReasons request) const;
+  Answer ShowReports(op::ReportsShow request) const;
+  Answer FlushHere(op::NodeFlushStatistics request) const;
   // Of today and the days before it, with all that the nodes have counted so far. No domains: the whole site.
   async::Task<base::Result<console::DayStatistics>> Read(std::vector<std::string> domains, std::uint32_t days) const;
   std::uint32_t Today() const;

@@ -5,6 +5,7 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
+#include "accounts/role.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
 
@@ -15,6 +16,17 @@ namespace json = boost::json;
 std::string NameOf(const Caller& caller) {
   if (!caller.actor.empty()) return caller.actor;
   return fmt::format("{}uid {}", caller.is_queue_page ? "queue page, " : "", caller.user_id);
+}
+
+base::Result<std::uint64_t> NumberIn(const json::object& members, std::string_view name, std::uint64_t max) {
+  const json::value* const value = members.if_contains(name);
+  if (value == nullptr) return std::uint64_t{0};
+  // Whole numbers that fit are parsed as int64, whatever their sign.
+  const std::int64_t* const number = value->if_int64();
+  if (number == nullptr || *number < 0 || static_cast<std::uint64_t>(*number) > max) {
+    return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" must be a whole number from 0 to {}", name, max));
+  }
+  return static_cast<std::uint64_t>(*number);
 }
 
 base::Result<std::string> Arguments::Text(std::string_view name, std::size_t bytes_max) const {
@@ -67,6 +79,16 @@ base::Result<std::vector<std::string>> Arguments::Texts(std::string_view name, s
     ASSIGN_OR_RETURN(texts.emplace_back(), Arguments(json::object{{name, element}}).Text(name, bytes_max));
   }
   return texts;
+}
+
+base::Result<std::vector<std::string>> Arguments::Domains(std::string_view name) const {
+  ASSIGN_OR_RETURN(std::vector<std::string> domains, Texts(name, accounts::Role::kDomainsMax, kArgumentBytesMax));
+  for (std::string& domain : domains) {
+    ASSIGN_OR_RETURN(domain, mail::CanonicalDomain(mail::TypedAddress(domain), {.utf8 = true}));
+  }
+  std::ranges::sort(domains);
+  domains.erase(std::ranges::unique(domains).begin(), domains.end());
+  return domains;
 }
 
 base::Result<std::vector<Arguments>> Arguments::Objects(std::string_view name, std::size_t count_max) const {

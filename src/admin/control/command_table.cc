@@ -1,6 +1,5 @@
 #include "admin/control/command_table.h"
 
-#include <algorithm>
 #include <span>
 #include <utility>
 
@@ -9,7 +8,6 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
-#include "admin/commands/mailbox_json.h"
 #include "admin/control/control_client.h"
 #include "admin/control/json_values.h"
 #include "base/check.h"
@@ -27,12 +25,12 @@ namespace {
 
 constexpr std::size_t kNestingMax = 5;
 
-struct Request {
+struct ControlRequest {
   std::string command;
   json::object arguments;
 };
 
-Result<Request> ParseRequest(std::string_view line) {
+Result<ControlRequest> ParseRequest(std::string_view line) {
   json::parse_options syntax;
   syntax.max_depth = kNestingMax;
   json::error_code code;
@@ -44,37 +42,20 @@ Result<Request> ParseRequest(std::string_view line) {
   if (name == members->end() || !name->value().is_string()) {
     return Error(Errc::kInvalid, "the member \"command\" is missing; give it as a string, such as \"status\"");
   }
-  Request request{.command = std::string(name->value().get_string()), .arguments = {}};
+  ControlRequest request{.command = std::string(name->value().get_string()), .arguments = {}};
   members->erase(name);
   request.arguments = std::move(*members);
   return request;
 }
 
-Result<> CheckNames(const Command& command, const json::object& arguments) {
+Result<> CheckNames(const op::Operation& operation, const json::object& arguments) {
   for (const auto& member : arguments) {
-    if (std::ranges::find(command.arguments, std::string_view(member.key())) == command.arguments.end()) {
+    if (operation.Find(member.key()) == nullptr) {
       return Error(Errc::kInvalid,
                    fmt::format("this command has no argument \"{}\"", std::string_view(JsonText(member.key()))));
     }
   }
   return {};
-}
-
-// What a command is about, for the log: never a password.
-std::string TargetOf(const json::object& arguments) {
-  for (const std::string_view name : {"address", "id"}) {
-    const json::value* const value = arguments.if_contains(name);
-    if (value != nullptr && value->is_string()) return std::string(value->get_string());
-  }
-  return "";
-}
-
-std::string DetailsOf(json::object arguments) {
-  for (const std::string_view name : {"password", "password_hash", "scram_keys", "key", "token", "accounts", "aliases",
-                                      "mails", "code", "public_key", "vacation"}) {
-    arguments.erase(name);
-  }
-  return arguments.empty() ? std::string() : json::serialize(arguments);
 }
 
 void LogChange(std::string_view command, std::string_view target, const Caller& caller,
@@ -106,13 +87,25 @@ async::Task<Result<std::string>> ReadFromBody(RequestBody* body, std::size_t siz
   co_return bytes;
 }
 
-void CommandTable::Add(std::string_view name, Command command) {
-  CHECK(commands_.emplace(name, std::move(command)).second);
+Answer Command::Refuse(Result<> status) {
+  co_return std::move(status).error();
 }
 
-const Command* CommandTable::Find(std::string_view name) const {
+void CommandTable::Adopt(const Command* command) {
+  const Result<> valid = command->operation().Validate();
+  if (!valid) base::CheckFailed(valid.error().message().c_str(), __FILE__, __LINE__);
+  CHECK(commands_.emplace(command->operation().name, command).second);
+}
+
+const op::Operation* CommandTable::Find(std::string_view name) const {
   const auto found = commands_.find(name);
-  return found == commands_.end() ? nullptr : &found->second;
+  return found == commands_.end() ? nullptr : &found->second->operation();
+}
+
+std::vector<const op::Operation*> CommandTable::Operations() const {
+  std::vector<const op::Operation*> all;
+  for (const auto& [name, command] : commands_) all.push_back(&command->operation());
+  return all;
 }
 
 void CommandTable::SetPassOn(std::function<bool()> is_needed, PassCommandOn pass_on) {
@@ -127,12 +120,13 @@ async::Task<std::string> CommandTable::Answer(std::string line, Caller caller, R
 
 // What is wrong with a request this node can say itself.
 async::Task<std::string> CommandTable::AnswerAnywhere(std::string line, Caller caller, RequestBody* body) const {
-  const Result<Request> request = ParseRequest(line);
+  const Result<ControlRequest> request = ParseRequest(line);
   const auto command = request ? commands_.find(request->command) : commands_.end();
   if (command != commands_.end()) {
     const Result<std::uint64_t> body_bytes = NumberIn(request->arguments, kBodyBytesArgument, kRequestBodyBytesMax);
     if (body_bytes && (*body_bytes == 0 || body != nullptr)) {
-      auto answer = co_await pass_on_({command->first, command->second.effect, line, caller, body, *body_bytes});
+      auto answer =
+          co_await pass_on_({command->first, command->second->operation().effect, line, caller, body, *body_bytes});
       if (answer) co_return *std::move(answer);
     }
   }
@@ -162,7 +156,7 @@ std::string CommandTable::Refusal(const Error& error) {
 }
 
 async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller caller, RequestBody* body) const {
-  ASSIGN_OR_CO_RETURN(Request request, ParseRequest(line));
+  ASSIGN_OR_CO_RETURN(ControlRequest request, ParseRequest(line));
   ASSIGN_OR_CO_RETURN(const std::uint64_t body_bytes,
                       NumberIn(request.arguments, kBodyBytesArgument, kRequestBodyBytesMax));
   if (body_bytes > 0 && body == nullptr) co_return Error(Errc::kInvalid, "no body can follow a request here");
@@ -171,35 +165,31 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
   if (found == commands_.end()) {
     co_return Error(Errc::kInvalid, "there is no such command; the node may run a different version than this program");
   }
-  const Command& command = found->second;
-  CO_RETURN_IF_ERROR(CheckNames(command, request.arguments));
-  if (change_guard_ && command.effect == Effect::kChanges) CO_RETURN_IF_ERROR(co_await change_guard_(found->first));
-  Arguments arguments(std::move(request.arguments), caller);
-  const std::string target = command.target ? command.target(arguments) : TargetOf(arguments.members());
-  if (command.body_handler && body == nullptr) co_return Error(Errc::kInvalid, "this command needs a body");
-  const bool is_audited = auditor_ && command.effect == Effect::kChanges && !arguments.Flag("dry_run").value_or(false);
-  std::string details = is_audited ? DetailsOf(arguments.members()) : std::string();
-  auto answer =
-      command.body_handler ? command.body_handler(std::move(arguments), body) : command.handler(std::move(arguments));
-  auto result = co_await std::move(answer);
-  if (command.effect == Effect::kChanges) LogChange(found->first, target, caller, result);
+  const op::Operation& operation = found->second->operation();
+  const bool changes = operation.effect == op::kChanges;
+  CO_RETURN_IF_ERROR(CheckNames(operation, request.arguments));
+  if (change_guard_ && changes) CO_RETURN_IF_ERROR(co_await change_guard_(found->first));
+  if (body == nullptr && operation.Find(kBodyBytesArgument) != nullptr)
+    co_return Error(Errc::kInvalid, "this command needs a body");
+  Arguments arguments(std::move(request.arguments), caller, body);
+  const std::string target = changes ? operation.AuditTarget(arguments) : std::string();
+  const bool is_audited = auditor_ && changes && !operation.IsDryRun(arguments);
+  std::string details = is_audited ? operation.AuditDetails(arguments) : std::string();
+  Result<json::object> result = co_await found->second->Start(std::move(arguments));
+  if (checks_results_ && result && operation.result != nullptr) {
+    if (Result<> checked = op::CheckValue(*operation.result, *result); !checked)
+      result = std::move(checked).error().In("the result of " + found->first + " differs from its declaration");
+  }
+  if (changes) LogChange(found->first, target, caller, result);
   if (is_audited) {
     co_await auditor_({.name = found->first,
-                       .is_batch = command.is_batch,
+                       .is_batch = operation.audit.is_batch,
                        .caller = std::move(caller),
                        .target = target,
                        .details = std::move(details),
                        .error = result ? std::string() : result.error().message()});
   }
   co_return result;
-}
-
-std::function<std::string(const Arguments&)> TargetFrom(std::vector<std::string> names) {
-  return [names = std::move(names)](const Arguments& arguments) {
-    std::string target;
-    for (const std::string& name : names) target += " " + arguments.OptionalText(name, SIZE_MAX).value_or("");
-    return target.erase(0, 1);
-  };
 }
 
 }  // namespace admin

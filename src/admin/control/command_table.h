@@ -5,49 +5,45 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
+#include <utility>
 #include <vector>
 
 #include <boost/json/object.hpp>
 
 #include "admin/control/arguments.h"
 #include "admin/control/request_body.h"
+#include "admin/operations/operation.h"
 #include "async/asio.h"
 #include "base/result.h"
 
 namespace admin {
 
-enum class Effect : std::uint8_t {
-  kReads,
-  kChanges,  // Each call is logged with the caller's user id and what it named.
-};
-
-using Handler = std::function<async::Task<base::Result<boost::json::object>>(Arguments)>;
-// Of a command with a body: reads it, or leaves the rest to be skipped.
-using BodyHandler = std::function<async::Task<base::Result<boost::json::object>>(Arguments, RequestBody*)>;
-
-// The argument that says how many bytes follow the line. Known of every command: what follows a request that is refused
-// must not be taken for the next one, since others wrote it.
-inline constexpr std::string_view kBodyBytesArgument = "body_bytes";
-inline constexpr std::uint64_t kRequestBodyBytesMax = 4ull << 30;
+using Answer = async::Task<base::Result<boost::json::object>>;
 
 // The next `size` bytes of the body, for what is small enough to be held in memory. Errors: kClosed, kTimeout.
 async::Task<base::Result<std::string>> ReadFromBody(RequestBody* body, std::size_t size);
 
-struct Command {
-  Effect effect = Effect::kReads;
-  std::vector<std::string_view> arguments;  // All it knows; others are refused, so that a misspelt one is not ignored.
-  Handler handler;                          // One of the two.
-  BodyHandler body_handler;
-  // What it is about, for the log; without it the argument "address" or "id". Never a password.
-  std::function<std::string(const Arguments&)> target;
-  bool is_batch = false;  // One job gives it many times, and the audit log has it once a minute.
-};
+// An operation with its handler.
+class Command {
+ public:
+  explicit Command(op::Operation operation) : operation_(std::move(operation)) {}
+  virtual ~Command() = default;
 
-// A command's target: the texts of these arguments, with a space between them.
-std::function<std::string(const Arguments&)> TargetFrom(std::vector<std::string> names);
+  const op::Operation& operation() const { return operation_; }
+  // Parses the arguments, and starts the handler if they are valid.
+  virtual Answer Start(Arguments arguments) const = 0;
+
+ protected:
+  static Answer Refuse(base::Result<> status);
+
+ private:
+  op::Operation operation_;
+};
 
 // A command that changes something, after it has run.
 struct CommandReport {
@@ -62,7 +58,7 @@ struct CommandReport {
 // A request that is known to be one, before it is carried out.
 struct PassedCommand {
   std::string name;
-  Effect effect = Effect::kReads;
+  op::Effect effect = op::kReads;
   std::string line;
   Caller caller;
   RequestBody* body = nullptr;  // Not yet told what to expect. Null only without `body_bytes`.
@@ -77,7 +73,13 @@ using PassCommandOn = std::function<async::Task<std::optional<std::string>>(Pass
 // Thread: one shard, the node's. Add() before the first Answer(). Outlives the tasks that called Answer().
 class CommandTable {
  public:
-  void Add(std::string_view name, Command command);
+  // Makes `handler(bound..., Op request)` answer the operation. The handler may leave `request` out, and may be a
+  // member function of the first of `bound`.
+  template <class Op, class Handler, class... Bound>
+  void Add(Handler handler, Bound... bound) {
+    auto call = [handler, bound...](Op* request) { return Call(handler, request, bound...); };
+    Adopt(new TypedCommand<Op, decltype(call)>(std::move(call)));
+  }
   // It is asked only while `is_needed` says so.
   void SetPassOn(std::function<bool()> is_needed, PassCommandOn pass_on);
 
@@ -86,8 +88,12 @@ class CommandTable {
   void SetChangeGuard(ChangeGuard guard) { change_guard_ = std::move(guard); }
   // It hears of each change before the caller does.
   void SetAuditor(std::function<async::Task<void>(CommandReport)> auditor) { auditor_ = std::move(auditor); }
+  // From now on a result that differs from its declaration is an error. For tests.
+  void CheckResults() { checks_results_ = true; }
   // Null: there is none.
-  const Command* Find(std::string_view name) const;
+  const op::Operation* Find(std::string_view name) const;
+  // In the order of their names.
+  std::vector<const op::Operation*> Operations() const;
 
   // Any bytes may be in `line`. Never fails; the answer has no line end. `body` is what follows the line; null: nothing
   // can.
@@ -102,11 +108,46 @@ class CommandTable {
   static std::string Refusal(const base::Error& error);
 
  private:
+  // This is instantiated for each operation, so it avoids std::function, std::invoke and coroutines, which are slow to
+  // compile.
+  template <class Op, class Function>
+  class TypedCommand final : public Command {
+   public:
+    explicit TypedCommand(Function call) : Command(op::Describe<Op>()), call_(std::move(call)) {}
+
+    admin::Answer Start(Arguments arguments) const override {
+      Op request = op::Construct<Op>(op::Request(std::move(arguments)));
+      return request.status() ? call_(&request) : Refuse(request.status());
+    }
+
+   private:
+    Function call_;
+  };
+
+  template <class Handler, class Op>
+  static admin::Answer Call(const Handler& handler, Op* request) {
+    return handler(std::move(*request));
+  }
+  template <class Handler, class Op, class First, class... Rest>
+  static admin::Answer Call(const Handler& handler, Op* request, const First& first, const Rest&... rest) {
+    if constexpr (requires { handler(first, rest...); }) {
+      return handler(first, rest...);
+    } else if constexpr (requires { (first->*handler)(rest...); }) {
+      return (first->*handler)(rest...);
+    } else if constexpr (std::is_member_function_pointer_v<Handler>) {
+      return (first->*handler)(rest..., std::move(*request));
+    } else {
+      return handler(first, rest..., std::move(*request));
+    }
+  }
+
+  void Adopt(const Command* command);
   async::Task<base::Result<boost::json::object>> Execute(std::string line, Caller caller, RequestBody* body) const;
 
   async::Task<std::string> AnswerAnywhere(std::string line, Caller caller, RequestBody* body) const;
 
-  std::map<std::string, Command, std::less<>> commands_;
+  std::map<std::string, std::unique_ptr<const Command>, std::less<>> commands_;
+  bool checks_results_ = false;
   std::function<bool()> passes_on_;
   PassCommandOn pass_on_;
   ChangeGuard change_guard_;

@@ -21,16 +21,26 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-Task<Result<json::object>> Greet(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string name, arguments.Text("name", 8));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t times, arguments.Count("times", 1, 3));
+struct GreetRequest : op::Request {
+  static constexpr op::Declaration kDeclaration{"greet", op::kReads, "", nullptr};
+  std::string name = Text("name", 8);
+  std::uint32_t times = Count("times", 1, 3);
+};
+
+struct RemoveRequest : op::Request {
+  static constexpr op::Declaration kDeclaration{"user.remove", op::kChanges, "", nullptr};
+  op::ScopedAddress address = Address("address", op::kAccount);
+  std::string password = OptionalText(Password(op::Label("password")));
+};
+
+Task<Result<json::object>> Greet(GreetRequest request) {
   json::object answer;
-  for (std::uint32_t i = 0; i < times; ++i) answer["hello " + std::to_string(i)] = name;
+  for (std::uint32_t i = 0; i < request.times; ++i) answer["hello " + std::to_string(i)] = request.name;
   co_return answer;
 }
 
-Task<Result<json::object>> Remove(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string address, arguments.Text("address", 64));
+Task<Result<json::object>> Remove(RemoveRequest request) {
+  const std::string& address = request.address.text();
   if (address != "a@example.test") co_return Error(Errc::kNotFound, "there is no account " + address);
   co_return json::object();
 }
@@ -40,8 +50,8 @@ std::vector<std::string> g_lines;  // A log sink is a plain function.
 class CommandTableTest : public testing::Test {
  protected:
   CommandTableTest() {
-    table_.Add("greet", {.effect = Effect::kReads, .arguments = {"name", "times"}, .handler = Greet});
-    table_.Add("user.remove", {.effect = Effect::kChanges, .arguments = {"address", "password"}, .handler = Remove});
+    table_.Add<GreetRequest>(Greet);
+    table_.Add<RemoveRequest>(Remove);
     g_lines.clear();
     base::SetLogSink([](std::string_view line) { g_lines.emplace_back(line); });
   }
@@ -117,6 +127,22 @@ TEST_F(CommandTableTest, AnswersAnyBytesWithJson) {
     ASSERT_FALSE(code) << "round " << round;
     EXPECT_TRUE(answer.at("ok").is_bool());
   }
+}
+
+constexpr op::Shape kFirstGreeting{"Greeting", {{op::kText, {"hello 0"}}}};
+
+struct GreetOnceRequest : GreetRequest {
+  static constexpr op::Declaration kDeclaration{"greet.once", op::kReads, "", &kFirstGreeting};
+};
+
+TEST_F(CommandTableTest, FailsAResultThatDiffersFromItsDeclarationIfAskedTo) {
+  table_.Add<GreetOnceRequest>(Greet);
+  const std::string twice = R"({"command":"greet.once","name":"Ann","times":2})";
+  EXPECT_TRUE(json::parse(Answer(twice)).at("ok").as_bool());
+  table_.CheckResults();
+  EXPECT_TRUE(json::parse(Answer(R"({"command":"greet.once","name":"Ann"})")).at("ok").as_bool());
+  EXPECT_EQ(json::parse(Answer(twice)).at("error"),
+            "the result of greet.once differs from its declaration: hello 1: not declared");
 }
 
 TEST_F(CommandTableTest, LogsWhoChangedWhatAndNeverAPassword) {

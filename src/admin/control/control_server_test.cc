@@ -26,24 +26,37 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-Task<Result<json::object>> Echo(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("text", 100'000));
+struct EchoRequest : op::Request {
+  static constexpr op::Declaration kDeclaration{"echo", op::kReads, "", nullptr};
+  std::string text = Text("text", 100'000);
+};
+
+struct FailRequest : op::Request {
+  static constexpr op::Declaration kDeclaration{"fail", op::kChanges, "", nullptr};
+};
+
+struct CollectRequest : op::Request {
+  static constexpr op::Declaration kDeclaration{"collect", op::kReads, "", nullptr};
+  std::optional<std::string> skip = IfGiven(OptionalText("skip", 1));
+  std::uint64_t body_bytes = Body("");
+};
+
+Task<Result<json::object>> Echo(EchoRequest request) {
   json::object answer;
-  answer["text"] = text;
+  answer["text"] = request.text;
   co_return answer;
 }
 
-Task<Result<json::object>> Fail(Arguments) {
+Task<Result<json::object>> Fail(FailRequest /*request*/) {
   co_return Error(Errc::kNoSpace, "the volume is full; delete something");
 }
 
 // Answers what followed the request; "skip" leaves it unread.
-Task<Result<json::object>> Collect(Arguments arguments, RequestBody* body) {
-  CO_RETURN_IF_ERROR(arguments.OptionalText("skip", 1));
+Task<Result<json::object>> Collect(CollectRequest request) {
   std::string text;
   std::string piece(1000, '\0');
-  while (!arguments.members().contains("skip")) {
-    ASSIGN_OR_CO_RETURN(const std::size_t got, co_await body->Read(piece));
+  while (!request.skip) {
+    ASSIGN_OR_CO_RETURN(const std::size_t got, co_await request.given().body()->Read(piece));
     if (got == 0) break;
     text.append(piece, 0, got);
   }
@@ -90,11 +103,9 @@ class RawClient {
 class ControlServerTest : public ControlServerFixture {
  protected:
   ControlServerTest() {
-    table_.Add("echo", {.effect = Effect::kReads, .arguments = {"text"}, .handler = Echo});
-    table_.Add(
-        "collect",
-        {.effect = Effect::kReads, .arguments = {"skip", kBodyBytesArgument}, .handler = {}, .body_handler = Collect});
-    table_.Add("fail", {.effect = Effect::kChanges, .arguments = {}, .handler = Fail});
+    table_.Add<EchoRequest>(Echo);
+    table_.Add<CollectRequest>(Collect);
+    table_.Add<FailRequest>(Fail);
   }
 };
 

@@ -124,7 +124,7 @@ Task<Result<std::string>> AskOver(PeerSession* session, const PassedCommand* com
 
 Task<std::optional<std::string>> PassToHome(cluster::member::Cluster* cluster, PassedCommand command) {
   if (IsAboutOwnNode(command.name)) co_return std::nullopt;
-  const bool reads = command.effect == Effect::kReads;
+  const bool reads = command.effect == op::kReads;
   const auto reached = co_await cluster->Reach({.protocol = cluster::member::kCommandProtocol, .address = {}},
                                                reads ? kReadWaitsMax : kChangeWaitsMax);
   if (reached ? reached->session == nullptr : reads) co_return std::nullopt;

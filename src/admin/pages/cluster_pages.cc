@@ -25,7 +25,7 @@ async::Task<net::http::Response> ClusterPages::Show() {
     co_return net::http::TextResponse(503, "Too many requests for this page are in progress; try again in a moment.\n");
   }
   const base::ScopedCount counted(&answers_);
-  const base::Result<boost::json::object> status = co_await commands_->Status(Arguments({}));
+  const base::Result<boost::json::object> status = co_await commands_->Status();
   co_return BrowserPage("text/html; charset=utf-8", ClusterHtml(status, hostname_, JsonTime(clock_->WallNow())));
 }
 

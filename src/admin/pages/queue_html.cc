@@ -60,7 +60,7 @@ std::string NextAttempt(const json::object& object) {
 }
 
 // Why it waits.
-std::string Answer(const json::object& object) {
+std::string LastAnswer(const json::object& object) {
   return Foreign(Text(object, object.contains("pause_reason") ? "pause_reason" : "last_answer"));
 }
 
@@ -102,7 +102,7 @@ std::string GroupName(const json::object& group, const QueueView& view) {
 std::string GroupRow(const std::string& name, const json::object& group) {
   std::string next = NextAttempt(group);
   if (next.empty()) next = StateChip(Number(group, "claimed") > 0 ? "claimed" : "held");
-  std::string answer = Answer(group);
+  std::string answer = LastAnswer(group);
   if (answer.empty() && Number(group, "held") > 0) answer = "held mail waits until it is released or removed";
   const std::string oldest = group.contains("oldest_seconds") ? Duration(Number(group, "oldest_seconds")) : "";
   return fmt::format(
@@ -155,7 +155,7 @@ std::string Tabs(const QueueView& view) {
 // Of a held recipient of this mail.
 std::string HoldReason(const json::object& mail, const json::object& recipient) {
   if (Text(mail, "class") == "held" && mail.contains("verdict")) return "quarantined by the filter";
-  return Answer(recipient).empty() ? "held by an operator" : "waits for release";
+  return LastAnswer(recipient).empty() ? "held by an operator" : "waits for release";
 }
 
 std::string Fate(const json::object& mail, const json::object& recipient) {
@@ -173,7 +173,7 @@ std::string Fate(const json::object& mail, const json::object& recipient) {
 }
 
 std::string RecipientItem(const json::object& mail, const json::object& recipient) {
-  std::string answer = recipient.contains("is_answer_in_tally") ? "" : Answer(recipient);
+  std::string answer = recipient.contains("is_answer_in_tally") ? "" : LastAnswer(recipient);
   if (!answer.empty()) answer = fmt::format(R"(<p class="answer">{}</p>)", answer);
   return fmt::format(R"(<li>{} <span class="address">{}</span> <span class="fate">{}</span>{}</li>)",
                      StateChip(Text(recipient, "state")), Foreign(Text(recipient, "address")), Fate(mail, recipient),
@@ -310,7 +310,7 @@ std::string RecipientRow(const json::object& mail, const json::object& recipient
       R"(<tr><th scope="row">{}</th><td data-name="state">{}</td><td data-name="destination">{}</td>)"
       R"(<td class="number" data-name="attempts">{}</td><td data-name="next">{}</td><td class="answer">{}</td></tr>)",
       Foreign(Text(recipient, "address")), StateChip(Text(recipient, "state")), Foreign(Text(recipient, "destination")),
-      Number(recipient, "attempts"), next, Answer(recipient));
+      Number(recipient, "attempts"), next, LastAnswer(recipient));
 }
 
 std::string Detail(const json::object& data) {

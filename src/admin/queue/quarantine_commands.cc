@@ -1,13 +1,13 @@
 #include "admin/queue/quarantine_commands.h"
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/queue.h"
 #include "admin/queue/queue_commands.h"
 #include "admin/queue/queue_json.h"
 #include "admin/queue/queue_walk.h"
@@ -36,38 +36,22 @@ json::object QuarantinedJson(const queue::QueuedMail& mail, const std::string& a
           {"may_release", deliver::held::IsForUsers(mail)}};
 }
 
-}  // namespace
-
-void QuarantineCommands::AddTo(CommandTable* table) {
-  table->Add("quarantine.list", {.effect = Effect::kReads,
-                                 .arguments = {"address", "domains", "text", "after", "limit"},
-                                 .handler = std::bind_front(&QuarantineCommands::List, this)});
-  table->Add("quarantine.show", {.effect = Effect::kReads,
-                                 .arguments = {"id", "address"},
-                                 .handler = std::bind_front(&QuarantineCommands::Show, this)});
-  table->Add("quarantine.release", {.effect = Effect::kChanges,
-                                    .arguments = {"id", "address"},
-                                    .handler = std::bind_front(&QuarantineCommands::Release, this),
-                                    .target = TargetFrom({"id", "address"})});
-}
-
 // A page ends with a whole mail, so it may have more rows than `limit`; and it may be empty although more follow.
-QuarantineCommands::Answer QuarantineCommands::List(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const queue::QueueId after, PlaceIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", 50, 200));
-  ASSIGN_OR_CO_RETURN(std::string address, arguments.OptionalText("address", kArgumentBytesMax));
+Answer ListQuarantined(gateway::Queues queues, deliver::held::Releases* releases, op::QuarantineList request) {
+  ASSIGN_OR_CO_RETURN(const queue::QueueId after, PlaceIn(request.after));
+  std::string address = request.address.text();
   ASSIGN_OR_CO_RETURN(address, address.empty() ? address : CanonicalAddress(address));
   store::AccountQuery wanted;
-  ASSIGN_OR_CO_RETURN(wanted.domains, DomainsIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string text, SearchTextIn(arguments));
-  QueueWalk walk(queues_, after);
+  wanted.domains = request.domains;
+  const std::string text = SearchText(request.text);
+  QueueWalk walk(queues, after);
   std::vector<std::pair<queue::QueueId, json::object>> found;
   bool is_end = false;
-  while (found.size() < limit && walk.examined() < kExaminedMax && !is_end) {
-    const auto mails = co_await walk.Next(limit - found.size());
+  while (found.size() < request.limit && walk.examined() < kExaminedMax && !is_end) {
+    const auto mails = co_await walk.Next(request.limit - found.size());
     is_end = mails.empty();
     for (const queue::QueuedMail& mail : mails) {
-      for (const auto& [account, recipients] : releases_->RecipientsOf(mail)) {
+      for (const auto& [account, recipients] : releases->RecipientsOf(mail)) {
         const bool has_text = account.contains(text) || mail::LowerAscii(mail.envelope.sender).contains(text);
         if (has_text && wanted.Matches(account) && (address.empty() || account == address))
           found.emplace_back(mail.id, QuarantinedJson(mail, account));
@@ -76,7 +60,7 @@ QuarantineCommands::Answer QuarantineCommands::List(Arguments arguments) {
   }
   json::array rows;
   for (auto& [id, row] : found) {
-    const std::string header = (co_await queues_.ReadBody(id, 0, kQuarantinedHeaderBytes)).value_or("");
+    const std::string header = (co_await queues.ReadBody(id, 0, kQuarantinedHeaderBytes)).value_or("");
     for (const std::string_view name : {"from", "subject"}) {
       if (std::string field = console::ReadableField(header, name); !field.empty()) row[name] = field;
     }
@@ -88,14 +72,13 @@ QuarantineCommands::Answer QuarantineCommands::List(Arguments arguments) {
   co_return answer;
 }
 
-QuarantineCommands::Answer QuarantineCommands::Show(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const queue::QueueId id, QueueIdOf(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddress(text));
-  ASSIGN_OR_CO_RETURN(const std::optional<queue::QueuedMail> mail, co_await queues_.Show(id));
-  if (!mail || !releases_->RecipientsOf(*mail).contains(address))
+Answer ShowQuarantined(gateway::Queues queues, deliver::held::Releases* releases, op::QuarantineShow request) {
+  ASSIGN_OR_CO_RETURN(const queue::QueueId id, ParseQueueId(request.id));
+  ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddress(request.address.text()));
+  ASSIGN_OR_CO_RETURN(const std::optional<queue::QueuedMail> mail, co_await queues.Show(id));
+  if (!mail || !releases->RecipientsOf(*mail).contains(address))
     co_return base::Error(base::Errc::kNotFound, "that mail is not in quarantine for " + address);
-  ASSIGN_OR_CO_RETURN(const std::string bytes, co_await queues_.ReadBody(id, 0, kPreviewedBytes));
+  ASSIGN_OR_CO_RETURN(const std::string bytes, co_await queues.ReadBody(id, 0, kPreviewedBytes));
   const console::MailPreview preview = console::PreviewOf(bytes);
   co_return json::object{{"from", preview.from},
                          {"to", preview.to},
@@ -105,12 +88,19 @@ QuarantineCommands::Answer QuarantineCommands::Show(Arguments arguments) {
                          {"attachments", JsonTexts(preview.attachments)}};
 }
 
-QuarantineCommands::Answer QuarantineCommands::Release(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const queue::QueueId id, QueueIdOf(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddress(text));
-  CO_RETURN_IF_ERROR(co_await releases_->ReleaseFor(id, address));
+Answer ReleaseQuarantined(deliver::held::Releases* releases, op::QuarantineRelease request) {
+  ASSIGN_OR_CO_RETURN(const queue::QueueId id, ParseQueueId(request.id));
+  ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddress(request.address.text()));
+  CO_RETURN_IF_ERROR(co_await releases->ReleaseFor(id, address));
   co_return json::object{{"id", id.ToString()}, {"address", JsonText(address)}};
+}
+
+}  // namespace
+
+void AddQuarantineCommands(gateway::Queues queues, deliver::held::Releases* releases, CommandTable* table) {
+  table->Add<op::QuarantineList>(ListQuarantined, queues, releases);
+  table->Add<op::QuarantineShow>(ShowQuarantined, queues, releases);
+  table->Add<op::QuarantineRelease>(ReleaseQuarantined, releases);
 }
 
 }  // namespace admin

@@ -1,4 +1,4 @@
-// QuarantineCommands: quarantine.list, .show and .release: quarantined mail as each of its recipients has it.
+// Quarantined mail as each of its recipients has it.
 #pragma once
 
 #include <boost/json.hpp>
@@ -10,22 +10,6 @@
 namespace admin {
 
 // Thread: the node's shard. Borrows the releases.
-class QuarantineCommands {
- public:
-  QuarantineCommands(gateway::Queues queues, deliver::held::Releases* releases)
-      : queues_(queues), releases_(releases) {}
-
-  void AddTo(CommandTable* table);
-
- private:
-  using Answer = async::Task<base::Result<boost::json::object>>;
-
-  Answer List(Arguments arguments);
-  Answer Show(Arguments arguments);
-  Answer Release(Arguments arguments);
-
-  gateway::Queues queues_;
-  deliver::held::Releases* releases_;
-};
+void AddQuarantineCommands(gateway::Queues queues, deliver::held::Releases* releases, CommandTable* table);
 
 }  // namespace admin

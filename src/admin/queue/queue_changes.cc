@@ -1,16 +1,15 @@
 #include "admin/queue/queue_changes.h"
 
 #include <algorithm>
-#include <functional>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
-#include <boost/json/array.hpp>
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
+#include "admin/operations/queue.h"
 #include "admin/queue/queue_commands.h"
 #include "admin/queue/queue_json.h"
 #include "admin/queue/queue_walk.h"
@@ -32,13 +31,6 @@ namespace {
 
 constexpr std::size_t kChangedMax = 500;  // By one request: they wait for the disk together.
 
-std::string TargetOf(const Arguments& arguments) {
-  const auto id = QueueIdOf(arguments);
-  if (id.has_value()) return id->ToString();
-  const auto selection = QueueSelection::Parse(arguments);
-  return selection.has_value() ? selection->ToText() : "";
-}
-
 // What a step finds to do.
 struct Found {
   std::vector<QueueId> ids;
@@ -58,41 +50,39 @@ struct QueueChanges::Batch {
   async::Notifier ended;
 };
 
+std::string op::AuditTextOfQueueChange(const Arguments& given) {
+  if (const auto id = QueueId::Parse(StringIn(given.members(), "id"))) return id->ToString();
+  const auto selection = QueueSelection::Parse(given);
+  return selection.has_value() ? selection->ToText() : "";
+}
+
 void QueueChanges::AddTo(CommandTable* table) {
-  std::vector<std::string_view> names{"id", "all", "after", "dry_run"};
-  names.insert(names.end(), QueueSelection::kArguments.begin(), QueueSelection::kArguments.end());
-  const std::pair<std::string_view, Verb> verbs[] = {{"queue.hold", Verb::kHold},
-                                                     {"queue.release", Verb::kRelease},
-                                                     {"queue.requeue", Verb::kRequeue},
-                                                     {"queue.remove", Verb::kRemove}};
-  for (const auto& [name, verb] : verbs) {
-    Command command{.effect = Effect::kChanges,
-                    .arguments = names,
-                    .handler = std::bind_front(&QueueChanges::Change, this, verb),
-                    .body_handler = {},
-                    .target = TargetOf};
-    if (verb == Verb::kRemove) command.arguments.emplace_back("whole_mail");
-    table->Add(name, std::move(command));
-  }
+  table->Add<op::QueueHold>(&QueueChanges::Change, this, Verb::kHold, false);
+  table->Add<op::QueueRelease>(&QueueChanges::Change, this, Verb::kRelease, false);
+  table->Add<op::QueueRequeue>(&QueueChanges::Change, this, Verb::kRequeue, false);
+  table->Add<op::QueueRemove>(&QueueChanges::Remove, this);
 }
 
-QueueChanges::Answer QueueChanges::Change(Verb verb, Arguments arguments) {
-  return arguments.members().contains("id") ? ChangeOne(verb, std::move(arguments))
-                                            : ChangeMany(verb, std::move(arguments));
+Answer QueueChanges::Remove(const op::QueueRemove& request) {
+  return Change(Verb::kRemove, request.whole_mail, request);
 }
 
-QueueChanges::Answer QueueChanges::ChangeOne(Verb verb, Arguments arguments) {
-  if (arguments.members().size() > 1) {
+Answer QueueChanges::Change(Verb verb, bool whole_mail, const op::QueueTargets& request) {
+  return request.id ? ChangeOne(verb, request) : ChangeMany(verb, whole_mail, request);
+}
+
+Answer QueueChanges::ChangeOne(Verb verb, op::QueueTargets request) {
+  if (request.given().members().size() > 1) {
     co_return Error(Errc::kInvalid, "give either a queue id or criteria, not both");
   }
-  ASSIGN_OR_CO_RETURN(const QueueId id, QueueIdOf(arguments));
+  ASSIGN_OR_CO_RETURN(const QueueId id, ParseQueueId(*request.id));
   if (verb == Verb::kRequeue) {
     ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
     Pauses pauses;
     if (mail) AddPauses(*mail, {}, clock_->WallNow(), &pauses);
     co_await EndPauses(std::move(pauses), false);
   }
-  const auto changed = co_await Apply(verb, id, NameOf(arguments.caller()));
+  const auto changed = co_await Apply(verb, id, NameOf(request.caller()));
   if (!changed && changed.error().code() == Errc::kNotFound) co_return NoSuchQueuedMail(id);
   CO_RETURN_IF_ERROR(changed);
   json::object answer;
@@ -100,15 +90,12 @@ QueueChanges::Answer QueueChanges::ChangeOne(Verb verb, Arguments arguments) {
   co_return answer;
 }
 
-QueueChanges::Answer QueueChanges::ChangeMany(Verb verb, Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const QueueSelection selection, QueueSelection::Parse(arguments));
-  ASSIGN_OR_CO_RETURN(const QueueId after, PlaceIn(arguments));
-  ASSIGN_OR_CO_RETURN(const bool all, arguments.Flag("all"));
-  ASSIGN_OR_CO_RETURN(const bool dry_run, arguments.Flag("dry_run"));
-  ASSIGN_OR_CO_RETURN(const bool whole_mail, arguments.Flag("whole_mail"));
-  if (all != selection.IsEverything()) {
-    co_return Error(Errc::kInvalid, all ? "\"all\" means every mail; give it or criteria, not both"
-                                        : "select mail by an id, by criteria, or with \"all\"");
+Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets request) {
+  ASSIGN_OR_CO_RETURN(const QueueSelection selection, QueueSelection::Of(request));
+  ASSIGN_OR_CO_RETURN(const QueueId after, PlaceIn(request.after));
+  if (request.all != selection.IsEverything()) {
+    co_return Error(Errc::kInvalid, request.all ? "\"all\" means every mail; give it or criteria, not both"
+                                                : "select mail by an id, by criteria, or with \"all\"");
   }
   const base::WallTime now = clock_->WallNow();
   QueueWalk walk(queues_, after);
@@ -131,10 +118,10 @@ QueueChanges::Answer QueueChanges::ChangeMany(Verb verb, Arguments arguments) {
       found.ids.push_back(mail.id);
     }
   }
-  const std::uint64_t pauses_ended = co_await EndPauses(std::move(pauses), dry_run);
+  const std::uint64_t pauses_ended = co_await EndPauses(std::move(pauses), request.dry_run);
   std::uint64_t changed = found.ids.size();
-  if (!dry_run) {
-    ASSIGN_OR_CO_RETURN(changed, co_await ApplyToAll(verb, std::move(found.ids), NameOf(arguments.caller())));
+  if (!request.dry_run) {
+    ASSIGN_OR_CO_RETURN(changed, co_await ApplyToAll(verb, std::move(found.ids), NameOf(request.caller())));
   }
   json::object answer;
   answer["examined"] = walk.examined();

@@ -7,8 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include <boost/json/object.hpp>
-
 #include "admin/control/command_table.h"
 #include "admin/queue/queue_selection.h"
 #include "async/task_group.h"
@@ -44,15 +42,15 @@ class QueueChanges {
   async::Task<void> Stop() { return changes_.Stop(); }
 
  private:
-  using Answer = async::Task<base::Result<boost::json::object>>;
   using Verb = gateway::QueueChange;
   // Each node pauses for itself: a partition stands for the one that leads it.
   using Pauses = std::set<std::pair<std::string, replog::PartitionId>>;
   struct Batch;
 
-  Answer Change(Verb verb, Arguments arguments);
-  Answer ChangeOne(Verb verb, Arguments arguments);
-  Answer ChangeMany(Verb verb, Arguments arguments);
+  Answer Remove(const op::QueueRemove& request);
+  Answer Change(Verb verb, bool whole_mail, const op::QueueTargets& request);
+  Answer ChangeOne(Verb verb, op::QueueTargets request);
+  Answer ChangeMany(Verb verb, bool whole_mail, op::QueueTargets request);
   async::Task<base::Result<>> Apply(Verb verb, queue::QueueId id, std::string by);
   async::Task<void> ApplyInBatch(Verb verb, queue::QueueId id, std::string by, std::shared_ptr<Batch> batch);
   async::Task<base::Result<std::uint64_t>> ApplyToAll(Verb verb, std::vector<queue::QueueId> ids, std::string by);

@@ -1,10 +1,12 @@
-#include "admin/queue/queue_page_command.h"
-
+// The way from the control socket to the controls of the queue page.
 #include <chrono>
 #include <optional>
 #include <string>
 
 #include <fmt/format.h>
+
+#include "admin/commands.h"
+#include "admin/operations/queue.h"
 
 namespace admin {
 
@@ -14,7 +16,7 @@ using base::Error;
 namespace {
 
 // The page for a browser on this machine, the only one that may change the queue. Nothing: it does not get there.
-std::optional<std::string> PageAt(QueuePageCommand::Address address) {
+std::optional<std::string> PageAt(PageAddress address) {
   std::string& ip = address.socket.ip;
   if (ip == "0.0.0.0") ip = "127.0.0.1";
   if (ip == "::") ip = "::1";
@@ -22,27 +24,23 @@ std::optional<std::string> PageAt(QueuePageCommand::Address address) {
   return fmt::format("{}://{}/queue", address.is_tls ? "https" : "http", net::ToText(address.socket));
 }
 
-}  // namespace
-
-void QueuePageCommand::AddTo(CommandTable* table) {
-  table->Add("queue.page", {.effect = Effect::kChanges,
-                            .arguments = {},
-                            .handler = std::bind_front(&QueuePageCommand::MakeKey, this),
-                            .body_handler = {},
-                            .target = {}});
-}
-
 // Behind '#' the key stays in the browser: no proxy and no log on the way sees it.
-async::Task<base::Result<boost::json::object>> QueuePageCommand::MakeKey(Arguments arguments) {
-  for (const Address& address : addresses_()) {
+async::Task<base::Result<boost::json::object>> MakePageKey(const NodeParts* parts, op::QueuePage request) {
+  for (const PageAddress& address : parts->http_addresses()) {
     const std::optional<std::string> page = PageAt(address);
     if (!page.has_value()) continue;
-    co_return boost::json::object{{"url", fmt::format("{}#key={}", *page, keys_->Make(arguments.caller()))},
-                                  {"seconds", std::chrono::seconds(keys_->lifetime()).count()}};
+    co_return boost::json::object{{"url", fmt::format("{}#key={}", *page, parts->queue_keys->Make(request.caller()))},
+                                  {"seconds", std::chrono::seconds(parts->queue_keys->lifetime()).count()}};
   }
   co_return Error(Errc::kInvalid,
                   "no browser on the node's own machine can reach the queue page; add \"127.0.0.1:2080\" to "
                   "http.listen in the configuration and restart the node");
+}
+
+}  // namespace
+
+void AddQueuePageCommand(const NodeParts* parts, CommandTable* table) {
+  table->Add<op::QueuePage>(MakePageKey, parts);
 }
 
 }  // namespace admin

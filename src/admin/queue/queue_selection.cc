@@ -1,12 +1,12 @@
 #include "admin/queue/queue_selection.h"
 
 #include <algorithm>
-#include <limits>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "admin/control/json_values.h"
+#include "admin/operations/queue.h"
 #include "mail/ascii.h"
 
 namespace admin {
@@ -21,15 +21,7 @@ using queue::RecipientStatus;
 
 namespace {
 
-constexpr std::size_t kPatternBytesMax = 400;  // The longest address (RFC 5321 §4.5.3.1.3) and some asterisks.
-constexpr std::size_t kNameBytesMax = 20;
 constexpr std::string_view kNullSender = "<>";
-
-Result<std::optional<std::chrono::seconds>> ParseAge(const Arguments& arguments, std::string_view name) {
-  if (!arguments.members().contains(name)) return std::nullopt;
-  ASSIGN_OR_RETURN(const std::uint32_t seconds, arguments.Count(name, 0, std::numeric_limits<std::uint32_t>::max()));
-  return std::chrono::seconds(seconds);
-}
 
 bool MatchesSender(std::string_view pattern, std::string_view sender) {
   if (pattern.empty()) return true;
@@ -51,30 +43,32 @@ bool MatchesDestination(std::string_view pattern, const RecipientStatus& recipie
 }  // namespace
 
 Result<QueueSelection> QueueSelection::Parse(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const op::Criteria criteria, op::Parse<op::Criteria>(arguments));
+  return Of(criteria);
+}
+
+Result<QueueSelection> QueueSelection::Of(const op::Criteria& request) {
   QueueSelection selection;
-  ASSIGN_OR_RETURN(selection.sender, arguments.SoughtAddress("sender", kPatternBytesMax));
-  ASSIGN_OR_RETURN(selection.recipient, arguments.SoughtAddress("recipient", kPatternBytesMax));
-  ASSIGN_OR_RETURN(const std::string destination, arguments.OptionalText("destination", kPatternBytesMax));
-  selection.destination = mail::Trim(destination);
-  if (selection.destination.empty() && !destination.empty()) {
+  selection.sender = request.sender.text();
+  selection.recipient = request.recipient.text();
+  selection.destination = mail::Trim(request.destination);
+  if (selection.destination.empty() && !request.destination.empty()) {
     return Error(Errc::kInvalid, "the argument \"destination\" has no name");
   }
-  ASSIGN_OR_RETURN(const std::string state, arguments.OptionalText("state", kNameBytesMax));
-  if (!state.empty()) {
-    selection.state = queue::ParseRecipientState(state);
+  if (!request.state.empty()) {
+    selection.state = queue::ParseRecipientState(request.state);
     if (!selection.state.has_value() || IsOver(*selection.state)) {
       return Error(Errc::kInvalid, fmt::format("a recipient's state is one of {}", fmt::join(StateNames(), ", ")));
     }
   }
-  ASSIGN_OR_RETURN(const std::string cls, arguments.OptionalText("class", kNameBytesMax));
-  if (!cls.empty()) {
-    selection.cls = mail::ParseClass(cls);
+  if (!request.cls.empty()) {
+    selection.cls = mail::ParseClass(request.cls);
     if (!selection.cls.has_value()) {
       return Error(Errc::kInvalid, fmt::format("a class is one of {}", fmt::join(ClassNames(), ", ")));
     }
   }
-  ASSIGN_OR_RETURN(selection.older_than, ParseAge(arguments, "older_than_seconds"));
-  ASSIGN_OR_RETURN(selection.newer_than, ParseAge(arguments, "newer_than_seconds"));
+  if (request.older_than_seconds) selection.older_than = std::chrono::seconds(*request.older_than_seconds);
+  if (request.newer_than_seconds) selection.newer_than = std::chrono::seconds(*request.newer_than_seconds);
   return selection;
 }
 

@@ -1,7 +1,6 @@
 // QueueSelection: which mails of the queue are meant: criteria that must all hold. docs/reference/cli.md, "The queue".
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -10,7 +9,7 @@
 
 #include <boost/json/object.hpp>
 
-#include "admin/control/arguments.h"
+#include "admin/operations/queue.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "mail/class.h"
@@ -33,10 +32,8 @@ struct QueueSelection {
   std::optional<std::chrono::seconds> older_than;
   std::optional<std::chrono::seconds> newer_than;
 
-  // The arguments that Parse reads; all optional.
-  static constexpr std::array<std::string_view, 7> kArguments{
-      "sender", "recipient", "destination", "state", "class", "older_than_seconds", "newer_than_seconds"};
   // Errors: kInvalid.
+  static base::Result<QueueSelection> Of(const op::Criteria& request);
   static base::Result<QueueSelection> Parse(const Arguments& arguments);
   // The same again, for who asks to change what this selects.
   boost::json::object ToArguments() const;

@@ -20,7 +20,6 @@ using base::Result;
 namespace {
 
 constexpr std::size_t kParametersMax = 20;
-constexpr std::string_view kAgeParameters[] = {"older_than_seconds", "newer_than_seconds"};
 
 Result<queue::QueueId> ParseShownId(std::string_view text) {
   const auto id = queue::QueueId::Parse(text);
@@ -31,11 +30,11 @@ Result<queue::QueueId> ParseShownId(std::string_view text) {
 // As the control socket would have it: numbers are numbers.
 Result<json::object> ToArguments(const std::vector<std::pair<std::string, std::string>>& parameters) {
   json::object arguments;
+  const std::vector<op::Argument> criteria = op::ArgumentsOf<op::Criteria>();
   for (const auto& [name, value] : parameters) {
-    if (value.empty() || std::ranges::find(QueueSelection::kArguments, name) == QueueSelection::kArguments.end()) {
-      continue;
-    }
-    if (std::ranges::find(kAgeParameters, name) == std::end(kAgeParameters)) {
+    const auto criterion = std::ranges::find(criteria, name, &op::Argument::name);
+    if (value.empty() || criterion == criteria.end()) continue;
+    if (criterion->type.kind != op::Type::Kind::kInteger) {
       arguments[name] = value;
       continue;
     }

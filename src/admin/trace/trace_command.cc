@@ -1,5 +1,4 @@
-#include "admin/trace/trace_command.h"
-
+// What became of a mail. In a cluster each node keeps the history of the partitions that it has, so all are asked.
 #include <algorithm>
 #include <chrono>
 #include <functional>
@@ -11,8 +10,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "admin/commands/mailbox_json.h"
-#include "admin/control/json_values.h"
+#include "admin/commands.h"
+#include "admin/operations/queue.h"
 #include "admin/trace/trace_json.h"
 #include "admin/trace/trace_moves.h"
 #include "admin/trace/trace_union.h"
@@ -28,12 +27,8 @@ using base::Result;
 
 namespace {
 
-constexpr std::size_t kTextBytesMax = 320;
-constexpr std::uint32_t kMailsDefault = 100;
-constexpr std::uint32_t kMailsMax = 1'000;
 // A mail may have a thousand recipients and as many attempts: an answer ends behind so many of both.
 constexpr std::size_t kRowsMax = 50'000;
-constexpr std::uint64_t kSecondsMax = 1ull << 40;
 
 // "x.test" is "@x.test".
 std::string AddressOrDomain(std::string text) {
@@ -41,26 +36,23 @@ std::string AddressOrDomain(std::string text) {
   return text;
 }
 
-Result<std::optional<base::WallTime>> TimeIn(const Arguments& arguments, std::string_view name) {
-  if (!arguments.members().contains(name)) return std::optional<base::WallTime>();
-  ASSIGN_OR_RETURN(const std::uint64_t seconds, NumberIn(arguments.members(), name, kSecondsMax));
-  return std::optional(base::WallTime(std::chrono::seconds(seconds)));
+std::optional<base::WallTime> TimeOfUnixSeconds(std::optional<std::uint64_t> seconds) {
+  if (!seconds) return std::nullopt;
+  return base::WallTime(std::chrono::seconds(*seconds));
 }
 
-Result<history::Query> QueryOf(const Arguments& arguments) {
+Result<history::Query> QueryOf(const op::TraceFind& request) {
   history::Query query;
-  ASSIGN_OR_RETURN(const std::string id, arguments.OptionalText("id", kTextBytesMax));
-  query.id = mail::Trim(id);
-  ASSIGN_OR_RETURN(query.address, arguments.SoughtAddress("address", kTextBytesMax));
-  ASSIGN_OR_RETURN(std::string from, arguments.SoughtAddress("from", kTextBytesMax));
-  ASSIGN_OR_RETURN(std::string to, arguments.SoughtAddress("to", kTextBytesMax));
+  query.id = mail::Trim(request.id);
+  query.address = request.address.text();
+  std::string from = request.from.text();
+  std::string to = request.to.text();
   query.from = AddressOrDomain(std::move(from));
   query.to = AddressOrDomain(std::move(to));
-  ASSIGN_OR_RETURN(const std::string subject, arguments.OptionalText("subject", kTextBytesMax));
-  query.subject = mail::Trim(subject);
-  ASSIGN_OR_RETURN(query.since, TimeIn(arguments, "since"));
-  ASSIGN_OR_RETURN(query.until, TimeIn(arguments, "until"));
-  ASSIGN_OR_RETURN(query.limit, arguments.Count("limit", kMailsDefault, kMailsMax));
+  query.subject = mail::Trim(request.subject);
+  query.since = TimeOfUnixSeconds(request.since);
+  query.until = TimeOfUnixSeconds(request.until);
+  query.limit = request.limit;
   const bool says_nothing = query.id.empty() && query.address.empty() && query.from.empty() && query.to.empty() &&
                             query.subject.empty() && !query.since.has_value() && !query.until.has_value();
   if (says_nothing) {
@@ -117,22 +109,58 @@ bool WasSilent(raft::NodeId node, const json::object& answer) {
   return silent != nullptr && std::ranges::count(silent->as_array(), json::value(node.value())) > 0;
 }
 
-}  // namespace
-
-void TraceCommand::AddTo(CommandTable* table) {
-  table->Add("trace.find", {.effect = Effect::kReads,
-                            .arguments = {"id", "address", "from", "to", "subject", "since", "until", "limit"},
-                            .handler = std::bind_front(&TraceCommand::Find, this)});
-  if (cluster_ != nullptr) cluster_->SetTraceHost(std::bind_front(&TraceCommand::AnswerNode, this));
+async::Task<Result<json::object>> FindHere(const NodeParts* parts, op::TraceFind request) {
+  if (parts->history == nullptr || !parts->history->is_on()) {
+    co_return Error(Errc::kUnsupported,
+                    "no history is kept: set history.keep_days to more than 0 and restart the node");
+  }
+  ASSIGN_OR_CO_RETURN(history::Query query, QueryOf(request));
+  ASSIGN_OR_CO_RETURN(const history::FoundMails found, co_await parts->history->Find(std::move(query)));
+  json::array mails;
+  std::size_t rows = 0;
+  for (const history::TracedMail& mail : found.mails) {
+    rows += RowsOf(mail);
+    if (rows > kRowsMax && !mails.empty()) break;
+    mails.push_back(admin::ToJson(mail, parts->mail->queues(), parts->clock->WallNow()));
+  }
+  json::object answer;
+  answer["more"] = found.has_more || mails.size() < found.mails.size();
+  answer["mails"] = std::move(mails);
+  co_return answer;
 }
 
-async::Task<Result<json::object>> TraceCommand::Find(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(json::object answer, co_await FindMails(std::move(arguments)));
+async::Task<Result<json::object>> FindMails(const NodeParts* parts, op::TraceFind request) {
+  ASSIGN_OR_CO_RETURN(json::object own, co_await FindHere(parts, request));
+  cluster::member::Member* const member = parts->cluster == nullptr ? nullptr : parts->cluster->member();
+  if (member == nullptr) co_return own;
+  TraceUnion all(QueryOf(request)->limit);
+  all.Add(std::move(own));
+  std::vector<async::Task<void>> questions;
+  for (const auto& [node, described] : member->map().map().nodes) {
+    if (node != member->self()) questions.push_back(AddAnswerOf(member, node, request.given().members(), &all));
+  }
+  co_await async::SideBySide(std::move(questions));
+  co_return all.Take();
+}
+
+async::Task<Result<std::string>> AnswerTraceOfNode(const NodeParts* parts, std::string question) {
+  ASSIGN_OR_CO_RETURN(json::object members, ObjectIn(question));
+  if (parts->history != nullptr && AsksForMoves(members)) {
+    ASSIGN_OR_CO_RETURN(const json::object moves, co_await FindMoves(parts->history, std::move(members)));
+    co_return json::serialize(moves);
+  }
+  ASSIGN_OR_CO_RETURN(op::TraceFind request, op::Parse<op::TraceFind>(Arguments(std::move(members))));
+  ASSIGN_OR_CO_RETURN(const json::object found, co_await FindHere(parts, std::move(request)));
+  co_return json::serialize(found);
+}
+
+async::Task<Result<json::object>> FindTraces(const NodeParts* parts, op::TraceFind request) {
+  ASSIGN_OR_CO_RETURN(json::object answer, co_await FindMails(parts, std::move(request)));
   const std::optional<json::object> question = AskForMoves(answer);
   if (!question) co_return answer;
-  ASSIGN_OR_CO_RETURN(const json::object moves, co_await FindMoves(history_, *question));
+  ASSIGN_OR_CO_RETURN(const json::object moves, co_await FindMoves(parts->history, *question));
   AddMoves(moves, &answer);
-  cluster::member::Member* const member = cluster_ == nullptr ? nullptr : cluster_->member();
+  cluster::member::Member* const member = parts->cluster == nullptr ? nullptr : parts->cluster->member();
   if (member == nullptr) co_return answer;
   std::vector<async::Task<void>> questions;
   for (const auto& [node, described] : member->map().map().nodes) {
@@ -143,48 +171,11 @@ async::Task<Result<json::object>> TraceCommand::Find(Arguments arguments) {
   co_return answer;
 }
 
-async::Task<Result<json::object>> TraceCommand::FindMails(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(json::object own, co_await FindHere(arguments));
-  cluster::member::Member* const member = cluster_ == nullptr ? nullptr : cluster_->member();
-  if (member == nullptr) co_return own;
-  TraceUnion all(QueryOf(arguments)->limit);
-  all.Add(std::move(own));
-  std::vector<async::Task<void>> questions;
-  for (const auto& [node, described] : member->map().map().nodes) {
-    if (node != member->self()) questions.push_back(AddAnswerOf(member, node, arguments.members(), &all));
-  }
-  co_await async::SideBySide(std::move(questions));
-  co_return all.Take();
-}
+}  // namespace
 
-async::Task<Result<std::string>> TraceCommand::AnswerNode(std::string question) {
-  ASSIGN_OR_CO_RETURN(json::object members, ObjectIn(question));
-  if (history_ != nullptr && AsksForMoves(members)) {
-    ASSIGN_OR_CO_RETURN(const json::object moves, co_await FindMoves(history_, std::move(members)));
-    co_return json::serialize(moves);
-  }
-  ASSIGN_OR_CO_RETURN(const json::object found, co_await FindHere(Arguments(std::move(members))));
-  co_return json::serialize(found);
-}
-
-async::Task<Result<json::object>> TraceCommand::FindHere(Arguments arguments) {
-  if (history_ == nullptr || !history_->is_on()) {
-    co_return Error(Errc::kUnsupported,
-                    "no history is kept: set history.keep_days to more than 0 and restart the node");
-  }
-  ASSIGN_OR_CO_RETURN(history::Query query, QueryOf(arguments));
-  ASSIGN_OR_CO_RETURN(const history::FoundMails found, co_await history_->Find(std::move(query)));
-  json::array mails;
-  std::size_t rows = 0;
-  for (const history::TracedMail& mail : found.mails) {
-    rows += RowsOf(mail);
-    if (rows > kRowsMax && !mails.empty()) break;
-    mails.push_back(ToJson(mail, queues_, clock_->WallNow()));
-  }
-  json::object answer;
-  answer["more"] = found.has_more || mails.size() < found.mails.size();
-  answer["mails"] = std::move(mails);
-  co_return answer;
+void AddTraceCommand(const NodeParts* parts, CommandTable* table) {
+  table->Add<op::TraceFind>(FindTraces, parts);
+  if (parts->cluster != nullptr) parts->cluster->SetTraceHost(std::bind_front(AnswerTraceOfNode, parts));
 }
 
 }  // namespace admin

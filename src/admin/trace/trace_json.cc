@@ -31,7 +31,7 @@ namespace {
 constexpr std::string_view kDiscardAddress = "/dev/null";  // routing::kDiscardAddress.
 
 // What the events say of one recipient.
-struct Fate {
+struct RecipientFate {
   RecipientState state = RecipientState::kWaiting;
   bool removed = false;
   std::uint32_t attempts = 0;
@@ -41,7 +41,7 @@ struct Fate {
 
 // Only what is done for single recipients is of class held: a user's own release, and the end of what was held for
 // long.
-std::string_view NameOf(const Control& control) {
+std::string_view EventNameOf(const Control& control) {
   const bool is_for_some = control.cls == mail::Class::kHeld;
   switch (control.operation) {
     case Operation::kHold:
@@ -64,10 +64,10 @@ bool GivesClass(const Control& control) {
   return control.operation == Operation::kReclass || control.operation == Operation::kJudge;
 }
 
-void Follow(const Control& control, base::WallTime at, std::vector<Fate>* fates) {
+void Follow(const Control& control, base::WallTime at, std::vector<RecipientFate>* fates) {
   const bool holds =
       control.operation == Operation::kHold || (GivesClass(control) && control.cls == mail::Class::kHeld);
-  for (Fate& fate : *fates) {
+  for (RecipientFate& fate : *fates) {
     if (queue::IsOver(fate.state)) continue;
     if (control.operation == Operation::kRemove) {
       fate.removed = true;
@@ -79,10 +79,10 @@ void Follow(const Control& control, base::WallTime at, std::vector<Fate>* fates)
 }
 
 // As docs/format/queue.md, "Entries", has it.
-void Follow(const Outcome& outcome, base::WallTime at, std::vector<Fate>* fates) {
+void Follow(const Outcome& outcome, base::WallTime at, std::vector<RecipientFate>* fates) {
   for (const Outcome::Recipient& recipient : outcome.recipients) {
     if (recipient.recipient >= fates->size()) continue;
-    Fate& fate = (*fates)[recipient.recipient];
+    RecipientFate& fate = (*fates)[recipient.recipient];
     if (queue::IsOver(fate.state)) continue;
     const bool is_final = recipient.state == RecipientState::kDelivered ||
                           (recipient.state == RecipientState::kBounced && recipient.told);
@@ -93,8 +93,8 @@ void Follow(const Outcome& outcome, base::WallTime at, std::vector<Fate>* fates)
   }
 }
 
-std::vector<Fate> FatesOf(const TracedMail& mail, const Arrival& arrival) {
-  Fate begin;
+std::vector<RecipientFate> FatesOf(const TracedMail& mail, const Arrival& arrival) {
+  RecipientFate begin;
   if (!arrival.queued) {
     begin.state = RecipientState::kDelivered;
     begin.ended_at = mail.arrival->time;
@@ -102,7 +102,7 @@ std::vector<Fate> FatesOf(const TracedMail& mail, const Arrival& arrival) {
     if (arrival.cls == mail::Class::kSuspect) begin.answer = queue::AnswerOfMailbox(arrival.cls);
   }
   if (arrival.queued && arrival.cls == mail::Class::kHeld) begin.state = RecipientState::kHeld;
-  std::vector<Fate> fates(arrival.recipients.size(), begin);
+  std::vector<RecipientFate> fates(arrival.recipients.size(), begin);
   for (const Event& event : mail.events) {
     if (const auto* const control = std::get_if<Control>(&event.what)) Follow(*control, event.time, &fates);
     if (const auto* const outcome = std::get_if<Outcome>(&event.what)) Follow(*outcome, event.time, &fates);
@@ -149,7 +149,7 @@ json::object ToJson(const Event& event, const Arrival* arrival) {
   json::object out;
   AddTime(event.time, &out);
   if (const auto* const control = std::get_if<Control>(&event.what); control != nullptr) {
-    out["event"] = NameOf(*control);
+    out["event"] = EventNameOf(*control);
     if (GivesClass(*control)) out["class"] = ToString(control->cls);
     AddVerdict(control->verdict, &out);
     return out;
@@ -179,7 +179,7 @@ void AddWait(const queue::RecipientStatus& recipient, base::WallTime now, json::
   AddPause(recipient, now, out);
 }
 
-json::object ToJson(const Arrival::Recipient& recipient, const Fate& fate) {
+json::object ToJson(const Arrival::Recipient& recipient, const RecipientFate& fate) {
   json::object out;
   out["address"] = JsonText(recipient.address);
   AddText("original", recipient.original, &out);
@@ -227,7 +227,7 @@ void AddArrival(const Event& event, const Arrival& arrival, json::object* out) {
 json::array Recipients(const TracedMail& mail, const std::optional<queue::QueuedMail>& queued, base::WallTime now) {
   json::array out;
   const Arrival* const arrival = mail.arrival.has_value() ? mail.arrival->arrival() : nullptr;
-  const std::vector<Fate> fates = arrival == nullptr ? std::vector<Fate>() : FatesOf(mail, *arrival);
+  const std::vector<RecipientFate> fates = arrival == nullptr ? std::vector<RecipientFate>() : FatesOf(mail, *arrival);
   const std::size_t count = arrival != nullptr ? fates.size() : queued.has_value() ? queued->recipients.size() : 0;
   for (std::size_t i = 0; i < count; ++i) {
     json::object row;

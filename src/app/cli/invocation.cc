@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include <CLI/App.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "app/cli/text.h"
@@ -31,15 +32,8 @@ void Invocation::AddOptions(CLI::App* root) {
 }
 
 void Invocation::SetAction(CLI::App* command, std::function<int()> action) {
-  command->callback([this, action = std::move(action)] { action_ = action; });
-}
-
-void Invocation::SetNodeAction(CLI::App* command, std::function<base::Result<>(admin::ControlClient*)> action) {
-  SetAction(command, [this, action = std::move(action)] {
-    base::Result<admin::ControlClient> node = ConnectToNode();
-    if (!node) return Fail(node.error());
-    const base::Result<> done = action(&*node);
-    return done ? kExitOk : Fail(done.error());
+  command->callback([this, action = std::move(action)] {
+    if (!action_) action_ = action;
   });
 }
 

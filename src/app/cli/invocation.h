@@ -5,12 +5,15 @@
 #include <string>
 #include <string_view>
 
-#include <CLI/App.hpp>
 #include <boost/json/object.hpp>
 
 #include "admin/control/control_client.h"
 #include "app/commands.h"
 #include "base/result.h"
+
+namespace CLI {  // NOLINT(readability-identifier-naming)
+class App;
+}
 
 namespace app {
 
@@ -25,10 +28,8 @@ class Invocation {
 
   // Adds --config, --socket and --json.
   void AddOptions(CLI::App* root);
-  // Makes `command` run `action` when it is chosen.
+  // Makes `command` run `action` when it is chosen, and none of its subcommands is.
   void SetAction(CLI::App* command, std::function<int()> action);
-  // The same for an action that needs a connection to the node. Its error is printed and gives the exit code.
-  void SetNodeAction(CLI::App* command, std::function<base::Result<>(admin::ControlClient*)> action);
   // Runs what was chosen; called after parsing.
   int Run() { return action_(); }
 

@@ -18,11 +18,21 @@ Task<Result<json::object>> Echo(admin::Arguments arguments) {
   co_return arguments.members();
 }
 
-Task<Result<json::object>> Count(admin::Arguments, admin::RequestBody* body) {
+struct EchoedText : admin::op::Request {
+  static constexpr admin::op::Declaration kDeclaration{"echo", admin::op::kReads, "", nullptr};
+  std::string text = OptionalText("text", SIZE_MAX);
+};
+
+struct CountedBody : admin::op::Request {
+  static constexpr admin::op::Declaration kDeclaration{"count", admin::op::kReads, "", nullptr};
+  std::uint64_t body_bytes = Body("");
+};
+
+Task<Result<json::object>> Count(CountedBody request) {
   std::string piece(100, '\0');
   std::uint64_t bytes = 0;
   for (;;) {
-    ASSIGN_OR_CO_RETURN(const std::size_t got, co_await body->Read(piece));
+    ASSIGN_OR_CO_RETURN(const std::size_t got, co_await request.given().body()->Read(piece));
     if (got == 0) break;
     bytes += got;
   }
@@ -32,11 +42,8 @@ Task<Result<json::object>> Count(admin::Arguments, admin::RequestBody* body) {
 class TransferNodeTest : public admin::ControlServerFixture {
  protected:
   TransferNodeTest() {
-    table_.Add("echo", {.effect = admin::Effect::kReads, .arguments = {"text"}, .handler = Echo, .body_handler = {}});
-    table_.Add("count", {.effect = admin::Effect::kReads,
-                         .arguments = {admin::kBodyBytesArgument},
-                         .handler = {},
-                         .body_handler = Count});
+    table_.Add<EchoedText>([](const EchoedText& request) { return Echo(request.given()); });
+    table_.Add<CountedBody>(Count);
   }
 };
 

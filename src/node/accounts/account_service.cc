@@ -19,7 +19,8 @@
 #include "admin/accounts/import_command.h"
 #include "admin/accounts/migrate_commands.h"
 #include "admin/accounts/person_commands.h"
-#include "admin/commands/mailbox_json.h"
+#include "admin/operations/node.h"
+#include "admin/queue/quarantine_commands.h"
 #include "async/deadline.h"
 #include "async/hop.h"
 #include "base/log.h"
@@ -162,7 +163,6 @@ void AccountService::AddSenderCommands(admin::CommandTable* table) {
 }
 
 void AccountService::AddCommands() {
-  using admin::Effect;
   admin::CommandTable* const table = parts_->commands->table();
   command_parts_ = {.site = &site_,
                     .users = parts_->commands->users(),
@@ -175,16 +175,11 @@ void AccountService::AddCommands() {
   admin::AddAccessCommands(&command_parts_, &audit_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
   AddSenderCommands(table);
-  quarantine_.emplace(site_.mail->queues(), parts_->held_mail->releases()).AddTo(table);
+  admin::AddQuarantineCommands(site_.mail->queues(), parts_->held_mail->releases(), table);
   erasure_.emplace(parts_, &command_parts_, &audit_).AddTo(table);
-  table->Add("node.await_table", {.effect = Effect::kReads,
-                                  .arguments = {"revision"},
-                                  .handler = std::bind_front(&AccountService::AwaitTable, this)});
-  table->Add("node.recheck_sessions", {.effect = Effect::kReads,
-                                       .arguments = {"address"},
-                                       .handler = std::bind_front(&AccountService::RecheckSessions, this)});
-  table->Add("node.resolve",
-             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ResolveAddress, parts_)});
+  table->Add<admin::op::NodeAwaitTable>(&AccountService::AwaitTable, this);
+  table->Add<admin::op::NodeRecheckSessions>(&AccountService::RecheckSessions, this);
+  table->Add<admin::op::NodeResolve>(ResolveAddress, parts_);
   api_.emplace(admin::api::Access::World{.site = &site_,
                                          .table = table,
                                          .authenticator = parts_->authenticator.get(),
@@ -276,18 +271,16 @@ Task<void> AccountService::Spread(std::uint64_t revision) {
   }
 }
 
-admin::CommandAnswer AccountService::AwaitTable(admin::Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::uint64_t revision, admin::NumberIn(arguments.members(), "revision", INT64_MAX));
-  if (parts_->router != nullptr && !co_await parts_->router->site_lease().AwaitRevision(revision))
+admin::Answer AccountService::AwaitTable(admin::op::NodeAwaitTable request) {
+  if (parts_->router != nullptr && !co_await parts_->router->site_lease().AwaitRevision(request.revision))
     co_return base::Error(base::Errc::kTimeout, "this node's site table is behind");
   co_await domains_.Read();
   co_return json::object();
 }
 
-admin::CommandAnswer AccountService::RecheckSessions(admin::Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string address, arguments.Text("address", admin::kArgumentBytesMax));
+admin::Answer AccountService::RecheckSessions(admin::op::NodeRecheckSessions request) {
   const bool has_all = co_await parts_->authenticator->RecheckSessions(
-      [&address](const std::string& account) { return account == address; });
+      [&request](const std::string& account) { return account == request.address.text(); });
   if (!has_all) co_return base::Error(base::Errc::kBusy, "the account cannot be read now");
   co_return json::object();
 }

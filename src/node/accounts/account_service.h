@@ -17,7 +17,7 @@
 #include "admin/accounts/parts.h"
 #include "admin/api/api_server.h"
 #include "admin/commands/sender_commands.h"
-#include "admin/queue/quarantine_commands.h"
+#include "admin/operations/node.h"
 #include "async/task_group.h"
 #include "async/task_lock.h"
 #include "migration/migrator.h"
@@ -67,8 +67,8 @@ class AccountService {
   void Set(const AccountServers& servers);
   void AddSenderCommands(admin::CommandTable* table);
   async::Task<void> Spread(std::uint64_t revision);
-  admin::CommandAnswer AwaitTable(admin::Arguments arguments);
-  admin::CommandAnswer RecheckSessions(admin::Arguments arguments);
+  admin::Answer AwaitTable(admin::op::NodeAwaitTable request);
+  admin::Answer RecheckSessions(admin::op::NodeRecheckSessions request);
   async::Task<void> FollowDomains();
   async::Task<void> FollowDirectories();
   async::Task<void> ExpireAuditLog();
@@ -85,7 +85,6 @@ class AccountService {
   ManagedDomains domains_;
   std::optional<admin::EveryNode> every_node_;  // These are made by AddCommands().
   admin::AccountParts command_parts_;
-  std::optional<admin::QuarantineCommands> quarantine_;
   std::optional<accounts::ListedSenders> listed_senders_;  // These two only if the node has a filter.
   std::optional<admin::SenderCommands> sender_commands_;
   std::optional<Erasure> erasure_;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <iterator>
 #include <map>
 #include <optional>
@@ -16,6 +15,8 @@
 #include "accounts/aliases.h"
 #include "accounts/profile.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/accounts.h"
+#include "admin/operations/node.h"
 #include "admin/queue/queue_walk.h"
 #include "async/deadline.h"
 #include "base/log.h"
@@ -71,30 +72,23 @@ Erasure::Erasure(Node::Parts* node, const admin::AccountParts* parts, accounts::
     : node_(node), parts_(parts), audit_(audit), task_(node->executor(), "erasure") {}
 
 void Erasure::AddTo(admin::CommandTable* table) {
-  using admin::Effect;
-  table->Add("user.erase", {.effect = Effect::kChanges,
-                            .arguments = {"address", "removed"},
-                            .handler = std::bind_front(&Erasure::Begin, this)});
-  table->Add("user.erasures",
-             {.effect = Effect::kReads, .arguments = {"domains"}, .handler = std::bind_front(&Erasure::List, this)});
-  table->Add("node.erasure",
-             {.effect = Effect::kReads, .arguments = {}, .handler = std::bind_front(&Erasure::Report, this)});
+  table->Add<admin::op::UserErase>(&Erasure::Begin, this);
+  table->Add<admin::op::UserErasures>(&Erasure::List, this);
+  table->Add<admin::op::NodeErasure>(&Erasure::Report, this);
 }
 
-admin::CommandAnswer Erasure::Begin(admin::Arguments arguments) {
+admin::Answer Erasure::Begin(admin::op::UserErase request) {
   gateway::Client* const mail = parts_->mail();
-  ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("address", admin::kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address, co_await parts_->users->NameOf(std::move(text)));
-  ASSIGN_OR_CO_RETURN(const bool was_removed, arguments.Flag("removed"));
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await parts_->users->NameOf(request.address));
   const Result<store::Account> account = co_await mail->FindAccount(address);
   if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
   ASSIGN_OR_CO_RETURN(const Rows rows, co_await accounts::ListAllRows<ErasureRow>(mail));
   for (const auto& [id, row] : rows) {
     if (row.addresses.front() == address && (!account || account->id == row.account)) co_return ToJson(id, row);
   }
-  if (account && was_removed)
+  if (account && request.removed)
     co_return Error(Errc::kExists, fmt::format("there is an account {}; leave out --removed to erase it", address));
-  if (!account && !was_removed) {
+  if (!account && !request.removed) {
     co_return Error(
         Errc::kNotFound,
         fmt::format("there is no account {}; --removed overwrites what a removed account has left", address));
@@ -115,9 +109,9 @@ admin::CommandAnswer Erasure::Begin(admin::Arguments arguments) {
   co_return ToJson(id, row);
 }
 
-admin::CommandAnswer Erasure::List(admin::Arguments arguments) {
+admin::Answer Erasure::List(admin::op::UserErasures request) {
   store::AccountQuery wanted;
-  ASSIGN_OR_CO_RETURN(wanted.domains, admin::DomainsIn(arguments));
+  wanted.domains = request.domains;
   ASSIGN_OR_CO_RETURN(const Rows rows,
                       co_await accounts::ListRows<ErasureRow>(parts_->mail(), {.limit = store::kSiteRowsMax}));
   json::array erasures;
@@ -134,7 +128,7 @@ admin::CommandAnswer Erasure::List(admin::Arguments arguments) {
   co_return json::object{{"erasures", std::move(erasures)}, {"nodes", std::move(nodes)}};
 }
 
-admin::CommandAnswer Erasure::Report(admin::Arguments /*arguments*/) {
+admin::Answer Erasure::Report() {
   json::array applied;
   for (const auto& [partition, index] : node_->log->AppliedIndexes()) {
     applied.push_back(json::object{{"partition", partition.value()}, {"index", index.value()}});

@@ -13,6 +13,7 @@
 
 #include "accounts/audit_log.h"
 #include "admin/accounts/parts.h"
+#include "admin/operations/accounts.h"
 #include "async/task_group.h"
 #include "base/fields.h"
 #include "node/node.h"
@@ -57,9 +58,9 @@ class Erasure {
  private:
   using Rows = std::vector<std::pair<std::string, ErasureRow>>;
 
-  admin::CommandAnswer Begin(admin::Arguments arguments);
-  admin::CommandAnswer List(admin::Arguments arguments);
-  admin::CommandAnswer Report(admin::Arguments arguments);
+  admin::Answer Begin(admin::op::UserErase request);
+  admin::Answer List(admin::op::UserErasures request);
+  admin::Answer Report();
   boost::json::object ToJson(const std::string& id, const ErasureRow& row) const;
   std::vector<std::uint32_t> NodesLeft(const ErasureRow& row) const;
 

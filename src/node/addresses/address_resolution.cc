@@ -7,6 +7,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "admin/operations/node.h"
 #include "node/node_parts.h"
 #include "routing/lookup.h"
 
@@ -54,10 +55,9 @@ json::object ResolutionJson(const routing::AddressBook& book, const mail::Addres
   return ExpansionJson(expansion, MayBeCaught(expansion) ? book.ResolveUnknown(address) : routing::Expansion());
 }
 
-async::Task<base::Result<json::object>> ResolveAddress(Node::Parts* parts, admin::Arguments arguments) {
-  constexpr std::size_t kTypedBytesMax = 4096;
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kTypedBytesMax));
-  ASSIGN_OR_CO_RETURN(const mail::Address address, mail::Address::Parse(text, kResolvedAddressSyntax));
+async::Task<base::Result<json::object>> ResolveAddress(Node::Parts* parts, admin::op::OfAddress request) {
+  ASSIGN_OR_CO_RETURN(const mail::Address address,
+                      mail::Address::Parse(request.address.text(), kResolvedAddressSyntax));
   const std::shared_ptr<const routing::AddressBook> book = parts->smtp_services.addresses;
   ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(book, address));
   routing::Expansion caught;

@@ -4,6 +4,7 @@
 #include <boost/json/object.hpp>
 
 #include "admin/control/arguments.h"
+#include "admin/operations/node.h"
 #include "async/asio.h"
 #include "base/result.h"
 #include "mail/address.h"
@@ -17,6 +18,6 @@ inline constexpr mail::AddressSyntax kResolvedAddressSyntax{.utf8 = true, .bare_
 boost::json::object ResolutionJson(const routing::AddressBook& book, const mail::Address& address);
 
 // The same for the argument "address" by the tables in force, with "live" if a command or a directory has a part in it.
-async::Task<base::Result<boost::json::object>> ResolveAddress(Node::Parts* parts, admin::Arguments arguments);
+async::Task<base::Result<boost::json::object>> ResolveAddress(Node::Parts* parts, admin::op::OfAddress request);
 
 }  // namespace node

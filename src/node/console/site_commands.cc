@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <functional>
 #include <iterator>
 #include <memory>
 #include <string>
@@ -13,6 +12,8 @@
 
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/addresses.h"
+#include "admin/operations/mail.h"
 #include "async/side_by_side.h"
 #include "net/interface_addresses.h"
 #include "node/accounts/account_service.h"
@@ -26,7 +27,7 @@ namespace node {
 namespace {
 
 namespace json = boost::json;
-using admin::CommandAnswer;
+using admin::Answer;
 using async::Task;
 using base::Result;
 
@@ -54,9 +55,8 @@ Task<void> CheckOneRecord(net::Resolver* resolver, const CheckedServer* server, 
 }
 
 // What `posthorn dns --check` finds for one domain, but for PTR, TLSA, MTA-STS and port 25, which are about the server.
-CommandAnswer CheckDomain(Node::Parts* parts, admin::Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.Text("domain", admin::kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string domain, admin::CanonicalDomainName(typed));
+Answer CheckDomain(Node::Parts* parts, admin::op::DomainCheck request) {
+  ASSIGN_OR_CO_RETURN(const std::string domain, admin::CanonicalDomainName(request.domain));
   const std::shared_ptr<const routing::AddressBook> book = parts->smtp_services.addresses;
   if (!book->IsOwnDomain(domain) && !book->IsRelayDomain(domain))
     co_return base::Error(base::Errc::kNotFound, "there is no domain " + domain);
@@ -83,10 +83,10 @@ CommandAnswer CheckDomain(Node::Parts* parts, admin::Arguments arguments) {
                          {"has_key", !keys.at("keys").as_array().empty()}};
 }
 
-CommandAnswer ShowClientSettings(Node::Parts* parts, admin::Arguments arguments) {
+Answer ShowClientSettings(Node::Parts* parts, admin::op::ClientSettingsShow request) {
   constexpr std::array<std::string_view, 3> kProtocols{"imap", "pop3", "smtp"};
   ASSIGN_OR_CO_RETURN(const store::Account account,
-                      co_await parts->commands->users()->FindNamedAccount(std::move(arguments)));
+                      co_await parts->commands->users()->FindNamedAccount(request.address));
   const discovery::Site site = SiteOf(parts->config);
   json::array ports;
   for (const discovery::Endpoint& endpoint : site.endpoints) {
@@ -100,13 +100,8 @@ CommandAnswer ShowClientSettings(Node::Parts* parts, admin::Arguments arguments)
 }  // namespace
 
 void AddSiteCommands(Node::Parts* parts) {
-  admin::CommandTable* const table = parts->commands->table();
-  table->Add(
-      "domain.check",
-      {.effect = admin::Effect::kReads, .arguments = {"domain"}, .handler = std::bind_front(CheckDomain, parts)});
-  table->Add("client_settings.show", {.effect = admin::Effect::kReads,
-                                      .arguments = {"address"},
-                                      .handler = std::bind_front(ShowClientSettings, parts)});
+  parts->commands->table()->Add<admin::op::DomainCheck>(CheckDomain, parts);
+  parts->commands->table()->Add<admin::op::ClientSettingsShow>(ShowClientSettings, parts);
 }
 
 }  // namespace node

@@ -1,11 +1,9 @@
 #include "node/filter/filter_check.h"
 
-#include <functional>
 #include <memory>
 #include <string>
-#include <utility>
 
-#include "admin/commands/mailbox_json.h"
+#include "admin/operations/queue.h"
 #include "admin/queue/queue_json.h"
 #include "mail/address.h"
 #include "node/node_parts.h"
@@ -13,7 +11,6 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kCheckedNameBytesMax = 1000;
 constexpr std::size_t kCheckedPieceBytes = 64u << 10;
 
 // Empty: it is nobody's here, or that of several.
@@ -33,36 +30,29 @@ async::Task<base::Result<mail::Verdict>> InspectBody(filter::Inspection* inspect
   }
 }
 
-async::Task<base::Result<boost::json::object>> CheckMail(Node::Parts* parts, admin::Arguments arguments,
-                                                         admin::RequestBody* body) {
-  ASSIGN_OR_CO_RETURN(const std::string client, arguments.OptionalText("client", kCheckedNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string helo, arguments.OptionalText("helo", kCheckedNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string from, arguments.OptionalText("from", kCheckedNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string to, arguments.SoughtAddress("to", kCheckedNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const bool asks_dns, arguments.Flag("dns"));
-  CO_RETURN_IF_ERROR(admin::NumberIn(arguments.members(), admin::kBodyBytesArgument, admin::kRequestBodyBytesMax));
-  filter::Arrival arrival{.client_ip = client, .helo = helo, .account = {}, .sender = from, .recipients = {}};
-  const std::string account = AccountOf(*parts->smtp_services.addresses, to);
-  if (!to.empty()) {
-    arrival.recipients = {to};
+async::Task<base::Result<boost::json::object>> CheckMail(Node::Parts* parts, admin::op::FilterCheck request) {
+  filter::Arrival arrival{.client_ip = request.client,
+                          .helo = request.helo,
+                          .account = {},
+                          .sender = request.from.text(),
+                          .recipients = {}};
+  const std::string account = AccountOf(*parts->smtp_services.addresses, request.to.text());
+  if (!request.to.text().empty()) {
+    arrival.recipients = {request.to.text()};
     arrival.accounts = {account};
   }
   arrival.is_trial = true;
-  arrival.may_ask_dns = asks_dns;
+  arrival.may_ask_dns = request.dns;
   const std::unique_ptr<filter::Inspection> inspection = parts->judge->Inspect(arrival);
   if (inspection == nullptr) co_return base::Error(base::Errc::kUnsupported, "the filter is off (filter.enabled)");
-  ASSIGN_OR_CO_RETURN(const mail::Verdict verdict, co_await InspectBody(inspection.get(), body));
+  ASSIGN_OR_CO_RETURN(const mail::Verdict verdict, co_await InspectBody(inspection.get(), request.given().body()));
   co_return admin::VerdictJson(verdict);
 }
 
 }  // namespace
 
 void AddFilterCheck(Node::Parts* parts) {
-  parts->commands->table()->Add("filter.check",
-                                {.effect = admin::Effect::kReads,
-                                 .arguments = {"client", "helo", "from", "to", "dns", admin::kBodyBytesArgument},
-                                 .handler = {},
-                                 .body_handler = std::bind_front(CheckMail, parts)});
+  parts->commands->table()->Add<admin::op::FilterCheck>(CheckMail, parts);
 }
 
 }  // namespace node

@@ -1,13 +1,11 @@
 #include "node/filter/quarantine_replay.h"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "admin/control/json_values.h"
+#include "admin/operations/queue.h"
 #include "admin/queue/queue_commands.h"
 #include "admin/queue/queue_walk.h"
 #include "async/notifier.h"
@@ -79,16 +77,11 @@ struct QuarantineReplay::Step {
 };
 
 void QuarantineReplay::AddTo(admin::CommandTable* table) {
-  table->Add("filter.replay", {.effect = admin::Effect::kChanges,
-                               .arguments = {"after", "dry_run"},
-                               .handler = std::bind_front(&QuarantineReplay::Replay, this),
-                               .body_handler = {},
-                               .target = [](const admin::Arguments&) { return std::string("queue"); }});
+  table->Add<admin::op::FilterReplay>(&QuarantineReplay::Replay, this);
 }
 
-async::Task<Result<json::object>> QuarantineReplay::Replay(admin::Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const queue::QueueId after, admin::PlaceIn(arguments));
-  ASSIGN_OR_CO_RETURN(const bool dry_run, arguments.Flag("dry_run"));
+async::Task<Result<json::object>> QuarantineReplay::Replay(admin::op::FilterReplay request) {
+  ASSIGN_OR_CO_RETURN(const queue::QueueId after, admin::PlaceIn(request.after));
   const async::Executor executor = co_await asio::this_coro::executor;
   const auto step = std::make_shared<Step>(executor);
   admin::QueueWalk walk(queues_, after);
@@ -101,7 +94,7 @@ async::Task<Result<json::object>> QuarantineReplay::Replay(admin::Arguments argu
       if (!IsToBeJudged(mail)) continue;
       begun += 1;
       step->running += 1;
-      judging_.Spawn(JudgeInStep(mail, dry_run, step));
+      judging_.Spawn(JudgeInStep(mail, request.dry_run, step));
     }
   }
   while (step->running > 0) co_await step->ended.Wait();

@@ -8,6 +8,7 @@
 #include <boost/json/object.hpp>
 
 #include "admin/control/command_table.h"
+#include "admin/operations/queue.h"
 #include "async/task_group.h"
 #include "base/result.h"
 #include "deliver/queued_judgement.h"
@@ -37,7 +38,7 @@ class QuarantineReplay {
   enum class Change : std::uint8_t { kNone, kToInbox, kToJunk, kHeld, kReclassed };
   struct Step;
 
-  async::Task<base::Result<boost::json::object>> Replay(admin::Arguments arguments);
+  async::Task<base::Result<boost::json::object>> Replay(admin::op::FilterReplay request);
   async::Task<void> JudgeInStep(queue::QueuedMail mail, bool dry_run, std::shared_ptr<Step> step);
   async::Task<base::Result<Change>> Apply(const queue::QueuedMail* mail, mail::Class cls, bool dry_run);
 

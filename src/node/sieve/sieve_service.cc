@@ -113,20 +113,11 @@ base::Result<> OpenSieve(Node::Parts* parts) {
                                      .runner = parts->sieve_runner.get(),
                                      .clock = parts->world.clock,
                                      .tables = [parts] { return parts->smtp_services.addresses; },
- .submission_settings = &parts->submission_settings,
-.submission_services = &parts->smtp_services,
-.recipients_of = parts->smtp_services.notice_recipients,
+                                     .submission_settings = &parts->submission_settings,
+                                     .submission_services = &parts->smtp_services,
+                                     .recipients_of = parts->smtp_services.notice_recipients,
                                      .metrics = AddScriptMetrics(&parts->metrics)});
   return OpenManageSieve(parts);
-}
-
-void AddSieveCommands(Node::Parts* parts) {
-  parts->sieve_commands = std::make_unique<admin::SieveCommands>(
-      admin::SieveCommands::Parts{.runner = parts->sieve_runner.get(),
-                                  .users = parts->commands->users(),
-                                  .clock = parts->world.clock,
-                                  .tables = [parts] { return parts->smtp_services.addresses; }});
-  parts->sieve_commands->AddTo(parts->commands->table());
 }
 
 }  // namespace node

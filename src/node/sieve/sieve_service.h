@@ -22,7 +22,5 @@ sieve::SiteSettings SieveSettingsOf(const NodeConfig& config);
 
 // After SMTP is open. An invalid site script stops the start, since mail must not get past it.
 base::Result<> OpenSieve(Node::Parts* parts);
-// After the control commands are made.
-void AddSieveCommands(Node::Parts* parts);
 
 }  // namespace node

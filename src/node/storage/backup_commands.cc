@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
-#include <functional>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -20,6 +19,7 @@
 
 #include "admin/control/forwarded_commands.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/node.h"
 #include "base/base64.h"
 #include "mffs/check/volume_copy.h"
 #include "node/cluster/cluster.h"
@@ -32,17 +32,16 @@ namespace node {
 namespace {
 
 namespace json = boost::json;
-using admin::Arguments;
+namespace op = admin::op;
+using admin::Answer;
 using base::Errc;
 using base::Error;
 using base::Result;
-using BackupAnswer = async::Task<Result<json::object>>;
 
 constexpr std::chrono::seconds kBackupReadMax{60};
-constexpr std::uint32_t kBackupSectorsMax = 256;
 constexpr std::size_t kBackupFilePieceBytes = 8u << 20;
 
-BackupAnswer ListNodesToBackUp(Node::Parts* parts, const Arguments* /*arguments*/) {
+Answer ListNodesToBackUp(Node::Parts* parts, op::BackupNodes /*request*/) {
   json::array nodes;
   for (const auto& [id, row] : parts->cluster->member()->map().map().nodes) {
     if (row.state == cluster::map::Node::State::kRemoved) continue;
@@ -52,16 +51,16 @@ BackupAnswer ListNodesToBackUp(Node::Parts* parts, const Arguments* /*arguments*
   co_return json::object{{"nodes", std::move(nodes)}};
 }
 
-BackupAnswer PlanBackup(Node::Parts* parts, const Arguments* /*arguments*/) {
+Answer PlanBackup(Node::Parts* parts, op::BackupPlan /*request*/) {
   CO_RETURN_IF_ERROR(co_await parts->commands->table()->Run("volume.checkpoint", {}, {}));
   ASSIGN_OR_CO_RETURN(const mffs::CopyPlan plan, co_await mffs::PlanCopy(parts->world.device.get(), kBackupReadMax));
   co_return salvage::PlanToJson(plan);
 }
 
-BackupAnswer ReadSectorsToBackUp(Node::Parts* parts, const Arguments* arguments) {
+Answer ReadSectorsToBackUp(Node::Parts* parts, op::BackupSectors request) {
   mffs::BlockDevice* const device = parts->world.device.get();
-  const std::uint64_t first = admin::CountIn(arguments->members(), "sector");
-  ASSIGN_OR_CO_RETURN(const std::uint32_t count, arguments->Count("count", 1, kBackupSectorsMax));
+  const std::uint64_t first = request.sector;
+  const std::uint32_t count = request.count;
   const std::uint64_t all = device->size_bytes() / mffs::kSectorBytes;
   if (first > all || count > all - first)
     co_return Error(Errc::kInvalid, "these sectors lie behind the end of the volume");
@@ -69,8 +68,7 @@ BackupAnswer ReadSectorsToBackUp(Node::Parts* parts, const Arguments* arguments)
       co_await mffs::ReadSectors(device, first * mffs::kSectorBytes, count * mffs::kSectorBytes, kBackupReadMax);
   if (!read && read.error().code() != Errc::kIo) co_return Error(read.error());
   if (!read) co_return json::object{{"unreadable", admin::JsonText(read.error().message())}};
-  ASSIGN_OR_CO_RETURN(const bool wants_digest, arguments->Flag("digest"));
-  if (wants_digest) {
+  if (request.digest) {
     ASSIGN_OR_CO_RETURN(const std::string digest, co_await parts->file_worker.Run([sectors = *std::move(read)] {
       return salvage::DigestOfSectors(sectors.span());
     }));
@@ -88,37 +86,43 @@ Result<json::object> ReadFilePiece(const std::string& path, std::uint64_t offset
 }
 
 // Without `path` it lists them. By the node's own files, as after a restart, and not by the cluster's configuration.
-BackupAnswer ReadFileToBackUp(Node::Parts* parts, const Arguments* arguments) {
+Answer ReadFileToBackUp(Node::Parts* parts, op::BackupFile request) {
   if (!parts->world.read_config) co_return Error(Errc::kUnsupported, "this node has no configuration file");
   const std::vector<std::string> paths =
       FilesToBackUp(parts->world.config_path, parts->world.read_config().value_or(parts->config));
-  ASSIGN_OR_CO_RETURN(const std::string path, arguments->OptionalText("path", PATH_MAX));
+  const std::string& path = request.path;
   if (path.empty()) co_return json::object{{"files", admin::JsonTexts(paths)}};
   if (std::ranges::count(paths, path) == 0) co_return Error(Errc::kNotFound, path + " is no file of the configuration");
-  const std::uint64_t offset = admin::CountIn(arguments->members(), "offset");
-  ASSIGN_OR_CO_RETURN(Result<json::object> piece,
-                      co_await parts->file_worker.Run([path, offset] { return ReadFilePiece(path, offset); }));
+  ASSIGN_OR_CO_RETURN(Result<json::object> piece, co_await parts->file_worker.Run([path, offset = request.offset] {
+    return ReadFilePiece(path, offset);
+  }));
   co_return piece;
 }
 
-BackupAnswer NoteClusterBackup(Node::Parts* parts, const Arguments* arguments) {
-  return parts->commands->table()->Run("volume.backup_done", {}, arguments->caller());
+Answer NoteClusterBackup(Node::Parts* parts, op::BackupComplete request) {
+  co_return co_await parts->commands->table()->Run("volume.backup_done", {}, request.caller());
 }
 
-using BackupHandler = BackupAnswer (*)(Node::Parts* parts, const Arguments* arguments);
-
-// They give away all mail and keys, so membership in the socket's group is not enough.
-BackupAnswer RunBackupCommand(Node::Parts* parts, std::string name, BackupHandler handler, Arguments arguments) {
-  const admin::Caller& caller = arguments.caller();
+// They give away all mail and keys, so membership in the socket's group is not enough. `here` has not started yet.
+Answer RunBackupStep(Node::Parts* parts, std::string name, op::BackupStep request, Answer here) {
+  const admin::Caller& caller = request.caller();
   if (!caller.actor.empty() || (caller.user_id != 0 && caller.user_id != ::geteuid()))
     co_return Error(Errc::kDenied, "run the backup as root or as the node's user");
   const cluster::member::Member* const member = parts->cluster->member();
   if (member == nullptr) co_return Error(Errc::kInvalid, "this node is in no cluster; leave out --cluster");
-  ASSIGN_OR_CO_RETURN(const std::uint32_t node, arguments.Count("node", member->self().value(), INT32_MAX));
-  if (node == member->self().value()) co_return co_await handler(parts, &arguments);
+  const std::uint32_t node = request.node.value_or(member->self().value());
+  if (node == member->self().value()) co_return co_await std::move(here);
   // The node's user may have another id there.
   co_return co_await admin::RunAtNode(parts->cluster.get(), raft::NodeId(node), std::move(name),
-                                      Arguments(arguments.members()));
+                                      admin::Arguments(request.given().members()));
+}
+
+template <class Op>
+void AddBackupStep(Answer (*handler)(Node::Parts*, Op), Node::Parts* parts) {
+  const auto step = [handler](Node::Parts* bound, const Op& request) {
+    return RunBackupStep(bound, std::string(Op::kDeclaration.name), request, handler(bound, request));
+  };
+  parts->commands->table()->Add<Op>(step, parts);
 }
 
 }  // namespace
@@ -135,18 +139,11 @@ std::vector<std::string> FilesToBackUp(const std::string& config_path, const Nod
 }
 
 void AddBackupCommands(Node::Parts* parts) {
-  const auto add = [parts](const std::string& name, admin::Effect effect, std::vector<std::string_view> arguments,
-                           BackupHandler handler) {
-    parts->commands->table()->Add(name, {.effect = effect,
-                                         .arguments = std::move(arguments),
-                                         .handler = std::bind_front(RunBackupCommand, parts, name, handler)});
-  };
-  // The first of a backup, which thus gets one entry in the audit log.
-  add("volume.backup_nodes", admin::Effect::kChanges, {}, ListNodesToBackUp);
-  add("volume.backup_plan", admin::Effect::kReads, {"node"}, PlanBackup);
-  add("volume.backup_sectors", admin::Effect::kReads, {"node", "sector", "count", "digest"}, ReadSectorsToBackUp);
-  add("volume.backup_file", admin::Effect::kReads, {"node", "path", "offset"}, ReadFileToBackUp);
-  add("volume.backup_complete", admin::Effect::kReads, {"node"}, NoteClusterBackup);
+  AddBackupStep(ListNodesToBackUp, parts);
+  AddBackupStep(PlanBackup, parts);
+  AddBackupStep(ReadSectorsToBackUp, parts);
+  AddBackupStep(ReadFileToBackUp, parts);
+  AddBackupStep(NoteClusterBackup, parts);
 }
 
 }  // namespace node

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include "admin/operations/node.h"
 #include "base/replace_file.h"
 #include "node/node_parts.h"
 
@@ -38,11 +39,7 @@ void AddLastBackup(Node::Parts* parts) {
   parts->last_backup_time = ended_at;
   struct stat file{};
   if (::stat(LastBackupPath(parts->config).c_str(), &file) == 0) ended_at->Set(file.st_mtime);
-  parts->commands->table()->Add(
-      "volume.backup_done",
-      {.effect = admin::Effect::kChanges, .arguments = {}, .handler = [parts, ended_at](const admin::Arguments&) {
-         return NoteBackupDone(parts, ended_at);
-       }});
+  parts->commands->table()->Add<admin::op::VolumeBackupDone>(NoteBackupDone, parts, ended_at);
 }
 
 std::optional<std::string> NoteOnLastBackup(const Node::Parts& parts) {

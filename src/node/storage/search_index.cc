@@ -1,12 +1,12 @@
 #include "node/storage/search_index.h"
 
-#include <functional>
 #include <memory>
 #include <string_view>
 
 #include <boost/json/object.hpp>
 
 #include "admin/control/json_values.h"
+#include "admin/operations/node.h"
 #include "node/node_parts.h"
 
 namespace node {
@@ -20,7 +20,7 @@ std::string_view SearchStateOf(const search::IndexStatus& status) {
   return status.is_current ? "current" : "checking";
 }
 
-async::Task<base::Result<boost::json::object>> ShowSearchIndex(Node::Parts* parts, admin::Arguments) {
+async::Task<base::Result<boost::json::object>> ShowSearchIndex(Node::Parts* parts) {
   const search::IndexStatus status = parts->search_index->Status();
   boost::json::object answer;
   answer["state"] = SearchStateOf(status);
@@ -34,7 +34,7 @@ async::Task<base::Result<boost::json::object>> ShowSearchIndex(Node::Parts* part
   co_return answer;
 }
 
-async::Task<base::Result<boost::json::object>> RebuildSearchIndex(Node::Parts* parts, admin::Arguments) {
+async::Task<base::Result<boost::json::object>> RebuildSearchIndex(Node::Parts* parts) {
   if (parts->config.search_index != "on") {
     co_return base::Error(base::Errc::kUnsupported, "search.index is \"" + parts->config.search_index +
                                                         "\": set it to \"on\" and run `posthorn reload` first");
@@ -76,11 +76,8 @@ void MakeSearchIndex(Node::Parts* parts) {
       search::IndexerOptions{.folder = parts->config.SearchFolder(), .settings = SearchSettingsOf(parts->config)});
   AddSearchMetrics(&parts->metrics, parts->search_index.get());
   admin::CommandTable* const table = parts->commands->table();
-  table->Add("search.status",
-             {.effect = admin::Effect::kReads, .arguments = {}, .handler = std::bind_front(ShowSearchIndex, parts)});
-  table->Add(
-      "search.rebuild",
-      {.effect = admin::Effect::kChanges, .arguments = {}, .handler = std::bind_front(RebuildSearchIndex, parts)});
+  table->Add<admin::op::SearchStatus>(ShowSearchIndex, parts);
+  table->Add<admin::op::SearchRebuild>(RebuildSearchIndex, parts);
 }
 
 }  // namespace node

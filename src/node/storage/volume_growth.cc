@@ -1,9 +1,9 @@
 #include "node/storage/volume_growth.h"
 
 #include <memory>
-#include <string>
 #include <utility>
 
+#include "admin/operations/node.h"
 #include "base/size.h"
 #include "mffs/device/file/background_zeroer.h"
 #include "mffs/device/preallocate.h"
@@ -14,7 +14,6 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t kSizeTextMax = 32;
 constexpr std::uint64_t kSuperblocksBytes = 2u << 20;  // And what the device has beyond a whole MiB.
 
 // As a start does for what is unused then. The volume takes none of it before it has grown, so that all can be offered.
@@ -30,10 +29,9 @@ void ZeroAhead(Node::Parts* parts, std::uint64_t from, std::uint64_t to) {
   zeroer = *std::move(next);
 }
 
-async::Task<base::Result<json::object>> Grow(Node::Parts* parts, admin::Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string size, arguments.OptionalText("size", kSizeTextMax));
-  if (!size.empty()) {
-    ASSIGN_OR_CO_RETURN(const std::uint64_t bytes, base::ParseSize(size));
+async::Task<base::Result<json::object>> Grow(Node::Parts* parts, admin::op::VolumeGrow request) {
+  if (!request.size.empty()) {
+    ASSIGN_OR_CO_RETURN(const std::uint64_t bytes, base::ParseSize(request.size));
     auto longer = co_await parts->file_worker.Run(
         [path = parts->volume_file.path, bytes] { return mffs::LengthenFile(path, bytes); });
     CO_RETURN_IF_ERROR(longer);
@@ -51,10 +49,7 @@ async::Task<base::Result<json::object>> Grow(Node::Parts* parts, admin::Argument
 }  // namespace
 
 void AddVolumeGrowth(Node::Parts* parts) {
-  parts->commands->table()->Add(
-      "volume.grow", {.effect = admin::Effect::kChanges,
-                      .arguments = {"size"},
-                      .handler = [parts](admin::Arguments arguments) { return Grow(parts, std::move(arguments)); }});
+  parts->commands->table()->Add<admin::op::VolumeGrow>(Grow, parts);
 }
 
 }  // namespace node

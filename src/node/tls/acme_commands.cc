@@ -1,7 +1,6 @@
 #include "node/tls/acme_commands.h"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 #include <boost/json/array.hpp>
@@ -9,14 +8,13 @@
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
+#include "admin/operations/node.h"
 #include "net/resolver.h"
 #include "node/node_parts.h"
 #include "node/tls/acme_service.h"
 
 namespace node {
 namespace {
-
-constexpr std::size_t kHostNameBytesMax = 255;
 
 base::Error AcmeIsOff() {
   return {base::Errc::kUnsupported, "ACME is off: run `posthorn setup --acme`, or set acme.directory"};
@@ -48,7 +46,7 @@ boost::json::object AcmeRow(AcmeService* service, const acme::Wanted& wanted) {
   return row;
 }
 
-async::Task<base::Result<boost::json::object>> ShowAcme(Node::Parts* parts, admin::Arguments) {
+async::Task<base::Result<boost::json::object>> ShowAcme(Node::Parts* parts) {
   AcmeService* const service = parts->acme.get();
   if (!service->is_on()) co_return AcmeIsOff();
   // Read first: whatever had ended by then is in force when this answers.
@@ -92,10 +90,8 @@ base::Result<std::vector<acme::Wanted>> ChooseToRenew(Node::Parts* parts, const 
   return base::Error(base::Errc::kNotFound, "no certificate has that name: `posthorn acme status` lists them");
 }
 
-async::Task<base::Result<boost::json::object>> RenewAcme(Node::Parts* parts, admin::Arguments arguments) {
+async::Task<base::Result<boost::json::object>> RenewAcme(Node::Parts* parts, admin::op::AcmeRenew request) {
   AcmeService* const service = parts->acme.get();
-  ASSIGN_OR_CO_RETURN(const std::string name, arguments.OptionalText("name", kHostNameBytesMax));
-  ASSIGN_OR_CO_RETURN(const bool wants_new_key, arguments.Flag("new_key"));
   if (!service->is_on()) co_return AcmeIsOff();
   if (!co_await service->IsInCharge()) {
     co_return base::Error(base::Errc::kBusy,
@@ -103,8 +99,8 @@ async::Task<base::Result<boost::json::object>> RenewAcme(Node::Parts* parts, adm
   }
   CO_RETURN_IF_ERROR(co_await service->state().Refresh());
   ASSIGN_OR_CO_RETURN(const std::vector<acme::Wanted> chosen,
-                      ChooseToRenew(parts, net::PlainName(name), wants_new_key));
-  if (std::optional<acme::Keys> keys = service->state().keys(); keys && wants_new_key) {
+                      ChooseToRenew(parts, net::PlainName(request.name), request.new_key));
+  if (std::optional<acme::Keys> keys = service->state().keys(); keys && request.new_key) {
     keys->certificates = acme::PrivateKey::Generate().Pem();
     CO_RETURN_IF_ERROR(co_await service->state().SetKeys(*std::move(keys)));
   }
@@ -123,11 +119,8 @@ async::Task<base::Result<boost::json::object>> RenewAcme(Node::Parts* parts, adm
 
 void AddAcmeCommands(Node::Parts* parts) {
   admin::CommandTable* const table = parts->commands->table();
-  table->Add("acme.status",
-             {.effect = admin::Effect::kReads, .arguments = {}, .handler = std::bind_front(ShowAcme, parts)});
-  table->Add("acme.renew", {.effect = admin::Effect::kChanges,
-                            .arguments = {"name", "new_key"},
-                            .handler = std::bind_front(RenewAcme, parts)});
+  table->Add<admin::op::AcmeStatus>(ShowAcme, parts);
+  table->Add<admin::op::AcmeRenew>(RenewAcme, parts);
 }
 
 }  // namespace node

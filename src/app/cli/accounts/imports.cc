@@ -215,9 +215,10 @@ Result<FalsePasswords> FalsePasswordsToTry(const Invocation& invocation, admin::
 
 }  // namespace
 
-Result<> ImportAccounts(const Invocation& invocation, admin::ControlClient* node, const json::object& arguments) {
-  ImportJob job{.command = "user.import", .list = "accounts", .path = TextOf(arguments, "file")};
-  ASSIGN_OR_RETURN(accounts::AccountFile file, ReadAccounts(invocation, arguments));
+Result<> ImportAccounts(CommandCall* call) {
+  ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
+  ImportJob job{.command = "user.import", .list = "accounts", .path = TextOf(call->arguments, "file")};
+  ASSIGN_OR_RETURN(accounts::AccountFile file, ReadAccounts(call->invocation, call->arguments));
   job.errors = std::move(file.errors);
   std::size_t without_password = 0;
   for (const accounts::AccountLine& account : std::exchange(file.accounts, {})) {
@@ -230,32 +231,33 @@ Result<> ImportAccounts(const Invocation& invocation, admin::ControlClient* node
     without_password += account.password.empty() && account.password_hash.empty() ? 1 : 0;
   }
   if (!file.ignored_columns.empty()) {
-    invocation.Warn(
+    call->invocation.Warn(
         Printable(fmt::format("note: these columns are ignored: {}", fmt::join(file.ignored_columns, ", "))) + "\n");
   }
   if (without_password > 0)
-    invocation.Warn(
+    call->invocation.Warn(
         fmt::format("note: accounts without a password, which get mail but cannot log in: {}\n", without_password));
-  return RunImport(invocation, node, std::move(job), FlagOf(arguments, "dry_run"), "are left as they are");
+  return RunImport(call->invocation, node, std::move(job), FlagOf(call->arguments, "dry_run"), "are left as they are");
 }
 
-Result<> CheckPasswords(const Invocation& invocation, admin::ControlClient* node, const json::object& arguments) {
-  ASSIGN_OR_RETURN(const FalsePasswords candidates, FalsePasswordsToTry(invocation, node, arguments));
+Result<> CheckPasswords(CommandCall* call) {
+  ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
+  ASSIGN_OR_RETURN(const FalsePasswords candidates, FalsePasswordsToTry(call->invocation, node, call->arguments));
   std::size_t found = 0;
   for (const auto& [address, text] : candidates) {
     const Result<json::object> answer = node->Call("user.has_password", {{"address", address}, {"password", text}});
     if (!answer && answer.error().code() == Errc::kNotFound) {
-      invocation.Warn(
+      call->invocation.Warn(
           Printable(fmt::format("note: there is no account {}; if it was renamed, change the file", address)) + "\n");
       continue;
     }
     RETURN_IF_ERROR(answer);
     if (!FlagOf(*answer, "matches")) continue;
     found += 1;
-    if (invocation.is_json()) {
-      invocation.PrintJson({{"address", address}});
+    if (call->invocation.is_json()) {
+      call->invocation.PrintJson({{"address", address}});
     } else {
-      invocation.out() << Printable(address) << '\n';
+      call->invocation.out() << Printable(address) << '\n';
     }
   }
   if (found > 0) {
@@ -265,14 +267,15 @@ Result<> CheckPasswords(const Invocation& invocation, admin::ControlClient* node
             "accounts whose password is a placeholder or the text of a hash: {}; `posthorn user passwd` sets a new one",
             found));
   }
-  if (!invocation.is_json()) invocation.out() << "no such password was found\n";
+  if (!call->invocation.is_json()) call->invocation.out() << "no such password was found\n";
   return {};
 }
 
-Result<> ImportAliases(const Invocation& invocation, admin::ControlClient* node, const json::object& arguments) {
-  ImportJob job{.command = "alias.import", .list = "aliases", .path = TextOf(arguments, "file")};
+Result<> ImportAliases(CommandCall* call) {
+  ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
+  ImportJob job{.command = "alias.import", .list = "aliases", .path = TextOf(call->arguments, "file")};
   std::map<std::string, AliasOfFile> aliases;
-  ASSIGN_OR_RETURN(job.errors, ReadTableFile(invocation, job.path, std::bind_front(AddAliasLine, &aliases)));
+  ASSIGN_OR_RETURN(job.errors, ReadTableFile(call->invocation, job.path, std::bind_front(AddAliasLine, &aliases)));
   for (const auto& [address, alias] : aliases) {
     std::string entry = json::serialize(json::object{{"address", address}, {"targets", alias.targets}});
     if (entry.size() > kRequestLineBytesMax) {
@@ -282,29 +285,29 @@ Result<> ImportAliases(const Invocation& invocation, admin::ControlClient* node,
     }
     // Postfix would use only the first line.
     if (alias.lines.size() > 1)
-      invocation.Warn(Printable(fmt::format("note: {} gets the targets of {} lines", address, alias.lines.size())) +
-                      "\n");
+      call->invocation.Warn(
+          Printable(fmt::format("note: {} gets the targets of {} lines", address, alias.lines.size())) + "\n");
     job.entries.emplace_back(alias.lines.front(), std::move(entry));
   }
   aliases.clear();
   std::ranges::sort(job.entries);
-  return RunImport(invocation, node, std::move(job), FlagOf(arguments, "dry_run"), "get the file's targets");
+  return RunImport(call->invocation, node, std::move(job), FlagOf(call->arguments, "dry_run"),
+                   "get the file's targets");
 }
 
-Result<> AddMigrations(const Invocation& invocation, admin::ControlClient* node, const json::object& arguments) {
-  const NodeCommand::Run add = Tell("migrate.add", [](const json::object& answer) {
-    return fmt::format("{}: {}; its login at the old server is {}", TextOf(answer, "address"), TextOf(answer, "state"),
-                       TextOf(answer, "login"));
-  });
-  const std::string path = TextOf(arguments, "file");
-  if (path.empty() == !arguments.contains("address")) return Error(Errc::kInvalid, "give an address or --file");
-  if (path.empty()) return add(invocation, node, arguments);
-  ASSIGN_OR_RETURN(LineErrors errors, ReadTableFile(invocation, path, [&](std::uint32_t, std::string_view line) {
+Result<> AddMigrations(CommandCall* call) {
+  const Subcommand::Run add = Say("{address}: {state}; its login at the old server is {login}");
+  const std::string path = call->Text("file");
+  RETURN_IF_ERROR(call->Node());
+  if (path.empty() == !call->arguments.contains("address")) return Error(Errc::kInvalid, "give an address or --file");
+  if (path.empty()) return add(call);
+  ASSIGN_OR_RETURN(LineErrors errors, ReadTableFile(call->invocation, path, [&](std::uint32_t, std::string_view line) {
                      const routing::TwoColumns columns = routing::SplitColumns(line);
-                     return add(invocation, node, {{"address", columns.key}, {"login", columns.value}});
+                     call->arguments = {{"address", columns.key}, {"login", columns.value}};
+                     return add(call);
                    }));
   if (errors.empty()) return {};
-  return ReportLineErrors(invocation, path, std::move(errors), "the other accounts are listed");
+  return ReportLineErrors(call->invocation, path, std::move(errors), "the other accounts are listed");
 }
 
 }  // namespace app

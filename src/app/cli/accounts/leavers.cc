@@ -13,7 +13,6 @@
 #include <fmt/format.h>
 
 #include "app/cli/pages.h"
-#include "app/cli/password.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
 
@@ -70,15 +69,17 @@ Result<> AwaitErasure(const Invocation& invocation, admin::ControlClient* node, 
 
 }  // namespace
 
-Result<> HandOverMail(const Invocation& invocation, admin::ControlClient* node, json::object arguments) {
+Result<> HandOverMail(CommandCall* call) {
+  ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
   const base::SystemClock clock;
-  ProgressBar bar(invocation.terminal().err, StyleFor(invocation.terminal().err, invocation.is_json()), &clock);
+  ProgressBar bar(call->invocation.terminal().err,
+                  StyleFor(call->invocation.terminal().err, call->invocation.is_json()), &clock);
   std::uint64_t mails = 0;
   std::uint64_t copied = 0;
   json::object step;
   do {
-    arguments["after"] = TextOf(step, "next");
-    ASSIGN_OR_RETURN(step, node->Call("user.handover", arguments));
+    call->arguments["after"] = TextOf(step, "next");
+    ASSIGN_OR_RETURN(step, node->Call("user.handover", call->arguments));
     mails += NumberOf(step, "mails");
     copied += NumberOf(step, "copied");
     bar.Update("copying", ProgressUnit::kThings, mails, NumberOf(step, "total"));
@@ -86,29 +87,26 @@ Result<> HandOverMail(const Invocation& invocation, admin::ControlClient* node, 
   bar.Finish();
   step["mails"] = mails;
   step["copied"] = copied;
-  if (invocation.is_json()) {
-    invocation.PrintJson(step);
-    return {};
-  }
-  invocation.Print(Printable(fmt::format("the mail of {} is in the folder \"{}\" of {}: {} copied now, {} before",
-                                         TextOf(step, "address"), TextOf(step, "folder"), TextOf(step, "to"), copied,
-                                         mails - copied)) +
-                   "\n");
+  if (call->PrintsJson(step)) return {};
+  call->invocation.Print(Printable(fmt::format("the mail of {} is in the folder \"{}\" of {}: {} copied now, {} before",
+                                               TextOf(step, "address"), TextOf(step, "folder"), TextOf(step, "to"),
+                                               copied, mails - copied)) +
+                         "\n");
   if (FlagOf(step, "over_quota")) {
-    invocation.Warn(Printable(fmt::format("warning: {} is over quota now and gets no mail; see `posthorn user quota`",
-                                          TextOf(step, "to"))) +
-                    "\n");
+    call->invocation.Warn(
+        Printable(fmt::format("warning: {} is over quota now and gets no mail; see `posthorn user quota`",
+                              TextOf(step, "to"))) +
+        "\n");
   }
   return {};
 }
 
-Result<> EraseAccount(const Invocation& invocation, admin::ControlClient* node, json::object arguments) {
-  const bool waits = !FlagOf(arguments, "no_wait");
-  if (!FlagOf(arguments, "yes"))
-    RETURN_IF_ERROR(AskToConfirm("Erase " + Printable(TextOf(arguments, "address")) + " and all its mail for ever?"));
-  arguments.erase("no_wait");
-  arguments.erase("yes");
-  ASSIGN_OR_RETURN(const json::object erasure, node->Call("user.erase", std::move(arguments)));
+Result<> EraseAccount(CommandCall* call) {
+  const Invocation& invocation = call->invocation;
+  const bool waits = !call->Flag("no_wait");
+  ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
+  RETURN_IF_ERROR(call->Confirm("Erase " + call->Text("address") + " and all its mail for ever?"));
+  ASSIGN_OR_RETURN(const json::object erasure, call->Call());
   const std::string address = Printable(TextOf(erasure, "address"));
   if (!invocation.is_json())
     invocation.out() << "removed " << address << "; overwriting its mail, which goes on if this command is stopped"

@@ -1,12 +1,12 @@
 // posthorn user handover and posthorn user erase, which take a while and show their progress.
 #pragma once
 
-#include "app/cli/accounts/node_command.h"
+#include "app/cli/subcommand.h"
 
 namespace app {
 
-// Each is a NodeCommand::Run.
-base::Result<> HandOverMail(const Invocation& invocation, admin::ControlClient* node, boost::json::object arguments);
-base::Result<> EraseAccount(const Invocation& invocation, admin::ControlClient* node, boost::json::object arguments);
+// Each is a Subcommand::Run.
+base::Result<> HandOverMail(CommandCall* call);
+base::Result<> EraseAccount(CommandCall* call);
 
 }  // namespace app

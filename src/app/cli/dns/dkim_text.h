@@ -8,7 +8,7 @@
 
 namespace app {
 
-// All as the node gives them (admin/commands/dkim_commands.h).
+// All as the node gives them (admin/operations/addresses.h).
 
 // A table of the keys, and of the domains that have none.
 std::string KeyTable(const boost::json::object& answer);

@@ -1,7 +1,6 @@
 #include "app/cli/dns/dns.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <functional>
 #include <iterator>
@@ -14,7 +13,7 @@
 #include "app/cli/dns/dns_lookup.h"
 #include "app/cli/dns/dns_text.h"
 #include "app/cli/dns/dns_tls.h"
-#include "app/cli/pages.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 #include "mail/charset.h"
 #include "net/dns_rdata.h"
@@ -27,6 +26,7 @@
 namespace app {
 
 namespace json = boost::json;
+using base::Result;
 using node::DnsFinding;
 using node::DnsRecord;
 using State = DnsFinding::State;
@@ -87,86 +87,30 @@ base::Result<node::NodeConfig> LoadWithSiteOfCluster(const Invocation& invocatio
   return node::WithSharedKeys(std::move(config), shared, {});
 }
 
-}  // namespace
-
-std::vector<std::string> KnownAddresses(const node::NodeConfig& config) {
-  return node::PublicAddresses(config, net::InterfaceAddresses().value_or(std::vector<std::string>()));
+// `what` is the record in words: "MX of example.org". Something bad sets the exit code.
+void TellFinding(CommandCall* call, const std::string& what, const DnsRecord* record, const DnsFinding& finding) {
+  const bool may_be_missing = record != nullptr && record->is_optional && finding.state == State::kMissing;
+  if (IsBad(finding) && !may_be_missing) call->exit_code = kExitFailed;
+  if (call->invocation.is_json()) {
+    json::object object = record != nullptr ? ToJson(*record) : json::object{{"record", what}};
+    node::AddFinding(finding, &object);
+    call->invocation.PrintJson(object);
+    return;
+  }
+  constexpr std::size_t kIndent = 9;
+  std::string text = fmt::format("{:<8} {}", node::ToString(finding.state), what);
+  if (may_be_missing) text += " (optional)";
+  if (!finding.found.empty()) text += ": " + finding.found;
+  call->invocation.out() << WrapParagraph(text, kIndent);
+  if (!finding.advice.empty()) {
+    call->invocation.out() << WrapParagraph(std::string(kIndent, ' ') + finding.advice);
+  }
 }
 
-DnsSubcommand::DnsSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const command =
-      root->add_subcommand("dns", "Print the DNS records that the configured domains need; --check verifies them");
-  CLI::Option* const check =
-      command->add_flag("--check", checks_, "Evaluate the records as other servers do, and test outbound port 25");
-  command->add_option("--address", addresses_, "A public address of this machine, if it is behind NAT")
-      ->type_name("IP");
-  command
-      ->add_option("--mail-server", mail_server_,
-                   std::string("The server that --check connects to on port 25 (default ") + kMailServer + ")")
-      ->type_name("HOST[:PORT]")
-      ->needs(check);
-  command->footer(
-      "Examples:\n"
-      "  posthorn dns\n"
-      "  posthorn dns --check\n"
-      "  posthorn dns --address 192.0.2.1 --json\n"
-      "Exit codes of --check: 0 all correct or not determinable, 1 a required record is missing, or one is wrong.");
-  invocation->SetAction(command, [this] { return Run(); });
-}
-
-int DnsSubcommand::Run() {
-  auto config = LoadWithSiteOfCluster(*invocation_);
-  if (!config) return invocation_->Fail(config.error());
-  config = WithManagedDomains(*invocation_, *std::move(config));
-  if (config->domains.empty() && config->relay_domains.empty()) {
-    return invocation_->Fail(
-        base::Error(base::Errc::kInvalid, invocation_->ConfigPath() + " has no domain yet: set mail.domains"));
-  }
-  for (const std::string& ip : addresses_) {
-    if (ip.contains('/') || !routing::Networks().Add(ip)) {
-      return invocation_->Fail(
-          base::Error(base::Errc::kInvalid, "--address: \"" + ip + "\" is not an IP address; write it as 192.0.2.1"));
-    }
-  }
-  const std::vector<std::string> addresses = addresses_.empty() ? KnownAddresses(*config) : addresses_;
-  return checks_ ? Check(*config, addresses) : Print(*config, addresses);
-}
-
-int DnsSubcommand::Print(const node::NodeConfig& config, const std::vector<std::string>& addresses) const {
-  if (!invocation_->is_json()) {
-    invocation_->out() << DnsInstructions(config, addresses) << DkimInstructions(AskForDkimRecords(*invocation_))
-                       << PublicInstructions(config) << TlsPolicyInstructions(config);
-    return kExitOk;
-  }
-  for (const DnsRecord& record : node::NeededDnsRecords(config, addresses)) invocation_->PrintJson(ToJson(record));
-  for (const std::string& ip : addresses) invocation_->PrintJson(ToJson(node::ReverseRecord(config, ip)));
-  for (const DnsRecord& record : AskForDkimRecords(*invocation_).records) invocation_->PrintJson(ToJson(record));
-  for (const DnsRecord& record : node::PublicDnsRecords(config)) {
-    if (!record.value.empty()) invocation_->PrintJson(ToJson(record));
-  }
-  return kExitOk;
-}
-
-int DnsSubcommand::Check(const node::NodeConfig& config, const std::vector<std::string>& addresses) {
-  const auto lookup = DnsLookup::Make(config);
-  if (!lookup) return invocation_->Fail(lookup.error());
-  exit_code_ = kExitOk;
-  CheckRecords(config, addresses, lookup->get());
-  const std::string smarthost = node::SmarthostOf(config);
-  if (smarthost.empty() || !mail_server_.empty()) {
-    Tell("port 25 out", nullptr, CheckWayOut(mail_server_.empty() ? kMailServer : mail_server_, config, lookup->get()));
-  } else {
-    Tell("port 25 out", nullptr, {State::kOk, "not needed, mail leaves through " + smarthost, {}});
-  }
-  const std::string no_dane = smarthost.empty() && !invocation_->is_json() ? node::WhyNoDane(config) : "";
-  if (!no_dane.empty()) invocation_->Warn("note: deliver.dane " + Printable(no_dane) + "\n");
-  return exit_code_;
-}
-
-void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vector<std::string>& addresses,
-                                 DnsLookup* lookup) {
+void CheckDnsRecords(CommandCall* call, const node::NodeConfig& config, const std::vector<std::string>& addresses,
+                     DnsLookup* lookup) {
   std::vector<DnsRecord> records = node::NeededDnsRecords(config, addresses);
-  std::ranges::move(AskForDkimRecords(*invocation_).records, std::back_inserter(records));
+  std::ranges::move(AskForDkimRecords(call->invocation).records, std::back_inserter(records));
   records.push_back(node::DaneRecord(config));
   for (DnsRecord& other : node::OtherDaneRecords(config)) {
     if (std::ranges::count(records, other.name, &DnsRecord::name) == 0) records.push_back(std::move(other));
@@ -174,15 +118,15 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
   std::ranges::move(node::PublicDnsRecords(config), std::back_inserter(records));
   const auto answers = lookup->Ask(records);
   const bool is_silent = std::ranges::none_of(answers, [](const auto& answer) { return answer.has_value(); });
-  if (is_silent && !invocation_->is_json()) {
+  if (is_silent && !call->invocation.is_json()) {
     DnsFinding silence = node::JudgeDnsAnswer(records.front(), answers.front());
     silence.advice = "check the network, and the servers in dns.servers or /etc/resolv.conf";
-    return Tell("all records", nullptr, silence);
+    return TellFinding(call, "all records", nullptr, silence);
   }
   const std::vector<std::string> named = AddressesToName(addresses, records.front(), answers.front());
   const node::CheckedServer server{.config = &config,
                                    .addresses = named,
-                                   .cluster_hosts = AskForClusterHosts(*invocation_),
+                                   .cluster_hosts = AskForClusterHosts(call->invocation),
                                    .fetch_sts_policy = std::bind_front(&DnsLookup::FetchStsPolicy, lookup, &config)};
   const std::vector<DnsFinding> findings = lookup->Check(server, records, answers);
   bool has_key_record = false;
@@ -191,34 +135,84 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
         records[i].purpose == DnsRecord::Purpose::kDane || (records[i].is_optional && records[i].value.empty());
     if (is_unasked && findings[i].state == State::kMissing) continue;
     has_key_record |= records[i].purpose == DnsRecord::Purpose::kDkim && findings[i].state == State::kOk;
-    Tell(Title(records[i]), &records[i], findings[i]);
+    TellFinding(call, Title(records[i]), &records[i], findings[i]);
   }
-  if (has_key_record) HaveDkimKeysChecked(*invocation_);
+  if (has_key_record) HaveDkimKeysChecked(call->invocation);
   std::vector<DnsRecord> reverse;
   for (const std::string& ip : named) reverse.push_back(node::ReverseRecord(config, ip));
   const auto names = lookup->Ask(reverse);
   for (std::size_t i = 0; i < reverse.size(); ++i) {
-    Tell("PTR of " + named[i], &reverse[i], node::JudgeDnsAnswer(reverse[i], names[i]));
+    TellFinding(call, "PTR of " + named[i], &reverse[i], node::JudgeDnsAnswer(reverse[i], names[i]));
   }
 }
 
-void DnsSubcommand::Tell(const std::string& what, const DnsRecord* record, const DnsFinding& finding) {
-  const bool may_be_missing = record != nullptr && record->is_optional && finding.state == State::kMissing;
-  if (IsBad(finding) && !may_be_missing) exit_code_ = kExitFailed;
-  if (invocation_->is_json()) {
-    json::object object = record != nullptr ? ToJson(*record) : json::object{{"record", what}};
-    node::AddFinding(finding, &object);
-    invocation_->PrintJson(object);
-    return;
+Result<> CheckDnsAndPort(CommandCall* call, const node::NodeConfig& config, const std::vector<std::string>& addresses) {
+  ASSIGN_OR_RETURN(const auto lookup, DnsLookup::Make(config));
+  const std::string mail_server = call->Text("mail_server");
+  CheckDnsRecords(call, config, addresses, lookup.get());
+  const std::string smarthost = node::SmarthostOf(config);
+  if (smarthost.empty() || !mail_server.empty()) {
+    TellFinding(call, "port 25 out", nullptr,
+                CheckWayOut(mail_server.empty() ? kMailServer : mail_server, config, lookup.get()));
+  } else {
+    TellFinding(call, "port 25 out", nullptr, {State::kOk, "not needed, mail leaves through " + smarthost, {}});
   }
-  constexpr std::size_t kIndent = 9;
-  std::string text = fmt::format("{:<8} {}", node::ToString(finding.state), what);
-  if (may_be_missing) text += " (optional)";
-  if (!finding.found.empty()) text += ": " + finding.found;
-  invocation_->out() << WrapParagraph(text, kIndent);
-  if (!finding.advice.empty()) {
-    invocation_->out() << WrapParagraph(std::string(kIndent, ' ') + finding.advice);
-  }
+  const std::string no_dane = smarthost.empty() && !call->invocation.is_json() ? node::WhyNoDane(config) : "";
+  if (!no_dane.empty()) call->invocation.Warn("note: deliver.dane " + Printable(no_dane) + "\n");
+  return {};
 }
+
+Result<> PrintDnsRecords(CommandCall* call, const node::NodeConfig& config, const std::vector<std::string>& addresses) {
+  if (!call->invocation.is_json()) {
+    call->invocation.out() << DnsInstructions(config, addresses)
+                           << DkimInstructions(AskForDkimRecords(call->invocation)) << PublicInstructions(config)
+                           << TlsPolicyInstructions(config);
+    return {};
+  }
+  for (const DnsRecord& record : node::NeededDnsRecords(config, addresses)) call->invocation.PrintJson(ToJson(record));
+  for (const std::string& ip : addresses) call->invocation.PrintJson(ToJson(node::ReverseRecord(config, ip)));
+  for (const DnsRecord& record : AskForDkimRecords(call->invocation).records)
+    call->invocation.PrintJson(ToJson(record));
+  for (const DnsRecord& record : node::PublicDnsRecords(config)) {
+    if (!record.value.empty()) call->invocation.PrintJson(ToJson(record));
+  }
+  return {};
+}
+
+Result<> RunDns(CommandCall* call) {
+  ASSIGN_OR_RETURN(node::NodeConfig config, LoadWithSiteOfCluster(call->invocation));
+  config = WithManagedDomains(call->invocation, std::move(config));
+  if (config.domains.empty() && config.relay_domains.empty()) {
+    return base::Error(base::Errc::kInvalid, call->invocation.ConfigPath() + " has no domain yet: set mail.domains");
+  }
+  const std::vector<std::string> given = TextsOf(call->arguments, "addresses");
+  for (const std::string& ip : given) {
+    if (ip.contains('/') || !routing::Networks().Add(ip)) {
+      return base::Error(base::Errc::kInvalid, "--address: \"" + ip + "\" is not an IP address; write it as 192.0.2.1");
+    }
+  }
+  const std::vector<std::string> addresses = given.empty() ? KnownAddresses(config) : given;
+  return call->Flag("check") ? CheckDnsAndPort(call, config, addresses) : PrintDnsRecords(call, config, addresses);
+}
+
+}  // namespace
+
+std::vector<std::string> KnownAddresses(const node::NodeConfig& config) {
+  return node::PublicAddresses(config, net::InterfaceAddresses().value_or(std::vector<std::string>()));
+}
+
+// clang-format off
+Subcommand DnsSubcommand() {
+  using enum CommandOption::Kind;
+  static const std::string of_server = fmt::format("The server that --check connects to on port 25 (default {})",
+      kMailServer);
+  return {"dns", About("Print the DNS records that the configured domains need; --check verifies them"),
+      {"", "--check", "--address 192.0.2.1 --json"}, RunDns,
+      {{"--check", "check", kFlag, "Evaluate the records as other servers do, and test outbound port 25"},
+      {"--address IP", "addresses", kWords, "A public address of this machine, if it is behind NAT"},
+      {"--mail-server HOST[:PORT]", "mail_server", kText, of_server, {}, "--check"}},
+      "{}\nExit codes of --check: 0 all correct or not determinable, 1 a required record is missing, or one is wrong."};
+}
+// clang-format on
 
 }  // namespace app

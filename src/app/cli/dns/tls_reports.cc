@@ -1,5 +1,4 @@
-#include "app/cli/dns/tls_reports.h"
-
+// posthorn tls-reports: what other servers have reported of TLS with this one. docs/reference/delivery.md
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -8,60 +7,36 @@
 #include <fmt/format.h>
 
 #include "app/cli/filter/mail_files.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
+#include "deliver/tls_policy/received_reports.h"
 
 namespace app {
+namespace {
 
-TlsReportsSubcommand::TlsReportsSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const command = root->add_subcommand(
-      "tls-reports", "Summarize TLS reports (TLSRPT) received from other servers; works without a node");
-  command->add_option("FILES", files_, "Messages (.eml), mbox files, or reports (.json, .json.gz); - is standard input")
-      ->required()
-      ->type_name("");
-  command->footer(
-      "Messages without a report are skipped.\n"
-      "Examples:\n"
-      "  posthorn tls-reports report.eml\n"
-      "  posthorn tls-reports --json postmaster/cur/*\n"
-      "Exit codes: 0 all were read, 1 a report is unreadable, or none was found.");
-  invocation->SetAction(command, [this] { return Run(); });
-}
+using base::Result;
 
-int TlsReportsSubcommand::Run() {
-  int exit_code = kExitOk;
-  for (const std::string& file : files_) exit_code = std::max(exit_code, Read(file));
-  if (reports_.reports() == 0) {
-    if (exit_code != kExitOk) return exit_code;
-    return invocation_->Fail(
-        base::Error(base::Errc::kNotFound, "there is no TLS report in it; `posthorn dns` says how to ask for some"));
-  }
-  if (invocation_->is_json()) {
-    PrintJson();
-  } else {
-    PrintTables();
-  }
-  return exit_code;
-}
-
-int TlsReportsSubcommand::Read(const std::string& file) {
-  auto reader = MailFileReader::Open(file, invocation_->terminal().in);
-  if (!reader) return invocation_->Fail(reader.error());
+// Returns the exit code.
+int ReadTlsReports(const Invocation& invocation, deliver::tls_policy::ReceivedReports* reports,
+                   const std::string& file) {
+  auto reader = MailFileReader::Open(file, invocation.terminal().in);
+  if (!reader) return invocation.Fail(reader.error());
   for (int exit_code = kExitOk;;) {
     const auto mail = reader->Next();
-    if (!mail) return invocation_->Fail(mail.error());
+    if (!mail) return invocation.Fail(mail.error());
     if (!*mail) return exit_code;
-    base::Result<> added = reports_.Add(**mail);
+    base::Result<> added = reports->Add(**mail);
     if (added || added.error().code() == base::Errc::kNotFound) continue;
-    exit_code = invocation_->Fail(std::move(added).error().In(reader->Name()));
+    exit_code = invocation.Fail(std::move(added).error().In(reader->Name()));
   }
 }
 
-void TlsReportsSubcommand::PrintTables() const {
+void PrintTlsTables(const Invocation& invocation, const deliver::tls_policy::ReceivedReports& reports) {
   constexpr TextTable::Align kRight = TextTable::Align::kRight;
   TextTable sums({{"DOMAIN"}, {"REPORTER"}, {"POLICY"}, {"FROM"}, {"TO"}, {"GOOD", kRight}, {"FAILED", kRight}});
   TextTable failures({{"DOMAIN"}, {"REPORTER"}, {"HOST"}, {"FAILURE"}, {"SESSIONS", kRight}});
   std::set<std::string> kinds;
-  for (const auto& [source, sum] : reports_.sums()) {
+  for (const auto& [source, sum] : reports.sums()) {
     sums.AddRow({source.domain, source.reporter, source.policy, sum.first_day, sum.last_day,
                  std::to_string(sum.succeeded), std::to_string(sum.failed)});
     for (const auto& [failure, sessions] : sum.failures) {
@@ -69,30 +44,53 @@ void TlsReportsSubcommand::PrintTables() const {
       kinds.insert(failure.kind);
     }
   }
-  invocation_->out() << sums.ToString();
+  invocation.out() << sums.ToString();
   if (failures.size() == 0) return;
-  invocation_->out() << '\n' << failures.ToString() << '\n';
+  invocation.out() << '\n' << failures.ToString() << '\n';
   for (const std::string& kind : kinds) {
     const std::string_view advice = deliver::tls_policy::AdviceFor(kind);
-    if (!advice.empty()) invocation_->Print(fmt::format("{}: {}.\n", kind, advice));
+    if (!advice.empty()) invocation.Print(fmt::format("{}: {}.\n", kind, advice));
   }
 }
 
-void TlsReportsSubcommand::PrintJson() const {
-  for (const auto& [source, sum] : reports_.sums()) {
+void PrintTlsJson(const Invocation& invocation, const deliver::tls_policy::ReceivedReports& reports) {
+  for (const auto& [source, sum] : reports.sums()) {
     boost::json::array failures;
     for (const auto& [failure, sessions] : sum.failures) {
       failures.push_back({{"failure", failure.kind}, {"host", failure.host}, {"sessions", sessions}});
     }
-    invocation_->PrintJson({{"domain", source.domain},
-                            {"reporter", source.reporter},
-                            {"policy", source.policy},
-                            {"from", sum.first_day},
-                            {"to", sum.last_day},
-                            {"good", sum.succeeded},
-                            {"failed", sum.failed},
-                            {"failures", std::move(failures)}});
+    invocation.PrintJson({{"domain", source.domain},
+                          {"reporter", source.reporter},
+                          {"policy", source.policy},
+                          {"from", sum.first_day},
+                          {"to", sum.last_day},
+                          {"good", sum.succeeded},
+                          {"failed", sum.failed},
+                          {"failures", std::move(failures)}});
   }
 }
+
+Result<> SummarizeTlsReports(CommandCall* call) {
+  deliver::tls_policy::ReceivedReports reports;
+  for (const std::string& file : TextsOf(call->arguments, "files"))
+    call->exit_code = std::max(call->exit_code, ReadTlsReports(call->invocation, &reports, file));
+  if (reports.reports() > 0) {
+    (call->invocation.is_json() ? PrintTlsJson : PrintTlsTables)(call->invocation, reports);
+  } else if (call->exit_code == kExitOk) {
+    return base::Error(base::Errc::kNotFound, "there is no TLS report in it; `posthorn dns` says how to ask for some");
+  }
+  return {};
+}
+
+}  // namespace
+
+// clang-format off
+Subcommand TlsReportsSubcommand() {
+  return {"tls-reports", About("Summarize TLS reports (TLSRPT) received from other servers; works without a node"),
+      {"report.eml", "--json postmaster/cur/*"}, SummarizeTlsReports, {{"FILES", "files", CommandOption::Kind::kWords,
+      "Messages (.eml), mbox files, or reports (.json, .json.gz); - is standard input"}},
+      "Messages without a report are skipped.\n{}\nExit codes: 0 all were read, 1 a report is unreadable, or none was found."};
+}
+// clang-format on
 
 }  // namespace app

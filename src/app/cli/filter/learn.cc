@@ -1,22 +1,22 @@
-#include "app/cli/filter/learn.h"
-
-#include <algorithm>
+// posthorn filter learn: tells the running node's classifier what mails in files are.
 #include <string_view>
 #include <utility>
 
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "admin/operations/queue.h"
 #include "app/cli/filter/mail_files.h"
+#include "app/cli/subcommands.h"
 #include "filter/training/learn_sample.h"
 #include "mail/line_ends.h"
 
 namespace app {
+namespace {
 
 namespace json = boost::json;
 using base::Result;
-
-namespace {
+using enum CommandOption::Kind;
 
 constexpr std::size_t kMailsOfRequest = 100;
 
@@ -30,86 +30,65 @@ std::string BeginningOf(std::string_view mail) {
   return text;
 }
 
-}  // namespace
-
-FilterLearnSubcommand::FilterLearnSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const learn =
-      root->get_subcommand("filter")->add_subcommand("learn", "Train the filter on messages in files, as spam or ham");
-  learn->add_option("FILES", files_, "Messages (.eml) or mbox files, also compressed; - is standard input")
-      ->required()
-      ->type_name("");
-  CLI::Option* const spam = learn->add_flag("--spam", is_spam_, "The messages are spam");
-  learn->add_flag("--ham", is_good_, "The messages are ham (legitimate mail)")->excludes(spam);
-  learn->footer(
-      "Training applies to all users. To correct a mistake, train the message again with the other label.\n"
-      "Examples:\n"
-      "  posthorn filter learn --spam spam/*.eml\n"
-      "  posthorn filter learn --ham good.mbox\n"
-      "  posthorn queue cat 80000001-2a | posthorn filter learn --ham -\n"
-      "Exit codes: 0 all were learned, 1 a file is unreadable or is not a message, 75 the node is not running.");
-  invocation->SetAction(learn, [this] { return Learn(); });
-}
-
-int FilterLearnSubcommand::Learn() {
-  if (!is_spam_ && !is_good_) {
-    *invocation_->terminal().err << "posthorn: label the messages with --spam or --ham\n";
-    return kExitUsage;
-  }
-  auto node = invocation_->ConnectToNode();
-  if (!node) return invocation_->Fail(node.error());
-  int exit_code = kExitOk;
-  for (const std::string& file : files_) {
-    const Result<int> sent = SendFile(&*node, file);
-    if (!sent) return invocation_->Fail(sent.error());
-    exit_code = std::max(exit_code, *sent);
-  }
-  // The node answers when all of it is on the disk.
-  if (const auto kept = Send(&*node, {}, true); !kept) return invocation_->Fail(kept.error());
-  Tell();
-  return exit_code;
-}
-
-Result<int> FilterLearnSubcommand::SendFile(admin::ControlClient* node, const std::string& file) {
-  auto reader = MailFileReader::Open(file, invocation_->terminal().in);
-  if (!reader) return invocation_->Fail(reader.error());
-  std::vector<std::string> mails;
-  auto mail = reader->NextMail();
-  for (; mail && *mail; mail = reader->NextMail()) {
-    mails.push_back(BeginningOf(**mail));
-    if (mails.size() == kMailsOfRequest) RETURN_IF_ERROR(Send(node, std::exchange(mails, {}), false));
-  }
-  if (!mails.empty()) RETURN_IF_ERROR(Send(node, mails, false));
-  return mail ? kExitOk : invocation_->Fail(mail.error());
-}
-
-Result<> FilterLearnSubcommand::Send(admin::ControlClient* node, const std::vector<std::string>& mails, bool is_last) {
+// Adds the node's counts to `sum`.
+Result<> SendLessons(CommandCall* call, const std::vector<std::string>& mails, bool is_last, json::object* sum) {
   json::array sizes;
   for (const std::string& mail : mails) sizes.emplace_back(mail.size());
-  json::object arguments{{"label", is_spam_ ? "spam" : "good"}, {"sizes", std::move(sizes)}, {"last", is_last}};
-  ASSIGN_OR_RETURN(const json::object answer, node->CallWithBody("filter.learn", std::move(arguments), mails));
-  const auto number = [&answer](std::string_view name) { return answer.at(name).to_number<std::int64_t>(); };
-  learned_.learned += number("learned");
-  learned_.known += number("known");
-  learned_.surprising += number("surprising");
-  learned_.spam = number("spam");
-  learned_.good = number("good");
+  json::object arguments{
+      {"label", call->Flag("spam") ? "spam" : "good"}, {"sizes", std::move(sizes)}, {"last", is_last}};
+  ASSIGN_OR_RETURN(json::object answer,
+                   call->connection->CallWithBody(call->operation.name, std::move(arguments), mails));
+  for (const char* const name : {"learned", "known", "surprising"})
+    answer[name] = NumberOf(answer, name) + NumberOf(*sum, name);
+  *sum = std::move(answer);
   return {};
 }
 
-void FilterLearnSubcommand::Tell() const {
-  if (invocation_->is_json()) {
-    invocation_->PrintJson({{"learned", learned_.learned},
-                            {"known", learned_.known},
-                            {"surprising", learned_.surprising},
-                            {"spam", learned_.spam},
-                            {"good", learned_.good}});
-    return;
+// An unreadable file sets the exit code. Errors: those of the node.
+Result<> LearnFromFile(CommandCall* call, const std::string& file, json::object* sum) {
+  auto reader = MailFileReader::Open(file, call->invocation.terminal().in);
+  std::vector<std::string> mails;
+  auto mail = reader ? reader->NextMail() : std::unexpected(reader.error());
+  for (; mail && *mail; mail = reader->NextMail()) {
+    mails.push_back(BeginningOf(**mail));
+    if (mails.size() == kMailsOfRequest) RETURN_IF_ERROR(SendLessons(call, std::exchange(mails, {}), false, sum));
   }
-  std::ostream& out = invocation_->out();
-  out << fmt::format("Learned as {}: {}. {} of them looked like {} until now.\n", is_spam_ ? "spam" : "good mail",
-                     learned_.learned, learned_.surprising, is_spam_ ? "good mail" : "spam");
-  if (learned_.known > 0) out << fmt::format("Known before: {}.\n", learned_.known);
-  out << fmt::format("The filter knows {} spam and {} good mails of this server.\n", learned_.spam, learned_.good);
+  if (!mails.empty()) RETURN_IF_ERROR(SendLessons(call, mails, false, sum));
+  if (!mail) call->exit_code = call->invocation.Fail(mail.error());
+  return {};
 }
+
+Result<> LearnFromFiles(CommandCall* call) {
+  const bool is_spam = call->Flag("spam");
+  if (!is_spam && !call->Flag("ham")) return call->Misused("label the messages with --spam or --ham");
+  RETURN_IF_ERROR(call->Node());
+  json::object sum;
+  for (const std::string& file : TextsOf(call->arguments, "files")) RETURN_IF_ERROR(LearnFromFile(call, file, &sum));
+  // The node answers when all of it is on the disk.
+  RETURN_IF_ERROR(SendLessons(call, {}, true, &sum));
+  if (call->PrintsJson(sum)) return {};
+  std::ostream& out = call->invocation.out();
+  out << fmt::format("Learned as {}: {}. {} of them looked like {} until now.\n", is_spam ? "spam" : "good mail",
+                     NumberOf(sum, "learned"), NumberOf(sum, "surprising"), is_spam ? "good mail" : "spam");
+  if (NumberOf(sum, "known") > 0) out << fmt::format("Known before: {}.\n", NumberOf(sum, "known"));
+  out << fmt::format("The filter knows {} spam and {} good mails of this server.\n", NumberOf(sum, "spam"),
+                     NumberOf(sum, "good"));
+  return {};
+}
+
+}  // namespace
+
+// clang-format off
+Subcommand FilterLearnSubcommand() {
+  return {"learn", Of<op::FilterLearn>("Train the filter on messages in files, as spam or ham"),
+      {"--spam spam/*.eml", "--ham good.mbox"}, LearnFromFiles,
+      {{"FILES", "files", kWords, "Messages (.eml) or mbox files, also compressed; - is standard input"},
+      {"--spam", "spam", kFlag, "The messages are spam"}, {"--ham", "ham", kFlag,
+      "The messages are ham (legitimate mail)", {"--spam"}}},
+      "Training applies to all users. To correct a mistake, train the message again with the other label.\n"
+      "{}\n  posthorn queue cat 80000001-2a | posthorn filter learn --ham -\n"
+      "Exit codes: 0 all were learned, 1 a file is unreadable or is not a message, 75 the node is not running."};
+}
+// clang-format on
 
 }  // namespace app

@@ -1,159 +1,114 @@
-#include "app/cli/mail/sharing.h"
-
-#include <functional>
+// posthorn team and posthorn acl
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/cli/pages.h"
+#include "admin/operations/mail.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 
 namespace app {
 namespace {
 
-constexpr const char* kRightsHelp =
-    "read, write (the default; to send as a team too), admin, or letters of lrswipkxtea";
+namespace json = boost::json;
+using base::Result;
+using enum CommandOption::Kind;
 
-}  // namespace
-
-SharingSubcommands::SharingSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  AddTeamCommands(root);
-  AddAclCommands(root);
+CommandOption RightsOption() {
+  return {"--rights RIGHTS", "rights", kText,
+          "read, write (the default; to send as a team too), admin, or letters of lrswipkxtea"};
 }
 
-void SharingSubcommands::AddTeamCommands(CLI::App* root) {
-  CLI::App* const group = root->add_subcommand("team", "Create and list shared team mailboxes");
-  group->require_subcommand(1);
-  group->footer(
-      "Examples:\n  posthorn team add info@example.test alice@example.test bob@example.test\n  posthorn team list\n"
-      "`posthorn acl` adds and removes members, and `posthorn user remove` removes a team.");
-  CLI::App* const add = group->add_subcommand("add", "Create a mailbox without a password that its members share");
-  add->add_option("ADDRESS", address_, "The team's address: name@domain")->required()->type_name("");
-  add->add_option("MEMBER", users_, "The accounts of its members")->type_name("");
-  add->add_option("--rights", rights_, kRightsHelp)->type_name("RIGHTS");
-  add->add_flag("--convert", converts_, "If the account exists, keep its mail, and remove its password");
-  add->footer("Example:\n  posthorn team add info@example.test alice@example.test bob@example.test");
-  invocation_->SetNodeAction(add, std::bind_front(&SharingSubcommands::AddTeam, this));
-  CLI::App* const list = group->add_subcommand("list", "List the teams with their members");
-  list->footer("Example:\n  posthorn team list");
-  invocation_->SetNodeAction(list, std::bind_front(&SharingSubcommands::ListTeams, this));
-}
-
-void SharingSubcommands::AddAclCommands(CLI::App* root) {
-  CLI::App* const group = root->add_subcommand("acl", "Show and change who may use the folders of a team or a user");
-  group->require_subcommand(1);
-  group->footer(
-      "Examples:\n  posthorn acl list info@example.test\n  posthorn acl grant info@example.test bob@example.test");
-  const auto add = [this, group](const char* name, const char* description, const char* example) {
-    CLI::App* const command = group->add_subcommand(name, description);
-    command->add_option("ADDRESS", address_, "The account that has the folders")->required()->type_name("");
-    command->footer(fmt::format("Example:\n  posthorn acl {} {}", name, example));
-    return command;
-  };
-  CLI::App* const list = add("list", "List the rights on an account's folders", "info@example.test");
-  CLI::App* const grant = add("grant", "Give users rights, and subscribe them to the folders",
-                              "alice@example.test bob@example.test --folder Projects --rights read");
-  CLI::App* const revoke = add("revoke", "Take users' rights away at once", "info@example.test bob@example.test");
-  for (CLI::App* const command : {grant, revoke}) {
-    command->add_option("USER", users_, "The users' accounts")->required()->type_name("");
-    command->add_option("--folder", folder_, "Only this folder and those below it; else all, also future ones")
-        ->type_name("NAME");
-    command->add_flag("--group", are_groups_, "USER is a list or a directory's group; the rights follow its members")
-        ->excludes("--folder");
-  }
-  grant->add_option("--rights", rights_, kRightsHelp)->type_name("RIGHTS");
-  invocation_->SetNodeAction(list, std::bind_front(&SharingSubcommands::List, this));
-  invocation_->SetNodeAction(grant, std::bind_front(&SharingSubcommands::Grant, this));
-  invocation_->SetNodeAction(revoke, std::bind_front(&SharingSubcommands::Revoke, this));
-}
-
-base::Result<> SharingSubcommands::AddTeam(admin::ControlClient* node) const {
-  // A mistyped member must not leave half a team behind.
-  for (const std::string& user : users_) RETURN_IF_ERROR(node->Call("user.quota", {{"address", user}}));
-  ASSIGN_OR_RETURN(const boost::json::object team,
-                   node->Call("team.add", {{"address", address_}, {"convert", converts_}}));
-  Tell(team, "added the team " + TextOf(team, "address"));
-  return Grant(node);
-}
-
-base::Result<> SharingSubcommands::ListTeams(admin::ControlClient* node) const {
-  TextTable table({{"TEAM"}, {"MAILS", TextTable::Align::kRight}, {"SIZE", TextTable::Align::kRight}, {"MEMBERS"}});
-  const auto show = [&](const boost::json::object& team) {
-    if (invocation_->is_json()) invocation_->PrintJson(team);
-    table.AddRow({TextOf(team, "address"), std::to_string(NumberOf(team, "mails")),
-                  ReadableBytes(NumberOf(team, "bytes")),
-                  fmt::format("{}", fmt::join(TextsOf(team, "members"), ", "))});
-  };
-  RETURN_IF_ERROR(ForEachRow(node, {.command = "team.list", .rows = "teams", .page_size = 1000}, show));
-  if (!invocation_->is_json()) invocation_->out() << (table.size() == 0 ? "there is no team\n" : table.ToString());
-  return {};
-}
-
-base::Result<> SharingSubcommands::List(admin::ControlClient* node) const {
-  ASSIGN_OR_RETURN(const boost::json::object answer, node->Call("acl.list", {{"address", address_}}));
-  TextTable table({{"USER"}, {"RIGHTS"}, {"FOLDER"}});
-  for (const boost::json::object& grant : RowsOf(answer, "grants")) {
-    const std::string rights = TextOf(grant, "rights");
-    table.AddRow({TextOf(grant, "user"), rights.empty() ? "(none)" : rights,
-                  grant.contains("folder") ? TextOf(grant, "folder") : "(all)"});
-  }
-  for (const boost::json::object& group : RowsOf(answer, "groups")) {
-    table.AddRow({"members of " + TextOf(group, "group"), TextOf(group, "rights"), "(all)"});
-  }
-  if (invocation_->is_json() || table.size() == 0) {
-    Tell(answer, TextOf(answer, "address") + " shares no folder");
-  } else {
-    invocation_->out() << table.ToString();
+Result<> ChangeGroupRights(CommandCall* call, bool grants) {
+  const std::string owner = call->Text("address");
+  for (const std::string& group : TextsOf(call->arguments, "users")) {
+    json::object arguments{{"address", owner}, {"group", group}};
+    if (grants) arguments["rights"] = call->Text("rights");
+    ASSIGN_OR_RETURN(const json::object result, call->Call(grants ? "acl.grant_group" : "acl.revoke_group", arguments));
+    RETURN_IF_ERROR(
+        call->Report(result, grants ? fmt::format("the members of {} have the rights {} on {}; now they are {}", group,
+                                                  TextOf(result, "rights"), owner, NumberOf(result, "members"))
+                                    : fmt::format("{} has no rights on {} any more", group, owner)));
   }
   return {};
 }
 
-base::Result<> SharingSubcommands::Grant(admin::ControlClient* node) const {
-  if (are_groups_) return ChangeGroups(node, true);
-  for (const std::string& user : users_) {
-    ASSIGN_OR_RETURN(
-        const boost::json::object granted,
-        node->Call("acl.grant", {{"address", address_}, {"user", user}, {"folder", folder_}, {"rights", rights_}}));
+Result<> GrantToUsers(CommandCall* call) {
+  call->arguments.emplace("rights", "write");
+  if (call->Flag("groups")) return ChangeGroupRights(call, true);
+  for (const std::string& user : TextsOf(call->arguments, "users")) {
+    ASSIGN_OR_RETURN(const json::object granted, call->Call("acl.grant", {{"address", call->Text("address")},
+                                                                          {"user", user},
+                                                                          {"folder", call->Text("folder")},
+                                                                          {"rights", call->Text("rights")}}));
     std::string sentence = fmt::format("{} has the rights {} on {}", TextOf(granted, "user"), TextOf(granted, "rights"),
                                        TextOf(granted, "shown_as"));
     if (const auto others = TextsOf(granted, "except"); !others.empty()) {
       sentence += fmt::format(", but keeps other rights on {}; see `posthorn acl list`", fmt::join(others, ", "));
     }
-    Tell(granted, sentence);
+    RETURN_IF_ERROR(call->Report(granted, Printable(sentence)));
   }
   return {};
 }
 
-base::Result<> SharingSubcommands::Revoke(admin::ControlClient* node) const {
-  if (are_groups_) return ChangeGroups(node, false);
-  for (const std::string& user : users_) {
-    ASSIGN_OR_RETURN(const boost::json::object revoked,
-                     node->Call("acl.revoke", {{"address", address_}, {"user", user}, {"folder", folder_}}));
-    Tell(revoked,
-         fmt::format("{} has no rights on {} any more", TextOf(revoked, "user"), folder_.empty() ? address_ : folder_));
+Result<> RevokeFromUsers(CommandCall* call) {
+  if (call->Flag("groups")) return ChangeGroupRights(call, false);
+  const std::string owner = call->Text("address");
+  const std::string folder = call->Text("folder");
+  for (const std::string& user : TextsOf(call->arguments, "users")) {
+    ASSIGN_OR_RETURN(const json::object revoked, call->Call({{"address", owner}, {"user", user}, {"folder", folder}}));
+    RETURN_IF_ERROR(call->Report(revoked, fmt::format("{} has no rights on {} any more", TextOf(revoked, "user"),
+                                                      folder.empty() ? owner : folder)));
   }
   return {};
 }
 
-base::Result<> SharingSubcommands::ChangeGroups(admin::ControlClient* node, bool grants) const {
-  for (const std::string& group : users_) {
-    boost::json::object arguments{{"address", address_}, {"group", group}};
-    if (grants) arguments["rights"] = rights_;
-    ASSIGN_OR_RETURN(const boost::json::object answer,
-                     node->Call(grants ? "acl.grant_group" : "acl.revoke_group", arguments));
-    Tell(answer, grants ? fmt::format("the members of {} have the rights {} on {}; now they are {}", group,
-                                      TextOf(answer, "rights"), address_, NumberOf(answer, "members"))
-                        : fmt::format("{} has no rights on {} any more", group, address_));
-  }
-  return {};
+Result<> CreateTeam(CommandCall* call) {
+  // A mistyped member must not leave half a team behind.
+  for (const std::string& user : TextsOf(call->arguments, "users"))
+    RETURN_IF_ERROR(call->Call("user.quota", {{"address", user}}));
+  call->arguments.emplace("convert", false);
+  RETURN_IF_ERROR(Say("added the team {address}")(call));
+  return GrantToUsers(call);
 }
 
-void SharingSubcommands::Tell(const boost::json::object& answer, const std::string& sentence) const {
-  if (invocation_->is_json()) {
-    invocation_->PrintJson(answer);
-  } else {
-    invocation_->out() << Printable(sentence) << '\n';
+void PrintGrants(const Invocation& invocation, const json::object& answer) {
+  TextTable table({{"USER"}, {"RIGHTS"}, {"FOLDER"}});
+  for (const json::object& grant : RowsOf(answer, "grants")) {
+    const std::string rights = TextOf(grant, "rights");
+    table.AddRow({TextOf(grant, "user"), rights.empty() ? "(none)" : rights,
+                  grant.contains("folder") ? TextOf(grant, "folder") : "(all)"});
   }
+  for (const json::object& group : RowsOf(answer, "groups")) {
+    table.AddRow({"members of " + TextOf(group, "group"), TextOf(group, "rights"), "(all)"});
+  }
+  invocation.out() << (table.size() == 0 ? Printable(TextOf(answer, "address")) + " shares no folder\n"
+                                         : table.ToString());
 }
+
+}  // namespace
+
+// clang-format off
+Subcommand TeamSubcommand() {
+  return Group("team", "Create and list shared team mailboxes", {
+      {"add", Of<op::TeamAdd>(), {"info@example.test alice@example.test bob@example.test"}, CreateTeam,
+       {{"[MEMBER]", "users", kWords, "The accounts of its members"}, RightsOption()}},
+      {"list", Of<op::TeamList>(), {""}, Table("teams", {{"TEAM", "address"}, {"MAILS", "mails", nullptr, true},
+       {"SIZE", "bytes", BytesCell, true}, {"MEMBERS", "members"}}, "there is no team")},
+  }, {}, "{}\n`posthorn acl` adds and removes members, and `posthorn user remove` removes a team.");
+}
+
+Subcommand AclSubcommand() {
+  const CommandOption users{"USER", "users", kWords, "The users' accounts"};
+  const CommandOption groups{"--group", "groups", kFlag,
+      "USER is a list or a directory's group; the rights follow its members", {"--folder"}};
+  return Group("acl", "Show and change who may use the folders of a team or a user", {
+      {"list", Of<op::AclList>(), {"info@example.test"}, PrintWith(PrintGrants)},
+      {"grant", Of<op::AclGrant>(), {"alice@example.test bob@example.test --folder Projects --rights read"},
+       GrantToUsers, {users, groups, RightsOption()}},
+      {"revoke", Of<op::AclRevoke>(), {"info@example.test bob@example.test"}, RevokeFromUsers, {users, groups}},
+  }, {"list info@example.test", "grant info@example.test bob@example.test"});
+}
+// clang-format on
 
 }  // namespace app

@@ -1,5 +1,4 @@
-#include "app/cli/node/acme.h"
-
+// posthorn acme
 #include <algorithm>
 #include <chrono>
 #include <thread>
@@ -8,11 +7,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/cli/pages.h"
+#include "admin/operations/node.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 
 namespace app {
 namespace {
+
+namespace json = boost::json;
+using base::Result;
 
 constexpr std::chrono::milliseconds kBetweenAcmePolls{250};
 
@@ -38,63 +41,7 @@ std::string AcmeRowText(const boost::json::object& row) {
   return text;
 }
 
-}  // namespace
-
-AcmeSubcommands::AcmeSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group = root->add_subcommand("acme", "Show and renew the certificates that the node obtains by ACME");
-  group->require_subcommand(1);
-  group->footer("Examples:\n  posthorn acme status\n  posthorn acme renew");
-  CLI::App* const status = group->add_subcommand("status", "Show each certificate, its expiry and its last error");
-  status->footer("Examples:\n  posthorn acme status\n  posthorn acme status --json");
-  invocation->SetAction(status, [this] { return Status(); });
-  CLI::App* const renew = group->add_subcommand("renew", "Order a certificate now, and wait for the outcome");
-  CLI::Option* const name =
-      renew->add_option("NAME", name_, "A name of the certificate (default: the main certificate)")->type_name("");
-  renew->add_flag("--new-key", wants_new_key_, "Replace the private key of all certificates; TLSA records must follow")
-      ->excludes(name);
-  renew->footer(
-      "Examples:\n"
-      "  posthorn acme renew\n"
-      "  posthorn acme renew autoconfig.example.org\n"
-      "Let's Encrypt issues the same certificate only five times a week.\n"
-      "Exit codes: 0 renewed, 1 not renewed.");
-  invocation->SetAction(renew, [this] { return Renew(); });
-}
-
-int AcmeSubcommands::Status() const {
-  auto node = invocation_->ConnectToNode();
-  if (!node) return invocation_->Fail(node.error());
-  const auto status = node->Call("acme.status", {});
-  if (!status) return invocation_->Fail(status.error());
-  Print(*status);
-  return kExitOk;
-}
-
-int AcmeSubcommands::Renew() const {
-  auto node = invocation_->ConnectToNode();
-  if (!node) return invocation_->Fail(node.error());
-  const auto begun = node->Call("acme.renew", {{"name", name_}, {"new_key", wants_new_key_}});
-  if (!begun) return invocation_->Fail(begun.error());
-  auto status = node->Call("acme.status", {});
-  while (status && FlagOf(*status, "is_renewing")) {
-    std::this_thread::sleep_for(kBetweenAcmePolls);
-    status = node->Call("acme.status", {});
-  }
-  if (!status) return invocation_->Fail(status.error());
-  Print(*status);
-  const std::vector<std::string> renewed = TextsOf(*status, "renewed");
-  for (const std::string& name : TextsOf(*begun, "renewing")) {
-    if (std::ranges::count(renewed, name) > 0) continue;
-    return invocation_->Fail(base::Error(base::Errc::kDenied, "the certificate for " + name + " was not renewed"));
-  }
-  return kExitOk;
-}
-
-void AcmeSubcommands::Print(const boost::json::object& status) const {
-  if (invocation_->is_json()) {
-    invocation_->PrintJson(status);
-    return;
-  }
+void PrintAcmeStatus(const Invocation& invocation, const boost::json::object& status) {
   std::string text =
       Printable(fmt::format("CA {}, by {}", TextOf(status, "directory"), TextOf(status, "challenge"))) + "\n";
   bool has_error = false;
@@ -110,7 +57,38 @@ void AcmeSubcommands::Print(const boost::json::object& status) const {
     text += Printable(file) +
             " is used instead for the names that it covers; empty tls.certificate and tls.key to switch.\n";
   }
-  invocation_->Print(text);
+  invocation.Print(text);
 }
+
+Result<> RenewCertificates(CommandCall* call) {
+  ASSIGN_OR_RETURN(const json::object begun,
+                   call->Call({{"name", call->Text("name")}, {"new_key", call->Flag("new_key")}}));
+  ASSIGN_OR_RETURN(json::object status, call->Call("acme.status", {}));
+  while (FlagOf(status, "is_renewing")) {
+    std::this_thread::sleep_for(kBetweenAcmePolls);
+    ASSIGN_OR_RETURN(status, call->Call("acme.status", {}));
+  }
+  if (!call->PrintsJson(status)) PrintAcmeStatus(call->invocation, status);
+  const std::vector<std::string> renewed = TextsOf(status, "renewed");
+  for (const std::string& name : TextsOf(begun, "renewing")) {
+    if (std::ranges::count(renewed, name) == 0)
+      return base::Error(base::Errc::kDenied, "the certificate for " + name + " was not renewed");
+  }
+  return {};
+}
+
+}  // namespace
+
+// clang-format off
+Subcommand AcmeSubcommand() {
+  const op::Operation renew = Of<op::AcmeRenew>("Order a certificate now, and wait for the outcome");
+  return Group("acme", "Show and renew the certificates that the node obtains by ACME", {
+      {"status", Of<op::AcmeStatus>(), {"", "--json"}, PrintWith(PrintAcmeStatus)},
+      {"renew", renew, {"", "autoconfig.example.org"}, RenewCertificates, {{"--new-key", "new_key",
+       CommandOption::Kind::kFlag, renew.Find("new_key")->help, {"NAME"}}},
+       "{}\nLet's Encrypt issues the same certificate only five times a week.\nExit codes: 0 renewed, 1 not renewed."},
+  });
+}
+// clang-format on
 
 }  // namespace app

@@ -8,20 +8,20 @@
 #include <thread>
 #include <vector>
 
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/cli/pages.h"
-#include "app/cli/password.h"
+#include "admin/operations/node.h"
 #include "app/cli/progress_bar.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 #include "cluster/map/user_map.h"
 
 namespace app {
 
 namespace json = boost::json;
+using base::Result;
 
 namespace {
 
@@ -127,18 +127,6 @@ std::string SentenceOf(const json::object& move) {
                      fmt::join(NumbersOf(move, "from"), ", "), fmt::join(NumbersOf(move, "to"), ", "));
 }
 
-// Calls the node and prints the answer, as JSON if that is wanted.
-int Run(const Invocation& invocation, std::string_view command, json::object arguments,
-        const std::function<void(const json::object&)>& print) {
-  auto node = invocation.ConnectToNode();
-  if (!node) return invocation.Fail(node.error());
-  const auto answer = node->Call(command, std::move(arguments));
-  if (!answer) return invocation.Fail(answer.error());
-  if (invocation.is_json()) return invocation.PrintJson(*answer);
-  print(*answer);
-  return kExitOk;
-}
-
 bool HasNode(const json::object& status, std::uint64_t number) {
   const auto is_it = [number](const json::object& node) { return NumberOf(node, "node") == number; };
   return std::ranges::any_of(RowsOf(status, "nodes"), is_it);
@@ -163,28 +151,116 @@ bool HasJoined(const json::object& status) {
 }
 
 // Gives a command that the nodes carry out by themselves, and shows how far they are until `is_done`.
-int RunAndFollow(const Invocation& invocation, std::string_view command, json::object arguments,
-                 const std::function<bool(const json::object&)>& is_done, const std::string& sentence) {
-  auto node = invocation.ConnectToNode();
-  if (!node) return invocation.Fail(node.error());
-  auto status = node->Call(command, std::move(arguments));
-  if (status && !invocation.is_json())
-    invocation.Warn("The operation continues in the cluster if you interrupt this command.\n");
+Result<> RunAndFollow(CommandCall* call, const std::function<bool(const json::object&)>& is_done,
+                      const std::string& sentence) {
+  const Invocation& invocation = call->invocation;
+  ASSIGN_OR_RETURN(json::object status, call->Call());
+  if (!invocation.is_json()) invocation.Warn("The operation continues in the cluster if you interrupt this command.\n");
   const base::SystemClock clock;
   std::ostream* const errors = invocation.terminal().err;
   ProgressBar bar(errors, StyleFor(errors, invocation.is_json()), &clock);
-  for (; status; status = node->Call("cluster.status", {})) {
-    const json::object counts = ObjectOf(*status, "partitions");
-    if (is_done(*status)) break;
+  while (!is_done(status)) {
+    const json::object counts = ObjectOf(status, "partitions");
     bar.Update("partitions", ProgressUnit::kThings, NumberOf(counts, "settled"), NumberOf(counts, "all"));
     std::this_thread::sleep_for(kBetweenQuestions);
+    ASSIGN_OR_RETURN(status, call->Call("cluster.status", {}));
   }
   bar.Finish();
-  if (!status) return invocation.Fail(status.error());
-  if (invocation.is_json()) return invocation.PrintJson(*status);
-  PrintCluster(invocation, *status);
+  if (call->PrintsJson(status)) return {};
+  PrintCluster(invocation, status);
   invocation.Print(sentence + "\n");
-  return kExitOk;
+  return {};
+}
+
+Result<> InitCluster(CommandCall* call) {
+  return RunAndFollow(call, IsSettled,
+                      "This node has created a cluster, with all its mail. To add nodes: posthorn cluster token");
+}
+
+Result<> JoinCluster(CommandCall* call) {
+  // A script may let several nodes join, which then get their shares together.
+  if (call->invocation.is_json()) return PrintWith(PrintCluster)(call);
+  return RunAndFollow(call, HasJoined, "This node has joined, and has its replicas.");
+}
+
+Result<> SetNodeWeight(CommandCall* call) {
+  return RunAndFollow(call, IsSettled,
+                      fmt::format("Node {} has the weight {}. Its share of the leaders is proportional to that. With "
+                                  "four or more nodes, so is its share of the mail, times its volume size.",
+                                  NumberOf(call->arguments, "node"), NumberOf(call->arguments, "weight")));
+}
+
+Result<> DrainNode(CommandCall* call) {
+  const std::uint64_t node = NumberOf(call->arguments, "node");
+  const auto is_done = [node](const json::object& status) {
+    return IsSettled(status) && NumberOf(status, "serves_clients") != node;
+  };
+  return RunAndFollow(call, is_done,
+                      fmt::format("Node {} is drained. It keeps the replicas that no other node could take, until "
+                                  "`posthorn cluster undrain` or `remove`.",
+                                  node));
+}
+
+Result<> UndrainNode(CommandCall* call) {
+  return RunAndFollow(call, IsSettled,
+                      fmt::format("Node {} is active: it takes its share again.", NumberOf(call->arguments, "node")));
+}
+
+Result<> RemoveNode(CommandCall* call) {
+  const std::uint64_t node = NumberOf(call->arguments, "node");
+  RETURN_IF_ERROR(call->Confirm(fmt::format("Remove node {}? It can only rejoin with an empty data_folder.", node)));
+  const auto is_done = [node](const json::object& status) { return IsSettled(status) && !HasNode(status, node); };
+  return RunAndFollow(call, is_done,
+                      fmt::format("Node {} is removed. Stop it; its data_folder still holds users' mail.", node));
+}
+
+Result<> ForceQuorum(CommandCall* call) {
+  RETURN_IF_ERROR(
+      call->Confirm("Mail that only the unreachable nodes had will be lost, and they can only rejoin "
+                    "empty. Are they switched off permanently?"));
+  call->arguments.emplace("begin_empty", false);
+  return RunAndFollow(
+      call, IsSettled,
+      "The surviving nodes have formed a new quorum. Mail and changes that had not reached them are missing, and mail "
+      "that the lost nodes had just sent may be sent again. To add empty nodes: posthorn cluster token");
+}
+
+std::string TellJoinToken(const json::object& made) {
+  const std::vector<std::string> addresses = TextsOf(made, "addresses");
+  return fmt::format(
+      "Within a day, on the new node, which must be running and have no accounts:\n  posthorn cluster join {} --token {}",
+      addresses.empty() ? "ADDRESS" : Printable(addresses.front()), TextOf(made, "token"));
+}
+
+std::string TellSharedChanges(const json::object& shared) {
+  std::string lines;
+  for (const std::string& key : TextsOf(shared, "changed")) lines += Printable(key) + " has changed\n";
+  return lines + "all nodes use this node's configuration";
+}
+
+Result<> ShowSharedKeys(CommandCall* call) {
+  ASSIGN_OR_RETURN(const json::object config, call->Call());
+  if (call->PrintsJson(config)) return {};
+  for (const json::object& key : RowsOf(config, "keys"))
+    PrintSharedKey(call->invocation, key, !call->Text("key").empty());
+  return {};
+}
+
+void PrintClusterMap(const Invocation& invocation, const json::object& map) {
+  TextTable table({{"MAIL"}, {"PARTITIONS", TextTable::Align::kRight}, {"NODES"}});
+  for (const json::object& row : RowsOf(map, "partitions")) {
+    if (FlagOf(row, "is_unused")) continue;
+    table.AddRow({TextOf(row, "kind"), RangeOf(row), fmt::format("{}", fmt::join(NumbersOf(row, "copies"), ", "))});
+  }
+  invocation.out() << table.ToString();
+}
+
+void PrintClusterPlan(const Invocation& invocation, const json::object& plan) {
+  const std::vector<json::object> moves = RowsOf(plan, "moves");
+  for (const json::object& move : moves) {
+    invocation.out() << fmt::format("{}: {}\n", SentenceOf(move), TextOf(move, "why"));
+  }
+  invocation.out() << (moves.empty() ? "no replica needs to move\n" : "the cluster makes these moves automatically\n");
 }
 
 }  // namespace
@@ -207,192 +283,37 @@ void PrintSummary(const Invocation& invocation, const json::object& status) {
   if (status.contains("summary")) invocation.Print(Printable(TextOf(status, "summary")) + "\n\n");
 }
 
-ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group =
-      root->add_subcommand("cluster", "Manage a cluster: replication, failover, adding and removing nodes");
-  group->require_subcommand(1);
-  group->footer("Example:\n  posthorn cluster status");
-  CLI::App* const init = group->add_subcommand("init", "Create a cluster with this running node as its first member");
-  init->add_option("--partitions", partitions_, "Number of mailbox partitions, from 16 to 4096; the default is 256")
-      ->check(CLI::Range(cluster::map::Limits::kMailboxPartitionsMin, cluster::map::Limits::kMailboxPartitionsMax)
-                  .description(""))
-      ->type_name("COUNT");
-  init->footer(
-      "The node needs `cluster.listen` in its configuration. The number of partitions cannot be changed later. The "
-      "default suits up to 16 nodes and 250,000 accounts; choose 1024 for up to 64 nodes and a million accounts.\n"
-      "Examples:\n  posthorn cluster init\n  posthorn cluster init --partitions 1024");
-  CLI::App* const token = group->add_subcommand("token", "Create a token that lets one new node join within a day");
-  token->footer("Example:\n  posthorn cluster token");
-  CLI::App* const join = group->add_subcommand("join", "Join this empty node to a cluster");
-  join->footer(
-      "Example:\n"
-      "  posthorn cluster join 192.0.2.1:7770 --token TOKEN\n"
-      "The command waits until the node's replicas are in sync, except with --json.");
-  join->add_option("ADDRESS", address_, "The `cluster.listen` address of any node in the cluster")
-      ->required()
-      ->type_name("");
-  join->add_option("--token", token_, "The token that `posthorn cluster token` printed on that node")
-      ->required()
-      ->type_name("TOKEN");
-  CLI::App* const status = group->add_subcommand("status", "Show whether mail is safe, and the state of each node");
-  status->footer("Examples:\n  posthorn cluster status\n  posthorn cluster status --json");
-  CLI::App* const map = group->add_subcommand("map", "Show which nodes should hold the replicas of each partition");
-  map->footer("Examples:\n  posthorn cluster map\n  posthorn cluster map --json");
-  CLI::App* const plan = group->add_subcommand("plan", "Show the next rebalancing moves and their reasons");
-  plan->footer("Examples:\n  posthorn cluster plan\n  posthorn cluster plan --json");
-  CLI::App* const share = group->add_subcommand("share", "Replace the cluster's shared configuration with this node's");
-  share->footer("Example:\n  posthorn cluster share\nOrdinary edits do not need this: `posthorn reload` shares them.");
-  CLI::App* const config =
-      group->add_subcommand("config", "Show the shared configuration and its files, without secrets");
-  config->add_option("KEY", key_, "Show only this key; into a pipe or file, print the file that it names unchanged")
-      ->type_name("");
-  config->footer("Examples:\n  posthorn cluster config\n  posthorn cluster config mail.alias_files > aliases");
-  invocation->SetAction(config, [this] { return Config(); });
-  invocation->SetAction(share, [this] { return Share(); });
-  invocation->SetAction(init, [this] { return Init(); });
-  invocation->SetAction(token, [this] { return Token(); });
-  invocation->SetAction(join, [this] { return Join(); });
-  invocation->SetAction(status, [this] { return Status(); });
-  invocation->SetAction(map, [this] { return Map(); });
-  invocation->SetAction(plan, [this] { return Plan(); });
-  AddNodeCommands(group);
+// clang-format off
+Subcommand ClusterSubcommand() {
+  using enum CommandOption::Kind;
+  using cluster::map::Limits;
+  const CommandOption partitions{.spelling = "--partitions COUNT", .argument = "partitions", .kind = kInteger,
+      .help = "Number of mailbox partitions, from 16 to 4096; the default is 256", .min = Limits::kMailboxPartitionsMin,
+      .max = Limits::kMailboxPartitionsMax};
+  const CommandOption weight{.spelling = "WEIGHT", .argument = "weight", .kind = kInteger,
+      .help = "From 1 to 1000; the default is 100", .min = 1, .max = Limits::kWeightMax};
+  return Group("cluster", "Manage a cluster: replication, failover, adding and removing nodes", {
+      {"init", Of<op::ClusterInit>(), {"", "--partitions 1024"}, InitCluster, {partitions},
+       "The node needs `cluster.listen` in its configuration. The number of partitions cannot be changed later. The "
+       "default suits up to 16 nodes and 250,000 accounts; choose 1024 for up to 64 nodes and a million accounts.\n{}"},
+      {"token", Of<op::ClusterToken>(), {""}, Tell(TellJoinToken)},
+      {"join", Of<op::ClusterJoin>(), {"192.0.2.1:7770 --token TOKEN"}, JoinCluster, {},
+       "{}\nThe command waits until the node's replicas are in sync, except with --json."},
+      {"status", Of<op::ClusterStatus>(), {"", "--json"}, PrintWith(PrintCluster)},
+      {"map", Of<op::ClusterMap>(), {"", "--json"}, PrintWith(PrintClusterMap)},
+      {"plan", Of<op::ClusterPlan>(), {"", "--json"}, PrintWith(PrintClusterPlan)},
+      {"share", Of<op::ClusterShare>(), {""}, Tell(TellSharedChanges), {},
+       "{}\nOrdinary edits do not need this: `posthorn reload` shares them."},
+      {"config", Of<op::ClusterConfig>(), {"", "mail.alias_files > aliases"}, ShowSharedKeys},
+      {"weight", Of<op::ClusterWeight>(), {"2 50"}, SetNodeWeight, {weight},
+       "{}\nThree nodes all store all mail, so there it scales only the share of leaders."},
+      {"drain", Of<op::ClusterDrain>(), {"2"}, DrainNode},
+      {"undrain", Of<op::ClusterUndrain>(), {"2"}, UndrainNode},
+      {"remove", Of<op::ClusterRemove>(), {"2", "2 --yes"}, RemoveNode, {YesOption()}},
+      {"force", Of<op::ClusterForce>(), {""}, ForceQuorum, {YesOption()},
+       "{}\nThe lost nodes must be switched off, and must stay off."},
+  }, {"status"});
 }
-
-void ClusterSubcommands::AddNodeCommands(CLI::App* group) {
-  CLI::App* const weight = group->add_subcommand("weight", "Set a node's weight, which scales its share of the mail");
-  weight->footer(
-      "Example:\n  posthorn cluster weight 2 50\nThree nodes all store all mail, so there it scales only the share of leaders.");
-  CLI::App* const drain = group->add_subcommand("drain", "Move a node's replicas and leader roles to other nodes");
-  drain->footer("Example:\n  posthorn cluster drain 2");
-  CLI::App* const undrain = group->add_subcommand("undrain", "Return a drained node to service");
-  undrain->footer("Example:\n  posthorn cluster undrain 2");
-  CLI::App* const remove = group->add_subcommand("remove", "Remove a node from the cluster permanently");
-  remove->footer("Examples:\n  posthorn cluster remove 2\n  posthorn cluster remove 2 --yes");
-  CLI::App* const force =
-      group->add_subcommand("force", "Force a new quorum from the surviving nodes after too many were lost");
-  force->footer("Example:\n  posthorn cluster force\nThe lost nodes must be switched off, and must stay off.");
-  for (CLI::App* const command : {weight, drain, undrain, remove}) {
-    command->add_option("NODE", node_, "The node's number in `posthorn cluster status`")->required()->type_name("");
-  }
-  weight->add_option("WEIGHT", weight_, "From 1 to 1000; the default is 100")
-      ->required()
-      ->check(CLI::Range(1u, cluster::map::Limits::kWeightMax).description(""))
-      ->type_name("");
-  for (CLI::App* const command : {remove, force}) command->add_flag("--yes", yes_, "Do not ask for confirmation");
-  force->add_flag("--begin-empty", begins_empty_, "Give up the accounts and mail that have no surviving replica");
-  invocation_->SetAction(weight, [this] { return Weight(); });
-  invocation_->SetAction(drain, [this] { return Drain(); });
-  invocation_->SetAction(undrain, [this] { return Undrain(); });
-  invocation_->SetAction(remove, [this] { return Remove(); });
-  invocation_->SetAction(force, [this] { return Force(); });
-}
-
-int ClusterSubcommands::Weight() {
-  return RunAndFollow(*invocation_, "cluster.weight", {{"node", node_}, {"weight", weight_}}, IsSettled,
-                      fmt::format("Node {} has the weight {}. Its share of the leaders is proportional to that. With "
-                                  "four or more nodes, so is its share of the mail, times its volume size.",
-                                  node_, weight_));
-}
-
-int ClusterSubcommands::Drain() {
-  const auto is_done = [this](const json::object& status) {
-    return IsSettled(status) && NumberOf(status, "serves_clients") != node_;
-  };
-  return RunAndFollow(*invocation_, "cluster.drain", {{"node", node_}}, is_done,
-                      fmt::format("Node {} is drained. It keeps the replicas that no other node could take, until "
-                                  "`posthorn cluster undrain` or `remove`.",
-                                  node_));
-}
-
-int ClusterSubcommands::Undrain() {
-  return RunAndFollow(*invocation_, "cluster.undrain", {{"node", node_}}, IsSettled,
-                      fmt::format("Node {} is active: it takes its share again.", node_));
-}
-
-int ClusterSubcommands::Remove() {
-  const auto confirmed =
-      yes_ ? base::Result<>()
-           : AskToConfirm(fmt::format("Remove node {}? It can only rejoin with an empty data_folder.", node_));
-  if (!confirmed) return invocation_->Fail(confirmed.error());
-  const auto is_done = [this](const json::object& status) { return IsSettled(status) && !HasNode(status, node_); };
-  return RunAndFollow(*invocation_, "cluster.remove", {{"node", node_}}, is_done,
-                      fmt::format("Node {} is removed. Stop it; its data_folder still holds users' mail.", node_));
-}
-
-int ClusterSubcommands::Force() {
-  const auto confirmed = yes_ ? base::Result<>()
-                              : AskToConfirm(
-                                    "Mail that only the unreachable nodes had will be lost, and they can only rejoin "
-                                    "empty. Are they switched off permanently?");
-  if (!confirmed) return invocation_->Fail(confirmed.error());
-  return RunAndFollow(
-      *invocation_, "cluster.force", {{"begin_empty", begins_empty_}}, IsSettled,
-      "The surviving nodes have formed a new quorum. Mail and changes that had not reached them are missing, and mail "
-      "that the lost nodes had just sent may be sent again. To add empty nodes: posthorn cluster token");
-}
-
-int ClusterSubcommands::Init() {
-  json::object arguments;
-  if (partitions_ > 0) arguments["partitions"] = partitions_;
-  return RunAndFollow(*invocation_, "cluster.init", arguments, IsSettled,
-                      "This node has created a cluster, with all its mail. To add nodes: posthorn cluster token");
-}
-
-int ClusterSubcommands::Token() {
-  return Run(*invocation_, "cluster.token", {}, [this](const json::object& made) {
-    const std::vector<std::string> addresses = TextsOf(made, "addresses");
-    invocation_->out() << fmt::format(
-        "Within a day, on the new node, which must be running and have no accounts:\n  posthorn cluster join {} --token {}\n",
-        addresses.empty() ? "ADDRESS" : Printable(addresses.front()), TextOf(made, "token"));
-  });
-}
-
-int ClusterSubcommands::Join() {
-  json::object arguments{{"address", address_}, {"token", token_}};
-  // A script may let several nodes join, which then get their shares together.
-  if (invocation_->is_json()) return Run(*invocation_, "cluster.join", std::move(arguments), nullptr);
-  return RunAndFollow(*invocation_, "cluster.join", std::move(arguments), HasJoined,
-                      "This node has joined, and has its replicas.");
-}
-
-int ClusterSubcommands::Status() {
-  return Run(*invocation_, "cluster.status", {},
-             [this](const json::object& status) { PrintCluster(*invocation_, status); });
-}
-
-int ClusterSubcommands::Config() {
-  return Run(*invocation_, "cluster.config", {{"key", key_}}, [this](const json::object& config) {
-    for (const json::object& key : RowsOf(config, "keys")) PrintSharedKey(*invocation_, key, !key_.empty());
-  });
-}
-
-int ClusterSubcommands::Share() {
-  return Run(*invocation_, "cluster.share", {}, [this](const json::object& shared) {
-    for (const std::string& key : TextsOf(shared, "changed")) invocation_->out() << Printable(key) << " has changed\n";
-    invocation_->out() << "all nodes use this node's configuration\n";
-  });
-}
-
-int ClusterSubcommands::Map() {
-  return Run(*invocation_, "cluster.map", {}, [this](const json::object& map) {
-    TextTable table({{"MAIL"}, {"PARTITIONS", TextTable::Align::kRight}, {"NODES"}});
-    for (const json::object& row : RowsOf(map, "partitions")) {
-      if (FlagOf(row, "is_unused")) continue;
-      table.AddRow({TextOf(row, "kind"), RangeOf(row), fmt::format("{}", fmt::join(NumbersOf(row, "copies"), ", "))});
-    }
-    invocation_->out() << table.ToString();
-  });
-}
-
-int ClusterSubcommands::Plan() {
-  return Run(*invocation_, "cluster.plan", {}, [this](const json::object& plan) {
-    const std::vector<json::object> moves = RowsOf(plan, "moves");
-    for (const json::object& move : moves) {
-      invocation_->out() << fmt::format("{}: {}\n", SentenceOf(move), TextOf(move, "why"));
-    }
-    invocation_->out() << (moves.empty() ? "no replica needs to move\n"
-                                         : "the cluster makes these moves automatically\n");
-  });
-}
+// clang-format on
 
 }  // namespace app

@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <utility>
 
-#include <boost/json/array.hpp>
-
 #include "app/cli/accounts/addresses.h"
 #include "app/cli/node/config_user.h"
-#include "app/cli/pages.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
@@ -35,6 +34,7 @@ namespace app {
 namespace {
 
 namespace json = boost::json;
+using base::Result;
 using routing::Problem;
 
 void CheckCertificate(const node::NodeConfig& config, std::vector<Problem>* problems) {
@@ -109,6 +109,94 @@ base::Error WhatIsWrongWith(const std::string& text, base::Error error, const no
   return std::move(error).In(Printable(text));
 }
 
+// Nothing without a node: nobody else knows them.
+std::optional<std::set<std::string>> AskForAccounts(const Invocation& invocation) {
+  auto node = invocation.ConnectToNode();
+  if (!node) return std::nullopt;
+  std::set<std::string> accounts;
+  const auto listed = ForEachRow(&*node, {.command = "user.list", .rows = "accounts", .page_size = 1000},
+                                 [&](const json::object& account) { accounts.insert(TextOf(account, "address")); });
+  return listed ? std::optional(std::move(accounts)) : std::nullopt;
+}
+
+void CheckAgainstAccounts(const Invocation& invocation, const node::NodeConfig& config, std::vector<Problem>* problems,
+                          std::vector<Problem>* warnings) {
+  const auto accounts = AskForAccounts(invocation);
+  if (!accounts) {
+    // A node that has never run has no accounts.
+    std::error_code unknown;
+    if (!invocation.is_json() && std::filesystem::exists(config.VolumePath(), unknown)) {
+      invocation.Warn("note: the node does not answer, so domains and aliases were not compared with its accounts\n");
+    }
+    return;
+  }
+  auto node = invocation.ConnectToNode();
+  const auto exists = [&](const std::string& account) {
+    const std::string domain = account.substr(account.rfind('@') + 1);
+    const auto has_domain = [&domain](const directory::Settings& settings) {
+      return std::ranges::count(settings.domains, domain) > 0;
+    };
+    return accounts->contains(account) || std::ranges::count(config.auto_create_accounts, domain) > 0 ||
+           std::ranges::any_of(config.directories, has_domain) || (node && IsManagedAddress(&*node, account));
+  };
+  std::ranges::move(routing::AddressBook::CheckAccounts(node::AddressSources(config), exists),
+                    std::back_inserter(*problems));
+  const auto book = node::LoadAddresses(config);
+  if (book) std::ranges::move(node::PostmasterWarnings(config, **book, exists), std::back_inserter(*warnings));
+  node::LostAccounts lost(WithManagedDomains(invocation, config).domains);
+  for (const std::string& account : *accounts) lost.Add(account);
+  for (const auto& [domain, some] : lost.domains()) warnings->push_back(node::WarningOf(domain, some));
+}
+
+// `kind` is their name in JSON.
+void PrintProblems(const Invocation& invocation, const std::vector<Problem>& found, std::string_view kind,
+                   std::string_view prefix) {
+  for (const Problem& problem : found) {
+    if (invocation.is_json()) {
+      invocation.PrintJson({{"where", problem.where}, {"line", problem.line}, {kind, problem.text}});
+    } else {
+      invocation.Print(std::string(prefix) + Printable(problem.ToString()) + "\n");
+    }
+  }
+}
+
+Result<> CheckConfiguration(CommandCall* call) {
+  std::vector<Problem> problems = CheckConfigFile(call->invocation.ConfigPath());
+  std::vector<Problem> warnings;
+  if (const auto config = node::LoadConfig(call->invocation.ConfigPath())) {
+    warnings = node::ConfigWarnings(*config);
+    CheckAgainstAccounts(call->invocation, *config, &problems, &warnings);
+    std::ranges::move(node::TryDirectories(*config), std::back_inserter(problems));
+  }
+  PrintProblems(call->invocation, problems, "problem", "");
+  PrintProblems(call->invocation, warnings, "warning", "warning: ");
+  call->exit_code = problems.empty() ? kExitOk : kExitFailed;
+  if (!problems.empty()) return {};
+  if (const auto settings = node::SettingsOfProcess(); !settings.empty() && !call->invocation.is_json()) {
+    call->invocation.Warn("note: environment variables override these keys: " + node::JoinKeys(settings, ", ") + "\n");
+  }
+  if (warnings.empty() && !call->invocation.is_json()) {
+    call->invocation.out() << call->invocation.ConfigPath() << ": all is well\n";
+  }
+  return {};
+}
+
+Result<> ResolveTypedAddress(CommandCall* call) {
+  ASSIGN_OR_RETURN(const auto config, node::LoadConfig(call->invocation.ConfigPath()));
+  const auto address = mail::Address::Parse(mail::TypedAddress(call->Text("address")), node::kResolvedAddressSyntax);
+  if (!address) return WhatIsWrongWith(call->Text("address"), address.error(), config);
+  ASSIGN_OR_RETURN(const auto resolution, FindResolution(call->invocation, config, *address));
+  if (!call->PrintsJson(resolution)) {
+    PrintResolution(call->invocation, resolution);
+    if (resolution.contains("config_differs")) {
+      call->invocation.Warn(
+          "note: this result uses the cluster's configuration, which differs from this node's files\n");
+    }
+  }
+  call->exit_code = RowsOf(resolution, "destinations").empty() ? kExitFailed : kExitOk;
+  return {};
+}
+
 }  // namespace
 
 std::vector<Problem> CheckConfigFile(const std::string& path) {
@@ -138,109 +226,16 @@ std::vector<Problem> CheckConfigFile(const std::string& path) {
   return problems;
 }
 
-ConfigSubcommands::ConfigSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group = root->add_subcommand("config", "Check the configuration, or test where an address is routed");
-  group->require_subcommand(1);
-  group->footer("Example:\n  posthorn config check --config /etc/posthorn/posthorn.toml");
-  CLI::App* const check =
-      group->add_subcommand("check", "Report all errors in the configuration, its tables, certificate and directories");
-  check->footer(
-      "Examples:\n"
-      "  posthorn config check\n"
-      "  posthorn config check --config new.toml --json\n"
-      "Exit codes: 0 no errors (warnings are allowed), 1 errors.");
-  CLI::App* const resolve = group->add_subcommand("resolve", "Show where mail for an address is routed");
-  resolve->add_option("ADDRESS", address_, "The address: name@domain")->required()->type_name("");
-  resolve->footer("Example:\n  posthorn config resolve info@example.test");
-  invocation->SetAction(check, [this] { return Check(); });
-  invocation->SetAction(resolve, [this] { return Resolve(); });
+// clang-format off
+Subcommand ConfigSubcommand() {
+  return Group("config", "Check the configuration, or test where an address is routed", {
+      {"check", About("Report all errors in the configuration, its tables, certificate and directories"),
+       {"", "--config new.toml --json"}, CheckConfiguration, {},
+       "{}\nExit codes: 0 no errors (warnings are allowed), 1 errors."},
+      {"resolve", About("Show where mail for an address is routed"), {"info@example.test"}, ResolveTypedAddress,
+       {{"ADDRESS", "address", CommandOption::Kind::kText, "The address: name@domain"}}},
+  }, {"check --config /etc/posthorn/posthorn.toml"});
 }
-
-std::optional<std::set<std::string>> ConfigSubcommands::AskForAccounts() const {
-  auto node = invocation_->ConnectToNode();
-  if (!node) return std::nullopt;
-  std::set<std::string> accounts;
-  const auto listed = ForEachRow(&*node, {.command = "user.list", .rows = "accounts", .page_size = 1000},
-                                 [&](const json::object& account) { accounts.insert(TextOf(account, "address")); });
-  return listed ? std::optional(std::move(accounts)) : std::nullopt;
-}
-
-void ConfigSubcommands::CheckAccounts(const node::NodeConfig& config, std::vector<Problem>* problems,
-                                      std::vector<Problem>* warnings) const {
-  const auto accounts = AskForAccounts();
-  if (!accounts) {
-    // A node that has never run has no accounts.
-    std::error_code unknown;
-    if (!invocation_->is_json() && std::filesystem::exists(config.VolumePath(), unknown)) {
-      invocation_->Warn("note: the node does not answer, so domains and aliases were not compared with its accounts\n");
-    }
-    return;
-  }
-  auto node = invocation_->ConnectToNode();
-  const auto exists = [&](const std::string& account) {
-    const std::string domain = account.substr(account.rfind('@') + 1);
-    const auto has_domain = [&domain](const directory::Settings& settings) {
-      return std::ranges::count(settings.domains, domain) > 0;
-    };
-    return accounts->contains(account) || std::ranges::count(config.auto_create_accounts, domain) > 0 ||
-           std::ranges::any_of(config.directories, has_domain) || (node && IsManagedAddress(&*node, account));
-  };
-  std::ranges::move(routing::AddressBook::CheckAccounts(node::AddressSources(config), exists),
-                    std::back_inserter(*problems));
-  const auto book = node::LoadAddresses(config);
-  if (book) std::ranges::move(node::PostmasterWarnings(config, **book, exists), std::back_inserter(*warnings));
-  node::LostAccounts lost(WithManagedDomains(*invocation_, config).domains);
-  for (const std::string& account : *accounts) lost.Add(account);
-  for (const auto& [domain, some] : lost.domains()) warnings->push_back(node::WarningOf(domain, some));
-}
-
-int ConfigSubcommands::Check() {
-  std::vector<Problem> problems = CheckConfigFile(invocation_->ConfigPath());
-  std::vector<Problem> warnings;
-  if (const auto config = node::LoadConfig(invocation_->ConfigPath())) {
-    warnings = node::ConfigWarnings(*config);
-    CheckAccounts(*config, &problems, &warnings);
-    std::ranges::move(node::TryDirectories(*config), std::back_inserter(problems));
-  }
-  PrintProblems(problems, "problem", "");
-  PrintProblems(warnings, "warning", "warning: ");
-  if (!problems.empty()) return kExitFailed;
-  if (const auto settings = node::SettingsOfProcess(); !settings.empty() && !invocation_->is_json()) {
-    invocation_->Warn("note: environment variables override these keys: " + node::JoinKeys(settings, ", ") + "\n");
-  }
-  if (warnings.empty() && !invocation_->is_json()) {
-    invocation_->out() << invocation_->ConfigPath() << ": all is well\n";
-  }
-  return kExitOk;
-}
-
-void ConfigSubcommands::PrintProblems(const std::vector<Problem>& found, std::string_view kind,
-                                      std::string_view prefix) const {
-  for (const Problem& problem : found) {
-    if (invocation_->is_json()) {
-      invocation_->PrintJson({{"where", problem.where}, {"line", problem.line}, {kind, problem.text}});
-    } else {
-      invocation_->Print(std::string(prefix) + Printable(problem.ToString()) + "\n");
-    }
-  }
-}
-
-int ConfigSubcommands::Resolve() {
-  const auto config = node::LoadConfig(invocation_->ConfigPath());
-  if (!config) return invocation_->Fail(config.error());
-  const auto address = mail::Address::Parse(mail::TypedAddress(address_), node::kResolvedAddressSyntax);
-  if (!address) return invocation_->Fail(WhatIsWrongWith(address_, address.error(), *config));
-  const auto resolution = FindResolution(*invocation_, *config, *address);
-  if (!resolution) return invocation_->Fail(resolution.error());
-  if (invocation_->is_json()) {
-    invocation_->PrintJson(*resolution);
-  } else {
-    PrintResolution(*invocation_, *resolution);
-    if (resolution->contains("config_differs")) {
-      invocation_->Warn("note: this result uses the cluster's configuration, which differs from this node's files\n");
-    }
-  }
-  return RowsOf(*resolution, "destinations").empty() ? kExitFailed : kExitOk;
-}
+// clang-format on
 
 }  // namespace app

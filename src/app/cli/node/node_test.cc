@@ -1,4 +1,6 @@
 // Commands that ask a node, over its control socket.
+#include "admin/operations/node.h"
+
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -18,6 +20,7 @@
 #include <gtest/gtest.h>
 
 #include "admin/control/control_server.h"
+#include "admin/operations/accounts.h"
 #include "app/cli/testing.h"
 #include "async/shard.h"
 #include "async/testing.h"
@@ -84,11 +87,10 @@ class CommandsTest : public testing::Test {
     char name[] = "/tmp/posthorn-commands-XXXXXX";
     folder_ = ::mkdtemp(name);
     path_ = folder_ + "/control.sock";
-    using admin::Effect;
-    table_.Add("user.add", {.effect = Effect::kReads, .arguments = {"address", "password"}, .handler = AddUser});
-    table_.Add("user.list", {.effect = Effect::kReads, .arguments = {"after", "limit"}, .handler = ListUsers});
-    table_.Add("user.remove", {.effect = Effect::kReads, .arguments = {"address"}, .handler = Named});
-    table_.Add("status", {.effect = Effect::kReads, .arguments = {}, .handler = Status});
+    table_.Add<admin::op::UserAdd>([](const admin::op::UserAdd& request) { return AddUser(request.given()); });
+    table_.Add<admin::op::UserList>([](const admin::op::UserList& request) { return ListUsers(request.given()); });
+    table_.Add<admin::op::UserRemove>([](const admin::op::UserRemove& request) { return Named(request.given()); });
+    table_.Add<admin::op::Status>([](const admin::op::Status& request) { return Status(request.given()); });
     shard_.emplace("commands test");
     server_.emplace(shard_->executor(), *admin::ControlSocket::Open(path_), &table_, options);
     server_->Start();

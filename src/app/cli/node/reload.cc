@@ -1,18 +1,17 @@
-#include "app/cli/node/reload.h"
-
+// posthorn reload
 #include <string>
 #include <string_view>
 
 #include <fmt/format.h>
 
-#include "app/cli/pages.h"
+#include "admin/operations/node.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 
 namespace app {
+namespace {
 
 namespace json = boost::json;
-
-namespace {
 
 void PrintKeys(const Invocation& invocation, const json::object& answer, std::string_view name, std::string_view what) {
   for (const std::string& key : TextsOf(answer, name)) {
@@ -27,36 +26,26 @@ std::string_view WhenItCounts(std::string_view key) {
   return "takes effect at the next restart";
 }
 
-int Reload(const Invocation& invocation) {
-  auto node = invocation.ConnectToNode();
-  if (!node) return invocation.Fail(node.error());
-  const auto reloaded = node->Call("reload", {});
-  if (!reloaded) return invocation.Fail(reloaded.error());
-  if (invocation.is_json()) return invocation.PrintJson(*reloaded);
+void PrintReloaded(const Invocation& invocation, const json::object& reloaded) {
   invocation.Print("the configuration and the files that it names are in force\n");
-  PrintKeys(invocation, *reloaded, "changed", "has changed");
-  PrintKeys(invocation, *reloaded, "config_differs",
+  PrintKeys(invocation, reloaded, "changed", "has changed");
+  PrintKeys(invocation, reloaded, "config_differs",
             "differs from the cluster's value, which stays in force: see `posthorn cluster config`");
-  for (const std::string& key : TextsOf(*reloaded, "need_restart")) {
+  for (const std::string& key : TextsOf(reloaded, "need_restart")) {
     invocation.Print(fmt::format("{} has changed in the file, and {}\n", Printable(key), WhenItCounts(key)));
   }
-  for (const json::object& warning : RowsOf(*reloaded, "warnings")) {
+  for (const json::object& warning : RowsOf(reloaded, "warnings")) {
     invocation.Warn("warning: " + Printable(TextOf(warning, "key") + ": " + TextOf(warning, "warning")) + "\n");
   }
-  return kExitOk;
 }
 
 }  // namespace
 
-void AddReloadSubcommand(CLI::App* root, Invocation* invocation) {
-  CLI::App* const reload =
-      root->add_subcommand("reload", "Reload the configuration, tables and certificate of the running node");
-  reload->footer(
-      "Examples:\n"
-      "  posthorn reload\n"
-      "  posthorn reload --json\n"
-      "Exit codes: 0 reloaded, 1 failed and nothing was changed.");
-  invocation->SetAction(reload, [invocation] { return Reload(*invocation); });
+// clang-format off
+Subcommand ReloadSubcommand() {
+  return {"reload", Of<op::Reload>(), {"", "--json"}, PrintWith(PrintReloaded), {},
+      "{}\nExit codes: 0 reloaded, 1 failed and nothing was changed."};
 }
+// clang-format on
 
 }  // namespace app

@@ -1,5 +1,4 @@
-#include "app/cli/node/status.h"
-
+// posthorn status
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
@@ -8,13 +7,13 @@
 #include <string_view>
 #include <vector>
 
-#include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "admin/operations/node.h"
 #include "app/cli/node/cluster.h"
-#include "app/cli/pages.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 
 namespace app {
@@ -106,7 +105,7 @@ void PrintCorruptions(const Invocation& invocation, const json::object& recovery
   }
 }
 
-void PrintStatus(const Invocation& invocation, const json::object& status) {
+void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
   constexpr std::size_t kNameColumns = 10;
   const json::object volume = ObjectOf(status, "volume");
   const json::object log = ObjectOf(status, "log");
@@ -146,25 +145,14 @@ void PrintStatus(const Invocation& invocation, const json::object& status) {
   PrintCorruptions(invocation, ObjectOf(status, "recovery"));
 }
 
-int Status(const Invocation& invocation) {
-  auto node = invocation.ConnectToNode();
-  if (!node) return invocation.Fail(node.error());
-  const auto status = node->Call("status", {});
-  if (!status) return invocation.Fail(status.error());
-  if (invocation.is_json()) return invocation.PrintJson(*status);
-  PrintStatus(invocation, *status);
-  return kExitOk;
-}
-
 }  // namespace
 
-void AddStatusSubcommand(CLI::App* root, Invocation* invocation) {
-  CLI::App* const status = root->add_subcommand(
-      "status", "Show the state of the running node: domains, disk space, sessions, queue, recovery, cluster");
-  status->footer(
-      "Examples:\n  posthorn status\n  posthorn status --json\n"
-      "Exit code 75: the node is not running.");
-  invocation->SetAction(status, [invocation] { return Status(*invocation); });
+// clang-format off
+Subcommand StatusSubcommand() {
+  return {"status",
+      Of<op::Status>("Show the state of the running node: domains, disk space, sessions, queue, recovery, cluster"),
+      {"", "--json"}, PrintWith(PrintNodeStatus), {}, "{}\nExit code 75: the node is not running."};
 }
+// clang-format on
 
 }  // namespace app

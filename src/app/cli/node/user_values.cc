@@ -1,11 +1,10 @@
-#include "app/cli/node/user_values.h"
-
+// posthorn user values
 #include <istream>
-#include <utility>
 
 #include <fmt/format.h>
 
-#include "app/cli/pages.h"
+#include "admin/operations/mail.h"
+#include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 #include "base/base64.h"
 #include "base/printable.h"
@@ -13,6 +12,10 @@
 
 namespace app {
 namespace {
+
+namespace json = boost::json;
+using base::Result;
+using enum CommandOption::Kind;
 
 // One byte more than a value may have is enough for the node to refuse it.
 std::string ReadValueFrom(std::istream* in) {
@@ -22,93 +25,61 @@ std::string ReadValueFrom(std::istream* in) {
   return bytes;
 }
 
-}  // namespace
-
-void UserValuesSubcommand::AddTo(CLI::App* group) {
-  CLI::App* const command =
-      group->add_subcommand("values", "List, show, set or remove the values stored with an account");
-  command->add_option("ADDRESS", address_, "The account: name@domain")->required()->type_name("");
-  CLI::Option* const prefix =
-      command->add_option("--prefix", prefix_, "List only the names that begin with this")->type_name("TEXT");
-  CLI::Option* const get =
-      command->add_option("--get", get_, "Print this value; those below secret/ are never shown")->type_name("NAME");
-  CLI::Option* const set =
-      command->add_option("--set", set_, "Set this value to the bytes of standard input")->type_name("NAME");
-  CLI::Option* const remove = command->add_option("--remove", remove_, "Remove this value")->type_name("NAME");
-  command->add_option("--if-revision", if_revision_, "Change it only if it has this revision; 0: if it does not exist")
-      ->type_name("NUMBER");
-  prefix->excludes(get, set, remove);
-  get->excludes(set, remove);
-  set->excludes(remove);
-  command->footer(
-      "Examples:\n  posthorn user values alice@example.test\n"
-      "  posthorn user values alice@example.test --set site/office < file\n"
-      "  posthorn user values alice@example.test --remove site/office");
-  invocation_->SetAction(command, [this] {
-    const base::Result<> done = Run();
-    return done ? kExitOk : invocation_->Fail(done.error());
-  });
+std::string PreviewCell(const json::object& value, std::string_view name) {
+  return FlagOf(value, "secret") ? "(secret)" : TextOf(value, name);
 }
 
-base::Result<> UserValuesSubcommand::Run() const {
-  if (if_revision_ && !set_ && !remove_)
-    return base::Error(base::Errc::kInvalid, "--if-revision needs --set or --remove");
-  ASSIGN_OR_RETURN(admin::ControlClient node, invocation_->ConnectToNode());
-  if (get_) return Get(&node);
-  return set_ || remove_ ? Change(&node) : List(&node);
-}
-
-base::Result<> UserValuesSubcommand::List(admin::ControlClient* node) const {
-  TextTable table({{"NAME"}, {"SIZE", TextTable::Align::kRight}, {"REVISION"}, {"BEGINS WITH"}});
-  const auto show = [&](const boost::json::object& value) {
-    if (invocation_->is_json()) {
-      invocation_->PrintJson(value);
-      return;
-    }
-    table.AddRow({TextOf(value, "name"), ReadableBytes(NumberOf(value, "bytes")),
-                  std::to_string(NumberOf(value, "revision")),
-                  FlagOf(value, "secret") ? "(secret)" : TextOf(value, "preview")});
-  };
-  RETURN_IF_ERROR(ForEachRow(node,
-                             {.command = "user.values",
-                              .rows = "values",
-                              .page_size = 1000,
-                              .arguments = {{"address", address_}, {"prefix", prefix_}}},
-                             show));
-  if (!invocation_->is_json()) invocation_->out() << (table.size() == 0 ? "there is no value\n" : table.ToString());
-  return {};
-}
-
-base::Result<> UserValuesSubcommand::Get(admin::ControlClient* node) const {
-  ASSIGN_OR_RETURN(const boost::json::object value,
-                   node->Call("user.values.get", {{"address", address_}, {"name", *get_}}));
-  if (invocation_->is_json()) {
-    invocation_->PrintJson(value);
-    return {};
-  }
+Result<> PrintValue(CommandCall* call) {
+  ASSIGN_OR_RETURN(const json::object value,
+                   call->Call("user.values.get", {{"address", call->Text("address")}, {"name", call->Text("get")}}));
+  if (call->PrintsJson(value)) return {};
   if (FlagOf(value, "secret")) return base::Error(base::Errc::kDenied, "a value below secret/ is never shown");
   ASSIGN_OR_RETURN(const std::string bytes, base::DecodeBase64(TextOf(value, "base64")));
   // A user may have chosen the bytes, so they must not steer the operator's terminal. A file or pipe gets them exactly.
-  const bool is_terminal = TerminalColumns(invocation_->out()) > 0;
-  invocation_->out() << (is_terminal ? base::ReplaceUnprintable(bytes, "?", "\t\n") : bytes);
+  const bool is_terminal = TerminalColumns(call->invocation.out()) > 0;
+  call->invocation.out() << (is_terminal ? base::ReplaceUnprintable(bytes, "?", "\t\n") : bytes);
   return {};
 }
 
-base::Result<> UserValuesSubcommand::Change(admin::ControlClient* node) const {
-  boost::json::object arguments{{"address", address_}, {"name", set_ ? *set_ : *remove_}};
-  if (if_revision_) arguments["if_revision"] = *if_revision_;
-  ASSIGN_OR_RETURN(const boost::json::object changed,
-                   set_ ? node->CallWithBody("user.values.set", arguments, {ReadValueFrom(invocation_->terminal().in)})
-                        : node->Call("user.values.remove", arguments));
-  if (invocation_->is_json()) {
-    invocation_->PrintJson(changed);
-  } else {
-    invocation_->out() << Printable(fmt::format("{} {} of {}; revision {}", set_ ? "set" : "removed",
-                                                TextOf(changed, "name"), TextOf(changed, "address"),
-                                                NumberOf(changed, "revision")))
-                       << '\n';
-  }
-  return {};
+Result<> SetOrRemoveValue(CommandCall* call) {
+  const bool sets = call->arguments.contains("set");
+  json::object arguments{{"address", call->Text("address")}, {"name", call->Text(sets ? "set" : "remove")}};
+  if (call->arguments.contains("if_revision")) arguments["if_revision"] = call->arguments.at("if_revision");
+  ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
+  ASSIGN_OR_RETURN(
+      const json::object changed,
+      sets ? node->CallWithBody("user.values.set", arguments, {ReadValueFrom(call->invocation.terminal().in)})
+           : node->Call("user.values.remove", arguments));
+  return call->Report(
+      changed, Printable(fmt::format("{} {} of {}; revision {}", sets ? "set" : "removed", TextOf(changed, "name"),
+                                     TextOf(changed, "address"), NumberOf(changed, "revision"))));
 }
+
+Result<> RunUserValues(CommandCall* call) {
+  if (call->arguments.contains("set") || call->arguments.contains("remove")) return SetOrRemoveValue(call);
+  if (call->arguments.contains("if_revision"))
+    return base::Error(base::Errc::kInvalid, "--if-revision needs --set or --remove");
+  if (call->arguments.contains("get")) return PrintValue(call);
+  return Table("values",
+               {{"NAME", "name"},
+                {"SIZE", "bytes", BytesCell, true},
+                {"REVISION", "revision"},
+                {"BEGINS WITH", "preview", PreviewCell}},
+               "there is no value")(call);
+}
+
+}  // namespace
+
+// clang-format off
+Subcommand UserValuesSubcommand() {
+  return {"values", Of<op::UserValues>("List, show, set or remove the values stored with an account"),
+      {"alice@example.test", "alice@example.test --set site/office < file", "alice@example.test --remove site/office"},
+      RunUserValues, {{"--get NAME", "get", kText, "Print this value; those below secret/ are never shown",
+      {"--prefix", "--set", "--remove"}}, {"--set NAME", "set", kText, "Set this value to the bytes of standard input",
+      {"--prefix", "--remove"}}, {"--remove NAME", "remove", kText, "Remove this value", {"--prefix"}},
+      {"--if-revision NUMBER", "if_revision", kInteger,
+      "Change it only if it has this revision; 0: if it does not exist"}}};
+}
+// clang-format on
 
 }  // namespace app

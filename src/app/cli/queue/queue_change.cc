@@ -1,140 +1,58 @@
-#include "app/cli/queue/queue_change.h"
-
+// posthorn queue hold, release, requeue, flush and remove: of mails named by their ids, or of all that match.
 #include <string_view>
 #include <utility>
 
-#include <CLI/CLI.hpp>
-#include <boost/json/value.hpp>
 #include <fmt/format.h>
 
-#include "app/cli/pages.h"
-#include "app/cli/password.h"
+#include "admin/operations/queue.h"
 #include "app/cli/progress_bar.h"
-#include "app/cli/text.h"
+#include "app/cli/queue/queue_criteria.h"
+#include "app/cli/subcommands.h"
 #include "base/clock.h"
 
 namespace app {
-
-namespace json = boost::json;
-using base::Errc;
-using base::Error;
-using base::Result;
-
 namespace {
 
-constexpr std::string_view kFlush = "flush";
-constexpr std::string_view kRemove = "remove";
+namespace json = boost::json;
+using base::Error;
+using base::Result;
+using enum CommandOption::Kind;
+
+struct QueueVerb {
+  std::string_view name;
+  std::string_view done;  // "held 80000001-2a".
+};
+
+// Of all steps of a change of many.
+struct QueueChanged {
+  std::uint64_t mails = 0;
+  std::uint64_t left = 0;
+  std::uint64_t with_others = 0;
+  std::uint64_t pauses_ended = 0;
+  std::string warning;
+};
 
 std::string MailCount(std::uint64_t count) {
   return fmt::format("{} mail{}", count, count == 1 ? "" : "s");
 }
 
-}  // namespace
-
-QueueChangeSubcommands::QueueChangeSubcommands(CLI::App* group, Invocation* invocation, QueueCriteria* criteria)
-    : invocation_(invocation), criteria_(criteria) {
-  static constexpr Control kControls[] = {
-      {"hold", "queue.hold", "Put messages on hold until they are released", "held", "--sender @bulk.test"},
-      {"release", "queue.release", "Release messages from hold or quarantine, and deliver them now", "released",
-       "--older-than 2h"},
-      {"requeue", "queue.requeue", "Retry deferred messages now", "requeued", "--destination x.test"},
-      {"flush", "queue.requeue", "Retry all deferred mail now, or only the selected messages", "requeued",
-       "--destination x.test"},
-      {"remove", "queue.remove", "Delete messages permanently without delivering them", "removed",
-       "--recipient nobody@x.test --dry-run"},
-  };
-  for (const Control& control : kControls) Add(group, control);
-}
-
-void QueueChangeSubcommands::Add(CLI::App* group, const Control& control) {
-  CLI::App* const command = group->add_subcommand(control.name, control.description);
-  std::string examples =
-      fmt::format("  posthorn queue {0} 80000001-2a\n  posthorn queue {0} {1}", control.name, control.example);
-  command->add_option("ID", ids_, "The queue ids: the first column of `posthorn queue list`")->type_name("");
-  if (control.name == kFlush) {
-    examples = "  posthorn queue flush\n" + examples;
-  } else {
-    command->add_flag("--all", all_, "Select every message in the queue");
-  }
-  criteria_->AddTo(command);
-  command->add_flag("--dry-run", dry_run_, "Only report how many messages would be changed");
-  command->add_flag("--quiet", quiet_, "Show no progress");
-  if (control.name == kRemove) {
-    command->add_flag("--whole-mail", whole_mail_,
-                      "Also remove messages that have other, non-matching recipients left");
-    command->add_flag("--yes", yes_, "Do not ask for confirmation");
-  }
-  command->footer("Examples:\n" + examples);
-  invocation_->SetAction(command, [this, control] { return Change(control); });
-}
-
-int QueueChangeSubcommands::Change(const Control& control) {
-  const bool has_criteria = !criteria_->IsEmpty();
-  const int ways = (ids_.empty() ? 0 : 1) + (has_criteria ? 1 : 0) + (all_ ? 1 : 0);
-  if (control.name == kFlush && ways == 0) all_ = true;
-  if (ways > 1 || (ways == 0 && !all_)) {
-    invocation_->Warn(
-        "posthorn: select mail in one way: by ID, by options such as --destination, or with --all; see --help\n");
-    return kExitUsage;
-  }
-  if (control.name == kRemove && !yes_ && !dry_run_) {
-    const auto confirmed = Confirm(control);
-    if (!confirmed) return invocation_->Fail(confirmed.error());
-  }
-  auto node = invocation_->ConnectToNode();
-  if (!node) return invocation_->Fail(node.error());
-  return ids_.empty() ? ChangeMatching(control, &*node) : ChangeNamed(control, &*node);
-}
-
-int QueueChangeSubcommands::ChangeNamed(const Control& control, admin::ControlClient* node) {
-  int code = kExitOk;
-  for (const std::string& id : ids_) {
-    const auto changed = node->Call(dry_run_ ? "queue.show" : control.command, {{"id", id}});
-    if (!changed) {
-      code = invocation_->Fail(changed.error());
-    } else if (invocation_->is_json()) {
-      invocation_->PrintJson(*changed);
-    } else {
-      const std::string done = dry_run_ ? fmt::format("would {}", control.name) : control.done;
-      invocation_->out() << done << ' ' << Printable(TextOf(*changed, "id")) << '\n';
-    }
-  }
-  return code;
-}
-
-int QueueChangeSubcommands::ChangeMatching(const Control& control, admin::ControlClient* node) {
-  const auto changed = ChangeInSteps(control, node, dry_run_);
-  if (!changed) return invocation_->Fail(changed.error());
-  if (!changed->warning.empty()) invocation_->Warn(changed->warning);
-  if (invocation_->is_json()) {
-    return invocation_->PrintJson({{"changed", changed->mails},
-                                   {"left", changed->left},
-                                   {"with_others", changed->with_others},
-                                   {"pauses_ended", changed->pauses_ended},
-                                   {"dry_run", dry_run_}});
-  }
-  Report(control, *changed);
-  return kExitOk;
-}
-
-Result<QueueChangeSubcommands::Changed> QueueChangeSubcommands::ChangeInSteps(const Control& control,
-                                                                              admin::ControlClient* node,
-                                                                              bool dry_run) {
+Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, bool dry_run) {
   const base::SystemClock clock;
-  ProgressBar progress(invocation_->terminal().err, StyleFor(invocation_->terminal().err, quiet_), &clock);
-  ASSIGN_OR_RETURN(const json::object status, node->Call("status", {}));
+  ProgressBar progress(call->invocation.terminal().err, StyleFor(call->invocation.terminal().err, call->Flag("quiet")),
+                       &clock);
+  ASSIGN_OR_RETURN(const json::object status, call->Call("status", {}));
   const std::uint64_t total = NumberOf(ObjectOf(status, "queue"), "mails");
-  json::object arguments = criteria_->ToArguments();
+  json::object arguments = CriteriaOf(*call);
   if (arguments.empty()) arguments["all"] = true;
   if (dry_run) arguments["dry_run"] = true;
-  if (whole_mail_) arguments["whole_mail"] = true;
-  Changed changed;
+  if (call->Flag("whole_mail")) arguments["whole_mail"] = true;
+  QueueChanged changed;
   std::uint64_t examined = 0;
   for (;;) {
-    auto step = node->Call(control.command, arguments);
+    auto step = call->Call(arguments);
     if (!step) {
       return Error(step.error().code(),
-                   fmt::format("{} {}, then: {}", control.done, MailCount(changed.mails), step.error().message()));
+                   fmt::format("{} {}, then: {}", verb.done, MailCount(changed.mails), step.error().message()));
     }
     changed.mails += NumberOf(*step, "changed");
     changed.left += NumberOf(*step, "left");
@@ -149,37 +67,94 @@ Result<QueueChangeSubcommands::Changed> QueueChangeSubcommands::ChangeInSteps(co
   }
 }
 
-// On a connection of its own: the node closes one that is silent for as long as people may think about the answer.
-Result<> QueueChangeSubcommands::Confirm(const Control& control) {
-  ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
-  if (!ids_.empty()) {
-    const std::string what = ids_.size() == 1 ? "the mail " + Printable(ids_.front()) : MailCount(ids_.size());
-    return AskToConfirm("Remove " + what + " without delivering it?");
-  }
-  ASSIGN_OR_RETURN(const Changed would, ChangeInSteps(control, &node, true));
-  if (would.mails == 0) return {};
-  return AskToConfirm(
-      fmt::format("Remove {} without delivering {}?", MailCount(would.mails), would.mails == 1 ? "it" : "them"));
-}
-
-void QueueChangeSubcommands::Report(const Control& control, const Changed& changed) {
-  std::ostream& out = invocation_->out();
-  if (dry_run_) {
-    out << fmt::format("would {} {}\n", control.name, MailCount(changed.mails));
+void ReportQueueChange(CommandCall* call, const QueueVerb& verb, const QueueChanged& changed) {
+  std::ostream& out = call->invocation.out();
+  if (call->Flag("dry_run")) {
+    out << fmt::format("would {} {}\n", verb.name, MailCount(changed.mails));
   } else {
-    out << fmt::format("{} {}\n", control.done, MailCount(changed.mails));
+    out << fmt::format("{} {}\n", verb.done, MailCount(changed.mails));
   }
   if (changed.with_others > 0) {
     out << fmt::format("{} of these with recipients that do not match\n", changed.with_others);
   }
   if (changed.pauses_ended > 0) {
-    out << fmt::format("{} the pause of {} destination{}\n", dry_run_ ? "would end" : "ended", changed.pauses_ended,
-                       changed.pauses_ended == 1 ? "" : "s");
+    out << fmt::format("{} the pause of {} destination{}\n", call->Flag("dry_run") ? "would end" : "ended",
+                       changed.pauses_ended, changed.pauses_ended == 1 ? "" : "s");
   }
   if (changed.left > 0) {
     out << fmt::format("left {}, which other recipients wait for too; --whole-mail takes {}\n", MailCount(changed.left),
                        changed.left == 1 ? "it" : "them");
   }
 }
+
+Result<> ChangeMatching(CommandCall* call, const QueueVerb& verb) {
+  ASSIGN_OR_RETURN(const QueueChanged changed, ChangeInSteps(call, verb, call->Flag("dry_run")));
+  call->invocation.Warn(changed.warning);
+  const json::object result{{"changed", changed.mails},
+                            {"left", changed.left},
+                            {"with_others", changed.with_others},
+                            {"pauses_ended", changed.pauses_ended},
+                            {"dry_run", call->Flag("dry_run")}};
+  if (!call->PrintsJson(result)) ReportQueueChange(call, verb, changed);
+  return {};
+}
+
+Result<> ConfirmRemoval(CommandCall* call, const QueueVerb& verb, const std::vector<std::string>& ids) {
+  if (!ids.empty())
+    return call->Confirm("Remove " + (ids.size() == 1 ? "the mail " + ids.front() : MailCount(ids.size())) +
+                         " without delivering it?");
+  ASSIGN_OR_RETURN(const QueueChanged would, ChangeInSteps(call, verb, true));
+  if (would.mails == 0) return {};
+  return call->Confirm(
+      fmt::format("Remove {} without delivering {}?", MailCount(would.mails), would.mails == 1 ? "it" : "them"));
+}
+
+Result<> ChangeQueuedMail(const QueueVerb& verb, CommandCall* call) {
+  const std::vector<std::string> ids = TextsOf(call->arguments, "ids");
+  const bool is_dry_run = call->Flag("dry_run");
+  const int ways = (ids.empty() ? 0 : 1) + (CriteriaOf(*call).empty() ? 0 : 1) + (call->Flag("all") ? 1 : 0);
+  if (ways > 1 || (ways == 0 && verb.name != "flush"))
+    return call->Misused("select mail in one way: by ID, by options such as --destination, or with --all; see --help");
+  RETURN_IF_ERROR(call->Node());
+  if (verb.name == "remove" && !call->Flag("yes") && !is_dry_run) RETURN_IF_ERROR(ConfirmRemoval(call, verb, ids));
+  if (ids.empty()) return ChangeMatching(call, verb);
+  const std::string done = is_dry_run ? fmt::format("would {}", verb.name) : std::string(verb.done);
+  for (const std::string& id : ids) {
+    const auto changed = call->Call(is_dry_run ? "queue.show" : call->operation.name, {{"id", id}});
+    if (changed) RETURN_IF_ERROR(call->Report(*changed, done + " " + TextOf(*changed, "id")));
+    if (!changed) call->exit_code = call->invocation.Fail(changed.error());
+  }
+  return {};
+}
+
+Subcommand QueueChangeSubcommand(QueueVerb verb, op::Operation operation, const char* example) {
+  Subcommand command{
+      verb.name, std::move(operation), {"80000001-2a", example}, std::bind_front(ChangeQueuedMail, verb)};
+  command.options = {{"[ID]", "ids", kWords, "The queue ids: the first column of `posthorn queue list`"}};
+  if (verb.name == "flush") {
+    command.examples.insert(command.examples.begin(), "");
+  } else {
+    command.options.push_back({"--all", "all", kFlag, "Select every message in the queue"});
+  }
+  AppendCriteriaOptions(&command.options);
+  command.options.push_back({"--dry-run", "dry_run", kFlag, "Only report how many messages would be changed"});
+  command.options.push_back({"--quiet", "quiet", kFlag, "Show no progress"});
+  if (verb.name == "remove") command.options.push_back(YesOption());
+  return command;
+}
+
+}  // namespace
+
+// clang-format off
+void AppendQueueChangeSubcommands(std::vector<Subcommand>* commands) {
+  commands->insert(commands->end(), {
+      QueueChangeSubcommand({"hold", "held"}, Of<op::QueueHold>(), "--sender @bulk.test"),
+      QueueChangeSubcommand({"release", "released"}, Of<op::QueueRelease>(), "--older-than 2h"),
+      QueueChangeSubcommand({"requeue", "requeued"}, Of<op::QueueRequeue>(), "--destination x.test"),
+      QueueChangeSubcommand({"flush", "requeued"},
+       Of<op::QueueRequeue>("Retry all deferred mail now, or only the selected messages"), "--destination x.test"),
+      QueueChangeSubcommand({"remove", "removed"}, Of<op::QueueRemove>(), "--recipient nobody@x.test --dry-run")});
+}
+// clang-format on
 
 }  // namespace app

@@ -3,7 +3,6 @@
 #include <charconv>
 #include <utility>
 
-#include <CLI/CLI.hpp>
 #include <fmt/ranges.h>
 
 #include "admin/queue/queue_selection.h"
@@ -35,42 +34,36 @@ std::optional<std::chrono::seconds> ParseDuration(std::string_view text) {
   return std::nullopt;
 }
 
-void QueueCriteria::AddTo(CLI::App* command) {
-  const auto add = [command](const char* name, std::string* value, const char* type, const char* description) {
-    return command->add_option(name, *value, description)->type_name(type)->group("Criteria (all must match)");
+void AppendCriteriaOptions(std::vector<CommandOption>* options) {
+  static const std::string of_state =
+      fmt::format("A recipient's state (claimed: being delivered now): {}", fmt::join(admin::StateNames(), ", "));
+  static const std::string of_class = fmt::format("The priority class given by the filter; held is the quarantine: {}",
+                                                  fmt::join(admin::ClassNames(), ", "));
+  const auto add = [options](const char* spelling, const char* argument, std::string_view help) {
+    options->push_back(
+        {spelling, argument, CommandOption::Kind::kText, help, {}, nullptr, "Criteria (all must match)"});
+    return &options->back();
   };
-  add("--sender", &sender_, "ADDRESS", "Envelope sender; @x.test is a whole domain, * a wildcard, <> the null sender");
-  add("--recipient", &recipient_, "ADDRESS", "A recipient that is not yet delivered; @x.test and * as above");
-  add("--destination", &destination_, "NAME",
+  add("--sender ADDRESS", "sender", "Envelope sender; @x.test is a whole domain, * a wildcard, <> the null sender");
+  add("--recipient ADDRESS", "recipient", "A recipient that is not yet delivered; @x.test and * as above");
+  add("--destination NAME", "destination",
       "A recipient domain, or a name from `queue list --by destination`; * as above");
-  const auto add_choice = [&add](const char* name, std::string* value, const char* type,
-                                 const std::vector<std::string>& choices, std::string_view meaning) {
-    add(name, value, type, fmt::format("{}: {}", meaning, fmt::join(choices, ", ")).c_str())
-        ->check(CLI::IsMember(choices));
-  };
-  add_choice("--state", &state_, "STATE", admin::StateNames(), "A recipient's state (claimed: being delivered now)");
-  add_choice("--class", &class_, "CLASS", admin::ClassNames(),
-             "The priority class given by the filter; held is the quarantine");
-  add("--older-than", &older_than_, "DURATION", "Queued for longer than this: 90s, 5m, 2h, 3d")->check(CheckDuration);
-  add("--newer-than", &newer_than_, "DURATION", "Queued for less than this")->check(CheckDuration);
+  add("--state STATE", "state", of_state)->choices = admin::StateNames();
+  add("--class CLASS", "class", of_class)->choices = admin::ClassNames();
+  add("--older-than DURATION", "older_than_seconds", "Queued for longer than this: 90s, 5m, 2h, 3d")->check =
+      CheckDuration;
+  add("--newer-than DURATION", "newer_than_seconds", "Queued for less than this")->check = CheckDuration;
 }
 
-json::object QueueCriteria::ToArguments() const {
-  json::object arguments;
-  const std::pair<const char*, const std::string*> texts[] = {{"sender", &sender_},
-                                                              {"recipient", &recipient_},
-                                                              {"destination", &destination_},
-                                                              {"state", &state_},
-                                                              {"class", &class_}};
-  for (const auto& [name, value] : texts) {
-    if (!value->empty()) arguments[name] = *value;
+json::object CriteriaOf(const CommandCall& call) {
+  json::object criteria;
+  for (const op::Argument& criterion : op::ArgumentsOf<op::Criteria>()) {
+    const std::string text = call.Text(criterion.name);
+    if (text.empty()) continue;
+    criteria[criterion.name] = text;
+    if (criterion.type.kind == op::Type::Kind::kInteger) criteria[criterion.name] = ParseDuration(text)->count();
   }
-  const std::pair<const char*, const std::string*> ages[] = {{"older_than_seconds", &older_than_},
-                                                             {"newer_than_seconds", &newer_than_}};
-  for (const auto& [name, value] : ages) {
-    if (const auto age = ParseDuration(*value)) arguments[name] = age->count();
-  }
-  return arguments;
+  return criteria;
 }
 
 }  // namespace app

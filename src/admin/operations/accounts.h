@@ -1,0 +1,236 @@
+// The operations on accounts.
+#pragma once
+
+#include "accounts/profile.h"
+#include "admin/operations/common.h"
+
+// clang-format off
+namespace admin::op {
+
+inline constexpr std::size_t kPasswordBytesMax = 4096;
+inline constexpr std::size_t kProfileBytesMax = accounts::Profile::kTextBytesMax;
+inline constexpr Shape kUsage{"Usage", {{kInteger, {"mails", "bytes"}},
+    {kInteger, {"mails_max", "bytes_max"}, "0: no limit"}, {kInteger, {"percent"}},
+    {kBool, {"own_mails_max", "own_bytes_max"}, "It is not the configured limit"},
+    {kBool, {"scram"}, "It has keys for SCRAM"}}, &kAddress};
+inline constexpr Shape kCreatedAccount{"CreatedAccount", {
+    {Optional(kBool), {"bypassed"}, "An alias diverts all its mail"}}, &kUsage};
+inline constexpr Shape kListedAccount{"Account", {{kBool, {"locked"}}, {OneOf("own|directory|none"), {"password"}}},
+    &kUsage};
+inline constexpr Shape kAccounts{"Accounts", {{List(kListedAccount), {"accounts"}}, kNext}};
+inline constexpr Shape kAdministratorLogin{"AdministratorLogin", {
+    {kText, {"time", "administrator", "protocol", "client"}}}};
+inline constexpr Shape kPerson{"Person", {{kText, {"name", "given_name", "family_name", "external_id"}},
+    {kBool, {"deprovisioned"}}, {kRoleName, {"role"}}, {kTexts, {"domains", "former_addresses"}},
+    {List(kAdministratorLogin), {"administrator_logins"}}}, &kListedAccount};
+inline constexpr Shape kLocked{"Locked", {{kBool, {"locked"}}}, &kEnded};
+inline constexpr Shape kUnlocked{"Unlocked", {{kBool, {"locked"}}}, &kAddress};
+inline constexpr Shape kRemoved{"Removed", {{Optional(kTexts), {"aliases"}, "The first 20 that lead to it"},
+    {Optional(kInteger), {"alias_count"}}}, &kEnded};
+inline constexpr Shape kRenamed{"Renamed", {{kText, {"former_address"}},
+    {Optional(kInteger), {"sessions_ended", "silent_nodes"}}}, &kAddress};
+inline constexpr Shape kPasswordSet{"PasswordSet", {
+    {Optional(kInteger), {"sessions_ended", "silent_nodes", "app_passwords_revoked"}}}, &kAddress};
+inline constexpr Shape kRestored{"Restored", {{kBool, {"made"}},
+    {Optional(kBool), {"other_password", "bypassed"}}}, &kAddress};
+inline constexpr Shape kPasswordMatch{"PasswordMatch", {{kBool, {"matches"}}}};
+
+struct UserList : Page {
+  static constexpr Declaration kDeclaration{"user.list", kReads, "List all accounts by address", &kAccounts,
+      {{"GET", "/accounts", kHelpDesk}}};
+  std::string text = OptionalText({"text", "Only those whose address contains this", "[TEXT]"});
+  std::vector<std::string> domains = Domains(kDomainsOption);
+};
+
+struct UserAdd : OfAccount {
+  static constexpr Declaration kDeclaration{"user.add", kChanges, "Create an account", &kCreatedAccount,
+      {{"POST", "/accounts", kDomainAdmin}}};
+  std::optional<std::string> password = IfGiven(OptionalText(Password({"password", "Required without `no_password`"}),
+      kPasswordBytesMax));
+  bool no_password = Flag({"no_password", "It has none, and logs in by OAuth 2.0 or an app password", "--no-password"});
+  std::string name = OptionalText({"name", "The person's name", "--name NAME"}, kProfileBytesMax);
+};
+
+struct UserRestore : OfAccount {
+  static constexpr Declaration kDeclaration{"user.restore", kChanges,
+      "Create an account with the credentials of a backup, unless it exists", &kRestored};
+  std::string password_hash = Text(Password("password_hash"), kPasswordBytesMax);
+  std::string scram_keys = OptionalText(Secret("scram_keys"), store::kScramKeysBytesMax);
+};
+
+struct UserAddress : Request {
+  static constexpr Declaration kDeclaration{"user.address", kReads, "Find the current address of an account",
+      &kAddress};
+  std::string id = Text({"id", "The account's id, in digits"}, 20);
+};
+
+struct UserShow : OfAccount {
+  static constexpr Declaration kDeclaration{"user.show", kReads, "Show an account", &kPerson,
+      {{"GET", "/accounts/{address}", kHelpDesk, kOrOwn}}};
+};
+
+struct UserSet : OfAccount {
+  static constexpr Declaration kDeclaration{"user.set", kChanges, "Change the name of an account's owner", &kPerson,
+      {{"PATCH", "/accounts/{address}", kDomainAdmin, 0, &kPerson}}};
+  std::optional<std::string> name = IfGiven(OptionalText({"name", "The person's name", "--name NAME"},
+      kProfileBytesMax));
+  std::optional<std::string> given_name = IfGiven(OptionalText("given_name", kProfileBytesMax));
+  std::optional<std::string> family_name = IfGiven(OptionalText("family_name", kProfileBytesMax));
+  std::optional<std::string> external_id = IfGiven(OptionalText("external_id", kProfileBytesMax));
+  std::optional<bool> deprovisioned = IfGiven(Flag("deprovisioned"));
+};
+
+struct UserRemove : OfAccount {
+  static constexpr Declaration kDeclaration{"user.remove", kChanges, "Remove an account and all its mail permanently",
+      &kRemoved, {{"DELETE", "/accounts/{address}", kDomainAdmin}}};
+};
+
+struct UserPasswd : OfAccount {
+  static constexpr Declaration kDeclaration{"user.passwd", kChanges,
+      "Change an account's password and end its sessions", &kPasswordSet,
+      {{"PUT", "/accounts/{address}/password", kHelpDesk, kOrOwn | kNeedsPassword}}};
+  std::string password = Text(Password("password"), kPasswordBytesMax);
+  bool keep_sessions = Flag({"keep_sessions", "Do not end the sessions that are logged in, nor app passwords",
+      "--keep-sessions"});
+  bool keep_app_passwords = Flag({"keep_app_passwords", "Do not revoke its app passwords", "--keep-app-passwords"});
+};
+
+// Unlike a login it is not throttled and sees through a lock, so it must not get a route.
+struct UserHasPassword : OfAccount {
+  static constexpr Declaration kDeclaration{"user.has_password", kReads, "Test an account's password", &kPasswordMatch};
+  std::string password = Text(Password("password"));
+};
+
+struct UserQuota : OfAccount {
+  static constexpr Declaration kDeclaration{"user.quota", kChanges, "Show or change an account's quota", &kUsage,
+      {{"PUT", "/accounts/{address}/quota", kDomainAdmin, 0, &kPerson}}};
+  std::string bytes_max = Limit({"bytes_max", "Storage limit: a size, `none`, or `default` for quota.bytes",
+      "--bytes SIZE"});
+  std::string mails_max = Limit({"mails_max", "Message limit: a number, `none`, or `default` for quota.mails",
+      "--mails NUMBER"});
+  std::optional<bool> own_bytes_max = IfGiven(Flag({"own_bytes_max",
+      "If false, a limit that equals the configured one means `default`"}));
+  std::optional<bool> own_mails_max = IfGiven(Flag({"own_mails_max", "As `own_bytes_max`"}));
+};
+
+struct UserLock : OfAccount {
+  static constexpr Declaration kDeclaration{"user.lock", kChanges,
+      "Refuse all logins of an account and end its sessions; it still gets mail", &kLocked,
+      {{"POST", "/accounts/{address}/lock", kHelpDesk}}};
+};
+
+struct UserUnlock : OfAccount {
+  static constexpr Declaration kDeclaration{"user.unlock", kChanges, "Let a locked account log in again", &kUnlocked,
+      {{"POST", "/accounts/{address}/unlock", kHelpDesk}}};
+};
+
+struct UserRename : OfAccount {
+  static constexpr Declaration kDeclaration{"user.rename", kChanges,
+      "Give an account another address; the old one becomes an alias", &kRenamed,
+      {{"POST", "/accounts/{address}/rename", kDomainAdmin}}, {"{address} {to}"}};
+  ScopedAddress to = Address({"to", "Its new address", "NEW_ADDRESS"}, kPeer);
+};
+
+// ---- Imports and migrations ----
+
+inline constexpr Shape kNewAccount{"NewAccount", {{Optional(kText), {"password", "password_hash", "name"}},
+    {Optional(kInteger), {"quota_bytes"}}, {Optional(kBool), {"locked"}}}, &kAddress};
+inline constexpr Shape kLineError{"LineError", {{kInteger, {"line"}}, {kText, {"error"}}}};
+inline constexpr Shape kAccountFile{"AccountFile", {{List(kNewAccount), {"accounts"}}, {List(kInteger), {"lines"}},
+    {List(kLineError), {"errors"}}, {kTexts, {"ignored_columns"}}}};
+inline constexpr Shape kMigration{"Migration", {{kText, {"login"}},
+    {OneOf("waiting|fetching|following|finishing|done|failed"), {"state"}}, {kInteger, {"mails", "left_out"}},
+    {kText, {"trouble"}}, {Optional(kText), {"first_login", "last_round"}}}, &kAddress};
+inline constexpr Shape kMigrations{"Migrations", {{List(kMigration), {"accounts"}}, kNext}};
+inline constexpr Shape kLeftOutFolder{"LeftOutFolder", {{kText, {"folder"}}, {kText, {"uids"}, "Separated by commas"},
+    {kText, {"error"}}}};
+inline constexpr Shape kLeftOut{"LeftOut", {{List(kLeftOutFolder), {"folders"}}}};
+
+struct AccountEntry : OfAccount {
+  std::string password = OptionalText(Password("password"));
+  std::string password_hash = OptionalText(Password("password_hash"));
+  std::string name = OptionalText("name", kProfileBytesMax);
+  std::optional<std::uint64_t> quota_bytes = IfGiven(Number("quota_bytes"));
+  bool locked = Flag("locked");
+};
+
+struct UserImport : Request {
+  static constexpr Declaration kDeclaration{"user.import", kChanges, "Create up to 1000 accounts", &kImported,
+      {{"POST", "/account-imports", kDomainAdmin}}, {"{accounts}"}};
+  std::vector<Arguments> accounts = Entries("accounts", 1000, kNewAccount, ArgumentsOf<AccountEntry>);
+  bool dry_run = DryRun({"dry_run", "Only check the file", "--dry-run"});
+};
+
+struct UserReadFile : Request {
+  static constexpr Declaration kDeclaration{"user.read_file", kReads, "Read a CSV file or a passwd-file, for an import",
+      &kAccountFile, {{"POST", "/account-files", kDomainAdmin}}};
+  std::string base64 = Text(Secret("base64"), 512u << 10);
+  std::string domain = Domain({"domain", "The domain of names without one; only `admin` may leave it out"});
+};
+
+struct MigrateAdd : Request {
+  static constexpr Declaration kDeclaration{"migrate.add", kChanges,
+      "List an account, whose first login is then checked at the old server", &kMigration,
+      {{"POST", "/migrations", kDomainAdmin}}};
+  ScopedAddress address = Address({"address", "The account, which is created if it does not exist", "[ADDRESS]"},
+      kAccount);
+  std::string login = OptionalText({"login", "Its name at the old server, if migration.login does not give it",
+      "--login NAME"});
+};
+
+struct MigrateStatus : Page {
+  static constexpr Declaration kDeclaration{"migrate.status", kReads, "Show how far the listed accounts are",
+      &kMigrations, {{"GET", "/migrations", kHelpDesk}}};
+  std::vector<std::string> domains = Domains(kDomainsOption);
+};
+
+struct MigrateFinish : OfAccount {
+  static constexpr Declaration kDeclaration{"migrate.finish", kChanges,
+      "Fetch an account's new mail once more, and then stop using the old server for it", &kMigration,
+      {{"POST", "/migrations/{address}/finish", kDomainAdmin}}};
+};
+
+struct MigrateLeftOut : OfAccount {
+  static constexpr Declaration kDeclaration{"migrate.left_out", kReads,
+      "List the messages of an account that could not be fetched, by folder and UID at the old server", &kLeftOut};
+};
+
+struct MigrateRemove : OfAccount {
+  static constexpr Declaration kDeclaration{"migrate.remove", kChanges,
+      "Give up an account's migration; the account and the mail that is here stay", &kMigration};
+};
+
+// ---- Leavers ----
+
+inline constexpr Shape kHandover{"Handover", {{kText, {"to", "folder"}},
+    {kInteger, {"mails", "copied"}, "In this batch"}, {kInteger, {"total"}}, {kBool, {"over_quota"}},
+    kNext}, &kAddress};
+inline constexpr Shape kErasure{"Erasure", {{kText, {"id", "since"}}, {OneOf("removing|overwriting"), {"step"}},
+    {List(kInteger), {"waits_for"}, "Nodes"}}, &kAddress};
+inline constexpr Shape kErasingNode{"ErasingNode", {{kInteger, {"node", "percent"}}, {kText, {"trouble"}}}};
+inline constexpr Shape kErasures{"Erasures", {{List(kErasure), {"erasures"}}, {List(kErasingNode), {"nodes"}}}};
+
+struct UserHandover : OfAccount {
+  static constexpr Declaration kDeclaration{"user.handover", kChanges,
+      "Copy all mail of an account into a folder of another one", &kHandover,
+      {{"POST", "/accounts/{address}/handover", kDomainAdmin}}, {.text = "{address} {to}", .is_batch = true}};
+  ScopedAddress to = Address({"to", "The account that gets the mail", "COLLEAGUE"}, kPeer);
+  std::string folder = OptionalText({"folder", "The folder for it; by default the first account's address",
+      "--folder NAME"});
+  std::string after = OptionalText({"after", "The `next` of the previous batch"}, 2 * kArgumentBytesMax);
+};
+
+struct UserErase : OfAccount {
+  static constexpr Declaration kDeclaration{"user.erase", kChanges,
+      "Remove an account, and overwrite its mail and its traces on every node", &kErasure,
+      {{"POST", "/accounts/{address}/erase", kDomainAdmin}}};
+  bool removed = Flag({"removed", "The account has been removed before", "--removed"});
+};
+
+struct UserErasures : Request {
+  static constexpr Declaration kDeclaration{"user.erasures", kReads, "List the erasures that are not done", &kErasures,
+      {{"GET", "/erasures", kDomainAdmin}}};
+  std::vector<std::string> domains = Domains();
+};
+
+}  // namespace admin::op

@@ -1,0 +1,233 @@
+// The operations on domains, their DKIM keys, aliases and mailing lists.
+#pragma once
+
+#include "accounts/aliases.h"
+#include "accounts/profile.h"
+#include "admin/operations/common.h"
+#include "console/day_rows.h"
+
+// clang-format off
+namespace admin::op {
+
+inline constexpr Shape kDomainName{"DomainName", {{kText, {"domain"}}}};
+inline constexpr Shape kDomainRow{"Domain", {{OneOf("configuration|command"), {"source"}}, {kBool, {"directory"}},
+    {Optional(kText), {"alias_of", "archive"}},
+    {kInteger, {"quota_bytes", "quota_mails", "quota_bytes_max", "accounts_max", "aliases_max"}, "0: none"},
+    {Optional(kInteger), {"accounts"}}}, &kDomainName};
+inline constexpr Shape kDomainDetails{"DomainDetails", {{kInteger, {"accounts"}}}, &kDomainRow};
+inline constexpr Shape kDomainRows{"Domains", {{List(kDomainRow), {"domains"}}, kNext}};
+inline constexpr Shape kDnsRecord{"DnsRecord", {{kText, {"record", "name", "type", "value"}},
+    {Optional(kBool), {"optional"}}, {OneOf("ok|missing|other|unknown"), {"state"}}, {kText, {"found", "advice"}}}};
+inline constexpr Shape kDnsCheck{"DnsCheck", {{List(kDnsRecord), {"records"}}, {kBool, {"has_key"}}}, &kDomainName};
+inline constexpr Shape kReportedSource{"ReportedSource", {{kText, {"ip", "dkim_domain", "spf_domain"}},
+    {kBool, {"dkim", "spf"}}, {kInteger, {"mails", "blocked"}}}};
+inline constexpr Shape kTlsResult{"TlsResult", {{kText, {"reporter", "failure", "host", "advice"}},
+    {kInteger, {"sessions"}}}};
+inline constexpr Shape kReports{"Reports", {{kInteger, {"reports", "other_mails"}},
+    {List(kReportedSource), {"sources"}}, {List(kTlsResult), {"tls"}}}};
+
+struct OfDomain : Request {
+  std::string domain = Domain(Required({"domain", "The domain: example.org", "DOMAIN"}));
+};
+
+struct DomainSettings : OfDomain {
+  std::optional<std::uint64_t> quota_bytes = IfGiven(Size({"quota_bytes",
+      "The storage quota that new accounts get; `none`: quota.bytes", "--quota SIZE"}));
+  std::optional<std::uint64_t> quota_mails = IfGiven(Number({"quota_mails",
+      "The message quota that they get; `none`: quota.mails", "--quota-mails NUMBER"}));
+  std::optional<std::uint64_t> quota_bytes_max = IfGiven(Size({"quota_bytes_max",
+      "The greatest quota that an account may be given, or `none`", "--quota-max SIZE"}));
+  std::optional<std::uint64_t> accounts_max = IfGiven(Number({"accounts_max", "The most accounts, or `none`",
+      "--accounts-max NUMBER"}));
+  std::optional<std::uint64_t> aliases_max = IfGiven(Number({"aliases_max", "The most aliases and lists, or `none`",
+      "--aliases-max NUMBER"}));
+  std::optional<ScopedAddress> archive = IfGiven(OptionalAddress({"archive",
+      "Gets a copy of all its mail, sent and received; or `none`", "--archive ADDRESS"}, kAnywhere));
+};
+
+struct DomainList : Page {
+  static constexpr Declaration kDeclaration{"domain.list", kReads, "List the domains", &kDomainRows,
+      {{"GET", "/domains", kHelpDesk}}};
+  std::vector<std::string> domains = Domains();
+  std::string text = OptionalText("text");
+};
+
+struct DomainAdd : DomainSettings {
+  static constexpr Declaration kDeclaration{"domain.add", kChanges, "Accept mail for a domain", &kDomainRow,
+      {{"POST", "/domains", kAdmin}}, {"{domain}"}};
+  std::string alias_of = OptionalText({"alias_of", "It is another name of this domain", "--alias-of DOMAIN"});
+};
+
+struct DomainShow : OfDomain {
+  static constexpr Declaration kDeclaration{"domain.show", kReads, "Show a domain", &kDomainDetails,
+      {{"GET", "/domains/{domain}", kHelpDesk}}};
+};
+
+struct DomainSet : DomainSettings {
+  static constexpr Declaration kDeclaration{"domain.set", kChanges,
+      "Set the defaults and limits of a domain's accounts, and its archive", &kDomainRow,
+      {{"PATCH", "/domains/{domain}", kAdmin, 0, &kDomainRow}}, {"{domain}"}};
+};
+
+struct DomainRemove : OfDomain {
+  static constexpr Declaration kDeclaration{"domain.remove", kChanges,
+      "Remove a domain that has no accounts, aliases or lists", &kDomainName, {{"DELETE", "/domains/{domain}", kAdmin}},
+      {"{domain}"}};
+};
+
+struct DomainCheck : OfDomain {
+  static constexpr Declaration kDeclaration{"domain.check", kReads, "Check a domain's DNS records", &kDnsCheck,
+      {{"GET", "/domains/{domain}/dns", kHelpDesk}}};
+};
+
+struct ReportsShow : OfDomain {
+  static constexpr Declaration kDeclaration{"reports.show", kReads, "Sum up the DMARC and TLS reports about a domain",
+      &kReports, {{"GET", "/domains/{domain}/reports", kHelpDesk}}};
+  std::uint32_t days = Count("days", console::kDaysKept, console::kDaysKept);
+};
+
+// ---- DKIM keys ----
+
+inline constexpr std::size_t kSelectorBytesMax = 63;
+inline constexpr Label kSignNow{"now", "Start signing immediately, without checking the DNS", "--now"};
+inline constexpr Shape kKeyName{"KeyName", {{kText, {"selector"}}}, &kDomainName};
+inline constexpr Shape kKey{"Key", {{OneOf("rsa|ed25519"), {"type"}}, {OneOf("waiting|signing|old"), {"state"}},
+    {kText, {"made", "record_name", "record"}}, {OneOf("ok|missing|other|unknown|not asked"), {"dns"}},
+    {Optional(kText), {"signs_since", "record_can_go", "found"}}, {Optional(kBool), {"configured"}},
+    {Optional(kBool), {"new"}, "It was created now"},
+    {Optional(kBool), {"began"}, "It has just started signing"}}, &kKeyName};
+inline constexpr Shape kKeys{"Keys", {{List(kKey), {"keys"}}, {Optional(kTexts), {"without_key"}, "Domains"}}};
+
+struct OfKeys : Request {
+  std::string domain = Domain(Required({"domain", "The mail domain", "DOMAIN"}));
+};
+
+struct DkimList : Request {
+  static constexpr Declaration kDeclaration{"dkim.list", kReads, "List all keys, and the domains without one", &kKeys,
+      {{"GET", "/keys", kAdmin}, {"GET", "/domains/{domain}/keys", kDomainAdmin}}};
+  std::string domain = Domain("domain");
+};
+
+struct DkimAdd : OfKeys {
+  static constexpr Declaration kDeclaration{"dkim.add", kChanges, "Create a key and print its DNS record", &kKeys,
+      {{"POST", "/domains/{domain}/keys", kDomainAdmin}}, {"{domain}"}};
+  std::string selector = OptionalText({"selector", "The DKIM selector (default: derived from today's date)",
+      "--selector NAME"}, kSelectorBytesMax);
+  std::string key = OptionalText(Secret({"key", "A private key to import, as PEM"}), 16u << 10);
+  bool ed25519 = Flag({"ed25519", "Also create an Ed25519 key (RFC 8463)", "--ed25519"});
+  bool now = Flag(kSignNow);
+};
+
+struct DkimRoll : OfKeys {
+  static constexpr Declaration kDeclaration{"dkim.roll", kChanges,
+      "Rotate keys: create a new one, which takes over once its record is published", &kKeys,
+      {{"POST", "/domains/{domain}/keys/roll", kDomainAdmin}}, {"{domain}"}};
+  bool now = Flag(kSignNow);
+};
+
+struct DkimCheck : Request {
+  static constexpr Declaration kDeclaration{"dkim.check", kChanges,
+      "Look up the keys' DNS records; a key starts signing once its record is published", &kKeys,
+      {{"POST", "/domains/{domain}/keys/check", kDomainAdmin}}, {"{domain}"}};
+  std::string domain = Domain({"domain", "The mail domain", "[DOMAIN]"});
+};
+
+struct DkimRemove : OfKeys {
+  static constexpr Declaration kDeclaration{"dkim.remove", kChanges, "Remove a key", &kKeyName,
+      {{"DELETE", "/domains/{domain}/keys/{selector}", kDomainAdmin}}, {"{domain}"}};
+  std::string selector = Text({"selector", "The key's selector", "SELECTOR"}, kSelectorBytesMax);
+};
+
+// ---- Aliases and lists ----
+
+inline constexpr Shape kAlias{"Alias", {{kTexts, {"targets"}}, {Optional(kTexts), {"warnings"}},
+    {Optional(kBool), {"removed"}}}, &kAddress};
+inline constexpr Shape kAliases{"Aliases", {{List(kAlias), {"aliases"}}, kNext}};
+inline constexpr Shape kMailingList{"List", {{kTexts, {"members", "senders"}}, {kBool, {"members_only"}},
+    {kText, {"owner", "name", "external_id"}}, {Optional(kTexts), {"warnings"}},
+    {Optional(kBool), {"removed"}}}, &kAddress};
+inline constexpr Shape kLists{"Lists", {{List(kMailingList), {"lists"}}, kNext}};
+
+struct OfAlias : Request {
+  ScopedAddress address = Address({"address", "The alias: name@domain, or @domain for the catch-all", "ADDRESS"},
+      kAccount);
+};
+
+struct OfList : Request {
+  ScopedAddress address = Address({"address", "The list: name@domain", "ADDRESS"}, kAccount);
+};
+
+struct AliasSearch : Page {
+  std::vector<std::string> domains = Domains(kDomainsOption);
+  std::string text = OptionalText("text");
+};
+
+struct AliasEntry : OfAlias {
+  std::vector<std::string> targets = Texts({"targets", "Where its mail goes: addresses here or elsewhere", "TARGET"},
+      accounts::kTargetsMax);
+};
+
+struct AliasList : AliasSearch {
+  static constexpr Declaration kDeclaration{"alias.list", kReads, "List the aliases that commands have made", &kAliases,
+      {{"GET", "/aliases", kHelpDesk}}};
+};
+
+struct AliasAdd : AliasEntry {
+  static constexpr Declaration kDeclaration{"alias.add", kChanges,
+      "Create an alias or a forwarding, or add targets to one", &kAlias, {{"POST", "/aliases", kDomainAdmin}}};
+  bool replace = Flag({"replace", "Remove the targets that it had", "--replace"});
+};
+
+struct AliasImport : Request {
+  static constexpr Declaration kDeclaration{"alias.import", kChanges, "Set up to 1000 aliases", &kImported,
+      {{"POST", "/alias-imports", kDomainAdmin}}, {"{aliases}"}};
+  std::vector<Arguments> aliases = Entries("aliases", 1000, kAlias, ArgumentsOf<AliasEntry>);
+  bool dry_run = DryRun({"dry_run", "Only check the file", "--dry-run"});
+};
+
+struct AliasShow : OfAlias {
+  static constexpr Declaration kDeclaration{"alias.show", kReads, "Show the targets of an alias", &kAlias,
+      {{"GET", "/aliases/{address}", kHelpDesk}}};
+};
+
+struct AliasRemove : OfAlias {
+  static constexpr Declaration kDeclaration{"alias.remove", kChanges, "Remove an alias, or some of its targets",
+      &kAlias, {{"DELETE", "/aliases/{address}", kDomainAdmin}}};
+  std::optional<std::vector<std::string>> targets = IfGiven(Texts({"targets", "Only these targets", "[TARGET]"},
+      accounts::kTargetsMax));
+};
+
+struct ListList : AliasSearch {
+  static constexpr Declaration kDeclaration{"list.list", kReads, "List the mailing lists", &kLists,
+      {{"GET", "/lists", kHelpDesk}}};
+};
+
+struct ListAdd : OfList {
+  static constexpr Declaration kDeclaration{"list.add", kChanges,
+      "Create a mailing list, add members to it, or change it", &kMailingList, {{"POST", "/lists", kDomainAdmin}}};
+  std::vector<std::string> targets = Texts({"members", "Addresses here or elsewhere, and other lists", "[MEMBER]"},
+      accounts::kTargetsMax);
+  std::optional<bool> members_only = IfGiven(Flag({"members_only", "Refuse mail from anybody else", "--members-only"}));
+  std::optional<std::vector<std::string>> senders = IfGiven(Texts({"senders",
+      "All who may write to a members-only list beside its members: addresses or @domain", "--sender ADDRESS"},
+      accounts::kTargetsMax));
+  std::optional<ScopedAddress> owner = IfGiven(OptionalAddress({"owner",
+      "Gets the bounces in place of the sender; or `none`", "--owner ADDRESS"}, kAnywhere));
+  bool replace = Flag({"replace", "Remove the members that it had", "--replace"});
+  std::optional<std::string> name = IfGiven(OptionalText("name", accounts::Profile::kTextBytesMax));
+  std::optional<std::string> external_id = IfGiven(OptionalText("external_id", accounts::Profile::kTextBytesMax));
+};
+
+struct ListShow : OfList {
+  static constexpr Declaration kDeclaration{"list.show", kReads, "Show a list with its members", &kMailingList,
+      {{"GET", "/lists/{address}", kHelpDesk}}};
+};
+
+struct ListRemove : OfList {
+  static constexpr Declaration kDeclaration{"list.remove", kChanges, "Remove a list, or some of its members",
+      &kMailingList, {{"DELETE", "/lists/{address}", kDomainAdmin}}};
+  std::optional<std::vector<std::string>> targets = IfGiven(Texts({"members", "Only these members", "[MEMBER]"},
+      accounts::kTargetsMax));
+};
+
+}  // namespace admin::op

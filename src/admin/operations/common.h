@@ -1,0 +1,47 @@
+// Arguments and results that operations of several areas share.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "admin/operations/operation.h"
+
+// clang-format off
+namespace admin::op {
+
+inline constexpr std::size_t kSecretNameBytesMax = 64;
+inline constexpr std::uint64_t kUnixSecondsMax = 1ull << 40;
+
+inline constexpr Label kAfter{"after", "The `next` of the previous page"};
+inline constexpr Label kAccountLabel{"address", "The account: name@domain", "ADDRESS"};
+inline constexpr Label kDomainsOption{"domains", "Only those of this domain", "--domain DOMAIN"};
+
+struct OfAccount : Request {
+  ScopedAddress address = Address(kAccountLabel, kAccount);
+};
+
+struct Page : Request {
+  std::string after = OptionalText(kAfter);
+  std::uint32_t limit = Count("limit", 100, 1000);
+};
+
+inline constexpr Type kRoleName = OneOf("user|helpdesk|domain-admin|admin");
+inline constexpr Type kMailClass = OneOf("known|normal|unjudged|bulk|suspect|held");
+inline constexpr Type kHealth = OneOf("ok|warning|critical");
+inline constexpr Shape::Members kNext{Optional(kText), {"next"}, "Pass it as `after`; absent on the last page"};
+inline constexpr Shape::Members kMissing{Optional(kInteger), {"missing"},
+    "Queue partitions that did not answer, and whose mail is left out"};
+
+inline constexpr Shape kEmpty{"Empty", {}};
+inline constexpr Shape kAddress{"Address", {{kText, {"address"}}}};
+inline constexpr Shape kName{"Name", {{kText, {"name"}}}};
+inline constexpr Shape kEnded{"Ended", {{kInteger, {"sessions_ended"}},
+    {kInteger, {"silent_nodes"}, "Other nodes that did not answer"}}, &kAddress};
+inline constexpr Shape kContent{"Content", {{kText, {"base64"}, "At most 256 KiB of the message; empty at its end"}}};
+inline constexpr Shape kImportError{"ImportError", {{kInteger, {"index"}}, {kText, {"error"}}}};
+inline constexpr Shape kImported{"Imported", {{kInteger, {"created", "existing"}}, {List(kImportError), {"errors"}}}};
+inline constexpr Shape kReason{"Reason", {{kText, {"name"}}, {kNumber, {"weight"}}, {Optional(kText), {"detail"}}}};
+inline constexpr Shape kVerdict{"Verdict", {{kNumber, {"score"}}, {kMailClass, {"class"}},
+    {List(kReason), {"reasons"}}}};
+
+}  // namespace admin::op

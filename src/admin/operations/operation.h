@@ -1,0 +1,90 @@
+// Declaration and Operation: all that is known of an administrative operation apart from its handler.
+// docs/design/operations.md
+#pragma once
+
+#include <cstdint>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "accounts/role.h"
+#include "admin/operations/request.h"
+
+namespace admin::op {
+
+enum class Effect : std::uint8_t {
+  kReads,
+  kChanges,  // Each call is logged and audited.
+};
+using enum Effect;
+using enum Scope;
+
+inline constexpr accounts::Level kHelpDesk = accounts::Level::kHelpDesk;
+inline constexpr accounts::Level kDomainAdmin = accounts::Level::kDomainAdministrator;
+inline constexpr accounts::Level kAdmin = accounts::Level::kAdministrator;
+
+// What a route allows and requires when callers use it for their own account.
+inline constexpr unsigned kOrOwn = 1;            // It needs no role.
+inline constexpr unsigned kNeedsPassword = 2;    // It needs "current_password".
+inline constexpr unsigned kEndsOtherLogins = 4;  // It revokes the account's other login tokens.
+
+struct Route {
+  // A list in the result, and the member of its rows that begins with an address.
+  struct AccountRows {
+    std::string_view list;
+    std::string_view member;
+  };
+
+  std::string_view method;
+  std::string_view path;  // Below /api/v1. A segment in braces is the argument of that name.
+  accounts::Level level;  // The lowest role.
+  unsigned own_account = 0;
+  // What GET returns for the same resource. If the body is a whole object of that shape, its read-only members are
+  // ignored.
+  const Shape* accepts = nullptr;
+  AccountRows hides{};  // Callers do not see the rows of accounts that they may not manage.
+};
+
+// The target of an entry in the log and in the audit log.
+struct Audit {
+  std::string_view text = "{address}";  // A name in braces stands for that argument.
+  bool is_batch = false;                // One job calls it many times, and the audit log has it once a minute.
+  std::string (*make_text)(const Arguments&) = nullptr;  // Replaces `text`.
+};
+
+// The member kDeclaration of an operation's Request.
+struct Declaration {
+  std::string_view name;  // Of the control call.
+  Effect effect;
+  std::string_view summary;
+  const Shape* result;  // Null: the call is internal to Posthorn, and has no route.
+  std::initializer_list<Route> routes{};
+  Audit audit{};
+};
+
+struct Operation : Declaration {
+  std::vector<Argument> arguments;
+
+  // Null: it has no such argument.
+  const Argument* Find(std::string_view argument) const;
+  // The first argument with that scope, or null.
+  const Argument* Find(Scope scope) const;
+  // Errors: kInvalid, if the declaration contradicts itself or opens a route to lower roles without a scope.
+  base::Result<> Validate() const;
+
+  std::string AuditTarget(const Arguments& given) const;
+  // The arguments as JSON, without secrets.
+  std::string AuditDetails(const Arguments& given) const;
+  bool IsDryRun(const Arguments& given) const;
+
+  // The JSON schema of all its arguments, as SchemaOf().
+  boost::json::object SchemaOfArguments(boost::json::object* schemas) const;
+};
+
+template <class Op>
+Operation Describe() {
+  return {Op::kDeclaration, ArgumentsOf<Op>()};
+}
+
+}  // namespace admin::op

@@ -1,0 +1,168 @@
+// Request: the base of the struct that declares an operation's arguments. docs/design/operations.md
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "admin/control/arguments.h"
+#include "admin/operations/shape.h"
+
+namespace admin::op {
+
+// How the HTTP API checks an address or a domain against the role of a caller who is not an administrator.
+enum class Scope : std::uint8_t {
+  kAnywhere,  // Not at all, as the target of an alias.
+  kAccount,   // The address that is acted on: the caller must manage it, or own it if the route allows that.
+  kPeer,      // A second address: the caller must manage it too, unless the first is the caller's own.
+  kTraced,    // One of the arguments with this scope must be the caller's, and the result is cut down.
+  kDomain,    // A domain that the caller must have.
+  kDomains,   // The domains of a listing. By default they are all of the caller's.
+};
+
+// The name of an argument, and what a declaration says about it apart from its type.
+struct Label {
+  // `spelling` is that of the command line: "ADDRESS", "[ADDRESS]" (optional), "--now" or "--folder NAME".
+  constexpr Label(const char* called, const char* meaning = "", const char* spelling = "")
+      : name(called), help(meaning), option(spelling) {}
+
+  std::string_view name;
+  std::string_view help;
+  std::string_view option;
+  bool is_required = false;
+  bool is_secret = false;    // Left out of the audit log, as bulk data is.
+  bool is_password = false;  // Also refused in a URL.
+};
+
+constexpr Label Required(Label label) {
+  label.is_required = true;
+  return label;
+}
+constexpr Label Secret(Label label) {
+  label.is_secret = true;
+  return label;
+}
+constexpr Label Password(Label label) {
+  label.is_password = true;
+  return Secret(label);
+}
+
+// The run-time description of one argument.
+struct Argument : Label {
+  Type type;
+  Scope scope = Scope::kAnywhere;
+  std::uint64_t min = 0;  // These three are of an integer.
+  std::uint64_t max = 0;
+  std::uint64_t fallback = 0;
+  bool is_size = false;                           // The command line takes it with a unit.
+  bool is_dry_run = false;                        // If it is true, the audit log gets no entry.
+  std::vector<Argument> (*of_entry)() = nullptr;  // Of a batch: the arguments of each entry.
+};
+
+// An address as the caller wrote it. Only a declaration with a Scope makes one, and commands look accounts up by this
+// type, so an address that is declared as plain text does not compile.
+class ScopedAddress {
+ public:
+  const std::string& text() const { return text_; }
+
+ private:
+  friend class Request;
+  explicit ScopedAddress(std::string text) : text_(std::move(text)) {}
+
+  std::string text_;
+};
+
+// Each member of a derived struct is initialised by one of the protected functions. Constructed from Arguments, they
+// parse and remember the first error. Constructed from a vector, they describe the arguments into it. So one line both
+// declares and parses an argument, without reflection.
+class Request {
+ public:
+  explicit Request(Arguments given) : given_(std::move(given)) {}
+  explicit Request(std::vector<Argument>* described) : given_({}), described_(described) {}
+
+  const base::Result<>& status() const { return status_; }
+  const Arguments& given() const { return given_; }
+  const Caller& caller() const { return given_.caller(); }
+
+ protected:
+  // An argument is optional unless its label or its function says otherwise. If absent, it is empty, 0 or false.
+  std::string Text(Label label, std::size_t bytes_max = kArgumentBytesMax) {
+    return OptionalText(Required(label), bytes_max);
+  }
+  std::string OptionalText(Label label, std::size_t bytes_max = kArgumentBytesMax);
+  // The handler converts it to its enum, and refuses other words.
+  std::string Word(Label label, std::string_view choices, std::size_t bytes_max = kArgumentBytesMax);
+  std::vector<std::string> Texts(Label label, std::size_t count_max, Type element = kText);
+  bool Flag(Label label);
+  bool DryRun(Label label = "dry_run");
+  // From 1 to `max`.
+  std::uint32_t Count(Label label, std::uint32_t fallback, std::uint32_t max);
+  // From 0 to `max`.
+  std::uint64_t Number(Label label, std::uint64_t max = INT64_MAX);
+  std::uint64_t Size(Label label);
+  // An integer, as results have it, or a string. Returns it as text.
+  std::string Limit(Label label);
+  // The size of the body that follows the request, which given().body() reads.
+  std::uint64_t Body(const char* meaning);
+  // A value that the handler takes apart and checks; null if it is absent.
+  boost::json::value Value(Label label, Type type);
+  // A required batch. The handler parses each entry, so that it can report all errors.
+  std::vector<Arguments> Entries(Label label, std::size_t count_max, const Shape& shape,
+                                 std::vector<Argument> (*of_entry)());
+
+  ScopedAddress Address(Label label, Scope scope) { return OptionalAddress(Required(label), scope); }
+  ScopedAddress OptionalAddress(Label label, Scope scope, std::size_t bytes_max = kArgumentBytesMax);
+  // As Arguments::SoughtAddress().
+  ScopedAddress SoughtAddress(Label label, Scope scope, std::size_t bytes_max = kArgumentBytesMax);
+  std::string Domain(Label label);
+  // Canonical and sorted.
+  std::vector<std::string> Domains(Label label = {"domains", "Only those of these domains"});
+
+  // Wraps one of the functions above, to tell an absent argument from an empty one.
+  template <class T>
+  std::optional<T> IfGiven(T value) const {
+    if (!was_last_given_) return std::nullopt;
+    return value;
+  }
+
+ private:
+  // Returns whether there is something to parse.
+  bool Declare(const Argument& argument);
+  std::string ReadText(const Argument& argument, std::size_t bytes_max);
+  template <class T>
+  T Take(base::Result<T> read);
+
+  Arguments given_;
+  std::vector<Argument>* described_ = nullptr;
+  base::Result<> status_;
+  bool was_last_given_ = false;
+};
+
+// The braces of the bases between T and Request are elided.
+#pragma clang diagnostic push
+#pragma clang diagnostic ignored "-Wmissing-braces"
+template <class T>
+T Construct(Request&& request) {
+  return T{std::move(request)};
+}
+#pragma clang diagnostic pop
+
+template <class T>
+std::vector<Argument> ArgumentsOf() {
+  std::vector<Argument> described;
+  Construct<T>(Request(&described));
+  return described;
+}
+
+// For requests that do not come through a CommandTable. It ignores unknown members. Errors: kInvalid.
+template <class T>
+base::Result<T> Parse(Arguments given) {
+  T request = Construct<T>(Request(std::move(given)));
+  RETURN_IF_ERROR(request.status());
+  return request;
+}
+
+}  // namespace admin::op

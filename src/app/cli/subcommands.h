@@ -1,0 +1,44 @@
+// The subcommands that are described by tables, each defined in the file of its area.
+#pragma once
+
+#include "app/cli/subcommand.h"
+
+namespace app {
+
+// The commands and groups of `posthorn`.
+Subcommand AclSubcommand();
+Subcommand AcmeSubcommand();
+Subcommand AliasSubcommand();
+Subcommand AppPasswordSubcommand();
+Subcommand AuditSubcommand();
+Subcommand ClusterSubcommand();
+Subcommand ConfigSubcommand();
+Subcommand DkimSubcommand();
+Subcommand DnsSubcommand();
+Subcommand DomainSubcommand();
+Subcommand FilterSubcommand();
+Subcommand MailingListSubcommand();
+Subcommand MigrateSubcommand();
+Subcommand QuarantineSubcommand();
+Subcommand QueueSubcommand();
+Subcommand ReloadSubcommand();
+Subcommand RoleSubcommand();
+Subcommand SearchSubcommand();
+Subcommand SieveSubcommand();
+Subcommand StatusSubcommand();
+Subcommand TeamSubcommand();
+Subcommand TlsReportsSubcommand();
+Subcommand TokenSubcommand();
+Subcommand TraceSubcommand();
+Subcommand UndeleteSubcommand();
+Subcommand UserSubcommand();
+
+// Parts of those groups.
+Subcommand FilterLearnSubcommand();
+Subcommand FilterReplaySubcommand();
+Subcommand UserValuesSubcommand();
+void AppendPersonSubcommands(std::vector<Subcommand>* commands);
+void AppendQueueChangeSubcommands(std::vector<Subcommand>* commands);
+void AppendSenderSubcommands(std::vector<Subcommand>* commands);
+
+}  // namespace app

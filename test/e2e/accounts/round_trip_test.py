@@ -1,0 +1,90 @@
+"""What GET returns, PUT and PATCH accept, and sending it back changes nothing."""
+
+import dataclasses
+import os
+import sys
+from typing import Any
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from accounts.api_routes import ACCOUNT, ADMIN, FACTOR
+from fixtures.api_client import ApiClient, client_with_role
+from fixtures.cluster_case import run_cluster_tests
+from fixtures.organisation import ALICE, BOB, Json, OrganisationCase
+
+from cluster_nodes import form
+
+VALUES = {"address": ALICE, "user": BOB, "group": "staff@example.test", "domain": "example.test", "node": "1"}
+RULE = {"match": "any", "conditions": [{"field": "from", "test": "is", "value": BOB}], "action": "flag"}
+
+
+@dataclasses.dataclass
+class Pair:
+    method: str
+    route: str
+    change: Json
+    read_at: str = ""  # By default `route`.
+    rows: str = ""  # The resource is the first of these rows.
+
+
+PAIRS = [
+    Pair("PATCH", ACCOUNT, {"name": "Alice"}),
+    Pair("PUT", ACCOUNT + "/quota", {"bytes_max": 1 << 20}, ACCOUNT),
+    Pair("PUT", ACCOUNT + "/role", {"role": "helpdesk", "domains": ["example.test"]}, "/roles", "roles"),
+    Pair("PATCH", FACTOR, {"app_passwords_only": True}),
+    Pair("PATCH", ACCOUNT + "/rules", {"vacation": {"enabled": True, "text": "away"}, "forward": {"to": [BOB]}, "rules": [RULE]}),
+    Pair("PUT", ACCOUNT + "/senders", {"sender": "far.test", "opinion": "bad"}, rows="senders"),
+    Pair("PUT", "/senders", {"sender": "near.test", "opinion": "good"}, rows="senders"),
+    Pair("PUT", ACCOUNT + "/acl/{user}", {"rights": "read", "folder": "INBOX"}, ACCOUNT + "/acl", "grants"),
+    Pair("PUT", ACCOUNT + "/group-acl/{group}", {"rights": "read"}, ACCOUNT + "/acl", "groups"),
+    Pair("PATCH", "/domains/{domain}", {"aliases_max": 10, "archive": BOB}),
+    Pair("PUT", "/cluster/nodes/{node}/weight", {"weight": 50}, "/cluster", "nodes"),
+]
+# These take a secret, which no GET returns.
+WRITE_ONLY = {("PUT", ACCOUNT + "/password"), ("PUT", FACTOR + "/totp")}
+CHANGES_BY_ITSELF = {"load", "copies", "should_have", "votes", "leads"}
+
+
+class RoundTripTest(OrganisationCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.start(more='[quota]\nbytes = "1GiB"')
+        self.api = client_with_role(self, ADMIN)
+        self.account = ACCOUNT.format(**VALUES)
+
+    def read(self, pair: Pair) -> Any:
+        shown = self.api.call("GET", (pair.read_at or pair.route).format(**VALUES))
+        return shown[pair.rows][0] if pair.rows else shown
+
+    def test_every_put_and_patch_is_in_a_pair(self) -> None:
+        paths = ApiClient(self).call("GET", "/openapi.json")["paths"]
+        routes = {(method.upper(), route) for route, methods in paths.items() for method in methods if method in ("put", "patch")}
+        self.assertEqual(routes - WRITE_ONLY, {(pair.method, pair.route) for pair in PAIRS})
+
+    def test_each_resource_can_be_sent_back(self) -> None:
+        form(self.nodes)
+        self.posthorn("list", "add", VALUES["group"], BOB)
+        for pair in PAIRS:
+            with self.subTest(route=pair.route):
+                path = pair.route.format(**VALUES)
+                self.api.call(pair.method, path, pair.change)
+                before = self.read(pair)
+                self.api.call(pair.method, path, before)
+                after = self.read(pair)
+                self.assertEqual([name for name in (before.keys() | after.keys()) - CHANGES_BY_ITSELF
+                                  if before.get(name) != after.get(name)], [])
+
+    def test_a_changed_resource_takes_effect(self) -> None:
+        shown = self.api.call("GET", self.account)
+        self.assertEqual(self.api.call("PATCH", self.account, shown | {"name": "Alice"}), shown | {"name": "Alice"})
+        for limit, is_own in ((1 << 30, False), (1 << 20, True)):
+            usage = self.api.call("PUT", self.account + "/quota", shown | {"bytes_max": limit})
+            self.assertEqual((usage["bytes_max"], usage["own_bytes_max"]), (limit, is_own))
+
+    def test_other_members_stay_errors(self) -> None:
+        shown = self.api.call("GET", self.account)
+        for body in ({"locked": True}, shown | {"nmae": "Alice"}, shown | {"address": BOB}):
+            self.api.call("PATCH", self.account, body, status=400)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
