@@ -1,9 +1,10 @@
 // One account as an administrator sees it: what can be done to it, and the user's own pages.
 import { api, path } from "../core/api";
+import type { Person } from "../core/api_types";
 import { formatNumber } from "../core/format";
 import { useGet } from "../core/loading";
 import { goTo, route } from "../core/route";
-import { hasRole, type Role, ROLES } from "../core/session";
+import { hasRole, type RoleName, ROLES } from "../core/session";
 import { Store, useStore } from "../core/store";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
@@ -13,19 +14,9 @@ import { Card, Facts, Lines, Page } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { usageText } from "../user/folders";
 import { USER_PAGES } from "../user/pages";
-import { type Account, AccountState } from "./accounts";
+import { AccountState } from "./accounts";
 import { type Progress, ProgressBar } from "./progress";
 import { bytesIn, SizeInput } from "./size_input";
-
-interface Person extends Account {
-  name: string;
-  role: Role;
-  domains: string[];
-  former_addresses: string[];
-  own_bytes_max: boolean;
-}
-
-const routeOf = (person: Person) => path`/accounts/${person.address}`;
 
 const edit = (person: Person) =>
   ask({
@@ -43,8 +34,11 @@ const edit = (person: Person) =>
     ),
     run: async (values) => {
       const bytes = bytesIn(values, "quota");
-      await api.put(`${routeOf(person)}/quota`, { bytes_max: bytes === 0 ? "none" : String(bytes ?? "default") });
-      await api.patch(routeOf(person), { name: values.text("name") });
+      await api.put("/accounts/{address}/quota", {
+        address: person.address,
+        bytes_max: bytes === 0 ? "none" : (bytes ?? "default"),
+      });
+      await api.patch("/accounts/{address}", { address: person.address, name: values.text("name") });
     },
   });
 
@@ -68,8 +62,9 @@ const setRole = (person: Person) =>
       </>
     ),
     run: (values) => {
-      const role = values.text("role");
-      return api.put(`${routeOf(person)}/role`, {
+      const role = values.text("role") as RoleName;
+      return api.put("/accounts/{address}/role", {
+        address: person.address,
         role,
         domains: role === "user" || role === "admin" ? [] : values.list("domains"),
       });
@@ -83,7 +78,10 @@ const rename = (person: Person) =>
     submit: t("account.rename"),
     fields: <AddressInput name="to" label={t("account.new_address")} />,
     run: async (values) => {
-      const { address } = await api.post<Account>(`${routeOf(person)}/rename`, { to: values.text("to") });
+      const { address } = await api.post("/accounts/{address}/rename", {
+        address: person.address,
+        to: values.text("to"),
+      });
       goTo(path`/accounts/${address}`);
     },
   });
@@ -101,19 +99,23 @@ function handOver(person: Person): void {
       </>
     ),
     run: async (values) => {
-      let step = { next: "" as string | undefined, mails: 0, total: 0, folder: "", to: "" };
-      for (let done = 0; step.next !== undefined;) {
-        step = await api.post(`${routeOf(person)}/handover`, { to: values.text("to"), after: step.next });
-        progress.set({ done: (done += step.mails), total: step.total });
+      const accounts = { address: person.address, to: values.text("to") };
+      for (let done = 0, after = ""; ;) {
+        const { mails, total, next, folder, to } = await api.post("/accounts/{address}/handover", {
+          ...accounts,
+          after,
+        });
+        progress.set({ done: (done += mails), total });
+        if (next === undefined) return t("account.handed_over", { folder, to });
+        after = next;
       }
-      return t("account.handed_over", { folder: step.folder, to: step.to });
     },
   });
 }
 
-const remove = (person: Person) =>
+const remove = ({ address }: Person) =>
   ask({
-    title: t("common.remove_title", { name: person.address }),
+    title: t("common.remove_title", { name: address }),
     text: t("account.remove_text"),
     submit: t("common.remove"),
     isDangerous: true,
@@ -124,8 +126,10 @@ const remove = (person: Person) =>
       </>
     ),
     run: async (values) => {
-      if (values.text("confirmation") !== person.address) throw new Error(t("account.wrong_confirmation"));
-      await (values.flag("erase") ? api.post(`${routeOf(person)}/erase`) : api.delete(routeOf(person)));
+      if (values.text("confirmation") !== address) throw new Error(t("account.wrong_confirmation"));
+      await (values.flag("erase")
+        ? api.post("/accounts/{address}/erase", { address })
+        : api.delete("/accounts/{address}", { address }));
       goTo("/accounts");
       return t(values.flag("erase") ? "account.erasing" : "account.removed");
     },
@@ -158,7 +162,9 @@ function Manage({ person }: { person: Person }) {
       </Card>
       <Card title={t("account.changes")}>
         <div class="choices">
-          <ActionButton run={() => api.post(`${routeOf(person)}/${lock}`)}>{word("account", lock)}</ActionButton>
+          <ActionButton run={() => api.post(`/accounts/{address}/${lock}`, { address: person.address })}>
+            {word("account", lock)}
+          </ActionButton>
           <p>{t("account.lock_text")}</p>
           {hasRole("domain-admin") && (
             <>
@@ -180,7 +186,7 @@ function Manage({ person }: { person: Person }) {
 
 export function AccountPage({ address }: { address: string }) {
   const [, , tab = "manage"] = useStore(route);
-  const person = useGet<Person>(path`/accounts/${address}`);
+  const person = useGet("/accounts/{address}", { address });
   const UserPage = USER_PAGES.get(tab);
   return (
     <Page title={address}>

@@ -1,5 +1,6 @@
 // Importing accounts from a spreadsheet or from Dovecot's passwd-file. The server reads the file.
 import { api } from "../core/api";
+import type { AccountFile } from "../core/api_types";
 import { toBase64 } from "../core/format";
 import { myAddress, session } from "../core/session";
 import { Store } from "../core/store";
@@ -7,18 +8,6 @@ import { t } from "../core/texts";
 import { ask } from "../ui/dialog";
 import { Input } from "../ui/form";
 import { type Progress, ProgressBar } from "./progress";
-
-interface LineError {
-  line: number;
-  error: string;
-}
-
-interface AccountFile {
-  accounts: object[];
-  lines: number[];
-  errors: LineError[];
-  ignored_columns: string[];
-}
 
 const FILE_BYTES_MAX = 350 * 1024; // In base64 it has to fit into one request.
 const BATCH_ACCOUNTS = 50;
@@ -30,10 +19,7 @@ async function sendBatches(file: AccountFile, isDryRun: boolean, progress?: Prog
   for (let done = 0; done < file.accounts.length; done += BATCH_ACCOUNTS) {
     progress?.set({ done, total: file.accounts.length });
     const batch = { accounts: file.accounts.slice(done, done + BATCH_ACCOUNTS), dry_run: isDryRun };
-    const answer = await api.post<typeof sum & { errors: { index: number; error: string }[] }>(
-      "/account-imports",
-      batch,
-    );
+    const answer = await api.post("/account-imports", batch);
     sum.created += answer.created;
     sum.existing += answer.existing;
     errors.push(...answer.errors.map(({ index, error }) => ({ line: file.lines[done + index] ?? 0, error })));
@@ -64,7 +50,7 @@ export function importAccounts(): void {
     run: async (values) => {
       if (values.file("file").size > FILE_BYTES_MAX) throw new Error(t("import.too_large"));
       const base64 = toBase64(await values.file("file").arrayBuffer());
-      const file = await api.post<AccountFile>("/account-files", { base64, domain: values.text("domain") });
+      const file = await api.post("/account-files", { base64, domain: values.text("domain") });
       await sendBatches(file, true);
       const done = t("import.done", await sendBatches(file, false, progress));
       return file.ignored_columns.length === 0

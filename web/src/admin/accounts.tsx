@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { api, path } from "../core/api";
+import type { Account } from "../core/api_types";
 import { formatNumber } from "../core/format";
 import { usePaging } from "../core/loading";
 import { goTo } from "../core/route";
@@ -9,15 +10,9 @@ import { ask } from "../ui/dialog";
 import { AddressInput, Input, SearchBox, TextArea } from "../ui/form";
 import { Badge, Card, Page } from "../ui/layout";
 import { PagedTable } from "../ui/table";
-import { type Usage, usageText } from "../user/folders";
+import { usageText } from "../user/folders";
 import { NewPassword, newPasswordIn } from "../user/security";
 import { importAccounts } from "./account_import";
-
-export interface Account extends Usage {
-  address: string;
-  locked: boolean;
-  password: string;
-}
 
 export function AccountState({ account }: { account: Account }) {
   if (account.locked) return <Badge tone="bad" text={t("accounts.locked")} />;
@@ -39,7 +34,7 @@ const addAccount = () =>
       </>
     ),
     run: async (values) => {
-      const { address } = await api.post<Account>("/accounts", {
+      const { address } = await api.post("/accounts", {
         address: values.text("address"),
         name: values.text("name"),
         password: newPasswordIn(values),
@@ -61,17 +56,17 @@ const addTeam = () =>
     ),
     run: async (values) => {
       // So that a mistyped member leaves no half-made team.
-      for (const member of values.list("members")) await api.get(path`/accounts/${member}`);
-      const { address } = await api.post<Account>("/teams", { address: values.text("address") });
+      for (const member of values.list("members")) await api.get("/accounts/{address}", { address: member });
+      const { address } = await api.post("/teams", { address: values.text("address") });
       for (const member of values.list("members"))
-        await api.put(path`/accounts/${address}/acl/${member}`, { rights: "write" });
+        await api.put("/accounts/{address}/acl/{user}", { address, user: member, rights: "write" });
       goTo(path`/accounts/${address}/folders`);
     },
   });
 
 export function AccountsPage() {
   const [text, setText] = useState("");
-  const paging = usePaging<Account>("/accounts", "accounts", { text });
+  const paging = usePaging("/accounts", "accounts", { text });
   const actions = hasRole("domain-admin") && (
     <>
       <button onClick={importAccounts}>{t("import.title")}</button>

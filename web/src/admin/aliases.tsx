@@ -1,26 +1,14 @@
 // Aliases and mailing lists.
 import { useState } from "preact/hooks";
-import { api, type Arguments, path } from "../core/api";
-import { usePaging } from "../core/loading";
+import { api } from "../core/api";
+import type { Alias, List } from "../core/api_types";
+import { type Paging, usePaging } from "../core/loading";
 import { hasRole } from "../core/session";
 import { t, word } from "../core/texts";
 import { ask, askToRemove } from "../ui/dialog";
 import { AddressInput, Checkbox, Input, SearchBox, TextArea } from "../ui/form";
 import { Card, Page } from "../ui/layout";
 import { type Column, PagedTable } from "../ui/table";
-
-interface Alias {
-  address: string;
-  targets: string[];
-}
-
-interface List {
-  address: string;
-  members: string[];
-  members_only: boolean;
-  senders: string[];
-  owner: string;
-}
 
 type Kind = "aliases" | "lists";
 
@@ -32,12 +20,11 @@ function someOf(addresses: string[]): string {
   return count > 0 ? t("common.and_more", { some, count }) : some;
 }
 
-/** A new one with an address that exists gets further targets, and loses none. */
-async function save(kind: Kind, isNew: boolean, settings: Arguments): Promise<string> {
-  const { warnings } = await api.post<{ warnings: string[] }>(`/${kind}`, { ...settings, replace: !isNew });
+function savedText({ warnings = [] }: Alias | List): string {
   return warnings.length > 0 ? t("aliases.warnings", { warnings: warnings.join("; ") }) : t("common.saved");
 }
 
+// A new one with an address that exists gets further targets, and loses none.
 const editAlias = (alias?: Alias) =>
   ask({
     title: alias?.address ?? t("aliases.add"),
@@ -54,7 +41,13 @@ const editAlias = (alias?: Alias) =>
       </>
     ),
     run: (values) =>
-      save("aliases", !alias, { address: alias?.address ?? values.text("address"), targets: values.list("targets") }),
+      api
+        .post("/aliases", {
+          address: alias?.address ?? values.text("address"),
+          targets: values.list("targets"),
+          replace: alias !== undefined,
+        })
+        .then(savedText),
   });
 
 const editList = (list?: List) =>
@@ -75,26 +68,31 @@ const editList = (list?: List) =>
       </>
     ),
     run: (values) =>
-      save("lists", !list, {
-        address: list?.address ?? values.text("address"),
-        members: values.list("members"),
-        members_only: values.flag("members_only"),
-        senders: values.list("senders"),
-        owner: values.text("owner"),
-      }),
+      api
+        .post("/lists", {
+          address: list?.address ?? values.text("address"),
+          members: values.list("members"),
+          members_only: values.flag("members_only"),
+          senders: values.list("senders"),
+          owner: values.text("owner"),
+          replace: list !== undefined,
+        })
+        .then(savedText),
   });
 
 function Listing<Row extends { address: string }>({
   kind,
+  useRows,
   columns,
   edit,
 }: {
   kind: Kind;
+  useRows: (search: { text: string }, scans?: number) => Paging<Row>;
   columns: Column<Row>[];
   edit: (row?: Row) => void;
 }) {
   const [text, setText] = useState("");
-  const paging = usePaging<Row>(`/${kind}`, kind, { text }, text ? 1000 : undefined);
+  const paging = useRows({ text }, text ? 1000 : undefined);
   const mayEdit = hasRole("domain-admin");
   const actions = (row: Row) => (
     <>
@@ -102,7 +100,9 @@ function Listing<Row extends { address: string }>({
       <button
         class="danger"
         onClick={() =>
-          askToRemove(row.address, t("aliases.remove_text"), () => api.delete(path`/${kind}/${row.address}`))
+          askToRemove(row.address, t("aliases.remove_text"), () =>
+            api.delete(`/${kind}/{address}`, { address: row.address }),
+          )
         }
       >
         {t("common.remove")}
@@ -137,9 +137,13 @@ function Listing<Row extends { address: string }>({
   );
 }
 
+const useAliases = (search: { text: string }, scans?: number) => usePaging("/aliases", "aliases", search, scans);
+const useLists = (search: { text: string }, scans?: number) => usePaging("/lists", "lists", search, scans);
+
 export const AliasesPage = () => (
   <Listing<Alias>
     kind="aliases"
+    useRows={useAliases}
     edit={editAlias}
     columns={[[t("aliases.targets"), (alias) => someOf(alias.targets)]]}
   />
@@ -148,6 +152,7 @@ export const AliasesPage = () => (
 export const ListsPage = () => (
   <Listing<List>
     kind="lists"
+    useRows={useLists}
     edit={editList}
     columns={[
       [t("lists.members"), (list) => someOf(list.members)],

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import type { AuditEntry } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { usePaging } from "../core/loading";
 import { session } from "../core/session";
@@ -6,16 +7,6 @@ import { t } from "../core/texts";
 import { SearchBox } from "../ui/form";
 import { Badge, Card, Lines, Page } from "../ui/layout";
 import { PagedTable } from "../ui/table";
-
-interface AuditEntry {
-  time: string;
-  actor: string;
-  source: string;
-  action: string;
-  target: string;
-  details: string;
-  error?: string;
-}
 
 function Change({ entry }: { entry: AuditEntry }) {
   const what = (
@@ -38,7 +29,7 @@ function Change({ entry }: { entry: AuditEntry }) {
 export function AuditPage() {
   const [text, setText] = useState("");
   const isNarrowed = text !== "" || session.value.me?.role !== "admin";
-  const paging = usePaging<AuditEntry>("/audit", "entries", { text }, isNarrowed ? 1000 : undefined);
+  const paging = usePaging("/audit", "entries", { text }, isNarrowed ? 1000 : undefined);
   return (
     <Page title={t("page.audit")} text={t("audit.text")}>
       <Card>

@@ -1,4 +1,5 @@
-import { api, path } from "../core/api";
+import { api } from "../core/api";
+import type { Cluster, ClusterNode } from "../core/api_types";
 import { formatBytes, formatDuration, formatNumber, formatShare } from "../core/format";
 import { useGet, useRefreshEvery } from "../core/loading";
 import { t, word } from "../core/texts";
@@ -10,37 +11,10 @@ import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 import { HEALTH_TONES } from "./overview";
 
-interface ClusterNode {
-  node: number;
-  hostname: string;
-  addresses: string[];
-  zone: string;
-  weight: number;
-  state: string;
-  is_this_node: boolean;
-  is_linked: boolean;
-  copies?: number;
-  should_have?: number;
-  leads?: number;
-  silent_seconds?: number;
-  version?: string;
-  trouble?: string;
-  load?: { busy_percent: number; volume_used_bytes: number; volume_bytes: number };
-}
-
-interface Cluster {
-  health: string;
-  summary: string;
-  warnings?: string[];
-  serves_clients: number;
-  partitions?: { all: number; safe: number; leaderless: number };
-  nodes?: ClusterNode[];
-}
-
 const nameOf = (node: ClusterNode) => t("cluster.node_name", { number: node.node });
 
 async function addNode(): Promise<void> {
-  const { token, addresses } = await api.post<{ token: string; addresses: string[] }>("/cluster/token");
+  const { token, addresses } = await api.post("/cluster/token");
   showDialog(
     t("cluster.add"),
     <>
@@ -51,13 +25,13 @@ async function addNode(): Promise<void> {
 }
 
 function NodeActions({ node }: { node: ClusterNode }) {
-  const route = path`/cluster/nodes/${node.node}`;
+  const which = { node: node.node };
   const drain = () =>
     ask({
       title: `${t("cluster.drain")}: ${nameOf(node)}`,
       text: t("cluster.drain_text"),
       submit: t("cluster.drain"),
-      run: () => api.post(`${route}/drain`),
+      run: () => api.post("/cluster/nodes/{node}/drain", which),
     });
   const weigh = () =>
     ask({
@@ -73,14 +47,15 @@ function NodeActions({ node }: { node: ClusterNode }) {
           required
         />
       ),
-      run: (values) => api.put(`${route}/weight`, { weight: values.number("weight") }),
+      run: (values) => api.put("/cluster/nodes/{node}/weight", { ...which, weight: values.number("weight") }),
     });
-  const remove = () => askToRemove(nameOf(node), t("cluster.remove_text"), () => api.delete(route));
+  const remove = () =>
+    askToRemove(nameOf(node), t("cluster.remove_text"), () => api.delete("/cluster/nodes/{node}", which));
   return (
     <>
       <button onClick={weigh}>{t("cluster.weight")}</button>
       {node.state === "draining" ? (
-        <ActionButton run={() => api.post(`${route}/undrain`)}>{t("cluster.undrain")}</ActionButton>
+        <ActionButton run={() => api.post("/cluster/nodes/{node}/undrain", which)}>{t("cluster.undrain")}</ActionButton>
       ) : (
         <button onClick={drain}>{t("cluster.drain")}</button>
       )}
@@ -112,7 +87,7 @@ function NodeState({ node, isCoordinator }: { node: ClusterNode; isCoordinator: 
 }
 
 function Nodes({ cluster }: { cluster: Cluster }) {
-  const nodes = (cluster.nodes ?? []).filter((node) => node.state !== "removed");
+  const nodes = cluster.nodes.filter((node) => node.state !== "removed");
   const ratio = (some: number, all: number) => `${formatNumber(some)} / ${formatNumber(all)}`;
   const { all = 0, safe = 0, leaderless = 0 } = cluster.partitions ?? {};
   return (
@@ -120,7 +95,7 @@ function Nodes({ cluster }: { cluster: Cluster }) {
       <section class={`card health ${HEALTH_TONES[cluster.health] ?? ""}`}>
         <h2>{word("health", cluster.health)}</h2>
         <div lang="en">
-          {[cluster.summary, ...(cluster.warnings ?? [])].map((text) => (
+          {[cluster.summary, ...cluster.warnings].map((text) => (
             <p key={text}>{text}</p>
           ))}
         </div>
@@ -183,9 +158,7 @@ export function ClusterPage() {
   );
   return (
     <Page title={t("page.cluster")}>
-      <Loaded from={useGet<{ cluster?: Cluster }>("/status")}>
-        {({ cluster }) => (cluster ? <Nodes cluster={cluster} /> : alone)}
-      </Loaded>
+      <Loaded from={useGet("/status")}>{({ cluster }) => (cluster ? <Nodes cluster={cluster} /> : alone)}</Loaded>
     </Page>
   );
 }

@@ -1,4 +1,5 @@
 import { api, path } from "../core/api";
+import type { Domain, DomainDetails } from "../core/api_types";
 import { formatBytes, formatNumber } from "../core/format";
 import { useGet } from "../core/loading";
 import { goTo } from "../core/route";
@@ -9,7 +10,7 @@ import { AddressInput, Input } from "../ui/form";
 import { Card, Facts, Page } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { DnsCard, KeysCard } from "./domain_dns";
-import { type Domain, kindOf } from "./domains";
+import { kindOf } from "./domains";
 import { bytesIn, SizeInput } from "./size_input";
 
 const edit = (domain: Domain) =>
@@ -52,7 +53,8 @@ const edit = (domain: Domain) =>
       </>
     ),
     run: (values) =>
-      api.patch(path`/domains/${domain.domain}`, {
+      api.patch("/domains/{domain}", {
+        domain: domain.domain,
         quota_bytes: bytesIn(values, "quota_bytes") ?? 0,
         quota_bytes_max: bytesIn(values, "quota_bytes_max") ?? 0,
         accounts_max: values.number("accounts_max"),
@@ -63,11 +65,11 @@ const edit = (domain: Domain) =>
 
 const remove = ({ domain }: Domain) =>
   askToRemove(domain, t("domain.remove_text"), async () => {
-    await api.delete(path`/domains/${domain}`);
+    await api.delete("/domains/{domain}", { domain });
     goTo("/domains");
   });
 
-function Settings({ domain }: { domain: Domain & { accounts: number } }) {
+function Settings({ domain }: { domain: DomainDetails }) {
   const actions = hasRole("admin") && (
     <>
       <button onClick={() => edit(domain)}>{t("common.edit")}</button>
@@ -104,7 +106,7 @@ export function DomainPage({ domain }: { domain: string }) {
         </a>
       }
     >
-      <Loaded from={useGet<Domain & { accounts: number }>(path`/domains/${domain}`)}>
+      <Loaded from={useGet("/domains/{domain}", { domain })}>
         {(its) => (
           <>
             <DnsCard domain={its.domain} />

@@ -1,11 +1,10 @@
 import { useGet } from "../core/loading";
 import { t } from "../core/texts";
 import { Select } from "../ui/form";
-import type { Domain } from "./domains";
 
 /** The domains of the role. Of more than a thousand, the others are reached from the list of domains. */
 export function useDomainNames() {
-  const { data, error } = useGet<{ domains: Domain[] }>("/domains", { limit: 1000 });
+  const { data, error } = useGet("/domains", { limit: 1000 });
   return { data: data?.domains.map(({ domain }) => domain), error };
 }
 

@@ -1,5 +1,6 @@
 // A domain's DNS records as other servers see them, and its DKIM keys.
-import { api, path } from "../core/api";
+import { api } from "../core/api";
+import type { DnsRecord, Key } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { refresh, useGet } from "../core/loading";
 import { t, word } from "../core/texts";
@@ -8,30 +9,6 @@ import { ask, askToRemove } from "../ui/dialog";
 import { Badge, Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
-
-interface DnsRecord {
-  record: string;
-  name: string;
-  type: string;
-  value: string;
-  optional?: boolean;
-  state: "ok" | "missing" | "other" | "unknown";
-  found: string;
-  advice: string;
-}
-
-export interface DnsCheck {
-  domain: string;
-  records: DnsRecord[];
-  has_key: boolean;
-}
-
-interface Key {
-  selector: string;
-  type: string;
-  state: string;
-  made: string;
-}
 
 export const needsAction = (record: DnsRecord) =>
   record.state === "other" || (record.state === "missing" && !record.optional);
@@ -67,7 +44,7 @@ function Records({ records }: { records: DnsRecord[] }) {
 export function DnsCard({ domain }: { domain: string }) {
   return (
     <Card title={t("dns.title")} text={t("dns.text")} actions={<button onClick={refresh}>{t("dns.again")}</button>}>
-      <Loaded from={useGet<DnsCheck>(path`/domains/${domain}/dns`)}>
+      <Loaded from={useGet("/domains/{domain}/dns", { domain })}>
         {({ records }) => {
           const optional = records.filter((record) => record.optional && !needsAction(record));
           return (
@@ -88,27 +65,28 @@ export function DnsCard({ domain }: { domain: string }) {
 }
 
 export function KeysCard({ domain }: { domain: string }) {
-  const route = path`/domains/${domain}/keys`;
-  const listed = useGet<{ keys: Key[] }>(route);
+  const listed = useGet("/domains/{domain}/keys", { domain });
   const keys = listed.data?.keys;
   const rotate = () =>
     ask({
       title: t("keys.rotate"),
       text: t("keys.rotate_text"),
       submit: t("keys.rotate"),
-      run: () => api.post(`${route}/roll`),
+      run: () => api.post("/domains/{domain}/keys/roll", { domain }),
     });
   const remove = ({ selector }: Key) =>
-    askToRemove(selector, t("keys.remove_text"), () => api.delete(route + path`/${selector}`));
+    askToRemove(selector, t("keys.remove_text"), () =>
+      api.delete("/domains/{domain}/keys/{selector}", { domain, selector }),
+    );
   const actions = keys && (
     <>
       {keys.some((key) => key.state === "waiting") && (
-        <ActionButton run={() => api.post(`${route}/check`)}>{t("keys.check")}</ActionButton>
+        <ActionButton run={() => api.post("/domains/{domain}/keys/check", { domain })}>{t("keys.check")}</ActionButton>
       )}
       {keys.length > 0 ? (
         <button onClick={rotate}>{t("keys.rotate")}</button>
       ) : (
-        <ActionButton kind="primary" run={() => api.post(route)}>
+        <ActionButton kind="primary" run={() => api.post("/domains/{domain}/keys", { domain })}>
           {t("keys.add")}
         </ActionButton>
       )}

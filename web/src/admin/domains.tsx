@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { api, path } from "../core/api";
+import type { Domain } from "../core/api_types";
 import { usePaging } from "../core/loading";
 import { goTo } from "../core/route";
 import { hasRole } from "../core/session";
@@ -8,17 +9,6 @@ import { ask } from "../ui/dialog";
 import { Input, SearchBox } from "../ui/form";
 import { Card, Page } from "../ui/layout";
 import { PagedTable } from "../ui/table";
-
-export interface Domain {
-  domain: string;
-  source: "configuration" | "command";
-  alias_of?: string;
-  archive?: string;
-  quota_bytes: number;
-  quota_bytes_max: number;
-  accounts_max: number;
-  aliases_max: number;
-}
 
 export function kindOf({ alias_of, source }: Domain): string {
   if (alias_of) return t("domains.alias_of", { domain: alias_of });
@@ -36,7 +26,7 @@ const addDomain = () =>
       </>
     ),
     run: async (values) => {
-      const { domain } = await api.post<Domain>("/domains", {
+      const { domain } = await api.post("/domains", {
         domain: values.text("domain"),
         alias_of: values.text("alias_of"),
       });
@@ -46,7 +36,7 @@ const addDomain = () =>
 
 export function DomainsPage() {
   const [text, setText] = useState("");
-  const paging = usePaging<Domain>("/domains", "domains", { text }, text ? 1000 : undefined);
+  const paging = usePaging("/domains", "domains", { text }, text ? 1000 : undefined);
   return (
     <Page
       title={t("page.domains")}

@@ -11,29 +11,29 @@ import { Table } from "../ui/table";
 import { reasonText } from "../user/quarantined";
 import { SenderLists } from "../user/senders";
 
-interface ReasonCount {
-  name: string;
-  mails: number;
-  spam: number;
-  false_positives: number;
-  false_negatives: number;
-}
-
 const withShare = (count: number, all: number) =>
   all > 0 ? `${formatNumber(count)} (${formatShare(Math.min(count / all, 1))})` : formatNumber(count);
 
-export function PeriodChoice({ initial, onChoice }: { initial: string; onChoice: (days: string) => void }) {
+export function PeriodChoice({ initial, onChoice }: { initial: number; onChoice: (days: number) => void }) {
   const options = [
     ["1", t("period.today")],
     ["7", t("period.week")],
     ["30", t("period.month")],
   ] as const;
-  return <Select name="days" label={t("period.label")} options={[...options]} initial={initial} onChoice={onChoice} />;
+  return (
+    <Select
+      name="days"
+      label={t("period.label")}
+      options={[...options]}
+      initial={String(initial)}
+      onChoice={(days) => onChoice(Number(days))}
+    />
+  );
 }
 
 export function FilterPage() {
-  const [days, setDays] = useState("7");
-  const counts = useGet<{ total: ReasonCount; reasons: ReasonCount[] }>("/statistics/reasons", { days });
+  const [days, setDays] = useState(7);
+  const counts = useGet("/statistics/reasons", { days });
   return (
     <Page title={t("page.filter")} text={t("filter.text")} actions={<PeriodChoice initial={days} onChoice={setDays} />}>
       <Loaded from={counts}>
@@ -66,7 +66,7 @@ export function FilterPage() {
           </>
         )}
       </Loaded>
-      {hasRole("admin") && <SenderLists route="/senders" />}
+      {hasRole("admin") && <SenderLists />}
     </Page>
   );
 }

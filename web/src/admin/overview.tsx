@@ -1,5 +1,6 @@
 // The first page: whether all is well, what to do if not, and the last day.
 import { api, path } from "../core/api";
+import type { Quarter } from "../core/api_types";
 import { formatDuration, formatNumber, formatShare } from "../core/format";
 import { useGet, useLoading, useRefreshEvery } from "../core/loading";
 import { hasRole, myAddress, session } from "../core/session";
@@ -7,26 +8,8 @@ import { t, word } from "../core/texts";
 import { Page, type Tone } from "../ui/layout";
 import { Plot } from "../ui/plot";
 import { Loaded } from "../ui/states";
-import { factorRoute, isOn, type SecondFactor } from "../user/second_factor";
-import { type DnsCheck, needsAction } from "./domain_dns";
-import type { Domain } from "./domains";
-
-interface Quarter {
-  time: string;
-  received: number;
-  sent: number;
-  judged: number;
-  spam: number;
-  queue_age_seconds?: number;
-  volume_permille?: number;
-}
-
-interface Status {
-  summary: string;
-  hostname: string;
-  version: string;
-  warnings: { key: string; warning: string }[];
-}
+import { isOn } from "../user/second_factor";
+import { needsAction } from "./domain_dns";
 
 interface Task {
   text: string;
@@ -39,8 +22,8 @@ const DNS_CHECKED_EVERY_MS = 600_000;
 export const HEALTH_TONES: Record<string, Tone> = { ok: "good", warning: "warning", critical: "bad" };
 
 async function checkDomains(): Promise<Task[]> {
-  const { domains } = await api.get<{ domains: Domain[] }>("/domains", { limit: DOMAINS_CHECKED_MAX });
-  const checks = await Promise.all(domains.map(({ domain }) => api.get<DnsCheck>(path`/domains/${domain}/dns`)));
+  const { domains } = await api.get("/domains", { limit: DOMAINS_CHECKED_MAX });
+  const checks = await Promise.all(domains.map(({ domain }) => api.get("/domains/{domain}/dns", { domain })));
   return checks.flatMap(({ domain, records, has_key }) => {
     const wrong = [...new Set(records.filter(needsAction).map((record) => record.record))];
     if (!has_key) wrong.push("DKIM");
@@ -75,9 +58,9 @@ function tasksOfLevels({ queue_age_seconds = 0, volume_permille = 0 }: Partial<Q
 
 function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
   const isAdmin = hasRole("admin");
-  const status = useGet<Status>(isAdmin ? "/status" : undefined).data;
+  const status = useGet(isAdmin ? "/status" : undefined).data;
   const dns = useLoading("dns", checkDomainsNowAndThen).data;
-  const factor = useGet<SecondFactor>(factorRoute(myAddress())).data;
+  const factor = useGet("/accounts/{address}/second-factor", { address: myAddress() }).data;
   const tasks = [
     ...(status?.warnings ?? []).map(({ key, warning }): Task => ({ text: `${key}: ${warning}`, isEnglish: true })),
     ...(isAdmin ? tasksOfLevels(now) : []),
@@ -168,7 +151,7 @@ function Plots({ quarters, now }: { quarters: Quarter[]; now: Partial<Quarter> }
 
 export function OverviewPage() {
   useRefreshEvery(60);
-  const day = useGet<{ health: string; quarters: Quarter[] }>("/statistics/day");
+  const day = useGet("/statistics/day");
   const domains = session.value.me?.domains.join(", ");
   return (
     <Page title={t("page.overview")} text={domains ? t("overview.of_domains", { domains }) : t("overview.of_site")}>

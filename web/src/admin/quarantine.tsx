@@ -7,19 +7,9 @@ import { Card, Lines, Page } from "../ui/layout";
 import { PagedTable } from "../ui/table";
 import { QuarantineActions, reasonsText } from "../user/quarantined";
 
-interface QuarantinedMail {
-  id: string;
-  address: string;
-  sender: string;
-  subject?: string;
-  queued_at: string;
-  reasons: string[];
-  may_release: boolean;
-}
-
 export function QuarantinePage() {
   const [text, setText] = useState("");
-  const paging = usePaging<QuarantinedMail>("/quarantine", "mails", { text });
+  const paging = usePaging("/quarantine", "mails", { text });
   return (
     <Page title={t("page.quarantine")} text={t("quarantine.text")}>
       <Card>

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { api } from "../core/api";
+import type { QueuedMail } from "../core/api_types";
 import { formatDuration, formatNumber, formatTime } from "../core/format";
 import { useGet, usePaging, useRefreshEvery } from "../core/loading";
 import { hasRole } from "../core/session";
@@ -11,38 +12,17 @@ import { Badge, Card, Lines, Page } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { PagedTable, Pager, Table } from "../ui/table";
 import { DomainChoice, useDomainNames } from "./domain_choice";
-import { type TracedMail, Timelines } from "./timeline";
-
-interface QueuedMail {
-  id: string;
-  sender: string;
-  subject?: string;
-  age_seconds: number;
-  recipients: number;
-  waiting: number;
-  held: number;
-  next_attempt?: string;
-  class: string;
-  first_recipients: { address: string }[];
-}
-
-interface Destination {
-  key: string;
-  mails: number;
-  oldest_seconds?: number;
-  last_answer: string;
-  pause_reason?: string;
-}
+import { Timelines } from "./timeline";
 
 async function retryAll(destination: string): Promise<string> {
   for (let after: string | undefined = ""; after !== undefined;) {
-    ({ next: after } = await api.post<{ next?: string }>("/queue/requeue", { destination, after }));
+    ({ next: after } = await api.post("/queue/requeue", { destination, after }));
   }
   return t("queue.retrying");
 }
 
 function Destinations() {
-  const summary = useGet<{ groups: Destination[] }>("/queue-summary", { state: "waiting", limit: 10 });
+  const summary = useGet("/queue-summary", { state: "waiting", limit: 10 });
   return (
     <Card title={t("queue.why")}>
       <Loaded from={summary}>
@@ -67,7 +47,7 @@ function Destinations() {
 }
 
 function MailActions({ mail }: { mail: QueuedMail }) {
-  const change = (verb: string) => () => api.post(`/queue/${verb}`, { id: mail.id });
+  const change = (verb: "hold" | "release" | "requeue" | "remove") => () => api.post(`/queue/${verb}`, { id: mail.id });
   const remove = () => askToRemove(mail.subject ?? mail.id, t("queue.remove_text"), change("remove"));
   return (
     <>
@@ -89,6 +69,8 @@ function stateOf(mail: QueuedMail): string {
   return mail.waiting > 0 ? "waiting" : "claimed";
 }
 
+const STATES = ["waiting", "claimed", "held"] as const;
+
 const patternOf = (text: string) => text && `*${text}*`;
 
 function recipientsText({ first_recipients, recipients }: QueuedMail): string {
@@ -102,13 +84,13 @@ function Mails() {
   const [sender, setSender] = useState("");
   const [recipient, setRecipient] = useState("");
   const [state, setState] = useState("");
-  const paging = usePaging<QueuedMail>("/queue", "mails", {
+  const paging = usePaging("/queue", "mails", {
     sender: patternOf(sender),
     recipient: patternOf(recipient),
-    state,
+    state: STATES.find((name) => name === state),
     subjects: true,
   });
-  const states = ["waiting", "claimed", "held"].map((name) => [name, word("state", name)] as const);
+  const states = STATES.map((name) => [name, word("state", name)] as const);
   return (
     <Card title={t("queue.mails")}>
       <div class="filters">
@@ -156,7 +138,7 @@ function Mails() {
 // The queue itself has other domains' addresses. A trace shows only what the role may see.
 function DomainQueue({ names }: { names: string[] }) {
   const [domain, setDomain] = useState(names[0] ?? "");
-  const paging = usePaging<TracedMail>("/trace/queued", "mails", { address: `@${domain}` });
+  const paging = usePaging("/trace/queued", "mails", { address: `@${domain}` });
   return (
     <Card>
       <div class="filters">

@@ -1,6 +1,7 @@
 // Who sends as our domains, and whether TLS with us works, by the reports of other servers.
 import { useState } from "preact/hooks";
 import { path } from "../core/api";
+import type { ReportedSource } from "../core/api_types";
 import { formatNumber, formatShare } from "../core/format";
 import { useGet } from "../core/loading";
 import { goTo } from "../core/route";
@@ -12,27 +13,10 @@ import { Table } from "../ui/table";
 import { DomainChoice, useDomainNames } from "./domain_choice";
 import { PeriodChoice } from "./filter";
 
-interface Source {
-  ip: string;
-  dkim_domain: string;
-  spf_domain: string;
-  dkim: boolean;
-  spf: boolean;
-  mails: number;
-  blocked: number;
-}
+const passes = (source: ReportedSource) => source.dkim || source.spf;
+const mailsOf = (sources: ReportedSource[]) => sources.reduce((sum, source) => sum + source.mails, 0);
 
-interface Reports {
-  reports: number;
-  sources: Source[];
-  other_mails: number;
-  tls: { reporter: string; failure: string; host: string; sessions: number; advice: string }[];
-}
-
-const passes = (source: Source) => source.dkim || source.spf;
-const mailsOf = (sources: Source[]) => sources.reduce((sum, source) => sum + source.mails, 0);
-
-function adviceFor(source: Source): string {
+function adviceFor(source: ReportedSource): string {
   if (source.dkim) return source.spf ? "SPF, DKIM" : t("reports.dkim_only");
   if (source.spf) return t("reports.spf_only");
   if (source.dkim_domain || source.spf_domain) return t("reports.service");
@@ -48,9 +32,9 @@ function AskForReports({ name, value }: { name: string; value: string }) {
   );
 }
 
-function DomainReports({ domain, days }: { domain: string; days: string }) {
+function DomainReports({ domain, days }: { domain: string; days: number }) {
   return (
-    <Loaded from={useGet<Reports>(path`/domains/${domain}/reports`, { days })}>
+    <Loaded from={useGet("/domains/{domain}/reports", { domain, days })}>
       {({ reports, sources, other_mails, tls }) => (
         <>
           {sources.length > 0 && (
@@ -126,7 +110,7 @@ function DomainReports({ domain, days }: { domain: string; days: string }) {
 
 /** `subject` is the domain. */
 export function ReportsPage({ subject }: { subject: string }) {
-  const [days, setDays] = useState("30");
+  const [days, setDays] = useState(30);
   const names = useDomainNames();
   const domain = subject || names.data?.[0];
   const choices = domain && names.data && (

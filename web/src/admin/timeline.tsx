@@ -1,48 +1,13 @@
 // Traced mails, each with its life as a time line.
 import type { ComponentChildren } from "preact";
+import type { Attempt, TracedMail, TracedRecipient, Verdict } from "../core/api_types";
 import { formatBytes, formatClock, formatNumber, formatTime } from "../core/format";
 import { t, word } from "../core/texts";
 import { Badge, Lines, type Tone } from "../ui/layout";
 import { reasonText } from "../user/quarantined";
 
-interface Verdict {
-  score: number;
-  class: string;
-  reasons: { name: string; weight: number; detail?: string }[];
-}
-
-interface Recipient {
-  address: string;
-  /** In an attempt; and `now` in the mail itself. */
-  state?: string;
-  now?: string;
-  relay?: string;
-  answer?: string;
-  next_attempt?: string;
-}
-
-interface TracedEvent {
-  time: string;
-  event: string;
-  verdict?: Verdict;
-  reason?: string;
-  recipients?: Recipient[];
-}
-
-export interface TracedMail {
-  time?: string;
-  mail_id?: string;
-  queue_id?: string;
-  sender?: string;
-  header_from?: string;
-  subject?: string;
-  client_ip?: string;
-  account?: string;
-  bytes?: number;
-  verdict?: Verdict;
-  recipients: Recipient[];
-  events: TracedEvent[];
-}
+/** An attempt has `state`, and the mail itself `now`. */
+type Recipient = Pick<TracedRecipient, "address" | "now"> & Partial<Attempt>;
 
 const TONES: Record<string, Tone> = {
   delivered: "good",

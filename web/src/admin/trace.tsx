@@ -6,7 +6,7 @@ import { SearchBox } from "../ui/form";
 import { Card, Notice, Page } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { Pager } from "../ui/table";
-import { type TracedMail, Timelines } from "./timeline";
+import { Timelines } from "./timeline";
 
 const MAILS_PER_PAGE = 50;
 
@@ -21,7 +21,7 @@ export function TracePage({ subject: queueId }: { subject: string }) {
     setEnds([]);
   };
   const until = ends[ends.length - 1];
-  const traced = useGet<{ mails: TracedMail[]; more: boolean; silent_nodes?: number[] }>("/trace", {
+  const traced = useGet("/trace", {
     ...query,
     since: 1,
     until,

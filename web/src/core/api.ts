@@ -1,6 +1,15 @@
 // Requests to the HTTP API (docs/reference/http-api.md), with the session's cookie.
+import type { Routes } from "./api_types";
 
 export type Arguments = Record<string, unknown>;
+
+type Method = keyof Routes;
+export type Route<M extends Method> = keyof Routes[M] & string;
+/** Those of the path, the query and the body together. */
+export type ArgumentsOf<M extends Method, R extends Route<M>> = Routes[M][R] extends { arguments: infer A } ? A : never;
+export type ResultOf<M extends Method, R extends Route<M>> = Routes[M][R] extends { result: infer T } ? T : never;
+/** A last parameter that may be left out if it has no required member. */
+export type Trailing<A> = Record<string, never> extends A ? [parameters?: A] : [parameters: A];
 
 export class ApiError extends Error {
   /** `code` is that of the API, or "network" if no response has come. */
@@ -27,7 +36,15 @@ function queryOf(parameters: Arguments): string {
   return `?${query.toString()}`;
 }
 
-async function request<T>(method: string, path: string, parameters: Arguments): Promise<T> {
+const segmentOf = (value: unknown) => encodeURIComponent(String(value)).replace("%40", "@");
+
+/** Unchecked by the compiler; pages use `api`. A name in braces in `route` stands for that argument. */
+export async function request<T>(method: Method, route: string, given: Arguments = {}): Promise<T> {
+  const parameters = { ...given };
+  const path = route.replace(/\{(\w+)\}/g, (_, name: string) => {
+    delete parameters[name];
+    return segmentOf(given[name]);
+  });
   const hasBody = method !== "GET" && method !== "DELETE";
   let response: Response;
   let answer: unknown;
@@ -51,9 +68,9 @@ async function request<T>(method: string, path: string, parameters: Arguments): 
 }
 
 const verb =
-  (method: string) =>
-  <T = unknown>(path: string, parameters: Arguments = {}) =>
-    request<T>(method, path, parameters);
+  <M extends Method>(method: M) =>
+  <R extends Route<M>>(route: R, ...[parameters]: Trailing<ArgumentsOf<M, R>>) =>
+    request<ResultOf<M, R>>(method, route, parameters as Arguments | undefined);
 
 export const api = {
   get: verb("GET"),
@@ -63,7 +80,7 @@ export const api = {
   delete: verb("DELETE"),
 };
 
-/** A path whose values are escaped: path`/accounts/${address}`. */
+/** A link whose values are escaped: path`#/accounts/${address}`. */
 export function path(parts: TemplateStringsArray, ...values: (string | number)[]): string {
-  return String.raw(parts, ...values.map((value) => encodeURIComponent(value).replace("%40", "@")));
+  return String.raw(parts, ...values.map(segmentOf));
 }

@@ -1,6 +1,6 @@
 // Hooks that fetch what a page shows.
 import { useEffect, useState } from "preact/hooks";
-import { api, type Arguments } from "./api";
+import { type Arguments, type ArgumentsOf, request, type ResultOf, type Route, type Trailing } from "./api";
 import { Store, useStore } from "./store";
 
 export interface Loading<T> {
@@ -31,8 +31,13 @@ export function useLoading<T>(key: string | undefined, load: (isWanted: () => bo
   return state.key === key ? state : {};
 }
 
-export function useGet<T>(path: string | undefined, parameters: Arguments = {}): Loading<T> {
-  return useLoading(path && path + JSON.stringify(parameters), () => api.get<T>(path ?? "", parameters));
+export function useGet<R extends Route<"GET">>(
+  route: R | undefined,
+  ...[parameters]: Trailing<ArgumentsOf<"GET", R>>
+): Loading<ResultOf<"GET", R>> {
+  return useLoading(route && route + JSON.stringify(parameters), () =>
+    request("GET", route ?? "", parameters as Arguments | undefined),
+  );
 }
 
 export function useRefreshEvery(seconds: number): void {
@@ -52,12 +57,20 @@ export interface Paging<Row> extends Loading<Row[]> {
 
 const PAGE_ROWS = 50;
 
+type RowOf<List> = List extends (infer Row)[] ? Row : never;
+
 /**
  * The pages of a listing whose rows are its member `name`. The server may give short pages while it searches, so they are
  * gathered until one is full. With `scans` each request lets it look at that many rows.
  */
-export function usePaging<Row>(path: string, name: string, parameters: Arguments = {}, scans = PAGE_ROWS): Paging<Row> {
-  const query = path + JSON.stringify(parameters);
+export function usePaging<R extends Route<"GET">, Name extends keyof ResultOf<"GET", R> & string>(
+  route: R,
+  name: Name,
+  parameters: ArgumentsOf<"GET", R>,
+  scans = PAGE_ROWS,
+): Paging<RowOf<ResultOf<"GET", R>[Name]>> {
+  type Row = RowOf<ResultOf<"GET", R>[Name]>;
+  const query = route + JSON.stringify(parameters);
   const [visited, setVisited] = useState({ query, starts: [""] });
   const starts = visited.query === query ? visited.starts : [""];
   const page = useLoading(query + starts.join("\n"), async (isWanted) => {
@@ -65,8 +78,8 @@ export function usePaging<Row>(path: string, name: string, parameters: Arguments
     let after = starts[starts.length - 1];
     let isIncomplete = false;
     do {
-      const answer = await api.get<{ next?: string } & Record<string, Row[]>>(path, {
-        ...parameters,
+      const answer = await request<{ next?: string } & Record<string, Row[]>>("GET", route, {
+        ...(parameters as Arguments),
         after,
         limit: scans,
       });

@@ -1,15 +1,17 @@
 // Who is logged in, and keeping the session alive while that person works.
-import { api, sessionEvents } from "./api";
+import { request, sessionEvents } from "./api";
+import type { Role } from "./api_types";
 import { Store } from "./store";
 import type { TextKey } from "./texts";
 
-export const ROLES = ["user", "helpdesk", "domain-admin", "admin"] as const;
-export type Role = (typeof ROLES)[number];
+export type RoleName = Role["role"];
+/** From the lowest to the highest. */
+export const ROLES: RoleName[] = ["user", "helpdesk", "domain-admin", "admin"];
 
 interface Session {
   oidc: boolean;
   idle_seconds: number;
-  me?: { address: string; role: Role; domains: string[] };
+  me?: { address: string; role: RoleName; domains: string[] };
   /** Why the login form is shown. */
   notice?: TextKey;
 }
@@ -18,7 +20,7 @@ export const session = new Store<Session>({ oidc: false, idle_seconds: 0 });
 
 export const myAddress = () => session.value.me?.address ?? "";
 /** Only for what is shown: the server checks each request. */
-export const hasRole = (role: Role) => ROLES.indexOf(session.value.me?.role ?? "user") >= ROLES.indexOf(role);
+export const hasRole = (role: RoleName) => ROLES.indexOf(session.value.me?.role ?? "user") >= ROLES.indexOf(role);
 
 let renewedAt = 0;
 let idleTimer = 0;
@@ -32,7 +34,7 @@ export function endSession(notice?: TextKey): void {
 function checkLater(seconds: number): void {
   clearTimeout(idleTimer);
   const check = async () => {
-    const now = await api.get<Session>("/session").catch(() => undefined);
+    const now = await request<Session>("GET", "/session").catch(() => undefined);
     if (now?.me) checkLater(Math.min(seconds, 60));
     else endSession("login.ended");
   };
@@ -40,7 +42,7 @@ function checkLater(seconds: number): void {
 }
 
 export async function loadSession(): Promise<void> {
-  session.set(await api.get<Session>("/session"));
+  session.set(await request<Session>("GET", "/session"));
   if (session.value.me) checkLater(session.value.idle_seconds);
 }
 
@@ -49,7 +51,7 @@ function renew(): void {
   const { me, idle_seconds } = session.value;
   if (!me || Date.now() - renewedAt < idle_seconds * 100) return;
   renewedAt = Date.now();
-  api.put("/session").then(
+  request("PUT", "/session").then(
     () => checkLater(idle_seconds),
     () => (renewedAt = 0),
   );

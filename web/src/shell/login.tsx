@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { api, ApiError, type Arguments } from "../core/api";
+import { ApiError, type Arguments, request } from "../core/api";
 import { canUsePasskeys, signWithPasskey } from "../core/passkeys";
 import { loadSession, session } from "../core/session";
 import { t, word } from "../core/texts";
@@ -16,7 +16,7 @@ interface Choices {
 
 /** What else the account needs, or else the session has begun. `wrong` replaces the general text for a refusal. */
 async function logIn(credentials: Arguments, wrong: string): Promise<Choices | undefined> {
-  const answer = await api.post<{ second_factor?: Choices }>("/session", credentials).catch((error: unknown) => {
+  const answer = await request<{ second_factor?: Choices }>("POST", "/session", credentials).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== "denied") throw error;
     throw new Error(error.message.endsWith("is wrong") ? wrong : `${wrong} (${error.message})`);
   });

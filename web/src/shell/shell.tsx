@@ -14,9 +14,9 @@ import { QuarantinePage } from "../admin/quarantine";
 import { QueuePage } from "../admin/queue";
 import { ReportsPage } from "../admin/reports";
 import { TracePage } from "../admin/trace";
-import { api } from "../core/api";
+import { request } from "../core/api";
 import { route } from "../core/route";
-import { endSession, hasRole, myAddress, type Role } from "../core/session";
+import { endSession, hasRole, myAddress, type RoleName } from "../core/session";
 import { useStore } from "../core/store";
 import { t, word } from "../core/texts";
 import { ActionButton, Toast } from "../ui/action";
@@ -26,7 +26,7 @@ import { USER_PAGES } from "../user/pages";
 import { Preferences } from "./preferences";
 
 /** By the first part of the address. `subject` is the second part, and may be empty. */
-const ADMIN_PAGES: Record<string, [ComponentType<{ subject: string }>, Role]> = {
+const ADMIN_PAGES: Record<string, [ComponentType<{ subject: string }>, RoleName]> = {
   overview: [OverviewPage, "helpdesk"],
   accounts: [({ subject }) => (subject ? <AccountPage address={subject} /> : <AccountsPage />), "helpdesk"],
   domains: [({ subject }) => (subject ? <DomainPage domain={subject} /> : <DomainsPage />), "helpdesk"],
@@ -73,7 +73,7 @@ function Links({ title, names, current }: { title: string; names: string[]; curr
 }
 
 async function logOut(): Promise<void> {
-  await api.delete("/session");
+  await request("DELETE", "/session");
   history.replaceState(null, "", location.pathname);
   route.set([]);
   endSession();

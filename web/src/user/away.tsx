@@ -1,8 +1,9 @@
+import type { Rules } from "../core/api_types";
 import { t } from "../core/texts";
 import { Checkbox, Form, Input, TextArea, type Values } from "../ui/form";
 import { Badge, Card } from "../ui/layout";
 import { Loaded } from "../ui/states";
-import { type RuleSettings, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
+import { type RuleChanges, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
 
 /** The browser's time zone as Sieve takes it: "+0800". The days of an absence are meant in that zone. */
 function ownZone(): string {
@@ -11,7 +12,7 @@ function ownZone(): string {
   return (minutes < 0 ? "-" : "+") + String(digits).padStart(4, "0");
 }
 
-function VacationState({ vacation }: Pick<RuleSettings, "vacation">) {
+function VacationState({ vacation }: Pick<Rules, "vacation">) {
   const today = new Date(Date.now() - new Date().getTimezoneOffset() * 60000).toISOString().slice(0, 10);
   if (!vacation?.enabled) return <Badge tone="plain" text={t("common.off")} />;
   if (vacation.last_day && vacation.last_day < today) return <Badge tone="plain" text={t("away.over")} />;
@@ -33,7 +34,7 @@ export function AwayPage({ address }: { address: string }) {
     <Loaded from={useRuleSettings(address)}>
       {(settings) => {
         const { vacation, forward } = settings;
-        const save = (changes: Partial<RuleSettings>) => saveRuleSettings(address, settings, changes);
+        const save = (changes: RuleChanges) => saveRuleSettings(address, settings, changes);
         return (
           <>
             <ScriptNotice address={address} settings={settings} />

@@ -5,12 +5,6 @@ import { Card, Facts, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 
-interface ClientSettings {
-  host: string;
-  login: string;
-  ports: { protocol: string; port: number; implicit_tls: boolean }[];
-}
-
 export function ClientsPage({ address }: { address: string }) {
   const profile = (
     <a class="button primary" href={path`/mail.mobileconfig?emailaddress=${address}`}>
@@ -18,7 +12,7 @@ export function ClientsPage({ address }: { address: string }) {
     </a>
   );
   return (
-    <Loaded from={useGet<ClientSettings>(path`/accounts/${address}/client-settings`)}>
+    <Loaded from={useGet("/accounts/{address}/client-settings", { address })}>
       {({ host, login, ports }) => (
         <>
           <div class="columns">

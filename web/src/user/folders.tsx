@@ -1,5 +1,6 @@
 // Quota by folder, sharing, and deleted folders.
-import { api, path } from "../core/api";
+import { api } from "../core/api";
+import type { Folders, Usage } from "../core/api_types";
 import { formatBytes, formatNumber, formatTime } from "../core/format";
 import { useGet, useLoading, usePaging } from "../core/loading";
 import { t, word } from "../core/texts";
@@ -9,25 +10,6 @@ import { AddressInput, Select } from "../ui/form";
 import { Bar, Card } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { PagedTable, Table } from "../ui/table";
-
-interface Folder {
-  name: string;
-  exists: boolean;
-  mails: number;
-  bytes: number;
-}
-
-export interface Usage {
-  mails: number;
-  bytes: number;
-  bytes_max: number;
-}
-
-interface Grant {
-  user: string;
-  rights: string;
-  folder?: string;
-}
 
 export const folderName = (name: string) => (name === "INBOX" ? t("folders.inbox") : name);
 
@@ -39,13 +21,11 @@ export const usageText = ({ bytes, bytes_max }: Usage) =>
 /** All folders of the account, the largest first. */
 export const useFolders = (address: string) =>
   useLoading(address, async () => {
-    const folders: Folder[] = [];
+    const folders = [];
     for (let after: string | undefined = ""; after !== undefined;) {
-      const page: { mailboxes: Folder[]; next?: string } = await api.get(path`/accounts/${address}/folders`, {
-        after,
-        limit: 1000,
-      });
-      folders.push(...page.mailboxes.filter((folder) => folder.exists));
+      const page: Folders = await api.get("/accounts/{address}/folders", { address, after, limit: 1000 });
+      for (const { name, exists, mails = 0, bytes = 0 } of page.mailboxes)
+        if (exists) folders.push({ name, mails, bytes });
       after = page.next;
     }
     return folders.sort((a, b) => b.bytes - a.bytes);
@@ -54,7 +34,7 @@ export const useFolders = (address: string) =>
 const FOLDERS_SHOWN_MAX = 100;
 
 function Space({ address }: { address: string }) {
-  const usage = useGet<Usage>(path`/accounts/${address}`).data;
+  const usage = useGet("/accounts/{address}", { address }).data;
   const folders = useFolders(address);
   const text = usage && t(usage.bytes_max > 0 ? "folders.used" : "folders.used_freely", { usage: usageText(usage) });
   return (
@@ -90,7 +70,7 @@ function rightsText(letters: string): string {
 }
 
 function Sharing({ address }: { address: string }) {
-  const acl = useGet<{ grants: Grant[] }>(path`/accounts/${address}/acl`);
+  const acl = useGet("/accounts/{address}/acl", { address });
   const names = (useFolders(address).data ?? [])
     .map((folder) => folder.name)
     .sort((a, b) => Number(b === "INBOX") - Number(a === "INBOX") || a.localeCompare(b));
@@ -116,11 +96,12 @@ function Sharing({ address }: { address: string }) {
         </>
       ),
       run: async (values) => {
-        const grant = { folder: values.exact("folder"), rights: values.text("rights") };
-        const { shown_as } = await api.put<{ shown_as: string }>(
-          path`/accounts/${address}/acl/${values.text("user")}`,
-          grant,
-        );
+        const { shown_as } = await api.put("/accounts/{address}/acl/{user}", {
+          address,
+          user: values.text("user"),
+          folder: values.exact("folder"),
+          rights: values.text("rights"),
+        });
         return t("folders.shared", { name: shown_as });
       },
     });
@@ -146,7 +127,7 @@ function Sharing({ address }: { address: string }) {
               [t("folders.rights"), (grant) => (grant.rights ? rightsText(grant.rights) : t("rights.none"))],
             ]}
             actions={({ user, folder }) => (
-              <ActionButton run={() => api.delete(path`/accounts/${address}/acl/${user}`, { folder })}>
+              <ActionButton run={() => api.delete("/accounts/{address}/acl/{user}", { address, user, folder })}>
                 {t("folders.unshare")}
               </ActionButton>
             )}
@@ -158,15 +139,10 @@ function Sharing({ address }: { address: string }) {
 }
 
 function DeletedFolders({ address }: { address: string }) {
-  const paging = usePaging<{ folder: string; deleted: string }>(
-    path`/accounts/${address}/deleted`,
-    "items",
-    { only_folders: true },
-    1000,
-  );
+  const paging = usePaging("/accounts/{address}/deleted", "items", { address, only_folders: true }, 1000);
   const undelete = async (folder: string) => {
     for (let left = 1; left > 0;)
-      ({ left } = await api.post<{ left: number }>(path`/accounts/${address}/undelete-folder`, { folder }));
+      ({ left } = await api.post("/accounts/{address}/undelete-folder", { address, folder }));
     return t("folders.undeleted", { folder });
   };
   return (

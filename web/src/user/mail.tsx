@@ -1,6 +1,7 @@
 // "Where is my mail?"
 import { useState } from "preact/hooks";
-import { api, path } from "../core/api";
+import { api } from "../core/api";
+import type { FoundMail } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { t, word } from "../core/texts";
@@ -10,24 +11,6 @@ import { Badge, Card, Lines, Notice, type Tone } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { folderName } from "./folders";
 import { QuarantineActions, reasonsText } from "./quarantined";
-
-interface FoundMail {
-  state: string;
-  time: string;
-  from: string;
-  subject: string;
-  to?: string;
-  folder?: string;
-  uid?: number;
-  rule?: string;
-  reasons?: string[];
-  detail?: string;
-  next_attempt?: string;
-  deleted?: string;
-  deleted_id?: number;
-  queue_id?: string;
-  may_release?: boolean;
-}
 
 function toneOf(state: string): Tone {
   if (["delivered", "filed", "sent", "forwarded"].includes(state)) return "good";
@@ -49,20 +32,21 @@ function explain(mail: FoundMail): string {
 function MailActions({ mail, address }: { mail: FoundMail; address: string }) {
   if (mail.queue_id)
     return <QuarantineActions id={mail.queue_id} address={address} mayRelease={mail.may_release ?? false} />;
-  const restore = (route: string, which: object) => async () => {
-    await api.post(path`/accounts/${address}` + route, { ...which });
-    return t("where.restored");
-  };
-  if (mail.deleted_id) {
+  const { folder = "", uid = 0, deleted_id } = mail;
+  const restored = () => t("where.restored");
+  if (deleted_id) {
+    const undelete = () =>
+      api.post("/accounts/{address}/undelete", { address, ids: [deleted_id], into: "INBOX" }).then(restored);
     return (
-      <ActionButton kind="primary" run={restore("/undelete", { ids: [mail.deleted_id], into: "INBOX" })}>
+      <ActionButton kind="primary" run={undelete}>
         {t("where.undelete")}
       </ActionButton>
     );
   }
   if (mail.state !== "junk" && mail.state !== "trash") return null;
+  const move = () => api.post("/accounts/{address}/mail/move-to-inbox", { address, folder, uid }).then(restored);
   return (
-    <ActionButton kind="primary" run={restore("/mail/move-to-inbox", { folder: mail.folder, uid: mail.uid })}>
+    <ActionButton kind="primary" run={move}>
       {mail.state === "junk" ? t("where.not_spam") : t("where.undelete")}
     </ActionButton>
   );
@@ -70,9 +54,7 @@ function MailActions({ mail, address }: { mail: FoundMail; address: string }) {
 
 export function MailPage({ address }: { address: string }) {
   const [text, setText] = useState("");
-  const found = useGet<{ mails: FoundMail[]; more: boolean; incomplete: boolean }>(path`/accounts/${address}/mail`, {
-    text,
-  });
+  const found = useGet("/accounts/{address}/mail", { address, text });
   const nothing = text ? t("where.no_match") : t("where.empty");
   return (
     <Card>

@@ -1,5 +1,5 @@
 // A quarantined mail: why it is there, what it says, and its release.
-import { api, path } from "../core/api";
+import { api } from "../core/api";
 import { useGet } from "../core/loading";
 import { hasRole, myAddress } from "../core/session";
 import { t, word } from "../core/texts";
@@ -7,15 +7,6 @@ import { ActionButton } from "../ui/action";
 import { closeDialog, showDialog } from "../ui/dialog";
 import { Facts, Notice } from "../ui/layout";
 import { Loaded } from "../ui/states";
-
-interface Preview {
-  from: string;
-  to: string;
-  subject: string;
-  text: string;
-  links: string[];
-  attachments: string[];
-}
 
 /** Reasons with the same beginning share a sentence. */
 export function reasonText(name: string, fallback = t("reason.other", { name })): string {
@@ -27,7 +18,7 @@ export const reasonsText = (names: string[]) =>
 
 // The server sends plain text, and it is shown as text. So nothing in it can run, load or be clicked.
 function PreviewText({ id, address }: { id: string; address: string }) {
-  const preview = useGet<Preview>(path`/quarantine/${id}`, { address });
+  const preview = useGet("/quarantine/{id}", { id, address });
   return (
     <Loaded from={preview}>
       {(mail) => (
@@ -54,7 +45,7 @@ export function QuarantineActions({ id, address, mayRelease }: { id: string; add
     <ActionButton
       kind="primary"
       run={async () => {
-        await api.post(path`/quarantine/${id}/release`, { address });
+        await api.post("/quarantine/{id}/release", { id, address });
         closeDialog();
         return t("quarantine.released");
       }}

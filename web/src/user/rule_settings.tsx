@@ -1,47 +1,26 @@
 // What the pages for out-of-office and for filing rules share: both edit the one Sieve script of the console.
-import { api, path } from "../core/api";
+import { api } from "../core/api";
+import type { Rules } from "../core/api_types";
 import { useGet } from "../core/loading";
 import { t } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { Notice } from "../ui/layout";
 
-export interface Condition {
-  field: string;
-  test: string;
-  value: string;
-}
+export type RuleChanges = Partial<Pick<Rules, "vacation" | "forward" | "rules" | "rules_version">>;
 
-export interface Rule {
-  name: string;
-  match: string;
-  conditions: Condition[];
-  action: string;
-  target: string;
-}
-
-export interface RuleSettings {
-  vacation?: { enabled: boolean; subject: string; text: string; first_day: string; last_day: string; zone: string };
-  forward?: { to: string[]; keep: boolean };
-  rules: Rule[];
-  rules_version: string;
-  suspended: boolean;
-  included: boolean;
-  own_script?: string;
-}
-
-export const useRuleSettings = (address: string) => useGet<RuleSettings>(path`/accounts/${address}/rules`);
+export const useRuleSettings = (address: string) => useGet("/accounts/{address}/rules", { address });
 
 /** A hand-written script is included only if the page has told of it, so `shown` is what the page has. */
-export async function saveRuleSettings(
-  address: string,
-  shown: RuleSettings,
-  changes: Partial<RuleSettings>,
-): Promise<string> {
-  await api.patch(path`/accounts/${address}/rules`, { ...changes, include_own_script: shown.own_script !== undefined });
+export async function saveRuleSettings(address: string, shown: Rules, changes: RuleChanges): Promise<string> {
+  await api.patch("/accounts/{address}/rules", {
+    address,
+    ...changes,
+    include_own_script: shown.own_script !== undefined,
+  });
   return t("common.saved");
 }
 
-export function ScriptNotice({ address, settings }: { address: string; settings: RuleSettings }) {
+export function ScriptNotice({ address, settings }: { address: string; settings: Rules }) {
   const name = settings.own_script;
   if (settings.suspended) {
     return (

@@ -1,5 +1,6 @@
 // The editor for filing rules. The server writes the Sieve script.
 import { useState } from "preact/hooks";
+import type { Condition, Rule } from "../core/api_types";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { askToRemove, DialogForm, openDialog } from "../ui/dialog";
@@ -8,7 +9,7 @@ import { Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 import { folderName, useFolders } from "./folders";
-import { type Condition, type Rule, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
+import { saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
 
 const CONDITIONS_MAX = 10;
 const NEW_CONDITION: Condition = { field: "from", test: "contains", value: "" };
@@ -20,9 +21,9 @@ function ruleOf(values: Values): Rule {
   const [tests, texts] = [values.all("test"), values.all("value")];
   return {
     name: values.text("name"),
-    match: values.text("match") || "all",
-    conditions: values.all("field").map((field, i) => ({ field, test: tests[i] ?? "", value: texts[i] ?? "" })),
-    action: values.text("action"),
+    match: (values.text("match") || "all") as Rule["match"],
+    conditions: values.all("field").map((field, i) => ({ field, test: tests[i], value: texts[i] ?? "" }) as Condition),
+    action: values.text("action") as Rule["action"],
     target: values.text("target"),
   };
 }
@@ -30,7 +31,7 @@ function ruleOf(values: Values): Rule {
 function RuleEditor({ address, rule, save }: { address: string; rule: Rule; save: (rule: Rule) => Promise<unknown> }) {
   // A row keeps its key, and so what was typed into it, when another one is removed.
   const [rows, setRows] = useState(rule.conditions.map((condition, key) => ({ condition, key })));
-  const [action, setAction] = useState(rule.action);
+  const [action, setAction] = useState<string>(rule.action);
   const folders = useFolders(address).data ?? [];
   const target = action === rule.action ? rule.target : "";
   const addRow = () =>

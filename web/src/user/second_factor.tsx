@@ -1,5 +1,6 @@
 // An account's authenticator app, passkeys and recovery codes.
-import { api, type Arguments, path } from "../core/api";
+import { api } from "../core/api";
+import type { NewFactor, SecondFactor } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { canUsePasskeys, createPasskey } from "../core/passkeys";
@@ -13,23 +14,11 @@ import { QrCode } from "../ui/qr_code";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 
-export interface SecondFactor {
-  totp: boolean;
-  passkeys: { name: string; id: string; host: string; last_used?: string }[];
-  recovery_codes_left: number;
-  app_passwords_only: boolean;
-}
-
-interface NewFactor {
-  secret: string;
-  recovery_codes?: string[];
-}
-
 export const isOn = (factor: SecondFactor) => factor.totp || factor.passkeys.length > 0;
-export const factorRoute = (address: string) => path`/accounts/${address}/second-factor`;
 
-const change = (part: string, values: Values, more: Arguments = {}) =>
-  api.post<NewFactor>(factorRoute(myAddress()) + part, { current_password: values.exact("current_password"), ...more });
+const ROUTE = "/accounts/{address}/second-factor";
+
+const credentials = (values: Values) => ({ address: myAddress(), current_password: values.exact("current_password") });
 
 function showRecoveryCodes({ recovery_codes }: NewFactor): void {
   if (!recovery_codes) return;
@@ -64,7 +53,7 @@ function confirmApp(secret: string): void {
       </>
     ),
     run: async (values) =>
-      showRecoveryCodes(await api.put<NewFactor>(`${factorRoute(myAddress())}/totp`, { code: values.text("code") })),
+      showRecoveryCodes(await api.put(`${ROUTE}/totp`, { address: myAddress(), code: values.text("code") })),
   });
 }
 
@@ -73,12 +62,12 @@ const addApp = () =>
     title: t("factor.add_app"),
     submit: t("common.continue"),
     fields: <CurrentPassword />,
-    run: async (values) => confirmApp((await change("/totp", values)).secret),
+    run: async (values) => confirmApp((await api.post(`${ROUTE}/totp`, credentials(values))).secret),
   });
 
 function addPasskey(factor: SecondFactor): void {
   // It is made once, so a mistyped password leaves no useless passkey on the device.
-  let made: Arguments | undefined;
+  let made: Awaited<ReturnType<typeof createPasskey>> | undefined;
   ask({
     title: t("factor.add_passkey"),
     submit: t("common.continue"),
@@ -93,7 +82,9 @@ function addPasskey(factor: SecondFactor): void {
         myAddress(),
         factor.passkeys.map((passkey) => passkey.id),
       );
-      showRecoveryCodes(await change("/passkeys", values, { name: values.text("name"), ...made }));
+      showRecoveryCodes(
+        await api.post(`${ROUTE}/passkeys`, { ...credentials(values), name: values.text("name"), ...made }),
+      );
     },
   });
 }
@@ -104,7 +95,7 @@ const renewCodes = () =>
     text: t("factor.renew_text"),
     submit: t("common.continue"),
     fields: <CurrentPassword />,
-    run: async (values) => showRecoveryCodes(await change("/recovery-codes", values)),
+    run: async (values) => showRecoveryCodes(await api.post(`${ROUTE}/recovery-codes`, credentials(values))),
   });
 
 const chooseForClients = (factor: SecondFactor) =>
@@ -117,11 +108,7 @@ const chooseForClients = (factor: SecondFactor) =>
         <CurrentPassword />
       </>
     ),
-    run: (values) =>
-      api.patch(factorRoute(myAddress()), {
-        app_passwords_only: values.flag("only"),
-        current_password: values.exact("current_password"),
-      }),
+    run: (values) => api.patch(ROUTE, { ...credentials(values), app_passwords_only: values.flag("only") }),
   });
 
 const reset = (address: string) =>
@@ -130,7 +117,7 @@ const reset = (address: string) =>
     text: t("factor.reset_text", { address }),
     submit: t("factor.reset"),
     isDangerous: true,
-    run: () => api.post(`${factorRoute(address)}/reset`),
+    run: () => api.post(`${ROUTE}/reset`, { address }),
   });
 
 function Factors({ factor, isOwn }: { factor: SecondFactor; isOwn: boolean }) {
@@ -141,7 +128,7 @@ function Factors({ factor, isOwn }: { factor: SecondFactor; isOwn: boolean }) {
         askToRemove(
           title,
           t("factor.remove_text"),
-          (values) => change("/remove", values, { name }),
+          (values) => api.post(`${ROUTE}/remove`, { ...credentials(values), name }),
           <CurrentPassword />,
         )
       }
@@ -183,7 +170,7 @@ function Factors({ factor, isOwn }: { factor: SecondFactor; isOwn: boolean }) {
 }
 
 export function SecondFactorCard({ address }: { address: string }) {
-  const loading = useGet<SecondFactor>(factorRoute(address));
+  const loading = useGet(ROUTE, { address });
   const factor = loading.data;
   const isOwn = address === myAddress();
   const actions = factor && (

@@ -1,5 +1,6 @@
 // Password, app passwords and logins.
-import { api, path } from "../core/api";
+import { api } from "../core/api";
+import type { AdministratorLogin } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { endSession, hasRole, myAddress } from "../core/session";
@@ -11,18 +12,6 @@ import { Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 import { SecondFactorCard } from "./second_factor";
-
-interface Person {
-  password: "own" | "directory" | "none";
-  administrator_logins: (Login & { administrator: string })[];
-}
-
-interface Login {
-  time: string;
-  protocol: string;
-  client: string;
-  administrator?: string;
-}
 
 export const NewPassword = () => (
   <>
@@ -56,7 +45,8 @@ function changePassword(address: string): void {
       </>
     ),
     run: async (values) => {
-      await api.put(path`/accounts/${address}/password`, {
+      await api.put("/accounts/{address}/password", {
+        address,
         password: newPasswordIn(values),
         current_password: values.exact("current_password"),
       });
@@ -67,19 +57,15 @@ function changePassword(address: string): void {
 }
 
 function AppPasswords({ address }: { address: string }) {
-  const route = path`/accounts/${address}/app-passwords`;
-  const listed = useGet<{
-    app_passwords: { name: string; created: string; last_used?: string; last_client?: string }[];
-  }>(route);
+  const route = "/accounts/{address}/app-passwords";
+  const listed = useGet(route, { address });
   const add = () =>
     ask({
       title: t("apps.add"),
       submit: t("common.create"),
       fields: <Input name="name" label={t("common.device")} maxLength={20} required />,
       run: async (values) => {
-        const { name, password } = await api.post<{ name: string; password: string }>(route, {
-          name: values.text("name"),
-        });
+        const { name, password } = await api.post(route, { address, name: values.text("name") });
         showDialog(
           name,
           <>
@@ -89,7 +75,8 @@ function AppPasswords({ address }: { address: string }) {
         );
       },
     });
-  const revoke = (name: string) => askToRemove(name, t("apps.remove_text"), () => api.delete(route + path`/${name}`));
+  const revoke = (name: string) =>
+    askToRemove(name, t("apps.remove_text"), () => api.delete(`${route}/{name}`, { address, name }));
   const mayAdd = address === myAddress() || hasRole("domain-admin");
   return (
     <Card title={t("apps.title")} actions={mayAdd && <button onClick={add}>{t("apps.add")}</button>}>
@@ -124,15 +111,15 @@ function AppPasswords({ address }: { address: string }) {
   );
 }
 
-function Logins({ address, others }: { address: string; others: Login[] }) {
-  const recent = useGet<{ logins: Login[] }>(path`/accounts/${address}/logins`);
+function Logins({ address, others }: { address: string; others: AdministratorLogin[] }) {
+  const recent = useGet("/accounts/{address}/logins", { address });
   const logOutAll = () =>
     ask({
       title: t("logins.end"),
       text: t("logins.end_text"),
       submit: t("logins.end"),
       isDangerous: true,
-      run: () => api.delete(path`/accounts/${address}/sessions`),
+      run: () => api.delete("/accounts/{address}/sessions", { address }),
     });
   return (
     <Card
@@ -147,7 +134,9 @@ function Logins({ address, others }: { address: string; others: Login[] }) {
       <Loaded from={recent}>
         {({ logins }) => (
           <Table
-            rows={[...logins, ...others].sort((a, b) => b.time.localeCompare(a.time))}
+            rows={[...logins.map((login) => ({ ...login, administrator: "" })), ...others].sort((a, b) =>
+              b.time.localeCompare(a.time),
+            )}
             empty={t("logins.empty")}
             columns={[
               [t("common.time"), (row) => formatTime(row.time), "short"],
@@ -171,7 +160,7 @@ function Logins({ address, others }: { address: string; others: Login[] }) {
 
 export function SecurityPage({ address }: { address: string }) {
   return (
-    <Loaded from={useGet<Person>(path`/accounts/${address}`)}>
+    <Loaded from={useGet("/accounts/{address}", { address })}>
       {(person) => {
         const isOwn = address === myAddress();
         const mayChange = person.password === "own" || (person.password === "none" && !isOwn);

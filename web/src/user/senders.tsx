@@ -1,4 +1,5 @@
-import { api, path } from "../core/api";
+import { api } from "../core/api";
+import type { Sender } from "../core/api_types";
 import { useGet } from "../core/loading";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
@@ -8,18 +9,21 @@ import { Card } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 
-/** The two lists at this route of the API: an account's own, or the site's. */
-export function SenderLists({ route }: { route: string }) {
-  const listed = useGet<{ senders: { sender: string; opinion: string }[] }>(route, { site_only: true });
-  const add = (opinion: string) =>
+const OPINIONS: Sender["opinion"][] = ["good", "bad"];
+
+/** The two lists of an account, or without one the site's. */
+export function SenderLists({ address }: { address?: string }) {
+  const route = address === undefined ? "/senders" : "/accounts/{address}/senders";
+  const listed = useGet(route, { address, site_only: true });
+  const add = (opinion: Sender["opinion"]) =>
     ask({
       title: word("senders.add", opinion),
       fields: <AddressInput name="sender" label={t("senders.sender")} hint={t("senders.hint")} />,
-      run: (values) => api.put(route, { sender: values.text("sender"), opinion }),
+      run: (values) => api.put(route, { address, sender: values.text("sender"), opinion }),
     });
   return (
     <div class="columns">
-      {["good", "bad"].map((opinion) => (
+      {OPINIONS.map((opinion) => (
         <Card
           key={opinion}
           title={word("senders.title", opinion)}
@@ -37,7 +41,7 @@ export function SenderLists({ route }: { route: string }) {
                 empty={word("senders.empty", opinion)}
                 columns={[[t("senders.sender"), (row) => row.sender]]}
                 actions={({ sender }) => (
-                  <ActionButton run={() => api.delete(route, { sender })}>{t("common.remove")}</ActionButton>
+                  <ActionButton run={() => api.delete(route, { address, sender })}>{t("common.remove")}</ActionButton>
                 )}
               />
             )}
@@ -48,6 +52,4 @@ export function SenderLists({ route }: { route: string }) {
   );
 }
 
-export const SendersPage = ({ address }: { address: string }) => (
-  <SenderLists route={path`/accounts/${address}/senders`} />
-);
+export const SendersPage = ({ address }: { address: string }) => <SenderLists address={address} />;

@@ -1,0 +1,2122 @@
+// The types of the HTTP API. `make docs` generates this file from the declarations in src/admin/operations.
+
+export interface Account {
+  address: string;
+  mails: number;
+  bytes: number;
+  mails_max: number;
+  bytes_max: number;
+  percent: number;
+  own_mails_max: boolean;
+  own_bytes_max: boolean;
+  scram: boolean;
+  locked: boolean;
+  password: "own" | "directory" | "none";
+}
+
+export interface AccountFile {
+  accounts: NewAccount[];
+  lines: number[];
+  errors: LineError[];
+  ignored_columns: string[];
+}
+
+export interface Accounts {
+  accounts: Account[];
+  next?: string;
+}
+
+export interface Acl {
+  address: string;
+  team: boolean;
+  grants: Grant[];
+  groups?: GroupGrant[];
+}
+
+export interface Address {
+  address: string;
+}
+
+export interface AdministratorLogin {
+  time: string;
+  administrator: string;
+  protocol: string;
+  client: string;
+}
+
+export interface Alias {
+  address: string;
+  targets: string[];
+  warnings?: string[];
+  removed?: boolean;
+}
+
+export interface Aliases {
+  aliases: Alias[];
+  next?: string;
+}
+
+export interface AppPassword {
+  name: string;
+  scope: ("imap" | "pop3" | "smtp" | "sieve")[];
+  created: string;
+  last_used?: string;
+  last_client?: string;
+  password?: string;
+}
+
+export interface AppPasswords {
+  app_passwords: AppPassword[];
+}
+
+export interface Attempt {
+  address: string;
+  state:
+    | "waiting"
+    | "claimed"
+    | "held"
+    | "delivered"
+    | "bounced"
+    | "discarded"
+    | "removed"
+    | "expired"
+    | "expanded"
+    | "unknown";
+  relay?: string;
+  tls?: string;
+  answer?: string;
+  next_attempt?: string;
+  sender_told?: boolean;
+  next_in_seconds?: number;
+}
+
+export interface Audit {
+  entries: AuditEntry[];
+  next?: string;
+}
+
+export interface AuditEntry {
+  time: string;
+  actor: string;
+  source: string;
+  action: string;
+  target: string;
+  details: string;
+  error?: string;
+}
+
+export interface ChangedKeys {
+  changed: string[];
+}
+
+export interface ClientPort {
+  protocol: "imap" | "pop3" | "smtp";
+  port: number;
+  implicit_tls: boolean;
+}
+
+export interface ClientSettings {
+  host: string;
+  login: string;
+  ports: ClientPort[];
+}
+
+export interface Cluster {
+  health: "ok" | "warning" | "critical";
+  summary: string;
+  cluster: string;
+  node: number;
+  map_leader: number;
+  map_index: number;
+  map_changes_members: boolean;
+  serves_clients: number;
+  is_spread: boolean;
+  has_one_copy: boolean;
+  needs_restart: boolean;
+  needs_force: boolean;
+  broken_links: number[][];
+  nodes: ClusterNode[];
+  partitions?: PartitionCounts;
+  failure?: string;
+  warnings: string[];
+  critical: string[];
+  notes: string[];
+}
+
+export interface ClusterMap {
+  cluster: string;
+  index: number;
+  digest: string;
+  nodes: MapNode[];
+  partitions: PartitionRange[];
+  loads: PartitionLoad[];
+}
+
+export interface ClusterNode {
+  node: number;
+  weight: number;
+  addresses: string[];
+  zone: string;
+  state: "active" | "draining" | "removed";
+  hostname: string;
+  is_this_node: boolean;
+  is_linked: boolean;
+  leads_map: boolean;
+  map: "votes" | "follows" | "";
+  copies?: number;
+  should_have?: number;
+  votes?: number;
+  leads?: number;
+  silent_seconds?: number;
+  clock_behind_milliseconds?: number;
+  replaced_by?: number;
+  version?: string;
+  trouble?: string;
+  load?: NodeLoad;
+  config_differs: string[];
+}
+
+export interface ClusterPlan {
+  moves: ReplicaMove[];
+}
+
+export interface Condition {
+  field: "from" | "to" | "subject" | "list" | "body";
+  test: "contains" | "lacks" | "is";
+  value: string;
+}
+
+export interface Content {
+  base64: string;
+}
+
+export interface CreatedAccount {
+  address: string;
+  mails: number;
+  bytes: number;
+  mails_max: number;
+  bytes_max: number;
+  percent: number;
+  own_mails_max: boolean;
+  own_bytes_max: boolean;
+  scram: boolean;
+  bypassed?: boolean;
+}
+
+export interface Credentials {
+  address: string;
+  password: string;
+  code?: string;
+}
+
+export interface Day {
+  health: "ok" | "warning" | "critical";
+  quarters: Quarter[];
+}
+
+export interface Deleted {
+  items: DeletedItem[];
+  mails: number;
+  bytes: number;
+  next?: string;
+}
+
+export interface DeletedItem {
+  id: number;
+  what: "expunged" | "in_deleted_folder" | "discarded" | "expired" | "staged" | "folder";
+  deleted: string;
+  folder: string;
+  date?: string;
+  from?: string;
+  subject?: string;
+  uid?: number;
+  bytes?: number;
+  flags?: string[];
+}
+
+export interface DnsCheck {
+  domain: string;
+  records: DnsRecord[];
+  has_key: boolean;
+}
+
+export interface DnsRecord {
+  record: string;
+  name: string;
+  type: string;
+  value: string;
+  optional?: boolean;
+  state: "ok" | "missing" | "other" | "unknown";
+  found: string;
+  advice: string;
+}
+
+export interface Domain {
+  domain: string;
+  source: "configuration" | "command";
+  directory: boolean;
+  alias_of?: string;
+  archive?: string;
+  quota_bytes: number;
+  quota_mails: number;
+  quota_bytes_max: number;
+  accounts_max: number;
+  aliases_max: number;
+  accounts?: number;
+}
+
+export interface DomainDetails {
+  domain: string;
+  source: "configuration" | "command";
+  directory: boolean;
+  alias_of?: string;
+  archive?: string;
+  quota_bytes: number;
+  quota_mails: number;
+  quota_bytes_max: number;
+  accounts_max: number;
+  aliases_max: number;
+  accounts: number;
+}
+
+export interface DomainName {
+  domain: string;
+}
+
+export interface Domains {
+  domains: Domain[];
+  next?: string;
+}
+
+export type Empty = Record<string, never>;
+
+export interface Ended {
+  address: string;
+  sessions_ended: number;
+  silent_nodes: number;
+}
+
+export interface ErasingNode {
+  node: number;
+  percent: number;
+  trouble: string;
+}
+
+export interface Erasure {
+  address: string;
+  id: string;
+  since: string;
+  step: "removing" | "overwriting";
+  waits_for: number[];
+}
+
+export interface Erasures {
+  erasures: Erasure[];
+  nodes: ErasingNode[];
+}
+
+export interface Folder {
+  name: string;
+  exists: boolean;
+  subscribed: boolean;
+  id?: string;
+  use?: string;
+  uid_validity?: number;
+  uid_next?: number;
+  mails?: number;
+  bytes?: number;
+}
+
+export interface Folders {
+  mailboxes: Folder[];
+  uidl_format: string;
+  export_id: string;
+  next?: string;
+}
+
+export interface Forward {
+  to: string[];
+  keep: boolean;
+}
+
+export interface ForwardSettings {
+  to?: string[];
+  keep?: boolean;
+}
+
+export interface FoundMail {
+  state:
+    | "delivered"
+    | "filed"
+    | "junk"
+    | "trash"
+    | "own"
+    | "deleted"
+    | "discarded"
+    | "expired"
+    | "quarantined"
+    | "held"
+    | "arriving"
+    | "deferred"
+    | "refused"
+    | "removed"
+    | "forwarded"
+    | "gone"
+    | "not_found"
+    | "accepted"
+    | "sending"
+    | "sent"
+    | "bounced";
+  time: string;
+  from: string;
+  subject: string;
+  to?: string;
+  folder?: string;
+  rule?: string;
+  detail?: string;
+  next_attempt?: string;
+  deleted?: string;
+  queue_id?: string;
+  uid?: number;
+  deleted_id?: number;
+  reasons?: string[];
+  may_release?: boolean;
+}
+
+export interface FoundMails {
+  mails: FoundMail[];
+  more: boolean;
+  incomplete: boolean;
+}
+
+export interface Grant {
+  user: string;
+  rights: string;
+  folder?: string;
+}
+
+export interface Granted {
+  user: string;
+  rights: string;
+  folder?: string;
+  shown_as: string;
+  except: string[];
+}
+
+export interface Grantee {
+  user: string;
+  rights?: string;
+  folder?: string;
+}
+
+export interface GroupGrant {
+  group: string;
+  rights?: string;
+  members?: number;
+}
+
+export interface Handover {
+  address: string;
+  to: string;
+  folder: string;
+  mails: number;
+  copied: number;
+  total: number;
+  over_quota: boolean;
+  next?: string;
+}
+
+export interface ImportError {
+  index: number;
+  error: string;
+}
+
+export interface Imported {
+  created: number;
+  existing: number;
+  errors: ImportError[];
+}
+
+export interface JoinToken {
+  token: string;
+  addresses: string[];
+}
+
+export interface Key {
+  domain: string;
+  selector: string;
+  type: "rsa" | "ed25519";
+  state: "waiting" | "signing" | "old";
+  made: string;
+  record_name: string;
+  record: string;
+  dns: "ok" | "missing" | "other" | "unknown" | "not asked";
+  signs_since?: string;
+  record_can_go?: string;
+  found?: string;
+  configured?: boolean;
+  new?: boolean;
+  began?: boolean;
+}
+
+export interface KeyName {
+  domain: string;
+  selector: string;
+}
+
+export interface Keys {
+  keys: Key[];
+  without_key?: string[];
+}
+
+export interface LineError {
+  line: number;
+  error: string;
+}
+
+export interface List {
+  address: string;
+  members: string[];
+  senders: string[];
+  members_only: boolean;
+  owner: string;
+  name: string;
+  external_id: string;
+  warnings?: string[];
+  removed?: boolean;
+}
+
+export interface ListedSender {
+  sender: string;
+  opinion?: "good" | "bad";
+  user?: string;
+}
+
+export interface Lists {
+  lists: List[];
+  next?: string;
+}
+
+export interface Locked {
+  address: string;
+  sessions_ended: number;
+  silent_nodes: number;
+  locked: boolean;
+}
+
+export interface LogStatus {
+  entries_committed: number;
+  proposals_pending: number;
+  snapshots_written: number;
+  snapshot_bytes_written: number;
+  replayed_entries: number;
+  damaged_entries: number;
+  tail_entries: number;
+  body_cache_bytes: number;
+  bodies_from_memory: number;
+  bodies_from_disk: number;
+}
+
+export interface Login {
+  token: string;
+  expires: string;
+}
+
+export interface Logins {
+  logins: RecentLogin[];
+}
+
+export interface MapNode {
+  node: number;
+  weight: number;
+  addresses: string[];
+  zone: string;
+  state: "active" | "draining" | "removed";
+}
+
+export interface Me {
+  name: string;
+  role: "user" | "helpdesk" | "domain-admin" | "admin";
+  domains: string[];
+  address?: string;
+}
+
+export interface Migration {
+  address: string;
+  login: string;
+  state: "waiting" | "fetching" | "following" | "finishing" | "done" | "failed";
+  mails: number;
+  left_out: number;
+  trouble: string;
+  first_login?: string;
+  last_round?: string;
+}
+
+export interface Migrations {
+  accounts: Migration[];
+  next?: string;
+}
+
+export interface Name {
+  name: string;
+}
+
+export interface NewAccount {
+  address: string;
+  password?: string;
+  password_hash?: string;
+  name?: string;
+  quota_bytes?: number;
+  locked?: boolean;
+}
+
+export interface NewAppPassword {
+  name: string;
+  scope: ("imap" | "pop3" | "smtp" | "sieve")[];
+  created: string;
+  last_used?: string;
+  last_client?: string;
+  password: string;
+}
+
+export interface NewFactor {
+  address: string;
+  secret?: string;
+  recovery_codes?: string[];
+}
+
+export interface NewToken {
+  name: string;
+  role: "user" | "helpdesk" | "domain-admin" | "admin";
+  domains: string[];
+  created: string;
+  expires?: string;
+  token: string;
+}
+
+export interface NodeLoad {
+  busy_percent: number;
+  changes_per_second: number;
+  connections: number;
+  volume_used_bytes: number;
+  volume_bytes: number;
+}
+
+export interface Note {
+  key: string;
+  note: string;
+  critical?: boolean;
+}
+
+export interface OpenApiDocument {
+  openapi: string;
+}
+
+export interface PartitionCounts {
+  all: number;
+  led_here: number;
+  led: number;
+  leaderless: number;
+  here: number;
+  safe: number;
+  settled: number;
+  replicas_min: number;
+}
+
+export interface PartitionLoad {
+  partition: number;
+  bytes: number;
+  bytes_per_second: number;
+}
+
+export interface PartitionRange {
+  kind: "mailboxes" | "queue";
+  first: number;
+  last: number;
+  home: number;
+  copies: number[];
+  is_closing: boolean;
+  is_unused?: boolean;
+}
+
+export interface Passkey {
+  name: string;
+  id: string;
+  host: string;
+  created: string;
+  last_used?: string;
+}
+
+export interface PasswordSet {
+  address: string;
+  sessions_ended?: number;
+  silent_nodes?: number;
+  app_passwords_revoked?: number;
+}
+
+export interface Person {
+  address: string;
+  mails: number;
+  bytes: number;
+  mails_max: number;
+  bytes_max: number;
+  percent: number;
+  own_mails_max: boolean;
+  own_bytes_max: boolean;
+  scram: boolean;
+  locked: boolean;
+  password: "own" | "directory" | "none";
+  name: string;
+  given_name: string;
+  family_name: string;
+  external_id: string;
+  deprovisioned: boolean;
+  role: "user" | "helpdesk" | "domain-admin" | "admin";
+  domains: string[];
+  former_addresses: string[];
+  administrator_logins: AdministratorLogin[];
+}
+
+export interface Preview {
+  from: string;
+  to: string;
+  subject: string;
+  text: string;
+  links: string[];
+  attachments: string[];
+}
+
+export interface Problem {
+  type: string;
+  title: string;
+  detail: string;
+  code: string;
+  status: number;
+}
+
+export interface Quarantine {
+  mails: QuarantinedMail[];
+  next?: string;
+  missing?: number;
+}
+
+export interface QuarantinedMail {
+  address: string;
+  id: string;
+  sender: string;
+  queued_at: string;
+  why: string;
+  bytes: number;
+  reasons: string[];
+  may_release: boolean;
+  from?: string;
+  subject?: string;
+}
+
+export interface Quarter {
+  time: string;
+  received: number;
+  sent: number;
+  judged: number;
+  spam: number;
+  queue_age_seconds?: number;
+  volume_permille?: number;
+}
+
+export interface Queue {
+  mails: QueuedMail[];
+  examined: number;
+  next?: string;
+  missing?: number;
+}
+
+export interface QueueChange {
+  id?: string;
+  examined?: number;
+  changed?: number;
+  left?: number;
+  with_others?: number;
+  pauses_ended?: number;
+  next?: string;
+  missing?: number;
+}
+
+export interface QueueGroup {
+  paused_seconds?: number;
+  pause_reason?: string;
+  key: string;
+  last_answer: string;
+  mails: number;
+  bytes: number;
+  waiting: number;
+  claimed: number;
+  held: number;
+  mails_by_age: number[];
+  oldest?: string;
+  next_attempt?: string;
+  oldest_seconds?: number;
+  due_in_seconds?: number;
+}
+
+export interface QueueStatus {
+  mails: number;
+  bytes: number;
+  recipients_waiting: number;
+  recipients_claimed: number;
+  recipients_held: number;
+  destinations: number;
+  destinations_paused: number;
+  missing?: number;
+}
+
+export interface QueueSummary {
+  by: "destination" | "sender" | "class";
+  ages: string[];
+  total: QueueGroup;
+  groups: QueueGroup[];
+  group_count: number;
+  rest?: QueueGroup;
+  missing?: number;
+}
+
+export interface QueuedMail {
+  id: string;
+  mail_id: string;
+  queued_at: string;
+  sender: string;
+  class: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+  age_seconds: number;
+  bytes: number;
+  waiting: number;
+  claimed: number;
+  held: number;
+  delivered: number;
+  bounced: number;
+  subject?: string;
+  next_attempt?: string;
+  due_in_seconds?: number;
+  verdict?: Verdict;
+  recipients: number;
+  first_recipients: QueuedRecipient[];
+  last_answer?: string;
+}
+
+export interface QueuedMailDetails {
+  id: string;
+  mail_id: string;
+  queued_at: string;
+  sender: string;
+  class: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+  age_seconds: number;
+  bytes: number;
+  waiting: number;
+  claimed: number;
+  held: number;
+  delivered: number;
+  bounced: number;
+  subject?: string;
+  next_attempt?: string;
+  due_in_seconds?: number;
+  verdict?: Verdict;
+  received_at: string;
+  client_ip: string;
+  helo: string;
+  account: string;
+  protocol: string;
+  recipients: QueuedRecipient[];
+}
+
+export interface QueuedRecipient {
+  paused_seconds?: number;
+  pause_reason?: string;
+  address: string;
+  destination: string;
+  last_answer: string;
+  state: "waiting" | "claimed" | "held" | "delivered" | "bounced";
+  attempts: number;
+  next_attempt?: string;
+  due_in_seconds?: number;
+}
+
+export interface Reason {
+  name: string;
+  weight: number;
+  detail?: string;
+}
+
+export interface ReasonCount {
+  name: string;
+  mails: number;
+  spam: number;
+  false_positives: number;
+  false_negatives: number;
+}
+
+export interface Reasons {
+  total: ReasonCount;
+  reasons: ReasonCount[];
+}
+
+export interface RecentLogin {
+  time: string;
+  protocol: string;
+  client: string;
+}
+
+export interface Recovery {
+  took_milliseconds: number;
+  blocks_scanned: number;
+  records_found: number;
+  corruption_count: number;
+  torn_tail: boolean;
+  ambiguous_tail: boolean;
+  corruptions: string[];
+}
+
+export interface Released {
+  address: string;
+  id: string;
+}
+
+export interface Reloaded {
+  changed: string[];
+  need_restart: string[];
+  config_differs?: string[];
+  warnings?: Warning[];
+}
+
+export interface Removed {
+  address: string;
+  sessions_ended: number;
+  silent_nodes: number;
+  aliases?: string[];
+  alias_count?: number;
+}
+
+export interface Renamed {
+  address: string;
+  former_address: string;
+  sessions_ended?: number;
+  silent_nodes?: number;
+}
+
+export interface ReplicaMove {
+  move: string;
+  why: string;
+  partition: number;
+  from: number[];
+  to: number[];
+}
+
+export interface ReportedSource {
+  ip: string;
+  dkim_domain: string;
+  spf_domain: string;
+  dkim: boolean;
+  spf: boolean;
+  mails: number;
+  blocked: number;
+}
+
+export interface Reports {
+  reports: number;
+  other_mails: number;
+  sources: ReportedSource[];
+  tls: TlsResult[];
+}
+
+export interface RevokedAppPassword {
+  name: string;
+  silent_nodes: number;
+}
+
+export interface Role {
+  address: string;
+  role: "user" | "helpdesk" | "domain-admin" | "admin";
+  domains: string[];
+}
+
+export interface Roles {
+  roles: Role[];
+  next?: string;
+}
+
+export interface Rule {
+  name: string;
+  target: string;
+  match: "all" | "any";
+  conditions: Condition[];
+  action: "move" | "flag" | "read" | "forward" | "discard";
+}
+
+export interface RuleSettings {
+  name?: string;
+  target?: string;
+  match: "all" | "any";
+  conditions: Condition[];
+  action: "move" | "flag" | "read" | "forward" | "discard";
+}
+
+export interface Rules {
+  vacation?: Vacation;
+  forward?: Forward;
+  rules: Rule[];
+  rules_version: string;
+  suspended: boolean;
+  included: boolean;
+  own_script?: string;
+}
+
+export interface SecondFactor {
+  totp: boolean;
+  passkeys: Passkey[];
+  recovery_codes_left: number;
+  app_passwords_only: boolean;
+}
+
+export interface Sender {
+  sender: string;
+  opinion: "good" | "bad";
+  user?: string;
+}
+
+export interface Senders {
+  senders: Sender[];
+}
+
+export interface ServedCertificate {
+  names: string[];
+  until: string;
+}
+
+export interface Serving {
+  domains: string[];
+  relay_domains: string[];
+  accounts?: number;
+  has_more_accounts: boolean;
+  awaits_join: boolean;
+  certificate: string;
+  certificate_until?: string;
+  certificates: ServedCertificate[];
+}
+
+export interface Session {
+  address: string;
+  protocol: string;
+  client: string;
+  since: string;
+  tls: boolean;
+  node: string;
+}
+
+export interface Sessions {
+  sessions: Session[];
+  silent_nodes: number;
+  next?: string;
+}
+
+export interface SharedKey {
+  key: string;
+  text: string;
+  files: string[];
+  differs: boolean;
+}
+
+export interface SharedKeys {
+  keys: SharedKey[];
+}
+
+export interface Status {
+  health: "ok" | "warning" | "critical";
+  summary: string;
+  version: string;
+  hostname: string;
+  uptime_seconds: number;
+  sessions: Record<string, number>;
+  volume: VolumeStatus;
+  recovery: Recovery;
+  log: LogStatus;
+  queue: QueueStatus;
+  serving?: Serving;
+  cluster?: Cluster;
+  warnings: Warning[];
+  notes: Note[];
+}
+
+export interface Team {
+  address: string;
+  mails: number;
+  bytes: number;
+  members: string[];
+}
+
+export interface Teams {
+  teams: Team[];
+  next?: string;
+}
+
+export interface TlsResult {
+  reporter: string;
+  failure: string;
+  host: string;
+  advice: string;
+  sessions: number;
+}
+
+export interface Token {
+  name: string;
+  role: "user" | "helpdesk" | "domain-admin" | "admin";
+  domains: string[];
+  created: string;
+  expires?: string;
+  token?: string;
+}
+
+export interface Tokens {
+  tokens: Token[];
+}
+
+export interface TotpSecret {
+  address: string;
+  secret: string;
+  recovery_codes?: string[];
+}
+
+export interface Trace {
+  mails: TracedMail[];
+  more: boolean;
+  next?: string;
+  silent_nodes?: number[];
+}
+
+export interface TracedEvent {
+  time: string;
+  time_us: number;
+  event:
+    | "attempt"
+    | "hold"
+    | "release"
+    | "release_by_user"
+    | "requeue"
+    | "reclass"
+    | "judged"
+    | "expire"
+    | "remove"
+    | "moved_to_junk";
+  class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+  verdict?: Verdict;
+  recipients?: Attempt[];
+  notice?: string;
+  mail_id?: string;
+  reason?: string;
+  accounts?: string[];
+}
+
+export interface TracedMail {
+  time?: string;
+  mail_id?: string;
+  queue_id?: string;
+  sender?: string;
+  header_from?: string;
+  subject?: string;
+  client_ip?: string;
+  helo?: string;
+  account?: string;
+  protocol?: string;
+  notice_about?: string;
+  time_us?: number;
+  bytes?: number;
+  path?: "direct" | "queue" | "retention";
+  class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+  aliases?: string[];
+  verdict?: Verdict;
+  recipients: TracedRecipient[];
+  events: TracedEvent[];
+  more_events?: boolean;
+}
+
+export interface TracedRecipient {
+  paused_seconds?: number;
+  pause_reason?: string;
+  address: string;
+  attempts: number;
+  now?:
+    | "waiting"
+    | "claimed"
+    | "held"
+    | "delivered"
+    | "bounced"
+    | "discarded"
+    | "removed"
+    | "expired"
+    | "expanded"
+    | "unknown";
+  original?: string;
+  answer?: string;
+  ended?: string;
+  destination?: string;
+  next_attempt?: string;
+  next_in_seconds?: number;
+}
+
+export interface Undeleted {
+  address: string;
+  folders: UndeletedFolder[];
+  left: number;
+}
+
+export interface UndeletedFolder {
+  folder: string;
+  restored: number;
+  moved_back: number;
+  created: boolean;
+}
+
+export interface Unlocked {
+  address: string;
+  locked: boolean;
+}
+
+export interface Usage {
+  address: string;
+  mails: number;
+  bytes: number;
+  mails_max: number;
+  bytes_max: number;
+  percent: number;
+  own_mails_max: boolean;
+  own_bytes_max: boolean;
+  scram: boolean;
+}
+
+export interface Vacation {
+  enabled: boolean;
+  subject: string;
+  text: string;
+  first_day: string;
+  last_day: string;
+  zone: string;
+}
+
+export interface VacationSettings {
+  enabled?: boolean;
+  subject?: string;
+  text?: string;
+  first_day?: string;
+  last_day?: string;
+  zone?: string;
+}
+
+export interface Verdict {
+  score: number;
+  class: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+  reasons: Reason[];
+}
+
+export interface VolumeStatus {
+  capacity_bytes: number;
+  live_bytes: number;
+  segments: number;
+  free_segments: number;
+  durable_lsn: number;
+  commits: number;
+  records: number;
+  bytes_written: number;
+  segments_cleaned: number;
+  corrupt_blocks: number;
+  live_bytes_by_stream: Record<string, number>;
+  space_level: string;
+  read_only: boolean;
+  read_only_reason?: string;
+}
+
+export interface Warning {
+  key: string;
+  warning: string;
+  critical?: boolean;
+}
+
+export interface Routes {
+  GET: {
+    "/accounts": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        text?: string;
+        domains?: string[];
+      };
+      result: Accounts;
+    };
+    "/accounts/{address}": {
+      arguments: {
+        address: string;
+      };
+      result: Person;
+    };
+    "/accounts/{address}/acl": {
+      arguments: {
+        address: string;
+      };
+      result: Acl;
+    };
+    "/accounts/{address}/app-passwords": {
+      arguments: {
+        address: string;
+      };
+      result: AppPasswords;
+    };
+    "/accounts/{address}/client-settings": {
+      arguments: {
+        address: string;
+      };
+      result: ClientSettings;
+    };
+    "/accounts/{address}/deleted": {
+      arguments: {
+        address: string;
+        folder?: string;
+        since?: number;
+        from?: string;
+        subject?: string;
+        text?: string;
+        only_folders?: boolean;
+        after?: string;
+        limit?: number;
+      };
+      result: Deleted;
+    };
+    "/accounts/{address}/folders": {
+      arguments: {
+        address: string;
+        after?: string;
+        limit?: number;
+      };
+      result: Folders;
+    };
+    "/accounts/{address}/logins": {
+      arguments: {
+        address: string;
+      };
+      result: Logins;
+    };
+    "/accounts/{address}/mail": {
+      arguments: {
+        address: string;
+        text?: string;
+      };
+      result: FoundMails;
+    };
+    "/accounts/{address}/rules": {
+      arguments: {
+        address: string;
+      };
+      result: Rules;
+    };
+    "/accounts/{address}/second-factor": {
+      arguments: {
+        address: string;
+      };
+      result: SecondFactor;
+    };
+    "/accounts/{address}/senders": {
+      arguments: {
+        address: string;
+        user?: string;
+        site_only?: boolean;
+      };
+      result: Senders;
+    };
+    "/accounts/{address}/sessions": {
+      arguments: {
+        address: string;
+        after?: string;
+        limit?: number;
+      };
+      result: Sessions;
+    };
+    "/aliases": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        domains?: string[];
+        text?: string;
+      };
+      result: Aliases;
+    };
+    "/aliases/{address}": {
+      arguments: {
+        address: string;
+      };
+      result: Alias;
+    };
+    "/audit": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        text?: string;
+        domains?: string[];
+      };
+      result: Audit;
+    };
+    "/cluster": {
+      arguments: Record<string, never>;
+      result: Cluster;
+    };
+    "/cluster/config": {
+      arguments: {
+        key?: string;
+      };
+      result: SharedKeys;
+    };
+    "/cluster/map": {
+      arguments: Record<string, never>;
+      result: ClusterMap;
+    };
+    "/cluster/plan": {
+      arguments: Record<string, never>;
+      result: ClusterPlan;
+    };
+    "/domains": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        domains?: string[];
+        text?: string;
+      };
+      result: Domains;
+    };
+    "/domains/{domain}": {
+      arguments: {
+        domain: string;
+      };
+      result: DomainDetails;
+    };
+    "/domains/{domain}/dns": {
+      arguments: {
+        domain: string;
+      };
+      result: DnsCheck;
+    };
+    "/domains/{domain}/keys": {
+      arguments: {
+        domain: string;
+      };
+      result: Keys;
+    };
+    "/domains/{domain}/reports": {
+      arguments: {
+        domain: string;
+        days?: number;
+      };
+      result: Reports;
+    };
+    "/erasures": {
+      arguments: {
+        domains?: string[];
+      };
+      result: Erasures;
+    };
+    "/keys": {
+      arguments: {
+        domain?: string;
+      };
+      result: Keys;
+    };
+    "/lists": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        domains?: string[];
+        text?: string;
+      };
+      result: Lists;
+    };
+    "/lists/{address}": {
+      arguments: {
+        address: string;
+      };
+      result: List;
+    };
+    "/migrations": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        domains?: string[];
+      };
+      result: Migrations;
+    };
+    "/quarantine": {
+      arguments: {
+        address?: string;
+        domains?: string[];
+        text?: string;
+        after?: string;
+        limit?: number;
+      };
+      result: Quarantine;
+    };
+    "/quarantine/{id}": {
+      arguments: {
+        id: string;
+        address: string;
+      };
+      result: Preview;
+    };
+    "/queue": {
+      arguments: {
+        sender?: string;
+        recipient?: string;
+        destination?: string;
+        state?: "waiting" | "claimed" | "held";
+        class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+        older_than_seconds?: number;
+        newer_than_seconds?: number;
+        after?: string;
+        limit?: number;
+        subjects?: boolean;
+      };
+      result: Queue;
+    };
+    "/queue-summary": {
+      arguments: {
+        sender?: string;
+        recipient?: string;
+        destination?: string;
+        state?: "waiting" | "claimed" | "held";
+        class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+        older_than_seconds?: number;
+        newer_than_seconds?: number;
+        by?: "destination" | "sender" | "class";
+        limit?: number;
+      };
+      result: QueueSummary;
+    };
+    "/queue/{id}": {
+      arguments: {
+        id: string;
+      };
+      result: QueuedMailDetails;
+    };
+    "/queue/{id}/content": {
+      arguments: {
+        id: string;
+        offset?: number;
+      };
+      result: Content;
+    };
+    "/roles": {
+      arguments: {
+        after?: string;
+        limit?: number;
+      };
+      result: Roles;
+    };
+    "/senders": {
+      arguments: {
+        address?: string;
+        user?: string;
+        site_only?: boolean;
+      };
+      result: Senders;
+    };
+    "/statistics/day": {
+      arguments: {
+        domains?: string[];
+      };
+      result: Day;
+    };
+    "/statistics/reasons": {
+      arguments: {
+        domains?: string[];
+        days?: number;
+      };
+      result: Reasons;
+    };
+    "/status": {
+      arguments: Record<string, never>;
+      result: Status;
+    };
+    "/teams": {
+      arguments: {
+        domains?: string[];
+        after?: string;
+        limit?: number;
+      };
+      result: Teams;
+    };
+    "/tokens": {
+      arguments: {
+        address?: string;
+      };
+      result: Tokens;
+    };
+    "/trace": {
+      arguments: {
+        id?: string;
+        address?: string;
+        from?: string;
+        to?: string;
+        subject?: string;
+        since?: number;
+        until?: number;
+        limit?: number;
+      };
+      result: Trace;
+    };
+    "/trace/queued": {
+      arguments: {
+        address?: string;
+        after?: string;
+        limit?: number;
+      };
+      result: Trace;
+    };
+  };
+  POST: {
+    "/account-files": {
+      arguments: {
+        base64: string;
+        domain?: string;
+      };
+      result: AccountFile;
+    };
+    "/account-imports": {
+      arguments: {
+        accounts: NewAccount[];
+        dry_run?: boolean;
+      };
+      result: Imported;
+    };
+    "/accounts": {
+      arguments: {
+        address: string;
+        password?: string;
+        no_password?: boolean;
+        name?: string;
+      };
+      result: CreatedAccount;
+    };
+    "/accounts/{address}/app-passwords": {
+      arguments: {
+        address: string;
+        scope?: ("imap" | "pop3" | "smtp" | "sieve")[];
+        name: string;
+      };
+      result: NewAppPassword;
+    };
+    "/accounts/{address}/erase": {
+      arguments: {
+        address: string;
+        removed?: boolean;
+      };
+      result: Erasure;
+    };
+    "/accounts/{address}/handover": {
+      arguments: {
+        address: string;
+        after?: string;
+        to: string;
+        folder?: string;
+      };
+      result: Handover;
+    };
+    "/accounts/{address}/lock": {
+      arguments: {
+        address: string;
+      };
+      result: Locked;
+    };
+    "/accounts/{address}/mail/move-to-inbox": {
+      arguments: {
+        address: string;
+        uid: number;
+        folder: string;
+      };
+      result: Address;
+    };
+    "/accounts/{address}/rename": {
+      arguments: {
+        address: string;
+        to: string;
+      };
+      result: Renamed;
+    };
+    "/accounts/{address}/second-factor/passkeys": {
+      arguments: {
+        address: string;
+        public_key: string;
+        name: string;
+        host: string;
+        id: string;
+        current_password?: string;
+      };
+      result: NewFactor;
+    };
+    "/accounts/{address}/second-factor/recovery-codes": {
+      arguments: {
+        address: string;
+        current_password?: string;
+      };
+      result: NewFactor;
+    };
+    "/accounts/{address}/second-factor/remove": {
+      arguments: {
+        address: string;
+        name?: string;
+        current_password?: string;
+      };
+      result: Address;
+    };
+    "/accounts/{address}/second-factor/reset": {
+      arguments: {
+        address: string;
+        current_password?: string;
+      };
+      result: Address;
+    };
+    "/accounts/{address}/second-factor/totp": {
+      arguments: {
+        address: string;
+        current_password?: string;
+      };
+      result: TotpSecret;
+    };
+    "/accounts/{address}/undelete": {
+      arguments: {
+        address: string;
+        dry_run?: boolean;
+        ids: number[];
+        into?: string;
+      };
+      result: Undeleted;
+    };
+    "/accounts/{address}/undelete-folder": {
+      arguments: {
+        address: string;
+        dry_run?: boolean;
+        folder: string;
+        since?: number;
+        expunged?: boolean;
+        into?: string;
+      };
+      result: Undeleted;
+    };
+    "/accounts/{address}/unlock": {
+      arguments: {
+        address: string;
+      };
+      result: Unlocked;
+    };
+    "/alias-imports": {
+      arguments: {
+        aliases: Alias[];
+        dry_run?: boolean;
+      };
+      result: Imported;
+    };
+    "/aliases": {
+      arguments: {
+        address: string;
+        targets?: string[];
+        replace?: boolean;
+      };
+      result: Alias;
+    };
+    "/cluster/force": {
+      arguments: {
+        begin_empty?: boolean;
+      };
+      result: Cluster;
+    };
+    "/cluster/nodes/{node}/drain": {
+      arguments: {
+        node: number;
+      };
+      result: Cluster;
+    };
+    "/cluster/nodes/{node}/undrain": {
+      arguments: {
+        node: number;
+      };
+      result: Cluster;
+    };
+    "/cluster/share": {
+      arguments: Record<string, never>;
+      result: ChangedKeys;
+    };
+    "/cluster/token": {
+      arguments: Record<string, never>;
+      result: JoinToken;
+    };
+    "/domains": {
+      arguments: {
+        domain: string;
+        quota_bytes?: number;
+        quota_mails?: number;
+        quota_bytes_max?: number;
+        accounts_max?: number;
+        aliases_max?: number;
+        archive?: string;
+        alias_of?: string;
+      };
+      result: Domain;
+    };
+    "/domains/{domain}/keys": {
+      arguments: {
+        domain: string;
+        now?: boolean;
+        selector?: string;
+        key?: string;
+        ed25519?: boolean;
+      };
+      result: Keys;
+    };
+    "/domains/{domain}/keys/check": {
+      arguments: {
+        domain: string;
+      };
+      result: Keys;
+    };
+    "/domains/{domain}/keys/roll": {
+      arguments: {
+        domain: string;
+        now?: boolean;
+      };
+      result: Keys;
+    };
+    "/lists": {
+      arguments: {
+        address: string;
+        members?: string[];
+        members_only?: boolean;
+        senders?: string[];
+        owner?: string;
+        replace?: boolean;
+        name?: string;
+        external_id?: string;
+      };
+      result: List;
+    };
+    "/migrations": {
+      arguments: {
+        address: string;
+        login?: string;
+      };
+      result: Migration;
+    };
+    "/migrations/{address}/finish": {
+      arguments: {
+        address: string;
+      };
+      result: Migration;
+    };
+    "/quarantine/{id}/release": {
+      arguments: {
+        id: string;
+        address: string;
+      };
+      result: Released;
+    };
+    "/queue/hold": {
+      arguments: {
+        sender?: string;
+        recipient?: string;
+        destination?: string;
+        state?: "waiting" | "claimed" | "held";
+        class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+        older_than_seconds?: number;
+        newer_than_seconds?: number;
+        id?: string;
+        all?: boolean;
+        after?: string;
+        dry_run?: boolean;
+      };
+      result: QueueChange;
+    };
+    "/queue/release": {
+      arguments: {
+        sender?: string;
+        recipient?: string;
+        destination?: string;
+        state?: "waiting" | "claimed" | "held";
+        class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+        older_than_seconds?: number;
+        newer_than_seconds?: number;
+        id?: string;
+        all?: boolean;
+        after?: string;
+        dry_run?: boolean;
+      };
+      result: QueueChange;
+    };
+    "/queue/remove": {
+      arguments: {
+        sender?: string;
+        recipient?: string;
+        destination?: string;
+        state?: "waiting" | "claimed" | "held";
+        class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+        older_than_seconds?: number;
+        newer_than_seconds?: number;
+        id?: string;
+        all?: boolean;
+        after?: string;
+        dry_run?: boolean;
+        whole_mail?: boolean;
+      };
+      result: QueueChange;
+    };
+    "/queue/requeue": {
+      arguments: {
+        sender?: string;
+        recipient?: string;
+        destination?: string;
+        state?: "waiting" | "claimed" | "held";
+        class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
+        older_than_seconds?: number;
+        newer_than_seconds?: number;
+        id?: string;
+        all?: boolean;
+        after?: string;
+        dry_run?: boolean;
+      };
+      result: QueueChange;
+    };
+    "/reload": {
+      arguments: Record<string, never>;
+      result: Reloaded;
+    };
+    "/teams": {
+      arguments: {
+        address: string;
+        convert?: boolean;
+      };
+      result: Address;
+    };
+    "/tokens": {
+      arguments: {
+        address?: string;
+        name: string;
+        role: "user" | "helpdesk" | "domain-admin" | "admin";
+        domains?: string[];
+        days?: number;
+      };
+      result: NewToken;
+    };
+  };
+  PUT: {
+    "/accounts/{address}/acl/{user}": {
+      arguments: {
+        address: string;
+        user: string;
+        rights: string;
+        folder?: string;
+      };
+      result: Granted;
+    };
+    "/accounts/{address}/group-acl/{group}": {
+      arguments: {
+        address: string;
+        group: string;
+        rights: string;
+      };
+      result: GroupGrant;
+    };
+    "/accounts/{address}/password": {
+      arguments: {
+        address: string;
+        keep_app_passwords?: boolean;
+        password: string;
+        keep_sessions?: boolean;
+        current_password?: string;
+      };
+      result: PasswordSet;
+    };
+    "/accounts/{address}/quota": {
+      arguments: {
+        address: string;
+        own_mails_max?: boolean;
+        bytes_max?: number | string;
+        mails_max?: number | string;
+        own_bytes_max?: boolean;
+      };
+      result: Usage;
+    };
+    "/accounts/{address}/role": {
+      arguments: {
+        address: string;
+        domains?: string[];
+        role: "user" | "helpdesk" | "domain-admin" | "admin";
+      };
+      result: Role;
+    };
+    "/accounts/{address}/second-factor/totp": {
+      arguments: {
+        address: string;
+        code: string;
+      };
+      result: NewFactor;
+    };
+    "/accounts/{address}/senders": {
+      arguments: {
+        address: string;
+        opinion: "good" | "bad";
+        user?: string;
+        sender: string;
+      };
+      result: Sender;
+    };
+    "/cluster/nodes/{node}/weight": {
+      arguments: {
+        node: number;
+        weight: number;
+      };
+      result: Cluster;
+    };
+    "/senders": {
+      arguments: {
+        address?: string;
+        user?: string;
+        sender: string;
+        opinion: "good" | "bad";
+      };
+      result: Sender;
+    };
+  };
+  PATCH: {
+    "/accounts/{address}": {
+      arguments: {
+        address: string;
+        deprovisioned?: boolean;
+        name?: string;
+        given_name?: string;
+        family_name?: string;
+        external_id?: string;
+      };
+      result: Person;
+    };
+    "/accounts/{address}/rules": {
+      arguments: {
+        address: string;
+        include_own_script?: boolean;
+        vacation?: VacationSettings;
+        forward?: ForwardSettings;
+        rules?: RuleSettings[];
+        rules_version?: string;
+      };
+      result: Rules;
+    };
+    "/accounts/{address}/second-factor": {
+      arguments: {
+        address: string;
+        app_passwords_only?: boolean;
+        current_password?: string;
+      };
+      result: Address;
+    };
+    "/domains/{domain}": {
+      arguments: {
+        domain: string;
+        archive?: string;
+        quota_bytes?: number;
+        quota_mails?: number;
+        quota_bytes_max?: number;
+        accounts_max?: number;
+        aliases_max?: number;
+      };
+      result: Domain;
+    };
+  };
+  DELETE: {
+    "/accounts/{address}": {
+      arguments: {
+        address: string;
+      };
+      result: Removed;
+    };
+    "/accounts/{address}/acl/{user}": {
+      arguments: {
+        address: string;
+        user: string;
+        folder?: string;
+      };
+      result: Grantee;
+    };
+    "/accounts/{address}/app-passwords/{name}": {
+      arguments: {
+        address: string;
+        name: string;
+      };
+      result: RevokedAppPassword;
+    };
+    "/accounts/{address}/group-acl/{group}": {
+      arguments: {
+        address: string;
+        group: string;
+      };
+      result: GroupGrant;
+    };
+    "/accounts/{address}/senders": {
+      arguments: {
+        address: string;
+        user?: string;
+        sender: string;
+      };
+      result: ListedSender;
+    };
+    "/accounts/{address}/sessions": {
+      arguments: {
+        address: string;
+      };
+      result: Ended;
+    };
+    "/aliases/{address}": {
+      arguments: {
+        address: string;
+        targets?: string[];
+      };
+      result: Alias;
+    };
+    "/cluster/nodes/{node}": {
+      arguments: {
+        node: number;
+      };
+      result: Cluster;
+    };
+    "/domains/{domain}": {
+      arguments: {
+        domain: string;
+      };
+      result: DomainName;
+    };
+    "/domains/{domain}/keys/{selector}": {
+      arguments: {
+        domain: string;
+        selector: string;
+      };
+      result: KeyName;
+    };
+    "/lists/{address}": {
+      arguments: {
+        address: string;
+        members?: string[];
+      };
+      result: List;
+    };
+    "/senders": {
+      arguments: {
+        address?: string;
+        user?: string;
+        sender: string;
+      };
+      result: ListedSender;
+    };
+    "/tokens/{name}": {
+      arguments: {
+        address?: string;
+        name: string;
+      };
+      result: Name;
+    };
+  };
+}
