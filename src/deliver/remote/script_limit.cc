@@ -10,7 +10,7 @@
 #include "base/bytes.h"
 #include "base/checked_clock.h"
 #include "base/crc32c.h"
-#include "base/log.h"
+#include "queue/delivery_log.h"
 #include "sieve/reply_rules.h"
 
 namespace deliver {
@@ -61,11 +61,15 @@ bool ScriptLimit::MayDelay(const queue::Claim& claim) const {
 async::Task<void> ScriptLimit::DeliverWithinLimit(std::string bucket, queue::Claim claim,
                                                   std::vector<queue::RecipientOutcome>* outcomes) {
   const std::uint64_t rate = settings_.recipients_per_hour;
-  const auto verdict = co_await world_.buckets->TakeAnywhere(std::move(bucket), std::min<std::uint64_t>(claim.recipients.size(), rate), {.recipients_per_hour = rate}, world_.clock->SteadyNow());
-  if (verdict == smtp::SubmissionLimit::Verdict::kMaySend) co_return co_await world_.next->Deliver(std::move(claim), outcomes);
-  if (claim.attempts == 0) base::LogWarning("sieve_limited", {{"id", claim.envelope.id}, {"queue_id", claim.id.ToString()}});
-  for (const std::uint32_t recipient : claim.recipients)
+  const auto verdict =
+      co_await world_.buckets->TakeAnywhere(std::move(bucket), std::min<std::uint64_t>(claim.recipients.size(), rate),
+                                            {.recipients_per_hour = rate}, world_.clock->SteadyNow());
+  if (verdict == smtp::SubmissionLimit::Verdict::kMaySend)
+    co_return co_await world_.next->Deliver(std::move(claim), outcomes);
+  for (const std::uint32_t recipient : claim.recipients) {
     outcomes->push_back({recipient, queue::Outcome::kRetryLater, std::string(kOverScriptLimit)});
+    LogDelivery(claim, outcomes->back(), world_.clock->WallNow());
+  }
 }
 
 }  // namespace deliver
