@@ -52,7 +52,7 @@ std::vector<std::string> NamesOf(const mail::Envelope& envelope, const mail::Rec
 }
 
 // The author's domain, if our filter has found that nobody vouches for it (DMARC); else empty.
-std::string ForgedCanonicalDomainOf(const mail::Envelope& envelope) {
+std::string ForgedDomainOf(const mail::Envelope& envelope) {
   using Results = filter::sender::AuthenticationResults;
   if (!envelope.fields.contains("dmarc=fail")) return {};  // Most mail is spared the rest.
   const auto results =
@@ -87,7 +87,7 @@ async::Task<std::vector<Departure>> Forwarding::DeparturesOf(const queue::Claim*
   const mail::Envelope& envelope = claim->envelope;
   std::vector<Departure> departures;
   const bool may_be_rewritten = settings_.rewrites_sender && MustBeRewritten(envelope);
-  const std::string forged = settings_.rewrites_sender ? ForgedCanonicalDomainOf(envelope) : "";
+  const std::string forged = settings_.rewrites_sender ? ForgedDomainOf(envelope) : "";
   for (const std::uint32_t recipient : claim->recipients) {
     std::string sender = envelope.sender;
     const bool may_change = may_be_rewritten || !forged.empty();
