@@ -100,7 +100,9 @@ TEST(Composer, KeepsALongAsciiFileNameInOnePiece) {
 }
 
 TEST(Composer, LeavesAnEnclosedMessageAsItIs) {
-  const std::string original = "subject:odd  \r\n\t \xe4\r\nContent-Type: multipart/mixed\r\n\r\nFrom x \r\n.\r\n\r\n";
+  std::string original = "subject:odd  \r\n\t \xe4\r\nContent-Type: multipart/mixed\r\n\r\nFrom x \r\n.\r\n\r\n";
+  // GMime writes in blocks, and some of these line ends lie across two.
+  for (int i = 0; i < 10'000; ++i) original += "x\r\n";
   EXPECT_THAT(ComposeMessage(AnnToBob(), {"message/rfc822", original}),
               EndsWith("Content-Type: message/rfc822\r\nContent-Transfer-Encoding: 8bit\r\n\r\n" + original));
 }

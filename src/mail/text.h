@@ -1,7 +1,6 @@
 // The text of a message in UTF-8: encoded words, transfer encodings and charsets undone, and searched (IMAP SEARCH).
 //
-// The one place that calls GMime. It is set up once, at the first call; it sees only input that was cut to the limits
-// here, and no object of it outlives a call, so that any thread may call.
+// GMime sees only input that was cut to the limits here. Any thread may call.
 #pragma once
 
 #include <cstddef>
