@@ -79,8 +79,9 @@ profile: install-bench build peers configure-count ## count anew how often each 
 plots: ## draw docs/bench/*.svg from what the benchmarks last gave (bench-results/)
 	@tools/plot.py
 
-docs: build ## write the keys of the configuration into docs/reference/configuration.md
+docs: build ## write the tables of configuration keys and of metrics into docs/reference
 	@POSTHORN_WRITE_DOCS=1 build/release/src/node_test --gtest_filter=Config.IsDocumentedKeyByKey --gtest_brief=1
+	@POSTHORN_WRITE_DOCS=1 python3 test/e2e/operations/metrics_table_test.py
 
 format: install-lint ## format all sources in place
 	@clang-format-19 -i $(SOURCES)

@@ -1,11 +1,7 @@
 // The page of metrics of the complete node.
-#include <fstream>
-#include <iterator>
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "admin/metrics_page_testing.h"
 #include "node/client.h"
 #include "node/node_rig.h"
 
@@ -20,13 +16,6 @@ class NodeMetrics : public testing::Test {
   Folder folder_;
   NodeRig rig_{{.image = FormattedImage(48u << 20), .folder = folder_.path()}};
 };
-
-TEST_F(NodeMetrics, AreThoseOfTheirDocumentation) {
-  std::ifstream file("docs/reference/metrics.md");
-  const std::string documented((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  const std::string exposed = HttpGet(rig_.port("http"), "/metrics");
-  EXPECT_THAT(admin::MetricsPageFaults(documented, exposed, true), testing::IsEmpty());
-}
 
 TEST_F(NodeMetrics, CountWhatImapAndPop3ClientsDo) {
   rig_.AddAccount("alice@example.test");
