@@ -81,7 +81,8 @@ plots: ## draw docs/bench/*.svg from what the benchmarks last gave (bench-result
 
 docs: build ## write the generated tables of docs/reference, and the console's API types
 	@POSTHORN_WRITE_DOCS=1 build/release/src/node_test --gtest_filter=Config.IsDocumentedKeyByKey --gtest_brief=1
-	@POSTHORN_WRITE_DOCS=1 ctest --test-dir build/release -R '^e2e_reference$$' --output-on-failure
+	@POSTHORN_WRITE_DOCS=1 python3 test/e2e/operations/metrics_table_test.py
+	@POSTHORN_WRITE_DOCS=1 python3 test/e2e/operations/reference_test.py
 
 format: install-lint ## format all sources in place
 	@clang-format-19 -i $(SOURCES)
