@@ -11,7 +11,7 @@ async::Task<base::Result<boost::json::object>> TakeCheckpoint(mffs::Volume* volu
   co_return boost::json::object();
 }
 
-// tools/write_reference.py makes the reference table of the control calls from this.
+// tools/reference_tables.py makes the reference table of the control calls from this.
 Answer DescribeOperations(const CommandTable* table) {
   boost::json::object operations;
   boost::json::object schemas;

@@ -1,5 +1,4 @@
-#include "admin/accounts/access_commands.h"
-
+// Who may log in and manage what: app_password.*, role.*, token.*, and audit.list.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -18,7 +17,9 @@
 
 #include "accounts/api_tokens.h"
 #include "accounts/app_passwords.h"
+#include "accounts/audit_log.h"
 #include "accounts/role.h"
+#include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
 #include "auth/scram_keys.h"

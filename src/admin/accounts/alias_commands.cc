@@ -1,5 +1,4 @@
-#include "admin/accounts/alias_commands.h"
-
+// alias.add, alias.remove, alias.show, alias.list, alias.import, and list.add, list.remove, list.show, list.list.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +16,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/group_rights.h"
+#include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/addresses.h"
 #include "admin/queue/queue_walk.h"

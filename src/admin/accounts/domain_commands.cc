@@ -1,5 +1,4 @@
-#include "admin/accounts/domain_commands.h"
-
+// domain.add, domain.set, domain.remove, domain.show, domain.list.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +16,7 @@
 #include "accounts/aliases.h"
 #include "accounts/domains.h"
 #include "accounts/role.h"
+#include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/addresses.h"
 #include "base/random.h"

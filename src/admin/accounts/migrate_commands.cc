@@ -1,5 +1,4 @@
-#include "admin/accounts/migrate_commands.h"
-
+// migrate.add, migrate.status, migrate.finish: accounts that move in from the old IMAP server.
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
@@ -13,9 +12,11 @@
 
 #include "accounts/login_state.h"
 #include "accounts/migration_row.h"
+#include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/accounts.h"
 #include "gateway/sharing.h"
+#include "migration/migrator.h"
 
 namespace admin {
 namespace {

@@ -15,6 +15,16 @@
 #include "admin/control/command_table.h"
 #include "admin/control/every_node.h"
 
+namespace accounts {
+class AuditLog;
+}
+namespace console {
+class Activity;
+}
+namespace migration {
+class Migrator;
+}
+
 namespace admin {
 
 // All borrowed; they outlive the table's tasks. Thread: the node's shard.
@@ -26,6 +36,14 @@ struct AccountParts {
 
   gateway::Client* mail() const { return site->mail; }
 };
+
+// Each adds the handlers of the file of that name. The first also makes the table write each change to the audit log.
+void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, CommandTable* table);
+void AddAliasCommands(const AccountParts* parts, CommandTable* table);
+void AddDomainCommands(const AccountParts* parts, CommandTable* table);
+void AddMigrateCommands(const AccountParts* parts, const migration::Migrator* migrator, CommandTable* table);
+void AddRuleCommands(const AccountParts* parts, CommandTable* table);
+void AddSecondFactorCommands(const AccountParts* parts, console::Activity* activity, CommandTable* table);
 
 // The canonical form of an address as a person types it. Errors: kInvalid.
 base::Result<std::string> CanonicalAddress(const std::string& typed);

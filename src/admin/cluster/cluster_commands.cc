@@ -19,8 +19,6 @@ using base::Error;
 using base::Result;
 using State = cluster::map::Node::State;
 
-namespace {}  // namespace
-
 void ClusterCommands::AddTo(CommandTable* table) {
   table->Add<op::ClusterInit>(&ClusterCommands::Init, this);
   table->Add<op::ClusterToken>(&ClusterCommands::Token, this);

@@ -1,11 +1,11 @@
-#include "admin/console/rule_commands.h"
-
+// rules.show, rules.set: an account's out-of-office reply, forwarding and filing rules.
 #include <optional>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "admin/accounts/parts.h"
 #include "admin/console/rule_script.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/common.h"

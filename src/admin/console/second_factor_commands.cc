@@ -1,5 +1,4 @@
-#include "admin/console/second_factor_commands.h"
-
+// second_factor.*: an account's authenticator app, passkeys and recovery codes; and user.logins.
 #include <algorithm>
 #include <functional>
 #include <optional>
@@ -10,12 +9,14 @@
 #include <fmt/format.h>
 
 #include "accounts/app_passwords.h"
+#include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
 #include "admin/operations/common.h"
 #include "base/base64_url.h"
 #include "base/bytes.h"
 #include "base/random.h"
+#include "console/activity.h"
 #include "console/second_factor.h"
 #include "console/totp.h"
 #include "mail/ascii.h"

@@ -16,7 +16,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 using queue::QueuedMail;
-using queue::RecipientState;
 using queue::RecipientStatus;
 
 namespace {

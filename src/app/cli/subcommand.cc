@@ -125,7 +125,8 @@ CLI::Option* AddCommandOption(CLI::App* app, const CommandOption& option, json::
   if (!option.choices.empty()) added->check(CLI::IsMember(option.choices));
   if (option.max == 0) return added;
   const CLI::Range range(option.min, option.max);
-  return added->check(value_name.empty() ? range.description("") : static_cast<const CLI::Validator&>(range));
+  const bool is_told = value_name.empty() || option.help.contains(std::to_string(option.max));
+  return added->check(is_told ? range.description("") : static_cast<const CLI::Validator&>(range));
 }
 
 std::string CellOf(const json::object& row, const ListColumn& column) {

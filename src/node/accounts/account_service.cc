@@ -13,11 +13,8 @@
 #include <fmt/format.h>
 
 #include "accounts/group_rights.h"
-#include "admin/accounts/access_commands.h"
-#include "admin/accounts/alias_commands.h"
-#include "admin/accounts/domain_commands.h"
 #include "admin/accounts/import_command.h"
-#include "admin/accounts/migrate_commands.h"
+#include "admin/accounts/parts.h"
 #include "admin/accounts/person_commands.h"
 #include "admin/operations/node.h"
 #include "admin/queue/quarantine_commands.h"

@@ -8,8 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "admin/console/rule_commands.h"
-#include "admin/console/second_factor_commands.h"
+#include "admin/accounts/parts.h"
 #include "async/deadline.h"
 #include "base/checked_clock.h"
 #include "console/day_rows.h"

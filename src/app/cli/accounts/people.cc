@@ -58,7 +58,8 @@ void AppendPersonSubcommands(std::vector<Subcommand>* commands) {
       {"reset-second-factor", Of<op::SecondFactorReset>(), {"alice@example.test"},
        Say("{address} logs in to the console with the password alone")},
       {"rename", Of<op::UserRename>(), {"alice@example.test alice.new@example.test"},
-       Say("renamed {former_address} to {address}\n{former_address} is an alias now; mail clients must log in as {address}")},
+       Say("renamed {former_address} to {address}\n"
+           "{former_address} is an alias now; mail clients must log in as {address}")},
       {"handover", Of<op::UserHandover>(), {"alice@example.test bob@example.test --folder Alice"}, HandOverMail},
       {"erase", Of<op::UserErase>(), {"alice@example.test", "alice@example.test --yes --no-wait"}, EraseAccount,
        {YesOption(), {"--no-wait", "no_wait", kFlag, "Do not wait until it is done"}}},

@@ -89,7 +89,8 @@ Subcommand TlsReportsSubcommand() {
   return {"tls-reports", About("Summarize TLS reports (TLSRPT) received from other servers; works without a node"),
       {"report.eml", "--json postmaster/cur/*"}, SummarizeTlsReports, {{"FILES", "files", CommandOption::Kind::kWords,
       "Messages (.eml), mbox files, or reports (.json, .json.gz); - is standard input"}},
-      "Messages without a report are skipped.\n{}\nExit codes: 0 all were read, 1 a report is unreadable, or none was found."};
+      "Messages without a report are skipped.\n{}\n"
+      "Exit codes: 0 all were read, 1 a report is unreadable, or none was found."};
 }
 // clang-format on
 

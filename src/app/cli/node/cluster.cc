@@ -228,7 +228,8 @@ Result<> ForceQuorum(CommandCall* call) {
 std::string TellJoinToken(const json::object& made) {
   const std::vector<std::string> addresses = TextsOf(made, "addresses");
   return fmt::format(
-      "Within a day, on the new node, which must be running and have no accounts:\n  posthorn cluster join {} --token {}",
+      "Within a day, on the new node, which must be running and have no accounts:\n"
+      "  posthorn cluster join {} --token {}",
       addresses.empty() ? "ADDRESS" : Printable(addresses.front()), TextOf(made, "token"));
 }
 

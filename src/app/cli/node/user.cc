@@ -2,7 +2,6 @@
 #include <string_view>
 #include <utility>
 
-#include <boost/json/serialize.hpp>
 #include <boost/json/value_to.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>

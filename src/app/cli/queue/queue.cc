@@ -110,7 +110,8 @@ Subcommand QueueSubcommand() {
       {"page", Of<op::QueuePage>("Print a URL for managing the queue in a browser"), {""}, Say("{url}"), {},
        "The URL contains a key that works in one browser on the node's own machine. It allows holding, releasing, "
        "requeuing and removing mail for 8 hours, or until the node restarts. Keep it secret.\n"
-       "From another machine: log in with `ssh -L 2080:127.0.0.1:2080 NODE`, run this there, and open the URL locally.\n{}"},
+       "From another machine: log in with `ssh -L 2080:127.0.0.1:2080 NODE`, run this there, and open the URL "
+       "locally.\n{}"},
   };
   AppendQueueChangeSubcommands(&commands);
   return Group("queue", "Manage the mail queue and the quarantine: list, show, hold, release, ...", std::move(commands),
