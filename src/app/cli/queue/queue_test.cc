@@ -1,4 +1,6 @@
 // The commands of the queue against a node's side of the socket that the test makes up.
+#include "admin/operations/queue.h"
+
 #include <cstdlib>
 #include <string>
 #include <utility>
@@ -11,6 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "admin/control/testing.h"
+#include "admin/operations/node.h"
 #include "app/cli/queue/queue_criteria.h"
 #include "app/cli/queue/queue_text.h"
 #include "app/cli/testing.h"
@@ -36,27 +39,26 @@ constexpr const char* kTwoRecipients = R"({
 
 class QueueCommandsTest : public admin::ControlServerFixture {
  protected:
+  template <class Op>
+  void Serve(Task<Result<json::object>> (QueueCommandsTest::*handler)(Arguments)) {
+    table_.Add<Op>([this, handler](const Op& request) { return (this->*handler)(request.given()); });
+  }
+  template <class Op>
+  void ServeChange() {
+    table_.Add<Op>([this](const Op& request) { return Change(std::string(Op::kDeclaration.name), request.given()); });
+  }
+
   void SetUp() override {
-    using admin::Effect;
-    const std::vector<std::string_view> selection{"sender", "recipient",          "destination",       "state",
-                                                  "class",  "older_than_seconds", "newer_than_seconds"};
-    const auto with = [&selection](std::vector<std::string_view> names) {
-      names.insert(names.end(), selection.begin(), selection.end());
-      return names;
-    };
-    const auto add = [this](std::string_view name, std::vector<std::string_view> arguments, admin::Handler handler) {
-      table_.Add(name, {.effect = Effect::kReads, .arguments = std::move(arguments), .handler = std::move(handler)});
-    };
-    add("queue.list", with({"after", "limit"}), [this](Arguments a) { return List(std::move(a)); });
-    add("queue.tally", with({"by", "limit"}), [this](Arguments a) { return Tally(std::move(a)); });
-    add("queue.show", {"id"}, [this](Arguments a) { return Show(std::move(a)); });
-    add("queue.cat", {"id", "offset"}, [this](Arguments a) { return Cat(std::move(a)); });
-    add("queue.page", {}, [](const Arguments&) { return Page(); });
-    add("status", {}, [this](Arguments a) { return Status(std::move(a)); });
-    for (const char* const name : {"queue.hold", "queue.release", "queue.requeue", "queue.remove"}) {
-      add(name, with({"id", "all", "after", "dry_run", "whole_mail"}),
-          [this, name](Arguments a) { return Change(name, std::move(a)); });
-    }
+    Serve<op::QueueList>(&QueueCommandsTest::List);
+    Serve<op::QueueTally>(&QueueCommandsTest::Tally);
+    Serve<op::QueueShow>(&QueueCommandsTest::Show);
+    Serve<op::QueueCat>(&QueueCommandsTest::Cat);
+    Serve<op::Status>(&QueueCommandsTest::Status);
+    table_.Add<op::QueuePage>([](const op::QueuePage&) { return Page(); });
+    ServeChange<op::QueueHold>();
+    ServeChange<op::QueueRelease>();
+    ServeChange<op::QueueRequeue>();
+    ServeChange<op::QueueRemove>();
     StartServer();
   }
 
