@@ -1,6 +1,7 @@
 // The text of a message in UTF-8: encoded words, transfer encodings and charsets undone, and searched (IMAP SEARCH).
 //
-// GMime sees only input that was cut to the limits here. Any thread may call.
+// GMime does the decoding. It sees only input that was cut to the limits here, and no object of it outlives a call, so
+// any thread may call.
 #pragma once
 
 #include <cstddef>

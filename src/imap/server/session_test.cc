@@ -441,7 +441,7 @@ TEST(Session, CheckTellsAllThatOthersWereToldIsDone) {
     bed.node().Deliver(std::string(kTestAddress), std::string(kSimple));
     bed.node().store().HoldWorkers(true);
     client.Send(fmt::format("c{} CHECK\r\n", i));
-    bed.node().Run(async::Sleep(ChangeFeed::kPatience * 2));
+    bed.node().Run(async::Sleep(mailboxes::ChangeFeed::kPatience * 2));
     bed.node().store().HoldWorkers(false);
     EXPECT_THAT(client.ReadLineBeginning(fmt::format("c{} ", i)), HasSubstr(fmt::format("* {} EXISTS\r\n", i)));
   }

@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include "async/hop.h"
 #include "async/side_by_side.h"
+#include "net/ip_text.h"
 #include "net/unix_socket_file.h"
 
 namespace node {
@@ -24,11 +24,6 @@ void ForEachListenKey(const NodeConfig& config, Visit visit) {
     const bool listens = key.name.ends_with(".listen") || key.name.ends_with(".listen_tls");
     if (member != nullptr && listens) visit(key.name, config.*(*member));
   }
-}
-
-bool IsIpAddress(const std::string& ip) {
-  in6_addr address{};
-  return ::inet_pton(AF_INET, ip.c_str(), &address) == 1 || ::inet_pton(AF_INET6, ip.c_str(), &address) == 1;
 }
 
 // What to write instead of the names that other servers take.
@@ -50,7 +45,7 @@ base::Result<net::ListenAddress> ParseListenAddress(std::string_view text) {
     if (ip.starts_with('[') && ip.ends_with(']')) ip = ip.substr(1, ip.size() - 2);
     address.ip = ip;
     const bool has_port = error == std::errc() && end == digits.data() + digits.size();
-    if (has_port && IsIpAddress(address.ip)) return address;
+    if (has_port && net::IsIpAddress(address.ip)) return address;
     if (has_port && !ip.empty()) {
       return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is a name, not an address to listen on; write {}",
                                                            text, AddressFor(ip, address.port)));
