@@ -214,7 +214,7 @@ class Sending(RulesCase):
         self.assertIn("delayed by sieve.recipients_per_hour", self.trace("c"))
 
         # It goes after half its lifetime at the latest, whatever the limit says.
-        self.node.change_config("[deliver]", '[queue]\nlifetime = "2s"\n[deliver]')
+        self.node.change_config("[deliver]", '[queue]\nlifetime = 2\n[deliver]')
         self.node.run("reload")
         self.settle()
         self.assertEqual([len(self.sent(subject)) for subject in "cd"], [1, 1])
