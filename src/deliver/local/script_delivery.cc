@@ -70,8 +70,9 @@ class ScriptDelivery::Attempt {
     if (!shared_copies_.empty() && !IsQuarantined()) CO_RETURN_IF_ERROR(co_await FileSharedCopies());
     // Only the store knows for sure that the scripts are current, so this comes before any mail is sent.
     const bool files = !IsQuarantined() && (!copies_.empty() || plan_.FinalDiscard() != nullptr);
-    CO_RETURN_IF_ERROR(co_await (files ? mail_->file(mail_->account, {.copies = copies_, .script_revision = account_.script_revision})
-                                       : CheckRevision()));
+    CO_RETURN_IF_ERROR(
+        co_await (files ? mail_->file(mail_->account, {.copies = copies_, .script_revision = account_.script_revision})
+                        : CheckRevision()));
     if (!IsQuarantined()) CO_RETURN_IF_ERROR(co_await FollowUp());
     co_return MakeOutcome();
   }
@@ -139,15 +140,20 @@ class ScriptDelivery::Attempt {
   Task<Result<>> Place(std::size_t action) {
     const auto& store = std::get<sieve::Store>(plan_.actions[action].what);
     ASSIGN_OR_CO_RETURN(std::optional<sieve::Folder> folder, co_await evaluation_->FolderFor(store));
-    if (!folder && store.creates) {
+    // A personal folder takes the place of a shared one only for as long as that cannot be created.
+    const bool is_substitute = folder && store.folder && mail::LooksShared(*store.folder) &&
+                               folder->name == mail::PersonalFolderName(*store.folder);
+    if (store.creates && (!folder || is_substitute)) {
       ASSIGN_OR_CO_RETURN(folder, co_await CreateFolder(&store));
     }
     if (!folder) {
-      KeepInstead(action, "the folder " + sieve::Quoted(*store.folder) + (store.creates ? " cannot be created" : " does not exist"));
+      KeepInstead(action, "the folder " + sieve::Quoted(*store.folder) +
+                              (store.creates ? " cannot be created" : " does not exist"));
       co_return Result<>();
     }
     if (folder->is_shared) {
-      ASSIGN_OR_CO_RETURN(const auto shared, co_await mailboxes::Destination::Open(evaluation_->mailboxes(), folder->name));
+      ASSIGN_OR_CO_RETURN(const auto shared,
+                          co_await mailboxes::Destination::Open(evaluation_->mailboxes(), folder->name));
       shared_copies_[shared.folder().owner()].push_back({action, shared.CopyToFile(StoredFlagsOf(store.flags))});
     } else {
       copies_.push_back({store::MailboxId(folder->id), StoredFlagsOf(store.flags)});
@@ -162,12 +168,14 @@ class ScriptDelivery::Attempt {
   Task<Result<std::optional<sieve::Folder>>> CreateFolder(const sieve::Store* store) {
     if (mail::LooksShared(*store->folder)) {
       const Result<> created = co_await evaluation_->mailboxes()->Create(*store->folder);
-      if (!created && created.error().code() != Errc::kExists && !sieve::IsAboutName(created.error())) co_return base::Error(created.error());
+      if (!created && created.error().code() != Errc::kExists && !sieve::IsAboutName(created.error()))
+        co_return base::Error(created.error());
       if (created) CO_RETURN_IF_ERROR(co_await evaluation_->mailboxes()->Subscribe(*store->folder, true));
       ASSIGN_OR_CO_RETURN(const auto shared, co_await evaluation_->FolderFor(*store));
       if (shared) co_return shared;
     }
-    const auto own = co_await mailboxes::EnsureFolder(client_, account_.id, evaluation_->NameToCreate(*store), {.use = sieve::UseOfAttribute(store->special_use)});
+    const auto own = co_await mailboxes::EnsureFolder(client_, account_.id, evaluation_->NameToCreate(*store),
+                                                      {.use = sieve::UseOfAttribute(store->special_use)});
     if (own) co_return sieve::Folder{.name = own->mailbox.name, .id = own->mailbox.id.value()};
     if (own.error().code() == Errc::kInvalid || own.error().code() == Errc::kLimit) co_return std::nullopt;
     co_return base::Error(own.error());

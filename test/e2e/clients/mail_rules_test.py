@@ -111,6 +111,13 @@ class Folders(RulesCase):
                 entrance(subject, prefix + subject)
                 self.assertEqual((subject in self.folders(BOB), prefix + subject in self.folders(ALICE)), (is_created, is_created))
 
+    def test_a_rule_creates_the_shared_folder_once_it_has_the_right(self):
+        self.start()
+        for subject, rights in (("before", "read"), ("after", "admin")):
+            self.grant(rights)
+            self.by_script(subject, f'fileinto :create "{BOBS}New";')
+        self.assertEqual((self.subjects(f'"Other Users_{BOB}/New"'), self.subjects("New", BOB)), (["before"], ["after"]))
+
     def test_an_import_creates_no_folder_that_a_shared_one_would_hide(self):
         self.start()
         self.grant("admin")
@@ -205,19 +212,24 @@ class Sending(RulesCase):
         for subject in ("spam 1", "spam 2", "spam 3", "a", "b"):
             self.send(subject)
         self.settle()
-        for subject in "cd":
+        for subject in "cde":
             self.send(subject)
         self.send("his", to=BOB)
-        await_log(self.node, "status=deferred.*delayed by sieve.recipients_per_hour", 2)
-        wait_until(lambda: self.subjects() == self.subjects(account=BOB) == list("abcd") and self.sent("his"), "all other copies")
-        self.assertEqual((self.sent("c"), self.sent("d")), ([], []))
+        await_log(self.node, "status=deferred.*delayed by sieve.recipients_per_hour", 3)
+        wait_until(lambda: self.subjects() == self.subjects(account=BOB) == list("abcde") and self.sent("his"), "all other copies")
+        self.assertEqual([self.sent(subject) for subject in "cde"], [[], [], []])
         self.assertIn("delayed by sieve.recipients_per_hour", self.trace("c"))
 
+        waiting = next(mail["id"] for mail in self.queued())
+        for command in ("hold", "release"):
+            self.node.run("queue", command, waiting)
+        wait_until(lambda: sum(len(self.sent(subject)) for subject in "cde") == 1, "the released mail")
+
         # It goes after half its lifetime at the latest, whatever the limit says.
-        self.node.change_config("[deliver]", '[queue]\nlifetime = 2\n[deliver]')
+        self.node.change_config("[queue]", "[queue]\nlifetime = 2")
         self.node.run("reload")
         self.settle()
-        self.assertEqual([len(self.sent(subject)) for subject in "cd"], [1, 1])
+        self.assertEqual([len(self.sent(subject)) for subject in "cde"], [1, 1, 1])
 
 
 if __name__ == "__main__":
