@@ -76,6 +76,7 @@ class BackupJob {
   Task<Result<BackupReport>> Run() {
     CO_RETURN_IF_ERROR(co_await CopySegments());
     BackupRun run{.name = options_.name, .taken = options_.now, .program = options_.program, .volume = plan_};
+    run.new_volume_mark = options_.new_volume_mark;
     for (const mffs::CopiedSegment& segment : plan_.segments) {
       const std::uint32_t variant = folder_->Have(geometry().uuid, segment).name.variant;
       if (variant != 0) run.variants[segment.segment] = variant;

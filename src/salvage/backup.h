@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,7 @@ struct BackupOptions {
   std::string name;  // Of the run.
   base::WallTime now;
   std::string program;
+  std::optional<std::string> new_volume_mark{};                             // As in BackupRun.
   std::vector<std::string> files;                                           // Configuration that goes along.
   std::function<void(std::uint64_t done, std::uint64_t total)> progress{};  // In bytes; may be empty.
 

@@ -55,6 +55,7 @@ json::object ToJson(const BackupRun& run, std::uint64_t version) {
   for (const std::string& file : run.files) files.emplace_back(file);
   out["files"] = std::move(files);
   out["compared"] = run.is_compared;
+  if (run.new_volume_mark) out["new_volume"] = *run.new_volume_mark;
   json::array variants;
   for (const auto& [segment, variant] : run.variants) variants.push_back(json::array{segment, variant});
   if (!variants.empty()) out["variants"] = std::move(variants);
@@ -72,6 +73,7 @@ Result<BackupRun> RunFromJson(const json::object& in) {
   ASSIGN_OR_RETURN(run.volume, PlanFromJson(in));
   for (const json::value& file : in.at("files").as_array()) run.files.emplace_back(file.as_string());
   run.is_compared = in.contains("compared") && in.at("compared").as_bool();
+  if (in.contains("new_volume")) run.new_volume_mark.emplace(in.at("new_volume").as_string());
   if (version < kVersionWithVariants) return run;
   for (const json::value& row : in.at("variants").as_array())
     run.variants[row.at(0).to_number<std::uint32_t>()] = row.at(1).to_number<std::uint32_t>();

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -32,6 +33,7 @@ struct BackupRun {
   std::vector<std::string> files;                     // Configuration that was copied too, as absolute paths.
   std::map<std::uint32_t, std::uint32_t> variants{};  // By segment, unless it is 0.
   bool is_compared = true;                            // False: an older release took stored segments on trust.
+  std::optional<std::string> new_volume_mark{};       // The file `new-volume`, if the node had one.
 
   SegmentName NameOf(const mffs::CopiedSegment& segment) const;
 };

@@ -62,8 +62,8 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
   return {};
 }
 
-Result<> MarkRestored(const node::NodeConfig& config, bool is_with_cluster) {
-  RETURN_IF_ERROR(node::MarkRestoredVolume(config));
+Result<> MarkRestored(const node::NodeConfig& config, const salvage::BackupRun& run, bool is_with_cluster) {
+  RETURN_IF_ERROR(node::MarkRestoredVolume(config, run.new_volume_mark));
   return node::MarkRestoredWithCluster(config, is_with_cluster);
 }
 
@@ -71,14 +71,25 @@ Result<> MarkRestored(const node::NodeConfig& config, bool is_with_cluster) {
 void WarnOfOtherVolume(const Invocation& invocation, const std::string& path, const salvage::BackupRun& newest) {
   const auto folder = salvage::BackupFolder::OpenToRead(path);
   if (!folder) return;
+  std::string complete;  // The newest run of another volume that is not known to lack data.
   for (const std::string& name : folder->runs() | std::views::reverse) {
     const auto run = folder->ReadRun(name);
-    if (!run || run->volume.superblock.geometry.uuid == newest.volume.superblock.geometry.uuid) continue;
-    invocation.Warn(fmt::format(
-        "posthorn: backup {} is of a new volume; if the node had lost its data, restore again with `--run {}`\n",
-        newest.name, Printable(name)));
-    return;
+    if (!run) continue;
+    const bool is_same = run->volume.superblock.geometry.uuid == newest.volume.superblock.geometry.uuid;
+    // The newest run's volume is the older one, which has been restored since.
+    if (is_same && !complete.empty()) return;
+    if (!is_same && complete.empty() && !run->new_volume_mark) complete = name;
   }
+  if (complete.empty()) return;
+  invocation.Warn(fmt::format(
+      "posthorn: backup {} is of a new volume; if the node had lost its data, restore again with `--run {}`\n",
+      newest.name, Printable(complete)));
+}
+
+void WarnOfMailSetAside(const Invocation& invocation, const std::string& volume) {
+  invocation.Warn(fmt::format(
+      "posthorn: if this node has accepted mail while it lacked its data, `posthorn mffs rescue {} DIRECTORY` gets it back\n",
+      volume));
 }
 
 // Removes what describes the volume that is being replaced.
@@ -167,6 +178,7 @@ int BackupSubcommands::Backup() {
   ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   salvage::BackupOptions options{.name = NameOfNextRun(clock_.WallNow(), folder->runs()), .now = clock_.WallNow()};
   options.program = node::Build().version;
+  options.new_volume_mark = node::ReadNewVolumeMark(*config);
   options.files = node::FilesToBackUp(invocation_->ConfigPath(), *config);
   options.progress = [&bar](std::uint64_t done, std::uint64_t total) {
     bar.Update("copying", ProgressUnit::kBytes, done, total);
@@ -181,7 +193,7 @@ int BackupSubcommands::Backup() {
   if (!report) return invocation_->Fail(report.error());
   const auto is_intact = Verify(name);
   if (!is_intact) return invocation_->Fail(is_intact.error());
-  const bool may_lack_data = node::IsVolumeMarkedAsNew(*config);
+  const bool may_lack_data = node::ReadNewVolumeMark(*config).has_value();
   if (may_lack_data)
     invocation_->Warn(
         "posthorn: this node may have started without its data, so no older backup was removed; see `posthorn status`\n");
@@ -408,12 +420,15 @@ int BackupSubcommands::RestoreVolume() {
         Errc::kCorrupt,
         "the volume was not restored; choose another backup with --run, or add --allow-damage to restore this one as it is"));
   }
+  const bool was_serving_without_data = node::ReadNewVolumeMark(*config).has_value();
   const auto aside = ReplaceVolume(&shard, backup->get(), *config);
   if (!aside) return invocation_->Fail(aside.error());
+  if (was_serving_without_data && !aside->empty()) WarnOfMailSetAside(*invocation_, *aside);
   const std::string path = config->VolumePath();
   const auto is_of_cluster = RestorePartInCluster((*backup)->run(), *config);
   if (!is_of_cluster) return invocation_->Fail(is_of_cluster.error());
-  if (const auto marked = MarkRestored(*config, restores_cluster_); !marked) return invocation_->Fail(marked.error());
+  if (const auto marked = MarkRestored(*config, (*backup)->run(), restores_cluster_); !marked)
+    return invocation_->Fail(marked.error());
   if (const auto given = GiveToNode(*config, *files); !given) return invocation_->Fail(given.error());
   const int exit_code = *is_intact ? kExitOk : kExitFailed;
   if (invocation_->is_json()) {

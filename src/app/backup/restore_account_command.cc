@@ -138,7 +138,7 @@ int BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, 
   const auto tell = [this](const std::string& sentence) { invocation_->Warn("posthorn: " + sentence + "\n"); };
   if (address != address_)
     tell(Printable(fmt::format("{} has been renamed, so its mail goes to {}", address_, address)));
-  if (const auto config = node::LoadConfig(invocation_->ConfigPath()); config && node::IsVolumeMarkedAsNew(*config)) {
+  if (const auto config = node::LoadConfig(invocation_->ConfigPath()); config && node::ReadNewVolumeMark(*config)) {
     if (const auto kept = node::KeepMarkDespiteAccounts(*config); !kept) return invocation_->Fail(kept.error());
     tell(
         "this node started without its data, so it goes on deferring mail for unknown recipients; to bring back the "

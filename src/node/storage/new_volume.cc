@@ -23,6 +23,8 @@ namespace {
 
 // After this long, senders have given up on deferred mail anyway.
 constexpr std::chrono::days kUsualQueueLifetime{5};
+// Otherwise the mark is empty.
+constexpr std::string_view kHasRestoredAccounts = "Single accounts were restored. Others may be missing.\n";
 
 // What a node can do on an empty volume. That decides which stored accounts show that its site is new.
 enum class SiteKind : std::uint8_t {
@@ -106,30 +108,30 @@ base::Result<> MarkNewVolume(const NodeConfig& config) {
   return UsesMark(config) ? base::ReplaceFile(PathOfMark(config), "") : base::Result<>();
 }
 
-base::Result<> MarkRestoredVolume(const NodeConfig& config) {
-  const SiteKind kind = KindOfSite(config);
+base::Result<> MarkRestoredVolume(const NodeConfig& config, const std::optional<std::string>& mark) {
   std::error_code failed;
-  // These would defer for five days after every restore. The others lose the mark as soon as they find their accounts.
-  if (kind == SiteKind::kGateway || kind == SiteKind::kCreatesAccounts) {
+  // Older releases have not recorded the mark. This kind of site loses it again as soon as it finds its accounts.
+  if (!UsesMark(config) || (!mark && KindOfSite(config) != SiteKind::kStoredAccounts)) {
     std::filesystem::remove(PathOfMark(config), failed);
     return {};
   }
-  if (UsesMark(config)) std::filesystem::create_directories(config.data_folder, failed);
-  return MarkNewVolume(config);
+  std::filesystem::create_directories(config.data_folder, failed);
+  return base::ReplaceFile(PathOfMark(config), mark.value_or(""));
 }
 
-bool IsVolumeMarkedAsNew(const NodeConfig& config) {
-  std::error_code unknown;
-  return UsesMark(config) && std::filesystem::exists(PathOfMark(config), unknown);
+std::optional<std::string> ReadNewVolumeMark(const NodeConfig& config) {
+  const base::Result<Mark> mark = ReadMark(PathOfMark(config));
+  if (!UsesMark(config) || !mark) return std::nullopt;
+  return std::string(mark->has_restored_accounts ? kHasRestoredAccounts : "");
 }
 
 base::Result<> KeepMarkDespiteAccounts(const NodeConfig& config) {
-  return base::ReplaceFile(PathOfMark(config), "Single accounts were restored. Others may be missing.\n");
+  return base::ReplaceFile(PathOfMark(config), kHasRestoredAccounts);
 }
 
 std::optional<JoinGate::World> GateOfNewVolume(Node::Parts* parts) {
   const std::string mark = PathOfMark(parts->config);
-  if (parts->replicas != nullptr || !IsVolumeMarkedAsNew(parts->config)) return std::nullopt;
+  if (parts->replicas != nullptr || !ReadNewVolumeMark(parts->config)) return std::nullopt;
   const SiteKind kind = KindOfSite(parts->config);
   return JoinGate::World{
       .executor = parts->executor(),

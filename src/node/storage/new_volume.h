@@ -14,9 +14,10 @@ namespace node {
 
 // Call it before a new volume gets its name. A node that is meant for a cluster or has `[[account]]` gets no mark.
 base::Result<> MarkNewVolume(const NodeConfig& config);
-// Call it after a restore, which may be of a run that an empty node has made.
-base::Result<> MarkRestoredVolume(const NodeConfig& config);
-bool IsVolumeMarkedAsNew(const NodeConfig& config);
+// Call it after a restore, with the mark that the run was taken under.
+base::Result<> MarkRestoredVolume(const NodeConfig& config, const std::optional<std::string>& mark);
+// The text of the mark. Nothing: the node has none.
+std::optional<std::string> ReadNewVolumeMark(const NodeConfig& config);
 // Call it before restoring one account into a marked node. The site had data, so other accounts may be missing.
 base::Result<> KeepMarkDespiteAccounts(const NodeConfig& config);
 

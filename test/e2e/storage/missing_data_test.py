@@ -78,6 +78,12 @@ class MissingDataTest(unittest.TestCase):
         self.assertIn("found no data", node.run("status").stdout)
         node.run("user", "add", BOB, "--password-stdin", stdin="a-long-password\n")
         self.assertEqual(self.answers(UNKNOWN), [550])
+        node.run("user", "remove", BOB, "--yes")
+        node.run("backup", os.path.join(node.folder, "backups"))
+        node.stop()
+        node.run("restore", os.path.join(node.folder, "backups"))
+        node.start()
+        self.assertEqual(self.answers(UNKNOWN), [550])
 
     def test_its_backup_prunes_nothing_and_is_no_new_site_when_restored(self):
         node = self.make_node()
@@ -103,13 +109,18 @@ class MissingDataTest(unittest.TestCase):
         self.lose_data()
         node.start()
         node.run("restore", backups, "--account", ALICE)
-        for _ in range(2):
+        node.run("backup", backups)
+        for is_restored in (False, True):
+            if is_restored:
+                node.stop()
+                self.lose_data()
+                os.remove(os.path.join(node.folder, "new-volume"))
+                node.run("restore", backups)
+                node.start()
             self.assertEqual((self.answers(ALICE, BOB), self.readiness()), ([250, 451], "200 ready\n"))
             with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
                 self.assertEqual(client.login(ALICE, "a-long-password")[0], "OK")
             self.assertRegex(node.run("status").stdout, r"(?s)found no data.*five\s+days")
-            node.stop()
-            node.start()
         os.remove(os.path.join(node.folder, "new-volume"))
         self.assertEqual(self.answers(BOB), [550])
 
@@ -145,6 +156,7 @@ class MissingDataTest(unittest.TestCase):
         node.run("domain", "add", "other.test")
         node.run("alias", "add", "sales@other.test", ALICE)
         self.assertEqual(self.answers(ALICE, "sales@other.test"), [250, 250])
+        os.remove(os.path.join(node.folder, "new-volume"))
         good = json.loads(node.run("backup", backups, "--json").stdout)["name"]
         node.stop()
         self.lose_data()
@@ -156,9 +168,12 @@ class MissingDataTest(unittest.TestCase):
         node.run("backup", backups)
         node.stop()
         self.assertIn(f"--run {good}`", node.run("restore", backups).stderr)
-        node.run("restore", backups, "--run", good)
+        self.assertIn("mffs rescue", node.run("restore", backups, "--run", good).stderr)
         node.start()
         self.assertEqual(self.answers("sales@other.test", "nobody@other.test"), [250, 550])
+        node.run("backup", backups, "--keep", "1")
+        node.stop()
+        self.assertEqual(node.run("restore", backups).stderr, "")
 
     def test_a_site_that_serves_counts_as_new_after_five_days(self):
         node = self.make_node(top=FIRST_ACCOUNT)
