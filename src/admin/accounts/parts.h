@@ -1,9 +1,7 @@
 // What the commands about an organisation's accounts work on, and how they read addresses.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,9 +15,17 @@
 #include "admin/control/command_table.h"
 #include "admin/control/every_node.h"
 
-namespace admin {
+namespace accounts {
+class AuditLog;
+}
+namespace console {
+class Activity;
+}
+namespace migration {
+class Migrator;
+}
 
-using CommandAnswer = async::Task<base::Result<boost::json::object>>;
+namespace admin {
 
 // All borrowed; they outlive the table's tasks. Thread: the node's shard.
 struct AccountParts {
@@ -31,8 +37,13 @@ struct AccountParts {
   gateway::Client* mail() const { return site->mail; }
 };
 
-inline constexpr std::size_t kArgumentBytesMax = 1024;
-inline constexpr std::size_t kSecretNameBytesMax = 64;
+// Each adds the handlers of the file of that name. The first also makes the table write each change to the audit log.
+void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, CommandTable* table);
+void AddAliasCommands(const AccountParts* parts, CommandTable* table);
+void AddDomainCommands(const AccountParts* parts, CommandTable* table);
+void AddMigrateCommands(const AccountParts* parts, const migration::Migrator* migrator, CommandTable* table);
+void AddRuleCommands(const AccountParts* parts, CommandTable* table);
+void AddSecondFactorCommands(const AccountParts* parts, console::Activity* activity, CommandTable* table);
 
 // The canonical form of an address as a person types it. Errors: kInvalid.
 base::Result<std::string> CanonicalAddress(const std::string& typed);
@@ -41,16 +52,10 @@ base::Result<std::string> CanonicalDomainName(const std::string& typed);
 // The same for an address or "@domain".
 base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed);
 
-// A command's target, for a list of objects with an "address": "250 accounts, a@example.org to z@example.org".
-std::function<std::string(const Arguments&)> TargetOfBatch(std::string name);
-
-// The argument "name" of an app password, a token or a passkey.
-base::Result<std::string> SecretNameIn(const Arguments& arguments);
-// The argument "text" that a list is searched for, in lower case.
-base::Result<std::string> SearchTextIn(const Arguments& arguments);
-
-// The arguments "after" and "limit" of a list.
-base::Result<store::ValueQuery> PageIn(const Arguments& arguments);
+// The name of an app password, a token or a passkey, trimmed. Errors: kInvalid.
+base::Result<std::string> SecretName(const std::string& text);
+// What a list is searched for, in lower case.
+std::string SearchText(const std::string& typed);
 
 // The answer of a list, with "next" if the page is full. `to_json(key, row)` gives a row.
 template <class Row>
