@@ -57,7 +57,7 @@ class ScriptDelivery::Attempt {
   Attempt(const World* world, const ScriptedMail* mail, store::Recipient account)
       : world_(world), mail_(mail), client_(world->runner->client()), account_(account) {}
 
-  // Errors: also kExists (the scripts have changed, and nothing was done).
+  // Errors: also kExists (the scripts or their rights have changed, and it has to run again).
   Task<Result<MaybeOutcome>> Run() {
     CO_RETURN_IF_ERROR(co_await Evaluate(false));
     if (IsQuarantined() && WasReleasedFromScript(*world_->queue, mail_->claim->id, mail_->recipient)) {
@@ -152,9 +152,11 @@ class ScriptDelivery::Attempt {
       co_return Result<>();
     }
     if (folder->is_shared) {
-      ASSIGN_OR_CO_RETURN(const auto shared,
-                          co_await mailboxes::Destination::Open(evaluation_->mailboxes(), folder->name));
-      shared_copies_[shared.folder().owner()].push_back({action, shared.CopyToFile(StoredFlagsOf(store.flags))});
+      const auto shared = co_await mailboxes::Destination::Open(evaluation_->mailboxes(), folder->name);
+      if (shared ? shared->folder().is_owner() : sieve::IsAboutName(shared.error()))
+        co_return base::Error(Errc::kExists, "the rights on a shared folder have changed meanwhile");
+      if (!shared) co_return base::Error(shared.error());
+      shared_copies_[shared->folder().owner()].push_back({action, shared->CopyToFile(StoredFlagsOf(store.flags))});
     } else {
       copies_.push_back({store::MailboxId(folder->id), StoredFlagsOf(store.flags)});
     }
