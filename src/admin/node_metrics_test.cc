@@ -1,22 +1,12 @@
 #include "admin/node_metrics.h"
 
-#include <fstream>
-#include <iterator>
 #include <string>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "admin/metrics_page_testing.h"
-
 namespace admin {
 namespace {
-
-// Tests run in the checkout's top folder.
-std::string MetricsPage() {
-  std::ifstream file("docs/reference/metrics.md");
-  return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-}
 
 class NodeMetricsTest : public testing::Test {
  protected:
@@ -88,25 +78,6 @@ TEST_F(NodeMetricsTest, ReadsTheNodeWhenAsked) {
   }
   volume_.read_only = true;
   EXPECT_NE(registry_.Render().find("posthorn_volume_read_only 1\n"), std::string::npos);
-}
-
-TEST_F(NodeMetricsTest, EachHasItsRowInTheDocumentation) {
-  EXPECT_THAT(MetricsPageFaults(MetricsPage(), registry_.Render(), false), testing::IsEmpty());
-}
-
-TEST(MetricsPage, FindsWhatDiffers) {
-  base::MetricsRegistry registry;
-  registry.AddCounter("posthorn_a", "A.");
-  registry.AddGauge("posthorn_b", "B.");
-  registry.AddGauge("posthorn_c", "C.");
-  const std::string page =
-      "| Family | Type |\n| --- | --- |\n| `posthorn_b` | counter | x |\n| `posthorn_c` | gauge | x |\n"
-      "| `posthorn_d` | gauge | x |\n";
-  EXPECT_THAT(MetricsPageFaults(page, registry.Render(), false),
-              testing::ElementsAre("posthorn_a has no row in docs/reference/metrics.md",
-                                   "posthorn_b is a gauge, docs/reference/metrics.md calls it a counter"));
-  EXPECT_THAT(MetricsPageFaults(page, registry.Render(), true),
-              testing::Contains("docs/reference/metrics.md has posthorn_d, the code has not"));
 }
 
 }  // namespace

@@ -4,7 +4,6 @@
 #include <functional>
 #include <utility>
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include "async/deadline.h"
@@ -13,6 +12,7 @@
 #include "net/client_socket.h"
 #include "net/connector.h"
 #include "net/dns_rdata.h"
+#include "net/ip_text.h"
 #include "node/addresses/routes.h"
 #include "node/outgoing/outgoing_resolver.h"
 
@@ -49,13 +49,8 @@ std::vector<T> RunConcurrently(asio::io_context* context, std::vector<async::Tas
   return results;
 }
 
-bool IsAddress(const std::string& host) {
-  in6_addr address{};
-  return ::inet_pton(AF_INET, host.c_str(), &address) == 1 || ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
-}
-
 Result<std::string> AddressOf(const std::string& host, const node::NodeConfig& config, DnsLookup* lookup) {
-  if (IsAddress(host)) return host;
+  if (net::IsIpAddress(host)) return host;
   const net::DnsType type = config.ip_versions == "ipv6" ? net::DnsType::kAaaa : net::DnsType::kA;
   const auto answers = lookup->Ask({{.name = host, .type = type}});
   if (!answers.front()) return Error(answers.front().error());
