@@ -39,7 +39,8 @@ imap::SearchKey QueryFor(const std::string& text, filter::FolderRole role) {
   query.kind = imap::SearchKey::Kind::kOr;
   for (const std::string field : {"From", "Subject", "To"}) {
     if (field == "To" && role != filter::FolderRole::kOutgoing) continue;
-    query.children.push_back({.kind = imap::SearchKey::Kind::kHeader, .field = field, .text = text, .text_index = query.children.size()});
+    query.children.push_back(
+        {.kind = imap::SearchKey::Kind::kHeader, .field = field, .text = text, .text_index = query.children.size()});
   }
   return query;
 }
@@ -58,7 +59,9 @@ class AccountSearch {
     const mailboxes::Snapshot snapshot{&found.folder, &found.listing.uids, &turn_};
     const imap::SearchKey query = QueryFor(text_, of_folder.role);
     const auto examined_max = text_.empty() ? static_cast<std::uint32_t>(limit_) : share;
-    ASSIGN_OR_CO_RETURN(const auto result, co_await mailboxes::Search(snapshot, &query, {.examined_max = examined_max, .normalize_field = SingleSpaced}));
+    ASSIGN_OR_CO_RETURN(
+        const auto result,
+        co_await mailboxes::Search(snapshot, &query, {.examined_max = examined_max, .normalize_field = SingleSpaced}));
     if (!text_.empty()) headers_read_ += result.examined;
     std::vector<std::uint32_t> uids;
     for (const std::uint32_t number : std::span(result.numbers).last(std::min(limit_, result.numbers.size())))
@@ -68,7 +71,8 @@ class AccountSearch {
       of_folder.state = state;
       newest_.emplace_back(of_folder, found.folder);
     }
-    std::ranges::sort(newest_, std::ranges::greater(), [](const auto& one) { return std::pair(one.first.state.internal_date, one.first.state.uid); });
+    std::ranges::sort(newest_, std::ranges::greater(),
+                      [](const auto& one) { return std::pair(one.first.state.internal_date, one.first.state.uid); });
     has_more_ = has_more_ || result.is_cut_short || result.numbers.size() > limit_ || newest_.size() > limit_;
     while (newest_.size() > limit_) newest_.pop_back();
     co_return Result<>();
@@ -79,7 +83,8 @@ class AccountSearch {
     for (auto& [one, folder] : newest_) {
       mailboxes::MessageReader reader(&folder, &turn_, one.state.uid, one.state.size_bytes);
       const Result<std::string_view> header = co_await reader.Header();
-      if (!header && (header.error().code() == base::Errc::kNotFound || header.error().code() == base::Errc::kCorrupt)) continue;
+      if (!header && (header.error().code() == base::Errc::kNotFound || header.error().code() == base::Errc::kCorrupt))
+        continue;
       CO_RETURN_IF_ERROR(header);
       one.from = ReadableField(*header, "From");
       one.subject = ReadableField(*header, "Subject");
@@ -115,8 +120,8 @@ Task<Result<StoredMails>> SearchFolders(mailboxes::Mailboxes* user, std::string 
   for (std::size_t i = 0; i < folders.size(); ++i) {
     const store::Mailbox& folder = folders[i];
     const auto share = static_cast<std::uint32_t>((kHeadersReadMax - search.headers_read()) / (folders.size() - i));
-    const Result<> searched =
-        co_await search.Search({.folder = folder.name, .role = filter::RoleOf(folder, all), .mailbox = folder.id}, share);
+    const Result<> searched = co_await search.Search(
+        {.folder = folder.name, .role = filter::RoleOf(folder, all), .mailbox = folder.id}, share);
     if (!searched && searched.error().code() != base::Errc::kNotFound) co_return base::Error(searched.error());
   }
   co_return co_await search.Finish();

@@ -30,11 +30,10 @@ struct StoredMails {
   bool has_more = false;            // More match, or not all could be searched.
 };
 
-// The user's own newest `limit` mails that have `text` in From or Subject, or in To if they were sent. It reads at most 50,000
-// headers, and in a folder with a search index only those of possible matches.
+// The user's own newest `limit` mails that have `text` in From or Subject, or in To if they were sent. It reads at most
+// 50,000 headers, and in a folder with a search index only those of possible matches.
 //
 // Thread: that of `user`. Errors: those of the store.
-async::Task<base::Result<StoredMails>> SearchFolders(mailboxes::Mailboxes* user,
-                                                     std::string text, std::size_t limit);
+async::Task<base::Result<StoredMails>> SearchFolders(mailboxes::Mailboxes* user, std::string text, std::size_t limit);
 
 }  // namespace console

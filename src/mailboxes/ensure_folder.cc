@@ -21,7 +21,8 @@ async::Task<base::Result<EnsuredFolder>> EnsureFolder(gateway::Client* client, s
   const base::Result<> made =
       co_await (options.use == store::SpecialUse::kNone ? client->CreateMailbox(account, personal)
                                                         : client->CreateSpecialMailbox(account, personal, options.use));
-  if (!made && made.error().code() != base::Errc::kExists) co_return base::Error(made.error()).In("create the folder " + personal);
+  if (!made && made.error().code() != base::Errc::kExists)
+    co_return base::Error(made.error()).In("create the folder " + personal);
   if (options.subscribes) CO_RETURN_IF_ERROR(co_await client->Subscribe(account, personal, true));
   ASSIGN_OR_CO_RETURN(store::Mailbox mailbox, co_await client->FindMailbox(account, personal));
   co_return EnsuredFolder{std::move(mailbox), true};

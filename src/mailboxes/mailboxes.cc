@@ -212,7 +212,8 @@ Task<Result<std::optional<MailboxMetadata>>> Mailboxes::ReadMetadata(std::uint32
 }
 
 Task<Result<>> Mailboxes::EditMetadata(std::uint32_t uid_validity, MetadataEdit edit) {
-  return gateway::UpdateRecord<MailboxMetadata>(&client_, actor_.account, std::to_string(uid_validity), std::move(edit));
+  return gateway::UpdateRecord<MailboxMetadata>(&client_, actor_.account, std::to_string(uid_validity),
+                                                std::move(edit));
 }
 
 Task<void> Mailboxes::PrefetchRecent(std::string name, bool claims) {

@@ -17,11 +17,11 @@
 #include <fmt/ranges.h>
 
 #include "accounts/import_batch.h"
-#include "mailboxes/ensure_folder.h"
 #include "accounts/site.h"
 #include "base/hex.h"
 #include "mail/digest.h"
 #include "mail/system_flags.h"
+#include "mailboxes/ensure_folder.h"
 #include "store/incoming_message.h"
 #include "store/names.h"
 
@@ -283,7 +283,8 @@ class Fetch {
       if (mailbox.exists && !folder->use.empty() && kUses.at(static_cast<std::size_t>(mailbox.use)) == folder->use)
         co_return mailbox.id;
     }
-    ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail_, account_, folder->mailbox, {.subscribes = folder->subscribed}));
+    ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail_, account_, folder->mailbox,
+                                                                             {.subscribes = folder->subscribed}));
     co_return ensured.mailbox.id;
   }
 

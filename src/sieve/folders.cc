@@ -53,7 +53,8 @@ const Folder* FindFolderOfDetail(const Folders& folders, std::string_view detail
   if (folder == nullptr) {
     folder = FirstFolder(folders, [detail](const Folder& other) { return mail::EqualsIgnoreCase(other.name, detail); });
   }
-  // Anybody can choose the detail, and must not be able to plant a mail among the sent ones, the drafts, or another account's.
+  // Anybody can choose the detail, and must not be able to plant a mail among the sent ones, the drafts, or another
+  // account's.
   return folder != nullptr && folder->use.empty() && !folder->is_shared ? folder : nullptr;
 }
 

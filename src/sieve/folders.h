@@ -23,7 +23,8 @@ const Folder* FindFolder(const Folders& folders, std::string_view name);
 // that gives it a parent.
 std::string NameOfNewFolder(const Folders& folders, std::string_view name);
 const Folder* FindFolderByUse(const Folders& folders, std::string_view use);
-// The folder for "user+detail@": of that name, or else of that name in another case. Never a shared one, or one with a special use.
+// The folder for "user+detail@": of that name, or else of that name in another case. Never a shared one, or one with a
+// special use.
 const Folder* FindFolderOfDetail(const Folders& folders, std::string_view detail);
 
 }  // namespace sieve

@@ -57,7 +57,8 @@ bool IsFailureReport(const mail::Envelope& envelope) {
 Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action* action) {
   const std::vector<mail::Address> addresses = AddressesOf(*action);
   if (addresses.empty()) co_return std::string();
-  smtp::Submission submission({world_->submission_settings, world_->submission_services, mail_->account, {}}, {.null_path = true, .smtputf8 = true});
+  smtp::Submission submission({world_->submission_settings, world_->submission_services, mail_->account, {}},
+                              {.null_path = true, .smtputf8 = true});
   const bool is_redirect = std::holds_alternative<sieve::Redirect>(action->what);
   const std::string original = is_redirect ? mail_->claim->envelope.recipients[mail_->recipient].original : "";
   for (const mail::Address& address : addresses) {
@@ -65,13 +66,15 @@ Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action
     const smtp::Recipients::Added added = co_await submission.recipients()->Add(&rcpt);
     if (added) continue;
     // Only a failed lookup passes by itself. For any other reason the mail should not wait.
-    if (added.error().text.starts_with("4.3.0")) co_return base::Error(base::Errc::kBusy, "look up " + address.ToString());
+    if (added.error().text.starts_with("4.3.0"))
+      co_return base::Error(base::Errc::kBusy, "look up " + address.ToString());
     co_return fmt::format("{} is refused: {}", address.ToString(), added.error().text);
   }
   std::vector<mail::Recipient>& recipients = recipients_of_[action];
   for (const smtp::Accepted& accepted : submission.transaction().recipients()) {
     // A report must not tell the sender the name of the alias that the script has named.
-    mail::Recipient recipient{.address = accepted.recipient.address, .original = original.empty() ? "" : accepted.recipient.original};
+    mail::Recipient recipient{.address = accepted.recipient.address,
+                              .original = original.empty() ? "" : accepted.recipient.original};
     if (std::ranges::find(recipients, recipient) == recipients.end()) recipients.push_back(std::move(recipient));
   }
   co_return std::string();
@@ -79,7 +82,8 @@ Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action
 
 Task<Result<std::string>> ScriptFollowUps::Send(const sieve::Action* action) {
   if (const auto* const vacation = std::get_if<sieve::Vacation>(&action->what)) co_return co_await Reply(vacation);
-  if (const auto* const notify = std::get_if<sieve::Notify>(&action->what)) CO_RETURN_IF_ERROR(co_await Notify(notify, recipients_of_.at(action)));
+  if (const auto* const notify = std::get_if<sieve::Notify>(&action->what))
+    CO_RETURN_IF_ERROR(co_await Notify(notify, recipients_of_.at(action)));
   if (const auto* const redirect = std::get_if<sieve::Redirect>(&action->what))
     co_return co_await RedirectOnce(redirect->to, recipients_of_.at(action));
   co_return std::string();

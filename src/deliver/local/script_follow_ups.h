@@ -26,8 +26,8 @@ class ScriptFollowUps {
   ScriptFollowUps(const ScriptDelivery::World* world, const ScriptedMail* mail, sieve::Evaluation* evaluation)
       : world_(world), mail_(mail), evaluation_(evaluation) {}
 
-  // For each action, before the mail is filed. The addresses of a redirect or a notification are expanded and checked as
-  // if the account had submitted the mail. Returns why one of them is refused, or an empty text.
+  // For each action, before the mail is filed. The addresses of a redirect or a notification are expanded and checked
+  // as if the account had submitted the mail. Returns why one of them is refused, or an empty text.
   async::Task<base::Result<std::string>> ResolveRecipients(const sieve::Action* action);
   // Returns why nothing was sent after all, or an empty text. Actions that cause no mail are ignored.
   async::Task<base::Result<std::string>> Send(const sieve::Action* action);

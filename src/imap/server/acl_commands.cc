@@ -33,7 +33,8 @@ base::Result<store::RightsUpdate> ParseUpdate(std::string_view rights) {
 }
 
 async::Task<base::Result<mailboxes::FoundFolder>> FindAdministered(Conversation* c, std::string name) {
-  ASSIGN_OR_CO_RETURN(mailboxes::FoundFolder found, co_await c->mail->Find(std::move(name), store::MailboxDetail::kName));
+  ASSIGN_OR_CO_RETURN(mailboxes::FoundFolder found,
+                      co_await c->mail->Find(std::move(name), store::MailboxDetail::kName));
   CO_RETURN_IF_ERROR(found.folder.Require(store::right::kAdminister));
   co_return found;
 }

@@ -7,14 +7,14 @@
 #include <string>
 
 #include "async/turn.h"
-#include "mailboxes/mailboxes.h"
-#include "mailboxes/read/message_reader.h"
-#include "mailboxes/read/snapshot.h"
-#include "mailboxes/change_feed.h"
-#include "mailboxes/read/decoded_part.h"
 #include "imap/server/mailbox_view.h"
 #include "imap/server/output.h"
 #include "imap/server/settings.h"
+#include "mailboxes/change_feed.h"
+#include "mailboxes/mailboxes.h"
+#include "mailboxes/read/decoded_part.h"
+#include "mailboxes/read/message_reader.h"
+#include "mailboxes/read/snapshot.h"
 #include "store/types.h"
 
 namespace imap {
@@ -34,9 +34,7 @@ struct Selected {
 // nothing here changes behind a command's back but what it calls itself.
 struct Conversation {
   Conversation(net::Connection* connection, const Settings* settings_in, const Services* services_in)
-      : out(connection, settings_in->transfer_timeout),
-        settings(settings_in),
-        services(services_in) {}
+      : out(connection, settings_in->transfer_timeout), settings(settings_in), services(services_in) {}
 
   bool logged_in() const { return mail != nullptr; }
   void BeginCommand() const {
@@ -44,19 +42,21 @@ struct Conversation {
   }
   // These two are for the selected mailbox.
   mailboxes::Snapshot snapshot() { return {&selected->mail, &selected->view.uids(), &turn}; }
-  mailboxes::MessageReader ReaderOf(const store::MessageState& message) { return {&selected->mail, &turn, message.uid, message.size_bytes}; }
+  mailboxes::MessageReader ReaderOf(const store::MessageState& message) {
+    return {&selected->mail, &turn, message.uid, message.size_bytes};
+  }
 
   Output out;
   const Settings* settings;
   const Services* services;
   std::unique_ptr<mailboxes::Mailboxes> mail;  // From the login on.
-  std::string_view tag;  // Of the command that runs, and only while it does.
+  std::string_view tag;                        // Of the command that runs, and only while it does.
   std::optional<Selected> selected;
   bool condstore = false;  // The client is told MODSEQs (RFC 7162 §3.1).
   bool qresync = false;    // RFC 7162 §3.2. It implies `condstore`.
   bool rev2 = false;       // IMAP4rev2 (RFC 9051), which has no \Recent and answers SEARCH with ESEARCH.
   NameEncoding names = NameEncoding::kUtf7;
-  async::Turn turn;                // Passed on by commands that compute for long.
+  async::Turn turn;                           // Passed on by commands that compute for long.
   std::optional<mailboxes::ChangeFeed> feed;  // There while the session runs.
 };
 

@@ -9,10 +9,10 @@
 #include "imap/proto/preview.h"
 #include "imap/proto/response.h"
 #include "imap/server/fetch_needs.h"
-#include "mailboxes/read/message_batches.h"
-#include "mailboxes/read/message_reader.h"
 #include "imap/server/vanished.h"
 #include "mail/envelope_fields.h"
+#include "mailboxes/read/message_batches.h"
+#include "mailboxes/read/message_reader.h"
 
 namespace imap {
 namespace {
@@ -135,8 +135,8 @@ async::Task<std::vector<store::Message>> Fetcher::SetSeen(std::vector<std::uint3
 async::Task<void> Fetcher::MarkSeenAhead(const std::vector<std::uint32_t>* numbers) {
   if (numbers->empty() || !c_->selected->mail.is_owner()) co_return;
   const MailboxView& view = c_->selected->view;
-  const auto guess = co_await c_->selected->mail.GuessStates(view.uid(numbers->front()),
-                                                       view.uid(numbers->back()), BatchFor(needs_));
+  const auto guess =
+      co_await c_->selected->mail.GuessStates(view.uid(numbers->front()), view.uid(numbers->back()), BatchFor(needs_));
   if (!guess.has_value()) co_return;
   std::vector<std::uint32_t> unseen = UnseenOf(*guess);
   std::erase_if(unseen, [&](std::uint32_t uid) {
@@ -345,7 +345,8 @@ async::Task<Result<>> Fetcher::SendDecoded(const FetchSection* item, std::uint32
                                            FetchLine* line) {
   const FetchSection::Partial partial = item->partial.value_or(FetchSection::Partial{.offset = 0, .size = UINT32_MAX});
   ASSIGN_OR_CO_RETURN(std::optional<DecodedPart> part,
-                      co_await DecodedPart::Open(reader, &c_->selected->last_decoded, {uid, item->section.path, partial.offset, partial.size}));
+                      co_await DecodedPart::Open(reader, &c_->selected->last_decoded,
+                                                 {uid, item->section.path, partial.offset, partial.size}));
   std::uint64_t size = 0;
   bool has_nul = false;
   for (std::optional<DecodedPart> counted = part; counted.has_value() && !counted->done();) {

@@ -20,9 +20,7 @@ Reply ReplyToFinding(const base::Error& error) {
 }
 
 std::string CodeOfPermanentFlags(const Selected& selected, const std::vector<std::string>& keywords) {
-  const auto has = [&selected](store::Rights right) {
-    return !selected.read_only && selected.mail.Has(right);
-  };
+  const auto has = [&selected](store::Rights right) { return !selected.read_only && selected.mail.Has(right); };
   FlagSet flags;
   if (has(store::right::kWrite))
     flags = {.system = mail::kAnswered | mail::kFlagged | mail::kDraft, .keywords = keywords};

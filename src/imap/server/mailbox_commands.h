@@ -19,8 +19,8 @@ async::Task<Reply> Run(Conversation* c, Subscribe subscribe);
 async::Task<Reply> Run(Conversation* c, Status status);
 
 // The STATUS response for a mailbox that exists. The arguments outlive the task. Errors: the store's.
-async::Task<base::Result<>> TellStatus(Conversation* c, const mailboxes::Folder* mailbox,
-                                       const store::Mailbox* state, const std::vector<StatusItem>* items);
+async::Task<base::Result<>> TellStatus(Conversation* c, const mailboxes::Folder* mailbox, const store::Mailbox* state,
+                                       const std::vector<StatusItem>* items);
 // The same for a mailbox whose state has to be read first.
 async::Task<base::Result<>> TellStatusOf(Conversation* c, std::string name, const std::vector<StatusItem>* items);
 

@@ -15,8 +15,9 @@ async::Task<std::expected<Found, Reply>> FindMessages(Conversation* c, Search* s
   const MailboxView& view = c->selected->view;
   ResolveSets(search->key, view.size(), view.last_uid(), view.saved_uids());
   if (AsksModseq(search->key)) EnableCondstore(c);
-  auto found = co_await mailboxes::Search(
-      c->snapshot(), &search->key, {.recent_uids = view.recent_uids(), .is_abandoned = [c] { return c->out.failed(); }});
+  auto found =
+      co_await mailboxes::Search(c->snapshot(), &search->key,
+                                 {.recent_uids = view.recent_uids(), .is_abandoned = [c] { return c->out.failed(); }});
   if (!found.has_value()) co_return std::unexpected(ReplyTo(found.error()));
   co_return *std::move(found);
 }

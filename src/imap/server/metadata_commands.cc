@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "mailboxes/mailbox_metadata.h"
 #include "imap/server/special_use_names.h"
+#include "mailboxes/mailbox_metadata.h"
 
 namespace imap {
 namespace {
@@ -29,7 +29,8 @@ constexpr std::string_view kSpecialUseEntry = "/private/specialuse";
 // owner's alone.
 async::Task<Result<std::optional<store::Mailbox>>> FindAnnotated(Conversation* c, std::string name) {
   if (name.empty()) co_return store::Mailbox();
-  ASSIGN_OR_CO_RETURN(mailboxes::FoundFolder found, co_await c->mail->Find(std::move(name), store::MailboxDetail::kName));
+  ASSIGN_OR_CO_RETURN(mailboxes::FoundFolder found,
+                      co_await c->mail->Find(std::move(name), store::MailboxDetail::kName));
   if (!found.folder.is_owner()) co_return std::nullopt;
   co_return std::move(found.listing.mailbox);
 }
@@ -110,8 +111,7 @@ async::Task<Reply> Run(Conversation* c, GetMetadata get) {
     TellAnnotations(c, get, {});
     co_return Ok("GETMETADATA completed");
   }
-  const auto record =
-      co_await c->mail->ReadMetadata(mailbox->uid_validity);
+  const auto record = co_await c->mail->ReadMetadata(mailbox->uid_validity);
   if (!record) co_return ReplyTo(record.error());
   Annotations annotations = AnnotationsOf(*record);
   if (mailbox->use != store::SpecialUse::kNone) annotations.emplace(kSpecialUseEntry, AttributeOf(mailbox->use));
@@ -128,7 +128,8 @@ async::Task<Reply> Run(Conversation* c, SetMetadata set) {
   if (!found) co_return ReplyTo(found.error());
   const std::optional<store::Mailbox>& mailbox = *found;
   if (!mailbox) co_return No(kCodeNoPermission, "only its owner can annotate a mailbox");
-  const Result<> changed = co_await c->mail->EditMetadata(mailbox->uid_validity,
+  const Result<> changed = co_await c->mail->EditMetadata(
+      mailbox->uid_validity,
       [&set](std::optional<MailboxMetadata>& record) { return ChangeAnnotations(set, &record); });
   if (changed) co_return Ok("SETMETADATA completed");
   co_return changed.error().code() == base::Errc::kLimit ? No("METADATA TOOMANY", changed.error().message())

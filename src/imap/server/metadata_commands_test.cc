@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "gateway/account_records_testing.h"
-#include "mailboxes/mailbox_metadata.h"
 #include "imap/server/testing.h"
+#include "mailboxes/mailbox_metadata.h"
 
 namespace imap {
 namespace {

@@ -88,7 +88,8 @@ async::Task<Reply> Session::OpenAccount(std::string address) {
   if (!actor.has_value()) co_return RefuseLogin(address, actor.error());
   const auto opened = user_.Open(co_await asio::this_coro::executor, "imap", *connection_, [this] { Disconnect(); });
   if (!opened.has_value()) co_return RefuseLogin(address, opened.error());
-  conversation_.mail = std::make_unique<mailboxes::Mailboxes>(&services_->mail, *std::move(actor), mailboxes::Mailboxes::Reads::kFenced);
+  conversation_.mail =
+      std::make_unique<mailboxes::Mailboxes>(&services_->mail, *std::move(actor), mailboxes::Mailboxes::Reads::kFenced);
   input_.SetEnd(std::nullopt);
   input_.reader().SetLimits(settings_->reader);
   if (services_->metrics.logins != nullptr) services_->metrics.logins->Add();

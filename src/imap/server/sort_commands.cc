@@ -12,11 +12,11 @@
 
 #include "async/worker_pool.h"
 #include "imap/server/mailbox_search.h"
-#include "mailboxes/read/message_batches.h"
-#include "mailboxes/read/message_reader.h"
 #include "imap/sort/key_cache.h"
 #include "imap/sort/sort_order.h"
 #include "imap/sort/threading.h"
+#include "mailboxes/read/message_batches.h"
+#include "mailboxes/read/message_reader.h"
 
 namespace imap {
 namespace {

@@ -5,15 +5,15 @@
 #include <string_view>
 #include <utility>
 
-#include "mailboxes/read/message_reader.h"
 #include "mail/section.h"
+#include "mailboxes/read/message_reader.h"
 
 namespace mailboxes {
 
 using base::Result;
 
-async::Task<Result<std::optional<DecodedPart>>> DecodedPart::Open(MessageReader* reader, std::optional<DecodedPart>* last,
-                                                                  Wanted wanted) {
+async::Task<Result<std::optional<DecodedPart>>> DecodedPart::Open(MessageReader* reader,
+                                                                  std::optional<DecodedPart>* last, Wanted wanted) {
   // Clients fetch a large attachment in pieces. Each command continues from where the one before it began.
   std::optional<DecodedPart> part = *last;
   if (!part || part->wanted_.uid != wanted.uid || part->wanted_.path != wanted.path || part->decoded_ > wanted.offset) {

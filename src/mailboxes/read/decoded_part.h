@@ -20,15 +20,16 @@ class MessageReader;
 class DecodedPart {
  public:
   // Reads `size` decoded bytes from `offset` on. Nothing if the message has no such part. A part that has parts of its
-  // own is read as it is stored. Errors: also kUnsupported (an unknown transfer encoding). `last` is the caller's cache for this folder.
+  // own is read as it is stored. Errors: also kUnsupported (an unknown transfer encoding). `last` is the caller's cache
+  // for this folder.
   struct Wanted {
     std::uint32_t uid = 0;
     std::vector<std::uint32_t> path;
     std::uint64_t offset = 0;
     std::uint64_t size = UINT32_MAX;
   };
-  static async::Task<base::Result<std::optional<DecodedPart>>> Open(MessageReader* reader, std::optional<DecodedPart>* last,
-                                                                    Wanted wanted);
+  static async::Task<base::Result<std::optional<DecodedPart>>> Open(MessageReader* reader,
+                                                                    std::optional<DecodedPart>* last, Wanted wanted);
 
   // The same for all of a part, without reading its body.
   static async::Task<base::Result<std::optional<DecodedPart>>> Find(MessageReader* reader,

@@ -62,7 +62,8 @@ async::Task<Result<>> MessageReader::ScanLarge() {
   co_return Result<>();
 }
 
-async::Task<Result<std::optional<mail::SectionBytes>>> MessageReader::Find(mail::Section section, std::optional<FoundSection>* last) {
+async::Task<Result<std::optional<mail::SectionBytes>>> MessageReader::Find(mail::Section section,
+                                                                           std::optional<FoundSection>* last) {
   using mail::SectionKind;
   if (section.path.empty()) {
     if (section.kind == SectionKind::kWhole) {

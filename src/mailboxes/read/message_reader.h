@@ -8,11 +8,11 @@
 #include <string_view>
 
 #include "async/asio.h"
-#include "base/result.h"
 #include "async/turn.h"
-#include "mailboxes/folder.h"
+#include "base/result.h"
 #include "mail/mime.h"
 #include "mail/section.h"
+#include "mailboxes/folder.h"
 #include "search/message_text.h"
 
 namespace mailboxes {
@@ -42,7 +42,8 @@ class MessageReader {
   // Valid as long as this.
   async::Task<base::Result<const mail::MimePart*>> Structure();
   // Where a section lies; nothing when the message has no such section. `last` is the caller's cache for this folder.
-  async::Task<base::Result<std::optional<mail::SectionBytes>>> Find(mail::Section section, std::optional<FoundSection>* last);
+  async::Task<base::Result<std::optional<mail::SectionBytes>>> Find(mail::Section section,
+                                                                    std::optional<FoundSection>* last);
   // A range of the message in memory: for headers and parts whose size the caller has checked.
   async::Task<base::Result<std::string>> Bytes(mail::Range range);
   // Up to 64 KiB from `offset` on: for what is sent piece by piece.

@@ -10,12 +10,12 @@
 
 #include "async/side_by_side.h"
 #include "imap/proto/search_evaluation.h"
+#include "mail/list_fields.h"
+#include "mail/text_filter.h"
 #include "mailboxes/read/message_batches.h"
 #include "mailboxes/read/message_reader.h"
 #include "mailboxes/search/message_search.h"
 #include "mailboxes/search/search_candidates.h"
-#include "mail/list_fields.h"
-#include "mail/text_filter.h"
 
 namespace mailboxes {
 namespace {
@@ -90,7 +90,8 @@ async::Task<Result<bool>> MatchesMessage(Snapshot snapshot, const imap::SearchKe
   }
 }
 
-imap::MessageFacts SnapshotFacts(const Snapshot& snapshot, const SearchOptions& options, std::uint32_t number, const imap::FlagSet* flags) {
+imap::MessageFacts SnapshotFacts(const Snapshot& snapshot, const SearchOptions& options, std::uint32_t number,
+                                 const imap::FlagSet* flags) {
   const std::uint32_t uid = snapshot.uid(number);
   return {.sequence = number, .uid = uid, .flags = flags, .recent = Contains(options.recent_uids, uid)};
 }
@@ -119,7 +120,8 @@ struct Wanted {
 // that index, disk and processor all have work.
 class FolderSearch {
  public:
-  FolderSearch(Snapshot snapshot, const imap::SearchKey* key, const SearchOptions* options, const SearchCandidates* candidates, std::vector<std::uint32_t> numbers)
+  FolderSearch(Snapshot snapshot, const imap::SearchKey* key, const SearchOptions* options,
+               const SearchCandidates* candidates, std::vector<std::uint32_t> numbers)
       : snapshot_(snapshot),
         key_(key),
         options_(options),
@@ -179,7 +181,8 @@ class FolderSearch {
       if (!number.has_value()) continue;
       if (before == nullptr || message.flags != before->flags) batch.flags.push_back(ToFlagSet(message.flags));
       before = &message;
-      imap::MessageFacts& facts = batch.facts.emplace_back(WithState(SnapshotFacts(snapshot_, *options_, *number, &batch.flags.back()), message));
+      imap::MessageFacts& facts = batch.facts.emplace_back(
+          WithState(SnapshotFacts(snapshot_, *options_, *number, &batch.flags.back()), message));
       if (!asks_sent_date_ && candidates_->LacksHeaderTexts(message.uid)) facts.header = &none_in_header_;
       if (candidates_->LacksContentTexts(message.uid)) facts.texts_found = &none_found_;
       if (!none_found_.empty() && facts.texts_found == nullptr) bytes += message.size_bytes;
@@ -253,13 +256,15 @@ class FolderSearch {
 };
 
 // For a query that the snapshot alone decides.
-async::Task<SearchResult> SearchSnapshot(Snapshot snapshot, const imap::SearchKey* query, const SearchOptions* options) {
+async::Task<SearchResult> SearchSnapshot(Snapshot snapshot, const imap::SearchKey* query,
+                                         const SearchOptions* options) {
   SearchResult found;
   found.examined = std::min(snapshot.size(), options->examined_max);
   found.is_cut_short = found.examined < snapshot.size();
   const imap::FlagSet no_flags;
   for (std::uint32_t number = snapshot.size() - found.examined + 1; number <= snapshot.size(); ++number) {
-    if (Matches(*query, SnapshotFacts(snapshot, *options, number, &no_flags)) == imap::Match::kYes) found.numbers.push_back(number);
+    if (Matches(*query, SnapshotFacts(snapshot, *options, number, &no_flags)) == imap::Match::kYes)
+      found.numbers.push_back(number);
     if (number % kNumbersPerStep == 0 && snapshot.turn->IsOver()) co_await snapshot.turn->Pass();
   }
   co_return found;

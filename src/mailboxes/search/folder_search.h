@@ -33,7 +33,8 @@ struct SearchResult {
   bool is_cut_short = false;  // By `examined_max`.
 };
 
-// Queries are IMAP's search expressions, with their sets resolved; an OR may have any number of children. `query` outlives the task.
+// Queries are IMAP's search expressions, with their sets resolved; an OR may have any number of children. `query`
+// outlives the task.
 //
 // Skips the messages that the search index rules out. Of the others it reads as little as decides: the index in
 // batches, headers where a key asks for them, bodies last and one part at a time. Errors: those of the folder.

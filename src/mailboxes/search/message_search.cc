@@ -26,7 +26,9 @@ bool AllFound(const std::vector<bool>& found) {
 
 }  // namespace
 
-MessageSearch::MessageSearch(const imap::SearchKey& key, async::Turn* turn, std::string (*normalize_field)(std::string_view)) : turn_(turn), normalize_field_(normalize_field) {
+MessageSearch::MessageSearch(const imap::SearchKey& key, async::Turn* turn,
+                             std::string (*normalize_field)(std::string_view))
+    : turn_(turn), normalize_field_(normalize_field) {
   for (const imap::HeaderText& header : HeaderTexts(key)) {
     headers_.push_back({.text = mail::TextSearch(header.text),
                         .field = mail::LowerAscii(header.field),
@@ -57,7 +59,8 @@ async::Task<Result<imap::HeaderFacts>> MessageSearch::Header(MessageReader* read
       if (facts.found[i] || headers_[i].field != name) continue;
       std::optional<std::string>& folded = headers_[i].of_addresses ? folded_addresses : folded_field;
       if (!folded) {
-        const std::string text = headers_[i].of_addresses ? search::DecodeAddressText(field->body) : mail::DecodeHeaderText(field->body);
+        const std::string text =
+            headers_[i].of_addresses ? search::DecodeAddressText(field->body) : mail::DecodeHeaderText(field->body);
         folded = normalize_field_ == nullptr ? mail::FoldUtf8(text) : mail::FoldUtf8(normalize_field_(text));
       }
       facts.found[i] = headers_[i].text.MatchesFolded(*folded);

@@ -9,9 +9,9 @@
 #include "async/turn.h"
 #include "base/result.h"
 #include "imap/proto/search_evaluation.h"
-#include "mailboxes/read/message_reader.h"
 #include "mail/header.h"
 #include "mail/text.h"
+#include "mailboxes/read/message_reader.h"
 
 namespace mailboxes {
 

@@ -35,7 +35,8 @@ SearchCandidates::SearchCandidates(const imap::SearchKey* key, bool ignores_spac
     return known->second;
   };
   for (const imap::ContentText& text : ContentTexts(*key)) content_texts_.push_back(add(text.text, text.in_header));
-  for (const imap::HeaderText& text : HeaderTexts(*key)) header_texts_.push_back(add(ignores_spacing ? LongestWordOf(text.text) : text.text, true));
+  for (const imap::HeaderText& text : HeaderTexts(*key))
+    header_texts_.push_back(add(ignores_spacing ? LongestWordOf(text.text) : text.text, true));
 }
 
 std::vector<std::uint32_t> SearchCandidates::Numbers(const Snapshot& snapshot) const {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "imap/proto/search_key.h"
-#include "mailboxes/read/snapshot.h"
 #include "mail/text_filter.h"
+#include "mailboxes/read/snapshot.h"
 #include "store/text_index.h"
 
 namespace mailboxes {

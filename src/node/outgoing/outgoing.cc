@@ -57,8 +57,8 @@ OutgoingLimits OutgoingLimitsOf(const NodeConfig& config) {
           .callouts = CalloutTimesOf(config),
           .tls = TlsPoliciesOf(config),
           .vouching = VouchingServersOf(config),
-// Half, so that the next server still has time to take the mail.
-.scripts = {config.sieve_recipients_per_hour, config.queue_lifetime / 2}};
+          // Half, so that the next server still has time to take the mail.
+          .scripts = {config.sieve_recipients_per_hour, config.queue_lifetime / 2}};
 }
 
 base::Result<std::unique_ptr<Outgoing>> Outgoing::Make(const NodeConfig& config, World world) {

@@ -128,7 +128,7 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
                               .mail = parts->mail.get(),
                               .is_in_cluster = [parts] { return parts->cluster->IsHosting(); },
                               .report_mark = parts->router == nullptr ? "" : parts->volume->id().substr(0, 8),
-.rate_limits = &parts->submission_limit}));
+                              .rate_limits = &parts->submission_limit}));
   parts->reloader.Add("routes", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(deliver::NextHopTable table, ReadRoutes(effective));
     return [parts, table = std::move(table)]() mutable {

@@ -24,8 +24,7 @@ class Maildrop {
     bool is_deleted = false;
   };
 
-  Maildrop(MaildropLocks::Lock lock, std::uint32_t uid_validity,
-           const UidlFormat* uidl_format)
+  Maildrop(MaildropLocks::Lock lock, std::uint32_t uid_validity, const UidlFormat* uidl_format)
       : lock_(std::move(lock)), uid_validity_(uid_validity), uidl_format_(uidl_format) {}
 
   // In order of UID, before the session numbers them. `uidl`: the message's own unique id, if it has one.

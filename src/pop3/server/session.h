@@ -101,8 +101,8 @@ class Session {
   std::uint32_t bad_commands_ = 0;
   std::uint32_t login_failures_ = 0;
 
-  std::string user_;              // From USER; empty: none.
-  std::string account_;           // Logged in as; empty: not.
+  std::string user_;     // From USER; empty: none.
+  std::string account_;  // Logged in as; empty: not.
   // These three since login.
   std::unique_ptr<mailboxes::Mailboxes> mail_;
   std::optional<mailboxes::Folder> inbox_;

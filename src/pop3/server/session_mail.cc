@@ -132,8 +132,7 @@ Task<Session::Next> Session::SendMessage(Maildrop::Entry message, std::optional<
 
 Task<base::Result<std::string>> Session::ReadPiece(Maildrop::Entry message, std::uint64_t offset) {
   const bool is_remote = offset > 0 && inbox_->IsReadRemotely();
-  auto piece = co_await inbox_->ReadMessage(message.uid, offset,
-                                                     is_remote ? kRemotePieceBytes : kPieceBytes);
+  auto piece = co_await inbox_->ReadMessage(message.uid, offset, is_remote ? kRemotePieceBytes : kPieceBytes);
   if (piece.has_value() && piece->empty() && offset < message.size_bytes) {
     co_return base::Error(Errc::kCorrupt, "message " + UniqueIdOf(message) + " is shorter than its size says");
   }

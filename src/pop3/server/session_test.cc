@@ -96,8 +96,11 @@ class Pop3Session : public testing::Test {
     authenticator_ = std::make_unique<auth::Authenticator>(directory_.get(), &node_.clock(), options);
     mail_ = std::make_unique<gateway::Client>(gateway::Client::Engine{
         .executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = nullptr});
-    services_ = {
-        .mail = {.client = mail_.get()}, .authenticator = authenticator_.get(), .tls = nullptr, .locks = &locks_, .metrics = {}};
+    services_ = {.mail = {.client = mail_.get()},
+                 .authenticator = authenticator_.get(),
+                 .tls = nullptr,
+                 .locks = &locks_,
+                 .metrics = {}};
     settings_ = {.hostname = "mx.example.test", .plaintext_auth_on_loopback = true};
   }
   asio::io_context& context() { return node_.context(); }

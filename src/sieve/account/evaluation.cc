@@ -89,7 +89,8 @@ Task<Result<std::optional<Folder>>> Evaluation::FolderFor(Store store) {
   }
   // An account may have thousands of folders, so the usual case does without their list.
   const auto found = co_await mailboxes_.Find(*store.folder, store::MailboxDetail::kName);
-  if (found && found->folder.Has(store::right::kInsert)) co_return FolderOf(found->listing.mailbox, !found->folder.is_owner());
+  if (found && found->folder.Has(store::right::kInsert))
+    co_return FolderOf(found->listing.mailbox, !found->folder.is_owner());
   if (!found && !IsAboutName(found.error())) co_return base::Error(found.error());
   CO_RETURN_IF_ERROR(co_await ListFolders());
   co_return optional_of(FindFolder(folders_, *store.folder));

@@ -51,7 +51,8 @@ class Evaluation {
   // destroyed.
   async::Task<base::Result<Plan>> Run();
 
-  // Where the copy goes. The id is 0 where the mail would go without a script. Nothing: there is no such folder into which the account may file.
+  // Where the copy goes. The id is 0 where the mail would go without a script. Nothing: there is no such folder into
+  // which the account may file.
   async::Task<base::Result<std::optional<Folder>>> FolderFor(Store store);
   // For a folder that FolderFor() has not found.
   std::string NameToCreate(const Store& store) const { return NameOfNewFolder(folders_, *store.folder); }

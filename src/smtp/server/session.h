@@ -13,11 +13,11 @@
 #include "base/line_buffer.h"
 #include "base/result.h"
 #include "net/connection.h"
-#include "smtp/submission/submission.h"
 #include "smtp/proto/command.h"
 #include "smtp/server/incoming_body.h"
 #include "smtp/server/patience.h"
 #include "smtp/server/settings.h"
+#include "smtp/submission/submission.h"
 
 namespace smtp {
 
@@ -158,8 +158,8 @@ class Session final : private MailSource {
   std::optional<mail::Digest> digest_;       // Since the first mail.
   std::optional<Admission::Reservation> receiving_;
   std::optional<RecipientReplies> replies_;  // Of LMTP, like the submission.
-  std::optional<Submission> submission_;  // From MAIL on.
-  std::optional<IncomingBody> body_;  // From DATA or the first BDAT on.
+  std::optional<Submission> submission_;     // From MAIL on.
+  std::optional<IncomingBody> body_;         // From DATA or the first BDAT on.
   // Answers use the connection, so these and the submission are destroyed before it.
   std::vector<std::unique_ptr<Answer>> answers_;  // Given, and perhaps not yet with the client.
 };

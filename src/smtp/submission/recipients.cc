@@ -100,7 +100,8 @@ std::optional<Recipients::Added> Recipients::TryAdd(const RcptTo& rcpt) {
   if (transaction_->Reaches(settings()->recipients_max)) return Refuse(rcpt, {452, std::string(kTooManyRecipients)});
   std::optional<Resolution> resolution = ResolveAtOnce(rcpt);
   if (!resolution) return std::nullopt;
-  return resolution->refusal ? Refuse(rcpt, *std::move(resolution->refusal)) : Accept(rcpt, std::move(resolution->expansion));
+  return resolution->refusal ? Refuse(rcpt, *std::move(resolution->refusal))
+                             : Accept(rcpt, std::move(resolution->expansion));
 }
 
 // The usual case, in which the site table is known to be current and all accounts are cached. Otherwise nothing.
@@ -123,7 +124,8 @@ std::optional<Recipients::Resolution> Recipients::ResolveAtOnce(const RcptTo& rc
 }
 
 async::Task<Recipients::Added> Recipients::Add(const RcptTo* rcpt) {
-  if (gate() == Gate::kDefersAll && co_await services()->refresh_gate()) co_return Refuse(*rcpt, {451, std::string(kNotReady)});
+  if (gate() == Gate::kDefersAll && co_await services()->refresh_gate())
+    co_return Refuse(*rcpt, {451, std::string(kNotReady)});
   // A release address is recognised by its domain.
   if (!co_await services()->mail->AwaitSiteRevision()) co_return Refuse(*rcpt, {451, std::string(kNotLookedUp)});
   if (IsForRelease(*rcpt)) co_return co_await AddRelease(rcpt);
@@ -189,7 +191,8 @@ std::optional<Refusal> Recipients::CheckTable(const RcptTo& rcpt, const routing:
 
 std::optional<Refusal> Recipients::CheckPoster(const routing::Expansion& expansion) const {
   if (expansion.restrictions.empty()) return std::nullopt;
-  const routing::Poster poster{.account = context_->account, .sender = transaction_->sender(), .is_trusted = context_->is_trusted()};
+  const routing::Poster poster{
+      .account = context_->account, .sender = transaction_->sender(), .is_trusted = context_->is_trusted()};
   if (services()->addresses->MayPost(expansion, poster)) return std::nullopt;
   return context_->RefusalOfRight("5.7.2 Only members may write to this list");  // RFC 3463 §3.8.
 }
@@ -241,10 +244,11 @@ async::Task<base::Result<Recipients::Resolution>> Recipients::ResolveForMilter(c
   co_return co_await FindAccounts(rcpt, std::move(expansion));
 }
 
-async::Task<base::Result<Recipients::Resolution>> Recipients::FindAccounts(const RcptTo* rcpt, routing::Expansion expansion) {
-  ASSIGN_OR_CO_RETURN(routing::Expansion existing,
-                      co_await routing::ReplaceMissingAccounts(services()->addresses, std::move(expansion),
-                                                               std::bind_front(&Recipients::FindOrCreateAccount, this)));
+async::Task<base::Result<Recipients::Resolution>> Recipients::FindAccounts(const RcptTo* rcpt,
+                                                                           routing::Expansion expansion) {
+  ASSIGN_OR_CO_RETURN(routing::Expansion existing, co_await routing::ReplaceMissingAccounts(
+                                                       services()->addresses, std::move(expansion),
+                                                       std::bind_front(&Recipients::FindOrCreateAccount, this)));
   std::optional<Refusal> refusal = CheckTable(*rcpt, existing);
   co_return Resolution{std::move(existing), std::move(refusal)};
 }
@@ -293,7 +297,8 @@ std::optional<Refusal> Recipients::CheckQuota(const routing::Expansion& expansio
 }
 
 // Those that find no place come in another transaction (RFC 5321 §4.5.3.1.10).
-bool Recipients::HasPlaceFor(const routing::Expansion& expansion, std::string_view original, const std::set<std::string>& archives) const {
+bool Recipients::HasPlaceFor(const routing::Expansion& expansion, std::string_view original,
+                             const std::set<std::string>& archives) const {
   std::size_t count = archives.size();
   std::size_t bytes = 0;
   for (const std::string& archive : archives) bytes += Transaction::BytesInEntry(archive, {});
@@ -388,9 +393,11 @@ bool Recipients::IsForRelease(const RcptTo& rcpt) const {
 // The sender hears at once when there is nothing to release.
 async::Task<Recipients::Added> Recipients::AddRelease(const RcptTo* rcpt) {
   if (!transaction_->recipients().empty())
-    co_return Refuse(*rcpt, {452, "4.5.3 A quarantine release needs a mail of its own; send it in another transaction"});
+    co_return Refuse(*rcpt,
+                     {452, "4.5.3 A quarantine release needs a mail of its own; send it in another transaction"});
   // Programs answer without a sender, and people do not.
-  if (transaction_->from().null_path) co_return Refuse(*rcpt, {550, "5.7.1 A quarantine release needs a mail that has a sender"});
+  if (transaction_->from().null_path)
+    co_return Refuse(*rcpt, {550, "5.7.1 A quarantine release needs a mail that has a sender"});
   if (const auto found = co_await services()->check_release(rcpt->recipient); !found) {
     if (found.error().code() == base::Errc::kBusy) co_return Refuse(*rcpt, {451, std::string(kNotLookedUp)});
     co_return Refuse(*rcpt, {550, "5.7.1 " + found.error().message()});

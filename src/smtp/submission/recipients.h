@@ -26,7 +26,8 @@ class Recipients {
   // What an address leads to. The transaction has each of these afterwards.
   using Added = std::expected<std::vector<routing::Destination>, Refusal>;
 
-  Recipients(const SubmissionContext* context, Transaction* transaction) : context_(context), transaction_(transaction) {}
+  Recipients(const SubmissionContext* context, Transaction* transaction)
+      : context_(context), transaction_(transaction) {}
 
   // `rcpt` outlives the task.
   async::Task<Added> Add(const RcptTo* rcpt);
@@ -58,7 +59,8 @@ class Recipients {
   bool MustBeChecked(const routing::Destination& destination) const;
   async::Task<std::optional<Refusal>> AskRelayServers(routing::Expansion* expansion);
   std::optional<Refusal> CheckQuota(const routing::Expansion& expansion) const;
-  bool HasPlaceFor(const routing::Expansion& expansion, std::string_view original, const std::set<std::string>& archives) const;
+  bool HasPlaceFor(const routing::Expansion& expansion, std::string_view original,
+                   const std::set<std::string>& archives) const;
 
   async::Task<Added> Conclude(const RcptTo* rcpt, base::Result<Resolution> resolution);
   Added Accept(const RcptTo& rcpt, routing::Expansion expansion);

@@ -30,7 +30,8 @@ bool Submission::NeedsSenderCheck() const {
 
 Task<std::optional<Refusal>> Submission::CheckSender() {
   if (!NeedsSenderCheck()) co_return std::nullopt;
-  const auto refusal = co_await gateway::DecideByCurrentTable(context_.services->mail, [this] { return DecideSender(); });
+  const auto refusal =
+      co_await gateway::DecideByCurrentTable(context_.services->mail, [this] { return DecideSender(); });
   co_return refusal.value_or(Refusal{451, std::string(kNotLookedUp)});
 }
 
@@ -45,31 +46,37 @@ Submission::Decision Submission::DecideSender() {
   if (!account.empty()) teams.push_back(account);
   if (const auto other = services->addresses->OtherAddressOf(account)) teams.insert(teams.end(), {*other, account});
   for (const std::string& team : teams) {
-    ASSIGN_OR_CO_RETURN(const bool is_member, co_await gateway::MaySendAsTeam(services->mail, team, std::string(context_.account)));
+    ASSIGN_OR_CO_RETURN(const bool is_member,
+                        co_await gateway::MaySendAsTeam(services->mail, team, std::string(context_.account)));
     if (!is_member) continue;
     team_ = team;
     co_return std::nullopt;
   }
   ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(services->addresses, sender));
-  if (!context_.settings->check_sender || services->addresses->MaySendAs(context_.account, sender, expansion)) co_return std::nullopt;
-  co_return context_.RefusalOfRight(fmt::format("5.7.1 {} may not send mail as {}", context_.account, sender.ToString()));
+  if (!context_.settings->check_sender || services->addresses->MaySendAs(context_.account, sender, expansion))
+    co_return std::nullopt;
+  co_return context_.RefusalOfRight(
+      fmt::format("5.7.1 {} may not send mail as {}", context_.account, sender.ToString()));
 }
 
 std::optional<Refusal> Submission::CheckSize() const {
   const std::uint64_t size_bytes = transaction_.from().size_bytes;
-  if (size_bytes > context_.settings->message_bytes_max) return Refusal{552, "5.3.4 The mail is larger than this server accepts"};
+  if (size_bytes > context_.settings->message_bytes_max)
+    return Refusal{552, "5.3.4 The mail is larger than this server accepts"};
   const base::Result<> admitted = context_.services->mail->Admit(mffs::Stream::kTransit, size_bytes);
   return admitted ? std::nullopt : std::optional(RefusalOf(admitted.error()));
 }
 
 Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSource* source) {
   std::optional<Refusal> refusal;
-  if (!context_.account.empty() && context_.services->submission_limit != nullptr) refusal = co_await TakeFromRateLimit();
+  if (!context_.account.empty() && context_.services->submission_limit != nullptr)
+    refusal = co_await TakeFromRateLimit();
   // The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
   if (!team_.empty()) {
-    transaction_.Add({.recipient = {.address = team_, .notify = mail::kNotifyNever, .original = std::string(gateway::kSentCopy)},
-                      .account = team_,
-                      .partition = context_.services->mail->PartitionOf(team_)});
+    transaction_.Add(
+        {.recipient = {.address = team_, .notify = mail::kNotifyNever, .original = std::string(gateway::kSentCopy)},
+         .account = team_,
+         .partition = context_.services->mail->PartitionOf(team_)});
   }
   intake_.emplace(IntakeContext{context_.settings, context_.services, &transaction_, std::move(client)}, source);
   co_return refusal ? refusal : intake_->CheckSpace();
@@ -80,14 +87,16 @@ Task<std::optional<Refusal>> Submission::TakeFromRateLimit() {
   const std::string account(context_.account);
   const SubmissionLimit::Rates rates = context_.settings->submission_rates;
   const std::size_t recipients = transaction_.recipients().size();
-  const Verdict verdict = co_await context_.services->submission_limit->TakeAnywhere(account, recipients, rates, context_.services->clock->SteadyNow());
+  const Verdict verdict = co_await context_.services->submission_limit->TakeAnywhere(
+      account, recipients, rates, context_.services->clock->SteadyNow());
   if (verdict == Verdict::kMaySend) co_return std::nullopt;
   base::LogWarning("submission_limited", {{"account", account},
                                           {"client", context_.client_ip},
                                           {"recipients", recipients},
                                           {"limit", verdict == Verdict::kTooManyMails ? "mails" : "recipients"}});
   if (verdict == Verdict::kTooManyMails) {
-    co_return Refusal{450, fmt::format("4.7.1 {} may send {} mails an hour, try again later", account, rates.mails_per_hour)};
+    co_return Refusal{
+        450, fmt::format("4.7.1 {} may send {} mails an hour, try again later", account, rates.mails_per_hour)};
   }
   if (verdict == Verdict::kNever) {
     co_return Refusal{550, fmt::format("5.7.1 {} may send to {} recipients an hour, and this mail has {}", account,
@@ -123,10 +132,12 @@ Task<IntakeOutcome> Submission::Send(ReceivedMail received, const SubmissionHead
 }
 
 Task<std::optional<Refusal>> Submission::CheckAuthors(const SubmissionHeader* header) {
-  if (!header->names_authors()) co_return Refusal{550, "5.7.1 The mail needs a From field that names its author's address"};
+  if (!header->names_authors())
+    co_return Refusal{550, "5.7.1 The mail needs a From field that names its author's address"};
   for (const mail::Address& author : header->authors()) {
     if (context_.services->addresses->AccountOf(author) == context_.account) continue;
-    const auto refusal = co_await gateway::DecideByCurrentTable(context_.services->mail, [&] { return DecideAuthor(&author); });
+    const auto refusal =
+        co_await gateway::DecideByCurrentTable(context_.services->mail, [&] { return DecideAuthor(&author); });
     if (!refusal || *refusal) co_return refusal.value_or(Refusal{451, std::string(kNotLookedUp)});
   }
   co_return std::nullopt;
@@ -135,7 +146,8 @@ Task<std::optional<Refusal>> Submission::CheckAuthors(const SubmissionHeader* he
 Submission::Decision Submission::DecideAuthor(const mail::Address* author) {
   const SubmissionServices* const services = context_.services;
   const std::string account = services->addresses->AccountOf(*author);
-  if (!team_.empty() && (account == team_ || services->addresses->OtherAddressOf(account) == team_)) co_return std::nullopt;
+  if (!team_.empty() && (account == team_ || services->addresses->OtherAddressOf(account) == team_))
+    co_return std::nullopt;
   ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(services->addresses, *author));
   if (services->addresses->MaySendAs(context_.account, *author, expansion)) co_return std::nullopt;
   co_return context_.RefusalOfRight(fmt::format("5.7.1 {} may not send mail with this From field", context_.account));

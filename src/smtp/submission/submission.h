@@ -43,7 +43,8 @@ class Submission {
   // What the header gets where it has none (RFC 6409 §8.2, §8.3). Nothing: it is a stranger's mail, and stays as it is.
   std::optional<MissingFields> FieldsToAdd() const;
 
-  // Checks the authors in `header`, which is null for a stranger's mail, adds the archives' copies, and stores the mail.
+  // Checks the authors in `header`, which is null for a stranger's mail, adds the archives' copies, and stores the
+  // mail.
   async::Task<IntakeOutcome> Send(ReceivedMail received, const SubmissionHeader* header);
 
  private:

@@ -22,7 +22,7 @@
 namespace smtp {
 
 struct SubmissionSettings : IntakeSettings {
-  std::string domain_of_names = "localhost";  // Completes addresses without one in the mail of our users.
+  std::string domain_of_names = "localhost";               // Completes addresses without one in the mail of our users.
   std::set<std::string, std::less<>> auto_create_domains;  // Their accounts are created by their first mail.
   std::uint64_t message_bytes_max = 50u << 20;
   std::uint32_t recipients_max = 1000;  // RFC 5321 §4.5.3.1.8: at least 100. Aliases count with all they lead to.
@@ -80,7 +80,8 @@ struct SubmissionContext {
 
   // While the user is renamed, aliases and lists may have the other address, so a missing right is not final.
   Refusal RefusalOfRight(std::string text) const {
-    if (services->addresses->OtherAddressOf(account)) return {451, "4.3.0 Your account is being renamed, try again later"};
+    if (services->addresses->OtherAddressOf(account))
+      return {451, "4.3.0 Your account is being renamed, try again later"};
     return {550, std::move(text)};
   }
 };
