@@ -145,7 +145,8 @@ class Sending(RulesCase):
         """Returns the code of the first refusal, or 250."""
         with smtplib.SMTP("127.0.0.1", self.node.ports["submission"], "client.test", 60) as client:
             client.login(ALICE, "posthorn")
-            for step in (lambda: client.mail(sender), lambda: client.rcpt(to), lambda: finish(client, mail_text(subject, sender, to).encode())):
+            text = mail_text(subject, sender, to).encode()
+            for step in (lambda: client.mail(sender), lambda: client.rcpt(to), lambda: finish(client, text)):
                 try:
                     code = step()[0]
                 except smtplib.SMTPDataError as error:
