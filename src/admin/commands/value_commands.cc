@@ -29,8 +29,7 @@ boost::json::object DescribeValue(const store::AccountValue& value) {
 // Without bytes it removes the value.
 Answer ChangeValue(const NodeParts* parts, op::ValueChange request, std::optional<std::string> bytes) {
   std::vector<store::ValueChange> changes(1);
-  changes.front() = {.name = request.name, .bytes = std::move(bytes)};
-  if (request.if_revision) changes.front().expected_revision = *request.if_revision;
+  changes.front() = {.name = request.name, .bytes = std::move(bytes), .expected_revision = request.if_revision};
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const std::uint64_t revision, co_await parts->mail->ChangeValues(account.id, std::move(changes)));
   boost::json::object answer{

@@ -77,7 +77,7 @@ class CommandTable {
   // member function of the first of `bound`.
   template <class Op, class Handler, class... Bound>
   void Add(Handler handler, Bound... bound) {
-    auto call = [handler, bound...](Op* request) { return Call(handler, request, bound...); };
+    auto call = [handler, ... bound = std::move(bound)](Op* request) { return Call(handler, request, bound...); };
     Adopt(new TypedCommand<Op, decltype(call)>(std::move(call)));
   }
   // It is asked only while `is_needed` says so.
