@@ -18,7 +18,7 @@ import threading
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.posthorn_node import Node
+from fixtures.posthorn_node import Node, wait_until
 from fixtures.run_tests import sample_or_whole
 
 ACCOUNTS = [f"user{n}@example.test" for n in range(40)]
@@ -77,10 +77,12 @@ def add_accounts(node):
 
 
 def start_senders(node, ledger, stop, choice):
+    """Returns once the ledger has an acknowledged mail, which can take long on a busy machine."""
     senders = [threading.Thread(target=send_until_dead, args=(node.ports["smtp"], ledger, stop, choice.randrange(1 << 32)))
                for _ in range(SENDERS)]
     for sender in senders:
         sender.start()
+    wait_until(lambda: ledger.acknowledged, "the first acknowledged mail")
     return senders
 
 
