@@ -177,13 +177,14 @@ class ReservedNames(MovingInCase):
             self.assertEqual(self.mail_of(account), {f"{personal}/Old": [f"{shared}/Old 1"]})
 
         self.node.run("sieve", "put", ALICE, "main", "-", "--activate", stdin=SCRIPT)
-        file_into(self.node, f"{shared}/INBOX", "Gone", f"Tree/{TEAM}/Leaf")
+        file_into(self.node, f"{shared}/INBOX", "Shared/other@example.test/INBOX", "Gone", f"Tree/{TEAM}/Leaf")
         with self.imap(ALICE) as client:
             self.assertIn(b"reserved", client.rename("Tree", "Shared")[1][0])
             client.delete("Gone")
         self.node.run("undelete", "folder", ALICE, "Gone", "--into", f"{shared}/Back")
         self.node.run("user", "handover", BOB, ALICE, "--folder", f"{shared}/Bob")
-        self.assertEqual(self.mail_of(ALICE), {f"{personal}/INBOX": [f"{shared}/INBOX"], f"{personal}/Back": ["Gone"],
+        self.assertEqual(self.mail_of(ALICE), {f"{shared}/INBOX": [f"{shared}/INBOX"], f"{personal}/Back": ["Gone"],
+                                               "Shared_other@example.test/INBOX": ["Shared/other@example.test/INBOX"],
                                                f"Tree/{TEAM}/Leaf": [f"Tree/{TEAM}/Leaf"],
                                                f"{personal}/Bob/{personal}/Old": [f"{shared}/Old 1"]})
 
