@@ -70,6 +70,19 @@ class EmptyPage(http.server.BaseHTTPRequestHandler):
         pass
 
 
+class SlowPage(EmptyPage):
+    """Its link and its form lead to a page whose end comes late: once the test has looked, or else after half a second."""
+
+    def do_GET(self):
+        self.send_response(200)
+        self.send_header("Content-Type", "text/html; charset=utf-8")
+        self.end_headers()
+        self.wfile.write(b'<link rel="icon" href="data:,"><a href="/slow">Link</a><form action="/slow"><button>Send</button></form>')
+        if self.path.startswith("/slow"):
+            self.server.has_looked.wait(0.5)
+            self.wfile.write(b"<footer>The end</footer>")
+
+
 class PageTest(unittest.TestCase):
     """What the tests below have in common: a browser, a node, and that nothing may ever go wrong in the page."""
 
@@ -99,6 +112,22 @@ class PageTest(unittest.TestCase):
             too_wide = self.browser.evaluate("document.documentElement.scrollWidth - window.innerWidth")
             self.assertLessEqual(too_wide, 0, kind)
             self.browser.picture(f"{name}-{kind}")
+
+
+class BrowserTest(PageTest):
+    def test_a_click_returns_when_the_next_page_is_complete(self):
+        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), SlowPage))
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        self.addCleanup(server.shutdown)
+        self.page = f"http://127.0.0.1:{server.server_port}/"
+        for command, target, script in (("click", {"selector": "a"}, True), ("press", {"role": "button", "name": "Send"}, False)):
+            with self.subTest(command):
+                server.has_looked = threading.Event()
+                self.show(script=script)
+                self.browser.do(command, **target)
+                found = self.browser.count("footer")
+                server.has_looked.set()
+                self.assertEqual(found, 1)
 
 
 class DestinationsTest(PageTest):
