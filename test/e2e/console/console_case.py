@@ -98,7 +98,16 @@ class ConsoleCase(SiteCase):
         wait_until(lambda: text not in self.browser.text(selector), f"'{text}' to go")
 
     def settle(self):
-        wait_until(lambda: self.browser.count("h1") and not self.browser.count(".loading"), "the page")
+        wait_until(lambda: self.browser.count("h1") and not self.browser.count(".loading"), "the page", 60)
+
+    def await_effects(self):
+        """Preact runs the effects of what it has rendered, such as moving the focus, after the next frame."""
+        self.browser.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
+
+    def await_login_form(self):
+        """Until it has moved the focus, which would otherwise send the password into the field of the address."""
+        wait_until(lambda: self.browser.count("main.login input"), "the login form", 60)
+        self.await_effects()
 
     def go(self, *links):
         """Through the menu, and then through links of the page."""
@@ -125,6 +134,7 @@ class ConsoleCase(SiteCase):
     def give_password(self, account, password=PASSWORD):
         if not self.browser.count("main.login"):
             self.browser.open(self.url)
+        self.await_login_form()
         self.enter({"Email address": account, "Password": password})
         self.press("Log in")
 

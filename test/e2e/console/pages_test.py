@@ -37,7 +37,7 @@ class PagesTest(ConsoleCase):
 
     def visit(self, place):
         self.browser.open(f"{self.url}#/{place}")
-        self.browser.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
+        self.await_effects()
         self.settle()
 
     def places(self):
@@ -86,6 +86,7 @@ class UseTest(ConsoleCase):
     def test_the_first_page_is_small_and_follows_the_browsers_language(self):
         self.browser.window(locale="zh-CN")
         self.browser.open(self.url)
+        self.await_login_form()
         self.enter({"邮箱地址": ALICE, "密码": PASSWORD})
         self.press("登录")
         self.see("垃圾邮件占比")
@@ -109,6 +110,7 @@ class UseTest(ConsoleCase):
         self.see("There is no mail yet")
         tab_to("Allow and block")
         self.see("Blocked senders")
+        self.settle()
         tab_to("Block a sender")
         self.see("Cancel")
         self.browser.do("type", text="@pushy.test\n")
@@ -118,6 +120,7 @@ class UseTest(ConsoleCase):
     def test_a_phone_has_a_menu(self):
         self.browser.window(phone=True, **NARROW)
         self.give_password(BOB)
+        self.see("There is no mail yet")  # The first page closes the menu.
         self.press("Menu")
         self.press("Security", role="link")
         self.see("App passwords")

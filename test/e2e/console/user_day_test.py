@@ -51,6 +51,7 @@ class UserDayTest(ConsoleCase):
         self.go("Filing rules")
         self.see("The console never changes it")
         self.do_dialog("Add a rule", {"Name of the rule": "News", "Text": "news@", "Folder": "新闻/Shop"})
+        self.see("News", "table")  # The dialog takes the rules that the page has when it opens.
         self.press("Add a rule")
         self.see("Name of the rule")
         self.enter({"Name of the rule": "Noise", "If": "Subject", "Text": 'say "hi"'})

@@ -172,7 +172,7 @@ class QueuePageTest(PageTest):
         for count in (1, 2, 3):
             send(self.node, "you@example.org", [ALICE])
             wait_until(lambda: self.browser.count("table.mails tbody tr") == count, f"{count} rows", PATIENCE)
-            self.assertIn(str(count), self.browser.text("#summary"))
+            self.browser.wait_for("#summary", str(count), PATIENCE)
         self.assertLess(self.browser.evaluate("window.pause"), 1000 * LIVE_SECONDS)
         self.node.run("queue", "hold", "--all")
         self.browser.wait_for("table.mails", "held", PATIENCE)
@@ -368,7 +368,7 @@ class ControlsTest(PageTest):
 
     def test_another_port_of_this_machine_cannot_use_the_cookie(self):
         self.open_with_key()
-        with socketserver.TCPServer(("127.0.0.1", 0), EmptyPage) as other:
+        with http.server.ThreadingHTTPServer(("127.0.0.1", 0), EmptyPage) as other:
             threading.Thread(target=other.serve_forever, daemon=True).start()
             self.browser.open(f"http://127.0.0.1:{other.server_address[1]}/queue")
             self.browser.evaluate(f"""fetch("{self.page}/remove",
