@@ -25,6 +25,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.authority import Authority
 from fixtures.cluster_case import ClusterCase, require_raft_engine
 from fixtures.dovecot_server import OldDovecot, StoredMail, why_not
+from fixtures.monitoring import complete_status
 from fixtures.posthorn_node import Node, await_log, wait_until
 from fixtures.run_tests import run_tests, sample_or_whole, skip
 
@@ -445,7 +446,7 @@ class InCluster(MigrationCase, ClusterCase):
         for node in nodes:
             wait_until(lambda: self.metric(node, "posthorn_migrations_stuck") == 1, "the metric")
             for command in (("status",), ("cluster", "status")):
-                said = node.run(*command, check=False).stdout
+                said = complete_status(node, *command, check=False)
                 self.assertIn(f"{CAROL} is stuck (INBOX, UID 1 left out", " ".join(said.split()))
                 self.assertNotIn("Mail is safe", said)
         unreadable.chmod(0o644)

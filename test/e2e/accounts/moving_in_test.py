@@ -14,6 +14,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from accounts.golden_moved_in import ALICE, CAROL, HIDDEN, OLD_FOLDERS, PEOPLE, SCRIPT, TEAM, file_into, make_node
 from fixtures.authority import Authority
 from accounts.faulty_imap import BYE, DROP, WITHHELD, FaultyImap
+from fixtures.monitoring import complete_status
 from fixtures.posthorn_node import ROOT, await_log, wait_until
 from fixtures.run_tests import run_tests
 
@@ -78,7 +79,7 @@ class MovingInCase(unittest.TestCase):
         return {row["folder"]: row["uids"] for row in rows}
 
     def assert_stuck(self, is_stuck):
-        status = self.node.run("status", check=False).stdout
+        status = complete_status(self.node, "status", check=False)
         self.assertEqual((f"{CAROL} is stuck" in status, "Mail is safe" in status), (is_stuck, not is_stuck), status)
 
     def import_imap(self, exit_code):

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import smtplib
 import sys
 import unittest
@@ -9,7 +10,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.full_volume import LARGE, fill_volume, log_in
-from fixtures.monitoring import get_page, read_metric
+from fixtures.monitoring import complete_status, get_page, read_metric
 from fixtures.posthorn_node import FAKETIME, Node, await_log, message, pretend_long_uptime, wait_until, with_clock
 from fixtures.remote_server import RemoteServer
 
@@ -22,7 +23,7 @@ LEADERLESS, UNDER_REPLICATED = "posthorn_cluster_partitions_leaderless", "postho
 
 
 def status(node, *group):
-    return json.loads(node.run(*group, "status", "--json").stdout)
+    return json.loads(complete_status(node, *group, "status", "--json"))
 
 
 class HealthCase(unittest.TestCase):
@@ -137,13 +138,15 @@ class ClusterTest(HealthCase, ClusterCase):
 
     def assert_all_say(self, nodes, cause):
         for node in nodes:
+            # The node's replicas may be a moment behind those that have made the change.
+            wait_until(lambda: re.search(f'class="critical">Act now: .*{cause}', self.page(node, "/cluster")),
+                       f"'{cause}' on the page of node {node.number}", PATIENCE)
             self.assert_critical(status(node), cause)
             self.assert_critical(status(node, "cluster"), cause)
-            self.assertRegex(self.page(node, "/cluster"), f'class="critical">Act now: .*{cause}')
 
     def test_each_node_reports_the_trouble_of_any(self):
         first, second, small = nodes = self.form_with("128MiB", "128MiB", "64MiB")
-        self.assertEqual([read_metric(first, name) for name in ("posthorn_cluster_nodes", LEADERLESS)], [3, 0])
+        wait_until(lambda: [read_metric(first, name) for name in ("posthorn_cluster_nodes", LEADERLESS)] == [3, 0], "all leaders", PATIENCE)
         wait_until(lambda: read_metric(first, UNDER_REPLICATED) == 0, "three replicas", PATIENCE)
         first.run("domain", "set", "example.test", "--archive", BOB)
         first.run("user", "remove", BOB, "--yes")
