@@ -30,7 +30,7 @@ class LayoutTest(ClusterCase):
         nodes = self.make_nodes(3)
         home = form(nodes)
         # The coordinator also leads partition 0 and the four of the queue.
-        self.assertEqual(leads(home), [85 + 5, 85, 85])
+        wait_until(lambda: leads(home) == [85 + 5, 85, 85], "equal shares", PATIENCE)
         ledger = self.start_clients(nodes)
         home.ask("weight", "2", "300")
         wait_until(lambda: leads(home) == [51 + 5, 153, 51], "the new shares", PATIENCE)
@@ -134,7 +134,7 @@ class LayoutTest(ClusterCase):
         self.send(first, USERS[0], "before")
         first.ask("init", "--partitions", str(count))
         home = form(nodes, 600)
-        self.assertEqual(sum(leads(home)), count + 4)
+        wait_until(lambda: sum(leads(home)) == count + 4, "a leader for each partition", PATIENCE)
         home.add_accounts(USERS[20:])
         await_fronts(self.without(nodes, home))
         for account in USERS:

@@ -8,7 +8,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, OLDER, PATIENCE, ClusterCase, run_cluster_tests
-from fixtures.posthorn_node import POSTHORN, message, wait_until
+from fixtures.posthorn_node import POSTHORN, avoid_midnight, message, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import long_test
 
@@ -92,10 +92,12 @@ class QueueTest(ClusterCase):
         for node in nodes:
             wait_until(lambda node=node: is_signed_by(node), f"a signature of node {node.number}", PATIENCE)
         # Whichever node forwards, any knows the sender that it has made.
+        avoid_midnight()  # That address contains the day.
         for node in nodes:
             with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
                 client.sendmail("you@example.org", "away@example.test", message(f"by node {node.number}", body=LARGE))
         wait_until(lambda: self.remote.taken("bob@far.test") == len(nodes), "the forwarded mails", PATIENCE)
+        wait_until(lambda: sum(logged(node, "sender_rewritten") for node in nodes) >= len(nodes), "their logs", PATIENCE)
         self.assertEqual([logged(node, "sender_rewritten") for node in nodes], [1] * len(nodes))
         self.assertEqual(len({mail.sender for mail in self.remote.mails if "bob@far.test" in mail.recipients}), 1)
 
