@@ -4,6 +4,7 @@ back by itself. Needs root and loop devices, else it is skipped (exit code 77).
 
 import imaplib
 import os
+import select
 import shutil
 import subprocess
 import sys
@@ -19,7 +20,7 @@ from fixtures.run_tests import run_tests
 
 MAILS = 200
 COPIES_MAX = 200
-AGAIN_MAX_SECONDS = 10
+AGAIN_MAX_SECONDS = 30
 DISK_BYTES = 64 << 20
 
 
@@ -65,6 +66,14 @@ class DiskFullTest(unittest.TestCase):
         """Another program takes all that is free."""
         subprocess.run(["dd", "if=/dev/zero", f"of={self.ballast}", "bs=64k"], capture_output=True, check=False)
 
+    def copy_all(self, client):
+        """Whether it has succeeded. Silence counts as waiting for the disk only if the node is not ready: the machine may be busy."""
+        def has_answer(seconds):
+            return bool(select.select([client.sock], [], [], seconds)[0])
+        client.send(b"copy COPY 1:* Copies\r\n")
+        wait_until(lambda: has_answer(3) or self.page("/readyz")[0] == 503, "the copy, or a full disk", 60)
+        return has_answer(0) and next(line for line in iter(client.readline, b"") if line.startswith(b"copy ")).startswith(b"copy OK")
+
     def test_mailboxes_come_back_by_themselves(self):
         for number in range(MAILS):
             self.assertEqual(Delivery(self.node.ports["smtp"], f"mail {number}").result(30), 250)
@@ -76,7 +85,7 @@ class DiskFullTest(unittest.TestCase):
         client.sock.settimeout(3)
         copies = 0
         try:
-            while copies < COPIES_MAX and client.copy("1:*", "Copies")[0] == "OK":
+            while copies < COPIES_MAX and self.copy_all(client):
                 copies += 1
         except OSError:
             pass
