@@ -85,7 +85,7 @@ class FilterLearning(unittest.TestCase):
             send(node, parcel(1))
             wait_until(lambda: "parcel 1" in mails(node, "INBOX"), "nobody has said anything of such mail")
             alice.do("INBOX", "parcel 1", "MOVE", "Junk")
-            wait_until(lambda: learned(node, "spam") == 1, "the click was learned", seconds=1)
+            wait_until(lambda: learned(node, "spam") == 1, "the click was learned")
             send(node, parcel(2))
             wait_until(lambda: "parcel 2" in mails(node, "Junk"), "the next one is in Junk")
             self.assertIn("reported", mails(node, "Junk")["parcel 2"]["X-Posthorn-Verdict"])

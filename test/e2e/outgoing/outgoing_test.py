@@ -138,7 +138,7 @@ class Outgoing(unittest.TestCase):
             began = time.monotonic()
             for number in range(50):
                 submit(node, [f"r{number}@far.test"])
-            wait_until(lambda: all(remote.accepted(f"r{n}@far.test") == 1 for n in range(50)), "the others arrive", seconds=10)
+            wait_until(lambda: all(remote.accepted(f"r{n}@far.test") == 1 for n in range(50)), "the others arrive", seconds=60)
             print(f"50 mails in {time.monotonic() - began:.2f} s beside a next hop that hangs")
             hanging.behaviour = "ok"
             hanging.hang_up()

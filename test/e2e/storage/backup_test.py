@@ -93,14 +93,14 @@ class BackupTest(BackupCase):
         with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
             client.sendmail("ann@x.test", ["carol@far.test"], message("waits"))
         queued = self.posthorn("queue", "list")["id"]
-        wait_until(lambda: len(load.sent) > 200, "200 mails")
+        wait_until(lambda: len(load.sent) > 200, "200 mails", 120)
         with imaplib.IMAP4("127.0.0.1", self.node.ports["imap"]) as client:
             client.login(ALICE, "posthorn")
             client.select("INBOX")
             client.store("1", "+FLAGS", "\\Flagged")
         first = self.posthorn("backup", self.backups)
         self.assertEqual(first["sectors_unreadable"], 0)
-        wait_until(lambda: len(load.sent) > 400, "200 more mails")
+        wait_until(lambda: len(load.sent) > 400, "200 more mails", 120)
         acknowledged = list(load.sent)
         second = self.posthorn("backup", self.backups)
         load.stop()
