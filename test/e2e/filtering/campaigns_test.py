@@ -4,6 +4,7 @@ import email
 import glob
 import imaplib
 import os
+import re
 import smtplib
 import sys
 import time
@@ -221,14 +222,17 @@ class TrustedSenders(unittest.TestCase):
         send(self.node, [recipient], RECEIVED + newsletter(number).replace(NEWS, sender).replace(NEWSLETTER, body), sender)
 
     def report(self, account, numbers, sender=NEWS):
-        before = learned(self.node, "spam")
+        def reported():
+            """Not by the metric, which also counts what is still being learned from the trap."""
+            return sum(map(int, re.findall(rf" filter_learned account={account} label=spam mails=(\d+)", self.node.log())))
+        before = reported()
         for number in numbers:
             self.send(account, number, sender)
         with User(self.node, account) as user:
             for mailbox in ("INBOX", "Junk"):
                 user.client.select(mailbox)
                 user.client.uid("STORE", "1:*", "+FLAGS", "($Junk)")
-        wait_until(lambda: learned(self.node, "spam") == before + len(numbers), f"the reports of {account}")
+        wait_until(lambda: reported() == before + len(numbers), f"the reports of {account}")
 
     def attack(self):
         """A subscribed trap, copies sent to it through the same provider, and two colleagues."""
