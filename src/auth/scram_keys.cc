@@ -1,6 +1,5 @@
 #include "auth/scram_keys.h"
 
-#include <charconv>
 #include <span>
 
 #include <openssl/evp.h>
@@ -10,6 +9,7 @@
 #include "base/base64.h"
 #include "base/check.h"
 #include "base/random.h"
+#include "base/text.h"
 
 namespace auth {
 namespace {
@@ -54,8 +54,7 @@ std::optional<ScramKeys> ScramKeys::Parse(std::string_view text) {
     return std::nullopt;
   }
   ScramKeys keys;
-  const auto [end, error] = std::from_chars(iterations.data(), iterations.data() + iterations.size(), keys.iterations);
-  if (error != std::errc() || end != iterations.data() + iterations.size()) return std::nullopt;
+  keys.iterations = base::ParseNumber<std::uint32_t>(iterations).value_or(0);
   if (keys.iterations == 0 || keys.iterations > kScramIterationsMax) return std::nullopt;
   auto decoded = base::DecodeBase64(salt);
   if (!decoded.has_value() || decoded->empty() || decoded->size() > kSaltBytesMax) return std::nullopt;

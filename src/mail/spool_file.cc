@@ -1,10 +1,10 @@
 #include "mail/spool_file.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/date.h"
@@ -20,13 +20,6 @@ constexpr std::string_view kBegin = "Posthorn spool file ";
 constexpr std::string_view kFormatVersion = "1";
 constexpr std::size_t kParameterBytesMax = 500;
 constexpr std::size_t kRecipientsMax = 100'000;
-
-template <class Number>
-std::optional<Number> NumberOf(std::string_view text) {
-  Number number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
-}
 
 // What may stand behind a parameter of MAIL and RCPT.
 bool IsWord(std::string_view text) {
@@ -49,7 +42,7 @@ bool TakeLine(std::string_view name, std::string_view value, LocalMail* mail) {
     return value.empty() || IsAddress(value);
   }
   if (name == "user") {
-    mail->user_id = NumberOf<std::uint32_t>(value);
+    mail->user_id = base::ParseNumber<std::uint32_t>(value);
     return mail->user_id.has_value();
   }
   if (name == "date") {
@@ -106,7 +99,7 @@ Result<LocalMail> DecodeSpoolFile(std::string bytes) {
       continue;
     }
     // The last line of the envelope.
-    const auto size = NumberOf<std::uint64_t>(value);
+    const auto size = base::ParseNumber<std::uint64_t>(value);
     if (!size) return NoMail(line);
     if (bytes.size() - at != *size) return Error(Errc::kCorrupt, "it ends before the mail does, or goes on behind it");
     break;

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/composer.h"
 #include "mail/header.h"
@@ -65,13 +66,6 @@ std::vector<const Reason*> WeightiestFirst(const std::vector<Reason>& reasons, R
   return sorted;
 }
 
-std::optional<double> ReadPoints(std::string_view text) {
-  double points = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), points);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return points;
-}
-
 // "spf_fail 3.0 (example.org does not allow 192.0.2.1)".
 std::optional<Reason> ReadReason(std::string_view text) {
   Reason reason;
@@ -81,7 +75,7 @@ std::optional<Reason> ReadReason(std::string_view text) {
   }
   const std::size_t space = text.rfind(' ');
   if (space == std::string_view::npos) return std::nullopt;
-  const auto weight = ReadPoints(text.substr(space + 1));
+  const auto weight = base::ParseNumber<double>(text.substr(space + 1));
   if (!weight) return std::nullopt;
   reason.name = text.substr(0, space);
   reason.weight = *weight;
@@ -166,7 +160,8 @@ std::optional<Verdict> ReadVerdict(std::string_view line) {
       if (!cls) return std::nullopt;
       verdict.cls = *cls;
     } else if (part == 1) {
-      const auto score = text.starts_with(kScore) ? ReadPoints(text.substr(kScore.size())) : std::nullopt;
+      const auto score =
+          text.starts_with(kScore) ? base::ParseNumber<double>(text.substr(kScore.size())) : std::nullopt;
       if (!score) return std::nullopt;
       verdict.score = *score;
     } else if (auto reason = ReadReason(text)) {

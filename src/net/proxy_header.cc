@@ -1,7 +1,6 @@
 #include "net/proxy_header.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <cstring>
 #include <string>
@@ -12,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "base/crc32c.h"
+#include "base/text.h"
 #include "net/network.h"
 
 namespace net {
@@ -87,11 +87,8 @@ std::optional<in6_addr> ParseV1Address(int family, std::string_view text) {
 }
 
 std::optional<std::uint16_t> ParseV1Port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
   const bool has_leading_zero = text.size() > 1 && text.front() == '0';
-  if (error != std::errc() || end != text.data() + text.size() || has_leading_zero) return std::nullopt;
-  return port;
+  return has_leading_zero ? std::nullopt : base::ParseNumber<std::uint16_t>(text);
 }
 
 // §2.1: "PROXY TCP4 192.0.2.7 198.51.100.1 40000 25\r\n".

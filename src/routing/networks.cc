@@ -1,13 +1,14 @@
 #include "routing/networks.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 #include <optional>
 #include <string>
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
+
+#include "base/text.h"
 
 namespace routing {
 namespace {
@@ -65,9 +66,8 @@ base::Result<> Networks::Add(std::string_view network) {
   const std::size_t bits_max = ip->is_v4 ? 32 : 128;
   std::size_t bits = bits_max;
   if (slash != std::string_view::npos) {
-    const std::string_view text = network.substr(slash + 1);
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), bits);
-    if (error != std::errc() || end != text.data() + text.size() || bits > bits_max) {
+    bits = base::ParseNumber<std::size_t>(network.substr(slash + 1)).value_or(SIZE_MAX);
+    if (bits > bits_max) {
       return Invalid(network, fmt::format("needs a number from 1 to {} after the slash", bits_max));
     }
   }

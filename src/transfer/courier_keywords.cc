@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "base/text.h"
 #include "transfer/maildir_names.h"
 
 namespace transfer {
@@ -35,12 +36,9 @@ std::vector<std::string> TakeNames(std::string_view& text) {
 std::vector<std::string> NamesBehind(std::string_view numbers, const std::vector<std::string>& names) {
   std::vector<std::string> chosen;
   while (!numbers.empty()) {
-    const std::string_view word = Take(numbers, ' ');
-    std::size_t number = 0;
-    const auto [end, failed] = std::from_chars(word.data(), word.data() + word.size(), number);
-    const bool is_number = failed == std::errc() && end == word.data() + word.size();
-    if (!is_number || number >= names.size()) continue;
-    if (std::ranges::find(chosen, names[number]) == chosen.end()) chosen.push_back(names[number]);
+    const auto number = base::ParseNumber<std::size_t>(Take(numbers, ' '));
+    if (!number || *number >= names.size()) continue;
+    if (std::ranges::find(chosen, names[*number]) == chosen.end()) chosen.push_back(names[*number]);
   }
   return chosen;
 }

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "imap/proto/flags.h"
 #include "mail/date.h"
 #include "mail/header.h"
@@ -64,7 +65,7 @@ std::optional<std::chrono::seconds> ParseClock(std::string_view word) {
   if (!word.contains(':')) return std::nullopt;
   for (unsigned& part : parts) {
     const std::size_t colon = word.find(':');
-    const auto number = WholeNumber(word.substr(0, colon));
+    const auto number = base::ParseNumber<std::uint32_t>(word.substr(0, colon));
     if (!number) return std::nullopt;
     part = *number;
     word.remove_prefix(colon == std::string_view::npos ? word.size() : colon + 1);
@@ -78,7 +79,7 @@ std::optional<std::chrono::seconds> ParseClock(std::string_view word) {
 std::chrono::minutes OffsetOf(std::string_view word) {
   if (word.starts_with("GMT") || word.starts_with("UTC")) word.remove_prefix(3);
   if (word.size() != 5 || (word[0] != '+' && word[0] != '-')) return {};
-  const auto digits = WholeNumber(word.substr(1));
+  const auto digits = base::ParseNumber<std::uint32_t>(word.substr(1));
   if (!digits) return {};
   const std::chrono::minutes offset(*digits / 100 * 60 + *digits % 100);
   return word[0] == '-' ? -offset : offset;
@@ -89,13 +90,13 @@ std::optional<std::int64_t> ParseDate(const Words& words, std::size_t at) {
   if (at + 2 >= words.size()) return std::nullopt;
   const bool month_is_first = PositionIn(kMonths, words[at]).has_value();
   const auto month = PositionIn(kMonths, words[month_is_first ? at : at + 1]);
-  const auto day = WholeNumber(words[month_is_first ? at + 1 : at]);
+  const auto day = base::ParseNumber<std::uint32_t>(words[month_is_first ? at + 1 : at]);
   if (!month || !day) return std::nullopt;
   std::optional<std::uint32_t> year;
   std::optional<std::chrono::seconds> clock;
   std::chrono::minutes offset{};
   for (std::size_t i = at + 2; i < words.size() && i < at + 6; ++i) {
-    const auto number = words[i].size() == 4 ? WholeNumber(words[i]) : std::nullopt;
+    const auto number = words[i].size() == 4 ? base::ParseNumber<std::uint32_t>(words[i]) : std::nullopt;
     const auto time = clock ? std::nullopt : ParseClock(words[i]);
     if (number) year = number;
     if (time) clock = time;

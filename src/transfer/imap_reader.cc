@@ -1,12 +1,12 @@
 #include "transfer/imap_reader.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "imap/proto/date_time.h"
 #include "mail/system_flags.h"
 
@@ -30,14 +30,6 @@ std::string LowerCase(std::string_view text) {
   return out;
 }
 
-template <class Number>
-std::optional<Number> ParseNumber(std::string_view text) {
-  Number number = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failed != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 // The size that a line's end announces, "{123}" or "{123+}"; empty: none.
 std::optional<std::uint64_t> LiteralAt(std::string_view line) {
   if (!line.ends_with('}')) return std::nullopt;
@@ -45,7 +37,7 @@ std::optional<std::uint64_t> LiteralAt(std::string_view line) {
   if (open == std::string_view::npos) return std::nullopt;
   std::string_view digits = line.substr(open + 1, line.size() - open - 2);
   if (digits.ends_with('+')) digits.remove_suffix(1);
-  return ParseNumber<std::uint64_t>(digits);
+  return base::ParseNumber<std::uint64_t>(digits);
 }
 
 // The position behind the token that begins at `open`.
@@ -77,9 +69,9 @@ void TakeItem(ImapResponse& response, std::size_t at, std::size_t value, std::si
   const std::string name = LowerCase(response.tokens[at].text);
   std::string& text = response.tokens[value].text;
   if (name == "uid") {
-    fetched->uid = ParseNumber<std::uint32_t>(text).value_or(0);
+    fetched->uid = base::ParseNumber<std::uint32_t>(text).value_or(0);
   } else if (name == "rfc822.size") {
-    fetched->size_bytes = ParseNumber<std::uint64_t>(text).value_or(0);
+    fetched->size_bytes = base::ParseNumber<std::uint64_t>(text).value_or(0);
   } else if (name == "flags") {
     fetched->flags = FlagsBetween(response, value, end);
   } else if (name == "internaldate") {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "imap/proto/mailbox_name.h"
 #include "mail/charset.h"
 #include "mail/header.h"
@@ -106,13 +107,13 @@ bool ReadOwnField(std::string_view field, MboxMail* mail) {
   } else if (NameIs(field, "X-Keywords")) {
     for (const std::string_view word : words) mail->flags.emplace_back(word);
   } else if (NameIs(field, "X-UID")) {
-    mail->uid = words.empty() ? 0 : WholeNumber(words[0]).value_or(0);
+    mail->uid = words.empty() ? 0 : base::ParseNumber<std::uint32_t>(words[0]).value_or(0);
   } else if (NameIs(field, "X-UIDL")) {
     if (words.size() == 1 && IsUidl(words[0])) mail->uidl = words[0];
   } else if (NameIs(field, "X-IMAPbase") || NameIs(field, "X-IMAP")) {
     mail->is_pseudo = mail->is_pseudo || NameIs(field, "X-IMAP");
-    mail->uid_validity = words.empty() ? 0 : WholeNumber(words[0]).value_or(0);
-    mail->uid_last = words.size() < 2 ? 0 : WholeNumber(words[1]).value_or(0);
+    mail->uid_validity = words.empty() ? 0 : base::ParseNumber<std::uint32_t>(words[0]).value_or(0);
+    mail->uid_last = words.size() < 2 ? 0 : base::ParseNumber<std::uint32_t>(words[1]).value_or(0);
   } else if (NameIs(field, kMarkName)) {
     mail->mark = ParseMark(value);
   } else {

@@ -1,19 +1,11 @@
 #include "transfer/text_pieces.h"
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 
 #include "base/hex.h"
 
 namespace transfer {
-
-std::optional<std::uint32_t> WholeNumber(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failed != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 std::vector<std::string_view> WordsOf(std::string_view text) {
   std::vector<std::string_view> words;

@@ -1,17 +1,13 @@
-// Words, lines and numbers, as the text formats of mail systems have them. Pure functions of hostile bytes.
+// Words, lines and digests, as the text formats of mail systems have them. Pure functions of hostile bytes.
 #pragma once
 
 #include <array>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace transfer {
-
-// Nothing but decimal digits.
-std::optional<std::uint32_t> WholeNumber(std::string_view text);
 
 // What stands between spaces, tabs and line ends.
 std::vector<std::string_view> WordsOf(std::string_view text);

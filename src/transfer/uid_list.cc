@@ -1,12 +1,12 @@
 #include "transfer/uid_list.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "transfer/maildir_names.h"
 
 namespace transfer {
@@ -19,13 +19,6 @@ namespace {
 constexpr std::size_t kUidlBytesMax = 70;  // RFC 1939 §7.
 constexpr std::size_t kKeywordLettersMax = 26;
 constexpr std::size_t kSubscriptionsMax = 100'000;
-
-std::optional<std::uint32_t> ParseNumber(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failed != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 // Takes what stands before the next `separator` off the front.
 std::string_view TakeField(std::string_view& rest, char separator) {
@@ -59,8 +52,8 @@ std::optional<std::string_view> TakeAnyLine(std::string_view& rest) {
 std::optional<int> ParseHead(std::string_view line, UidList* list) {
   const std::string_view version = TakeField(line, ' ');
   if (version == "1") {
-    const auto validity = ParseNumber(TakeField(line, ' '));
-    const auto next = ParseNumber(TakeField(line, ' '));
+    const auto validity = base::ParseNumber<std::uint32_t>(TakeField(line, ' '));
+    const auto next = base::ParseNumber<std::uint32_t>(TakeField(line, ' '));
     if (!validity || *validity == 0 || !next) return std::nullopt;
     list->uid_validity = *validity;
     list->uid_next = *next;
@@ -70,7 +63,7 @@ std::optional<int> ParseHead(std::string_view line, UidList* list) {
   while (!line.empty()) {
     const std::string_view field = TakeField(line, ' ');
     if (field.size() < 2) continue;
-    const auto number = ParseNumber(field.substr(1));
+    const auto number = base::ParseNumber<std::uint32_t>(field.substr(1));
     if (field[0] == 'V' && number) list->uid_validity = *number;
     if (field[0] == 'N' && number) list->uid_next = *number;
   }
@@ -80,7 +73,7 @@ std::optional<int> ParseHead(std::string_view line, UidList* list) {
 // Returns what is wrong with it; empty: nothing.
 std::string AddLine(int version, std::string_view line, UidList* list) {
   UidList::Entry entry;
-  const auto uid = ParseNumber(TakeField(line, ' '));
+  const auto uid = base::ParseNumber<std::uint32_t>(TakeField(line, ' '));
   if (!uid || *uid == 0 || *uid == UINT32_MAX) return "does not begin with a UID";
   entry.uid = *uid;
   while (version == 3 && !line.empty() && line.front() != ':') {
@@ -158,8 +151,8 @@ std::unordered_map<std::string, std::string> ParseCourierUidls(std::string_view 
     std::string_view numbers = line->substr(last + 1);
     const std::string_view name_and_size = line->substr(0, last);
     const std::size_t before_size = name_and_size.rfind(' ');
-    const auto number = ParseNumber(TakeField(numbers, ':'));
-    const auto validity = ParseNumber(TakeField(numbers, ':'));
+    const auto number = base::ParseNumber<std::uint32_t>(TakeField(numbers, ':'));
+    const auto validity = base::ParseNumber<std::uint32_t>(TakeField(numbers, ':'));
     if (before_size == std::string_view::npos || !number || !validity) continue;
     const std::string_view name = MaildirBaseName(name_and_size.substr(0, before_size));
     std::string uidl = *number == 0     ? EscapedName(name)
@@ -173,7 +166,7 @@ std::unordered_map<std::string, std::string> ParseCourierUidls(std::string_view 
 std::vector<std::string> ParseKeywordList(std::string_view text) {
   std::vector<std::string> keywords;
   while (auto line = TakeAnyLine(text)) {
-    const auto position = ParseNumber(TakeField(*line, ' '));
+    const auto position = base::ParseNumber<std::uint32_t>(TakeField(*line, ' '));
     if (!position || *position >= kKeywordLettersMax || line->empty()) continue;
     if (keywords.size() <= *position) keywords.resize(*position + 1);
     keywords[*position] = *line;

@@ -1,11 +1,11 @@
 #include "cluster/member/peer_links.h"
 
 #include <algorithm>
-#include <charconv>
 #include <ranges>
 #include <utility>
 
 #include "base/log.h"
+#include "base/text.h"
 #include "cluster/member/peer_line.h"
 #include "net/connector.h"
 
@@ -34,9 +34,8 @@ Result<net::HostAndPort> ParsePeerAddress(const std::string& text) {
   if (colon != std::string::npos) {
     to.host = text.substr(0, colon);
     if (to.host.starts_with('[') && to.host.ends_with(']')) to.host = to.host.substr(1, to.host.size() - 2);
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, to.port);
-    if (error == std::errc() && stop == end && to.port != 0 && !to.host.empty()) return to;
+    to.port = base::ParseNumber<std::uint16_t>(std::string_view(text).substr(colon + 1)).value_or(0);
+    if (to.port != 0 && !to.host.empty()) return to;
   }
   return Error(Errc::kInvalid, "\"" + text + "\" is not a node address; write it as 192.0.2.1:7770 or mail1:7770");
 }

@@ -1,13 +1,13 @@
 #include "cluster/peer/secure_pipe.h"
 
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
 #include "base/check.h"
+#include "base/text.h"
 #include "cluster/peer/pem.h"
 
 namespace cluster::peer {
@@ -90,10 +90,8 @@ raft::NodeId NodeOf(const X509* certificate) {
   const int size =
       X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, name.data(), name.size());
   const std::string_view text(name.data(), size < 0 ? 0 : static_cast<std::size_t>(size));
-  std::uint32_t number = 0;
   if (!text.starts_with(kNodeName)) return {};
-  const auto [end, error] = std::from_chars(text.data() + kNodeName.size(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? raft::NodeId(number) : raft::NodeId();
+  return raft::NodeId(base::ParseNumber<std::uint32_t>(text.substr(kNodeName.size())).value_or(0));
 }
 
 }  // namespace

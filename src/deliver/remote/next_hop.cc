@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/address.h"
 
 namespace deliver {
@@ -42,8 +42,8 @@ base::Result<NextHop> ParseServer(Kind kind, std::string_view server, std::strin
                          [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   if (port.empty()) return hop;
   if (port.front() == ':') port.remove_prefix(1);
-  const auto read = std::from_chars(port.data(), port.data() + port.size(), hop.port);
-  if (read.ec != std::errc() || read.ptr != port.data() + port.size() || hop.port == 0) {
+  hop.port = base::ParseNumber<std::uint16_t>(port).value_or(0);
+  if (hop.port == 0) {
     return Wrong(text, "has no port from 1 to 65535 after its host; put an IPv6 address into [brackets]");
   }
   return hop;

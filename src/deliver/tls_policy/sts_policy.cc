@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstddef>
 #include <optional>
 #include <utility>
@@ -10,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/text.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 
@@ -60,11 +60,9 @@ Error Wrong(std::string_view what) {
 }
 
 Result<std::chrono::seconds> ReadMaxAge(std::string_view text) {
-  std::uint64_t seconds = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  const bool is_number = failed == std::errc() && end == text.data() + text.size();
-  if (!is_number) return Wrong("has no number of seconds as its max_age");
-  return std::min(kMaxAgeMost, std::chrono::seconds(std::min<std::uint64_t>(seconds, kMaxAgeMost.count())));
+  const auto seconds = base::ParseNumber<std::uint64_t>(text);
+  if (!seconds) return Wrong("has no number of seconds as its max_age");
+  return std::min(kMaxAgeMost, std::chrono::seconds(std::min<std::uint64_t>(*seconds, kMaxAgeMost.count())));
 }
 
 Result<std::string> ReadMx(std::string_view text) {

@@ -1,10 +1,10 @@
 #include "filter/dnsbl/list_entry.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
+#include "base/text.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 
@@ -30,9 +30,8 @@ base::Result<> ReadZone(std::string_view text, ListEntry* entry) {
 
 base::Result<> ReadPoints(std::string_view text, ListEntry* entry) {
   constexpr double kPointsMax = 100;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), entry->points);
-  const bool is_number = error == std::errc() && end == text.data() + text.size();
-  if (is_number && std::abs(entry->points) <= kPointsMax && entry->points != 0) return {};
+  entry->points = base::ParseNumber<double>(text).value_or(0);
+  if (std::abs(entry->points) <= kPointsMax && entry->points != 0) return {};
   return Error(Errc::kInvalid, "the zone needs points from -100 to 100, not 0: write it as \"bl.example.org 3\"");
 }
 

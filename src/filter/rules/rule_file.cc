@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <functional>
 #include <map>
@@ -12,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/result.h"
+#include "base/text.h"
 #include "filter/rules/columns.h"
 #include "filter/rules/pattern.h"
 #include "filter/rules/typed_pattern.h"
@@ -85,11 +85,9 @@ bool IsTitles(std::string_view line) {
 std::optional<double> ReadPoints(std::string text) {
   std::ranges::replace(text, ',', '.');
   const std::string_view number = std::string_view(text).substr(text.starts_with('+') ? 1 : 0);
-  double points = 0;
-  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), points);
-  const bool is_number = error == std::errc() && end == number.data() + number.size();
+  const auto points = base::ParseNumber<double>(number);
   // What is no number is not less either.
-  return is_number && std::abs(points) <= kPointsMax ? std::optional(points) : std::nullopt;
+  return points && std::abs(*points) <= kPointsMax ? points : std::nullopt;
 }
 
 // "x" of "/x/" and "/x/i", as Postfix and SpamAssassin have them.

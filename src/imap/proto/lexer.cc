@@ -1,8 +1,8 @@
 #include "imap/proto/lexer.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.h"
 #include "imap/proto/flags.h"
 
 namespace imap {
@@ -120,11 +120,9 @@ Result<std::string> Lexer::Word() {
 }
 
 Result<std::uint32_t> Lexer::Number() {
-  const std::string_view digits = TakeWhile(IsDigit);
-  std::uint32_t number = 0;
-  const auto [end, ec] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (digits.empty() || ec != std::errc()) return BadSyntax("a number from 0 to 4294967295 is missing");
-  return number;
+  const auto number = base::ParseNumber<std::uint32_t>(TakeWhile(IsDigit));
+  if (!number) return BadSyntax("a number from 0 to 4294967295 is missing");
+  return *number;
 }
 
 Result<std::uint32_t> Lexer::NonZeroNumber() {
@@ -134,13 +132,11 @@ Result<std::uint32_t> Lexer::NonZeroNumber() {
 }
 
 Result<std::uint64_t> Lexer::ModSequence() {
-  const std::string_view digits = TakeWhile(IsDigit);
-  std::uint64_t number = 0;
-  const auto [end, ec] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (digits.empty() || ec != std::errc() || number > INT64_MAX) {
+  const auto number = base::ParseNumber<std::uint64_t>(TakeWhile(IsDigit));
+  if (!number || *number > INT64_MAX) {
     return BadSyntax("a mod-sequence from 0 to 9223372036854775807 is missing");
   }
-  return number;
+  return *number;
 }
 
 Result<std::string> Lexer::String() {

@@ -1,11 +1,11 @@
 #include "imap/proto/sequence_set.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "base/format.h"
+#include "base/text.h"
 
 namespace imap {
 namespace {
@@ -17,9 +17,8 @@ using base::Result;
 // nz-number or "*"; "*" is returned as `star`.
 Result<std::uint32_t> ParseNumber(std::string_view text, std::uint32_t star) {
   if (text == "*") return star;
-  std::uint32_t number = 0;
-  const auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (ec != std::errc() || end != text.data() + text.size() || number == 0) {
+  const std::uint32_t number = base::ParseNumber<std::uint32_t>(text).value_or(0);
+  if (number == 0) {
     return Error(Errc::kInvalid, "a message set is made of numbers from 1 to 4294967295, ':', ',' and '*'");
   }
   return number;

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+
+#include "base/text.h"
 
 namespace pop3 {
 namespace {
@@ -32,13 +33,6 @@ std::string_view TakeWord(std::string_view& text) {
   return word;
 }
 
-std::optional<std::uint32_t> ParseNumber(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 BadCommand Usage(std::string_view form) {
   return {"the command is: " + std::string(form)};
 }
@@ -51,7 +45,7 @@ Command WithoutArguments(Arguments arguments) {
 
 template <class C>
 Command WithMessage(Arguments arguments) {
-  const auto number = ParseNumber(Trim(arguments));
+  const auto number = base::ParseNumber<std::uint32_t>(Trim(arguments));
   if (!number.has_value()) return BadCommand{"give one message number"};
   return C{*number};
 }
@@ -59,7 +53,7 @@ Command WithMessage(Arguments arguments) {
 template <class C>
 Command WithOptionalMessage(Arguments arguments) {
   if (Trim(arguments).empty()) return C{};
-  const auto number = ParseNumber(Trim(arguments));
+  const auto number = base::ParseNumber<std::uint32_t>(Trim(arguments));
   if (!number.has_value()) return BadCommand{"give one message number or none"};
   return C{number};
 }
@@ -76,8 +70,8 @@ Command ParsePass(Arguments arguments) {
 }
 
 Command ParseTop(Arguments arguments) {
-  const auto message = ParseNumber(TakeWord(arguments));
-  const auto lines = ParseNumber(arguments);
+  const auto message = base::ParseNumber<std::uint32_t>(TakeWord(arguments));
+  const auto lines = base::ParseNumber<std::uint32_t>(arguments);
   if (!message.has_value() || !lines.has_value()) return Usage("TOP message lines");
   return Top{*message, *lines};
 }

@@ -1,8 +1,8 @@
 #include "smtp/proto/capabilities.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.h"
 #include "mail/ascii.h"
 
 namespace smtp {
@@ -17,10 +17,7 @@ std::string_view TakeWord(std::string_view& text) {
 
 void ReadSize(std::string_view rest, Capabilities& into) {
   into.size = true;
-  const std::string_view word = TakeWord(rest);
-  std::uint64_t bytes = 0;
-  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), bytes);
-  if (error == std::errc() && end == word.data() + word.size()) into.size_bytes_max = bytes;
+  if (const auto bytes = base::ParseNumber<std::uint64_t>(TakeWord(rest))) into.size_bytes_max = *bytes;
 }
 
 void ReadMechanisms(std::string_view rest, Capabilities& into) {

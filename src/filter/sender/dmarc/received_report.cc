@@ -1,7 +1,6 @@
 #include "filter/sender/dmarc/received_report.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -10,6 +9,7 @@
 #include <utility>
 
 #include "base/printable.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/xml.h"
 
@@ -24,10 +24,8 @@ std::string ShortTextOf(const mail::XmlElement& element) {
 }
 
 std::optional<std::uint64_t> NumberOfElement(const mail::XmlElement& element) {
-  std::uint64_t number = 0;
-  const char* const last = element.text.data() + element.text.size();
-  const auto [end, error] = std::from_chars(element.text.data(), last, number);
-  return error == std::errc() && end == last && number <= kReportedNumberMax ? std::optional(number) : std::nullopt;
+  const auto number = base::ParseNumber<std::uint64_t>(element.text);
+  return number && *number <= kReportedNumberMax ? number : std::nullopt;
 }
 
 bool SaysPass(const mail::XmlElement& element) {
