@@ -28,15 +28,6 @@ bool ReadHash(std::string_view text, ScramHash& hash) {
   return true;
 }
 
-// Cuts off what stands before `mark`, and the mark. False: there is none.
-bool TakeUntil(std::string_view& text, char mark, std::string_view& part) {
-  const std::size_t end = text.find(mark);
-  if (end == std::string_view::npos) return false;
-  part = text.substr(0, end);
-  text.remove_prefix(end + 1);
-  return true;
-}
-
 }  // namespace
 
 std::string ScramKeys::ToText() const {
@@ -47,12 +38,11 @@ std::string ScramKeys::ToText() const {
 }
 
 std::optional<ScramKeys> ScramKeys::Parse(std::string_view text) {
-  if (!text.starts_with(kMechanism)) return std::nullopt;
-  text.remove_prefix(kMechanism.size());
-  std::string_view iterations, salt, stored_key;
-  if (!TakeUntil(text, ':', iterations) || !TakeUntil(text, '$', salt) || !TakeUntil(text, ':', stored_key)) {
-    return std::nullopt;
-  }
+  if (!base::TakePrefix(&text, kMechanism)) return std::nullopt;
+  // If a separator is missing, no text is left for the server key, and ReadHash() refuses that.
+  const std::string_view iterations = base::TakeUntil(&text, ':');
+  const std::string_view salt = base::TakeUntil(&text, '$');
+  const std::string_view stored_key = base::TakeUntil(&text, ':');
   ScramKeys keys;
   keys.iterations = base::ParseNumber<std::uint32_t>(iterations).value_or(0);
   if (keys.iterations == 0 || keys.iterations > kScramIterationsMax) return std::nullopt;

@@ -40,5 +40,33 @@ TEST(ParseNumber, TakesSignsAndFractionsIfTheTypeHasThem) {
   for (const auto& row : rows) EXPECT_EQ(ParseNumber<double>(row.text), row.number) << row.text;
 }
 
+TEST(TakeUntil, RemovesOnePartAndItsSeparator) {
+  const struct {
+    std::string_view text, part, rest;
+  } rows[] = {
+      {"a,b,c", "a", "b,c"}, {"a", "a", ""}, {"a,", "a", ""}, {",,a", "", ",a"}, {"", "", ""},
+  };
+  for (const auto& row : rows) {
+    std::string_view text = row.text;
+    EXPECT_EQ(TakeUntil(&text, ','), row.part) << row.text;
+    EXPECT_EQ(text, row.rest) << row.text;
+  }
+}
+
+TEST(TakePrefix, LeavesOtherTextAlone) {
+  const struct {
+    std::string_view text;
+    bool is_taken;
+    std::string_view rest;
+  } rows[] = {
+      {"abab", true, "ab"}, {"ab", true, ""}, {"a", false, "a"}, {"AB", false, "AB"}, {"", false, ""},
+  };
+  for (const auto& row : rows) {
+    std::string_view text = row.text;
+    EXPECT_EQ(TakePrefix(&text, "ab"), row.is_taken) << row.text;
+    EXPECT_EQ(text, row.rest) << row.text;
+  }
+}
+
 }  // namespace
 }  // namespace base

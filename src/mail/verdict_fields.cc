@@ -152,9 +152,7 @@ std::optional<Verdict> ReadVerdict(std::string_view line) {
   Verdict verdict;
   if (line.empty()) return std::nullopt;
   for (std::size_t part = 0; !line.empty(); ++part) {
-    const std::size_t end = std::min(line.find(';'), line.size());
-    const std::string_view text = Trim(line.substr(0, end));
-    line.remove_prefix(std::min(end + 1, line.size()));
+    const std::string_view text = Trim(base::TakeUntil(&line, ';'));
     if (part == 0) {
       const auto cls = ParseClass(text);
       if (!cls) return std::nullopt;

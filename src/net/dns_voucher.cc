@@ -1,6 +1,5 @@
 #include "net/dns_voucher.h"
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -10,6 +9,7 @@
 
 #include "async/deadline.h"
 #include "base/random.h"
+#include "base/text.h"
 #include "net/resolver_resolv_conf.h"
 
 namespace net {
@@ -52,11 +52,10 @@ std::optional<std::string> ToWire(std::string_view name) {
   std::string wire;
   if (name.ends_with('.')) name.remove_suffix(1);
   while (!name.empty()) {
-    const std::string_view label = name.substr(0, name.find('.'));
+    const std::string_view label = base::TakeUntil(&name, '.');
     if (label.empty() || label.size() > kLabelMax) return std::nullopt;
     wire += static_cast<char>(label.size());
     wire += label;
-    name.remove_prefix(std::min(label.size() + 1, name.size()));
   }
   wire += '\0';
   return wire.size() <= kNameMax ? std::optional(wire) : std::nullopt;

@@ -1,6 +1,5 @@
 #include "net/proxy_header.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <cstring>
 #include <string>
@@ -72,13 +71,6 @@ PeerAddress SourceAddress(int family, const void* address, std::uint16_t port) {
   return source;
 }
 
-// Removes the text up to the next space, and the space.
-std::string_view TakeV1Field(std::string_view* line) {
-  const std::string_view field = line->substr(0, line->find(' '));
-  line->remove_prefix(std::min(field.size() + 1, line->size()));
-  return field;
-}
-
 // Room for either family.
 std::optional<in6_addr> ParseV1Address(int family, std::string_view text) {
   in6_addr address{};
@@ -100,13 +92,13 @@ ParsedHeader ParseV1Header(std::string_view bytes) {
   }
   ProxyHeader header{.size_bytes = end + 2};
   std::string_view line = bytes.substr(kV1Signature.size(), end - kV1Signature.size());
-  const std::string_view protocol = TakeV1Field(&line);
+  const std::string_view protocol = base::TakeUntil(&line, ' ');
   if (protocol == "UNKNOWN") return header;
   if (protocol != "TCP4" && protocol != "TCP6") return BadProxyHeader("names neither TCP4, TCP6 nor UNKNOWN");
   const int family = protocol == "TCP4" ? AF_INET : AF_INET6;
-  const auto source = ParseV1Address(family, TakeV1Field(&line));
-  if (!source || !ParseV1Address(family, TakeV1Field(&line))) return BadProxyHeader("has an invalid address");
-  const auto source_port = ParseV1Port(TakeV1Field(&line));
+  const auto source = ParseV1Address(family, base::TakeUntil(&line, ' '));
+  if (!source || !ParseV1Address(family, base::TakeUntil(&line, ' '))) return BadProxyHeader("has an invalid address");
+  const auto source_port = ParseV1Port(base::TakeUntil(&line, ' '));
   if (!source_port || !ParseV1Port(line)) return BadProxyHeader("has an invalid port");
   header.source = SourceAddress(family, &*source, *source_port);
   return header;

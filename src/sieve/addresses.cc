@@ -1,11 +1,11 @@
 #include "sieve/addresses.h"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "sieve/lexer.h"
 #include "sieve/limits.h"
@@ -15,16 +15,9 @@ namespace {
 
 constexpr mail::AddressSyntax kScriptAddress{.utf8 = true, .underscores = true};
 
-// Takes from `text` what stands before the separator, and the separator.
-std::string_view TakeUntil(char separator, std::string_view* text) {
-  const std::string_view before = text->substr(0, text->find(separator));
-  text->remove_prefix(std::min(before.size() + 1, text->size()));
-  return before;
-}
-
 base::Result<> AddMailtoAddresses(std::string_view list, std::vector<mail::Address>* addresses) {
   while (!list.empty()) {
-    ASSIGN_OR_RETURN(Mailbox mailbox, ParseMailbox(base::UnescapeHex(TakeUntil(',', &list), '%')));
+    ASSIGN_OR_RETURN(Mailbox mailbox, ParseMailbox(base::UnescapeHex(base::TakeUntil(&list, ','), '%')));
     addresses->push_back(std::move(mailbox.address));
   }
   return {};
@@ -59,12 +52,12 @@ base::Result<Mailto> ParseMailto(std::string_view uri) {
   if (!mail::StartsWithIgnoreCase(uri, "mailto:")) {
     return base::Error(base::Errc::kInvalid, "the only notification method is mailto:, not " + Quoted(uri));
   }
-  TakeUntil(':', &uri);
+  base::TakeUntil(&uri, ':');
   Mailto mailto;
-  RETURN_IF_ERROR(AddMailtoAddresses(TakeUntil('?', &uri), &mailto.to));
+  RETURN_IF_ERROR(AddMailtoAddresses(base::TakeUntil(&uri, '?'), &mailto.to));
   while (!uri.empty()) {
-    std::string_view value = TakeUntil('&', &uri);
-    const std::string name = mail::LowerAscii(TakeUntil('=', &value));
+    std::string_view value = base::TakeUntil(&uri, '&');
+    const std::string name = mail::LowerAscii(base::TakeUntil(&value, '='));
     if (name == "to" || name == "cc")
       RETURN_IF_ERROR(AddMailtoAddresses(value, name == "to" ? &mailto.to : &mailto.cc));
     if (name == "subject") mailto.subject = base::UnescapeHex(value, '%');

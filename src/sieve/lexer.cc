@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/printable.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 
@@ -22,9 +23,7 @@ bool IsWordByte(char c) {
 
 // Takes a line from `text`, and returns it without its end.
 std::string_view TakeLine(std::string_view* text) {
-  const std::size_t size = std::min(text->find('\n'), text->size());
-  std::string_view line = text->substr(0, size);
-  text->remove_prefix(std::min(size + 1, text->size()));
+  std::string_view line = base::TakeUntil(text, '\n');
   if (line.ends_with('\r')) line.remove_suffix(1);
   return line;
 }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/system_flags.h"
 #include "sieve/lexer.h"
@@ -146,9 +147,8 @@ std::pair<std::string, bool> Scope::Locate(std::string_view name) const {
 std::vector<std::string_view> SplitFlags(std::string_view text) {
   std::vector<std::string_view> words;
   while (!text.empty()) {
-    const std::size_t size = std::min(text.find(' '), text.size());
-    if (size > 0) words.push_back(text.substr(0, size));
-    text.remove_prefix(std::min(size + 1, text.size()));
+    const std::string_view word = base::TakeUntil(&text, ' ');
+    if (!word.empty()) words.push_back(word);
   }
   return words;
 }

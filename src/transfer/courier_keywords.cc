@@ -14,19 +14,11 @@ namespace {
 
 constexpr std::size_t kKeywordsMax = 10'000;  // Of a list; of a mail.
 
-// Takes what stands before the next `separator` off the front.
-std::string_view Take(std::string_view& rest, char separator) {
-  const std::size_t at = rest.find(separator);
-  const std::string_view part = rest.substr(0, at);
-  rest.remove_prefix(at == std::string_view::npos ? rest.size() : at + 1);
-  return part;
-}
-
 // The lines in front of the first empty one, which is taken too.
 std::vector<std::string> TakeNames(std::string_view& text) {
   std::vector<std::string> names;
   while (!text.empty()) {
-    const std::string_view line = Take(text, '\n');
+    const std::string_view line = base::TakeUntil(&text, '\n');
     if (line.empty()) break;
     if (names.size() < kKeywordsMax) names.emplace_back(line);
   }
@@ -36,7 +28,7 @@ std::vector<std::string> TakeNames(std::string_view& text) {
 std::vector<std::string> NamesBehind(std::string_view numbers, const std::vector<std::string>& names) {
   std::vector<std::string> chosen;
   while (!numbers.empty()) {
-    const auto number = base::ParseNumber<std::size_t>(Take(numbers, ' '));
+    const auto number = base::ParseNumber<std::size_t>(base::TakeUntil(&numbers, ' '));
     if (!number || *number >= names.size()) continue;
     if (std::ranges::find(chosen, names[*number]) == chosen.end()) chosen.push_back(names[*number]);
   }
@@ -54,7 +46,7 @@ Change ChangeOf(std::string_view name) {
   if (name.starts_with(':')) return change;
   if (name.starts_with('.')) {
     name.remove_prefix(1);
-    const std::string_view word = Take(name, '.');
+    const std::string_view word = base::TakeUntil(&name, '.');
     const auto [end, failed] = std::from_chars(word.data(), word.data() + word.size(), change.number);
     if (failed != std::errc() || end != word.data() + word.size()) return change;
   }
@@ -67,8 +59,8 @@ Change ChangeOf(std::string_view name) {
 void CourierKeywords::AddList(std::string_view text) {
   const std::vector<std::string> names = TakeNames(text);
   while (!text.empty()) {
-    std::string_view line = Take(text, '\n');
-    const std::string_view mail = Take(line, ':');
+    std::string_view line = base::TakeUntil(&text, '\n');
+    const std::string_view mail = base::TakeUntil(&line, ':');
     std::vector<std::string> keywords = NamesBehind(line, names);
     if (!keywords.empty()) listed_[std::string(mail)] = std::move(keywords);
   }

@@ -64,11 +64,9 @@ std::optional<std::chrono::seconds> ParseClock(std::string_view word) {
   unsigned parts[3] = {0, 0, 0};
   if (!word.contains(':')) return std::nullopt;
   for (unsigned& part : parts) {
-    const std::size_t colon = word.find(':');
-    const auto number = base::ParseNumber<std::uint32_t>(word.substr(0, colon));
+    const auto number = base::ParseNumber<std::uint32_t>(base::TakeUntil(&word, ':'));
     if (!number) return std::nullopt;
     part = *number;
-    word.remove_prefix(colon == std::string_view::npos ? word.size() : colon + 1);
     if (word.empty()) break;
   }
   if (!word.empty() || parts[0] > 23 || parts[1] > 59 || parts[2] > 60) return std::nullopt;

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "imap/proto/flags.h"
 #include "mail/header.h"
 
@@ -45,9 +46,8 @@ bool TakeThunderbirdField(std::string_view field, ThunderbirdFields* fields) {
   }
   if (is_called("X-Mozilla-Keys")) {
     for (std::string_view rest = value; !rest.empty();) {
-      const std::size_t end = std::min(rest.find(' '), rest.size());
-      if (end > 0) AddFlag(rest.substr(0, end), &fields->flags);
-      rest.remove_prefix(std::min(end + 1, rest.size()));
+      const std::string_view keyword = base::TakeUntil(&rest, ' ');
+      if (!keyword.empty()) AddFlag(keyword, &fields->flags);
     }
     return true;
   }

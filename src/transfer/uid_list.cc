@@ -20,14 +20,6 @@ constexpr std::size_t kUidlBytesMax = 70;  // RFC 1939 §7.
 constexpr std::size_t kKeywordLettersMax = 26;
 constexpr std::size_t kSubscriptionsMax = 100'000;
 
-// Takes what stands before the next `separator` off the front.
-std::string_view TakeField(std::string_view& rest, char separator) {
-  const std::size_t at = rest.find(separator);
-  const std::string_view word = rest.substr(0, at);
-  rest.remove_prefix(at == std::string_view::npos ? rest.size() : at + 1);
-  return word;
-}
-
 // Some editors leave blanks at the end; nothing in these files ends with one.
 std::string_view WithoutEndBlanks(std::string_view line) {
   return line.substr(0, line.find_last_not_of(" \t\r") + 1);
@@ -50,10 +42,10 @@ std::optional<std::string_view> TakeAnyLine(std::string_view& rest) {
 
 // "3 V1795358174 N4 G0123..." or "1 1795358174 4". The version; empty: neither.
 std::optional<int> ParseHead(std::string_view line, UidList* list) {
-  const std::string_view version = TakeField(line, ' ');
+  const std::string_view version = base::TakeUntil(&line, ' ');
   if (version == "1") {
-    const auto validity = base::ParseNumber<std::uint32_t>(TakeField(line, ' '));
-    const auto next = base::ParseNumber<std::uint32_t>(TakeField(line, ' '));
+    const auto validity = base::ParseNumber<std::uint32_t>(base::TakeUntil(&line, ' '));
+    const auto next = base::ParseNumber<std::uint32_t>(base::TakeUntil(&line, ' '));
     if (!validity || *validity == 0 || !next) return std::nullopt;
     list->uid_validity = *validity;
     list->uid_next = *next;
@@ -61,7 +53,7 @@ std::optional<int> ParseHead(std::string_view line, UidList* list) {
   }
   if (version != "3") return std::nullopt;
   while (!line.empty()) {
-    const std::string_view field = TakeField(line, ' ');
+    const std::string_view field = base::TakeUntil(&line, ' ');
     if (field.size() < 2) continue;
     const auto number = base::ParseNumber<std::uint32_t>(field.substr(1));
     if (field[0] == 'V' && number) list->uid_validity = *number;
@@ -73,11 +65,11 @@ std::optional<int> ParseHead(std::string_view line, UidList* list) {
 // Returns what is wrong with it; empty: nothing.
 std::string AddLine(int version, std::string_view line, UidList* list) {
   UidList::Entry entry;
-  const auto uid = base::ParseNumber<std::uint32_t>(TakeField(line, ' '));
+  const auto uid = base::ParseNumber<std::uint32_t>(base::TakeUntil(&line, ' '));
   if (!uid || *uid == 0 || *uid == UINT32_MAX) return "does not begin with a UID";
   entry.uid = *uid;
   while (version == 3 && !line.empty() && line.front() != ':') {
-    const std::string_view field = TakeField(line, ' ');
+    const std::string_view field = base::TakeUntil(&line, ' ');
     if (!field.starts_with('P')) continue;
     if (!IsUidl(field.substr(1))) return "has a UIDL that POP3 cannot say";
     entry.uidl = field.substr(1);
@@ -151,8 +143,8 @@ std::unordered_map<std::string, std::string> ParseCourierUidls(std::string_view 
     std::string_view numbers = line->substr(last + 1);
     const std::string_view name_and_size = line->substr(0, last);
     const std::size_t before_size = name_and_size.rfind(' ');
-    const auto number = base::ParseNumber<std::uint32_t>(TakeField(numbers, ':'));
-    const auto validity = base::ParseNumber<std::uint32_t>(TakeField(numbers, ':'));
+    const auto number = base::ParseNumber<std::uint32_t>(base::TakeUntil(&numbers, ':'));
+    const auto validity = base::ParseNumber<std::uint32_t>(base::TakeUntil(&numbers, ':'));
     if (before_size == std::string_view::npos || !number || !validity) continue;
     const std::string_view name = MaildirBaseName(name_and_size.substr(0, before_size));
     std::string uidl = *number == 0     ? EscapedName(name)
@@ -166,7 +158,7 @@ std::unordered_map<std::string, std::string> ParseCourierUidls(std::string_view 
 std::vector<std::string> ParseKeywordList(std::string_view text) {
   std::vector<std::string> keywords;
   while (auto line = TakeAnyLine(text)) {
-    const auto position = base::ParseNumber<std::uint32_t>(TakeField(*line, ' '));
+    const auto position = base::ParseNumber<std::uint32_t>(base::TakeUntil(&*line, ' '));
     if (!position || *position >= kKeywordLettersMax || line->empty()) continue;
     if (keywords.size() <= *position) keywords.resize(*position + 1);
     keywords[*position] = *line;

@@ -12,6 +12,7 @@
 #include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "base/text.h"
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/dns_name.h"
 #include "filter/sender/srs.h"
@@ -265,8 +266,7 @@ Result<std::vector<std::string>> DecodeSecrets(std::string_view text) {
     return Error(Errc::kUnsupported, "a newer version has written the SRS secret");
   }
   const auto corrupt = [] { return Error(Errc::kCorrupt, "the SRS secret cannot be read"); };
-  if (!text.starts_with(kVersionLine)) return corrupt();
-  text.remove_prefix(kVersionLine.size());
+  if (!base::TakePrefix(&text, kVersionLine)) return corrupt();
   std::vector<std::string> secrets;
   while (!text.empty()) {
     const std::size_t end = text.find('\n');

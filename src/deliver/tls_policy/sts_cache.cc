@@ -8,6 +8,7 @@
 
 #include "async/deadline.h"
 #include "base/log.h"
+#include "base/text.h"
 #include "deliver/tls_policy/text_record.h"
 
 namespace deliver::tls_policy {
@@ -24,13 +25,6 @@ constexpr std::string_view kRecordEnd = "\n\n";
 constexpr std::string_view kFetchError = "sts-policy-fetch-error";
 constexpr std::string_view kInvalidPolicy = "sts-policy-invalid";
 constexpr std::string_view kBadCertificate = "sts-webpki-invalid";
-
-std::string_view TakeWord(std::string_view* line) {
-  const std::size_t end = std::min(line->size(), line->find(' '));
-  const std::string_view word = line->substr(0, end);
-  line->remove_prefix(std::min(line->size(), end + 1));
-  return word;
-}
 
 }  // namespace
 
@@ -154,8 +148,8 @@ void StsCache::Load(std::string_view text) {
     text.remove_prefix(std::min(text.size(), end + kRecordEnd.size()));
     const std::size_t line_end = std::min(record.size(), record.find('\n'));
     std::string_view line = record.substr(0, line_end);
-    const std::string_view domain = TakeWord(&line);
-    const std::string_view id = TakeWord(&line);
+    const std::string_view domain = base::TakeUntil(&line, ' ');
+    const std::string_view id = base::TakeUntil(&line, ' ');
     std::int64_t micros = 0;
     std::from_chars(line.data(), line.data() + line.size(), micros);
     auto policy = StsPolicy::Parse(record.substr(line_end));

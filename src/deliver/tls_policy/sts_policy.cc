@@ -45,9 +45,7 @@ void Take(std::string_view name, std::string_view value, Fields* fields) {
 Fields ReadFields(std::string_view text) {
   Fields fields;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.size(), text.find('\n'));
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(text.size(), end + 1));
+    const std::string_view line = base::TakeUntil(&text, '\n');
     const std::size_t colon = line.find(':');
     if (colon == std::string_view::npos) continue;
     Take(mail::Trim(line.substr(0, colon)), mail::Trim(line.substr(colon + 1)), &fields);

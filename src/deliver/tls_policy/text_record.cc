@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "net/dns_rdata.h"
@@ -13,14 +14,6 @@ namespace {
 constexpr std::size_t kIdBytesMax = 32;
 constexpr std::string_view kByMail = "mailto:";
 constexpr std::string_view kToAPage = "https://";
-
-// The text up to `mark`, which goes with it.
-std::string_view TakeUntil(char mark, std::string_view* text) {
-  const std::size_t end = std::min(text->size(), text->find(mark));
-  const std::string_view taken = text->substr(0, end);
-  text->remove_prefix(std::min(text->size(), end + 1));
-  return mail::Trim(taken);
-}
 
 // RFC 6068: what follows a '?' would be header fields of the mail.
 std::optional<ReportTarget> ReadMailto(std::string_view uri) {
@@ -52,7 +45,7 @@ std::optional<std::string> OnlyRecord(const std::vector<std::string>& rdatas, st
     const std::optional<std::string> text = net::ParseTxt(rdata);
     if (!text.has_value()) continue;
     std::string_view rest(*text);
-    if (TakeUntil(';', &rest) != version) continue;
+    if (mail::Trim(base::TakeUntil(&rest, ';')) != version) continue;
     if (only.has_value()) return std::nullopt;
     only = std::string(rest);
   }
@@ -61,8 +54,8 @@ std::optional<std::string> OnlyRecord(const std::vector<std::string>& rdatas, st
 
 std::optional<std::string_view> FieldOf(std::string_view record, std::string_view name) {
   while (!record.empty()) {
-    std::string_view value = TakeUntil(';', &record);
-    if (TakeUntil('=', &value) == name) return mail::Trim(value);
+    std::string_view value = mail::Trim(base::TakeUntil(&record, ';'));
+    if (mail::Trim(base::TakeUntil(&value, '=')) == name) return mail::Trim(value);
   }
   return std::nullopt;
 }
@@ -82,7 +75,7 @@ std::vector<ReportTarget> ReadReportTargets(const std::vector<std::string>& rdat
   if (!record.has_value()) return targets;
   std::string_view uris = FieldOf(*record, "rua").value_or("");
   while (!uris.empty() && targets.size() < count_max) {
-    const std::string_view uri = TakeUntil(',', &uris);
+    const std::string_view uri = mail::Trim(base::TakeUntil(&uris, ','));
     auto target = mail::StartsWithIgnoreCase(uri, kByMail)    ? ReadMailto(uri.substr(kByMail.size()))
                   : mail::StartsWithIgnoreCase(uri, kToAPage) ? ReadPage(uri.substr(kToAPage.size()))
                                                               : std::nullopt;

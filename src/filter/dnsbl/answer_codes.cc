@@ -4,14 +4,10 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
+
 namespace filter::dnsbl {
 namespace {
-
-bool TakePrefix(std::string_view prefix, std::string_view* text) {
-  if (!text->starts_with(prefix)) return false;
-  text->remove_prefix(prefix.size());
-  return true;
-}
 
 std::optional<std::uint8_t> TakeOctet(std::string_view* text) {
   std::uint8_t number = 0;
@@ -23,15 +19,15 @@ std::optional<std::uint8_t> TakeOctet(std::string_view* text) {
 
 // "2" or "[2..11;20]".
 std::optional<std::bitset<256>> TakeOctetSet(std::string_view* text) {
-  const bool has_brackets = TakePrefix("[", text);
+  const bool has_brackets = base::TakePrefix(text, "[");
   std::bitset<256> set;
   do {
     const auto first = TakeOctet(text);
-    const auto last = has_brackets && TakePrefix("..", text) ? TakeOctet(text) : first;
+    const auto last = has_brackets && base::TakePrefix(text, "..") ? TakeOctet(text) : first;
     if (!first || !last || *first > *last) return std::nullopt;
     for (std::size_t number = *first; number <= *last; ++number) set.set(number);
-  } while (has_brackets && TakePrefix(";", text));
-  if (has_brackets && !TakePrefix("]", text)) return std::nullopt;
+  } while (has_brackets && base::TakePrefix(text, ";"));
+  if (has_brackets && !base::TakePrefix(text, "]")) return std::nullopt;
   return set;
 }
 
@@ -44,7 +40,7 @@ std::string ToString(Code code) {
 std::optional<CodePattern> CodePattern::Parse(std::string_view text) {
   CodePattern pattern;
   for (std::size_t i = 0; i < pattern.octets_.size(); ++i) {
-    if (i > 0 && !TakePrefix(".", &text)) return std::nullopt;
+    if (i > 0 && !base::TakePrefix(&text, ".")) return std::nullopt;
     const auto set = TakeOctetSet(&text);
     if (!set) return std::nullopt;
     pattern.octets_[i] = *set;

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/ascii.h"
 
 namespace filter::dnsbl {
@@ -24,8 +25,7 @@ bool IsDnsLabel(std::string_view text) {
 base::Result<Keys> ParseKeys(std::string_view text) {
   Keys keys;
   for (std::size_t number = 1; !text.empty(); ++number) {
-    const std::string_view whole = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(whole.size() + 1, text.size()));
+    const std::string_view whole = base::TakeUntil(&text, '\n');
     const std::string_view line = mail::Trim(whole.substr(0, whole.find_first_of("#\r")));
     if (line.empty()) continue;
     const std::string_view name = line.substr(0, line.find_first_of(" \t"));

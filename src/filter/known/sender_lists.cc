@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
@@ -85,9 +86,7 @@ Result<> CheckHasNoWildcard(std::string_view listed) {
 Result<std::set<std::string, std::less<>>> ParseSenderFile(std::string_view text) {
   std::set<std::string, std::less<>> senders;
   for (std::size_t number = 1; !text.empty(); ++number) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    std::string_view line = base::TakeUntil(&text, '\n');
     line = mail::Trim(line.substr(0, FindRemark(line)));
     // As spreadsheets save it.
     if (line.size() > 1 && line.starts_with('"') && line.ends_with('"')) line = line.substr(1, line.size() - 2);

@@ -111,9 +111,7 @@ bool MayHaveRemark(std::string_view pattern) {
 Reading ReadRules(std::string_view text, const Limits& limits) {
   RuleReader reader(limits);
   for (std::uint32_t number = 1; !text.empty(); ++number) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    const std::string_view line = base::TakeUntil(&text, '\n');
     if (!reader.has_room() && !IsNoRule(line)) {
       reader.Complain(number, fmt::format("there are more than {} rules: take some out", limits.rules_max));
       break;

@@ -9,6 +9,7 @@
 #include <openssl/hmac.h>
 
 #include "base/check.h"
+#include "base/text.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 
@@ -36,8 +37,6 @@ bool IsChecksum(const SrsSettings& settings, std::string_view checksum, std::str
 bool IsRewritten(std::string_view local, std::string_view kind);
 // "other.example==v3k2=5q=example.org=ann" of a sender that others have rewritten; empty of any other sender.
 std::string WayToFirstForwarder(const Address& sender);
-// Takes what stands before the next '=' from the front.
-std::string_view TakeField(std::string_view* text);
 Result<std::string> ToAddress(std::string local, std::string_view domain);
 
 }  // namespace
@@ -74,22 +73,22 @@ Result<std::string> RestoreSender(const SrsSettings& settings, std::string_view 
   }
   const bool is_first = IsRewritten(address->local, kFirst);
   std::string_view text = std::string_view(address->local).substr(kFirst.size() + 1);
-  const std::string_view checksum = TakeField(&text);
+  const std::string_view checksum = base::TakeUntil(&text, '=');
   if (!IsChecksum(settings, checksum, std::string(is_first ? kFirst : kAgain) + std::string(text))) {
     return Error(Errc::kDenied, "this address of a forwarded mail's sender was not made here");
   }
   if (!is_first) {
-    const std::string_view forwarder = TakeField(&text);
+    const std::string_view forwarder = base::TakeUntil(&text, '=');
     return ToAddress(std::string(kFirst) + std::string(text), forwarder);
   }
-  const auto day = ReadDay(TakeField(&text));
+  const auto day = ReadDay(base::TakeUntil(&text, '='));
   if (!day.has_value()) return Error(Errc::kInvalid, "this is no address of a forwarded mail's sender");
   // A day ahead: the clocks of two servers may stand on both sides of midnight.
   const int age = (DayOf(now) - *day + 1 + kDaysMax) % kDaysMax - 1;
   if (age > settings.lifetime.count()) {
     return Error(Errc::kNotFound, "the mail was forwarded too long ago for a bounce to its sender");
   }
-  const std::string_view domain = TakeField(&text);
+  const std::string_view domain = base::TakeUntil(&text, '=');
   return ToAddress(std::string(text), domain);
 }
 
@@ -144,17 +143,11 @@ std::string WayToFirstForwarder(const Address& sender) {
   }
   if (!IsRewritten(local, kAgain)) return "";
   std::string_view way = local.substr(kAgain.size() + 1);
-  TakeField(&way);  // The checksum of the forwarder before us.
+  base::TakeUntil(&way, '=');  // The checksum of the forwarder before us.
   std::string_view rest = way;
-  const std::string_view forwarder = TakeField(&rest);
+  const std::string_view forwarder = base::TakeUntil(&rest, '=');
   const bool is_domain = forwarder.contains('.') && mail::CanonicalDomain(forwarder, kSyntax).has_value();
   return is_domain && !rest.empty() && kSeparators.contains(rest.front()) ? std::string(way) : "";
-}
-
-std::string_view TakeField(std::string_view* text) {
-  const std::string_view field = text->substr(0, text->find('='));
-  text->remove_prefix(std::min(text->size(), field.size() + 1));
-  return field;
 }
 
 Result<std::string> ToAddress(std::string local, std::string_view domain) {

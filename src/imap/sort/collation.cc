@@ -9,6 +9,7 @@
 #include <unicode/unistr.h>
 
 #include "base/check.h"
+#include "base/text.h"
 
 namespace imap {
 namespace {
@@ -18,12 +19,6 @@ std::string WithSingleSpaces(std::string text) {
   const auto rest = std::ranges::unique(text, [](char a, char b) { return a == ' ' && b == ' '; });
   text.erase(rest.begin(), rest.end());
   return text;
-}
-
-bool TakePrefix(std::string_view* text, std::string_view prefix) {
-  if (!text->starts_with(prefix)) return false;
-  text->remove_prefix(prefix.size());
-  return true;
 }
 
 bool TakeSuffix(std::string_view* text, std::string_view suffix) {
@@ -38,17 +33,17 @@ std::string_view AfterBlob(std::string_view text) {
   const std::size_t end = text.find_first_of("[]", 1);
   if (end == std::string_view::npos || text[end] != ']') return text;
   text.remove_prefix(end + 1);
-  TakePrefix(&text, " ");
+  base::TakePrefix(&text, " ");
   return text;
 }
 
 // subj-refwd: "RE:", "FWD [2]:".
 bool TakeReplyMark(std::string_view* subject) {
   std::string_view text = *subject;
-  if (!TakePrefix(&text, "RE") && !TakePrefix(&text, "FWD") && !TakePrefix(&text, "FW")) return false;
-  TakePrefix(&text, " ");
+  if (!base::TakePrefix(&text, "RE") && !base::TakePrefix(&text, "FWD") && !base::TakePrefix(&text, "FW")) return false;
+  base::TakePrefix(&text, " ");
   text = AfterBlob(text);
-  if (!TakePrefix(&text, ":")) return false;
+  if (!base::TakePrefix(&text, ":")) return false;
   *subject = text;
   return true;
 }
@@ -68,7 +63,7 @@ bool RemoveTrailers(std::string_view* subject) {
 bool RemoveLeaders(std::string_view* subject) {
   bool is_reply = false;
   for (;;) {
-    TakePrefix(subject, " ");
+    base::TakePrefix(subject, " ");
     if (TakeReplyMark(subject)) {
       is_reply = true;
       continue;
@@ -117,7 +112,8 @@ BaseSubject BaseSubjectOf(std::string_view subject) {
   for (;;) {
     is_reply = RemoveTrailers(&rest) || is_reply;
     is_reply = RemoveLeaders(&rest) || is_reply;
-    if (!rest.ends_with(']') || !TakePrefix(&rest, "[FWD:")) return {.key = std::string(rest), .is_reply = is_reply};
+    if (!rest.ends_with(']') || !base::TakePrefix(&rest, "[FWD:"))
+      return {.key = std::string(rest), .is_reply = is_reply};
     rest.remove_suffix(1);
     is_reply = true;
   }

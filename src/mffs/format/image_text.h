@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mffs/device/sim_image.h"
 
 namespace mffs {
@@ -40,8 +41,7 @@ inline std::string ImageText(const SimImage& image) {
 inline std::optional<SimImage> ImageOf(std::string_view text) {
   std::optional<SimImage> image;
   while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
+    const std::string_view line = base::TakeUntil(&text, '\n');
     const std::size_t space = line.find(' ');
     if (space == std::string_view::npos) return std::nullopt;
     std::uint64_t number = 0;

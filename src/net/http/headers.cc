@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/text.h"
 #include "mail/ascii.h"
 
 namespace net::http {
@@ -13,17 +14,10 @@ auto IsNamed(std::string_view name) {
   return [name](const Headers::Field& field) { return mail::EqualsIgnoreCase(field.name, name); };
 }
 
-// Removes the text up to the next separator, and the separator.
-std::string_view TakeListItem(std::string_view* list, char separator) {
-  const std::string_view item = list->substr(0, list->find(separator));
-  list->remove_prefix(std::min(item.size() + 1, list->size()));
-  return mail::Trim(item);
-}
-
 double WeightIn(std::string_view parameters) {
   double weight = 1;
   while (!parameters.empty()) {
-    const std::string_view parameter = TakeListItem(&parameters, ';');
+    const std::string_view parameter = mail::Trim(base::TakeUntil(&parameters, ';'));
     if (!mail::StartsWithIgnoreCase(parameter, "q=")) continue;
     std::from_chars(parameter.data() + 2, parameter.data() + parameter.size(), weight);
   }
@@ -58,7 +52,7 @@ std::size_t Headers::Count(std::string_view name) const {
 
 std::string_view FindCookie(std::string_view field, std::string_view name) {
   while (!field.empty()) {
-    const std::string_view pair = TakeListItem(&field, ';');
+    const std::string_view pair = mail::Trim(base::TakeUntil(&field, ';'));
     if (pair.starts_with(name) && pair.substr(name.size()).starts_with('=')) return pair.substr(name.size() + 1);
   }
   return {};
@@ -67,14 +61,14 @@ std::string_view FindCookie(std::string_view field, std::string_view name) {
 double AcceptWeight(std::string_view field, std::string_view media_type) {
   double weight = 0;
   while (!field.empty()) {
-    const std::string_view range = TakeListItem(&field, ',');
+    const std::string_view range = mail::Trim(base::TakeUntil(&field, ','));
     if (HasMediaType(range, media_type)) weight = std::max(weight, WeightIn(range));
   }
   return weight;
 }
 
 bool HasMediaType(std::string_view field, std::string_view media_type) {
-  return mail::EqualsIgnoreCase(TakeListItem(&field, ';'), media_type);
+  return mail::EqualsIgnoreCase(mail::Trim(base::TakeUntil(&field, ';')), media_type);
 }
 
 }  // namespace net::http

@@ -4,6 +4,7 @@
 
 #include "base/format.h"
 #include "base/hex.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 
 namespace net::http {
@@ -33,8 +34,7 @@ Parameters ParseQuery(std::string_view target, std::size_t count_max) {
   std::string_view query = begin == std::string_view::npos ? "" : target.substr(begin + 1);
   query = query.substr(0, query.find('#'));
   while (!query.empty() && parameters.size() < count_max) {
-    const std::string_view part = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(part.size() + 1, query.size()));
+    const std::string_view part = base::TakeUntil(&query, '&');
     if (part.empty()) continue;
     const std::size_t equals = std::min(part.find('='), part.size());
     const std::string_view value = part.substr(std::min(equals + 1, part.size()));

@@ -1,12 +1,12 @@
 #include "smtp/proto/parameters.h"
 
-#include <algorithm>
 #include <charconv>
 #include <iterator>
 
 #include <boost/locale/utf.hpp>
 
 #include "base/format.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 
@@ -69,8 +69,7 @@ std::optional<std::uint8_t> ReadNotify(std::string_view text) {
   if (mail::EqualsIgnoreCase(text, "NEVER")) return mail::kNotifyNever;
   std::uint8_t bits = 0;
   while (!text.empty()) {
-    const std::string_view word = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(text.size(), word.size() + 1));
+    const std::string_view word = base::TakeUntil(&text, ',');
     if (mail::EqualsIgnoreCase(word, "SUCCESS")) {
       bits |= mail::kNotifySuccess;
     } else if (mail::EqualsIgnoreCase(word, "FAILURE")) {

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/base64.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 
 namespace filter::sender {
@@ -16,8 +17,6 @@ constexpr std::size_t kNameTextMax = 253;  // RFC 1035 §2.3.4: 255 bytes with t
 // ALPHA *(ALPHA / DIGIT / "_").
 bool IsTagName(std::string_view name);
 bool IsTagValueByte(char c);
-// The text up to `separator`, which it takes off `rest` too; all when there is none.
-std::string_view TakePart(std::string_view* rest, char separator);
 
 }  // namespace
 
@@ -25,7 +24,7 @@ std::optional<TagList> TagList::Parse(std::string_view text) {
   TagList list;
   list.tags_.reserve(12);
   while (!mail::Trim(text).empty()) {
-    const std::string_view spec = TakePart(&text, ';');
+    const std::string_view spec = base::TakeUntil(&text, ';');
     const std::size_t equals = spec.find('=');
     if (equals == std::string_view::npos || list.tags_.size() == kTagsMax) return std::nullopt;
     const std::string_view whole = spec.substr(equals + 1);
@@ -51,13 +50,13 @@ const TagSpec* TagList::FindTag(std::string_view name) const {
 std::vector<std::string_view> SplitTagValue(std::string_view value, char separator) {
   const auto separators = static_cast<std::size_t>(std::ranges::count(value, separator));
   std::vector<std::string_view> parts(separators + 1);
-  for (std::string_view& part : parts) part = mail::Trim(TakePart(&value, separator));
+  for (std::string_view& part : parts) part = mail::Trim(base::TakeUntil(&value, separator));
   return parts;
 }
 
 bool HasPart(std::string_view value, char separator, std::string_view part) {
   do {
-    if (mail::Trim(TakePart(&value, separator)) == part) return true;
+    if (mail::Trim(base::TakeUntil(&value, separator)) == part) return true;
   } while (!value.empty());
   return false;
 }
@@ -91,7 +90,7 @@ std::optional<std::uint64_t> ParseTagNumber(std::string_view value) {
 bool IsPlainName(std::string_view name) {
   if (name.empty() || name.size() > kNameTextMax || name.ends_with('.')) return false;
   while (!name.empty()) {
-    const std::string_view label = TakePart(&name, '.');
+    const std::string_view label = base::TakeUntil(&name, '.');
     if (label.empty() || label.size() > kLabelMax) return false;
     if (!std::ranges::all_of(label, [](char c) { return mail::IsAsciiAlnum(c) || c == '-' || c == '_'; })) return false;
   }
@@ -108,13 +107,6 @@ bool IsTagName(std::string_view name) {
 // Those of RFC 8616 §3 too, which is where UTF-8 comes in.
 bool IsTagValueByte(char c) {
   return (c >= ' ' && c != '\x7f') || mail::IsSpace(c) || mail::IsHighByte(c);
-}
-
-std::string_view TakePart(std::string_view* rest, char separator) {
-  const std::size_t end = std::min(rest->find(separator), rest->size());
-  const std::string_view part = rest->substr(0, end);
-  rest->remove_prefix(std::min(end + 1, rest->size()));
-  return part;
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "filter/sender/dmarc/dmarc_record.h"
 #include "filter/sender/dmarc/dmarc_tree.h"
 #include "filter/sender/dns_name.h"
@@ -36,8 +37,7 @@ async::Task<Result<std::string>> OrganizationAt(DmarcTree* tree, std::string dom
 std::vector<ReportAddress> ParseReportUris(std::string_view list) {
   std::vector<ReportAddress> addresses;
   while (!list.empty() && addresses.size() < kReportAddressesMax) {
-    const std::string_view uri = list.substr(0, list.find(','));
-    list.remove_prefix(std::min(list.size(), uri.size() + 1));
+    const std::string_view uri = base::TakeUntil(&list, ',');
     auto address = ParseUri(mail::Trim(uri));
     const bool is_new = address.has_value() && std::ranges::find(addresses, *address) == addresses.end();
     if (is_new) addresses.push_back(*std::move(address));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/text.h"
 #include "mail/ascii.h"
 
 namespace filter::sender {
@@ -104,8 +105,7 @@ namespace {
 
 std::optional<Tag> Tags::Next() {
   while (!text_.empty()) {
-    const std::string_view whole = text_.substr(0, text_.find(';'));
-    text_.remove_prefix(std::min(text_.size(), whole.size() + 1));
+    const std::string_view whole = base::TakeUntil(&text_, ';');
     const std::size_t equals = whole.find('=');
     if (equals == std::string_view::npos) {
       if (mail::Trim(whole).empty()) continue;
@@ -139,9 +139,8 @@ AskedPolicy ParsePolicy(std::string_view value) {
 
 bool HasUri(std::string_view list) {
   while (!list.empty()) {
-    const std::string_view uri = list.substr(0, list.find(','));
+    const std::string_view uri = base::TakeUntil(&list, ',');
     if (IsUri(mail::Trim(uri))) return true;
-    list.remove_prefix(std::min(list.size(), uri.size() + 1));
   }
   return false;
 }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/ascii.h"
 
 namespace filter::sender {
@@ -41,8 +42,7 @@ Result<SpfRecord> ParseSpfRecord(std::string_view text) {
   SpfRecord record;
   text.remove_prefix(kVersion.size());
   while (!text.empty()) {
-    const std::string_view word = text.substr(0, text.find(' '));
-    text.remove_prefix(std::min(text.size(), word.size() + 1));
+    const std::string_view word = base::TakeUntil(&text, ' ');
     if (word.empty()) continue;
     const std::size_t mark = word.find_first_of(":/=");
     if (mark != std::string_view::npos && word[mark] == '=') {
