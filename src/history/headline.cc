@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "base/utf8.h"
 #include "mail/address_list.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
@@ -25,9 +26,7 @@ std::string SubjectIn(std::string_view body) {
   if (body.size() > Headline::kSubjectBytesMax) {
     const std::size_t space = body.find_last_of(" \t", Headline::kSubjectBytesMax);
     const bool is_near = space != std::string_view::npos && space > Headline::kSubjectBytesMax / 2;
-    std::size_t end = is_near ? space : Headline::kSubjectBytesMax;
-    while (end > 0 && (body[end] & 0xc0) == 0x80) --end;
-    body = body.substr(0, end);
+    body = base::CutText(body, is_near ? space : Headline::kSubjectBytesMax);
   }
   return mail::Unfold(body);
 }

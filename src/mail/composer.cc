@@ -11,6 +11,7 @@
 #include "base/base64.h"
 #include "base/hex.h"
 #include "base/printable.h"
+#include "base/utf8.h"
 #include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
@@ -35,8 +36,7 @@ std::string EncodedWords(std::string_view text) {
   constexpr std::size_t kEncodedBytesMax = 45;
   std::string words;
   while (!text.empty()) {
-    std::size_t size = std::min(text.size(), kEncodedBytesMax);
-    while (size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;
+    const std::size_t size = base::CutText(text, kEncodedBytesMax).size();
     words += (words.empty() ? "=?UTF-8?B?" : "\r\n =?UTF-8?B?") + base::EncodeBase64(text.substr(0, size)) + "?=";
     text.remove_prefix(size);
   }

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/utf8.h"
 #include "queue/retry.h"
 
 namespace queue {
@@ -48,8 +49,7 @@ Decision WithoutNotice(Decision decision, base::WallTime again) {
 std::string Tidy(std::string answer) {
   constexpr std::string_view kCut = "...";
   if (answer.size() > kAnswerBytesMax) {
-    std::size_t end = kAnswerBytesMax - kCut.size();
-    while (end > 0 && (answer[end] & 0xc0) == 0x80) end -= 1;  // Not within a character of UTF-8.
+    const std::size_t end = base::CutText(answer, kAnswerBytesMax - kCut.size()).size();
     answer.replace(end, std::string::npos, kCut);
   }
   for (char& c : answer) {

@@ -9,6 +9,7 @@
 
 #include "base/printable.h"
 #include "base/text.h"
+#include "base/utf8.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 
@@ -144,13 +145,6 @@ class Lexer {
   std::uint32_t line_ = 1;
 };
 
-void AppendCodePoint(std::uint32_t code, std::string* out) {
-  constexpr std::uint32_t kLeads[] = {0x00, 0xc0, 0xe0, 0xf0};
-  const int following = (code >= 0x80 ? 1 : 0) + (code >= 0x800 ? 1 : 0) + (code >= 0x10000 ? 1 : 0);
-  out->push_back(static_cast<char>(kLeads[following] | code >> (6 * following)));
-  for (int i = following - 1; i >= 0; --i) out->push_back(static_cast<char>(0x80 | (code >> (6 * i) & 0x3f)));
-}
-
 // Reads hexadecimal numbers up to and with a '}'. Nothing: the text is something else, and stands for itself.
 std::optional<std::vector<std::uint32_t>> TakeCodes(std::string_view* text, std::size_t digits_max) {
   std::vector<std::uint32_t> codes;
@@ -194,12 +188,6 @@ bool IsIdentifier(std::string_view text) {
   return !text.empty() && !mail::IsAsciiDigit(text.front()) && std::ranges::all_of(text, IsWordByte);
 }
 
-std::string_view CutText(std::string_view text, std::size_t bytes_max) {
-  if (text.size() <= bytes_max) return text;
-  while (bytes_max > 0 && (text[bytes_max] & 0xc0) == 0x80) bytes_max -= 1;
-  return text.substr(0, bytes_max);
-}
-
 base::Result<std::string> DecodeCharacters(std::string_view text) {
   std::string decoded;
   while (!text.empty()) {
@@ -217,7 +205,7 @@ base::Result<std::string> DecodeCharacters(std::string_view text) {
         return base::Error(base::Errc::kInvalid, "${unicode:...} has a number that is no Unicode character");
       }
       if (is_hex) decoded += static_cast<char>(code);
-      if (is_unicode) AppendCodePoint(code, &decoded);
+      if (is_unicode) base::AppendUtf8(code, &decoded);
     }
     text = rest;
   }

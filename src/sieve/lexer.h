@@ -7,8 +7,11 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/utf8.h"
 
 namespace sieve {
+
+using base::CutText;
 
 struct Token {
   enum class Kind : std::uint8_t { kEnd, kIdentifier, kTag, kNumber, kString, kPunctuation };
@@ -33,9 +36,6 @@ base::Error ErrorAt(std::uint32_t line, std::string_view message);
 std::string Quoted(std::string_view text);
 
 bool IsIdentifier(std::string_view text);
-
-// The longest start of `text` that has at most that many bytes and does not end within a UTF-8 character.
-std::string_view CutText(std::string_view text, std::size_t bytes_max);
 
 // Replaces "${hex:..}" and "${unicode:..}" (RFC 5228 §2.4.2.4). Errors: kInvalid (no Unicode character).
 base::Result<std::string> DecodeCharacters(std::string_view text);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/utf8.h"
+
 namespace store {
 
 namespace {
@@ -12,33 +14,12 @@ bool EqualsNoCase(std::string_view a, std::string_view upper) {
          });
 }
 
-// Bytes of the well-formed UTF-8 sequence that `text` starts with (RFC 3629: no surrogates, no overlong forms); 0:
-// none.
-std::size_t Utf8Length(std::string_view text) {
-  const auto byte = [text](std::size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0u; };
-  const unsigned first = byte(0);
-  if (first < 0x80) return 1;
-  if (first < 0xc2 || first > 0xf4) return 0;
-  const std::size_t length = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-  for (std::size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xc0) != 0x80) return 0;
-  }
-  const unsigned second = byte(1);
-  if (first == 0xe0 && second < 0xa0) return 0;
-  if (first == 0xed && second > 0x9f) return 0;
-  if (first == 0xf0 && second < 0x90) return 0;
-  if (first == 0xf4 && second > 0x8f) return 0;
-  return length;
-}
-
 bool IsCleanText(std::string_view text) {
   while (!text.empty()) {
-    const std::size_t length = Utf8Length(text);
-    const auto first = static_cast<unsigned char>(text[0]);
-    if (length == 0 || first < 0x20 || first == 0x7f) return false;
-    // C1 control characters, U+0080 to U+009F.
-    if (first == 0xc2 && static_cast<unsigned char>(text[1]) < 0xa0) return false;
-    text.remove_prefix(length);
+    const auto [code, size_bytes, is_valid] = base::DecodeUtf8(text);
+    // The control characters: C0, DEL and C1.
+    if (!is_valid || code < 0x20 || (code >= 0x7f && code < 0xa0)) return false;
+    text.remove_prefix(size_bytes);
   }
   return true;
 }

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/utf8.h"
 #include "imap/proto/flags.h"
 #include "imap/proto/mailbox_name.h"
 #include "mail/charset.h"
@@ -48,8 +49,7 @@ std::string PossibleLevel(std::string_view level) {
 
 std::string CutTo(std::string name, std::size_t bytes) {
   if (name.size() <= bytes) return name;
-  while (bytes > 0 && (static_cast<unsigned char>(name[bytes]) & 0xc0) == 0x80) --bytes;
-  name.resize(bytes);
+  name.resize(base::CutText(name, bytes).size());
   while (name.ends_with(imap::kHierarchyDelimiter)) name.pop_back();
   return name;
 }

@@ -9,6 +9,7 @@
 #include <re2/set.h>
 
 #include "base/check.h"
+#include "base/utf8.h"
 #include "filter/rules/pattern.h"
 #include "mail/ascii.h"
 
@@ -29,17 +30,6 @@ RE2::Options WordOptions() {
   options.set_literal(true);
   options.set_max_mem(kWordsMemoryMax);
   return options;
-}
-
-bool ContinuesCharacter(char c) {
-  return (static_cast<unsigned char>(c) & 0xc0) == 0x80;
-}
-
-// At most so many bytes, whole characters of UTF-8.
-std::string_view Cut(std::string_view text, std::size_t bytes_max) {
-  if (text.size() <= bytes_max) return text;
-  while (bytes_max > 0 && ContinuesCharacter(text[bytes_max])) --bytes_max;
-  return text.substr(0, bytes_max);
 }
 
 std::string NameOf(const Text& text) {
@@ -91,7 +81,8 @@ base::Result<std::shared_ptr<const RuleSet>> RuleSet::Make(std::vector<Rule> rul
   }
   std::vector<std::string> words;
   if (!patterns->rules.empty()) patterns->all.Compile(&words);
-  for (const std::string& word : words) CHECK(patterns->words.Add(ForRe2(Cut(word, kWordBytesMax)), nullptr) >= 0);
+  for (const std::string& word : words)
+    CHECK(patterns->words.Add(ForRe2(base::CutText(word, kWordBytesMax)), nullptr) >= 0);
   patterns->has_words = !words.empty();
   if (patterns->has_words && !patterns->words.Compile()) {
     return base::Error(base::Errc::kLimit, "the patterns are too large in total: remove some");
@@ -135,7 +126,7 @@ std::vector<int> RuleSet::Patterns::ThatMayHit(std::string_view text) const {
 std::optional<std::string> RuleSet::Patterns::Find(int pattern, std::string_view text) const {
   re2::StringPiece found;
   if (!all.GetRE2(pattern).Match(ForRe2(text), 0, text.size(), RE2::UNANCHORED, &found, 1)) return std::nullopt;
-  return std::string(Cut({found.data(), found.size()}, kFoundBytesMax));
+  return std::string(base::CutText({found.data(), found.size()}, kFoundBytesMax));
 }
 
 void Search::Begin(Text text) {

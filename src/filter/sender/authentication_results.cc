@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/utf8.h"
 #include "filter/sender/dns_name.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
@@ -173,12 +174,9 @@ bool IsPlain(std::string_view value) {
 
 std::string Quote(std::string_view value) {
   const bool is_utf8 = mail::IsValidUtf8(value);
-  std::size_t size = std::min(value.size(), kValueBytesMax);
-  // Not within a character.
-  while (is_utf8 && size > 0 && size < value.size() && (static_cast<unsigned char>(value[size]) & 0xc0U) == 0x80)
-    --size;
+  value = is_utf8 ? base::CutText(value, kValueBytesMax) : value.substr(0, kValueBytesMax);
   std::string quoted = "\"";
-  for (const char c : value.substr(0, size)) {
+  for (const char c : value) {
     if (c == '"' || c == '\\') quoted.push_back('\\');
     const bool is_control = (c >= '\0' && c < ' ') || c == '\x7f';
     quoted.push_back(is_control ? ' ' : mail::IsHighByte(c) && !is_utf8 ? '?' : c);

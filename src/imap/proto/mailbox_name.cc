@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/utf8.h"
 #include "imap/proto/flags.h"
 #include "mail/charset.h"
 
@@ -14,7 +15,6 @@ using base::Error;
 using base::Result;
 
 constexpr std::string_view kBase64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+,";
-constexpr char32_t kReplacement = 0xFFFD;
 
 bool IsPrintableAscii(char32_t c) {
   return c >= 0x20 && c <= 0x7e;
@@ -30,45 +30,6 @@ Error BadEncoding() {
   return Error(Errc::kInvalid, "the mailbox name is not valid modified UTF-7 (RFC 3501 section 5.1.3)");
 }
 
-void AppendUtf8(std::string& out, char32_t c) {
-  const auto put = [&out](char32_t byte) { out.push_back(static_cast<char>(byte)); };
-  if (c < 0x80) {
-    put(c);
-  } else if (c < 0x800) {
-    put(0xC0 | (c >> 6));
-    put(0x80 | (c & 0x3F));
-  } else if (c < 0x10000) {
-    put(0xE0 | (c >> 12));
-    put(0x80 | ((c >> 6) & 0x3F));
-    put(0x80 | (c & 0x3F));
-  } else {
-    put(0xF0 | (c >> 18));
-    put(0x80 | ((c >> 12) & 0x3F));
-    put(0x80 | ((c >> 6) & 0x3F));
-    put(0x80 | (c & 0x3F));
-  }
-}
-
-// Takes one character off the front; what is no UTF-8 (overlong, surrogate, cut short) costs one byte and is U+FFFD.
-char32_t TakeUtf8(std::string_view& in) {
-  const auto byte = [&in](std::size_t i) { return static_cast<unsigned char>(in[i]); };
-  const unsigned char lead = byte(0);
-  const std::size_t size = lead < 0x80 ? 1 : lead >= 0xF0 && lead < 0xF8 ? 4 : lead >= 0xE0 ? 3 : 2;
-  char32_t c = size == 1 ? lead : lead & (0xFFu >> (size + 1));
-  bool ok = lead < 0x80 || (lead >= 0xC2 && lead < 0xF5 && in.size() >= size);
-  for (std::size_t i = 1; ok && i < size; ++i) {
-    ok = (byte(i) & 0xC0) == 0x80;
-    c = (c << 6) | (byte(i) & 0x3F);
-  }
-  constexpr char32_t kSmallest[] = {0, 0, 0x80, 0x800, 0x10000};
-  if (!ok || c < kSmallest[size] || c > 0x10FFFF || (c >= 0xD800 && c <= 0xDFFF)) {
-    in.remove_prefix(1);
-    return kReplacement;
-  }
-  in.remove_prefix(size);
-  return c;
-}
-
 // Joins UTF-16 units to characters.
 class Utf16Joiner {
  public:
@@ -77,7 +38,7 @@ class Utf16Joiner {
   bool Add(char32_t unit) {
     if (high_ != 0) {
       if (!IsLowSurrogate(unit)) return false;
-      AppendUtf8(out_, 0x10000 + ((high_ - 0xD800) << 10) + (unit - 0xDC00));
+      base::AppendUtf8(0x10000 + ((high_ - 0xD800) << 10) + (unit - 0xDC00), &out_);
       high_ = 0;
       return true;
     }
@@ -86,7 +47,7 @@ class Utf16Joiner {
       return true;
     }
     if (IsLowSurrogate(unit) || IsPrintableAscii(unit) || unit == 0) return false;
-    AppendUtf8(out_, unit);
+    base::AppendUtf8(unit, &out_);
     return true;
   }
   bool complete() const { return high_ == 0; }
@@ -182,7 +143,9 @@ std::string EncodeMailboxName(std::string_view name) {
     shifted.clear();
   };
   while (!name.empty()) {
-    const char32_t c = TakeUtf8(name);
+    const base::Utf8Character character = base::DecodeUtf8(name);
+    name.remove_prefix(character.size_bytes);
+    const char32_t c = character.code;
     if (!IsPrintableAscii(c)) {
       AppendUtf16(shifted, c);
       continue;
