@@ -189,7 +189,7 @@ bool Matcher::MatchesPattern(std::string_view value, const re2::RE2& pattern) {
 std::string Matcher::Fold(std::string_view text) const {
   std::string folded(text);
   if (comparison_.comparator != Comparator::kAsciiCasemap) return folded;
-  for (char& c : folded) c = UpperAscii(c);
+  for (char& c : folded) c = mail::UpperAscii(c);
   return folded;
 }
 

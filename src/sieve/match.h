@@ -17,10 +17,6 @@ class RE2;
 
 namespace sieve {
 
-inline char UpperAscii(char c) {
-  return c >= 'a' && c <= 'z' ? static_cast<char>(c - ('a' - 'A')) : c;
-}
-
 enum class MatchType : std::uint8_t { kIs, kContains, kMatches, kRegex, kValue, kCount };
 enum class Comparator : std::uint8_t { kAsciiCasemap, kOctet, kAsciiNumeric };
 enum class Relation : std::uint8_t { kGt, kGe, kLt, kLe, kEq, kNe };

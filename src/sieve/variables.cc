@@ -91,9 +91,9 @@ bool IsVariableName(std::string_view name, const Extensions& extensions) {
 // In the order of their precedence (RFC 5229 §4.1).
 std::string ApplyModifiers(const Call& set, std::string value) {
   if (set.TagOf(Group::kCase) == "lower") value = mail::LowerAscii(value);
-  if (set.TagOf(Group::kCase) == "upper") std::ranges::transform(value, value.begin(), UpperAscii);
+  if (set.TagOf(Group::kCase) == "upper") value = mail::UpperAscii(value);
   if (set.Has(Group::kFirstCase) && !value.empty()) {
-    value[0] = set.TagOf(Group::kFirstCase) == "lowerfirst" ? mail::LowerAscii(value[0]) : UpperAscii(value[0]);
+    value[0] = set.TagOf(Group::kFirstCase) == "lowerfirst" ? mail::LowerAscii(value[0]) : mail::UpperAscii(value[0]);
   }
   if (set.TagOf(Group::kQuote) == "quotewildcard") value = Escape(value, "*?\\");
   if (set.TagOf(Group::kQuote) == "quoteregex") value = Escape(value, "*?\\.+^$|()[]{}");

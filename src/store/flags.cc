@@ -2,15 +2,12 @@
 
 #include <algorithm>
 
+#include "mail/ascii.h"
 #include "store/mail_store.h"
 
 namespace store {
 
 namespace {
-
-char Lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
 
 // RFC 3501 §9: flag-keyword = atom.
 bool IsAtom(std::string_view text) {
@@ -28,11 +25,12 @@ bool FitsMailbox(const std::vector<std::string>& keywords) {
 }  // namespace
 
 bool KeywordLess(std::string_view a, std::string_view b) {
-  return std::ranges::lexicographical_compare(a, b, {}, Lower, Lower);
+  const auto lower = [](char c) { return mail::LowerAscii(c); };
+  return std::ranges::lexicographical_compare(a, b, {}, lower, lower);
 }
 
 bool KeywordEquals(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && std::ranges::equal(a, b, {}, Lower, Lower);
+  return mail::EqualsIgnoreCase(a, b);
 }
 
 base::Result<Flags> NormalizeFlags(Flags flags) {

@@ -3,16 +3,11 @@
 #include <algorithm>
 
 #include "base/utf8.h"
+#include "mail/ascii.h"
 
 namespace store {
 
 namespace {
-
-bool EqualsNoCase(std::string_view a, std::string_view upper) {
-  return a.size() == upper.size() && std::ranges::equal(a, upper, [](char x, char y) {
-           return (x >= 'a' && x <= 'z' ? static_cast<char>(x - 'a' + 'A') : x) == y;
-         });
-}
 
 bool IsCleanText(std::string_view text) {
   while (!text.empty()) {
@@ -44,7 +39,7 @@ base::Result<std::string> CanonicalMailboxName(std::string_view name, std::uint3
   }
   std::string canonical(name);
   const std::size_t first_level = std::min(name.find('/'), name.size());
-  if (EqualsNoCase(name.substr(0, first_level), kInbox)) canonical.replace(0, first_level, kInbox);
+  if (mail::EqualsIgnoreCase(name.substr(0, first_level), kInbox)) canonical.replace(0, first_level, kInbox);
   return canonical;
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "imap/proto/date_time.h"
+#include "mail/ascii.h"
 #include "mail/system_flags.h"
 
 namespace transfer {
@@ -19,16 +20,6 @@ using base::Result;
 namespace {
 
 constexpr std::size_t kTokensMax = 1'000'000;
-
-char Lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-}
-
-std::string LowerCase(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(), Lower);
-  return out;
-}
 
 // The size that a line's end announces, "{123}" or "{123+}"; empty: none.
 std::optional<std::uint64_t> LiteralAt(std::string_view line) {
@@ -55,7 +46,7 @@ std::vector<std::string> FlagsBetween(const ImapResponse& response, std::size_t 
   std::vector<std::string> flags;
   for (std::size_t at = open + 1; at + 1 < end; ++at) {
     const ImapToken& token = response.tokens[at];
-    if (token.kind != ImapToken::Kind::kAtom || LowerCase(token.text) == "\\recent") continue;
+    if (token.kind != ImapToken::Kind::kAtom || mail::LowerAscii(token.text) == "\\recent") continue;
     std::string flag = token.text;
     // As they are written here, however they were written there.
     if (const mail::NamedFlag* const known = mail::FindSystemFlag(flag)) flag = known->name;
@@ -66,7 +57,7 @@ std::vector<std::string> FlagsBetween(const ImapResponse& response, std::size_t 
 
 // One item of a FETCH response and its value.
 void TakeItem(ImapResponse& response, std::size_t at, std::size_t value, std::size_t end, ImapFetched* fetched) {
-  const std::string name = LowerCase(response.tokens[at].text);
+  const std::string name = mail::LowerAscii(response.tokens[at].text);
   std::string& text = response.tokens[value].text;
   if (name == "uid") {
     fetched->uid = base::ParseNumber<std::uint32_t>(text).value_or(0);
@@ -86,7 +77,7 @@ void TakeItem(ImapResponse& response, std::size_t at, std::size_t value, std::si
 
 bool ImapResponse::IsAtom(std::size_t at, std::string_view text) const {
   return at < tokens.size() && tokens[at].kind == ImapToken::Kind::kAtom &&
-         LowerCase(tokens[at].text) == LowerCase(text);
+         mail::EqualsIgnoreCase(tokens[at].text, text);
 }
 
 Result<std::optional<ImapResponse>> ImapReader::Next() {
@@ -195,7 +186,8 @@ std::optional<ImapListed> ParseList(const ImapResponse& response, std::string_vi
   const std::size_t end = EndOfList(response, 1);
   if (response.tokens[1].kind != ImapToken::Kind::kOpen || end + 1 >= response.tokens.size()) return std::nullopt;
   ImapListed listed;
-  for (const std::string& attribute : FlagsBetween(response, 1, end)) listed.attributes.push_back(LowerCase(attribute));
+  for (const std::string& attribute : FlagsBetween(response, 1, end))
+    listed.attributes.push_back(mail::LowerAscii(attribute));
   const ImapToken& separator = response.tokens[end];
   if (separator.kind == ImapToken::Kind::kString && separator.text.size() == 1) listed.separator = separator.text[0];
   const ImapToken& name = response.tokens[end + 1];

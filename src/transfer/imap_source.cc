@@ -11,6 +11,7 @@
 #include "base/hex.h"
 #include "imap/proto/flags.h"
 #include "imap/proto/mailbox_name.h"
+#include "mail/ascii.h"
 #include "mail/digest.h"
 
 namespace transfer {
@@ -25,12 +26,6 @@ constexpr std::size_t kReadBytes = 256u << 10;
 constexpr std::size_t kFoldersMax = 100'000;
 constexpr std::string_view kUses[] = {"\\drafts", "\\sent", "\\junk", "\\trash", "\\archive"};
 
-std::string Upper(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(), [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  return out;
-}
-
 std::optional<std::uint32_t> Number(std::string_view text) {
   std::uint32_t number = 0;
   const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -41,7 +36,7 @@ std::optional<std::uint32_t> Number(std::string_view text) {
 // The number behind a word of a STATUS response or a response code: "UIDVALIDITY 5]".
 std::uint32_t NumberBehind(const ImapResponse& response, std::string_view word) {
   for (std::size_t at = 0; at + 1 < response.tokens.size(); ++at) {
-    std::string text = Upper(response.tokens[at].text);
+    std::string text = mail::UpperAscii(response.tokens[at].text);
     if (text.starts_with('[')) text.erase(0, 1);
     if (text == word) return Number(response.tokens[at + 1].text).value_or(0);
   }
@@ -56,13 +51,16 @@ bool IsAmong(const std::vector<std::string>& attributes, std::string_view attrib
 bool SaysTemporary(std::string_view reply) {
   constexpr std::string_view kSigns[] = {"[UNAVAILABLE]", "[INUSE]", "[LIMIT]", "TOO MANY SIMULTANEOUS",
                                          "TRY AGAIN LATER"};
-  return std::ranges::any_of(kSigns, [line = Upper(reply)](std::string_view sign) { return line.contains(sign); });
+  return std::ranges::any_of(kSigns,
+                             [line = mail::UpperAscii(reply)](std::string_view sign) { return line.contains(sign); });
 }
 
 // For a NO, BAD or BYE. Gmail and Microsoft 365 throttle a whole account.
 Errc CodeOfRefusal(const ImapResponse& response) {
   constexpr std::string_view kThrottled[] = {"[THROTTLED]", "[OVERQUOTA]", "REQUEST IS THROTTLED"};
-  const auto is_said = [line = Upper(response.line)](std::string_view words) { return line.contains(words); };
+  const auto is_said = [line = mail::UpperAscii(response.line)](std::string_view words) {
+    return line.contains(words);
+  };
   if (std::ranges::any_of(kThrottled, is_said)) return Errc::kLimit;
   if (response.IsAtom(0, "BYE")) return Errc::kClosed;
   if (SaysTemporary(response.line)) return Errc::kBusy;
@@ -180,7 +178,7 @@ Result<> ImapSource::ReadCapabilities() {
   capabilities_.clear();
   return Do("CAPABILITY", [&](ImapResponse& response) {
     if (!response.IsAtom(0, "CAPABILITY")) return;
-    for (const ImapToken& token : response.tokens) capabilities_.push_back(Upper(token.text));
+    for (const ImapToken& token : response.tokens) capabilities_.push_back(mail::UpperAscii(token.text));
   });
 }
 
@@ -202,7 +200,7 @@ Result<> ImapSource::LogIn() {
   }
   if (done) return done;
   const Errc code = done.error().code();
-  if (code == Errc::kBusy || code == Errc::kLimit || Upper(done.error().message()).contains("[SERVERBUG]"))
+  if (code == Errc::kBusy || code == Errc::kLimit || mail::UpperAscii(done.error().message()).contains("[SERVERBUG]"))
     return Error(Errc::kBusy, done.error().message()).In(options_.url.host);
   if (code == Errc::kDenied) {
     return Error(Errc::kDenied,

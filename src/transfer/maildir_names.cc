@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "imap/proto/mailbox_name.h"
+#include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/digest.h"
 #include "transfer/text_pieces.h"
@@ -21,10 +22,6 @@ constexpr std::string_view kDot = "&AC4-";
 constexpr std::string_view kSeparators[] = {
     ";", "!", "_", "-", "+", "=", ".", "%3A", "%3a", "\xef\x80\xba", "\xef\x80\xa2", "\xef\xbc\x9a", "\xea\x9e\x89"};
 
-bool IsLetter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
 // The name without its flags, and these.
 struct SplitName {
   std::string_view base;
@@ -38,7 +35,7 @@ SplitName Split(std::string_view name) {
     return {name.substr(0, colon), info.starts_with("2,") ? info.substr(2) : std::string_view()};
   }
   std::size_t letters = name.size();
-  while (letters > 0 && IsLetter(name[letters - 1])) --letters;
+  while (letters > 0 && mail::IsAsciiAlpha(name[letters - 1])) --letters;
   const std::string_view front = name.substr(0, letters);
   if (!front.ends_with("2,")) return {name, {}};
   const std::string_view base = front.substr(0, front.size() - 2);

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "imap/proto/mailbox_name.h"
+#include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/header.h"
 #include "transfer/maildir_names.h"
@@ -43,10 +44,7 @@ bool IsBlank(std::string_view line) {
 
 bool NameIs(std::string_view line, std::string_view name) {
   if (line.size() <= name.size() || line[name.size()] != ':') return false;
-  return std::ranges::equal(line.substr(0, name.size()), name, [](char a, char b) {
-    const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-    return lower(a) == lower(b);
-  });
+  return mail::StartsWithIgnoreCase(line, name);
 }
 
 template <std::size_t N>

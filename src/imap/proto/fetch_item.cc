@@ -8,6 +8,7 @@
 #include "base/format.h"
 #include "imap/proto/argument_parsers.h"
 #include "imap/proto/response.h"
+#include "mail/ascii.h"
 
 namespace imap {
 namespace {
@@ -116,7 +117,7 @@ void SkipLazy(Lexer& in) {
 Result<std::string> ItemName(Lexer& in) {
   std::string name;
   for (char c = in.Peek(); c != '\0' && c != '[' && IsAtomChar(c); c = in.Peek()) {
-    name.push_back(c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c);
+    name.push_back(mail::UpperAscii(c));
     in.Take(c);
   }
   if (name.empty()) return Error(Errc::kInvalid, "a FETCH item is missing");

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "imap/proto/flags.h"
+#include "mail/ascii.h"
 
 namespace imap {
 namespace {
@@ -12,9 +13,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-bool IsDigit(char c) {
-  return c >= '0' && c <= '9';
-}
 bool IsAStringChar(char c) {
   return IsAtomChar(c) || c == ']';
 }
@@ -22,7 +20,7 @@ bool IsListChar(char c) {
   return IsAStringChar(c) || c == '%' || c == '*';
 }
 bool IsSetChar(char c) {
-  return IsDigit(c) || c == ':' || c == ',' || c == '*' || c == '$';
+  return mail::IsAsciiDigit(c) || c == ':' || c == ',' || c == '*' || c == '$';
 }
 
 Error BadSyntax(std::string text) {
@@ -113,14 +111,11 @@ Result<std::string_view> Lexer::Atom() {
 
 Result<std::string> Lexer::Word() {
   ASSIGN_OR_RETURN(const std::string_view atom, Atom());
-  std::string word(atom);
-  std::ranges::transform(word, word.begin(),
-                         [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  return word;
+  return mail::UpperAscii(atom);
 }
 
 Result<std::uint32_t> Lexer::Number() {
-  const auto number = base::ParseNumber<std::uint32_t>(TakeWhile(IsDigit));
+  const auto number = base::ParseNumber<std::uint32_t>(TakeWhile(mail::IsAsciiDigit));
   if (!number) return BadSyntax("a number from 0 to 4294967295 is missing");
   return *number;
 }
@@ -132,7 +127,7 @@ Result<std::uint32_t> Lexer::NonZeroNumber() {
 }
 
 Result<std::uint64_t> Lexer::ModSequence() {
-  const auto number = base::ParseNumber<std::uint64_t>(TakeWhile(IsDigit));
+  const auto number = base::ParseNumber<std::uint64_t>(TakeWhile(mail::IsAsciiDigit));
   if (!number || *number > INT64_MAX) {
     return BadSyntax("a mod-sequence from 0 to 9223372036854775807 is missing");
   }

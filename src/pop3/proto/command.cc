@@ -4,20 +4,13 @@
 #include <array>
 
 #include "base/text.h"
+#include "mail/ascii.h"
 
 namespace pop3 {
 namespace {
 
 using Arguments =
     std::string_view;  // All after the keyword and one space, with a client's superfluous spaces still there.
-
-std::string ToUpper(std::string_view text) {
-  std::string upper(text);
-  for (char& c : upper) {
-    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  }
-  return upper;
-}
 
 std::string_view Trim(std::string_view text) {
   while (text.starts_with(' ')) text.remove_prefix(1);
@@ -77,7 +70,7 @@ Command ParseTop(Arguments arguments) {
 }
 
 Command ParseAuth(Arguments arguments) {
-  Auth auth{.mechanism = ToUpper(TakeWord(arguments)), .initial = std::nullopt};
+  Auth auth{.mechanism = mail::UpperAscii(TakeWord(arguments)), .initial = std::nullopt};
   if (auth.mechanism.empty()) return Usage("AUTH mechanism; CAPA lists the mechanisms");
   if (!arguments.empty()) auth.initial = std::string(arguments);
   return auth;
@@ -114,7 +107,7 @@ bool IsControl(char c) {
 Command ParseCommand(std::string_view line) {
   if (std::any_of(line.begin(), line.end(), IsControl)) return BadCommand{"control characters are not allowed"};
   const std::size_t space = std::min(line.find(' '), line.size());
-  const std::string keyword = ToUpper(line.substr(0, space));
+  const std::string keyword = mail::UpperAscii(line.substr(0, space));
   const Arguments arguments = space < line.size() ? line.substr(space + 1) : Arguments();
   for (const Keyword& known : kKeywords) {
     if (known.name == keyword) return known.parse(arguments);

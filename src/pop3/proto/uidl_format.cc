@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "mail/ascii.h"
 
 namespace pop3 {
 
@@ -23,10 +24,6 @@ constexpr std::size_t kUidDigitsMax = 10;
 
 std::string Digits(bool is_hexadecimal, std::uint32_t value) {
   return is_hexadecimal ? fmt::format("{:x}", value) : fmt::format("{}", value);
-}
-
-bool IsDigit(char c) {
-  return c >= '0' && c <= '9';
 }
 
 }  // namespace
@@ -70,7 +67,7 @@ base::Result<UidlFormat> UidlFormat::Parse(std::string_view text) {
 base::Result<UidlFormat::Part> UidlFormat::ParseVariable(std::string_view* rest) {
   Part part;
   part.is_zero_filled = rest->starts_with('0');
-  while (!rest->empty() && IsDigit(rest->front())) {
+  while (!rest->empty() && mail::IsAsciiDigit(rest->front())) {
     part.width = part.width * 10 + static_cast<std::uint32_t>(rest->front() - '0');
     if (part.width > kIdBytesMax) return Bad("a width is too large");
     rest->remove_prefix(1);

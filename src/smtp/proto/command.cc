@@ -194,10 +194,7 @@ Command ParseBdat(std::string_view arguments) {
 Command ParseAuth(std::string_view arguments) {
   Auth auth;
   const std::size_t space = arguments.find(' ');
-  auth.mechanism = mail::LowerAscii(arguments.substr(0, space));
-  for (char& c : auth.mechanism) {
-    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  }
+  auth.mechanism = mail::UpperAscii(arguments.substr(0, space));
   if (auth.mechanism.empty()) return BadCommand{501, "5.5.4 Say AUTH and a mechanism"};
   if (space != std::string_view::npos) {
     auth.initial = arguments.substr(space + 1);
