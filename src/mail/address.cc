@@ -8,6 +8,7 @@
 
 #include "mail/ascii.h"
 #include "mail/charset.h"
+#include "mail/quoted_string.h"
 
 namespace mail {
 namespace {
@@ -166,12 +167,7 @@ void AppendLocalPart(std::string_view local, std::string& out) {
     out.append(local);
     return;
   }
-  out.push_back('"');
-  for (const char c : local) {
-    if (c == '"' || c == '\\') out.push_back('\\');
-    out.push_back(c);
-  }
-  out.push_back('"');
+  AppendQuotedString(out, local);
 }
 
 bool IsDomain(std::string_view domain, bool underscores) {

@@ -20,6 +20,7 @@
 #include "mail/gmime.h"
 #include "mail/header.h"
 #include "mail/line_ends.h"
+#include "mail/quoted_string.h"
 
 namespace mail {
 namespace {
@@ -45,15 +46,6 @@ std::string EncodedWords(std::string_view text) {
 
 bool IsPlainText(std::string_view text) {
   return text.size() <= kUnbrokenBytesMax && std::ranges::all_of(text, [](char c) { return c >= ' ' && c < 0x7f; });
-}
-
-std::string QuotedString(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    quoted += c;
-  }
-  return quoted + '"';
 }
 
 std::string FormatAddressField(std::string_view name, const std::vector<NamedAddress>& mailboxes) {

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "imap/proto/date_time.h"
 #include "mail/ascii.h"
+#include "mail/quoted_string.h"
 #include "mail/system_flags.h"
 
 namespace transfer {
@@ -202,14 +203,8 @@ std::optional<std::string> QuoteImap(std::string_view text) {
 }
 
 std::optional<std::string> QuoteImapName(std::string_view name) {
-  std::string out = "\"";
-  for (const char c : name) {
-    if (c == '\r' || c == '\n' || c == '\0') return std::nullopt;
-    if (c == '"' || c == '\\') out.push_back('\\');
-    out.push_back(c);
-  }
-  out.push_back('"');
-  return out;
+  if (name.contains('\r') || name.contains('\n') || name.contains('\0')) return std::nullopt;
+  return mail::QuotedString(name);
 }
 
 }  // namespace transfer

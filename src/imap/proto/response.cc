@@ -10,6 +10,7 @@
 #include "imap/proto/lexer.h"
 #include "imap/proto/mailbox_name.h"
 #include "imap/proto/status_item.h"
+#include "mail/quoted_string.h"
 
 namespace imap {
 namespace {
@@ -21,15 +22,6 @@ bool FitsQuoted(std::string_view text) {
            const auto byte = static_cast<unsigned char>(c);
            return byte < 0x80 && byte != '\r' && byte != '\n' && byte != '\0';
          });
-}
-
-void AppendQuoted(std::string& out, std::string_view text) {
-  out.push_back('"');
-  for (const char c : text) {
-    if (c == '"' || c == '\\') out.push_back('\\');
-    out.push_back(c);
-  }
-  out.push_back('"');
 }
 
 std::string_view ToString(Condition condition) {
@@ -49,7 +41,7 @@ std::string_view ToString(Condition condition) {
 }  // namespace
 
 void AppendString(std::string& out, std::string_view text) {
-  if (FitsQuoted(text)) return AppendQuoted(out, text);
+  if (FitsQuoted(text)) return mail::AppendQuotedString(out, text);
   const auto nuls = static_cast<std::size_t>(std::ranges::count(text, '\0'));
   AppendLiteralMark(out, text.size() - nuls);
   std::ranges::copy_if(text, std::back_inserter(out), [](char c) { return c != '\0'; });
@@ -78,7 +70,7 @@ void AppendMailbox(std::string& out, std::string_view name, NameEncoding names) 
   const auto is_past_ascii = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20; };
   if (std::ranges::any_of(name, is_past_ascii) && std::ranges::none_of(name, is_control))
-    return AppendQuoted(out, name);
+    return mail::AppendQuotedString(out, name);
   AppendAString(out, name);
 }
 

@@ -13,6 +13,7 @@
 
 #include "base/base64.h"
 #include "base/check.h"
+#include "mail/quoted_string.h"
 
 namespace filter::sender {
 namespace {
@@ -160,12 +161,8 @@ std::vector<std::string_view> TxtStrings(std::string_view text) {
 std::string ZoneText(std::string_view text) {
   std::string zone;
   for (const std::string_view string : TxtStrings(text)) {
-    zone += zone.empty() ? "\"" : " \"";
-    for (const char c : string) {
-      if (c == '"' || c == '\\') zone.push_back('\\');
-      zone.push_back(c);
-    }
-    zone.push_back('"');
+    if (!zone.empty()) zone.push_back(' ');
+    mail::AppendQuotedString(zone, string);
   }
   return zone;
 }
