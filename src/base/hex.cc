@@ -1,5 +1,7 @@
 #include "base/hex.h"
 
+#include "base/format.h"
+
 namespace base {
 namespace {
 
@@ -49,6 +51,19 @@ std::string UnescapeHex(std::string_view text, char mark) {
     if (byte >= 0) i += 2;
   }
   return plain;
+}
+
+std::string PercentEncode(std::string_view text) {
+  std::string encoded;
+  for (const char c : text) {
+    const bool is_alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+    if (is_alphanumeric || std::string_view("-._~").contains(c)) {
+      encoded.push_back(c);
+    } else {
+      AppendFormat(&encoded, "%{:02X}", static_cast<unsigned>(static_cast<unsigned char>(c)));
+    }
+  }
+  return encoded;
 }
 
 }  // namespace base

@@ -17,4 +17,7 @@ bool FromHex(std::string_view text, MutableByteSpan out);
 // it stands for itself.
 std::string UnescapeHex(std::string_view text, char mark);
 
+// Encodes all but letters, digits and "-._~" (RFC 3986 §2.3), for a path segment or a query parameter.
+std::string PercentEncode(std::string_view text);
+
 }  // namespace base

@@ -47,5 +47,17 @@ TEST(Hex, UndoesEscapesAndLeavesWhatIsNone) {
   EXPECT_EQ(UnescapeHex("a+2Bb%41", '+'), "a+b%41");
 }
 
+TEST(PercentEncode, KeepsOnlyUnreservedCharacters) {
+  const struct {
+    std::string_view text, encoded;
+  } rows[] = {
+      {"", ""},
+      {"azAZ09-._~", "azAZ09-._~"},
+      {"/:@[`{", "%2F%3A%40%5B%60%7B"},
+      {"ä %\n", "%C3%A4%20%25%0A"},
+  };
+  for (const auto& row : rows) EXPECT_EQ(PercentEncode(row.text), row.encoded);
+}
+
 }  // namespace
 }  // namespace base

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/hex.h"
 #include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/system_flags.h"
@@ -52,16 +53,6 @@ std::string Escape(std::string_view text, std::string_view special) {
   return escaped;
 }
 
-// RFC 5435 §6.
-std::string EncodeUrl(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    const bool is_unreserved = mail::IsAsciiAlnum(c) || std::string_view("-._~").contains(c);
-    encoded += is_unreserved ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return encoded;
-}
-
 // RFC 3501 §9, flag-keyword.
 bool IsKeyword(std::string_view flag) {
   const auto is_atom_char = [](char c) { return c > ' ' && c < 0x7f && !std::string_view("(){%*\"\\]").contains(c); };
@@ -97,7 +88,7 @@ std::string ApplyModifiers(const Call& set, std::string value) {
   }
   if (set.TagOf(Group::kQuote) == "quotewildcard") value = Escape(value, "*?\\");
   if (set.TagOf(Group::kQuote) == "quoteregex") value = Escape(value, "*?\\.+^$|()[]{}");
-  if (set.Has(Group::kEncodeUrl)) value = EncodeUrl(value);
+  if (set.Has(Group::kEncodeUrl)) value = base::PercentEncode(value);  // RFC 5435 §6.
   if (!set.Has(Group::kLength)) return value;
   return std::to_string(std::ranges::count_if(value, [](char c) { return (c & 0xc0) != 0x80; }));
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/format.h"
 #include "base/hex.h"
 #include "base/text.h"
 #include "mail/ascii.h"
@@ -41,18 +40,6 @@ Parameters ParseQuery(std::string_view target, std::size_t count_max) {
     parameters.emplace_back(DecodeFormText(part.substr(0, equals)), DecodeFormText(value));
   }
   return parameters;
-}
-
-std::string PercentEncode(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    if (mail::IsAsciiAlnum(c) || std::string_view("-._~").contains(c)) {
-      encoded.push_back(c);
-    } else {
-      base::AppendFormat(&encoded, "%{:02X}", static_cast<unsigned>(static_cast<unsigned char>(c)));
-    }
-  }
-  return encoded;
 }
 
 }  // namespace net::http

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/hex.h"
+
 namespace net::http {
 
 // Names and decoded values, in their order.
@@ -19,7 +21,6 @@ std::string_view PathOf(std::string_view target);
 // An invalid escape stands for itself.
 Parameters ParseQuery(std::string_view target, std::size_t count_max);
 
-// Encodes all but letters, digits and "-._~" (RFC 3986 §2.3), for a path segment or a query parameter.
-std::string PercentEncode(std::string_view text);
+using base::PercentEncode;
 
 }  // namespace net::http

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "base/hex.h"
 #include "filter/sender/dns_name.h"
 #include "mail/ascii.h"
 
@@ -34,7 +35,6 @@ Result<SpfMacro::Part> ParseBraces(std::string_view inside, std::string_view let
 bool IsTopLabel(std::string_view label);
 std::string ValueOf(char letter, const SpfFacts& facts, std::string_view current);
 std::string Transform(const SpfMacro::Part& part, std::string_view value);
-void AppendEscaped(std::string_view text, std::string* out);
 
 }  // namespace
 
@@ -74,7 +74,7 @@ std::string Expand(const SpfMacro& macro, const SpfFacts& facts, std::string_vie
     }
     const std::string value = Transform(part, ValueOf(part.letter, facts, current));
     if (part.is_escaped) {
-      AppendEscaped(value, &text);
+      text.append(base::PercentEncode(value));
     } else {
       text.append(value);
     }
@@ -217,16 +217,6 @@ std::string Transform(const SpfMacro::Part& part, std::string_view value) {
   if (part.is_reversed) std::ranges::reverse(pieces);
   const std::size_t kept = part.kept == 0 ? pieces.size() : std::min(part.kept, pieces.size());
   return fmt::format("{}", fmt::join(pieces.end() - static_cast<std::ptrdiff_t>(kept), pieces.end(), "."));
-}
-
-void AppendEscaped(std::string_view text, std::string* out) {
-  for (const char c : text) {
-    if (mail::IsAsciiAlnum(c) || std::string_view("-._~").contains(c)) {
-      out->push_back(c);
-    } else {
-      out->append(fmt::format("%{:02X}", static_cast<unsigned char>(c)));
-    }
-  }
 }
 
 }  // namespace
