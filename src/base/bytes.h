@@ -130,4 +130,12 @@ class Decoder {
   bool ok_ = true;
 };
 
+// Makes a small difference of either sign, in two's complement, a small number, for a varint.
+inline std::uint64_t ZigZag(std::uint64_t difference) {
+  return (difference << 1) ^ (std::uint64_t{0} - (difference >> 63));
+}
+inline std::uint64_t UnZigZag(std::uint64_t value) {
+  return (value >> 1) ^ (std::uint64_t{0} - (value & 1));
+}
+
 }  // namespace base

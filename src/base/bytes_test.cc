@@ -47,5 +47,18 @@ TEST(Codec, RefusesAVarintThatNeverEnds) {
   EXPECT_FALSE(decoder.ok());
 }
 
+TEST(ZigZag, AlternatesBetweenTheSigns) {
+  const struct {
+    std::int64_t difference;
+    std::uint64_t value;
+  } rows[] = {
+      {0, 0}, {-1, 1}, {1, 2}, {INT64_MAX, UINT64_MAX - 1}, {INT64_MIN, UINT64_MAX},
+  };
+  for (const auto& row : rows) {
+    EXPECT_EQ(ZigZag(static_cast<std::uint64_t>(row.difference)), row.value);
+    EXPECT_EQ(static_cast<std::int64_t>(UnZigZag(row.value)), row.difference);
+  }
+}
+
 }  // namespace
 }  // namespace base

@@ -29,14 +29,6 @@ std::optional<std::uint64_t> NumberOf(std::string_view id) {
   return number;
 }
 
-// Small differences, of either sign, in few bytes.
-std::uint64_t ZigZag(std::int64_t value) {
-  return static_cast<std::uint64_t>(value) << 1 ^ static_cast<std::uint64_t>(value >> 63);
-}
-std::int64_t UnZigZag(std::uint64_t value) {
-  return static_cast<std::int64_t>(value >> 1 ^ (0 - (value & 1)));
-}
-
 }  // namespace
 
 void PackOrigin(const mail::Envelope& envelope, std::string* out) {
@@ -63,8 +55,8 @@ void PackEnvelope(const mail::Envelope& envelope, base::WallTime queued_at, std:
     e.Text(envelope.id);
   }
   // In unsigned numbers, where a difference of any two wraps round and back.
-  e.Varint(ZigZag(static_cast<std::int64_t>(static_cast<std::uint64_t>(base::MicrosOf(envelope.received)) -
-                                            static_cast<std::uint64_t>(base::MicrosOf(queued_at)))));
+  e.Varint(base::ZigZag(static_cast<std::uint64_t>(base::MicrosOf(envelope.received)) -
+                        static_cast<std::uint64_t>(base::MicrosOf(queued_at))));
   e.Text(envelope.sender);
   if (!envelope.envelope_id.empty()) e.Text(envelope.envelope_id);
   for (const mail::Recipient& recipient : envelope.recipients) {
@@ -91,8 +83,8 @@ mail::Envelope UnpackEnvelope(const PackedText& packed, std::uint32_t recipient_
   envelope.body = static_cast<mail::BodyType>(flags >> kBodyShift & 3);
   envelope.dsn_return = static_cast<mail::DsnReturn>(flags >> kReturnShift & 3);
   envelope.id = (flags & kIsNumber) != 0 ? fmt::format("{:016x}", in.U64()) : std::string(in.Text());
-  envelope.received = base::WallTimeOf(static_cast<std::int64_t>(static_cast<std::uint64_t>(queued_at) +
-                                                                 static_cast<std::uint64_t>(UnZigZag(in.Varint()))));
+  envelope.received =
+      base::WallTimeOf(static_cast<std::int64_t>(static_cast<std::uint64_t>(queued_at) + base::UnZigZag(in.Varint())));
   envelope.sender = in.Text();
   if ((flags & kHasEnvelopeId) != 0) envelope.envelope_id = in.Text();
   envelope.recipients.resize(recipient_count);

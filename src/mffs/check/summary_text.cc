@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/bytes.h"
+
 namespace mffs {
 namespace {
 
@@ -13,14 +15,6 @@ constexpr std::uint8_t kEpoch = 8;
 constexpr std::uint8_t kIndex = 16;  // Not the next one.
 constexpr std::uint8_t kHead = 32;
 constexpr std::uint8_t kAllFields = 63;
-
-// Small for small differences in either direction; wraps.
-std::uint64_t ZigZag(std::uint64_t difference) {
-  return (difference << 1) ^ (std::uint64_t{0} - (difference >> 63));
-}
-std::uint64_t UnZigZag(std::uint64_t value) {
-  return (value >> 1) ^ (std::uint64_t{0} - (value & 1));
-}
 
 std::uint8_t FieldsOf(const RecordHeader& header, const RecordHeader& last, bool another_head) {
   std::uint8_t fields = another_head ? kHead : 0;
@@ -42,8 +36,8 @@ void SummaryGroup::Add(const RecordHeader& header, std::string_view head) {
   if ((fields & kType) != 0) out.U8(header.key.type);
   if ((fields & kFlags) != 0) out.U8(header.flags);
   if ((fields & kPartition) != 0) out.Varint(header.key.partition);
-  if ((fields & kEpoch) != 0) out.Varint(ZigZag(header.key.epoch - last_.key.epoch));
-  if ((fields & kIndex) != 0) out.Varint(ZigZag(header.key.index - last_.key.index));
+  if ((fields & kEpoch) != 0) out.Varint(base::ZigZag(header.key.epoch - last_.key.epoch));
+  if ((fields & kIndex) != 0) out.Varint(base::ZigZag(header.key.index - last_.key.index));
   out.Varint(header.body_bytes);
   if ((fields & kHead) != 0) {
     const auto [differs, of_last] = std::ranges::mismatch(head, last_head_);
@@ -127,8 +121,8 @@ bool SummaryText::ReadHeader() {
   if ((fields & kType) != 0) last_.key.type = in_.U8();
   if ((fields & kFlags) != 0) last_.flags = in_.U8();
   const std::uint64_t partition = (fields & kPartition) != 0 ? in_.Varint() : last_.key.partition;
-  if ((fields & kEpoch) != 0) last_.key.epoch += UnZigZag(in_.Varint());
-  last_.key.index += (fields & kIndex) != 0 ? UnZigZag(in_.Varint()) : 1;
+  if ((fields & kEpoch) != 0) last_.key.epoch += base::UnZigZag(in_.Varint());
+  last_.key.index += (fields & kIndex) != 0 ? base::UnZigZag(in_.Varint()) : 1;
   const std::uint64_t body_bytes = in_.Varint();
   if (!in_.ok() || fields > kAllFields || partition > 0xffffffff || body_bytes > kBodyBytesMax) return false;
   last_.key.partition = static_cast<std::uint32_t>(partition);
