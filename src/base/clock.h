@@ -21,6 +21,11 @@ inline WallTime WallTimeOf(std::int64_t micros) {
   return WallTime(std::chrono::microseconds(micros));
 }
 
+// Unix time: seconds since 1970, rounded down.
+inline std::int64_t SecondsOf(WallTime time) {
+  return std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count();
+}
+
 // Thread: any. Fault model: wall time may jump either way; steady time never falls.
 class Clock {
  public:

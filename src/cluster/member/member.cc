@@ -7,6 +7,7 @@
 #include "async/deadline.h"
 #include "base/bytes.h"
 #include "base/checked_clock.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/random.h"
 
@@ -30,7 +31,7 @@ constexpr std::uint64_t kInStepEntries = 64;
 constexpr std::chrono::hours kTokenLives{24};
 
 map::UnixSeconds Seconds(base::WallTime now) {
-  return static_cast<map::UnixSeconds>(std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count());
+  return static_cast<map::UnixSeconds>(base::SecondsOf(now));
 }
 
 // The node that has all mailboxes, if that is another one.

@@ -3,13 +3,14 @@
 #include <ctime>
 
 #include "base/check.h"
+#include "base/clock.h"
 #include "mail/ascii.h"
 
 namespace deliver::held {
 namespace {
 
 std::tm LocalTime(base::WallTime time) {
-  const std::time_t seconds = std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count();
+  const std::time_t seconds = base::SecondsOf(time);
   std::tm parts{};
   CHECK(::localtime_r(&seconds, &parts) != nullptr);  // Only the year 2^31 has none.
   return parts;

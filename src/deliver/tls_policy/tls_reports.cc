@@ -9,6 +9,7 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "base/clock.h"
 #include "base/utc_time.h"
 
 namespace deliver::tls_policy {
@@ -51,10 +52,6 @@ json::object ToJson(const AppliedPolicy& policy, const std::string& domain) {
 
 std::string TimeText(std::int64_t seconds) {
   return base::FormatUtc(std::chrono::sys_seconds(std::chrono::seconds(seconds)));
-}
-
-std::int64_t SecondsOf(base::WallTime time) {
-  return std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count();
 }
 
 }  // namespace
@@ -146,7 +143,8 @@ void TlsReports::Add(const std::string& domain, const Counts& before) {
 std::vector<TlsReport> TlsReports::Take(const Reporter& reporter, base::WallTime begin, base::WallTime end) {
   std::vector<TlsReport> reports;
   domains_.EraseIf([&](const std::string& domain, const std::vector<Counts>& policies) {
-    TlsReport report{.domain = domain, .id = {}, .begin = SecondsOf(begin), .end = SecondsOf(end), .json = {}};
+    TlsReport report{
+        .domain = domain, .id = {}, .begin = base::SecondsOf(begin), .end = base::SecondsOf(end), .json = {}};
     report.id = fmt::format("{}.{}{}{}@{}", report.begin, domain, reporter.mark.empty() ? "" : ".", reporter.mark,
                             reporter.organization);
     report.json = ToJson(domain, policies, reporter, report);

@@ -1,5 +1,6 @@
 #include "store/engine/fresh_ids.h"
 
+#include "base/clock.h"
 #include "store/types.h"
 
 namespace store {
@@ -16,7 +17,7 @@ constexpr std::uint32_t kChancesMax = 1u << 26;
 }  // namespace
 
 FreshIds FreshIdsAt(base::WallTime now, std::uint64_t chance) {
-  const std::int64_t second = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
+  const std::int64_t second = base::SecondsOf(now);
   // A machine without a clock of its own says the same after each start: chance takes its place.
   if (second < kFirstSecond) {
     return {

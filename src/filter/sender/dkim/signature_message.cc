@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#include "base/clock.h"
 
 namespace filter::sender {
 namespace {
@@ -82,7 +83,7 @@ void AddSigner(const DkimSigner& signer, base::WallTime now, SignatureText* text
   text->Add("a", signer.key().type() == KeyType::kRsa ? "rsa-sha256" : "ed25519-sha256");
   text->Add("d", signer.domain());
   text->Add("s", signer.selector());
-  text->Add("t", std::to_string(std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count()));
+  text->Add("t", std::to_string(base::SecondsOf(now)));
 }
 
 std::string FinishField(const DkimSigner& signer, Sha256* digest, SignatureText text) {

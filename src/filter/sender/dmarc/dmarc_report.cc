@@ -1,10 +1,10 @@
 #include "filter/sender/dmarc/dmarc_report.h"
 
-#include <chrono>
 #include <string_view>
 
 #include <fmt/format.h>
 
+#include "base/clock.h"
 #include "base/markup.h"
 #include "mail/composer.h"
 #include "mail/gzip_part.h"
@@ -167,7 +167,7 @@ void AddAuthentication(const DmarcRow& row, Xml* xml) {
 }
 
 std::uint64_t SecondsOf(base::WallTime time) {
-  return static_cast<std::uint64_t>(std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()).count());
+  return static_cast<std::uint64_t>(base::SecondsOf(time));
 }
 
 }  // namespace

@@ -1,11 +1,11 @@
 #include "filter/sender/spf/spf_macro.h"
 
 #include <algorithm>
-#include <chrono>
 
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "base/clock.h"
 #include "base/hex.h"
 #include "filter/sender/dns_name.h"
 #include "mail/ascii.h"
@@ -198,7 +198,7 @@ std::string ValueOf(char letter, const SpfFacts& facts, std::string_view current
     case 'r':
       return facts.receiver.empty() ? "unknown" : facts.receiver;
     case 't':
-      return std::to_string(std::chrono::floor<std::chrono::seconds>(facts.now).time_since_epoch().count());
+      return std::to_string(base::SecondsOf(facts.now));
     default:
       break;
   }
