@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/x509v3.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -95,6 +96,21 @@ std::string ToPem(EVP_PKEY* private_key) {
   const Owned<BIO> memory(BIO_new(BIO_s_mem()));
   CHECK(PEM_write_bio_PrivateKey(memory.get(), private_key, nullptr, nullptr, 0, nullptr, nullptr) == 1);
   return WrittenTo(memory.get());
+}
+
+std::string ToPem(X509_REQ* request) {
+  const Owned<BIO> memory(BIO_new(BIO_s_mem()));
+  CHECK(PEM_write_bio_X509_REQ(memory.get(), request) == 1);
+  return WrittenTo(memory.get());
+}
+
+void AddExtension(X509* certificate, int nid, const std::string& value) {
+  X509V3_CTX context;
+  X509V3_set_ctx(&context, certificate, certificate, nullptr, nullptr, 0);
+  X509_EXTENSION* extension = X509V3_EXT_conf_nid(nullptr, &context, nid, value.c_str());
+  CHECK(extension != nullptr);
+  CHECK(X509_add_ext(certificate, extension, -1) == 1);
+  X509_EXTENSION_free(extension);
 }
 
 }  // namespace net

@@ -40,5 +40,9 @@ base::Result<std::vector<Owned<EVP_PKEY>>> ParsePrivateKeys(std::string_view pem
 
 std::string ToPem(X509* certificate);
 std::string ToPem(EVP_PKEY* private_key);
+std::string ToPem(X509_REQ* request);
+
+// `value` is in the syntax of x509v3_config(5), and must be valid.
+void AddExtension(X509* certificate, int nid, const std::string& value);
 
 }  // namespace net

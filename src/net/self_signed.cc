@@ -5,7 +5,7 @@
 
 #include <openssl/ec.h>
 #include <openssl/evp.h>
-#include <openssl/x509v3.h>
+#include <openssl/x509.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -17,15 +17,6 @@ namespace net {
 namespace {
 
 using base::Result;
-
-void AddExtension(X509* certificate, int nid, const std::string& value) {
-  X509V3_CTX context;
-  X509V3_set_ctx(&context, certificate, certificate, nullptr, nullptr, 0);
-  X509_EXTENSION* extension = X509V3_EXT_conf_nid(nullptr, &context, nid, value.c_str());
-  CHECK(extension != nullptr);
-  CHECK(X509_add_ext(certificate, extension, -1) == 1);
-  X509_EXTENSION_free(extension);
-}
 
 // The name goes into OpenSSL's extension language, where a comma would begin another entry.
 bool IsHostname(std::string_view name) {

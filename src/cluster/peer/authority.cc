@@ -1,18 +1,17 @@
 #include "cluster/peer/authority.h"
 
 #include <array>
-#include <memory>
 #include <string_view>
 
 #include <openssl/err.h>
 #include <openssl/evp.h>
-#include <openssl/pem.h>
-#include <openssl/x509v3.h>
+#include <openssl/x509.h>
 
 #include "base/check.h"
 #include "base/hex.h"
 #include "base/random.h"
 #include "cluster/peer/pem.h"
+#include "net/pem.h"
 
 namespace cluster::peer {
 
@@ -22,36 +21,8 @@ using base::Result;
 
 namespace {
 
-using Memory = std::unique_ptr<BIO, decltype(&BIO_free)>;
-
 constexpr char kCurve[] = "P-256";
 constexpr int kKeyBits = 256;
-
-// --- PEM ---
-
-Memory Empty() {
-  return {BIO_new(BIO_s_mem()), BIO_free};
-}
-
-std::string TextOf(BIO* memory) {
-  char* data = nullptr;
-  const long size = BIO_get_mem_data(memory, &data);
-  return {data, static_cast<std::size_t>(size)};
-}
-
-std::string TextOf(EVP_PKEY* key) {
-  const Memory memory = Empty();
-  CHECK(PEM_write_bio_PrivateKey(memory.get(), key, nullptr, nullptr, 0, nullptr, nullptr) == 1);
-  return TextOf(memory.get());
-}
-
-std::string TextOf(X509* certificate) {
-  const Memory memory = Empty();
-  CHECK(PEM_write_bio_X509(memory.get(), certificate) == 1);
-  return TextOf(memory.get());
-}
-
-// --- Certificates ---
 
 Key NewKey() {
   Key key(EVP_EC_gen(kCurve), EVP_PKEY_free);
@@ -62,15 +33,6 @@ Key NewKey() {
 void SetName(X509_NAME* name, const std::string& common) {
   CHECK(X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(common.c_str()),
                                    -1, -1, 0) == 1);
-}
-
-void AddExtension(X509* certificate, int nid, const char* value) {
-  X509V3_CTX context;
-  X509V3_set_ctx(&context, certificate, certificate, nullptr, nullptr, 0);
-  X509_EXTENSION* const extension = X509V3_EXT_conf_nid(nullptr, &context, nid, value);
-  CHECK(extension != nullptr);
-  CHECK(X509_add_ext(certificate, extension, -1) == 1);
-  X509_EXTENSION_free(extension);
 }
 
 Certificate NewCertificate(const std::string& common, EVP_PKEY* key) {
@@ -98,9 +60,7 @@ KeyRequest MakeKeyRequest() {
   const CertificateRequest request(X509_REQ_new(), X509_REQ_free);
   CHECK(X509_REQ_set_pubkey(request.get(), key.get()) == 1);
   CHECK(X509_REQ_sign(request.get(), key.get(), EVP_sha256()) != 0);
-  const Memory memory = Empty();
-  CHECK(PEM_write_bio_X509_REQ(memory.get(), request.get()) == 1);
-  return {.key = TextOf(key.get()), .request = TextOf(memory.get())};
+  return {.key = net::ToPem(key.get()), .request = net::ToPem(request.get())};
 }
 
 Authority Authority::Make(std::uint64_t cluster) {
@@ -109,10 +69,10 @@ Authority Authority::Make(std::uint64_t cluster) {
   base::StoreLe(number.data(), cluster);
   const Certificate certificate = NewCertificate("posthorn cluster " + base::ToHex(number), key.get());
   CHECK(X509_set_issuer_name(certificate.get(), X509_get_subject_name(certificate.get())) == 1);
-  AddExtension(certificate.get(), NID_basic_constraints, "critical,CA:TRUE");
-  AddExtension(certificate.get(), NID_key_usage, "critical,keyCertSign");
+  net::AddExtension(certificate.get(), NID_basic_constraints, "critical,CA:TRUE");
+  net::AddExtension(certificate.get(), NID_key_usage, "critical,keyCertSign");
   CHECK(X509_sign(certificate.get(), key.get(), EVP_sha256()) != 0);
-  return {TextOf(certificate.get()), TextOf(key.get())};
+  return {net::ToPem(certificate.get()), net::ToPem(key.get())};
 }
 
 Result<Authority> Authority::Load(std::string certificate, std::string key) {
@@ -139,9 +99,9 @@ Result<std::string> Authority::Certify(const std::string& request_text, raft::No
   CHECK(own != nullptr && secret != nullptr);
   const Certificate certificate = NewCertificate("node " + std::to_string(node.value()), key);
   CHECK(X509_set_issuer_name(certificate.get(), X509_get_subject_name(own.get())) == 1);
-  AddExtension(certificate.get(), NID_basic_constraints, "critical,CA:FALSE");
+  net::AddExtension(certificate.get(), NID_basic_constraints, "critical,CA:FALSE");
   CHECK(X509_sign(certificate.get(), secret.get(), EVP_sha256()) != 0);
-  return TextOf(certificate.get());
+  return net::ToPem(certificate.get());
 }
 
 Result<std::string> Fingerprint(const std::string& text) {
