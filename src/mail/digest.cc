@@ -77,4 +77,10 @@ std::array<std::uint8_t, 16> Digest::Finish() {
   return half;
 }
 
+std::array<std::uint8_t, 16> DigestOf(std::string_view bytes) {
+  Digest digest;
+  digest.Update(bytes);
+  return digest.Finish();
+}
+
 }  // namespace mail

@@ -27,4 +27,7 @@ class Digest {
   std::unique_ptr<Context> context_;
 };
 
+// The same for bytes that are in one piece.
+std::array<std::uint8_t, 16> DigestOf(std::string_view bytes);
+
 }  // namespace mail

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/hex.h"
+
 namespace mail {
 namespace {
 
@@ -19,6 +21,19 @@ TEST(Digest, IsTheFirstHalfOfSha256AndBeginsAnew) {
   digest.Begin();
   digest.Update("abc");
   EXPECT_EQ(digest.Finish(), abc);
+}
+
+TEST(DigestOf, IsTheFirstHalfOfSha256) {
+  const struct {
+    std::string_view bytes, hex;
+  } rows[] = {
+      {"", "e3b0c44298fc1c149afbf4c8996fb924"},
+      {"abc", "ba7816bf8f01cfea414140de5dae2223"},
+  };
+  for (const auto& row : rows) {
+    const auto digest = DigestOf(row.bytes);
+    EXPECT_EQ(base::ToHex(std::as_bytes(std::span(digest))), row.hex);
+  }
 }
 
 }  // namespace

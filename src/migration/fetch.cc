@@ -38,9 +38,7 @@ constexpr std::uint64_t kChunkBytesMax = 16u << 20;
 constexpr std::size_t kOriginsAtOnce = 1000;
 
 std::string KeyOfFolder(const SourceFolder& folder) {
-  mail::Digest digest;
-  digest.Update(folder.place);
-  const auto value = digest.Finish();
+  const auto value = mail::DigestOf(folder.place);
   return base::ToHex(std::as_bytes(std::span(value)));
 }
 

@@ -403,10 +403,8 @@ Result<> ImapSource::Describe(const SourceFolder& folder, const std::string& uid
     mail.size_bytes = fetched->size_bytes;
     mail.place = fmt::format("{}, UID {}", folder.place, mail.uid);
     if (folder.mailbox == "INBOX") mail.uidl = options_.uidl_format.Format(folder.uid_validity, mail.uid);
-    mail::Digest digest;
-    digest.Update(fmt::format("imap {} {} {} {} {}", options_.url.host, options_.url.user, folder.place,
-                              folder.uid_validity, mail.uid));
-    mail.origin = digest.Finish();
+    mail.origin = mail::DigestOf(fmt::format("imap {} {} {} {} {}", options_.url.host, options_.url.user, folder.place,
+                                             folder.uid_validity, mail.uid));
     mails->emplace(fetched->uid, std::move(mail));
   };
   return DoOrReconnect(fmt::format("UID FETCH {} (UID FLAGS INTERNALDATE RFC822.SIZE)", uids), add);

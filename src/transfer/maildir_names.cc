@@ -116,9 +116,7 @@ std::string EncodeLevel(std::string_view level) {
 }
 
 std::string StandInFor(std::string_view mailbox) {
-  mail::Digest digest;
-  digest.Update(mailbox);
-  return "mailbox-" + HexOf(digest.Finish());
+  return "mailbox-" + HexOf(mail::DigestOf(mailbox));
 }
 
 FolderLevels LevelsOfFolder(std::string_view folder, MaildirLayout layout) {

@@ -37,15 +37,9 @@ std::string Below(std::string_view folder, std::string_view name) {
   return fmt::format("{}/{}", folder, name);
 }
 
-std::array<std::uint8_t, 16> DigestOf(std::string_view text) {
-  mail::Digest digest;
-  digest.Update(text);
-  return digest.Finish();
-}
-
 // The same as long as the file is that mail: its name changes with its flags, its bytes and date do not.
 std::array<std::uint8_t, 16> OriginOf(std::string_view base_name, const struct stat& status) {
-  return DigestOf(fmt::format("maildir {} {} {}", base_name, status.st_size, status.st_mtim.tv_sec));
+  return mail::DigestOf(fmt::format("maildir {} {} {}", base_name, status.st_size, status.st_mtim.tv_sec));
 }
 
 // A file in cur without flags in its name may be Thunderbird's, which writes them into the file.
@@ -61,7 +55,7 @@ bool ReadThunderbird(std::string_view base_name, const struct stat& status, Sour
   mail->flags = std::move(fields.flags);
   // A change of flags changes the file's date.
   mail->date_us = DeliveryDateOf(own).value_or(mail->date_us);
-  mail->origin = DigestOf(fmt::format("thunderbird {} {}", base_name, status.st_size));
+  mail->origin = mail::DigestOf(fmt::format("thunderbird {} {}", base_name, status.st_size));
   return !fields.is_deleted;
 }
 

@@ -36,9 +36,7 @@ Result<> MakeDirectory(const std::string& path) {
 }
 
 std::string GuidOf(const std::string& name, std::uint32_t uid_validity) {
-  mail::Digest digest;
-  digest.Update(fmt::format("{} {}", uid_validity, name));
-  return HexOf(digest.Finish());
+  return HexOf(mail::DigestOf(fmt::format("{} {}", uid_validity, name)));
 }
 
 }  // namespace

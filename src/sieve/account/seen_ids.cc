@@ -11,12 +11,6 @@
 namespace sieve {
 namespace {
 
-std::array<std::uint8_t, 16> DigestOfId(std::string_view id) {
-  mail::Digest digest;
-  digest.Update(id);
-  return digest.Finish();
-}
-
 std::string BucketOf(SeenIds::Kind kind, const std::array<std::uint8_t, 16>& digest) {
   return fmt::format("{}{:02}", static_cast<char>(kind), digest.front() % SeenIds::kBuckets);
 }
@@ -24,7 +18,7 @@ std::string BucketOf(SeenIds::Kind kind, const std::array<std::uint8_t, 16>& dig
 }  // namespace
 
 async::Task<base::Result<bool>> SeenIds::Contains(Kind kind, std::string id) const {
-  const auto digest = DigestOfId(id);
+  const auto digest = mail::DigestOf(id);
   ASSIGN_OR_CO_RETURN(const auto bucket,
                       co_await gateway::ReadRecord<SeenBucket>(client_, account_, BucketOf(kind, digest)));
   if (!bucket) co_return false;
@@ -33,7 +27,7 @@ async::Task<base::Result<bool>> SeenIds::Contains(Kind kind, std::string id) con
 }
 
 async::Task<base::Result<bool>> SeenIds::Insert(Kind kind, TrackedId tracked) const {
-  const SeenId mine{.digest = DigestOfId(tracked.id), .delivery = delivery_.bytes, .until = now_ + tracked.period};
+  const SeenId mine{.digest = mail::DigestOf(tracked.id), .delivery = delivery_.bytes, .until = now_ + tracked.period};
   bool is_first = false;
   const gateway::RecordEdit<SeenBucket> edit = [&](std::optional<SeenBucket>& bucket) {
     if (!bucket) bucket.emplace();
