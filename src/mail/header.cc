@@ -12,8 +12,6 @@ namespace {
 std::string_view LineAt(std::string_view text, std::size_t at);
 bool IsEmptyLine(std::string_view line);
 std::string_view WithoutLineBreak(std::string_view text);
-// RFC 5322 §2.2: printable ASCII without the colon. 8-bit names occur nowhere but in garbage.
-bool IsFieldName(std::string_view name);
 
 }  // namespace
 
@@ -118,9 +116,9 @@ std::string_view WithoutLineBreak(std::string_view text) {
   return text;
 }
 
+}  // namespace
 bool IsFieldName(std::string_view name) {
   return !name.empty() && std::ranges::all_of(name, [](char c) { return c > ' ' && c < 0x7f && c != ':'; });
 }
 
-}  // namespace
 }  // namespace mail

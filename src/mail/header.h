@@ -48,4 +48,7 @@ std::vector<std::string_view> FindHeaders(std::string_view header, std::string_v
 // without white space vanishes), NUL bytes vanish, both ends are trimmed.
 std::string Unfold(std::string_view body);
 
+// RFC 5322 §2.2: printable ASCII without the colon. 8-bit names occur nowhere but in garbage.
+bool IsFieldName(std::string_view name);
+
 }  // namespace mail

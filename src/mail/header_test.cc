@@ -83,5 +83,15 @@ TEST(Unfold, MakesOneLine) {
   for (const auto& [folded, text] : rows) EXPECT_EQ(Unfold(folded), text) << folded;
 }
 
+TEST(IsFieldName, TakesPrintableAsciiWithoutColon) {
+  const struct {
+    std::string_view name;
+    bool is_valid;
+  } rows[] = {
+      {"X-Spam", true}, {"!~", true}, {"", false}, {"a b", false}, {"a:", false}, {"\x7f", false}, {"ä", false},
+  };
+  for (const auto& row : rows) EXPECT_EQ(IsFieldName(row.name), row.is_valid) << row.name;
+}
+
 }  // namespace
 }  // namespace mail

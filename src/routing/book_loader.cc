@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "routing/table_file.h"
 
@@ -331,7 +332,7 @@ Result<> BookLoader::TakeRelayRecipient(std::string_view text, Place place) {
 
 Result<> BookLoader::AddRelayRecipient(std::string_view text, Place place) {
   ASSIGN_OR_RETURN(const std::string key, AddressOrDomain(text));
-  const std::string_view domain = std::string_view(key).substr(key.rfind('@') + 1);
+  const std::string_view domain = mail::DomainOf(key);
   if (!book_->IsRelayDomain(domain)) return Invalid(Quoted(domain) + " is not in mail.relay_domains");
   return Add(&book_->relay_recipients_, key, {}, place);
 }

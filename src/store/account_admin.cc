@@ -8,6 +8,7 @@
 
 #include <rocksdb/db.h>
 
+#include "mail/address_domain.h"
 #include "store/engine/engine.h"
 #include "store/index/account_values.h"
 #include "store/index/queries.h"
@@ -15,7 +16,7 @@
 namespace store {
 
 bool AccountQuery::Matches(std::string_view address) const {
-  const std::string_view domain = address.substr(address.rfind('@') + 1);
+  const std::string_view domain = mail::DomainOf(address);
   return address.contains(text) && (domains.empty() || std::ranges::find(domains, domain) != domains.end());
 }
 

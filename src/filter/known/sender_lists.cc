@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "mail/address.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
 
@@ -22,7 +23,7 @@ constexpr std::size_t kShownBytesMax = 60;
 template <class Visit>
 void ForEachName(std::string_view address, Visit visit) {
   if (address.empty() || visit(address)) return;
-  std::string_view domain = address.substr(address.rfind('@') + 1);
+  std::string_view domain = mail::DomainOf(address);
   while (!domain.empty() && !visit(domain)) {
     const std::size_t dot = domain.find('.');
     if (dot == std::string_view::npos) return;

@@ -8,6 +8,7 @@
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/dns_name.h"
 #include "mail/address.h"
+#include "mail/address_domain.h"
 #include "mail/address_list.h"
 #include "mail/header.h"
 
@@ -22,8 +23,7 @@ using sender::Spf;
 // domains everybody can have his own.
 bool SpeaksFor(std::string_view domain, std::string_view other) {
   if (domain == other) return true;
-  return domain.contains('.') && other.size() > domain.size() && other.ends_with(domain) &&
-         other[other.size() - domain.size() - 1] == '.';
+  return domain.contains('.') && sender::IsWithin(other, domain);
 }
 
 // Most domains without a DMARC record have SPF or sign all the same.
@@ -61,7 +61,7 @@ std::vector<std::string> PassedDomains(const sender::AuthenticationResults& resu
     if (entry.method != method || entry.result != "pass") continue;
     for (const auto& property : entry.properties) {
       if (property.name != name) continue;
-      domains.push_back(sender::CanonicalName(property.value.substr(property.value.rfind('@') + 1)));
+      domains.push_back(sender::CanonicalName(mail::DomainOf(property.value)));
     }
   }
   return domains;

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "filter/step.h"
+#include "mail/address_domain.h"
 
 namespace filter {
 
@@ -13,7 +14,7 @@ struct Identity {
   std::string address{};   // As mail::Address::CanonicalKey(); empty: there is none, or there are several.
   bool is_proven = false;  // SPF vouches for its domain, or a signature for an author's.
 
-  std::string_view domain() const { return std::string_view(address).substr(address.rfind('@') + 1); }
+  std::string_view domain() const { return mail::DomainOf(address); }
 };
 
 // Of a mail of which the steps of Phase::kSender have found out what they can.
