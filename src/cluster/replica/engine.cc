@@ -21,7 +21,6 @@ using replog::ReplicaLog;
 
 namespace {
 
-constexpr std::uint32_t kTicksASecond = 10;
 constexpr std::uint32_t kAllHaveTicks = 5;
 constexpr std::uint32_t kInStepTicks = 20;
 // After the lead is lost the new leader may still commit what was proposed here: for so long its word is awaited.

@@ -143,8 +143,4 @@ FileKind KindOfFile(std::string_view name, std::string_view bytes) {
   return by_name.points > by_bytes.points ? std::move(by_name) : std::move(by_bytes);
 }
 
-bool RunsByName(std::string_view name) {
-  return IsAmong(kRunNames, EndingOf(name));
-}
-
 }  // namespace filter

@@ -15,7 +15,5 @@ struct FileKind {
 
 // `bytes` are the first ones of the file, as many as there are. Pure functions of hostile bytes, linear.
 FileKind KindOfFile(std::string_view name, std::string_view bytes);
-// Whether a double click on a file of this name runs something on a common system.
-bool RunsByName(std::string_view name);
 
 }  // namespace filter

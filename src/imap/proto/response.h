@@ -26,7 +26,6 @@ void AppendMailbox(std::string& out, std::string_view name, NameEncoding names =
 void AppendLiteralMark(std::string& out, std::uint64_t size_bytes);
 
 // Response codes, without their brackets (RFC 3501 §7.1, RFC 4315 §3, RFC 5530).
-inline constexpr std::string_view kCodeAlert = "ALERT";
 inline constexpr std::string_view kCodeAlreadyExists = "ALREADYEXISTS";
 inline constexpr std::string_view kCodeAuthenticationFailed = "AUTHENTICATIONFAILED";
 inline constexpr std::string_view kCodeBadCharset = "BADCHARSET (US-ASCII UTF-8)";

@@ -75,7 +75,6 @@ async::Task<void> SegmentReader::TakeAhead(std::uint32_t first) {
 
 async::Task<void> SegmentReader::Load(std::uint32_t first, std::uint32_t count) {
   SectorsRead read = co_await ReadSectorsSingly(device_, geometry_.SectorOffset(segment_, first), count, deadline_);
-  unreadable_sectors_ += static_cast<std::uint64_t>(std::ranges::count(read.is_read, false));
   window_ = Window{.memory = std::move(read.memory), .skip = 0, .first = first, .count = count};
 }
 

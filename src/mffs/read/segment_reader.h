@@ -27,8 +27,6 @@ class SegmentReader {
   async::Task<void> ReadAhead(std::uint32_t first, std::uint32_t end);
   async::Task<void> Stop();
 
-  std::uint64_t unreadable_sectors() const { return unreadable_sectors_; }
-
  private:
   // Sectors from `first` on, behind `skip` sectors of other content.
   struct Window {
@@ -52,7 +50,6 @@ class SegmentReader {
   std::uint32_t ahead_end_ = 0;  // 0: nothing is read ahead.
   PendingRead ahead_;
   Window next_;  // What `ahead_` reads; its memory is there.
-  std::uint64_t unreadable_sectors_ = 0;
 };
 
 }  // namespace mffs
