@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/hex.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/system_flags.h"
 #include "sieve/lexer.h"
@@ -51,16 +53,6 @@ std::string Escape(std::string_view text, std::string_view special) {
   return escaped;
 }
 
-// RFC 5435 §6.
-std::string EncodeUrl(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    const bool is_unreserved = mail::IsAsciiAlnum(c) || std::string_view("-._~").contains(c);
-    encoded += is_unreserved ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return encoded;
-}
-
 // RFC 3501 §9, flag-keyword.
 bool IsKeyword(std::string_view flag) {
   const auto is_atom_char = [](char c) { return c > ' ' && c < 0x7f && !std::string_view("(){%*\"\\]").contains(c); };
@@ -90,13 +82,13 @@ bool IsVariableName(std::string_view name, const Extensions& extensions) {
 // In the order of their precedence (RFC 5229 §4.1).
 std::string ApplyModifiers(const Call& set, std::string value) {
   if (set.TagOf(Group::kCase) == "lower") value = mail::LowerAscii(value);
-  if (set.TagOf(Group::kCase) == "upper") std::ranges::transform(value, value.begin(), UpperAscii);
+  if (set.TagOf(Group::kCase) == "upper") value = mail::UpperAscii(value);
   if (set.Has(Group::kFirstCase) && !value.empty()) {
-    value[0] = set.TagOf(Group::kFirstCase) == "lowerfirst" ? mail::LowerAscii(value[0]) : UpperAscii(value[0]);
+    value[0] = set.TagOf(Group::kFirstCase) == "lowerfirst" ? mail::LowerAscii(value[0]) : mail::UpperAscii(value[0]);
   }
   if (set.TagOf(Group::kQuote) == "quotewildcard") value = Escape(value, "*?\\");
   if (set.TagOf(Group::kQuote) == "quoteregex") value = Escape(value, "*?\\.+^$|()[]{}");
-  if (set.Has(Group::kEncodeUrl)) value = EncodeUrl(value);
+  if (set.Has(Group::kEncodeUrl)) value = base::PercentEncode(value);  // RFC 5435 §6.
   if (!set.Has(Group::kLength)) return value;
   return std::to_string(std::ranges::count_if(value, [](char c) { return (c & 0xc0) != 0x80; }));
 }
@@ -146,9 +138,8 @@ std::pair<std::string, bool> Scope::Locate(std::string_view name) const {
 std::vector<std::string_view> SplitFlags(std::string_view text) {
   std::vector<std::string_view> words;
   while (!text.empty()) {
-    const std::size_t size = std::min(text.find(' '), text.size());
-    if (size > 0) words.push_back(text.substr(0, size));
-    text.remove_prefix(std::min(size + 1, text.size()));
+    const std::string_view word = base::TakeUntil(&text, ' ');
+    if (!word.empty()) words.push_back(word);
   }
   return words;
 }

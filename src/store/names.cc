@@ -2,43 +2,19 @@
 
 #include <algorithm>
 
+#include "base/utf8.h"
+#include "mail/ascii.h"
+
 namespace store {
 
 namespace {
 
-bool EqualsNoCase(std::string_view a, std::string_view upper) {
-  return a.size() == upper.size() && std::ranges::equal(a, upper, [](char x, char y) {
-           return (x >= 'a' && x <= 'z' ? static_cast<char>(x - 'a' + 'A') : x) == y;
-         });
-}
-
-// Bytes of the well-formed UTF-8 sequence that `text` starts with (RFC 3629: no surrogates, no overlong forms); 0:
-// none.
-std::size_t Utf8Length(std::string_view text) {
-  const auto byte = [text](std::size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0u; };
-  const unsigned first = byte(0);
-  if (first < 0x80) return 1;
-  if (first < 0xc2 || first > 0xf4) return 0;
-  const std::size_t length = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-  for (std::size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xc0) != 0x80) return 0;
-  }
-  const unsigned second = byte(1);
-  if (first == 0xe0 && second < 0xa0) return 0;
-  if (first == 0xed && second > 0x9f) return 0;
-  if (first == 0xf0 && second < 0x90) return 0;
-  if (first == 0xf4 && second > 0x8f) return 0;
-  return length;
-}
-
 bool IsCleanText(std::string_view text) {
   while (!text.empty()) {
-    const std::size_t length = Utf8Length(text);
-    const auto first = static_cast<unsigned char>(text[0]);
-    if (length == 0 || first < 0x20 || first == 0x7f) return false;
-    // C1 control characters, U+0080 to U+009F.
-    if (first == 0xc2 && static_cast<unsigned char>(text[1]) < 0xa0) return false;
-    text.remove_prefix(length);
+    const auto [code, size_bytes, is_valid] = base::DecodeUtf8(text);
+    // The control characters: C0, DEL and C1.
+    if (!is_valid || code < 0x20 || (code >= 0x7f && code < 0xa0)) return false;
+    text.remove_prefix(size_bytes);
   }
   return true;
 }
@@ -63,7 +39,7 @@ base::Result<std::string> CanonicalMailboxName(std::string_view name, std::uint3
   }
   std::string canonical(name);
   const std::size_t first_level = std::min(name.find('/'), name.size());
-  if (EqualsNoCase(name.substr(0, first_level), kInbox)) canonical.replace(0, first_level, kInbox);
+  if (mail::EqualsIgnoreCase(name.substr(0, first_level), kInbox)) canonical.replace(0, first_level, kInbox);
   return canonical;
 }
 

@@ -1,13 +1,15 @@
 #include "transfer/imap_reader.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "imap/proto/date_time.h"
+#include "mail/ascii.h"
+#include "mail/quoted_string.h"
 #include "mail/system_flags.h"
 
 namespace transfer {
@@ -20,24 +22,6 @@ namespace {
 
 constexpr std::size_t kTokensMax = 1'000'000;
 
-char Lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-}
-
-std::string LowerCase(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(), Lower);
-  return out;
-}
-
-template <class Number>
-std::optional<Number> ParseNumber(std::string_view text) {
-  Number number = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failed != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 // The size that a line's end announces, "{123}" or "{123+}"; empty: none.
 std::optional<std::uint64_t> LiteralAt(std::string_view line) {
   if (!line.ends_with('}')) return std::nullopt;
@@ -45,7 +29,7 @@ std::optional<std::uint64_t> LiteralAt(std::string_view line) {
   if (open == std::string_view::npos) return std::nullopt;
   std::string_view digits = line.substr(open + 1, line.size() - open - 2);
   if (digits.ends_with('+')) digits.remove_suffix(1);
-  return ParseNumber<std::uint64_t>(digits);
+  return base::ParseNumber<std::uint64_t>(digits);
 }
 
 // The position behind the token that begins at `open`.
@@ -63,7 +47,7 @@ std::vector<std::string> FlagsBetween(const ImapResponse& response, std::size_t 
   std::vector<std::string> flags;
   for (std::size_t at = open + 1; at + 1 < end; ++at) {
     const ImapToken& token = response.tokens[at];
-    if (token.kind != ImapToken::Kind::kAtom || LowerCase(token.text) == "\\recent") continue;
+    if (token.kind != ImapToken::Kind::kAtom || mail::LowerAscii(token.text) == "\\recent") continue;
     std::string flag = token.text;
     // As they are written here, however they were written there.
     if (const mail::NamedFlag* const known = mail::FindSystemFlag(flag)) flag = known->name;
@@ -74,12 +58,12 @@ std::vector<std::string> FlagsBetween(const ImapResponse& response, std::size_t 
 
 // One item of a FETCH response and its value.
 void TakeItem(ImapResponse& response, std::size_t at, std::size_t value, std::size_t end, ImapFetched* fetched) {
-  const std::string name = LowerCase(response.tokens[at].text);
+  const std::string name = mail::LowerAscii(response.tokens[at].text);
   std::string& text = response.tokens[value].text;
   if (name == "uid") {
-    fetched->uid = ParseNumber<std::uint32_t>(text).value_or(0);
+    fetched->uid = base::ParseNumber<std::uint32_t>(text).value_or(0);
   } else if (name == "rfc822.size") {
-    fetched->size_bytes = ParseNumber<std::uint64_t>(text).value_or(0);
+    fetched->size_bytes = base::ParseNumber<std::uint64_t>(text).value_or(0);
   } else if (name == "flags") {
     fetched->flags = FlagsBetween(response, value, end);
   } else if (name == "internaldate") {
@@ -94,7 +78,7 @@ void TakeItem(ImapResponse& response, std::size_t at, std::size_t value, std::si
 
 bool ImapResponse::IsAtom(std::size_t at, std::string_view text) const {
   return at < tokens.size() && tokens[at].kind == ImapToken::Kind::kAtom &&
-         LowerCase(tokens[at].text) == LowerCase(text);
+         mail::EqualsIgnoreCase(tokens[at].text, text);
 }
 
 Result<std::optional<ImapResponse>> ImapReader::Next() {
@@ -203,7 +187,8 @@ std::optional<ImapListed> ParseList(const ImapResponse& response, std::string_vi
   const std::size_t end = EndOfList(response, 1);
   if (response.tokens[1].kind != ImapToken::Kind::kOpen || end + 1 >= response.tokens.size()) return std::nullopt;
   ImapListed listed;
-  for (const std::string& attribute : FlagsBetween(response, 1, end)) listed.attributes.push_back(LowerCase(attribute));
+  for (const std::string& attribute : FlagsBetween(response, 1, end))
+    listed.attributes.push_back(mail::LowerAscii(attribute));
   const ImapToken& separator = response.tokens[end];
   if (separator.kind == ImapToken::Kind::kString && separator.text.size() == 1) listed.separator = separator.text[0];
   const ImapToken& name = response.tokens[end + 1];
@@ -218,14 +203,8 @@ std::optional<std::string> QuoteImap(std::string_view text) {
 }
 
 std::optional<std::string> QuoteImapName(std::string_view name) {
-  std::string out = "\"";
-  for (const char c : name) {
-    if (c == '\r' || c == '\n' || c == '\0') return std::nullopt;
-    if (c == '"' || c == '\\') out.push_back('\\');
-    out.push_back(c);
-  }
-  out.push_back('"');
-  return out;
+  if (name.contains('\r') || name.contains('\n') || name.contains('\0')) return std::nullopt;
+  return mail::QuotedString(name);
 }
 
 }  // namespace transfer

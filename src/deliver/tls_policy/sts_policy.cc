@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstddef>
 #include <optional>
 #include <utility>
@@ -10,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/text.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 
@@ -45,9 +45,7 @@ void Take(std::string_view name, std::string_view value, Fields* fields) {
 Fields ReadFields(std::string_view text) {
   Fields fields;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.size(), text.find('\n'));
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(text.size(), end + 1));
+    const std::string_view line = base::TakeUntil(&text, '\n');
     const std::size_t colon = line.find(':');
     if (colon == std::string_view::npos) continue;
     Take(mail::Trim(line.substr(0, colon)), mail::Trim(line.substr(colon + 1)), &fields);
@@ -60,11 +58,9 @@ Error Wrong(std::string_view what) {
 }
 
 Result<std::chrono::seconds> ReadMaxAge(std::string_view text) {
-  std::uint64_t seconds = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  const bool is_number = failed == std::errc() && end == text.data() + text.size();
-  if (!is_number) return Wrong("has no number of seconds as its max_age");
-  return std::min(kMaxAgeMost, std::chrono::seconds(std::min<std::uint64_t>(seconds, kMaxAgeMost.count())));
+  const auto seconds = base::ParseNumber<std::uint64_t>(text);
+  if (!seconds) return Wrong("has no number of seconds as its max_age");
+  return std::min(kMaxAgeMost, std::chrono::seconds(std::min<std::uint64_t>(*seconds, kMaxAgeMost.count())));
 }
 
 Result<std::string> ReadMx(std::string_view text) {

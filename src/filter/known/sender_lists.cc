@@ -4,7 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/address.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
 
@@ -21,7 +23,7 @@ constexpr std::size_t kShownBytesMax = 60;
 template <class Visit>
 void ForEachName(std::string_view address, Visit visit) {
   if (address.empty() || visit(address)) return;
-  std::string_view domain = address.substr(address.rfind('@') + 1);
+  std::string_view domain = mail::DomainOf(address);
   while (!domain.empty() && !visit(domain)) {
     const std::size_t dot = domain.find('.');
     if (dot == std::string_view::npos) return;
@@ -85,9 +87,7 @@ Result<> CheckHasNoWildcard(std::string_view listed) {
 Result<std::set<std::string, std::less<>>> ParseSenderFile(std::string_view text) {
   std::set<std::string, std::less<>> senders;
   for (std::size_t number = 1; !text.empty(); ++number) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    std::string_view line = base::TakeUntil(&text, '\n');
     line = mail::Trim(line.substr(0, FindRemark(line)));
     // As spreadsheets save it.
     if (line.size() > 1 && line.starts_with('"') && line.ends_with('"')) line = line.substr(1, line.size() - 2);

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/format.h"
 #include "base/hex.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 
 namespace net::http {
@@ -33,26 +33,13 @@ Parameters ParseQuery(std::string_view target, std::size_t count_max) {
   std::string_view query = begin == std::string_view::npos ? "" : target.substr(begin + 1);
   query = query.substr(0, query.find('#'));
   while (!query.empty() && parameters.size() < count_max) {
-    const std::string_view part = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(part.size() + 1, query.size()));
+    const std::string_view part = base::TakeUntil(&query, '&');
     if (part.empty()) continue;
     const std::size_t equals = std::min(part.find('='), part.size());
     const std::string_view value = part.substr(std::min(equals + 1, part.size()));
     parameters.emplace_back(DecodeFormText(part.substr(0, equals)), DecodeFormText(value));
   }
   return parameters;
-}
-
-std::string PercentEncode(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    if (mail::IsAsciiAlnum(c) || std::string_view("-._~").contains(c)) {
-      encoded.push_back(c);
-    } else {
-      base::AppendFormat(&encoded, "%{:02X}", static_cast<unsigned>(static_cast<unsigned char>(c)));
-    }
-  }
-  return encoded;
 }
 
 }  // namespace net::http

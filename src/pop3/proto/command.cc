@@ -2,21 +2,15 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+
+#include "base/text.h"
+#include "mail/ascii.h"
 
 namespace pop3 {
 namespace {
 
 using Arguments =
     std::string_view;  // All after the keyword and one space, with a client's superfluous spaces still there.
-
-std::string ToUpper(std::string_view text) {
-  std::string upper(text);
-  for (char& c : upper) {
-    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  }
-  return upper;
-}
 
 std::string_view Trim(std::string_view text) {
   while (text.starts_with(' ')) text.remove_prefix(1);
@@ -32,13 +26,6 @@ std::string_view TakeWord(std::string_view& text) {
   return word;
 }
 
-std::optional<std::uint32_t> ParseNumber(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 BadCommand Usage(std::string_view form) {
   return {"the command is: " + std::string(form)};
 }
@@ -51,7 +38,7 @@ Command WithoutArguments(Arguments arguments) {
 
 template <class C>
 Command WithMessage(Arguments arguments) {
-  const auto number = ParseNumber(Trim(arguments));
+  const auto number = base::ParseNumber<std::uint32_t>(Trim(arguments));
   if (!number.has_value()) return BadCommand{"give one message number"};
   return C{*number};
 }
@@ -59,7 +46,7 @@ Command WithMessage(Arguments arguments) {
 template <class C>
 Command WithOptionalMessage(Arguments arguments) {
   if (Trim(arguments).empty()) return C{};
-  const auto number = ParseNumber(Trim(arguments));
+  const auto number = base::ParseNumber<std::uint32_t>(Trim(arguments));
   if (!number.has_value()) return BadCommand{"give one message number or none"};
   return C{number};
 }
@@ -76,14 +63,14 @@ Command ParsePass(Arguments arguments) {
 }
 
 Command ParseTop(Arguments arguments) {
-  const auto message = ParseNumber(TakeWord(arguments));
-  const auto lines = ParseNumber(arguments);
+  const auto message = base::ParseNumber<std::uint32_t>(TakeWord(arguments));
+  const auto lines = base::ParseNumber<std::uint32_t>(arguments);
   if (!message.has_value() || !lines.has_value()) return Usage("TOP message lines");
   return Top{*message, *lines};
 }
 
 Command ParseAuth(Arguments arguments) {
-  Auth auth{.mechanism = ToUpper(TakeWord(arguments)), .initial = std::nullopt};
+  Auth auth{.mechanism = mail::UpperAscii(TakeWord(arguments)), .initial = std::nullopt};
   if (auth.mechanism.empty()) return Usage("AUTH mechanism; CAPA lists the mechanisms");
   if (!arguments.empty()) auth.initial = std::string(arguments);
   return auth;
@@ -120,7 +107,7 @@ bool IsControl(char c) {
 Command ParseCommand(std::string_view line) {
   if (std::any_of(line.begin(), line.end(), IsControl)) return BadCommand{"control characters are not allowed"};
   const std::size_t space = std::min(line.find(' '), line.size());
-  const std::string keyword = ToUpper(line.substr(0, space));
+  const std::string keyword = mail::UpperAscii(line.substr(0, space));
   const Arguments arguments = space < line.size() ? line.substr(space + 1) : Arguments();
   for (const Keyword& known : kKeywords) {
     if (known.name == keyword) return known.parse(arguments);
