@@ -86,12 +86,13 @@ async::Task<void> Activity::KeepWriting() {
     // An account that gets more meanwhile waits for the next round, so it is written once a second at most.
     const std::size_t count = waiting_.With([](const Waiting& waiting) { return waiting.order.size(); });
     for (std::size_t i = 0; i < std::min(count, kWritesPerSecondMax); ++i) {
-      auto next = waiting_.With([](Waiting& waiting) {
+      writing_ = waiting_.With([](Waiting& waiting) {
         auto entry = waiting.entries.extract(waiting.order.front());
         waiting.order.pop_front();
         return entry;
       });
-      base::Ignore(co_await Write(std::move(next.key()), std::move(next.mapped())));
+      base::Ignore(co_await Write(writing_.key(), writing_.mapped()));
+      writing_ = {};
     }
   }
 }
@@ -112,6 +113,7 @@ async::Task<base::Result<RecentActivity>> Activity::Read(store::Account account)
     const auto found = waiting.entries.find(account.address);
     return found == waiting.entries.end() ? RecentActivity() : found->second;
   });
+  if (writing_ && writing_.key() == account.address) all.Add(writing_.mapped(), clock_->WallNow());
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<RecentActivity>(mail_, account.id));
   all.Add(stored.value_or(RecentActivity()), clock_->WallNow());
   co_return all;

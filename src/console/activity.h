@@ -83,8 +83,9 @@ class Activity {
  private:
   static constexpr std::size_t kWaitingMax = 10'000;
 
+  using ByAccount = std::map<std::string, RecentActivity, std::less<>>;
   struct Waiting {
-    std::map<std::string, RecentActivity, std::less<>> entries{};  // By account.
+    ByAccount entries{};
     std::deque<std::string> order{};
     base::BoundedTable<std::optional<base::WallTime>> noted_logins{100'000};
   };
@@ -95,6 +96,7 @@ class Activity {
   gateway::Client* mail_;
   const base::Clock* clock_;
   base::Guarded<Waiting> waiting_;
+  ByAccount::node_type writing_;  // No longer waiting, and perhaps not stored yet.
 };
 
 }  // namespace console
