@@ -14,6 +14,7 @@
 #include "deliver/local/local_courier_lookup.h"
 #include "deliver/local/sent_copy.h"
 #include "gateway/sharing.h"
+#include "mail/address_domain.h"
 #include "mail/delivery_status.h"
 #include "mail/trace.h"
 #include "mail/verdict_fields.h"
@@ -397,7 +398,7 @@ async::Task<base::Result<>> LocalCourier::SendOn(const queue::Claim* claim, std:
 // accounts that were there.
 queue::RecipientOutcome LocalCourier::OutcomeOfNobody(const queue::Claim& claim, std::uint32_t recipient) const {
   const std::string& address = claim.envelope.recipients[recipient].address;
-  const auto since = served_since_.find(std::string_view(address).substr(address.rfind('@') + 1));
+  const auto since = served_since_.find(mail::DomainOf(address));
   if (claim.queued_at < (since == served_since_.end() ? started_at_ : since->second)) {
     return {recipient, queue::Outcome::kRetryLater, "4.1.1 there is no such account yet"};
   }

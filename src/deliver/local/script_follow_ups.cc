@@ -66,7 +66,7 @@ Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action
     const smtp::Recipients::Added added = co_await submission.recipients()->Add(&rcpt);
     if (added) continue;
     // Only a failed lookup passes by itself. For any other reason the mail should not wait.
-    if (added.error().text.starts_with("4.3.0"))
+    if (added.error().IsTransientSystemError())
       co_return base::Error(base::Errc::kBusy, "look up " + address.ToString());
     co_return fmt::format("{} is refused: {}", address.ToString(), added.error().text);
   }
@@ -201,10 +201,9 @@ Task<sieve::Letterhead> ScriptFollowUps::LetterheadFor(std::string from) const {
   if (alias && evaluation_->IsOwn(alias->address)) head.from.address = alias->address;
   if (const auto wanted = sieve::ParseMailbox(from)) {
     head.from.name = wanted->name;
-    smtp::SubmissionSettings strict = *world_->submission_settings;
-    strict.check_sender = true;
-    smtp::Submission submission({&strict, world_->submission_services, job.address, {}}, {.sender = wanted->address});
-    if (!co_await submission.CheckSender()) head.from.address = wanted->address;
+    smtp::Submission submission({world_->submission_settings, world_->submission_services, job.address, {}},
+                                {.sender = wanted->address});
+    if (!co_await submission.CheckSender(/*needs_right=*/true)) head.from.address = wanted->address;
   }
   co_return head;
 }

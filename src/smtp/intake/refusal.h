@@ -14,6 +14,9 @@ struct Refusal {
   int code = 0;                             // RFC 5321 §4.2.
   std::string text;                         // Begins with the enhanced status code (RFC 3463).
   std::optional<base::Errc> store_error{};  // Set if the store is the reason; the metrics count these by code.
+
+  // RFC 3463 §3.4. Unlike a limit or a wrong configuration, it ends without anybody's help.
+  bool IsTransientSystemError() const { return text.starts_with("4.3.0"); }
 };
 
 // The text for a client that is deferred because the node is overloaded.

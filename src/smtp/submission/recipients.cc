@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "deliver/quarantine/release_address.h"
 #include "gateway/current_table.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
 #include "routing/existing_accounts.h"
@@ -258,8 +259,8 @@ async::Task<base::Result<bool>> Recipients::FindOrCreateAccount(std::string acco
   const auto found = co_await services()->mail->FindRecipient(account);
   if (found) co_return true;
   if (found.error().code() != base::Errc::kNotFound) co_return base::Error(found.error());
-  const std::string domain = account.substr(account.rfind('@') + 1);
-  const bool is_created = account == mail::kSpamTrapAccount || settings()->auto_create_domains.contains(domain);
+  const bool is_created =
+      account == mail::kSpamTrapAccount || settings()->auto_create_domains.contains(mail::DomainOf(account));
   // An empty account at either address of a renamed one would take its mail.
   if (!is_created || services()->addresses->OtherAddressOf(account)) co_return false;
   const auto made = co_await services()->mail->CreateAccount(account, {.password_hash = "!"});
@@ -357,7 +358,7 @@ std::set<std::string> Recipients::ArchivesWith(const RcptTo& rcpt, const routing
   for (const routing::Destination& destination : expansion.destinations) {
     if (destination.address.domain != rcpt.recipient.domain) add(destination.address.domain);
   }
-  if (!context_->account.empty()) add(context_->account.substr(context_->account.rfind('@') + 1));
+  if (!context_->account.empty()) add(mail::DomainOf(context_->account));
   if (!transaction_->from().null_path && context_->is_trusted()) add(transaction_->from().sender.domain);
   return archives;
 }

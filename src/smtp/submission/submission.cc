@@ -1,6 +1,5 @@
 #include "smtp/submission/submission.h"
 
-#include <chrono>
 #include <utility>
 #include <vector>
 
@@ -28,15 +27,15 @@ bool Submission::NeedsSenderCheck() const {
          context_.services->addresses->AccountOf(from.sender) != context_.account;
 }
 
-Task<std::optional<Refusal>> Submission::CheckSender() {
+Task<std::optional<Refusal>> Submission::CheckSender(bool needs_right) {
   if (!NeedsSenderCheck()) co_return std::nullopt;
   const auto refusal =
-      co_await gateway::DecideByCurrentTable(context_.services->mail, [this] { return DecideSender(); });
+      co_await gateway::DecideByCurrentTable(context_.services->mail, [&] { return DecideSender(needs_right); });
   co_return refusal.value_or(Refusal{451, std::string(kNotLookedUp)});
 }
 
 // Also sets `team_`.
-Submission::Decision Submission::DecideSender() {
+Submission::Decision Submission::DecideSender(bool needs_right) {
   const SubmissionServices* const services = context_.services;
   const mail::Address& sender = transaction_.from().sender;
   const std::string account = services->addresses->AccountOf(sender);
@@ -53,8 +52,7 @@ Submission::Decision Submission::DecideSender() {
     co_return std::nullopt;
   }
   ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(services->addresses, sender));
-  if (!context_.settings->check_sender || services->addresses->MaySendAs(context_.account, sender, expansion))
-    co_return std::nullopt;
+  if (!needs_right || services->addresses->MaySendAs(context_.account, sender, expansion)) co_return std::nullopt;
   co_return context_.RefusalOfRight(
       fmt::format("5.7.1 {} may not send mail as {}", context_.account, sender.ToString()));
 }
@@ -113,13 +111,13 @@ std::optional<MissingFields> Submission::FieldsToAdd() const {
   const bool is_handed_on = settings.lmtp || (context_.account.empty() && intake_->inspection() != nullptr);
   if (is_handed_on || !context_.is_trusted()) return std::nullopt;
   const base::WallTime now = context_.services->clock->WallNow();
-  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count();
   const std::string author(transaction_.sender().empty() ? context_.account : transaction_.sender());
-  return MissingFields{.date = mail::FormatDate(now),
-                       .message_id = fmt::format("<{:x}.{}@{}>", seconds, transaction_.id(), settings.hostname),
-                       .author = !author.empty() ? author : "postmaster@" + settings.domain_of_names,
-                       .domain = settings.domain_of_names,
-                       .reads_authors = checks_authors()};
+  return MissingFields{
+      .date = mail::FormatDate(now),
+      .message_id = fmt::format("<{:x}.{}@{}>", base::SecondsOf(now), transaction_.id(), settings.hostname),
+      .author = !author.empty() ? author : "postmaster@" + settings.domain_of_names,
+      .domain = settings.domain_of_names,
+      .reads_authors = checks_authors()};
 }
 
 Task<IntakeOutcome> Submission::Send(ReceivedMail received, const SubmissionHeader* header) {

@@ -30,7 +30,9 @@ class Submission {
   // False: the sender is the user's own address, or there is no user, and CheckSender() would refuse nothing.
   bool NeedsSenderCheck() const;
   // Whether the user may send as that sender. It is asked for each mail, so a right that was taken away ends at once.
-  async::Task<std::optional<Refusal>> CheckSender();
+  async::Task<std::optional<Refusal>> CheckSender() { return CheckSender(context_.settings->check_sender); }
+  // With `needs_right`, the user needs that right even where the configuration lets mail clients use any sender.
+  async::Task<std::optional<Refusal>> CheckSender(bool needs_right);
   // Whether a mail of the announced size can be taken now.
   std::optional<Refusal> CheckSize() const;
 
@@ -40,17 +42,17 @@ class Submission {
   // space. There is an intake() afterwards, also after a refusal.
   async::Task<std::optional<Refusal>> BeginMessage(ClientFacts client, MailSource* source);
   MailIntake* intake() { return intake_ ? &*intake_ : nullptr; }
-  // What the header gets where it has none (RFC 6409 §8.2, §8.3). Nothing: it is a stranger's mail, and stays as it is.
+  // What the header gets where it has none (RFC 6409 §8.2, §8.3). Nothing: the mail is unauthenticated.
   std::optional<MissingFields> FieldsToAdd() const;
 
-  // Checks the authors in `header`, which is null for a stranger's mail, adds the archives' copies, and stores the
+  // Checks the authors in `header`, which is null for unauthenticated mail, adds the archives' copies, and stores the
   // mail.
   async::Task<IntakeOutcome> Send(ReceivedMail received, const SubmissionHeader* header);
 
  private:
   using Decision = async::Task<base::Result<std::optional<Refusal>>>;
 
-  Decision DecideSender();
+  Decision DecideSender(bool needs_right);
   async::Task<std::optional<Refusal>> TakeFromRateLimit();
   bool checks_authors() const { return !context_.account.empty() && context_.settings->check_from; }
   async::Task<std::optional<Refusal>> CheckAuthors(const SubmissionHeader* header);
