@@ -73,7 +73,11 @@ CONTAINED = [
 
 # Folder -> what its sessions would need to go around the mail service (docs/design/mail-service.md), and the way through it.
 AROUND_MAILBOXES = (r'\b(gateway|filter)(::|/)|\bmail\.(client|labels)\b', "mailboxes::Mailboxes")
+# These need the client for account values and deliveries, so only the calls that the service has rules for are forbidden.
+AROUND_RULES = (r'\b(Create(Special)?Mailbox|DeleteMailbox|MailboxAccess|MaySendAs(Team)?|MayPost|LabelledMails)\b',
+                "mailboxes::Mailboxes, mailboxes::EnsureFolder or smtp::Submission")
 BYPASSES = {
+    **dict.fromkeys(["sieve/account", "managesieve/server", "deliver", "console", "admin", "migration"], AROUND_RULES),
     "imap/server": AROUND_MAILBOXES,
     "pop3/server": AROUND_MAILBOXES,
     "smtp/server": (r'\bgateway(::|/)|routing/lookup|\bsubmission_limit->|\bIntakeContext\b|>Accept\(|\b(MaySendAs|MayPost|ArchivesOf)\b',
@@ -152,7 +156,7 @@ def shape_errors(root, source):
 
 
 def bypass_errors(source):
-    """The lines of a protocol's server that reach mail without the rules of the mail service. Tests may."""
+    """The lines of an entrance that reach mail without the rules of the mail service. Tests may."""
     if source.folder not in BYPASSES or source.path.stem.endswith(("_test", "_fuzz", "testing")):
         return
     pattern, service = BYPASSES[source.folder]
