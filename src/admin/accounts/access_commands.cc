@@ -141,8 +141,10 @@ Result<> CheckDomainsOfRole(const AccountParts* parts, const Role& role) {
 
 Answer SetRole(const AccountParts* parts, op::RoleSet request) {
   ASSIGN_OR_CO_RETURN(const Role role, Role::Parse(request.role, request.domains));
-  CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, role));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, request.address));
+  ASSIGN_OR_CO_RETURN(const Role old, co_await accounts::ReadRole(parts->mail(), account.id));
+  // A role that is sent back as it was listed may name a domain that has been removed since.
+  if (role != old) CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, role));
   const std::string key = accounts::KeyOf(account.id);
   CO_RETURN_IF_ERROR(co_await accounts::Commit(
       parts->site, {role == Role() ? accounts::RemoveRow<Role>(key) : accounts::PutRow(key, role)}));

@@ -141,7 +141,9 @@ Answer ListGrants(const NodeParts* parts, op::AclList request) {
 }
 
 Answer GrantRights(const NodeParts* parts, op::AclGrant request) {
-  ASSIGN_OR_CO_RETURN(const store::Rights rights, ReadRights(request.rights));
+  // acl.list shows a folder that is excepted from a grant on all folders as a row without rights.
+  const bool is_exception = request.rights.empty() && !request.folder.empty();
+  ASSIGN_OR_CO_RETURN(const store::Rights rights, is_exception ? Result<store::Rights>(0) : ReadRights(request.rights));
   ASSIGN_OR_CO_RETURN(const Subject subject, co_await FindSubject(parts, request));
   CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(parts->mail, subject.owner.address, subject.user));
   CO_RETURN_IF_ERROR(co_await SetRights(parts, &subject, rights));

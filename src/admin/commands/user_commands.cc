@@ -302,7 +302,9 @@ Answer UserCommands::Quota(op::UserQuota request) {
   const store::QuotaLimits configured = parts_.mail->quota_rule().limits;
   if (request.own_bytes_max == false && own.bytes == configured.bytes) own.bytes.reset();
   if (request.own_mails_max == false && own.mails == configured.mails) own.mails.reset();
-  CO_RETURN_IF_ERROR(accounts::CheckQuota(*parts_.mail, accounts::DomainOf(address), own));
+  // The account may have had this quota before its domain got a lower maximum.
+  if (own != account->own_quota)
+    CO_RETURN_IF_ERROR(accounts::CheckQuota(*parts_.mail, accounts::DomainOf(address), own));
   auto set = co_await parts_.mail->SetQuota(address, own);
   if (!set) co_return OfAccount(set.error(), address);
   account->own_quota = own;

@@ -73,6 +73,32 @@ class RoundTripTest(OrganisationCase):
                 self.assertEqual([name for name in (before.keys() | after.keys()) - CHANGES_BY_ITSELF
                                   if before.get(name) != after.get(name)], [])
 
+    def test_a_folder_without_rights_can_be_sent_back(self) -> None:
+        grant = f"{self.account}/acl/{BOB}"
+        self.api.call("PUT", grant, {"rights": "read"})
+        self.posthorn("acl", "revoke", ALICE, BOB, "--folder", "INBOX")
+        shown = self.api.call("GET", self.account + "/acl")
+        row = {"user": BOB, "folder": "INBOX", "rights": ""}
+        self.assertIn(row, shown["grants"])
+        self.api.call("PUT", grant, row)
+        self.assertEqual(self.api.call("GET", self.account + "/acl"), shown)
+        self.api.call("PUT", grant, {"rights": ""}, status=400)
+
+    def test_a_quota_above_a_later_maximum_can_be_sent_back(self) -> None:
+        self.api.call("PATCH", "/domains/example.test", {"quota_bytes_max": 1 << 20})
+        shown = self.api.call("GET", self.account)
+        self.api.call("PUT", self.account + "/quota", shown)
+        self.api.call("PUT", self.account + "/quota", shown | {"bytes_max": 2 << 20}, status=422)
+        self.assertEqual(self.api.call("GET", self.account), shown)
+
+    def test_a_role_for_a_removed_domain_can_be_sent_back(self) -> None:
+        self.posthorn("domain", "add", "former.test")
+        role = self.api.call("PUT", self.account + "/role", {"role": "helpdesk", "domains": ["former.test"]})
+        self.posthorn("domain", "remove", "former.test")
+        self.assertIn(role, self.api.call("GET", "/roles")["roles"])
+        self.api.call("PUT", self.account + "/role", role)
+        self.api.call("PUT", self.account + "/role", role | {"role": "domain-admin"}, status=404)
+
     def test_a_changed_resource_takes_effect(self) -> None:
         shown = self.api.call("GET", self.account)
         self.assertEqual(self.api.call("PATCH", self.account, shown | {"name": "Alice"}), shown | {"name": "Alice"})
