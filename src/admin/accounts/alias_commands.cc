@@ -81,10 +81,11 @@ Result<> CheckIsOwnAlias(const AccountParts* parts, const std::string& address) 
                fmt::format("{0} is no domain with accounts here; `posthorn domain add {0}` adds it", domain));
 }
 
-Result<std::vector<std::string>> CanonicalAddresses(const std::vector<std::string>& texts, bool takes_domains) {
+Result<std::vector<std::string>> CanonicalAddresses(const std::vector<op::ScopedAddress>& given, bool takes_domains) {
   std::vector<std::string> addresses;
-  for (const std::string& text : texts) {
-    ASSIGN_OR_RETURN(std::string address, takes_domains ? CanonicalAddressOrDomain(text) : CanonicalAddress(text));
+  for (const op::ScopedAddress& one : given) {
+    ASSIGN_OR_RETURN(std::string address,
+                     takes_domains ? CanonicalAddressOrDomain(one.text()) : CanonicalAddress(one.text()));
     if (std::ranges::count(addresses, address) == 0) addresses.push_back(std::move(address));
   }
   return addresses;
@@ -231,7 +232,7 @@ template <class Row>
 Answer RemoveAlias(const AccountParts* parts, typename AliasKind<Row>::Remove request) {
   ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddressOrDomain(request.address.text()));
   ASSIGN_OR_CO_RETURN(const std::vector<std::string> targets,
-                      CanonicalAddresses(request.targets.value_or(std::vector<std::string>()), true));
+                      CanonicalAddresses(request.targets.value_or(std::vector<op::ScopedAddress>()), true));
   async::TaskLock::Held held = co_await parts->site->changes->Take();
   ASSIGN_OR_CO_RETURN(Row row, co_await FindAlias<Row>(parts, address));
   for (const std::string& target : targets) {

@@ -163,8 +163,8 @@ struct AliasSearch : Page {
 };
 
 struct AliasEntry : OfAlias {
-  std::vector<std::string> targets = Texts({"targets", "Where its mail goes: addresses here or elsewhere", "TARGET"},
-      accounts::kTargetsMax);
+  std::vector<ScopedAddress> targets = Addresses({"targets",
+      "Where its mail goes: addresses here or elsewhere", "TARGET"}, kAnywhere, accounts::kTargetsMax);
 };
 
 struct AliasList : AliasSearch {
@@ -193,8 +193,8 @@ struct AliasShow : OfAlias {
 struct AliasRemove : OfAlias {
   static constexpr Declaration kDeclaration{"alias.remove", kChanges, "Remove an alias, or some of its targets",
       &kAlias, {{"DELETE", "/aliases/{address}", kDomainAdmin}}};
-  std::optional<std::vector<std::string>> targets = IfGiven(Texts({"targets", "Only these targets", "[TARGET]"},
-      accounts::kTargetsMax));
+  std::optional<std::vector<ScopedAddress>> targets = IfGiven(Addresses({"targets",
+      "Only these targets", "[TARGET]"}, kAnywhere, accounts::kTargetsMax));
 };
 
 struct ListList : AliasSearch {
@@ -205,12 +205,12 @@ struct ListList : AliasSearch {
 struct ListAdd : OfList {
   static constexpr Declaration kDeclaration{"list.add", kChanges,
       "Create a mailing list, add members to it, or change it", &kMailingList, {{"POST", "/lists", kDomainAdmin}}};
-  std::vector<std::string> targets = Texts({"members", "Addresses here or elsewhere, and other lists", "[MEMBER]"},
-      accounts::kTargetsMax);
+  std::vector<ScopedAddress> targets = Addresses({"members",
+      "Addresses here or elsewhere, and other lists", "[MEMBER]"}, kAnywhere, accounts::kTargetsMax);
   std::optional<bool> members_only = IfGiven(Flag({"members_only", "Refuse mail from anybody else", "--members-only"}));
-  std::optional<std::vector<std::string>> senders = IfGiven(Texts({"senders",
+  std::optional<std::vector<ScopedAddress>> senders = IfGiven(Addresses({"senders",
       "All who may write to a members-only list beside its members: addresses or @domain", "--sender ADDRESS"},
-      accounts::kTargetsMax));
+      kAnywhere, accounts::kTargetsMax));
   std::optional<ScopedAddress> owner = IfGiven(OptionalAddress({"owner",
       "Gets the bounces in place of the sender; or `none`", "--owner ADDRESS"}, kAnywhere));
   bool replace = Flag({"replace", "Remove the members that it had", "--replace"});
@@ -226,8 +226,8 @@ struct ListShow : OfList {
 struct ListRemove : OfList {
   static constexpr Declaration kDeclaration{"list.remove", kChanges, "Remove a list, or some of its members",
       &kMailingList, {{"DELETE", "/lists/{address}", kDomainAdmin}}};
-  std::optional<std::vector<std::string>> targets = IfGiven(Texts({"members", "Only these members", "[MEMBER]"},
-      accounts::kTargetsMax));
+  std::optional<std::vector<ScopedAddress>> targets = IfGiven(Addresses({"members",
+      "Only these members", "[MEMBER]"}, kAnywhere, accounts::kTargetsMax));
 };
 
 }  // namespace admin::op

@@ -3,6 +3,8 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "base/check.h"
+
 namespace admin::op {
 
 template <class T>
@@ -94,6 +96,13 @@ ScopedAddress Request::OptionalAddress(Label label, Scope scope, std::size_t byt
 ScopedAddress Request::SoughtAddress(Label label, Scope scope, std::size_t bytes_max) {
   Declare({label, kText, scope});
   return ScopedAddress(Take(given_.SoughtAddress(label.name, bytes_max)));
+}
+
+std::vector<ScopedAddress> Request::Addresses(Label label, Scope scope, std::size_t count_max) {
+  CHECK(scope == Scope::kAnywhere);  // The HTTP API checks only single addresses against a role.
+  std::vector<ScopedAddress> addresses;
+  for (std::string& text : Texts(label, count_max)) addresses.push_back(ScopedAddress(std::move(text)));
+  return addresses;
 }
 
 std::string Request::Domain(Label label) {

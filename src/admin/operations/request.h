@@ -117,6 +117,7 @@ class Request {
   ScopedAddress OptionalAddress(Label label, Scope scope, std::size_t bytes_max = kArgumentBytesMax);
   // As Arguments::SoughtAddress().
   ScopedAddress SoughtAddress(Label label, Scope scope, std::size_t bytes_max = kArgumentBytesMax);
+  std::vector<ScopedAddress> Addresses(Label label, Scope scope, std::size_t count_max);
   std::string Domain(Label label);
   // Canonical and sorted.
   std::vector<std::string> Domains(Label label = {"domains", "Only those of these domains"});
