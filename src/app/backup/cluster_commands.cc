@@ -73,7 +73,7 @@ int BackupSubcommands::BackupCluster() {
   auto backup = salvage::ClusterBackup::OpenToWrite(folder_);
   if (!backup) return invocation_->Fail(backup.error());
   const QuietLog quiet;
-  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  ProgressBar bar(*invocation_, is_quiet_);
   const auto report = ClusterBackupJob(&*client, &*backup, &bar).Run(clock_.WallNow(), keep_);
   bar.Finish();
   if (!report) return invocation_->Fail(report.error());

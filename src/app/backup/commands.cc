@@ -175,7 +175,7 @@ int BackupSubcommands::Backup() {
   if (const auto asked = AskNodeForCheckpoint(); !asked) return invocation_->Fail(asked.error());
 
   const QuietLog quiet;
-  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  ProgressBar bar(*invocation_, is_quiet_);
   salvage::BackupOptions options{.name = NameOfNextRun(clock_.WallNow(), folder->runs()), .now = clock_.WallNow()};
   options.program = node::Build().version;
   options.new_volume_mark = node::ReadNewVolumeMark(*config);
@@ -237,7 +237,7 @@ void BackupSubcommands::WarnOfRecopied(std::uint64_t segments) const {
 }
 
 Result<bool> BackupSubcommands::Verify(const std::string& run) const {
-  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  ProgressBar bar(*invocation_, is_quiet_);
   const auto damage = salvage::FindDamageInRun(folder_, run, [&bar](std::uint64_t done, std::uint64_t total) {
     bar.Update("verifying", ProgressUnit::kBytes, done, total);
   });
@@ -377,7 +377,7 @@ Result<std::string> BackupSubcommands::SetAside(const std::string& path) const {
 Result<> BackupSubcommands::WriteVolume(async::Shard* shard, salvage::BackupDevice* backup,
                                         const std::string& path) const {
   ASSIGN_OR_RETURN(const auto device, mffs::OpenDevice(shard->executor(), path, {}));
-  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  ProgressBar bar(*invocation_, is_quiet_);
   return async::RunToEnd<void>(
       shard, salvage::WriteBackup(backup, device.get(), [&bar](std::uint64_t done, std::uint64_t total) {
         bar.Update("restoring", ProgressUnit::kBytes, done, total);

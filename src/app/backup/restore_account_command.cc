@@ -99,7 +99,7 @@ BackupSource::Options BackupSubcommands::SelectionOf(const std::string& run, Pro
 }
 
 std::vector<RunContents> BackupSubcommands::ReadRuns(const std::vector<std::string>& runs) const {
-  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  ProgressBar bar(*invocation_, is_quiet_);
   return ReadRunContents(SelectionOf({}, &bar), runs);
 }
 
@@ -126,7 +126,7 @@ int BackupSubcommands::ListContents(const std::vector<std::string>& all_runs) co
 int BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, const std::string& run) {
   TransferNode node([this] { return invocation_->ConnectToNode(); });
   if (auto opened = node.Open(); !opened) return invocation_->Fail(opened.error());
-  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  ProgressBar bar(*invocation_, is_quiet_);
   auto source = OpenUnderAnyAddress(&node, SelectionOf(run, &bar));
   bar.Finish();
   if (!source) return FailWithOtherRuns(all_runs, run, source.error());

@@ -14,6 +14,7 @@ namespace {
 constexpr std::size_t kBarColumns = 24;
 constexpr std::chrono::milliseconds kBetweenBars{200};
 constexpr const char* kClearLine = "\r\x1b[K";
+const base::SystemClock kProgressClock;
 
 std::string Amount(ProgressUnit unit, std::uint64_t value) {
   return unit == ProgressUnit::kBytes ? ReadableBytes(value) : std::to_string(value);
@@ -59,6 +60,10 @@ std::string FitProgressLine(std::string line, std::size_t columns) {
   }
   return line;
 }
+
+ProgressBar::ProgressBar(const Invocation& invocation, bool is_quiet, std::chrono::seconds between_lines)
+    : ProgressBar(invocation.terminal().err, StyleFor(invocation.terminal().err, is_quiet), &kProgressClock,
+                  between_lines) {}
 
 void ProgressBar::Update(std::string_view step, ProgressUnit unit, std::uint64_t done, std::uint64_t total) {
   if (style_ == Style::kNone) return;

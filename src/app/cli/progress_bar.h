@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "app/cli/invocation.h"
 #include "base/clock.h"
 
 namespace app {
@@ -26,8 +27,12 @@ std::string FitProgressLine(std::string line, std::size_t columns);
 class ProgressBar {
  public:
   enum class Style : std::uint8_t { kNone, kLines, kBar };
+  static constexpr std::chrono::seconds kLineInterval{10};
+
+  // On the error stream of the command, by the system clock.
+  ProgressBar(const Invocation& invocation, bool is_quiet, std::chrono::seconds between_lines = kLineInterval);
   ProgressBar(std::ostream* out, Style style, const base::Clock* clock,
-              std::chrono::seconds between_lines = std::chrono::seconds(10))
+              std::chrono::seconds between_lines = kLineInterval)
       : out_(out), style_(style), clock_(clock), between_lines_(between_lines) {}
   ~ProgressBar() { Finish(); }
   ProgressBar(const ProgressBar&) = delete;

@@ -11,7 +11,6 @@
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
 #include "app/mffs/info.h"
-#include "base/clock.h"
 #include "base/hex.h"
 #include "salvage/dump.h"
 
@@ -267,8 +266,7 @@ std::string HexLines(std::string_view bytes, std::uint64_t bytes_total, std::str
 }
 
 int MffsDump(const Invocation& invocation, const MffsDumpOptions& options) {
-  const base::SystemClock clock;
-  ProgressBar bar(invocation.terminal().err, StyleFor(invocation.terminal().err, false), &clock);
+  ProgressBar bar(invocation, false);
   const salvage::DumpTarget target = TargetOf(options);
   bool is_open = false;
   auto dump = WithImage<salvage::Dump>(options.path, [&](mffs::BlockDevice* device) {

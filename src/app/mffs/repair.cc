@@ -15,7 +15,6 @@
 #include "app/cli/text.h"
 #include "app/mffs/findings.h"
 #include "app/mffs/image.h"
-#include "base/clock.h"
 #include "mffs/check/segment_survey.h"
 #include "mffs/check/undo_file.h"
 #include "mffs/device/device_file.h"
@@ -208,9 +207,8 @@ int MffsRepair(const Invocation& invocation, const MffsRepairOptions& options) {
     invocation.Fail(keep.error());
     return kExitUsage;
   }
-  const base::SystemClock clock;
   const node::ScratchFolder scratch(options.scratch);
-  ProgressBar bar(invocation.terminal().err, StyleFor(invocation.terminal().err, false), &clock);
+  ProgressBar bar(invocation, false);
   Job job{
       .options = &options, .keep = *std::move(keep), .with = {}, .changed = mffs::Findings(), .left = mffs::Findings()};
   job.with = {

@@ -15,7 +15,6 @@
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
 #include "app/mffs/tools.h"
-#include "base/clock.h"
 #include "base/size.h"
 #include "node/config/config.h"
 
@@ -104,9 +103,7 @@ int PrintStatus(const Invocation& invocation, const json::object& status) {
 
 // Until the scrub by request has ended, or was stopped by somebody.
 Result<json::object> Watch(const Invocation& invocation, admin::ControlClient* node) {
-  const base::SystemClock clock;
-  ProgressBar bar(invocation.terminal().err, StyleFor(invocation.terminal().err, invocation.is_json()), &clock,
-                  kBetweenLines);
+  ProgressBar bar(invocation, invocation.is_json(), kBetweenLines);
   for (;;) {
     ASSIGN_OR_RETURN(json::object status, node->Call("scrub.status", {}));
     if (!FlagOf(status, "requested")) return status;

@@ -136,7 +136,7 @@ int MffsCheck(const Invocation& invocation, const MffsCheckOptions& options) {
   const base::SteadyTime began = clock.SteadyNow();
   const node::ScratchFolder scratch(options.scratch);
   mffs::Findings findings;
-  ProgressBar bar(invocation.terminal().err, StyleFor(invocation.terminal().err, options.is_quiet), &clock);
+  ProgressBar bar(invocation, options.is_quiet);
   auto check = WithImage<salvage::MailCheck>(options.path, [&](mffs::BlockDevice* device) {
     salvage::MailCheckOptions with{.scratch_folder = scratch.path(), .records_max = options.records_max};
     with.progress = [&bar](std::string_view step, std::uint64_t done, std::uint64_t total) {
@@ -164,10 +164,9 @@ int MffsCheck(const Invocation& invocation, const MffsCheckOptions& options) {
 }
 
 int MffsRescue(const Invocation& invocation, const MffsRescueOptions& options) {
-  const base::SystemClock clock;
   mffs::Findings findings;
   bool has_begun = false;
-  ProgressBar bar(invocation.terminal().err, StyleFor(invocation.terminal().err, false), &clock);
+  ProgressBar bar(invocation, false);
   auto report = WithImage<salvage::RescueReport>(options.path, [&](mffs::BlockDevice* device) {
     salvage::RescueOptions with{.directory = options.directory,
                                 .go_on = options.go_on,

@@ -90,8 +90,7 @@ json::array NextBatch(const ImportJob& job, std::size_t first) {
 
 Result<ImportCounts> SendBatches(const Invocation& invocation, admin::ControlClient* node, bool is_dry_run,
                                  ImportJob* job) {
-  const base::SystemClock clock;
-  ProgressBar bar(invocation.terminal().err, StyleFor(invocation.terminal().err, invocation.is_json()), &clock);
+  ProgressBar bar(invocation, invocation.is_json());
   ImportCounts counts;
   for (std::size_t done = 0; done < job->entries.size() && (is_dry_run || job->errors.empty());) {
     json::array batch = NextBatch(*job, done);

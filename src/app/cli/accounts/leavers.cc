@@ -45,7 +45,7 @@ std::string ObstacleOf(const json::object& erasure, const std::vector<json::obje
 Result<> AwaitErasure(const Invocation& invocation, admin::ControlClient* node, const std::string& id) {
   constexpr std::chrono::seconds kObstacleToldAfter{5};
   const base::SystemClock clock;
-  ProgressBar bar(invocation.terminal().err, StyleFor(invocation.terminal().err, invocation.is_json()), &clock);
+  ProgressBar bar(invocation, invocation.is_json());
   base::SteadyTime unhindered = clock.SteadyNow();
   for (std::string told;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
     Result<json::object> answer = node->Call("user.erasures", {});
@@ -71,9 +71,7 @@ Result<> AwaitErasure(const Invocation& invocation, admin::ControlClient* node, 
 
 Result<> HandOverMail(CommandCall* call) {
   ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
-  const base::SystemClock clock;
-  ProgressBar bar(call->invocation.terminal().err,
-                  StyleFor(call->invocation.terminal().err, call->invocation.is_json()), &clock);
+  ProgressBar bar(call->invocation, call->invocation.is_json());
   std::uint64_t mails = 0;
   std::uint64_t copied = 0;
   json::object step;

@@ -17,9 +17,7 @@ using base::Result;
 
 Result<> ReplayQueue(CommandCall* call) {
   const bool is_dry_run = call->Flag("dry_run");
-  const base::SystemClock clock;
-  std::ostream* const err = call->invocation.terminal().err;
-  ProgressBar progress(err, StyleFor(err, call->Flag("quiet")), &clock);
+  ProgressBar progress(call->invocation, call->Flag("quiet"));
   ASSIGN_OR_RETURN(const json::object status, call->Call("status", {}));
   const std::uint64_t total = NumberOf(ObjectOf(status, "queue"), "mails");
   json::object sum{{"dry_run", is_dry_run}};

@@ -103,7 +103,7 @@ Result<> RestoreDeleted(CommandCall* call) {
   for (const char* const name : {"since", "at"}) call->arguments[name] = seconds;
   const Invocation& invocation = call->invocation;
   const base::SystemClock clock;
-  ProgressBar progress(invocation.terminal().err, StyleFor(invocation.terminal().err, invocation.is_json()), &clock);
+  ProgressBar progress(invocation, invocation.is_json());
   retention::UndeleteReport report;
   std::uint64_t done = 0;
   json::object answer;

@@ -156,9 +156,7 @@ Result<> RunAndFollow(CommandCall* call, const std::function<bool(const json::ob
   const Invocation& invocation = call->invocation;
   ASSIGN_OR_RETURN(json::object status, call->Call());
   if (!invocation.is_json()) invocation.Warn("The operation continues in the cluster if you interrupt this command.\n");
-  const base::SystemClock clock;
-  std::ostream* const errors = invocation.terminal().err;
-  ProgressBar bar(errors, StyleFor(errors, invocation.is_json()), &clock);
+  ProgressBar bar(invocation, invocation.is_json());
   while (!is_done(status)) {
     const json::object counts = ObjectOf(status, "partitions");
     bar.Update("partitions", ProgressUnit::kThings, NumberOf(counts, "settled"), NumberOf(counts, "all"));

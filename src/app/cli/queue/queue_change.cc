@@ -8,7 +8,6 @@
 #include "app/cli/progress_bar.h"
 #include "app/cli/queue/queue_criteria.h"
 #include "app/cli/subcommands.h"
-#include "base/clock.h"
 
 namespace app {
 namespace {
@@ -37,9 +36,7 @@ std::string MailCount(std::uint64_t count) {
 }
 
 Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, bool dry_run) {
-  const base::SystemClock clock;
-  ProgressBar progress(call->invocation.terminal().err, StyleFor(call->invocation.terminal().err, call->Flag("quiet")),
-                       &clock);
+  ProgressBar progress(call->invocation, call->Flag("quiet"));
   ASSIGN_OR_RETURN(const json::object status, call->Call("status", {}));
   const std::uint64_t total = NumberOf(ObjectOf(status, "queue"), "mails");
   json::object arguments = CriteriaOf(*call);
