@@ -67,34 +67,31 @@ std::uint32_t FindNodeOfThisMachine(const salvage::ClusterBackup& backup, const 
 
 }  // namespace
 
-int BackupSubcommands::BackupCluster() {
-  auto client = invocation_->ConnectToNode();
-  if (!client) return invocation_->Fail(client.error());
-  auto backup = salvage::ClusterBackup::OpenToWrite(folder_);
-  if (!backup) return invocation_->Fail(backup.error());
+Result<int> BackupSubcommands::BackupCluster() {
+  ASSIGN_OR_RETURN(auto client, invocation_->ConnectToNode());
+  ASSIGN_OR_RETURN(auto backup, salvage::ClusterBackup::OpenToWrite(folder_));
   const QuietLog quiet;
   ProgressBar bar(*invocation_, is_quiet_);
-  const auto report = ClusterBackupJob(&*client, &*backup, &bar).Run(clock_.WallNow(), keep_);
+  ASSIGN_OR_RETURN(const auto report, ClusterBackupJob(&client, &backup, &bar).Run(clock_.WallNow(), keep_));
   bar.Finish();
-  if (!report) return invocation_->Fail(report.error());
 
-  WarnOfRecopied(report->segments_recopied);
-  for (const std::string& sentence : report->faults) invocation_->Warn("posthorn: " + Printable(sentence) + "\n");
+  WarnOfRecopied(report.segments_recopied);
+  for (const std::string& sentence : report.faults) invocation_->Warn("posthorn: " + Printable(sentence) + "\n");
   if (invocation_->is_json()) {
     boost::json::array nodes;
-    for (const salvage::ClusterRun::Node& node : report->run.nodes) nodes.emplace_back(node.number);
-    invocation_->PrintJson({{"name", report->run.name},
+    for (const salvage::ClusterRun::Node& node : report.run.nodes) nodes.emplace_back(node.number);
+    invocation_->PrintJson({{"name", report.run.name},
                             {"nodes", std::move(nodes)},
-                            {"bytes", report->bytes},
-                            {"bytes_copied", report->bytes_copied},
-                            {"segments_recopied", report->segments_recopied},
-                            {"faults", admin::JsonTexts(report->faults)}});
+                            {"bytes", report.bytes},
+                            {"bytes_copied", report.bytes_copied},
+                            {"segments_recopied", report.segments_recopied},
+                            {"faults", admin::JsonTexts(report.faults)}});
   } else if (!is_quiet_) {
-    invocation_->Print(fmt::format("backup {} in {}: {} nodes with {}; the backup has grown by {}\n", report->run.name,
-                                   folder_, report->run.nodes.size(), ReadableBytes(report->bytes),
-                                   ReadableBytes(report->bytes_copied)));
+    invocation_->Print(fmt::format("backup {} in {}: {} nodes with {}; the backup has grown by {}\n", report.run.name,
+                                   folder_, report.run.nodes.size(), ReadableBytes(report.bytes),
+                                   ReadableBytes(report.bytes_copied)));
   }
-  return report->faults.empty() ? kExitOk : kExitFailed;
+  return report.faults.empty() ? kExitOk : kExitFailed;
 }
 
 Result<> BackupSubcommands::ChooseNode() {

@@ -113,11 +113,6 @@ json::object ToJson(const std::string& name, const salvage::BackupReport& report
   return out;
 }
 
-async::Task<Result<salvage::BackupReport>> CopyVolume(mffs::BlockDevice* device, salvage::BackupFolder* folder,
-                                                      salvage::BackupOptions options) {
-  return salvage::TakeBackup(device, folder, std::move(options));
-}
-
 // For the node's metrics. The backup is good whether this succeeds or not.
 void RecordBackup(const Invocation& invocation) {
   auto node = invocation.ConnectToNode();
@@ -167,64 +162,57 @@ Result<> BackupSubcommands::AskNodeForCheckpoint() const {
   return {};
 }
 
-int BackupSubcommands::Backup() {
-  const auto config = node::LoadConfig(invocation_->ConfigPath());
-  if (!config) return invocation_->Fail(config.error());
-  auto folder = salvage::BackupFolder::OpenToWrite(folder_);
-  if (!folder) return invocation_->Fail(folder.error());
-  if (const auto asked = AskNodeForCheckpoint(); !asked) return invocation_->Fail(asked.error());
+Result<int> BackupSubcommands::Backup() {
+  ASSIGN_OR_RETURN(const auto config, node::LoadConfig(invocation_->ConfigPath()));
+  ASSIGN_OR_RETURN(auto folder, salvage::BackupFolder::OpenToWrite(folder_));
+  RETURN_IF_ERROR(AskNodeForCheckpoint());
 
   const QuietLog quiet;
   ProgressBar bar(*invocation_, is_quiet_);
-  salvage::BackupOptions options{.name = NameOfNextRun(clock_.WallNow(), folder->runs()), .now = clock_.WallNow()};
+  salvage::BackupOptions options{.name = NameOfNextRun(clock_.WallNow(), folder.runs()), .now = clock_.WallNow()};
   options.program = node::Build().version;
-  options.new_volume_mark = node::ReadNewVolumeMark(*config);
-  options.files = node::FilesToBackUp(invocation_->ConfigPath(), *config);
+  options.new_volume_mark = node::ReadNewVolumeMark(config);
+  const bool may_lack_data = options.new_volume_mark.has_value();
+  options.files = node::FilesToBackUp(invocation_->ConfigPath(), config);
   options.progress = [&bar](std::uint64_t done, std::uint64_t total) {
     bar.Update("copying", ProgressUnit::kBytes, done, total);
   };
   const std::string name = options.name;
   async::Shard shard("backup");
-  const auto device = mffs::OpenImageBesideWriter(shard.executor(), config->VolumePath());
-  if (!device) return invocation_->Fail(device.error());
-  const auto report =
-      async::RunToEnd<salvage::BackupReport>(&shard, CopyVolume(device->get(), &*folder, std::move(options)));
+  ASSIGN_OR_RETURN(const auto device, mffs::OpenImageBesideWriter(shard.executor(), config.VolumePath()));
+  ASSIGN_OR_RETURN(const auto report, async::RunToEnd<salvage::BackupReport>(
+                                          &shard, salvage::TakeBackup(device.get(), &folder, std::move(options))));
   bar.Finish();
-  if (!report) return invocation_->Fail(report.error());
-  const auto is_intact = Verify(name);
-  if (!is_intact) return invocation_->Fail(is_intact.error());
-  const bool may_lack_data = node::ReadNewVolumeMark(*config).has_value();
+  ASSIGN_OR_RETURN(const auto is_intact, Verify(name));
   if (may_lack_data)
     invocation_->Warn(
         "posthorn: this node may have started without its data, so no older backup was removed; see `posthorn status`\n");
   // A damaged or empty run must not take the place of a good one.
-  if (const auto pruned = *is_intact && !may_lack_data ? folder->Prune(keep_) : Result<>(); !pruned)
-    return invocation_->Fail(pruned.error());
-
-  WarnOfRecopied(report->segments_recopied);
-  for (const std::string& sentence : report->files_missing) {
+  if (is_intact && !may_lack_data) RETURN_IF_ERROR(folder.Prune(keep_));
+  WarnOfRecopied(report.segments_recopied);
+  for (const std::string& sentence : report.files_missing) {
     invocation_->Warn("posthorn: not in the backup: " + Printable(sentence) + "\n");
   }
-  if (report->sectors_unreadable > 0) {
+  if (report.sectors_unreadable > 0) {
     invocation_->Warn(fmt::format(
         "posthorn: {} sectors of the volume could not be read; `posthorn mffs check {}` lists the affected mail\n",
-        report->sectors_unreadable, folder_));
+        report.sectors_unreadable, folder_));
   }
-  if (!*is_intact) {
+  if (!is_intact) {
     invocation_->Warn(fmt::format(
         "posthorn: no older backup was removed; `posthorn mffs check {}` lists the affected mail\n", folder_));
   }
   if (invocation_->is_json()) {
-    invocation_->PrintJson(ToJson(name, *report));
+    invocation_->PrintJson(ToJson(name, report));
   } else if (!is_quiet_) {
     invocation_->Print(fmt::format("backup {} in {}: {}, of which {} were new\n", name, folder_,
-                                   ReadableBytes(report->bytes), ReadableBytes(report->bytes_copied)));
-    if (std::ranges::any_of(node::FilesToBackUp(invocation_->ConfigPath(), *config), IsClusterMemory)) {
+                                   ReadableBytes(report.bytes), ReadableBytes(report.bytes_copied)));
+    if (std::ranges::any_of(node::FilesToBackUp(invocation_->ConfigPath(), config), IsClusterMemory)) {
       invocation_->Print(
           "in a cluster of more than three nodes each node has only part of the mail: --cluster backs up all of them\n");
     }
   }
-  if (!*is_intact || !report->files_missing.empty() || report->sectors_unreadable > 0) return kExitFailed;
+  if (!is_intact || !report.files_missing.empty() || report.sectors_unreadable > 0) return kExitFailed;
   RecordBackup(*invocation_);
   return kExitOk;
 }
@@ -288,11 +276,11 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
   invocation_->SetAction(restore, [this] { return Restore(); });
 }
 
-int BackupSubcommands::Restore() {
+Result<int> BackupSubcommands::Restore() {
   is_of_cluster_ = salvage::ClusterBackup::IsAt(folder_);
   const bool is_whole = address_.empty() && mail_.empty() && mailboxes_.empty();
   if (node_ != 0 || restores_cluster_ || (is_of_cluster_ && is_whole && !lists_)) {
-    if (const Result<> chosen = ChooseNode(); !chosen) return invocation_->Fail(chosen.error());
+    RETURN_IF_ERROR(ChooseNode());
   }
   if (!address_.empty()) return RunForAccount();
   if (is_whole) return lists_ ? ListRuns() : RestoreVolume();
@@ -309,15 +297,14 @@ Result<std::vector<std::string>> BackupSubcommands::FindRuns() const {
   return folder.runs();
 }
 
-int BackupSubcommands::ListRuns() const {
-  const auto names = FindRuns();
-  if (!names) return invocation_->Fail(names.error());
+Result<int> BackupSubcommands::ListRuns() const {
+  ASSIGN_OR_RETURN(const auto names, FindRuns());
   if (invocation_->is_json()) {
     json::array runs;
-    for (const std::string& name : *names) runs.emplace_back(name);
+    for (const std::string& name : names) runs.emplace_back(name);
     return invocation_->PrintJson({{"runs", std::move(runs)}});
   }
-  for (const std::string& name : *names) invocation_->out() << Printable(name) << '\n';
+  for (const std::string& name : names) invocation_->out() << Printable(name) << '\n';
   return kExitOk;
 }
 
@@ -399,40 +386,33 @@ Result<bool> BackupSubcommands::RestorePartInCluster(const salvage::BackupRun& r
   return true;
 }
 
-int BackupSubcommands::RestoreVolume() {
-  const auto files = RestoreFiles();
-  if (!files) return invocation_->Fail(files.error());
-  const auto config = node::LoadConfig(invocation_->ConfigPath());
-  if (!config) return invocation_->Fail(config.error());
+Result<int> BackupSubcommands::RestoreVolume() {
+  ASSIGN_OR_RETURN(const auto files, RestoreFiles());
+  ASSIGN_OR_RETURN(const auto config, node::LoadConfig(invocation_->ConfigPath()));
   if (NodeRuns(*invocation_)) {
-    return invocation_->Fail(Error(Errc::kBusy, "the node is running; stop it first, then run this again"));
+    return Error(Errc::kBusy, "the node is running; stop it first, then run this again");
   }
   const QuietLog quiet;
   async::Shard shard("restore");
-  auto backup = salvage::OpenBackup(shard.executor(), folder_, run_);
-  if (!backup) return invocation_->Fail(backup.error());
-  const std::string& name = (*backup)->run().name;
-  if (run_.empty()) WarnOfOtherVolume(*invocation_, folder_, (*backup)->run());
-  const auto is_intact = Verify(name);
-  if (!is_intact) return invocation_->Fail(is_intact.error());
-  if (!*is_intact && !allows_damage_) {
-    return invocation_->Fail(Error(
+  ASSIGN_OR_RETURN(auto backup, salvage::OpenBackup(shard.executor(), folder_, run_));
+  const std::string& name = backup->run().name;
+  if (run_.empty()) WarnOfOtherVolume(*invocation_, folder_, backup->run());
+  ASSIGN_OR_RETURN(const auto is_intact, Verify(name));
+  if (!is_intact && !allows_damage_) {
+    return Error(
         Errc::kCorrupt,
-        "the volume was not restored; choose another backup with --run, or add --allow-damage to restore this one as it is"));
+        "the volume was not restored; choose another backup with --run, or add --allow-damage to restore this one as it is");
   }
-  const bool was_serving_without_data = node::ReadNewVolumeMark(*config).has_value();
-  const auto aside = ReplaceVolume(&shard, backup->get(), *config);
-  if (!aside) return invocation_->Fail(aside.error());
-  if (was_serving_without_data && !aside->empty()) WarnOfMailSetAside(*invocation_, *aside);
-  const std::string path = config->VolumePath();
-  const auto is_of_cluster = RestorePartInCluster((*backup)->run(), *config);
-  if (!is_of_cluster) return invocation_->Fail(is_of_cluster.error());
-  if (const auto marked = MarkRestored(*config, (*backup)->run(), restores_cluster_); !marked)
-    return invocation_->Fail(marked.error());
-  if (const auto given = GiveToNode(*config, *files); !given) return invocation_->Fail(given.error());
-  const int exit_code = *is_intact ? kExitOk : kExitFailed;
+  const bool was_serving_without_data = node::ReadNewVolumeMark(config).has_value();
+  ASSIGN_OR_RETURN(const auto aside, ReplaceVolume(&shard, backup.get(), config));
+  if (was_serving_without_data && !aside.empty()) WarnOfMailSetAside(*invocation_, aside);
+  const std::string path = config.VolumePath();
+  ASSIGN_OR_RETURN(const auto is_of_cluster, RestorePartInCluster(backup->run(), config));
+  RETURN_IF_ERROR(MarkRestored(config, backup->run(), restores_cluster_));
+  RETURN_IF_ERROR(GiveToNode(config, files));
+  const int exit_code = is_intact ? kExitOk : kExitFailed;
   if (invocation_->is_json()) {
-    invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files->size()}, {"kept", *aside}});
+    invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files.size()}, {"kept", aside}});
     return exit_code;
   }
   invocation_->Print(fmt::format("restored {} to {}; start the node: it will rebuild its index first\n", name, path));
@@ -440,12 +420,12 @@ int BackupSubcommands::RestoreVolume() {
     invocation_->Print(fmt::format(
         "this is node {}: start it only when no node with newer data runs; the cluster serves when all nodes are restored and running\n",
         node_));
-  } else if (*is_of_cluster) {
+  } else if (is_of_cluster) {
     invocation_->Print(
         "this node belongs to a cluster: if the other nodes are running, they bring it up to date; otherwise restore "
         "and start them too, then run `posthorn cluster force`\n");
   }
-  if (!aside->empty()) invocation_->Print(fmt::format("the previous volume was renamed to {}\n", *aside));
+  if (!aside.empty()) invocation_->Print(fmt::format("the previous volume was renamed to {}\n", aside));
   return exit_code;
 }
 

@@ -27,11 +27,11 @@ class BackupSubcommands {
  private:
   void AddBackup(CLI::App* root);
   void AddRestore(CLI::App* root);
-  int Backup();
-  int Restore();
-  int ListRuns() const;
+  base::Result<int> Backup();
+  base::Result<int> Restore();
+  base::Result<int> ListRuns() const;
   base::Result<std::vector<std::string>> FindRuns() const;
-  int RestoreVolume();
+  base::Result<int> RestoreVolume();
   base::Result<> AskNodeForCheckpoint() const;
   void WarnOfRecopied(std::uint64_t segments) const;
   // Reads the run back. False: it is damaged, which has been printed.
@@ -47,17 +47,17 @@ class BackupSubcommands {
   base::Result<> WriteVolume(async::Shard* shard, salvage::BackupDevice* backup, const std::string& path) const;
 
   // --- Of a whole cluster: cluster_commands.cc ---
-  int BackupCluster();
+  base::Result<int> BackupCluster();
   // From here on the folder is that of --node, or of the node that had this machine's address.
   base::Result<> ChooseNode();
 
   // --- With --account: restore_account_command.cc ---
-  int RunForAccount();
+  base::Result<int> RunForAccount();
   BackupSource::Options SelectionOf(const std::string& run, ProgressBar* bar) const;
   std::vector<RunContents> ReadRuns(const std::vector<std::string>& runs) const;
   int ListContents(const std::vector<std::string>& all_runs) const;
   // Into the running node.
-  int RestoreAccount(const std::vector<std::string>& all_runs, const std::string& run);
+  base::Result<int> RestoreAccount(const std::vector<std::string>& all_runs, const std::string& run);
   // Says why nothing came of this run, and which other backups have what was asked for.
   int FailWithOtherRuns(std::vector<std::string> others, const std::string& run, const base::Error& error) const;
   void TellOtherHolders() const;

@@ -73,7 +73,7 @@ base::Result<std::unique_ptr<BackupSource>> OpenUnderAnyAddress(TransferNode* no
 
 }  // namespace
 
-int BackupSubcommands::RunForAccount() {
+base::Result<int> BackupSubcommands::RunForAccount() {
   const auto address = mail::Address::Parse(mail::TypedAddress(address_), {.utf8 = true});
   if (!address) {
     invocation_->Warn(fmt::format("posthorn: --account \"{}\": {}; write it as alice@example.org\n",
@@ -81,12 +81,10 @@ int BackupSubcommands::RunForAccount() {
     return kExitUsage;
   }
   address_ = address->CanonicalKey();
-  const auto runs = FindRuns();
-  if (!runs) return invocation_->Fail(runs.error());
-  const auto run = salvage::ChooseRun(folder_, *runs, run_);
-  if (!run) return invocation_->Fail(run.error());
+  ASSIGN_OR_RETURN(const auto runs, FindRuns());
+  ASSIGN_OR_RETURN(const auto run, salvage::ChooseRun(folder_, runs, run_));
   const QuietLog quiet;
-  return lists_ ? ListContents(*runs) : RestoreAccount(*runs, *run);
+  return lists_ ? ListContents(runs) : RestoreAccount(runs, run);
 }
 
 BackupSource::Options BackupSubcommands::SelectionOf(const std::string& run, ProgressBar* bar) const {
@@ -123,47 +121,45 @@ int BackupSubcommands::ListContents(const std::vector<std::string>& all_runs) co
   return kExitFailed;
 }
 
-int BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, const std::string& run) {
+base::Result<int> BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, const std::string& run) {
   TransferNode node([this] { return invocation_->ConnectToNode(); });
-  if (auto opened = node.Open(); !opened) return invocation_->Fail(opened.error());
+  RETURN_IF_ERROR(node.Open());
   ProgressBar bar(*invocation_, is_quiet_);
   auto source = OpenUnderAnyAddress(&node, SelectionOf(run, &bar));
   bar.Finish();
   if (!source) return FailWithOtherRuns(all_runs, run, source.error());
-  const auto current = FindCurrentAddress(&node, (*source)->contents().account());
-  if (!current) return invocation_->Fail(current.error());
-  const std::string address = current->value_or(address_);
+  ASSIGN_OR_RETURN(const auto current, FindCurrentAddress(&node, (*source)->contents().account()));
+  const std::string address = current.value_or(address_);
 
   TransferProgress progress(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   const auto tell = [this](const std::string& sentence) { invocation_->Warn("posthorn: " + sentence + "\n"); };
   if (address != address_)
     tell(Printable(fmt::format("{} has been renamed, so its mail goes to {}", address_, address)));
   if (const auto config = node::LoadConfig(invocation_->ConfigPath()); config && node::ReadNewVolumeMark(*config)) {
-    if (const auto kept = node::KeepMarkDespiteAccounts(*config); !kept) return invocation_->Fail(kept.error());
+    RETURN_IF_ERROR(node::KeepMarkDespiteAccounts(*config));
     tell(
         "this node started without its data, so it goes on deferring mail for unknown recipients; to bring back the "
         "whole site, stop it and restore without --account");
   }
-  const auto report = AccountRestore(&node, address, source->get(), &progress, tell).Run(force_);
-  if (!report) return invocation_->Fail(report.error());
-  const bool did_nothing = !report->HasChanges() && report->mail.failed == 0;
-  if (did_nothing && report->mail.were_there == 0) {
+  ASSIGN_OR_RETURN(const auto report, AccountRestore(&node, address, source->get(), &progress, tell).Run(force_));
+  const bool did_nothing = !report.HasChanges() && report.mail.failed == 0;
+  if (did_nothing && report.mail.were_there == 0) {
     const std::string where = mailboxes_.empty() ? "" : fmt::format(" in {}", fmt::join(mailboxes_, ", "));
     return FailWithOtherRuns(all_runs, run, Error(Errc::kNotFound, fmt::format("{} has no mail{}", address_, where)));
   }
   if (invocation_->is_json()) {
-    boost::json::object answer = ToJson(*report);
+    boost::json::object answer = ToJson(report);
     answer["run"] = run;
     answer["address"] = admin::JsonText(address);
     invocation_->PrintJson(answer);
   } else {
-    invocation_->out() << Summary(*report, run);
+    invocation_->out() << Summary(report, run);
   }
   if (did_nothing && run != all_runs.front() && !invocation_->is_json()) {
     invocation_->Print(
         "mail that was deleted before it may be in an older backup: --list shows them, --run selects one\n");
   }
-  return report->mail.failed == 0 ? kExitOk : kExitFailed;
+  return report.mail.failed == 0 ? kExitOk : kExitFailed;
 }
 
 int BackupSubcommands::FailWithOtherRuns(std::vector<std::string> others, const std::string& run,

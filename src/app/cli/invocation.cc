@@ -31,10 +31,15 @@ void Invocation::AddOptions(CLI::App* root) {
   root->add_flag("--json", is_json_, "Print JSON: one object, or one object per line for lists");
 }
 
-void Invocation::SetAction(CLI::App* command, std::function<int()> action) {
+void Invocation::SetAction(CLI::App* command, std::function<base::Result<int>()> action) {
   command->callback([this, action = std::move(action)] {
     if (!action_) action_ = action;
   });
+}
+
+int Invocation::Run() {
+  const base::Result<int> exit_code = action_();
+  return exit_code ? *exit_code : Fail(exit_code.error());
 }
 
 base::Result<std::string> Invocation::SocketPath() const {

@@ -28,10 +28,11 @@ class Invocation {
 
   // Adds --config, --socket and --json.
   void AddOptions(CLI::App* root);
-  // Makes `command` run `action` when it is chosen, and none of its subcommands is.
-  void SetAction(CLI::App* command, std::function<int()> action);
+  // Makes `command` run `action` when it is chosen, and none of its subcommands is. The action returns the exit code,
+  // or an error for Fail().
+  void SetAction(CLI::App* command, std::function<base::Result<int>()> action);
   // Runs what was chosen; called after parsing.
-  int Run() { return action_(); }
+  int Run();
 
   bool is_json() const { return is_json_; }
   // The configuration file: --config, or the default one.
@@ -62,7 +63,7 @@ class Invocation {
   std::string config_path_;
   std::string socket_path_;
   bool is_json_ = false;
-  std::function<int()> action_;
+  std::function<base::Result<int>()> action_;
 };
 
 }  // namespace app
