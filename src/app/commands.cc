@@ -84,7 +84,7 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
     AddSubcommand(&root, &invocation, make());
   BackupSubcommands backups(&root, &invocation);
   TransferSubcommands transfers(&root, &invocation);
-  MffsSubcommands mffs(&root, &invocation);
+  AddSubcommand(&root, &invocation, MffsSubcommand());
   AddVersion(&root, &invocation);
   AddCompletion(&root, &invocation);
   AddManPages(&root, &invocation);

@@ -123,9 +123,15 @@ CLI::Option* AddCommandOption(CLI::App* app, const CommandOption& option, json::
   if (option.heading != nullptr) added->group(option.heading);
   if (option.check != nullptr) added->check(option.check);
   if (!option.choices.empty()) added->check(CLI::IsMember(option.choices));
+  if (option.fallback != nullptr) {
+    added->default_str(option.fallback);
+    (*arguments)[option.argument] =
+        option.kind == Kind::kText ? json::value(option.fallback) : json::value(std::stoull(option.fallback));
+  }
   if (option.max == 0) return added;
   const CLI::Range range(option.min, option.max);
-  const bool is_told = value_name.empty() || option.help.contains(std::to_string(option.max));
+  const bool is_told =
+      value_name.empty() || option.max == UINT32_MAX || option.help.contains(std::to_string(option.max));
   return added->check(is_told ? range.description("") : static_cast<const CLI::Validator&>(range));
 }
 
@@ -155,7 +161,7 @@ Result<> PrintTable(CommandCall* call, const char* rows, const std::vector<ListC
                              .rows = rows,
                              .page_size = static_cast<std::uint32_t>(limit->max),
                              .arguments = call->Declared(),
-                             .rows_max = NumberOf(call->arguments, "limit")};
+                             .rows_max = call->Number("limit")};
     RETURN_IF_ERROR(ForEachRowOrWarn(call->invocation, node, paged, show));
   } else {
     ASSIGN_OR_RETURN(const json::object result, call->Call());
@@ -196,8 +202,12 @@ Result<> CommandCall::Confirm(const std::string& question) const {
 }
 
 Result<> CommandCall::Misused(const std::string& why) {
-  invocation.Warn("posthorn: " + why + "\n");
-  exit_code = kExitUsage;
+  return FailWith(kExitUsage, base::Error(base::Errc::kInvalid, why));
+}
+
+Result<> CommandCall::FailWith(int code, const base::Error& error) {
+  invocation.Fail(error);
+  exit_code = code;
   return {};
 }
 

@@ -46,6 +46,7 @@ struct CommandOption {
   std::uint32_t max = 0;
   std::string (*check)(const std::string& text) = nullptr;  // Returns what is wrong with the value, or nothing.
   bool is_required = false;
+  const char* fallback = nullptr;  // The default of a kText or a kInteger, which --help shows.
 };
 
 // --yes, which CommandCall::Confirm() obeys.
@@ -55,12 +56,13 @@ CommandOption YesOption();
 struct CommandCall {
   const Invocation& invocation;
   const op::Operation& operation;
-  boost::json::object arguments;  // Of all options that were given.
+  boost::json::object arguments;  // Of all options that were given or have a default.
   int exit_code = kExitOk;        // Unless the run returns an error.
   std::optional<admin::ControlClient> connection{};
 
   std::string Text(std::string_view name) const { return TextOf(arguments, name); }
   bool Flag(std::string_view name) const { return FlagOf(arguments, name); }
+  std::uint64_t Number(std::string_view name) const { return NumberOf(arguments, name); }
   // Those of `arguments` that the operation has.
   boost::json::object Declared() const;
 
@@ -74,6 +76,8 @@ struct CommandCall {
 
   // Prints what is wrong with the command line, and sets the exit code for that.
   base::Result<> Misused(const std::string& why);
+  // Prints the error, and sets an exit code that only this command has.
+  base::Result<> FailWith(int code, const base::Error& error);
 
   // With --json it prints the result and returns true.
   bool PrintsJson(const boost::json::object& result) const;

@@ -9,6 +9,7 @@
 #include "admin/control/json_values.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
+#include "app/mffs/commands.h"
 #include "app/mffs/image.h"
 #include "app/mffs/info.h"
 #include "base/hex.h"
@@ -230,10 +231,11 @@ json::object ToJson(const salvage::Dump& dump) {
   return out;
 }
 
-salvage::DumpTarget TargetOf(const MffsDumpOptions& options) {
-  if (options.lsn.has_value()) return salvage::DumpOfLsn{mffs::Lsn(*options.lsn)};
-  if (options.segment.has_value()) return salvage::DumpOfSegment{*options.segment};
-  if (!options.mail.empty()) return salvage::DumpOfMail{options.mail};
+salvage::DumpTarget TargetOf(const CommandCall& call) {
+  if (call.arguments.contains("lsn")) return salvage::DumpOfLsn{mffs::Lsn(call.Number("lsn"))};
+  if (call.arguments.contains("segment"))
+    return salvage::DumpOfSegment{static_cast<std::uint32_t>(call.Number("segment"))};
+  if (!call.Text("mail").empty()) return salvage::DumpOfMail{call.Text("mail")};
   return salvage::DumpSuperblocks{};
 }
 
@@ -265,13 +267,13 @@ std::string HexLines(std::string_view bytes, std::uint64_t bytes_total, std::str
   return text;
 }
 
-int MffsDump(const Invocation& invocation, const MffsDumpOptions& options) {
-  ProgressBar bar(invocation, false);
-  const salvage::DumpTarget target = TargetOf(options);
+base::Result<> MffsDump(CommandCall* call) {
+  ProgressBar bar(call->invocation, false);
+  const salvage::DumpTarget target = TargetOf(*call);
   bool is_open = false;
-  auto dump = WithImage<salvage::Dump>(options.path, [&](mffs::BlockDevice* device) {
+  auto dump = WithImage<salvage::Dump>(call->Text("path"), [&](mffs::BlockDevice* device) {
     is_open = true;
-    salvage::DumpOptions with{.items_max = options.limit};
+    salvage::DumpOptions with{.items_max = call->Number("limit")};
     with.progress = [&bar](std::uint64_t done, std::uint64_t total) {
       bar.Update("records", ProgressUnit::kThings, done, total);
     };
@@ -280,42 +282,16 @@ int MffsDump(const Invocation& invocation, const MffsDumpOptions& options) {
   bar.Finish();
   if (!dump.has_value()) {
     const bool is_missing = is_open && dump.error().code() == base::Errc::kNotFound;
-    invocation.Fail(std::move(dump).error());
-    return is_missing ? kExitFailed : kExitNotDumped;
+    return call->FailWith(is_missing ? kExitFailed : kExitNotDumped, dump.error());
   }
   const bool with_superblocks = std::holds_alternative<salvage::DumpSuperblocks>(target);
-  if (invocation.is_json()) {
-    invocation.PrintJson(ToJson(*dump));
+  if (call->invocation.is_json()) {
+    call->invocation.PrintJson(ToJson(*dump));
   } else {
-    PrintDump(invocation, *dump, with_superblocks);
+    PrintDump(call->invocation, *dump, with_superblocks);
   }
-  return IsDamaged(*dump, with_superblocks) ? kExitFailed : kExitOk;
-}
-
-void AddMffsDump(CLI::App* group, Invocation* invocation, MffsDumpOptions* options) {
-  CLI::App* const dump =
-      group->add_subcommand("dump", "Dump a block or segment of a volume, or all records of one message; read-only");
-  dump->add_option("PATH", options->path, "File or block device, or a copy of one")->required()->type_name("");
-  CLI::Option* const lsn =
-      dump->add_option("--lsn", options->lsn, "The block with this LSN and its records")->type_name("N");
-  CLI::Option* const segment =
-      dump->add_option("--segment", options->segment, "One segment: its blocks and records")->type_name("N");
-  CLI::Option* const mail = dump->add_option("--mail", options->mail,
-                                             "All records of one message, by its queue id (80000000-7), the 16 "
-                                             "hexadecimal digits in its Received field, or its body id")
-                                ->type_name("ID");
-  lsn->excludes(segment)->excludes(mail);
-  segment->excludes(mail);
-  dump->add_option("--limit", options->limit, "Maximum number of blocks and records to show")
-      ->type_name("COUNT")
-      ->capture_default_str();
-  dump->footer(
-      "Exit codes: 0 shown, 1 damaged or not found, 2 the volume is unreadable.\n"
-      "Examples:\n"
-      "  posthorn mffs dump /var/lib/posthorn/volume.mffs\n"
-      "  posthorn mffs dump /var/lib/posthorn/volume.mffs --mail 80000000-7\n"
-      "  posthorn mffs dump /dev/sdb --segment 12 --json");
-  invocation->SetAction(dump, [invocation, options] { return MffsDump(*invocation, *options); });
+  call->exit_code = IsDamaged(*dump, with_superblocks) ? kExitFailed : kExitOk;
+  return {};
 }
 
 }  // namespace app

@@ -1,5 +1,4 @@
-#include "app/mffs/grow.h"
-
+// posthorn mffs grow: makes a volume larger in place, in a running node or without one.
 #include <cstdint>
 #include <memory>
 #include <utility>
@@ -8,6 +7,7 @@
 
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
+#include "app/mffs/commands.h"
 #include "async/run_to_end.h"
 #include "async/shard.h"
 #include "base/clock.h"
@@ -66,37 +66,17 @@ Result<json::object> GrowVolumeOfNode(const Invocation& invocation, const std::s
 
 }  // namespace
 
-int MffsGrow(const Invocation& invocation, const MffsGrowOptions& options) {
-  if (!options.size.empty()) {
-    if (const auto bytes = base::ParseSize(options.size); !bytes) {
-      invocation.Fail(bytes.error());
-      return kExitUsage;
-    }
-  }
-  const Result<json::object> grown =
-      options.path.empty() ? GrowVolumeOfNode(invocation, options.size) : GrowFile(options.path, options.size);
-  if (!grown) return invocation.Fail(grown.error());
-  if (invocation.is_json()) return invocation.PrintJson(*grown);
-  invocation.Print(fmt::format("the volume has grown from {} to {}\n", ReadableBytes(NumberOf(*grown, "bytes_before")),
-                               ReadableBytes(NumberOf(*grown, "bytes"))));
-  return kExitOk;
-}
-
-void AddMffsGrow(CLI::App* group, Invocation* invocation, MffsGrowOptions* options) {
-  CLI::App* const grow =
-      group->add_subcommand("grow", "Enlarge the volume in place, whether the node is running or stopped");
-  grow->add_option("SIZE", options->size,
-                   "New size of the volume file; without it, the volume fills a file, disk or partition that you have "
-                   "already enlarged")
-      ->type_name("");
-  grow->add_option("--path", options->path, "A volume that no node has open (default: the node's own)")
-      ->type_name("FILE");
-  grow->footer(
-      "A volume cannot shrink again. A power cut during the operation leaves either the old or the new size.\n"
-      "Examples:\n"
-      "  posthorn mffs grow 200GiB\n"
-      "  lvextend -L 200G /dev/vg/mail && posthorn mffs grow");
-  invocation->SetAction(grow, [invocation, options] { return MffsGrow(*invocation, *options); });
+Result<> MffsGrow(CommandCall* call) {
+  const std::string size = call->Text("size");  // Empty: the file or device is as long as it shall be.
+  const std::string path = call->Text("path");
+  if (const auto bytes = base::ParseSize(size); !size.empty() && !bytes)
+    return call->FailWith(kExitUsage, bytes.error());
+  ASSIGN_OR_RETURN(const json::object grown,
+                   path.empty() ? GrowVolumeOfNode(call->invocation, size) : GrowFile(path, size));
+  if (call->PrintsJson(grown)) return {};
+  call->invocation.Print(
+      fmt::format("the volume has grown from {} to {}\n", BytesCell(grown, "bytes_before"), BytesCell(grown, "bytes")));
+  return {};
 }
 
 }  // namespace app

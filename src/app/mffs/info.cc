@@ -11,6 +11,7 @@
 #include "admin/commands/status_command.h"
 #include "admin/control/json_values.h"
 #include "app/cli/text.h"
+#include "app/mffs/commands.h"
 #include "app/mffs/image.h"
 #include "app/mffs/space_drawing.h"
 #include "base/clock.h"
@@ -139,15 +140,15 @@ void PrintClasses(const Invocation& invocation, const VolumeFacts& facts) {
   invocation.out() << table.ToString() << '\n';
 }
 
-base::Result<> WriteSvg(const VolumeFacts& facts, const MffsInfoOptions& options) {
+base::Result<> WriteSvg(const VolumeFacts& facts, const std::string& volume, const std::string& svg) {
   std::error_code code;
-  if (std::filesystem::equivalent(options.path, options.svg, code)) {
+  if (std::filesystem::equivalent(volume, svg, code)) {
     return Error(Errc::kInvalid, "--svg names the volume itself, which is never written to; give another file");
   }
-  std::ofstream file(options.svg, std::ios::binary | std::ios::trunc);
+  std::ofstream file(svg, std::ios::binary | std::ios::trunc);
   file << SvgMap(facts.map, facts.name);
   file.close();
-  if (file.fail()) return Error(Errc::kIo, fmt::format("{} cannot be written; give another file", options.svg));
+  if (file.fail()) return Error(Errc::kIo, fmt::format("{} cannot be written; give another file", svg));
   return {};
 }
 
@@ -222,23 +223,15 @@ async::Task<base::Result<VolumeFacts>> ReadVolumeFacts(mffs::BlockDevice* device
   co_return facts;
 }
 
-int MffsInfo(const Invocation& invocation, const MffsInfoOptions& options) {
+base::Result<> MffsInfo(CommandCall* call) {
   const base::SystemClock clock;
   const base::SteadyTime began = clock.SteadyNow();
-  auto read = WithImage<VolumeFacts>(options.path, ReadVolumeFacts);
-  if (!read) return invocation.Fail(read.error());
-  VolumeFacts facts = *std::move(read);
+  ASSIGN_OR_RETURN(VolumeFacts facts, WithImage<VolumeFacts>(call->Text("path"), ReadVolumeFacts));
   facts.map.recovery.took = std::chrono::duration_cast<std::chrono::milliseconds>(clock.SteadyNow() - began);
-  if (!options.svg.empty()) {
-    const auto written = WriteSvg(facts, options);
-    if (!written) return invocation.Fail(written.error());
-  }
-  if (invocation.is_json()) {
-    invocation.PrintJson(ToJson(facts));
-  } else {
-    PrintFacts(invocation, facts);
-  }
-  return facts.map.recovery.corruptions.empty() ? kExitOk : kExitFailed;
+  if (!call->Text("svg").empty()) RETURN_IF_ERROR(WriteSvg(facts, call->Text("path"), call->Text("svg")));
+  if (!call->PrintsJson(ToJson(facts))) PrintFacts(call->invocation, facts);
+  call->exit_code = facts.map.recovery.corruptions.empty() ? kExitOk : kExitFailed;
+  return {};
 }
 
 }  // namespace app

@@ -8,7 +8,6 @@
 
 #include <boost/json/object.hpp>
 
-#include "app/cli/invocation.h"
 #include "async/asio.h"
 #include "mffs/space/space_map.h"
 #include "salvage/class_space.h"
@@ -32,13 +31,5 @@ boost::json::object ToJson(const VolumeFacts& facts);
 
 // Writes nothing. Borrows the device. Errors: those of mffs::Volume::Open.
 async::Task<base::Result<VolumeFacts>> ReadVolumeFacts(mffs::BlockDevice* device);
-
-struct MffsInfoOptions {
-  std::string path;
-  std::string svg;  // Where the map is drawn; empty: nowhere.
-};
-
-// Returns the exit code.
-int MffsInfo(const Invocation& invocation, const MffsInfoOptions& options);
 
 }  // namespace app

@@ -1,4 +1,5 @@
-#include "app/mffs/repair.h"
+// posthorn mffs repair: makes a damaged volume one that a node starts on. docs/reference/recovery.md
+#include "salvage/repair.h"
 
 #include <ctime>
 #include <filesystem>
@@ -13,6 +14,7 @@
 #include "admin/control/json_values.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
+#include "app/mffs/commands.h"
 #include "app/mffs/findings.h"
 #include "app/mffs/image.h"
 #include "mffs/check/segment_survey.h"
@@ -20,7 +22,6 @@
 #include "mffs/device/device_file.h"
 #include "mffs/device/open_device.h"
 #include "node/scratch_folder.h"
-#include "salvage/repair.h"
 
 namespace app {
 
@@ -32,6 +33,11 @@ using base::Result;
 
 namespace {
 
+// Exit codes beside 0 and kExitUsage, which is also "could not begin".
+constexpr int kExitMailIsLost = 1;
+constexpr int kExitWouldRepair = 3;  // A dry run that found something to do; no mail is lost.
+constexpr int kExitNotRepairable = 4;
+
 // What a run knows at its end.
 struct Outcome {
   salvage::RepairReport report;
@@ -40,7 +46,7 @@ struct Outcome {
 };
 
 struct Job {
-  const MffsRepairOptions* options;
+  const CommandCall* call;
   std::string keep;
   salvage::RepairOptions with;
   mffs::Findings changed;
@@ -53,7 +59,7 @@ Task<Result<Outcome>> Run(mffs::BlockDevice* device, Job* job) {
   Outcome outcome;
   ASSIGN_OR_CO_RETURN(outcome.report, co_await salvage::Repair(&overlay, job->with, &job->changed, &job->left));
   outcome.sectors = overlay.sectors().size();
-  if (!job->options->write || !outcome.report.will_start || overlay.writes().empty()) co_return outcome;
+  if (!job->call->Flag("write") || !outcome.report.will_start || overlay.writes().empty()) co_return outcome;
   ASSIGN_OR_CO_RETURN(const mffs::Undo undo, co_await mffs::TakeUndo(&overlay, device, mffs::kSurveyDeadline));
   CO_RETURN_IF_ERROR(mffs::StoreUndo(undo, job->keep));
   CO_RETURN_IF_ERROR(co_await mffs::ApplyWrites(&overlay, device, mffs::kSurveyDeadline));
@@ -62,16 +68,16 @@ Task<Result<Outcome>> Run(mffs::BlockDevice* device, Job* job) {
 }
 
 // The undo file that a repair makes: beside the volume, unless one is named.
-Result<std::string> UndoFileOf(const MffsRepairOptions& options) {
-  if (!options.keep.empty()) return options.keep;
-  std::string folder = std::filesystem::path(options.path).parent_path().string();
+Result<std::string> UndoFileOf(const CommandCall& call) {
+  if (!call.Text("keep").empty()) return call.Text("keep");
+  std::string folder = std::filesystem::path(call.Text("path")).parent_path().string();
   if (folder.empty()) folder = ".";
-  if (options.write && mffs::LiesInMemory(folder)) {
+  if (call.Flag("write") && mffs::LiesInMemory(folder)) {
     return Error(Errc::kInvalid, fmt::format("{} is on a RAM file system: an undo file beside the volume would be gone "
                                              "when the machine restarts; name one on a disk, with --keep FILE",
                                              folder));
   }
-  return fmt::format("{}.undo-{}", options.path, std::time(nullptr));
+  return fmt::format("{}.undo-{}", call.Text("path"), std::time(nullptr));
 }
 
 Task<Result<std::size_t>> PutBack(mffs::BlockDevice* device, const mffs::Undo* undo) {
@@ -98,7 +104,7 @@ int ExitCodeOf(const Job& job, const Outcome& outcome) {
 
 json::object ToJson(const Job& job, const Outcome& outcome) {
   json::object out;
-  out["path"] = admin::JsonText(job.options->path);
+  out["path"] = admin::JsonText(job.call->Text("path"));
   out["changed"] = outcome.report.has_changed;
   out["written"] = outcome.is_written;
   out["will_start"] = outcome.report.will_start;
@@ -137,7 +143,7 @@ std::string NotRepairable(const Job& job) {
   text += fmt::format(
       "ave the mail with `posthorn mffs rescue {} DIRECTORY`, format a new volume, make the accounts again and put the "
       "mails back from DIRECTORY",
-      job.options->path);
+      job.call->Text("path"));
   return text;
 }
 
@@ -151,7 +157,7 @@ std::string Verdict(const Job& job, const Outcome& outcome, int exit_code) {
   }
   std::string text = outcome.is_written
                          ? fmt::format("repaired: {} written; `posthorn mffs repair {} --undo {}` undoes it",
-                                       Sectors(outcome.sectors), job.options->path, job.keep)
+                                       Sectors(outcome.sectors), job.call->Text("path"), job.keep)
                          : fmt::format("nothing was written; with --write {} would be", Sectors(outcome.sectors));
   if (exit_code == kExitMailIsLost) {
     text += "; SOME MAIL IS LOST: before a node is started, save what is left of it with `posthorn mffs rescue`";
@@ -184,91 +190,44 @@ void StoreReport(const Invocation& invocation, const Job& job, const Outcome& ou
   if (!file) invocation.Fail(Error(Errc::kIo, "the report " + path + " could not be written"));
 }
 
-int Undo(const Invocation& invocation, const MffsRepairOptions& options) {
-  const auto undo = mffs::LoadUndo(options.undo);
-  if (!undo.has_value()) {
-    invocation.Fail(undo.error());
-    return kExitUsage;
-  }
+Result<> Undo(CommandCall* call) {
+  const auto undo = mffs::LoadUndo(call->Text("undo"));
+  if (!undo.has_value()) return call->FailWith(kExitUsage, undo.error());
   const auto put_back =
-      WithVolume<std::size_t>(options.path, [&](mffs::BlockDevice* device) { return PutBack(device, &*undo); });
-  if (!put_back.has_value()) return invocation.Fail(put_back.error());
-  if (invocation.is_json()) return invocation.PrintJson({{"sectors", *put_back}});
-  invocation.Print(fmt::format("restored {}: the volume is as it was before the repair\n", Sectors(*put_back)));
-  return kExitOk;
+      WithVolume<std::size_t>(call->Text("path"), [&](mffs::BlockDevice* device) { return PutBack(device, &*undo); });
+  RETURN_IF_ERROR(put_back);
+  if (call->PrintsJson({{"sectors", *put_back}})) return {};
+  call->invocation.Print(fmt::format("restored {}: the volume is as it was before the repair\n", Sectors(*put_back)));
+  return {};
 }
 
 }  // namespace
 
-int MffsRepair(const Invocation& invocation, const MffsRepairOptions& options) {
-  if (!options.undo.empty()) return Undo(invocation, options);
-  auto keep = UndoFileOf(options);
-  if (!keep.has_value()) {
-    invocation.Fail(keep.error());
-    return kExitUsage;
-  }
-  const node::ScratchFolder scratch(options.scratch);
-  ProgressBar bar(invocation, false);
-  Job job{
-      .options = &options, .keep = *std::move(keep), .with = {}, .changed = mffs::Findings(), .left = mffs::Findings()};
-  job.with = {
-      .scratch_folder = scratch.path(), .index_folder = options.index_folder, .records_max = options.records_max};
+Result<> MffsRepair(CommandCall* call) {
+  if (!call->Text("undo").empty()) return Undo(call);
+  auto keep = UndoFileOf(*call);
+  if (!keep.has_value()) return call->FailWith(kExitUsage, keep.error());
+  const node::ScratchFolder scratch(call->Text("scratch"));
+  ProgressBar bar(call->invocation, false);
+  Job job{.call = call, .keep = *std::move(keep), .with = {}, .changed = mffs::Findings(), .left = mffs::Findings()};
+  job.with = {.scratch_folder = scratch.path(),
+              .index_folder = call->Text("index_folder"),
+              .records_max = call->Number("records_max")};
   job.with.progress = [&bar](std::string_view step, std::uint64_t done, std::uint64_t total) {
     const bool is_bytes = step == "survey" || step == "blocks";
     bar.Update(step, is_bytes ? ProgressUnit::kBytes : ProgressUnit::kThings, done, total);
   };
   const auto run = [&job](mffs::BlockDevice* device) { return Run(device, &job); };
-  auto outcome = options.write ? WithVolume<Outcome>(options.path, run) : WithImage<Outcome>(options.path, run);
+  auto outcome =
+      call->Flag("write") ? WithVolume<Outcome>(call->Text("path"), run) : WithImage<Outcome>(call->Text("path"), run);
   bar.Finish();
-  if (!outcome.has_value()) {
-    invocation.Fail(std::move(outcome).error().In("cannot repair"));
-    return kExitUsage;
-  }
+  if (!outcome.has_value()) return call->FailWith(kExitUsage, std::move(outcome).error().In("cannot repair"));
   job.changed.Sort();
   job.left.Sort();
-  const int exit_code = ExitCodeOf(job, *outcome);
-  if (outcome->is_written) StoreReport(invocation, job, *outcome);
-  if (invocation.is_json()) {
-    invocation.PrintJson(ToJson(job, *outcome));
-  } else {
-    Print(invocation, job, *outcome, exit_code);
-  }
-  return exit_code;
-}
-
-void AddMffsRepair(CLI::App* group, Invocation* invocation, MffsRepairOptions* options) {
-  CLI::App* const repair = group->add_subcommand(
-      "repair", "Repair a damaged volume so that a node can start; a dry run unless --write is given");
-  repair->add_option("PATH", options->path, "File or block device; work on a copy if you can")
-      ->required()
-      ->type_name("");
-  CLI::Option* const write = repair->add_flag("--write", options->write, "Write the repairs");
-  CLI::Option* const keep = repair
-                                ->add_option("--keep", options->keep,
-                                             "Undo file to write (default PATH.undo-TIME; required for a block device)")
-                                ->type_name("FILE");
-  repair->add_option("--undo", options->undo, "Revert a repair from its undo file")
-      ->type_name("FILE")
-      ->excludes(write)
-      ->excludes(keep);
-  repair
-      ->add_option("--index", options->index_folder,
-                   "The node's index folder, from which lost mailbox state is recovered (read-only)")
-      ->type_name("FOLDER");
-  repair->add_option("--scratch", options->scratch, "Folder for a temporary index (default $TMPDIR or /tmp)")
-      ->type_name("FOLDER");
-  repair->add_option("--records-max", options->records_max, "Maximum number of log records in memory, 88 bytes each")
-      ->type_name("COUNT")
-      ->capture_default_str();
-  repair->footer(
-      "Exit codes: 0 repaired or nothing to repair, 1 the same but mail is lost (listed), 2 could not start or "
-      "continue, 3 repairs are needed and no mail is lost (without --write), 4 not repairable.\n"
-      "Examples:\n"
-      "  posthorn mffs repair /var/lib/posthorn/volume.mffs\n"
-      "  posthorn mffs repair /var/lib/posthorn/volume.mffs --write --keep /mnt/usb/undo\n"
-      "  posthorn mffs repair /var/lib/posthorn/volume.mffs --index /var/lib/posthorn/index\n"
-      "  posthorn mffs repair /var/lib/posthorn/volume.mffs --undo /mnt/usb/undo");
-  invocation->SetAction(repair, [invocation, options] { return MffsRepair(*invocation, *options); });
+  call->exit_code = ExitCodeOf(job, *outcome);
+  if (outcome->is_written) StoreReport(call->invocation, job, *outcome);
+  if (!call->PrintsJson(ToJson(job, *outcome))) Print(call->invocation, job, *outcome, call->exit_code);
+  return {};
 }
 
 }  // namespace app

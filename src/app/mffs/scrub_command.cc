@@ -1,5 +1,4 @@
-#include "app/mffs/scrub_command.h"
-
+// posthorn mffs scrub: asks a running node to verify all sectors of its volume now. docs/reference/recovery.md
 #include <algorithm>
 #include <chrono>
 #include <limits>
@@ -14,7 +13,7 @@
 #include "app/cli/pages.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
-#include "app/mffs/tools.h"
+#include "app/mffs/commands.h"
 #include "base/size.h"
 #include "node/config/config.h"
 
@@ -123,49 +122,22 @@ json::object WithHolders(admin::ControlClient* node, json::object status) {
 
 }  // namespace
 
-int MffsScrub(const Invocation& invocation, const MffsScrubOptions& options) {
-  const auto rate = ParseRate(options.rate);
-  if (!rate) {
-    invocation.Fail(rate.error());
-    return kExitUsage;
-  }
-  auto node = invocation.ConnectToNode();
-  if (!node) return invocation.Fail(node.error());
-  const bool begins = !options.only_status && !options.only_stop && !options.only_watch;
+Result<> MffsScrub(CommandCall* call) {
+  const auto rate = ParseRate(call->Text("rate"));
+  if (!rate) return call->FailWith(kExitUsage, rate.error());
+  ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
+  const bool begins = !call->Flag("status") && !call->Flag("stop") && !call->Flag("watch");
   Result<json::object> status = json::object();
   if (begins) {
     status = node->Call("scrub.start", {{"rate", *rate}});
   } else {
-    status = node->Call(options.only_stop ? "scrub.stop" : "scrub.status", {});
+    status = node->Call(call->Flag("stop") ? "scrub.stop" : "scrub.status", {});
   }
-  if (status.has_value() && (options.only_watch || (begins && !options.detach))) status = Watch(invocation, &*node);
-  if (!status) return invocation.Fail(status.error());
-  return PrintStatus(invocation, WithHolders(&*node, *std::move(status)));
-}
-
-void AddMffsScrub(CLI::App* group, Invocation* invocation, MffsScrubOptions* options) {
-  CLI::App* const scrub = group->add_subcommand(
-      "scrub", "Verify every used sector of the running node's volume, with a rate limit; shows progress");
-  scrub->add_option("--rate", options->rate, "Maximum read rate in bytes per second")
-      ->type_name("SIZE")
-      ->capture_default_str();
-  CLI::Option* const status =
-      scrub->add_flag("--status", options->only_status, "Only show the progress and the findings");
-  CLI::Option* const stop =
-      scrub->add_flag("--stop", options->only_stop, "Stop a manual scrub; the background scrub continues");
-  CLI::Option* const watch = scrub->add_flag("--watch", options->only_watch, "Follow a scrub that is already running");
-  CLI::Option* const detach = scrub->add_flag("--detach", options->detach, "Start the scrub and return immediately");
-  for (CLI::Option* const option : {stop, watch, detach}) status->excludes(option);
-  stop->excludes(watch)->excludes(detach);
-  watch->excludes(detach);
-  scrub->footer(
-      "Ctrl-C stops the progress display, not the scrub.\n"
-      "Exit codes: 0 no bad sector is known, 1 mail is lost or the scrub failed, 3 bad sectors that hold no mail, 75 "
-      "the node is not running.\n"
-      "Examples:\n"
-      "  posthorn mffs scrub --rate 100MiB\n"
-      "  posthorn mffs scrub --status --json");
-  invocation->SetAction(scrub, [invocation, options] { return MffsScrub(*invocation, *options); });
+  if (status.has_value() && (call->Flag("watch") || (begins && !call->Flag("detach"))))
+    status = Watch(call->invocation, node);
+  RETURN_IF_ERROR(status);
+  call->exit_code = PrintStatus(call->invocation, WithHolders(node, *std::move(status)));
+  return {};
 }
 
 }  // namespace app

@@ -1,5 +1,4 @@
-#include "app/mffs/tools.h"
-
+// posthorn mffs check|rescue: tools that save mail, on volumes that no node has open. docs/reference/recovery.md
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -10,6 +9,7 @@
 #include "admin/control/json_values.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
+#include "app/mffs/commands.h"
 #include "app/mffs/findings.h"
 #include "app/mffs/image.h"
 #include "base/clock.h"
@@ -26,6 +26,9 @@ using base::Error;
 using base::Result;
 
 namespace {
+
+constexpr int kExitNotChecked = 2;
+constexpr int kExitNotRescued = 2;  // 1 is "some mail is damaged".
 
 ProgressUnit UnitOf(std::string_view step) {
   return step == "blocks" || step == "segments" ? ProgressUnit::kBytes : ProgressUnit::kThings;
@@ -131,109 +134,64 @@ void PrintRescue(const Invocation& invocation, const salvage::RescueReport& repo
 
 }  // namespace
 
-int MffsCheck(const Invocation& invocation, const MffsCheckOptions& options) {
+Result<> MffsCheck(CommandCall* call) {
   const base::SystemClock clock;
   const base::SteadyTime began = clock.SteadyNow();
-  const node::ScratchFolder scratch(options.scratch);
+  const node::ScratchFolder scratch(call->Text("scratch"));
   mffs::Findings findings;
-  ProgressBar bar(invocation, options.is_quiet);
-  auto check = WithImage<salvage::MailCheck>(options.path, [&](mffs::BlockDevice* device) {
-    salvage::MailCheckOptions with{.scratch_folder = scratch.path(), .records_max = options.records_max};
+  ProgressBar bar(call->invocation, call->Flag("quiet"));
+  auto check = WithImage<salvage::MailCheck>(call->Text("path"), [&](mffs::BlockDevice* device) {
+    salvage::MailCheckOptions with{.scratch_folder = scratch.path(), .records_max = call->Number("records_max")};
     with.progress = [&bar](std::string_view step, std::uint64_t done, std::uint64_t total) {
       bar.Update(step, UnitOf(step), done, total);
     };
     return salvage::CheckMail(device, std::move(with), &findings);
   });
   bar.Finish();
-  if (!check.has_value()) {
-    invocation.Fail(std::move(check).error().In("cannot check"));
-    return kExitNotChecked;
-  }
+  if (!check.has_value()) return call->FailWith(kExitNotChecked, std::move(check).error().In("cannot check"));
   findings.Sort();
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(clock.SteadyNow() - began);
-  if (invocation.is_json()) {
+  if (call->invocation.is_json()) {
     json::object out = ToJson(*check, findings);
-    out["path"] = admin::JsonText(options.path);
+    out["path"] = admin::JsonText(call->Text("path"));
     out["took_milliseconds"] = took.count();
-    invocation.PrintJson(out);
+    call->invocation.PrintJson(out);
   } else {
-    PrintFindings(invocation, findings, !options.is_quiet);
-    if (!options.is_quiet) PrintCheck(invocation, *check, findings, took);
+    PrintFindings(call->invocation, findings, !call->Flag("quiet"));
+    if (!call->Flag("quiet")) PrintCheck(call->invocation, *check, findings, took);
   }
-  return ExitCodeOf(findings);
+  call->exit_code = ExitCodeOf(findings);
+  return {};
 }
 
-int MffsRescue(const Invocation& invocation, const MffsRescueOptions& options) {
+Result<> MffsRescue(CommandCall* call) {
   mffs::Findings findings;
   bool has_begun = false;
-  ProgressBar bar(invocation, false);
-  auto report = WithImage<salvage::RescueReport>(options.path, [&](mffs::BlockDevice* device) {
-    salvage::RescueOptions with{.directory = options.directory,
-                                .go_on = options.go_on,
-                                .with_deleted = options.with_deleted,
-                                .records_max = options.records_max};
+  ProgressBar bar(call->invocation, false);
+  auto report = WithImage<salvage::RescueReport>(call->Text("path"), [&](mffs::BlockDevice* device) {
+    salvage::RescueOptions with{.directory = call->Text("directory"),
+                                .go_on = call->Flag("continue"),
+                                .with_deleted = call->Flag("deleted"),
+                                .records_max = call->Number("records_max")};
     with.progress = [&bar](std::string_view step, std::uint64_t done, std::uint64_t total) {
       bar.Update(step, UnitOf(step), done, total);
     };
     return salvage::Rescue(device, std::move(with), &findings, &has_begun);
   });
   bar.Finish();
-  if (!report.has_value()) {
-    invocation.Fail(std::move(report).error().In(has_begun ? "the rescue is not complete" : "cannot rescue"));
-    return has_begun ? kExitFailed : kExitNotRescued;
-  }
-  if (invocation.is_json()) {
+  if (!report.has_value())
+    return call->FailWith(has_begun ? kExitFailed : kExitNotRescued,
+                          std::move(report).error().In(has_begun ? "the rescue is not complete" : "cannot rescue"));
+  if (call->invocation.is_json()) {
     json::object out = ToJson(*report, findings);
-    out["path"] = admin::JsonText(options.path);
-    out["directory"] = admin::JsonText(options.directory);
-    invocation.PrintJson(out);
+    out["path"] = admin::JsonText(call->Text("path"));
+    out["directory"] = admin::JsonText(call->Text("directory"));
+    call->invocation.PrintJson(out);
   } else {
-    PrintRescue(invocation, *report, findings, options.directory);
+    PrintRescue(call->invocation, *report, findings, call->Text("directory"));
   }
-  return report->AllWhole(findings) ? kExitOk : kExitFailed;
-}
-
-MffsToolSubcommands::MffsToolSubcommands(CLI::App* group, Invocation* invocation) {
-  AddCheck(group, invocation);
-  AddRescue(group, invocation);
-}
-
-void MffsToolSubcommands::AddCheck(CLI::App* group, Invocation* invocation) {
-  CLI::App* const check =
-      group->add_subcommand("check", "Verify every used sector, log entry and message of a volume; read-only");
-  check->add_option("PATH", check_.path, "File, block device or backup folder")->required()->type_name("");
-  check->add_flag("--quiet", check_.is_quiet, "Print only damage and warnings, without progress or summary");
-  check->add_option("--scratch", check_.scratch, "Folder for a temporary index (default $TMPDIR or /tmp)")
-      ->type_name("FOLDER");
-  check->add_option("--records-max", check_.records_max, "Maximum number of log records in memory, 88 bytes each")
-      ->type_name("COUNT")
-      ->capture_default_str();
-  check->footer(
-      "Exit codes: 0 clean, 1 mail is damaged, 2 could not be checked, 3 warnings only (no mail is affected).\n"
-      "Examples:\n  posthorn mffs check /var/lib/posthorn/volume.mffs\n"
-      "  posthorn mffs check /dev/sdb --json --quiet");
-  invocation->SetAction(check, [this, invocation] { return MffsCheck(*invocation, check_); });
-}
-
-void MffsToolSubcommands::AddRescue(CLI::App* group, Invocation* invocation) {
-  CLI::App* const rescue = group->add_subcommand(
-      "rescue", "Extract every readable message into files, from any image however damaged; read-only");
-  rescue->add_option("PATH", rescue_.path, "File or block device, or a copy of one")->required()->type_name("");
-  rescue->add_option("DIRECTORY", rescue_.directory, "Output folder, created if it is missing; must be empty")
-      ->required()
-      ->type_name("");
-  rescue->add_flag("--continue", rescue_.go_on, "Resume an interrupted rescue into DIRECTORY");
-  rescue->add_flag("--deleted", rescue_.with_deleted,
-                   "Also write deleted and delivered mail that is still on the disk");
-  rescue->add_option("--records-max", rescue_.records_max, "Maximum number of log records in memory, 88 bytes each")
-      ->type_name("COUNT")
-      ->capture_default_str();
-  rescue->footer(
-      "Exit codes: 0 all mail is intact, 1 some mail is damaged or was not written, 2 could not start.\n"
-      "Examples:\n"
-      "  posthorn mffs rescue /var/lib/posthorn/volume.mffs /mnt/rescued\n"
-      "  posthorn mffs rescue /dev/sdb /mnt/rescued --continue");
-  invocation->SetAction(rescue, [this, invocation] { return MffsRescue(*invocation, rescue_); });
+  call->exit_code = report->AllWhole(findings) ? kExitOk : kExitFailed;
+  return {};
 }
 
 }  // namespace app

@@ -77,7 +77,7 @@ Result<> ListDeletedMail(CommandCall* call) {
   ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
   ASSIGN_OR_RETURN(call->arguments["since"], SecondsOfMoment(call->Text("time")));
   call->arguments.emplace("limit", 50);
-  const std::uint64_t limit = NumberOf(call->arguments, "limit");
+  const std::uint64_t limit = call->Number("limit");
   constexpr TextTable::Align kRight = TextTable::Align::kRight;
   TextTable table({{"ID", kRight}, {"DELETED"}, {"HOW"}, {"FOLDER"}, {"SIZE", kRight}, {"FROM"}, {"SUBJECT"}});
   std::string total;

@@ -185,11 +185,11 @@ Result<> SetNodeWeight(CommandCall* call) {
   return RunAndFollow(call, IsSettled,
                       fmt::format("Node {} has the weight {}. Its share of the leaders is proportional to that. With "
                                   "four or more nodes, so is its share of the mail, times its volume size.",
-                                  NumberOf(call->arguments, "node"), NumberOf(call->arguments, "weight")));
+                                  call->Number("node"), call->Number("weight")));
 }
 
 Result<> DrainNode(CommandCall* call) {
-  const std::uint64_t node = NumberOf(call->arguments, "node");
+  const std::uint64_t node = call->Number("node");
   const auto is_done = [node](const json::object& status) {
     return IsSettled(status) && NumberOf(status, "serves_clients") != node;
   };
@@ -201,11 +201,11 @@ Result<> DrainNode(CommandCall* call) {
 
 Result<> UndrainNode(CommandCall* call) {
   return RunAndFollow(call, IsSettled,
-                      fmt::format("Node {} is active: it takes its share again.", NumberOf(call->arguments, "node")));
+                      fmt::format("Node {} is active: it takes its share again.", call->Number("node")));
 }
 
 Result<> RemoveNode(CommandCall* call) {
-  const std::uint64_t node = NumberOf(call->arguments, "node");
+  const std::uint64_t node = call->Number("node");
   RETURN_IF_ERROR(call->Confirm(fmt::format("Remove node {}? It can only rejoin with an empty data_folder.", node)));
   const auto is_done = [node](const json::object& status) { return IsSettled(status) && !HasNode(status, node); };
   return RunAndFollow(call, is_done,

@@ -47,7 +47,7 @@ Result<> ListQueuedMail(CommandCall* call) {
   if (call->arguments.contains("by")) return PrintQueueTally(call);
   ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
   const Invocation& invocation = call->invocation;
-  const auto limit = static_cast<std::uint32_t>(NumberOf(call->arguments, "limit"));
+  const auto limit = static_cast<std::uint32_t>(call->Number("limit"));
   const PagedCommand paged{.command = call->operation.name,
                            .rows = "mails",
                            .page_size = limit > 0 ? std::min(limit, 200u) : 200,
