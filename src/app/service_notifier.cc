@@ -4,7 +4,6 @@
 #include <charconv>
 #include <cstddef>
 #include <cstdlib>
-#include <cstring>
 #include <ctime>
 
 #include <fmt/format.h>
@@ -13,6 +12,7 @@
 #include <unistd.h>
 
 #include "async/deadline.h"
+#include "net/unix_socket_file.h"
 
 namespace app {
 namespace {
@@ -48,11 +48,7 @@ ServiceNotifierOptions ServiceNotifier::FromEnvironment() {
 }
 
 ServiceNotifier::ServiceNotifier(ServiceNotifierOptions options) : options_(std::move(options)) {
-  if (!options_.socket.empty()) descriptor_ = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-}
-
-ServiceNotifier::~ServiceNotifier() {
-  if (descriptor_ >= 0) ::close(descriptor_);
+  if (!options_.socket.empty()) descriptor_ = base::Descriptor(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
 }
 
 void ServiceNotifier::Status(std::string_view text) {
@@ -74,22 +70,20 @@ void ServiceNotifier::Stopping() {
 }
 
 async::Task<void> ServiceNotifier::KeepAlive() {
-  while (descriptor_ >= 0 && options_.watchdog.count() > 0) {
+  while (descriptor_.get() >= 0 && options_.watchdog.count() > 0) {
     Send("WATCHDOG=1");
     co_await async::Sleep(options_.watchdog / 2);
   }
 }
 
 void ServiceNotifier::Send(const std::string& message) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (descriptor_ < 0 || options_.socket.size() >= sizeof address.sun_path) return;
-  std::memcpy(address.sun_path, options_.socket.data(), options_.socket.size());
-  if (address.sun_path[0] == '@') address.sun_path[0] = '\0';
+  base::Result<sockaddr_un> address = net::UnixAddressOf(options_.socket);
+  if (descriptor_.get() < 0 || !address) return;
+  if (address->sun_path[0] == '@') address->sun_path[0] = '\0';
   const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + options_.socket.size());
   // A manager that does not read must not hold up the shard.
-  (void)::sendto(descriptor_, message.data(), message.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
-                 reinterpret_cast<const sockaddr*>(&address), size);
+  (void)::sendto(descriptor_.get(), message.data(), message.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
+                 reinterpret_cast<const sockaddr*>(&*address), size);
 }
 
 }  // namespace app

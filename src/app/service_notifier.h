@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "async/asio.h"
+#include "base/descriptor.h"
 
 namespace app {
 
@@ -24,9 +25,6 @@ class ServiceNotifier {
   static ServiceNotifierOptions FromEnvironment();
 
   explicit ServiceNotifier(ServiceNotifierOptions options);
-  ~ServiceNotifier();
-  ServiceNotifier(const ServiceNotifier&) = delete;
-  ServiceNotifier& operator=(const ServiceNotifier&) = delete;
 
   // Whether systemd runs this process as a service.
   bool is_heard() const { return !options_.socket.empty(); }
@@ -43,7 +41,7 @@ class ServiceNotifier {
   void Send(const std::string& message);
 
   ServiceNotifierOptions options_;
-  int descriptor_ = -1;
+  base::Descriptor descriptor_{-1};
 };
 
 }  // namespace app

@@ -134,7 +134,7 @@ Result<BackupFile> ReadBackupFile(const std::string& path) {
 Result<BackupFolder> BackupFolder::OpenToWrite(const std::string& path) {
   if (ClusterBackup::IsAt(path))
     return Error(Errc::kInvalid, path + " holds backups of a whole cluster: add --cluster, or name another folder");
-  ASSIGN_OR_RETURN(OpenFile folder, LockBackupFolder(path));
+  ASSIGN_OR_RETURN(base::Descriptor folder, LockBackupFolder(path));
   BackupFolder opened(path, std::move(folder));
   RETURN_IF_ERROR(opened.FindRuns());
   RETURN_IF_ERROR(opened.OpenSegments());
@@ -148,8 +148,8 @@ Result<BackupFolder> BackupFolder::OpenToWrite(const std::string& path) {
 }
 
 Result<BackupFolder> BackupFolder::OpenToRead(const std::string& path) {
-  OpenFile folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open()) return BackupError("open " + path, errno);
+  base::Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (folder.get() < 0) return BackupError("open " + path, errno);
   BackupFolder opened(path, std::move(folder));
   RETURN_IF_ERROR(opened.FindRuns());
   if (ClusterBackup::IsAt(path))

@@ -17,9 +17,9 @@
 #include <boost/json/object.hpp>
 
 #include "base/clock.h"
+#include "base/descriptor.h"
 #include "base/result.h"
 #include "mffs/check/volume_copy.h"
-#include "salvage/rescue_folder.h"
 #include "salvage/segment_store.h"
 
 namespace salvage {
@@ -117,14 +117,14 @@ class BackupFolder {
  private:
   using SegmentKey = std::pair<std::string, std::pair<std::uint32_t, std::uint32_t>>;  // Volume; number, generation.
 
-  BackupFolder(std::string path, OpenFile folder) : path_(std::move(path)), folder_(std::move(folder)) {}
+  BackupFolder(std::string path, base::Descriptor folder) : path_(std::move(path)), folder_(std::move(folder)) {}
   base::Result<> FindRuns();
   base::Result<> NoteSegments();
   base::Result<> OpenSegments();
   base::Result<> RemoveUnneeded() const;
 
   std::string path_;
-  OpenFile folder_;  // Locked while it is written to.
+  base::Descriptor folder_;  // Locked while it is written to.
   std::vector<std::string> runs_;
   std::map<SegmentKey, StoredSegment> have_;
   std::unique_ptr<SegmentStore> segments_;

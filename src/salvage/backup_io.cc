@@ -34,10 +34,10 @@ Error BackupError(const std::string& doing, int errno_value) {
 }
 
 Result<> WriteDurableFile(const std::string& path, std::string_view text) {
-  const OpenFile file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (!file.is_open()) return BackupError("write " + path, errno);
-  if (const int error = base::WriteAll(file.fd(), text); error != 0) return BackupError("write " + path, error);
-  if (::fdatasync(file.fd()) != 0) return BackupError("write " + path, errno);
+  const base::Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
+  if (file.get() < 0) return BackupError("write " + path, errno);
+  if (const int error = base::WriteAll(file.get(), text); error != 0) return BackupError("write " + path, error);
+  if (::fdatasync(file.get()) != 0) return BackupError("write " + path, errno);
   return {};
 }
 
@@ -50,20 +50,20 @@ Result<std::string> ReadWholeFile(const std::string& path) {
 }
 
 Result<> SyncBackupFolder(const std::string& path) {
-  const OpenFile folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open() || ::fsync(folder.fd()) != 0) return BackupError("write " + path, errno);
+  const base::Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (folder.get() < 0 || ::fsync(folder.get()) != 0) return BackupError("write " + path, errno);
   return {};
 }
 
-Result<OpenFile> LockBackupFolder(const std::string& path) {
+Result<base::Descriptor> LockBackupFolder(const std::string& path) {
   std::error_code failed;
   const bool is_new = !fs::exists(path, failed);
   fs::create_directories(path, failed);
   if (failed) return BackupError("make " + path, failed.value());
   if (is_new) fs::permissions(path, fs::perms::owner_all, failed);
-  OpenFile folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open()) return BackupError("open " + path, errno);
-  if (::flock(folder.fd(), LOCK_EX | LOCK_NB) != 0) {
+  base::Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (folder.get() < 0) return BackupError("open " + path, errno);
+  if (::flock(folder.get(), LOCK_EX | LOCK_NB) != 0) {
     return Error(Errc::kBusy, "another backup into " + path + " is running; wait for its end");
   }
   return folder;

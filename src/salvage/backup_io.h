@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/descriptor.h"
 #include "base/result.h"
-#include "salvage/rescue_folder.h"
 
 namespace salvage {
 
@@ -23,7 +23,7 @@ base::Result<std::string> ReadWholeFile(const std::string& path);
 base::Result<> SyncBackupFolder(const std::string& path);
 
 // Makes the folder, and keeps other backups out of it while the result lives. Errors: kBusy, kDenied, kIo.
-base::Result<OpenFile> LockBackupFolder(const std::string& path);
+base::Result<base::Descriptor> LockBackupFolder(const std::string& path);
 // Sorted, and without that ending.
 base::Result<std::vector<std::string>> ListNamesEndingWith(const std::string& folder, std::string_view ending);
 // The run that an operator has named; the newest if `name` is empty. Errors: kNotFound, which lists the runs.

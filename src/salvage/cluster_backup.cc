@@ -61,7 +61,7 @@ bool ClusterBackup::IsAt(const std::string& path) {
 }
 
 Result<ClusterBackup> ClusterBackup::OpenToWrite(const std::string& path) {
-  ASSIGN_OR_RETURN(OpenFile lock, LockBackupFolder(path));
+  ASSIGN_OR_RETURN(base::Descriptor lock, LockBackupFolder(path));
   if (!IsAt(path)) {
     std::error_code failed;
     for (const char* const ending : {".unfinished", ".unfinished-journal"})
@@ -81,7 +81,7 @@ Result<ClusterBackup> ClusterBackup::OpenToRead(const std::string& path) {
   if (runs.empty())
     return Error(Errc::kNotFound,
                  path + " holds no complete backup of a cluster; `posthorn backup --cluster` makes one");
-  return ClusterBackup(path, OpenFile(), std::move(runs));
+  return ClusterBackup(path, base::Descriptor(-1), std::move(runs));
 }
 
 Result<std::unique_ptr<SegmentStore>> ClusterBackup::OpenSegmentsOfNode(const std::string& folder) {

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/descriptor.h"
 #include "base/result.h"
-#include "salvage/rescue_folder.h"
 #include "salvage/segment_store.h"
 
 namespace salvage {
@@ -50,13 +50,13 @@ class ClusterBackup {
   base::Result<> AddRun(const ClusterRun& run, std::size_t keep);
 
  private:
-  ClusterBackup(std::string path, OpenFile lock, std::vector<std::string> runs)
+  ClusterBackup(std::string path, base::Descriptor lock, std::vector<std::string> runs)
       : path_(std::move(path)), lock_(std::move(lock)), runs_(std::move(runs)) {}
   std::vector<std::string> NodeFolders() const;
   base::Result<> Prune(std::size_t keep);
 
   std::string path_;
-  OpenFile lock_;
+  base::Descriptor lock_;
   std::vector<std::string> runs_;  // The oldest first.
 };
 

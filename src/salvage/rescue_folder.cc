@@ -47,21 +47,10 @@ std::string VolumeOfReport(const std::string& path) {
 
 }  // namespace
 
-OpenFile::OpenFile(OpenFile&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-
-OpenFile& OpenFile::operator=(OpenFile&& other) noexcept {
-  std::swap(fd_, other.fd_);
-  return *this;
-}
-
-OpenFile::~OpenFile() {
-  if (fd_ >= 0) ::close(fd_);
-}
-
 base::Result<RescueFolder> RescueFolder::Open(const std::string& path, const std::string& volume, bool go_on) {
   if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return base::ErrnoError("make " + path, errno);
-  OpenFile folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open()) return base::ErrnoError("open " + path, errno);
+  base::Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (folder.get() < 0) return base::ErrnoError("open " + path, errno);
   RescueFolder opened(path, std::move(folder));
   RETURN_IF_ERROR(opened.TakeUp(volume, go_on));
   return opened;
@@ -104,7 +93,7 @@ RescueFolder::Written RescueFolder::IsWritten(const std::string& name) const {
 
 bool RescueFolder::Exists(const std::string& name) const {
   struct stat status{};
-  return ::fstatat(folder_.fd(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(status.st_mode);
+  return ::fstatat(folder_.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(status.st_mode);
 }
 
 base::Result<> RescueFolder::Begin(const std::string& name) {
@@ -116,15 +105,15 @@ base::Result<> RescueFolder::Begin(const std::string& name) {
 
 base::Result<> RescueFolder::Write(std::string_view bytes) {
   pending_bytes_ += bytes.size();
-  return WriteAll(file_.fd(), bytes);
+  return WriteAll(file_.get(), bytes);
 }
 
 base::Result<> RescueFolder::End(bool is_whole, std::string_view text) {
-  file_ = OpenFile();
+  file_ = base::Descriptor(-1);
   pending_.push_back({unfinished_, name_ + std::string(is_whole ? kWholeEnding : kPartlyEnding)});
   std::string unfinished;
-  ASSIGN_OR_RETURN(const OpenFile beside, MakeUnfinished(&unfinished));
-  RETURN_IF_ERROR(WriteAll(beside.fd(), text));
+  ASSIGN_OR_RETURN(const base::Descriptor beside, MakeUnfinished(&unfinished));
+  RETURN_IF_ERROR(WriteAll(beside.get(), text));
   pending_.push_back({unfinished, name_ + ".json"});
   if (pending_.size() < kPendingMax && pending_bytes_ < kPendingBytesMax) return {};
   return NamePending();
@@ -133,10 +122,10 @@ base::Result<> RescueFolder::End(bool is_whole, std::string_view text) {
 base::Result<> RescueFolder::NamePending() {
   // One flush for all. Since Linux 5.8 it also tells of bytes that could not be written; an fsync of each file would
   // cost a flush of the disk each.
-  if (::syncfs(folder_.fd()) != 0) return Failed("write", errno);
+  if (::syncfs(folder_.get()) != 0) return Failed("write", errno);
   // The mail before what stands beside it.
   for (const Pending& pending : pending_) {
-    if (::renameat(folder_.fd(), pending.from.c_str(), folder_.fd(), pending.to.c_str()) != 0) {
+    if (::renameat(folder_.get(), pending.from.c_str(), folder_.get(), pending.to.c_str()) != 0) {
       return Failed("name a file", errno);
     }
   }
@@ -148,21 +137,21 @@ base::Result<> RescueFolder::NamePending() {
 base::Result<> RescueFolder::WriteFile(const std::string& name, std::string_view bytes) {
   RETURN_IF_ERROR(MakeParents(name));
   std::string unfinished;
-  ASSIGN_OR_RETURN(const OpenFile file, MakeUnfinished(&unfinished));
-  RETURN_IF_ERROR(WriteAll(file.fd(), bytes));
+  ASSIGN_OR_RETURN(const base::Descriptor file, MakeUnfinished(&unfinished));
+  RETURN_IF_ERROR(WriteAll(file.get(), bytes));
   pending_.push_back({unfinished, name});
   return {};
 }
 
 base::Result<> RescueFolder::WriteReport(std::string_view text) {
   std::string unfinished;
-  ASSIGN_OR_RETURN(const OpenFile file, MakeUnfinished(&unfinished));
-  RETURN_IF_ERROR(WriteAll(file.fd(), text));
-  RETURN_IF_ERROR(WriteAll(file.fd(), "\n"));
+  ASSIGN_OR_RETURN(const base::Descriptor file, MakeUnfinished(&unfinished));
+  RETURN_IF_ERROR(WriteAll(file.get(), text));
+  RETURN_IF_ERROR(WriteAll(file.get(), "\n"));
   pending_.push_back({unfinished, std::string(kReport)});
   RETURN_IF_ERROR(NamePending());
   // The names too: who reads that the rescue is complete may delete the volume.
-  if (::syncfs(folder_.fd()) != 0) return Failed("write", errno);
+  if (::syncfs(folder_.get()) != 0) return Failed("write", errno);
   return {};
 }
 
@@ -170,16 +159,17 @@ base::Result<> RescueFolder::MakeParents(const std::string& name) {
   for (std::size_t slash = name.find('/'); slash != std::string::npos; slash = name.find('/', slash + 1)) {
     const std::string parent = name.substr(0, slash);
     if (folders_.contains(parent)) continue;
-    if (::mkdirat(folder_.fd(), parent.c_str(), 0700) != 0 && errno != EEXIST) return Failed("make " + parent, errno);
+    if (::mkdirat(folder_.get(), parent.c_str(), 0700) != 0 && errno != EEXIST) return Failed("make " + parent, errno);
     folders_.insert(parent);
   }
   return {};
 }
 
-base::Result<OpenFile> RescueFolder::MakeUnfinished(std::string* name) {
+base::Result<base::Descriptor> RescueFolder::MakeUnfinished(std::string* name) {
   *name = fmt::format(".{}{}", ++unfinished_made_, kUnfinished);
-  OpenFile file(::openat(folder_.fd(), name->c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
-  if (!file.is_open()) return Failed("make a file", errno);
+  base::Descriptor file(
+      ::openat(folder_.get(), name->c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
+  if (file.get() < 0) return Failed("make a file", errno);
   return file;
 }
 
@@ -187,7 +177,7 @@ void RescueFolder::RemoveUnfinished() const {
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(path_, ignored)) {
     const std::string name = entry.path().filename().string();
-    if (IsUnfinished(name)) ::unlinkat(folder_.fd(), name.c_str(), 0);
+    if (IsUnfinished(name)) ::unlinkat(folder_.get(), name.c_str(), 0);
   }
 }
 
@@ -200,10 +190,10 @@ base::Result<> RescueFolder::WriteAll(int fd, std::string_view bytes) const {
 base::Result<> RescueFolder::Sync() {
   RETURN_IF_ERROR(NamePending());
   for (const std::string& name : folders_) {
-    const OpenFile folder(::openat(folder_.fd(), name.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (!folder.is_open() || ::fsync(folder.fd()) != 0) return Failed("write " + name, errno);
+    const base::Descriptor folder(::openat(folder_.get(), name.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (folder.get() < 0 || ::fsync(folder.get()) != 0) return Failed("write " + name, errno);
   }
-  if (::fsync(folder_.fd()) != 0) return Failed("write", errno);
+  if (::fsync(folder_.get()) != 0) return Failed("write", errno);
   return {};
 }
 

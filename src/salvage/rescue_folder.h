@@ -9,24 +9,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/descriptor.h"
 #include "base/result.h"
 
 namespace salvage {
-
-// Owns a descriptor. Movable.
-class OpenFile {
- public:
-  OpenFile() = default;
-  explicit OpenFile(int fd) : fd_(fd) {}
-  OpenFile(OpenFile&& other) noexcept;
-  OpenFile& operator=(OpenFile&& other) noexcept;
-  ~OpenFile();
-  int fd() const { return fd_; }
-  bool is_open() const { return fd_ >= 0; }
-
- private:
-  int fd_ = -1;
-};
 
 // Thread: one; calls block on the disk. Files are made readable by their owner only: they are other people's mail.
 // Durability: a file gets its name only when its bytes are durable. Many get theirs together, since one flush costs as
@@ -64,11 +50,11 @@ class RescueFolder {
   static constexpr std::string_view kPartlyEnding = ".partial.eml";
 
  private:
-  RescueFolder(std::string path, OpenFile folder) : path_(std::move(path)), folder_(std::move(folder)) {}
+  RescueFolder(std::string path, base::Descriptor folder) : path_(std::move(path)), folder_(std::move(folder)) {}
   base::Result<> TakeUp(const std::string& volume, bool go_on);
   base::Result<> MakeParents(const std::string& name);
   base::Result<> WriteAll(int fd, std::string_view bytes) const;
-  base::Result<OpenFile> MakeUnfinished(std::string* name);
+  base::Result<base::Descriptor> MakeUnfinished(std::string* name);
   // Makes what is pending durable and gives it its names.
   base::Result<> NamePending();
   void RemoveUnfinished() const;
@@ -76,7 +62,7 @@ class RescueFolder {
   base::Error Failed(std::string_view doing, int errno_value) const;
 
   std::string path_;
-  OpenFile folder_;
+  base::Descriptor folder_;
   std::set<std::string> folders_;  // Made or seen, below the top.
   // A file that is written and has no name yet.
   struct Pending {
@@ -88,7 +74,7 @@ class RescueFolder {
   std::uint64_t unfinished_made_ = 0;
   std::string name_;  // Of the mail being written.
   std::string unfinished_;
-  OpenFile file_;
+  base::Descriptor file_{-1};
 };
 
 }  // namespace salvage

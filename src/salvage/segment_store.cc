@@ -29,13 +29,13 @@ class SegmentFiles final : public SegmentStore {
   explicit SegmentFiles(std::string folder) : folder_(std::move(folder)) {}
 
   Result<> Read(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) override {
-    if (!reading_.is_open() || name != read_last_) {
-      reading_ = OpenFile(::open(PathOf(name).c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
-      if (!reading_.is_open()) return BackupError("read " + PathOf(name), errno);
+    if (reading_.get() < 0 || name != read_last_) {
+      reading_ = base::Descriptor(::open(PathOf(name).c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
+      if (reading_.get() < 0) return BackupError("read " + PathOf(name), errno);
       read_last_ = name;
     }
     while (!into.empty()) {
-      const ssize_t got = ::pread(reading_.fd(), into.data(), into.size(), static_cast<off_t>(offset));
+      const ssize_t got = ::pread(reading_.get(), into.data(), into.size(), static_cast<off_t>(offset));
       if (got < 0 && errno == EINTR) continue;
       if (got < 0) return base::ErrnoError("read " + PathOf(name), errno);
       if (got == 0) return base::Error(base::Errc::kIo, PathOf(name) + " was cut short");
@@ -50,8 +50,8 @@ class SegmentFiles final : public SegmentStore {
     std::error_code failed;
     fs::create_directories(fs::path(path).parent_path(), failed);
     if (failed) return BackupError("make the folder of " + path, failed.value());
-    writing_ = OpenFile(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
-    if (!writing_.is_open()) return BackupError("write " + path, errno);
+    writing_ = base::Descriptor(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+    if (writing_.get() < 0) return BackupError("write " + path, errno);
     written_bytes_ = 0;
     return {};
   }
@@ -59,7 +59,7 @@ class SegmentFiles final : public SegmentStore {
   Result<> Write(std::uint64_t offset, std::string_view bytes) override {
     written_bytes_ += bytes.size();
     while (!bytes.empty()) {
-      const ssize_t written = ::pwrite(writing_.fd(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
+      const ssize_t written = ::pwrite(writing_.get(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
       if (written < 0 && errno == EINTR) continue;
       if (written < 0) return BackupError("write into " + folder_, errno);
       bytes.remove_prefix(static_cast<std::size_t>(written));
@@ -69,10 +69,10 @@ class SegmentFiles final : public SegmentStore {
   }
 
   Result<std::uint64_t> End() override {
-    if (::fdatasync(writing_.fd()) != 0) return BackupError("write into " + folder_, errno);
+    if (::fdatasync(writing_.get()) != 0) return BackupError("write into " + folder_, errno);
     // What is written once and read perhaps never takes no memory from the node's own files.
-    ::posix_fadvise(writing_.fd(), 0, 0, POSIX_FADV_DONTNEED);
-    writing_ = OpenFile();
+    ::posix_fadvise(writing_.get(), 0, 0, POSIX_FADV_DONTNEED);
+    writing_ = base::Descriptor(-1);
     return written_bytes_;
   }
 
@@ -96,9 +96,9 @@ class SegmentFiles final : public SegmentStore {
   std::string PathOf(const SegmentName& name) const { return folder_ + "/" + name.ToString(); }
 
   const std::string folder_;
-  OpenFile writing_;
+  base::Descriptor writing_{-1};
   std::uint64_t written_bytes_ = 0;
-  OpenFile reading_;
+  base::Descriptor reading_{-1};
   SegmentName read_last_;
 };
 

@@ -1,7 +1,6 @@
 #include "admin/control/control_client.h"
 
 #include <cerrno>
-#include <cstring>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -10,10 +9,10 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/un.h>
-#include <unistd.h>
 
 #include "admin/control/command_table.h"
 #include "mail/charset.h"
+#include "net/unix_socket_file.h"
 
 namespace admin {
 
@@ -100,20 +99,17 @@ Result<ControlClient> ControlClient::Connect(const std::string& path, ControlCli
 
 Result<> ControlClient::Open() {
   if (IsOpen()) return {};
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path_.empty() || path_.size() >= sizeof address.sun_path) {
+  const Result<sockaddr_un> address = net::UnixAddressOf(path_);
+  if (!address) {
     return Error(Errc::kInvalid, fmt::format("\"{}\" cannot be a socket: its path must have 1 to {} bytes", path_,
-                                             sizeof address.sun_path - 1));
+                                             sizeof(sockaddr_un::sun_path) - 1));
   }
-  std::memcpy(address.sun_path, path_.c_str(), path_.size() + 1);
-  if (descriptor_ >= 0) ::close(descriptor_);
-  descriptor_ = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (descriptor_ < 0) return base::ErrnoError("open a Unix socket", errno);
+  descriptor_ = base::Descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (descriptor_.get() < 0) return base::ErrnoError("open a Unix socket", errno);
   const timeval wait{.tv_sec = options_.wait_max.count(), .tv_usec = 0};
-  ::setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
-  ::setsockopt(descriptor_, SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof wait);
-  if (::connect(descriptor_, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+  ::setsockopt(descriptor_.get(), SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
+  ::setsockopt(descriptor_.get(), SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof wait);
+  if (::connect(descriptor_.get(), reinterpret_cast<const sockaddr*>(&*address), sizeof *address) != 0) {
     return ConnectError(path_, errno);
   }
   return {};
@@ -122,25 +118,12 @@ Result<> ControlClient::Open() {
 // What a node says before it closes, a refusal, is still to be read: that is open.
 bool ControlClient::IsOpen() const {
   char byte = 0;
-  const ssize_t size = descriptor_ < 0 ? 0 : ::recv(descriptor_, &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+  const ssize_t size = descriptor_.get() < 0 ? 0 : ::recv(descriptor_.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
   return size > 0 || (size < 0 && errno == EAGAIN);
 }
 
-ControlClient::ControlClient(ControlClient&& other) noexcept
-    : descriptor_(std::exchange(other.descriptor_, -1)), path_(std::move(other.path_)), options_(other.options_) {}
-
-ControlClient::~ControlClient() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
 Result<json::object> ControlClient::Call(std::string_view command, json::object arguments) {
-  ASSIGN_OR_RETURN(const std::string request, RequestLine(command, std::move(arguments)));
-  RETURN_IF_ERROR(Open());
-  // A node that refuses the connection answers before it has read anything: its answer counts, not the failed send.
-  const auto sent = Send(request);
-  auto line = ReceiveLine();
-  if (!line) return Error(sent ? line.error() : sent.error());
-  return ParseAnswer(*line);
+  return Exchange(command, std::move(arguments), {});
 }
 
 Result<json::object> ControlClient::CallWithBody(std::string_view command, json::object arguments,
@@ -148,8 +131,14 @@ Result<json::object> ControlClient::CallWithBody(std::string_view command, json:
   std::uint64_t bytes = 0;
   for (const std::string& piece : pieces) bytes += piece.size();
   arguments[kBodyBytesArgument] = bytes;
+  return Exchange(command, std::move(arguments), pieces);
+}
+
+Result<json::object> ControlClient::Exchange(std::string_view command, json::object arguments,
+                                             const std::vector<std::string>& pieces) {
   ASSIGN_OR_RETURN(const std::string request, RequestLine(command, std::move(arguments)));
   RETURN_IF_ERROR(Open());
+  // A node that refuses the connection answers before it has read anything: its answer counts, not the failed send.
   auto sent = Send(request);
   for (const std::string& piece : pieces) {
     if (sent) sent = Send(piece);
@@ -161,7 +150,7 @@ Result<json::object> ControlClient::CallWithBody(std::string_view command, json:
 
 Result<> ControlClient::Send(std::string_view line) {
   while (!line.empty()) {
-    const ssize_t sent = ::send(descriptor_, line.data(), line.size(), MSG_NOSIGNAL);
+    const ssize_t sent = ::send(descriptor_.get(), line.data(), line.size(), MSG_NOSIGNAL);
     if (sent < 0 && errno == EINTR) continue;
     if (sent < 0) return TransferError("send the command to the node", errno);
     line.remove_prefix(static_cast<std::size_t>(sent));
@@ -173,7 +162,7 @@ Result<std::string> ControlClient::ReceiveLine() {
   std::string line;
   std::string piece(kPieceBytes, '\0');
   while (!line.ends_with('\n')) {
-    const ssize_t received = ::recv(descriptor_, piece.data(), piece.size(), 0);
+    const ssize_t received = ::recv(descriptor_.get(), piece.data(), piece.size(), 0);
     if (received < 0 && errno == EINTR) continue;
     if (received < 0) return TransferError("wait for the node's answer", errno);
     if (received == 0) return TransferError("wait for the node's answer", ECONNRESET);

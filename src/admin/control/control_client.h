@@ -9,6 +9,7 @@
 
 #include <boost/json/object.hpp>
 
+#include "base/descriptor.h"
 #include "base/result.h"
 
 namespace admin {
@@ -27,9 +28,6 @@ class ControlClient {
  public:
   // Errors: kClosed (no node listens there), kDenied, kInvalid (the path is too long), kIo.
   static base::Result<ControlClient> Connect(const std::string& path, ControlClientOptions options = {});
-  ControlClient(ControlClient&& other) noexcept;
-  ControlClient& operator=(ControlClient&&) = delete;
-  ~ControlClient();
 
   // Returns the result. Errors: the node's own, with its code; kClosed (the node went), kTimeout, kIo.
   base::Result<boost::json::object> Call(std::string_view command, boost::json::object arguments);
@@ -42,10 +40,12 @@ class ControlClient {
   // Makes the connection, if there is none or the node has closed it. Errors: as of Connect().
   base::Result<> Open();
   bool IsOpen() const;
+  base::Result<boost::json::object> Exchange(std::string_view command, boost::json::object arguments,
+                                             const std::vector<std::string>& pieces);
   base::Result<> Send(std::string_view line);
   base::Result<std::string> ReceiveLine();
 
-  int descriptor_ = -1;
+  base::Descriptor descriptor_{-1};
   std::string path_;
   ControlClientOptions options_;
 };

@@ -29,16 +29,11 @@ constexpr int kBacklog = 64;
 constexpr std::size_t kGroupsMax = 65'536;  // NGROUPS_MAX of Linux.
 
 Result<sockaddr_un> ToAddress(const std::string& path) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.empty() || path.size() >= sizeof address.sun_path) {
-    return Error(Errc::kInvalid,
-                 fmt::format("the path of the control socket, \"{}\", must have 1 to {} bytes; set a shorter "
-                             "control_socket in the configuration",
-                             path, sizeof address.sun_path - 1));
-  }
-  std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
-  return address;
+  if (Result<sockaddr_un> address = net::UnixAddressOf(path)) return address;
+  return Error(Errc::kInvalid,
+               fmt::format("the path of the control socket, \"{}\", must have 1 to {} bytes; set a shorter "
+                           "control_socket in the configuration",
+                           path, sizeof(sockaddr_un::sun_path) - 1));
 }
 
 std::string FolderOf(const std::string& path) {
@@ -101,23 +96,18 @@ Result<ControlSocket> ControlSocket::Open(const std::string& path) {
 }
 
 ControlSocket::ControlSocket(ControlSocket&& other) noexcept
-    : descriptor_(std::exchange(other.descriptor_, -1)),
+    : descriptor_(std::move(other.descriptor_)),
       path_(std::move(other.path_)),
       inode_(std::exchange(other.inode_, 0)) {}
 
 ControlSocket::~ControlSocket() {
   struct stat status{};
   if (inode_ != 0 && ::lstat(path_.c_str(), &status) == 0 && status.st_ino == inode_) ::unlink(path_.c_str());
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
-int ControlSocket::Release() {
-  return std::exchange(descriptor_, -1);
 }
 
 Result<> ControlSocket::Bind() {
   ASSIGN_OR_RETURN(const sockaddr_un address, ToAddress(path_));
-  if (::bind(descriptor_, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+  if (::bind(descriptor_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
     const int code = errno;
     return base::ErrnoError(
         fmt::format("make the control socket {} (its folder must exist and be writable for this user)", path_), code);

@@ -7,6 +7,7 @@
 #include <sys/types.h>
 
 #include "admin/control/command_table.h"
+#include "base/descriptor.h"
 #include "base/result.h"
 
 namespace admin {
@@ -26,14 +27,14 @@ class ControlSocket {
 
   const std::string& path() const { return path_; }
   // Gives the descriptor (non-blocking, listening) away; the file stays ours.
-  int Release();
+  int Release() { return descriptor_.Release(); }
 
  private:
   ControlSocket(int descriptor, std::string path) : descriptor_(descriptor), path_(std::move(path)) {}
   base::Result<> Bind();
   base::Result<> Protect();
 
-  int descriptor_;
+  base::Descriptor descriptor_;
   std::string path_;
   ino_t inode_ = 0;  // Of our file; 0: there is none to remove.
 };

@@ -56,10 +56,6 @@ int ExitCodeOf(const smtp::ServerReply& reply, std::string_view refused) {
   return refused.starts_with("the recipient") && !is_about_mail ? kExNoUser : kExDataErr;
 }
 
-LocalSmtp::~LocalSmtp() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
 std::optional<NotTaken> LocalSmtp::Connect(const net::ListenAddress& address) {
   sockaddr_storage raw{};
   auto& v4 = reinterpret_cast<sockaddr_in&>(raw);
@@ -71,9 +67,9 @@ std::optional<NotTaken> LocalSmtp::Connect(const net::ListenAddress& address) {
   raw.ss_family = is_v4 ? AF_INET : AF_INET6;
   (is_v4 ? v4.sin_port : v6.sin6_port) = htons(address.port);
   const socklen_t size = is_v4 ? sizeof v4 : sizeof v6;
-  descriptor_ = ::socket(raw.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  descriptor_ = base::Descriptor(::socket(raw.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
   SetWait(kGreetingSeconds);
-  if (descriptor_ < 0 || ::connect(descriptor_, reinterpret_cast<const sockaddr*>(&raw), size) != 0) {
+  if (descriptor_.get() < 0 || ::connect(descriptor_.get(), reinterpret_cast<const sockaddr*>(&raw), size) != 0) {
     return NoNode(fmt::format("{}:{}: {}", address.ip, address.port, std::strerror(errno)));
   }
   auto refused = Ask("", 220, kConnection);
@@ -183,13 +179,13 @@ std::optional<NotTaken> LocalSmtp::Relay(int in, int out) {
   if (base::WriteAll(out, greeting_) != 0) return std::nullopt;
   bool in_is_open = true;
   for (;;) {
-    pollfd ends[] = {{.fd = descriptor_, .events = POLLIN, .revents = 0},
+    pollfd ends[] = {{.fd = descriptor_.get(), .events = POLLIN, .revents = 0},
                      {.fd = in_is_open ? in : -1, .events = POLLIN, .revents = 0}};
     if (::poll(ends, 2, kWaitSeconds * 1000) <= 0) return NoNode("it does not respond");
-    if (ends[0].revents != 0 && !Pass(descriptor_, out)) return std::nullopt;
-    if (ends[1].revents != 0 && !Pass(in, descriptor_)) {
+    if (ends[0].revents != 0 && !Pass(descriptor_.get(), out)) return std::nullopt;
+    if (ends[1].revents != 0 && !Pass(in, descriptor_.get())) {
       in_is_open = false;
-      ::shutdown(descriptor_, SHUT_WR);
+      ::shutdown(descriptor_.get(), SHUT_WR);
     }
   }
 }
@@ -208,13 +204,13 @@ std::optional<NotTaken> LocalSmtp::Ask(std::string_view command, int wanted, std
 
 void LocalSmtp::SetWait(int seconds) const {
   const timeval wait{.tv_sec = seconds, .tv_usec = 0};
-  ::setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
-  ::setsockopt(descriptor_, SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof wait);
+  ::setsockopt(descriptor_.get(), SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
+  ::setsockopt(descriptor_.get(), SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof wait);
 }
 
 bool LocalSmtp::Send(std::string_view bytes) const {
   while (!bytes.empty()) {
-    const ssize_t sent = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    const ssize_t sent = ::send(descriptor_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (sent < 0 && errno == EINTR) continue;
     if (sent <= 0) return false;
     bytes.remove_prefix(static_cast<std::size_t>(sent));
@@ -244,7 +240,7 @@ std::optional<std::string> LocalSmtp::ReadLine() {
       return line;
     }
     char bytes[4096];
-    const ssize_t size = ::recv(descriptor_, bytes, sizeof bytes, 0);
+    const ssize_t size = ::recv(descriptor_.get(), bytes, sizeof bytes, 0);
     if (size < 0 && errno == EINTR) continue;
     if (size <= 0 || buffered_.size() > kReplyBytesMax) return std::nullopt;
     buffered_.append(bytes, static_cast<std::size_t>(size));

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/descriptor.h"
 #include "mail/spool_file.h"
 #include "net/listen_socket.h"
 #include "node/config/config.h"
@@ -45,11 +46,6 @@ class LocalSmtp {
   // How long a node may take to greet: one that starts has its ports already, and answers when it has read its volume.
   static constexpr int kGreetingSeconds = 10;
 
-  LocalSmtp() = default;
-  LocalSmtp(const LocalSmtp&) = delete;
-  LocalSmtp& operator=(const LocalSmtp&) = delete;
-  ~LocalSmtp();
-
   // Connects, and waits for the greeting.
   std::optional<NotTaken> Connect(const net::ListenAddress& address);
   // Hands the mail over to all whom the node takes, in several transactions where they are too many for one, or in the
@@ -79,7 +75,7 @@ class LocalSmtp {
   std::optional<std::string> ReadLine();
   void SetWait(int seconds) const;
 
-  int descriptor_ = -1;
+  base::Descriptor descriptor_{-1};
   std::string buffered_;
   std::string greeting_;  // As it came, for Relay().
   bool has_greeted_ = false;
