@@ -61,18 +61,12 @@ std::vector<std::pair<std::string, std::uint64_t>> SessionsByProtocol(const Node
   return sessions;
 }
 
-json::array ToJson(const std::vector<std::string_view>& keys) {
-  json::array array;
-  for (const std::string_view key : keys) array.emplace_back(std::string(key));
-  return array;
-}
-
 async::Task<base::Result<json::object>> Reload(Node::Parts* parts) {
   auto changes = co_await parts->world.reload();
   if (!changes) co_return std::move(changes).error().In("nothing has changed");
   json::object answer;
-  answer["changed"] = ToJson(changes->applied);
-  answer["need_restart"] = ToJson(changes->need_restart);
+  answer["changed"] = json::array(changes->applied.begin(), changes->applied.end());
+  answer["need_restart"] = json::array(changes->need_restart.begin(), changes->need_restart.end());
   std::vector<routing::Problem> found = co_await CertificateWarnings(parts);
   AddFilterWarnings(*parts, &found);
   json::array warnings;

@@ -19,10 +19,6 @@ namespace json = boost::json;
 
 namespace {
 
-base::WallTime TimeOf(std::int64_t micros) {
-  return base::WallTime(std::chrono::microseconds(micros));
-}
-
 json::array DescribeFlags(std::uint8_t system, const std::vector<std::string>& keywords) {
   json::array flags;
   for (const std::string& name : FlagNames(system, keywords)) {
@@ -133,7 +129,7 @@ void DescribeFlagsAndDate(std::string_view meta, json::object* where, json::obje
   if (!store::DecodeEntry(meta, entry)) return;
   const std::vector<std::string> keywords(entry.flags.keywords.begin(), entry.flags.keywords.end());
   (*where)["flags"] = DescribeFlags(entry.flags.system, keywords);
-  (*out)["received"] = JsonTime(TimeOf(entry.date_us));
+  (*out)["received"] = JsonTime(base::WallTimeOf(entry.date_us));
 }
 
 // Nothing: an entry of another type. Views into `meta`.
@@ -165,7 +161,7 @@ json::object DescribeEntry(const EntryPlace& entry, std::string_view meta) {
     std::string prefixes;
     for (const store::DeliverEntry::Target& target : deliver->targets) prefixes += target.prefix;
     AddPrefix(&out, prefixes);
-    out["received"] = JsonTime(TimeOf(deliver->date_us));
+    out["received"] = JsonTime(base::WallTimeOf(deliver->date_us));
   } else if (entry.type == static_cast<std::uint8_t>(store::EntryType::kAppend)) {
     DescribeFlagsAndDate<store::AppendEntry>(meta, &where, &out);
   } else if (entry.type == static_cast<std::uint8_t>(store::EntryType::kImport)) {

@@ -46,10 +46,8 @@ json::array Numbers(const std::vector<NodeId>& nodes) {
 }
 
 json::object NodeJson(NodeId id, const cluster::map::Node& node) {
-  json::array addresses;
-  for (const std::string& address : node.addresses) addresses.push_back(JsonText(address));
   return {{"node", id.value()},
-          {"addresses", std::move(addresses)},
+          {"addresses", JsonTexts(node.addresses)},
           {"zone", JsonText(node.zone)},
           {"weight", node.weight},
           {"state", ToString(node.state)}};

@@ -44,13 +44,11 @@ bool IsSet(const json::object& object, std::string_view name) {
 ClusterFacts ReadClusterFacts(const json::object& status) {
   ClusterFacts facts;
   std::set<std::uint64_t> link_ends;  // They run, whether or not this node reaches them.
-  if (const json::value* const links = status.if_contains("broken_links")) {
-    for (const json::value& link : links->as_array()) {
-      const auto low = link.at(0).to_number<std::uint64_t>();
-      const auto high = link.at(1).to_number<std::uint64_t>();
-      facts.broken_links.push_back(fmt::format("between node {} and node {}", low, high));
-      link_ends.insert({low, high});
-    }
+  for (const json::value& link : ListIn(status, "broken_links")) {
+    const auto low = link.at(0).to_number<std::uint64_t>();
+    const auto high = link.at(1).to_number<std::uint64_t>();
+    facts.broken_links.push_back(fmt::format("between node {} and node {}", low, high));
+    link_ends.insert({low, high});
   }
   for (const json::value& row : status.at("nodes").as_array()) {
     const json::object& node = row.as_object();

@@ -99,8 +99,7 @@ Task<Result<bool>> MailCommands::AddTraces(std::string account, std::string text
     if (!traced && traced.error().code() == Errc::kUnsupported) break;  // No history is kept.
     CO_RETURN_IF_ERROR(traced);
     const bool has_more = traced->at("more").as_bool();
-    const json::value* const silent = traced->if_contains("silent_nodes");
-    has_all_nodes = has_all_nodes && (silent == nullptr || silent->as_array().empty());
+    has_all_nodes = has_all_nodes && ListIn(*traced, "silent_nodes").empty();
     CO_RETURN_IF_ERROR(co_await site_->worker->Run([&] {
       found->AddTraced(api::CutTraceDown(*std::move(traced), viewer).at("mails").as_array(),
                        std::bind_front(&api::TraceViewer::Sees, &viewer));

@@ -31,4 +31,10 @@ std::string StringIn(const boost::json::object& object, std::string_view name) {
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
+const boost::json::array& ListIn(const boost::json::object& object, std::string_view name) {
+  static const boost::json::array kNone;
+  const boost::json::value* const value = object.if_contains(name);
+  return value != nullptr && value->is_array() ? value->get_array() : kNone;
+}
+
 }  // namespace admin

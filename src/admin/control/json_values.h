@@ -26,5 +26,7 @@ std::uint64_t CountIn(const boost::json::object& object, std::string_view name);
 
 // A text in an object; empty if it is missing, or is no text.
 std::string StringIn(const boost::json::object& object, std::string_view name);
+// A list in an object; empty if it is missing, or is no list.
+const boost::json::array& ListIn(const boost::json::object& object, std::string_view name);
 
 }  // namespace admin

@@ -21,8 +21,7 @@ namespace {
 
 // A text in the status; empty if it is missing.
 std::string EscapedIn(const json::object& object, std::string_view name) {
-  const json::value* const value = object.if_contains(name);
-  return value == nullptr ? std::string() : base::EscapeMarkup(value->as_string());
+  return base::EscapeMarkup(StringIn(object, name));
 }
 
 // Escaped, with what stands in backquotes as code.

@@ -9,6 +9,7 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
+#include "admin/control/json_values.h"
 #include "admin/readable.h"
 #include "base/markup.h"
 
@@ -22,8 +23,7 @@ constexpr std::size_t kBarSteps = 10;  // The heights that queue_page.css has.
 
 // Members of the data, which is made here: none is missing where it is asked for.
 std::string Text(const json::object& object, std::string_view name) {
-  const json::value* const value = object.if_contains(name);
-  return value == nullptr ? std::string() : base::EscapeMarkup(value->as_string());
+  return base::EscapeMarkup(StringIn(object, name));
 }
 std::int64_t Number(const json::object& object, std::string_view name) {
   return object.at(name).to_number<std::int64_t>();

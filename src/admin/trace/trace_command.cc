@@ -11,6 +11,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "admin/commands.h"
+#include "admin/control/json_values.h"
 #include "admin/operations/queue.h"
 #include "admin/trace/trace_json.h"
 #include "admin/trace/trace_moves.h"
@@ -81,9 +82,8 @@ Result<json::object> ObjectIn(std::string_view text) {
 
 // A node of an older version ignores the subject in a question, and tells none of its mails.
 bool IgnoresSubject(const json::object& question, const json::object& answer) {
-  const json::value* const mails = answer.if_contains("mails");
-  if (!question.contains("subject") || mails == nullptr || !mails->is_array()) return false;
-  return std::ranges::any_of(mails->get_array(), [](const json::value& mail) {
+  if (!question.contains("subject")) return false;
+  return std::ranges::any_of(ListIn(answer, "mails"), [](const json::value& mail) {
     return mail.is_object() && mail.get_object().contains("sender") && !mail.get_object().contains("subject");
   });
 }
@@ -105,8 +105,7 @@ async::Task<void> AddMovesOf(cluster::member::Member* member, raft::NodeId node,
 }
 
 bool WasSilent(raft::NodeId node, const json::object& answer) {
-  const json::value* const silent = answer.if_contains("silent_nodes");
-  return silent != nullptr && std::ranges::count(silent->as_array(), json::value(node.value())) > 0;
+  return std::ranges::count(ListIn(answer, "silent_nodes"), json::value(node.value())) > 0;
 }
 
 async::Task<Result<json::object>> FindHere(const NodeParts* parts, op::TraceFind request) {

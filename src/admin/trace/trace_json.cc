@@ -214,9 +214,7 @@ void AddArrival(const Event& event, const Arrival& arrival, json::object* out) {
   AddText("account", arrival.auth_account, out);
   AddText("protocol", arrival.protocol, out);
   if (!arrival.aliases.empty()) {
-    json::array aliases;
-    for (const std::string& alias : arrival.aliases) aliases.push_back(JsonText(alias));
-    (*out)["aliases"] = std::move(aliases);
+    (*out)["aliases"] = JsonTexts(arrival.aliases);
   }
   AddVerdict(arrival.verdict, out);
   if (arrival.about != replog::Index(0)) {

@@ -26,13 +26,6 @@ constexpr std::string_view kMovesSince = "moves_since_us";
 // The clock of the node that moved a mail may be behind that of its arrival.
 constexpr std::chrono::minutes kClockSkewMax{10};
 
-// Empty if it is missing or of another type.
-const json::array& ListIn(const json::object& object, std::string_view name) {
-  static const json::array kNone;
-  const json::value* const value = object.if_contains(name);
-  return value != nullptr && value->is_array() ? value->get_array() : kNone;
-}
-
 // Null if it is missing.
 json::value MemberOf(const json::value& object, std::string_view name) {
   const json::value* const value = object.is_object() ? object.get_object().if_contains(name) : nullptr;
@@ -41,14 +34,12 @@ json::value MemberOf(const json::value& object, std::string_view name) {
 
 json::object MoveJson(const history::Event& event) {
   const auto& move = std::get<history::Move>(event.what);
-  json::array accounts;
-  for (const std::string& account : move.accounts) accounts.push_back(JsonText(account));
   json::object out;
   out["time"] = JsonTime(event.time);
   out["time_us"] = event.time.time_since_epoch().count();
   out["event"] = "moved_to_junk";
   out["mail_id"] = JsonText(move.mail_id);
-  out["accounts"] = std::move(accounts);
+  out["accounts"] = JsonTexts(move.accounts);
   out["reason"] = JsonText(move.reason);
   return out;
 }

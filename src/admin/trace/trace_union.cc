@@ -9,6 +9,8 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
+#include "admin/control/json_values.h"
+
 namespace admin {
 
 namespace json = boost::json;
@@ -17,8 +19,7 @@ namespace {
 
 std::string NameOfTraced(const json::object& mail) {
   // A removal has the id of the mail's arrival, and only one node knows of it.
-  if (const json::value* const path = mail.if_contains("path"); path != nullptr && *path == "retention")
-    return json::serialize(mail);
+  if (StringIn(mail, "path") == "retention") return json::serialize(mail);
   const json::value* const id = mail.contains("queue_id") ? mail.if_contains("queue_id") : mail.if_contains("mail_id");
   return id == nullptr ? json::serialize(mail) : json::serialize(*id);
 }
@@ -35,9 +36,8 @@ json::array& ArrayIn(json::object* mail, std::string_view name) {
 }
 
 std::int64_t LastTimeOf(const json::object& mail) {
-  const json::value* const events = mail.if_contains("events");
-  const bool has_some = events != nullptr && events->is_array() && !events->get_array().empty();
-  const json::object* const last = has_some ? events->get_array().back().if_object() : nullptr;
+  const json::array& events = ListIn(mail, "events");
+  const json::object* const last = events.empty() ? nullptr : events.back().if_object();
   return last == nullptr ? 0 : ArrivalOfTraced(*last);
 }
 

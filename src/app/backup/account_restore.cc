@@ -87,9 +87,7 @@ bool RestoreReport::HasChanges() const {
 json::object ToJson(const RestoreReport& report) {
   json::object out = ToJson(report.mail);
   out["account_created"] = report.account_created;
-  json::array names;
-  for (const std::string& name : report.mailboxes_created) names.emplace_back(admin::JsonText(name));
-  out["mailboxes_created"] = std::move(names);
+  out["mailboxes_created"] = admin::JsonTexts(report.mailboxes_created);
   out["subscriptions"] = report.subscriptions;
   out["quota_restored"] = report.quota_restored;
   out["senders"] = report.senders;

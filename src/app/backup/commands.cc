@@ -107,9 +107,7 @@ json::object ToJson(const std::string& name, const salvage::BackupReport& report
   out["bytes_copied"] = report.bytes_copied;
   out["sectors_unreadable"] = report.sectors_unreadable;
   out["segments_recopied"] = report.segments_recopied;
-  json::array missing;
-  for (const std::string& sentence : report.files_missing) missing.emplace_back(admin::JsonText(sentence));
-  out["files_missing"] = std::move(missing);
+  out["files_missing"] = admin::JsonTexts(report.files_missing);
   return out;
 }
 

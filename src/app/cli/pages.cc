@@ -6,6 +6,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 
+#include "admin/control/json_values.h"
 #include "app/cli/text.h"
 
 namespace app {
@@ -13,8 +14,7 @@ namespace app {
 namespace json = boost::json;
 
 std::string TextOf(const json::object& object, std::string_view name) {
-  const json::value* const value = object.if_contains(name);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+  return admin::StringIn(object, name);
 }
 
 std::uint64_t NumberOf(const json::object& object, std::string_view name) {
@@ -36,9 +36,7 @@ json::object ObjectOf(const json::object& object, std::string_view name) {
 
 std::vector<json::object> RowsOf(const json::object& object, std::string_view name) {
   std::vector<json::object> rows;
-  const json::value* const list = object.if_contains(name);
-  if (list == nullptr || !list->is_array()) return rows;
-  for (const json::value& row : list->get_array()) {
+  for (const json::value& row : admin::ListIn(object, name)) {
     if (row.is_object()) rows.push_back(row.get_object());
   }
   return rows;
@@ -60,9 +58,7 @@ std::string LocalTimeOf(const json::object& object, std::string_view name, const
 
 std::vector<std::string> TextsOf(const json::object& object, std::string_view name) {
   std::vector<std::string> texts;
-  const json::value* const list = object.if_contains(name);
-  if (list == nullptr || !list->is_array()) return texts;
-  for (const json::value& text : list->get_array()) {
+  for (const json::value& text : admin::ListIn(object, name)) {
     if (text.is_string()) texts.emplace_back(text.get_string());
   }
   return texts;
@@ -83,13 +79,10 @@ base::Result<> ForEachRow(admin::ControlClient* node, const PagedCommand& comman
     arguments["limit"] = command.page_size;
     ASSIGN_OR_RETURN(const json::object page, node->Call(command.command, std::move(arguments)));
     if (command.on_page) command.on_page(page);
-    const json::value* const rows = page.if_contains(command.rows);
-    if (rows != nullptr && rows->is_array()) {
-      for (const json::value& row : rows->get_array()) {
-        if (command.rows_max > 0 && count == command.rows_max) return {};
-        count += 1;
-        if (row.is_object()) visit(row.get_object());
-      }
+    for (const json::value& row : admin::ListIn(page, command.rows)) {
+      if (command.rows_max > 0 && count == command.rows_max) return {};
+      count += 1;
+      if (row.is_object()) visit(row.get_object());
     }
     std::string next = TextOf(page, "next");
     // A node that sends the same page for ever must not keep us.

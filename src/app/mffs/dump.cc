@@ -225,9 +225,7 @@ json::object ToJson(const salvage::Dump& dump) {
   out["blocks"] = ToJsonArray(dump.blocks);
   out["records"] = ToJsonArray(dump.records);
   out["left_out"] = dump.left_out;
-  json::array notes;
-  for (const std::string& note : dump.notes) notes.emplace_back(admin::JsonText(note));
-  out["notes"] = std::move(notes);
+  out["notes"] = admin::JsonTexts(dump.notes);
   return out;
 }
 

@@ -6,7 +6,6 @@
 #include <thread>
 #include <utility>
 
-#include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
@@ -15,7 +14,6 @@
 #include "app/cli/text.h"
 #include "app/mffs/commands.h"
 #include "base/size.h"
-#include "node/config/config.h"
 
 namespace app {
 
@@ -54,30 +52,24 @@ std::string StateLine(const json::object& status) {
 
 // Whose the harmed mail is, as far as the node was asked.
 void PrintHolders(const Invocation& invocation, const json::object& finding) {
-  const json::value* const holders = finding.if_contains("holders");
-  if (holders == nullptr || !holders->is_array()) return;
-  for (const json::value& holder : holders->get_array()) {
-    if (!holder.is_object()) continue;
-    const json::object& of = holder.get_object();
+  if (!finding.contains("holders")) return;
+  const std::vector<json::object> holders = RowsOf(finding, "holders");
+  for (const json::object& of : holders) {
     invocation.Print(fmt::format("  mail with UID {} in mailbox {} of {}\n", NumberOf(of, "uid"),
                                  Printable(TextOf(of, "mailbox")), Printable(TextOf(of, "address"))));
   }
   if (const std::uint64_t more = NumberOf(finding, "more_holders"); more > 0) {
     invocation.Print(fmt::format("  and {} more\n", more));
   }
-  if (holders->get_array().empty()) {
+  if (holders.empty()) {
     invocation.Print("  in no mailbox: the mail waits in the queue, or was deleted; see undelete.keep_days\n");
   }
 }
 
 void PrintFindings(const Invocation& invocation, const json::object& status) {
-  const json::value* const findings = status.if_contains("findings");
-  if (findings == nullptr || !findings->is_array()) return;
-  for (const json::value& finding : findings->get_array()) {
-    if (!finding.is_object()) continue;
-    invocation.Print(TextOf(finding.get_object(), "severity") + ": " +
-                     Printable(TextOf(finding.get_object(), "sentence")) + "\n");
-    PrintHolders(invocation, finding.get_object());
+  for (const json::object& finding : RowsOf(status, "findings")) {
+    invocation.Print(TextOf(finding, "severity") + ": " + Printable(TextOf(finding, "sentence")) + "\n");
+    PrintHolders(invocation, finding);
   }
 }
 

@@ -106,9 +106,7 @@ json::object ToJson(const salvage::RescueReport& report, const mffs::Findings& f
   out["bytes"] = report.bytes;
   out["segments_used"] = report.scan.segments_used;
   out["segments_missing"] = report.scan.segments_missing;
-  json::array notes;
-  for (const std::string& note : report.notes) notes.emplace_back(admin::JsonText(note));
-  out["notes"] = std::move(notes);
+  out["notes"] = admin::JsonTexts(report.notes);
   out["findings"] = FindingsToJson(findings);
   return out;
 }

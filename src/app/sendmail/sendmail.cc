@@ -207,15 +207,14 @@ void PrintMail(std::ostream& out, const json::object& mail) {
 }
 
 void PrintRecipients(std::ostream& out, const json::object& mail) {
-  const json::value* const recipients = mail.if_contains("recipients");
-  if (recipients == nullptr || !recipients->is_array()) return;
+  if (!mail.contains("recipients")) return;
   std::string answer_before;
-  for (const json::value& row : recipients->get_array()) {
-    if (!row.is_object() || TextOf(row.get_object(), "state") == "delivered") continue;
-    const std::string answer = TextOf(row.get_object(), "last_answer");
+  for (const json::object& row : RowsOf(mail, "recipients")) {
+    if (TextOf(row, "state") == "delivered") continue;
+    const std::string answer = TextOf(row, "last_answer");
     if (!answer.empty() && answer != answer_before) out << fmt::format("{:>47}\n", "(" + Printable(answer) + ")");
     answer_before = answer;
-    out << std::string(47, ' ') << Printable(TextOf(row.get_object(), "address")) << '\n';
+    out << std::string(47, ' ') << Printable(TextOf(row, "address")) << '\n';
   }
   out << '\n';
 }

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "admin/control/json_values.h"
 #include "admin/operations/node.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/subcommands.h"
@@ -29,9 +30,7 @@ constexpr std::chrono::milliseconds kBetweenQuestions{200};
 
 std::vector<std::uint64_t> NumbersOf(const json::object& object, std::string_view name) {
   std::vector<std::uint64_t> numbers;
-  const json::value* const list = object.if_contains(name);
-  if (list == nullptr || !list->is_array()) return numbers;
-  for (const json::value& number : list->get_array()) {
+  for (const json::value& number : admin::ListIn(object, name)) {
     if (number.is_int64()) numbers.push_back(static_cast<std::uint64_t>(number.get_int64()));
   }
   return numbers;

@@ -98,11 +98,8 @@ void PrintCorruptions(const Invocation& invocation, const json::object& recovery
   const std::uint64_t count = NumberOf(recovery, "corruption_count");
   if (count == 0) return;
   invocation.Print(fmt::format("\n{} places of acknowledged mail are damaged:\n", count));
-  const json::value* const corruptions = recovery.if_contains("corruptions");
-  if (corruptions == nullptr || !corruptions->is_array()) return;
-  for (const json::value& sentence : corruptions->get_array()) {
-    if (sentence.is_string()) invocation.Print("  " + Printable(sentence.get_string()) + "\n");
-  }
+  for (const std::string& sentence : TextsOf(recovery, "corruptions"))
+    invocation.Print("  " + Printable(sentence) + "\n");
 }
 
 void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
@@ -110,10 +107,9 @@ void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
   const json::object volume = ObjectOf(status, "volume");
   const json::object log = ObjectOf(status, "log");
   const json::object queue = ObjectOf(status, "queue");
-  const auto uptime = std::chrono::seconds(static_cast<std::int64_t>(NumberOf(status, "uptime_seconds")));
   const std::pair<const char*, std::string> lines[] = {
       {"node", fmt::format("{}, version {}, up for {}", TextOf(status, "hostname"), TextOf(status, "version"),
-                           ReadableDuration(uptime))},
+                           DurationOf(status, "uptime_seconds"))},
       {"cluster", status.contains("cluster") ? ClusterLine(ObjectOf(status, "cluster")) : ""},
       {"domains", ServingLine(ObjectOf(status, "serving"))},
       {"sessions", SessionsLine(ObjectOf(status, "sessions"))},

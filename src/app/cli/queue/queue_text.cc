@@ -8,6 +8,7 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
+#include "admin/control/json_values.h"
 #include "app/cli/pages.h"
 #include "app/cli/queue/trace_text.h"
 #include "app/cli/text.h"
@@ -82,12 +83,9 @@ std::string StatesOf(const json::object& mail) {
 
 std::vector<std::string> TallyRow(const std::string& key, const json::object& group) {
   std::vector<std::string> cells{Cut(key, kKeyColumnsMax), std::to_string(NumberOf(group, "mails"))};
-  const json::value* const ages = group.if_contains("mails_by_age");
-  if (ages != nullptr && ages->is_array()) {
-    for (const json::value& count : ages->get_array()) {
-      const auto number = count.is_number() ? count.to_number<std::uint64_t>() : 0;
-      cells.push_back(number == 0 ? "." : std::to_string(number));
-    }
+  for (const json::value& count : admin::ListIn(group, "mails_by_age")) {
+    const auto number = count.is_number() ? count.to_number<std::uint64_t>() : 0;
+    cells.push_back(number == 0 ? "." : std::to_string(number));
   }
   cells.push_back(DurationOf(group, "oldest_seconds"));
   const bool is_held = NumberOf(group, "waiting") + NumberOf(group, "claimed") == 0;
