@@ -1,7 +1,6 @@
 #include "acme/messages.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <boost/json/parse.hpp>
@@ -9,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/printable.h"
+#include "base/text.h"
 #include "mail/address.h"
 #include "mail/date.h"
 #include "net/url.h"
@@ -82,12 +82,6 @@ base::Error NotAcme(std::string_view what) {
   return {base::Errc::kInvalid, fmt::format("the response is not an ACME {}", what)};
 }
 
-template <class Number>
-bool ReadNumber(std::string_view digits, Number* number) {
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), *number);
-  return error == std::errc() && end == digits.data() + digits.size();
-}
-
 }  // namespace
 
 base::Result<Url> ParseUrl(std::string_view text) {
@@ -156,8 +150,8 @@ std::vector<std::string> ParseContacts(std::string_view body) {
 }
 
 std::optional<base::WallTime> ParseRetryAfter(std::string_view field, base::WallTime now) {
-  if (std::uint32_t seconds = 0; ReadNumber(field, &seconds)) {
-    return now + std::min(std::chrono::seconds(seconds), kRetryAfterMax);
+  if (const auto seconds = base::ParseNumber<std::uint32_t>(field)) {
+    return now + std::min(std::chrono::seconds(*seconds), kRetryAfterMax);
   }
   const std::optional<mail::HeaderDate> date = mail::ParseDate(field);
   if (!date) return std::nullopt;

@@ -1,7 +1,6 @@
 #include "app/service_notifier.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <cstdlib>
 #include <ctime>
@@ -12,6 +11,7 @@
 #include <unistd.h>
 
 #include "async/deadline.h"
+#include "base/text.h"
 #include "net/unix_socket_file.h"
 
 namespace app {
@@ -20,12 +20,6 @@ namespace {
 std::string FromEnv(const char* name) {
   const char* const value = std::getenv(name);
   return value != nullptr ? value : "";
-}
-
-std::uint64_t NumberFrom(const std::string& text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? number : 0;
 }
 
 // A line end would begin another assignment.
@@ -41,8 +35,9 @@ ServiceNotifierOptions ServiceNotifier::FromEnvironment() {
   ServiceNotifierOptions options;
   options.socket = FromEnv("NOTIFY_SOCKET");
   const std::string process = FromEnv("WATCHDOG_PID");
-  if (process.empty() || NumberFrom(process) == static_cast<std::uint64_t>(::getpid())) {
-    options.watchdog = std::chrono::microseconds(NumberFrom(FromEnv("WATCHDOG_USEC")));
+  if (process.empty() || base::ParseNumber<pid_t>(process) == ::getpid()) {
+    options.watchdog =
+        std::chrono::microseconds(base::ParseNumber<std::uint64_t>(FromEnv("WATCHDOG_USEC")).value_or(0));
   }
   return options;
 }

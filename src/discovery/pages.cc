@@ -12,6 +12,7 @@
 #include "discovery/autodiscover.h"
 #include "discovery/autodiscover_request.h"
 #include "discovery/settings_page.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
 #include "net/http/target.h"
@@ -61,7 +62,7 @@ std::string DomainOfHost(const Site& site, const Request& request, std::string_v
 // The domain that a request is about, or empty if it is not ours. The address counts before the Host field, because a
 // client also asks under the names of the domain's MX and SRV records.
 std::string RequestedDomain(const Site& site, const Request& request, std::string_view address) {
-  if (!address.empty()) return OwnDomain(site, address.substr(address.rfind('@') + 1));
+  if (!address.empty()) return OwnDomain(site, mail::DomainOf(address));
   for (const std::string_view prefix : {std::string_view(), kAutoconfigPrefix, kAutodiscoverPrefix}) {
     if (std::string domain = DomainOfHost(site, request, prefix); !domain.empty()) return domain;
   }

@@ -1,13 +1,13 @@
 #include "retention/folder_rules.h"
 
 #include <algorithm>
-#include <charconv>
 #include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/checked_clock.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "store/mail_store.h"
 #include "store/names.h"
@@ -17,9 +17,8 @@ namespace retention {
 base::Result<FolderRule> ParseFolderRule(std::string_view text) {
   const std::size_t equals = text.rfind('=');
   const std::string_view number = equals == std::string_view::npos ? "" : mail::Trim(text.substr(equals + 1));
-  std::uint64_t days = 0;
-  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), days);
-  if (error != std::errc() || end != number.data() + number.size() || days > kDaysMax) {
+  const std::uint64_t days = base::ParseNumber<std::uint64_t>(number).value_or(UINT64_MAX);
+  if (days > kDaysMax) {
     return base::Error(
         base::Errc::kInvalid,
         fmt::format(R"("{}" must be a folder and 0 to {} days, as in "Lists/Announcements=90")", text, kDaysMax));

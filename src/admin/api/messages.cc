@@ -1,7 +1,6 @@
 #include "admin/api/messages.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -11,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/typed_text.h"
@@ -60,9 +60,8 @@ std::string_view TitleOf(unsigned status) {
 
 // What is not of its type stays a string, and the command says what is wrong with it.
 json::value TypedValue(op::Type::Kind kind, const std::string& text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (kind == op::Type::Kind::kInteger && error == std::errc() && end == text.data() + text.size()) return number;
+  const auto number = base::ParseNumber<std::int64_t>(text);
+  if (kind == op::Type::Kind::kInteger && number) return *number;
   if (kind == op::Type::Kind::kBoolean && (text == "true" || text == "false")) return text == "true";
   return json::string(text);
 }

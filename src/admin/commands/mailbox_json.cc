@@ -1,7 +1,6 @@
 #include "admin/commands/mailbox_json.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <boost/json/value.hpp>
@@ -9,6 +8,7 @@
 
 #include "admin/control/json_values.h"
 #include "base/hex.h"
+#include "base/text.h"
 #include "mail/digest.h"
 #include "mail/system_flags.h"
 
@@ -100,12 +100,11 @@ std::string ExportIdOf(std::string_view volume_id, store::AccountId account) {
 }
 
 Result<store::MailboxId> MailboxIdOf(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failed != std::errc() || end != text.data() + text.size() || number == 0) {
+  const auto number = base::ParseNumber<std::uint64_t>(text);
+  if (!number || *number == 0) {
     return Error(Errc::kInvalid, "the argument \"id\" must be what mailbox.list gave");
   }
-  return store::MailboxId(number);
+  return store::MailboxId(*number);
 }
 
 }  // namespace admin

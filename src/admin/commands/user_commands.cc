@@ -1,7 +1,6 @@
 #include "admin/commands/user_commands.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
@@ -21,6 +20,7 @@
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
 #include "auth/password_mistakes.h"
+#include "base/text.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
 #include "mail/address.h"
@@ -52,13 +52,11 @@ Result<> ReadLimit(std::string_view name, std::string_view text, std::optional<s
     limit->reset();
     return {};
   }
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool is_number = error == std::errc() && end == text.data() + text.size() && number != UINT64_MAX;
-  if (text != "none" && !is_number) {
+  const auto number = base::ParseNumber<std::uint64_t>(text);
+  if (text != "none" && (!number || *number == UINT64_MAX)) {
     return Error(Errc::kInvalid, fmt::format("{} must be a number, \"none\" or \"default\"", name));
   }
-  *limit = number;
+  *limit = number.value_or(0);
   return {};
 }
 
@@ -174,11 +172,9 @@ Answer UserCommands::Restore(op::UserRestore request) {
 }
 
 Answer UserCommands::AddressOfId(op::UserAddress request) {
-  std::uint64_t id = 0;
-  const auto [end, error] = std::from_chars(request.id.data(), request.id.data() + request.id.size(), id);
-  if (error != std::errc() || end != request.id.data() + request.id.size())
-    co_return Error(Errc::kInvalid, "give the account's id as a string of digits");
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_.mail->FindAccount(store::AccountId(id)));
+  const auto id = base::ParseNumber<std::uint64_t>(request.id);
+  if (!id) co_return Error(Errc::kInvalid, "give the account's id as a string of digits");
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_.mail->FindAccount(store::AccountId(*id)));
   co_return json::object{{"address", JsonText(account.address)}};
 }
 

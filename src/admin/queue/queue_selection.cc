@@ -7,6 +7,7 @@
 
 #include "admin/control/json_values.h"
 #include "admin/operations/queue.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 
 namespace admin {
@@ -36,7 +37,7 @@ bool MatchesDestination(std::string_view pattern, const RecipientStatus& recipie
   const std::size_t colon = destination.find(':');
   if (colon != std::string_view::npos && MatchesPattern(pattern, destination.substr(colon + 1))) return true;
   const std::string_view address = recipient.address;
-  return MatchesPattern(pattern, address.substr(address.rfind('@') + 1));
+  return MatchesPattern(pattern, mail::DomainOf(address));
 }
 
 }  // namespace

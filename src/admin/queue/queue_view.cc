@@ -1,13 +1,13 @@
 #include "admin/queue/queue_view.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <boost/json/object.hpp>
 #include <boost/json/string.hpp>
 #include <fmt/format.h>
 
 #include "admin/control/arguments.h"
+#include "base/text.h"
 #include "net/http/target.h"
 
 namespace admin {
@@ -38,12 +38,11 @@ Result<json::object> ToArguments(const std::vector<std::pair<std::string, std::s
       arguments[name] = value;
       continue;
     }
-    std::int64_t seconds = 0;
-    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), seconds);
-    if (error != std::errc() || end != value.data() + value.size()) {
+    const auto seconds = base::ParseNumber<std::int64_t>(value);
+    if (!seconds) {
       return Error(Errc::kInvalid, fmt::format("{} must be a number of seconds", name));
     }
-    arguments[name] = seconds;
+    arguments[name] = *seconds;
   }
   return arguments;
 }

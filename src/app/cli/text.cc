@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "base/printable.h"
+#include "base/text.h"
 
 namespace app {
 namespace {
@@ -45,13 +46,6 @@ void AddWrapped(std::string_view line, std::size_t columns, std::size_t further_
   out->append("\n");
 }
 
-// Takes the first line, without its end, out of `text`.
-std::string_view TakeLine(std::string_view* text) {
-  const std::string_view line = text->substr(0, text->find('\n'));
-  text->remove_prefix(std::min(line.size() + 1, text->size()));
-  return line;
-}
-
 }  // namespace
 
 std::string Printable(std::string_view text) {
@@ -67,7 +61,7 @@ std::size_t TerminalColumns(const std::ostream& out) {
 std::string WrapLines(std::string_view text, std::size_t columns, std::size_t further_in) {
   if (columns == 0) return std::string(text);
   std::string out;
-  while (!text.empty()) AddWrapped(TakeLine(&text), columns, further_in, &out);
+  while (!text.empty()) AddWrapped(base::TakeUntil(&text, '\n'), columns, further_in, &out);
   return out;
 }
 
@@ -80,7 +74,7 @@ std::string WrapHelp(std::string_view help, std::size_t columns) {
   constexpr std::size_t kDescription = 30;  // Their column, as CLI11 has it.
   std::string out;
   while (!help.empty()) {
-    const std::string_view line = TakeLine(&help);
+    const std::string_view line = base::TakeUntil(&help, '\n');
     const bool is_indented = line.size() > 2 && line.starts_with("  ") && line[2] != ' ';
     const bool has_name = is_indented && line.size() > kDescription && line.substr(kDescription - 2, 2) == "  " &&
                           line[kDescription] != ' ';

@@ -7,12 +7,13 @@
 
 #include "accounts/domains.h"
 #include "base/log.h"
+#include "mail/address_domain.h"
 #include "mail/spam_trap.h"
 
 namespace node {
 
 void LostAccounts::Add(const std::string& account) {
-  const std::string_view domain = std::string_view(account).substr(account.rfind('@') + 1);
+  const std::string_view domain = mail::DomainOf(account);
   if (domain == mail::kSpamTrapDomain || std::ranges::find(served_, domain) != served_.end()) return;
   Some& some = domains_[std::string(domain)];
   if (some.count == 0) some.example = account;

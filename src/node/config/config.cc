@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -17,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/size.h"
+#include "base/text.h"
 #include "deliver/quarantine/time_of_day.h"
 #include "filter/dnsbl/list_set.h"
 #include "filter/external/endpoint.h"
@@ -369,10 +369,8 @@ base::Result<> CheckEndpoints(std::string_view key, const std::vector<std::strin
 }
 
 base::Result<> CheckSessionThreads(std::string_view text) {
-  std::size_t count = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  const bool is_number = error == std::errc() && end == text.data() + text.size() && count <= kSessionThreadsMax;
-  if (is_number || text == "auto") return {};
+  const auto count = base::ParseNumber<std::size_t>(text);
+  if ((count && *count <= kSessionThreadsMax) || text == "auto") return {};
   return Bad("session_threads", fmt::format("must be \"auto\" or 0 to {}", kSessionThreadsMax));
 }
 

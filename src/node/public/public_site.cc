@@ -1,7 +1,6 @@
 #include "node/public/public_site.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <string_view>
@@ -9,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "mail/ascii.h"
 #include "node/dns/dns_records.h"
 
@@ -42,10 +42,9 @@ base::Result<PortsByName> ParsePublicPorts(const std::vector<std::string>& texts
     const std::size_t equals = text.find('=');
     const std::string_view name = mail::Trim(text.substr(0, equals));
     const std::string_view digits = mail::Trim(text.substr(equals + 1));
-    std::uint16_t port = 0;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
+    const std::uint16_t port = base::ParseNumber<std::uint16_t>(digits).value_or(0);
     const bool is_known = name == kHttpsService || std::ranges::count(kClientServices, name, &ClientService::name) > 0;
-    if (!is_known || error != std::errc() || end != digits.data() + digits.size() || port == 0) {
+    if (!is_known || port == 0) {
       return base::Error(base::Errc::kInvalid,
                          fmt::format("\"{}\" is not a service with its port, such as \"imaps=993\"; the services are "
                                      "imaps, imap, pop3s, pop3, submissions, submission and https",

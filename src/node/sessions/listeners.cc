@@ -1,7 +1,6 @@
 #include "node/sessions/listeners.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <set>
 #include <utility>
@@ -10,6 +9,7 @@
 
 #include "async/hop.h"
 #include "async/side_by_side.h"
+#include "base/text.h"
 #include "net/ip_text.h"
 #include "net/unix_socket_file.h"
 
@@ -39,14 +39,13 @@ base::Result<net::ListenAddress> ParseListenAddress(std::string_view text) {
   const std::size_t colon = text.rfind(':');
   net::ListenAddress address;
   if (colon != std::string_view::npos) {
-    const std::string_view digits = text.substr(colon + 1);
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), address.port);
+    const auto port = base::ParseNumber<std::uint16_t>(text.substr(colon + 1));
     std::string_view ip = text.substr(0, colon);
     if (ip.starts_with('[') && ip.ends_with(']')) ip = ip.substr(1, ip.size() - 2);
     address.ip = ip;
-    const bool has_port = error == std::errc() && end == digits.data() + digits.size();
-    if (has_port && net::IsIpAddress(address.ip)) return address;
-    if (has_port && !ip.empty()) {
+    address.port = port.value_or(0);
+    if (port && net::IsIpAddress(address.ip)) return address;
+    if (port && !ip.empty()) {
       return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is a name, not an address to listen on; write {}",
                                                            text, AddressFor(ip, address.port)));
     }

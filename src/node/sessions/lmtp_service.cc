@@ -1,12 +1,12 @@
 #include "node/sessions/lmtp_service.h"
 
-#include <charconv>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 #include <grp.h>
 
+#include "base/text.h"
 #include "net/unix_socket_file.h"
 #include "node/sessions/session_metrics.h"
 #include "node/sessions/session_starts.h"
@@ -17,9 +17,7 @@ namespace {
 
 // A container may need a number, because it does not have the groups of its host.
 base::Result<gid_t> FindSocketGroup(const std::string& name) {
-  gid_t number = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
-  if (error == std::errc() && end == name.data() + name.size()) return number;
+  if (const auto number = base::ParseNumber<gid_t>(name)) return *number;
   if (const group* const found = ::getgrnam(name.c_str())) return found->gr_gid;
   return base::Error(base::Errc::kInvalid, fmt::format("lmtp.socket_group: there is no group \"{}\"", name));
 }

@@ -12,6 +12,7 @@
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 #include "mail/address.h"
+#include "mail/address_domain.h"
 #include "mail/typed_text.h"
 #include "net/tls_context.h"
 #include "node/accounts/account_keys.h"
@@ -132,7 +133,7 @@ void CheckAgainstAccounts(const Invocation& invocation, const node::NodeConfig& 
   }
   auto node = invocation.ConnectToNode();
   const auto exists = [&](const std::string& account) {
-    const std::string domain = account.substr(account.rfind('@') + 1);
+    const std::string domain(mail::DomainOf(account));
     const auto has_domain = [&domain](const directory::Settings& settings) {
       return std::ranges::count(settings.domains, domain) > 0;
     };

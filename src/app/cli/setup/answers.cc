@@ -12,6 +12,7 @@
 #include "app/cli/text.h"
 #include "base/size.h"
 #include "mail/address.h"
+#include "mail/address_domain.h"
 #include "mail/typed_text.h"
 #include "node/addresses/routes.h"
 #include "node/config/config.h"
@@ -168,7 +169,7 @@ Result<std::string> CheckSetupAccount(const std::string& text) {
   const auto address = mail::Address::Parse(mail::TypedAddress(text), {.utf8 = true});
   if (address && !address->IsLiteral()) return address->CanonicalKey();
   // "example.org", "@example.org", "Alice Ape@example.org"
-  const std::string domain = text.substr(text.rfind('@') + 1);
+  const std::string domain(mail::DomainOf(text));
   return Error(Errc::kInvalid, "\"" + Printable(text) + "\" is not a valid account address: write it as you@" +
                                    (CheckHostname(domain) ? Printable(domain) : "your-domain"));
 }
@@ -176,7 +177,7 @@ Result<std::string> CheckSetupAccount(const std::string& text) {
 Result<SetupAnswers> AskForAnswers(const Questions& questions, const SetupOptions& given, SetupAnswers before) {
   SetupAnswers answers = std::move(before);
   answers.has_ipv6 = HasIpv6();
-  const std::string domain = answers.account.substr(answers.account.rfind('@') + 1);
+  const std::string domain(mail::DomainOf(answers.account));
   ASSIGN_OR_RETURN(answers.hostname,
                    questions.Ask({.text = "Host name of this server in the DNS",
                                   .proposal = answers.hostname.empty() ? ProposeHostname(domain) : answers.hostname,

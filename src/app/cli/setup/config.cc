@@ -7,6 +7,7 @@
 
 #include "app/cli/setup/dns_lists.h"
 #include "base/check.h"
+#include "mail/address_domain.h"
 #include "node/config/config.h"
 #include "node/dns/dns_records.h"
 
@@ -77,7 +78,7 @@ std::string AcmeLines(const SetupAnswers& answers) {
 
 std::string ComposeConfig(const SetupAnswers& answers) {
   std::string config(kPackagedConfig);
-  const std::string domain = answers.account.substr(answers.account.rfind('@') + 1);
+  const std::string domain(mail::DomainOf(answers.account));
   Set("\"\"", "hostname", Quoted(answers.hostname), &config);
   Set("\"16GiB\"", "size", Quoted(node::FormatBytes(answers.volume_bytes)), &config);
   Set("[]", "domains", "[" + Quoted(domain) + "]", &config);

@@ -23,6 +23,7 @@
 #include "app/cli/setup/machine.h"
 #include "app/cli/text.h"
 #include "mail/address.h"
+#include "mail/address_domain.h"
 #include "mail/ascii.h"
 #include "node/addresses/address_sources.h"
 #include "node/config/config_warnings.h"
@@ -218,7 +219,7 @@ Result<SetupSubcommand::Before> SetupSubcommand::LookAtConfig() const {
   if (!config) {
     return Error(Errc::kInvalid, config.error().message() + "; correct that, or overwrite the file with --force");
   }
-  const std::string domain = account_.substr(account_.rfind('@') + 1);
+  const std::string domain(mail::DomainOf(account_));
   if (std::ranges::count(config->domains, domain) > 0) return Before{.text = std::move(text), .is_own = true};
   return Error(Errc::kExists, fmt::format("{} does not serve {}: add that to mail.domains there, reload, and run this "
                                           "again; or overwrite it with --force, which keeps the old one beside it",
@@ -359,7 +360,7 @@ Result<> SetupSubcommand::AddAccount(const std::string& password) const {
 
 // Without one mail leaves all the same, so a failure does not end the setup.
 void SetupSubcommand::AddSigningKey() const {
-  const auto added = AddMissingDkimKey(*invocation_, account_.substr(account_.rfind('@') + 1));
+  const auto added = AddMissingDkimKey(*invocation_, std::string(mail::DomainOf(account_)));
   if (!added) Say("warning: there is no DKIM signing key yet: " + added.error().message());
 }
 
@@ -369,7 +370,7 @@ bool SetupSubcommand::GetsMailToRoot() const {
   const auto book = config ? node::LoadAddresses(*config, true) : Error(config.error());
   if (!book) return false;
   return std::ranges::all_of(std::array{"postmaster", "root"}, [&](const char* name) {
-    const mail::Address address{.local = name, .domain = account_.substr(account_.rfind('@') + 1)};
+    const mail::Address address{.local = name, .domain = std::string(mail::DomainOf(account_))};
     const auto leads_here = [this](const routing::Destination& d) { return d.account == account_; };
     return std::ranges::any_of((*book)->Resolve(address).destinations, leads_here) ||
            std::ranges::any_of((*book)->ResolveUnknown(address).destinations, leads_here);
