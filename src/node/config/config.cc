@@ -188,6 +188,11 @@ class Findings {
     const Place place = found == places_.end() ? Place{name_, 0} : found->second;
     problems_.Add(place.where, place.line, result.error().message());
   }
+  // The same for an error that does not name the key.
+  template <class T>
+  void AddWithKey(std::string_view key, const base::Result<T>& result) {
+    if (!result) Add(key, Bad(key, result.error().message()));
+  }
 
  private:
   struct Place {
@@ -212,8 +217,7 @@ void ReadTable(const toml::table& table, const std::string& prefix, NodeConfig& 
     } else if (path == "next_hop") {
       findings.Add(path, ReadNextHops(node, config));
     } else if (path == "directory") {
-      const base::Result<> read = ReadDirectoryTables(node, &config.directories);
-      findings.Add(path, read ? read : Bad(path, read.error().message()));
+      findings.AddWithKey(path, ReadDirectoryTables(node, &config.directories));
     } else if (key != keys.end()) {
       findings.Add(path, std::visit(Reader{config, *key, node}, key->member));
     } else if (node.is_table()) {
@@ -280,11 +284,10 @@ base::Result<> CheckUidlFormat(const NodeConfig& config) {
   return Bad("pop3.uidl_format", "must have %v: without the UIDVALIDITY clients mistake new mail for old");
 }
 
-base::Result<> CanonicalizeAccount(std::string_view key, std::string& account) {
+base::Result<> CanonicalizeAccount(std::string& account) {
   if (account.empty()) return {};
-  const auto address = mail::Address::Parse(mail::TypedAddress(account), {.utf8 = true});
-  if (!address) return Bad(key, address.error().message());
-  account = address->CanonicalKey();
+  ASSIGN_OR_RETURN(const mail::Address address, mail::Address::Parse(mail::TypedAddress(account), {.utf8 = true}));
+  account = address.CanonicalKey();
   return {};
 }
 
@@ -299,11 +302,9 @@ base::Result<> CheckWarnAt(NodeConfig& config) {
   return Bad("quota.warn_at", fmt::format("takes at most {} percentages from 1 to 100", store::kWarnAtMax));
 }
 
-base::Result<> CheckNetworks(std::string_view key, const std::vector<std::string>& texts) {
+base::Result<> CheckNetworks(const std::vector<std::string>& texts) {
   routing::Networks networks;
-  for (const std::string& network : texts) {
-    if (const auto added = networks.Add(network); !added) return Bad(key, added.error().message());
-  }
+  for (const std::string& network : texts) RETURN_IF_ERROR(networks.Add(network));
   return {};
 }
 
@@ -330,11 +331,6 @@ base::Result<> CheckSourceAddresses(NodeConfig& config) {
   return {};
 }
 
-base::Result<> CheckDnsServers(const NodeConfig& config) {
-  const auto checked = net::CheckServers(config.dns_servers);
-  return checked ? checked : Bad("dns.servers", checked.error().message());
-}
-
 // The others are left out by their own keys, or are what the operator and the users have said of senders.
 base::Result<> CheckStepsOff(const NodeConfig& config) {
   constexpr std::array<std::string_view, 8> kSteps{"header", "attachment", "signals", "reverse_dns",
@@ -352,18 +348,10 @@ base::Result<> CheckStepsOff(const NodeConfig& config) {
 
 using filter::dnsbl::ListKind;
 
-base::Result<> CheckDnsLists(std::string_view key, const std::vector<std::string>& texts, ListKind kind) {
-  if (const auto entries = filter::dnsbl::ParseEntries(texts, kind); !entries)
-    return Bad(key, entries.error().message());
-  return {};
-}
-
 // Where other filters listen. An empty text stands for nobody.
-base::Result<> CheckEndpoints(std::string_view key, const std::vector<std::string>& texts) {
+base::Result<> CheckEndpoints(const std::vector<std::string>& texts) {
   for (const std::string& text : texts) {
-    if (text.empty()) continue;
-    if (const auto endpoint = filter::guests::Endpoint::Parse(text); !endpoint)
-      return Bad(key, endpoint.error().message());
+    if (!text.empty()) RETURN_IF_ERROR(filter::guests::Endpoint::Parse(text));
   }
   return {};
 }
@@ -390,7 +378,7 @@ base::Result<> CheckLmtpSocket(const std::string& path) {
 
 void CheckLmtp(const NodeConfig& config, Findings& findings) {
   findings.Add("lmtp.listen", CheckLmtpListen(config));
-  findings.Add("lmtp.networks", CheckNetworks("lmtp.networks", config.lmtp_networks));
+  findings.AddWithKey("lmtp.networks", CheckNetworks(config.lmtp_networks));
   findings.Add("lmtp.socket", CheckLmtpSocket(config.lmtp_socket));
 }
 
@@ -401,18 +389,14 @@ void CheckRetention(const NodeConfig& config, Findings& findings) {
     if (days > retention::kDaysMax) findings.Add(key, Bad(key, fmt::format("must be at most {}", retention::kDaysMax)));
   }
   for (const std::string& text : config.retention_folders) {
-    const auto rule = retention::ParseFolderRule(text);
-    if (!rule) findings.Add("retention.folders", Bad("retention.folders", rule.error().message()));
+    findings.AddWithKey("retention.folders", retention::ParseFolderRule(text));
   }
 }
 
 void CheckSiteKeys(NodeConfig& config, Findings& findings) {
-  const auto check = [&findings](std::string_view key, const base::Result<>& result) {
-    if (!result) findings.Add(key, Bad(key, result.error().message()));
-  };
   findings.Add("public.hostname", CanonicalizeHostname("public.hostname", config.public_hostname));
-  check("public.ports", CheckPublicPorts(config.public_ports));
-  check("mta_sts.mx", CanonicalizeStsMx(&config.mta_sts_mx));
+  findings.AddWithKey("public.ports", CheckPublicPorts(config.public_ports));
+  findings.AddWithKey("mta_sts.mx", CanonicalizeStsMx(&config.mta_sts_mx));
   if (config.mta_sts_max_age > std::chrono::seconds(31'557'600)) {
     findings.Add("mta_sts.max_age", Bad("mta_sts.max_age", "must be at most 31557600 (RFC 8461 §3.2)"));
   }
@@ -426,17 +410,17 @@ void Check(NodeConfig& config, Findings& findings) {
   };
   must(config.callout_deadline.count() > 0 && config.callout_deadline.count() <= 60, "callout.deadline",
        "must be 1 to 60");
-  check("auth.shared_networks", CheckNetworks("auth.shared_networks", config.auth_shared_networks));
-  check("proxy.networks", CheckNetworks("proxy.networks", config.proxy_networks));
+  findings.AddWithKey("auth.shared_networks", CheckNetworks(config.auth_shared_networks));
+  findings.AddWithKey("proxy.networks", CheckNetworks(config.proxy_networks));
   check("quota.warn_at", CheckWarnAt(config));
   must(config.filter_suspect_at > 0, "filter.suspect_at",
        "must be at least 1; filter.enabled = false lets all mail through");
   must(config.filter_held_at >= config.filter_suspect_at, "filter.held_at", "must not be less than filter.suspect_at");
   must(config.filter_kept_after <= std::chrono::days(30), "filter.kept_after", "must be at most 2592000 (30 days)");
   check("filter.steps_off", CheckStepsOff(config));
-  check("filter.dns_lists", CheckDnsLists("filter.dns_lists", config.filter_dns_lists, ListKind::kAddresses));
-  check("filter.dns_domain_lists",
-        CheckDnsLists("filter.dns_domain_lists", config.filter_dns_domain_lists, ListKind::kDomains));
+  findings.AddWithKey("filter.dns_lists", filter::dnsbl::ParseEntries(config.filter_dns_lists, ListKind::kAddresses));
+  findings.AddWithKey("filter.dns_domain_lists",
+                      filter::dnsbl::ParseEntries(config.filter_dns_domain_lists, ListKind::kDomains));
   must(config.filter_digest == "off" || deliver::held::ParseTimeOfDay(config.filter_digest), "filter.digest",
        "must be a time of day, as \"07:00\", or \"off\"");
   must(config.filter_held_days == 0 || config.filter_digest != "off", "filter.held_days",
@@ -444,15 +428,15 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.filter_held_days <= 36'500, "filter.held_days",
        "must be at most 36500; 0 keeps quarantined mail forever");
   must(config.filter_spam_trap_days <= 36'500, "filter.spam_trap_days", "must be at most 36500; 0 keeps mail forever");
-  check("filter.relays_in_front", CheckNetworks("filter.relays_in_front", config.filter_relays_in_front));
+  findings.AddWithKey("filter.relays_in_front", CheckNetworks(config.filter_relays_in_front));
   // Reports of many servers can be compared when they begin at the same hours.
   constexpr std::chrono::seconds kDay = std::chrono::hours(24);
   const std::chrono::seconds every = config.dmarc_report_every;
   must(every.count() > 0 && kDay % every == kDay.zero() && (config.dev || every >= std::chrono::hours(1)),
        "dmarc.report_every", "must be 3600 to 86400, and must divide a day evenly");
-  check("filter.rspamd", CheckEndpoints("filter.rspamd", {config.filter_rspamd}));
-  check("filter.clamd", CheckEndpoints("filter.clamd", {config.filter_clamd}));
-  check("filter.milters", CheckEndpoints("filter.milters", config.filter_milters));
+  findings.AddWithKey("filter.rspamd", CheckEndpoints({config.filter_rspamd}));
+  findings.AddWithKey("filter.clamd", CheckEndpoints({config.filter_clamd}));
+  findings.AddWithKey("filter.milters", CheckEndpoints(config.filter_milters));
   must(config.filter_milters.size() <= 8, "filter.milters", "takes 8 at most");
   must(config.filter_others_wait.count() > 0 && config.filter_others_wait.count() <= 240, "filter.others_wait",
        "must be 1 to 240: clients wait ten minutes at most (RFC 5321 §4.5.3.2.6)");
@@ -463,9 +447,9 @@ void Check(NodeConfig& config, Findings& findings) {
   check("mail.auto_create_accounts", CheckAutoCreate(config));
   check("account", CheckDevOnly(config));
   check("pop3.uidl_format", CheckUidlFormat(config));
-  check("mail.postmaster", CanonicalizeAccount("mail.postmaster", config.postmaster));
-  check("mail.archive", CanonicalizeAccount("mail.archive", config.archive));
-  check("sieve.global_account", CanonicalizeAccount("sieve.global_account", config.sieve_global_account));
+  findings.AddWithKey("mail.postmaster", CanonicalizeAccount(config.postmaster));
+  findings.AddWithKey("mail.archive", CanonicalizeAccount(config.archive));
+  findings.AddWithKey("sieve.global_account", CanonicalizeAccount(config.sieve_global_account));
   must(config.recipient_delimiter.size() == 1, "mail.recipient_delimiter", "must be one character");
   must(config.recipients_max >= 100, "mail.recipients_max", "must be at least 100 (RFC 5321 §4.5.3.1.8)");
   // queue::MailQueueOptions::recipients_max: more would not fit into the queue's log entries and snapshots.
@@ -500,7 +484,7 @@ void Check(NodeConfig& config, Findings& findings) {
     must(IsSharedItem(key), "cluster.own_keys",
          fmt::format("\"{}\" is not a key that nodes share; `posthorn cluster config` lists them", key));
   }
-  check("dns.servers", CheckDnsServers(config));
+  findings.AddWithKey("dns.servers", net::CheckServers(config.dns_servers));
   must(!config.dns_from_root || config.dns_servers.empty(), "dns.from_root",
        "cannot be combined with dns.servers; set only one of the two");
   must(config.history_keep_days <= 3650, "history.keep_days", "must be at most 3650");

@@ -211,18 +211,19 @@ std::vector<Problem> CheckConfigFile(const std::string& path) {
   if (const auto is_ready = node::CheckFirstStart(*config); !is_ready) return {{path, 0, is_ready.error().message()}};
   std::ranges::move(node::CheckListenAddresses(*config), std::back_inserter(problems));
   CheckCertificate(*config, &problems);
-  if (const auto access = node::ReadAcmeAccess(*config); !access)
-    problems.push_back({path, 0, access.error().message()});
-  if (const auto servers = node::ReadAccountServers(*config); !servers)
-    problems.push_back({path, 0, servers.error().message()});
-  if (const auto routes = node::ReadRoutes(*config); !routes) problems.push_back({path, 0, routes.error().message()});
-  if (const auto files = node::ReadSenderFiles(*config); !files) problems.push_back({path, 0, files.error().message()});
-  if (const auto lists = node::LoadDomainLists(*config); !lists) problems.push_back({path, 0, lists.error().message()});
-  if (const auto site = node::LoadSiteScripts(*config); !site) problems.push_back({path, 0, site.error().message()});
+  const auto check = [&](const auto& loaded) {
+    if (!loaded) problems.push_back({path, 0, loaded.error().message()});
+  };
+  check(node::ReadAcmeAccess(*config));
+  check(node::ReadAccountServers(*config));
+  check(node::ReadRoutes(*config));
+  check(node::ReadSenderFiles(*config));
+  check(node::LoadDomainLists(*config));
+  check(node::LoadSiteScripts(*config));
   for (Problem& problem : routing::AddressBook::Check(node::AddressSources(*config)))
     problems.push_back(std::move(problem));
   std::ranges::move(node::CheckFilterRules(*config), std::back_inserter(problems));
-  if (const auto lists = node::LoadDnsLists(*config); !lists) problems.push_back({path, 0, lists.error().message()});
+  check(node::LoadDnsLists(*config));
   std::ranges::move(CheckNodeUser(*config), std::back_inserter(problems));
   return problems;
 }
