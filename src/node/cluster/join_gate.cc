@@ -15,15 +15,17 @@ constexpr std::chrono::seconds kJoinGateInterval{1};
 }  // namespace
 
 JoinGate::JoinGate(World world)
-    : world_(std::move(world)),
-      reason_(world_.reason),
-      why_(world_.why),
-      was_closed_(reason() != Reason::kNotInCluster || world_.may_join()),
-      tasks_(world_.executor, "join gate") {}
+    : executor_(std::move(world.executor)),
+      may_join_(std::move(world.may_join)),
+      is_confirmed_(std::move(world.is_confirmed)),
+      reason_(world.reason),
+      why_(std::move(world.why)),
+      was_closed_(reason() != Reason::kNotInCluster || may_join_()),
+      tasks_(executor_, "join gate") {}
 
 async::Task<bool> JoinGate::IsClosed() {
   if (!MayBeClosed()) co_return false;
-  co_return co_await async::RunOn(world_.executor, [this] { return Refresh(); });
+  co_return co_await async::RunOn(executor_, [this] { return Refresh(); });
 }
 
 async::Task<bool> JoinGate::AwaitsJoin() {
@@ -57,7 +59,7 @@ async::Task<void> JoinGate::Watch() {
 async::Task<bool> JoinGate::Refresh() {
   if (Applies()) {
     // An index that cannot be read changes nothing: it defers mail and logins by itself.
-    const base::Result<bool> is_confirmed = co_await world_.is_confirmed();
+    const base::Result<bool> is_confirmed = co_await is_confirmed_();
     if (is_confirmed && Applies()) was_closed_ = !*is_confirmed;
   }
   if (!Applies()) was_closed_ = false;

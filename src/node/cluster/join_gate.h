@@ -61,11 +61,13 @@ class JoinGate {
 
  private:
   // Once false, it stays so.
-  bool Applies() const { return reason() == Reason::kNotInCluster ? world_.may_join() : MayBeClosed(); }
+  bool Applies() const { return reason() == Reason::kNotInCluster ? may_join_() : MayBeClosed(); }
   async::Task<void> Watch();
   async::Task<bool> Refresh();
 
-  const World world_;
+  const async::Executor executor_;
+  const std::function<bool()> may_join_;
+  const std::function<async::Task<base::Result<bool>>()> is_confirmed_;
   std::atomic<Reason> reason_;
   mutable base::Guarded<std::string> why_;
   std::atomic<bool> was_closed_;
