@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <vector>
 
@@ -13,6 +12,7 @@
 #include "cluster/member/memory_file.h"
 #include "node/cluster/cluster.h"
 #include "replog/slot_map.h"
+#include "salvage/backup_io.h"
 #include "salvage/cluster_backup.h"
 
 namespace app {
@@ -29,8 +29,8 @@ Result<cluster::member::Memory> ReadNewestMemory(const salvage::BackupFolder& fo
   ASSIGN_OR_RETURN(const salvage::BackupRun run, folder.ReadRun(folder.runs().back()));
   const auto path = std::ranges::find_if(run.files, IsClusterMemory);
   if (path == run.files.end()) return Error(Errc::kNotFound, "the backup is of a single node");
-  std::ifstream file(salvage::PathOfCopy(folder.path(), *path), std::ios::binary);
-  ASSIGN_OR_RETURN(auto frames, cluster::member::ReadFile(std::string(std::istreambuf_iterator<char>(file), {})));
+  const std::string bytes = salvage::ReadWholeFile(salvage::PathOfCopy(folder.path(), *path)).value_or("");
+  ASSIGN_OR_RETURN(auto frames, cluster::member::ReadFile(bytes));
   return std::move(frames.memory);
 }
 

@@ -20,11 +20,6 @@ bool HasPositionals(const CLI::App& app) {
   return !app.get_options([](const CLI::Option* option) { return option->get_positional(); }).empty();
 }
 
-// "posthorn user"
-std::string PathOf(const CLI::App& app) {
-  return app.get_parent() == nullptr ? app.get_name() : PathOf(*app.get_parent()) + ' ' + app.get_name();
-}
-
 std::string HintAtSubcommand(const CLI::App& group, std::string_view typed) {
   std::vector<std::string> names;
   for (const CLI::App* const command : SubcommandsOf(group)) names.push_back(command->get_name());
@@ -78,6 +73,10 @@ std::string HintAtCommand(const CLI::App& root, int argc, const char* const* arg
     return group == &root ? HintAtFirstWord(root, word) : HintAtSubcommand(*group, word);
   }
   return {};
+}
+
+std::string PathOf(const CLI::App& app) {
+  return app.get_parent() == nullptr ? app.get_name() : PathOf(*app.get_parent()) + ' ' + app.get_name();
 }
 
 }  // namespace app

@@ -13,4 +13,7 @@ std::string HintAtCommand(const CLI::App& root, int argc, const char* const* arg
 // Whether `word` is an option of the command, or of one above it, that is followed by a value.
 bool TakesValue(const CLI::App* app, const std::string& word);
 
+// "posthorn user add"
+std::string PathOf(const CLI::App& app);
+
 }  // namespace app

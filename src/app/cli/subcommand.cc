@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "app/cli/hint.h"
 #include "app/cli/password.h"
 #include "app/cli/text.h"
 #include "base/printable.h"
@@ -26,20 +27,14 @@ struct ParsedCommand {
   json::object arguments;
 };
 
-// "posthorn user app-password"
-std::string WordsOf(const CLI::App* command) {
-  return command->get_parent() == nullptr ? command->get_name()
-                                          : WordsOf(command->get_parent()) + " " + command->get_name();
-}
-
 std::string FooterOfCommand(const CLI::App* app, const Subcommand& command) {
   std::string lines;
   const auto add = [&lines](const std::string& words, std::string_view example) {
     lines += fmt::format("\n  {}{}{}", words, example.empty() ? "" : " ", example);
   };
-  for (const char* const example : command.examples) add(WordsOf(app), example);
+  for (const char* const example : command.examples) add(PathOf(*app), example);
   for (const Subcommand& below : command.below) {
-    if (command.examples.empty()) add(fmt::format("{} {}", WordsOf(app), below.name), below.examples.front());
+    if (command.examples.empty()) add(fmt::format("{} {}", PathOf(*app), below.name), below.examples.front());
   }
   return fmt::format(fmt::runtime(command.footer),
                      (std::ranges::count(lines, '\n') == 1 ? "Example:" : "Examples:") + lines);

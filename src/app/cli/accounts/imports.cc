@@ -253,11 +253,7 @@ Result<> CheckPasswords(CommandCall* call) {
     RETURN_IF_ERROR(answer);
     if (!FlagOf(*answer, "matches")) continue;
     found += 1;
-    if (call->invocation.is_json()) {
-      call->invocation.PrintJson({{"address", address}});
-    } else {
-      call->invocation.out() << Printable(address) << '\n';
-    }
+    RETURN_IF_ERROR(call->Report({{"address", address}}, Printable(address)));
   }
   if (found > 0) {
     return Error(

@@ -16,7 +16,6 @@
 #include "filter/saved_mail.h"
 #include "filter/steps/known_step.h"
 #include "mail/charset.h"
-#include "mail/line_ends.h"
 #include "node/config/config.h"
 #include "node/filter/dnsbl.h"
 #include "node/filter/domain_lists.h"
@@ -42,15 +41,6 @@ struct LocalFilter {
   filter::Rules rules;
   std::shared_ptr<const filter::SenderFiles> sender_files;
 };
-
-// As it came over the wire: files mostly have the line ends of their system.
-std::string WithCrlf(std::string_view bytes) {
-  mail::LineEndNormalizer normalizer;
-  std::string text;
-  normalizer.Append(bytes, text);
-  normalizer.FinishAsItIs(text);
-  return text;
-}
 
 // Each mail has a filter of its own, so that none earns its sender a reputation that counts for the next.
 async::Task<mail::Verdict> JudgeAlone(const LocalFilter* local, filter::SavedMail saved) {
@@ -107,10 +97,7 @@ Result<json::object> AskNodeForVerdict(CommandCall* call, admin::ControlClient* 
 
 void TellVerdict(CommandCall* call, const MailFileReader& file, const filter::SavedMail& mail,
                  const json::object& verdict, bool is_of_node) {
-  if (call->invocation.is_json()) {
-    call->invocation.PrintJson(ToJson(file, verdict));
-    return;
-  }
+  if (call->PrintsJson(ToJson(file, verdict))) return;
   std::ostream& out = call->invocation.out();
   out << fmt::format("{}: {}, {:.1f} points\n", Printable(file.Name()), TextOf(verdict, "class"),
                      verdict.at("score").to_number<double>());

@@ -9,7 +9,6 @@
 #include "app/cli/filter/mail_files.h"
 #include "app/cli/subcommands.h"
 #include "filter/training/learn_sample.h"
-#include "mail/line_ends.h"
 
 namespace app {
 namespace {
@@ -22,10 +21,7 @@ constexpr std::size_t kMailsOfRequest = 100;
 
 // As it came over the wire, and no more of it than counts.
 std::string BeginningOf(std::string_view mail) {
-  mail::LineEndNormalizer normalizer;
-  std::string text;
-  normalizer.Append(mail.substr(0, filter::kKeptBytesRead), text);
-  normalizer.FinishAsItIs(text);
+  std::string text = WithCrlf(mail.substr(0, filter::kKeptBytesRead));
   if (text.size() > filter::kKeptBytesRead) text.resize(filter::kKeptBytesRead);
   return text;
 }

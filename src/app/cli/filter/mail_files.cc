@@ -13,6 +13,7 @@
 #include <sys/mman.h>
 
 #include "mail/ascii.h"
+#include "mail/line_ends.h"
 #include "transfer/files.h"
 #include "transfer/from_line.h"
 
@@ -147,6 +148,14 @@ std::optional<std::string> MailFileReader::TakeFromMbox() {
     if (!mail.is_pseudo && !mail.is_deleted && !mail.bytes.empty()) return std::move(mail.bytes);
   }
   return std::nullopt;
+}
+
+std::string WithCrlf(std::string_view bytes) {
+  mail::LineEndNormalizer normalizer;
+  std::string text;
+  normalizer.Append(bytes, text);
+  normalizer.FinishAsItIs(text);
+  return text;
 }
 
 }  // namespace app

@@ -48,4 +48,7 @@ class MailFileReader {
   std::uint64_t number_ = 0;
 };
 
+// As it came over the wire: files mostly have the line ends of their system.
+std::string WithCrlf(std::string_view bytes);
+
 }  // namespace app
