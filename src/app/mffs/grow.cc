@@ -21,7 +21,6 @@ namespace app {
 
 namespace json = boost::json;
 using base::Errc;
-using base::Error;
 using base::Result;
 
 namespace {

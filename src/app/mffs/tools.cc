@@ -20,9 +20,6 @@
 namespace app {
 
 namespace json = boost::json;
-using async::Task;
-using base::Errc;
-using base::Error;
 using base::Result;
 
 namespace {
