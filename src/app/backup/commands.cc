@@ -113,8 +113,7 @@ json::object ToJson(const std::string& name, const salvage::BackupReport& report
 
 // For the node's metrics. The backup is good whether this succeeds or not.
 void RecordBackup(const Invocation& invocation) {
-  auto node = invocation.ConnectToNode();
-  const Result<json::object> recorded = node ? node->Call("volume.backup_done", {}) : Error(node.error());
+  const Result<json::object> recorded = invocation.CallNode("volume.backup_done");
   if (!recorded) invocation.Warn("posthorn: the metrics may miss this backup: " + recorded.error().message() + "\n");
 }
 
@@ -154,16 +153,10 @@ void BackupSubcommands::AddBackup(CLI::App* root) {
   invocation_->SetAction(backup, [this] { return is_of_cluster_ ? BackupCluster() : Backup(); });
 }
 
-Result<> BackupSubcommands::AskNodeForCheckpoint() const {
-  ASSIGN_OR_RETURN(admin::ControlClient node, invocation_->ConnectToNode());
-  RETURN_IF_ERROR(node.Call("volume.checkpoint", {}));
-  return {};
-}
-
 Result<int> BackupSubcommands::Backup() {
   ASSIGN_OR_RETURN(const auto config, node::LoadConfig(invocation_->ConfigPath()));
   ASSIGN_OR_RETURN(auto folder, salvage::BackupFolder::OpenToWrite(folder_));
-  RETURN_IF_ERROR(AskNodeForCheckpoint());
+  RETURN_IF_ERROR(invocation_->CallNode("volume.checkpoint"));
 
   const QuietLog quiet;
   ProgressBar bar(*invocation_, is_quiet_);

@@ -32,7 +32,6 @@ class BackupSubcommands {
   base::Result<int> ListRuns() const;
   base::Result<std::vector<std::string>> FindRuns() const;
   base::Result<int> RestoreVolume();
-  base::Result<> AskNodeForCheckpoint() const;
   void WarnOfRecopied(std::uint64_t segments) const;
   // Reads the run back. False: it is damaged, which has been printed.
   base::Result<bool> Verify(const std::string& run) const;

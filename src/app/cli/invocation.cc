@@ -58,6 +58,11 @@ base::Result<admin::ControlClient> Invocation::ConnectToNode() const {
   return admin::ControlClient::Connect(path);
 }
 
+base::Result<boost::json::object> Invocation::CallNode(std::string_view command, boost::json::object arguments) const {
+  ASSIGN_OR_RETURN(admin::ControlClient node, ConnectToNode());
+  return node.Call(command, std::move(arguments));
+}
+
 void Invocation::Print(std::string_view text) const {
   out() << ForTerminal(text, out());
 }

@@ -45,6 +45,8 @@ class Invocation {
   // A connection to the node. Its socket: --socket, else the one in --config, else $POSTHORN_SOCKET, else the one in
   // the default configuration, else the default one.
   base::Result<admin::ControlClient> ConnectToNode() const;
+  // One call, over a connection of its own.
+  base::Result<boost::json::object> CallNode(std::string_view command, boost::json::object arguments = {}) const;
 
   // Prints lines for people: what a terminal has no room for goes on in the next line. In a file each line stays whole.
   void Print(std::string_view text) const;

@@ -40,14 +40,6 @@ NodeConfig ConfigForDomain(NodeConfig config, const std::string& domain, bool is
   return config;
 }
 
-std::vector<std::string> HostsOfCluster(const json::object& status) {
-  std::vector<std::string> hosts;
-  if (!status.contains("nodes")) return hosts;
-  for (const json::value& member : status.at("nodes").as_array())
-    hosts.push_back(admin::StringIn(member.as_object(), "hostname"));
-  return hosts;
-}
-
 Task<void> CheckOneRecord(net::Resolver* resolver, const CheckedServer* server, DnsRecord record, json::object* row) {
   Result<net::DnsAnswer> answer = co_await resolver->LookUp(record.name, record.type);
   *row = ToJson(record);

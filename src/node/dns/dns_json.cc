@@ -43,4 +43,13 @@ std::vector<DnsRecord> DkimRecordsOf(const boost::json::object& listing) {
   return records;
 }
 
+std::vector<std::string> HostsOfCluster(const boost::json::object& status) {
+  std::vector<std::string> hosts;
+  for (const boost::json::value& member : admin::ListIn(status, "nodes")) {
+    if (std::string host = admin::StringIn(member.as_object(), "hostname"); !host.empty())
+      hosts.push_back(std::move(host));
+  }
+  return hosts;
+}
+
 }  // namespace node

@@ -17,5 +17,7 @@ boost::json::object ToJson(const DnsRecord& record);
 void AddFinding(const DnsFinding& finding, boost::json::object* record);
 // The records that the keys in an answer of dkim.list need.
 std::vector<DnsRecord> DkimRecordsOf(const boost::json::object& listing);
+// The host names in a result of cluster.status.
+std::vector<std::string> HostsOfCluster(const boost::json::object& status);
 
 }  // namespace node

@@ -59,15 +59,7 @@ std::vector<std::string> AddressesToName(std::vector<std::string> known, const D
 
 // None if the node does not run or is in no cluster.
 std::vector<std::string> AskForClusterHosts(const Invocation& invocation) {
-  std::vector<std::string> hosts;
-  auto node = invocation.ConnectToNode();
-  if (!node) return hosts;
-  const auto status = node->Call("cluster.status", {});
-  if (!status) return hosts;
-  for (const json::object& member : RowsOf(*status, "nodes")) {
-    if (std::string host = TextOf(member, "hostname"); !host.empty()) hosts.push_back(std::move(host));
-  }
-  return hosts;
+  return node::HostsOfCluster(invocation.CallNode("cluster.status").value_or(json::object()));
 }
 
 // The public listener serves the cluster's values, which this node's file may lack. The id of the MTA-STS policy must
@@ -75,9 +67,7 @@ std::vector<std::string> AskForClusterHosts(const Invocation& invocation) {
 base::Result<node::NodeConfig> LoadWithSiteOfCluster(const Invocation& invocation) {
   ASSIGN_OR_RETURN(node::NodeConfig config, node::LoadConfig(invocation.ConfigPath()));
   if (config.cluster_listen.empty()) return config;
-  auto node = invocation.ConnectToNode();
-  if (!node) return config;
-  const auto answer = node->Call("cluster.config", {});
+  const auto answer = invocation.CallNode("cluster.config");
   if (!answer) return config;
   node::SharedKeys shared;
   for (const json::object& item : RowsOf(*answer, "keys")) {

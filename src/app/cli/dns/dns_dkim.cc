@@ -12,9 +12,7 @@ namespace app {
 
 DkimRecords AskForDkimRecords(const Invocation& invocation) {
   DkimRecords dkim;
-  auto node = invocation.ConnectToNode();
-  if (!node) return dkim;
-  const auto answer = node->Call("dkim.list", {});
+  const auto answer = invocation.CallNode("dkim.list");
   if (!answer) return dkim;
   dkim.are_known = true;
   dkim.without_key = TextsOf(*answer, "without_key");
@@ -31,8 +29,7 @@ base::Result<> AddMissingDkimKey(const Invocation& invocation, const std::string
 }
 
 void HaveDkimKeysChecked(const Invocation& invocation) {
-  auto node = invocation.ConnectToNode();
-  if (node) base::Ignore(node->Call("dkim.check", {}));  // It looks by itself within minutes.
+  base::Ignore(invocation.CallNode("dkim.check"));  // It looks by itself within minutes.
 }
 
 std::string DkimInstructions(const DkimRecords& dkim) {

@@ -400,9 +400,7 @@ void SetupSubcommand::TellWhatIsLeft(const node::NodeConfig& config) const {
 
 // As it sees itself, now that it has an account.
 void SetupSubcommand::TellWarnings() const {
-  auto node = invocation_->ConnectToNode();
-  if (!node) return;
-  const auto status = node->Call("status", {});
+  const auto status = invocation_->CallNode("status");
   if (!status) return;
   for (const boost::json::object& warning : RowsOf(*status, "warnings")) {
     Say("warning: " + TextOf(warning, "key") + ": " + TextOf(warning, "warning"));
