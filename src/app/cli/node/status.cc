@@ -103,7 +103,7 @@ void PrintCorruptions(const Invocation& invocation, const json::object& recovery
 }
 
 void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
-  constexpr std::size_t kNameColumns = 10;
+  constexpr std::size_t kLabelColumns = 10;
   const json::object volume = ObjectOf(status, "volume");
   const json::object log = ObjectOf(status, "log");
   const json::object queue = ObjectOf(status, "queue");
@@ -124,8 +124,8 @@ void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
   PrintSummary(invocation, status);
   for (const auto& [name, value] : lines) {
     if (value.empty()) continue;
-    const std::string line = fmt::format("{:<{}}{}\n", name, kNameColumns, Printable(value));
-    invocation.out() << WrapLines(line, TerminalColumns(invocation.out()), kNameColumns);
+    const std::string line = fmt::format("{:<{}}{}\n", name, kLabelColumns, Printable(value));
+    invocation.out() << WrapLines(line, TerminalColumns(invocation.out()), kLabelColumns);
   }
   const std::vector<json::object> warnings = RowsOf(status, "warnings");
   if (warnings.empty() && TextsOf(ObjectOf(status, "cluster"), "warnings").empty())
