@@ -1,10 +1,8 @@
 #include "app/service_notifier.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <cstdlib>
-#include <cstring>
 #include <ctime>
 
 #include <fmt/format.h>
@@ -13,6 +11,8 @@
 #include <unistd.h>
 
 #include "async/deadline.h"
+#include "base/text.h"
+#include "net/unix_socket_file.h"
 
 namespace app {
 namespace {
@@ -20,12 +20,6 @@ namespace {
 std::string FromEnv(const char* name) {
   const char* const value = std::getenv(name);
   return value != nullptr ? value : "";
-}
-
-std::uint64_t NumberFrom(const std::string& text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? number : 0;
 }
 
 // A line end would begin another assignment.
@@ -41,18 +35,15 @@ ServiceNotifierOptions ServiceNotifier::FromEnvironment() {
   ServiceNotifierOptions options;
   options.socket = FromEnv("NOTIFY_SOCKET");
   const std::string process = FromEnv("WATCHDOG_PID");
-  if (process.empty() || NumberFrom(process) == static_cast<std::uint64_t>(::getpid())) {
-    options.watchdog = std::chrono::microseconds(NumberFrom(FromEnv("WATCHDOG_USEC")));
+  if (process.empty() || base::ParseNumber<pid_t>(process) == ::getpid()) {
+    options.watchdog =
+        std::chrono::microseconds(base::ParseNumber<std::uint64_t>(FromEnv("WATCHDOG_USEC")).value_or(0));
   }
   return options;
 }
 
 ServiceNotifier::ServiceNotifier(ServiceNotifierOptions options) : options_(std::move(options)) {
-  if (!options_.socket.empty()) descriptor_ = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-}
-
-ServiceNotifier::~ServiceNotifier() {
-  if (descriptor_ >= 0) ::close(descriptor_);
+  if (!options_.socket.empty()) descriptor_ = base::Descriptor(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
 }
 
 void ServiceNotifier::Status(std::string_view text) {
@@ -74,22 +65,20 @@ void ServiceNotifier::Stopping() {
 }
 
 async::Task<void> ServiceNotifier::KeepAlive() {
-  while (descriptor_ >= 0 && options_.watchdog.count() > 0) {
+  while (descriptor_.get() >= 0 && options_.watchdog.count() > 0) {
     Send("WATCHDOG=1");
     co_await async::Sleep(options_.watchdog / 2);
   }
 }
 
 void ServiceNotifier::Send(const std::string& message) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (descriptor_ < 0 || options_.socket.size() >= sizeof address.sun_path) return;
-  std::memcpy(address.sun_path, options_.socket.data(), options_.socket.size());
-  if (address.sun_path[0] == '@') address.sun_path[0] = '\0';
+  base::Result<sockaddr_un> address = net::UnixAddressOf(options_.socket);
+  if (descriptor_.get() < 0 || !address) return;
+  if (address->sun_path[0] == '@') address->sun_path[0] = '\0';
   const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + options_.socket.size());
   // A manager that does not read must not hold up the shard.
-  (void)::sendto(descriptor_, message.data(), message.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
-                 reinterpret_cast<const sockaddr*>(&address), size);
+  (void)::sendto(descriptor_.get(), message.data(), message.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
+                 reinterpret_cast<const sockaddr*>(&*address), size);
 }
 
 }  // namespace app

@@ -31,10 +31,15 @@ void Invocation::AddOptions(CLI::App* root) {
   root->add_flag("--json", is_json_, "Print JSON: one object, or one object per line for lists");
 }
 
-void Invocation::SetAction(CLI::App* command, std::function<int()> action) {
+void Invocation::SetAction(CLI::App* command, std::function<base::Result<int>()> action) {
   command->callback([this, action = std::move(action)] {
     if (!action_) action_ = action;
   });
+}
+
+int Invocation::Run() {
+  const base::Result<int> exit_code = action_();
+  return exit_code ? *exit_code : Fail(exit_code.error());
 }
 
 base::Result<std::string> Invocation::SocketPath() const {
@@ -51,6 +56,11 @@ base::Result<std::string> Invocation::SocketPath() const {
 base::Result<admin::ControlClient> Invocation::ConnectToNode() const {
   ASSIGN_OR_RETURN(const std::string path, SocketPath());
   return admin::ControlClient::Connect(path);
+}
+
+base::Result<boost::json::object> Invocation::CallNode(std::string_view command, boost::json::object arguments) const {
+  ASSIGN_OR_RETURN(admin::ControlClient node, ConnectToNode());
+  return node.Call(command, std::move(arguments));
 }
 
 void Invocation::Print(std::string_view text) const {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "app/cli/hint.h"
 #include "app/cli/password.h"
 #include "app/cli/text.h"
 #include "base/printable.h"
@@ -26,20 +27,14 @@ struct ParsedCommand {
   json::object arguments;
 };
 
-// "posthorn user app-password"
-std::string WordsOf(const CLI::App* command) {
-  return command->get_parent() == nullptr ? command->get_name()
-                                          : WordsOf(command->get_parent()) + " " + command->get_name();
-}
-
 std::string FooterOfCommand(const CLI::App* app, const Subcommand& command) {
   std::string lines;
   const auto add = [&lines](const std::string& words, std::string_view example) {
     lines += fmt::format("\n  {}{}{}", words, example.empty() ? "" : " ", example);
   };
-  for (const char* const example : command.examples) add(WordsOf(app), example);
+  for (const char* const example : command.examples) add(PathOf(*app), example);
   for (const Subcommand& below : command.below) {
-    if (command.examples.empty()) add(fmt::format("{} {}", WordsOf(app), below.name), below.examples.front());
+    if (command.examples.empty()) add(fmt::format("{} {}", PathOf(*app), below.name), below.examples.front());
   }
   return fmt::format(fmt::runtime(command.footer),
                      (std::ranges::count(lines, '\n') == 1 ? "Example:" : "Examples:") + lines);
@@ -123,9 +118,15 @@ CLI::Option* AddCommandOption(CLI::App* app, const CommandOption& option, json::
   if (option.heading != nullptr) added->group(option.heading);
   if (option.check != nullptr) added->check(option.check);
   if (!option.choices.empty()) added->check(CLI::IsMember(option.choices));
+  if (option.fallback != nullptr) {
+    added->default_str(option.fallback);
+    (*arguments)[option.argument] =
+        option.kind == Kind::kText ? json::value(option.fallback) : json::value(std::stoull(option.fallback));
+  }
   if (option.max == 0) return added;
   const CLI::Range range(option.min, option.max);
-  const bool is_told = value_name.empty() || option.help.contains(std::to_string(option.max));
+  const bool is_told =
+      value_name.empty() || option.max == UINT32_MAX || option.help.contains(std::to_string(option.max));
   return added->check(is_told ? range.description("") : static_cast<const CLI::Validator&>(range));
 }
 
@@ -155,7 +156,7 @@ Result<> PrintTable(CommandCall* call, const char* rows, const std::vector<ListC
                              .rows = rows,
                              .page_size = static_cast<std::uint32_t>(limit->max),
                              .arguments = call->Declared(),
-                             .rows_max = NumberOf(call->arguments, "limit")};
+                             .rows_max = call->Number("limit")};
     RETURN_IF_ERROR(ForEachRowOrWarn(call->invocation, node, paged, show));
   } else {
     ASSIGN_OR_RETURN(const json::object result, call->Call());
@@ -196,8 +197,12 @@ Result<> CommandCall::Confirm(const std::string& question) const {
 }
 
 Result<> CommandCall::Misused(const std::string& why) {
-  invocation.Warn("posthorn: " + why + "\n");
-  exit_code = kExitUsage;
+  return FailWith(kExitUsage, base::Error(base::Errc::kInvalid, why));
+}
+
+Result<> CommandCall::FailWith(int code, const base::Error& error) {
+  invocation.Fail(error);
+  exit_code = code;
   return {};
 }
 

@@ -77,7 +77,7 @@ Result<> ListDeletedMail(CommandCall* call) {
   ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
   ASSIGN_OR_RETURN(call->arguments["since"], SecondsOfMoment(call->Text("time")));
   call->arguments.emplace("limit", 50);
-  const std::uint64_t limit = NumberOf(call->arguments, "limit");
+  const std::uint64_t limit = call->Number("limit");
   constexpr TextTable::Align kRight = TextTable::Align::kRight;
   TextTable table({{"ID", kRight}, {"DELETED"}, {"HOW"}, {"FOLDER"}, {"SIZE", kRight}, {"FROM"}, {"SUBJECT"}});
   std::string total;
@@ -103,7 +103,7 @@ Result<> RestoreDeleted(CommandCall* call) {
   for (const char* const name : {"since", "at"}) call->arguments[name] = seconds;
   const Invocation& invocation = call->invocation;
   const base::SystemClock clock;
-  ProgressBar progress(invocation.terminal().err, StyleFor(invocation.terminal().err, invocation.is_json()), &clock);
+  ProgressBar progress(invocation, invocation.is_json());
   retention::UndeleteReport report;
   std::uint64_t done = 0;
   json::object answer;

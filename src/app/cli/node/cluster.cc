@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "admin/control/json_values.h"
 #include "admin/operations/node.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/subcommands.h"
@@ -29,9 +30,7 @@ constexpr std::chrono::milliseconds kBetweenQuestions{200};
 
 std::vector<std::uint64_t> NumbersOf(const json::object& object, std::string_view name) {
   std::vector<std::uint64_t> numbers;
-  const json::value* const list = object.if_contains(name);
-  if (list == nullptr || !list->is_array()) return numbers;
-  for (const json::value& number : list->get_array()) {
+  for (const json::value& number : admin::ListIn(object, name)) {
     if (number.is_int64()) numbers.push_back(static_cast<std::uint64_t>(number.get_int64()));
   }
   return numbers;
@@ -156,9 +155,7 @@ Result<> RunAndFollow(CommandCall* call, const std::function<bool(const json::ob
   const Invocation& invocation = call->invocation;
   ASSIGN_OR_RETURN(json::object status, call->Call());
   if (!invocation.is_json()) invocation.Warn("The operation continues in the cluster if you interrupt this command.\n");
-  const base::SystemClock clock;
-  std::ostream* const errors = invocation.terminal().err;
-  ProgressBar bar(errors, StyleFor(errors, invocation.is_json()), &clock);
+  ProgressBar bar(invocation, invocation.is_json());
   while (!is_done(status)) {
     const json::object counts = ObjectOf(status, "partitions");
     bar.Update("partitions", ProgressUnit::kThings, NumberOf(counts, "settled"), NumberOf(counts, "all"));
@@ -187,11 +184,11 @@ Result<> SetNodeWeight(CommandCall* call) {
   return RunAndFollow(call, IsSettled,
                       fmt::format("Node {} has the weight {}. Its share of the leaders is proportional to that. With "
                                   "four or more nodes, so is its share of the mail, times its volume size.",
-                                  NumberOf(call->arguments, "node"), NumberOf(call->arguments, "weight")));
+                                  call->Number("node"), call->Number("weight")));
 }
 
 Result<> DrainNode(CommandCall* call) {
-  const std::uint64_t node = NumberOf(call->arguments, "node");
+  const std::uint64_t node = call->Number("node");
   const auto is_done = [node](const json::object& status) {
     return IsSettled(status) && NumberOf(status, "serves_clients") != node;
   };
@@ -203,11 +200,11 @@ Result<> DrainNode(CommandCall* call) {
 
 Result<> UndrainNode(CommandCall* call) {
   return RunAndFollow(call, IsSettled,
-                      fmt::format("Node {} is active: it takes its share again.", NumberOf(call->arguments, "node")));
+                      fmt::format("Node {} is active: it takes its share again.", call->Number("node")));
 }
 
 Result<> RemoveNode(CommandCall* call) {
-  const std::uint64_t node = NumberOf(call->arguments, "node");
+  const std::uint64_t node = call->Number("node");
   RETURN_IF_ERROR(call->Confirm(fmt::format("Remove node {}? It can only rejoin with an empty data_folder.", node)));
   const auto is_done = [node](const json::object& status) { return IsSettled(status) && !HasNode(status, node); };
   return RunAndFollow(call, is_done,

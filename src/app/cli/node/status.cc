@@ -98,22 +98,18 @@ void PrintCorruptions(const Invocation& invocation, const json::object& recovery
   const std::uint64_t count = NumberOf(recovery, "corruption_count");
   if (count == 0) return;
   invocation.Print(fmt::format("\n{} places of acknowledged mail are damaged:\n", count));
-  const json::value* const corruptions = recovery.if_contains("corruptions");
-  if (corruptions == nullptr || !corruptions->is_array()) return;
-  for (const json::value& sentence : corruptions->get_array()) {
-    if (sentence.is_string()) invocation.Print("  " + Printable(sentence.get_string()) + "\n");
-  }
+  for (const std::string& sentence : TextsOf(recovery, "corruptions"))
+    invocation.Print("  " + Printable(sentence) + "\n");
 }
 
 void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
-  constexpr std::size_t kNameColumns = 10;
+  constexpr std::size_t kLabelColumns = 10;
   const json::object volume = ObjectOf(status, "volume");
   const json::object log = ObjectOf(status, "log");
   const json::object queue = ObjectOf(status, "queue");
-  const auto uptime = std::chrono::seconds(static_cast<std::int64_t>(NumberOf(status, "uptime_seconds")));
   const std::pair<const char*, std::string> lines[] = {
       {"node", fmt::format("{}, version {}, up for {}", TextOf(status, "hostname"), TextOf(status, "version"),
-                           ReadableDuration(uptime))},
+                           DurationOf(status, "uptime_seconds"))},
       {"cluster", status.contains("cluster") ? ClusterLine(ObjectOf(status, "cluster")) : ""},
       {"domains", ServingLine(ObjectOf(status, "serving"))},
       {"sessions", SessionsLine(ObjectOf(status, "sessions"))},
@@ -128,8 +124,8 @@ void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
   PrintSummary(invocation, status);
   for (const auto& [name, value] : lines) {
     if (value.empty()) continue;
-    const std::string line = fmt::format("{:<{}}{}\n", name, kNameColumns, Printable(value));
-    invocation.out() << WrapLines(line, TerminalColumns(invocation.out()), kNameColumns);
+    const std::string line = fmt::format("{:<{}}{}\n", name, kLabelColumns, Printable(value));
+    invocation.out() << WrapLines(line, TerminalColumns(invocation.out()), kLabelColumns);
   }
   const std::vector<json::object> warnings = RowsOf(status, "warnings");
   if (warnings.empty() && TextsOf(ObjectOf(status, "cluster"), "warnings").empty())
