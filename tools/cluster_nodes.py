@@ -2,7 +2,6 @@
 
 import json
 import os
-import socket
 import time
 import urllib.request
 from collections.abc import Sequence
@@ -58,14 +57,6 @@ CHEAP_HASH = "$5$rounds=1000$bench$wXSfZXKBZvtmBjnIYOy.7qkHoPhRhIWYdeJbEP4rMJ1" 
 Json = dict[str, Any]
 
 
-class CommandFailed(AssertionError):
-    """An error from the control socket. `code` is one of those in docs/reference/cli.md."""
-
-    def __init__(self, code: str, text: str) -> None:
-        super().__init__(text)
-        self.code = code
-
-
 def partition_of(account: str) -> int:
     partition: int = crc32c(account.encode()) >> 24
     return partition
@@ -98,18 +89,6 @@ class ClusterNode(NodeProcess):
         """With PASSWORD, under a hash that costs next to nothing."""
         for account in accounts:
             self.call("user.restore", address=account, password_hash=CHEAP_HASH)
-
-    def call(self, command: str, **arguments: object) -> Json:
-        """At its control socket: without the start of a program."""
-        with socket.socket(socket.AF_UNIX) as control, control.makefile() as answers:
-            control.settimeout(60)
-            control.connect(os.path.join(self.folder, "control.sock"))
-            control.sendall(json.dumps({"command": command, **arguments}).encode() + b"\n")
-            answer = json.loads(answers.readline())
-        if not answer["ok"]:
-            raise CommandFailed(answer["code"], f"{command} has failed at node {self.number}: {answer['error']}")
-        result: Json = answer.get("result", {})
-        return result
 
     def copies_of(self, account: str) -> list[int]:
         """The numbers of the nodes that the user map names for its partition."""

@@ -1,14 +1,25 @@
 """A posthorn process over a configuration file: started, stopped, killed; its ports and its log. For tests and benchmarks."""
 
+import json
 import os
 import re
 import signal
+import socket
 import subprocess
 import time
+from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 # ctest names the program of its build folder. The user may choose another.
 POSTHORN = os.environ.get("POSTHORN", os.environ.get("BUILT_POSTHORN", os.path.join(ROOT, "build/release/src/posthorn")))
+
+
+class CommandFailed(AssertionError):
+    """An error from the control socket. `code` is one of those in docs/reference/cli.md."""
+
+    def __init__(self, code: str, text: str) -> None:
+        super().__init__(text)
+        self.code = code
 
 
 class NodeProcess:
@@ -84,6 +95,18 @@ class NodeProcess:
     def log(self):
         with open(self.log_path, errors="replace") as file:
             return file.read()
+
+    def call(self, command: str, **arguments: object) -> dict[str, Any]:
+        """At its control socket: without the start of a program."""
+        with socket.socket(socket.AF_UNIX) as control, control.makefile() as answers:
+            control.settimeout(60)
+            control.connect(os.path.join(self.folder, "control.sock"))
+            control.sendall(json.dumps({"command": command, **arguments}).encode() + b"\n")
+            answer = json.loads(answers.readline())
+        if not answer["ok"]:
+            raise CommandFailed(answer["code"], f"{command} has failed in {self.folder}: {answer['error']}")
+        result: dict[str, Any] = answer.get("result", {})
+        return result
 
     def run(self, *arguments, stdin=None, check=True):
         """A subcommand of the program against this node."""

@@ -157,6 +157,8 @@ Result<int> BackupSubcommands::Backup() {
   ASSIGN_OR_RETURN(const auto config, node::LoadConfig(invocation_->ConfigPath()));
   ASSIGN_OR_RETURN(auto folder, salvage::BackupFolder::OpenToWrite(folder_));
   RETURN_IF_ERROR(invocation_->CallNode("volume.checkpoint"));
+  // The node removes its mark up to a second after the first account was added, or at once when it reports its status.
+  if (node::ReadNewVolumeMark(config)) base::Ignore(invocation_->CallNode("status"));
 
   const QuietLog quiet;
   ProgressBar bar(*invocation_, is_quiet_);

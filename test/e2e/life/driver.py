@@ -10,7 +10,8 @@ from life.clients import PATIENCE, PORTS, TEMPORARY, Imap, NotYet, persist
 from life.model import DOMAIN, Model
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import CommandFailed, settled_server
+from cluster_nodes import settled_server
+from node_process import CommandFailed
 from wired_nodes import NETWORK, WiredNode, bridge
 
 # Only the rule decides what is spam. Nothing is due to expire, unless a node believes a clock that has jumped by months.

@@ -69,6 +69,12 @@ class MissingDataTest(unittest.TestCase):
         node.start()
         self.assertEqual(self.answers(ALICE), [550])
 
+    def test_a_backup_right_after_the_first_account_is_of_a_site_with_data(self):
+        node = self.make_node()
+        node.start()
+        node.call("user.add", address=ALICE, password="a-long-password")
+        self.assertNotIn("without its data", node.run("backup", os.path.join(node.folder, "backup")).stderr)
+
     def test_an_account_that_every_new_volume_gets_is_no_proof_of_a_new_site(self):
         node = self.make_node(top=FIRST_ACCOUNT)
         node.start()
