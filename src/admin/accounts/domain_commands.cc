@@ -111,8 +111,14 @@ Answer SetDomain(const AccountParts* parts, op::DomainSet request) {
   ASSIGN_OR_CO_RETURN(const std::string name, CanonicalDomainName(request.domain));
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   ASSIGN_OR_CO_RETURN(Domain domain, co_await FindDomain(parts, name));
+  const std::string old_archive = domain.archive;
   CO_RETURN_IF_ERROR(ReadDomainSettings(request, &domain));
-  if (request.archive) CO_RETURN_IF_ERROR(co_await PrepareArchive(parts, domain.archive));
+  if (request.archive) {
+    // An archive whose account was removed may be sent back unchanged. `status` reports it.
+    const Result<> prepared = co_await PrepareArchive(parts, domain.archive);
+    if (!prepared && (prepared.error().code() != Errc::kNotFound || domain.archive != old_archive))
+      co_return Error(prepared.error());
+  }
   CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(name, domain)}));
   co_return DomainJson(parts, name, domain);
 }

@@ -71,6 +71,7 @@ Answer SetRules(const AccountParts* parts, op::RulesSet request) {
   settings.insert(old.script.settings.begin(), old.script.settings.end());
   ASSIGN_OR_CO_RETURN(const RuleScript script, MakeRuleScript(settings, old.own_script));
   if (script.does_anything && !old.is_active && !old.own_script.empty() && !request.include_own_script) {
+    if (script.settings == old.script.settings) co_return co_await ShowRules(parts, request);  // They stay suspended.
     co_return base::Error(
         base::Errc::kExists,
         fmt::format(

@@ -99,6 +99,23 @@ class RoundTripTest(OrganisationCase):
         self.api.call("PUT", self.account + "/role", role)
         self.api.call("PUT", self.account + "/role", role | {"role": "domain-admin"}, status=404)
 
+    def test_a_removed_archive_can_be_sent_back(self) -> None:
+        route = "/domains/example.test"
+        self.api.call("PATCH", route, {"archive": BOB})
+        self.posthorn("user", "remove", BOB, "--yes")
+        shown = self.api.call("GET", route)
+        self.assertEqual(self.api.call("PATCH", route, shown)["archive"], BOB)
+        self.api.call("PATCH", route, shown | {"archive": "nobody@example.test"}, status=404)
+
+    def test_suspended_rules_can_be_sent_back(self) -> None:
+        route = self.account + "/rules"
+        self.api.call("PATCH", route, {"forward": {"to": [BOB]}})
+        self.posthorn("sieve", "put", ALICE, "mine", "-", "--activate", stdin="keep;")
+        shown = self.api.call("GET", route)
+        self.assertTrue(shown["suspended"])
+        self.assertEqual(self.api.call("PATCH", route, shown), shown)
+        self.api.call("PATCH", route, shown | {"rules": [RULE]}, status=409)
+
     def test_a_changed_resource_takes_effect(self) -> None:
         shown = self.api.call("GET", self.account)
         self.assertEqual(self.api.call("PATCH", self.account, shown | {"name": "Alice"}), shown | {"name": "Alice"})
