@@ -9,10 +9,12 @@
 
 #include "base/base64.h"
 #include "base/hex.h"
+#include "base/text.h"
 #include "imap/proto/flags.h"
 #include "imap/proto/mailbox_name.h"
 #include "mail/ascii.h"
 #include "mail/digest.h"
+#include "net/url.h"
 
 namespace transfer {
 
@@ -94,32 +96,20 @@ FolderLevels LevelsOf(const ImapListed& listed) {
 }  // namespace
 
 Result<ImapUrl> ParseImapUrl(std::string_view text) {
+  Error wrong(Errc::kInvalid, "write the server as imap://user@host or imaps://user@host, with :port if needed");
   ImapUrl url;
-  const auto wrong = [] {
-    return Error(Errc::kInvalid, "write the server as imap://user@host or imaps://user@host, with :port if needed");
-  };
-  if (text.starts_with("imaps://")) {
-    url.is_tls = true;
-  } else if (!text.starts_with("imap://")) {
-    return wrong();
-  }
-  text.remove_prefix(url.is_tls ? 8 : 7);
-  if (text.ends_with('/')) text.remove_suffix(1);
+  url.is_tls = base::TakePrefix(&text, "imaps://");
+  if (!url.is_tls && !base::TakePrefix(&text, "imap://")) return wrong;
+  // People write the user's address without escapes, which the syntax of URLs does not allow.
   const std::size_t at = text.rfind('@');
-  if (at == std::string_view::npos || at == 0) return wrong();
+  if (at == std::string_view::npos || at == 0) return wrong;
   url.user = base::UnescapeHex(text.substr(0, at), '%');
-  std::string_view host = text.substr(at + 1);
+  const Result<net::Url> server = net::ParseUrl(fmt::format("imap://{}", text.substr(at + 1)));
+  if (!server || server->host.empty() || server->path.size() > 1 || url.user.contains('\n') || url.user.contains('\r'))
+    return wrong;
+  url.host = server->host;
   url.port = url.is_tls ? 993 : 143;
-  const std::size_t colon = host.rfind(':');
-  if (colon != std::string_view::npos && !host.ends_with(']')) {
-    const auto port = Number(host.substr(colon + 1));
-    if (!port.has_value() || *port == 0 || *port > 65535) return wrong();
-    url.port = static_cast<std::uint16_t>(*port);
-    host = host.substr(0, colon);
-  }
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  if (host.empty() || host.contains('/') || url.user.contains('\n') || url.user.contains('\r')) return wrong();
-  url.host = host;
+  if (server->port != 0) url.port = server->port;
   return url;
 }
 
