@@ -12,6 +12,7 @@ namespace base {
 
 class Descriptor {
  public:
+  Descriptor() = default;
   explicit Descriptor(int fd) : fd_(fd) {}  // Below 0: there is none.
   Descriptor(Descriptor&& other) noexcept : fd_(other.Release()) {}
   Descriptor& operator=(Descriptor&& other) noexcept {
@@ -22,11 +23,12 @@ class Descriptor {
     if (fd_ >= 0) ::close(fd_);
   }
   int get() const { return fd_; }
+  bool is_open() const { return fd_ >= 0; }
   // The caller closes it.
   int Release() { return std::exchange(fd_, -1); }
 
  private:
-  int fd_;
+  int fd_ = -1;
 };
 
 // Makes durable that the file has its name. Errors: kIo and others of errno.

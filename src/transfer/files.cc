@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/descriptor.h"
 #include "base/empty_folder.h"
 #include "base/write_all.h"
 
@@ -26,30 +27,19 @@ constexpr std::string_view kMarkerFile = "posthorn-export";
 
 }  // namespace
 
-File::File(File&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-
-File& File::operator=(File&& other) noexcept {
-  std::swap(fd_, other.fd_);
-  return *this;
-}
-
-File::~File() {
-  if (fd_ >= 0) ::close(fd_);
-}
-
 Result<std::string> ReadWhole(int folder, const std::string& name, std::uint64_t bytes_max) {
   // Not blocking: a FIFO would wait for its writer.
-  const File file(::openat(folder, name.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  const base::Descriptor file(::openat(folder, name.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (!file.is_open()) return base::ErrnoError("open " + name, errno);
   struct stat status{};
-  if (::fstat(file.fd(), &status) != 0) return base::ErrnoError("look at " + name, errno);
+  if (::fstat(file.get(), &status) != 0) return base::ErrnoError("look at " + name, errno);
   if (!S_ISREG(status.st_mode)) return Error(Errc::kInvalid, name + " is no regular file");
   const auto size = static_cast<std::uint64_t>(status.st_size);
   if (size > bytes_max) {
     return Error(Errc::kInvalid,
                  fmt::format("{} has {} bytes, more than the {} that are taken", name, size, bytes_max));
   }
-  auto bytes = ReadPart(file.fd(), 0, size);
+  auto bytes = ReadPart(file.get(), 0, size);
   if (!bytes.has_value()) return std::move(bytes).error().In("read " + name);
   return bytes;
 }
@@ -122,10 +112,11 @@ Result<> WriteAll(int fd, std::string_view bytes, const std::string& path) {
 Result<> ReplaceFile(const std::string& path, std::string_view bytes) {
   const std::string unfinished = path + std::string(kUnfinished);
   {
-    const File file(::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600));
+    const base::Descriptor file(
+        ::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600));
     if (!file.is_open()) return base::ErrnoError("make " + unfinished, errno);
-    RETURN_IF_ERROR(WriteAll(file.fd(), bytes, unfinished));
-    if (::fsync(file.fd()) != 0) return base::ErrnoError("write " + unfinished, errno);
+    RETURN_IF_ERROR(WriteAll(file.get(), bytes, unfinished));
+    if (::fsync(file.get()) != 0) return base::ErrnoError("write " + unfinished, errno);
   }
   return NameDurably(unfinished, path);
 }
@@ -133,8 +124,8 @@ Result<> ReplaceFile(const std::string& path, std::string_view bytes) {
 Result<> NameDurably(const std::string& from, const std::string& to) {
   if (::rename(from.c_str(), to.c_str()) != 0) return base::ErrnoError("name " + to, errno);
   const std::string parent = std::filesystem::path(to).parent_path().string();
-  const File folder(::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open() || ::fsync(folder.fd()) != 0) return base::ErrnoError("write " + parent, errno);
+  const base::Descriptor folder(::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!folder.is_open() || ::fsync(folder.get()) != 0) return base::ErrnoError("write " + parent, errno);
   return {};
 }
 

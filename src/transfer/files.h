@@ -9,21 +9,6 @@
 
 namespace transfer {
 
-// Owns a descriptor. Movable.
-class File {
- public:
-  File() = default;
-  explicit File(int fd) : fd_(fd) {}
-  File(File&& other) noexcept;
-  File& operator=(File&& other) noexcept;
-  ~File();
-  int fd() const { return fd_; }
-  bool is_open() const { return fd_ >= 0; }
-
- private:
-  int fd_ = -1;
-};
-
 // A regular file below `folder` (a descriptor), never through a symbolic link: whoever owns a Maildir must not make an
 // operator's import read other people's files. Errors: kNotFound, kInvalid (no regular file, larger than `bytes_max`),
 // kDenied, kIo.

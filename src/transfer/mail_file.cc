@@ -7,6 +7,7 @@
 
 #include <sys/stat.h>
 
+#include "base/descriptor.h"
 #include "mail/unwrapped_mail.h"
 
 namespace transfer {
@@ -49,9 +50,9 @@ class Unwrapping final : public Decompressor {
 
 }  // namespace
 
-Result<MailFile> MailFile::Open(File file) {
+Result<MailFile> MailFile::Open(base::Descriptor file) {
   struct stat status{};
-  if (::fstat(file.fd(), &status) != 0) return base::ErrnoError("look at it", errno);
+  if (::fstat(file.get(), &status) != 0) return base::ErrnoError("look at it", errno);
   if (!S_ISREG(status.st_mode)) return Error(Errc::kInvalid, "this is no regular file");
   MailFile mails(std::move(file));
   mails.size_bytes_ = static_cast<std::uint64_t>(status.st_size);
@@ -61,7 +62,7 @@ Result<MailFile> MailFile::Open(File file) {
 
 Result<> MailFile::Begin() {
   static_assert(mail::MailUnwrapper::kBeginningBytes >= kSignatureBytes);
-  ASSIGN_OR_RETURN(const std::string beginning, ReadPart(file_.fd(), 0, mail::MailUnwrapper::kBeginningBytes));
+  ASSIGN_OR_RETURN(const std::string beginning, ReadPart(file_.get(), 0, mail::MailUnwrapper::kBeginningBytes));
   ASSIGN_OR_RETURN(decompressor_, DecompressorFor(beginning));
   if (decompressor_ == nullptr) {
     if (auto unwrapper = mail::MailUnwrapper::For(beginning)) {
@@ -77,7 +78,7 @@ Result<> MailFile::Begin() {
 
 Result<std::string> MailFile::Read(std::uint64_t offset, std::uint64_t bytes) {
   if (decompressor_ == nullptr) {
-    return ReadPart(file_.fd(), offset, std::min(bytes, size_bytes_ - std::min(size_bytes_, offset)));
+    return ReadPart(file_.get(), offset, std::min(bytes, size_bytes_ - std::min(size_bytes_, offset)));
   }
   if (offset < position_) RETURN_IF_ERROR(Begin());
   std::array<char, kPieceBytes> passed_over;
@@ -100,7 +101,7 @@ Result<std::string> MailFile::Read(std::uint64_t offset, std::uint64_t bytes) {
 Result<std::size_t> MailFile::Next(std::span<char> into) {
   for (;;) {
     if (input_taken_ == input_.size()) {
-      ASSIGN_OR_RETURN(input_, ReadPart(file_.fd(), input_end_, kPieceBytes));
+      ASSIGN_OR_RETURN(input_, ReadPart(file_.get(), input_end_, kPieceBytes));
       input_taken_ = 0;
       input_end_ += input_.size();
     }

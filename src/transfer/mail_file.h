@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 
+#include "base/descriptor.h"
 #include "base/result.h"
 #include "transfer/decompressor.h"
 #include "transfer/files.h"
@@ -17,19 +18,19 @@ namespace transfer {
 class MailFile {
  public:
   // Errors: kInvalid (no regular file), kUnsupported (compressed in a way that is not known, encrypted), kIo.
-  static base::Result<MailFile> Open(File file);
+  static base::Result<MailFile> Open(base::Descriptor file);
 
   // Part of it; shorter than asked for at its end. Of another than a plain file the parts are had in one pass while
   // they ascend; for an earlier one it is read from its beginning. Errors: kCorrupt, kInvalid (it does not end), kIo.
   base::Result<std::string> Read(std::uint64_t offset, std::uint64_t bytes);
 
  private:
-  explicit MailFile(File file) : file_(std::move(file)) {}
+  explicit MailFile(base::Descriptor file) : file_(std::move(file)) {}
   base::Result<> Begin();
   // Nothing: the end.
   base::Result<std::size_t> Next(std::span<char> into);
 
-  File file_;
+  base::Descriptor file_;
   std::uint64_t size_bytes_ = 0;
   std::unique_ptr<Decompressor> decompressor_;  // Null: it is as mail is.
   std::uint64_t position_ = 0;                  // Decompressed bytes that were had.

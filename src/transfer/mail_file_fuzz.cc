@@ -7,12 +7,13 @@
 #include <sys/mman.h>
 
 #include "base/check.h"
+#include "base/descriptor.h"
 #include "transfer/mail_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   constexpr std::uint64_t kBytesMax = 4u << 20;
-  transfer::File file(::memfd_create("mail", MFD_CLOEXEC));
-  CHECK(transfer::WriteAll(file.fd(), {reinterpret_cast<const char*>(data), size}, "mail").has_value());
+  base::Descriptor file(::memfd_create("mail", MFD_CLOEXEC));
+  CHECK(transfer::WriteAll(file.get(), {reinterpret_cast<const char*>(data), size}, "mail").has_value());
   auto mail = transfer::MailFile::Open(std::move(file));
   if (!mail.has_value()) return 0;
   const auto all = mail->Read(0, kBytesMax);

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <sys/mman.h>
 
+#include "base/descriptor.h"
 #include "transfer/compress_testing.h"
 
 namespace transfer {
@@ -12,8 +13,8 @@ using base::Errc;
 using testing::HasSubstr;
 
 base::Result<MailFile> Open(std::string_view bytes) {
-  File file(::memfd_create("mail", MFD_CLOEXEC));
-  CHECK(WriteAll(file.fd(), bytes, "mail").has_value());
+  base::Descriptor file(::memfd_create("mail", MFD_CLOEXEC));
+  CHECK(WriteAll(file.get(), bytes, "mail").has_value());
   return MailFile::Open(std::move(file));
 }
 

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/descriptor.h"
 #include "mail/digest.h"
 #include "mail/typed_text.h"
 #include "transfer/from_line.h"
@@ -45,8 +46,9 @@ std::array<std::uint8_t, 16> OriginOf(std::string_view base_name, const struct s
 // A file in cur without flags in its name may be Thunderbird's, which writes them into the file.
 // False: it has deleted the mail.
 bool ReadThunderbird(std::string_view base_name, const struct stat& status, SourceMail* mail) {
-  const File file(::open(mail->place.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
-  const auto head = file.is_open() ? ReadPart(file.fd(), 0, kThunderbirdHeadBytes) : Result<std::string>(std::string());
+  const base::Descriptor file(::open(mail->place.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  const auto head =
+      file.is_open() ? ReadPart(file.get(), 0, kThunderbirdHeadBytes) : Result<std::string>(std::string());
   if (!head.has_value()) return true;  // Told when it is read as a whole.
   std::string_view own = *head;
   ThunderbirdFields fields = TakeThunderbirdFields(&own);
@@ -70,7 +72,7 @@ std::size_t FromLineBytes(std::string_view mail) {
 }
 
 Result<std::string> ReadMail(const std::string& path, std::uint64_t bytes_max) {
-  File file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  base::Descriptor file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (!file.is_open()) return base::ErrnoError("open it", errno);
   ASSIGN_OR_RETURN(MailFile mail, MailFile::Open(std::move(file)));
   ASSIGN_OR_RETURN(std::string bytes, mail.Read(0, bytes_max + 1));

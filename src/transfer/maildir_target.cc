@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/descriptor.h"
 #include "mail/digest.h"
 #include "transfer/maildir_folders.h"
 #include "transfer/text_pieces.h"
@@ -43,7 +44,7 @@ std::string GuidOf(const std::string& name, std::uint32_t uid_validity) {
 
 Result<MaildirTarget> MaildirTarget::Open(const std::string& path, MaildirLayout layout, const ExportScope& scope) {
   ASSIGN_OR_RETURN(std::string folder, ClaimFolder(path, {.account = scope.account, .id = scope.id}));
-  File root(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  base::Descriptor root(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!root.is_open()) return base::ErrnoError("open " + folder, errno);
   return MaildirTarget(std::move(folder), layout, scope.is_whole, std::move(root));
 }
@@ -144,9 +145,9 @@ Result<> MaildirTarget::Add(const TargetMail& mail, std::string_view bytes) {
   const std::string stem = StemOf(mail);
   const std::string path = folder_ + "/tmp/" + stem;
   const std::string text = WithLineFeeds(bytes);
-  const File file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
+  const base::Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (!file.is_open()) return WriteError("make", path, errno);
-  RETURN_IF_ERROR(WriteAll(file.fd(), text, path));
+  RETURN_IF_ERROR(WriteAll(file.get(), text, path));
   std::int64_t seconds = mail.date_us / 1'000'000;
   std::int64_t micros = mail.date_us % 1'000'000;
   if (micros < 0) {
@@ -155,7 +156,7 @@ Result<> MaildirTarget::Add(const TargetMail& mail, std::string_view bytes) {
   }
   const timespec date{.tv_sec = seconds, .tv_nsec = micros * 1000};
   const timespec times[] = {date, date};
-  if (::futimens(file.fd(), times) != 0) return WriteError("date", path, errno);
+  if (::futimens(file.get(), times) != 0) return WriteError("date", path, errno);
   const std::string name = fmt::format("{},S={},W={}{}", stem, text.size(), bytes.size(),
                                        FlagSuffix(mail.flags, keywords_, &lost_keywords_));
   pending_.push_back({stem, name});
@@ -167,7 +168,7 @@ Result<> MaildirTarget::Add(const TargetMail& mail, std::string_view bytes) {
 
 Result<> MaildirTarget::NamePending() {
   if (pending_.empty()) return {};
-  if (::syncfs(root_.fd()) != 0) return WriteError("write", path_, errno);
+  if (::syncfs(root_.get()) != 0) return WriteError("write", path_, errno);
   for (const Pending& pending : pending_) {
     const std::string from = folder_ + "/tmp/" + pending.stem;
     const std::string to = folder_ + "/cur/" + pending.name;
@@ -225,7 +226,7 @@ Result<> MaildirTarget::Finish() {
     RETURN_IF_ERROR(ReplaceFile(path_ + "/subscriptions", text));
   }
   // The names too: who reads that the export is done may delete the mail.
-  if (::syncfs(root_.fd()) != 0) return WriteError("write", path_, errno);
+  if (::syncfs(root_.get()) != 0) return WriteError("write", path_, errno);
   return RemoveGone();
 }
 

@@ -11,6 +11,7 @@
 
 #include <sys/types.h>
 
+#include "base/descriptor.h"
 #include "base/result.h"
 #include "transfer/files.h"
 #include "transfer/mail_target.h"
@@ -34,7 +35,7 @@ class MaildirTarget final : public MailTarget {
   base::Result<> Finish() override;
 
  private:
-  MaildirTarget(std::string path, MaildirLayout layout, bool is_whole, File root)
+  MaildirTarget(std::string path, MaildirLayout layout, bool is_whole, base::Descriptor root)
       : path_(std::move(path)), layout_(layout), is_whole_(is_whole), root_(std::move(root)) {}
   base::Result<> MakeFolders(const std::string& name);
   base::Result<> KeepName(const std::string& name);
@@ -50,7 +51,7 @@ class MaildirTarget final : public MailTarget {
   std::string path_;
   MaildirLayout layout_;
   bool is_whole_;
-  File root_;
+  base::Descriptor root_;
   std::vector<std::string> subscribed_;
   std::set<std::string> folders_;             // Of this run, below path_.
   std::set<std::pair<dev_t, ino_t>> inodes_;  // Of these.

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include "base/descriptor.h"
 #include "mail/charset.h"
 #include "transfer/from_line.h"
 #include "transfer/mail_file.h"
@@ -31,7 +32,7 @@ constexpr std::string_view kCompressed[] = {".gz", ".bz2", ".xz", ".zst", ".lz4"
 constexpr std::string_view kMbox = ".mbox";
 
 bool HasMbox(const std::string& path) {
-  File file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  base::Descriptor file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (!file.is_open()) return false;
   auto mails = MailFile::Open(std::move(file));
   const auto text = mails.has_value() ? mails->Read(0, kFirstLineBytes) : Result<std::string>(std::string());

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 
+#include "base/descriptor.h"
 #include "mail/digest.h"
 #include "transfer/from_line.h"
 #include "transfer/thunderbird_fields.h"
@@ -26,7 +27,7 @@ constexpr std::uint64_t kMboxReadBytes = 1u << 20;
 }  // namespace
 
 Result<MboxSource> MboxSource::Open(MboxSourceOptions options) {
-  File file(::open(options.path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  base::Descriptor file(::open(options.path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   if (!file.is_open()) return base::ErrnoError("open " + options.path, errno);
   auto mails = MailFile::Open(std::move(file));
   if (!mails.has_value()) return std::move(mails).error().In(options.path);

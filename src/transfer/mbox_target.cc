@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/descriptor.h"
 #include "mail/digest.h"
 #include "transfer/maildir_names.h"
 #include "transfer/text_pieces.h"
@@ -40,8 +41,8 @@ std::string StateOf(const TargetMailbox& mailbox) {
 
 // What stands before the first mail of a file that an export wrote. Empty: it is none.
 MboxMail ReadHead(const std::string& path) {
-  const File file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
-  const auto text = file.is_open() ? ReadPart(file.fd(), 0, kMboxHeadBytes) : Result<std::string>(std::string());
+  const base::Descriptor file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  const auto text = file.is_open() ? ReadPart(file.get(), 0, kMboxHeadBytes) : Result<std::string>(std::string());
   if (!text.has_value() || !ReadFromLine(text->substr(0, text->find('\n'))).is_ours) return {};
   return ParseMboxMail(std::string_view(*text).substr(std::min(text->find('\n') + 1, text->size())),
                        MboxQuoting::kNone);
@@ -88,7 +89,7 @@ bool MboxTarget::NeedsFile(const TargetMailbox& mailbox) {
 
 Result<> MboxTarget::Begin(const TargetMailbox& mailbox) {
   path_ = PathOf(mailbox.name);
-  file_ = File();
+  file_ = base::Descriptor();
   state_ = StateOf(mailbox);
   struct stat status{};
   const bool is_there = ::lstat(path_.c_str(), &status) == 0;
@@ -108,7 +109,7 @@ Result<> MboxTarget::Begin(const TargetMailbox& mailbox) {
     if (failed) return base::ErrnoError("make the folder of " + path_, failed.value());
   }
   const std::string unfinished = path_ + std::string(kUnfinishedMbox);
-  file_ = File(::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600));
+  file_ = base::Descriptor(::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (!file_.is_open()) return base::ErrnoError("make " + unfinished, errno);
   base_ = fmt::format("{} {:010}", mailbox.uid_validity, mailbox.uid_next - 1);
   for (const std::string& keyword : KeywordsOf(mailbox.mails)) base_ += " " + keyword;
@@ -133,20 +134,20 @@ Result<> MboxTarget::Add(const TargetMail& mail, std::string_view bytes) {
     state_offset_ = text.find(fields.mark.id + " " + fields.mark.state) + fields.mark.id.size() + 1;
   }
   missing_ -= 1;
-  return WriteAll(file_.fd(), text, path_);
+  return WriteAll(file_.get(), text, path_);
 }
 
 Result<> MboxTarget::End() {
   if (!file_.is_open()) return {};
   // A mail that could not be read is tried again by the next run.
   if (missing_ == 0 && mark_.id.empty() && !scope_.id.empty()) {
-    const ssize_t written = ::pwrite(file_.fd(), state_.data(), state_.size(), static_cast<off_t>(state_offset_));
+    const ssize_t written = ::pwrite(file_.get(), state_.data(), state_.size(), static_cast<off_t>(state_offset_));
     if (written != static_cast<ssize_t>(state_.size())) return WriteError("write", path_, written < 0 ? errno : EIO);
   }
   struct stat status{};
-  if (::fsync(file_.fd()) != 0 || ::fstat(file_.fd(), &status) != 0) return WriteError("write", path_, errno);
+  if (::fsync(file_.get()) != 0 || ::fstat(file_.get(), &status) != 0) return WriteError("write", path_, errno);
   inodes_.insert({status.st_dev, status.st_ino});
-  file_ = File();
+  file_ = base::Descriptor();
   return NameDurably(path_ + std::string(kUnfinishedMbox), path_);
 }
 

@@ -9,6 +9,7 @@
 
 #include <sys/types.h>
 
+#include "base/descriptor.h"
 #include "base/result.h"
 #include "transfer/files.h"
 #include "transfer/mail_target.h"
@@ -48,7 +49,7 @@ class MboxTarget final : public MailTarget {
 
   // Of the mailbox at work.
   std::string path_;
-  File file_;                       // Not open: an earlier run has written it.
+  base::Descriptor file_;           // Not open: an earlier run has written it.
   std::string base_;                // For the first mail.
   MboxMark mark_;                   // The same, with zeros for the state.
   std::string state_;               // Is written in their place when all its mail is there.

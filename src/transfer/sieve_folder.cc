@@ -6,6 +6,7 @@
 
 #include <fcntl.h>
 
+#include "base/descriptor.h"
 #include "mail/charset.h"
 #include "mail/typed_text.h"
 #include "transfer/files.h"
@@ -35,8 +36,9 @@ std::vector<std::filesystem::path> ScriptFilesIn(const std::filesystem::path& fo
   return files;
 }
 
-void ReadScriptFile(const File& folder, const std::filesystem::path& path, const std::string& name, SieveFolder* out) {
-  auto bytes = ReadWhole(folder.fd(), path.filename(), kScriptFileBytesMax);
+void ReadScriptFile(const base::Descriptor& folder, const std::filesystem::path& path, const std::string& name,
+                    SieveFolder* out) {
+  auto bytes = ReadWhole(folder.get(), path.filename(), kScriptFileBytesMax);
   if (bytes) {
     // Dovecot does not check the encoding, and old scripts are in Latin-1.
     out->scripts[name] = mail::ToUtf8(mail::SavedText(*std::move(bytes)), "");
@@ -60,10 +62,10 @@ std::optional<std::string> FindSieveHome(const std::string& maildir) {
 }
 
 base::Result<SieveFolder> ReadSieveFolder(const std::string& home) {
-  const File top(::open(home.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const base::Descriptor top(::open(home.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!top.is_open()) return base::ErrnoError("open " + home, errno);
   const std::filesystem::path folder_path = std::filesystem::path(home) / kScriptFolder;
-  const File folder(::openat(top.fd(), kScriptFolder, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  const base::Descriptor folder(::openat(top.get(), kScriptFolder, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   if (!folder.is_open() && errno != ENOENT) return base::ErrnoError("open " + folder_path.string(), errno);
   SieveFolder found;
   const std::vector<std::filesystem::path> files = ScriptFilesIn(folder_path);

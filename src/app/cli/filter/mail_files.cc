@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <sys/mman.h>
 
+#include "base/descriptor.h"
 #include "mail/ascii.h"
 #include "mail/line_ends.h"
 #include "transfer/files.h"
@@ -30,8 +31,8 @@ constexpr std::size_t kPipeBytesMax = 1u << 30;
 constexpr std::size_t kMailFilePieceBytes = 64u << 10;
 
 // transfer::MailFile reads at offsets, which a pipe does not have.
-Result<transfer::File> CopyToMemoryFile(const std::string& path, std::istream* input) {
-  transfer::File copy(::memfd_create("mail", MFD_CLOEXEC));
+Result<base::Descriptor> CopyToMemoryFile(const std::string& path, std::istream* input) {
+  base::Descriptor copy(::memfd_create("mail", MFD_CLOEXEC));
   if (!copy.is_open()) return base::ErrnoError("read " + path, errno);
   std::string piece(kMailFilePieceBytes, '\0');
   for (std::size_t size = 0; *input;) {
@@ -42,18 +43,18 @@ Result<transfer::File> CopyToMemoryFile(const std::string& path, std::istream* i
       return Error(Errc::kInvalid,
                    fmt::format("{} has more than {} MiB; save it as a file, and name that", path, kPipeBytesMax >> 20));
     }
-    RETURN_IF_ERROR(transfer::WriteAll(copy.fd(), std::string_view(piece).substr(0, read), path));
+    RETURN_IF_ERROR(transfer::WriteAll(copy.get(), std::string_view(piece).substr(0, read), path));
   }
   if (input->bad()) return Error(Errc::kIo, path + " could not be read to its end");
   return copy;
 }
 
-Result<transfer::File> OpenFileOrPipe(const std::string& path, std::istream* input) {
+Result<base::Descriptor> OpenFileOrPipe(const std::string& path, std::istream* input) {
   if (path == "-") return CopyToMemoryFile(path, input);
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) return Error(Errc::kInvalid, path + " is a folder; name its files");
   if (std::filesystem::is_regular_file(path, error)) {
-    transfer::File file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    base::Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.is_open()) return base::ErrnoError("read " + path, errno);
     return file;
   }
@@ -87,7 +88,7 @@ std::string_view WhyItIsNoMail(std::string_view bytes) {
 }  // namespace
 
 Result<MailFileReader> MailFileReader::Open(const std::string& path, std::istream* input) {
-  ASSIGN_OR_RETURN(transfer::File file, OpenFileOrPipe(path, input));
+  ASSIGN_OR_RETURN(base::Descriptor file, OpenFileOrPipe(path, input));
   auto mails = transfer::MailFile::Open(std::move(file));
   if (!mails) return std::move(mails).error().In(path);
   MailFileReader reader(path, *std::move(mails));
