@@ -25,9 +25,7 @@ constexpr std::uint32_t kHandedOverAtOnce = 500;
 constexpr std::uint64_t kHandedOverBytesMax = 64u << 20;
 
 store::Origin OriginOfHandover(const store::Mailbox& mailbox, std::uint32_t uid) {
-  mail::Digest digest;
-  digest.Update(fmt::format("handover {} {} {}", mailbox.id.value(), mailbox.uid_validity, uid));
-  return digest.Finish();
+  return mail::DigestOf(fmt::format("handover {} {} {}", mailbox.id.value(), mailbox.uid_validity, uid));
 }
 
 // A message that has been expunged meanwhile is left out.

@@ -31,12 +31,6 @@ namespace {
 using deliver::tls_policy::ReceivedReports;
 using filter::sender::ReportedSource;
 
-DayReports::ReportId IdOfReport(std::string_view text) {
-  mail::Digest digest;
-  digest.Update(text);
-  return digest.Finish();
-}
-
 // Adds up the rows that have the same key, and sorts them by `count`, the greatest first.
 template <class Row>
 void AddRows(const std::vector<Row>& more, std::uint64_t Row::* count, std::vector<Row>* rows) {
@@ -94,7 +88,7 @@ std::vector<DomainReport> TlsReportsOf(const ReceivedReports& received) {
   for (const auto& [domain, one] : by_domain) {
     DomainReport& sum = reports.emplace_back(DomainReport{.domain = domain, .day = one.day, .report = {}});
     sum.report.Add(one.report);
-    sum.report.ids = {IdOfReport(base::EncodeRecord(sum.report))};
+    sum.report.ids = {mail::DigestOf(base::EncodeRecord(sum.report))};
   }
   return reports;
 }
@@ -151,8 +145,8 @@ base::Result<std::vector<DomainReport>> ReadReports(std::string_view message) {
   ASSIGN_OR_RETURN(const std::string xml, UnpackReport(mail::DecodePartBytes(message, *part)));
   ASSIGN_OR_RETURN(filter::sender::ReceivedReport read, filter::sender::ParseReceivedReport(xml));
   DomainReport report{.domain = read.domain, .day = DayOf(read.end), .report = {}};
-  report.report.Add(
-      {.ids = {IdOfReport(fmt::format("dmarc {} {}", read.reporter, read.id))}, .sources = std::move(read.sources)});
+  report.report.Add({.ids = {mail::DigestOf(fmt::format("dmarc {} {}", read.reporter, read.id))},
+                     .sources = std::move(read.sources)});
   return std::vector{std::move(report)};
 }
 

@@ -55,9 +55,7 @@ constexpr std::string_view kAppleProfile = R"(<?xml version="1.0" encoding="UTF-
 
 // A UUID of version 8 from the SHA-256 of a name (RFC 9562 §5.8). Installed profiles depend on it: never change it.
 std::string UuidOfName(std::string_view name) {
-  mail::Digest digest;
-  digest.Update(name);
-  auto bytes = digest.Finish();
+  auto bytes = mail::DigestOf(name);
   bytes[6] = (bytes[6] & 0x0fU) | 0x80U;
   bytes[8] = (bytes[8] & 0x3fU) | 0x80U;
   const std::string hex = base::ToHex(std::as_bytes(std::span(bytes)));

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/hex.h"
 #include "discovery/apple_profile.h"
 #include "discovery/autoconfig.h"
 #include "discovery/autodiscover.h"
@@ -130,7 +131,7 @@ Response ServeAppleProfile(const Site& site, const Request& request) {
   if (!site.ServesMailClients()) return NoSettings();
   const std::string typed = QueryValue(request, "emailaddress");
   if (!request.is_tls) {
-    return RedirectToHttps(site, fmt::format("{}?emailaddress={}", kAppleProfilePath, net::http::PercentEncode(typed)));
+    return RedirectToHttps(site, fmt::format("{}?emailaddress={}", kAppleProfilePath, base::PercentEncode(typed)));
   }
   const auto address = mail::Address::Parse(mail::TypedAddress(typed), {.utf8 = true});
   if (!address) return PageFor(site, request, {.address = typed, .problem = "Enter your full email address."}, 400);

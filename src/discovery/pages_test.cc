@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "async/testing.h"
+#include "base/hex.h"
 #include "base/markup.h"
 #include "net/http/target.h"
 #include "net/http/testing.h"
@@ -51,7 +52,7 @@ class DiscoveryPages : public testing::Test {
     return Send({.method = "POST", .target = "/Autodiscover/Autodiscover.xml", .body = body, .is_tls = true}).body;
   }
   Response Profile(const std::string& address) {
-    return Get("/mail.mobileconfig?emailaddress=" + net::http::PercentEncode(address));
+    return Get("/mail.mobileconfig?emailaddress=" + base::PercentEncode(address));
   }
 
   Site site_{.host = "mail.a.test",

@@ -7,6 +7,7 @@
 #include <openssl/evp.h>
 
 #include "base/check.h"
+#include "base/hex.h"
 
 namespace mail {
 namespace {
@@ -81,6 +82,11 @@ std::array<std::uint8_t, 16> DigestOf(std::string_view bytes) {
   Digest digest;
   digest.Update(bytes);
   return digest.Finish();
+}
+
+std::string HexDigestOf(std::string_view bytes) {
+  const auto digest = DigestOf(bytes);
+  return base::ToHex(std::as_bytes(std::span(digest)));
 }
 
 }  // namespace mail

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace mail {
@@ -29,5 +30,6 @@ class Digest {
 
 // The same for bytes that are in one piece.
 std::array<std::uint8_t, 16> DigestOf(std::string_view bytes);
+std::string HexDigestOf(std::string_view bytes);
 
 }  // namespace mail

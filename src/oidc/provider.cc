@@ -12,6 +12,7 @@
 
 #include "base/base64.h"
 #include "base/base64_url.h"
+#include "base/hex.h"
 #include "net/blocking_call.h"
 #include "net/client_socket.h"
 #include "net/http/codec.h"
@@ -78,7 +79,7 @@ Result<json::object> Exchange(const std::string& address, const net::http::Reque
 std::string FormOf(const net::http::Parameters& parameters) {
   std::string form;
   for (const auto& [name, value] : parameters)
-    form += fmt::format("{}{}={}", form.empty() ? "" : "&", name, net::http::PercentEncode(value));
+    form += fmt::format("{}{}={}", form.empty() ? "" : "&", name, base::PercentEncode(value));
   return form;
 }
 
@@ -88,8 +89,8 @@ net::http::Request PostAsClient(const std::string& id, const std::string& secret
   if (secret.empty()) {
     form.emplace_back("client_id", id);
   } else {
-    request.headers.Add("Authorization", "Basic " + base::EncodeBase64(net::http::PercentEncode(id) + ':' +
-                                                                       net::http::PercentEncode(secret)));
+    request.headers.Add("Authorization",
+                        "Basic " + base::EncodeBase64(base::PercentEncode(id) + ':' + base::PercentEncode(secret)));
   }
   request.body = FormOf(form);
   return request;

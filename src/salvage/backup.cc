@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "base/hex.h"
 #include "mail/digest.h"
 #include "mffs/device/device_io.h"
 #include "mffs/format/superblock.h"
@@ -221,10 +220,7 @@ class BackupJob {
 }  // namespace
 
 std::string DigestOfSectors(base::ByteSpan sectors) {
-  mail::Digest digest;
-  digest.Update(base::AsText(sectors));
-  const auto finished = digest.Finish();
-  return base::ToHex(std::as_bytes(std::span(finished)));
+  return mail::HexDigestOf(base::AsText(sectors));
 }
 
 Task<Result<BackupReport>> TakeBackup(mffs::BlockDevice* device, BackupFolder* folder, BackupOptions options) {

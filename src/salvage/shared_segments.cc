@@ -180,9 +180,7 @@ Result<> SharedSegments::Store(std::int64_t id, const Stretch& stretch) {
 }
 
 Result<> SharedSegments::StoreBody(std::int64_t id, std::uint64_t offset, std::string_view body) {
-  mail::Digest digest;
-  digest.Update(body);
-  const auto finished = digest.Finish();
+  const auto finished = mail::DigestOf(body);
   const std::string key(finished.begin(), finished.end());
   const std::int64_t before = database_.changes();
   RETURN_IF_ERROR(database_.Run("INSERT OR IGNORE INTO bodies VALUES(CAST(? AS BLOB), CAST(? AS BLOB))", {key, body}));

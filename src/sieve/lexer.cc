@@ -59,7 +59,7 @@ class Lexer {
       if (rest_.starts_with('#')) {
         const std::string_view comment = mail::Trim(NextLine().substr(1));
         if (comment.starts_with(kRule) && comment.ends_with(']')) {
-          *rule = CutText(comment.substr(kRule.size(), comment.size() - kRule.size() - 1), kQuotedBytesMax);
+          *rule = base::CutText(comment.substr(kRule.size(), comment.size() - kRule.size() - 1), kQuotedBytesMax);
         }
       } else if (rest_.starts_with("/*")) {
         const std::size_t end = rest_.find("*/", 2);
@@ -180,7 +180,7 @@ base::Error ErrorAt(std::uint32_t line, std::string_view message) {
 }
 
 std::string Quoted(std::string_view text) {
-  const std::string_view shown = CutText(text, kQuotedBytesMax);
+  const std::string_view shown = base::CutText(text, kQuotedBytesMax);
   return fmt::format("\"{}{}\"", base::ReplaceUnprintable(shown, "?"), shown.size() < text.size() ? "..." : "");
 }
 

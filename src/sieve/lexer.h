@@ -7,11 +7,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/utf8.h"
 
 namespace sieve {
-
-using base::CutText;
 
 struct Token {
   enum class Kind : std::uint8_t { kEnd, kIdentifier, kTag, kNumber, kString, kPunctuation };

@@ -9,6 +9,7 @@
 
 #include <re2/re2.h>
 
+#include "base/utf8.h"
 #include "mail/ascii.h"
 #include "sieve/lexer.h"
 
@@ -165,10 +166,10 @@ bool Matcher::Matches(std::string_view value, std::string_view folded, const Key
 bool Matcher::MatchesWildcards(std::string_view value, std::string_view folded, std::string_view pattern) {
   WildcardMatch match(folded, pattern);
   if (!match.Run(budget_)) return false;
-  captures_.emplace_back(CutText(value, kVariableBytesMax));
+  captures_.emplace_back(base::CutText(value, kVariableBytesMax));
   for (const WildcardMatch::Span& span : match.spans()) {
     if (captures_.size() == kCapturesMax) break;
-    captures_.emplace_back(CutText(value.substr(span.begin, span.size), kVariableBytesMax));
+    captures_.emplace_back(base::CutText(value.substr(span.begin, span.size), kVariableBytesMax));
   }
   return true;
 }
@@ -180,7 +181,7 @@ bool Matcher::MatchesPattern(std::string_view value, const re2::RE2& pattern) {
   const re2::StringPiece text(value.data(), value.size());
   if (!pattern.Match(text, 0, text.size(), re2::RE2::UNANCHORED, groups.data(), count)) return false;
   for (int i = 0; i < count; ++i) {
-    captures_.emplace_back(CutText({groups[i].data(), groups[i].size()}, kVariableBytesMax));
+    captures_.emplace_back(base::CutText({groups[i].data(), groups[i].size()}, kVariableBytesMax));
   }
   return true;
 }

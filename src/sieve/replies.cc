@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/printable.h"
+#include "base/utf8.h"
 #include "mail/ascii.h"
 #include "mail/composer.h"
 #include "mail/header.h"
@@ -59,7 +60,7 @@ std::string Summary(Message* original) {
 
 std::string OneLine(std::string_view text) {
   std::string line;
-  for (const auto piece : std::views::split(CutText(text, kLineBytesMax), '\n')) {
+  for (const auto piece : std::views::split(base::CutText(text, kLineBytesMax), '\n')) {
     if (const std::string_view words = mail::Trim({piece.begin(), piece.end()}); !words.empty())
       line.append(words) += ' ';
   }

@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "base/text.h"
+#include "base/utf8.h"
 #include "mail/ascii.h"
 #include "mail/system_flags.h"
 #include "sieve/lexer.h"
@@ -107,7 +108,7 @@ std::string_view Scope::Get(std::string_view name) const {
 base::Result<> Scope::Set(std::string_view name, std::string_view value) {
   const auto [key, is_global] = Locate(name);
   VariableValues& values = is_global ? *globals_ : locals_;
-  values[key] = CutText(value, kVariableBytesMax);
+  values[key] = base::CutText(value, kVariableBytesMax);
   if (values.size() <= kVariablesMax) return {};
   return base::Error(base::Errc::kLimit, fmt::format("a script may set at most {} variables", kVariablesMax));
 }
@@ -124,7 +125,7 @@ std::string Scope::Expand(std::string_view text) const {
     text.remove_prefix(reference->end());
   }
   expanded += text;
-  expanded.resize(CutText(expanded, kScriptBytesMax).size());
+  expanded.resize(base::CutText(expanded, kScriptBytesMax).size());
   return expanded;
 }
 

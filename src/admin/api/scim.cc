@@ -14,6 +14,7 @@
 
 #include "admin/api/scim_resources.h"
 #include "admin/control/json_values.h"
+#include "base/hex.h"
 #include "mail/ascii.h"
 #include "net/http/target.h"
 
@@ -152,7 +153,7 @@ class ScimCall {
     const std::string id = StringIn(resource, "id");
     resource["schemas"].emplace_array().emplace_back(fmt::format("urn:ietf:params:scim:schemas:core:2.0:{}", type));
     const std::string location = fmt::format("https://{}{}/{}{}{}", request_.headers.Get("Host"), kScimPrefix,
-                                             collection_, id.empty() ? "" : "/", net::http::PercentEncode(id));
+                                             collection_, id.empty() ? "" : "/", base::PercentEncode(id));
     resource["meta"] = {{"resourceType", type}, {"location", JsonText(location)}};
     return resource;
   }

@@ -93,10 +93,7 @@ Result<store::Origin> ParseOrigin(std::string_view text) {
 
 std::string ExportIdOf(std::string_view volume_id, store::AccountId account) {
   if (volume_id.empty()) return {};
-  mail::Digest digest;
-  digest.Update(fmt::format("{} {}", volume_id, account.value()));
-  const auto id = digest.Finish();
-  return base::ToHex(std::as_bytes(std::span(id)));
+  return mail::HexDigestOf(fmt::format("{} {}", volume_id, account.value()));
 }
 
 Result<store::MailboxId> MailboxIdOf(std::string_view text) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "admin/control/arguments.h"
+#include "base/hex.h"
 #include "base/text.h"
 #include "net/http/target.h"
 
@@ -95,7 +96,7 @@ std::string QueueView::Link(std::string_view name, std::string_view value) const
   std::string link = "/queue";
   char separator = '?';
   for (const auto& [key, text] : parameters) {
-    link += fmt::format("{}{}={}", separator, key, net::http::PercentEncode(text));
+    link += fmt::format("{}{}={}", separator, key, base::PercentEncode(text));
     separator = '&';
   }
   return link;

@@ -149,8 +149,6 @@ Result<std::vector<SourceMail>> BackupSource::Mails(const SourceFolder& folder) 
   // By its place: an import gives the folder the name that its mailbox has now.
   for (const std::size_t i : wanted_[folder.place]) {
     const store::SalvagedMessage& message = mail_->messages()[i];
-    mail::Digest digest;
-    digest.Update(fmt::format("backup {} {} {}", export_id, message.mailbox, message.uid));
     SourceMail mail;
     mail.uid = message.uid;
     mail.uidl = message.uidl;
@@ -160,7 +158,7 @@ Result<std::vector<SourceMail>> BackupSource::Mails(const SourceFolder& folder) 
     mail.flags = salvage::FlagNames(message.flags.system, message.flags.keywords);
     mail.date_us = base::MicrosOf(message.internal_date);
     mail.size_bytes = message.size_bytes;
-    mail.origin = digest.Finish();
+    mail.origin = mail::DigestOf(fmt::format("backup {} {} {}", export_id, message.mailbox, message.uid));
     mail.place = fmt::format("UID {} in {}", message.uid, message.mailbox_name);
     mail.offset = i;
     mails.push_back(std::move(mail));

@@ -6,6 +6,7 @@
 
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
+#include "base/utf8.h"
 #include "sieve/lexer.h"
 #include "sieve/script.h"
 #include "transfer/sieve_folder.h"
@@ -71,7 +72,7 @@ base::Result<> ExportScripts(TransferNode* node, const std::string& address, con
   if (!stored) return std::move(stored).error();
   transfer::SieveFolder folder;
   for (const auto& [name, text] : stored->scripts) {
-    std::string file(sieve::CutText(name, kFileNameBytesMax));
+    std::string file(base::CutText(name, kFileNameBytesMax));
     if (file != name) file += fmt::format("-{}", folder.scripts.size());
     folder.scripts[file] = text;
     if (name == stored->active) folder.active = file;

@@ -5,6 +5,7 @@
 #include <map>
 #include <vector>
 
+#include "base/utf8.h"
 #include "deliver/local/script_follow_ups.h"
 #include "deliver/local/script_note.h"
 #include "mail/shared_names.h"
@@ -279,7 +280,7 @@ void ScriptDelivery::KeepRelease(queue::QueueId id, queue::RecipientOutcome* def
   if (!WasReleasedFromScript(*world_.queue, id, deferral->recipient)) return;
   constexpr std::size_t kReasonBytesMax = 150;  // The queue keeps only the beginning of an answer.
   deferral->answer =
-      std::string(sieve::CutText(deferral->answer, kReasonBytesMax)) + ScriptNote({std::string(kReleasedFromScript)});
+      std::string(base::CutText(deferral->answer, kReasonBytesMax)) + ScriptNote({std::string(kReleasedFromScript)});
 }
 
 Task<Result<MaybeOutcome>> ScriptDelivery::Deliver(ScriptedMail mail) {

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/check.h"
+#include "base/hex.h"
 #include "net/http/codec_check.h"
 #include "net/http/target.h"
 
@@ -16,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   CHECK(!PathOf(bytes).contains('?'));
   CHECK(ParseQuery(bytes, 5).size() <= 5);
-  CHECK(ParseQuery("?a=" + PercentEncode(bytes), 1).at(0).second == bytes);
+  CHECK(ParseQuery("?a=" + base::PercentEncode(bytes), 1).at(0).second == bytes);
   CHECK(!FindCookie(bytes, "a").contains(';'));
   const double weight = AcceptWeight(bytes, "text/plain");
   CHECK(weight >= 0 && weight <= 1);

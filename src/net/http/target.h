@@ -7,8 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/hex.h"
-
 namespace net::http {
 
 // Names and decoded values, in their order.
@@ -20,7 +18,5 @@ std::string_view PathOf(std::string_view target);
 // The first `count_max` parameters of the query, which is read as a form sends it (application/x-www-form-urlencoded).
 // An invalid escape stands for itself.
 Parameters ParseQuery(std::string_view target, std::size_t count_max);
-
-using base::PercentEncode;
 
 }  // namespace net::http

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/hex.h"
+
 namespace net::http {
 namespace {
 
@@ -37,7 +39,7 @@ TEST(HttpTarget, ParametersAreReadByTheTable) {
   for (const auto& row : rows) EXPECT_EQ(ParseQuery(row.target, 3), row.parameters) << row.target;
   for (int c = 0; c < 256; ++c) {
     const std::string text(3, static_cast<char>(c));
-    EXPECT_EQ(ParseQuery("?a=" + PercentEncode(text), 1), (Parameters{{"a", text}}));
+    EXPECT_EQ(ParseQuery("?a=" + base::PercentEncode(text), 1), (Parameters{{"a", text}}));
   }
 }
 

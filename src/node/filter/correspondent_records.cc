@@ -32,9 +32,7 @@ constexpr std::size_t kRecordWritesAtOnce = 64;
 constexpr std::size_t kRecordReadsAtOnceMax = 2000;
 
 std::uint64_t DigestOfCorrespondent(std::string_view address) {
-  mail::Digest digest;
-  digest.Update(address);
-  return base::LoadLe<std::uint64_t>(digest.Finish().data());
+  return base::LoadLe<std::uint64_t>(mail::DigestOf(address).data());
 }
 
 }  // namespace

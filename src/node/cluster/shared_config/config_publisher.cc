@@ -11,6 +11,7 @@
 #include "base/format.h"
 #include "base/random.h"
 #include "cluster/member/large_setting.h"
+#include "mail/digest.h"
 #include "node/cluster/shared_config/shared_diff.h"
 
 namespace node {
@@ -32,7 +33,7 @@ std::string SettingOf(std::string_view kind, raft::NodeId node) {
 
 std::map<std::string, std::string> DigestsOf(const SharedKeys& keys) {
   std::map<std::string, std::string> digests;
-  for (const auto& [name, lines] : keys.items) digests[name] = DigestOf(lines);
+  for (const auto& [name, lines] : keys.items) digests[name] = mail::HexDigestOf(lines);
   return digests;
 }
 
@@ -82,7 +83,7 @@ std::vector<std::string> ConfigPublisher::NewsIn(const SharedKeys& own, const Sh
   for (const auto& [name, lines] : own.items) {
     if (lines.empty()) continue;  // The cluster keeps its copy of a list that this node lacks.
     const auto in_map = shared.items.find(name);
-    const bool has_changed = before.contains(name) && before.at(name) != DigestOf(lines);
+    const bool has_changed = before.contains(name) && before.at(name) != mail::HexDigestOf(lines);
     if (in_map == shared.items.end() || (in_map->second != lines && (is_all || has_changed))) news.push_back(name);
   }
   return news;
@@ -99,7 +100,7 @@ Result<> ConfigPublisher::CheckNotStale(const SharedKeys& own, const SharedKeys&
     const auto in_map = shared.items.find(name);
     // A renewed certificate is no edit of the old one.
     if (in_map == shared.items.end() || name == "tls.certificate") continue;
-    if (before.at(name) == DigestOf(in_map->second)) continue;
+    if (before.at(name) == mail::HexDigestOf(in_map->second)) continue;
     const bool has_base = at_hand.contains(name) && at_hand.at(name) == before.at(name);
     if (!has_base || !KeepsChanges(*before_->keys, shared, own, name))
       changes.push_back(DescribeChange(shared, own, name));

@@ -9,6 +9,7 @@
 
 #include "async/deadline.h"
 #include "base/log.h"
+#include "mail/digest.h"
 
 namespace node {
 
@@ -118,7 +119,8 @@ std::vector<std::string> SharedConfig::DifferencesOf(raft::NodeId node) const {
     return names;
   }
   for (const auto& [name, digest] : sharer_.SeenBy(node)) {
-    if (differs(name, [&](const std::string& other) { return DigestOf(other) == digest; })) names.push_back(name);
+    if (differs(name, [&](const std::string& other) { return mail::HexDigestOf(other) == digest; }))
+      names.push_back(name);
   }
   return names;
 }

@@ -6,11 +6,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "mail/digest.h"
+
 namespace node {
 namespace {
 
 SharedKeys KeysWithFile(const std::string& item, const std::string& file) {
-  const std::string digest = DigestOf(file);
+  const std::string digest = mail::HexDigestOf(file);
   const bool is_included = item.starts_with(kIncludedItem);
   return {.items = {{item, is_included ? digest + " /etc/list" : item + " = [\"" + digest + "\"]\n"}},
           .files = {{digest, file}}};

@@ -12,7 +12,6 @@
 
 #include "base/bytes.h"
 #include "base/format.h"
-#include "base/hex.h"
 #include "base/replace_file.h"
 #include "cluster/member/large_setting.h"
 #include "mail/digest.h"
@@ -107,7 +106,7 @@ Result<> AddIncluded(const std::string& alias_file, SharedKeys* shared) {
     Result<std::string> bytes = ReadSharedFile(kAliases, path);
     if (!bytes && bytes.error().code() == Errc::kLimit) return std::move(bytes).error();
     if (!bytes) continue;
-    const std::string digest = DigestOf(*bytes);
+    const std::string digest = mail::HexDigestOf(*bytes);
     shared->files[digest] = *std::move(bytes);
     item = fmt::format("{} {}", digest, path);
   }
@@ -135,13 +134,6 @@ bool IsSharedItem(std::string_view name) {
   return name == kNextHops || name == kDirectories || std::ranges::any_of(ConfigKeys(), is_it);
 }
 
-std::string DigestOf(std::string_view bytes) {
-  mail::Digest digest;
-  digest.Update(bytes);
-  const auto value = digest.Finish();
-  return base::ToHex(std::as_bytes(std::span(value)));
-}
-
 void SharedKeys::Take(const SharedKeys& other, const std::string& name) {
   items[name] = other.items.at(name);
   if (name == kAliases) {
@@ -161,7 +153,7 @@ Result<SharedKeys> ReadSharedKeys(const NodeConfig& config) {
   for (const auto& [key, path] : PathsOf(&named)) {
     if (IsKeptOwn(config, ItemOf(key))) continue;
     ASSIGN_OR_RETURN(std::string bytes, ReadSharedFile(key, *path));
-    *path = DigestOf(bytes);
+    *path = mail::HexDigestOf(bytes);
     shared.files[*path] = std::move(bytes);
   }
   shared.items = ItemsOf(named);
@@ -241,7 +233,7 @@ Result<SharedKeys> DecodeSharedKeys(std::string_view bytes) {
   }
   for (std::uint64_t left = in.Varint(); left > 0 && in.ok(); --left) {
     const std::string_view file = in.Text();
-    shared.files[DigestOf(file)] = file;
+    shared.files[mail::HexDigestOf(file)] = file;
   }
   if (!in.AtEnd()) return Error(Errc::kCorrupt, "the cluster's configuration cannot be read");
   return shared;

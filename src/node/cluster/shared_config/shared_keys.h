@@ -31,7 +31,6 @@ struct SharedKeys {
 };
 
 // 32 hexadecimal digits.
-std::string DigestOf(std::string_view bytes);
 
 // All items but those of `cluster.own_keys`. Blocks. Errors: a file cannot be read; kLimit.
 base::Result<SharedKeys> ReadSharedKeys(const NodeConfig& config);
