@@ -1,12 +1,15 @@
 """The rules for a user's mail, each tried at every entrance that it applies to (docs/design/mail-service.md)."""
 
+import collections
 import email.utils
 import itertools
 import os
+import poplib
 import smtplib
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.monitoring import read_metric
 from fixtures.posthorn_node import await_log, wait_until
 from fixtures.run_tests import run_tests
 from fixtures.sieve_node import ALICE, BOB, SieveCase, mail_text
@@ -28,6 +31,11 @@ CREATING_RULES = {
     "only the right to read": ("read", BOBS, False),
     "an account that shares nothing": (None, "Shared/nobody@example.test/", False),
 }
+# Alice moves a mail from a folder to her INBOX, and the filter learns so many good mails from that.
+TRAINING_RULES = {"an ordinary folder": ("Archive", 0), "Junk": ("Junk", 1)}
+# Alice searches her subjects for a text, and finds so many mails.
+SEARCH_RULES = {"another case": ("INVOICE", 1), "a part of a word": ("voic", 1), "an encoded word": ("MÄRZ", 1),
+                "the encoding itself": ("=C3=A4", 0), "a colleague's mail": ("salary", 0)}
 # Alice sends to an address, and so many recipients at another server get the mail.
 RECIPIENT_RULES = {
     "another server": (FAR, 1),
@@ -138,6 +146,69 @@ class Folders(RulesCase):
         self.send("planted", to=f'"alice+{archive}"@example.test')
         self.settle()
         self.assertEqual((self.subjects(), self.subjects(archive)), (["both", "planted"], ["both"]))
+
+
+class OwnMail(RulesCase):
+    def move(self, folder, uid):
+        with self.imap() as client:
+            client.select(folder)
+            client.uid("MOVE", str(uid), "INBOX")
+
+    def console_move(self, folder, uid):
+        self.node.call("mail.move_to_inbox", address=ALICE, folder=folder, uid=uid)
+
+    def test_a_move_trains_the_filter(self):
+        self.start()
+        uids, expected = collections.Counter(), 0
+        for case, subject, (folder, learned), entrance in self.each(TRAINING_RULES, (self.move, self.console_move)):
+            with case:
+                self.by_script(subject, f'fileinto "{folder}";')
+                uids[folder] += 1
+                expected += learned
+                entrance(folder, uids[folder])
+                self.assertIn(subject, self.subjects())
+                wait_until(lambda: read_metric(self.node, 'posthorn_filter_learned_mails_total{label="good"}') == expected, "the training")
+
+    def search(self, text):
+        with self.imap() as client:
+            client.select()
+            client.literal = text.encode()
+            return client.search("UTF-8", "SUBJECT")[1][0].split()
+
+    def console_search(self, text):
+        return self.node.call("mail.find", address=ALICE, text=text)["mails"]
+
+    def test_searching(self):
+        self.start()
+        with self.imap() as client:
+            client.append("INBOX", None, None, mail_text("Invoice =?utf-8?q?M=C3=A4rz?=").encode())
+        self.send("salary", to=BOB)
+        for case, _, (text, count), entrance in self.each(SEARCH_RULES, (self.search, self.console_search)):
+            with case:
+                self.assertEqual(len(entrance(text)), count)
+
+    def expunge(self):
+        with self.imap() as client:
+            client.select()
+            client.store("1", "+FLAGS", "\\Deleted")
+            client.expunge()
+
+    def dele(self):
+        client = poplib.POP3("127.0.0.1", self.node.ports["pop3"])
+        client.user(ALICE)
+        client.pass_("posthorn")
+        client.dele(1)
+        client.quit()
+
+    def test_a_removal_frees_the_quota_and_can_be_undone(self):
+        self.start()
+        for case, subject, _, entrance in self.each({"removal": None}, (self.expunge, self.dele)):
+            with case:
+                self.send(subject)
+                self.settle()
+                entrance()
+                self.assertEqual(self.node.call("user.show", address=ALICE)["mails"], 0)
+                self.assertIn(subject, self.node.run("undelete", "list", ALICE).stdout)
 
 
 class Sending(RulesCase):
