@@ -30,6 +30,7 @@ class Digest {
 
 // The same for bytes that are in one piece.
 std::array<std::uint8_t, 16> DigestOf(std::string_view bytes);
+// As 32 hexadecimal digits.
 std::string HexDigestOf(std::string_view bytes);
 
 }  // namespace mail

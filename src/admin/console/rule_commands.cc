@@ -39,10 +39,15 @@ ConsoleScript FindConsoleScript(const sieve::ScriptListing& listing) {
   return found;
 }
 
+json::object ShownSettings(const RuleScript& script) {
+  json::object settings = script.settings;
+  settings.emplace("rules", json::array());
+  return settings;
+}
+
 // A client replaces all filing rules at once. By this it can see that somebody else has changed them meanwhile.
 std::string VersionOfRules(const RuleScript& script) {
-  const json::value* const rules = script.settings.if_contains("rules");
-  return fmt::format("{:08x}", base::Crc32c(base::AsBytes(rules == nullptr ? "[]" : json::serialize(*rules))));
+  return fmt::format("{:08x}", base::Crc32c(base::AsBytes(json::serialize(ShownSettings(script).at("rules")))));
 }
 
 Answer ShowRules(const AccountParts* parts, op::OfAccount request) {
@@ -50,8 +55,7 @@ Answer ShowRules(const AccountParts* parts, op::OfAccount request) {
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing,
                       co_await sieve::AccountScripts(parts->mail(), account.id).List());
   const ConsoleScript found = FindConsoleScript(listing);
-  json::object answer = found.script.settings;
-  answer.emplace("rules", json::array());
+  json::object answer = ShownSettings(found.script);
   answer["rules_version"] = VersionOfRules(found.script);
   answer["suspended"] = found.script.does_anything && !found.is_active;
   answer["included"] = found.is_active && !found.own_script.empty();
@@ -71,7 +75,8 @@ Answer SetRules(const AccountParts* parts, op::RulesSet request) {
   settings.insert(old.script.settings.begin(), old.script.settings.end());
   ASSIGN_OR_CO_RETURN(const RuleScript script, MakeRuleScript(settings, old.own_script));
   if (script.does_anything && !old.is_active && !old.own_script.empty() && !request.include_own_script) {
-    if (script.settings == old.script.settings) co_return co_await ShowRules(parts, request);  // They stay suspended.
+    // Unchanged rules stay suspended.
+    if (ShownSettings(script) == ShownSettings(old.script)) co_return co_await ShowRules(parts, request);
     co_return base::Error(
         base::Errc::kExists,
         fmt::format(

@@ -30,8 +30,6 @@ struct SharedKeys {
   friend bool operator==(const SharedKeys&, const SharedKeys&) = default;
 };
 
-// 32 hexadecimal digits.
-
 // All items but those of `cluster.own_keys`. Blocks. Errors: a file cannot be read; kLimit.
 base::Result<SharedKeys> ReadSharedKeys(const NodeConfig& config);
 
