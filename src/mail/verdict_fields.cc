@@ -137,9 +137,9 @@ std::string FieldsForClass(std::string_view fields, Class cls) {
 }
 
 bool IsVerdictField(std::string_view name) {
-  constexpr std::array<std::string_view, 6> kNames = {kVerdictField,  "X-Spam-Flag",  "X-Spam-Status",
-                                                      "X-Spam-Level", "X-Spam-Score", "X-Spam"};
-  return std::ranges::any_of(kNames, [name](std::string_view known) { return EqualsIgnoreCase(name, known); });
+  constexpr std::array<std::string_view, 6> kVerdictNames = {kVerdictField,  "X-Spam-Flag",  "X-Spam-Status",
+                                                             "X-Spam-Level", "X-Spam-Score", "X-Spam"};
+  return std::ranges::any_of(kVerdictNames, [name](std::string_view known) { return EqualsIgnoreCase(name, known); });
 }
 
 std::string FindVerdict(std::string_view header) {

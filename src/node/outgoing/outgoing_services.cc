@@ -12,6 +12,7 @@
 #include "node/accounts/account_service.h"
 #include "node/addresses/forwarding.h"
 #include "node/addresses/routes.h"
+#include "node/cluster/sent_once.h"
 #include "node/config/settings.h"
 #include "node/filter/known_senders.h"
 #include "node/filter/mail_filter.h"
