@@ -16,7 +16,6 @@
 #include "app/mffs/commands.h"
 #include "app/sendmail/sendmail.h"
 #include "app/serve.h"
-#include "app/transfer/commands.h"
 #include "node/version.h"
 
 namespace app {
@@ -83,8 +82,8 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   for (const auto make : {StatusSubcommand, ReloadSubcommand, SearchSubcommand})
     AddSubcommand(&root, &invocation, make());
   BackupSubcommands backups(&root, &invocation);
-  TransferSubcommands transfers(&root, &invocation);
-  AddSubcommand(&root, &invocation, MffsSubcommand());
+  for (const auto make : {ImportSubcommand, ExportSubcommand, MffsSubcommand})
+    AddSubcommand(&root, &invocation, make());
   AddVersion(&root, &invocation);
   AddCompletion(&root, &invocation);
   AddManPages(&root, &invocation);

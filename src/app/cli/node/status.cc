@@ -1,6 +1,5 @@
 // posthorn status
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <span>
 #include <string>
