@@ -3,11 +3,12 @@
 #   hot    what handles mail: optimised
 #   cold   commands, pages, configuration: not optimised, which halves their time in the compiler
 #   tests  as cold, without line numbers unless a sanitizer reports them, and knows GoogleTest
-# Each comes at three levels (posthorn_headers_hot_upper and so on):
-#   plain  the standard library and base
-#   async  Asio and async too
-#   upper  for modules above the store: its headers too, and those of queue and network
-# Each level ends with a header of cmake/instances/, which has the compiler make the templates that nearly every file uses.
+# Each comes at four levels (posthorn_headers_hot_upper and so on):
+#   plain    the standard library and base
+#   async    Asio and async too
+#   upper    for modules above the store: its headers too, and those of queue and network
+#   service  for modules above the gateway: its headers too, and those of filter, routing and the mail service
+# The headers of cmake/instances/ have the compiler make the templates that nearly every file uses.
 set(posthorn_flags_cold $<$<CONFIG:RelWithDebInfo>:-O0>)
 set(posthorn_flags_tests ${posthorn_flags_cold} $<$<AND:$<CONFIG:RelWithDebInfo>,$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>>:-g0>)
 
@@ -21,8 +22,10 @@ set(posthorn_headers_async ${posthorn_headers_plain} src/async/asio.h src/async/
   src/async/worker_pool.h cmake/instances/async.h)
 set(posthorn_headers_upper ${posthorn_headers_async} src/base/metrics.h src/mail/address.h src/mail/ascii.h src/mail/header.h
   src/net/connection.h src/net/resolver.h src/queue/mail_queue.h src/store/mail_store.h)
+set(posthorn_headers_service ${posthorn_headers_upper} src/auth/authenticator.h src/filter/filter.h src/gateway/account_records.h
+  src/gateway/client.h src/mailboxes/mailboxes.h src/routing/address_book.h)
 foreach(kind hot cold tests)
-  foreach(level plain async upper)
+  foreach(level plain async upper service)
     set(target posthorn_headers_${kind}_${level})
     set(headers ${posthorn_headers_${level}})
     file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/${target}.cc CONTENT "// Only here to have the precompiled headers made.\n")
@@ -45,7 +48,9 @@ endforeach()
 function(posthorn_precompile target kind)
   posthorn_libraries_of(${target} libraries)
   set(level plain)
-  if(posthorn_store IN_LIST libraries)
+  if(posthorn_gateway IN_LIST libraries)
+    set(level service)
+  elseif(posthorn_store IN_LIST libraries)
     set(level upper)
   elseif(posthorn_asio IN_LIST libraries)
     set(level async)

@@ -25,3 +25,24 @@ else()
     -ffunction-sections -fsplit-machine-functions -fno-plt)
   add_link_options(LINKER:-z,keep-text-section-prefix)
 endif()
+
+# The compiler inlines into a coroutine and then splits it into several functions, so inlining everywhere takes a third of the time
+# of such a module. With these flags, calls that the profile has seen often are inlined as usual, and others only if the callee is small.
+set(posthorn_flags_inlining -inline-threshold=40 -inlinehint-threshold=50 -locally-hot-callsite-threshold=250
+  -hot-callsite-threshold=500 -profile-summary-cutoff-hot=999000)
+list(TRANSFORM posthorn_flags_inlining PREPEND "SHELL:-mllvm ")
+
+# Call it after the target's libraries are named.
+function(posthorn_use_profile target)
+  target_compile_options(${target} PRIVATE ${posthorn_flags_profile})
+  posthorn_libraries_of(${target} libraries)
+  if(NOT posthorn_flags_profile OR NOT posthorn_asio IN_LIST libraries)
+    return()
+  endif()
+  # This inlining comes before the counters are placed, so another value needs a new profile.
+  target_compile_options(${target} PRIVATE "SHELL:-mllvm -preinline-threshold=20")
+  # The profile is made on Debian 12. With newer libraries it fits too few functions to tell where inlining pays.
+  if(Boost_VERSION VERSION_LESS 1.82)
+    target_compile_options(${target} PRIVATE ${posthorn_flags_inlining})
+  endif()
+endfunction()

@@ -1,17 +1,15 @@
-# posthorn_compile_in_pieces(TARGET KIND FILES...): says which files of a target are compiled in one piece. Most of a file's time goes into
-# the same headers, so a piece of sixteen files takes a quarter of what they take alone. KIND is as in cmake/precompiled_headers.cmake.
+# posthorn_compile_in_pieces(TARGET FILES...): says which files of a target are compiled in one piece. Most of a file's time goes into
+# the same headers and templates, which a piece parses, instantiates and optimises once.
 #
 # Files keep names for themselves (anonymous namespaces), and two of them may have the same one: those come into different
 # pieces. The names are found by how they stand at the beginning of a line, as clang-format puts them. When a new name
 # collides, the compiler says "redefinition": run cmake again (`make configure`), which groups anew.
-set(POSTHORN_FILES_PER_PIECE_hot 16)
-# Without the optimiser, half of the time of sixteen files still goes into headers.
-set(POSTHORN_FILES_PER_PIECE_cold 64)
-set(POSTHORN_FILES_PER_PIECE_tests 64)
+set(POSTHORN_FILES_PER_PIECE 64)
 
 # The names that a file has for itself (`defined`), and those that others may have too (`taken`): of its public functions, and what a
-# using declaration brings.
-function(posthorn_names_of file defined taken)
+# using declaration brings. Type aliases are among the first, and also in `aliases` as NAME=TYPE.
+function(posthorn_names_of file defined taken aliases)
+  set(alias_list "")
   set(defines "")
   set(takes "")
   file(STRINGS ${file} lines REGEX "^(namespace {|}  // namespace$|struct|class|enum|using|constexpr|const|static|inline|template|[A-Za-z_][A-Za-z0-9_:<>,\\* &]* [\\*&]?[A-Za-z0-9_]+(\\(|;| =|{|\\[))")
@@ -25,6 +23,9 @@ function(posthorn_names_of file defined taken)
       continue()
     elseif(line MATCHES "^using ([A-Za-z0-9_:]+::)?([A-Za-z0-9_]+);")
       list(APPEND takes ${CMAKE_MATCH_2})
+    elseif(line MATCHES "^using ([A-Za-z0-9_]+) = ([A-Za-z0-9_:]+);")
+      list(APPEND defines ${CMAKE_MATCH_1})
+      list(APPEND alias_list ${CMAKE_MATCH_1}=${CMAKE_MATCH_2})
     elseif(line MATCHES "^using ([A-Za-z0-9_]+) =")
       list(APPEND defines ${CMAKE_MATCH_1})
     elseif(line MATCHES " ToJson\\(")
@@ -39,24 +40,33 @@ function(posthorn_names_of file defined taken)
   endforeach()
   set(${defined} "${defines}" PARENT_SCOPE)
   set(${taken} "${takes}" PARENT_SCOPE)
+  set(${aliases} "${alias_list}" PARENT_SCOPE)
 endfunction()
 
-function(posthorn_compile_in_pieces target kind)
+function(posthorn_compile_in_pieces target)
   if(NOT POSTHORN_UNITY)
     return()
   endif()
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
   set(pieces 0)
   foreach(file IN LISTS ARGN)
-    posthorn_names_of(${file} defined taken)
+    posthorn_names_of(${file} defined taken aliases)
     set(piece 0)
     while(TRUE)
       set(fits TRUE)
       if(piece LESS pieces)
-        if(count_${piece} GREATER_EQUAL POSTHORN_FILES_PER_PIECE_${kind})
+        if(count_${piece} GREATER_EQUAL POSTHORN_FILES_PER_PIECE)
           set(fits FALSE)
         endif()
-        foreach(name IN LISTS defined)
+        # An alias may be declared again for the same type.
+        set(exclusive ${defined})
+        foreach(alias IN LISTS aliases)
+          if(alias IN_LIST aliases_${piece})
+            string(REGEX REPLACE "=.*" "" name ${alias})
+            list(REMOVE_ITEM exclusive ${name})
+          endif()
+        endforeach()
+        foreach(name IN LISTS exclusive)
           if(name IN_LIST defined_${piece} OR name IN_LIST taken_${piece})
             set(fits FALSE)
           endif()
@@ -80,6 +90,7 @@ function(posthorn_compile_in_pieces target kind)
     math(EXPR count_${piece} "${count_${piece}} + 1")
     list(APPEND defined_${piece} ${defined})
     list(APPEND taken_${piece} ${taken})
+    list(APPEND aliases_${piece} ${aliases})
     set_source_files_properties(${file} PROPERTIES UNITY_GROUP ${piece})
   endforeach()
 endfunction()

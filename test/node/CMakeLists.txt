@@ -1,7 +1,7 @@
 # The complete node, sockets included, on a simulated disk: promises that only the whole can keep.
 file(GLOB whole_node_test_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 add_executable(whole_node_test ${whole_node_test_sources})
-posthorn_compile_in_pieces(whole_node_test tests ${whole_node_test_sources})
+posthorn_compile_in_pieces(whole_node_test ${whole_node_test_sources})
 target_include_directories(whole_node_test PRIVATE ${CMAKE_SOURCE_DIR}/test)
 target_link_libraries(whole_node_test PRIVATE posthorn_app_testing posthorn_app GTest::gtest GTest::gmock GTest::gtest_main)
 posthorn_link_hot_modules_first(whole_node_test)

@@ -1,7 +1,7 @@
 # Clusters in one thread: simulated clock, disks and network, real engine and driver.
 file(GLOB sim_test_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 add_executable(sim_test ${sim_test_sources})
-posthorn_compile_in_pieces(sim_test hot ${sim_test_sources})
+posthorn_compile_in_pieces(sim_test ${sim_test_sources})
 # Beside the modules' tests, where tools/mutants.py looks for it.
 set_target_properties(sim_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/src)
 target_include_directories(sim_test PRIVATE ${CMAKE_SOURCE_DIR}/test)
