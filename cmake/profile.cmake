@@ -28,8 +28,7 @@ endif()
 
 # The compiler inlines into a coroutine and then splits it into several functions, so inlining everywhere takes a third of the time
 # of such a module. With these flags, calls that the profile has seen often are inlined as usual, and others only if the callee is small.
-set(posthorn_flags_inlining -inline-threshold=40 -inlinehint-threshold=50 -locally-hot-callsite-threshold=250
-  -hot-callsite-threshold=500 -profile-summary-cutoff-hot=999000)
+set(posthorn_flags_inlining -inline-threshold=40 -inlinehint-threshold=50 -locally-hot-callsite-threshold=100 -hot-callsite-threshold=250)
 list(TRANSFORM posthorn_flags_inlining PREPEND "SHELL:-mllvm ")
 
 # Call it after the target's libraries are named.
