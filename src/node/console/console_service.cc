@@ -41,7 +41,7 @@ void ConsoleService::AddCommands() {
   const admin::AccountParts* const accounts = parts_->accounts->command_parts();
   admin::AddSecondFactorCommands(accounts, &activity_, table);
   admin::AddRuleCommands(accounts, table);
-  mail_commands_.emplace(&site_, parts_->commands->users(), &activity_, parts_->teacher.get()).AddTo(table);
+  mail_commands_.emplace(&site_, parts_->commands->users(), &activity_, parts_->imap_services.mail.labels).AddTo(table);
   const admin::StatisticsCommands::World world{
       .parts = accounts,
       .flush = std::bind_front(&ConsoleService::FlushStatistics, this),
