@@ -12,6 +12,7 @@
 
 #include "base/descriptor.h"
 #include "base/empty_folder.h"
+#include "base/text.h"
 #include "base/write_all.h"
 
 namespace transfer {
@@ -70,9 +71,10 @@ base::Error WriteError(std::string_view doing, const std::string& path, int errn
 ExportMarker ReadExportMarker(const std::string& folder) {
   const auto text = ReadWhole(AT_FDCWD, folder + "/" + std::string(kMarkerFile), 4096);
   if (!text.has_value()) return {};
-  const std::size_t end = std::min(text->find('\n'), text->size());
-  const std::string_view rest = std::string_view(*text).substr(std::min(end + 1, text->size()));
-  return {.account = text->substr(0, end), .id = std::string(rest.substr(0, rest.find('\n')))};
+  std::string_view rest = *text;
+  return {.account = std::string(base::TakeUntil(&rest, '\n')),
+          .id = std::string(base::TakeUntil(&rest, '\n')),
+          .era = base::ParseNumber<std::uint64_t>(base::TakeUntil(&rest, '\n')).value_or(0)};
 }
 
 Result<std::string> ClaimFolder(const std::string& path, const ExportMarker& marker) {
@@ -99,7 +101,14 @@ Result<std::string> ClaimFolder(const std::string& path, const ExportMarker& mar
                              "node: import it if it is missing here, and export to an empty folder",
                              path));
   }
-  RETURN_IF_ERROR(ReplaceFile(file, marker.account + "\n" + marker.id + "\n"));
+  // The same holds for the mail that a restore has lost. The UIDs do not show that, because a restore raises them.
+  if (!before.account.empty() && marker.era != 0 && before.era != marker.era) {
+    return Error(Errc::kExists,
+                 fmt::format("{} may be from before a restore or rollback of this node, and hold mail that was lost by "
+                             "it: import it, and export to an empty folder",
+                             path));
+  }
+  RETURN_IF_ERROR(ReplaceFile(file, fmt::format("{}\n{}\n{}\n", marker.account, marker.id, marker.era)));
   return folder;
 }
 

@@ -19,11 +19,12 @@ base::Result<std::string> ReadPart(int fd, std::uint64_t offset, std::uint64_t b
 // Whose export a folder is: the file posthorn-export in it.
 struct ExportMarker {
   std::string account;
-  std::string id;  // As in ExportScope; empty: not told.
+  std::string id;         // As in ExportScope; empty: not told.
+  std::uint64_t era = 0;  // The same.
 };
 ExportMarker ReadExportMarker(const std::string& folder);  // Empty: it is none.
 // Takes a folder for an export: makes it, and marks it. Returns its real path. Errors: kExists (it has something else
-// in it, the export of another account), kDenied, kIo.
+// in it, the export of another account, or one from before a restore), kDenied, kIo.
 base::Result<std::string> ClaimFolder(const std::string& path, const ExportMarker& marker);
 
 // The name of a mailbox whose folder cannot be called so.

@@ -62,6 +62,7 @@ struct ExportScope {
   std::string account;
   std::string id;         // Of this very account on this very volume. Empty: the node does not tell.
   bool is_whole = false;  // All mailboxes: one that is in an earlier export only is gone.
+  std::uint64_t era = 0;  // store::EraOf() the INBOX, which each restore changes. 0: that INBOX was never restored.
 };
 
 // The mailbox was exported when it had UIDs up to `uid_last`, which it has not given: the node has an older state of

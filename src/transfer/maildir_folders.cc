@@ -13,6 +13,7 @@
 
 #include "base/empty_folder.h"
 #include "imap/proto/flags.h"
+#include "transfer/files.h"
 
 namespace transfer {
 
@@ -74,6 +75,7 @@ class Walk {
  private:
   // Of a directory that is no Maildir itself. Somebody's home is not meant.
   bool HoldsFolders() const {
+    if (!ReadExportMarker(path_).account.empty()) return true;  // An export of some folders may have no INBOX.
     if (layout_ == MaildirLayout::kMaildirPlusPlus) return false;
     if (layout_ == MaildirLayout::kDirectories) return true;
     const auto names = ListNames(path_, false);

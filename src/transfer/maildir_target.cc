@@ -43,7 +43,7 @@ std::string GuidOf(const std::string& name, std::uint32_t uid_validity) {
 }  // namespace
 
 Result<MaildirTarget> MaildirTarget::Open(const std::string& path, MaildirLayout layout, const ExportScope& scope) {
-  ASSIGN_OR_RETURN(std::string folder, ClaimFolder(path, {.account = scope.account, .id = scope.id}));
+  ASSIGN_OR_RETURN(std::string folder, ClaimFolder(path, {scope.account, scope.id, scope.era}));
   base::Descriptor root(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!root.is_open()) return base::ErrnoError("open " + folder, errno);
   return MaildirTarget(std::move(folder), layout, scope.is_whole, std::move(root));

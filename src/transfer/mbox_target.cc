@@ -51,7 +51,7 @@ MboxMail ReadHead(const std::string& path) {
 }  // namespace
 
 Result<MboxTarget> MboxTarget::OpenFolder(const std::string& path, const ExportScope& scope) {
-  ASSIGN_OR_RETURN(std::string folder, ClaimFolder(path, {.account = scope.account, .id = scope.id}));
+  ASSIGN_OR_RETURN(std::string folder, ClaimFolder(path, {scope.account, scope.id, scope.era}));
   return MboxTarget(std::move(folder), "", scope);
 }
 

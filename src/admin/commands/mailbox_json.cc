@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "mail/digest.h"
 #include "mail/system_flags.h"
+#include "store/engine/fresh_ids.h"
 
 namespace admin {
 
@@ -70,6 +71,7 @@ json::object ToJson(const store::Mailbox& mailbox) {
   if (mailbox.use != store::SpecialUse::kNone) out["use"] = JsonText(NameOfUse(mailbox.use));
   out["uid_validity"] = mailbox.uid_validity;
   out["uid_next"] = mailbox.uid_next;
+  if (const std::uint64_t era = store::EraOf(mailbox.highest_modseq)) out["era"] = era;
   out["mails"] = mailbox.messages;
   out["bytes"] = mailbox.bytes;
   return out;

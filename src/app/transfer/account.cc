@@ -56,6 +56,7 @@ Result<AccountListing> ListAccount(TransferNode* node, const std::string& addres
       if (row == nullptr) continue;
       if (FlagOf(*row, "subscribed")) listing.subscriptions.insert(TextOf(*row, "name"));
       if (!FlagOf(*row, "exists")) continue;
+      if (TextOf(*row, "name") == "INBOX") listing.era = NumberOf(*row, "era");
       AccountMailbox& mailbox = listing.mailboxes.emplace_back();
       mailbox.id = TextOf(*row, "id");
       mailbox.use = TextOf(*row, "use");

@@ -24,6 +24,7 @@ struct AccountListing {
   std::set<std::string> subscriptions;  // Also of names that are no mailboxes.
   std::string uidl_format;              // Of the node's POP3 server.
   std::string export_id;                // As in transfer::ExportScope.
+  std::uint64_t era = 0;                // The same.
 };
 
 // Those that can have mail. Errors: kNotFound (no such account), as of TransferNode::Call.

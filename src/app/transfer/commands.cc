@@ -167,7 +167,7 @@ Result<> ExportTo(CommandCall* call) {
   RETURN_IF_ERROR(parts.node.Open());
   ASSIGN_OR_RETURN(auto account, ListAccount(&parts.node, options.address));
   const transfer::ExportScope scope{
-      .account = options.address, .id = account.export_id, .is_whole = options.mailboxes.empty()};
+      .account = options.address, .id = account.export_id, .is_whole = options.mailboxes.empty(), .era = account.era};
   ASSIGN_OR_RETURN(auto target, OpenTarget(&parts, scope));
   ASSIGN_OR_RETURN(const ExportReport report,
                    ExportRun(&parts.node, std::move(account), &target, options, &parts.progress, parts.warn).Run());

@@ -499,6 +499,33 @@ class TransferTest(unittest.TestCase):
             self.assertEqual(refused.returncode, 1)
             self.assertIn("from before the account was recreated", refused.stderr)
 
+    def test_an_export_keeps_the_mail_that_a_restore_has_lost(self):
+        node = self.node(volume_size="64MiB", segment_size="1MiB")
+        kinds = {"maildir": ALICE, "mbox": BOB}
+        node.run("backup", self.path("backup"))
+        for kind, account in kinds.items():
+            self.send(node, account, "after the backup")
+            node.run("export", kind, account, self.path(kind))
+        node.stop()
+        node.run("restore", self.path("backup"))
+        node.start()
+        for kind, account in kinds.items():
+            self.send(node, account, "after the restore")
+            refused = node.run("export", kind, account, self.path(kind), check=False)
+            self.assertEqual(refused.returncode, 1)
+            self.assertIn("before a restore", refused.stderr)
+            node.run("import", kind, account, self.path(kind))
+            self.assertEqual(self.subjects(node, account), {"INBOX": ["after the backup", "after the restore"]})
+            for _ in range(2):
+                node.run("export", kind, account, self.path(f"new {kind}"))
+
+    def test_an_export_without_the_inbox_can_be_imported(self):
+        node = self.node()
+        self.imap(node).append("Archive", None, None, mail_text(1))
+        node.run("export", "maildir", ALICE, self.path("out"), "--mailbox", "Archive")
+        node.run("import", "maildir", BOB, self.path("out"))
+        self.assertEqual(self.status(node, "Archive", BOB)["MESSAGES"], 1)
+
     def test_compressed_mail_is_decompressed_and_encrypted_mail_has_failed(self):
         """Dovecot's zlib_save and mail_crypt: the names of the files tell nothing."""
         maildir = Maildir(self.path("Maildir"))
