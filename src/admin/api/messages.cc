@@ -83,7 +83,7 @@ Result<> AddParameter(const op::Argument* declared, const std::string& name, con
 // because there the client means to change it.
 void RemoveReadOnlyMembers(const net::http::Request& request, const op::Operation& operation, const op::Shape& shape,
                            json::object* body) {
-  if (!shape.FindMissing(*body).empty()) return;
+  if (!(shape.row != nullptr ? *shape.row : shape).FindMissing(*body).empty()) return;
   json::object kept;
   for (const auto& member : *body) {
     const op::Argument* const declared = operation.Find(member.key());

@@ -127,6 +127,12 @@ Answer ListGrants(const NodeParts* parts, op::AclList request) {
       const auto folder = std::ranges::find(folders, grant.uid_validity, &store::Mailbox::uid_validity);
       if (folder == folders.end()) continue;
       row["folder"] = JsonText(folder->name);
+      const auto differs = [&](const store::Mailbox& other) {
+        return other.exists && store::IsBelow(other.name, folder->name) &&
+               list.RightsOf(grant.user, other.uid_validity) != grant.rights;
+      };
+      // Otherwise a client that sends this row back would give these rights on those folders too.
+      if (std::ranges::any_of(folders, differs)) row["folder_only"] = true;
     }
     grants.push_back(std::move(row));
   }
@@ -144,7 +150,9 @@ Answer GrantRights(const NodeParts* parts, op::AclGrant request) {
   // acl.list shows a folder that is excepted from a grant on all folders as a row without rights.
   const bool is_exception = request.rights.empty() && !request.folder.empty();
   ASSIGN_OR_CO_RETURN(const store::Rights rights, is_exception ? Result<store::Rights>(0) : ReadRights(request.rights));
-  ASSIGN_OR_CO_RETURN(const Subject subject, co_await FindSubject(parts, request));
+  ASSIGN_OR_CO_RETURN(Subject subject, co_await FindSubject(parts, request));
+  if (request.folder_only && !subject.folder.empty())
+    std::erase_if(subject.folders, [&subject](const store::Mailbox& one) { return one.name != subject.folder; });
   CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(parts->mail, subject.owner.address, subject.user));
   CO_RETURN_IF_ERROR(co_await SetRights(parts, &subject, rights));
   CO_RETURN_IF_ERROR(co_await AdjustSubscriptions(parts, &subject));

@@ -22,7 +22,7 @@ inline constexpr Shape kAdministratorLogin{"AdministratorLogin", {
     {kText, {"time", "administrator", "protocol", "client"}}}};
 inline constexpr Shape kPerson{"Person", {{kText, {"name", "given_name", "family_name", "external_id"}},
     {kBool, {"deprovisioned"}}, {kRoleName, {"role"}}, {kTexts, {"domains", "former_addresses"}},
-    {List(kAdministratorLogin), {"administrator_logins"}}}, &kListedAccount};
+    {List(kAdministratorLogin), {"administrator_logins"}}}, &kListedAccount, &kListedAccount};
 inline constexpr Shape kLocked{"Locked", {{kBool, {"locked"}}}, &kEnded};
 inline constexpr Shape kUnlocked{"Unlocked", {{kBool, {"locked"}}}, &kAddress};
 inline constexpr Shape kRemoved{"Removed", {{Optional(kTexts), {"aliases"}, "The first 20 that lead to it"},

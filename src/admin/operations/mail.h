@@ -198,7 +198,8 @@ inline constexpr Shape kTeam{"Team", {{kInteger, {"mails", "bytes"}}, {kTexts, {
 inline constexpr Shape kTeams{"Teams", {{List(kTeam), {"teams"}}, kNext}};
 inline constexpr Shape kGrantee{"Grantee", {{kText, {"user"}}, {Optional(kText), {"rights"}},
     {Optional(kText), {"folder"}, "Absent: all"}}};
-inline constexpr Shape kGrant{"Grant", {{kText, {"rights"}}}, &kGrantee};
+inline constexpr Shape kGrant{"Grant", {{kText, {"rights"}},
+    {Optional(kBool), {"folder_only"}, "The user has other rights on a folder below it"}}, &kGrantee};
 inline constexpr Shape kGranted{"Granted", {{kText, {"shown_as"}},
     {kTexts, {"except"}, "Folders on which the user has other rights"}}, &kGrant};
 inline constexpr Shape kGroupGrant{"GroupGrant", {{kText, {"group"}}, {Optional(kText), {"rights"}},
@@ -246,6 +247,7 @@ struct AclGrant : OfGrant {
       {{"PUT", "/accounts/{address}/acl/{user}", kDomainAdmin, kOrOwn, &kGrant}},
       {"{address} {user} {folder} {rights}"}};
   std::string rights = Text(kRights);
+  bool folder_only = Flag({"folder_only", "Leave the folders below `folder` as they are"});
 };
 
 struct AclRevoke : OfGrant {

@@ -58,6 +58,7 @@ struct Shape {
   std::string_view name;  // Of its schema in OpenAPI, and of its interface in TypeScript. Unique.
   std::initializer_list<Members> members;
   const Shape* base = nullptr;
+  const Shape* row = nullptr;  // The shorter form that the same resource has in a listing.
 
   // Null: it has no such member.
   const Type* Find(std::string_view member) const;

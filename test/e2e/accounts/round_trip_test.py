@@ -84,6 +84,23 @@ class RoundTripTest(OrganisationCase):
         self.assertEqual(self.api.call("GET", self.account + "/acl"), shown)
         self.api.call("PUT", grant, {"rights": ""}, status=400)
 
+    def test_a_grant_that_is_sent_back_opens_no_subfolder(self) -> None:
+        for folder in ("Work", "Work/Private"):
+            self.node.call("mailbox.prepare", address=ALICE, mailbox=folder)
+        self.posthorn("acl", "grant", ALICE, BOB, "--folder", "Work")
+        self.posthorn("acl", "revoke", ALICE, BOB, "--folder", "Work/Private")
+        shown = self.api.call("GET", self.account + "/acl")
+        (row,) = shown["grants"]
+        self.api.call("PUT", f"{self.account}/acl/{BOB}", row)
+        self.assertEqual(self.api.call("GET", self.account + "/acl"), shown)
+
+    def test_a_row_of_the_account_listing_can_be_sent_back(self) -> None:
+        shown = self.api.call("GET", self.account)
+        (row,) = self.api.call("GET", "/accounts", {"text": ALICE})["accounts"]
+        self.api.call("PATCH", self.account, row)
+        self.api.call("PUT", self.account + "/quota", row)
+        self.assertEqual(self.api.call("GET", self.account), shown)
+
     def test_a_quota_above_a_later_maximum_can_be_sent_back(self) -> None:
         self.api.call("PATCH", "/domains/example.test", {"quota_bytes_max": 1 << 20})
         shown = self.api.call("GET", self.account)
