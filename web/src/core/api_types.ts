@@ -325,6 +325,7 @@ export interface Folder {
   uid_next?: number;
   mails?: number;
   bytes?: number;
+  era?: number;
 }
 
 export interface Folders {
@@ -393,12 +394,14 @@ export interface Grant {
   user: string;
   rights: string;
   folder?: string;
+  folder_only?: boolean;
 }
 
 export interface Granted {
   user: string;
   rights: string;
   folder?: string;
+  folder_only?: boolean;
   shown_as: string;
   except: string[];
 }
@@ -1909,6 +1912,7 @@ export interface Routes {
       arguments: {
         address: string;
         user: string;
+        folder_only?: boolean;
         rights: string;
         folder?: string;
       };
