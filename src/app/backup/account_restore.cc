@@ -67,7 +67,8 @@ Relation RelationOf(const AccountListing& account, const store::SalvagedAccount&
 
 }  // namespace
 
-Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const store::SalvagedAccount& saved) {
+Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const BackupSource& source) {
+  const store::SalvagedAccount& saved = source.contents().account();
   const Result<json::object> found = node->Call("user.address", {{"id", std::to_string(saved.id.value())}});
   // kInvalid: the coordinator runs an older release, which lacks the command.
   if (!found && (found.error().code() == Errc::kNotFound || found.error().code() == Errc::kInvalid))
@@ -76,6 +77,12 @@ Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const 
   const std::string address = TextOf(*found, "address");
   // Another site has given the same ids to other people.
   ASSIGN_OR_RETURN(const AccountListing account, ListAccount(node, address));
+  // Accounts that two sites create in the same second have the same UIDVALIDITY too. Outside a cluster the volume
+  // tells.
+  if (account.export_id != source.ExportId()) {
+    const Result<json::object> cluster = node->Call("cluster.status", {});
+    if (!cluster && cluster.error().code() == Errc::kNotFound) return std::nullopt;
+  }
   return RelationOf(account, saved) == Relation::kSame ? std::optional(address) : std::nullopt;
 }
 

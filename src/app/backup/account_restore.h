@@ -38,7 +38,7 @@ enum class Relation : std::uint8_t {
 
 // The address that the backup's account has in the node now, which differs after a rename. Nothing: it was removed, or
 // the node is of another site.
-base::Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const store::SalvagedAccount& saved);
+base::Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const BackupSource& source);
 
 // Adds what is missing, and neither deletes mail nor replaces a setting. Every step may be repeated, so a run that was
 // interrupted is simply started again.

@@ -65,7 +65,7 @@ base::Result<std::unique_ptr<BackupSource>> OpenUnderAnyAddress(TransferNode* no
     options.address = std::move(former);
     auto earlier = BackupSource::Open(options);
     if (!earlier) continue;
-    ASSIGN_OR_RETURN(const auto current, FindCurrentAddress(node, (*earlier)->contents().account()));
+    ASSIGN_OR_RETURN(const auto current, FindCurrentAddress(node, **earlier));
     if (current == address) return earlier;
   }
   return source;
@@ -128,7 +128,7 @@ base::Result<int> BackupSubcommands::RestoreAccount(const std::vector<std::strin
   auto source = OpenUnderAnyAddress(&node, SelectionOf(run, &bar));
   bar.Finish();
   if (!source) return FailWithOtherRuns(all_runs, run, source.error());
-  ASSIGN_OR_RETURN(const auto current, FindCurrentAddress(&node, (*source)->contents().account()));
+  ASSIGN_OR_RETURN(const auto current, FindCurrentAddress(&node, **source));
   const std::string address = current.value_or(address_);
 
   TransferProgress progress(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);

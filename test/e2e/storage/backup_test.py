@@ -230,7 +230,10 @@ class BackupTest(BackupCase):
         with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
             client.sendmail("ann@x.test", [ALICE], message("private"))
         self.posthorn("backup", self.backups)
+        validity = self.node.call("mailbox.prepare", address=ALICE, mailbox="INBOX")["uid_validity"]
         with Node() as other:
+            # As if both accounts had been created in the same second.
+            self.assertEqual(other.call("mailbox.prepare", address=ALICE, mailbox="INBOX", uid_validity=validity)["uid_validity"], validity)
             other.run("user", "rename", ALICE, "stranger@example.test")
             other.run("alias", "remove", ALICE)
             restored = json.loads(other.run("restore", self.backups, "--account", ALICE, "--json").stdout)
