@@ -1,4 +1,5 @@
 // One account as an administrator sees it: what can be done to it, and the user's own pages.
+import { Fragment } from "preact";
 import { api, path } from "../core/api";
 import type { Person } from "../core/api_types";
 import { formatNumber } from "../core/format";
@@ -8,13 +9,15 @@ import { hasRole, type RoleName, ROLES } from "../core/session";
 import { Store, useStore } from "../core/store";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
+import { ColleagueInput } from "../ui/colleagues";
 import { ask } from "../ui/dialog";
 import { AddressInput, Checkbox, Input, Select } from "../ui/form";
 import { Card, Facts, Lines, Page } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { usageText } from "../user/folders";
-import { USER_PAGES } from "../user/pages";
+import { findUserPage, USER_PAGES } from "../user/pages";
 import { AccountState } from "./accounts";
+import { PERSON_SECTIONS, PERSON_STEPS } from "./person_parts";
 import { type Progress, ProgressBar } from "./progress";
 import { bytesIn, SizeInput } from "./size_input";
 
@@ -94,7 +97,7 @@ function handOver(person: Person): void {
     submit: t("account.hand_over"),
     fields: (
       <>
-        <AddressInput name="to" label={t("folders.with")} />
+        <ColleagueInput name="to" label={t("folders.with")} />
         <ProgressBar progress={progress} />
       </>
     ),
@@ -160,8 +163,17 @@ function Manage({ person }: { person: Person }) {
           ]}
         />
       </Card>
+      {PERSON_SECTIONS.map(({ name, role, part: Section }) => hasRole(role) && <Section key={name} person={person} />)}
       <Card title={t("account.changes")}>
         <div class="choices">
+          {PERSON_STEPS.filter(({ role }) => hasRole(role)).map(({ name }) => (
+            <Fragment key={name}>
+              <a class="button" href={path`#/accounts/${person.address}/${name}`}>
+                {word("step", name)}
+              </a>
+              <p>{word("step", `${name}_text`)}</p>
+            </Fragment>
+          ))}
           <ActionButton run={() => api.post(`/accounts/{address}/${lock}`, { address: person.address })}>
             {word("account", lock)}
           </ActionButton>
@@ -184,22 +196,21 @@ function Manage({ person }: { person: Person }) {
   );
 }
 
-export function AccountPage({ address }: { address: string }) {
+export function AccountPage({ subject: address }: { subject: string }) {
   const [, , tab = "manage"] = useStore(route);
   const person = useGet("/accounts/{address}", { address });
-  const UserPage = USER_PAGES.get(tab);
+  const UserPage = findUserPage(tab);
+  const Step = PERSON_STEPS.find(({ name, role }) => name === tab && hasRole(role))?.part ?? Manage;
   return (
     <Page title={address}>
       <nav class="tabs" aria-label={address}>
-        {["manage", ...USER_PAGES.keys()].map((name) => (
+        {["manage", ...USER_PAGES.map(({ name }) => name)].map((name) => (
           <a key={name} href={path`#/accounts/${address}/${name}`} aria-current={name === tab ? "page" : undefined}>
             {name === "mail" ? t("account.find_mail") : word("page", name)}
           </a>
         ))}
       </nav>
-      <Loaded from={person}>
-        {(its) => (UserPage ? <UserPage address={its.address} /> : <Manage person={its} />)}
-      </Loaded>
+      <Loaded from={person}>{(its) => (UserPage ? <UserPage address={its.address} /> : <Step person={its} />)}</Loaded>
     </Page>
   );
 }

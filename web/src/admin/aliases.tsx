@@ -5,8 +5,9 @@ import type { Alias, List } from "../core/api_types";
 import { type Paging, usePaging } from "../core/loading";
 import { hasRole } from "../core/session";
 import { t, word } from "../core/texts";
+import { ColleagueInput, ColleaguesInput } from "../ui/colleagues";
 import { ask, askToRemove } from "../ui/dialog";
-import { AddressInput, Checkbox, Input, SearchBox, TextArea } from "../ui/form";
+import { AddressInput, Checkbox, Input, SearchBox } from "../ui/form";
 import { Card, Page } from "../ui/layout";
 import { type Column, PagedTable } from "../ui/table";
 
@@ -20,9 +21,7 @@ function someOf(addresses: string[]): string {
   return count > 0 ? t("common.and_more", { some, count }) : some;
 }
 
-function savedText({ warnings = [] }: Alias | List): string {
-  return warnings.length > 0 ? t("aliases.warnings", { warnings: warnings.join("; ") }) : t("common.saved");
-}
+const savedText = ({ warnings = [] }: Alias | List) => warnings.length === 0 && t("common.saved");
 
 // A new one with an address that exists gets further targets, and loses none.
 const editAlias = (alias?: Alias) =>
@@ -31,13 +30,7 @@ const editAlias = (alias?: Alias) =>
     fields: (
       <>
         {!alias && <AddressInput name="address" label={t("common.address")} hint={t("aliases.address_hint")} />}
-        <TextArea
-          name="targets"
-          label={t("aliases.targets")}
-          hint={t("common.addresses_hint")}
-          initial={alias?.targets.join("\n")}
-          required
-        />
+        <ColleaguesInput name="targets" label={t("aliases.targets")} initial={alias?.targets} required />
       </>
     ),
     run: (values) =>
@@ -56,15 +49,10 @@ const editList = (list?: List) =>
     fields: (
       <>
         {!list && <AddressInput name="address" label={t("common.address")} />}
-        <TextArea
-          name="members"
-          label={t("lists.members")}
-          hint={t("common.addresses_hint")}
-          initial={list?.members.join("\n")}
-        />
+        <ColleaguesInput name="members" label={t("lists.members")} initial={list?.members} />
         <Checkbox name="members_only" label={t("lists.members_only")} initial={list?.members_only ?? true} />
         <Input name="senders" label={t("lists.senders")} hint={t("senders.hint")} initial={list?.senders.join(", ")} />
-        <AddressInput name="owner" label={t("lists.owner")} initial={list?.owner} required={false} />
+        <ColleagueInput name="owner" label={t("lists.owner")} initial={list?.owner} required={false} />
       </>
     ),
     run: (values) =>

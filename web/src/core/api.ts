@@ -1,5 +1,6 @@
 // Requests to the HTTP API (docs/reference/http-api.md), with the session's cookie.
 import type { Routes } from "./api_types";
+import { warn, type Warning } from "./warnings";
 
 export type Arguments = Record<string, unknown>;
 
@@ -60,7 +61,10 @@ export async function request<T>(method: Method, route: string, given: Arguments
   } catch {
     throw new ApiError("network", "");
   }
-  if (response.ok) return answer as T;
+  if (response.ok) {
+    if (method !== "GET" && !given.dry_run) warn((answer as { warnings?: Warning[] }).warnings ?? []);
+    return answer as T;
+  }
   if (response.status === 401 && !(method === "POST" && path === "/session"))
     sessionEvents.dispatchEvent(new Event("ended"));
   const problem = answer as { code: string; detail: string };

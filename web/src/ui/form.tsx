@@ -37,6 +37,8 @@ export class Values {
 export interface FormProps {
   submit: string;
   isDangerous?: boolean;
+  /** For a role that may see the values and not save them. The fields are disabled, and there is no button. */
+  isReadOnly?: boolean;
   /** If it gives a text, that is shown as the outcome. */
   run: (values: Values) => Promise<unknown>;
   onDone?: () => void;
@@ -45,7 +47,7 @@ export interface FormProps {
   children?: ComponentChildren;
 }
 
-export function Form({ submit, isDangerous, run, onDone, extra, children }: FormProps) {
+export function Form({ submit, isDangerous, isReadOnly, run, onDone, extra, children }: FormProps) {
   const [state, setState] = useState<{ isBusy?: boolean; error?: unknown }>({});
   const send = async (form: HTMLFormElement) => {
     setState({ isBusy: true });
@@ -58,6 +60,13 @@ export function Form({ submit, isDangerous, run, onDone, extra, children }: Form
       setState({ error });
     }
   };
+  if (isReadOnly)
+    return (
+      <fieldset class="form" disabled>
+        {children}
+        <p class="muted small">{t("common.read_only")}</p>
+      </fieldset>
+    );
   return (
     <form
       class="form"
@@ -78,13 +87,17 @@ export function Form({ submit, isDangerous, run, onDone, extra, children }: Form
   );
 }
 
-interface Labelled {
+export interface Labelled {
   name: string;
   label: string;
   hint?: string;
 }
 
-function Field({ label, hint, children }: Omit<Labelled, "name"> & { children: (ids: object) => ComponentChildren }) {
+export function Field({
+  label,
+  hint,
+  children,
+}: Omit<Labelled, "name"> & { children: (ids: object) => ComponentChildren }) {
   const id = useId();
   return (
     <div class="field">

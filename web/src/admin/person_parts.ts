@@ -1,0 +1,20 @@
+// What other features add to the page of one account.
+import type { ComponentType } from "preact";
+import type { Person } from "../core/api_types";
+import type { RoleName } from "../core/session";
+
+interface Part {
+  name: string;
+  /** The lowest role that sees it. */
+  role: RoleName;
+  part: ComponentType<{ person: Person }>;
+}
+
+/** The cards of the first tab, below the account's own facts. One that has nothing to show renders nothing. */
+export const PERSON_SECTIONS: Part[] = [];
+
+/**
+ * Guided steps. Each is a page at #/accounts/ADDRESS/NAME, and has a button on the first tab with the texts
+ * "step.NAME" and "step.NAME_text".
+ */
+export const PERSON_STEPS: Part[] = [];

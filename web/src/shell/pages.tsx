@@ -1,0 +1,58 @@
+// The pages of administrators, in the order of the menu. The title of each is the text "page.NAME".
+import type { ComponentType } from "preact";
+import { AccountPage } from "../admin/account";
+import { AccountsPage } from "../admin/accounts";
+import { AliasesPage, ListsPage } from "../admin/aliases";
+import { AuditPage } from "../admin/audit";
+import { ClusterPage } from "../admin/cluster";
+import { DomainPage } from "../admin/domain";
+import { DomainsPage } from "../admin/domains";
+import { FilterPage } from "../admin/filter";
+import { OverviewPage } from "../admin/overview";
+import { QuarantinePage } from "../admin/quarantine";
+import { QueuePage } from "../admin/queue";
+import { ReportsPage } from "../admin/reports";
+import { TracePage } from "../admin/trace";
+import { hasRole, type RoleName } from "../core/session";
+import type { IconName } from "../ui/icon";
+
+const DomainDetail = ({ subject }: { subject: string }) => <DomainPage domain={subject} />;
+
+export const GROUPS = ["start", "people", "mail", "security", "server"] as const;
+
+export interface AdminPage {
+  /** The first part of its address: #/NAME. */
+  name: string;
+  group: (typeof GROUPS)[number];
+  icon: IconName;
+  /** The lowest role that sees it. */
+  role: RoleName;
+  /** `subject` is the second part of the address, and may be empty. */
+  page: ComponentType<{ subject: string }>;
+  /** Replaces `page` if there is a subject. */
+  detail?: ComponentType<{ subject: string }>;
+  /** A number for the menu, which is not shown if it is 0. It is fetched after each change, so it must be cheap. */
+  count?: () => Promise<number>;
+}
+
+// prettier-ignore
+const ADMIN_PAGES: AdminPage[] = [
+  { name: "overview", group: "start", icon: "home", role: "helpdesk", page: OverviewPage },
+
+  { name: "accounts", group: "people", icon: "person", role: "helpdesk", page: AccountsPage, detail: AccountPage },
+  { name: "lists", group: "people", icon: "list", role: "helpdesk", page: ListsPage },
+  { name: "aliases", group: "people", icon: "at", role: "helpdesk", page: AliasesPage },
+
+  { name: "queue", group: "mail", icon: "queue", role: "helpdesk", page: QueuePage },
+  { name: "quarantine", group: "mail", icon: "quarantine", role: "helpdesk", page: QuarantinePage },
+  { name: "trace", group: "mail", icon: "route", role: "helpdesk", page: TracePage },
+  { name: "filter", group: "mail", icon: "filter", role: "helpdesk", page: FilterPage },
+  { name: "reports", group: "mail", icon: "chart", role: "helpdesk", page: ReportsPage },
+
+  { name: "audit", group: "security", icon: "document", role: "domain-admin", page: AuditPage },
+
+  { name: "domains", group: "server", icon: "globe", role: "helpdesk", page: DomainsPage, detail: DomainDetail },
+  { name: "cluster", group: "server", icon: "server", role: "admin", page: ClusterPage },
+];
+
+export const permittedPages = () => ADMIN_PAGES.filter(({ role }) => hasRole(role));

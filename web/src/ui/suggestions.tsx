@@ -1,0 +1,118 @@
+// The list of suggestions below a text field, with the keys of the ARIA pattern "combobox".
+import type { ComponentChildren } from "preact";
+import { useEffect, useId, useState } from "preact/hooks";
+import { t } from "../core/texts";
+import { Icon, type IconName } from "./icon";
+import { Lines } from "./layout";
+
+export interface Suggestion {
+  /** What choosing it gives. */
+  value: string;
+  title: string;
+  detail?: string;
+  icon?: IconName;
+}
+
+const TYPING_PAUSE_MILLISECONDS = 150;
+
+interface Suggesting {
+  /** Tells what has been typed. An empty text closes the list. */
+  suggestFor: (text: string) => void;
+  /** The attributes and handlers of the field. */
+  field: {
+    "aria-controls"?: string;
+    "aria-activedescendant"?: string;
+    "aria-autocomplete": "list";
+    onKeyDown: (event: KeyboardEvent) => void;
+    onBlur: () => void;
+  };
+  isOpen: boolean;
+  list: ComponentChildren;
+}
+
+interface Source {
+  /** Must be the same function at each render. */
+  find: (text: string) => Promise<Suggestion[]>;
+  choose: (value: string) => void;
+  /** Makes it a search: Enter chooses the first one, and this text is shown if there is none. */
+  noMatch?: string;
+}
+
+export function useSuggestions({ find, choose, noMatch }: Source): Suggesting {
+  const id = useId();
+  const [text, setText] = useState("");
+  const [found, setFound] = useState<{ text: string; rows: Suggestion[]; hasFailed?: boolean }>();
+  const [active, setActive] = useState(-1);
+  useEffect(() => {
+    if (text === "") return setFound(undefined);
+    let isWanted = true;
+    const ask = async () => {
+      const answer = await find(text).then(
+        (rows) => ({ text, rows }),
+        () => ({ text, rows: [], hasFailed: true }),
+      );
+      if (!isWanted) return;
+      setFound(answer);
+      setActive(noMatch ? 0 : -1);
+    };
+    const timer = setTimeout(() => void ask(), TYPING_PAUSE_MILLISECONDS);
+    return () => {
+      isWanted = false;
+      clearTimeout(timer);
+    };
+  }, [text, find, noMatch]);
+
+  const rows = text === "" ? [] : (found?.rows ?? []);
+  const isOpen = rows.length > 0;
+  const pick = ({ value }: Suggestion) => {
+    setText("");
+    choose(value);
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (!isOpen || event.isComposing) return;
+    // The rows of an earlier text stay visible while the next ones are fetched, but Enter must not choose them.
+    const chosen = found?.text === text ? rows[active] : undefined;
+    if (event.key === "ArrowDown") setActive((active + 1) % rows.length);
+    else if (event.key === "ArrowUp") setActive((Math.max(active, 0) + rows.length - 1) % rows.length);
+    else if (event.key === "Escape") setText("");
+    else if (event.key === "Enter" && chosen) pick(chosen);
+    else return;
+    event.preventDefault();
+  };
+  const options = rows.map((row, index) => (
+    <li key={row.value} id={`${id}-${index}`} role="option" aria-selected={index === active} onClick={() => pick(row)}>
+      {row.icon && <Icon name={row.icon} />}
+      <Lines first={row.title} second={row.detail} />
+    </li>
+  ));
+  const nothing = noMatch && text !== "" && found && (
+    <p class="suggestions empty" role="status">
+      {found.hasFailed ? t("error.other") : noMatch}
+    </p>
+  );
+  return {
+    suggestFor: setText,
+    field: {
+      "aria-controls": isOpen ? id : undefined,
+      "aria-activedescendant": rows[active] && `${id}-${active}`,
+      "aria-autocomplete": "list",
+      onKeyDown,
+      onBlur: () => setText(""),
+    },
+    isOpen,
+    // A press on the list must not take the focus from the field, which would close the list before the click.
+    list: isOpen ? (
+      <ul
+        id={id}
+        class="suggestions"
+        role="listbox"
+        aria-label={t("common.suggestions")}
+        onMouseDown={(event) => event.preventDefault()}
+      >
+        {options}
+      </ul>
+    ) : (
+      nothing
+    ),
+  };
+}
