@@ -64,11 +64,12 @@ Task<Result<auth::Credentials>> Logins::Find(std::string address) {
   }
   ASSIGN_OR_CO_RETURN(store::Credentials stored, co_await mail_->FindCredentials(address));
   const LoginState state = LoginState::Of(stored.password_hash);
+  ASSIGN_OR_CO_RETURN(const store::Recipient account, co_await mail_->FindRecipient(address));
   auth::Credentials found{.password_hash = std::move(stored.password_hash),
                           .scram_keys = std::move(stored.scram_keys),
-                          .is_locked = state.is_locked};
+                          .is_locked = state.is_locked,
+                          .account_id = account.id.value()};
   if (mail_->site_table().MayHave(AppPasswordsOnly::kName)) {
-    ASSIGN_OR_CO_RETURN(const store::Recipient account, co_await mail_->FindRecipient(address));
     found.needs_app_password = mail_->site_table().Find(AppPasswordsOnly::kName, KeyOf(account.id)).has_value();
   }
   if (!state.is_in_directory()) {
@@ -144,27 +145,48 @@ Task<Result<std::string>> Logins::VerifyTokenHere(std::string token) {
   co_return user;
 }
 
-Task<Result<>> Logins::AdmitAdministrator(std::string administrator, std::string user, auth::LoginClient client) {
-  const AdministratorLogin login{.time = clock_->WallNow(),
-                                 .administrator = std::move(administrator),
-                                 .service = std::string(auth::ToString(client.service)),
-                                 .client_ip = std::move(client.ip)};
+Task<Result<>> Logins::CheckAdministrator(auth::Impersonation impersonation) {
   return async::RunOn(mail_->home(),
-                      [this, user = std::move(user), login] { return AdmitAdministratorHere(user, login); });
+                      [this, asked = std::move(impersonation)] { return CheckAdministratorHere(asked); });
 }
 
-Task<Result<>> Logins::AdmitAdministratorHere(std::string user, AdministratorLogin login) {
-  ASSIGN_OR_CO_RETURN(const store::Account own, co_await mail_->FindAccount(login.administrator));
-  ASSIGN_OR_CO_RETURN(store::Account account, co_await mail_->FindAccount(user));
+Task<Result<>> Logins::CheckAdministratorHere(auth::Impersonation impersonation) {
+  ASSIGN_OR_CO_RETURN(const store::Account own, co_await mail_->FindAccount(impersonation.administrator));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail_->FindAccount(impersonation.user));
   ASSIGN_OR_CO_RETURN(const Role role, co_await ReadRole(mail_, own.id));
   ASSIGN_OR_CO_RETURN(const bool may_manage, co_await MayManage(world_.site, role, account));
-  const bool is_allowed = role.level >= Level::kDomainAdministrator && may_manage;
+  if (role.level < Level::kDomainAdministrator || !may_manage)
+    co_return base::Error(base::Errc::kDenied, "the address or the password is wrong");
+  if (impersonation.is_by_app_password) co_return Result<>();
+  // A mail protocol cannot ask for a second factor, so a password alone must not get past that of either account.
+  ASSIGN_OR_CO_RETURN(const bool has_second_factor, co_await world_.has_second_factor(own.id));
+  ASSIGN_OR_CO_RETURN(const auth::Credentials user, co_await Find(impersonation.user));
+  if (!has_second_factor && !user.needs_app_password) co_return Result<>();
+  co_return base::Error(base::Errc::kLimit,
+                        "to log in as this user, use an app password of yours that opens other accounts");
+}
+
+Task<Result<>> Logins::AdmitAdministrator(auth::Impersonation impersonation, auth::LoginClient client) {
+  return async::RunOn(mail_->home(), [this, asked = std::move(impersonation), client = std::move(client)] {
+    return AdmitAdministratorHere(asked, client);
+  });
+}
+
+Task<Result<>> Logins::AdmitAdministratorHere(auth::Impersonation impersonation, auth::LoginClient client) {
+  const Result<> allowed = co_await CheckAdministratorHere(impersonation);
+  if (!allowed && allowed.error().code() != base::Errc::kDenied && allowed.error().code() != base::Errc::kLimit)
+    co_return allowed;
+  AdministratorLogin login{.time = clock_->WallNow(),
+                           .administrator = std::move(impersonation.administrator),
+                           .service = std::string(auth::ToString(client.service)),
+                           .client_ip = std::move(client.ip)};
   base::LogInfo("administrator_login", {{"administrator", login.administrator},
-                                        {"account", user},
+                                        {"account", impersonation.user},
                                         {"protocol", login.service},
                                         {"client", login.client_ip},
-                                        {"result", is_allowed ? "ok" : "denied"}});
-  if (!is_allowed) co_return base::Error(base::Errc::kDenied, "the address or the password is wrong");
+                                        {"result", allowed ? "ok" : "denied"}});
+  CO_RETURN_IF_ERROR(allowed);
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await mail_->FindAccount(impersonation.user));
   co_return co_await RecordLogin(std::move(account), std::move(login));
 }
 

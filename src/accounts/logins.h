@@ -34,6 +34,7 @@ class Logins final : public auth::Directory, public auth::LoginMethods {
     // Whether the account's password is still at the old server, and the check of one there.
     std::function<bool(std::string_view address)> is_migrating;
     std::function<async::Task<base::Result<bool>>(std::string address, std::string password)> check_at_old_server;
+    std::function<async::Task<base::Result<bool>>(store::AccountId account)> has_second_factor;
     // Queues a message for the account. On the engine's thread.
     std::function<async::Task<base::Result<>>(std::string address, std::string subject, std::string text)> notify;
   };
@@ -57,12 +58,13 @@ class Logins final : public auth::Directory, public auth::LoginMethods {
   async::Task<void> NoteUse(std::string address, auth::AppPassword used, std::string client_ip) override;
   bool TakesTokens() const override { return takes_tokens_; }
   async::Task<base::Result<std::string>> VerifyToken(std::string token) override;
-  async::Task<base::Result<>> AdmitAdministrator(std::string administrator, std::string user,
-                                                 auth::LoginClient client) override;
+  async::Task<base::Result<>> CheckAdministrator(auth::Impersonation impersonation) override;
+  async::Task<base::Result<>> AdmitAdministrator(auth::Impersonation impersonation, auth::LoginClient client) override;
 
  private:
   async::Task<base::Result<std::string>> VerifyTokenHere(std::string token);
-  async::Task<base::Result<>> AdmitAdministratorHere(std::string user, AdministratorLogin login);
+  async::Task<base::Result<>> CheckAdministratorHere(auth::Impersonation impersonation);
+  async::Task<base::Result<>> AdmitAdministratorHere(auth::Impersonation impersonation, auth::LoginClient client);
   async::Task<base::Result<>> RecordLogin(store::Account user, AdministratorLogin login);
 
   const World world_;

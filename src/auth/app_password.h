@@ -18,10 +18,17 @@ namespace auth {
 enum class Service : std::uint8_t { kImap = 0, kPop3 = 1, kSmtp = 2, kSieve = 3, kApi = 4 };
 // By Service. No app password opens the API, where it could make itself another one.
 inline constexpr std::array<std::string_view, 4> kMailServices = {"imap", "pop3", "smtp", "sieve"};
+inline constexpr std::uint8_t kAllMailServices = (1u << kMailServices.size()) - 1;
 
 std::string_view ToString(Service service);
+constexpr std::uint8_t BitOf(Service service) {
+  return static_cast<std::uint8_t>(1u << static_cast<unsigned>(service));
+}
 
 struct AppPassword {
+  // A bit of `services`: an administrator may log in as another user with it.
+  static constexpr std::uint8_t kOpensOtherAccounts = 1u << 7;
+
   std::string name;
   std::uint8_t services = 0;
   std::string digest{};      // DigestOfAppPassword().
@@ -30,7 +37,8 @@ struct AppPassword {
   base::WallTime last_used{};  // The epoch: never.
   std::string last_client{};
 
-  bool Allows(Service service) const { return (services >> static_cast<unsigned>(service) & 1u) != 0; }
+  bool Allows(Service service) const { return (services & BitOf(service)) != 0; }
+  bool opens_other_accounts() const { return (services & kOpensOtherAccounts) != 0; }
   // Stands for the password hash of the sessions that have logged in with it.
   std::string SessionKey() const;
 

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "async/deadline.h"
 #include "auth/guessing_limit.h"
 #include "auth/known_clients.h"
@@ -45,6 +47,20 @@ std::size_t HashOf(const std::optional<Credentials>& credentials) {
 
 Error Wrong() {
   return Error(Errc::kDenied, "the address or the password is wrong");
+}
+
+// What a client has proven itself with.
+enum class Proof : std::uint8_t { kPassword, kAppPassword, kToken };
+// Whose account an app password has to open.
+enum class Opening : std::uint8_t { kOwnAccount, kOtherAccount };
+
+// Only a client that has proven itself may learn these reasons.
+Result<> CheckMayLogIn(const Credentials& credentials, Service service, Proof proof) {
+  if (!credentials.Allows(service))
+    return Error(Errc::kLimit, fmt::format("this account may not use {}; ask your administrator", ToString(service)));
+  if (credentials.must_change_password && proof == Proof::kPassword && service != Service::kApi)
+    return Error(Errc::kLimit, "the password must be changed first; log in to the web console to change it");
+  return {};
 }
 
 }  // namespace
@@ -93,15 +109,20 @@ struct Authenticator::State {
   void Count(const Attempt& attempt, bool is_right);
   // True: it is a failure, or the first success of the day from that network.
   bool CountHere(const Attempt& attempt, bool is_right);
-  void NoteLogin(const std::string& account, const LoginClient& client) const {
-    if (watcher && client.service != Service::kApi) watcher(account, client);
+  // The last step of a login whose client has proven itself.
+  Result<> Admit(const std::string& account, const Credentials& credentials, const LoginClient& client,
+                 Proof proof) const;
+  void NoteFailure(const std::string& account, const LoginClient& client) const {
+    if (watcher) watcher(account, client, LoginOutcome::kFailed);
   }
   // Empty: no such account.
   Task<Result<std::optional<Credentials>>> Find(std::string account);
-  // The same for a login. `session` may be null.
-  Task<Result<std::optional<Credentials>>> FindForLogin(std::string account, UserSession* session);
+  // The same for a login, which begins with it.
+  Task<Result<std::optional<Credentials>>> FindForLogin(std::string account, const LoginClient* client);
+  // The same for a login that has begun. `session` may be null.
+  Task<Result<std::optional<Credentials>>> FindForSession(std::string account, UserSession* session);
   // One guess, with the waiting before it and the counting after it.
-  Task<Result<>> CheckPassword(std::string account, std::string password, LoginClient client, bool takes_app_password);
+  Task<Result<Proof>> CheckPassword(std::string account, std::string password, LoginClient client, Opening opening);
   Task<Result<bool>> MatchesOwnPassword(const Attempt* attempt, std::string password,
                                         std::optional<Credentials> credentials);
   // Lets the client in with the first app password of its service that passes the test.
@@ -114,7 +135,7 @@ struct Authenticator::State {
 
   Directory* directory;
   LoginMethods* methods = nullptr;
-  std::function<void(const std::string&, const LoginClient&)> watcher;
+  LoginWatcher watcher;
   const base::Clock* clock;
   const AuthenticatorOptions options;  // But for `rules`, which are below.
   base::Guarded<LoginRules> rules;
@@ -139,7 +160,8 @@ Task<Result<std::string>> Authenticator::Verify(std::string address, std::string
                                 std::move(client));
   }
   std::string account = state_->AccountOf(address);
-  CO_RETURN_IF_ERROR(co_await state_->CheckPassword(account, std::move(password), std::move(client), true));
+  CO_RETURN_IF_ERROR(
+      co_await state_->CheckPassword(account, std::move(password), std::move(client), Opening::kOwnAccount));
   co_return account;
 }
 
@@ -153,13 +175,18 @@ Task<Result<std::string>> Authenticator::VerifyAs(std::string user, std::string 
   user = state.AccountOf(user);
   administrator = state.AccountOf(administrator);
   const bool is_self = user == administrator;
-  const LoginClient own{.ip = client.ip, .service = client.service, .session = is_self ? client.session : nullptr};
-  CO_RETURN_IF_ERROR(co_await state.CheckPassword(administrator, std::move(password), own, is_self));
+  ASSIGN_OR_CO_RETURN(const Proof proof,
+                      co_await state.CheckPassword(administrator, std::move(password), client,
+                                                   is_self ? Opening::kOwnAccount : Opening::kOtherAccount));
   if (is_self) co_return user;
   if (state.methods == nullptr || client.service == Service::kApi) co_return Wrong();
-  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await state.FindForLogin(user, client.session));
+  if (client.session != nullptr) client.session->ContinueAs(user);
+  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials,
+                      co_await state.FindForSession(user, client.session));
   if (!credentials) co_return Wrong();
-  CO_RETURN_IF_ERROR(co_await state.methods->AdmitAdministrator(std::move(administrator), user, std::move(client)));
+  Impersonation impersonation{
+      .administrator = std::move(administrator), .user = user, .is_by_app_password = proof == Proof::kAppPassword};
+  CO_RETURN_IF_ERROR(co_await state.methods->AdmitAdministrator(std::move(impersonation), std::move(client)));
   co_return user;
 }
 
@@ -176,7 +203,6 @@ Task<Result<std::string>> Authenticator::VerifyToken(std::string address, std::s
   const std::string guess = state.passwords.KeyedHash({attempt.account, attempt.network, token});
   CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
   Result<std::string> account = co_await state.AccountOfToken(claimed, std::move(token), client);
-  if (account) state.NoteLogin(*account, client);
   if (account || (account.error().code() == Errc::kDenied && state.Refuse(guess, 0)))
     state.Count(attempt, account.has_value());
   co_return account;
@@ -196,7 +222,7 @@ void Authenticator::SetMethods(LoginMethods* methods) {
   state_->methods = methods;
 }
 
-void Authenticator::SetLoginWatcher(std::function<void(const std::string&, const LoginClient&)> watcher) {
+void Authenticator::SetLoginWatcher(LoginWatcher watcher) {
   state_->watcher = std::move(watcher);
 }
 
@@ -229,11 +255,13 @@ Task<Result<Authenticator::ScramOutcome>> Authenticator::FinishScram(const Scram
   const Attempt attempt = state.AttemptOf(account, client.ip);
   CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
   // Once more: the password may have been changed, or the account removed, since the challenge.
-  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await state.FindForLogin(account, client.session));
+  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await state.FindForLogin(account, &client));
+  const bool exists = credentials.has_value();
   if (credentials && credentials->is_locked) credentials.reset();
   auto message = exchange->Finish(client_final, state.KeysOf(account, credentials));
   if (!message.has_value() && message.error().code() == Errc::kInvalid) co_return std::move(message).error();
   if (credentials && credentials->needs_app_password) message = Wrong();
+  const Proof proof = message.has_value() ? Proof::kPassword : Proof::kAppPassword;
   if (!message.has_value() && credentials) {
     CO_RETURN_IF_ERROR(co_await state.UseAppPassword(account, client, [&](const AppPassword& password) {
       if (const auto keys = ScramKeys::Parse(password.scram_keys)) message = exchange->Finish(client_final, *keys);
@@ -241,8 +269,11 @@ Task<Result<Authenticator::ScramOutcome>> Authenticator::FinishScram(const Scram
     }));
   }
   state.Count(attempt, message.has_value());
-  if (!message.has_value()) co_return Wrong();
-  state.NoteLogin(account, client);
+  if (!message.has_value() || !credentials) {
+    if (exists) state.NoteFailure(account, client);
+    co_return Wrong();
+  }
+  CO_RETURN_IF_ERROR(state.Admit(account, *credentials, client, proof));
   co_return ScramOutcome{.account = account, .message = *std::move(message)};
 }
 
@@ -271,7 +302,17 @@ SessionRegistry* Authenticator::sessions() {
 }
 
 Task<bool> Authenticator::RecheckSessions(AccountChoice is_chosen) {
-  return EndStaleSessions({&state_->sessions, state_->directory, state_->methods}, std::move(is_chosen));
+  return EndStaleSessions({&state_->sessions, state_->directory, state_->methods},
+                          [is_chosen = std::move(is_chosen)](const SessionLogin& login) {
+                            return !is_chosen || is_chosen(login.user.credentials.account) ||
+                                   (login.administrator && is_chosen(login.administrator->credentials.account));
+                          });
+}
+
+Task<bool> Authenticator::RecheckAdministratorSessions() {
+  if (!state_->sessions.has_administrator_sessions()) co_return true;
+  co_return co_await EndStaleSessions({&state_->sessions, state_->directory, state_->methods},
+                                      [](const SessionLogin& login) { return login.administrator.has_value(); });
 }
 
 void Authenticator::SetOtherNodes(OtherNodes others) {
@@ -386,43 +427,69 @@ Task<Result<std::optional<Credentials>>> Authenticator::State::Find(std::string 
   co_return std::move(found).error().In("look up the account");
 }
 
-Task<Result<std::optional<Credentials>>> Authenticator::State::FindForLogin(std::string account, UserSession* session) {
+Task<Result<std::optional<Credentials>>> Authenticator::State::FindForLogin(std::string account,
+                                                                            const LoginClient* client) {
   // Before the lookup: a change that it does not see ends this login.
-  if (session != nullptr) session->BeginLogin(&sessions, account);
+  if (client->session != nullptr) client->session->BeginLogin(&sessions, account, client->service);
+  return FindForSession(std::move(account), client->session);
+}
+
+Task<Result<std::optional<Credentials>>> Authenticator::State::FindForSession(std::string account,
+                                                                              UserSession* session) {
   ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await Find(std::move(account)));
-  if (session != nullptr && credentials.has_value()) session->SetPasswordHash(credentials->password_hash);
+  if (session != nullptr && credentials) session->SetCredentials(credentials->account_id, credentials->password_hash);
   co_return credentials;
 }
 
-Task<Result<>> Authenticator::State::CheckPassword(std::string account, std::string password, LoginClient client,
-                                                   bool takes_app_password) {
+Result<> Authenticator::State::Admit(const std::string& account, const Credentials& credentials,
+                                     const LoginClient& client, Proof proof) const {
+  Result<> allowed = CheckMayLogIn(credentials, client.service, proof);
+  if (!allowed) {
+    NoteFailure(account, client);
+  } else if (watcher && client.service != Service::kApi) {
+    watcher(account, client, LoginOutcome::kSucceeded);
+  }
+  return allowed;
+}
+
+Task<Result<Proof>> Authenticator::State::CheckPassword(std::string account, std::string password, LoginClient client,
+                                                        Opening opening) {
   const Attempt attempt = AttemptOf(account, client.ip);
   const std::optional<std::string> digest = DigestOfAppPassword(password);
   const bool is_for_api = client.service == Service::kApi;
-  // A password that is refused here may be right for another service.
-  const std::string_view scope = is_for_api || (digest && takes_app_password) ? ToString(client.service) : "";
-  const std::string guess = passwords.KeyedHash({account, attempt.network, password, scope});
+  const bool is_for_other = opening == Opening::kOtherAccount;
+  // A password that is refused here may be right for another service, or for the own account.
+  const std::string_view scope = is_for_api || digest ? ToString(client.service) : "";
+  const std::string guess =
+      passwords.KeyedHash({account, attempt.network, password, scope, digest && is_for_other ? "*" : ""});
   if (co_await IsRefusedAgain(&attempt, guess)) co_return Wrong();
   CO_RETURN_IF_ERROR(co_await WaitForTurn(&attempt));
-  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await FindForLogin(account, client.session));
-  const std::size_t compared = HashOf(credentials);
-  if (credentials && credentials->is_locked) credentials.reset();
+  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await FindForLogin(account, &client));
+  const bool is_open = credentials && !credentials->is_locked;
   bool matches = false;
-  if (digest && takes_app_password && credentials) {
-    const auto is_it = [&digest](const AppPassword& one) { return one.digest == digest; };
+  if (digest && is_open) {
+    const auto is_it = [&](const AppPassword& one) {
+      return one.digest == digest && (!is_for_other || one.opens_other_accounts());
+    };
     ASSIGN_OR_CO_RETURN(matches, co_await UseAppPassword(account, client, is_it));
   }
-  // A device with a revoked app password would get its user locked out of the directory.
-  if (digest && credentials && credentials->is_remote) credentials.reset();
-  if (credentials && credentials->needs_app_password && !is_for_api) credentials.reset();
+  const Proof proof = matches ? Proof::kAppPassword : Proof::kPassword;
   if (!matches) {
-    ASSIGN_OR_CO_RETURN(matches, co_await MatchesOwnPassword(&attempt, std::move(password), std::move(credentials)));
+    // A device with a revoked app password would get its user locked out of the directory.
+    const bool counts =
+        is_open && !(digest && credentials->is_remote) && (is_for_api || !credentials->needs_app_password);
+    ASSIGN_OR_CO_RETURN(
+        matches, co_await MatchesOwnPassword(&attempt, std::move(password), counts ? credentials : std::nullopt));
   }
   // A device tries on several connections at once: its one password is one failure all the same.
-  if (matches || Refuse(guess, compared)) Count(attempt, matches);
-  if (!matches) co_return Wrong();
-  NoteLogin(account, client);
-  co_return Result<>();
+  if (matches || Refuse(guess, HashOf(credentials))) Count(attempt, matches);
+  if (!credentials) co_return Wrong();
+  if (!matches) {
+    NoteFailure(account, client);
+    co_return Wrong();
+  }
+  CO_RETURN_IF_ERROR(Admit(account, *credentials, client, proof));
+  co_return proof;
 }
 
 Task<Result<bool>> Authenticator::State::MatchesOwnPassword(const Attempt* attempt, std::string password,
@@ -445,7 +512,7 @@ Task<Result<bool>> Authenticator::State::UseAppPassword(std::string account, Log
       std::ranges::find_if(all, [&](const AppPassword& one) { return one.Allows(client.service) && is_it(one); });
   if (used == all.end()) co_return false;
   if (client.session != nullptr) {
-    client.session->SetPasswordHash(used->SessionKey());
+    client.session->SetAppPassword(*used);
     // A revocation since the first read has not seen this session's key, and so has not ended it.
     ASSIGN_OR_CO_RETURN(const std::vector<AppPassword> now, co_await methods->ListAppPasswords(account));
     if (std::ranges::find(now, used->digest, &AppPassword::digest) == now.end()) co_return Wrong();
@@ -459,8 +526,10 @@ Task<Result<std::string>> Authenticator::State::AccountOfToken(std::string claim
   ASSIGN_OR_CO_RETURN(const std::string name, co_await methods->VerifyToken(std::move(token)));
   std::string account = AccountOf(name);
   if (!claimed.empty() && claimed != account) co_return Wrong();
-  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await FindForLogin(account, client.session));
+  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await FindForLogin(account, &client));
   if (!credentials || credentials->is_locked) co_return Wrong();
+  if (client.session != nullptr) client.session->SetIsByToken();
+  CO_RETURN_IF_ERROR(Admit(account, *credentials, client, Proof::kToken));
   co_return account;
 }
 

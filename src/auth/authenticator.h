@@ -27,6 +27,13 @@ struct Credentials {
   bool is_remote = false;           // LoginMethods::CheckRemotely() knows the password.
   bool is_kept_here = true;         // A password that was found right may replace the hash. Not so in a directory.
   bool needs_app_password = false;  // The account's own password counts only for Service::kApi.
+  // The account's own password is refused, with that reason, except for Service::kApi, where it can be changed.
+  bool must_change_password = false;
+  // BitOf() each mail service that the account may use, however it logs in.
+  std::uint8_t services = kAllMailServices;
+  std::uint64_t account_id = 0;  // Tells the account from an earlier one with the same address.
+
+  bool Allows(Service service) const { return service == Service::kApi || (services & BitOf(service)) != 0; }
 };
 
 // What the authenticator needs of the accounts; implemented above (src/node) over store::MailStore.
@@ -62,6 +69,9 @@ struct OtherNodes {
   // For their Authenticator::ForgetHere().
   std::function<void(const std::string& address)> forget;
 };
+
+enum class LoginOutcome : std::uint8_t { kSucceeded, kFailed };
+using LoginWatcher = std::function<void(const std::string& account, const LoginClient&, LoginOutcome)>;
 
 // Which accounts something is done for. Null: all.
 using AccountChoice = std::function<bool(const std::string& account)>;
@@ -138,11 +148,13 @@ class Authenticator {
   // Verifies, and returns the account's address in its canonical form (mail::Address::CanonicalKey, as the directory is
   // asked for it). A wrong password and an unknown account take the same time.
   // An app password counts for its services. "user@domain*administrator@domain" as the name means VerifyAs().
-  // Errors: kDenied (wrong), kBusy (one of the limits above), kIo: both mean try again later.
+  // Errors: kDenied (wrong); kLimit (right, but the account may not log in this way; the message is for its user);
+  // kBusy (one of the limits above) and kIo, which both mean try again later.
   async::Task<base::Result<std::string>> Verify(std::string address, std::string password, LoginClient client);
   // That canonical form of any name, whether or not an account has it.
   std::string AccountOf(const std::string& name) const;
-  // As Verify(), for an administrator who logs in as `user`, with the administrator's own password.
+  // As Verify(), for an administrator who logs in as `user`, with the administrator's own password or an app
+  // password that opens other accounts. The session is registered under both accounts.
   async::Task<base::Result<std::string>> VerifyAs(std::string user, std::string administrator, std::string password,
                                                   LoginClient client);
   // The same for an OAuth 2.0 access token. `address` may be empty, else the token must be that account's.
@@ -155,8 +167,9 @@ class Authenticator {
 
   // Before the first login. Borrowed. Without them only an account's own password counts.
   void SetMethods(LoginMethods* methods);
-  // Likewise. It hears of each login of a mail client, on that session's thread.
-  void SetLoginWatcher(std::function<void(const std::string& account, const LoginClient&)> watcher);
+  // Likewise. It hears of each login of a mail client, and of each failed login to an account that exists, on that
+  // session's thread.
+  void SetLoginWatcher(LoginWatcher watcher);
   // For logins from now on, and for what is cached already.
   void SetRules(LoginRules rules);
 
@@ -184,9 +197,12 @@ class Authenticator {
   // Those that have logged in here.
   SessionRegistry* sessions();
 
-  // ---- In a cluster ----
-  // As EndStaleSessions(), on the engine's thread.
+  // As EndStaleSessions(), on the engine's thread. An administrator's session as another user is chosen by either.
   async::Task<bool> RecheckSessions(AccountChoice is_chosen = nullptr);
+  // The same for only those sessions. It costs nothing while there are none.
+  async::Task<bool> RecheckAdministratorSessions();
+
+  // ---- In a cluster ----
   // Before the first login.
   void SetOtherNodes(OtherNodes others);
   // How long the attempt has to wait. Errors: kBusy.

@@ -12,6 +12,8 @@ LoginRefusal RefusalOf(const base::Error& error) {
     case Errc::kDenied:
     case Errc::kNotFound:  // The account went away between the password and the mailbox.
       return LoginRefusal::kWrong;
+    case Errc::kLimit:
+      return LoginRefusal::kForbidden;
     case Errc::kInvalid:
       return LoginRefusal::kMalformed;
     default:

@@ -22,6 +22,7 @@ void LogLogin(std::string_view protocol, std::string_view account, const net::Co
 // What a client is told that was not let in.
 enum class LoginRefusal : std::uint8_t {
   kWrong,      // The name or the password: counts as a failed login.
+  kForbidden,  // They are right, but the account may not log in this way. The error's message says why.
   kMalformed,  // What it sent is no message of the mechanism.
   kNotNow,     // Nothing was checked: it must not throw its password away.
 };

@@ -20,7 +20,14 @@ struct LoginClient {
   UserSession* session = nullptr;
 };
 
-// Addresses are canonical. Thread: any shard. Each call may be slow. Any error but kDenied is a temporary failure.
+// An administrator in another user's account.
+struct Impersonation {
+  std::string administrator;
+  std::string user;
+  bool is_by_app_password = false;
+};
+
+// Addresses are canonical. Thread: any shard. Each call may be slow. Errors that are not named are temporary failures.
 class LoginMethods {
  public:
   virtual ~LoginMethods() = default;
@@ -36,9 +43,10 @@ class LoginMethods {
   // The name that an OAuth 2.0 access token is for. Errors: also kDenied.
   virtual async::Task<base::Result<std::string>> VerifyToken(std::string token) = 0;
 
-  // Succeeds if `administrator` may log in as `user`, once that is recorded and the user is told. Errors: also kDenied.
-  virtual async::Task<base::Result<>> AdmitAdministrator(std::string administrator, std::string user,
-                                                         LoginClient client) = 0;
+  // Whether it is allowed now. Errors: also kDenied, and kLimit (only with an app password).
+  virtual async::Task<base::Result<>> CheckAdministrator(Impersonation impersonation) = 0;
+  // The same for a login, which succeeds once it is recorded and the user is told.
+  virtual async::Task<base::Result<>> AdmitAdministrator(Impersonation impersonation, LoginClient client) = 0;
 };
 
 }  // namespace auth

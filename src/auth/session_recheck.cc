@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -18,12 +19,21 @@ constexpr std::size_t kRechecksAtOnce = 64;
 constexpr std::chrono::seconds kRecheckTakesMax{1};
 
 // Nothing: the sessions may stay.
-async::Task<base::Result<std::optional<EndReason>>> FindReason(const RecheckParts* parts, SessionCredentials used) {
+using Verdict = base::Result<std::optional<EndReason>>;
+
+// `proven`: the login for which this account has proven itself. Null: an administrator has opened the account.
+async::Task<Verdict> JudgeHolder(const RecheckParts* parts, SessionHolder holder, const SessionLogin* proven) {
+  const SessionCredentials& used = holder.credentials;
   const base::Result<Credentials> found = co_await parts->directory->Find(used.account);
   if (!found && found.error().code() == base::Errc::kNotFound) co_return EndReason::kAccountRemoved;
   CO_RETURN_IF_ERROR(found);
-  // An administrator may have logged in as a user who is locked.
-  if (found->password_hash == used.password_hash) co_return std::nullopt;
+  if (found->account_id != holder.account_id) co_return EndReason::kAccountRemoved;
+  if (proven != nullptr && !found->Allows(proven->service)) co_return EndReason::kKicked;
+  // This comes before the lock: an administrator may have logged in as a user who is locked.
+  if (found->password_hash == used.password_hash) {
+    if (proven != nullptr && !proven->is_by_token && found->needs_app_password) co_return EndReason::kKicked;
+    co_return std::nullopt;
+  }
   if (found->is_locked) co_return EndReason::kKicked;
   if (!IsSessionKeyOfAppPassword(used.password_hash)) co_return EndReason::kPasswordChanged;
   ASSIGN_OR_CO_RETURN(const auto passwords, co_await parts->methods->ListAppPasswords(used.account));
@@ -32,8 +42,24 @@ async::Task<base::Result<std::optional<EndReason>>> FindReason(const RecheckPart
   co_return EndReason::kPasswordChanged;
 }
 
-async::Task<void> Recheck(const RecheckParts* parts, SessionCredentials used, bool* has_all) {
-  const auto answer = co_await async::WithDeadline(FindReason(parts, used), kRecheckTakesMax);
+async::Task<Verdict> JudgeLogin(const RecheckParts* parts, SessionLogin login) {
+  if (!login.administrator) co_return co_await JudgeHolder(parts, login.user, &login);
+  const SessionHolder administrator = *login.administrator;
+  Verdict verdict = co_await JudgeHolder(parts, administrator, &login);
+  if (verdict && !*verdict) verdict = co_await JudgeHolder(parts, login.user, nullptr);
+  if (!verdict || *verdict) co_return verdict;
+  base::Result<> allowed = co_await parts->methods->CheckAdministrator(
+      {.administrator = administrator.credentials.account,
+       .user = login.user.credentials.account,
+       .is_by_app_password = IsSessionKeyOfAppPassword(administrator.credentials.password_hash)});
+  if (allowed) co_return std::nullopt;
+  const base::Errc code = allowed.error().code();
+  if (code == base::Errc::kDenied || code == base::Errc::kLimit) co_return EndReason::kKicked;
+  co_return std::move(allowed).error();
+}
+
+async::Task<void> Recheck(const RecheckParts* parts, SessionLogin used, bool* has_all) {
+  const auto answer = co_await async::WithDeadline(JudgeLogin(parts, used), kRecheckTakesMax);
   if (!answer || !*answer) {
     *has_all = false;
   } else if (const std::optional<EndReason> reason = **answer) {
@@ -43,10 +69,10 @@ async::Task<void> Recheck(const RecheckParts* parts, SessionCredentials used, bo
 
 }  // namespace
 
-async::Task<bool> EndStaleSessions(RecheckParts parts, AccountChoice is_chosen) {
+async::Task<bool> EndStaleSessions(RecheckParts parts, std::function<bool(const SessionLogin&)> is_chosen) {
   // Taken before the lookups: a session that logs in meanwhile may have newer credentials than they find.
-  std::vector<SessionCredentials> left = parts.sessions->CredentialsInUse();
-  if (is_chosen) std::erase_if(left, [&](const SessionCredentials& used) { return !is_chosen(used.account); });
+  std::vector<SessionLogin> left = parts.sessions->LoginsInUse();
+  std::erase_if(left, std::not_fn(is_chosen));
   bool has_all = true;
   while (!left.empty()) {
     std::vector<async::Task<void>> batch;

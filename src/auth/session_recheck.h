@@ -1,5 +1,8 @@
-// For a node that may have missed a change of accounts. docs/design/mail-flow.md, "Ending sessions"
+// Compares sessions with their accounts, after a change or where one may have been missed.
+// docs/design/mail-flow.md, "Ending sessions"
 #pragma once
+
+#include <functional>
 
 #include "async/asio.h"
 #include "auth/authenticator.h"
@@ -14,8 +17,9 @@ struct RecheckParts {
   LoginMethods* methods = nullptr;
 };
 
-// Ends the sessions whose account is gone or locked, or no longer has the password that they logged in with. Returns
-// false if some accounts could not be read; their sessions stay. Thread: the engine's.
-async::Task<bool> EndStaleSessions(RecheckParts parts, AccountChoice is_chosen = nullptr);
+// Ends the chosen sessions whose login would no longer succeed: the account is gone or locked, no longer has that
+// password or may not use that service, or the administrator may no longer be in it. Returns false if some accounts
+// could not be read; their sessions stay. Thread: the engine's.
+async::Task<bool> EndStaleSessions(RecheckParts parts, std::function<bool(const SessionLogin&)> is_chosen);
 
 }  // namespace auth

@@ -16,7 +16,8 @@ namespace auth {
 // Changed under the registry's lock, but for `disconnect`, which only the session's thread touches.
 struct SessionRegistry::Entry {
   SessionFacts facts;
-  std::string password_hash;                // Empty until the credentials were read.
+  std::string administrator_key;            // Its second key in the table; empty: it has none.
+  SessionLogin login;                       // The user's password hash is empty until the credentials were read.
   std::optional<async::Executor> executor;  // Set when the login has succeeded.
   std::function<void()> disconnect;
   EndReason reason = EndReason::kKicked;  // Set once, before `is_ended`.
@@ -38,7 +39,18 @@ auto EntriesOf(Entries& entries, const std::string& account) {
   return std::pair(entries.lower_bound(prefix), entries.lower_bound(prefix + '\xff'));
 }
 
+// Of the user or of the administrator, whichever `account` is.
+std::string& PasswordHashIn(SessionLogin& login, const std::string& account) {
+  const bool is_administrator = login.administrator && login.administrator->credentials.account == account;
+  return (is_administrator ? *login.administrator : login.user).credentials.password_hash;
+}
+
 }  // namespace
+
+std::string_view SessionFacts::administrator() const {
+  const std::size_t tab = key.find('\t', key.find('\t') + 1);
+  return tab == std::string::npos ? std::string_view() : std::string_view(key).substr(tab + 1);
+}
 
 std::string_view ToString(EndReason reason) {
   switch (reason) {
@@ -61,39 +73,53 @@ std::vector<SessionFacts> SessionRegistry::List(const SessionQuery& query) const
     std::vector<SessionFacts> page;
     auto row = table.entries.upper_bound(std::max(prefix, query.after));
     for (; row != table.entries.end() && row->first.starts_with(prefix) && page.size() < query.limit; ++row) {
-      if (row->second->is_listed()) page.push_back(row->second->facts);
+      const Entry& entry = *row->second;
+      if (!entry.is_listed() || (prefix.empty() && row->first != entry.facts.key)) continue;
+      page.push_back(entry.facts);
+      page.back().key = row->first;
     }
     return page;
   });
 }
 
-std::vector<SessionCredentials> SessionRegistry::CredentialsInUse() const {
-  std::set<SessionCredentials> all;
+std::vector<SessionLogin> SessionRegistry::LoginsInUse() const {
+  std::set<SessionLogin> all;
   table_.With([&all](const Table& table) {
     for (const auto& [key, entry] : table.entries) {
-      if (entry->is_ended || entry->password_hash.empty()) continue;
-      all.insert(all.end(), {.account = entry->facts.account, .password_hash = entry->password_hash});
+      if (!entry->is_ended && !entry->login.user.credentials.password_hash.empty()) all.insert(all.end(), entry->login);
     }
   });
   return {all.begin(), all.end()};
 }
 
+bool SessionRegistry::has_administrator_sessions() const {
+  return table_.With([](const Table& table) { return table.administrator_sessions > 0; });
+}
+
 std::uint32_t SessionRegistry::End(const std::string& account, EndReason reason) {
-  return EndMatching(account, {}, reason);
+  return EndMatching(account, [](const SessionLogin&) { return true; }, reason);
 }
 
 std::uint32_t SessionRegistry::End(const SessionCredentials& credentials, EndReason reason) {
   CHECK(!credentials.password_hash.empty());
-  return EndMatching(credentials.account, credentials.password_hash, reason);
+  const auto has_them = [&credentials](SessionLogin& login) {
+    return PasswordHashIn(login, credentials.account) == credentials.password_hash;
+  };
+  return EndMatching(credentials.account, has_them, reason);
 }
 
-std::uint32_t SessionRegistry::EndMatching(const std::string& account, std::string_view password_hash,
-                                           EndReason reason) {
+std::uint32_t SessionRegistry::End(const SessionLogin& login, EndReason reason) {
+  const auto is_it = [&login](const SessionLogin& other) { return other == login; };
+  return EndMatching(login.user.credentials.account, is_it, reason);
+}
+
+std::uint32_t SessionRegistry::EndMatching(const std::string& account,
+                                           const std::function<bool(SessionLogin&)>& matches, EndReason reason) {
   const std::uint32_t count = table_.With([&](Table& table) {
     std::uint32_t ended = 0;
     for (auto [row, end] = EntriesOf(table.entries, account); row != end; ++row) {
       const std::shared_ptr<Entry>& entry = row->second;
-      if (entry->is_ended || (!password_hash.empty() && entry->password_hash != password_hash)) continue;
+      if (entry->is_ended || !matches(entry->login)) continue;
       entry->reason = reason;
       entry->is_ended = true;
       if (!entry->executor) continue;
@@ -114,18 +140,21 @@ std::uint32_t SessionRegistry::EndMatching(const std::string& account, std::stri
 void SessionRegistry::Keep(const SessionCredentials& old, const std::string& new_password_hash) {
   table_.With([&](Table& table) {
     for (auto [row, end] = EntriesOf(table.entries, old.account); row != end; ++row) {
-      if (row->second->password_hash == old.password_hash) row->second->password_hash = new_password_hash;
+      std::string& hash = PasswordHashIn(row->second->login, old.account);
+      if (hash == old.password_hash) hash = new_password_hash;
     }
   });
 }
 
 // ---- UserSession ----
 
-void UserSession::BeginLogin(SessionRegistry* registry, const std::string& account) {
+void UserSession::BeginLogin(SessionRegistry* registry, const std::string& account, Service service) {
   Leave();
   registry_ = registry;
   entry_ = std::make_shared<SessionRegistry::Entry>();
   entry_->facts.account = account;
+  entry_->login.user.credentials.account = account;
+  entry_->login.service = service;
   entry_->facts.node = registry->node_;
   registry_->table_.With([this, &account](SessionRegistry::Table& table) {
     entry_->facts.key = fmt::format("{}{:016x}", KeyPrefixOf(account), table.next_number++);
@@ -133,8 +162,38 @@ void UserSession::BeginLogin(SessionRegistry* registry, const std::string& accou
   });
 }
 
-void UserSession::SetPasswordHash(std::string password_hash) {
-  registry_->table_.With([&](SessionRegistry::Table&) { entry_->password_hash = std::move(password_hash); });
+void UserSession::SetCredentials(std::uint64_t account_id, std::string password_hash) {
+  registry_->table_.With([&](SessionRegistry::Table&) {
+    entry_->login.user.account_id = account_id;
+    entry_->login.user.credentials.password_hash = std::move(password_hash);
+  });
+}
+
+void UserSession::SetAppPassword(const AppPassword& used) {
+  std::string key = used.SessionKey();
+  registry_->table_.With(
+      [&](SessionRegistry::Table&) { entry_->login.user.credentials.password_hash = std::move(key); });
+}
+
+void UserSession::SetIsByToken() {
+  registry_->table_.With([this](SessionRegistry::Table&) { entry_->login.is_by_token = true; });
+}
+
+void UserSession::ContinueAs(const std::string& user) {
+  CHECK(!entry_->login.administrator);
+  registry_->table_.With([this, &user](SessionRegistry::Table& table) {
+    SessionFacts& facts = entry_->facts;
+    table.entries.erase(facts.key);
+    const std::string administrator = std::exchange(facts.account, user);
+    const std::string suffix = fmt::format("{:016x}\t{}", table.next_number++, administrator);
+    facts.key = KeyPrefixOf(user) + suffix;
+    entry_->administrator_key = KeyPrefixOf(administrator) + suffix;
+    entry_->login.administrator =
+        std::exchange(entry_->login.user, {.credentials = {.account = user, .password_hash = {}}});
+    table.entries.emplace(facts.key, entry_);
+    table.entries.emplace(entry_->administrator_key, entry_);
+    table.administrator_sessions += 1;
+  });
 }
 
 base::Result<> UserSession::Open(async::Executor executor, std::string_view protocol, const net::Connection& connection,
@@ -167,7 +226,10 @@ std::string_view UserSession::reason() const {
 
 void UserSession::Leave() {
   if (entry_ == nullptr) return;
-  registry_->table_.With([this](SessionRegistry::Table& table) { table.entries.erase(entry_->facts.key); });
+  registry_->table_.With([this](SessionRegistry::Table& table) {
+    table.entries.erase(entry_->facts.key);
+    table.administrator_sessions -= table.entries.erase(entry_->administrator_key);
+  });
   entry_->disconnect = nullptr;
   entry_ = nullptr;
   is_open_ = false;

@@ -2,15 +2,18 @@
 // docs/design/mail-flow.md, "Ending sessions"
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "async/asio.h"
+#include "auth/app_password.h"
 #include "base/clock.h"
 #include "base/guarded.h"
 #include "base/result.h"
@@ -36,11 +39,14 @@ struct SessionFacts {
   bool is_tls = false;
   base::WallTime since;
   std::string node;  // Its host name.
+
+  // Who has logged in as this user; empty: the user. The key carries it, since older nodes know no further field.
+  std::string_view administrator() const;
 };
 
 // One page of a list.
 struct SessionQuery {
-  std::string account;  // Empty: all.
+  std::string account;  // Empty: all. Includes the sessions that it has open as other users.
   std::string after;    // A SessionFacts::key.
   std::uint32_t limit = 0;
 };
@@ -52,8 +58,25 @@ struct SessionCredentials {
   friend auto operator<=>(const SessionCredentials&, const SessionCredentials&) = default;
 };
 
+// What one account had when a session logged in.
+struct SessionHolder {
+  SessionCredentials credentials;
+  std::uint64_t account_id = 0;
+  friend auto operator<=>(const SessionHolder&, const SessionHolder&) = default;
+};
+
+// All that a session's login rests on.
+struct SessionLogin {
+  SessionHolder user;
+  std::optional<SessionHolder> administrator{};  // Who has logged in as that user.
+  Service service = Service::kImap;
+  bool is_by_token = false;  // OAuth 2.0: no password was used.
+  friend auto operator<=>(const SessionLogin&, const SessionLogin&) = default;
+};
+
 // A session is registered before its account's credentials are read. So whoever changes them and then calls End()
-// reaches every login that may have seen the old ones.
+// reaches every login that may have seen the old ones. An administrator's session as another user belongs to both
+// accounts, and ends with either.
 //
 // Thread: any. Must outlive every UserSession that has begun a login with it.
 class SessionRegistry {
@@ -62,14 +85,17 @@ class SessionRegistry {
   SessionRegistry(const base::Clock* clock, std::string node);
 
   std::vector<SessionFacts> List(const SessionQuery& query) const;
-  // Each credential once.
-  std::vector<SessionCredentials> CredentialsInUse() const;
+  // Each one once.
+  std::vector<SessionLogin> LoginsInUse() const;
+  bool has_administrator_sessions() const;
 
   // When this returns, no session of the account begins another command, and its logins that are under way will fail.
   // Each connection is closed by its own thread a moment later. Returns how many had logged in.
   std::uint32_t End(const std::string& account, EndReason reason);
   // The same for those alone that have logged in with these credentials.
   std::uint32_t End(const SessionCredentials& credentials, EndReason reason);
+  // The same for those alone that have this login.
+  std::uint32_t End(const SessionLogin& login, EndReason reason);
   // These sessions are to outlive a change of password: from now on they count as logged in with the new one.
   void Keep(const SessionCredentials& old, const std::string& new_password_hash);
 
@@ -77,12 +103,14 @@ class SessionRegistry {
   friend class UserSession;
   struct Entry;
   struct Table {
-    std::map<std::string, std::shared_ptr<Entry>> entries;  // By SessionFacts::key.
+    // By SessionFacts::key. A session with an administrator has a second key, which begins with that account.
+    std::map<std::string, std::shared_ptr<Entry>> entries;
+    std::size_t administrator_sessions = 0;
     std::uint64_t next_number = 0;
   };
 
-  // Empty `password_hash`: whichever they have.
-  std::uint32_t EndMatching(const std::string& account, std::string_view password_hash, EndReason reason);
+  std::uint32_t EndMatching(const std::string& account, const std::function<bool(SessionLogin&)>& matches,
+                            EndReason reason);
 
   const base::Clock* const clock_;
   const std::string node_;
@@ -100,8 +128,13 @@ class UserSession {
   UserSession& operator=(const UserSession&) = delete;
 
   // For the authenticator: before it reads the account's credentials, and when it has them.
-  void BeginLogin(SessionRegistry* registry, const std::string& account);
-  void SetPasswordHash(std::string password_hash);
+  void BeginLogin(SessionRegistry* registry, const std::string& account, Service service);
+  void SetCredentials(std::uint64_t account_id, std::string password_hash);
+  // If the client has not used the account's own password.
+  void SetAppPassword(const AppPassword& used);
+  void SetIsByToken();
+  // The account so far is an administrator, who goes on as `user`. SetCredentials() follows for that one.
+  void ContinueAs(const std::string& user);
 
   // The login has succeeded. If the session is ended, `disconnect` runs on `executor`, unless Leave() came first.
   // Errors: kBusy (the account's sessions were ended during the login; the client may try again).

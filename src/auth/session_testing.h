@@ -20,8 +20,8 @@ struct TestSession {
   }
   // Without an authenticator.
   void LogIn(SessionRegistry* registry, const SessionCredentials& credentials) {
-    user.BeginLogin(registry, credentials.account);
-    user.SetPasswordHash(credentials.password_hash);
+    user.BeginLogin(registry, credentials.account, Service::kImap);
+    user.SetCredentials(0, credentials.password_hash);
     CHECK(Open().has_value());
   }
 

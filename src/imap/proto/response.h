@@ -31,6 +31,7 @@ inline constexpr std::string_view kCodeAuthenticationFailed = "AUTHENTICATIONFAI
 inline constexpr std::string_view kCodeBadCharset = "BADCHARSET (US-ASCII UTF-8)";
 inline constexpr std::string_view kCodeCannot = "CANNOT";
 inline constexpr std::string_view kCodeCompressionActive = "COMPRESSIONACTIVE";
+inline constexpr std::string_view kCodeContactAdmin = "CONTACTADMIN";
 inline constexpr std::string_view kCodeExpungeIssued = "EXPUNGEISSUED";
 inline constexpr std::string_view kCodeCorruption = "CORRUPTION";
 inline constexpr std::string_view kCodeLimit = "LIMIT";

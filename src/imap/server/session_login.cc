@@ -99,7 +99,9 @@ async::Task<Reply> Session::OpenAccount(std::string address) {
 
 // A store or directory that fails is no wrong password: the client must not throw its password away.
 Reply Session::RefuseLogin(const std::string& address, const base::Error& error) {
-  if (auth::LogRefusal("imap", address, *connection_, error) != auth::LoginRefusal::kWrong) {
+  const auth::LoginRefusal refusal = auth::LogRefusal("imap", address, *connection_, error);
+  if (refusal == auth::LoginRefusal::kForbidden) return No(kCodeContactAdmin, error.message());
+  if (refusal != auth::LoginRefusal::kWrong) {
     return No(kCodeUnavailable, "logging in is not possible at the moment; try again later");
   }
   if (services_->metrics.login_failures != nullptr) services_->metrics.login_failures->Add();

@@ -211,7 +211,9 @@ Task<Result<>> Session::OpenAccount(std::string address) {
 void Session::RefuseLogin(std::string_view name, const Error& error) {
   if (!end_.empty()) return;
   if (error.code() == Errc::kInvalid) return RefuseBadCommand("", error.message());
-  if (auth::LogRefusal(kProtocol, name, *connection_, error) != auth::LoginRefusal::kWrong) {
+  const auth::LoginRefusal refusal = auth::LogRefusal(kProtocol, name, *connection_, error);
+  if (refusal == auth::LoginRefusal::kForbidden) return Respond("NO", "", error.message());
+  if (refusal != auth::LoginRefusal::kWrong) {
     return Respond("NO", "TRYLATER", "logging in is not possible now, try again later");
   }
   services_->metrics.login_failures->Add();

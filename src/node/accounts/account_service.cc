@@ -21,6 +21,8 @@
 #include "async/deadline.h"
 #include "async/hop.h"
 #include "base/log.h"
+#include "console/second_factor.h"
+#include "gateway/account_records.h"
 #include "gateway/calls.h"
 #include "gateway/router.h"
 #include "mail/composer.h"
@@ -68,6 +70,11 @@ std::chrono::nanoseconds TimeWithoutRenewal(const Node::Parts& parts, raft::Node
   if (member == nullptr || node == member->self() || member->IsLinkedTo(node)) return {};
   return std::clamp<std::chrono::nanoseconds>(member->FactsOf(node).silent_for - kBetweenHeartbeatsMax, {},
                                               parts.router->leaders().LedHereFor(kTablePartition));
+}
+
+Task<Result<bool>> AccountHasSecondFactor(gateway::Client* mail, store::AccountId account) {
+  ASSIGN_OR_CO_RETURN(const auto factor, co_await gateway::ReadRecord<console::SecondFactor>(mail, account));
+  co_return factor && factor->is_on();
 }
 
 Task<Result<>> NotifyAccount(Node::Parts* parts, std::string address, std::string subject, std::string text) {
@@ -120,6 +127,7 @@ AccountService::AccountService(Node::Parts* parts)
                .check_ready = std::bind_front(CheckReadyForLogins, parts),
                .is_migrating = std::bind_front(&migration::Migrator::IsMigrating, &migrator_),
                .check_at_old_server = std::bind_front(&migration::Migrator::CheckPassword, &migrator_),
+               .has_second_factor = std::bind_front(AccountHasSecondFactor, site_.mail),
                .notify = std::bind_front(NotifyAccount, parts)}),
       domains_(parts),
       tasks_(parts->executor(), "accounts") {}
@@ -193,6 +201,7 @@ void AccountService::Start() {
   erasure_->Start();
   tasks_.Spawn(FollowDomains());
   tasks_.Spawn(FollowDirectories());
+  tasks_.Spawn(WatchAdministratorSessions());
   tasks_.Spawn(ExpireAuditLog());
 }
 
@@ -299,6 +308,14 @@ Task<void> AccountService::FollowDirectories() {
     if (round < kRoundsPerRecheck || directories_.is_empty()) continue;
     co_await parts_->authenticator->RecheckSessions(
         [this](const std::string& account) { return directories_.Has(accounts::DomainOf(account)); });
+  }
+}
+
+// Such a session also rests on things that change without a command, such as a directory or the configuration.
+Task<void> AccountService::WatchAdministratorSessions() {
+  for (;;) {
+    co_await async::Sleep(std::chrono::seconds(5));
+    co_await parts_->authenticator->RecheckAdministratorSessions();
   }
 }
 

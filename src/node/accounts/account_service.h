@@ -71,6 +71,7 @@ class AccountService {
   admin::Answer RecheckSessions(admin::op::NodeRecheckSessions request);
   async::Task<void> FollowDomains();
   async::Task<void> FollowDirectories();
+  async::Task<void> WatchAdministratorSessions();
   async::Task<void> ExpireAuditLog();
 
   Node::Parts* parts_;

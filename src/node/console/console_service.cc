@@ -29,9 +29,11 @@ ConsoleService::ConsoleService(Node::Parts* parts)
       reports_(&site_),
       tasks_(parts->executor(), "console") {
   site_.worker = &workers_;
-  parts->authenticator->SetLoginWatcher([this](const std::string& account, const auth::LoginClient& client) {
-    if (is_on_) activity_.NoteLogin(account, auth::ToString(client.service), client.ip);
-  });
+  parts->authenticator->SetLoginWatcher(
+      [this](const std::string& account, const auth::LoginClient& client, auth::LoginOutcome outcome) {
+        if (is_on_ && outcome == auth::LoginOutcome::kSucceeded)
+          activity_.NoteLogin(account, auth::ToString(client.service), client.ip);
+      });
   parts->smtp_services.on_accepted = std::bind_front(&ConsoleService::SeeAccepted, this);
   parts->smtp_services.on_refused = std::bind_front(&ConsoleService::SeeRefused, this);
 }

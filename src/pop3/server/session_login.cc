@@ -153,7 +153,12 @@ Task<Session::Next> Session::LogIn(std::string address, std::string password) {
 }
 
 Session::Next Session::RefuseLogin(std::string_view address, const base::Error& error) {
-  if (auth::LogRefusal("pop3", address, *connection_, error) != auth::LoginRefusal::kWrong) {
+  const auth::LoginRefusal refusal = auth::LogRefusal("pop3", address, *connection_, error);
+  if (refusal == auth::LoginRefusal::kForbidden) {
+    Refuse("[AUTH] " + error.message());
+    return Next::kGoOn;
+  }
+  if (refusal != auth::LoginRefusal::kWrong) {
     Refuse("[SYS/TEMP] logging in is not possible now, try again later");
     return Next::kGoOn;
   }

@@ -155,6 +155,10 @@ void Session::RefuseLogin(std::string_view name, const base::Error& error) {
       if (services_->metrics.login_failures != nullptr) services_->metrics.login_failures->Add();
       Reply(535, "5.7.8 The name or the password is wrong");
       break;
+    case auth::LoginRefusal::kForbidden:
+      bad_commands_ += 1;
+      Reply(535, "5.7.8 " + error.message());
+      break;
     case auth::LoginRefusal::kNotNow:
       Reply(454, "4.7.0 Temporary authentication failure, try again later");
       break;
