@@ -9,17 +9,25 @@ namespace accounts {
 namespace {
 
 constexpr std::string_view kLockedPrefix = "!locked:";
+constexpr std::string_view kTemporaryPrefix = "!temporary:";
 constexpr int kLoginEditsMax = 8;
 
 }  // namespace
 
 LoginState LoginState::Of(std::string_view stored_hash) {
   const bool is_locked = stored_hash.starts_with(kLockedPrefix);
-  return {.hash = std::string(stored_hash.substr(is_locked ? kLockedPrefix.size() : 0)), .is_locked = is_locked};
+  if (is_locked) stored_hash.remove_prefix(kLockedPrefix.size());
+  const bool is_temporary = stored_hash.starts_with(kTemporaryPrefix);
+  if (is_temporary) stored_hash.remove_prefix(kTemporaryPrefix.size());
+  return {.hash = std::string(stored_hash), .is_locked = is_locked, .is_temporary = is_temporary};
 }
 
 std::string LoginState::ToStored() const {
-  return is_locked ? std::string(kLockedPrefix) + hash : hash;
+  return std::string(is_locked ? kLockedPrefix : "") + std::string(is_temporary ? kTemporaryPrefix : "") + hash;
+}
+
+std::string LoginState::ToVerified() const {
+  return is_locked ? ToStored() : hash;
 }
 
 async::Task<base::Result<std::string>> EditLogin(gateway::Client* mail, std::string address,

@@ -19,9 +19,12 @@ inline constexpr std::string_view kDirectoryPassword = "!directory";
 struct LoginState {
   std::string hash;  // Of the password, or one of the two above.
   bool is_locked = false;
+  bool is_temporary = false;  // Its user must change it at the first login.
 
   static LoginState Of(std::string_view stored_hash);
   std::string ToStored() const;
+  // The form that logins verify and sessions remember. It lacks the mark of a temporary password.
+  std::string ToVerified() const;
   bool is_in_directory() const { return hash == kDirectoryPassword; }
   bool has_password() const { return !hash.starts_with('!') && !hash.starts_with('*'); }
 };

@@ -14,6 +14,8 @@
 
 #include "accounts/app_passwords.h"
 #include "accounts/login_state.h"
+#include "accounts/notices.h"
+#include "accounts/policy.h"
 #include "accounts/role.h"
 #include "async/hop.h"
 #include "auth/foreign_hash.h"
@@ -65,13 +67,14 @@ Task<Result<auth::Credentials>> Logins::Find(std::string address) {
   ASSIGN_OR_CO_RETURN(store::Credentials stored, co_await mail_->FindCredentials(address));
   const LoginState state = LoginState::Of(stored.password_hash);
   ASSIGN_OR_CO_RETURN(const store::Recipient account, co_await mail_->FindRecipient(address));
-  auth::Credentials found{.password_hash = std::move(stored.password_hash),
+  auth::Credentials found{.password_hash = state.ToVerified(),
                           .scram_keys = std::move(stored.scram_keys),
                           .is_locked = state.is_locked,
                           .account_id = account.id.value()};
-  if (mail_->site_table().MayHave(AppPasswordsOnly::kName)) {
-    found.needs_app_password = mail_->site_table().Find(AppPasswordsOnly::kName, KeyOf(account.id)).has_value();
-  }
+  found.must_change_password = state.is_temporary;
+  found.needs_app_password = mail_->site_table().MayHave(AppPasswordsOnly::kName) &&
+                             mail_->site_table().Find(AppPasswordsOnly::kName, KeyOf(account.id)).has_value();
+  if (MayHavePolicies(mail_->site_table())) CO_RETURN_IF_ERROR(co_await ApplyPolicy(address, account, &found));
   if (!state.is_in_directory()) {
     found.is_remote = state.hash == kNoPassword && world_.is_migrating(address);
     co_return found;
@@ -88,6 +91,17 @@ Task<Result<auth::Credentials>> Logins::Find(std::string address) {
     found.is_remote = true;
   }
   co_return found;
+}
+
+Task<Result<>> Logins::ApplyPolicy(std::string address, store::Recipient account, auth::Credentials* found) {
+  const Policy policy = PolicyOf(mail_->site_table(), address, account.id);
+  found->services = policy.AllowedServices();
+  if (RequiresSecondFactor(mail_->site_table(), policy, account.id)) found->needs_app_password = true;
+  const bool may_have_factor = account.values_revision != store::kNoRevision;
+  if (!found->needs_app_password && may_have_factor && policy.second_factor() >= SecondFactorRule::kEnrolled) {
+    ASSIGN_OR_CO_RETURN(found->needs_app_password, co_await world_.has_second_factor(account.id));
+  }
+  co_return Result<>();
 }
 
 Task<Result<>> Logins::AddScramKeys(std::string address, auth::Credentials credentials) {
@@ -204,7 +218,7 @@ Task<Result<>> Logins::RecordLogin(store::Account user, AdministratorLogin login
   if (!co_await world_.audit->Add(entry, kAuditAwaitedMax))
     co_return base::Error(base::Errc::kBusy, "the audit log cannot be written");
   if (was_told) co_return Result<>();
-  CO_RETURN_IF_ERROR(co_await world_.notify(
+  CO_RETURN_IF_ERROR(co_await world_.site->notices->Send(
       user.address, "An administrator has logged in to your account",
       fmt::format(
           "The administrator {} has logged in to your account\r\n{}.\r\n\r\nTime: {}\r\nProtocol: {}\r\nFrom: {}\r\n\r\n"

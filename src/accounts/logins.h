@@ -35,8 +35,6 @@ class Logins final : public auth::Directory, public auth::LoginMethods {
     std::function<bool(std::string_view address)> is_migrating;
     std::function<async::Task<base::Result<bool>>(std::string address, std::string password)> check_at_old_server;
     std::function<async::Task<base::Result<bool>>(store::AccountId account)> has_second_factor;
-    // Queues a message for the account. On the engine's thread.
-    std::function<async::Task<base::Result<>>(std::string address, std::string subject, std::string text)> notify;
   };
 
   explicit Logins(World world) : world_(std::move(world)), mail_(world_.site->mail), clock_(world_.site->clock) {}
@@ -62,6 +60,7 @@ class Logins final : public auth::Directory, public auth::LoginMethods {
   async::Task<base::Result<>> AdmitAdministrator(auth::Impersonation impersonation, auth::LoginClient client) override;
 
  private:
+  async::Task<base::Result<>> ApplyPolicy(std::string address, store::Recipient account, auth::Credentials* found);
   async::Task<base::Result<std::string>> VerifyTokenHere(std::string token);
   async::Task<base::Result<>> CheckAdministratorHere(auth::Impersonation impersonation);
   async::Task<base::Result<>> AdmitAdministratorHere(auth::Impersonation impersonation, auth::LoginClient client);

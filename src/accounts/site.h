@@ -24,6 +24,8 @@
 
 namespace accounts {
 
+class Notices;
+
 // All borrowed. Thread: the engine's.
 struct Site {
   gateway::Client* mail = nullptr;
@@ -36,6 +38,7 @@ struct Site {
   // Held by a command that checks something and then changes it. Commands run on one node, the coordinator.
   async::TaskLock* changes = nullptr;
   async::TaskLock* group_sync = nullptr;
+  Notices* notices = nullptr;
 };
 
 using mail::DomainOf;

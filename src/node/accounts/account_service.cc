@@ -25,7 +25,6 @@
 #include "gateway/account_records.h"
 #include "gateway/calls.h"
 #include "gateway/router.h"
-#include "mail/composer.h"
 #include "node/addresses/address_resolution.h"
 #include "node/config/settings.h"
 #include "node/console/console_service.h"
@@ -77,23 +76,8 @@ Task<Result<bool>> AccountHasSecondFactor(gateway::Client* mail, store::AccountI
   co_return factor && factor->is_on();
 }
 
-Task<Result<>> NotifyAccount(Node::Parts* parts, std::string address, std::string subject, std::string text) {
-  mail::Envelope envelope{.id = base::RandomHex(8),
-                          .recipients = {{.address = address}},
-                          .smtputf8 = !mail::IsAscii(text),
-                          .body = mail::BodyType::k8BitMime,
-                          .received = parts->world.clock->WallNow()};
-  const mail::MessageHeader header{.from = {"Mail system", PostmasterOf(parts->config)},
-                                   .to = {{.address = std::move(address)}},
-                                   .subject = std::move(subject),
-                                   .date = envelope.received,
-                                   .message_id = envelope.id + "@" + parts->config.HostName(),
-                                   .other_fields = {{"Auto-Submitted", "auto-generated"}}};
-  replog::BodyWriter writer = parts->mail->NewNoticeBody();
-  CO_RETURN_IF_ERROR(co_await writer.Write(mail::ComposeMessage(header, {.content = std::move(text)})));
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
-  CO_RETURN_IF_ERROR(co_await parts->mail->Enqueue(std::move(envelope), std::move(body)));
-  co_return Result<>();
+accounts::Notices::Sender SenderOfNotices(const Node::Parts* parts) {
+  return {.address = PostmasterOf(parts->config), .host_name = parts->config.HostName()};
 }
 
 }  // namespace
@@ -102,13 +86,18 @@ AccountService::AccountService(Node::Parts* parts)
     : parts_(parts),
       changes_(parts->executor()),
       group_sync_(parts->executor()),
+      notices_({.executor = parts->executor(),
+                .mail = parts->mail.get(),
+                .clock = parts->world.clock,
+                .sender = std::bind_front(SenderOfNotices, parts)}),
       site_{.mail = parts->mail.get(),
             .clock = parts->world.clock,
             .worker = &parts->file_worker,
             .addresses = [parts] { return parts->smtp_services.addresses; },
             .spread = std::bind_front(&AccountService::Spread, this),
             .changes = &changes_,
-            .group_sync = &group_sync_},
+            .group_sync = &group_sync_,
+            .notices = &notices_},
       directories_(site_.mail, site_.clock),
       live_(std::make_shared<const accounts::LiveAddresses>(&site_.mail->site_table(), &directories_)),
       audit_({.executor = parts->executor(),
@@ -127,8 +116,7 @@ AccountService::AccountService(Node::Parts* parts)
                .check_ready = std::bind_front(CheckReadyForLogins, parts),
                .is_migrating = std::bind_front(&migration::Migrator::IsMigrating, &migrator_),
                .check_at_old_server = std::bind_front(&migration::Migrator::CheckPassword, &migrator_),
-               .has_second_factor = std::bind_front(AccountHasSecondFactor, site_.mail),
-               .notify = std::bind_front(NotifyAccount, parts)}),
+               .has_second_factor = std::bind_front(AccountHasSecondFactor, site_.mail)}),
       domains_(parts),
       tasks_(parts->executor(), "accounts") {}
 
@@ -197,6 +185,7 @@ void AccountService::AddCommands() {
 
 void AccountService::Start() {
   audit_.Start();
+  notices_.Start();
   migrator_.Start();
   erasure_->Start();
   tasks_.Spawn(FollowDomains());
@@ -209,6 +198,7 @@ Task<void> AccountService::Stop() {
   co_await tasks_.Stop();
   if (erasure_) co_await erasure_->Stop();
   co_await migrator_.Stop();
+  co_await notices_.Stop();
   co_await audit_.Stop();
 }
 

@@ -13,6 +13,7 @@
 #include "accounts/listed_senders.h"
 #include "accounts/live_addresses.h"
 #include "accounts/logins.h"
+#include "accounts/notices.h"
 #include "accounts/site.h"
 #include "admin/accounts/parts.h"
 #include "admin/api/api_server.h"
@@ -77,6 +78,7 @@ class AccountService {
   Node::Parts* parts_;
   async::TaskLock changes_;
   async::TaskLock group_sync_;
+  accounts::Notices notices_;
   const accounts::Site site_;
   accounts::Directories directories_;
   const std::shared_ptr<const accounts::LiveAddresses> live_;  // Shared with the address books.

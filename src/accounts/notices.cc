@@ -1,0 +1,150 @@
+#include "accounts/notices.h"
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "accounts/policy.h"
+#include "async/deadline.h"
+#include "async/hop.h"
+#include "base/log.h"
+#include "base/printable.h"
+#include "base/random.h"
+#include "base/utc_time.h"
+#include "mail/ascii.h"
+#include "mail/composer.h"
+
+namespace accounts {
+namespace {
+
+constexpr std::size_t kChangesListedMax = 50;
+constexpr std::size_t kNoticeWindowsMax = 100'000;
+constexpr std::chrono::seconds kLastNoticesTakeMax{2};
+
+std::string DescribeChange(const AccountChange& change, base::WallTime now) {
+  const std::string by = change.by.starts_with("uid ") ? "an administrator on the server, " + change.by : change.by;
+  return fmt::format("{}  Time: {}\r\n  By:   {}\r\n{}",
+                     mail::Paragraph("", base::ReplaceUnprintable(change.what, "?") + '.'),
+                     base::FormatUtc(std::chrono::floor<std::chrono::seconds>(now), "%Y-%m-%d %H:%M UTC"),
+                     base::ReplaceUnprintable(by, "?"),
+                     change.client_ip.empty() ? "" : fmt::format("  From: {}\r\n", change.client_ip));
+}
+
+void LogFailedNotice(std::string_view account, const base::Error& error) {
+  base::LogWarning("notice_failed", {{"account", account},
+                                     {"why", error.message()},
+                                     {"do", "tell the user of the change yourself; see `posthorn audit`"}});
+}
+
+}  // namespace
+
+async::Task<void> Notices::Stop() {
+  co_await tasks_.Stop();
+  // The audit log still has the changes that cannot be sent in time.
+  base::Ignore(co_await async::WithDeadline(CloseWindowsOpenedBefore(base::SteadyTime::max()), kLastNoticesTakeMax));
+}
+
+async::Task<void> Notices::Report(std::string address, AccountChange change) {
+  if (!MayHavePolicies(world_.mail->site_table())) co_return;
+  co_await async::RunOn(world_.executor, [&] { return ReportHere(address, change); });
+}
+
+async::Task<base::Result<>> Notices::Send(std::string address, std::string subject, std::string text) {
+  co_return co_await async::RunOn(world_.executor, [&] { return SendHere(address, subject, text); });
+}
+
+async::Task<void> Notices::ReportHere(std::string address, AccountChange change) {
+  const base::Result<store::Recipient> account = co_await world_.mail->FindRecipient(address);
+  if (!account && !IsNotFound(account)) LogFailedNotice(address, account.error());
+  if (!account || !PolicyOf(world_.mail->site_table(), address, account->id).IsOn(Setting::kNotices)) co_return;
+  std::string paragraph = DescribeChange(change, world_.clock->WallNow());
+  if (windows_.size() < kNoticeWindowsMax || windows_.contains(account->id)) {
+    Window& window = windows_.try_emplace(account->id, Window{.opened = world_.clock->SteadyNow()}).first->second;
+    if (window.mails == kMailsPerWindow) {
+      if (window.waiting.size() == kChangesListedMax) window.left_out += 1;
+      if (window.waiting.size() < kChangesListedMax) window.waiting.push_back(std::move(paragraph));
+      co_return;
+    }
+    window.mails += 1;
+  }
+  co_await Deliver(account->id, base::ReplaceUnprintable(change.what, "?"), std::move(paragraph));
+}
+
+async::Task<base::Result<>> Notices::SendHere(std::string address, std::string subject, std::string text) {
+  mail::Envelope envelope{.id = base::RandomHex(8),
+                          .recipients = {{.address = address}},
+                          .smtputf8 = !mail::IsAscii(text) || !mail::IsAscii(address),
+                          .body = mail::BodyType::k8BitMime,
+                          .received = world_.clock->WallNow()};
+  replog::BodyWriter writer = world_.mail->NewNoticeBody();
+  CO_RETURN_IF_ERROR(
+      co_await writer.Write(Compose(envelope.id, std::move(address), std::move(subject), std::move(text))));
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+  CO_RETURN_IF_ERROR(co_await world_.mail->Enqueue(std::move(envelope), std::move(body)));
+  co_return base::Result<>();
+}
+
+async::Task<void> Notices::CloseWindows() {
+  for (;;) {
+    co_await async::Sleep(std::chrono::seconds(10));
+    co_await CloseWindowsOpenedBefore(world_.clock->SteadyNow() - kWindow);
+  }
+}
+
+async::Task<void> Notices::CloseWindowsOpenedBefore(base::SteadyTime time) {
+  std::vector<std::pair<store::AccountId, Window>> closed;
+  std::erase_if(windows_, [&](const auto& entry) {
+    const bool is_over = entry.second.opened <= time;
+    if (is_over && !entry.second.waiting.empty()) closed.emplace_back(entry);
+    return is_over;
+  });
+  for (auto& [id, window] : closed) {
+    if (window.left_out > 0) window.waiting.push_back(fmt::format("There were {} more changes.\r\n", window.left_out));
+    co_await Deliver(id, "More changes to your account", fmt::format("{}", fmt::join(window.waiting, "\r\n")));
+  }
+}
+
+async::Task<void> Notices::Deliver(store::AccountId id, std::string subject, std::string changes) {
+  const base::Result<> delivered = co_await DeliverOrFail(id, std::move(subject), std::move(changes));
+  if (!delivered && !IsNotFound(delivered)) LogFailedNotice(KeyOf(id), delivered.error());
+}
+
+async::Task<base::Result<>> Notices::DeliverOrFail(store::AccountId id, std::string subject, std::string changes) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await world_.mail->FindAccount(id));
+  const std::string text = fmt::format(
+      "This is about your mail account {}.\r\n\r\n{}\r\n"
+      "If you did not make or expect this, tell your administrator at once.\r\n",
+      account.address, changes);
+  if (co_await PutIntoInbox(id, Compose(base::RandomHex(8), account.address, subject, text)))
+    co_return base::Result<>();
+  // The mailbox is full or its partition has no leader. The queue keeps trying.
+  co_return co_await SendHere(account.address, std::move(subject), text);
+}
+
+// Whoever has stolen the account could have a script discard a mail that is delivered in the usual way.
+async::Task<base::Result<>> Notices::PutIntoInbox(store::AccountId id, std::string message) {
+  ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await world_.mail->FindMailbox(id, "INBOX"));
+  replog::BodyWriter writer = world_.mail->NewBodyFor(store::PartitionOf(inbox.id), world_.mail->StreamOf(inbox.id));
+  CO_RETURN_IF_ERROR(co_await writer.Write(message));
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+  CO_RETURN_IF_ERROR(co_await world_.mail->Append(inbox.id, {}, world_.clock->WallNow(), std::move(body)));
+  co_return base::Result<>();
+}
+
+std::string Notices::Compose(const std::string& id, std::string address, std::string subject, std::string text) const {
+  const Sender sender = world_.sender();
+  const mail::MessageHeader header{.from = {"Mail system", sender.address},
+                                   .to = {{.address = std::move(address)}},
+                                   .subject = std::move(subject),
+                                   .date = world_.clock->WallNow(),
+                                   .message_id = id + "@" + sender.host_name,
+                                   .other_fields = {{"Auto-Submitted", "auto-generated"}}};
+  return mail::ComposeMessage(header, {.content = std::move(text)});
+}
+
+}  // namespace accounts

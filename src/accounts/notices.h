@@ -1,0 +1,79 @@
+// Notices: the mails that tell users of changes to their accounts. docs/design/policies.md, "Notices"
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "async/task_group.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "gateway/client.h"
+#include "store/types.h"
+
+namespace accounts {
+
+struct AccountChange {
+  std::string what;         // A sentence without its full stop: "The app password \"phone\" was created".
+  std::string by;           // An account's address, "token NAME", or "uid 0".
+  std::string client_ip{};  // Empty: it was made on the server.
+};
+
+// Thread: any, but for Start() and Stop(), which are for the engine's. Borrows the parts of its World.
+class Notices {
+ public:
+  struct Sender {
+    std::string address;
+    std::string host_name;
+  };
+  struct World {
+    async::Executor executor;
+    gateway::Client* mail = nullptr;
+    const base::Clock* clock = nullptr;
+    std::function<Sender()> sender;  // Called on the engine's thread.
+  };
+
+  // An account gets so many mails at once. Further changes in the same window are listed in one mail at its end.
+  static constexpr std::uint32_t kMailsPerWindow = 5;
+  static constexpr std::chrono::minutes kWindow{10};
+
+  explicit Notices(World world) : world_(std::move(world)), tasks_(world_.executor, "account notices") {}
+
+  void Start() { tasks_.Spawn(CloseWindows()); }
+  // Sends the changes that are waiting.
+  async::Task<void> Stop();
+
+  // Tells the user of a change that has been made, if the account's policy has notices on. The mail is put into the
+  // INBOX, past scripts and aliases. A failure is logged, and does not concern the caller.
+  async::Task<void> Report(std::string address, AccountChange change);
+  // Queues a plain text mail for any address, whatever the policy and without a rate limit.
+  async::Task<base::Result<>> Send(std::string address, std::string subject, std::string text);
+
+ private:
+  struct Window {
+    base::SteadyTime opened;
+    std::uint32_t mails = 0;
+    std::vector<std::string> waiting{};  // Paragraphs.
+    std::size_t left_out = 0;
+  };
+
+  async::Task<void> ReportHere(std::string address, AccountChange change);
+  async::Task<base::Result<>> SendHere(std::string address, std::string subject, std::string text);
+  async::Task<void> CloseWindows();
+  async::Task<void> CloseWindowsOpenedBefore(base::SteadyTime time);
+  async::Task<void> Deliver(store::AccountId id, std::string subject, std::string changes);
+  async::Task<base::Result<>> DeliverOrFail(store::AccountId id, std::string subject, std::string changes);
+  async::Task<base::Result<>> PutIntoInbox(store::AccountId id, std::string message);
+  std::string Compose(const std::string& id, std::string address, std::string subject, std::string text) const;
+
+  const World world_;
+  std::map<store::AccountId, Window> windows_;
+  async::TaskGroup tasks_;
+};
+
+}  // namespace accounts

@@ -1,0 +1,97 @@
+#include "accounts/policy.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "accounts/role.h"
+
+namespace accounts {
+
+std::uint8_t Policy::AllowedServices() const {
+  std::uint8_t services = 0;
+  for (std::size_t i = 0; i < auth::kMailServices.size(); ++i) {
+    if (values.at(std::to_underlying(Setting::kImap) + i) == 0) services |= auth::BitOf(static_cast<auth::Service>(i));
+  }
+  return services;
+}
+
+const PolicyEntry* PolicyRow::Find(Setting setting) const {
+  const auto found = std::ranges::find(entries, std::to_underlying(setting), &PolicyEntry::setting);
+  return found == entries.end() ? nullptr : &*found;
+}
+
+PolicyChain PolicyChain::Of(const store::SiteTable& table, std::string_view domain,
+                            std::optional<store::AccountId> id) {
+  PolicyChain chain{.site = FindRow<PolicyRow>(table, PolicyRow::kSiteKey).value_or(PolicyRow())};
+  if (!domain.empty()) chain.domain = FindRow<PolicyRow>(table, PolicyKeyOfDomain(table, domain)).value_or(PolicyRow());
+  if (id) chain.account = FindRow<AccountPolicyRow>(table, KeyOf(*id)).value_or(AccountPolicyRow()).own;
+  return chain;
+}
+
+// The bound is applied here and not only when a row is written, because the site's policy can be tightened later.
+PolicyChain::Resolved PolicyChain::Resolve(Setting setting, PolicyLevel level) const {
+  Resolved resolved{.value = configured[setting], .loosest = configured[setting]};
+  PolicyLevel source_of_loosest = PolicyLevel::kConfiguration;
+  for (const auto& [at, row] : {std::pair(PolicyLevel::kSite, &site), std::pair(PolicyLevel::kDomain, &domain),
+                                std::pair(PolicyLevel::kAccount, &account)}) {
+    const PolicyEntry* const entry = at <= level ? row->Find(setting) : nullptr;
+    if (entry == nullptr) continue;
+    const bool counts = entry->is_exception || !IsLooser(setting, entry->value, resolved.loosest);
+    resolved.value = counts ? entry->value : resolved.loosest;
+    resolved.source = counts ? at : source_of_loosest;
+    if (!entry->is_exception && at != PolicyLevel::kSite) continue;
+    resolved.loosest = resolved.value;
+    source_of_loosest = resolved.source;
+  }
+  return resolved;
+}
+
+Policy PolicyChain::Effective() const {
+  Policy policy;
+  for (std::size_t i = 0; i < kSettingCount; ++i) policy.values.at(i) = Resolve(static_cast<Setting>(i)).value;
+  return policy;
+}
+
+bool IsLooser(Setting setting, std::uint64_t value, std::uint64_t than) {
+  const bool is_limit = setting == Setting::kMailsPerHour || setting == Setting::kRecipientsPerHour;
+  return is_limit ? than != 0 && (value == 0 || value > than) : value < than;
+}
+
+std::string PolicyKeyOfDomain(const store::SiteTable& /*table*/, std::string_view domain) {
+  return "@" + std::string(domain);
+}
+
+bool MayHavePolicies(const store::SiteTable& table) {
+  return table.MayHave(PolicyRow::kName) || table.MayHave(AccountPolicyRow::kName);
+}
+
+Policy PolicyOf(const store::SiteTable& table, std::string_view address, std::optional<store::AccountId> id,
+                const Policy& configured) {
+  if (!MayHavePolicies(table)) return configured;
+  PolicyChain chain = PolicyChain::Of(table, address.contains('@') ? DomainOf(address) : std::string_view(), id);
+  chain.configured = configured;
+  return chain.Effective();
+}
+
+async::Task<base::Result<Policy>> FindPolicy(gateway::Client* mail, std::string address, Policy configured) {
+  std::optional<store::AccountId> id;
+  if (mail->site_table().MayHave(AccountPolicyRow::kName)) {
+    const base::Result<store::Recipient> account = co_await mail->FindRecipient(address);
+    if (!IsNotFound(account)) CO_RETURN_IF_ERROR(account);
+    if (account) id = account->id;
+  }
+  co_return PolicyOf(mail->site_table(), address, id, configured);
+}
+
+bool RequiresSecondFactor(const store::SiteTable& table, const Policy& policy, store::AccountId id) {
+  if (policy.second_factor() != SecondFactorRule::kAdministrators)
+    return policy.second_factor() >= SecondFactorRule::kEverybody;
+  return FindRow<Role>(table, KeyOf(id)).value_or(Role()).level != Level::kUser;
+}
+
+}  // namespace accounts

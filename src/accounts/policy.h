@@ -1,0 +1,135 @@
+// Policies: what the site, a domain or one account requires of logins, passwords, forwarding and sending.
+// docs/design/policies.md
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "accounts/site.h"
+#include "auth/app_password.h"
+#include "base/fields.h"
+
+namespace accounts {
+
+// Each has a number as its value, and 0 restricts nothing. On disk: never renumber.
+enum class Setting : std::uint8_t {
+  kSecondFactor = 0,
+  kPasswordLength = 1,
+  kGuessablePasswords = 2,
+  kTemporaryPasswords = 3,
+  kPasswordReset = 4,
+  kNotices = 5,
+  kForwarding = 6,
+  kFromCheck = 7,
+  kImap = 8,  // These four are in the order of auth::Service.
+  kPop3 = 9,
+  kSmtp = 10,
+  kSieve = 11,
+  kMailsPerHour = 12,
+  kRecipientsPerHour = 13,
+};
+inline constexpr std::size_t kSettingCount = 14;
+
+// Whose mail clients need app passwords. From kAdministrators on, those accounts must also have a second factor.
+enum class SecondFactorRule : std::uint8_t { kNobody, kEnrolled, kAdministrators, kEverybody };
+// Of mail to addresses outside the site.
+enum class ForwardingRule : std::uint8_t { kAllowed, kReported, kForbidden };
+
+// The settings that are in force for somebody. A value; the default one restricts nothing.
+struct Policy {
+  std::array<std::uint64_t, kSettingCount> values{};
+
+  std::uint64_t& operator[](Setting setting) { return values.at(static_cast<std::size_t>(setting)); }
+  std::uint64_t operator[](Setting setting) const { return values.at(static_cast<std::size_t>(setting)); }
+  bool IsOn(Setting setting) const { return (*this)[setting] != 0; }
+
+  SecondFactorRule second_factor() const { return static_cast<SecondFactorRule>((*this)[Setting::kSecondFactor]); }
+  ForwardingRule forwarding() const { return static_cast<ForwardingRule>((*this)[Setting::kForwarding]); }
+  // As auth::Credentials::services.
+  std::uint8_t AllowedServices() const;
+
+  friend bool operator==(const Policy&, const Policy&) = default;
+};
+
+struct PolicyEntry {
+  std::uint8_t setting = 0;  // A Setting, perhaps one of a newer program.
+  std::uint64_t value = 0;
+  bool is_exception = false;  // An administrator has allowed it to be looser than the site's.
+
+  friend bool operator==(const PolicyEntry&, const PolicyEntry&) = default;
+  friend auto Fields(base::Of<PolicyEntry> auto& v) { return std::tie(v.setting, v.value, v.is_exception); }
+};
+
+// A row of the site table with what the site or a domain sets itself. Its key is kSiteKey, or PolicyKeyOfDomain().
+struct PolicyRow {
+  static constexpr std::string_view kName = "policy/";
+  static constexpr std::string_view kSiteKey = "site";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  std::vector<PolicyEntry> entries{};
+
+  // Null: the setting is inherited.
+  const PolicyEntry* Find(Setting setting) const;
+
+  friend bool operator==(const PolicyRow&, const PolicyRow&) = default;
+  friend auto Fields(base::Of<PolicyRow> auto& v) { return std::tie(v.entries); }
+};
+
+// The same for an account, by KeyOf() it. It is a kind of its own, so that a site without one need not look ids up.
+struct AccountPolicyRow {
+  static constexpr std::string_view kName = "account-policy/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  PolicyRow own{};
+
+  friend bool operator==(const AccountPolicyRow&, const AccountPolicyRow&) = default;
+  friend auto Fields(base::Of<AccountPolicyRow> auto& v) { return std::tie(v.own.entries); }
+};
+
+enum class PolicyLevel : std::uint8_t { kConfiguration, kSite, kDomain, kAccount };
+
+// The rows that apply to somebody, and the rule by which they combine: the most specific one counts, but it cannot be
+// looser than the site's unless it is an exception. A value.
+struct PolicyChain {
+  struct Resolved {
+    std::uint64_t value = 0;
+    PolicyLevel source = PolicyLevel::kConfiguration;
+    std::uint64_t loosest = 0;  // What a more specific row may set without an exception.
+  };
+
+  Policy configured{};  // By the keys of [submission].
+  PolicyRow site{};
+  PolicyRow domain{};
+  PolicyRow account{};
+
+  // By this node's replica, from any thread. An empty domain and a missing id leave those rows empty.
+  static PolicyChain Of(const store::SiteTable& table, std::string_view domain, std::optional<store::AccountId> id);
+
+  // Without the rows that are more specific than `level`.
+  Resolved Resolve(Setting setting, PolicyLevel level = PolicyLevel::kAccount) const;
+  Policy Effective() const;
+};
+
+bool IsLooser(Setting setting, std::uint64_t value, std::uint64_t than);
+std::string PolicyKeyOfDomain(const store::SiteTable& table, std::string_view domain);
+
+// False: nobody has one. Takes no lock.
+bool MayHavePolicies(const store::SiteTable& table);
+// The policy of an account, or without an id that of a new account at this address. By this node's replica, at once
+// and from any thread. It costs two atomic loads on a site without policies.
+Policy PolicyOf(const store::SiteTable& table, std::string_view address, std::optional<store::AccountId> id,
+                const Policy& configured = {});
+// The same for a caller that lacks the id. It looks the account up only if some account has a policy of its own.
+// Errors: temporary ones.
+async::Task<base::Result<Policy>> FindPolicy(gateway::Client* mail, std::string address, Policy configured = {});
+
+// Whether the account must have a second factor. Every role above `user` counts as an administrator.
+bool RequiresSecondFactor(const store::SiteTable& table, const Policy& policy, store::AccountId id);
+
+}  // namespace accounts
