@@ -94,7 +94,11 @@ struct Authenticator::State {
   std::string ScramSecret() const {
     return scram_secret.With([](const std::string& now) { return now; });
   }
-  std::string AccountOf(const std::string& name) { return Canonical(name, Rules().domain); }
+  std::string AccountOf(const std::string& name) {
+    std::string address = Canonical(name, Rules().domain);
+    if (methods == nullptr) return address;
+    return methods->CurrentLoginName(std::move(address));
+  }
   Attempt AttemptOf(const std::string& account, const std::string& client_ip);
   void ReadKnownClients();
   void KeepKnownClient(const Attempt& attempt);

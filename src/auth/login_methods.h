@@ -32,6 +32,9 @@ class LoginMethods {
  public:
   virtual ~LoginMethods() = default;
 
+  // The address that a client means by this one, which differs after its domain was renamed. Never slow.
+  virtual std::string CurrentLoginName(std::string address) const { return address; }
+
   // Asks the server that has the account's password: its directory, or the IMAP server that it moves from.
   virtual async::Task<base::Result<bool>> CheckRemotely(std::string address, std::string password) = 0;
 
