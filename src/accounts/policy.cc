@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "accounts/domain_identity.h"
 #include "accounts/role.h"
 
 namespace accounts {
@@ -62,8 +63,8 @@ bool IsLooser(Setting setting, std::uint64_t value, std::uint64_t than) {
   return is_limit ? than != 0 && (value == 0 || value > than) : value < than;
 }
 
-std::string PolicyKeyOfDomain(const store::SiteTable& /*table*/, std::string_view domain) {
-  return "@" + std::string(domain);
+std::string PolicyKeyOfDomain(const store::SiteTable& table, std::string_view domain) {
+  return DomainIdOf(table, domain);
 }
 
 bool MayHavePolicies(const store::SiteTable& table) {
