@@ -33,20 +33,45 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-enum class Column : std::uint8_t { kAddress, kPassword, kHash, kName, kQuota, kLocked };
+enum class Column : std::uint8_t {
+  kAddress,
+  kPassword,
+  kHash,
+  kScheme,
+  kName,
+  kGivenName,
+  kFamilyName,
+  kQuota,
+  kLocked,
+  kStatus
+};
 using Columns = std::map<Column, std::size_t>;
 
 // In lower case, and without all that is no letter.
-constexpr std::pair<std::string_view, Column> kTitles[] = {
-    {"address", Column::kAddress},  {"email", Column::kAddress},     {"emailaddress", Column::kAddress},
-    {"mail", Column::kAddress},     {"password", Column::kPassword}, {"passwordhash", Column::kHash},
-    {"hash", Column::kHash},        {"name", Column::kName},         {"fullname", Column::kName},
-    {"displayname", Column::kName}, {"quota", Column::kQuota},       {"locked", Column::kLocked}};
+constexpr std::pair<std::string_view, Column> kTitles[] = {{"address", Column::kAddress},
+                                                           {"email", Column::kAddress},
+                                                           {"emailaddress", Column::kAddress},
+                                                           {"mail", Column::kAddress},
+                                                           {"password", Column::kPassword},
+                                                           {"passwordhash", Column::kHash},
+                                                           {"hash", Column::kHash},
+                                                           {"name", Column::kName},
+                                                           {"fullname", Column::kName},
+                                                           {"displayname", Column::kName},
+                                                           {"quota", Column::kQuota},
+                                                           {"locked", Column::kLocked},
+                                                           {"firstname", Column::kGivenName},
+                                                           {"givenname", Column::kGivenName},
+                                                           {"lastname", Column::kFamilyName},
+                                                           {"familyname", Column::kFamilyName},
+                                                           {"surname", Column::kFamilyName},
+                                                           {"status", Column::kStatus},
+                                                           {"passwordhashfunction", Column::kScheme}};
 
 // Google Workspace adds remarks: "Email Address [Required]".
 std::string PlainTitle(const std::string& cell) {
   std::string title = mail::LowerAscii(mail::AsSeen(cell));
-  title.resize(std::min(title.find(" ["), title.size()));
+  title.resize(std::min(title.find('[', 1), title.size()));
   std::erase_if(title, [](char c) { return !mail::IsAsciiAlpha(c); });
   return title;
 }
@@ -69,6 +94,21 @@ Result<bool> ParseYesOrNo(const std::string& cell) {
   if (text == "yes" || text == "true" || text == "1" || text == "x") return true;
   if (text.empty() || text == "no" || text == "false" || text == "0") return false;
   return Error(Errc::kInvalid, fmt::format("locked must be yes or no, not \"{}\"", cell));
+}
+
+// Other systems have other words in a column of this name, so an unknown one is no error.
+bool IsLockedStatus(const std::string& cell) {
+  constexpr std::string_view kWords[] = {"suspended", "archived", "disabled", "inactive"};
+  const std::string text = mail::LowerAscii(mail::AsSeen(cell));
+  return std::ranges::any_of(kWords, [&text](std::string_view word) { return text.contains(word); });
+}
+
+// Google Workspace writes "SHA-1" for Dovecot's "SHA1".
+std::string SchemeOfRow(std::string cell, const AccountFileOptions& options) {
+  if (mail::EqualsIgnoreCase(mail::Trim(cell), "SHA-1")) return "SHA1";
+  cell = mail::Trim(cell);
+  if (mail::EqualsIgnoreCase(cell, "MD5")) return "PLAIN-MD5";
+  return cell.empty() ? options.scheme : cell;
 }
 
 Result<> ReadAddress(const std::string& text, const AccountFileOptions& options, AccountLine* account) {
@@ -120,16 +160,21 @@ Result<> ReadCsvRow(const CsvRow& row, const Columns& columns, const AccountFile
   };
   RETURN_IF_ERROR(ReadAddress(cell(Column::kAddress), options, account));
   ASSIGN_OR_RETURN(account->is_locked, ParseYesOrNo(cell(Column::kLocked)));
+  account->is_locked = account->is_locked || IsLockedStatus(cell(Column::kStatus));
+  account->given_name = mail::Trim(cell(Column::kGivenName));
+  account->family_name = mail::Trim(cell(Column::kFamilyName));
   account->name = mail::Trim(cell(Column::kName));
+  if (account->name.empty()) account->name = mail::Trim(account->given_name + " " + account->family_name);
   if (!mail::Trim(cell(Column::kQuota)).empty()) {
     ASSIGN_OR_RETURN(account->quota_bytes, ParseQuotaSize(cell(Column::kQuota)));
   }
   const std::string password = cell(Column::kPassword);
   const std::string hash(mail::Trim(cell(Column::kHash)));
   if (!password.empty() && !hash.empty()) return Error(Errc::kInvalid, "it has a password and a hash; leave one");
-  if (password.empty()) return ReadHash(hash, options.scheme, account);
-  if (!options.scheme.empty() || auth::LooksLikeHash(mail::Trim(password)))
-    return ReadHash(mail::Trim(password), options.scheme, account);
+  const std::string scheme = SchemeOfRow(cell(Column::kScheme), options);
+  if (password.empty()) return ReadHash(hash, scheme, account);
+  if (!scheme.empty() || auth::LooksLikeHash(mail::Trim(password)))
+    return ReadHash(mail::Trim(password), scheme, account);
   if (mail::Trim(password) != password) return Error(Errc::kInvalid, "the password begins or ends with a space");
   if (!MayBeBareDigest(password)) return ReadPlainPassword(password, account);
   account->false_password = password;

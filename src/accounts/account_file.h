@@ -21,6 +21,8 @@ struct AccountLine {
   std::optional<std::uint64_t> quota_bytes{};  // 0: no limit.
   bool is_locked = false;
   std::string false_password{};  // A placeholder or a hash that stands where a password should.
+  std::string given_name{};
+  std::string family_name{};
 
   friend bool operator==(const AccountLine&, const AccountLine&) = default;
 };

@@ -39,7 +39,7 @@ struct NewAccount {
   std::string password{};  // Empty: `state` has its hash, or that it has none.
   accounts::LoginState state{};
   store::OwnQuota quota{};
-  std::string name{};
+  accounts::Profile profile{};
   bool exists = false;
   Result<> outcome{};
 };
@@ -65,7 +65,7 @@ Result<> ReadNewAccount(const AccountParts* parts, const Arguments& given, NewAc
   ASSIGN_OR_RETURN(account->address, parts->users->NewAddress(entry.address));
   RETURN_IF_ERROR(ReadImportedPassword(entry, account));
   account->state.is_locked = entry.locked;
-  account->name = entry.name;
+  account->profile = {.name = entry.name, .given_name = entry.given_name, .family_name = entry.family_name};
   account->quota.bytes = entry.quota_bytes;
   if (!entry.quota_bytes) return {};
   return accounts::CheckQuota(*parts->mail(), accounts::DomainOf(account->address), account->quota);
@@ -88,9 +88,8 @@ async::Task<Result<>> CreateImported(const AccountParts* parts, NewAccount* acco
       co_await accounts::CreateAccount(parts->mail(), account->address, std::move(credentials), account->quota);
   account->exists = !made && made.error().code() == Errc::kExists;
   if (!made) co_return account->exists ? Result<>() : Error(made.error());
-  if (account->name.empty()) co_return Result<>();
-  CO_RETURN_IF_ERROR(
-      co_await parts->mail()->ChangeValues(made->id, {accounts::PutRow({}, accounts::Profile{.name = account->name})}));
+  if (account->profile == accounts::Profile()) co_return Result<>();
+  CO_RETURN_IF_ERROR(co_await parts->mail()->ChangeValues(made->id, {accounts::PutRow({}, account->profile)}));
   co_return Result<>();
 }
 
@@ -186,6 +185,8 @@ json::object EntryOfAccount(const accounts::AccountLine& account) {
   if (!account.password.empty()) entry["password"] = account.password;
   if (!account.password_hash.empty()) entry["password_hash"] = account.password_hash;
   if (!account.name.empty()) entry["name"] = account.name;
+  if (!account.given_name.empty()) entry["given_name"] = account.given_name;
+  if (!account.family_name.empty()) entry["family_name"] = account.family_name;
   if (account.quota_bytes) entry["quota_bytes"] = *account.quota_bytes;
   if (account.is_locked) entry["locked"] = true;
   return entry;

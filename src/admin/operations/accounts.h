@@ -134,6 +134,7 @@ struct UserRename : OfAccount {
 // ---- Imports and migrations ----
 
 inline constexpr Shape kNewAccount{"NewAccount", {{Optional(kText), {"password", "password_hash", "name"}},
+    {Optional(kText), {"given_name", "family_name"}},
     {Optional(kInteger), {"quota_bytes"}}, {Optional(kBool), {"locked"}}}, &kAddress};
 inline constexpr Shape kLineError{"LineError", {{kInteger, {"line"}}, {kText, {"error"}}}};
 inline constexpr Shape kAccountFile{"AccountFile", {{List(kNewAccount), {"accounts"}}, {List(kInteger), {"lines"}},
@@ -152,6 +153,8 @@ struct AccountEntry : OfAccount {
   std::string name = OptionalText("name", kProfileBytesMax);
   std::optional<std::uint64_t> quota_bytes = IfGiven(Number("quota_bytes"));
   bool locked = Flag("locked");
+  std::string given_name = OptionalText("given_name", kProfileBytesMax);
+  std::string family_name = OptionalText("family_name", kProfileBytesMax);
 };
 
 struct UserImport : Request {

@@ -12,6 +12,7 @@ import { type Progress, ProgressBar } from "./progress";
 const FILE_BYTES_MAX = 350 * 1024; // In base64 it has to fit into one request.
 const BATCH_ACCOUNTS = 50;
 const ERRORS_SHOWN_MAX = 10;
+const COLUMNS_SHOWN_MAX = 5; // Google's export has thirty.
 
 async function sendBatches(file: AccountFile, isDryRun: boolean, progress?: Progress) {
   const sum = { created: 0, existing: 0 };
@@ -27,6 +28,15 @@ async function sendBatches(file: AccountFile, isDryRun: boolean, progress?: Prog
   if (errors.length === 0) return sum;
   const lines = errors.sort((a, b) => a.line - b.line).map(({ line, error }) => t("import.line", { line, error }));
   throw new Error([t("import.errors", { count: errors.length }), ...lines.slice(0, ERRORS_SHOWN_MAX)].join("\n"));
+}
+
+function notesOn({ accounts, ignored_columns: ignored }: AccountFile): string[] {
+  const count = accounts.filter((one) => !one.password && !one.password_hash && !one.locked).length;
+  const names = ignored.slice(0, COLUMNS_SHOWN_MAX).join(", ") + (ignored.length > COLUMNS_SHOWN_MAX ? ", …" : "");
+  return [
+    ...(count > 0 ? [t("import.without_password", { count })] : []),
+    ...(ignored.length > 0 ? [t("import.ignored", { names })] : []),
+  ];
 }
 
 export function importAccounts(): void {
@@ -52,10 +62,7 @@ export function importAccounts(): void {
       const base64 = toBase64(await values.file("file").arrayBuffer());
       const file = await api.post("/account-files", { base64, domain: values.text("domain") });
       await sendBatches(file, true);
-      const done = t("import.done", await sendBatches(file, false, progress));
-      return file.ignored_columns.length === 0
-        ? done
-        : `${done} ${t("import.ignored", { names: file.ignored_columns.join(", ") })}`;
+      return [t("import.done", await sendBatches(file, false, progress)), ...notesOn(file)].join(" ");
     },
   });
 }
