@@ -86,4 +86,25 @@ base::Result<std::vector<CsvRow>> ParseCsv(std::string_view text) {
   return CsvReader(text).Read();
 }
 
+std::string FormatCsvRow(const std::vector<std::string>& cells) {
+  // Where the list separator is ';' or a tab, spreadsheets begin a new cell there, even between quotes.
+  constexpr std::string_view kCellBoundaries = ";\t\r\n";
+  constexpr std::string_view kFormulaStarts = "=+-@";
+  std::string row;
+  for (const std::string& cell : cells) {
+    if (&cell != &cells.front()) row += ',';
+    const bool is_quoted = cell.find_first_of("\",;\t\r\n") != std::string::npos;
+    if (is_quoted) row += '"';
+    bool is_at_start = true;
+    for (const char c : cell) {
+      if (is_at_start && kFormulaStarts.contains(c)) row += '\'';
+      if (c == '"') row += '"';
+      row += c;
+      is_at_start = kCellBoundaries.contains(c) || (is_at_start && (c == ' ' || c == '"'));
+    }
+    if (is_quoted) row += '"';
+  }
+  return row + "\r\n";
+}
+
 }  // namespace accounts

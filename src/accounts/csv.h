@@ -22,4 +22,7 @@ struct CsvRow {
 // Errors: kInvalid (a quote is not closed).
 base::Result<std::vector<CsvRow>> ParseCsv(std::string_view text);
 
+// One row with its CRLF. A cell that a spreadsheet would run as a formula gets a leading apostrophe.
+std::string FormatCsvRow(const std::vector<std::string>& cells);
+
 }  // namespace accounts

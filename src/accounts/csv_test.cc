@@ -50,5 +50,10 @@ TEST(ParseCsv, CountsLinesAsAnEditorDoes) {
   EXPECT_FALSE(ParseCsv("a,\"b\n"));
 }
 
+TEST(FormatCsvRow, QuotesCellsAndDefusesFormulas) {
+  EXPECT_EQ(FormatCsvRow({"a-b@example.test", "", "Lee, \"Ann\""}), "a-b@example.test,,\"Lee, \"\"Ann\"\"\"\r\n");
+  EXPECT_EQ(FormatCsvRow({"=1+1", " @SUM(A1)", "-2", "x;+3"}), "'=1+1, '@SUM(A1),'-2,\"x;'+3\"\r\n");
+}
+
 }  // namespace
 }  // namespace accounts
