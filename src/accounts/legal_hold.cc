@@ -1,9 +1,20 @@
 #include "accounts/legal_hold.h"
 
+#include <algorithm>
+#include <optional>
 #include <string>
+#include <utility>
+#include <vector>
+
+#include "accounts/aliases.h"
+#include "accounts/domain_identity.h"
+#include "mail/address.h"
 
 namespace accounts {
 namespace {
+
+using async::Task;
+using base::Result;
 
 // The row is not decoded, so that one which a newer program wrote still counts.
 bool HasHoldRow(const store::SiteTable& table, std::string_view key) {
@@ -16,25 +27,70 @@ base::Error HeldError(const std::string& name) {
 
 }  // namespace
 
-std::string HoldKeyOf(std::string_view domain) {
-  return "@" + std::string(domain);
+std::string HoldKeyOf(const store::SiteTable& table, std::string_view domain) {
+  return "@" + DomainIdOf(table, domain);
+}
+
+std::vector<std::string> FindHoldKeys(const store::SiteTable& table, const store::Account& account) {
+  if (!table.MayHave(LegalHold::kName)) return {};
+  std::vector<std::string> keys = FindRow<HoldOrigins>(table, KeyOf(account.id)).value_or(HoldOrigins()).keys;
+  const std::string of_domain = HoldKeyOf(table, DomainOf(account.address));
+  if (std::ranges::count(keys, of_domain) == 0) keys.push_back(of_domain);
+  keys.push_back(KeyOf(account.id));
+  std::erase_if(keys, [&table](const std::string& key) { return !HasHoldRow(table, key); });
+  return keys;
 }
 
 bool IsHeld(const store::SiteTable& table, const store::Account& account) {
-  if (!table.MayHave(LegalHold::kName)) return false;
-  return HasHoldRow(table, KeyOf(account.id)) || HasHoldRow(table, HoldKeyOf(DomainOf(account.address)));
+  return !FindHoldKeys(table, account).empty();
 }
 
-async::Task<base::Result<>> CheckNotHeld(gateway::Client* mail, store::Account account) {
+Task<Result<>> CheckNotHeld(gateway::Client* mail, store::Account account) {
   CO_RETURN_IF_ERROR(co_await mail->AwaitSiteRevision());
   if (IsHeld(mail->site_table(), account)) co_return HeldError(account.address);
-  co_return base::Result<>();
+  co_return Result<>();
 }
 
-async::Task<base::Result<>> CheckDomainNotHeld(gateway::Client* mail, std::string domain) {
+Task<Result<>> CheckDomainNotHeld(gateway::Client* mail, std::string domain) {
   CO_RETURN_IF_ERROR(co_await mail->AwaitSiteRevision());
-  if (HasHoldRow(mail->site_table(), HoldKeyOf(domain))) co_return HeldError(domain);
-  co_return base::Result<>();
+  if (HasHoldRow(mail->site_table(), HoldKeyOf(mail->site_table(), domain))) co_return HeldError(domain);
+  co_return Result<>();
+}
+
+Task<Result<>> CheckAddressNotHeld(gateway::Client* mail, std::string address) {
+  CO_RETURN_IF_ERROR(co_await mail->AwaitSiteRevision());
+  if (!mail->site_table().MayHave(LegalHold::kName)) co_return Result<>();
+  const Result<store::Account> account = co_await mail->FindAccount(CurrentAddress(mail->site_table(), address));
+  if (IsNotFound(account)) co_return co_await CheckDomainNotHeld(mail, std::string(DomainOf(address)));
+  CO_RETURN_IF_ERROR(account);
+  co_return co_await CheckNotHeld(mail, *account);
+}
+
+Task<Result<>> CheckRecipientsNotHeld(const Site* site, queue::QueuedMail mail) {
+  for (const queue::RecipientStatus& recipient : mail.recipients) {
+    const auto address = mail::Address::Parse(recipient.address, mail::kStoredAddress);
+    if (queue::IsOver(recipient.state) || !address) continue;
+    std::string account = site->addresses()->AccountOf(*address);
+    if (!account.empty()) CO_RETURN_IF_ERROR(co_await CheckAddressNotHeld(site->mail, std::move(account)));
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> CarryDomainHold(const Site* site, store::Account account, std::string to) {
+  CO_RETURN_IF_ERROR(co_await site->mail->AwaitSiteRevision());
+  const store::SiteTable& table = site->mail->site_table();
+  const std::string key = HoldKeyOf(table, DomainOf(account.address));
+  if (!HasHoldRow(table, key) || key == HoldKeyOf(table, DomainOf(to))) co_return Result<>();
+  co_return co_await UpdateRow<HoldOrigins>(site, KeyOf(account.id), [&key](std::optional<HoldOrigins>& row) {
+    if (!row) row.emplace();
+    if (std::ranges::count(row->keys, key) == 0) row->keys.push_back(key);
+    return Result<>();
+  });
+}
+
+Task<Result<>> SiteHolds::AwaitCurrent() const {
+  if (!mail_->CurrentSiteRevision()) CO_RETURN_IF_ERROR(co_await mail_->AwaitSiteRevision());
+  co_return Result<>();
 }
 
 }  // namespace accounts

@@ -5,9 +5,12 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "accounts/site.h"
 #include "base/fields.h"
+#include "queue/mail_queue.h"
+#include "store/deleted/holds.h"
 
 namespace accounts {
 
@@ -16,17 +19,31 @@ struct LegalHold {
   static constexpr std::string_view kName = "hold/";
   static constexpr std::uint8_t kRecordVersion = 1;
 
+  std::string name{};  // Of the account or the domain when the hold was placed.
   std::string reason{};
   std::string placed_by{};  // As AuditEntry::actor.
   base::WallTime placed_at{};
 
   friend bool operator==(const LegalHold&, const LegalHold&) = default;
-  friend auto Fields(base::Of<LegalHold> auto& v) { return std::tie(v.reason, v.placed_by, v.placed_at); }
+  friend auto Fields(base::Of<LegalHold> auto& v) { return std::tie(v.name, v.reason, v.placed_by, v.placed_at); }
 };
 
-std::string HoldKeyOf(std::string_view domain);
+// A row of the site table, by KeyOf() an account that has left a domain while that was held. The domain's hold still
+// covers it.
+struct HoldOrigins {
+  static constexpr std::string_view kName = "hold-origins/";
+  static constexpr std::uint8_t kRecordVersion = 1;
 
-// Whether the account or its domain is under a hold, by this replica of the table. Thread: any.
+  std::vector<std::string> keys{};  // Of the holds.
+
+  friend bool operator==(const HoldOrigins&, const HoldOrigins&) = default;
+  friend auto Fields(base::Of<HoldOrigins> auto& v) { return std::tie(v.keys); }
+};
+
+// "@" and the domain's id.
+std::string HoldKeyOf(const store::SiteTable& table, std::string_view domain);
+// The keys of the holds that cover the account, by this replica of the table. Thread: any.
+std::vector<std::string> FindHoldKeys(const store::SiteTable& table, const store::Account& account);
 bool IsHeld(const store::SiteTable& table, const store::Account& account);
 
 // Whatever removes an account or its mail for good asks this first. It decides by a table that has every acknowledged
@@ -34,5 +51,25 @@ bool IsHeld(const store::SiteTable& table, const store::Account& account);
 async::Task<base::Result<>> CheckNotHeld(gateway::Client* mail, store::Account account);
 // The same for a hold on the domain itself.
 async::Task<base::Result<>> CheckDomainNotHeld(gateway::Client* mail, std::string domain);
+// The same for the account that has this canonical address or was renamed from it, or else for the address's domain.
+async::Task<base::Result<>> CheckAddressNotHeld(gateway::Client* mail, std::string address);
+// The same for each account that still waits for this mail, which is to be removed from the queue or the quarantine.
+async::Task<base::Result<>> CheckRecipientsNotHeld(const Site* site, queue::QueuedMail mail);
+
+// Before the account gets another address: a hold on the domain that it leaves goes on covering it.
+async::Task<base::Result<>> CarryDomainHold(const Site* site, store::Account account, std::string to);
+
+// The holds of the site table, for the store. Borrows the client.
+class SiteHolds final : public store::Holds {
+ public:
+  explicit SiteHolds(gateway::Client* mail) : mail_(mail) {}
+
+  async::Task<base::Result<>> AwaitCurrent() const override;
+  bool MayHoldAny() const override { return mail_->site_table().MayHave(LegalHold::kName); }
+  bool IsHeld(const store::Account& account) const override { return accounts::IsHeld(mail_->site_table(), account); }
+
+ private:
+  gateway::Client* mail_;
+};
 
 }  // namespace accounts

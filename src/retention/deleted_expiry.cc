@@ -104,7 +104,17 @@ async::Task<DeletedExpiry::Surveys> DeletedExpiry::Survey() {
     surveys.emplace(partition, *survey);
   }
   kept_ = kept;
+  co_await CountHeld();
   co_return surveys;
+}
+
+async::Task<void> DeletedExpiry::CountHeld() {
+  store::Usage held;
+  for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
+    if (!world_.has_replica(partition)) continue;
+    held += (co_await world_.deleted->SurveyHeld(partition)).value_or(store::DeletedSurvey()).total;
+  }
+  held_ = held;
 }
 
 async::Task<store::Usage> DeletedExpiry::Forget(replog::PartitionId partition, base::WallTime before,

@@ -16,7 +16,7 @@
 namespace retention {
 
 // Each node expires the partitions that it leads. A node whose volume is short of space has the oldest deleted mail of
-// all its replicas removed, whoever leads them.
+// all its replicas removed, whoever leads them. The store leaves out the accounts that are under a legal hold.
 //
 // Thread: the engine's. Borrows what the world names. Start() once, and await Stop() before the store stops.
 class DeletedExpiry {
@@ -40,8 +40,13 @@ class DeletedExpiry {
   // Does what is due now. Run() calls it several times a second.
   async::Task<void> Tend();
 
-  // In this node's replicas, as of the last round.
+  // In this node's replicas, as of the last round: what may expire, and what holds keep.
   const store::Usage& kept() const { return kept_; }
+  const store::Usage& held() const { return held_; }
+  // Brings held() up to date.
+  async::Task<void> CountHeld();
+  // Whether the volume is short of space, and only holds keep deleted mail from making room.
+  bool AreHoldsInTheWay() const { return rounds_short_ > 0 && held_.bytes > 0; }
   // Messages that were removed before their time, since the start.
   std::uint64_t removed_for_space() const { return removed_for_space_; }
 
@@ -53,7 +58,7 @@ class DeletedExpiry {
   async::Task<void> MakeRoom(std::uint64_t bytes);
   // Warns once if making room does not end the shortage.
   void TellIfShort();
-  // Of the replicas that have deleted items.
+  // Of the replicas that have deleted items which are not held.
   async::Task<Surveys> Survey();
   async::Task<store::Usage> Forget(replog::PartitionId partition, base::WallTime before, std::uint64_t bytes_max);
 
@@ -63,6 +68,7 @@ class DeletedExpiry {
   base::SteadyTime next_room_{};
   std::uint64_t rounds_short_ = 0;
   store::Usage kept_;
+  store::Usage held_;
   std::uint64_t removed_for_space_ = 0;
   async::TaskGroup tasks_;
 };

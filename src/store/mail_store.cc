@@ -245,8 +245,8 @@ async::Task<base::Result<>> MailStore::DeleteMailbox(AccountId account, std::str
   ASSIGN_OR_CO_RETURN(const std::string canonical,
                       CanonicalMailboxName(name, engine_->options().mailbox_name_bytes_max));
   const replog::PartitionId partition = store::PartitionOf(account);
-  const DeleteMailboxEntry entry{
-      .account = NumberOf(account), .name = canonical, .keep = engine_->KeepOfNow(partition)};
+  DeleteMailboxEntry entry{.account = NumberOf(account), .name = canonical, .keep = engine_->KeepOfNow(partition)};
+  if (!entry.keep.has_value()) entry.keep = co_await engine_->KeepIfHeld(account);
   CO_RETURN_IF_ERROR(co_await engine_->Propose(partition, EntryType::kDeleteMailbox, entry));
   co_return base::Result<>();
 }

@@ -31,7 +31,7 @@ async::Task<Result<std::string_view>> MessageReader::Header() {
 
 async::Task<Result<const mail::MimePart*>> MessageReader::Structure() {
   if (structure_.has_value()) co_return &*structure_;
-  if (is_small()) {
+  if (is_small() || head_.size() == size_bytes_) {
     CO_RETURN_IF_ERROR(co_await ReadHead(size_bytes_));
     mail::MimeScan scan(head_);
     while (scan.Step(kStepBytes)) {

@@ -290,4 +290,16 @@ async::Task<Result<SearchResult>> Search(Snapshot snapshot, const imap::SearchKe
   co_return found;
 }
 
+async::Task<Result<bool>> MatchesText(const imap::SearchKey* query, std::string message, base::WallTime internal_date,
+                                      async::Turn* turn) {
+  const imap::FlagSet no_flags;
+  const imap::MessageFacts facts{.flags = &no_flags,
+                                 .internal_date = std::chrono::floor<std::chrono::seconds>(internal_date),
+                                 .size_bytes = message.size()};
+  const MessageSearch search(*query, turn, nullptr);
+  // A reader that has the whole message never asks its folder.
+  co_return co_await MatchesMessage({.turn = turn}, query, &search, facts,
+                                    {.text = std::move(message), .part = store::MailPart::kWhole});
+}
+
 }  // namespace mailboxes

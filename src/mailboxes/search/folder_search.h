@@ -40,4 +40,9 @@ struct SearchResult {
 // batches, headers where a key asks for them, bodies last and one part at a time. Errors: those of the folder.
 async::Task<base::Result<SearchResult>> Search(Snapshot snapshot, const imap::SearchKey* query, SearchOptions options);
 
+// The same for one whole message that is in no folder, such as a deleted one. It has no flags. `query` and `turn`
+// outlive the task.
+async::Task<base::Result<bool>> MatchesText(const imap::SearchKey* query, std::string message,
+                                            base::WallTime internal_date, async::Turn* turn);
+
 }  // namespace mailboxes

@@ -32,7 +32,8 @@ RetentionKeys RetentionKeysOf(const NodeConfig& config) {
 }
 
 Retention::Retention(Node::Parts* parts)
-    : deleted_({.executor = parts->executor(),
+    : holds_(parts->mail.get()),
+      deleted_({.executor = parts->executor(),
                 .clock = parts->world.clock,
                 .log = parts->log.get(),
                 .deleted = parts->store->deleted(),
@@ -42,10 +43,14 @@ Retention::Retention(Node::Parts* parts)
                       return parts->replicas == nullptr || parts->router->leaders().HasCopy(partition);
                     }}),
       folders_(FolderWorldOf(parts)) {
+  parts->store->deleted()->SetHolds(&holds_);
   parts->metrics.AddCallback(
       "posthorn_deleted_mail_bytes",
       "Size of the deleted messages that this node keeps for undelete, counted every ten minutes.",
-      [this] { return static_cast<double>(deleted_.kept().bytes); });
+      [this] { return static_cast<double>(deleted_.kept().bytes + deleted_.held().bytes); });
+  parts->metrics.AddCallback("posthorn_legal_hold_bytes",
+                             "The part of posthorn_deleted_mail_bytes that legal holds keep from expiring.",
+                             [this] { return static_cast<double>(deleted_.held().bytes); });
   parts->metrics.AddCounterCallback("posthorn_deleted_mails_removed_early",
                                     "Deleted messages that were removed before their time, for their space.",
                                     [this] { return static_cast<double>(deleted_.removed_for_space()); });

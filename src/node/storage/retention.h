@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "accounts/legal_hold.h"
 #include "async/asio.h"
 #include "node/config/config.h"
 #include "node/node.h"
@@ -32,7 +33,10 @@ class Retention {
   void Start();
   async::Task<void> Stop();
 
+  retention::DeletedExpiry* deleted() { return &deleted_; }
+
  private:
+  accounts::SiteHolds holds_;
   retention::DeletedExpiry deleted_;
   retention::FolderExpiry folders_;
 };

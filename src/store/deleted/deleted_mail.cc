@@ -1,5 +1,6 @@
 #include "store/deleted/deleted_mail.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -12,6 +13,7 @@ namespace {
 
 // Enough for the header of nearly every message.
 constexpr std::uint64_t kHeaderReadBytes = 32u << 10;
+constexpr std::uint64_t kDeletedReadBytesMax = 1u << 20;
 // The command that staged a message may still be running, so the message is never dropped sooner than this.
 constexpr std::chrono::minutes kStagedKeptAtLeast{30};
 
@@ -19,6 +21,10 @@ constexpr std::chrono::minutes kStagedKeptAtLeast{30};
 
 void DeletedMail::SetKeeping(bool is_keeping) {
   engine_->SetKeepsDeleted(is_keeping);
+}
+
+void DeletedMail::SetHolds(const Holds* holds) {
+  engine_->SetHolds(holds);
 }
 
 std::uint64_t DeletedMail::BytesToFree() const {
@@ -59,13 +65,40 @@ async::Task<base::Result<std::vector<std::string>>> DeletedMail::ReadListFields(
   co_return fields;
 }
 
+async::Task<base::Result<std::string>> DeletedMail::ReadMessage(AccountId account, std::uint32_t number,
+                                                                std::uint64_t offset, std::uint64_t size) {
+  size = std::min(size, kDeletedReadBytesMax);
+  for (mffs::Location tried;;) {
+    ASSIGN_OR_CO_RETURN(const DeletedBytes message,
+                        co_await engine_->Read(PartitionOf(account), [account, number](const ReadView& view) {
+                          return QueryDeletedMessage(view, account, number);
+                        }));
+    const std::string text = offset < message.prefix.size() ? message.prefix.substr(offset, size) : std::string();
+    const std::uint64_t body_offset = std::max<std::uint64_t>(offset, message.prefix.size()) - message.prefix.size();
+    if (text.size() == size || body_offset >= message.body.size_bytes) co_return text;
+    auto body =
+        co_await engine_->log().ReadOrMendBody(PartitionOf(account), message.body, body_offset, size - text.size());
+    if (body.has_value()) co_return text + *body;
+    // Cleaning may have moved the body since the index was read.
+    if (body.error().code() != base::Errc::kNotFound || message.body.extents.front() == tried) co_return body;
+    tried = message.body.extents.front();
+  }
+}
+
 async::Task<base::Result<Copied>> DeletedMail::Restore(MailboxId mailbox, std::vector<std::uint32_t> numbers) {
   return engine_->Restore(PartitionOf(mailbox), {.mailbox = NumberOf(mailbox), .numbers = std::move(numbers)});
 }
 
 async::Task<base::Result<DeletedSurvey>> DeletedMail::Survey(replog::PartitionId partition) {
-  return engine_->Scan(partition, [partition, clock = &engine_->clock()](const ReadView& view) {
-    return QueryDeletedSurvey(view, partition, *clock);
+  return engine_->Scan(partition, [partition, engine = engine_](const ReadView& view) {
+    return QueryDeletedSurvey(view, partition, engine->clock(), {.holds = engine->holds()});
+  });
+}
+
+async::Task<base::Result<DeletedSurvey>> DeletedMail::SurveyHeld(replog::PartitionId partition) {
+  if (engine_->holds() == nullptr || !engine_->holds()->MayHoldAny()) co_return DeletedSurvey();
+  co_return co_await engine_->Scan(partition, [partition, engine = engine_](const ReadView& view) {
+    return QueryDeletedSurvey(view, partition, engine->clock(), {.holds = engine->holds(), .wants_held = true});
   });
 }
 
@@ -76,10 +109,12 @@ async::Task<base::Result<Usage>> DeletedMail::Forget(replog::PartitionId partiti
                             .now = now,
                             .before = before,
                             .staged_before = now - kStagedKeptAtLeast,
-                            .bytes_max = bytes_max};
+                            .bytes_max = bytes_max,
+                            .holds = engine_->holds()};
   using Step = std::pair<ForgetEntry, ForgetWalk>;
   ForgetWalk walk;
   while (walk.account != 0) {
+    if (limits.holds != nullptr) CO_RETURN_IF_ERROR(co_await limits.holds->AwaitCurrent());
     ASSIGN_OR_CO_RETURN(
         const Step step,
         co_await engine_->Scan(partition, [partition, limits, walk](const ReadView& view) -> base::Result<Step> {
@@ -98,8 +133,9 @@ async::Task<base::Result<std::vector<std::uint32_t>>> DeletedMail::Expire(Mailbo
                                                                           std::vector<std::uint32_t> uids) {
   ExpungeEntry all{
       .mailbox = NumberOf(mailbox), .uids = std::move(uids), .keep = engine_->KeepOfNow(PartitionOf(mailbox))};
+  if (!all.keep.has_value()) all.keep = co_await engine_->KeepIfHeld(mailbox);
   if (all.keep.has_value()) all.keep->is_expiry = true;
-  return engine_->Expunge(PartitionOf(mailbox), std::move(all));
+  co_return co_await engine_->Expunge(PartitionOf(mailbox), std::move(all));
 }
 
 }  // namespace store

@@ -10,12 +10,14 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "store/deleted/deleted_item.h"
+#include "store/deleted/holds.h"
 #include "store/mail_store.h"
 
 namespace store {
 
 // Deleted messages keep their bodies and count for no quota. They stay until Forget() or the removal of their account.
-// Nothing is kept while the volume is short of space, or while a node of the cluster runs a program that cannot.
+// Nothing is kept while the volume is short of space, or while a node of the cluster runs a program that cannot. The
+// mail of an account under a hold is always kept, and Forget() passes it over.
 //
 // Thread: the store's shard. Owned by the store (MailStore::deleted). Durability and errors: as MailStore.
 class DeletedMail {
@@ -24,6 +26,8 @@ class DeletedMail {
 
   // Whether what is deleted from now on is kept.
   void SetKeeping(bool is_keeping);
+  // Borrowed until the store stops.
+  void SetHolds(const Holds* holds);
   // How much deleted mail should go so that new mail has room. 0: the volume is not short of space.
   std::uint64_t BytesToFree() const;
 
@@ -33,15 +37,20 @@ class DeletedMail {
   // is gone or cannot be read.
   async::Task<base::Result<std::vector<std::string>>> ReadListFields(AccountId account,
                                                                      std::vector<std::uint32_t> numbers);
+  // As MailStore::ReadMessage, from this node's replica. Errors: kNotFound.
+  async::Task<base::Result<std::string>> ReadMessage(AccountId account, std::uint32_t number, std::uint64_t offset,
+                                                     std::uint64_t size);
   // Moves deleted messages of the mailbox's account into it, with new UIDs and without \Deleted. The result pairs each
   // number that was still there with its UID. The item of a deleted mailbox is only removed: that mailbox is back. At
   // most kRestoredAtOnce. Errors: kNotFound, kDenied (over quota).
   static constexpr std::size_t kRestoredAtOnce = 1000;
   async::Task<base::Result<Copied>> Restore(MailboxId mailbox, std::vector<std::uint32_t> numbers);
 
-  // Of this node's replica.
+  // Of this node's replica: the accounts that are not held, and those that are.
   async::Task<base::Result<DeletedSurvey>> Survey(replog::PartitionId partition);
+  async::Task<base::Result<DeletedSurvey>> SurveyHeld(replog::PartitionId partition);
   // Removes for good what was deleted before that time, and stops once `bytes_max` are gone. Returns how much that was.
+  // Errors: also those of Holds::AwaitCurrent().
   async::Task<base::Result<Usage>> Forget(replog::PartitionId partition, base::WallTime before,
                                           std::uint64_t bytes_max);
   // Expunges for a retention rule. Returns the UIDs that were there.

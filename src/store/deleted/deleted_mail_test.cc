@@ -69,6 +69,46 @@ TEST_F(Undelete, AMessageComesBackWithItsFlagsAndDateAndCountsForNoQuotaMeanwhil
   EXPECT_EQ(List().total, Usage());
 }
 
+struct FakeHolds final : Holds {
+  async::Task<base::Result<>> AwaitCurrent() const override { co_return current; }
+  bool MayHoldAny() const override { return !address.empty(); }
+  bool IsHeld(const Account& account) const override { return account.address == address; }
+
+  base::Result<> current;
+  std::string address;
+};
+
+TEST_F(Undelete, HeldMailIsKeptWhenNoOtherIsAndIsNotForgotten) {
+  FakeHolds holds;
+  holds.address = kAddress;
+  deleted().SetHolds(&holds);
+  deleted().SetKeeping(false);
+  node_.Do(store().Expunge(inbox_, {Append(inbox_, "expunged")}, false));
+  node_.Do(deleted().Expire(inbox_, {Append(inbox_, "expired")}));
+  Append(Open("Old"), "in a folder");
+  node_.Do(store().DeleteMailbox(alice_, "Old"));
+  EXPECT_EQ(List().total.mails, 3u);
+  EXPECT_EQ(Forget(base::WallTime::max()), Usage());
+  EXPECT_EQ(node_.Do(deleted().SurveyHeld(PartitionOf(alice_))).total.mails, 3u);
+  EXPECT_EQ(node_.Do(deleted().Survey(PartitionOf(alice_))).oldest, std::nullopt);
+  EXPECT_EQ(node_.Do(deleted().ReadMessage(alice_, 1, 2, 100)), "punged");
+
+  holds.address = "another@example.test";
+  node_.Do(store().Expunge(inbox_, {Append(inbox_, "not kept")}, false));
+  EXPECT_EQ(Forget(base::WallTime::max()).mails, 3u);
+  EXPECT_EQ(node_.Run(deleted().ReadMessage(alice_, 1, 0, 100)).error().code(), base::Errc::kNotFound);
+}
+
+TEST_F(Undelete, NothingGoesForGoodWhileTheHoldsAreUnknown) {
+  FakeHolds holds;
+  holds.current = base::Error(base::Errc::kBusy, "no lease");
+  deleted().SetHolds(&holds);
+  deleted().SetKeeping(false);
+  node_.Do(store().Expunge(inbox_, {Append(inbox_, "a")}, false));
+  EXPECT_FALSE(node_.Run(deleted().Forget(PartitionOf(alice_), base::WallTime::max(), UINT64_MAX)));
+  EXPECT_EQ(List().total.mails, 1u);
+}
+
 TEST_F(Undelete, WhatDoesNotFitTheQuotaStaysDeleted) {
   node_.Do(store().Expunge(inbox_, {Append(inbox_, "a"), Append(inbox_, "b")}, false));
   node_.Do(store().SetQuota(kAddress, {.bytes = {}, .mails = 1}));

@@ -99,13 +99,32 @@ base::Result<std::vector<DeletedBytes>> QueryDeletedBytes(const ReadView& view, 
   return found;
 }
 
+base::Result<DeletedBytes> QueryDeletedMessage(const ReadView& view, AccountId account, std::uint32_t number) {
+  RETURN_IF_ERROR(view.GetRow<DeletedRow>(DeletedKey(PartitionOf(account), NumberOf(account)).U32(number)));
+  ASSIGN_OR_RETURN(std::vector<DeletedBytes> found, QueryDeletedBytes(view, account, {number}));
+  return std::move(found.front());
+}
+
+base::Result<bool> HoldFilter::Selects(const ReadView& view, AccountId account) const {
+  if (holds == nullptr || !holds->MayHoldAny()) return !wants_held;
+  const base::Result<Account> found = QueryAccountById(view, account);
+  if (!found.has_value() && found.error().code() != base::Errc::kNotFound) return base::Error(found.error());
+  return wants_held == (found.has_value() && holds->IsHeld(*found));
+}
+
 base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::PartitionId partition,
-                                               const base::Clock& clock) {
+                                               const base::Clock& clock, const HoldFilter& filter) {
   const base::WallTime now = clock.WallNow();
   const RowKey prefix(partition, RowKind::kDeleted);
   const auto rows = view.Iterate();
   DeletedSurvey survey;
   for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text());) {
+    const std::uint32_t account = KeyU32(rows->key().ToStringView(), kFieldsOffset);
+    ASSIGN_OR_RETURN(const bool is_selected, filter.Selects(view, MakeId<AccountId>(partition, account)));
+    if (!is_selected) {
+      rows->Seek(EndOfPrefix(DeletedKey(partition, account).text()));
+      continue;
+    }
     if (rows->key().size() == kDeletedNumberOffset) {
       DeletedSummaryRow summary;
       if (!summary.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
@@ -120,7 +139,7 @@ base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::Par
       rows->Next();
       continue;
     }
-    rows->Seek(EndOfPrefix(DeletedKey(partition, KeyU32(rows->key().ToStringView(), kFieldsOffset)).text()));
+    rows->Seek(EndOfPrefix(DeletedKey(partition, account).text()));
   }
   RETURN_IF_ERROR(StatusOf(*rows));
   return survey;
@@ -133,9 +152,18 @@ base::Result<ForgetEntry> QueryForgettable(const ReadView& view, replog::Partiti
   ForgetEntry entry;
   DeletedRow row;
   std::uint32_t taken = 0;
+  const HoldFilter not_held{.holds = limits.holds};
+  std::uint32_t checked_account = 0;
   rows->Seek(DeletedKey(partition, walk->account).U32(walk->number).text());
   while (rows->Valid() && rows->key().starts_with(prefix.text()) && walk->taken.bytes < limits.bytes_max) {
     const std::uint32_t account = KeyU32(rows->key().ToStringView(), kFieldsOffset);
+    if (std::exchange(checked_account, account) != account) {
+      ASSIGN_OR_RETURN(const bool may_forget, not_held.Selects(view, MakeId<AccountId>(partition, account)));
+      if (!may_forget) {
+        rows->Seek(EndOfPrefix(DeletedKey(partition, account).text()));
+        continue;
+      }
+    }
     const bool is_summary = rows->key().size() == kDeletedNumberOffset;
     if (!is_summary && !row.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
     if (is_summary || IsPassedOver(row.item, limits)) {

@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "store/deleted/deleted_rows.h"
+#include "store/deleted/holds.h"
 #include "store/index/queries.h"
 #include "store/log/entries.h"
 
@@ -23,10 +24,21 @@ struct DeletedBytes {
 base::Result<std::vector<DeletedBytes>> QueryDeletedBytes(const ReadView& view, AccountId account,
                                                           const std::vector<std::uint32_t>& numbers);
 
+// Errors: kNotFound.
+base::Result<DeletedBytes> QueryDeletedMessage(const ReadView& view, AccountId account, std::uint32_t number);
+
+// Selects the accounts that are held, or all others.
+struct HoldFilter {
+  const Holds* holds = nullptr;  // Null: no account is held.
+  bool wants_held = false;
+
+  base::Result<bool> Selects(const ReadView& view, AccountId account) const;
+};
+
 // An account's items are in the order of their times, except those that a wrong clock has dated ahead.
 // Here and in ForgetLimits, an item's time is its base::AgeOf() before now.
 base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::PartitionId partition,
-                                               const base::Clock& clock);
+                                               const base::Clock& clock, const HoldFilter& filter);
 
 struct ForgetLimits {
   const base::Clock* clock = nullptr;
@@ -34,6 +46,7 @@ struct ForgetLimits {
   base::WallTime before;         // Items deleted before this time are forgotten.
   base::WallTime staged_before;  // Staged messages must also be older than this.
   std::uint64_t bytes_max = 0;   // No further item is taken once so many bytes are.
+  const Holds* holds = nullptr;  // As in HoldFilter.
 };
 // The state of a walk through the accounts of a partition.
 struct ForgetWalk {

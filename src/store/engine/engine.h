@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <unordered_map>
+#include <variant>
 #include <vector>
 
 #include "async/task_group.h"
@@ -21,6 +22,7 @@
 #include "store/cache/mailbox_names.h"
 #include "store/cache/quota_ledger.h"
 #include "store/cache/recent_mails.h"
+#include "store/deleted/holds.h"
 #include "store/engine/change_waiters.h"
 #include "store/engine/fresh_ids.h"
 #include "store/engine/quota_warnings.h"
@@ -152,10 +154,15 @@ class MailStore::Engine {
 
   // ---- Deleted and staged mail (engine_deleted.cc) ----
   void SetKeepsDeleted(bool keeps) { options_.keeps_deleted = keeps; }
+  void SetHolds(const Holds* holds) { holds_ = holds; }
+  // Null: no account is held.
+  const Holds* holds() const { return holds_; }
   // As DeletedMail::BytesToFree.
   std::uint64_t BytesToFree() const;
   // For an entry that removes mail. Nothing: it is not kept.
   std::optional<EntryKeep> KeepOfNow(replog::PartitionId partition) const;
+  // For one that KeepOfNow() would not keep. The mail is kept if its account is held, or if that cannot be known.
+  async::Task<std::optional<EntryKeep>> KeepIfHeld(std::variant<AccountId, MailboxId> owner);
   // Any number of messages, in as many entries as they need. Their UIDs ascend.
   async::Task<base::Result<std::vector<std::uint32_t>>> Expunge(replog::PartitionId partition, ExpungeEntry all);
   async::Task<base::Result<Copied>> Restore(replog::PartitionId partition, RestoreEntry entry);
@@ -233,6 +240,7 @@ class MailStore::Engine {
   MailboxNames names_;
   SnapshotLoader loader_;  // The apply worker's.
   TextIndex* text_index_ = nullptr;
+  const Holds* holds_ = nullptr;
   bool recovered_ = false;
   // Counted by one reading of the rows at the start, and kept by what is applied after.
   std::atomic<std::uint64_t> without_scram_keys_ = 0;

@@ -1,7 +1,9 @@
 // MailStore::Engine: when removed mail is kept for undelete, and the entries that remove and restore it.
 #include <utility>
 
+#include "store/deleted/deleted_queries.h"
 #include "store/engine/engine.h"
+#include "store/index/query_rows.h"
 #include "store/log/results.h"
 
 namespace store {
@@ -11,6 +13,14 @@ namespace {
 constexpr std::uint64_t kMarginPercent = 3;
 // More is freed then, so that the next few mails do not make the volume short again.
 constexpr std::uint64_t kMarginAfterPercent = 5;
+
+base::Result<bool> QueryIsHeld(const ReadView& view, const Holds* holds, std::variant<AccountId, MailboxId> owner) {
+  if (const MailboxId* const mailbox = std::get_if<MailboxId>(&owner)) {
+    ASSIGN_OR_RETURN(const MailboxRow row, ExistingMailbox(view, *mailbox));
+    owner = MakeId<AccountId>(PartitionOf(*mailbox), row.account);
+  }
+  return HoldFilter{.holds = holds, .wants_held = true}.Selects(view, std::get<AccountId>(owner));
+}
 
 }  // namespace
 
@@ -23,6 +33,19 @@ std::optional<EntryKeep> MailStore::Engine::KeepOfNow(replog::PartitionId partit
                      log_->AllNodesKnow(partition, static_cast<std::uint8_t>(EntryType::kForget));
   if (!keeps) return std::nullopt;
   return EntryKeep{.time_us = base::MicrosOf(clock_->WallNow())};
+}
+
+async::Task<std::optional<EntryKeep>> MailStore::Engine::KeepIfHeld(std::variant<AccountId, MailboxId> owner) {
+  const replog::PartitionId partition = std::visit([](auto id) { return store::PartitionOf(id); }, owner);
+  if (holds_ == nullptr || !log_->AllNodesKnow(partition, static_cast<std::uint8_t>(EntryType::kForget)))
+    co_return std::nullopt;
+  if (co_await holds_->AwaitCurrent()) {
+    if (!holds_->MayHoldAny()) co_return std::nullopt;
+    const base::Result<bool> is_held = co_await Read(
+        partition, [holds = holds_, owner](const ReadView& view) { return QueryIsHeld(view, holds, owner); });
+    if (!is_held.value_or(true)) co_return std::nullopt;
+  }
+  co_return EntryKeep{.time_us = base::MicrosOf(clock_->WallNow())};
 }
 
 async::Task<base::Result<std::vector<std::uint32_t>>> MailStore::Engine::Expunge(replog::PartitionId partition,

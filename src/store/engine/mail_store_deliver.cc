@@ -171,6 +171,8 @@ async::Task<base::Result<>> MailStore::File(Filing filing) {
                   .copies = {},
                   .keeps_discarded = filing.copies.empty() && engine_->KeepOfNow(partition).has_value(),
                   .quota = engine_->QuotaOfEntry(true)};
+  if (filing.copies.empty() && !entry.keeps_discarded)
+    entry.keeps_discarded = (co_await engine_->KeepIfHeld(account.id)).has_value();
   AddSettled(delivery.settled, &entry.delivery);
   for (const Filing::Copy& copy : filing.copies) {
     entry.copies.push_back({NumberOf(copy.mailbox), FlagsOfEntry(copy.flags)});

@@ -185,10 +185,10 @@ async::Task<base::Result<std::vector<std::uint32_t>>> MailStore::Expunge(Mailbox
   }
   if (uids.empty()) co_return uids;
   const replog::PartitionId partition = store::PartitionOf(mailbox);
-  co_return co_await engine_->Expunge(partition, {.mailbox = NumberOf(mailbox),
-                                                  .only_deleted = only_deleted,
-                                                  .uids = std::move(uids),
-                                                  .keep = engine_->KeepOfNow(partition)});
+  std::optional<EntryKeep> keep = engine_->KeepOfNow(partition);
+  if (!keep.has_value()) keep = co_await engine_->KeepIfHeld(mailbox);
+  co_return co_await engine_->Expunge(
+      partition, {.mailbox = NumberOf(mailbox), .only_deleted = only_deleted, .uids = std::move(uids), .keep = keep});
 }
 
 // ---- Changes ----
