@@ -1,16 +1,20 @@
 #include "accounts/api_tokens.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "async/deadline.h"
 #include "auth/scram_keys.h"
 #include "base/checked_clock.h"
 #include "base/random.h"
@@ -24,6 +28,20 @@ constexpr std::size_t kTokenIdBytes = 6;
 constexpr std::size_t kTokenSecretBytes = 20;
 constexpr std::size_t kNamedTokensMax = 200;
 constexpr std::size_t kLoginTokensMax = 20;
+// The tokens of the site are rows of the site table, and each change of that concerns all nodes.
+constexpr std::chrono::minutes kTokenUseNotedEvery{10};
+constexpr std::chrono::seconds kTokenUseAwaitedMax{1};
+
+async::Task<base::Result<>> RemoveChosenTokens(gateway::Client* mail, store::AccountId owner,
+                                               std::function<bool(const std::string& id, const ApiToken&)> is_chosen) {
+  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ListRecords<ApiToken>(mail, owner));
+  std::vector<store::ValueChange> removals;
+  for (const auto& [id, token] : stored) {
+    if (is_chosen(id, token)) removals.push_back(RemoveRow<ApiToken>(id));
+  }
+  if (!removals.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner, std::move(removals)));
+  co_return base::Result<>();
+}
 
 }  // namespace
 
@@ -45,15 +63,15 @@ async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store:
   for (const auto& [id, other] : stored) {
     if (other.IsExpired(token.created) && other.IsExpired(other.created + base::AgeOf(*clock, other.created))) {
       changes.push_back(RemoveRow<ApiToken>(id));
-    } else if (!other.login_digest.empty()) {
+    } else if (other.is_login()) {
       logins.emplace_back(other.created, id);
-    } else if (token.login_digest.empty() && other.name == token.name) {
+    } else if (!token.is_login() && other.name == token.name) {
       co_return base::Error(base::Errc::kExists, fmt::format("there is a token named \"{}\" already", token.name));
     } else {
       named += 1;
     }
   }
-  if (token.login_digest.empty() && named >= kNamedTokensMax) {
+  if (!token.is_login() && named >= kNamedTokensMax) {
     co_return base::Error(base::Errc::kLimit, fmt::format("there are {} tokens already; revoke one", kNamedTokensMax));
   }
   if (logins.size() >= kLoginTokensMax) changes.push_back(RemoveRow<ApiToken>(std::ranges::min(logins).second));
@@ -76,14 +94,25 @@ async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client*
   co_return token;
 }
 
+async::Task<void> NoteTokenUse(const Site* site, TokenName name, ApiToken token, std::string client_ip) {
+  const base::WallTime now = site->clock->WallNow();
+  if (token.is_login() || std::chrono::abs(now - token.last_used) < kTokenUseNotedEvery) co_return;
+  const auto note = [now, client_ip = std::move(client_ip)](std::optional<ApiToken>& stored) {
+    if (stored) std::tie(stored->last_used, stored->last_client) = std::tie(now, client_ip);
+    return base::Result<>();
+  };
+  base::Ignore(co_await async::WithDeadline(gateway::UpdateRecord<ApiToken>(site->mail, name.owner, name.id, note),
+                                            kTokenUseAwaitedMax));
+}
+
+async::Task<base::Result<>> RemoveNamedTokens(gateway::Client* mail, store::AccountId owner) {
+  return RemoveChosenTokens(mail, owner, [](const std::string&, const ApiToken& token) { return !token.is_login(); });
+}
+
 async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner, std::string kept) {
-  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ListRecords<ApiToken>(mail, owner));
-  std::vector<store::ValueChange> removals;
-  for (const auto& [id, token] : stored) {
-    if (!token.login_digest.empty() && id != kept) removals.push_back(RemoveRow<ApiToken>(id));
-  }
-  if (!removals.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner, std::move(removals)));
-  co_return base::Result<>();
+  return RemoveChosenTokens(mail, owner, [kept = std::move(kept)](const std::string& id, const ApiToken& token) {
+    return token.is_login() && id != kept;
+  });
 }
 
 std::string DigestOfSecret(std::string_view text) {

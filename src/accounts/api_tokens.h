@@ -26,11 +26,22 @@ struct ApiToken {
   // Not empty: a login has made it. It has the role that its account has at each request, and it ends when the
   // account's password hash no longer has this digest.
   std::string login_digest{};
+  // The administrator on whose access it depends. A token that has neither this nor the next flag comes from a release
+  // that did not record creators.
+  std::optional<store::AccountId> creator{};
+  bool is_from_command_line = false;
+  std::string parent{};        // The name of the token that has created it, and whose origin it has.
+  base::WallTime last_used{};  // The epoch: never. Logins do not record it.
+  std::string last_client{};
+  bool is_of_console = false;  // A login whose token is a browser's cookie.
 
+  static bool MayBeCreatedBy(const Role& role) { return role.level == Level::kAdministrator; }
+  bool is_login() const { return !login_digest.empty(); }
   bool IsExpired(base::WallTime now) const { return expires != base::WallTime() && expires <= now; }
   friend bool operator==(const ApiToken&, const ApiToken&) = default;
   friend auto Fields(base::Of<ApiToken> auto& v) {
-    return std::tie(v.name, v.role, v.digest, v.created, v.expires, v.login_digest);
+    return std::tie(v.name, v.role, v.digest, v.created, v.expires, v.login_digest, v.creator, v.is_from_command_line,
+                    v.parent, v.last_used, v.last_client, v.is_of_console);
   }
 };
 
@@ -51,6 +62,11 @@ async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store:
 async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client* mail, std::string text,
                                                                 base::WallTime now);
 
+// Records the use of `token`, unless a recent one is recorded. The request goes on if that fails or is slow.
+async::Task<void> NoteTokenUse(const Site* site, TokenName name, ApiToken token, std::string client_ip);
+
+// Revokes the tokens that act as the account and are no logins.
+async::Task<base::Result<>> RemoveNamedTokens(gateway::Client* mail, store::AccountId owner);
 // Ends all logins of the account to the API and the console, but for the one whose token has the id `kept`.
 async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner, std::string kept = {});
 

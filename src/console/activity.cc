@@ -24,6 +24,11 @@ namespace {
 constexpr std::size_t kActivityTextBytesMax = 200;
 constexpr std::chrono::hours kLoginNotedEvery{1};
 constexpr std::size_t kWritesPerSecondMax = 50;
+constexpr int kSecondsPerWriteOfFailures = 5;
+
+std::string ProtocolOfLogin(auth::Service service) {
+  return std::string(service == auth::Service::kApi ? "web" : auth::ToString(service));
+}
 
 template <class Entry>
 void MergeEntries(const std::vector<Entry>& more, base::WallTime now, std::vector<Entry>* entries) {
@@ -45,11 +50,17 @@ std::string ActivityText(std::string_view text) {
 }  // namespace
 
 void RecentActivity::Add(const RecentActivity& more, base::WallTime now) {
+  last_login = std::max(last_login, more.last_login);
+  for (const std::vector<RecentLogin>* const list : {&std::as_const(logins), &more.logins}) {
+    for (const RecentLogin& login : *list) last_login = std::max(last_login, login.time);
+  }
   MergeEntries(more.logins, now, &logins);
   MergeEntries(more.refused, now, &refused);
+  MergeEntries(more.failed_logins, now, &failed_logins);
 }
 
-void Activity::NoteLogin(const std::string& account, std::string_view protocol, std::string_view client_ip) {
+void Activity::NoteLogin(const std::string& account, auth::Service service, std::string_view client_ip) {
+  const std::string protocol = ProtocolOfLogin(service);
   const base::WallTime now = clock_->WallNow();
   const std::string key = fmt::format("{} {} {}", account, protocol, client_ip);
   const bool is_news = waiting_.With([&](Waiting& waiting) {
@@ -58,21 +69,28 @@ void Activity::NoteLogin(const std::string& account, std::string_view protocol, 
     noted = now;
     return true;
   });
-  if (is_news) Note(account, {.logins = {{now, std::string(protocol), std::string(client_ip)}}});
+  if (is_news) Note(&Waiting::usual, account, {.logins = {{now, protocol, std::string(client_ip)}}});
+}
+
+void Activity::NoteFailedLogin(const std::string& account, auth::Service service, std::string_view client_ip) {
+  Note(&Waiting::failures, account,
+       {.failed_logins = {{clock_->WallNow(), ProtocolOfLogin(service), std::string(client_ip)}}});
 }
 
 void Activity::NoteRefusal(std::string_view account, std::string_view sender, std::string_view header,
                            std::string_view reply) {
   const history::Headline headline = history::HeadlineOf(header);
-  Note(account, {.refused = {{.time = clock_->WallNow(),
-                              .sender = ActivityText(headline.from.empty() ? sender : headline.from),
-                              .subject = ActivityText(mail::DecodeHeaderText(headline.subject)),
-                              .reply = ActivityText(reply)}}});
+  Note(&Waiting::usual, account,
+       {.refused = {{.time = clock_->WallNow(),
+                     .sender = ActivityText(headline.from.empty() ? sender : headline.from),
+                     .subject = ActivityText(mail::DecodeHeaderText(headline.subject)),
+                     .reply = ActivityText(reply)}}});
 }
 
-void Activity::Note(std::string_view account, const RecentActivity& more) {
+void Activity::Note(Queue Waiting::* queue, std::string_view account, const RecentActivity& more) {
   const base::WallTime now = clock_->WallNow();
-  waiting_.With([&](Waiting& waiting) {
+  waiting_.With([&](Waiting& all) {
+    Queue& waiting = all.*queue;
     if (waiting.order.size() >= kWaitingMax) return;
     const auto [entry, is_new] = waiting.entries.try_emplace(std::string(account));
     if (is_new) waiting.order.emplace_back(account);
@@ -80,20 +98,38 @@ void Activity::Note(std::string_view account, const RecentActivity& more) {
   });
 }
 
-async::Task<void> Activity::KeepWriting() {
-  for (;;) {
-    co_await async::Sleep(std::chrono::seconds(1));
-    // An account that gets more meanwhile waits for the next round, so it is written once a second at most.
-    const std::size_t count = waiting_.With([](const Waiting& waiting) { return waiting.order.size(); });
-    for (std::size_t i = 0; i < std::min(count, kWritesPerSecondMax); ++i) {
-      writing_ = waiting_.With([](Waiting& waiting) {
-        auto entry = waiting.entries.extract(waiting.order.front());
-        waiting.order.pop_front();
-        return entry;
-      });
-      base::Ignore(co_await Write(writing_.key(), writing_.mapped()));
-      writing_ = {};
+void Activity::Forget(const std::string& account) {
+  waiting_.With([&account](Waiting& waiting) {
+    for (Queue* const queue : {&waiting.usual, &waiting.failures}) {
+      if (queue->entries.erase(account) > 0) std::erase(queue->order, account);
     }
+    waiting.noted_logins.EraseIf(
+        [prefix = account + ' '](const std::string& key, const auto&) { return key.starts_with(prefix); });
+  });
+}
+
+async::Task<void> Activity::KeepWriting() {
+  for (int second = 1;; second = second % kSecondsPerWriteOfFailures + 1) {
+    co_await async::Sleep(std::chrono::seconds(1));
+    co_await WriteSome(&Waiting::usual, kWritesPerSecondMax);
+    if (second == kSecondsPerWriteOfFailures) co_await WriteSome(&Waiting::failures, 1);
+  }
+}
+
+// An account that gets more meanwhile waits for the next round, so it is written once a second at most.
+async::Task<void> Activity::WriteSome(Queue Waiting::* queue, std::size_t count_max) {
+  const std::size_t count = waiting_.With([queue](const Waiting& all) { return (all.*queue).order.size(); });
+  for (std::size_t i = 0; i < std::min(count, count_max); ++i) {
+    writing_ = waiting_.With([queue](Waiting& all) {
+      Queue& waiting = all.*queue;
+      if (waiting.order.empty()) return ByAccount::node_type();
+      auto entry = waiting.entries.extract(waiting.order.front());
+      waiting.order.pop_front();
+      return entry;
+    });
+    if (!writing_) break;
+    base::Ignore(co_await Write(writing_.key(), writing_.mapped()));
+    writing_ = {};
   }
 }
 
@@ -109,9 +145,12 @@ async::Task<base::Result<>> Activity::Write(std::string account, RecentActivity 
 }
 
 async::Task<base::Result<RecentActivity>> Activity::Read(store::Account account) {
-  RecentActivity all = waiting_.With([&account](const Waiting& waiting) {
-    const auto found = waiting.entries.find(account.address);
-    return found == waiting.entries.end() ? RecentActivity() : found->second;
+  RecentActivity all;
+  waiting_.With([&, now = clock_->WallNow()](const Waiting& waiting) {
+    for (const Queue* const queue : {&waiting.usual, &waiting.failures}) {
+      if (const auto found = queue->entries.find(account.address); found != queue->entries.end())
+        all.Add(found->second, now);
+    }
   });
   if (writing_ && writing_.key() == account.address) all.Add(writing_.mapped(), clock_->WallNow());
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<RecentActivity>(mail_, account.id));

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "async/asio.h"
+#include "auth/app_password.h"
 #include "base/bounded_table.h"
 #include "base/clock.h"
 #include "base/fields.h"
@@ -45,7 +46,7 @@ struct RefusedMail {
   friend auto Fields(base::Of<RefusedMail> auto& v) { return std::tie(v.time, v.sender, v.subject, v.reply); }
 };
 
-// An account record. Both lists have the newest first, and of entries with the same key only that one.
+// An account record. The lists have the newest first, and of entries with the same key only that one.
 // docs/format/console.md
 struct RecentActivity {
   static constexpr std::string_view kName = "activity";
@@ -55,12 +56,16 @@ struct RecentActivity {
 
   std::vector<RecentLogin> logins{};
   std::vector<RefusedMail> refused{};
+  std::vector<RecentLogin> failed_logins{};  // Apart from `logins`, so that guessing cannot push those out.
+  base::WallTime last_login{};               // It outlives `logins`. The epoch: none is known.
 
   // Also drops what is too old.
   void Add(const RecentActivity& more, base::WallTime now);
 
   friend bool operator==(const RecentActivity&, const RecentActivity&) = default;
-  friend auto Fields(base::Of<RecentActivity> auto& v) { return std::tie(v.logins, v.refused); }
+  friend auto Fields(base::Of<RecentActivity> auto& v) {
+    return std::tie(v.logins, v.refused, v.failed_logins, v.last_login);
+  }
 };
 
 // No session waits for it: entries are gathered in memory and written in the background, at a limited rate. What does
@@ -72,8 +77,13 @@ class Activity {
   Activity(gateway::Client* mail, const base::Clock* clock) : mail_(mail), clock_(clock) {}
 
   // A mail client logs in every few minutes. The same login is noted once an hour.
-  void NoteLogin(const std::string& account, std::string_view protocol, std::string_view client_ip);
+  void NoteLogin(const std::string& account, auth::Service service, std::string_view client_ip);
+  // Anybody can cause these, so they wait in a queue of their own, of which one account is written every few seconds.
+  void NoteFailedLogin(const std::string& account, auth::Service service, std::string_view client_ip);
   void NoteRefusal(std::string_view account, std::string_view sender, std::string_view header, std::string_view reply);
+
+  // Drops what is not written yet, so that a later account with this address does not get it.
+  void Forget(const std::string& account);
 
   // Runs until it is cancelled.
   async::Task<void> KeepWriting();
@@ -84,13 +94,18 @@ class Activity {
   static constexpr std::size_t kWaitingMax = 10'000;
 
   using ByAccount = std::map<std::string, RecentActivity, std::less<>>;
-  struct Waiting {
+  struct Queue {
     ByAccount entries{};
     std::deque<std::string> order{};
+  };
+  struct Waiting {
+    Queue usual{};
+    Queue failures{};
     base::BoundedTable<std::optional<base::WallTime>> noted_logins{100'000};
   };
 
-  void Note(std::string_view account, const RecentActivity& more);
+  void Note(Queue Waiting::* queue, std::string_view account, const RecentActivity& more);
+  async::Task<void> WriteSome(Queue Waiting::* queue, std::size_t count_max);
   async::Task<base::Result<>> Write(std::string account, RecentActivity more);
 
   gateway::Client* mail_;

@@ -13,7 +13,7 @@ TEST(Activity, ShowsALoginWhileItIsBeingWritten) {
   const store::Account ann = node.AddAccount("ann@example.test");
   gateway::FarPartition leader(&node, nullptr, ann.address);
   Activity activity(leader.client(), &node.clock());
-  activity.NoteLogin(ann.address, "imap", "192.0.2.1");
+  activity.NoteLogin(ann.address, auth::Service::kImap, "192.0.2.1");
 
   async::TaskGroup writer(node.executor(), "activity");
   leader.SetStalls(true);

@@ -1,4 +1,4 @@
-// Who may log in and manage what: app_password.*, role.*, token.*, and audit.list.
+// Who may log in and manage what: app_password.*, role.* and audit.list.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -15,7 +15,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "accounts/api_tokens.h"
 #include "accounts/app_passwords.h"
 #include "accounts/audit_log.h"
 #include "accounts/role.h"
@@ -23,25 +22,16 @@
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
 #include "auth/scram_keys.h"
-#include "gateway/sharing.h"
 #include "mail/ascii.h"
 
 namespace admin {
 namespace {
 
 namespace json = boost::json;
-using accounts::ApiToken;
 using accounts::Role;
 using base::Errc;
 using base::Error;
 using base::Result;
-
-async::Task<Result<store::Account>> FindPerson(const AccountParts* parts, op::ScopedAddress address) {
-  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(std::move(address)));
-  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(parts->mail(), account.id));
-  if (list.is_team) co_return Error(Errc::kInvalid, account.address + " is a team; its members log in as themselves");
-  co_return account;
-}
 
 // ---- App passwords ----
 
@@ -50,8 +40,10 @@ json::object AppPasswordJson(const auth::AppPassword& password) {
   for (std::size_t i = 0; i < auth::kMailServices.size(); ++i) {
     if (password.Allows(static_cast<auth::Service>(i))) scope.emplace_back(auth::kMailServices.at(i));
   }
-  json::object out{
-      {"name", JsonText(password.name)}, {"scope", std::move(scope)}, {"created", JsonTime(password.created)}};
+  json::object out{{"name", JsonText(password.name)},
+                   {"scope", std::move(scope)},
+                   {"other_accounts", password.opens_other_accounts()},
+                   {"created", JsonTime(password.created)}};
   if (password.last_used != base::WallTime()) {
     out["last_used"] = JsonTime(password.last_used);
     out["last_client"] = password.last_client;
@@ -60,7 +52,7 @@ json::object AppPasswordJson(const auth::AppPassword& password) {
 }
 
 Result<std::uint8_t> ServicesOfScope(const std::vector<std::string>& names) {
-  unsigned services = names.empty() ? (1u << auth::kMailServices.size()) - 1 : 0;
+  unsigned services = names.empty() ? auth::kAllMailServices : 0;
   for (const std::string& name : names) {
     const auto* const found = std::ranges::find(auth::kMailServices, mail::LowerAscii(mail::Trim(name)));
     if (found == auth::kMailServices.end()) {
@@ -71,6 +63,15 @@ Result<std::uint8_t> ServicesOfScope(const std::vector<std::string>& names) {
   return static_cast<std::uint8_t>(services);
 }
 
+async::Task<Result<>> CheckMayOpenOtherAccounts(const AccountParts* parts, store::Account account, Caller caller) {
+  // A token with the role user would otherwise get at the role of its account.
+  if (caller.is_token())
+    co_return Error(Errc::kDenied, "a token cannot create an app password that opens other accounts");
+  ASSIGN_OR_CO_RETURN(const Role role, co_await accounts::ReadRole(parts->mail(), account.id));
+  if (role.level >= accounts::Level::kDomainAdministrator) co_return Result<>();
+  co_return Error(Errc::kInvalid, account.address + " is no administrator, and cannot log in as other users");
+}
+
 Answer AddAppPassword(const AccountParts* parts, op::AppPasswordAdd request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, request.address));
   const std::string text = auth::NewAppPassword();
@@ -78,6 +79,10 @@ Answer AddAppPassword(const AccountParts* parts, op::AppPasswordAdd request) {
       .name = {}, .digest = auth::DigestOfAppPassword(text).value_or(""), .created = parts->site->clock->WallNow()};
   ASSIGN_OR_CO_RETURN(password.name, SecretName(request.name));
   ASSIGN_OR_CO_RETURN(password.services, ServicesOfScope(request.scope));
+  if (request.other_accounts) {
+    CO_RETURN_IF_ERROR(co_await CheckMayOpenOtherAccounts(parts, account, request.caller()));
+    password.services |= auth::AppPassword::kOpensOtherAccounts;
+  }
   ASSIGN_OR_CO_RETURN(const store::Credentials own, co_await parts->mail()->FindCredentials(account.address));
   if (const std::optional<auth::ScramKeys> keys = auth::ScramKeys::Parse(own.scram_keys)) {
     ASSIGN_OR_CO_RETURN(password.scram_keys, co_await parts->site->worker->Run([&] {
@@ -131,14 +136,6 @@ json::object RoleJson(const std::string& address, const Role& role) {
   return {{"address", JsonText(address)}, {"role", role.name()}, {"domains", JsonTexts(role.domains)}};
 }
 
-Result<> CheckDomainsOfRole(const AccountParts* parts, const Role& role) {
-  for (const std::string& domain : role.domains) {
-    if (!parts->site->addresses()->IsOwnDomain(domain))
-      return Error(Errc::kNotFound, fmt::format("there is no domain {}", domain));
-  }
-  return {};
-}
-
 Answer SetRole(const AccountParts* parts, op::RoleSet request) {
   ASSIGN_OR_CO_RETURN(const Role role, Role::Parse(request.role, request.domains));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, request.address));
@@ -162,66 +159,6 @@ Answer ListRoles(const AccountParts* parts, op::RoleList request) {
   }
   co_return PageOf("roles", rows, page.limit,
                    [&](const std::string& key, const Role& role) { return RoleJson(addresses[key], role); });
-}
-
-// ---- Tokens ----
-
-json::object TokenJson(const ApiToken& token) {
-  json::object out{{"name", JsonText(token.name)},
-                   {"role", token.role.name()},
-                   {"domains", JsonTexts(token.role.domains)},
-                   {"created", JsonTime(token.created)}};
-  if (token.expires != base::WallTime()) out["expires"] = JsonTime(token.expires);
-  return out;
-}
-
-// That account, or else the site.
-async::Task<Result<store::AccountId>> FindTokenOwner(const AccountParts* parts,
-                                                     std::optional<op::ScopedAddress> address) {
-  if (!address) co_return store::kSiteTableAccount;
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, *address));
-  co_return account.id;
-}
-
-Answer AddToken(const AccountParts* parts, op::TokenAdd request) {
-  ApiToken token{.created = parts->site->clock->WallNow()};
-  ASSIGN_OR_CO_RETURN(token.name, SecretName(request.name));
-  ASSIGN_OR_CO_RETURN(token.role, Role::Parse(request.role, request.domains));
-  CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, token.role));
-  if (request.days != 0) token.expires = token.created + std::chrono::days(request.days);
-  if (request.address.has_value() != (token.role.level == accounts::Level::kUser)) {
-    co_return Error(Errc::kInvalid,
-                    "a token with the role user needs an account's address, and other tokens take none");
-  }
-  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await FindTokenOwner(parts, request.address));
-  const async::TaskLock::Held held = co_await parts->site->changes->Take();
-  json::object answer = TokenJson(token);
-  ASSIGN_OR_CO_RETURN(answer["token"],
-                      co_await accounts::AddApiToken(parts->mail(), owner, std::move(token), parts->site->clock));
-  co_return answer;
-}
-
-Answer ListTokens(const AccountParts* parts, op::TokenList request) {
-  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await FindTokenOwner(parts, request.address));
-  ASSIGN_OR_CO_RETURN(const auto tokens, co_await gateway::ListRecords<ApiToken>(parts->mail(), owner));
-  json::array rows;
-  for (const auto& [id, token] : tokens) rows.push_back(TokenJson(token));
-  co_return json::object{{"tokens", std::move(rows)}};
-}
-
-Answer RevokeToken(const AccountParts* parts, op::TokenRevoke request) {
-  ASSIGN_OR_CO_RETURN(const std::string name, SecretName(request.name));
-  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await FindTokenOwner(parts, request.address));
-  ASSIGN_OR_CO_RETURN(const auto tokens, co_await gateway::ListRecords<ApiToken>(parts->mail(), owner));
-  std::vector<store::ValueChange> removals;
-  for (const auto& [id, token] : tokens) {
-    if (token.name == name) removals.push_back(accounts::RemoveRow<ApiToken>(id));
-  }
-  if (removals.empty())
-    co_return Error(Errc::kNotFound,
-                    fmt::format("there is no token named \"{}\"; `posthorn token list` shows all", name));
-  CO_RETURN_IF_ERROR(co_await parts->mail()->ChangeValues(owner, std::move(removals)));
-  co_return json::object{{"name", JsonText(name)}};
 }
 
 // ---- The audit log ----
@@ -280,9 +217,6 @@ void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, Com
   table->Add<op::AppPasswordRevoke>(RevokeAppPassword, parts);
   table->Add<op::RoleSet>(SetRole, parts);
   table->Add<op::RoleList>(ListRoles, parts);
-  table->Add<op::TokenAdd>(AddToken, parts);
-  table->Add<op::TokenList>(ListTokens, parts);
-  table->Add<op::TokenRevoke>(RevokeToken, parts);
   table->Add<op::AuditList>(ListAudit, audit);
   table->SetAuditor(std::bind_front(AuditCommand, audit));
 }

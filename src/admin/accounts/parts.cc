@@ -1,15 +1,33 @@
 #include "admin/accounts/parts.h"
 
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "base/printable.h"
+#include "gateway/sharing.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
 
 namespace admin {
+
+async::Task<base::Result<store::Account>> FindPerson(const AccountParts* parts, op::ScopedAddress address) {
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(std::move(address)));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(parts->mail(), account.id));
+  if (list.is_team)
+    co_return base::Error(base::Errc::kInvalid, account.address + " is a team; its members log in as themselves");
+  co_return account;
+}
+
+base::Result<> CheckDomainsOfRole(const AccountParts* parts, const accounts::Role& role) {
+  for (const std::string& domain : role.domains) {
+    if (!parts->site->addresses()->IsOwnDomain(domain))
+      return base::Error(base::Errc::kNotFound, fmt::format("there is no domain {}", domain));
+  }
+  return {};
+}
 
 base::Result<std::string> CanonicalAddress(const std::string& typed) {
   const auto address = mail::Address::Parse(mail::TypedAddress(typed), {.utf8 = true});

@@ -9,6 +9,7 @@
 
 #include <boost/json.hpp>
 
+#include "accounts/role.h"
 #include "accounts/site.h"
 #include "admin/commands/user_commands.h"
 #include "admin/control/arguments.h"
@@ -44,6 +45,12 @@ void AddDomainCommands(const AccountParts* parts, CommandTable* table);
 void AddMigrateCommands(const AccountParts* parts, const migration::Migrator* migrator, CommandTable* table);
 void AddRuleCommands(const AccountParts* parts, CommandTable* table);
 void AddSecondFactorCommands(const AccountParts* parts, console::Activity* activity, CommandTable* table);
+void AddTokenCommands(const AccountParts* parts, CommandTable* table);
+
+// Errors: kInvalid (it is a team), kNotFound.
+async::Task<base::Result<store::Account>> FindPerson(const AccountParts* parts, op::ScopedAddress address);
+// Errors: kNotFound (the site lacks one of them).
+base::Result<> CheckDomainsOfRole(const AccountParts* parts, const accounts::Role& role);
 
 // The canonical form of an address as a person types it. Errors: kInvalid.
 base::Result<std::string> CanonicalAddress(const std::string& typed);

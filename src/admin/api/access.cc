@@ -103,7 +103,7 @@ Task<Result<Actor>> Access::Authenticate(std::string token, std::string client_i
   const std::optional<accounts::TokenName> name = accounts::TokenName::Of(token);
   std::optional<Actor> actor;
   Result<> checked = co_await world_.authenticator->Throttle("api:" + (name ? name->id : std::string()), client_ip,
-                                                             [&] { return CheckToken(token, &actor); });
+                                                             [&] { return CheckToken(token, client_ip, &actor); });
   if (checked && actor) {
     actor->client_ip = std::move(client_ip);
     co_return *std::move(actor);
@@ -113,31 +113,58 @@ Task<Result<Actor>> Access::Authenticate(std::string token, std::string client_i
   co_return Error(Errc::kDenied, "the token is wrong, has expired or was revoked");
 }
 
-Task<Result<bool>> Access::CheckToken(std::string token, std::optional<Actor>* actor) const {
-  ASSIGN_OR_CO_RETURN(*actor, co_await FindActor(std::move(token)));
-  co_return actor->has_value();
-}
-
-Task<Result<std::optional<Actor>>> Access::FindActor(std::string token) const {
+Task<Result<bool>> Access::CheckToken(std::string token, std::string client_ip, std::optional<Actor>* actor) const {
   const std::optional<accounts::TokenName> name = accounts::TokenName::Of(token);
   ASSIGN_OR_CO_RETURN(const auto found,
-                      co_await accounts::FindApiToken(mail(), std::move(token), world_.site->clock->WallNow()));
-  if (!name || !found) co_return std::nullopt;
-  Actor actor{.name = "token " + found->name, .address = {}, .role = found->role, .client_ip = {}};
-  if (name->owner == store::kSiteTableAccount) co_return actor;
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail()->FindAccount(name->owner));
+                      co_await accounts::FindApiToken(mail(), std::move(token), site()->clock->WallNow()));
+  if (!name || !found) co_return false;
+  ASSIGN_OR_CO_RETURN(*actor, co_await ActorOfToken(*name, *found));
+  if (!actor->has_value()) co_return false;
+  co_await accounts::NoteTokenUse(site(), *name, *found, std::move(client_ip));
+  co_return true;
+}
+
+Task<Result<std::optional<Actor>>> Access::FindActor(std::string token, std::string client_ip) const {
+  std::optional<Actor> actor;
+  CO_RETURN_IF_ERROR(co_await CheckToken(std::move(token), client_ip, &actor));
+  if (actor) actor->client_ip = std::move(client_ip);
+  co_return actor;
+}
+
+Task<Result<std::optional<Actor>>> Access::ActorOfToken(accounts::TokenName name, accounts::ApiToken token) const {
+  if (token.creator && token.creator != name.owner) {
+    ASSIGN_OR_CO_RETURN(const bool has_access, co_await CreatorHasAccess(*token.creator));
+    if (!has_access) co_return std::nullopt;
+  }
+  Actor actor{
+      .name = std::string(Caller::kTokenPrefix) + token.name, .address = {}, .role = token.role, .client_ip = {}};
+  if (name.owner == store::kSiteTableAccount) co_return actor;
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail()->FindAccount(name.owner));
   ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(account.address));
   if (credentials.is_locked) co_return std::nullopt;
   actor.address = account.address;
-  if (found->login_digest.empty()) {
+  if (!token.is_login()) {
     actor.name += " of " + account.address;
     co_return actor;
   }
-  if (found->login_digest != accounts::DigestOfSecret(credentials.password_hash)) co_return std::nullopt;
+  if (token.login_digest != accounts::DigestOfSecret(credentials.password_hash)) co_return std::nullopt;
   actor.name = account.address;
   actor.login = name;
+  actor.is_in_console = token.is_of_console;
   ASSIGN_OR_CO_RETURN(actor.role, co_await accounts::ReadRole(mail(), account.id));
   co_return actor;
+}
+
+// A command that ends an administrator's access also revokes the tokens. This check covers a crash in between, and a
+// directory that has disabled the administrator.
+Task<Result<bool>> Access::CreatorHasAccess(store::AccountId creator) const {
+  ASSIGN_OR_CO_RETURN(const accounts::Role role, co_await accounts::ReadRole(mail(), creator));
+  if (!accounts::ApiToken::MayBeCreatedBy(role)) co_return false;
+  const Result<store::Account> account = co_await mail()->FindAccount(creator);
+  if (accounts::IsNotFound(account)) co_return false;
+  CO_RETURN_IF_ERROR(account);
+  ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(account->address));
+  co_return !credentials.is_locked;
 }
 
 Answer Access::Run(const Actor* actor, const op::Operation* operation, const op::Route* route,
@@ -146,8 +173,8 @@ Answer Access::Run(const Actor* actor, const op::Operation* operation, const op:
   if (!has_all) CO_RETURN_IF_ERROR(co_await Permit(actor, operation, route, &arguments));
   const op::Argument* const account = operation->Find(op::kAccount);
   const std::string address = account == nullptr ? "" : StringIn(arguments, account->name);
-  if ((route->own_account & op::kNeedsPassword) != 0)
-    CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, address, &arguments));
+  if ((route->own_account & (op::kNeedsPassword | op::kNeedsPasswordInConsole)) != 0)
+    CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, route, address, &arguments));
   const Caller caller{.actor = actor->name, .client_ip = actor->client_ip};
   ASSIGN_OR_CO_RETURN(json::object answer,
                       co_await world_.table->Run(std::string(operation->name), std::move(arguments), caller));
@@ -242,10 +269,17 @@ Task<Result<>> Access::HideUnmanaged(const Actor* actor, std::string_view member
 }
 
 // Whoever has found a token must not be able to lock its user out.
-Task<Result<>> Access::CheckCurrentPassword(const Actor* actor, std::string address, json::object* arguments) const {
+Task<Result<>> Access::CheckCurrentPassword(const Actor* actor, const op::Route* route, std::string address,
+                                            json::object* arguments) const {
   std::string current = StringIn(*arguments, kCurrentPassword);
   arguments->erase(kCurrentPassword);
   if (actor->address.empty() || CanonicalAddress(address).value_or("") != actor->address) co_return Result<>();
+  if ((route->own_account & op::kNeedsPassword) == 0) {
+    if (!actor->is_in_console) co_return Result<>();
+    ASSIGN_OR_CO_RETURN(const store::Credentials stored, co_await mail()->FindCredentials(actor->address));
+    // A user of single sign-on may have no password, and still needs app passwords.
+    if (accounts::LoginState::Of(stored.password_hash).hash == accounts::kNoPassword) co_return Result<>();
+  }
   if (current.empty())
     co_return Error(Errc::kDenied, "for this change of your own account, give your password as \"current_password\"");
   CO_RETURN_IF_ERROR(co_await world_.authenticator->Verify(actor->address, std::move(current),

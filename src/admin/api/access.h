@@ -25,6 +25,7 @@ struct Actor {
   accounts::Role role;
   std::string client_ip;
   std::optional<accounts::TokenName> login{};  // Its token, if a login has made that.
+  bool is_in_console = false;                  // That login was to the console.
 };
 
 // As GET /me has it.
@@ -53,7 +54,7 @@ class Access {
   // Wrong tokens are slowed as the passwords of IMAP are. Errors: kDenied; others are temporary.
   async::Task<base::Result<Actor>> Authenticate(std::string token, std::string client_ip) const;
   // The same without slowing. Nothing: the token lets nobody in.
-  async::Task<base::Result<std::optional<Actor>>> FindActor(std::string token) const;
+  async::Task<base::Result<std::optional<Actor>>> FindActor(std::string token, std::string client_ip) const;
 
   // Runs the operation, if the actor may by this route. Errors: kDenied, and those of the operation.
   Answer Run(const Actor* actor, const op::Operation* operation, const op::Route* route,
@@ -67,7 +68,11 @@ class Access {
   const CommandTable* table() const { return world_.table; }
 
  private:
-  async::Task<base::Result<bool>> CheckToken(std::string token, std::optional<Actor>* actor) const;
+  async::Task<base::Result<bool>> CheckToken(std::string token, std::string client_ip,
+                                             std::optional<Actor>* actor) const;
+  async::Task<base::Result<std::optional<Actor>>> ActorOfToken(accounts::TokenName name,
+                                                               accounts::ApiToken token) const;
+  async::Task<base::Result<bool>> CreatorHasAccess(store::AccountId creator) const;
   // These may change the arguments: to their canonical form, and to narrow a list down.
   async::Task<base::Result<>> Permit(const Actor* actor, const op::Operation* operation, const op::Route* route,
                                      boost::json::object* arguments) const;
@@ -78,7 +83,7 @@ class Access {
   // Removes the rows whose `member` begins with the address of an account that the actor may not manage.
   async::Task<base::Result<>> HideUnmanaged(const Actor* actor, std::string_view member,
                                             boost::json::array* rows) const;
-  async::Task<base::Result<>> CheckCurrentPassword(const Actor* actor, std::string address,
+  async::Task<base::Result<>> CheckCurrentPassword(const Actor* actor, const op::Route* route, std::string address,
                                                    boost::json::object* arguments) const;
 
   const World world_;

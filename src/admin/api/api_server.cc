@@ -54,7 +54,7 @@ Task<Response> DescribeActor(const Actor* actor, Request /*request*/) {
 
 ApiServer::ApiServer(const Access::World& world, std::string_view version)
     : access_(world),
-      login_(world),
+      login_(world, Login::Client::kProgram),
       browser_sessions_(world, &access_, std::bind_front(&ApiServer::ConsoleIdleTimeout, this)),
       document_(json::serialize(OpenApiDocument(*world.table, version))) {
   const std::string prefix(kApiPrefix);

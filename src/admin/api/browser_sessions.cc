@@ -103,10 +103,10 @@ bool BrowserSessions::IsFromConsole(const Request& request) {
 
 // A cookie that has expired is no guess, so it is neither slowed nor logged for fail2ban.
 Task<Result<Actor>> BrowserSessions::ActorOf(const Request* request) const {
-  ASSIGN_OR_CO_RETURN(std::optional<Actor> actor, co_await access_->FindActor(CookieIn(*request, kSessionCookie)));
+  ASSIGN_OR_CO_RETURN(std::optional<Actor> actor,
+                      co_await access_->FindActor(CookieIn(*request, kSessionCookie), request->peer.ip));
   if (!actor || !actor->login || !idle_timeout_())
     co_return Error(Errc::kDenied, "the session has ended; log in again");
-  actor->client_ip = request->peer.ip;
   co_return *std::move(actor);
 }
 

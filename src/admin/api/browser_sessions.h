@@ -21,7 +21,10 @@ class BrowserSessions {
   // `idle_timeout` gives nothing while the console is off.
   BrowserSessions(const Access::World& world, const Access* access,
                   std::function<std::optional<std::chrono::seconds>()> idle_timeout)
-      : world_(world), access_(access), login_(world), idle_timeout_(std::move(idle_timeout)) {}
+      : world_(world),
+        access_(access),
+        login_(world, Login::Client::kConsole),
+        idle_timeout_(std::move(idle_timeout)) {}
 
   void AddTo(net::http::Router* router) const;
 

@@ -70,7 +70,10 @@ Task<Result<LoginResult>> Login::WithPassword(Arguments arguments, std::string c
   CO_RETURN_IF_ERROR(co_await world_.authenticator->Verify(*address, password, client));
   ASSIGN_OR_CO_RETURN(store::Account account, co_await mail()->FindAccount(*address));
   const Result<json::object> missing = co_await CheckSecondFactor(account.id, std::move(arguments));
-  if (IsDenied(missing)) LogFailedLogin(*address, client_ip);
+  if (IsDenied(missing)) {
+    LogFailedLogin(*address, client_ip);
+    world_.activity->NoteFailedLogin(*address, auth::Service::kApi, client_ip);
+  }
   CO_RETURN_IF_ERROR(missing);
   if (!missing->empty()) co_return LoginResult{.second_factor = *missing};
   co_return co_await Issue({std::move(account), credentials.password_hash, std::move(client_ip)}, lasts);
@@ -116,11 +119,12 @@ Task<Result<LoginResult>> Login::Issue(Identified user, std::chrono::seconds las
   const accounts::ApiToken token{.name = "login",
                                  .created = now,
                                  .expires = now + std::min<std::chrono::seconds>(lasts, kLoginLastsMax),
-                                 .login_digest = accounts::DigestOfSecret(user.password_hash)};
+                                 .login_digest = accounts::DigestOfSecret(user.password_hash),
+                                 .is_of_console = client_ == Client::kConsole};
   ASSIGN_OR_CO_RETURN(std::string text,
                       co_await accounts::AddApiToken(mail(), user.account.id, token, world_.site->clock));
   const std::string& address = user.account.address;
-  world_.activity->NoteLogin(address, "web", user.client_ip);
+  world_.activity->NoteLogin(address, auth::Service::kApi, user.client_ip);
   co_await world_.audit->Add({.actor = address, .source = user.client_ip, .action = "api.login", .target = address},
                              std::chrono::seconds(1));
   co_return LoginResult{.token = std::move(text), .expires = token.expires};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 
 #include <boost/json.hpp>
@@ -23,7 +24,9 @@ struct LoginResult {
 // Thread: the node's shard. Borrows the parts of its World. Errors of each: kDenied, kInvalid; others are temporary.
 class Login {
  public:
-  explicit Login(const Access::World& world) : world_(world) {}
+  enum class Client : std::uint8_t { kProgram, kConsole };
+
+  Login(const Access::World& world, Client client) : world_(world), client_(client) {}
 
   // The arguments are "address" and "password", and for an account with a second factor "code" or "passkey".
   async::Task<base::Result<LoginResult>> WithPassword(Arguments arguments, std::string client_ip,
@@ -48,6 +51,7 @@ class Login {
   gateway::Client* mail() const { return world_.site->mail; }
 
   const Access::World world_;
+  const Client client_;
 };
 
 }  // namespace admin::api

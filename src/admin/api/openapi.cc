@@ -61,7 +61,8 @@ json::object DescribeRoute(const op::Operation& operation, const op::Route& rout
     properties.erase(argument.name);
   }
   out["parameters"] = std::move(parameters);
-  if ((route.own_account & op::kNeedsPassword) != 0) properties[kCurrentPassword] = SchemaOf(op::kText, schemas);
+  if ((route.own_account & (op::kNeedsPassword | op::kNeedsPasswordInConsole)) != 0)
+    properties[kCurrentPassword] = SchemaOf(op::kText, schemas);
   if (properties.empty()) return out;
   const bool needs_body = !required.empty();
   body["required"] = std::move(required);

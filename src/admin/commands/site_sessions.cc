@@ -30,6 +30,7 @@ async::Task<json::object> SiteSessions::List(auth::SessionQuery query) {
                                 {"tls", session.is_tls},
                                 {"since", JsonTime(session.since)},
                                 {"node", JsonText(session.node)}});
+    if (!session.administrator().empty()) rows.back().as_object()["administrator"] = JsonText(session.administrator());
   }
   answer["sessions"] = std::move(rows);
   answer["silent_nodes"] = listed.silent_nodes;

@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -158,15 +159,20 @@ void AddFactorEdit(Result<> (*edit)(const Op&, base::WallTime, SecondFactor*, js
   table->Add<Op>(handler, parts);
 }
 
-Answer ListLogins(const AccountParts* parts, console::Activity* activity, op::UserLogins request) {
-  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  ASSIGN_OR_CO_RETURN(const console::RecentActivity recent, co_await activity->Read(std::move(account)));
+json::array RecentLoginsJson(const std::vector<console::RecentLogin>& logins) {
   json::array rows;
-  for (const console::RecentLogin& login : recent.logins) {
+  for (const console::RecentLogin& login : logins) {
     rows.push_back(json::object{
         {"time", JsonTime(login.time)}, {"protocol", JsonText(login.protocol)}, {"client", JsonText(login.client_ip)}});
   }
-  co_return json::object{{"logins", std::move(rows)}};
+  return rows;
+}
+
+Answer ListLogins(const AccountParts* parts, console::Activity* activity, op::UserLogins request) {
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(const console::RecentActivity recent, co_await activity->Read(std::move(account)));
+  co_return json::object{{"logins", RecentLoginsJson(recent.logins)},
+                         {"failed_logins", RecentLoginsJson(recent.failed_logins)}};
 }
 
 }  // namespace

@@ -23,6 +23,10 @@ struct Caller {
   // Of a request to the HTTP API, which has none of the above: its token or account, and its client.
   std::string actor{};
   std::string client_ip{};
+
+  // The actor is a token with a name, and no person who has logged in.
+  static constexpr std::string_view kTokenPrefix = "token ";
+  bool is_token() const { return actor.starts_with(kTokenPrefix); }
 };
 
 // For the log: "uid 0", "queue page, uid 0", "token backup".

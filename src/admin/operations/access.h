@@ -7,10 +7,11 @@
 namespace admin::op {
 
 inline constexpr Shape kSession{"Session", {{kText, {"protocol"}, "imap, pop3, managesieve, submission or smtp"},
-    {kText, {"client", "since"}}, {kBool, {"tls"}}, {kText, {"node"}, "Its host name"}}, &kAddress};
+    {kText, {"client", "since"}}, {kBool, {"tls"}}, {kText, {"node"}, "Its host name"},
+    {Optional(kText), {"administrator"}, "Who has logged in as this user"}}, &kAddress};
 inline constexpr Shape kSessions{"Sessions", {{List(kSession), {"sessions"}}, {kInteger, {"silent_nodes"}}, kNext}};
 inline constexpr Shape kRecentLogin{"RecentLogin", {{kText, {"time", "protocol", "client"}}}};
-inline constexpr Shape kLogins{"Logins", {{List(kRecentLogin), {"logins"}}}};
+inline constexpr Shape kLogins{"Logins", {{List(kRecentLogin), {"logins", "failed_logins"}}}};
 
 struct UserSessions : Request {
   static constexpr Declaration kDeclaration{"user.sessions", kReads, "List the logged-in sessions on all nodes",
@@ -27,15 +28,15 @@ struct UserKick : OfAccount {
 };
 
 struct UserLogins : OfAccount {
-  static constexpr Declaration kDeclaration{"user.logins", kReads, "List an account's recent logins", &kLogins,
-      {{"GET", "/accounts/{address}/logins", kHelpDesk, kOrOwn}}};
+  static constexpr Declaration kDeclaration{"user.logins", kReads, "List an account's recent and failed logins",
+      &kLogins, {{"GET", "/accounts/{address}/logins", kHelpDesk, kOrOwn}}};
 };
 
 // ---- App passwords ----
 
 inline constexpr Type kService = OneOf("imap|pop3|smtp|sieve");
 inline constexpr Shape kAppPassword{"AppPassword", {{List(kService), {"scope"}}, {kText, {"created"}},
-    {Optional(kText), {"last_used", "last_client", "password"}}}, &kName};
+    {kBool, {"other_accounts"}}, {Optional(kText), {"last_used", "last_client", "password"}}}, &kName};
 inline constexpr Shape kNewAppPassword{"NewAppPassword", {{kText, {"password"}}}, &kAppPassword};
 inline constexpr Shape kAppPasswords{"AppPasswords", {{List(kAppPassword), {"app_passwords"}}}};
 inline constexpr Shape kRevokedAppPassword{"RevokedAppPassword", {{kInteger, {"silent_nodes"}}}, &kName};
@@ -52,9 +53,11 @@ struct AppPasswordList : OfAccount {
 
 struct AppPasswordAdd : OfAppPassword {
   static constexpr Declaration kDeclaration{"app_password.add", kChanges, "Create an app password, and show it once",
-      &kNewAppPassword, {{"POST", "/accounts/{address}/app-passwords", kDomainAdmin, kOrOwn}}};
+      &kNewAppPassword, {{"POST", "/accounts/{address}/app-passwords", kDomainAdmin, kOrOwn | kNeedsPasswordInConsole}}};
   std::vector<std::string> scope = Texts({"scope", "Some of imap, pop3, smtp and sieve; by default all",
       "--scope PROTOCOL"}, 8, kService);
+  bool other_accounts = Flag({"other_accounts", "An administrator can also log in as other users with it",
+      "--other-accounts"});
 };
 
 struct AppPasswordRevoke : OfAppPassword {
@@ -131,7 +134,11 @@ inline constexpr Label kRoleDomains{"domains", "A domain of a domain-admin or he
 inline constexpr Shape kRole{"Role", {{kRoleName, {"role"}}, {kTexts, {"domains"}}}, &kAddress};
 inline constexpr Shape kRoles{"Roles", {{List(kRole), {"roles"}}, kNext}};
 inline constexpr Shape kToken{"Token", {{kRoleName, {"role"}}, {kTexts, {"domains"}}, {kText, {"created"}},
-    {Optional(kText), {"expires", "token"}}}, &kName};
+    {OneOf("account|command|login|unknown"), {"origin"}, "Only one from an account ends with its creator's access"},
+    {Optional(kText), {"creator"}, "That account"}, {Optional(kText), {"parent"}, "The token that has created it"},
+    {Optional(kText), {"account"}, "That of a token with the role user"},
+    {Optional(kText), {"expires", "last_used", "last_client", "token"}}}, &kName};
+inline constexpr Shape kRevokedToken{"RevokedToken", {{Optional(kTexts), {"warnings"}}}, &kName};
 inline constexpr Shape kNewToken{"NewToken", {{kText, {"token"}}}, &kToken};
 inline constexpr Shape kTokens{"Tokens", {{List(kToken), {"tokens"}}}};
 inline constexpr Shape kAuditEntry{"AuditEntry", {{kText, {"time", "actor", "source", "action", "target", "details"}},
@@ -163,7 +170,10 @@ struct OfToken : OfTokens {
 
 struct TokenList : OfTokens {
   static constexpr Declaration kDeclaration{"token.list", kReads, "List the tokens", &kTokens,
-      {{"GET", "/tokens", kAdmin}}};
+      {{"GET", "/tokens", kAdmin}, {"GET", "/accounts/{address}/tokens", kHelpDesk, kOrOwn}}};
+  std::optional<ScopedAddress> creator = IfGiven(OptionalAddress({"creator",
+      "List those that this administrator has created, for the site and for other accounts", "--creator ADDRESS"},
+      kPeer));
 };
 
 struct TokenAdd : OfToken {
@@ -175,8 +185,9 @@ struct TokenAdd : OfToken {
 };
 
 struct TokenRevoke : OfToken {
-  static constexpr Declaration kDeclaration{"token.revoke", kChanges, "Revoke a token", &kName,
-      {{"DELETE", "/tokens/{name}", kAdmin}}, {"{name}"}};
+  static constexpr Declaration kDeclaration{"token.revoke", kChanges, "Revoke a token", &kRevokedToken,
+      {{"DELETE", "/tokens/{name}", kAdmin}, {"DELETE", "/accounts/{address}/tokens/{name}", kHelpDesk, kOrOwn}},
+      {"{name}"}};
 };
 
 struct AuditList : Page {

@@ -28,6 +28,8 @@ inline constexpr accounts::Level kAdmin = accounts::Level::kAdministrator;
 inline constexpr unsigned kOrOwn = 1;            // It needs no role.
 inline constexpr unsigned kNeedsPassword = 2;    // It needs "current_password".
 inline constexpr unsigned kEndsOtherLogins = 4;  // It revokes the account's other login tokens.
+inline constexpr unsigned kNeedsPasswordInConsole =
+    8;  // As kNeedsPassword for a browser, if the account has a password.
 
 struct Route {
   // A list in the result, and the member of its rows that begins with an address.

@@ -5,6 +5,7 @@
 #include "accounts/api_tokens.h"
 #include "accounts/app_passwords.h"
 #include "accounts/audit_log.h"
+#include "accounts/created_tokens.h"
 #include "accounts/domains.h"
 #include "accounts/group_rights.h"
 #include "accounts/migration_row.h"
@@ -61,7 +62,10 @@ TEST_F(GoldenRecords, OfAnAccount) {
       "Bob Baker", "Bob", "Baker", "u1", true, {"old@a.test"}, {{first_, "ann@a.test", "imap", "192.0.2.1"}}}));
   EXPECT_TRUE(IsAccountRecord(
       accounts::AppPasswords{{auth::AppPassword{"phone", 5, "digest", "keys", first_, second_, "192.0.2.1"}}}));
-  EXPECT_TRUE(IsAccountRecord(accounts::ApiToken{"backup", role_, "digest", first_, second_, "login"}));
+  EXPECT_TRUE(
+      IsAccountRecord(accounts::ApiToken{"backup", role_, "digest", first_, second_, "login",
+                                         store::AccountId(0x300000007), true, "parent", first_, "192.0.2.1", true}));
+  EXPECT_TRUE(IsAccountRecord(accounts::TokenOwner()));
   EXPECT_TRUE(IsAccountRecord(accounts::ArchiveMark()));
   EXPECT_TRUE(IsAccountRecord(migration::OldPassword{"sealed"}));
   EXPECT_TRUE(IsAccountRecord(
@@ -81,9 +85,11 @@ TEST_F(GoldenRecords, OfTheConsole) {
                                             2,
                                             second_},
                       "test/golden/records"));
-  EXPECT_TRUE(
-      matches(console::RecentActivity{{{first_, "imap", "192.0.2.1"}}, {{second_, "pat@b.test", "Hello", "550 no"}}},
-              "test/golden/records"));
+  EXPECT_TRUE(matches(console::RecentActivity{{{first_, "imap", "192.0.2.1"}},
+                                              {{second_, "pat@b.test", "Hello", "550 no"}},
+                                              {{second_, "pop3", "192.0.2.2"}},
+                                              first_},
+                      "test/golden/records"));
   EXPECT_TRUE(matches(accounts::AppPasswordsOnly(), "test/golden/records/site"));
   EXPECT_TRUE(matches(console::DayStatistics{{{1, 2, 3, 4, 5, 6, 7}}, {{"spf_fail", 8, 9, 10, 11}}},
                       "test/golden/records/site"));

@@ -31,8 +31,9 @@ ConsoleService::ConsoleService(Node::Parts* parts)
   site_.worker = &workers_;
   parts->authenticator->SetLoginWatcher(
       [this](const std::string& account, const auth::LoginClient& client, auth::LoginOutcome outcome) {
-        if (is_on_ && outcome == auth::LoginOutcome::kSucceeded)
-          activity_.NoteLogin(account, auth::ToString(client.service), client.ip);
+        if (!is_on_) return;
+        if (outcome == auth::LoginOutcome::kSucceeded) return activity_.NoteLogin(account, client.service, client.ip);
+        activity_.NoteFailedLogin(account, client.service, client.ip);
       });
   parts->smtp_services.on_accepted = std::bind_front(&ConsoleService::SeeAccepted, this);
   parts->smtp_services.on_refused = std::bind_front(&ConsoleService::SeeRefused, this);

@@ -27,6 +27,13 @@ std::string AdministratorLoginsCell(const json::object& row, std::string_view na
   return fmt::format("{}", fmt::join(logins, ", "));
 }
 
+std::string TokenCreatorCell(const json::object& row, std::string_view name) {
+  const std::string origin = TextOf(row, "origin");
+  std::string creator = origin == "account" ? TextOf(row, name) : origin;
+  if (origin == "command") creator = "command line";
+  return row.contains("parent") ? fmt::format("{}, by token {}", creator, TextOf(row, "parent")) : creator;
+}
+
 std::string NodesCell(const json::object& row, std::string_view name) {
   const std::string list = json::serialize(row.at(name));
   return list == "[0]" ? "this node" : list.substr(1, list.size() - 2);
@@ -70,11 +77,11 @@ void AppendPersonSubcommands(std::vector<Subcommand>* commands) {
 
 Subcommand AppPasswordSubcommand() {
   return Group("app-password", "Manage app passwords: one for each device, revoked one by one", {
-      {"add", Of<op::AppPasswordAdd>(), {"alice@example.test phone", "alice@example.test scanner --scope smtp"},
-       Say("{password}")},
+      {"add", Of<op::AppPasswordAdd>(), {"alice@example.test phone", "alice@example.test scanner --scope smtp",
+       "admin@example.test support --scope imap --other-accounts"}, Say("{password}")},
       {"list", Of<op::AppPasswordList>(), {"alice@example.test"}, Table("app_passwords", {{"NAME", "name"},
        {"SCOPE", "scope"}, {"CREATED", "created", TimeCell}, {"LAST USED", "last_used", TimeCell},
-       {"FROM", "last_client"}})},
+       {"FROM", "last_client"}, {"OTHER ACCOUNTS", "other_accounts"}})},
       {"revoke", Of<op::AppPasswordRevoke>(), {"alice@example.test phone"}, Say("revoked {name}")},
   });
 }
@@ -93,8 +100,10 @@ Subcommand TokenSubcommand() {
       {"add", Of<op::TokenAdd>(),
        {"provisioning domain-admin --domain example.test", "script user --account alice@example.test --days 30"},
        Say("{token}")},
-      {"list", Of<op::TokenList>(), {""}, Table("tokens", {{"NAME", "name"}, {"ROLE", "role"}, {"DOMAINS", "domains"},
-       {"CREATED", "created", TimeCell}, {"EXPIRES", "expires", TimeCell}})},
+      {"list", Of<op::TokenList>(), {"", "--creator alice@example.test"}, Table("tokens", {{"NAME", "name"},
+       {"ROLE", "role"}, {"DOMAINS", "domains"}, {"CREATED", "created", TimeCell}, {"EXPIRES", "expires", TimeCell},
+       {"ACCOUNT", "account"}, {"CREATOR", "creator", TokenCreatorCell}, {"LAST USED", "last_used", TimeCell},
+       {"FROM", "last_client"}})},
       {"revoke", Of<op::TokenRevoke>(), {"provisioning"}, Say("revoked {name}")},
   });
 }

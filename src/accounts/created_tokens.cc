@@ -1,0 +1,53 @@
+#include "accounts/created_tokens.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace accounts {
+
+using async::Task;
+using base::Result;
+
+Task<Result<>> NoteTokenOwner(gateway::Client* mail, store::AccountId creator, store::AccountId owner) {
+  if (owner == creator || owner == store::kSiteTableAccount) co_return Result<>();
+  const auto create = [](std::optional<TokenOwner>& record) {
+    record.emplace();
+    return Result<>();
+  };
+  co_return co_await gateway::UpdateRecord<TokenOwner>(mail, creator, KeyOf(owner), create);
+}
+
+Task<Result<std::vector<StoredToken>>> ListCreatedTokens(gateway::Client* mail, store::AccountId creator) {
+  std::vector<store::AccountId> owners;
+  owners.push_back(store::kSiteTableAccount);
+  const auto noted = co_await gateway::ListRecords<TokenOwner>(mail, creator);
+  if (!IsNotFound(noted)) CO_RETURN_IF_ERROR(noted);
+  if (noted) {
+    for (const auto& [key, record] : *noted) owners.push_back(AccountOfKey(key));
+  }
+  std::vector<StoredToken> created;
+  for (const store::AccountId owner : owners) {
+    auto tokens = co_await gateway::ListRecords<ApiToken>(mail, owner);
+    if (IsNotFound(tokens)) continue;
+    CO_RETURN_IF_ERROR(tokens);
+    for (auto& [id, token] : *tokens) {
+      if (token.creator == creator) created.push_back({.name = {.owner = owner, .id = id}, .token = std::move(token)});
+    }
+  }
+  co_return created;
+}
+
+Task<Result<std::vector<std::string>>> RevokeCreatedTokens(gateway::Client* mail, store::AccountId creator) {
+  ASSIGN_OR_CO_RETURN(const std::vector<StoredToken> created, co_await ListCreatedTokens(mail, creator));
+  std::vector<std::string> names;
+  for (const auto& [name, token] : created) {
+    const auto removed = co_await mail->ChangeValues(name.owner, {RemoveRow<ApiToken>(name.id)});
+    if (!IsNotFound(removed)) CO_RETURN_IF_ERROR(removed);
+    names.push_back(token.name);
+  }
+  co_return names;
+}
+
+}  // namespace accounts
