@@ -51,15 +51,20 @@ async::Task<base::Result<Role>> ReadRole(gateway::Client* mail, store::AccountId
   co_return role.value_or(Role());
 }
 
-async::Task<base::Result<bool>> MayManage(const Site* site, Role role, store::Account account) {
-  if (role.level == Level::kAdministrator) co_return true;
+async::Task<base::Result<bool>> IsOrWasArchive(const Site* site, store::Account account) {
   for (std::string& archive : site->addresses()->ArchivesOf({})) {
-    if (CurrentAddress(site->mail->site_table(), std::move(archive)) == account.address) co_return false;
+    if (CurrentAddress(site->mail->site_table(), std::move(archive)) == account.address) co_return true;
   }
   ASSIGN_OR_CO_RETURN(const std::optional<ArchiveMark> mark,
                       co_await gateway::ReadRecord<ArchiveMark>(site->mail, account.id));
+  co_return mark.has_value();
+}
+
+async::Task<base::Result<bool>> MayManage(const Site* site, Role role, store::Account account) {
+  if (role.level == Level::kAdministrator) co_return true;
+  ASSIGN_OR_CO_RETURN(const bool is_archive, co_await IsOrWasArchive(site, account));
   ASSIGN_OR_CO_RETURN(const Role other, co_await ReadRole(site->mail, account.id));
-  co_return !mark && role.Covers(account.address, other);
+  co_return !is_archive && role.Covers(account.address, other);
 }
 
 }  // namespace accounts

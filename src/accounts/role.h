@@ -54,6 +54,9 @@ struct ArchiveMark {
   friend auto Fields(base::Of<ArchiveMark> auto& /*v*/) { return std::tie(); }
 };
 
+// Whether the account has the mail of others, as the archive of the site or of a domain. Thread: the engine's.
+async::Task<base::Result<bool>> IsOrWasArchive(const Site* site, store::Account account);
+
 // Whether `role` may manage the account, or log in to it. Only an administrator may do that with an archive.
 // Thread: the engine's.
 async::Task<base::Result<bool>> MayManage(const Site* site, Role role, store::Account account);

@@ -2,6 +2,7 @@
 // docs/design/accounts.md, "The site table"
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -39,6 +40,8 @@ struct Site {
   async::TaskLock* changes = nullptr;
   async::TaskLock* group_sync = nullptr;
   Notices* notices = nullptr;
+  // How far the fastest clock of another node is ahead of this one's. May be empty.
+  std::function<std::chrono::milliseconds()> clock_lead{};
 };
 
 using mail::DomainOf;

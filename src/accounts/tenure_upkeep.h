@@ -1,0 +1,16 @@
+// What keeps the tenures complete and few. The coordinator runs both. docs/design/accounts.md, "History and quarantine"
+#pragma once
+
+#include "accounts/audit_log.h"
+#include "accounts/site.h"
+
+namespace accounts {
+
+// Records the removals and renames that an earlier release has made, by its audit log. It writes nothing if there are
+// none, and may be repeated.
+async::Task<base::Result<>> RecoverTenures(const Site* site, AuditLog* audit);
+
+// Forgets the tenures that ended more than `age` ago.
+async::Task<base::Result<>> ExpireTenures(const Site* site, base::WallTime::duration age);
+
+}  // namespace accounts
