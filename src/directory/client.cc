@@ -3,6 +3,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,6 +22,10 @@ using base::Result;
 Task<Result<Entry>> Client::Find(std::string address, Wanted wanted) {
   return Ask<Entry>(
       [address = std::move(address), wanted](Connection* server) { return server->Find(address, wanted); });
+}
+
+Task<Result<std::optional<std::string>>> Client::FindAddress(UserId id) {
+  return Ask<std::optional<std::string>>([id = std::move(id)](Connection* server) { return server->FindAddress(id); });
 }
 
 Task<Result<bool>> Client::CheckPassword(User user, std::string password) {

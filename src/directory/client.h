@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+#include <optional>
 
 #include "async/asio.h"
 #include "async/worker_pool.h"
@@ -28,6 +29,7 @@ class Client {
   Client(Settings settings, const base::Clock* clock) : settings_(std::move(settings)), clock_(clock) {}
 
   async::Task<base::Result<Entry>> Find(std::string address, Wanted wanted);
+  async::Task<base::Result<std::optional<std::string>>> FindAddress(UserId id);
   async::Task<base::Result<bool>> CheckPassword(User user, std::string password);
 
   const Settings& settings() const { return settings_; }

@@ -35,7 +35,7 @@ class LdapConnection final : public Connection {
     RETURN_IF_ERROR(BindAsService());
     ASSIGN_OR_RETURN(const std::vector<LdapEntry> people,
                      session_->SearchBelow(settings_->base, FillFilter(settings_->user_filter, address),
-                                           {settings_->address_attribute, settings_->quota_attribute}));
+                                           {settings_->address_attribute, settings_->quota_attribute, IdAttribute()}));
     if (people.empty() && wanted == Wanted::kAll) return FindGroup(address);
     Entry entry;
     for (const LdapEntry& person : people) {
@@ -53,6 +53,17 @@ class LdapConnection final : public Connection {
     return entry;
   }
 
+  Result<std::optional<std::string>> FindAddress(const UserId& id) override {
+    if (id.value.empty() || id.source != IdAttribute()) return std::nullopt;
+    RETURN_IF_ERROR(BindAsService());
+    std::string escaped;  // RFC 4515 §3. An objectGUID is binary.
+    for (const char c : id.value) escaped += fmt::format("\\{:02x}", static_cast<unsigned char>(c));
+    ASSIGN_OR_RETURN(const std::vector<LdapEntry> people,
+                     session_->SearchBelow(settings_->base, fmt::format("({}={})", id.source, escaped),
+                                           {settings_->address_attribute}));
+    return people.size() == 1 ? AddressOf(people.front()) : std::nullopt;
+  }
+
   Result<bool> CheckPassword(const User& user, const std::string& password) override {
     // RFC 4513 §5.1: with an empty name or password the bind is anonymous, and succeeds.
     if (user.dn.empty() || password.empty()) return false;
@@ -68,6 +79,10 @@ class LdapConnection final : public Connection {
     return base::Error(base::Errc::kInvalid, "the server refuses the username and the password of [[directory]]");
   }
 
+  std::string IdAttribute() const {
+    return settings_->id_attribute == "none" ? std::string() : mail::LowerAscii(settings_->id_attribute);
+  }
+
   std::optional<std::string> AddressOf(const LdapEntry& entry) const {
     return CanonicalAddress(entry.FirstOf(settings_->address_attribute));
   }
@@ -77,7 +92,8 @@ class LdapConnection final : public Connection {
                      session_->Read({person.dn}, settings_->disabled_filter, {}));
     return User{.dn = person.dn,
                 .quota_bytes = ParseQuota(person.FirstOf(settings_->quota_attribute)),
-                .is_disabled = !disabled.empty()};
+                .is_disabled = !disabled.empty(),
+                .id = {.source = IdAttribute(), .value = std::string(person.FirstOf(IdAttribute()))}};
   }
 
   // With the members of the groups within it, which need no address of their own.

@@ -9,6 +9,7 @@
 
 #include "directory/placeholders.h"
 #include "mail/address.h"
+#include "mail/ascii.h"
 #include "mail/typed_text.h"
 
 namespace directory {
@@ -30,6 +31,7 @@ constexpr std::array kTextKeys{
     TextKey{"group_filter", &Settings::group_filter},
     TextKey{"disabled_filter", &Settings::disabled_filter},
     TextKey{"address_attribute", &Settings::address_attribute},
+    TextKey{"id_attribute", &Settings::id_attribute},
     TextKey{"quota_attribute", &Settings::quota_attribute},
     TextKey{"member_attribute", &Settings::member_attribute},
     TextKey{"group_senders", &Settings::group_senders},
@@ -52,6 +54,7 @@ Result<Settings> DefaultsOf(const Settings& settings) {
         .group_filter = "(&(objectClass=groupOfNames)(mail=%s))",
         .disabled_filter = "(|(pwdAccountLockedTime=000001010000Z)(nsAccountLock=TRUE))",
         .address_attribute = "mail",
+        .id_attribute = "entryUUID",
         .quota_attribute = "mailQuota",
         .member_attribute = "member",
         .group_senders = "anyone"};
@@ -61,13 +64,15 @@ Result<Settings> DefaultsOf(const Settings& settings) {
                     .group_filter = "(&(objectClass=group)(|(mail=%s)(proxyAddresses=smtp:%s)))",
                     .disabled_filter = "(userAccountControl:1.2.840.113556.1.4.803:=2)",
                     .address_attribute = "mail",
+                    .id_attribute = "objectGUID",
                     .member_attribute = "member",
                     .group_senders = "anyone"};
   }
   if (!settings.IsLdap() && schema == "postfixadmin") {
-    return Settings{
-        .user_query = "SELECT username AS address, password, quota FROM mailbox WHERE username = :address AND active",
-        .alias_query = "SELECT goto FROM alias WHERE address = :address AND active"};
+    return Settings{.user_query =
+                        "SELECT username AS address, password, quota, NOT active AS suspended FROM mailbox "
+                        "WHERE username = :address",
+                    .alias_query = "SELECT goto FROM alias WHERE address = :address AND active"};
   }
   if (schema.empty()) return Settings();
   return Invalid("schema must be \"openldap\" or \"active_directory\" for LDAP, and \"postfixadmin\" for SQL");
@@ -106,6 +111,8 @@ Result<> CheckLdap(const Settings& settings) {
       return Invalid("user_filter and group_filter must have %s (the address) or %u (its local part)");
     }
   }
+  if (!std::ranges::all_of(settings.id_attribute, [](char c) { return mail::IsAsciiAlnum(c) || c == '-' || c == '.'; }))
+    return Invalid("id_attribute must be the name of an attribute, or \"none\"");
   if (settings.group_senders == "members" || settings.group_senders == "anyone") return {};
   return Invalid("group_senders must be \"members\" or \"anyone\"");
 }

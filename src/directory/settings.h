@@ -31,6 +31,7 @@ struct Settings {
   std::string group_filter{};
   std::string disabled_filter{};
   std::string address_attribute{};
+  std::string id_attribute{};  // "none": the entries have no id.
   std::string quota_attribute{};
   std::string member_attribute{};
   std::string group_senders{};  // "members" or "anyone".

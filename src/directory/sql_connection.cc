@@ -22,12 +22,24 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
+// Not "id", which a query with a star may return by chance, and which may be a number that is used again.
+constexpr const char* kIdColumn = "immutable_id";
+
 // Of the first row. Empty if there is no such column.
 std::string CellOf(const SqlTable& table, std::string_view column) {
   const auto at = std::ranges::find_if(
       table.columns, [column](const std::string& name) { return mail::EqualsIgnoreCase(name, column); });
   return at == table.columns.end() ? std::string()
                                    : table.rows.front()[static_cast<std::size_t>(at - table.columns.begin())];
+}
+
+bool HasColumn(const SqlTable& table, std::string_view column) {
+  return std::ranges::any_of(table.columns,
+                             [column](const std::string& name) { return mail::EqualsIgnoreCase(name, column); });
+}
+
+bool IsTrueCell(const std::string& cell) {
+  return !cell.empty() && !std::string_view("0fn").contains(mail::LowerAscii(cell.front()));
 }
 
 // A cell may have several, as PostfixAdmin's `goto` has. What is no address is left out.
@@ -61,6 +73,7 @@ class SqlConnection final : public Connection {
     return entry;
   }
 
+  Result<std::optional<std::string>> FindAddress(const UserId& /*id*/) override { return std::nullopt; }
   Result<bool> CheckPassword(const User& /*user*/, const std::string& /*password*/) override { return false; }
 
  private:
@@ -73,21 +86,22 @@ class SqlConnection final : public Connection {
 
   Result<> AddUser(const std::string& address, Entry* entry) {
     ASSIGN_OR_RETURN(const SqlTable users, Run("user_query", settings_->user_query, address));
-    if (std::ranges::none_of(users.columns,
-                             [](const std::string& name) { return mail::EqualsIgnoreCase(name, "password"); })) {
+    if (!HasColumn(users, "password")) {
       return Error(Errc::kInvalid, "user_query must give a column that is called password");
     }
     if (users.rows.size() > 1) return Error(Errc::kInvalid, "user_query gives several rows for one address");
     if (users.rows.empty()) return {};
+    entry->is_suspended = IsTrueCell(CellOf(users, "suspended"));
+    if (entry->is_suspended) return {};
     // A collation may take other spellings for the same. They must not become accounts of their own.
     if (std::string own = CanonicalAddress(CellOf(users, "address")).value_or(address); own != address) {
       entry->targets.push_back(std::move(own));
       return {};
     }
-    const std::string disabled = mail::LowerAscii(CellOf(users, "disabled"));
     entry->user = User{.password = CellOf(users, "password"),
                        .quota_bytes = ParseQuota(CellOf(users, "quota")),
-                       .is_disabled = !disabled.empty() && !std::string_view("0fn").contains(disabled.front())};
+                       .is_disabled = IsTrueCell(CellOf(users, "disabled"))};
+    if (HasColumn(users, kIdColumn)) entry->user->id = {.source = kIdColumn, .value = CellOf(users, kIdColumn)};
     return {};
   }
 
