@@ -135,6 +135,17 @@ Task<Result<std::set<std::string>>> MembersOf(const Site* site, std::string grou
   co_return members;
 }
 
+Task<Result<std::map<std::string, std::vector<std::string>>>> GroupsByMember(const Site* site, GroupRights row) {
+  std::map<std::string, std::vector<std::string>> groups_of;
+  for (const auto& [group, rights] : row.groups) {
+    const Result<std::set<std::string>> members = co_await MembersOf(site, group);
+    if (IsNotFound(members)) continue;
+    CO_RETURN_IF_ERROR(members);
+    for (const std::string& member : *members) groups_of[member].push_back(group);
+  }
+  co_return groups_of;
+}
+
 Task<Result<>> SyncGroupRights(const Site* site) {
   const async::TaskLock::Held held = co_await site->group_sync->Take();
   ASSIGN_OR_CO_RETURN(auto rows, co_await ListAllRows<GroupRights>(site->mail));

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -35,6 +36,10 @@ struct GroupRights {
 // The accounts in a group and in the groups within it. It follows no forwarding: who gets a member's mail is no member.
 // Errors: kNotFound (it is no group), and those of a directory.
 async::Task<base::Result<std::set<std::string>>> MembersOf(const Site* site, std::string group);
+
+// The groups of the row that each user is in. Errors: those of a directory.
+async::Task<base::Result<std::map<std::string, std::vector<std::string>>>> GroupsByMember(const Site* site,
+                                                                                          GroupRights row);
 
 // Gives the members of the groups their rights, and takes them from those who have left. While a directory cannot be
 // asked, the rights that depend on it stay as they are. Errors: the first one.

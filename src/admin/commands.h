@@ -78,6 +78,7 @@ struct NodeParts {
   const std::vector<std::string>* served_domains = nullptr;  // The same: `domains`, and those that commands manage.
   UserCommands::CheckRemoval check_removal{};
   sieve::Runner* sieve_runner = nullptr;  // Null: there are no scripts.
+  Forwarding* forwarding = nullptr;       // The same.
   UserCommands* users = nullptr;          // Commands sets these two.
   QueueKeys* queue_keys = nullptr;
 };

@@ -7,6 +7,7 @@
 #include <thread>
 #include <vector>
 
+#include "admin/accounts/forwarding.h"
 #include "admin/cluster/cluster_commands.h"
 #include "admin/commands.h"
 #include "admin/control/control_server.h"
@@ -140,6 +141,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<deliver::MailSigner> mail_signer;
   std::unique_ptr<deliver::Bounces> notices;
   std::unique_ptr<sieve::Runner> sieve_runner;
+  std::unique_ptr<admin::Forwarding> account_forwarding;
   std::unique_ptr<deliver::ScriptDelivery> script_delivery;
   std::unique_ptr<deliver::LocalCourier> courier;
   std::unique_ptr<Quarantine> held_mail;

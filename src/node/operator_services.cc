@@ -229,7 +229,8 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .is_configured_domain = std::bind_front(NeedsKey, parts),
                        .served_domains = &parts->accounts->domains().served(),
                        .check_removal = std::bind_front(&AccountService::PrepareRemoval, parts->accounts.get()),
-                       .sieve_runner = parts->sieve_runner.get()});
+                       .sieve_runner = parts->sieve_runner.get(),
+                       .forwarding = parts->account_forwarding.get()});
   if (std::getenv("POSTHORN_TEST_RESULTS") != nullptr) parts->commands->table()->CheckResults();
   parts->commands->table()->SetChangeGuard(std::bind_front(RefuseChangeBeforeJoin, parts));
   AddVolumeGrowth(parts);

@@ -34,6 +34,7 @@ std::string DefaultHandleOf(const Call& vacation) {
 
 void ActionList::BeginScript() {
   first_of_script_ = actions_.size();
+  if (std::exchange(is_continued_, false)) return;
   has_implicit_keep_ = true;
   explicit_keep_.reset();
   state_->flags = std::get<Store>(keep_->what).flags;
@@ -61,6 +62,10 @@ bool ActionList::EndScript() {
     keep_.reset();
   }
   return keep_.has_value();
+}
+
+void ActionList::ContinueInNextScript() {
+  is_continued_ = true;
 }
 
 void ActionList::AbandonScript() {

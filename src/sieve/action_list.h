@@ -22,6 +22,8 @@ class ActionList {
   void Add(const Call& command);
   // Whether the message goes on to the next script.
   bool EndScript();
+  // In place of EndScript(): the next script starts with the flags and the implicit keep as they are now.
+  void ContinueInNextScript();
   // In place of EndScript() after a failure: forgets what the script did, and keeps the message.
   void AbandonScript();
 
@@ -43,6 +45,7 @@ class ActionList {
   std::vector<Action> actions_;
   std::size_t first_of_script_ = 0;
   bool has_implicit_keep_ = true;
+  bool is_continued_ = false;
   std::optional<Action> explicit_keep_;
   std::optional<Action> keep_ = Action{Store{}};  // As the scripts that have ended leave it.
 };

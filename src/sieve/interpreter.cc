@@ -21,9 +21,11 @@ class Interpreter {
   Interpreter(const Stage* stage, RunState* state, ActionList* actions)
       : stage_(stage), state_(state), actions_(actions) {}
 
-  void Run() {
+  // False: it has not run to its end.
+  bool Run() {
     state_->origin = {.script = stage_->name, .is_site = stage_->is_site};
-    if (const Script* const script = Find(*stage_->scripts, stage_->name)) RunScript(*script);
+    const Script* const script = Find(*stage_->scripts, stage_->name);
+    return script != nullptr && RunScript(*script) != Flow::kStop;
   }
 
  private:
@@ -154,7 +156,7 @@ std::variant<Plan, Need> Run(std::span<const Stage> stages, const Inputs& inputs
     const std::uint64_t steps = stage.is_site && inputs.steps_max == kStepsMax ? kSiteStepsMax : inputs.steps_max;
     state.budget = Budget(steps);
     actions.BeginScript();
-    Interpreter(&stage, &state, &actions).Run();
+    const bool has_reached_end = Interpreter(&stage, &state, &actions).Run();
     if (state.need) return *std::move(state.need);
     if (state.budget.is_exhausted() && !state.failure) {
       if (inputs.steps_max < kStepsMax) return Need{Need::Kind::kMoreSteps};
@@ -166,6 +168,8 @@ std::variant<Plan, Need> Run(std::span<const Stage> stages, const Inputs& inputs
       failures.push_back(*std::exchange(state.failure, std::nullopt));
       // The site's fault must not switch off the user's rules.
       if (!stage.is_site) break;
+    } else if (stage.is_continued && has_reached_end) {
+      actions.ContinueInNextScript();
     } else if (!actions.EndScript()) {
       break;
     }

@@ -16,6 +16,8 @@ struct Stage {
   const ScriptSet* scripts = nullptr;  // Borrowed. It also has the personal scripts that can be included.
   std::string name;
   bool is_site = false;
+  // Unless it stops, the next script runs as its continuation: also if this one has cancelled the implicit keep.
+  bool is_continued = false;
 };
 
 // Each script runs only if those before it have kept the message, and none runs after one that has failed.

@@ -184,6 +184,16 @@ std::string Quoted(std::string_view text) {
   return fmt::format("\"{}{}\"", base::ReplaceUnprintable(shown, "?"), shown.size() < text.size() ? "..." : "");
 }
 
+std::string StringLiteral(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    if (c == '\n') quoted += '\r';
+    quoted += c;
+  }
+  return quoted + '"';
+}
+
 bool IsIdentifier(std::string_view text) {
   return !text.empty() && !mail::IsAsciiDigit(text.front()) && std::ranges::all_of(text, IsWordByte);
 }

@@ -32,6 +32,9 @@ base::Error ErrorAt(std::uint32_t line, std::string_view message);
 // A user's text in quotes for a message: printable, and shortened if it is long.
 std::string Quoted(std::string_view text);
 
+// The text as a quoted string of a script that requires neither "variables" nor "encoded-character" (RFC 5228 §2.4.2).
+std::string StringLiteral(std::string_view text);
+
 bool IsIdentifier(std::string_view text);
 
 // Replaces "${hex:..}" and "${unicode:..}" (RFC 5228 §2.4.2.4). Errors: kInvalid (no Unicode character).

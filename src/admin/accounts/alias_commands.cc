@@ -16,6 +16,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/group_rights.h"
+#include "admin/accounts/forwarding.h"
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/addresses.h"
@@ -207,21 +208,26 @@ Answer AddAlias(const AccountParts* parts, typename AliasKind<Row>::Add request)
   constexpr bool kIsAlias = std::is_same_v<Row, Alias>;
   ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddressOrDomain(request.address.text()));
   ASSIGN_OR_CO_RETURN(const std::vector<std::string> added, CanonicalAddresses(request.targets, kIsAlias));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> removed, CanonicalAddresses(request.without, true));
   if (!kIsAlias && address.starts_with('@')) co_return Error(Errc::kInvalid, "a list needs an address: name@domain");
   async::TaskLock::Held held = co_await parts->site->changes->Take();
   CO_RETURN_IF_ERROR(CheckIsOwnAlias(parts, address));
   CO_RETURN_IF_ERROR(CheckIsNotOtherKind<Row>(parts, address));
   const std::string key = AliasKey(address);
   ASSIGN_OR_CO_RETURN(const std::optional<Row> old, co_await accounts::ReadRow<Row>(parts->mail(), key));
+  if (old && request.only_if_new)
+    co_return Error(Errc::kExists, fmt::format("the {} {} exists already", AliasKind<Row>::kWord, address));
   if (!old)
     CO_RETURN_IF_ERROR(
         co_await accounts::CheckRoomForAliases(parts->mail(), std::string(accounts::DomainOf(address)), 1));
   CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerAddress(parts, address));
   Row row = old.value_or(Row());
   if (request.replace) row.targets.clear();
+  for (const std::string& target : removed) std::erase(row.targets, target);
   CO_RETURN_IF_ERROR(AddTargets(address, added, &row));
   CO_RETURN_IF_ERROR(ReadAliasSettings(request, &row));
   CO_RETURN_IF_ERROR(co_await CommitAlias(parts, accounts::PutRow(key, row), std::move(held)));
+  if (!old || old->targets != row.targets) co_await parts->forwarding->ReportAlias(address, request.caller());
   json::object answer = AliasJson(key, row);
   answer["warnings"] = co_await WarningsOfAlias(parts, address, added);
   co_return answer;
@@ -245,6 +251,7 @@ Answer RemoveAlias(const AccountParts* parts, typename AliasKind<Row>::Remove re
   const std::string key = AliasKey(address);
   CO_RETURN_IF_ERROR(co_await CommitAlias(
       parts, is_removed ? accounts::RemoveRow<Row>(key) : accounts::PutRow(key, row), std::move(held)));
+  co_await parts->forwarding->ReportAlias(address, request.caller());
   json::object answer = AliasJson(key, row);
   answer["removed"] = is_removed;
   co_return answer;
@@ -320,9 +327,16 @@ Answer ImportAliases(const AccountParts* parts, op::AliasImport request) {
     created += count;
   }
   std::vector<store::ValueChange> changes;
-  for (const auto& [key, alias] : rows) changes.push_back(accounts::PutRow(key, alias));
-  if (errors.empty() && !request.dry_run)
+  std::vector<std::string> changed;
+  for (const auto& [key, alias] : rows) {
+    changes.push_back(accounts::PutRow(key, alias));
+    if (accounts::FindRow<Alias>(parts->mail()->site_table(), key) != alias)
+      changed.push_back(accounts::AddressOfAliasKey(key));
+  }
+  if (errors.empty() && !request.dry_run) {
     CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, std::move(changes)));
+    for (const std::string& address : changed) co_await parts->forwarding->ReportAlias(address, request.caller());
+  }
   const bool is_valid = errors.empty();
   co_return json::object{{"created", is_valid ? created : 0},
                          {"existing", is_valid ? rows.size() - created : 0},

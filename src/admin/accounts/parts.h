@@ -28,12 +28,15 @@ class Migrator;
 
 namespace admin {
 
+class Forwarding;
+
 // All borrowed; they outlive the table's tasks. Thread: the node's shard.
 struct AccountParts {
   const accounts::Site* site = nullptr;
   UserCommands* users = nullptr;
   const EveryNode* every_node = nullptr;
   const std::vector<std::string>* configured_domains = nullptr;  // As NodeParts::domains.
+  Forwarding* forwarding = nullptr;
 
   gateway::Client* mail() const { return site->mail; }
 };
@@ -44,6 +47,7 @@ void AddAliasCommands(const AccountParts* parts, CommandTable* table);
 void AddDomainCommands(const AccountParts* parts, CommandTable* table);
 void AddMigrateCommands(const AccountParts* parts, const migration::Migrator* migrator, CommandTable* table);
 void AddRuleCommands(const AccountParts* parts, CommandTable* table);
+void AddSendAsCommands(const AccountParts* parts, CommandTable* table);
 void AddSecondFactorCommands(const AccountParts* parts, console::Activity* activity, CommandTable* table);
 void AddTokenCommands(const AccountParts* parts, CommandTable* table);
 

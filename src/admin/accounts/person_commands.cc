@@ -10,6 +10,7 @@
 #include "accounts/profile.h"
 #include "accounts/rename.h"
 #include "accounts/role.h"
+#include "admin/accounts/forwarding.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/accounts.h"
 #include "admin/operations/common.h"
@@ -39,6 +40,7 @@ Answer ShowPerson(const AccountParts* parts, op::OfAccount request) {
   answer["role"] = role.name();
   answer["domains"] = JsonTexts(role.domains);
   answer["former_addresses"] = JsonTexts(profile.former_addresses);
+  co_await parts->forwarding->Mention(account, /*warns=*/false, &answer);
   json::array& logins = answer["administrator_logins"].emplace_array();
   for (const accounts::AdministratorLogin& login : profile.administrator_logins) {
     logins.push_back(json::object{{"time", JsonTime(login.time)},
@@ -76,6 +78,7 @@ Answer SetLocked(const AccountParts* parts, bool is_locked, op::OfAccount reques
   if (is_locked) {
     ASSIGN_OR_CO_RETURN(
         answer, co_await parts->users->EndSessions(account.address, std::move(changed), auth::EndReason::kKicked));
+    co_await parts->forwarding->Mention(account, /*warns=*/true, &answer);
   } else {
     CO_RETURN_IF_ERROR(changed);
   }

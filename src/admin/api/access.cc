@@ -12,11 +12,13 @@
 #include <fmt/format.h>
 
 #include "accounts/login_state.h"
+#include "accounts/team_member.h"
 #include "admin/accounts/parts.h"
 #include "admin/api/messages.h"
 #include "admin/api/trace_view.h"
 #include "admin/control/json_values.h"
 #include "base/log.h"
+#include "gateway/sharing.h"
 
 namespace admin::api {
 namespace {
@@ -53,6 +55,18 @@ Task<Result<bool>> MayManageAddress(const accounts::Site* site, const Actor* act
   if (accounts::IsNotFound(account)) co_return true;
   CO_RETURN_IF_ERROR(account);
   co_return co_await accounts::MayManage(site, actor->role, *account);
+}
+
+Task<Result<bool>> IsPermittedAsMember(gateway::Client* mail, const Actor* actor, const op::Route* route,
+                                       json::value* argument) {
+  const Result<std::string> address = PinDown(argument, CanonicalAddress);
+  if (!address || actor->address.empty() || *address == actor->address) co_return false;
+  const Result<store::Account> team = co_await mail->FindAccount(*address);
+  if (accounts::IsNotFound(team)) co_return false;
+  CO_RETURN_IF_ERROR(team);
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail, team->id));
+  const auto member = accounts::TeamMember::Of(list, actor->address);
+  co_return (route->own_account & op::kOrTeamReader) != 0 ? member.reads_all : member.sends;
 }
 
 Result<> PermitTrace(const Actor& actor, const op::Operation& operation, json::object* arguments) {
@@ -198,6 +212,11 @@ Answer Access::Run(const Actor* actor, std::string_view command, json::object ar
 // Operation::Validate() has made sure that there is an argument with a scope.
 Task<Result<>> Access::Permit(const Actor* actor, const op::Operation* operation, const op::Route* route,
                               json::object* arguments) const {
+  if ((route->own_account & (op::kOrTeamReader | op::kOrTeamSender)) != 0) {
+    json::value* const team = arguments->if_contains(operation->Find(op::kAccount)->name);
+    ASSIGN_OR_CO_RETURN(const bool is_member, co_await IsPermittedAsMember(mail(), actor, route, team));
+    if (is_member) co_return Result<>();
+  }
   const bool is_own_only = actor->role.level < route->level;
   if (is_own_only && ((route->own_account & op::kOrOwn) == 0 || actor->address.empty()))
     co_return NotPermitted(*actor, operation->name);

@@ -1,12 +1,15 @@
 // Team mailboxes, and the rights on any account's folders. docs/guide/shared-mailboxes.md
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "accounts/group_rights.h"
+#include "accounts/team_member.h"
 #include "admin/commands.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
@@ -77,6 +80,42 @@ async::Task<Result<>> AdjustSubscriptions(const NodeParts* parts, const Subject*
   return gateway::AdjustSubscriptions(parts->mail, subject->owner, subject->user, subject->folders);
 }
 
+// The groups that have rights on an account, by the users who are in them.
+struct GroupMembers {
+  accounts::GroupRights row;
+  std::map<std::string, std::vector<std::string>> groups_of{};
+
+  // Empty: the user's rights on all folders were granted in person.
+  std::vector<std::string> SourcesOfGrant(const std::string& user) const {
+    const bool is_from_groups = std::ranges::count(row.members, user) > 0 && groups_of.contains(user);
+    return is_from_groups ? groups_of.at(user) : std::vector<std::string>();
+  }
+};
+
+async::Task<GroupMembers> FindGroupMembers(const NodeParts* parts, store::AccountId owner) {
+  GroupMembers members{accounts::FindRow<accounts::GroupRights>(parts->mail->site_table(), accounts::KeyOf(owner))
+                           .value_or(accounts::GroupRights())};
+  if (auto groups_of = co_await accounts::GroupsByMember(parts->site, members.row)) {
+    members.groups_of = *std::move(groups_of);
+    co_return members;
+  }
+  // While a directory is down, any of the groups may be the source.
+  for (const std::string& user : members.row.members) {
+    for (const auto& [group, rights] : members.row.groups) members.groups_of[user].push_back(group);
+  }
+  co_return members;
+}
+
+// The next synchronisation of the groups would undo the change.
+Result<> CheckIsNotFromGroup(const GroupMembers& members, const Subject& subject) {
+  const std::vector<std::string> groups = members.SourcesOfGrant(subject.user);
+  if (groups.empty() || !subject.folder.empty()) return {};
+  return Error(
+      Errc::kInvalid,
+      fmt::format("{} has these rights as a member of {}; remove the user there, or change the rights of that group",
+                  subject.user, fmt::join(groups, " and ")));
+}
+
 Answer AddTeam(const NodeParts* parts, op::TeamAdd request) {
   const Result<store::Account> account = co_await parts->users->AddWithoutPassword(request.address, request.convert);
   if (!account && account.error().code() == Errc::kExists) {
@@ -116,10 +155,25 @@ Answer ListTeams(const NodeParts* parts, op::TeamList request) {
   co_return answer;
 }
 
+Answer ListMemberships(const NodeParts* parts, op::TeamMemberships request) {
+  ASSIGN_OR_CO_RETURN(const store::Account user, co_await parts->users->FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(const auto owners, co_await gateway::ListSharingAccounts(parts->mail, user.id));
+  json::array teams;
+  for (const store::Account& owner : owners) {
+    ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(parts->mail, owner.id));
+    if (!list.is_team || list.RightsOf(user.address, store::kAllMailboxes) == 0) continue;
+    const auto member = accounts::TeamMember::Of(list, user.address);
+    teams.push_back(
+        json::object{{"team", JsonText(owner.address)}, {"may_search", member.reads_all}, {"may_send", member.sends}});
+  }
+  co_return json::object{{"teams", std::move(teams)}};
+}
+
 Answer ListGrants(const NodeParts* parts, op::AclList request) {
   ASSIGN_OR_CO_RETURN(const store::Account owner, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(parts->mail, owner.id));
   ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await parts->mail->ListMailboxes(owner.id));
+  const GroupMembers members = co_await FindGroupMembers(parts, owner.id);
   json::array grants;
   for (const store::Grant& grant : list.grants) {
     json::object row{{"user", JsonText(grant.user)}, {"rights", store::FormatRights(grant.rights)}};
@@ -133,6 +187,8 @@ Answer ListGrants(const NodeParts* parts, op::AclList request) {
       };
       // Otherwise a client that sends this row back would give these rights on those folders too.
       if (std::ranges::any_of(folders, differs)) row["folder_only"] = true;
+    } else if (const auto groups = members.SourcesOfGrant(grant.user); !groups.empty()) {
+      row["groups"] = JsonTexts(groups);
     }
     grants.push_back(std::move(row));
   }
@@ -153,6 +209,9 @@ Answer GrantRights(const NodeParts* parts, op::AclGrant request) {
   ASSIGN_OR_CO_RETURN(Subject subject, co_await FindSubject(parts, request));
   if (request.folder_only && !subject.folder.empty())
     std::erase_if(subject.folders, [&subject](const store::Mailbox& one) { return one.name != subject.folder; });
+  ASSIGN_OR_CO_RETURN(const store::AccessList before, co_await gateway::ReadAccessList(parts->mail, subject.owner.id));
+  if (before.RightsOf(subject.user, store::kAllMailboxes) != rights)
+    CO_RETURN_IF_ERROR(CheckIsNotFromGroup(co_await FindGroupMembers(parts, subject.owner.id), subject));
   CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(parts->mail, subject.owner.address, subject.user));
   CO_RETURN_IF_ERROR(co_await SetRights(parts, &subject, rights));
   CO_RETURN_IF_ERROR(co_await AdjustSubscriptions(parts, &subject));
@@ -176,12 +235,19 @@ Answer RevokeRights(const NodeParts* parts, op::AclRevoke request) {
     co_return Error(Errc::kNotFound, fmt::format("{0} has no rights on {1}; `posthorn acl list {1}` shows who has",
                                                  subject.user, subject.owner.address));
   }
+  const GroupMembers members = co_await FindGroupMembers(parts, subject.owner.id);
+  CO_RETURN_IF_ERROR(CheckIsNotFromGroup(members, subject));
   CO_RETURN_IF_ERROR(co_await (subject.folder.empty()
                                    ? gateway::RevokeRights(parts->mail, subject.owner.id, subject.user)
                                    : SetRights(parts, &subject, 0)));
   const Result<> adjusted = co_await AdjustSubscriptions(parts, &subject);
   if (!adjusted && adjusted.error().code() != Errc::kNotFound) co_return Error(adjusted.error());
   json::object answer{{"user", JsonText(subject.user)}};
+  if (!subject.folder.empty() || !members.groups_of.contains(subject.user)) co_return answer;
+  base::Ignore(co_await accounts::SyncGroupRights(parts->site));  // The coordinator tries again.
+  answer["warnings"] =
+      JsonTexts({fmt::format("the personal rights of {} are revoked, but those as a member of {} remain", subject.user,
+                             fmt::join(members.groups_of.at(subject.user), " and "))});
   co_return answer;
 }
 
@@ -228,6 +294,7 @@ Answer RevokeGroupRights(const NodeParts* parts, const op::AclRevokeGroup& reque
 void AddSharingCommands(const NodeParts* parts, CommandTable* table) {
   table->Add<op::TeamAdd>(AddTeam, parts);
   table->Add<op::TeamList>(ListTeams, parts);
+  table->Add<op::TeamMemberships>(ListMemberships, parts);
   table->Add<op::AclList>(ListGrants, parts);
   table->Add<op::AclGrant>(GrantRights, parts);
   table->Add<op::AclRevoke>(RevokeRights, parts);

@@ -5,6 +5,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "admin/accounts/forwarding.h"
 #include "admin/commands.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
@@ -33,9 +34,8 @@ Task<Result<std::shared_ptr<const sieve::CompiledScripts>>> CompileInPlaceOfActi
   ASSIGN_OR_CO_RETURN(sieve::ScriptListing listing, co_await scripts.List());
   const std::string name(kTriedScript);
   listing.texts[name] = std::move(text);
-  co_return co_await runner->worker()->Run([&] {
-    return std::make_shared<const sieve::CompiledScripts>(sieve::CompiledScripts{{listing.texts, {name}}, name});
-  });
+  listing.active = name;
+  co_return co_await runner->worker()->Run([&] { return sieve::CompileListing(listing); });
 }
 
 // What the arguments do not say is taken from the fields that an earlier delivery has left in the mail.
@@ -87,13 +87,13 @@ Task<Result<boost::json::object>> DescribeRun(sieve::Evaluation* evaluation) {
   co_return answer;
 }
 
-Task<Result<sieve::AccountScripts>> ScriptsOf(const NodeParts* parts, op::ScopedAddress address) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(address)));
-  co_return sieve::AccountScripts(parts->sieve_runner->client(), account.id);
+Task<Result<sieve::AccountScripts>> ScriptsOf(const NodeParts* parts, op::OfAccount request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  co_return parts->forwarding->ScriptsOf(account, request.caller());
 }
 
 Answer ListScripts(const NodeParts* parts, op::SieveList request) {
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request));
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
   boost::json::array rows;
   for (const auto& [name, text] : listing.texts) {
@@ -106,7 +106,7 @@ Answer ListScripts(const NodeParts* parts, op::SieveList request) {
 
 Answer GetScript(const NodeParts* parts, op::SieveGet request) {
   std::string name = request.name;
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request));
   if (name.empty()) {
     ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
     if (listing.active.empty()) co_return base::Error(base::Errc::kNotFound, "no script is active; name one");
@@ -119,20 +119,20 @@ Answer GetScript(const NodeParts* parts, op::SieveGet request) {
 
 Answer PutScript(const NodeParts* parts, op::SievePut request) {
   ASSIGN_OR_CO_RETURN(std::string text, co_await ReadScript(request.given().body(), request.body_bytes));
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request));
   CO_RETURN_IF_ERROR(co_await sieve::CheckScript(parts->sieve_runner->worker(), text));
   CO_RETURN_IF_ERROR(co_await scripts.Put(request.name, std::move(text), request.activate));
   co_return boost::json::object();
 }
 
 Answer ActivateScript(const NodeParts* parts, op::SieveActivate request) {
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request));
   CO_RETURN_IF_ERROR(co_await scripts.Activate(request.name));
   co_return boost::json::object();
 }
 
 Answer RemoveScript(const NodeParts* parts, op::SieveRemove request) {
-  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request.address));
+  ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request));
   CO_RETURN_IF_ERROR(co_await scripts.Remove(request.name));
   co_return boost::json::object();
 }

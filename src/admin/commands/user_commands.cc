@@ -16,6 +16,7 @@
 #include "accounts/migration_row.h"
 #include "accounts/profile.h"
 #include "accounts/role.h"
+#include "admin/accounts/forwarding.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
@@ -178,7 +179,15 @@ Answer UserCommands::AddressOfId(op::UserAddress request) {
   co_return json::object{{"address", JsonText(account.address)}};
 }
 
+// Whoever knew the old password may have set up forwarding, which a new one does not end.
 Answer UserCommands::SetPassword(op::UserPasswd request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(json::object answer, co_await ReplacePassword(request));
+  if (parts_.forwarding != nullptr) co_await parts_.forwarding->Mention(account, /*warns=*/true, &answer);
+  co_return answer;
+}
+
+Answer UserCommands::ReplacePassword(op::UserPasswd request) {
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(request.address));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(address));
   CO_RETURN_IF_ERROR(co_await CheckIsNoTeam(parts_.mail, account));

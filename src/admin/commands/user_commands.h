@@ -20,6 +20,8 @@
 
 namespace admin {
 
+class Forwarding;
+
 // Thread: the node's shard; hashes on the worker pool. Errors: sentences for the operator; the store's errors as they
 // are.
 class UserCommands {
@@ -38,6 +40,7 @@ class UserCommands {
     FindAliases aliases_of;
     auth::RemoteSessions* remote_sessions;
     CheckRemoval check_removal;
+    Forwarding* forwarding = nullptr;
   };
   explicit UserCommands(const Parts& parts)
       : parts_(parts), sessions_(parts.authenticator->sessions(), parts.remote_sessions) {}
@@ -73,6 +76,7 @@ class UserCommands {
   // An account keeps its id when it is renamed.
   Answer AddressOfId(op::UserAddress request);
   Answer SetPassword(op::UserPasswd request);
+  Answer ReplacePassword(op::UserPasswd request);
   Answer Remove(op::UserRemove request);
   Answer Quota(op::UserQuota request);
   Answer List(op::UserList request);

@@ -1,101 +1,165 @@
-// rules.show, rules.set: an account's out-of-office reply, forwarding and filing rules.
+// The commands that show and change an account's out-of-office reply, forwarding and filing rules.
+#include <algorithm>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "admin/accounts/forwarding.h"
+#include "admin/accounts/forwarding_commands.h"
 #include "admin/accounts/parts.h"
 #include "admin/console/rule_script.h"
 #include "admin/control/json_values.h"
-#include "admin/operations/common.h"
+#include "admin/operations/forwarding.h"
 #include "admin/operations/mail.h"
 #include "base/bytes.h"
 #include "base/crc32c.h"
-#include "sieve/account/account_scripts.h"
+#include "sieve/script.h"
 
 namespace admin {
 namespace {
 
 namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
 
-// The console's place among an account's scripts.
-struct ConsoleScript {
-  std::string name;
-  RuleScript script{};  // Empty if there is none yet.
-  bool is_active = false;
-  std::string own_script{};  // The hand-written one that runs now, by itself or included. May be empty.
+struct SavedRules {
+  json::object settings;
+  // They are in a script of an older release, which the user has deactivated in a mail client. They must not begin to
+  // run again unasked.
+  bool is_suspended = false;
 };
 
-ConsoleScript FindConsoleScript(const sieve::ScriptListing& listing) {
-  ConsoleScript found{.name = "console"};
-  for (int number = 2; listing.texts.contains(found.name); ++number) found.name = fmt::format("console-{}", number);
-  for (const auto& [name, text] : listing.texts) {
-    std::optional<RuleScript> script = found.is_active ? std::nullopt : ReadRuleScript(text);
-    if (script) found = {.name = name, .script = *std::move(script), .is_active = name == listing.active};
+SavedRules FindSavedRules(const sieve::ScriptListing& listing) {
+  if (listing.rules.settings.empty()) {
+    for (const auto& [name, text] : listing.texts) {
+      const std::optional<sieve::LegacyRules> legacy =
+          name == listing.active ? std::nullopt : sieve::ReadLegacyRules(text);
+      if (legacy) return {ReadRuleSettings(legacy->rules.settings), !legacy->rules.script.empty()};
+    }
   }
-  found.own_script = found.is_active ? found.script.included : listing.active;
-  if (!listing.texts.contains(found.own_script)) found.own_script.clear();
-  return found;
-}
-
-json::object ShownSettings(const RuleScript& script) {
-  json::object settings = script.settings;
-  settings.emplace("rules", json::array());
-  return settings;
+  return {ReadRuleSettings(listing.rules.settings)};
 }
 
 // A client replaces all filing rules at once. By this it can see that somebody else has changed them meanwhile.
-std::string VersionOfRules(const RuleScript& script) {
-  return fmt::format("{:08x}", base::Crc32c(base::AsBytes(json::serialize(ShownSettings(script).at("rules")))));
+std::string VersionOfRules(const json::object& settings) {
+  return fmt::format("{:08x}", base::Crc32c(base::AsBytes(json::serialize(ListIn(settings, "rules")))));
 }
 
 Answer ShowRules(const AccountParts* parts, op::OfAccount request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing,
                       co_await sieve::AccountScripts(parts->mail(), account.id).List());
-  const ConsoleScript found = FindConsoleScript(listing);
-  json::object answer = ShownSettings(found.script);
-  answer["rules_version"] = VersionOfRules(found.script);
-  answer["suspended"] = found.script.does_anything && !found.is_active;
-  answer["included"] = found.is_active && !found.own_script.empty();
-  if (!found.own_script.empty()) answer["own_script"] = JsonText(found.own_script);
+  const SavedRules saved = FindSavedRules(listing);
+  json::object answer = saved.settings;
+  answer.emplace("rules", json::array());
+  answer["rules_version"] = VersionOfRules(saved.settings);
+  // A client at an older node of the cluster can deactivate the rules. The next change activates them again.
+  answer["suspended"] = saved.is_suspended || (!listing.rules.script.empty() && account.script_revision == 0);
+  answer["included"] = !listing.rules.script.empty() && !listing.active.empty();
+  if (listing.active.empty()) co_return answer;
+  answer["own_script"] = JsonText(listing.active);
+  answer["own_script_replies"] = SendsVacationReply(listing.texts.at(listing.active));
   co_return answer;
 }
 
-// What the arguments leave out stays as it is.
-Answer SetRules(const AccountParts* parts, op::RulesSet request) {
+std::vector<std::string> ForwardTargetsIn(const json::object& settings) {
+  std::vector<std::string> targets;
+  if (!settings.contains("forward")) return targets;
+  for (const json::value& target : ListIn(settings.at("forward").as_object(), "to"))
+    targets.emplace_back(target.as_string());
+  return targets;
+}
+
+struct RuleChange {
+  json::object given;  // Of "vacation", "forward" and "rules", what is missing here stays as it is.
+  std::optional<std::string> expected_version{};
+  bool resumes = false;  // Suspended rules.
+  bool is_by_administrator = false;
+};
+
+// An administrator who sends all settings back, with a change in another part, does not adopt the user's forwarding.
+std::vector<std::string> AdministratorTargets(const RuleChange& change, const json::object& before,
+                                              const json::object& after, const std::vector<std::string>& so_far) {
+  const bool is_about_forwarding =
+      change.given.contains("forward") && !change.given.contains("vacation") && !change.given.contains("rules");
+  std::vector<std::string> targets = ForwardTargetsIn(after);
+  std::erase_if(targets, [&, old = ForwardTargetsIn(before)](const std::string& target) {
+    const bool is_set_now = is_about_forwarding || std::ranges::count(old, target) == 0;
+    return std::ranges::count(so_far, target) == 0 && !(change.is_by_administrator && is_set_now);
+  });
+  return targets;
+}
+
+Result<> ApplyRuleChange(const RuleChange& change, sieve::ScriptListing& listing) {
+  const SavedRules old = FindSavedRules(listing);
+  if (change.expected_version && *change.expected_version != VersionOfRules(old.settings))
+    return Error(Errc::kExists, "somebody has changed the rules meanwhile; load them again");
+  json::object settings = change.given;
+  settings.insert(old.settings.begin(), old.settings.end());
+  ASSIGN_OR_RETURN(RuleScript script, MakeRuleScript(settings));
+  if (old.is_suspended && !change.resumes && !script.text.empty()) {
+    if (script.settings == old.settings) return {};
+    return Error(
+        Errc::kExists,
+        "a mail client has suspended the rules of this account; resume them first, in the console or with include_own_script");
+  }
+  std::string stored = json::serialize(script.settings);
+  RETURN_IF_ERROR(sieve::CheckScriptSize(stored.size() + script.text.size()));
+  if (!script.text.empty()) RETURN_IF_ERROR(sieve::Compile(sieve::kConsoleScript, script.text));
+  listing.rules = {std::move(stored), std::move(script.text),
+                   AdministratorTargets(change, old.settings, script.settings, listing.rules.administrator_targets)};
+  return {};
+}
+
+async::Task<Result<>> ChangeRules(const AccountParts* parts, op::OfAccount request, RuleChange change) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  const sieve::AccountScripts scripts(parts->mail(), account.id);
-  ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
-  const ConsoleScript old = FindConsoleScript(listing);
-  if (request.rules_version && *request.rules_version != VersionOfRules(old.script))
-    co_return base::Error(base::Errc::kExists, "somebody has changed the rules meanwhile; load them again");
-  json::object settings = request.given().members();
-  settings.insert(old.script.settings.begin(), old.script.settings.end());
-  ASSIGN_OR_CO_RETURN(const RuleScript script, MakeRuleScript(settings, old.own_script));
-  if (script.does_anything && !old.is_active && !old.own_script.empty() && !request.include_own_script) {
-    // Unchanged rules stay suspended.
-    if (ShownSettings(script) == ShownSettings(old.script)) co_return co_await ShowRules(parts, request);
-    co_return base::Error(
-        base::Errc::kExists,
-        fmt::format(
-            "the script \"{}\" is active; with include_own_script it stays as it is, and runs after these rules",
-            old.own_script));
-  }
-  // A second reply would make both scripts fail (RFC 5230 §4.7).
-  if (!old.own_script.empty() && SendsVacationReply(script.text) &&
-      SendsVacationReply(listing.texts.at(old.own_script))) {
-    co_return base::Error(
-        base::Errc::kInvalid,
-        fmt::format("the script \"{}\" has an out-of-office reply of its own; use that one, or remove it there",
-                    old.own_script));
-  }
-  CO_RETURN_IF_ERROR(co_await sieve::CheckScript(parts->site->worker, script.text));
-  CO_RETURN_IF_ERROR(co_await scripts.Put(old.name, script.text, script.does_anything));
-  // Mail for an account without an active script is delivered faster.
-  if (!script.does_anything && old.is_active) CO_RETURN_IF_ERROR(co_await scripts.Activate(old.own_script));
+  // A token of the account acts as "token NAME of ADDRESS".
+  const std::string& actor = request.caller().actor;
+  change.is_by_administrator = actor != account.address && !actor.ends_with(" of " + account.address);
+  const sieve::AccountScripts scripts = parts->forwarding->ScriptsOf(account, request.caller());
+  co_return co_await scripts.Change(std::bind_front(ApplyRuleChange, std::move(change)));
+}
+
+Answer SetRules(const AccountParts* parts, op::RulesSet request) {
+  CO_RETURN_IF_ERROR(co_await ChangeRules(parts, request,
+                                          {.given = request.given().members(),
+                                           .expected_version = request.rules_version,
+                                           .resumes = request.include_own_script}));
   co_return co_await ShowRules(parts, request);
+}
+
+Answer SetForwarding(const AccountParts* parts, op::ForwardingSet request) {
+  json::array targets;
+  for (const op::ScopedAddress& target : request.to) targets.push_back(JsonText(target.text()));
+  RuleChange change{.given = {{"forward", json::object{{"to", std::move(targets)}, {"keep", !request.no_copy}}}}};
+  CO_RETURN_IF_ERROR(co_await ChangeRules(parts, request, std::move(change)));
+  co_return co_await ShowForwarding(parts, request);
+}
+
+Answer ShowVacation(const AccountParts* parts, op::OfAccount request) {
+  ASSIGN_OR_CO_RETURN(const json::object rules, co_await ShowRules(parts, request));
+  json::object vacation =
+      rules.contains("vacation") ? rules.at("vacation").as_object() : json::object{{"enabled", false}};
+  for (const char* const name : {"subject", "text", "first_day", "last_day", "zone"}) vacation.emplace(name, "");
+  co_return vacation;
+}
+
+Answer SetVacation(const AccountParts* parts, op::VacationSet request) {
+  ASSIGN_OR_CO_RETURN(json::object vacation, co_await ShowVacation(parts, request));
+  vacation["enabled"] = request.enabled.value_or(true);
+  // A new absence does not inherit the days of the last one.
+  if (request.text) vacation = {{"enabled", vacation["enabled"]}};
+  for (const auto& [name, value] : request.given().members()) {
+    if (name != "enabled") vacation[name] = value;
+  }
+  RuleChange change{.given = {{"vacation", std::move(vacation)}}};
+  CO_RETURN_IF_ERROR(co_await ChangeRules(parts, request, std::move(change)));
+  co_return co_await ShowVacation(parts, request);
 }
 
 }  // namespace
@@ -103,6 +167,9 @@ Answer SetRules(const AccountParts* parts, op::RulesSet request) {
 void AddRuleCommands(const AccountParts* parts, CommandTable* table) {
   table->Add<op::RulesShow>(ShowRules, parts);
   table->Add<op::RulesSet>(SetRules, parts);
+  table->Add<op::ForwardingSet>(SetForwarding, parts);
+  table->Add<op::VacationShow>(ShowVacation, parts);
+  table->Add<op::VacationSet>(SetVacation, parts);
 }
 
 }  // namespace admin

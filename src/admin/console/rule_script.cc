@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,8 +14,6 @@
 
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
-#include "base/bytes.h"
-#include "base/crc32c.h"
 #include "base/printable.h"
 #include "mail/ascii.h"
 #include "oidc/jwt.h"
@@ -30,25 +27,13 @@ namespace json = boost::json;
 using base::Errc;
 using base::Error;
 using base::Result;
+using sieve::StringLiteral;
 
-constexpr std::string_view kRuleScriptMark = "# posthorn-console 1 ";
-constexpr std::size_t kChecksumDigits = 8;
 constexpr std::size_t kFilingRulesMax = 100;
 constexpr std::size_t kConditionsMax = 10;
 constexpr std::size_t kForwardTargetsMax = 4;  // Sieve's limit of redirects.
 constexpr std::size_t kRuleTextBytesMax = 500;
 constexpr std::size_t kVacationTextBytesMax = 8000;
-
-// RFC 5228 §2.4.2. The script requires neither "variables" nor "encoded-character", so "${" means nothing.
-std::string SieveString(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    if (c == '\n') quoted += '\r';
-    quoted += c;
-  }
-  return quoted + '"';
-}
 
 // Reads an object of the settings, and copies what it has read, so that nothing unchecked is stored or shown.
 class SettingsReader {
@@ -105,11 +90,11 @@ Result<std::string> VacationCommand(SettingsReader* vacation) {
   for (const auto& [relation, day] : {std::pair("ge", first), std::pair("le", last)}) {
     if (day.empty()) continue;
     tests.push_back(fmt::format(R"(currentdate {}:value "{}" "date" "{}")",
-                                zone.empty() ? "" : ":zone " + SieveString(zone) + ' ', relation, day));
+                                zone.empty() ? "" : ":zone " + StringLiteral(zone) + ' ', relation, day));
   }
   return fmt::format("  # rule:[out of office]\r\n  if allof ({}) {{\r\n    vacation {}{};\r\n  }}\r\n",
-                     fmt::join(tests, ", "), subject.empty() ? "" : ":subject " + SieveString(subject) + ' ',
-                     SieveString(text));
+                     fmt::join(tests, ", "), subject.empty() ? "" : ":subject " + StringLiteral(subject) + ' ',
+                     StringLiteral(text));
 }
 
 Result<std::string> ForwardCommands(SettingsReader* forward) {
@@ -120,7 +105,7 @@ Result<std::string> ForwardCommands(SettingsReader* forward) {
   for (std::string& target : targets) {
     ASSIGN_OR_RETURN(target, CanonicalAddress(target));
     commands +=
-        fmt::format("  # rule:[forwarding]\r\n  redirect {}{};\r\n", keeps ? ":copy " : "", SieveString(target));
+        fmt::format("  # rule:[forwarding]\r\n  redirect {}{};\r\n", keeps ? ":copy " : "", StringLiteral(target));
   }
   forward->read()["to"] = JsonTexts(targets);
   return commands;
@@ -135,23 +120,23 @@ Result<std::string> TestOfCondition(SettingsReader* condition) {
       {"from", R"("from")"}, {"to", R"(["to", "cc"])"}, {"subject", R"("subject")"}, {"list", R"("list-id")"}};
   const std::string_view negation = test == "lacks" ? "not " : "";
   const std::string_view match = test == "is" ? ":is" : ":contains";
-  if (field == "body") return fmt::format("{}body :text {} {}", negation, match, SieveString(value));
+  if (field == "body") return fmt::format("{}body :text {} {}", negation, match, StringLiteral(value));
   const bool is_of_address = test == "is" && (field == "from" || field == "to");
   return fmt::format("{}{} {} {} {}", negation, is_of_address ? "address" : "header", match, headers.at(field),
-                     SieveString(value));
+                     StringLiteral(value));
 }
 
 Result<std::string> ActionOfRule(SettingsReader* rule) {
   ASSIGN_OR_RETURN(const std::string action, rule->Word("action", {"move", "flag", "read", "forward", "discard"}));
   ASSIGN_OR_RETURN(const std::string target, rule->Text("target"));
   if (action == "flag" || action == "read")
-    return fmt::format("addflag {};", SieveString(action == "flag" ? "\\Flagged" : "\\Seen"));
+    return fmt::format("addflag {};", StringLiteral(action == "flag" ? "\\Flagged" : "\\Seen"));
   if (action == "discard") return "discard; stop;";
   if (target.empty()) return Error(Errc::kInvalid, action == "move" ? "it needs a folder" : "it needs an address");
   ASSIGN_OR_RETURN(const std::string name, action == "move" ? store::CanonicalMailboxName(target, kRuleTextBytesMax)
                                                             : CanonicalAddress(target));
-  return action == "move" ? fmt::format("fileinto :create {}; stop;", SieveString(name))
-                          : fmt::format("redirect :copy {};", SieveString(name));
+  return action == "move" ? fmt::format("fileinto :create {}; stop;", StringLiteral(name))
+                          : fmt::format("redirect :copy {};", StringLiteral(name));
 }
 
 Result<std::string> RuleCommand(SettingsReader* rule) {
@@ -207,45 +192,39 @@ std::size_t RedirectsIn(std::string_view commands) {
   return targets.size();
 }
 
-// Programs that copy scripts may change their line ends.
-std::string MarkOfScript(std::string rest) {
-  std::erase(rest, '\r');
-  return fmt::format("{}{:0{}x}", kRuleScriptMark, base::Crc32c(base::AsBytes(rest)), kChecksumDigits);
-}
-
 }  // namespace
 
-Result<RuleScript> MakeRuleScript(const json::object& settings, const std::string& included) {
-  RuleScript script{.included = included};
+Result<RuleScript> MakeRuleScript(const json::object& settings) {
+  RuleScript script;
   ASSIGN_OR_RETURN(const std::string commands, CommandsOfSettings(settings, &script.settings));
   if (RedirectsIn(commands) > kForwardTargetsMax)
     return Error(Errc::kLimit,
                  fmt::format("forwarding and rules together may forward to {} addresses", kForwardTargetsMax));
-  script.does_anything = !commands.empty();
-  json::object header = script.settings;
-  header["include"] = included;
+  if (commands.empty()) return script;
   // Spam stays in Junk: it is not forwarded, and a forged sender does not get it into a folder that the user trusts.
   // Mail with the verdict "held" gets here only if somebody has released it.
-  const std::string rest = fmt::format(
-      " {}\r\n"
-      "# The web console has written this script. If you change it, the console leaves it alone from then on.\r\n"
+  // "include" is for older nodes of a cluster, which run the active script that way (sieve::StoredRules).
+  script.text = fmt::format(
       "require [\"body\", \"comparator-i;ascii-numeric\", \"copy\", \"date\", \"fileinto\", \"imap4flags\", \"include\",\r\n"
       "  \"mailbox\", \"relational\", \"spamtest\", \"vacation\"];\r\n"
       "if anyof (spamtest :value \"lt\" :comparator \"i;ascii-numeric\" \"6\",\r\n"
-      "    header :matches \"x-posthorn-verdict\" \"held;*\") {{\r\n{}}}\r\n{}",
-      json::serialize(header), commands,
-      included.empty() ? "" : "include :personal :optional " + SieveString(included) + ";\r\n");
-  script.text = MarkOfScript(rest) + rest;
+      "    header :matches \"x-posthorn-verdict\" \"held;*\") {{\r\n{}}}\r\n",
+      commands);
   return script;
 }
 
-std::optional<RuleScript> ReadRuleScript(std::string_view text) {
-  const std::string_view rest = text.substr(std::min(text.size(), kRuleScriptMark.size() + kChecksumDigits));
-  if (!text.starts_with(MarkOfScript(std::string(rest)))) return std::nullopt;
-  const Result<json::object> header = oidc::ParseObject(rest.substr(0, rest.find('\n')));
-  if (!header) return std::nullopt;
-  Result<RuleScript> script = MakeRuleScript(*header, StringIn(*header, "include"));
-  return script ? std::optional(*std::move(script)) : std::nullopt;
+json::object ReadRuleSettings(std::string_view stored) {
+  return MakeRuleScript(oidc::ParseObject(stored).value_or(json::object())).value_or(RuleScript()).settings;
+}
+
+json::object WithoutForwarding(json::object settings) {
+  settings.erase("forward");
+  json::array rules;
+  for (const json::value& rule : ListIn(settings, "rules")) {
+    if (StringIn(rule.as_object(), "action") != "forward") rules.push_back(rule);
+  }
+  settings["rules"] = std::move(rules);
+  return settings;
 }
 
 bool SendsVacationReply(std::string_view text) {

@@ -1,7 +1,6 @@
 #include "admin/console/rule_script.h"
 
 #include <array>
-#include <cstddef>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -41,17 +40,9 @@ TEST(RuleScript, CompilesAndIsReadBackWhateverItsUserHasTyped) {
     std::string text = "x";
     while (!random.OneIn(8)) text += kPieces.at(random.Below(kPieces.size()));
     const RuleScript script =
-        MakeRuleScript(SettingsWith(text, kFields.at(random.Below(5)), kActions.at(random.Below(5))), "my \"own\"")
-            .value();
+        MakeRuleScript(SettingsWith(text, kFields.at(random.Below(5)), kActions.at(random.Below(5)))).value();
     ASSERT_TRUE(sieve::Compile("console", script.text)) << script.text;
-    ASSERT_EQ(ReadRuleScript(script.text).value_or(RuleScript()).text, script.text);
-  }
-}
-
-TEST(RuleScript, IsSomebodyElsesAfterAnyChangeButOfItsLineEnds) {
-  const std::string text = MakeRuleScript(SettingsWith("x"), "").value().text;
-  for (std::size_t place = 0; place < text.size(); ++place) {
-    EXPECT_EQ(ReadRuleScript(std::string(text).erase(place, 1)).has_value(), text[place] == '\r') << place;
+    ASSERT_EQ(ReadRuleSettings(json::serialize(script.settings)), script.settings);
   }
 }
 
@@ -71,7 +62,7 @@ TEST(RuleScript, SaysWhatIsWrongWithItsSettings) {
        "needs a text"},
   };
   for (const auto& [settings, why] : kCases) {
-    const base::Result<RuleScript> script = MakeRuleScript(json::parse(settings).as_object(), "");
+    const base::Result<RuleScript> script = MakeRuleScript(json::parse(settings).as_object());
     ASSERT_FALSE(script) << settings;
     EXPECT_TRUE(script.error().message().contains(why)) << script.error().message();
   }

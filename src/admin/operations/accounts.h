@@ -22,14 +22,15 @@ inline constexpr Shape kAdministratorLogin{"AdministratorLogin", {
     {kText, {"time", "administrator", "protocol", "client"}}}};
 inline constexpr Shape kPerson{"Person", {{kText, {"name", "given_name", "family_name", "external_id"}},
     {kBool, {"deprovisioned"}}, {kRoleName, {"role"}}, {kTexts, {"domains", "former_addresses"}},
-    {List(kAdministratorLogin), {"administrator_logins"}}}, &kListedAccount, &kListedAccount};
-inline constexpr Shape kLocked{"Locked", {{kBool, {"locked"}}}, &kEnded};
+    {List(kAdministratorLogin), {"administrator_logins"}}, kForwardingIfKnown}, &kListedAccount, &kListedAccount};
+inline constexpr Shape kLocked{"Locked", {{kBool, {"locked"}}, kForwardingIfKnown,
+    {Optional(kTexts), {"warnings"}}}, &kEnded};
 inline constexpr Shape kUnlocked{"Unlocked", {{kBool, {"locked"}}}, &kAddress};
 inline constexpr Shape kRemoved{"Removed", {{Optional(kTexts), {"aliases"}, "The first 20 that lead to it"},
     {Optional(kInteger), {"alias_count"}}}, &kEnded};
 inline constexpr Shape kRenamed{"Renamed", {{kText, {"former_address"}},
     {Optional(kInteger), {"sessions_ended", "silent_nodes"}}}, &kAddress};
-inline constexpr Shape kPasswordSet{"PasswordSet", {
+inline constexpr Shape kPasswordSet{"PasswordSet", {kForwardingIfKnown, {Optional(kTexts), {"warnings"}},
     {Optional(kInteger), {"sessions_ended", "silent_nodes", "app_passwords_revoked"}}}, &kAddress};
 inline constexpr Shape kRestored{"Restored", {{kBool, {"made"}},
     {Optional(kBool), {"other_password", "bypassed"}}}, &kAddress};

@@ -148,6 +148,8 @@ inline constexpr Shape kMailingList{"List", {{kTexts, {"members", "senders"}}, {
     {Optional(kBool), {"removed"}}}, &kAddress};
 inline constexpr Shape kLists{"Lists", {{List(kMailingList), {"lists"}}, kNext}};
 
+inline constexpr Label kOnlyIfNew{"only_if_new", "Fail if it exists", "--only-if-new"};
+
 struct OfAlias : Request {
   ScopedAddress address = Address({"address", "The alias: name@domain, or @domain for the catch-all", "ADDRESS"},
       kAccount);
@@ -176,6 +178,9 @@ struct AliasAdd : AliasEntry {
   static constexpr Declaration kDeclaration{"alias.add", kChanges,
       "Create an alias or a forwarding, or add targets to one", &kAlias, {{"POST", "/aliases", kDomainAdmin}}};
   bool replace = Flag({"replace", "Remove the targets that it had", "--replace"});
+  std::vector<ScopedAddress> without = Addresses({"without", "Remove these targets, if it has them"}, kAnywhere,
+      accounts::kTargetsMax);
+  bool only_if_new = Flag(kOnlyIfNew);
 };
 
 struct AliasImport : Request {
@@ -214,6 +219,9 @@ struct ListAdd : OfList {
   std::optional<ScopedAddress> owner = IfGiven(OptionalAddress({"owner",
       "Gets the bounces in place of the sender; or `none`", "--owner ADDRESS"}, kAnywhere));
   bool replace = Flag({"replace", "Remove the members that it had", "--replace"});
+  std::vector<ScopedAddress> without = Addresses({"without", "Remove these members, if it has them"}, kAnywhere,
+      accounts::kTargetsMax);
+  bool only_if_new = Flag(kOnlyIfNew);
   std::optional<std::string> name = IfGiven(OptionalText("name", accounts::Profile::kTextBytesMax));
   std::optional<std::string> external_id = IfGiven(OptionalText("external_id", accounts::Profile::kTextBytesMax));
 };

@@ -37,6 +37,11 @@ inline constexpr Shape kAddress{"Address", {{kText, {"address"}}}};
 inline constexpr Shape kName{"Name", {{kText, {"name"}}}};
 inline constexpr Shape kEnded{"Ended", {{kInteger, {"sessions_ended"}},
     {kInteger, {"silent_nodes"}, "Other nodes that did not answer"}}, &kAddress};
+inline constexpr Shape kForwardTarget{"ForwardTarget", {{kText, {"to"}},
+    {OneOf("console|script|alias|file|directory"), {"source"}}, {kText, {"name"}, "Of the rule or the script"},
+    {kBool, {"outside"}, "The mail leaves the site, also through an alias"}, {kBool, {"by_administrator"}},
+    {OneOf("active|locked|forbidden"), {"state"}, "Unless it is active, the mail is kept instead"}}};
+inline constexpr Shape::Members kForwardingIfKnown{Optional(List(kForwardTarget)), {"forwarding"}};
 inline constexpr Shape kContent{"Content", {{kText, {"base64"}, "At most 256 KiB of the message; empty at its end"}}};
 inline constexpr Shape kImportError{"ImportError", {{kInteger, {"index"}}, {kText, {"error"}}}};
 inline constexpr Shape kImported{"Imported", {{kInteger, {"created", "existing"}}, {List(kImportError), {"errors"}}}};

@@ -20,7 +20,7 @@ inline constexpr Shape kClientSettings{"ClientSettings", {{kText, {"host", "logi
 
 struct MailFind : OfAccount {
   static constexpr Declaration kDeclaration{"mail.find", kReads, "Find mail by sender or subject, wherever it is",
-      &kFoundMails, {{"GET", "/accounts/{address}/mail", kHelpDesk, kOrOwn}}};
+      &kFoundMails, {{"GET", "/accounts/{address}/mail", kHelpDesk, kOrOwn | kOrTeamReader}}};
   std::string text = OptionalText("text", 300);
 };
 
@@ -196,10 +196,15 @@ struct UndeleteAccount : OfAccount {
 inline constexpr Label kRights = Required({"rights", "read, write, admin, or letters of lrswipkxtea"});
 inline constexpr Shape kTeam{"Team", {{kInteger, {"mails", "bytes"}}, {kTexts, {"members"}}}, &kAddress};
 inline constexpr Shape kTeams{"Teams", {{List(kTeam), {"teams"}}, kNext}};
+inline constexpr Shape kMembership{"Membership", {{kText, {"team"}}, {kBool, {"may_search"}, "It reads all folders"},
+    {kBool, {"may_send"}, "It may also set the team's out-of-office reply"}}};
+inline constexpr Shape kMemberships{"Memberships", {{List(kMembership), {"teams"}}}};
 inline constexpr Shape kGrantee{"Grantee", {{kText, {"user"}}, {Optional(kText), {"rights"}},
     {Optional(kText), {"folder"}, "Absent: all"}}};
 inline constexpr Shape kGrant{"Grant", {{kText, {"rights"}},
-    {Optional(kBool), {"folder_only"}, "The user has other rights on a folder below it"}}, &kGrantee};
+    {Optional(kBool), {"folder_only"}, "The user has other rights on a folder below it"},
+    {Optional(kTexts), {"groups"}, "The groups that these rights come from"}}, &kGrantee};
+inline constexpr Shape kRevoked{"RevokedGrant", {{Optional(kTexts), {"warnings"}}}, &kGrantee};
 inline constexpr Shape kGranted{"Granted", {{kText, {"shown_as"}},
     {kTexts, {"except"}, "Folders on which the user has other rights"}}, &kGrant};
 inline constexpr Shape kGroupGrant{"GroupGrant", {{kText, {"group"}}, {Optional(kText), {"rights"}},
@@ -229,6 +234,11 @@ struct TeamList : Request {
   std::uint32_t limit = Count({"limit", "It counts all accounts"}, 1000, 1000);
 };
 
+struct TeamMemberships : OfAccount {
+  static constexpr Declaration kDeclaration{"team.memberships", kReads, "List the teams that an account is a member of",
+      &kMemberships, {{"GET", "/accounts/{address}/teams", kHelpDesk, kOrOwn}}};
+};
+
 struct TeamAdd : Request {
   static constexpr Declaration kDeclaration{"team.add", kChanges,
       "Create a mailbox without a password that its members share", &kAddress, {{"POST", "/teams", kDomainAdmin}}};
@@ -251,7 +261,7 @@ struct AclGrant : OfGrant {
 };
 
 struct AclRevoke : OfGrant {
-  static constexpr Declaration kDeclaration{"acl.revoke", kChanges, "Take users' rights away at once", &kGrantee,
+  static constexpr Declaration kDeclaration{"acl.revoke", kChanges, "Take users' rights away at once", &kRevoked,
       {{"DELETE", "/accounts/{address}/acl/{user}", kDomainAdmin, kOrOwn}}, {"{address} {user} {folder} "}};
 };
 
@@ -283,7 +293,8 @@ inline constexpr Shape kRuleSettings{"RuleSettings", {{Optional(kText), {"name",
 inline constexpr Shape kRule{"Rule", {{kText, {"name", "target"}}}, &kRuleSettings};
 inline constexpr Shape kRules{"Rules", {{Optional(kVacation), {"vacation"}}, {Optional(kForward), {"forward"}},
     {List(kRule), {"rules"}}, {kText, {"rules_version"}}, {kBool, {"suspended", "included"}},
-    {Optional(kText), {"own_script"}}}};
+    {Optional(kText), {"own_script"}, "The active Sieve script, which runs after the rules"},
+    {Optional(kBool), {"own_script_replies"}, "It has an out-of-office reply too"}}};
 inline constexpr Shape kScript{"Script", {{kInteger, {"bytes"}}, {kBool, {"active"}}}, &kName};
 inline constexpr Shape kScripts{"Scripts", {{List(kScript), {"scripts"}}}};
 inline constexpr Shape kScriptText{"ScriptText", {{kText, {"text"}}}, &kName};
@@ -311,7 +322,7 @@ struct RulesSet : OfAccount {
   boost::json::value rules = Value("rules", List(kRuleSettings));
   std::optional<std::string> rules_version = IfGiven(OptionalText({"rules_version",
       "Refuse the change if the rules have another version"}));
-  bool include_own_script = Flag("include_own_script");
+  bool include_own_script = Flag({"include_own_script", "Resume rules that are `suspended`"});
 };
 
 struct SieveList : OfAccount {

@@ -28,8 +28,11 @@ inline constexpr accounts::Level kAdmin = accounts::Level::kAdministrator;
 inline constexpr unsigned kOrOwn = 1;            // It needs no role.
 inline constexpr unsigned kNeedsPassword = 2;    // It needs "current_password".
 inline constexpr unsigned kEndsOtherLogins = 4;  // It revokes the account's other login tokens.
-inline constexpr unsigned kNeedsPasswordInConsole =
-    8;  // As kNeedsPassword for a browser, if the account has a password.
+// As kNeedsPassword for a browser, if the account has a password.
+inline constexpr unsigned kNeedsPasswordInConsole = 8;
+// For a team, these members need no role (accounts::TeamMember). The operation has no other argument with a scope.
+inline constexpr unsigned kOrTeamReader = 64;
+inline constexpr unsigned kOrTeamSender = 128;
 
 struct Route {
   // A list in the result, and the member of its rows that begins with an address.

@@ -128,14 +128,29 @@ class ScriptDelivery::Attempt {
       if (std::holds_alternative<sieve::Store>(action.what)) {
         CO_RETURN_IF_ERROR(co_await Place(i));
       } else if (const std::string_view why = evaluation_->WhyLeftOut(action); !why.empty()) {
-        remarks_[i] = "not sent: " + std::string(why);
-        if (std::holds_alternative<sieve::Redirect>(action.what)) copies_.emplace_back();  // It must not vanish.
+        LeaveOut(i, why);
       } else {
-        ASSIGN_OR_CO_RETURN(const std::string refusal, co_await follow_ups_->ResolveRecipients(&action));
-        if (!refusal.empty()) KeepInstead(i, refusal);
+        CO_RETURN_IF_ERROR(co_await PrepareFollowUp(i));
       }
     }
     co_return Result<>();
+  }
+
+  Task<Result<>> PrepareFollowUp(std::size_t action) {
+    ASSIGN_OR_CO_RETURN(const std::string refusal, co_await follow_ups_->ResolveRecipients(&plan_.actions[action]));
+    if (!refusal.empty()) {
+      KeepInstead(action, refusal);
+      co_return Result<>();
+    }
+    ASSIGN_OR_CO_RETURN(const std::string why, co_await follow_ups_->WhyNotForwarded(&plan_.actions[action]));
+    if (!why.empty()) LeaveOut(action, why);
+    co_return Result<>();
+  }
+
+  // The mail of a `redirect` must not vanish.
+  void LeaveOut(std::size_t action, std::string_view why) {
+    remarks_[action] = "not sent: " + std::string(why);
+    if (std::holds_alternative<sieve::Redirect>(plan_.actions[action].what)) copies_.emplace_back();
   }
 
   Task<Result<>> Place(std::size_t action) {

@@ -20,7 +20,8 @@
 
 namespace sieve {
 class Runner;
-}
+struct Job;
+}  // namespace sieve
 
 namespace deliver {
 
@@ -61,6 +62,8 @@ class ScriptDelivery {
     const smtp::SubmissionServices* submission_services = nullptr;
     NoticeRecipients recipients_of;  // Of a vacation reply, which anybody can cause.
     ScriptMetrics metrics;
+    // Why the account's scripts may not send mail to `target`, which leads to the outside; empty: they may.
+    std::function<async::Task<base::Result<std::string>>(const sieve::Job*, std::string target)> why_no_forwarding;
   };
   explicit ScriptDelivery(World world) : world_(std::move(world)) {}
 

@@ -11,6 +11,7 @@
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
 #include "mail/header.h"
+#include "routing/outside.h"
 #include "sieve/reply_rules.h"
 #include "smtp/submission/submission.h"
 
@@ -72,12 +73,22 @@ Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action
   }
   std::vector<mail::Recipient>& recipients = recipients_of_[action];
   for (const smtp::Accepted& accepted : submission.transaction().recipients()) {
+    const auto address = StoredAddress(accepted.recipient.address);
+    if (routing::IsOutside(*world_->tables(), address)) leads_outside_.insert(action);
     // A report must not tell the sender the name of the alias that the script has named.
     mail::Recipient recipient{.address = accepted.recipient.address,
                               .original = original.empty() ? "" : accepted.recipient.original};
     if (std::ranges::find(recipients, recipient) == recipients.end()) recipients.push_back(std::move(recipient));
   }
   co_return std::string();
+}
+
+// It goes by the final recipients, so an alias or a list here is no way around it.
+Task<Result<std::string>> ScriptFollowUps::WhyNotForwarded(const sieve::Action* action) const {
+  if (action->origin.is_site || !leads_outside_.contains(action)) co_return std::string();
+  const auto* const redirect = std::get_if<sieve::Redirect>(&action->what);
+  co_return co_await world_->why_no_forwarding(&evaluation_->job(),
+                                               redirect == nullptr ? "" : redirect->to.CanonicalKey());
 }
 
 Task<Result<std::string>> ScriptFollowUps::Send(const sieve::Action* action) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,8 @@ class ScriptFollowUps {
   // For each action, before the mail is filed. The addresses of a redirect or a notification are expanded and checked
   // as if the account had submitted the mail. Returns why one of them is refused, or an empty text.
   async::Task<base::Result<std::string>> ResolveRecipients(const sieve::Action* action);
+  // After that: why the action may not send mail to the outside, or an empty text.
+  async::Task<base::Result<std::string>> WhyNotForwarded(const sieve::Action* action) const;
   // Returns why nothing was sent after all, or an empty text. Actions that cause no mail are ignored.
   async::Task<base::Result<std::string>> Send(const sieve::Action* action);
   // Logs it, and tells the owner of the script once a day and after each change of the scripts.
@@ -48,6 +51,7 @@ class ScriptFollowUps {
   const ScriptedMail* mail_;
   sieve::Evaluation* evaluation_;
   std::map<const sieve::Action*, std::vector<mail::Recipient>> recipients_of_;
+  std::set<const sieve::Action*> leads_outside_;
   std::uint8_t redirects_ = 0;
   std::uint8_t notifications_ = 0;
 };

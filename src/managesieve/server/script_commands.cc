@@ -82,8 +82,7 @@ std::optional<std::string_view> ResponseCodeOf(Errc code) {
 
 }  // namespace
 
-Task<Result<std::string>> RunScriptCommand(const Services* services, store::AccountId account, Command command) {
-  const sieve::AccountScripts scripts(services->mail, account);
+Task<Result<std::string>> RunScriptCommand(const Services* services, sieve::AccountScripts scripts, Command command) {
   std::string lines;
   Result<> done = co_await Start(services, scripts, command, &lines);
   if (done) co_return lines + FormatResponse("OK", "", "done");

@@ -11,7 +11,7 @@
 namespace managesieve {
 
 // Returns the whole response, also if it is NO. Errors: our own, which may pass.
-async::Task<base::Result<std::string>> RunScriptCommand(const Services* services, store::AccountId account,
+async::Task<base::Result<std::string>> RunScriptCommand(const Services* services, sieve::AccountScripts scripts,
                                                         Command command);
 
 }  // namespace managesieve

@@ -118,7 +118,9 @@ Task<void> Session::StartTls() {
 
 Task<void> Session::WorkOnScripts(Command command) {
   if (!account_) co_return RefuseBadCommand("", "log in first");
-  const Result<std::string> response = co_await RunScriptCommand(services_, account_->id, std::move(command));
+  sieve::AccountScripts scripts(services_->mail, account_->id,
+                                services_->guard_of ? services_->guard_of(*account_, connection_->peer().ip) : nullptr);
+  const Result<std::string> response = co_await RunScriptCommand(services_, std::move(scripts), std::move(command));
   if (response) {
     out_ += *response;
     co_return;

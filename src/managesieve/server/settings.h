@@ -3,12 +3,15 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <string>
 
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/metrics.h"
 #include "gateway/client.h"
 #include "net/tls_context.h"
+#include "sieve/account/account_scripts.h"
 
 namespace managesieve {
 
@@ -34,6 +37,8 @@ struct Services {
   net::TlsContext* tls = nullptr;       // Null: no STARTTLS.
   async::WorkerPool* worker = nullptr;  // Compiles scripts.
   SessionMetrics metrics{};
+  // What checks the changes that a client at this IP address makes to the scripts of an account. Null: nothing does.
+  std::function<sieve::ScriptGuard(const store::Account&, const std::string& client_ip)> guard_of{};
 };
 
 }  // namespace managesieve

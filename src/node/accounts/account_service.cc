@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "accounts/group_rights.h"
+#include "admin/accounts/forwarding_commands.h"
 #include "admin/accounts/import_command.h"
 #include "admin/accounts/parts.h"
 #include "admin/accounts/person_commands.h"
@@ -161,6 +162,9 @@ void AccountService::AddCommands() {
                     .users = parts_->commands->users(),
                     .every_node = &every_node_.emplace(table, parts_->cluster.get()),
                     .configured_domains = &parts_->config.domains};
+  command_parts_.forwarding = parts_->account_forwarding.get();
+  admin::AddForwardingCommands(&command_parts_, table);
+  admin::AddSendAsCommands(&command_parts_, table);
   admin::AddDomainCommands(&command_parts_, table);
   admin::AddAliasCommands(&command_parts_, table);
   admin::AddImportCommand(&command_parts_, table);

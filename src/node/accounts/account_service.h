@@ -55,6 +55,7 @@ class AccountService {
 
   const accounts::Site* site() const { return &site_; }
   migration::Migrator* migrator() { return &migrator_; }
+  accounts::AuditLog* audit() { return &audit_; }
   accounts::Logins* logins() { return &logins_; }
   // Its members are set by AddCommands().
   const admin::AccountParts* command_parts() const { return &command_parts_; }

@@ -11,6 +11,7 @@
 
 #include "mail/typed_text.h"
 #include "managesieve/proto/command.h"
+#include "node/accounts/account_service.h"
 #include "node/node_parts.h"
 #include "node/sessions/session_metrics.h"
 #include "node/sessions/session_starts.h"
@@ -44,11 +45,16 @@ deliver::ScriptMetrics AddScriptMetrics(base::MetricsRegistry* registry) {
 }
 
 base::Result<> OpenManageSieve(Node::Parts* parts) {
+  const auto guard_of = [forwarding = parts->account_forwarding.get()](const store::Account& account,
+                                                                       const std::string& client_ip) {
+    return forwarding->GuardOf(account, {.actor = account.address, .client_ip = client_ip});
+  };
   parts->managesieve_services = {.mail = parts->mail.get(),
                                  .authenticator = parts->authenticator.get(),
                                  .tls = parts->tls.get(),
                                  .worker = parts->sieve_runner->worker(),
-                                 .metrics = AddManageSieveMetrics(&parts->metrics)};
+                                 .metrics = AddManageSieveMetrics(&parts->metrics),
+                                 .guard_of = guard_of};
   const auto refusal_line = [](net::Refusal) {
     return managesieve::FormatResponse("BYE", "TRYLATER", "too many connections");
   };
@@ -108,15 +114,18 @@ base::Result<> OpenSieve(Node::Parts* parts) {
   });
   ASSIGN_OR_RETURN(auto scripts, LoadSiteScripts(parts->config));
   parts->sieve_runner->SetSiteScripts(std::move(scripts));
-  parts->script_delivery = std::make_unique<deliver::ScriptDelivery>(
-      deliver::ScriptDelivery::World{.queue = parts->queue.get(),
-                                     .runner = parts->sieve_runner.get(),
-                                     .clock = parts->world.clock,
-                                     .tables = [parts] { return parts->smtp_services.addresses; },
-                                     .submission_settings = &parts->submission_settings,
-                                     .submission_services = &parts->smtp_services,
-                                     .recipients_of = parts->smtp_services.notice_recipients,
-                                     .metrics = AddScriptMetrics(&parts->metrics)});
+  parts->account_forwarding = std::make_unique<admin::Forwarding>(admin::Forwarding::World{
+      .site = parts->accounts->site(), .runner = parts->sieve_runner.get(), .audit = parts->accounts->audit()});
+  parts->script_delivery = std::make_unique<deliver::ScriptDelivery>(deliver::ScriptDelivery::World{
+      .queue = parts->queue.get(),
+      .runner = parts->sieve_runner.get(),
+      .clock = parts->world.clock,
+      .tables = [parts] { return parts->smtp_services.addresses; },
+      .submission_settings = &parts->submission_settings,
+      .submission_services = &parts->smtp_services,
+      .recipients_of = parts->smtp_services.notice_recipients,
+      .metrics = AddScriptMetrics(&parts->metrics),
+      .why_no_forwarding = std::bind_front(&admin::Forwarding::WhyNotForwarded, parts->account_forwarding.get())});
   return OpenManageSieve(parts);
 }
 

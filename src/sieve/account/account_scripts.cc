@@ -1,6 +1,5 @@
 #include "sieve/account/account_scripts.h"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -19,45 +18,6 @@ using base::Result;
 
 Error NoSuchScript(std::string_view name) {
   return {Errc::kNotFound, "there is no script " + Quoted(name)};
-}
-
-Result<ScriptListing> DecodeListing(const store::ValueListing& values) {
-  ScriptListing listing;
-  for (const store::AccountValue& value : values.values) {
-    if (value.name == ActiveScript::kName) {
-      ASSIGN_OR_RETURN(auto active, gateway::DecodeValue<ActiveScript>(value));
-      listing.active = std::move(active.record.name);
-    } else if (value.name.starts_with(StoredScript::kName)) {
-      ASSIGN_OR_RETURN(auto script, gateway::DecodeValue<StoredScript>(value));
-      listing.texts.emplace(value.name.substr(StoredScript::kName.size()), std::move(script.record.text));
-    }
-  }
-  return listing;
-}
-
-// The name of the active script is always in the batch, and so is a script that becomes active. Their expected
-// revisions keep one writer from removing what another activates.
-std::vector<store::ValueChange> ChangesBetween(const store::ValueListing& stored, const ScriptListing& before,
-                                               const ScriptListing& after) {
-  std::vector<store::ValueChange> changes;
-  const auto add = [&](const std::string& name, std::optional<std::string> bytes) {
-    const auto value = std::ranges::find(stored.values, name, &store::AccountValue::name);
-    changes.push_back({name, std::move(bytes), value == stored.values.end() ? store::kNoRevision : value->revision});
-  };
-  const std::string prefix(StoredScript::kName);
-  for (const auto& [name, text] : before.texts) {
-    if (!after.texts.contains(name)) add(prefix + name, std::nullopt);
-  }
-  for (const auto& [name, text] : after.texts) {
-    const auto old = before.texts.find(name);
-    const bool becomes_active = name == after.active && name != before.active;
-    if (old == before.texts.end() || old->second != text || becomes_active) {
-      add(prefix + name, base::EncodeRecord(StoredScript{text}));
-    }
-  }
-  add(std::string(ActiveScript::kName),
-      after.active.empty() ? std::nullopt : std::optional(base::EncodeRecord(ActiveScript{after.active})));
-  return changes;
 }
 
 }  // namespace
@@ -89,10 +49,9 @@ Task<Result<ScriptListing>> AccountScripts::List() const {
 }
 
 Task<Result<std::string>> AccountScripts::Get(std::string name) const {
-  if (!CheckScriptName(name)) co_return NoSuchScript(name);
-  ASSIGN_OR_CO_RETURN(auto script, co_await gateway::ReadRecord<StoredScript>(client_, account_, name));
-  if (!script) co_return NoSuchScript(name);
-  co_return std::move(script->text);
+  ASSIGN_OR_CO_RETURN(ScriptListing listing, co_await List());
+  if (!listing.texts.contains(name)) co_return NoSuchScript(name);
+  co_return std::move(listing.texts[name]);
 }
 
 Task<Result<>> AccountScripts::Put(std::string name, std::string text, bool activates) const {
@@ -137,12 +96,18 @@ Task<Result<>> AccountScripts::Change(std::function<Result<>(ScriptListing&)> ed
     ASSIGN_OR_CO_RETURN(const ScriptListing before, DecodeListing(stored));
     ScriptListing after = before;
     CO_RETURN_IF_ERROR(edit(after));
-    if (after.texts == before.texts && after.active == before.active) co_return Result<>();
-    auto changed = co_await client_->ChangeValues(account_, ChangesBetween(stored, before, after));
-    if (changed) co_return Result<>();
-    if (changed.error().code() != Errc::kExists) co_return std::move(changed).error();
+    const std::vector<store::ValueChange> changes = ChangesToStore(stored, after);
+    if (changes.empty()) co_return Result<>();
+    const ScriptChange change{&before, &after, [this, &changes] { return Commit(changes); }};
+    Result<> changed = co_await (guard_ ? guard_(change) : change.commit());
+    if (changed || changed.error().code() != Errc::kExists) co_return changed;
   }
   co_return Error(Errc::kBusy, "other sessions keep changing the scripts; try again");
+}
+
+Task<Result<>> AccountScripts::Commit(std::vector<store::ValueChange> changes) const {
+  CO_RETURN_IF_ERROR(co_await client_->ChangeValues(account_, std::move(changes)));
+  co_return Result<>();
 }
 
 }  // namespace sieve

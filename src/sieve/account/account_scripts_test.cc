@@ -1,8 +1,11 @@
 #include "sieve/account/account_scripts.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "async/side_by_side.h"
+#include "base/bytes.h"
+#include "base/crc32c.h"
 #include "gateway/account_records_testing.h"
 #include "sieve/account/seen_ids.h"
 #include "store/testing.h"
@@ -47,6 +50,33 @@ TEST_F(SieveAccount, AScriptIsNotRemovedWhileAnotherWriterActivatesIt) {
   }
 }
 
+TEST_F(SieveAccount, AnOlderReleaseRunsTheRulesAndThenTheActiveScript) {
+  node_.Do(scripts_.Change([](ScriptListing& listing) {
+    listing.rules = {.settings = "{}", .script = "keep;\r\n"};
+    return base::Result<>();
+  }));
+  node_.Do(scripts_.Put("my \"own\"", "discard;", true));
+  const std::string active = node_.Do(gateway::ReadRecord<ActiveScript>(&client_, account_))->name;
+  EXPECT_EQ(node_.Do(gateway::ReadRecord<StoredScript>(&client_, account_, active))->text,
+            "keep;\r\ninclude :personal :optional \"my \\\"own\\\"\";\r\n");
+  const ScriptListing listing = node_.Do(scripts_.List());
+  EXPECT_EQ(listing.texts.size(), 1u);
+  EXPECT_EQ(listing.active, "my \"own\"");
+  EXPECT_EQ(listing.rules.script, "keep;\r\n");
+}
+
+TEST(LegacyRules, AreSomebodyElsesAfterAnyChangeButOfTheLineEnds) {
+  const std::string rest = " {}\n# rule:[x]\nkeep;\ninclude :personal :optional \"mine\";\n";
+  const std::string text =
+      fmt::format("# posthorn-console 1 {:08x}{}\r", base::Crc32c(base::AsBytes(rest + "\n")), rest) + "\n";
+  const LegacyRules legacy = ReadLegacyRules(text).value_or(LegacyRules());
+  EXPECT_EQ(legacy.included, "mine");
+  EXPECT_EQ(legacy.rules.script, "# rule:[x]\nkeep;\n");
+  for (std::size_t place = 0; place < text.size(); ++place) {
+    EXPECT_EQ(ReadLegacyRules(std::string(text).erase(place, 1)).has_value(), text[place] == '\r') << place;
+  }
+}
+
 TEST_F(SieveAccount, AnIdCountsForOtherDeliveriesUntilItExpires) {
   const TrackedId id{.id = "a", .period = std::chrono::hours(2)};
   EXPECT_TRUE(node_.Do(SeenBy(1).Insert(Kind::kReplies, id)));
@@ -74,7 +104,8 @@ TEST_F(SieveAccount, AFullBucketForgetsWhatExpiresFirst) {
 
 TEST(SieveRecords, MatchTheirGoldenSamples) {
   EXPECT_TRUE(gateway::MatchesGoldenSample(StoredScript{"keep;"}));
-  EXPECT_TRUE(gateway::MatchesGoldenSample(ActiveScript{"main"}));
+  EXPECT_TRUE(gateway::MatchesGoldenSample(ActiveScript{"main", true}));
+  EXPECT_TRUE(gateway::MatchesGoldenSample(StoredRules{"keep;", 5, "{}", {"a@b"}, "main"}));
   EXPECT_TRUE(gateway::MatchesGoldenSample(SeenBucket{{{{1}, {2}, base::WallTime(std::chrono::seconds(3))}}}));
 }
 

@@ -30,6 +30,8 @@ static_assert(kUseAttributes.size() == static_cast<std::size_t>(store::kLastSpec
 std::vector<Stage> StagesOf(const SiteScripts& site, const CompiledScripts& own) {
   std::vector<Stage> stages;
   for (const std::string& name : site.before) stages.push_back({&site.scripts, name, true});
+  if (own.rules.Find(kConsoleScript) != nullptr)
+    stages.push_back({.scripts = &own.rules, .name = kConsoleScript, .is_continued = !own.active.empty()});
   if (!own.active.empty()) stages.push_back({&own.scripts, own.active, false});
   for (const std::string& name : site.after) stages.push_back({&site.scripts, name, true});
   return stages;

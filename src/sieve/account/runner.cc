@@ -9,15 +9,20 @@ namespace {
 
 using SharedScripts = std::shared_ptr<const CompiledScripts>;
 
+}  // namespace
+
 SharedScripts CompileListing(const ScriptListing& listing, bool wants_all) {
   std::vector<std::string> names;
   for (const auto& [name, text] : listing.texts) {
     if (wants_all || name == listing.active) names.push_back(name);
   }
-  return std::make_shared<const CompiledScripts>(CompiledScripts{{listing.texts, std::move(names)}, listing.active});
+  CompiledScripts compiled{.scripts = {listing.texts, std::move(names)},
+                           .active = listing.active,
+                           .administrator_targets = listing.rules.administrator_targets};
+  if (!listing.rules.script.empty())
+    compiled.rules = ScriptSet({{kConsoleScript, listing.rules.script}}, {kConsoleScript});
+  return std::make_shared<const CompiledScripts>(std::move(compiled));
 }
-
-}  // namespace
 
 async::Task<base::Result<SharedScripts>> Runner::ActiveScriptsOf(store::Recipient account) {
   if (account.script_revision == 0) co_return none_;
@@ -46,7 +51,7 @@ async::Task<base::Result<SharedScripts>> Runner::Load(store::AccountId account, 
   const AccountScripts scripts(client(), account);
   ASSIGN_OR_CO_RETURN(const ScriptListing listing, co_await scripts.List());
   ASSIGN_OR_CO_RETURN(SharedScripts compiled, co_await worker_.Run([&] { return CompileListing(listing, is_global); }));
-  Keep(key, {revision, compiled, kCachedBytesMin + compiled->scripts.memory_bytes()});
+  Keep(key, {revision, compiled, kCachedBytesMin + compiled->scripts.memory_bytes() + compiled->rules.memory_bytes()});
   co_return compiled;
 }
 

@@ -14,6 +14,7 @@
 #include "base/bounded_table.h"
 #include "base/result.h"
 #include "mailboxes/services.h"
+#include "sieve/account/script_layout.h"
 #include "sieve/script_set.h"
 
 namespace sieve {
@@ -34,8 +35,13 @@ struct SiteSettings {
 
 struct CompiledScripts {
   ScriptSet scripts;
-  std::string active;  // Empty: none is.
+  std::string active;                                // Empty: none is.
+  ScriptSet rules{};                                 // The console's, as kConsoleScript. Empty if they do nothing.
+  std::vector<std::string> administrator_targets{};  // As in ConsoleRules.
 };
+
+// The console's rules and the active script with those that it includes, or all scripts. It can take long.
+std::shared_ptr<const CompiledScripts> CompileListing(const ScriptListing& listing, bool wants_all = false);
 
 // Compiled scripts are shared by the cache and the runs that use them.
 //
@@ -57,7 +63,7 @@ class Runner {
   // For what would hold up an event loop: compiling, and long runs.
   async::WorkerPool* worker() { return &worker_; }
 
-  // The account's active script, with those that it includes.
+  // The account's rules and its active script, with those that it includes.
   async::Task<base::Result<std::shared_ptr<const CompiledScripts>>> ActiveScriptsOf(store::Recipient account);
   async::Task<base::Result<std::shared_ptr<const CompiledScripts>>> GlobalScripts();
   // Held from a `duplicate` test until its id is stored. Otherwise two copies that arrive together would both pass.

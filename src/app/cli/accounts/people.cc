@@ -9,6 +9,7 @@
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
 #include "admin/operations/queue.h"
+#include "app/cli/accounts/forwarding.h"
 #include "app/cli/accounts/imports.h"
 #include "app/cli/accounts/leavers.h"
 #include "app/cli/subcommands.h"
@@ -46,6 +47,7 @@ void AppendPersonSubcommands(std::vector<Subcommand>* commands) {
   const std::vector<ListColumn> person = {{"address", "address"}, {"name", "name"}, {"locked", "locked"},
       {"password", "password"}, {"role", "role"}, {"domains", "domains"}, {"mails", "mails"},
       {"size", "bytes", SizeCell}, {"quota", "bytes_max", SizeCell}, {"former addresses", "former_addresses"},
+      {"forwarding", "forwarding", ForwardingCell},
       {"logins as this user", "administrator_logins", AdministratorLoginsCell}};
   commands->insert(commands->end(), {
       {"show", Of<op::UserShow>(), {"alice@example.test"}, Show(person)},

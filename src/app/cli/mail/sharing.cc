@@ -57,8 +57,11 @@ Result<> RevokeFromUsers(CommandCall* call) {
   const std::string folder = call->Text("folder");
   for (const std::string& user : TextsOf(call->arguments, "users")) {
     ASSIGN_OR_RETURN(const json::object revoked, call->Call({{"address", owner}, {"user", user}, {"folder", folder}}));
-    RETURN_IF_ERROR(call->Report(revoked, fmt::format("{} has no rights on {} any more", TextOf(revoked, "user"),
-                                                      folder.empty() ? owner : folder)));
+    const std::vector<std::string> warnings = TextsOf(revoked, "warnings");
+    RETURN_IF_ERROR(call->Report(revoked, !warnings.empty()
+                                              ? warnings.front()
+                                              : fmt::format("{} has no rights on {} any more", TextOf(revoked, "user"),
+                                                            folder.empty() ? owner : folder)));
   }
   return {};
 }
@@ -76,7 +79,9 @@ void PrintGrants(const Invocation& invocation, const json::object& answer) {
   TextTable table({{"USER"}, {"RIGHTS"}, {"FOLDER"}});
   for (const json::object& grant : RowsOf(answer, "grants")) {
     const std::string rights = TextOf(grant, "rights");
-    table.AddRow({TextOf(grant, "user"), rights.empty() ? "(none)" : rights,
+    const std::vector<std::string> groups = TextsOf(grant, "groups");
+    const std::string through = groups.empty() ? "" : fmt::format(" (in {})", fmt::join(groups, ", "));
+    table.AddRow({TextOf(grant, "user") + through, rights.empty() ? "(none)" : rights,
                   grant.contains("folder") ? TextOf(grant, "folder") : "(all)"});
   }
   for (const json::object& group : RowsOf(answer, "groups")) {

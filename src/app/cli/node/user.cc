@@ -112,7 +112,11 @@ Result<> SetUserPassword(CommandCall* call) {
   std::string done = "the password of " + TextOf(account, "address") + " is set\n";
   if (const std::uint64_t revoked = NumberOf(account, "app_passwords_revoked"); revoked > 0)
     done += fmt::format("app passwords revoked: {}\n", revoked);
-  return ReportEnded(*call, account, done, kSilentNodesRecheck);
+  RETURN_IF_ERROR(ReportEnded(*call, account, done, kSilentNodesRecheck));
+  if (call->invocation.is_json()) return {};
+  for (const std::string& warning : TextsOf(account, "warnings"))
+    call->invocation.Warn("warning: " + Printable(warning) + "\n");
+  return {};
 }
 
 Result<> RemoveUser(CommandCall* call) {

@@ -1,0 +1,80 @@
+// How an account's scripts and the console's rules lie in its account values. Pure functions.
+// docs/format/account-values.md, and docs/design/sieve.md, "The console's rules"
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "base/fields.h"
+#include "base/result.h"
+#include "sieve/script_set.h"
+#include "store/account_value.h"
+
+namespace sieve {
+
+// What `trace` calls the script of the console's rules.
+inline constexpr char kConsoleScript[] = "console";
+
+// The out-of-office reply, forwarding and filing rules that the console and the API edit. Mail clients do not see them.
+struct ConsoleRules {
+  std::string settings{};                            // As JSON. Empty: they were never saved.
+  std::string script{};                              // Generated from the settings. Empty: they do nothing.
+  std::vector<std::string> administrator_targets{};  // The forwarding that somebody other than the user has set.
+
+  friend bool operator==(const ConsoleRules&, const ConsoleRules&) = default;
+};
+
+struct ScriptListing {
+  ScriptTexts texts;
+  std::string active;  // Empty: none is.
+  ConsoleRules rules{};
+};
+
+struct StoredScript {
+  static constexpr std::string_view kName = "sieve/scripts/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+  std::string text;
+  friend auto Fields(base::Of<StoredScript> auto& v) { return std::tie(v.text); }
+};
+
+// Exists only while a script or the console's rules are active: the store goes by that.
+struct ActiveScript {
+  static constexpr std::string_view kName = store::kActiveScript;
+  static constexpr std::uint8_t kRecordVersion = 1;
+  std::string name;
+  bool is_migrated = false;  // False: it may name a script in which an older release has stored the console's rules.
+  friend auto Fields(base::Of<ActiveScript> auto& v) { return std::tie(v.name, v.is_migrated); }
+};
+
+// An older release takes this record for a StoredScript, and runs `text`. No client can use its name, which has a '/'.
+struct StoredRules {
+  static constexpr std::string_view kName = "sieve/scripts//console";
+  static constexpr std::uint8_t kRecordVersion = 1;
+  std::string text;  // ConsoleRules::script, and then an `include` of `client_script`.
+  std::uint64_t script_bytes = 0;
+  std::string settings{};
+  std::vector<std::string> administrator_targets{};
+  std::string client_script{};  // The active one, while ActiveScript names this record.
+  friend auto Fields(base::Of<StoredRules> auto& v) {
+    return std::tie(v.text, v.script_bytes, v.settings, v.administrator_targets, v.client_script);
+  }
+};
+
+// `values` are those below store::kScriptPrefix. Errors: those of base::DecodeRecord.
+base::Result<ScriptListing> DecodeListing(const store::ValueListing& values);
+// The batch that makes `stored` hold `listing`; empty if it does. It fails if another writer comes first.
+std::vector<store::ValueChange> ChangesToStore(const store::ValueListing& stored, const ScriptListing& listing);
+
+// Up to release fc27dab5 the console stored its rules as an ordinary script.
+struct LegacyRules {
+  ConsoleRules rules;
+  std::string included;  // The user's own script. May be empty.
+};
+// Nothing: a person or another program has written or changed this script. Takes hostile bytes.
+std::optional<LegacyRules> ReadLegacyRules(std::string_view text);
+
+}  // namespace sieve

@@ -1,0 +1,75 @@
+#include "sieve/forward_targets.h"
+
+#include <set>
+#include <utility>
+
+#include "sieve/addresses.h"
+
+namespace sieve {
+namespace {
+
+class TargetSearch {
+ public:
+  TargetSearch(const ScriptSet* personal, const ScriptSet* global) : personal_(personal), global_(global) {}
+
+  std::vector<ForwardTarget> Run(const std::string& name) && {
+    Include(*personal_, name);
+    while (!waiting_.empty()) {
+      script_ = waiting_.back();
+      waiting_.pop_back();
+      SearchBlock(script_->commands, "");
+    }
+    return std::move(found_);
+  }
+
+ private:
+  void Include(const ScriptSet& scripts, const std::string& name) {
+    const base::Result<Script>* const script = scripts.Find(name);
+    if (script != nullptr && script->has_value() && seen_.insert(&**script).second) waiting_.push_back(&**script);
+  }
+
+  void SearchBlock(const std::vector<Call>& commands, const std::string& outer_rule) {
+    for (const Call& command : commands) {
+      const std::string& rule = command.rule.empty() ? outer_rule : command.rule;
+      if (command.op() == Op::kRedirect || command.op() == Op::kNotify) AddTargets(command, rule);
+      if (command.op() == Op::kInclude) {
+        Include(command.TagOf(Group::kLocation) == "global" ? *global_ : *personal_,
+                command.operands.front().front().value);
+      }
+      if (command.tests.empty() || command.tests.front().op() != Op::kFalse) SearchBlock(command.block, rule);
+    }
+  }
+
+  void AddTargets(const Call& command, const std::string& rule) {
+    const Text& text = command.operands.front().front();
+    const auto add = [&](std::string address) {
+      if (addresses_.insert(address).second)
+        found_.push_back({std::move(address), text.has_variables, script_->name, rule});
+    };
+    if (text.has_variables) {
+      add(text.value);
+    } else if (command.op() == Op::kRedirect) {
+      if (const auto mailbox = ParseMailbox(text.value)) add(mailbox->address.CanonicalKey());
+    } else if (const auto mailto = ParseMailto(text.value)) {
+      for (const mail::Address& address : mailto->to) add(address.CanonicalKey());
+      for (const mail::Address& address : mailto->cc) add(address.CanonicalKey());
+    }
+  }
+
+  const ScriptSet* personal_;
+  const ScriptSet* global_;
+  const Script* script_ = nullptr;
+  std::vector<const Script*> waiting_;
+  std::set<const Script*> seen_;
+  std::set<std::string> addresses_;
+  std::vector<ForwardTarget> found_;
+};
+
+}  // namespace
+
+std::vector<ForwardTarget> FindForwardTargets(const ScriptSet& personal, const std::string& name,
+                                              const ScriptSet& global) {
+  return TargetSearch(&personal, &global).Run(name);
+}
+
+}  // namespace sieve
