@@ -57,7 +57,7 @@ posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posth
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
 posthorn_module(accounts COLD HOT_FILES live_addresses.cc DEPS posthorn_mailboxes posthorn_auth posthorn_routing posthorn_directory posthorn_oidc)
 posthorn_module(migration COLD DEPS posthorn_accounts posthorn_transfer)
-posthorn_module(console COLD HOT_FILES statistics.cc DEPS posthorn_accounts posthorn_filter posthorn_history posthorn_deliver_tls_policy Boost::json OpenSSL::Crypto)
+posthorn_module(console COLD HOT_FILES people_table.cc statistics.cc DEPS posthorn_accounts posthorn_filter posthorn_history posthorn_deliver_tls_policy Boost::json OpenSSL::Crypto)
 posthorn_module(smtp/server DEPS posthorn_smtp_submission posthorn_auth TEST_DEPS posthorn_smtp_client)
 posthorn_module(imap/server TIMED_TESTS long_work_test.cc
   DEPS posthorn_mailboxes posthorn_imap_sort posthorn_net posthorn_auth ZLIB::ZLIB)

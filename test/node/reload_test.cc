@@ -40,7 +40,8 @@ bool IsSeenElsewhere(std::string_view name) {
   return name == "log.level" || name == "mail.relay_domains" || name == "dns.from_root" || name == "dns.validate" ||
          name.starts_with("acme.") || name == "cluster.own_keys" || name.starts_with("oidc.") ||
          name.starts_with("migration.") || name == "mail.archive" || name == "audit.keep_days" ||
-         name.starts_with("console.oidc") || name == "console.enabled" || name == "console.report_addresses";
+         name.starts_with("console.oidc") || name == "console.enabled" || name == "console.suggest_colleagues" ||
+         name == "console.report_addresses";
 }
 
 TEST(NodeReload, ReadsEachKeyThatItIsSaidToChange) {

@@ -88,6 +88,12 @@ Result<> PermitDomain(const Actor& actor, json::value* argument) {
   return actor.role.HasDomain(domain) ? Result<>() : NotPermitted(actor, "the domain " + domain);
 }
 
+json::array ViewerOf(const accounts::Role& role) {
+  json::array words = JsonTexts(role.domains);
+  words.insert(words.begin(), json::value(role.name()));
+  return words;
+}
+
 Result<> NarrowListing(const Actor& actor, std::string_view name, json::object* arguments) {
   ASSIGN_OR_RETURN(const std::vector<std::string> domains, Arguments(*arguments).Domains(name));
   for (const std::string& domain : domains) {
@@ -246,6 +252,7 @@ Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argum
       CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, value));
     if (argument.scope == op::kDomain) CO_RETURN_IF_ERROR(PermitDomain(*actor, value));
     if (argument.scope == op::kDomains) CO_RETURN_IF_ERROR(NarrowListing(*actor, argument.name, arguments));
+    if (argument.scope == op::kViewer) (*arguments)[argument.name] = ViewerOf(actor->role);
     if (argument.of_entry == nullptr || value == nullptr || !value->is_array()) continue;
     for (json::value& entry : value->get_array()) {
       json::object none;

@@ -46,21 +46,6 @@ Error OfAccount(const Error& error, const std::string& address) {
   return Error(Errc::kNotFound, fmt::format("there is no account {}; `posthorn user list` shows all", address));
 }
 
-// A limit as an operator gives it: "default", "none" (0 means the same) or a number; empty text leaves it as it is.
-Result<> ReadLimit(std::string_view name, std::string_view text, std::optional<std::uint64_t>* limit) {
-  if (text.empty()) return {};
-  if (text == "default") {
-    limit->reset();
-    return {};
-  }
-  const auto number = base::ParseNumber<std::uint64_t>(text);
-  if (text != "none" && (!number || *number == UINT64_MAX)) {
-    return Error(Errc::kInvalid, fmt::format("{} must be a number, \"none\" or \"default\"", name));
-  }
-  *limit = number.value_or(0);
-  return {};
-}
-
 async::Task<Result<>> CheckIsNoTeam(gateway::Client* mail, store::Account account) {
   ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail, account.id));
   if (!list.is_team) co_return Result<>();
@@ -301,8 +286,8 @@ Answer UserCommands::Quota(op::UserQuota request) {
   CO_RETURN_IF_ERROR(account);
   if (request.bytes_max.empty() && request.mails_max.empty()) co_return ToJson(*account);
   store::OwnQuota own = account->own_quota;
-  CO_RETURN_IF_ERROR(ReadLimit("bytes_max", request.bytes_max, &own.bytes));
-  CO_RETURN_IF_ERROR(ReadLimit("mails_max", request.mails_max, &own.mails));
+  CO_RETURN_IF_ERROR(ReadQuotaLimit("bytes_max", request.bytes_max, &own.bytes));
+  CO_RETURN_IF_ERROR(ReadQuotaLimit("mails_max", request.mails_max, &own.mails));
   // An account that is sent back as it was shown keeps following the configuration.
   const store::QuotaLimits configured = parts_.mail->quota_rule().limits;
   if (request.own_bytes_max == false && own.bytes == configured.bytes) own.bytes.reset();
@@ -378,6 +363,20 @@ async::Task<Result<store::Credentials>> UserCommands::MakeCredentials(std::strin
   if (!made) co_return std::move(made).error().In("set the password");
   co_return store::Credentials{.password_hash = std::move(made->password_hash),
                                .scram_keys = std::move(made->scram_keys)};
+}
+
+Result<> ReadQuotaLimit(std::string_view name, std::string_view text, std::optional<std::uint64_t>* limit) {
+  if (text.empty()) return {};
+  if (text == "default") {
+    limit->reset();
+    return {};
+  }
+  const auto number = base::ParseNumber<std::uint64_t>(text);
+  if (text != "none" && (!number || *number == UINT64_MAX)) {
+    return Error(Errc::kInvalid, fmt::format("{} must be a number, \"none\" or \"default\"", name));
+  }
+  *limit = number.value_or(0);
+  return {};
 }
 
 Result<std::string> AccountAddress(std::string_view text, const std::vector<std::string>& domains,

@@ -1,7 +1,9 @@
 // UserCommands: user.add, user.passwd, user.remove, user.quota, user.list, user.sessions, user.kick.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -88,6 +90,9 @@ class UserCommands {
   Parts parts_;
   SiteSessions sessions_;
 };
+
+// A limit as an operator gives it: "default", "none" (0 means the same) or a number; empty text leaves it as it is.
+base::Result<> ReadQuotaLimit(std::string_view name, std::string_view text, std::optional<std::uint64_t>* limit);
 
 // The canonical form of a new account's address as an operator wrote it. Errors: kInvalid (no address, a foreign
 // domain, a sub-address).

@@ -175,7 +175,10 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
   const std::string target = changes ? operation.AuditTarget(arguments) : std::string();
   const bool is_audited = auditor_ && changes && !operation.IsDryRun(arguments);
   std::string details = is_audited ? operation.AuditDetails(arguments) : std::string();
+  const bool is_watched = changes && change_watcher_;
+  const json::object watched = is_watched ? arguments.members() : json::object();
   Result<json::object> result = co_await found->second->Start(std::move(arguments));
+  if (is_watched) change_watcher_(operation, watched, result);
   if (checks_results_ && result && operation.result != nullptr) {
     if (Result<> checked = op::CheckValue(*operation.result, *result); !checked)
       result = std::move(checked).error().In("the result of " + found->first + " differs from its declaration");

@@ -88,6 +88,10 @@ class CommandTable {
   void SetChangeGuard(ChangeGuard guard) { change_guard_ = std::move(guard); }
   // It hears of each change before the caller does.
   void SetAuditor(std::function<async::Task<void>(CommandReport)> auditor) { auditor_ = std::move(auditor); }
+  // It is told of each command that changes something, also of one that has failed, and before the auditor.
+  using ChangeWatcher = std::function<void(const op::Operation& operation, const boost::json::object& arguments,
+                                           const base::Result<boost::json::object>& result)>;
+  void SetChangeWatcher(ChangeWatcher watcher) { change_watcher_ = std::move(watcher); }
   // From now on a result that differs from its declaration is an error. For tests.
   void CheckResults() { checks_results_ = true; }
   // Null: there is none.
@@ -151,6 +155,7 @@ class CommandTable {
   std::function<bool()> passes_on_;
   PassCommandOn pass_on_;
   ChangeGuard change_guard_;
+  ChangeWatcher change_watcher_;
   std::function<async::Task<void>(CommandReport)> auditor_;
 };
 

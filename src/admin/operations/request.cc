@@ -114,4 +114,13 @@ std::vector<std::string> Request::Domains(Label label) {
   return Take(given_.Domains(label.name));
 }
 
+accounts::Role Request::CallerRole() {
+  const Label label{"viewer", "Show only what this role may see: its name, then its domains. The API sets it"};
+  Declare({label, kTexts, Scope::kViewer});
+  const std::vector<std::string> words =
+      Take(given_.Texts(label.name, accounts::Role::kDomainsMax + 1, kArgumentBytesMax));
+  if (words.empty()) return {.level = accounts::Level::kAdministrator};
+  return Take(accounts::Role::Parse(words.front(), {words.begin() + 1, words.end()}));
+}
+
 }  // namespace admin::op

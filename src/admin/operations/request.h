@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/role.h"
 #include "admin/control/arguments.h"
 #include "admin/operations/shape.h"
 
@@ -21,6 +22,7 @@ enum class Scope : std::uint8_t {
   kTraced,    // One of the arguments with this scope must be the caller's, and the result is cut down.
   kDomain,    // A domain that the caller must have.
   kDomains,   // The domains of a listing. By default they are all of the caller's.
+  kViewer,    // The API replaces it by the caller's role and domains.
 };
 
 // The name of an argument, and what a declaration says about it apart from its type.
@@ -121,6 +123,8 @@ class Request {
   std::string Domain(Label label);
   // Canonical and sorted.
   std::vector<std::string> Domains(Label label = {"domains", "Only those of these domains"});
+  // For a handler that itself hides what the caller may not manage. Without the API it is the role `admin`.
+  accounts::Role CallerRole();
 
   // Wraps one of the functions above, to tell an absent argument from an empty one.
   template <class T>

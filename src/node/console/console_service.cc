@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/accounts/bulk_commands.h"
 #include "admin/accounts/parts.h"
 #include "async/deadline.h"
 #include "base/checked_clock.h"
@@ -27,6 +28,11 @@ ConsoleService::ConsoleService(Node::Parts* parts)
       activity_(parts->mail.get(), parts->world.clock),
       statistics_(parts->mail.get(), parts->world.clock),
       reports_(&site_),
+      people_(&site_, std::bind_front(&AccountService::IsCoordinator, parts->accounts.get())),
+      people_parts_{.site = &site_,
+                    .index = &people_,
+                    .records_logins = std::bind_front(&ConsoleService::is_on, this),
+                    .suggests_colleagues = &parts->config.console_suggest_colleagues},
       tasks_(parts->executor(), "console") {
   site_.worker = &workers_;
   parts->authenticator->SetLoginWatcher(
@@ -50,11 +56,14 @@ void ConsoleService::AddCommands() {
       .flush = std::bind_front(&ConsoleService::FlushStatistics, this),
       .read_reports = [this](std::string domain) { return ReadReports({std::move(domain)}); }};
   statistics_commands_.emplace(world).AddTo(table);
+  admin::AddPeopleCommands(&people_parts_, table);
+  admin::AddBulkCommands(accounts, table);
   AddSiteCommands(parts_);
 }
 
 void ConsoleService::Start() {
   tasks_.Spawn(activity_.KeepWriting());
+  tasks_.Spawn(people_.KeepCurrent());
   tasks_.Spawn(WorkEachMinute());
 }
 

@@ -9,10 +9,12 @@
 
 #include "accounts/site.h"
 #include "admin/console/mail_commands.h"
+#include "admin/console/people_commands.h"
 #include "admin/console/statistics_commands.h"
 #include "async/task_group.h"
 #include "async/worker_pool.h"
 #include "console/activity.h"
+#include "console/people_index.h"
 #include "console/report_reader.h"
 #include "console/statistics.h"
 #include "node/node.h"
@@ -56,6 +58,8 @@ class ConsoleService {
   console::Activity activity_;
   console::Statistics statistics_;
   console::ReportReader reports_;
+  console::PeopleIndex people_;
+  admin::PeopleParts people_parts_;
   std::optional<admin::MailCommands> mail_commands_;  // These two are made by AddCommands().
   std::optional<admin::StatisticsCommands> statistics_commands_;
   async::TaskGroup tasks_;

@@ -8,6 +8,7 @@
 
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
+#include "app/cli/accounts/selection.h"
 #include "app/cli/password.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
@@ -207,7 +208,8 @@ Subcommand UserSubcommand() {
       {"quota", Of<op::UserQuota>(),
        {"alice@example.test", "alice@example.test --bytes 2GiB --mails none", "alice@example.test --bytes default"},
        ShowOrSetQuota},
-      {"list", Of<op::UserList>(), {"", "--json"}, ListUsers},
+      UserListSubcommand(ListUsers),
+      ChangeManySubcommand(),
       UserValuesSubcommand(),
       {"sessions", Of<op::UserSessions>(), {"", "alice@example.test --json"}, ListSessions},
       {"kick", Of<op::UserKick>(), {"alice@example.test"}, KickUser},

@@ -1,0 +1,94 @@
+#include "admin/accounts/bulk_commands.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "admin/control/json_values.h"
+#include "admin/operations/accounts.h"
+#include "admin/operations/people.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using base::Result;
+
+struct BulkOutcome {
+  std::uint64_t changed = 0;
+  std::uint64_t skipped = 0;
+  json::array errors{};
+  json::array warnings{};
+
+  void Add(const op::ScopedAddress& address, const Result<json::object>& result) {
+    if (!result) {
+      errors.push_back(
+          json::object{{"address", JsonText(address.text())}, {"error", JsonText(result.error().message())}});
+      return;
+    }
+    changed += 1;
+    for (const json::value& warning : ListIn(*result, "warnings")) warnings.push_back(warning);
+  }
+  json::object ToJson() const {
+    return {{"changed", changed}, {"skipped", skipped}, {"errors", errors}, {"warnings", warnings}};
+  }
+};
+
+Result<std::vector<op::ScopedAddress>> AddressesOfBulk(const op::OfAccounts& request) {
+  std::vector<op::ScopedAddress> addresses;
+  for (const Arguments& entry : request.accounts) {
+    ASSIGN_OR_RETURN(op::OfAccount parsed, op::Parse<op::OfAccount>(entry));
+    addresses.push_back(std::move(parsed.address));
+  }
+  return addresses;
+}
+
+// A limit of 0 is none, and so the highest.
+bool IsAsHighAs(std::uint64_t limit, std::uint64_t other) {
+  return limit == 0 || (other != 0 && limit >= other);
+}
+
+Answer SetQuotaOfMany(const AccountParts* parts, const CommandTable* table, op::UserQuotaMany request) {
+  ASSIGN_OR_CO_RETURN(const std::vector<op::ScopedAddress> addresses, AddressesOfBulk(request));
+  if (request.bytes_max.empty()) co_return base::Error(base::Errc::kInvalid, "give the limit as \"bytes_max\"");
+  const store::QuotaLimits configured = parts->mail()->quota_rule().limits;
+  std::optional<std::uint64_t> wanted;
+  CO_RETURN_IF_ERROR(ReadQuotaLimit("bytes_max", request.bytes_max, &wanted));
+  BulkOutcome outcome;
+  for (const op::ScopedAddress& address : addresses) {
+    const Result<store::Account> account = co_await parts->users->FindNamedAccount(address);
+    if (!account) {
+      outcome.Add(address, base::Error(account.error()));
+    } else if (request.only_raise &&
+               IsAsHighAs(store::LimitsOf(account->own_quota, configured).bytes, wanted.value_or(configured.bytes))) {
+      outcome.skipped += 1;
+    } else {
+      json::object arguments{{"address", address.text()}, {"bytes_max", request.bytes_max}};
+      outcome.Add(address, co_await table->Run(std::string(op::UserQuota::kDeclaration.name), std::move(arguments),
+                                               request.caller()));
+    }
+  }
+  co_return outcome.ToJson();
+}
+
+Answer LockMany(const CommandTable* table, op::UserLockMany request) {
+  ASSIGN_OR_CO_RETURN(const std::vector<op::ScopedAddress> addresses, AddressesOfBulk(request));
+  const std::string command(request.unlock ? op::UserUnlock::kDeclaration.name : op::UserLock::kDeclaration.name);
+  BulkOutcome outcome;
+  for (const op::ScopedAddress& address : addresses) {
+    json::object arguments{{"address", address.text()}};
+    outcome.Add(address, co_await table->Run(command, std::move(arguments), request.caller()));
+  }
+  co_return outcome.ToJson();
+}
+
+}  // namespace
+
+void AddBulkCommands(const AccountParts* parts, CommandTable* table) {
+  table->Add<op::UserQuotaMany>(SetQuotaOfMany, parts, table);
+  table->Add<op::UserLockMany>(LockMany, table);
+}
+
+}  // namespace admin
