@@ -40,6 +40,7 @@ inline constexpr Shape kQueuePageKey{"QueuePageKey", {{kText, {"url"}},
 
 struct Criteria : Request {
   ScopedAddress sender = SoughtAddress("sender", kAnywhere, kPatternBytesMax);
+  ScopedAddress account = SoughtAddress({"account", "The account that has logged in to send it"}, kAnywhere);
   ScopedAddress recipient = SoughtAddress("recipient", kAnywhere, kPatternBytesMax);
   std::string destination = OptionalText("destination", kPatternBytesMax);
   std::string state = Word("state", "waiting|claimed|held");

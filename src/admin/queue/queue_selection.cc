@@ -50,6 +50,7 @@ Result<QueueSelection> QueueSelection::Parse(const Arguments& arguments) {
 Result<QueueSelection> QueueSelection::Of(const op::Criteria& request) {
   QueueSelection selection;
   selection.sender = request.sender.text();
+  selection.account = request.account.text();
   selection.recipient = request.recipient.text();
   selection.destination = mail::Trim(request.destination);
   if (selection.destination.empty() && !request.destination.empty()) {
@@ -78,6 +79,7 @@ json::object QueueSelection::ToArguments() const {
     if (!value.empty()) arguments[name] = JsonText(value);
   };
   add("sender", sender);
+  add("account", account);
   add("recipient", recipient);
   add("destination", destination);
   if (state.has_value()) add("state", ToString(*state));
@@ -88,8 +90,8 @@ json::object QueueSelection::ToArguments() const {
 }
 
 bool QueueSelection::IsEverything() const {
-  return sender.empty() && recipient.empty() && destination.empty() && !state.has_value() && !cls.has_value() &&
-         !older_than.has_value() && !newer_than.has_value();
+  return sender.empty() && account.empty() && recipient.empty() && destination.empty() && !state.has_value() &&
+         !cls.has_value() && !older_than.has_value() && !newer_than.has_value();
 }
 
 bool QueueSelection::Matches(const QueuedMail& mail, base::WallTime now) const {
@@ -97,6 +99,7 @@ bool QueueSelection::Matches(const QueuedMail& mail, base::WallTime now) const {
   if (older_than.has_value() && now - mail.queued_at <= *older_than) return false;
   if (newer_than.has_value() && now - mail.queued_at >= *newer_than) return false;
   if (!MatchesSender(sender, mail.envelope.sender)) return false;
+  if (!account.empty() && !mail::EqualsIgnoreCase(account, mail.envelope.auth_account)) return false;
   return std::ranges::any_of(mail.recipients, [this](const RecipientStatus& r) { return MatchesRecipient(r); });
 }
 
@@ -119,6 +122,7 @@ std::string QueueSelection::ToText() const {
     if (!value.empty()) text += fmt::format("{}{}={}", text.empty() ? "" : " ", name, value);
   };
   add("sender", sender);
+  add("account", account);
   add("recipient", recipient);
   add("destination", destination);
   if (state.has_value()) add("state", ToString(*state));

@@ -17,7 +17,7 @@
 
 namespace admin {
 
-// A value. A mail matches when its own criteria hold (sender, class, age) and those of recipients (address,
+// A value. A mail matches when its own criteria hold (sender, account, class, age) and those of recipients (address,
 // destination, state) hold together for one at least of those that do not have it yet.
 //
 // Texts are compared without regard to the case of ASCII letters; '*' in one stands for any bytes. "@x.test" is every
@@ -25,6 +25,7 @@ namespace admin {
 // too, and wherever else mail for the domain x.test goes.
 struct QueueSelection {
   std::string sender;
+  std::string account;  // Has submitted it, with whichever sender. This is no pattern.
   std::string recipient;
   std::string destination;
   std::optional<queue::RecipientState> state;

@@ -45,6 +45,7 @@ void AppendCriteriaOptions(std::vector<CommandOption>* options) {
     return &options->back();
   };
   add("--sender ADDRESS", "sender", "Envelope sender; @x.test is a whole domain, * a wildcard, <> the null sender");
+  add("--account ADDRESS", "account", "The account that has logged in to send it, whatever the sender");
   add("--recipient ADDRESS", "recipient", "A recipient that is not yet delivered; @x.test and * as above");
   add("--destination NAME", "destination",
       "A recipient domain, or a name from `queue list --by destination`; * as above");
