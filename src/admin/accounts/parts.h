@@ -46,6 +46,7 @@ void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, Com
 void AddAliasCommands(const AccountParts* parts, CommandTable* table);
 void AddDomainCommands(const AccountParts* parts, CommandTable* table);
 void AddMigrateCommands(const AccountParts* parts, const migration::Migrator* migrator, CommandTable* table);
+void AddOverviewCommand(const AccountParts* parts, CommandTable* table);
 void AddRuleCommands(const AccountParts* parts, CommandTable* table);
 void AddSendAsCommands(const AccountParts* parts, CommandTable* table);
 void AddSecondFactorCommands(const AccountParts* parts, console::Activity* activity, CommandTable* table);

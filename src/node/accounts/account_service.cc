@@ -171,6 +171,7 @@ void AccountService::AddCommands() {
   admin::AddPersonCommands(&command_parts_, std::bind_front(&AccountService::MoveSenderLists, this), table);
   admin::AddAccessCommands(&command_parts_, &audit_, table);
   admin::AddTokenCommands(&command_parts_, table);
+  admin::AddOverviewCommand(&command_parts_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
   AddSenderCommands(table);
   admin::AddQuarantineCommands(site_.mail->queues(), parts_->held_mail->releases(), table);
