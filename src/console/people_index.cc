@@ -181,10 +181,6 @@ Task<Result<>> PeopleIndex::ReadChanged() {
 
 // Leaves out accounts that have been removed since they were listed.
 Task<Result<std::vector<PersonRow>>> PeopleIndex::RowsOf(std::vector<store::ListedAccount> listed) {
-  const std::shared_ptr<const routing::AddressBook> addresses = site_->addresses();
-  const auto is_outside = [&addresses](const std::string& target) {
-    return !addresses->IsLocalDomain(accounts::DomainOf(target));
-  };
   std::vector<PersonRow> rows;
   rows.reserve(listed.size());
   for (store::ListedAccount& one : listed) {
@@ -201,7 +197,6 @@ Task<Result<std::vector<PersonRow>>> PeopleIndex::RowsOf(std::vector<store::List
     }
     row.role = accounts::FindRow<accounts::Role>(site_->mail->site_table(), accounts::KeyOf(row.account.id))
                    .value_or(accounts::Role());
-    row.forwards_outside = std::ranges::any_of(row.details.forwards_to, is_outside);
     rows.push_back(std::move(row));
   }
   co_return rows;

@@ -64,10 +64,9 @@ bool HasWordThatBeginsWith(std::string_view key, std::string_view prefix) {
 
 bool MatchesPrivateCriteria(const PersonRow& row, const PeopleQuery& query) {
   const bool is_about_logins = query.only_without_second_factor || query.no_login_after;
-  if (!is_about_logins && !query.role && !query.only_forwarding_outside) return true;
+  if (!is_about_logins && !query.role) return true;
   if (is_about_logins && row.details.is_team) return false;
   if (query.role && row.role.level != *query.role) return false;
-  if (query.only_forwarding_outside && !row.forwards_outside) return false;
   if (query.only_without_second_factor && row.details.has_second_factor) return false;
   if (query.no_login_after && row.details.last_login > *query.no_login_after) return false;
   return query.MayManage(row);

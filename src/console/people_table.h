@@ -25,7 +25,6 @@ struct PersonDetails {
   std::string name{};
   std::string search_key{};  // SearchKeyOf().
   base::WallTime last_login{};
-  std::vector<std::string> forwards_to{};
   bool has_second_factor = false;
   bool is_team = false;
   bool is_archive = false;
@@ -41,7 +40,6 @@ struct PersonRow {
   PersonDetails details{};
   accounts::Role role{};
   bool is_locked = false;
-  bool forwards_outside = false;
 };
 
 struct PeopleQuery {
@@ -54,9 +52,8 @@ struct PeopleQuery {
   bool only_locked = false;
   bool only_colleagues = false;  // Leaves out locked accounts and archives.
 
-  // These four match only accounts that `viewer` may manage. The last two match no teams, which never log in.
+  // These three match only accounts that `viewer` may manage. The last two match no teams, which never log in.
   std::optional<accounts::Level> role{};
-  bool only_forwarding_outside = false;
   bool only_without_second_factor = false;
   std::optional<base::WallTime> no_login_after{};
 

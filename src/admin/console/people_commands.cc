@@ -41,7 +41,6 @@ Result<PeopleQuery> PeopleQueryOf(const PeopleParts& parts, const op::UserSearch
                     .address_part = SearchText(request.text),
                     .domains = request.domains,
                     .only_locked = request.locked,
-                    .only_forwarding_outside = request.forwards_outside,
                     .only_without_second_factor = request.no_second_factor,
                     .viewer = request.viewer,
                     .is_descending = request.descending,
@@ -77,7 +76,6 @@ json::object ListedPersonJson(const PersonRow& row, const PeopleQuery& query) {
   if (!query.MayManage(row)) return person;
   person["role"] = row.role.name();
   person["second_factor"] = row.details.has_second_factor;
-  person["forwards_outside"] = row.forwards_outside;
   if (row.details.last_login != base::WallTime()) person["last_login"] = JsonTime(row.details.last_login);
   return person;
 }
@@ -89,8 +87,8 @@ std::string PersonCsvCell(const json::value* value) {
 }
 
 std::string PeopleCsv(const json::array& people, bool has_titles) {
-  const std::vector<std::string> titles{"address",    "name",  "role",  "locked",    "team",    "second_factor",
-                                        "last_login", "mails", "bytes", "bytes_max", "percent", "forwards_outside"};
+  const std::vector<std::string> titles{"address",    "name",  "role",  "locked",    "team",   "second_factor",
+                                        "last_login", "mails", "bytes", "bytes_max", "percent"};
   // Without the byte order mark, Excel reads the file in the computer's legacy encoding.
   std::string csv = has_titles ? std::string(mail::kByteOrderMark) + accounts::FormatCsvRow(titles) : "";
   for (const json::value& person : people) {

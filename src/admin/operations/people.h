@@ -15,7 +15,7 @@ inline constexpr Shape kColleagues{"Colleagues", {{List(kColleague), {"colleague
 inline constexpr Shape kListedPerson{"ListedPerson", {{kBool, {"locked", "team"}},
     {kInteger, {"mails", "bytes", "percent"}}, {kInteger, {"mails_max", "bytes_max"}, "0: no limit"},
     {Optional(kRoleName), {"role"}, "This and what follows only if the caller may manage the account"},
-    {Optional(kBool), {"second_factor", "forwards_outside"}},
+    {Optional(kBool), {"second_factor"}},
     {Optional(kText), {"last_login"}, "Absent if none is recorded"}}, &kColleague};
 inline constexpr Shape kPeople{"People", {{List(kListedPerson), {"accounts"}}, {kInteger, {"total"}, "Of all pages"},
     {Optional(kText), {"csv"}, "In place of `accounts`, which is empty then. The first page has the titles"}, kNext}};
@@ -37,8 +37,6 @@ struct UserSearch : Page {
   bool never_logged_in = Flag({"never_logged_in", "Only those of which no login is recorded", "--never-logged-in"});
   std::uint64_t inactive_days = Number({"inactive_days", "Only those without a login for so many days",
       "--inactive-days DAYS"}, 3650);
-  bool forwards_outside = Flag({"forwards_outside", "Only those that forward mail to another site",
-      "--forwards-outside"});
   std::string sort = Word({"sort", "By name (the default), address, match, last-login, size or quota-use",
       "--sort ORDER"}, kPeopleOrders);
   bool descending = Flag({"descending", "In the reverse order", "--descending"});

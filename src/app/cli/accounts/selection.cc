@@ -31,12 +31,8 @@ std::string QuotaUseCell(const json::object& person, std::string_view name) {
 }
 
 std::string PersonNotesCell(const json::object& person, std::string_view /*name*/) {
-  std::string notes;
-  for (const auto& [member, note] :
-       {std::pair{"team", "team"}, {"locked", "locked"}, {"forwards_outside", "forwards"}}) {
-    if (FlagOf(person, member)) notes += (notes.empty() ? "" : ", ") + std::string(note);
-  }
-  return notes;
+  if (FlagOf(person, "locked")) return "locked";
+  return FlagOf(person, "team") ? "team" : "";
 }
 
 PagedCommand PagedUserSearch(const CommandCall& call) {
