@@ -1,8 +1,10 @@
 #include "accounts/domain_identity.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -19,6 +21,14 @@ DomainIdentity IdentityOfDomain(const store::SiteTable& table, std::string_view 
 
 std::string DomainIdOf(const store::SiteTable& table, std::string_view domain) {
   return fmt::format("{:016x}", IdentityOfDomain(table, domain).id);
+}
+
+std::vector<std::string> NamesOfDomain(const store::SiteTable& table, std::string_view domain) {
+  std::vector<std::string> names{std::string(domain)};
+  const std::optional<DomainIdentity> row = FindRow<DomainIdentity>(table, domain);
+  if (row && !row->other_name.empty()) names.push_back(row->other_name);
+  std::ranges::sort(names);
+  return names;
 }
 
 }  // namespace accounts

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "accounts/site.h"
 #include "base/fields.h"
@@ -19,16 +20,19 @@ struct DomainIdentity {
   static constexpr std::uint8_t kRecordVersion = 1;
 
   std::uint64_t id = 0;
-  base::WallTime since{};  // What happened under this name before then belongs to another domain.
-  bool is_vacant = false;  // The name has no domain now. The next one gets this id.
+  base::WallTime since{};    // What happened under this name before then belongs to another domain.
+  bool is_vacant = false;    // The name has no domain now. The next one gets this id.
+  std::string other_name{};  // While the domain is being renamed: the new name of the old one, and vice versa.
 
   friend bool operator==(const DomainIdentity&, const DomainIdentity&) = default;
-  friend auto Fields(base::Of<DomainIdentity> auto& v) { return std::tie(v.id, v.since, v.is_vacant); }
+  friend auto Fields(base::Of<DomainIdentity> auto& v) { return std::tie(v.id, v.since, v.is_vacant, v.other_name); }
 };
 
 // By this node's replica. Thread: any.
 DomainIdentity IdentityOfDomain(const store::SiteTable& table, std::string_view domain);
 // Its id as 16 hexadecimal digits, for results and for the keys of rows. During a rename both names have the same.
 std::string DomainIdOf(const store::SiteTable& table, std::string_view domain);
+// The names under which its accounts are: two during a rename, sorted.
+std::vector<std::string> NamesOfDomain(const store::SiteTable& table, std::string_view domain);
 
 }  // namespace accounts

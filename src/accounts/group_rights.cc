@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/domain_members.h"
 #include "gateway/sharing.h"
 #include "store/sharing/access_list.h"
 
@@ -29,6 +30,11 @@ Task<Result<routing::SharedEntry>> FindGroupEntry(const routing::LiveEntries* li
   if (!live->HasDirectory(DomainOf(address))) co_return nullptr;
   if (routing::SharedEntry cached = live->FindCached(address)) co_return cached;
   co_return co_await live->AskDirectory(std::move(address));
+}
+
+Task<Result<std::vector<std::string>>> TargetsOfGroup(const routing::LiveEntries* live, routing::SharedEntry group) {
+  if (group->kind != routing::LiveEntry::Kind::kList) co_return group->targets;
+  co_return co_await ExpandDomainMembers(live, group->targets);
 }
 
 Task<Result<RightsByUser>> WantedRights(const Site* site, const GroupRights* row) {
@@ -119,13 +125,15 @@ Task<Result<std::set<std::string>>> MembersOf(const Site* site, std::string grou
   }
   std::set<std::string> members;
   std::set<std::string> seen{std::move(group)};
-  for (std::vector<std::string> left = top->targets; !left.empty() && seen.size() < kGroupAddressesMax;) {
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> left, co_await TargetsOfGroup(book->live(), top));
+  while (!left.empty() && seen.size() < kGroupAddressesMax) {
     const std::string address = std::move(left.back());
     left.pop_back();
     if (!book->IsLocalDomain(DomainOf(address)) || address.starts_with('@') || !seen.insert(address).second) continue;
     ASSIGN_OR_CO_RETURN(const routing::SharedEntry entry, co_await FindGroupEntry(book->live(), address));
     if (entry != nullptr && entry->kind == Kind::kList) {
-      left.insert(left.end(), entry->targets.begin(), entry->targets.end());
+      ASSIGN_OR_CO_RETURN(const std::vector<std::string> more, co_await TargetsOfGroup(book->live(), entry));
+      left.insert(left.end(), more.begin(), more.end());
     } else if (entry == nullptr || entry->kind != Kind::kGone) {
       const Result<store::Account> account = co_await site->mail->FindAccount(address);
       if (!IsNotFound(account)) CO_RETURN_IF_ERROR(account);

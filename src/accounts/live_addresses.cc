@@ -8,6 +8,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/domains.h"
+#include "routing/members_key.h"
 
 namespace accounts {
 
@@ -38,6 +39,11 @@ routing::SharedEntry LiveAddresses::FindManaged(std::string_view key) const {
                                                                        .owner = std::move(list->owner),
                                                                        .is_for_members_only = list->is_for_members_only,
                                                                        .senders = std::move(list->senders)});
+}
+
+async::Task<base::Result<routing::SharedEntry>> LiveAddresses::AskDirectory(std::string key) const {
+  if (routing::IsMembersKey(key)) return members_->Find(key.substr(routing::kMembersKeyPrefix.size()));
+  return directories_->Ask(std::move(key));
 }
 
 }  // namespace accounts

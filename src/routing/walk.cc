@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "mail/ascii.h"
+#include "routing/members_key.h"
 
 namespace routing {
 namespace {
@@ -119,11 +120,27 @@ SharedEntry Walk::FindInDirectory(const std::string& key) {
   return cached;
 }
 
+void Walk::AddDomainMembers(std::string_view domain, std::vector<Target>* targets) {
+  const SharedEntry members = FindInDirectory(MembersKey(book_.TargetOf(domain)));
+  if (members == nullptr) return;
+  // A longer answer is cut off. Counting the recipients would miss that if several members share a mailbox.
+  if (members->targets.size() > Limits().recipients_max) {
+    return Fail(Outcome::kTableError, fmt::format("{} has more than {} accounts, the most that a list can reach",
+                                                  domain, Limits().recipients_max));
+  }
+  for (const std::string& address : members->targets)
+    targets->push_back({.kind = TargetKind::kAddress, .text = address});
+}
+
 Walk::Found Walk::Keep(SharedEntry entry) {
   out_.is_live = true;
   std::vector<Target> targets;
   for (const std::string& text : entry->targets) {
     const bool is_domain = text.starts_with('@');
+    if (is_domain && entry->kind == LiveEntry::Kind::kList) {
+      AddDomainMembers(text.substr(1), &targets);
+      continue;
+    }
     targets.push_back(
         {.kind = is_domain ? TargetKind::kDomain : TargetKind::kAddress, .text = text.substr(is_domain ? 1 : 0)});
   }

@@ -12,6 +12,7 @@
 
 #include "mail/address.h"
 #include "routing/address_book.h"
+#include "routing/table_text.h"
 
 namespace routing {
 
@@ -43,6 +44,7 @@ class Walk {
   std::optional<Found> FindInTables(const std::string& key);
   // The entry, or null and a note in the expansion that it must be asked for.
   SharedEntry FindInDirectory(const std::string& key);
+  void AddDomainMembers(std::string_view domain, std::vector<Target>* targets);
   // With its targets packed as those of files are.
   Found Keep(SharedEntry entry);
   std::optional<Found> FindFallback(const mail::Address& address);

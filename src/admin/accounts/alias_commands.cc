@@ -15,6 +15,7 @@
 #include <fmt/ranges.h>
 
 #include "accounts/aliases.h"
+#include "accounts/domain_members.h"
 #include "accounts/group_rights.h"
 #include "admin/accounts/forwarding.h"
 #include "admin/accounts/parts.h"
@@ -173,6 +174,19 @@ Result<> AddTargets(const std::string& address, const std::vector<std::string>& 
                fmt::format("{} may have at most {} {}", address, accounts::kTargetsMax, AliasKind<Row>::kTargets));
 }
 
+// A member that the list has already may be sent back, although its domain has grown too large since.
+async::Task<Result<>> CheckDomainMembers(const AccountParts* parts, std::vector<std::string> added,
+                                         std::vector<std::string> present) {
+  const std::shared_ptr<const routing::AddressBook> book = parts->site->addresses();
+  for (const std::string& member : added) {
+    if (!member.starts_with('@') || std::ranges::count(present, member) > 0) continue;
+    if (!book->IsLocalDomain(member.substr(1)))
+      co_return Error(Errc::kInvalid, member + " cannot be a member, because that is no domain with accounts here");
+    CO_RETURN_IF_ERROR(co_await accounts::ExpandDomainMembers(book->live(), {member}));
+  }
+  co_return Result<>();
+}
+
 bool WaitsForAccount(const queue::QueuedMail& mail, const routing::AddressBook& book, const std::string& account) {
   for (std::size_t i = 0; i < mail.recipients.size(); ++i) {
     if (queue::IsOver(mail.recipients[i].state)) continue;
@@ -207,7 +221,7 @@ template <class Row>
 Answer AddAlias(const AccountParts* parts, typename AliasKind<Row>::Add request) {
   constexpr bool kIsAlias = std::is_same_v<Row, Alias>;
   ASSIGN_OR_CO_RETURN(const std::string address, CanonicalAddressOrDomain(request.address.text()));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> added, CanonicalAddresses(request.targets, kIsAlias));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> added, CanonicalAddresses(request.targets, true));
   ASSIGN_OR_CO_RETURN(const std::vector<std::string> removed, CanonicalAddresses(request.without, true));
   if (!kIsAlias && address.starts_with('@')) co_return Error(Errc::kInvalid, "a list needs an address: name@domain");
   async::TaskLock::Held held = co_await parts->site->changes->Take();
@@ -222,6 +236,7 @@ Answer AddAlias(const AccountParts* parts, typename AliasKind<Row>::Add request)
         co_await accounts::CheckRoomForAliases(parts->mail(), std::string(accounts::DomainOf(address)), 1));
   CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerAddress(parts, address));
   Row row = old.value_or(Row());
+  if (!kIsAlias) CO_RETURN_IF_ERROR(co_await CheckDomainMembers(parts, added, row.targets));
   if (request.replace) row.targets.clear();
   for (const std::string& target : removed) std::erase(row.targets, target);
   CO_RETURN_IF_ERROR(AddTargets(address, added, &row));

@@ -94,6 +94,18 @@ json::array ViewerOf(const accounts::Role& role) {
   return words;
 }
 
+// What is no list of addresses is left to the command, which refuses it.
+Result<> PermitMembers(const Actor& actor, const json::value* argument) {
+  if (argument == nullptr || !argument->is_array()) return {};
+  for (const json::value& member : argument->get_array()) {
+    if (!member.is_string()) continue;
+    const std::string text = CanonicalAddressOrDomain(std::string(member.get_string())).value_or("");
+    if (text.starts_with('@') && !actor.role.HasDomain(text.substr(1)))
+      return NotPermitted(actor, "the member " + text);
+  }
+  return {};
+}
+
 Result<> NarrowListing(const Actor& actor, std::string_view name, json::object* arguments) {
   ASSIGN_OR_RETURN(const std::vector<std::string> domains, Arguments(*arguments).Domains(name));
   for (const std::string& domain : domains) {
@@ -251,6 +263,7 @@ Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argum
     if (argument.scope == op::kPeer && value != nullptr && !is_own)
       CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, value));
     if (argument.scope == op::kDomain) CO_RETURN_IF_ERROR(PermitDomain(*actor, value));
+    if (argument.scope == op::kMembers) CO_RETURN_IF_ERROR(PermitMembers(*actor, value));
     if (argument.scope == op::kDomains) CO_RETURN_IF_ERROR(NarrowListing(*actor, argument.name, arguments));
     if (argument.scope == op::kViewer) (*arguments)[argument.name] = ViewerOf(actor->role);
     if (argument.of_entry == nullptr || value == nullptr || !value->is_array()) continue;

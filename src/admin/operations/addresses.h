@@ -211,7 +211,8 @@ struct ListAdd : OfList {
   static constexpr Declaration kDeclaration{"list.add", kChanges,
       "Create a mailing list, add members to it, or change it", &kMailingList, {{"POST", "/lists", kDomainAdmin}}};
   std::vector<ScopedAddress> targets = Addresses({"members",
-      "Addresses here or elsewhere, and other lists", "[MEMBER]"}, kAnywhere, accounts::kTargetsMax);
+      "Addresses here or elsewhere, other lists, and @domain for all people of a domain", "[MEMBER]"}, kMembers,
+      accounts::kTargetsMax);
   std::optional<bool> members_only = IfGiven(Flag({"members_only", "Refuse mail from anybody else", "--members-only"}));
   std::optional<std::vector<ScopedAddress>> senders = IfGiven(Addresses({"senders",
       "All who may write to a members-only list beside its members: addresses or @domain", "--sender ADDRESS"},

@@ -99,7 +99,8 @@ ScopedAddress Request::SoughtAddress(Label label, Scope scope, std::size_t bytes
 }
 
 std::vector<ScopedAddress> Request::Addresses(Label label, Scope scope, std::size_t count_max) {
-  CHECK(scope == Scope::kAnywhere);  // The HTTP API checks only single addresses against a role.
+  // The HTTP API checks only single addresses against a role.
+  CHECK(scope == Scope::kAnywhere || scope == Scope::kMembers);
   std::vector<ScopedAddress> addresses;
   for (std::string& text : Texts(label, count_max)) addresses.push_back(ScopedAddress(std::move(text)));
   return addresses;

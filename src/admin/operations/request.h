@@ -21,6 +21,7 @@ enum class Scope : std::uint8_t {
   kPeer,      // A second address: the caller must manage it too, unless the first is the caller's own.
   kTraced,    // One of the arguments with this scope must be the caller's, and the result is cut down.
   kDomain,    // A domain that the caller must have.
+  kMembers,   // Addresses anywhere, but "@domain" only of a domain that the caller has.
   kDomains,   // The domains of a listing. By default they are all of the caller's.
   kViewer,    // The API replaces it by the caller's role and domains.
 };

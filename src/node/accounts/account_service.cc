@@ -100,7 +100,8 @@ AccountService::AccountService(Node::Parts* parts)
             .group_sync = &group_sync_,
             .notices = &notices_},
       directories_(site_.mail, site_.clock),
-      live_(std::make_shared<const accounts::LiveAddresses>(&site_.mail->site_table(), &directories_)),
+      live_(
+          std::make_shared<const accounts::LiveAddresses>(&site_.mail->site_table(), &directories_, &domain_members_)),
       audit_({.executor = parts->executor(),
               .mail = site_.mail,
               .clock = site_.clock,

@@ -82,6 +82,7 @@ class AccountService {
   accounts::Notices notices_;
   const accounts::Site site_;
   accounts::Directories directories_;
+  accounts::DomainMembers domain_members_{&site_};
   const std::shared_ptr<const accounts::LiveAddresses> live_;  // Shared with the address books.
   accounts::AuditLog audit_;
   migration::Migrator migrator_;
