@@ -171,8 +171,10 @@ json::array RecentLoginsJson(const std::vector<console::RecentLogin>& logins) {
 Answer ListLogins(const AccountParts* parts, console::Activity* activity, op::UserLogins request) {
   ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const console::RecentActivity recent, co_await activity->Read(std::move(account)));
-  co_return json::object{{"logins", RecentLoginsJson(recent.logins)},
-                         {"failed_logins", RecentLoginsJson(recent.failed_logins)}};
+  json::object answer{{"logins", RecentLoginsJson(recent.logins)},
+                      {"failed_logins", RecentLoginsJson(recent.failed_logins)}};
+  if (recent.last_login != base::WallTime()) answer["last_login"] = JsonTime(recent.last_login);
+  co_return answer;
 }
 
 }  // namespace

@@ -11,7 +11,8 @@ inline constexpr Shape kSession{"Session", {{kText, {"protocol"}, "imap, pop3, m
     {Optional(kText), {"administrator"}, "Who has logged in as this user"}}, &kAddress};
 inline constexpr Shape kSessions{"Sessions", {{List(kSession), {"sessions"}}, {kInteger, {"silent_nodes"}}, kNext}};
 inline constexpr Shape kRecentLogin{"RecentLogin", {{kText, {"time", "protocol", "client"}}}};
-inline constexpr Shape kLogins{"Logins", {{List(kRecentLogin), {"logins", "failed_logins"}}}};
+inline constexpr Shape kLogins{"Logins", {{List(kRecentLogin), {"logins", "failed_logins"}},
+    {Optional(kText), {"last_login"}, "It may be older than `logins`. Absent if none is recorded"}}};
 
 struct UserSessions : Request {
   static constexpr Declaration kDeclaration{"user.sessions", kReads, "List the logged-in sessions on all nodes",

@@ -29,7 +29,7 @@ class AdminWeekTest(ConsoleCase):
 
     def open_account(self, address, *tabs):
         self.go("Accounts")
-        self.enter({"Search by address": address})
+        self.enter({"Name or address": address})
         wait_until(lambda: self.browser.count("tbody tr") == 1, "the search")
         self.go("Accounts", address, *tabs)
 
@@ -107,8 +107,8 @@ class AdminWeekTest(ConsoleCase):
 
     def let_somebody_leave(self):
         self.open_account(ART)
-        self.press("Lock")
-        self.see("Locked")
+        self.do_dialog("Lock", {}, "Lock")
+        self.see("Locked", "h1")
         self.assertFalse(self.logs_in(ART))
         self.do_dialog("Hand over", {"Colleague": ANN}, "Hand over")
         folder = self.browser.text(".toast p").split("folder ")[1].split(" of ")[0]

@@ -141,14 +141,14 @@ class UseTest(ConsoleCase):
         self.posthorn("user", "import", "-", stdin="".join(f"user{i:06}@example.test:{CHEAP_HASH}\n" for i in range(count)))
         self.posthorn("alias", "import", "-", stdin="".join(f"alias{i:06}@example.test {BOB}\n" for i in range(count)))
         self.log_in(ALICE)
-        for page, name in (("Accounts", "user"), ("Aliases", "alias")):
+        for page, name, field in (("Accounts", "user", "Name or address"), ("Aliases", "alias", "Search by address")):
             self.go(page)
             self.assertEqual(self.browser.count("tbody tr"), 50)
             self.press("Next")
             self.see(f"{name}000060")
             self.press("Previous")
             self.see(f"{name}000001")
-            self.enter({"Search by address": f"{name}{count - 1:06}"})
+            self.enter({field: f"{name}{count - 1:06}"})
             self.see(f"{name}{count - 1:06}", "table")
             self.assertEqual(self.browser.count("tbody tr"), 1)
 

@@ -1,25 +1,27 @@
 // One account as an administrator sees it: what can be done to it, and the user's own pages.
 import { Fragment } from "preact";
+import { useEffect, useRef } from "preact/hooks";
 import { api, path } from "../core/api";
 import type { Person } from "../core/api_types";
-import { formatNumber } from "../core/format";
+import { formatNumber, formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { goTo, route } from "../core/route";
-import { hasRole, type RoleName, ROLES } from "../core/session";
+import { hasRole, myAddress, type RoleName, ROLES } from "../core/session";
 import { Store, useStore } from "../core/store";
 import { t, word } from "../core/texts";
-import { ActionButton } from "../ui/action";
 import { ColleagueInput } from "../ui/colleagues";
 import { ask } from "../ui/dialog";
 import { AddressInput, Checkbox, Input, Select } from "../ui/form";
-import { Card, Facts, Lines, Page } from "../ui/layout";
+import { Badge, Bar, Card, Facts, Lines, Notice, Page } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { usageText } from "../user/folders";
 import { findUserPage, USER_PAGES } from "../user/pages";
-import { AccountState } from "./accounts";
+import { AccountBadges } from "./people_list";
+import { Addresses, Devices, Rights } from "./person_overview";
 import { PERSON_SECTIONS, PERSON_STEPS } from "./person_parts";
 import { type Progress, ProgressBar } from "./progress";
-import { bytesIn, SizeInput } from "./size_input";
+import { resetPassword } from "./reset_password";
+import { quotaIn, SizeInput } from "./size_input";
 
 const edit = (person: Person) =>
   ask({
@@ -36,11 +38,7 @@ const edit = (person: Person) =>
       </>
     ),
     run: async (values) => {
-      const bytes = bytesIn(values, "quota");
-      await api.put("/accounts/{address}/quota", {
-        address: person.address,
-        bytes_max: bytes === 0 ? "none" : (bytes ?? "default"),
-      });
+      await api.put("/accounts/{address}/quota", { address: person.address, bytes_max: quotaIn(values, "quota") });
       await api.patch("/accounts/{address}", { address: person.address, name: values.text("name") });
     },
   });
@@ -138,79 +136,160 @@ const remove = ({ address }: Person) =>
     },
   });
 
-function Manage({ person }: { person: Person }) {
-  const lock = person.locked ? "unlock" : "lock";
-  const actions = (
+function setLocked({ address, locked }: Person): void {
+  const action = locked ? "unlock" : "lock";
+  ask({
+    title: t(`account.${action}_title`, { address }),
+    text: t(`account.${action}_text`),
+    submit: t(`account.${action}`),
+    isDangerous: !locked,
+    fields: address === myAddress() && <Notice tone="warning">{t("account.lock_own")}</Notice>,
+    run: () => api.post(`/accounts/{address}/${action}`, { address }),
+  });
+}
+
+function AccountFacts({ person }: { person: Person }) {
+  const logins = useGet("/accounts/{address}/logins", { address: person.address }).data;
+  const space = (
     <>
-      {hasRole("domain-admin") && <button onClick={() => edit(person)}>{t("common.edit")}</button>}
-      {hasRole("admin") && <button onClick={() => setRole(person)}>{t("account.set_role")}</button>}
+      {usageText(person)}
+      {person.bytes_max > 0 && <Bar share={person.bytes / person.bytes_max} isLimit />}
     </>
   );
   return (
+    <Card title={t("page.manage")}>
+      <Facts
+        facts={[
+          [
+            t("account.role"),
+            <Lines key="role" first={word("role", person.role)} second={person.domains.join(", ")} />,
+          ],
+          [t("common.password"), person.password !== "own" && word("account.password", person.password)],
+          [
+            t("people.last_login"),
+            logins && (logins.last_login ? formatTime(logins.last_login) : t("people.no_login")),
+          ],
+          [t("common.mails"), formatNumber(person.mails)],
+          [t("folders.space"), space],
+          [t("account.former"), person.former_addresses.join(", ")],
+        ]}
+      />
+      {hasRole("domain-admin") && (
+        <div class="actions">
+          <button onClick={() => edit(person)}>{t("common.edit")}</button>
+          <button onClick={() => rename(person)}>{t("account.rename")}</button>
+          {hasRole("admin") && <button onClick={() => setRole(person)}>{t("account.set_role")}</button>}
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function Steps({ person }: { person: Person }) {
+  const steps = PERSON_STEPS.filter(({ role }) => hasRole(role));
+  if (steps.length === 0 && !hasRole("domain-admin")) return null;
+  return (
+    <Card title={t("account.changes")}>
+      <div class="choices">
+        {steps.map(({ name }) => (
+          <Fragment key={name}>
+            <a class="button" href={path`#/accounts/${person.address}/${name}`}>
+              {word("step", name)}
+            </a>
+            <p>{word("step", `${name}_text`)}</p>
+          </Fragment>
+        ))}
+        {hasRole("domain-admin") && (
+          <>
+            <button onClick={() => handOver(person)}>{t("account.hand_over")}</button>
+            <p>{t("account.hand_over_text")}</p>
+            <button class="danger" onClick={() => remove(person)}>
+              {t("common.remove")}
+            </button>
+            <p>{t("account.remove_text")}</p>
+          </>
+        )}
+      </div>
+    </Card>
+  );
+}
+
+function Manage({ person }: { person: Person }) {
+  const overview = useGet("/accounts/{address}/overview", { address: person.address });
+  return (
     <>
-      <Card title={t("page.manage")} actions={actions}>
-        <Facts
-          facts={[
-            [t("common.state"), <AccountState key="state" account={person} />],
-            [t("accounts.full_name"), person.name],
-            [
-              t("account.role"),
-              <Lines key="role" first={word("role", person.role)} second={person.domains.join(", ")} />,
-            ],
-            [t("common.mails"), formatNumber(person.mails)],
-            [t("folders.space"), usageText(person)],
-            [t("account.former"), person.former_addresses.join(", ")],
-          ]}
-        />
-      </Card>
-      {PERSON_SECTIONS.map(({ name, role, part: Section }) => hasRole(role) && <Section key={name} person={person} />)}
-      <Card title={t("account.changes")}>
-        <div class="choices">
-          {PERSON_STEPS.filter(({ role }) => hasRole(role)).map(({ name }) => (
-            <Fragment key={name}>
-              <a class="button" href={path`#/accounts/${person.address}/${name}`}>
-                {word("step", name)}
-              </a>
-              <p>{word("step", `${name}_text`)}</p>
-            </Fragment>
-          ))}
-          <ActionButton run={() => api.post(`/accounts/{address}/${lock}`, { address: person.address })}>
-            {word("account", lock)}
-          </ActionButton>
-          <p>{t("account.lock_text")}</p>
-          {hasRole("domain-admin") && (
+      <div class="columns">
+        <AccountFacts person={person} />
+        <Loaded from={overview}>
+          {(its) => (
             <>
-              <button onClick={() => rename(person)}>{t("account.rename")}</button>
-              <p>{t("account.rename_text")}</p>
-              <button onClick={() => handOver(person)}>{t("account.hand_over")}</button>
-              <p>{t("account.hand_over_text")}</p>
-              <button class="danger" onClick={() => remove(person)}>
-                {t("common.remove")}
-              </button>
-              <p>{t("account.remove_text")}</p>
+              <Devices overview={its} />
+              <Addresses overview={its} />
+              <Rights overview={its} />
             </>
           )}
-        </div>
-      </Card>
+        </Loaded>
+      </div>
+      {PERSON_SECTIONS.map(({ name, role, part: Section }) => hasRole(role) && <Section key={name} person={person} />)}
+      <Steps person={person} />
+    </>
+  );
+}
+
+function Tabs({ address, current }: { address: string; current: string }) {
+  const tabs = useRef<HTMLElement>(null);
+  // On a phone they are one row that scrolls.
+  useEffect(() => {
+    tabs.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" });
+  }, [current]);
+  return (
+    <nav ref={tabs} class="tabs" aria-label={address}>
+      {["manage", ...USER_PAGES.map(({ name }) => name)].map((name) => (
+        <a key={name} href={path`#/accounts/${address}/${name}`} aria-current={name === current ? "page" : undefined}>
+          {name === "mail" ? t("account.find_mail") : word("page", name)}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+function MainActions({ person }: { person: Person }) {
+  // One's own password is changed under Security, which asks for the current one.
+  const mayReset = person.password !== "directory" && person.address !== myAddress();
+  return (
+    <>
+      <button onClick={() => setLocked(person)}>{t(person.locked ? "account.unlock" : "account.lock")}</button>
+      {mayReset && (
+        <button class="primary" onClick={() => resetPassword(person.address)}>
+          {t("reset.title")}
+        </button>
+      )}
     </>
   );
 }
 
 export function AccountPage({ subject: address }: { subject: string }) {
   const [, , tab = "manage"] = useStore(route);
-  const person = useGet("/accounts/{address}", { address });
+  const loading = useGet("/accounts/{address}", { address });
+  const person = loading.data;
+  const isTeam = useGet("/accounts/{address}/acl", { address }).data?.team;
   const UserPage = findUserPage(tab);
   const Step = PERSON_STEPS.find(({ name, role }) => name === tab && hasRole(role))?.part ?? Manage;
+  const subtitle = person && (
+    <>
+      {person.name && person.address}
+      {isTeam && <Badge tone="plain" text={t("people.team")} />}
+      <AccountBadges account={person} />
+    </>
+  );
   return (
-    <Page title={address}>
-      <nav class="tabs" aria-label={address}>
-        {["manage", ...USER_PAGES.map(({ name }) => name)].map((name) => (
-          <a key={name} href={path`#/accounts/${address}/${name}`} aria-current={name === tab ? "page" : undefined}>
-            {name === "mail" ? t("account.find_mail") : word("page", name)}
-          </a>
-        ))}
-      </nav>
-      <Loaded from={person}>{(its) => (UserPage ? <UserPage address={its.address} /> : <Step person={its} />)}</Loaded>
+    <Page
+      title={person?.name || address}
+      subtitle={subtitle}
+      actions={person && isTeam === false && <MainActions person={person} />}
+    >
+      <Tabs address={address} current={tab} />
+      <Loaded from={loading}>{(its) => (UserPage ? <UserPage address={its.address} /> : <Step person={its} />)}</Loaded>
     </Page>
   );
 }

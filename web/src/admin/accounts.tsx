@@ -1,26 +1,14 @@
-import { useState } from "preact/hooks";
 import { api, path } from "../core/api";
-import type { Account } from "../core/api_types";
-import { formatNumber } from "../core/format";
-import { usePaging } from "../core/loading";
 import { goTo } from "../core/route";
 import { hasRole } from "../core/session";
 import { t } from "../core/texts";
+import { ColleaguesInput } from "../ui/colleagues";
 import { ask } from "../ui/dialog";
-import { AddressInput, Input, SearchBox, TextArea } from "../ui/form";
-import { Badge, Card, Page } from "../ui/layout";
-import { PagedTable } from "../ui/table";
-import { usageText } from "../user/folders";
+import { AddressInput, Input } from "../ui/form";
+import { Page } from "../ui/layout";
 import { NewPassword, newPasswordIn } from "../user/security";
 import { importAccounts } from "./account_import";
-
-export function AccountState({ account }: { account: Account }) {
-  if (account.locked) return <Badge tone="bad" text={t("accounts.locked")} />;
-  if (account.bytes_max > 0 && account.bytes >= 0.9 * account.bytes_max)
-    return <Badge tone="warning" text={t("accounts.full")} />;
-  if (account.password === "none") return <Badge tone="plain" text={t("accounts.no_password")} />;
-  return <Badge tone="good" text={t("accounts.active")} />;
-}
+import { PeopleList } from "./people_list";
 
 const addAccount = () =>
   ask({
@@ -51,7 +39,7 @@ const addTeam = () =>
     fields: (
       <>
         <AddressInput name="address" label={t("common.email")} />
-        <TextArea name="members" label={t("lists.members")} hint={t("common.addresses_hint")} />
+        <ColleaguesInput name="members" label={t("lists.members")} />
       </>
     ),
     run: async (values) => {
@@ -65,8 +53,6 @@ const addTeam = () =>
   });
 
 export function AccountsPage() {
-  const [text, setText] = useState("");
-  const paging = usePaging("/accounts", "accounts", { text });
   const actions = hasRole("domain-admin") && (
     <>
       <button onClick={importAccounts}>{t("import.title")}</button>
@@ -78,22 +64,7 @@ export function AccountsPage() {
   );
   return (
     <Page title={t("page.accounts")} actions={actions}>
-      <Card>
-        <div class="filters">
-          <SearchBox label={t("common.search_address")} onSearch={setText} />
-        </div>
-        <PagedTable
-          paging={paging}
-          isSearched={text !== ""}
-          empty={t("accounts.empty")}
-          columns={[
-            [t("common.address"), ({ address }) => <a href={path`#/accounts/${address}`}>{address}</a>],
-            [t("common.state"), (account) => <AccountState account={account} />, "short"],
-            [t("common.mails"), (account) => formatNumber(account.mails), "number"],
-            [t("folders.space"), usageText, "number"],
-          ]}
-        />
-      </Card>
+      <PeopleList />
     </Page>
   );
 }

@@ -70,16 +70,19 @@ const editList = (list?: List) =>
 
 function Listing<Row extends { address: string }>({
   kind,
+  subject,
   useRows,
   columns,
   edit,
 }: {
   kind: Kind;
+  /** What is searched for at first. */
+  subject: string;
   useRows: (search: { text: string }, scans?: number) => Paging<Row>;
   columns: Column<Row>[];
   edit: (row?: Row) => void;
 }) {
-  const [text, setText] = useState("");
+  const [text, setText] = useState(subject);
   const paging = useRows({ text }, text ? 1000 : undefined);
   const mayEdit = hasRole("domain-admin");
   const actions = (row: Row) => (
@@ -111,7 +114,7 @@ function Listing<Row extends { address: string }>({
     >
       <Card>
         <div class="filters">
-          <SearchBox label={t("common.search_address")} onSearch={setText} />
+          <SearchBox label={t("common.search_address")} initial={subject} onSearch={setText} />
         </div>
         <PagedTable
           paging={paging}
@@ -128,18 +131,20 @@ function Listing<Row extends { address: string }>({
 const useAliases = (search: { text: string }, scans?: number) => usePaging("/aliases", "aliases", search, scans);
 const useLists = (search: { text: string }, scans?: number) => usePaging("/lists", "lists", search, scans);
 
-export const AliasesPage = () => (
+export const AliasesPage = ({ subject }: { subject: string }) => (
   <Listing<Alias>
     kind="aliases"
+    subject={subject}
     useRows={useAliases}
     edit={editAlias}
     columns={[[t("aliases.targets"), (alias) => someOf(alias.targets)]]}
   />
 );
 
-export const ListsPage = () => (
+export const ListsPage = ({ subject }: { subject: string }) => (
   <Listing<List>
     kind="lists"
+    subject={subject}
     useRows={useLists}
     edit={editList}
     columns={[

@@ -10,3 +10,9 @@ export const SizeInput = ({ bytes, ...rest }: { name: string; label: string; hin
 /** Undefined: the field is empty. */
 export const bytesIn = (values: Values, name: string) =>
   values.text(name) === "" ? undefined : Math.round(values.number(name) * GIB);
+
+/** An account's limit as the API takes it. */
+export function quotaIn(values: Values, name: string): number | "none" | "default" {
+  const bytes = bytesIn(values, name);
+  return bytes === 0 ? "none" : (bytes ?? "default");
+}

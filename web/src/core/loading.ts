@@ -51,6 +51,8 @@ export interface Paging<Row> extends Loading<Row[]> {
   number: number;
   /** Part of the cluster did not answer, so rows may be missing. */
   isIncomplete?: boolean;
+  /** Of all pages, if the listing tells. */
+  total?: number;
   previous?: () => void;
   next?: () => void;
 }
@@ -77,17 +79,19 @@ export function usePaging<R extends Route<"GET">, Name extends keyof ResultOf<"G
     const rows: Row[] = [];
     let after = starts[starts.length - 1];
     let isIncomplete = false;
+    let total: number | undefined;
     do {
-      const answer = await request<{ next?: string } & Record<string, Row[]>>("GET", route, {
+      const answer = await request<{ next?: string; total?: number } & Record<string, Row[]>>("GET", route, {
         ...(parameters as Arguments),
         after,
         limit: scans,
       });
       rows.push(...(answer[name] ?? []));
       after = answer.next;
+      total = answer.total;
       isIncomplete ||= "missing" in answer;
     } while (after !== undefined && rows.length < PAGE_ROWS && isWanted());
-    return { rows, after, isIncomplete };
+    return { rows, after, isIncomplete, total };
   });
   const after = page.data?.after;
   return {
@@ -95,6 +99,7 @@ export function usePaging<R extends Route<"GET">, Name extends keyof ResultOf<"G
     error: page.error,
     number: starts.length,
     isIncomplete: page.data?.isIncomplete,
+    total: page.data?.total,
     previous: starts.length > 1 ? () => setVisited({ query, starts: starts.slice(0, -1) }) : undefined,
     next: after === undefined ? undefined : () => setVisited({ query, starts: [...starts, after] }),
   };

@@ -15,6 +15,7 @@ import { ReportsPage } from "../admin/reports";
 import { TracePage } from "../admin/trace";
 import { hasRole, type RoleName } from "../core/session";
 import type { IconName } from "../ui/icon";
+import { countPeople, countQuarantined, countWaiting } from "./counts";
 
 const DomainDetail = ({ subject }: { subject: string }) => <DomainPage domain={subject} />;
 
@@ -39,12 +40,12 @@ export interface AdminPage {
 const ADMIN_PAGES: AdminPage[] = [
   { name: "overview", group: "start", icon: "home", role: "helpdesk", page: OverviewPage },
 
-  { name: "accounts", group: "people", icon: "person", role: "helpdesk", page: AccountsPage, detail: AccountPage },
+  { name: "accounts", group: "people", icon: "person", role: "helpdesk", page: AccountsPage, detail: AccountPage, count: countPeople },
   { name: "lists", group: "people", icon: "list", role: "helpdesk", page: ListsPage },
   { name: "aliases", group: "people", icon: "at", role: "helpdesk", page: AliasesPage },
 
-  { name: "queue", group: "mail", icon: "queue", role: "helpdesk", page: QueuePage },
-  { name: "quarantine", group: "mail", icon: "quarantine", role: "helpdesk", page: QuarantinePage },
+  { name: "queue", group: "mail", icon: "queue", role: "helpdesk", page: QueuePage, count: countWaiting },
+  { name: "quarantine", group: "mail", icon: "quarantine", role: "helpdesk", page: QuarantinePage, count: countQuarantined },
   { name: "trace", group: "mail", icon: "route", role: "helpdesk", page: TracePage },
   { name: "filter", group: "mail", icon: "filter", role: "helpdesk", page: FilterPage },
   { name: "reports", group: "mail", icon: "chart", role: "helpdesk", page: ReportsPage },

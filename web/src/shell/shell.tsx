@@ -13,6 +13,7 @@ import { findUserPage } from "../user/pages";
 import { MenuLinks } from "./menu";
 import { permittedPages } from "./pages";
 import { Preferences } from "./preferences";
+import { Search } from "./search";
 
 function Content({ name, subject }: { name: string; subject: string }) {
   const admin = permittedPages().find((one) => one.name === name);
@@ -55,8 +56,9 @@ export function Shell() {
         <div class="top">
           <span class="brand">
             <img src="icon.svg" alt="" />
-            {"Posthorn"}
+            <span>{"Posthorn"}</span>
           </span>
+          <Search />
           <button
             class="menu-button"
             aria-expanded={isMenuOpen}

@@ -1,7 +1,7 @@
 // Fields for addresses that suggest colleagues by name or address. They take any other address too.
 import { useRef } from "preact/hooks";
 import { api } from "../core/api";
-import { hasRole } from "../core/session";
+import { hasRole, myAddress } from "../core/session";
 import { t } from "../core/texts";
 import { Field, type Labelled } from "./form";
 import { type Suggestion, useSuggestions } from "./suggestions";
@@ -11,10 +11,14 @@ const SUGGESTIONS_MAX = 6;
 const LAST_ENTRY = /[^\s,;，；、][^\n,;，；、]*$/;
 
 async function findColleagues(text: string): Promise<Suggestion[]> {
-  if (!hasRole("helpdesk")) return [];
-  const { accounts } = await api.get("/accounts", { text, limit: SUGGESTIONS_MAX });
-  if (accounts.some(({ address }) => address === text.toLowerCase())) return [];
-  return accounts.map(({ address }) => ({ value: address, title: address }));
+  const people = hasRole("helpdesk")
+    ? (await api.get("/people", { search: text, sort: "match", limit: SUGGESTIONS_MAX })).accounts
+    : (await api.get("/accounts/{address}/colleagues", { address: myAddress(), search: text })).colleagues;
+  // A complete address needs no list, which would cover the form's buttons.
+  if (people.some(({ address }) => address === text.toLowerCase())) return [];
+  return people
+    .slice(0, SUGGESTIONS_MAX)
+    .map(({ address, name }) => ({ value: address, title: name || address, detail: name && address }));
 }
 
 type Props = Labelled & { required?: boolean };

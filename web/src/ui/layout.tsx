@@ -12,7 +12,7 @@ interface Titled {
   children?: ComponentChildren;
 }
 
-export function Page({ title, text, actions, children }: Titled) {
+export function Page({ title, subtitle, text, actions, children }: Titled & { subtitle?: ComponentChildren }) {
   useEffect(() => {
     document.title = `${title} · Posthorn`;
   }, [title]);
@@ -20,7 +20,9 @@ export function Page({ title, text, actions, children }: Titled) {
     <>
       <header class="heading">
         <div>
-          <h1>{title}</h1>
+          <h1>
+            {title} {subtitle && <span class="subtitle">{subtitle}</span>}
+          </h1>
           {text && <p class="muted">{text}</p>}
         </div>
         {actions && <div class="actions">{actions}</div>}

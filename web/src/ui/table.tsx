@@ -10,25 +10,50 @@ export type Column<Row> = [
   title: string,
   cell: (row: Row, index: number) => ComponentChildren,
   kind?: "short" | "number",
+  /** Its name for `Sorting`, if the rows can be sorted by it. */
+  order?: string,
 ];
+
+interface Sorting {
+  by: string;
+  isDescending: boolean;
+  choose: (order: string) => void;
+}
 
 interface TableProps<Row> {
   columns: Column<Row>[];
   /** Says what to do when there are no rows. */
   empty: string;
+  sorting?: Sorting;
   actions?: (row: Row, index: number) => ComponentChildren;
 }
 
-export function Table<Row>({ rows, columns, empty, actions }: TableProps<Row> & { rows: Row[] }) {
+function Title<Row>({ column: [title, , kind, order], sorting }: { column: Column<Row>; sorting?: Sorting }) {
+  if (!order || !sorting)
+    return (
+      <th scope="col" class={kind}>
+        {title}
+      </th>
+    );
+  const direction = sorting.isDescending ? "descending" : "ascending";
+  return (
+    <th scope="col" class={kind} aria-sort={sorting.by === order ? direction : undefined}>
+      <button class="only-wide" onClick={() => sorting.choose(order)}>
+        {title}
+      </button>
+      <span class="only-narrow">{title}</span>
+    </th>
+  );
+}
+
+export function Table<Row>({ rows, columns, empty, sorting, actions }: TableProps<Row> & { rows: Row[] }) {
   if (rows.length === 0) return <Empty text={empty} />;
   return (
     <table>
       <thead>
         <tr>
-          {columns.map(([title, , kind]) => (
-            <th key={title} scope="col" class={kind}>
-              {title}
-            </th>
+          {columns.map((column) => (
+            <Title key={column[0]} column={column} sorting={sorting} />
           ))}
           {actions && (
             <th scope="col">

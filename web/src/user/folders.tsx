@@ -64,7 +64,7 @@ function Space({ address }: { address: string }) {
 }
 
 /** By the letters of RFC 4314. */
-function rightsText(letters: string): string {
+export function rightsText(letters: string): string {
   if (letters.includes("a")) return t("rights.admin");
   return /[itw]/.test(letters) ? t("rights.write") : t("rights.read");
 }
