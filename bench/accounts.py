@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Many accounts: the time of an import, and what a login, a delivery and a page of `user list` cost with few and with many accounts.
 The same for aliases in a cluster of three, and what a cached LDAP lookup adds to a delivery. The two sides of a ratio take turns.
+"names" measures the search by name among 100,000 accounts.
 
-Usage: accounts.py [--count 1000000] [accounts] [aliases] [directory]
+Usage: accounts.py [--count 1000000] [accounts] [names] [aliases] [directory]
 """
 
 import argparse
@@ -32,6 +33,9 @@ FEW = 1000
 IMPORTED, IMPORT_BAR_SECONDS = 100_000, 60
 MANY_BAR, DIRECTORY_BAR = 2.0, 1.05
 SAMPLES = 300
+SEARCH_BAR_MS = 100
+GIVEN_NAMES = ("Ann", "Jürgen", "Søren", "María José", "Łukasz", "Priya", "Chloé", "Omar", "伟", "Nguyễn")
+SYLLABLES = ("an", "ber", "cö", "del", "fi", "gar", "hu", "ka", "lé", "mül", "no", "pe", "ri", "son", "ta", "vic", "张", "李")
 PAIRS = 16
 MAIL = "Subject: hello\r\n\r\n" + "A line of a mail, of about the usual length for one.\r\n" * 75
 
@@ -105,6 +109,33 @@ def measure_accounts(results: Results, count: int) -> None:
         results.add(case, "resident", memory_bytes(many.pid) / 1e6, "MB", f"with {FEW:,}", memory_bytes(few.pid) / 1e6)
 
 
+def measure_names(results: Results, _count: int) -> None:
+    """Each search asks for a page of 50 and the number of all matches, as the console does."""
+    case = f"{IMPORTED}-names"
+    chance = random.Random(1)
+    names = [f"{chance.choice(GIVEN_NAMES)} {''.join(chance.choices(SYLLABLES, k=3)).title()}" for _ in range(IMPORTED)]
+    with site("127.0.61") as node:
+        rows = "".join(f"{address(number)},{name},{CHEAP_HASH}\n" for number, name in enumerate(names))
+        subprocess.run([*node.program, "--config", node.config, "user", "import", "-"], input="address,name,password_hash\n" + rows,
+                       encoding="utf-8", stdout=subprocess.DEVNULL, check=True)
+        resident, began = memory_bytes(node.pid), time.monotonic()
+        # It fails while the index is still being built.
+        while node.run("user", "list", "--search", "nobody", check=False).returncode != 0:
+            assert time.monotonic() - began < 600, "the index was not built"
+        results.add(case, "first search", time.monotonic() - began, "s")
+        results.add(case, "index", (memory_bytes(node.pid) - resident) / 1e6, "MB")
+        kinds: dict[str, Callable[[str], str]] = {"whole name": str.lower, "family name": lambda name: name.split()[-1],
+                                                  "given name": lambda name: name.split()[0], "one letter": lambda _: "e"}
+        for kind, words_of in kinds.items():
+            times = []
+            for name in chance.sample(names, SAMPLES):
+                began = time.perf_counter()
+                assert node.call("user.search", search=words_of(name), limit=50)["total"] > 0, name
+                times.append(1000 * (time.perf_counter() - began))
+            slow = sorted(times)[SAMPLES * 99 // 100]
+            results.add(case, f"{kind}, p99", slow, "ms", "median", median(times), bar=SEARCH_BAR_MS, holds=slow <= SEARCH_BAR_MS)
+
+
 def measure_aliases(results: Results, count: int) -> None:
     case = f"{count}-aliases-cluster"
     with site("127.0.61", 3) as few, site("127.0.62", 3) as many:
@@ -137,7 +168,7 @@ def measure_directory(results: Results, _count: int) -> None:
 
 
 def main() -> None:
-    cases = {"accounts": measure_accounts, "aliases": measure_aliases, "directory": measure_directory}
+    cases = {"accounts": measure_accounts, "names": measure_names, "aliases": measure_aliases, "directory": measure_directory}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--count", type=int, default=1_000_000)
     parser.add_argument("cases", nargs="*", default=list(cases))
