@@ -33,7 +33,8 @@ struct ApiToken {
   std::string parent{};        // The name of the token that has created it, and whose origin it has.
   base::WallTime last_used{};  // The epoch: never. Logins do not record it.
   std::string last_client{};
-  bool is_of_console = false;  // A login whose token is a browser's cookie.
+  bool is_of_console = false;   // A login whose token is a browser's cookie.
+  bool is_by_provider = false;  // A login by OpenID Connect.
 
   static bool MayBeCreatedBy(const Role& role) { return role.level == Level::kAdministrator; }
   bool is_login() const { return !login_digest.empty(); }
@@ -41,7 +42,7 @@ struct ApiToken {
   friend bool operator==(const ApiToken&, const ApiToken&) = default;
   friend auto Fields(base::Of<ApiToken> auto& v) {
     return std::tie(v.name, v.role, v.digest, v.created, v.expires, v.login_digest, v.creator, v.is_from_command_line,
-                    v.parent, v.last_used, v.last_client, v.is_of_console);
+                    v.parent, v.last_used, v.last_client, v.is_of_console, v.is_by_provider);
   }
 };
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "accounts/password_links.h"
 #include "accounts/policy.h"
 #include "async/deadline.h"
 #include "async/hop.h"
@@ -26,7 +27,7 @@ constexpr std::size_t kChangesListedMax = 50;
 constexpr std::size_t kNoticeWindowsMax = 100'000;
 constexpr std::chrono::seconds kLastNoticesTakeMax{2};
 
-std::string DescribeChange(const AccountChange& change, base::WallTime now) {
+std::string DescribeChange(const ReportedChange& change, base::WallTime now) {
   const std::string by = change.by.starts_with("uid ") ? "an administrator on the server, " + change.by : change.by;
   return fmt::format("{}  Time: {}\r\n  By:   {}\r\n{}",
                      mail::Paragraph("", base::ReplaceUnprintable(change.what, "?") + '.'),
@@ -49,7 +50,7 @@ async::Task<void> Notices::Stop() {
   base::Ignore(co_await async::WithDeadline(CloseWindowsOpenedBefore(base::SteadyTime::max()), kLastNoticesTakeMax));
 }
 
-async::Task<void> Notices::Report(std::string address, AccountChange change) {
+async::Task<void> Notices::Report(std::string address, ReportedChange change) {
   if (!MayHavePolicies(world_.mail->site_table())) co_return;
   co_await async::RunOn(world_.executor, [&] { return ReportHere(address, change); });
 }
@@ -58,21 +59,24 @@ async::Task<base::Result<>> Notices::Send(std::string address, std::string subje
   co_return co_await async::RunOn(world_.executor, [&] { return SendHere(address, subject, text); });
 }
 
-async::Task<void> Notices::ReportHere(std::string address, AccountChange change) {
+async::Task<void> Notices::ReportHere(std::string address, ReportedChange change) {
   const base::Result<store::Recipient> account = co_await world_.mail->FindRecipient(address);
   if (!account && !IsNotFound(account)) LogFailedNotice(address, account.error());
   if (!account || !PolicyOf(world_.mail->site_table(), address, account->id).IsOn(Setting::kNotices)) co_return;
+  if (change.is_about_logins) change.copy_to = (co_await ReadRecoveryAddress(world_.mail, account->id)).value_or("");
   std::string paragraph = DescribeChange(change, world_.clock->WallNow());
   if (windows_.size() < kNoticeWindowsMax || windows_.contains(account->id)) {
     Window& window = windows_.try_emplace(account->id, Window{.opened = world_.clock->SteadyNow()}).first->second;
     if (window.mails == kMailsPerWindow) {
+      if (window.copy_to.empty()) window.copy_to = std::move(change.copy_to);
       if (window.waiting.size() == kChangesListedMax) window.left_out += 1;
       if (window.waiting.size() < kChangesListedMax) window.waiting.push_back(std::move(paragraph));
       co_return;
     }
     window.mails += 1;
   }
-  co_await Deliver(account->id, base::ReplaceUnprintable(change.what, "?"), std::move(paragraph));
+  co_await Deliver(account->id,
+                   {base::ReplaceUnprintable(change.what, "?"), std::move(paragraph), std::move(change.copy_to)});
 }
 
 async::Task<base::Result<>> Notices::SendHere(std::string address, std::string subject, std::string text) {
@@ -105,25 +109,27 @@ async::Task<void> Notices::CloseWindowsOpenedBefore(base::SteadyTime time) {
   });
   for (auto& [id, window] : closed) {
     if (window.left_out > 0) window.waiting.push_back(fmt::format("There were {} more changes.\r\n", window.left_out));
-    co_await Deliver(id, "More changes to your account", fmt::format("{}", fmt::join(window.waiting, "\r\n")));
+    co_await Deliver(
+        id, {"More changes to your account", fmt::format("{}", fmt::join(window.waiting, "\r\n")), window.copy_to});
   }
 }
 
-async::Task<void> Notices::Deliver(store::AccountId id, std::string subject, std::string changes) {
-  const base::Result<> delivered = co_await DeliverOrFail(id, std::move(subject), std::move(changes));
+async::Task<void> Notices::Deliver(store::AccountId id, Letter letter) {
+  const base::Result<> delivered = co_await DeliverOrFail(id, std::move(letter));
   if (!delivered && !IsNotFound(delivered)) LogFailedNotice(KeyOf(id), delivered.error());
 }
 
-async::Task<base::Result<>> Notices::DeliverOrFail(store::AccountId id, std::string subject, std::string changes) {
+async::Task<base::Result<>> Notices::DeliverOrFail(store::AccountId id, Letter letter) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await world_.mail->FindAccount(id));
   const std::string text = fmt::format(
       "This is about your mail account {}.\r\n\r\n{}\r\n"
       "If you did not make or expect this, tell your administrator at once.\r\n",
-      account.address, changes);
-  if (co_await PutIntoInbox(id, Compose(base::RandomHex(8), account.address, subject, text)))
-    co_return base::Result<>();
-  // The mailbox is full or its partition has no leader. The queue keeps trying.
-  co_return co_await SendHere(account.address, std::move(subject), text);
+      account.address, letter.changes);
+  // If the mailbox is full or its partition has no leader, the queue keeps trying.
+  if (!co_await PutIntoInbox(id, Compose(base::RandomHex(8), account.address, letter.subject, text)))
+    CO_RETURN_IF_ERROR(co_await SendHere(account.address, letter.subject, text));
+  if (letter.copy_to.empty()) co_return base::Result<>();
+  co_return co_await SendHere(std::move(letter.copy_to), std::move(letter.subject), text);
 }
 
 // Whoever has stolen the account could have a script discard a mail that is delivered in the usual way.

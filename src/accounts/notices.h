@@ -18,10 +18,13 @@
 
 namespace accounts {
 
-struct AccountChange {
+struct ReportedChange {
   std::string what;         // A sentence without its full stop: "The app password \"phone\" was created".
   std::string by;           // An account's address, "token NAME", or "uid 0".
   std::string client_ip{};  // Empty: it was made on the server.
+  // The recovery address gets a copy, since whoever has taken the account can delete the notice there.
+  bool is_about_logins = false;
+  std::string copy_to{};  // Gets that copy instead.
 };
 
 // Thread: any, but for Start() and Stop(), which are for the engine's. Borrows the parts of its World.
@@ -50,7 +53,7 @@ class Notices {
 
   // Tells the user of a change that has been made, if the account's policy has notices on. The mail is put into the
   // INBOX, past scripts and aliases. A failure is logged, and does not concern the caller.
-  async::Task<void> Report(std::string address, AccountChange change);
+  async::Task<void> Report(std::string address, ReportedChange change);
   // Queues a plain text mail for any address, whatever the policy and without a rate limit.
   async::Task<base::Result<>> Send(std::string address, std::string subject, std::string text);
 
@@ -60,14 +63,21 @@ class Notices {
     std::uint32_t mails = 0;
     std::vector<std::string> waiting{};  // Paragraphs.
     std::size_t left_out = 0;
+    std::string copy_to{};  // That of the first change that has one, which a thief cannot have chosen later.
   };
 
-  async::Task<void> ReportHere(std::string address, AccountChange change);
+  struct Letter {
+    std::string subject;
+    std::string changes;
+    std::string copy_to;
+  };
+
+  async::Task<void> ReportHere(std::string address, ReportedChange change);
   async::Task<base::Result<>> SendHere(std::string address, std::string subject, std::string text);
   async::Task<void> CloseWindows();
   async::Task<void> CloseWindowsOpenedBefore(base::SteadyTime time);
-  async::Task<void> Deliver(store::AccountId id, std::string subject, std::string changes);
-  async::Task<base::Result<>> DeliverOrFail(store::AccountId id, std::string subject, std::string changes);
+  async::Task<void> Deliver(store::AccountId id, Letter letter);
+  async::Task<base::Result<>> DeliverOrFail(store::AccountId id, Letter letter);
   async::Task<base::Result<>> PutIntoInbox(store::AccountId id, std::string message);
   std::string Compose(const std::string& id, std::string address, std::string subject, std::string text) const;
 

@@ -1,6 +1,7 @@
 #include "accounts/policy.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -12,6 +13,18 @@
 #include "accounts/role.h"
 
 namespace accounts {
+namespace {
+
+// By PolicyLevel, from kSite on.
+constexpr std::array kRowsOfChain{&PolicyChain::site, &PolicyChain::domain, &PolicyChain::account};
+
+}  // namespace
+
+std::array<Setting, kSettingCount> AllSettings() {
+  std::array<Setting, kSettingCount> all{};
+  for (std::size_t i = 0; i < kSettingCount; ++i) all.at(i) = static_cast<Setting>(i);
+  return all;
+}
 
 std::uint8_t Policy::AllowedServices() const {
   std::uint8_t services = 0;
@@ -34,13 +47,20 @@ PolicyChain PolicyChain::Of(const store::SiteTable& table, std::string_view doma
   return chain;
 }
 
+PolicyRow& PolicyChain::RowOf(PolicyLevel level) {
+  return this->*kRowsOfChain.at(std::to_underlying(level) - 1u);
+}
+
+const PolicyRow& PolicyChain::RowOf(PolicyLevel level) const {
+  return this->*kRowsOfChain.at(std::to_underlying(level) - 1u);
+}
+
 // The bound is applied here and not only when a row is written, because the site's policy can be tightened later.
 PolicyChain::Resolved PolicyChain::Resolve(Setting setting, PolicyLevel level) const {
   Resolved resolved{.value = configured[setting], .loosest = configured[setting]};
   PolicyLevel source_of_loosest = PolicyLevel::kConfiguration;
-  for (const auto& [at, row] : {std::pair(PolicyLevel::kSite, &site), std::pair(PolicyLevel::kDomain, &domain),
-                                std::pair(PolicyLevel::kAccount, &account)}) {
-    const PolicyEntry* const entry = at <= level ? row->Find(setting) : nullptr;
+  for (const PolicyLevel at : {PolicyLevel::kSite, PolicyLevel::kDomain, PolicyLevel::kAccount}) {
+    const PolicyEntry* const entry = at <= level ? RowOf(at).Find(setting) : nullptr;
     if (entry == nullptr) continue;
     const bool counts = entry->is_exception || !IsLooser(setting, entry->value, resolved.loosest);
     resolved.value = counts ? entry->value : resolved.loosest;
@@ -54,7 +74,7 @@ PolicyChain::Resolved PolicyChain::Resolve(Setting setting, PolicyLevel level) c
 
 Policy PolicyChain::Effective() const {
   Policy policy;
-  for (std::size_t i = 0; i < kSettingCount; ++i) policy.values.at(i) = Resolve(static_cast<Setting>(i)).value;
+  for (const Setting setting : AllSettings()) policy[setting] = Resolve(setting).value;
   return policy;
 }
 
@@ -93,6 +113,22 @@ bool RequiresSecondFactor(const store::SiteTable& table, const Policy& policy, s
   if (policy.second_factor() != SecondFactorRule::kAdministrators)
     return policy.second_factor() >= SecondFactorRule::kEverybody;
   return FindRow<Role>(table, KeyOf(id)).value_or(Role()).level != Level::kUser;
+}
+
+bool RequiresAppPasswords(const store::SiteTable& table, const Policy& policy, store::AccountId id, bool has_factor) {
+  return has_factor ? policy.second_factor() >= SecondFactorRule::kEnrolled : RequiresSecondFactor(table, policy, id);
+}
+
+// None of these keeps a new user's mail client from logging in. docs/design/policies.md, "A new site"
+PolicyRow PolicyOfNewSite() {
+  constexpr std::uint64_t kPasswordLength = 10;
+  const auto entry = [](Setting setting, std::uint64_t value) {
+    return PolicyEntry{std::to_underlying(setting), value};
+  };
+  return {{entry(Setting::kSecondFactor, std::to_underlying(SecondFactorRule::kEnrolled)),
+           entry(Setting::kPasswordLength, kPasswordLength), entry(Setting::kGuessablePasswords, 1),
+           entry(Setting::kNotices, 1), entry(Setting::kForwarding, std::to_underlying(ForwardingRule::kReported)),
+           entry(Setting::kFromCheck, 1)}};
 }
 
 }  // namespace accounts

@@ -35,6 +35,7 @@ enum class Setting : std::uint8_t {
   kRecipientsPerHour = 13,
 };
 inline constexpr std::size_t kSettingCount = 14;
+std::array<Setting, kSettingCount> AllSettings();
 
 // Whose mail clients need app passwords. From kAdministrators on, those accounts must also have a second factor.
 enum class SecondFactorRule : std::uint8_t { kNobody, kEnrolled, kAdministrators, kEverybody };
@@ -111,6 +112,10 @@ struct PolicyChain {
   // By this node's replica, from any thread. An empty domain and a missing id leave those rows empty.
   static PolicyChain Of(const store::SiteTable& table, std::string_view domain, std::optional<store::AccountId> id);
 
+  // Not for kConfiguration.
+  PolicyRow& RowOf(PolicyLevel level);
+  const PolicyRow& RowOf(PolicyLevel level) const;
+
   // Without the rows that are more specific than `level`.
   Resolved Resolve(Setting setting, PolicyLevel level = PolicyLevel::kAccount) const;
   Policy Effective() const;
@@ -131,5 +136,10 @@ async::Task<base::Result<Policy>> FindPolicy(gateway::Client* mail, std::string 
 
 // Whether the account must have a second factor. Every role above `user` counts as an administrator.
 bool RequiresSecondFactor(const store::SiteTable& table, const Policy& policy, store::AccountId id);
+// Whether the policy keeps the account's own password out of mail clients.
+bool RequiresAppPasswords(const store::SiteTable& table, const Policy& policy, store::AccountId id, bool has_factor);
+
+// What `posthorn setup` and [first_account] choose.
+PolicyRow PolicyOfNewSite();
 
 }  // namespace accounts

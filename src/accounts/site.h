@@ -42,6 +42,8 @@ struct Site {
   Notices* notices = nullptr;
   // How far the fastest clock of another node is ahead of this one's. May be empty.
   std::function<std::chrono::milliseconds()> clock_lead{};
+  // By the configuration, and never by a request. Empty: the console is not served.
+  std::function<std::string()> console_url{};
 };
 
 using mail::DomainOf;

@@ -15,6 +15,7 @@
 #include "base/bytes.h"
 #include "base/random.h"
 #include "console/totp.h"
+#include "gateway/account_records.h"
 #include "mail/ascii.h"
 
 namespace console {
@@ -106,6 +107,11 @@ std::vector<std::string> SecondFactor::NewRecoveryCodes() {
         fmt::format("{}-{}-{}-{}", digits.substr(0, 5), digits.substr(5, 5), digits.substr(10, 5), digits.substr(15)));
   }
   return codes;
+}
+
+async::Task<base::Result<bool>> HasSecondFactor(gateway::Client* mail, store::AccountId account) {
+  ASSIGN_OR_CO_RETURN(const auto factor, co_await gateway::ReadRecord<SecondFactor>(mail, account));
+  co_return factor && factor->is_on();
 }
 
 }  // namespace console

@@ -16,6 +16,7 @@
 #include "base/fields.h"
 #include "base/result.h"
 #include "console/passkey.h"
+#include "gateway/client.h"
 #include "store/types.h"
 
 namespace console {
@@ -78,5 +79,7 @@ struct SecondFactor {
                     v.last_challenge, v.failures, v.last_failure);
   }
 };
+
+async::Task<base::Result<bool>> HasSecondFactor(gateway::Client* mail, store::AccountId account);
 
 }  // namespace console

@@ -12,12 +12,14 @@
 #include <fmt/format.h>
 
 #include "accounts/login_state.h"
+#include "accounts/policy.h"
 #include "accounts/team_member.h"
 #include "admin/accounts/parts.h"
 #include "admin/api/messages.h"
 #include "admin/api/trace_view.h"
 #include "admin/control/json_values.h"
 #include "base/log.h"
+#include "console/second_factor.h"
 #include "gateway/sharing.h"
 
 namespace admin::api {
@@ -115,12 +117,31 @@ Result<> NarrowListing(const Actor& actor, std::string_view name, json::object* 
   return {};
 }
 
+// Of a login with the password. The provider of a single sign-on has its own rules.
+Task<Result<RequiredStep>> FindRequiredStep(gateway::Client* mail, store::Account account, bool must_change_password) {
+  if (must_change_password) co_return RequiredStep::kChangePassword;
+  const accounts::Policy policy = accounts::PolicyOf(mail->site_table(), account.address, account.id);
+  if (!accounts::RequiresSecondFactor(mail->site_table(), policy, account.id)) co_return RequiredStep::kNone;
+  ASSIGN_OR_CO_RETURN(const bool has_factor, co_await console::HasSecondFactor(mail, account.id));
+  co_return has_factor ? RequiredStep::kNone : RequiredStep::kEnrol;
+}
+
+Result<> CheckRequiredStep(const Actor& actor, const op::Route& route) {
+  if (actor.required_step == RequiredStep::kChangePassword && (route.own_account & op::kChangesPassword) == 0)
+    return Error(Errc::kDenied, "somebody else has set your password; change it first");
+  if (actor.required_step == RequiredStep::kEnrol && (route.own_account & op::kEnrols) == 0)
+    return Error(Errc::kDenied, "your account must have a second factor; add one first");
+  return {};
+}
+
 }  // namespace
 
 json::object ToJson(const Actor& actor) {
   json::object me{
       {"name", JsonText(actor.name)}, {"role", actor.role.name()}, {"domains", JsonTexts(actor.role.domains)}};
   if (!actor.address.empty()) me["address"] = JsonText(actor.address);
+  if (actor.required_step != RequiredStep::kNone)
+    me["required_step"] = actor.required_step == RequiredStep::kEnrol ? "add_second_factor" : "change_password";
   return me;
 }
 
@@ -183,6 +204,11 @@ Task<Result<std::optional<Actor>>> Access::ActorOfToken(accounts::TokenName name
   actor.name = account.address;
   actor.login = name;
   actor.is_in_console = token.is_of_console;
+  if (!token.is_by_provider) {
+    ASSIGN_OR_CO_RETURN(actor.required_step,
+                        co_await FindRequiredStep(mail(), account, credentials.must_change_password));
+  }
+  if (actor.required_step != RequiredStep::kNone) co_return actor;
   ASSIGN_OR_CO_RETURN(actor.role, co_await accounts::ReadRole(mail(), account.id));
   co_return actor;
 }
@@ -201,6 +227,7 @@ Task<Result<bool>> Access::CreatorHasAccess(store::AccountId creator) const {
 
 Answer Access::Run(const Actor* actor, const op::Operation* operation, const op::Route* route,
                    json::object arguments) const {
+  CO_RETURN_IF_ERROR(CheckRequiredStep(*actor, *route));
   const bool has_all = actor->role.level == Level::kAdministrator;
   if (!has_all) CO_RETURN_IF_ERROR(co_await Permit(actor, operation, route, &arguments));
   const op::Argument* const account = operation->Find(op::kAccount);
@@ -255,6 +282,8 @@ Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argum
   bool is_own = false;
   for (const op::Argument& argument : declared) {
     json::value* const value = arguments->if_contains(argument.name);
+    if (value != nullptr && actor->role.level < argument.level)
+      co_return NotPermitted(*actor, fmt::format("the argument \"{}\"", argument.name));
     if (argument.scope == op::kAccount) {
       CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, value));
       is_own = (route->own_account & op::kOrOwn) != 0 && StringIn(*arguments, argument.name) == actor->address;

@@ -1,6 +1,7 @@
 // Access: who calls the HTTP API, and what that caller may do. docs/design/accounts.md, "The HTTP API"
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,13 +20,17 @@
 
 namespace admin::api {
 
+// What the policy makes a login do before anything else.
+enum class RequiredStep : std::uint8_t { kNone, kChangePassword, kEnrol };
+
 struct Actor {
   std::string name;     // For the audit log: the account, or "token NAME".
   std::string address;  // Of its account; empty: it has none.
   accounts::Role role;
   std::string client_ip;
-  std::optional<accounts::TokenName> login{};  // Its token, if a login has made that.
-  bool is_in_console = false;                  // That login was to the console.
+  std::optional<accounts::TokenName> login{};        // Its token, if a login has made that.
+  bool is_in_console = false;                        // That login was to the console.
+  RequiredStep required_step = RequiredStep::kNone;  // Until it is done, the role is `user`.
 };
 
 // As GET /me has it.

@@ -56,6 +56,7 @@ ApiServer::ApiServer(const Access::World& world, std::string_view version)
     : access_(world),
       login_(world, Login::Client::kProgram),
       browser_sessions_(world, &access_, std::bind_front(&ApiServer::ConsoleIdleTimeout, this)),
+      password_links_(world),
       document_(json::serialize(OpenApiDocument(*world.table, version))) {
   const std::string prefix(kApiPrefix);
   routes_.Add({.method = "GET",
@@ -69,6 +70,7 @@ ApiServer::ApiServer(const Access::World& world, std::string_view version)
   AddWithToken("POST", prefix + "/logout", std::bind_front(&ApiServer::LogOut, this));
   AddWithToken("GET", prefix + "/me", DescribeActor);
   browser_sessions_.AddTo(&routes_);
+  password_links_.AddTo(&routes_);
   for (const op::Operation* const operation : world.table->Operations()) {
     for (const op::Route& route : operation->routes)
       AddWithToken(route.method, prefix + std::string(route.path),

@@ -13,6 +13,7 @@
 #include "admin/api/browser_sessions.h"
 #include "admin/api/login.h"
 #include "admin/api/messages.h"
+#include "admin/api/password_links.h"
 #include "admin/api/scim.h"
 #include "base/bounded_table.h"
 #include "base/guarded.h"
@@ -32,7 +33,8 @@ struct ApiSettings {
 
 // A request is read and rate-limited on the thread of its connection, and answered on the node's shard.
 //
-// Borrows the parts of the World, and outlives the requests of the router that it was added to.
+// Borrows the parts of the World, and outlives the requests of the router that it was added to. Stop() before
+// destruction.
 class ApiServer {
  public:
   static constexpr std::size_t kBodyBytesMax = 512u << 10;
@@ -42,6 +44,7 @@ class ApiServer {
 
   void AddTo(net::http::Router* router);
   void Set(const ApiSettings& settings);
+  async::Task<void> Stop() { return password_links_.Stop(); }
 
  private:
   // Answers a request whose token is right.
@@ -67,6 +70,7 @@ class ApiServer {
   const Scim scim_{&access_};
   const Login login_;
   const BrowserSessions browser_sessions_;
+  PasswordLinks password_links_;
   const std::string document_;
   net::http::Router routes_;
   base::Guarded<Limits> limits_;

@@ -111,7 +111,8 @@ Task<Result<LoginResult>> Login::WithProvider(std::string user, std::string clie
   }
   CO_RETURN_IF_ERROR(credentials);
   ASSIGN_OR_CO_RETURN(store::Account account, co_await mail()->FindAccount(address));
-  co_return co_await Issue({std::move(account), credentials->password_hash, std::move(client_ip)}, lasts);
+  co_return co_await Issue(
+      {std::move(account), credentials->password_hash, std::move(client_ip), /*is_by_provider=*/true}, lasts);
 }
 
 Task<Result<LoginResult>> Login::Issue(Identified user, std::chrono::seconds lasts) const {
@@ -120,7 +121,8 @@ Task<Result<LoginResult>> Login::Issue(Identified user, std::chrono::seconds las
                                  .created = now,
                                  .expires = now + std::min<std::chrono::seconds>(lasts, kLoginLastsMax),
                                  .login_digest = accounts::DigestOfSecret(user.password_hash),
-                                 .is_of_console = client_ == Client::kConsole};
+                                 .is_of_console = client_ == Client::kConsole,
+                                 .is_by_provider = user.is_by_provider};
   ASSIGN_OR_CO_RETURN(std::string text,
                       co_await accounts::AddApiToken(mail(), user.account.id, token, world_.site->clock));
   const std::string& address = user.account.address;

@@ -37,16 +37,17 @@ class Login {
   // Lets the actor's token last that long from now, but not beyond kLoginLastsMax from the login.
   async::Task<base::Result<>> Renew(Actor actor, std::chrono::seconds lasts) const;
   async::Task<base::Result<>> LogOut(Actor actor) const;
+  // Uses up the "code" or the "passkey" of the arguments. The result is LoginResult::second_factor.
+  async::Task<base::Result<boost::json::object>> CheckSecondFactor(store::AccountId account, Arguments arguments) const;
 
  private:
   struct Identified {
     store::Account account;
     std::string password_hash;
     std::string client_ip;
+    bool is_by_provider = false;
   };
 
-  // The result is LoginResult::second_factor.
-  async::Task<base::Result<boost::json::object>> CheckSecondFactor(store::AccountId account, Arguments arguments) const;
   async::Task<base::Result<LoginResult>> Issue(Identified user, std::chrono::seconds lasts) const;
   gateway::Client* mail() const { return world_.site->mail; }
 

@@ -20,8 +20,25 @@ constexpr op::Shape kProblemShape{"Problem",
 constexpr op::Shape kCredentialsShape{"Credentials",
                                       {{op::kText, {"address", "password"}}, {Optional(op::kText), {"code"}}}};
 constexpr op::Shape kLoginShape{"Login", {{op::kText, {"token", "expires"}}}};
-constexpr op::Shape kMeShape{
-    "Me", {{op::kRoleName, {"role"}}, {op::kTexts, {"domains"}}, {Optional(op::kText), {"address"}}}, &op::kName};
+constexpr op::Shape kMeShape{"Me",
+                             {{op::kRoleName, {"role"}},
+                              {op::kTexts, {"domains"}},
+                              {Optional(op::kText), {"address"}},
+                              {Optional(op::OneOf("change_password|add_second_factor")),
+                               {"required_step"},
+                               "The token can do nothing else until then"}},
+                             &op::kName};
+constexpr op::Shape kLinkTokenShape{"LinkToken", {{op::kText, {"token"}}}};
+constexpr op::Shape kLinkShape{
+    "PasswordLink", {{op::OneOf("invitation|reset"), {"purpose"}}, {op::kInteger, {"password_length"}}}, &op::kAddress};
+constexpr op::Shape kLinkUseShape{
+    "LinkUse", {{op::kText, {"password"}}, {Optional(op::kText), {"code"}}}, &kLinkTokenShape};
+constexpr op::Shape kFactorChoicesShape{
+    "FactorChoices", {{op::kBool, {"totp"}}, {op::kTexts, {"passkeys"}}, {op::kText, {"challenge"}}}};
+constexpr op::Shape kLinkUsedShape{
+    "LinkUsed",
+    {{op::Optional(kFactorChoicesShape), {"second_factor"}, "Nothing was changed; send the request again with `code`"}},
+    &op::kAddress};
 constexpr op::Shape kDocumentShape{"OpenApiDocument", {{op::kText, {"openapi"}}}};
 
 json::object ContentOf(std::string_view media_type, json::object schema) {
@@ -72,16 +89,24 @@ json::object DescribeRoute(const op::Operation& operation, const op::Route& rout
   return out;
 }
 
+// The path of a POST that needs no token.
+json::object OpenPath(std::string_view summary, const op::Shape& body, const op::Shape& result, json::object* schemas) {
+  json::object post = DescribeResponses(summary, result, schemas);
+  post["security"].emplace_array();
+  post["requestBody"] = {{"required", true}, {"content", ContentOf("application/json", SchemaOf(body, schemas))}};
+  return {{"post", std::move(post)}};
+}
+
 json::object SessionPaths(json::object* schemas) {
-  json::object login =
-      DescribeResponses("Get a token for 12 hours, with the role of the account", kLoginShape, schemas);
-  login["security"].emplace_array();
-  login["requestBody"] = {{"required", true},
-                          {"content", ContentOf("application/json", SchemaOf(kCredentialsShape, schemas))}};
   json::object document = DescribeResponses("This document", kDocumentShape, schemas);
   document["security"].emplace_array();
   json::object paths;
-  paths["/login"].emplace_object()["post"] = std::move(login);
+  paths["/login"] =
+      OpenPath("Get a token for 12 hours, with the role of the account", kCredentialsShape, kLoginShape, schemas);
+  paths["/forgot-password"] = OpenPath("Mail a password link to the account's recovery address, if it has one",
+                                       op::kAddress, op::kEmpty, schemas);
+  paths["/password-link"] = OpenPath("Show whose password a link sets", kLinkTokenShape, kLinkShape, schemas);
+  paths["/password-link/use"] = OpenPath("Set the password by a link", kLinkUseShape, kLinkUsedShape, schemas);
   paths["/logout"].emplace_object()["post"] = DescribeResponses("End the token of a login", op::kEmpty, schemas);
   paths["/me"].emplace_object()["get"] = DescribeResponses("Show whose token this is", kMeShape, schemas);
   paths["/openapi.json"].emplace_object()["get"] = std::move(document);

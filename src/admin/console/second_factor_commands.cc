@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "accounts/app_passwords.h"
+#include "accounts/policy.h"
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
@@ -59,10 +60,17 @@ Answer ShowSecondFactor(const AccountParts* parts, op::SecondFactorShow request)
     if (passkey.last_used != base::WallTime()) row["last_used"] = JsonTime(passkey.last_used);
     passkeys.push_back(std::move(row));
   }
-  co_return json::object{{"totp", !factor.totp_secret.empty()},
-                         {"passkeys", std::move(passkeys)},
-                         {"recovery_codes_left", factor.recovery_digests.size()},
-                         {"app_passwords_only", HasAppPasswordsOnly(parts, account.id)}};
+  const store::SiteTable& table = parts->mail()->site_table();
+  const accounts::Policy policy = accounts::PolicyOf(table, account.address, account.id);
+  const bool is_chosen = HasAppPasswordsOnly(parts, account.id);
+  co_return json::object{
+      {"totp", !factor.totp_secret.empty()},
+      {"passkeys", std::move(passkeys)},
+      {"recovery_codes_left", factor.recovery_digests.size()},
+      {"app_passwords_only", is_chosen},
+      {"required", accounts::RequiresSecondFactor(table, policy, account.id)},
+      {"app_passwords_by_policy", accounts::RequiresAppPasswords(table, policy, account.id, /*has_factor=*/true)},
+      {"protects_mail", is_chosen || accounts::RequiresAppPasswords(table, policy, account.id, factor.is_on())}};
 }
 
 Answer SetSecondFactor(const AccountParts* parts, op::SecondFactorSet request) {
@@ -77,6 +85,7 @@ Answer SetSecondFactor(const AccountParts* parts, op::SecondFactorSet request) {
 Answer EditSecondFactor(FactorEdit edit, const AccountParts* parts, op::OfAccount request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   json::object answer;
+  bool is_first = false;
   bool is_removed = false;
   CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<SecondFactor>(
       parts->mail(), account.id, {}, [&](std::optional<SecondFactor>& stored) -> Result<> {
@@ -84,12 +93,15 @@ Answer EditSecondFactor(FactorEdit edit, const AccountParts* parts, op::OfAccoun
         SecondFactor factor = stored.value_or(SecondFactor());
         const bool was_on = factor.is_on();
         RETURN_IF_ERROR(edit(parts->site->clock->WallNow(), &factor, &answer));
-        if (factor.is_on() && !was_on) answer["recovery_codes"] = JsonTexts(factor.NewRecoveryCodes());
+        is_first = factor.is_on() && !was_on;
+        if (is_first) answer["recovery_codes"] = JsonTexts(factor.NewRecoveryCodes());
         is_removed = !factor.is_on() && (was_on || factor.pending_totp_secret.empty());
         stored = is_removed ? std::nullopt : std::optional(std::move(factor));
         return {};
       }));
   if (is_removed) CO_RETURN_IF_ERROR(co_await SetAppPasswordsOnly(parts, account.id, false));
+  // The policy may now keep the password out of mail clients.
+  if (is_first) co_await parts->every_node->Run("node.recheck_sessions", {{"address", account.address}});
   co_return answer;
 }
 

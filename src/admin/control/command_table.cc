@@ -75,6 +75,14 @@ void LogChange(std::string_view command, std::string_view target, const Caller& 
   }
 }
 
+std::optional<CommandNotice> NoticeOf(const op::Operation& operation, const Arguments& arguments) {
+  if (operation.notice.text.empty() || operation.IsDryRun(arguments)) return std::nullopt;
+  return CommandNotice{.account = StringIn(arguments.members(), operation.Find(op::kAccount)->name),
+                       .text = operation.NoticeText(arguments),
+                       .is_about_logins = operation.notice.is_about_logins,
+                       .caller = arguments.caller()};
+}
+
 }  // namespace
 
 async::Task<Result<std::string>> ReadFromBody(RequestBody* body, std::size_t size) {
@@ -177,6 +185,7 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
   std::string details = is_audited ? operation.AuditDetails(arguments) : std::string();
   const bool is_watched = changes && change_watcher_;
   const json::object watched = is_watched ? arguments.members() : json::object();
+  std::optional<CommandNotice> notice = NoticeOf(operation, arguments);
   Result<json::object> result = co_await found->second->Start(std::move(arguments));
   if (is_watched) change_watcher_(operation, watched, result);
   if (checks_results_ && result && operation.result != nullptr) {
@@ -192,6 +201,7 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
                        .details = std::move(details),
                        .error = result ? std::string() : result.error().message()});
   }
+  if (notifier_ && notice && result) co_await notifier_(*std::move(notice));
   co_return result;
 }
 

@@ -55,6 +55,14 @@ struct CommandReport {
   std::string error;    // Empty: it has succeeded.
 };
 
+// What a command that has succeeded declares for the user of its account.
+struct CommandNotice {
+  std::string account;  // As the caller wrote it. It may be empty.
+  std::string text;
+  bool is_about_logins = false;
+  Caller caller;
+};
+
 // A request that is known to be one, before it is carried out.
 struct PassedCommand {
   std::string name;
@@ -92,6 +100,7 @@ class CommandTable {
   using ChangeWatcher = std::function<void(const op::Operation& operation, const boost::json::object& arguments,
                                            const base::Result<boost::json::object>& result)>;
   void SetChangeWatcher(ChangeWatcher watcher) { change_watcher_ = std::move(watcher); }
+  void SetNotifier(std::function<async::Task<void>(CommandNotice)> notifier) { notifier_ = std::move(notifier); }
   // From now on a result that differs from its declaration is an error. For tests.
   void CheckResults() { checks_results_ = true; }
   // Null: there is none.
@@ -157,6 +166,7 @@ class CommandTable {
   ChangeGuard change_guard_;
   ChangeWatcher change_watcher_;
   std::function<async::Task<void>(CommandReport)> auditor_;
+  std::function<async::Task<void>(CommandNotice)> notifier_;
 };
 
 }  // namespace admin

@@ -55,6 +55,7 @@ struct AppPasswordList : OfAccount {
 struct AppPasswordAdd : OfAppPassword {
   static constexpr Declaration kDeclaration{"app_password.add", kChanges, "Create an app password, and show it once",
       &kNewAppPassword, {{"POST", "/accounts/{address}/app-passwords", kDomainAdmin, kOrOwn | kNeedsPasswordInConsole}}};
+  static constexpr Notice kNotice{"The app password \"{name}\" was created", kAboutLogins};
   std::vector<std::string> scope = Texts({"scope", "Some of imap, pop3, smtp and sieve; by default all",
       "--scope PROTOCOL"}, 8, kService);
   bool other_accounts = Flag({"other_accounts", "An administrator can also log in as other users with it",
@@ -65,6 +66,7 @@ struct AppPasswordRevoke : OfAppPassword {
   static constexpr Declaration kDeclaration{"app_password.revoke", kChanges,
       "Revoke one app password, and end its sessions", &kRevokedAppPassword,
       {{"DELETE", "/accounts/{address}/app-passwords/{name}", kHelpDesk, kOrOwn}}};
+  static constexpr Notice kNotice{"The app password \"{name}\" was revoked"};
 };
 
 // ---- Second factors ----
@@ -73,38 +75,44 @@ inline constexpr unsigned kChangesOwnFactor = kOrOwn | kNeedsPassword | kEndsOth
 inline constexpr Shape kPasskey{"Passkey", {{kText, {"name", "id", "host", "created"}},
     {Optional(kText), {"last_used"}}}};
 inline constexpr Shape kSecondFactor{"SecondFactor", {{kBool, {"totp"}}, {List(kPasskey), {"passkeys"}},
-    {kInteger, {"recovery_codes_left"}}, {kBool, {"app_passwords_only"}}}};
+    {kInteger, {"recovery_codes_left"}}, {kBool, {"app_passwords_only"}, "The user's own choice"},
+    {kBool, {"required"}, "The policy requires a second factor"},
+    {kBool, {"app_passwords_by_policy"}, "The policy keeps the password out of mail clients once there is one"},
+    {kBool, {"protects_mail"}, "The password alone opens no mail client now"}}};
 inline constexpr Shape kNewFactor{"NewFactor", {{Optional(kText), {"secret"}},
     {Optional(kTexts), {"recovery_codes"}}}, &kAddress};
 inline constexpr Shape kTotpSecret{"TotpSecret", {{kText, {"secret"}}}, &kNewFactor};
 
 struct SecondFactorShow : OfAccount {
   static constexpr Declaration kDeclaration{"second_factor.show", kReads, "Show the second factors", &kSecondFactor,
-      {{"GET", "/accounts/{address}/second-factor", kHelpDesk, kOrOwn}}};
+      {{"GET", "/accounts/{address}/second-factor", kHelpDesk, kOrOwn | kEnrols}}};
 };
 
 struct SecondFactorSet : OfAccount {
   static constexpr Declaration kDeclaration{"second_factor.set", kChanges,
       "Let mail clients log in with app passwords only, or not", &kAddress,
       {{"PATCH", "/accounts/{address}/second-factor", kAdmin, kChangesOwnFactor, &kSecondFactor}}};
+  static constexpr Notice kNotice{"The rule on app passwords for mail clients was changed", kAboutLogins};
   bool app_passwords_only = Flag("app_passwords_only");
 };
 
 struct SecondFactorBeginTotp : OfAccount {
   static constexpr Declaration kDeclaration{"second_factor.begin_totp", kChanges,
       "Create a secret for an authenticator app", &kTotpSecret,
-      {{"POST", "/accounts/{address}/second-factor/totp", kAdmin, kChangesOwnFactor}}};
+      {{"POST", "/accounts/{address}/second-factor/totp", kAdmin, kChangesOwnFactor | kEnrols}}};
 };
 
 struct SecondFactorConfirmTotp : OfAccount {
   static constexpr Declaration kDeclaration{"second_factor.confirm_totp", kChanges, "Confirm that secret with a code",
-      &kNewFactor, {{"PUT", "/accounts/{address}/second-factor/totp", kAdmin, kOrOwn | kEndsOtherLogins}}};
+      &kNewFactor, {{"PUT", "/accounts/{address}/second-factor/totp", kAdmin, kOrOwn | kEndsOtherLogins | kEnrols}}};
+  static constexpr Notice kNotice{"An authenticator app was added", kAboutLogins};
   std::string code = Text(Secret("code"));
 };
 
 struct SecondFactorAddPasskey : OfAccount {
   static constexpr Declaration kDeclaration{"second_factor.add_passkey", kChanges, "Add a passkey", &kNewFactor,
-      {{"POST", "/accounts/{address}/second-factor/passkeys", kAdmin, kChangesOwnFactor}}};
+      {{"POST", "/accounts/{address}/second-factor/passkeys", kAdmin, kChangesOwnFactor | kEnrols}}};
+  static constexpr Notice kNotice{"The passkey \"{name}\" was added", kAboutLogins};
   std::string name = Text("name", kSecretNameBytesMax);
   std::string host = Text("host", 255);
   std::string id = Text({"id", "In base64url"}, 2048);
@@ -114,12 +122,14 @@ struct SecondFactorAddPasskey : OfAccount {
 struct SecondFactorRenewCodes : OfAccount {
   static constexpr Declaration kDeclaration{"second_factor.renew_codes", kChanges, "Replace the recovery codes",
       &kNewFactor, {{"POST", "/accounts/{address}/second-factor/recovery-codes", kAdmin, kChangesOwnFactor}}};
+  static constexpr Notice kNotice{"New recovery codes were created", kAboutLogins};
 };
 
 struct SecondFactorRemove : OfAccount {
   static constexpr Declaration kDeclaration{"second_factor.remove", kChanges,
       "Remove a passkey by its name, or else the authenticator app", &kAddress,
       {{"POST", "/accounts/{address}/second-factor/remove", kAdmin, kChangesOwnFactor}}};
+  static constexpr Notice kNotice{"A second factor was removed", kAboutLogins};
   std::string name = OptionalText("name");
 };
 
@@ -127,6 +137,7 @@ struct SecondFactorReset : OfAccount {
   static constexpr Declaration kDeclaration{"second_factor.reset", kChanges,
       "Remove an account's authenticator app, passkeys and recovery codes, for a user who has lost them", &kAddress,
       {{"POST", "/accounts/{address}/second-factor/reset", kHelpDesk, kChangesOwnFactor}}};
+  static constexpr Notice kNotice{"All second factors were removed", kAboutLogins};
 };
 
 // ---- Roles, tokens and the audit log ----
@@ -180,6 +191,7 @@ struct TokenList : OfTokens {
 struct TokenAdd : OfToken {
   static constexpr Declaration kDeclaration{"token.add", kChanges, "Create a token, and show it once", &kNewToken,
       {{"POST", "/tokens", kAdmin}}, {"{name}"}};
+  static constexpr Notice kNotice{"The API token \"{name}\" was created", kAboutLogins};
   std::string role = Word(Required({"role", "admin, domain-admin, helpdesk or user", "ROLE"}), kRoleName.choices);
   std::vector<std::string> domains = Texts(kRoleDomains, accounts::Role::kDomainsMax);
   std::uint32_t days = Count({"days", "It expires after so many days; by default never", "--days NUMBER"}, 0, 36'500);
@@ -189,6 +201,7 @@ struct TokenRevoke : OfToken {
   static constexpr Declaration kDeclaration{"token.revoke", kChanges, "Revoke a token", &kRevokedToken,
       {{"DELETE", "/tokens/{name}", kAdmin}, {"DELETE", "/accounts/{address}/tokens/{name}", kHelpDesk, kOrOwn}},
       {"{name}"}};
+  static constexpr Notice kNotice{"The API token \"{name}\" was revoked"};
 };
 
 struct AuditList : Page {

@@ -256,6 +256,7 @@ struct AclGrant : OfGrant {
       "Give users rights, and subscribe them to the folders", &kGranted,
       {{"PUT", "/accounts/{address}/acl/{user}", kDomainAdmin, kOrOwn, &kGrant}},
       {"{address} {user} {folder} {rights}"}};
+  static constexpr Notice kNotice{"{user} was given rights on your folders ({rights})"};
   std::string rights = Text(kRights);
   bool folder_only = Flag({"folder_only", "Leave the folders below `folder` as they are"});
 };
@@ -263,17 +264,20 @@ struct AclGrant : OfGrant {
 struct AclRevoke : OfGrant {
   static constexpr Declaration kDeclaration{"acl.revoke", kChanges, "Take users' rights away at once", &kRevoked,
       {{"DELETE", "/accounts/{address}/acl/{user}", kDomainAdmin, kOrOwn}}, {"{address} {user} {folder} "}};
+  static constexpr Notice kNotice{"{user} has lost rights on your folders"};
 };
 
 struct AclGrantGroup : OfGroupGrant {
   static constexpr Declaration kDeclaration{"acl.grant_group", kChanges, "Give a group rights", &kGroupGrant,
       {{"PUT", "/accounts/{address}/group-acl/{group}", kDomainAdmin, 0, &kGroupGrant}}};
+  static constexpr Notice kNotice{"The group {group} was given rights on your folders ({rights})"};
   std::string rights = Text(kRights);
 };
 
 struct AclRevokeGroup : OfGroupGrant {
   static constexpr Declaration kDeclaration{"acl.revoke_group", kChanges, "Take a group's rights away", &kGroupGrant,
       {{"DELETE", "/accounts/{address}/group-acl/{group}", kDomainAdmin}}};
+  static constexpr Notice kNotice{"The group {group} has lost its rights on your folders"};
 };
 
 // ---- Rules, Sieve scripts and account values ----

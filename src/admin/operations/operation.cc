@@ -33,6 +33,16 @@ std::string_view TakePlaceholder(std::string_view* text) {
   return name;
 }
 
+std::string FillInArguments(std::string_view text, const Arguments& given) {
+  std::string filled;
+  while (text.contains('{')) {
+    filled += text.substr(0, text.find('{'));
+    const std::string_view argument = TakePlaceholder(&text);
+    filled += AuditTextOf(argument, given.members().if_contains(argument));
+  }
+  return filled += text;
+}
+
 }  // namespace
 
 const Argument* Operation::Find(std::string_view argument) const {
@@ -65,19 +75,20 @@ base::Result<> Operation::Validate() const {
     if (shown == nullptr || (shown->is_secret && shown->of_entry == nullptr))
       return wrong("the audit text names a secret or an unknown argument");
   }
+  if (!notice.text.empty() && Find(kAccount) == nullptr) return wrong("a notice needs an account");
+  for (std::string_view text = notice.text; text.contains('{');) {
+    const Argument* const shown = Find(TakePlaceholder(&text));
+    if (shown == nullptr || shown->is_secret) return wrong("the notice names a secret or an unknown argument");
+  }
   return {};
 }
 
 std::string Operation::AuditTarget(const Arguments& given) const {
-  if (audit.make_text != nullptr) return audit.make_text(given);
-  std::string target;
-  std::string_view text = audit.text;
-  while (text.contains('{')) {
-    target += text.substr(0, text.find('{'));
-    const std::string_view argument = TakePlaceholder(&text);
-    target += AuditTextOf(argument, given.members().if_contains(argument));
-  }
-  return target += text;
+  return audit.make_text != nullptr ? audit.make_text(given) : FillInArguments(audit.text, given);
+}
+
+std::string Operation::NoticeText(const Arguments& given) const {
+  return FillInArguments(notice.text, given);
 }
 
 std::string Operation::AuditDetails(const Arguments& given) const {

@@ -30,6 +30,9 @@ inline constexpr unsigned kNeedsPassword = 2;    // It needs "current_password".
 inline constexpr unsigned kEndsOtherLogins = 4;  // It revokes the account's other login tokens.
 // As kNeedsPassword for a browser, if the account has a password.
 inline constexpr unsigned kNeedsPasswordInConsole = 8;
+// A login may use it while it must first change the password, or add a second factor.
+inline constexpr unsigned kChangesPassword = 16;
+inline constexpr unsigned kEnrols = 32;
 // For a team, these members need no role (accounts::TeamMember). The operation has no other argument with a scope.
 inline constexpr unsigned kOrTeamReader = 64;
 inline constexpr unsigned kOrTeamSender = 128;
@@ -68,8 +71,16 @@ struct Declaration {
   Audit audit{};
 };
 
+// The optional member kNotice of an operation's Request: what the account's user is told after it has succeeded.
+struct Notice {
+  std::string_view text{};  // As Audit::text.
+  bool is_about_logins = false;
+};
+inline constexpr bool kAboutLogins = true;
+
 struct Operation : Declaration {
   std::vector<Argument> arguments;
+  Notice notice{};
 
   // Null: it has no such argument.
   const Argument* Find(std::string_view argument) const;
@@ -79,6 +90,7 @@ struct Operation : Declaration {
   base::Result<> Validate() const;
 
   std::string AuditTarget(const Arguments& given) const;
+  std::string NoticeText(const Arguments& given) const;
   // The arguments as JSON, without secrets.
   std::string AuditDetails(const Arguments& given) const;
   bool IsDryRun(const Arguments& given) const;
@@ -89,7 +101,9 @@ struct Operation : Declaration {
 
 template <class Op>
 Operation Describe() {
-  return {Op::kDeclaration, ArgumentsOf<Op>()};
+  Operation operation{Op::kDeclaration, ArgumentsOf<Op>()};
+  if constexpr (requires { Op::kNotice; }) operation.notice = Op::kNotice;
+  return operation;
 }
 
 }  // namespace admin::op

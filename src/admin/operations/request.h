@@ -36,8 +36,9 @@ struct Label {
   std::string_view help;
   std::string_view option;
   bool is_required = false;
-  bool is_secret = false;    // Left out of the audit log, as bulk data is.
-  bool is_password = false;  // Also refused in a URL.
+  bool is_secret = false;                          // Left out of the audit log, as bulk data is.
+  bool is_password = false;                        // Also refused in a URL.
+  accounts::Level level = accounts::Level::kUser;  // The HTTP API refuses it from lower roles.
 };
 
 constexpr Label Required(Label label) {
@@ -51,6 +52,11 @@ constexpr Label Secret(Label label) {
 constexpr Label Password(Label label) {
   label.is_password = true;
   return Secret(label);
+}
+
+constexpr Label Needs(accounts::Level level, Label label) {
+  label.level = level;
+  return label;
 }
 
 // The run-time description of one argument.

@@ -216,6 +216,15 @@ Result<> CommandCall::Report(const json::object& result, const std::string& line
   return {};
 }
 
+void CommandCall::PrintWarnings(const json::object& result) const {
+  for (const std::string& warning : TextsOf(result, "warnings"))
+    invocation.Warn("warning: " + Printable(warning) + "\n");
+  if (const std::uint64_t silent = NumberOf(result, "silent_nodes"); silent > 0) {
+    invocation.Warn(fmt::format(
+        "warning: {} of the cluster's nodes did not answer, and sessions there may still be open\n", silent));
+  }
+}
+
 op::Operation About(std::string_view description) {
   return {{.effect = op::kReads, .summary = description, .result = nullptr}, {}};
 }
@@ -246,12 +255,7 @@ Subcommand::Run Tell(std::function<std::string(const json::object&)> tell) {
     ASSIGN_OR_RETURN(const json::object result, call->Call());
     if (call->PrintsJson(result)) return {};
     RETURN_IF_ERROR(call->Report(result, tell(result)));
-    for (const std::string& warning : TextsOf(result, "warnings"))
-      call->invocation.Warn("warning: " + Printable(warning) + "\n");
-    if (const std::uint64_t silent = NumberOf(result, "silent_nodes"); silent > 0) {
-      call->invocation.Warn(fmt::format(
-          "warning: {} of the cluster's nodes did not answer, and sessions there may still be open\n", silent));
-    }
+    call->PrintWarnings(result);
     return {};
   };
 }

@@ -83,6 +83,8 @@ struct CommandCall {
   bool PrintsJson(const boost::json::object& result) const;
   // Prints the result with --json, and otherwise the lines, made printable.
   base::Result<> Report(const boost::json::object& result, const std::string& lines) const;
+  // Its "warnings", and one for its "silent_nodes".
+  void PrintWarnings(const boost::json::object& result) const;
 };
 
 struct Subcommand {

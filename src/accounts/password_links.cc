@@ -1,0 +1,188 @@
+#include "accounts/password_links.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/api_tokens.h"
+#include "accounts/login_state.h"
+#include "accounts/notices.h"
+#include "accounts/policy.h"
+#include "accounts/role.h"
+#include "base/random.h"
+#include "base/utc_time.h"
+#include "gateway/sharing.h"
+
+namespace accounts {
+namespace {
+
+constexpr std::size_t kLinkOwnerDigits = 16;
+constexpr std::size_t kLinkSecretBytes = 20;
+
+std::vector<store::ValueChange> RemovalsOfLinks() {
+  return {RemoveRow<PasswordLink>(PasswordLink::kInvitation), RemoveRow<PasswordLink>(PasswordLink::kReset)};
+}
+
+// Whoever manages an address of the site could otherwise take over the accounts that it recovers.
+bool IsOutsideSite(const Site* site, std::string_view address) {
+  return !site->addresses()->IsOwnDomain(DomainOf(address));
+}
+
+// Empty: there is none, or its domain has become one of the site's.
+async::Task<base::Result<std::string>> FindRecipientOfLinks(const Site* site, store::AccountId account) {
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await ReadRecoveryAddress(site->mail, account));
+  co_return address.empty() || !IsOutsideSite(site, address) ? std::string() : address;
+}
+
+// Fills in the link's digests, stores it, and returns its URL.
+async::Task<base::Result<std::string>> StoreLink(const Site* site, store::Account account, std::string purpose,
+                                                 PasswordLink link) {
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await site->mail->FindCredentials(account.address));
+  const std::string token = KeyOf(account.id) + base::RandomHex(kLinkSecretBytes);
+  link.digest = DigestOfSecret(token);
+  link.login_digest = DigestOfSecret(credentials.password_hash);
+  const auto replace = [&](std::optional<PasswordLink>& stored) -> base::Result<> {
+    const bool is_recent = stored && stored->login_digest == link.login_digest && stored->created <= link.created &&
+                           link.created - stored->created < kResetLinkPause;
+    if (is_recent && purpose == PasswordLink::kReset)
+      return base::Error(base::Errc::kLimit, "a link has just been sent");
+    stored = link;
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<PasswordLink>(site->mail, account.id, purpose, replace));
+  // Browsers do not send what follows the '#', so the token reaches no proxy's log.
+  co_return fmt::format("{}#/password/{}", site->console_url(), token);
+}
+
+async::Task<base::Result<bool>> MayStillInvite(const Site* site, store::AccountId inviter, store::Account account) {
+  const base::Result<store::Account> found = co_await site->mail->FindAccount(inviter);
+  if (IsNotFound(found)) co_return false;
+  CO_RETURN_IF_ERROR(found);
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await site->mail->FindCredentials(found->address));
+  if (LoginState::Of(credentials.password_hash).is_locked) co_return false;
+  ASSIGN_OR_CO_RETURN(Role role, co_await ReadRole(site->mail, inviter));
+  co_return co_await MayManage(site, std::move(role), std::move(account));
+}
+
+async::Task<base::Result<bool>> IsLinkValid(const Site* site, store::Account account, std::string purpose,
+                                            PasswordLink link) {
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await site->mail->FindCredentials(account.address));
+  if (link.expires <= site->clock->WallNow() || link.login_digest != DigestOfSecret(credentials.password_hash))
+    co_return false;
+  const Policy policy = PolicyOf(site->mail->site_table(), account.address, account.id);
+  if (purpose == PasswordLink::kReset && policy.IsOn(Setting::kPasswordReset)) co_return false;
+  if (link.inviter == store::AccountId()) co_return true;
+  co_return co_await MayStillInvite(site, link.inviter, std::move(account));
+}
+
+}  // namespace
+
+async::Task<base::Result<std::string>> ReadRecoveryAddress(gateway::Client* mail, store::AccountId account) {
+  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<RecoveryAddress>(mail, account));
+  co_return stored.value_or(RecoveryAddress()).address;
+}
+
+async::Task<base::Result<>> SetRecoveryAddress(const Site* site, store::AccountId account, std::string address) {
+  if (!address.empty() && !IsOutsideSite(site, address)) {
+    co_return base::Error(base::Errc::kInvalid,
+                          fmt::format("{} is an address of this site; give one at another provider", address));
+  }
+  std::vector<store::ValueChange> changes = RemovalsOfLinks();
+  changes.push_back(address.empty() ? RemoveRow<RecoveryAddress>({}) : PutRow({}, RecoveryAddress{address}));
+  CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(account, std::move(changes)));
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> EndPasswordLinks(gateway::Client* mail, store::AccountId account) {
+  ASSIGN_OR_CO_RETURN(const auto links, co_await mail->ListValues(account, std::string(PasswordLink::kName)));
+  if (!links.values.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(account, RemovalsOfLinks()));
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> CheckMayGetLink(const Site* site, store::Account account) {
+  const auto refuse = [&account](std::string_view why) {
+    return base::Error(base::Errc::kInvalid, fmt::format("{} can get no link, because {}", account.address, why));
+  };
+  if (site->console_url().empty()) co_return refuse("the console is not served; set public.listen_tls");
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await site->mail->FindCredentials(account.address));
+  const LoginState state = LoginState::Of(credentials.password_hash);
+  if (state.is_locked) co_return refuse("it is locked");
+  if (state.is_in_directory()) co_return refuse("its password is in the directory");
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(site->mail, account.id));
+  co_return list.is_team ? refuse("it is a team") : base::Result<>();
+}
+
+async::Task<base::Result<SentLink>> Invite(const Site* site, store::Account account, store::AccountId inviter,
+                                           std::chrono::days lasts) {
+  CO_RETURN_IF_ERROR(co_await CheckMayGetLink(site, account));
+  const base::WallTime now = site->clock->WallNow();
+  SentLink sent{.url = {}, .expires = now + lasts, .sent_to = {}};
+  ASSIGN_OR_CO_RETURN(sent.sent_to, co_await FindRecipientOfLinks(site, account.id));
+  ASSIGN_OR_CO_RETURN(sent.url, co_await StoreLink(site, account, std::string(PasswordLink::kInvitation),
+                                                   {.created = now, .expires = sent.expires, .inviter = inviter}));
+  if (sent.sent_to.empty()) co_return sent;
+  CO_RETURN_IF_ERROR(co_await site->notices->Send(
+      sent.sent_to, "Choose a password for " + account.address,
+      fmt::format("Your administrator invites you to choose the password of your mail account\r\n{}:\r\n\r\n{}\r\n\r\n"
+                  "The link works once, until {}.\r\n",
+                  account.address, sent.url,
+                  base::FormatUtc(std::chrono::floor<std::chrono::seconds>(sent.expires), "%Y-%m-%d %H:%M UTC"))));
+  co_return sent;
+}
+
+async::Task<base::Result<>> SendResetLink(const Site* site, store::Account account) {
+  ASSIGN_OR_CO_RETURN(const std::string to, co_await FindRecipientOfLinks(site, account.id));
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await site->mail->FindCredentials(account.address));
+  // An account without a password was meant to have none, or waits for its invitation or its migration.
+  if (to.empty() || !LoginState::Of(credentials.password_hash).has_password() ||
+      PolicyOf(site->mail->site_table(), account.address, account.id).IsOn(Setting::kPasswordReset)) {
+    co_return base::Error(base::Errc::kInvalid, "it has no recovery address or no password, or its policy forbids it");
+  }
+  CO_RETURN_IF_ERROR(co_await CheckMayGetLink(site, account));
+  const base::WallTime now = site->clock->WallNow();
+  ASSIGN_OR_CO_RETURN(const std::string url, co_await StoreLink(site, account, std::string(PasswordLink::kReset),
+                                                                {.created = now, .expires = now + kResetLinkLasts}));
+  co_return co_await site->notices->Send(
+      to, "Reset the password of " + account.address,
+      fmt::format(
+          "Somebody has asked to reset the password of your mail account\r\n{}. If it was you, choose a new "
+          "one here:\r\n\r\n{}\r\n\r\nThe link works once, for an hour. If it was not you, ignore this mail:\r\n"
+          "your password has not changed.\r\n",
+          account.address, url));
+}
+
+async::Task<base::Result<std::optional<ValidLink>>> FindPasswordLink(const Site* site, std::string token) {
+  const store::AccountId id = AccountOfKey(std::string_view(token).substr(0, kLinkOwnerDigits));
+  if (!site->mail->IsMailboxPartition(store::PartitionOf(id))) co_return std::nullopt;
+  const base::Result<store::Account> account = co_await site->mail->FindAccount(id);
+  if (IsNotFound(account)) co_return std::nullopt;
+  CO_RETURN_IF_ERROR(account);
+  ASSIGN_OR_CO_RETURN(const auto links, co_await gateway::ListRecords<PasswordLink>(site->mail, id));
+  const std::string digest = DigestOfSecret(token);
+  const auto found = std::ranges::find(links, digest, [](const auto& link) { return link.second.digest; });
+  if (found == links.end()) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(const bool is_valid, co_await IsLinkValid(site, *account, found->first, found->second));
+  if (!is_valid) co_return std::nullopt;
+  co_return ValidLink{.account = *account, .purpose = found->first, .digest = digest};
+}
+
+async::Task<base::Result<>> UseUpPasswordLink(gateway::Client* mail, ValidLink link) {
+  co_return co_await gateway::UpdateRecord<PasswordLink>(
+      mail, link.account.id, link.purpose, [&link](std::optional<PasswordLink>& stored) -> base::Result<> {
+        if (!stored || stored->digest != link.digest) return LinkHasEnded();
+        stored.reset();
+        return {};
+      });
+}
+
+base::Error LinkHasEnded() {
+  return {base::Errc::kNotFound, "this link has expired or was used; ask for a new one"};
+}
+
+}  // namespace accounts

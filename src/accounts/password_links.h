@@ -1,0 +1,84 @@
+// Invitations and password resets: links that set an account's password once, and the address that they are sent to.
+// docs/design/policies.md, "Links"
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+#include "accounts/site.h"
+#include "base/fields.h"
+
+namespace accounts {
+
+// An account record: an address outside the site at which its user can be reached without the account.
+struct RecoveryAddress {
+  static constexpr std::string_view kName = "recovery-address";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  std::string address{};
+
+  friend bool operator==(const RecoveryAddress&, const RecoveryAddress&) = default;
+  friend auto Fields(base::Of<RecoveryAddress> auto& v) { return std::tie(v.address); }
+};
+
+// An account record, whose key is its purpose. So a stranger who asks for a reset does not end an invitation.
+struct PasswordLink {
+  static constexpr std::string_view kName = "secret/password-links/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+  static constexpr std::string_view kInvitation = "invitation";
+  static constexpr std::string_view kReset = "reset";
+
+  std::string digest{};        // SHA-256 of the link's token.
+  std::string login_digest{};  // SHA-256 of the account's stored password hash. The link ends when that changes.
+  base::WallTime created{};
+  base::WallTime expires{};
+  store::AccountId inviter{};  // The link ends when this account may no longer manage its own. 0: no account made it.
+
+  friend bool operator==(const PasswordLink&, const PasswordLink&) = default;
+  friend auto Fields(base::Of<PasswordLink> auto& v) {
+    return std::tie(v.digest, v.login_digest, v.created, v.expires, v.inviter);
+  }
+};
+
+inline constexpr std::chrono::hours kResetLinkLasts{1};
+// A stranger can ask for a reset, and must not be able to flood the recovery address.
+inline constexpr std::chrono::minutes kResetLinkPause{15};
+
+// Thread, of all below: the engine's.
+
+// Empty: the account has none.
+async::Task<base::Result<std::string>> ReadRecoveryAddress(gateway::Client* mail, store::AccountId account);
+// Ends the account's links too. An empty address removes it. Errors: kInvalid (it is one of the site's).
+async::Task<base::Result<>> SetRecoveryAddress(const Site* site, store::AccountId account, std::string address);
+async::Task<base::Result<>> EndPasswordLinks(gateway::Client* mail, store::AccountId account);
+
+// Errors: kInvalid, with the reason why the account can get no link.
+async::Task<base::Result<>> CheckMayGetLink(const Site* site, store::Account account);
+
+struct SentLink {
+  std::string url;
+  base::WallTime expires;
+  std::string sent_to;  // Empty: the account has no recovery address.
+};
+// Replaces the account's invitation, and mails it to the recovery address. Errors: as CheckMayGetLink().
+async::Task<base::Result<SentLink>> Invite(const Site* site, store::Account account, store::AccountId inviter,
+                                           std::chrono::days lasts);
+// Errors: kInvalid (the account cannot reset its password), kLimit (it has got a link a moment ago).
+async::Task<base::Result<>> SendResetLink(const Site* site, store::Account account);
+
+struct ValidLink {
+  store::Account account;
+  std::string purpose;  // The key of its record.
+  std::string digest;
+};
+// `token` may be any bytes. Nothing: it is wrong, used or has ended.
+async::Task<base::Result<std::optional<ValidLink>>> FindPasswordLink(const Site* site, std::string token);
+// Succeeds for one caller only, at whichever nodes it is called. Errors: LinkHasEnded().
+async::Task<base::Result<>> UseUpPasswordLink(gateway::Client* mail, ValidLink link);
+base::Error LinkHasEnded();
+
+}  // namespace accounts

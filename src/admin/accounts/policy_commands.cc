@@ -1,0 +1,240 @@
+#include "admin/accounts/policy_commands.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/app_passwords.h"
+#include "accounts/login_state.h"
+#include "admin/accounts/policy_text.h"
+#include "admin/control/json_values.h"
+#include "admin/operations/policies.h"
+#include "console/second_factor.h"
+#include "gateway/sharing.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using accounts::Policy;
+using accounts::PolicyChain;
+using accounts::PolicyLevel;
+using accounts::PolicyRow;
+using accounts::Setting;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::uint32_t kAccountsPreviewedAtOnce = 1000;
+
+// Whose policy a command is about.
+struct PolicyHolder {
+  PolicyLevel level = PolicyLevel::kSite;
+  std::string domain{};  // Also of an account.
+  std::optional<store::Account> account{};
+};
+
+// A row before and after a change.
+struct PolicyEdit {
+  PolicyHolder holder;
+  PolicyRow before;
+  PolicyRow after;
+};
+
+async::Task<Result<PolicyHolder>> FindHolder(const AccountParts* /*parts*/, op::Request /*request*/) {
+  co_return PolicyHolder();
+}
+
+template <class Op>
+  requires requires(Op request) { request.domain; }
+async::Task<Result<PolicyHolder>> FindHolder(const AccountParts* parts, Op request) {
+  ASSIGN_OR_CO_RETURN(std::string domain, CanonicalDomainName(request.domain));
+  if (!parts->site->addresses()->IsLocalDomain(domain))
+    co_return Error(Errc::kNotFound, fmt::format("{} is no domain with accounts here", domain));
+  co_return PolicyHolder{.level = PolicyLevel::kDomain, .domain = std::move(domain)};
+}
+
+template <class Op>
+  requires requires(Op request) { request.address; }
+async::Task<Result<PolicyHolder>> FindHolder(const AccountParts* parts, Op request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  co_return PolicyHolder{PolicyLevel::kAccount, std::string(accounts::DomainOf(account.address)), account};
+}
+
+async::Task<Result<PolicyChain>> ReadChain(gateway::Client* mail, PolicyHolder holder, Policy configured) {
+  CO_RETURN_IF_ERROR(co_await mail->AwaitSiteRevision());
+  PolicyChain chain = PolicyChain::Of(mail->site_table(), holder.domain,
+                                      holder.account ? std::optional(holder.account->id) : std::nullopt);
+  chain.configured = configured;
+  co_return chain;
+}
+
+Error LooserThanAllowed(Setting setting, const PolicyChain& chain, PolicyLevel above) {
+  const PolicyChain::Resolved inherited = chain.Resolve(setting, above);
+  return {Errc::kInvalid,
+          fmt::format("{} cannot be looser than {}, which the {} requires; the role admin can make an exception",
+                      NameOf(setting), json::serialize(SettingJson(setting, inherited.loosest)),
+                      inherited.loosest == chain.configured[setting] ? "configuration" : "site")};
+}
+
+// The row of `level` with the request's changes.
+Result<PolicyRow> EditedRow(const PolicyChain& chain, PolicyLevel level, const op::PolicyChange& request) {
+  const auto above = static_cast<PolicyLevel>(std::to_underlying(level) - 1);
+  PolicyRow row = chain.RowOf(level);
+  for (const Setting setting : accounts::AllSettings()) {
+    const std::string& text = request.values.at(std::to_underlying(setting));
+    if (text.empty()) continue;
+    ASSIGN_OR_RETURN(const std::optional<std::uint64_t> value, ParseSetting(setting, text));
+    // A policy that is sent back as it was shown keeps its exceptions.
+    const accounts::PolicyEntry* const old = row.Find(setting);
+    if (old != nullptr && old->value == value && !request.exception) continue;
+    std::erase_if(row.entries, [setting](const auto& entry) { return entry.setting == std::to_underlying(setting); });
+    if (!value) continue;
+    const bool is_looser = accounts::IsLooser(setting, *value, chain.Resolve(setting, above).loosest);
+    if (is_looser && !request.exception) return LooserThanAllowed(setting, chain, above);
+    row.entries.push_back({.setting = std::to_underlying(setting), .value = *value, .is_exception = is_looser});
+  }
+  std::ranges::sort(row.entries, {}, &accounts::PolicyEntry::setting);
+  return row;
+}
+
+store::ValueChange ChangeOfRow(const store::SiteTable& table, const PolicyEdit& edit) {
+  const PolicyHolder& holder = edit.holder;
+  const bool is_empty = edit.after.entries.empty();
+  if (holder.account) {
+    const std::string key = accounts::KeyOf(holder.account->id);
+    return is_empty ? accounts::RemoveRow<accounts::AccountPolicyRow>(key)
+                    : accounts::PutRow(key, accounts::AccountPolicyRow{edit.after});
+  }
+  const std::string key =
+      holder.domain.empty() ? std::string(PolicyRow::kSiteKey) : accounts::PolicyKeyOfDomain(table, holder.domain);
+  return is_empty ? accounts::RemoveRow<PolicyRow>(key) : accounts::PutRow(key, edit.after);
+}
+
+bool ConcernsLogins(const PolicyEdit& edit) {
+  const auto differs = [&edit](Setting setting) {
+    const accounts::PolicyEntry* const before = edit.before.Find(setting);
+    const accounts::PolicyEntry* const after = edit.after.Find(setting);
+    return before == nullptr || after == nullptr ? before != after : *before != *after;
+  };
+  return std::ranges::any_of(
+      std::array{Setting::kSecondFactor, Setting::kImap, Setting::kPop3, Setting::kSmtp, Setting::kSieve}, differs);
+}
+
+// What the account's user would notice.
+async::Task<Result<json::array>> EffectsOn(gateway::Client* mail, const PolicyEdit* edit, store::ListedAccount listed) {
+  const store::SiteTable& table = mail->site_table();
+  const store::AccountId id = listed.account.id;
+  PolicyChain chain = PolicyChain::Of(table, accounts::DomainOf(listed.account.address), id);
+  const Policy before = chain.Effective();
+  chain.RowOf(edit->holder.level) = edit->after;
+  const Policy after = chain.Effective();
+  json::array effects;
+  const bool loses_protocol = (before.AllowedServices() & ~after.AllowedServices()) != 0;
+  const bool is_locked = accounts::LoginState::Of(listed.password_hash).is_locked;
+  if (is_locked || (!loses_protocol && after.second_factor() <= before.second_factor())) co_return effects;
+  bool has_factor = false;
+  if (listed.account.values_revision != store::kNoRevision) {
+    ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail, id));
+    if (list.is_team) co_return effects;
+    ASSIGN_OR_CO_RETURN(has_factor, co_await console::HasSecondFactor(mail, id));
+  }
+  if (!has_factor && accounts::RequiresSecondFactor(table, after, id) && !RequiresSecondFactor(table, before, id))
+    effects.emplace_back("must_enrol");
+  const bool has_chosen_it = table.Find(accounts::AppPasswordsOnly::kName, accounts::KeyOf(id)).has_value();
+  if (!has_chosen_it && accounts::RequiresAppPasswords(table, after, id, has_factor) &&
+      !accounts::RequiresAppPasswords(table, before, id, has_factor)) {
+    effects.emplace_back("needs_app_password");
+  }
+  if (loses_protocol) effects.emplace_back("loses_protocol");
+  co_return effects;
+}
+
+// Adds the affected ones among the next accounts to the answer, and "next" if more follow.
+async::Task<Result<>> Preview(gateway::Client* mail, const PolicyEdit* edit, std::string after, json::object* answer) {
+  const PolicyHolder& holder = edit->holder;
+  std::vector<store::ListedAccount> page;
+  if (holder.account) {
+    ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await mail->FindCredentials(holder.account->address));
+    page.push_back({*holder.account, credentials.password_hash});
+  } else {
+    store::AccountQuery query{.after = std::move(after), .limit = kAccountsPreviewedAtOnce};
+    if (!holder.domain.empty()) query.domains = {holder.domain};
+    ASSIGN_OR_CO_RETURN(page, co_await mail->SearchAccounts(std::move(query)));
+  }
+  json::array affected;
+  for (const store::ListedAccount& listed : page) {
+    ASSIGN_OR_CO_RETURN(json::array effects, co_await EffectsOn(mail, edit, listed));
+    if (!effects.empty())
+      affected.push_back(json::object{{"address", JsonText(listed.account.address)}, {"effects", std::move(effects)}});
+  }
+  (*answer)["affected"] = std::move(affected);
+  if (page.size() == kAccountsPreviewedAtOnce) (*answer)["next"] = JsonText(page.back().account.address);
+  co_return Result<>();
+}
+
+json::array WarningsOfPolicy(const accounts::Site* site, const Policy& policy) {
+  const bool needs_console = policy.second_factor() >= accounts::SecondFactorRule::kAdministrators ||
+                             policy.IsOn(Setting::kTemporaryPasswords);
+  if (!needs_console || !site->console_url().empty()) return {};
+  return {
+      "the console is not served, so users can neither add a second factor nor change a temporary password; set "
+      "public.listen_tls"};
+}
+
+Answer ChangePolicy(const AccountParts* parts, PolicyHolder holder, Policy configured, op::PolicyChange request) {
+  async::TaskLock::Held held;
+  if (!request.dry_run) held = co_await parts->site->changes->Take();
+  ASSIGN_OR_CO_RETURN(PolicyChain chain, co_await ReadChain(parts->mail(), holder, configured));
+  PolicyEdit edit{.holder = holder, .before = chain.RowOf(holder.level), .after = {}};
+  ASSIGN_OR_CO_RETURN(edit.after, EditedRow(chain, holder.level, request));
+  chain.RowOf(holder.level) = edit.after;
+  json::object answer = PolicyJson(chain, holder.level);
+  answer["affected"].emplace_array();
+  answer["warnings"] = WarningsOfPolicy(parts->site, chain.Effective());
+  answer["silent_nodes"] = 0;
+  if (request.dry_run) {
+    if (ConcernsLogins(edit)) CO_RETURN_IF_ERROR(co_await Preview(parts->mail(), &edit, request.after, &answer));
+    co_return answer;
+  }
+  if (edit.after != edit.before)
+    CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {ChangeOfRow(parts->mail()->site_table(), edit)}));
+  held.reset();
+  // Also if nothing has changed, so that a command that was interrupted after its commit can be repeated.
+  const std::string address = holder.account ? holder.account->address : "";
+  const auto silent = co_await parts->every_node->RunAndListFailed("node.recheck_sessions", {{"address", address}});
+  answer["silent_nodes"] = silent.size();
+  co_return answer;
+}
+
+template <class Op>
+Answer ShowPolicy(const AccountParts* parts, ConfiguredPolicy configured, Op request) {
+  ASSIGN_OR_CO_RETURN(const PolicyHolder holder, co_await FindHolder(parts, request));
+  ASSIGN_OR_CO_RETURN(const PolicyChain chain, co_await ReadChain(parts->mail(), holder, configured()));
+  co_return PolicyJson(chain, holder.level);
+}
+
+template <class Op>
+Answer SetPolicy(const AccountParts* parts, ConfiguredPolicy configured, Op request) {
+  ASSIGN_OR_CO_RETURN(PolicyHolder holder, co_await FindHolder(parts, request));
+  co_return co_await ChangePolicy(parts, std::move(holder), configured(), request);
+}
+
+}  // namespace
+
+void AddPolicyCommands(const AccountParts* parts, const ConfiguredPolicy& configured, CommandTable* table) {
+  table->Add<op::PolicyShow>(ShowPolicy<op::PolicyShow>, parts, configured);
+  table->Add<op::PolicyShowDomain>(ShowPolicy<op::PolicyShowDomain>, parts, configured);
+  table->Add<op::PolicyShowAccount>(ShowPolicy<op::PolicyShowAccount>, parts, configured);
+  table->Add<op::PolicySet>(SetPolicy<op::PolicySet>, parts, configured);
+  table->Add<op::PolicySetDomain>(SetPolicy<op::PolicySetDomain>, parts, configured);
+  table->Add<op::PolicySetAccount>(SetPolicy<op::PolicySetAccount>, parts, configured);
+}
+
+}  // namespace admin

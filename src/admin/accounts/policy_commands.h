@@ -1,0 +1,18 @@
+// policy.*: showing, previewing and changing the policies of the site, a domain and an account.
+#pragma once
+
+#include <functional>
+
+#include "accounts/policy.h"
+#include "admin/accounts/parts.h"
+
+namespace admin {
+
+// What the configuration file requires now.
+using ConfiguredPolicy = std::function<accounts::Policy()>;
+
+void AddPolicyCommands(const AccountParts* parts, const ConfiguredPolicy& configured, CommandTable* table);
+// user.recovery, user.set_recovery and user.invite. It also makes the table send the notices that operations declare.
+void AddRecoveryCommands(const AccountParts* parts, CommandTable* table);
+
+}  // namespace admin

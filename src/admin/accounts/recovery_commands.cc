@@ -1,0 +1,95 @@
+// user.recovery, user.set_recovery and user.invite; and the notices that operations declare.
+#include <chrono>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "accounts/notices.h"
+#include "accounts/password_links.h"
+#include "admin/accounts/policy_commands.h"
+#include "admin/control/json_values.h"
+#include "admin/operations/policies.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using accounts::PasswordLink;
+using base::Result;
+
+Answer ShowRecovery(const AccountParts* parts, op::OfAccount request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await accounts::ReadRecoveryAddress(parts->mail(), account.id));
+  ASSIGN_OR_CO_RETURN(const auto invitation, co_await gateway::ReadRecord<PasswordLink>(
+                                                 parts->mail(), account.id, std::string(PasswordLink::kInvitation)));
+  json::object answer{{"address", JsonText(account.address)}, {"recovery_address", JsonText(address)}};
+  if (invitation && invitation->expires > parts->site->clock->WallNow())
+    answer["invitation_expires"] = JsonTime(invitation->expires);
+  co_return answer;
+}
+
+async::Task<Result<>> ChangeRecovery(const accounts::Site* site, store::Account account, std::string typed,
+                                     Caller caller) {
+  std::string address;
+  if (!typed.empty()) {
+    ASSIGN_OR_CO_RETURN(address, CanonicalAddress(typed));
+  }
+  ASSIGN_OR_CO_RETURN(std::string former, co_await accounts::ReadRecoveryAddress(site->mail, account.id));
+  CO_RETURN_IF_ERROR(co_await accounts::SetRecoveryAddress(site, account.id, address));
+  if (address == former) co_return Result<>();
+  // The copy goes to the former address, which is the owner's if a thief has made the change.
+  co_await site->notices->Report(account.address, {.what = address.empty() ? "The recovery address was removed"
+                                                                           : "The recovery address is now " + address,
+                                                   .by = NameOf(caller),
+                                                   .client_ip = caller.client_ip,
+                                                   .copy_to = std::move(former)});
+  co_return Result<>();
+}
+
+Answer SetRecovery(const AccountParts* parts, op::UserSetRecovery request) {
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  CO_RETURN_IF_ERROR(
+      co_await ChangeRecovery(parts->site, std::move(account), request.recovery_address, request.caller()));
+  co_return co_await ShowRecovery(parts, request);
+}
+
+// 0: the caller is the operator or a token.
+async::Task<Result<store::AccountId>> FindInviter(gateway::Client* mail, Caller caller) {
+  const Result<store::Account> account = co_await mail->FindAccount(caller.actor);
+  if (accounts::IsNotFound(account)) co_return store::AccountId();
+  CO_RETURN_IF_ERROR(account);
+  co_return account->id;
+}
+
+Answer InviteUser(const AccountParts* parts, op::UserInvite request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  CO_RETURN_IF_ERROR(co_await accounts::CheckMayGetLink(parts->site, account));
+  ASSIGN_OR_CO_RETURN(const store::AccountId inviter, co_await FindInviter(parts->mail(), request.caller()));
+  if (!request.to.empty())
+    CO_RETURN_IF_ERROR(co_await ChangeRecovery(parts->site, account, request.to, request.caller()));
+  ASSIGN_OR_CO_RETURN(const accounts::SentLink link,
+                      co_await accounts::Invite(parts->site, account, inviter, std::chrono::days(request.days)));
+  json::object answer{{"address", JsonText(account.address)}, {"link", link.url}, {"expires", JsonTime(link.expires)}};
+  if (!link.sent_to.empty()) answer["sent_to"] = JsonText(link.sent_to);
+  co_return answer;
+}
+
+async::Task<void> SendDeclaredNotice(const accounts::Site* site, CommandNotice notice) {
+  const Result<std::string> address = CanonicalAddress(notice.account);
+  if (!address) co_return;  // The command was about no account, as one for a token of the site is.
+  co_await site->notices->Report(*address, {.what = std::move(notice.text),
+                                            .by = NameOf(notice.caller),
+                                            .client_ip = notice.caller.client_ip,
+                                            .is_about_logins = notice.is_about_logins});
+}
+
+}  // namespace
+
+void AddRecoveryCommands(const AccountParts* parts, CommandTable* table) {
+  table->Add<op::UserRecovery>(ShowRecovery, parts);
+  table->Add<op::UserSetRecovery>(SetRecovery, parts);
+  table->Add<op::UserInvite>(InviteUser, parts);
+  table->SetNotifier(std::bind_front(SendDeclaredNotice, parts->site));
+}
+
+}  // namespace admin

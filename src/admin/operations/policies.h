@@ -1,0 +1,130 @@
+// The operations on policies, recovery addresses and invitations.
+#pragma once
+
+#include <array>
+
+#include "accounts/policy.h"
+#include "admin/operations/common.h"
+
+// clang-format off
+namespace admin::op {
+
+inline constexpr Type kNumberOrWord{Type::Kind::kLimit};
+inline constexpr Shape kPolicyValues{"PolicyValues", {
+    {OneOf("nobody|enrolled|administrators|everybody"), {"second_factor"}},
+    {OneOf("allowed|reported|forbidden"), {"forwarding"}},
+    {OneOf("allowed|forbidden"), {"guessable_passwords", "password_reset", "imap", "pop3", "smtp", "sieve"}},
+    {OneOf("off|on"), {"temporary_passwords", "notices", "from_check"}},
+    {kInteger, {"password_length", "mails_per_hour", "recipients_per_hour"}, "0: no limit"}}};
+inline constexpr Shape kPolicySetting{"PolicySetting", {{kText, {"name"}},
+    {OneOf("configuration|site|domain|account"), {"source"}, "Where its effective value comes from"},
+    {kNumberOrWord, {"inherited"}, "What `inherit` gives"},
+    {kNumberOrWord, {"loosest"}, "A looser value needs an exception"}, {kBool, {"exception"}}}};
+inline constexpr Shape kPolicy{"Policy", {
+    {kText, {"second_factor", "guessable_passwords", "temporary_passwords", "password_reset", "notices", "forwarding",
+             "from_check", "imap", "pop3", "smtp", "sieve"}, "What is set here, or `inherit`"},
+    {kNumberOrWord, {"password_length", "mails_per_hour", "recipients_per_hour"}, "What is set here, or `inherit`"},
+    {kPolicyValues, {"effective"}}, {List(kPolicySetting), {"settings"}}}};
+inline constexpr Shape kAffected{"Affected", {
+    {List(OneOf("must_enrol|needs_app_password|loses_protocol")), {"effects"}}}, &kAddress};
+inline constexpr Shape kChangedPolicy{"ChangedPolicy", {
+    {List(kAffected), {"affected"}, "Of a dry run: the accounts whose logins would change"}, kNext,
+    {kTexts, {"warnings"}}, {kInteger, {"silent_nodes"}}}, &kPolicy};
+
+struct PolicyChange : Request {
+  // In the order of accounts::Setting. The words after `inherit` stand for the values from 0 on.
+  std::array<std::string, accounts::kSettingCount> values{
+      Word({"second_factor", "Who must have a second factor and use app passwords: nobody, administrators or "
+          "everybody. With enrolled, those who have one must use app passwords", "--second-factor WHO"},
+          "inherit|nobody|enrolled|administrators|everybody"),
+      Limit({"password_length", "The least number of characters of a new password", "--password-length NUMBER"}),
+      Word({"guessable_passwords", "New passwords that are mostly a name or a common password: allowed or forbidden",
+          "--guessable-passwords WORD"}, "inherit|allowed|forbidden"),
+      Word({"temporary_passwords", "A password that somebody else has set must be changed at the first login: off or "
+          "on", "--temporary-passwords WORD"}, "inherit|off|on"),
+      Word({"password_reset", "\"Forgot password\" by the recovery address: allowed or forbidden",
+          "--password-reset WORD"}, "inherit|allowed|forbidden"),
+      Word({"notices", "Tell users when their credentials, forwarding or sharing change: off or on", "--notices WORD"},
+          "inherit|off|on"),
+      Word({"forwarding", "Forwarding to the outside: allowed, reported or forbidden", "--forwarding WORD"},
+          "inherit|allowed|reported|forbidden"),
+      Word({"from_check", "The From field must have one of the sender's addresses: off or on", "--from-check WORD"},
+          "inherit|off|on"),
+      Word({"imap", "Logins by IMAP: allowed or forbidden", "--imap WORD"}, "inherit|allowed|forbidden"),
+      Word({"pop3", "Logins by POP3: allowed or forbidden", "--pop3 WORD"}, "inherit|allowed|forbidden"),
+      Word({"smtp", "Logins for sending mail: allowed or forbidden", "--smtp WORD"}, "inherit|allowed|forbidden"),
+      Word({"sieve", "Logins by ManageSieve: allowed or forbidden", "--sieve WORD"}, "inherit|allowed|forbidden"),
+      Limit({"mails_per_hour", "The mails that an account may send in an hour, or `none`", "--mails-per-hour NUMBER"}),
+      Limit({"recipients_per_hour", "The same for their recipients", "--recipients-per-hour NUMBER"})};
+  bool exception = Flag(Needs(kAdmin, {"exception",
+      "Allow values that are looser than the site's or the configuration's; only for the role admin", "--exception"}));
+  bool dry_run = DryRun({"dry_run", "Change nothing, and list the accounts whose logins would change", "--dry-run"});
+  std::string after = OptionalText({"after", "The `next` of the previous dry run"});
+};
+
+inline constexpr Route::AccountRows kAffectedRows{"affected", "address"};
+
+struct PolicyShow : Request {
+  static constexpr Declaration kDeclaration{"policy.show", kReads, "Show the site's policy", &kPolicy,
+      {{"GET", "/policy", kAdmin}}};
+};
+
+struct PolicySet : PolicyChange {
+  static constexpr Declaration kDeclaration{"policy.set", kChanges, "Change the site's policy", &kChangedPolicy,
+      {{"PATCH", "/policy", kAdmin, 0, &kPolicy}}, {"site"}};
+};
+
+struct PolicyShowDomain : Request {
+  static constexpr Declaration kDeclaration{"policy.show_domain", kReads, "Show a domain's policy", &kPolicy,
+      {{"GET", "/domains/{domain}/policy", kHelpDesk}}};
+  std::string domain = Domain(Required("domain"));
+};
+
+struct PolicySetDomain : PolicyChange {
+  static constexpr Declaration kDeclaration{"policy.set_domain", kChanges, "Change a domain's policy", &kChangedPolicy,
+      {{"PATCH", "/domains/{domain}/policy", kDomainAdmin, 0, &kPolicy, kAffectedRows}}, {"{domain}"}};
+  std::string domain = Domain(Required("domain"));
+};
+
+struct PolicyShowAccount : OfAccount {
+  static constexpr Declaration kDeclaration{"policy.show_account", kReads, "Show an account's policy", &kPolicy,
+      {{"GET", "/accounts/{address}/policy", kHelpDesk, kOrOwn | kChangesPassword}}};
+};
+
+struct PolicySetAccount : PolicyChange {
+  static constexpr Declaration kDeclaration{"policy.set_account", kChanges, "Change an account's policy",
+      &kChangedPolicy, {{"PATCH", "/accounts/{address}/policy", kDomainAdmin, 0, &kPolicy}}};
+  ScopedAddress address = Address(kAccountLabel, kAccount);
+};
+
+// ---- Recovery addresses and invitations ----
+
+inline constexpr Shape kRecovery{"Recovery", {{kText, {"recovery_address"}, "Empty: it has none"},
+    {Optional(kText), {"invitation_expires"}, "Of an invitation that has not been used"}}, &kAddress};
+inline constexpr Shape kInvitation{"Invitation", {{kText, {"link", "expires"}},
+    {Optional(kText), {"sent_to"}, "Absent: the account has no recovery address, so hand the link over yourself"}},
+    &kAddress};
+
+struct UserRecovery : OfAccount {
+  static constexpr Declaration kDeclaration{"user.recovery", kReads, "Show an account's recovery address", &kRecovery,
+      {{"GET", "/accounts/{address}/recovery", kHelpDesk, kOrOwn}}};
+};
+
+struct UserSetRecovery : OfAccount {
+  static constexpr Declaration kDeclaration{"user.set_recovery", kChanges,
+      "Set the address outside the site that gets an account's password links, and end the links that it has",
+      &kRecovery, {{"PUT", "/accounts/{address}/recovery", kHelpDesk, kOrOwn | kNeedsPassword, &kRecovery}}};
+  std::string recovery_address = Text({"recovery_address", "An address at another provider; empty removes it",
+      "RECOVERY_ADDRESS"}, 254);
+};
+
+struct UserInvite : OfAccount {
+  static constexpr Declaration kDeclaration{"user.invite", kChanges,
+      "Create a link with which an account's user chooses the password, and mail it to the recovery address",
+      &kInvitation, {{"POST", "/accounts/{address}/invitation", kHelpDesk, kNeedsPassword}}};
+  static constexpr Notice kNotice{"A link to set the password was created"};
+  std::string to = OptionalText({"to", "Make this the recovery address first", "--to ADDRESS"}, 254);
+  std::uint32_t days = Count({"days", "The link expires after so many days; by default 7", "--days NUMBER"}, 7, 30);
+};
+
+}  // namespace admin::op
