@@ -147,7 +147,7 @@ class RolesTest(ApiCase):
             self.posthorn("team", "add", f"team@{domain}")
             self.posthorn("migrate", "add", f"moves@{domain}")
         self.quarantine("offer", ANN, ART, OTTO)
-        for route in ("/accounts", "/aliases", "/lists", "/teams", "/migrations", "/domains", "/quarantine", "/audit"):
+        for route in ("/accounts", "/people", "/aliases", "/lists", "/teams", "/migrations", "/domains", "/quarantine", "/audit"):
             everything, own = (json.dumps(self.clients[role].call("GET", route)) for role in (ADMIN, DOMAIN_ADMIN))
             self.assertEqual(("b.test" in everything, "a.test" in own, "b.test" in own), (True, True, False), route)
 

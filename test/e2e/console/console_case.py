@@ -119,11 +119,12 @@ class ConsoleCase(SiteCase):
         self.settle()
 
     def fill_dialog(self, button, fields, submit="Save", within=""):
-        """Opens it by its button, and submits it."""
+        """Opens it by its button, and submits it unless `submit` is None."""
         self.press(button, within)
         wait_until(lambda: self.browser.count("dialog[open]"), "the dialog")
         self.enter(fields)
-        self.press(submit)
+        if submit:
+            self.press(submit)
 
     def do_dialog(self, *arguments, **options):
         """The same, and waits until that has succeeded."""

@@ -59,6 +59,8 @@ def accounts(site, model):
     found = {address: row["locked"] for address, row in rows.items()}
     expected = {account.address: account.is_locked for account in model.accounts.values()}
     assert found == expected, f"the accounts and their locks are {found}, and should be {expected}"
+    indexed = {row["address"]: row["locked"] for row in site.rows("user.search", "accounts")}
+    assert indexed == expected, f"the list of people has {indexed}, and should have {expected}"
     for account in model.accounts.values():
         count = rows[account.address]["mails"]
         if count < len(account.mails):
