@@ -52,7 +52,7 @@ posthorn_module(smtp/submission DEPS posthorn_smtp_intake posthorn_routing posth
 posthorn_module(sieve/account DEPS posthorn_sieve posthorn_mailboxes posthorn_routing posthorn_filter_sender posthorn_deliver_quarantine)
 posthorn_module(deliver SUBFOLDERS local remote signing reports
   DEPS posthorn_gateway posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_quarantine posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
-  posthorn_filter_sender posthorn_sieve_account posthorn_smtp_submission)
+  posthorn_filter_sender posthorn_sieve_account posthorn_smtp_submission posthorn_accounts)
 posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
 posthorn_module(accounts COLD HOT_FILES live_addresses.cc DEPS posthorn_mailboxes posthorn_auth posthorn_routing posthorn_directory posthorn_oidc)
@@ -63,7 +63,7 @@ posthorn_module(imap/server TIMED_TESTS long_work_test.cc
   DEPS posthorn_mailboxes posthorn_imap_sort posthorn_net posthorn_auth ZLIB::ZLIB)
 posthorn_module(pop3/server DEPS posthorn_mailboxes posthorn_pop3_proto posthorn_net posthorn_auth)
 posthorn_module(managesieve/server COLD DEPS posthorn_managesieve_proto posthorn_sieve_account posthorn_auth)
-posthorn_module(campaign COLD DEPS posthorn_mailboxes posthorn_history)
+posthorn_module(campaign COLD DEPS posthorn_accounts posthorn_history)
 posthorn_module(retention COLD DEPS posthorn_mailboxes posthorn_history)
 posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy)
 posthorn_module(salvage COLD DEPS posthorn_filter_known posthorn_search posthorn_cluster_replica posthorn_history Boost::json)

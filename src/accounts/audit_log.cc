@@ -62,6 +62,10 @@ async::Task<base::Result<std::vector<std::pair<std::string, AuditEntry>>>> Audit
   return ListRows<AuditEntry>(world_.mail, {.after = std::move(after), .limit = limit}, store::kAuditLogAccount);
 }
 
+std::string AuditLog::KeyBefore(base::WallTime time) {
+  return KeyOfTime(std::max(time - std::chrono::microseconds(1), base::WallTime()));
+}
+
 async::Task<base::Result<>> AuditLog::RemoveOlderThan(std::chrono::days age) {
   for (std::string after = KeyOfTime(std::max(world_.clock->WallNow() - age, base::WallTime()));;) {
     ASSIGN_OR_CO_RETURN(const auto old, co_await List(after, store::kBatchChangesMax));

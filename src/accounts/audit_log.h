@@ -67,6 +67,8 @@ class AuditLog {
   // Up to `limit` entries with their keys, the newest first.
   async::Task<base::Result<std::vector<std::pair<std::string, AuditEntry>>>> List(std::string after,
                                                                                   std::uint32_t limit);
+  // The `after` from which List() gives the entries that are older than `time`.
+  static std::string KeyBefore(base::WallTime time);
   async::Task<base::Result<>> RemoveOlderThan(std::chrono::days age);
 
  private:

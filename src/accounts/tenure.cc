@@ -101,7 +101,13 @@ Task<Result<Owner>> FindOwner(gateway::Client* mail, const base::Clock* clock, s
   const Tenures row = FindRow<Tenures>(mail->site_table(), address).value_or(Tenures());
   const auto tenure = std::ranges::find_if(
       row.ended, [&](const Tenure& one) { return EndsAfter(*clock, one, time, milliseconds(one.doubt_ms)); });
-  if (tenure == row.ended.end()) co_return Owner{.address = std::move(address)};
+  if (tenure == row.ended.end()) {
+    // Mail can name a former address after the rename, as the copies for an archive do that the configuration names.
+    std::string renamed = CurrentAddress(mail->site_table(), address);
+    if (renamed == address) co_return Owner{.address = std::move(address)};
+    ASSIGN_OR_CO_RETURN(const bool is_taken, co_await IsTakenByAnother(mail, address, {}));
+    co_return Owner{.address = is_taken ? std::move(address) : std::move(renamed)};
+  }
   if (!EndsAfter(*clock, *tenure, time)) {
     ASSIGN_OR_CO_RETURN(const bool is_taken, co_await IsTakenByAnother(mail, address, tenure->account));
     if (is_taken || tenure + 1 != row.ended.end()) co_return Owner{.was_privileged = true};

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/tenure.h"
 #include "async/turn.h"
 #include "base/log.h"
 #include "campaign/junk_mailbox.h"
@@ -92,7 +93,10 @@ Task<void> Sweeper::Sweep(filter::RecentCopies::Number number) {
 }
 
 Task<Result<Sweeper::Outcome>> Sweeper::MoveIfUnread(const filter::RecentCopy* copy, std::string address) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await world_.mail->FindAccount(std::move(address)));
+  ASSIGN_OR_CO_RETURN(accounts::Owner owner,
+                      co_await accounts::FindOwner(world_.mail, world_.clock, std::move(address), copy->received));
+  if (owner.address.empty()) co_return Outcome::kStays;
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await world_.mail->FindAccount(std::move(owner.address)));
   ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await world_.mail->FindMailbox(account.id, "INBOX"));
   ASSIGN_OR_CO_RETURN(const auto message, co_await Locate(copy, inbox));
   if (!message) co_return Outcome::kNotFound;

@@ -109,10 +109,13 @@ class AccountSearch {
 
 }  // namespace
 
-Task<Result<StoredMails>> SearchFolders(mailboxes::Mailboxes* user, std::string text, std::size_t limit) {
+Task<Result<StoredMails>> SearchFolders(mailboxes::Mailboxes* user, std::string text, std::size_t limit,
+                                        std::function<bool(filter::FolderRole)> is_wanted) {
   ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> all, co_await user->ListOwn());
   std::vector<store::Mailbox> folders = all;
-  std::erase_if(folders, [](const store::Mailbox& folder) { return folder.messages == 0; });
+  std::erase_if(folders, [&](const store::Mailbox& folder) {
+    return folder.messages == 0 || (is_wanted && !is_wanted(filter::RoleOf(folder, all)));
+  });
   // Small folders come first, so the large ones share what those have not needed.
   std::ranges::sort(folders, {}, &store::Mailbox::messages);
   AccountSearch search(user, std::move(text), limit);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,9 +32,11 @@ struct StoredMails {
 };
 
 // The user's own newest `limit` mails that have `text` in From or Subject, or in To if they were sent. It reads at most
-// 50,000 headers, and in a folder with a search index only those of possible matches.
+// 50,000 headers, and in a folder with a search index only those of possible matches. Without `is_wanted` it searches
+// all folders.
 //
 // Thread: that of `user`. Errors: those of the store.
-async::Task<base::Result<StoredMails>> SearchFolders(mailboxes::Mailboxes* user, std::string text, std::size_t limit);
+async::Task<base::Result<StoredMails>> SearchFolders(mailboxes::Mailboxes* user, std::string text, std::size_t limit,
+                                                     std::function<bool(filter::FolderRole)> is_wanted = {});
 
 }  // namespace console

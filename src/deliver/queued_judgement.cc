@@ -1,5 +1,6 @@
 #include "deliver/queued_judgement.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -37,9 +38,12 @@ async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const Qu
                           .received = envelope.received};
   std::vector<std::string> accounts;
   accounts.reserve(envelope.recipients.size());
-  for (const mail::Recipient& recipient : envelope.recipients) {
-    arrival.recipients.push_back(recipient.address);
-    accounts.push_back(judging->account_of(recipient.address));
+  std::vector<std::uint32_t> copies;
+  if (judging->archive_copies) copies = judging->archive_copies(envelope);
+  for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
+    if (copies.size() < envelope.recipients.size() && std::ranges::binary_search(copies, i)) continue;
+    arrival.recipients.push_back(envelope.recipients[i].address);
+    accounts.push_back(judging->account_of(envelope.recipients[i].address));
   }
   arrival.accounts.assign(accounts.begin(), accounts.end());
   // What other filters have found while its client waited. They are not asked again.

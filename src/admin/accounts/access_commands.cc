@@ -163,10 +163,19 @@ Answer ListRoles(const AccountParts* parts, op::RoleList request) {
 
 // ---- The audit log ----
 
-json::object AuditJson(const std::string& /*key*/, const accounts::AuditEntry& entry) {
+// Empty for an action that is no operation, or one of a newer release.
+std::string_view SummaryOfAction(const CommandTable& table, const std::string& action) {
+  const op::Operation* const operation = table.Find(action);
+  return operation == nullptr ? std::string_view() : operation->summary;
+}
+
+json::object AuditJson(const CommandTable* table, const std::string& /*key*/, const accounts::AuditEntry& entry) {
   json::object out{{"time", JsonTime(entry.time)},     {"actor", JsonText(entry.actor)},
                    {"source", JsonText(entry.source)}, {"action", JsonText(entry.action)},
                    {"target", JsonText(entry.target)}, {"details", JsonText(entry.details)}};
+  out["time_us"] = base::MicrosOf(entry.time);
+  if (const std::string_view summary = SummaryOfAction(*table, entry.action); !summary.empty())
+    out["summary"] = summary;
   if (!entry.error.empty()) out["error"] = JsonText(entry.error);
   return out;
 }
@@ -181,18 +190,22 @@ bool IsAboutDomains(const accounts::AuditEntry& entry, const std::vector<std::st
 }
 
 // A page has the matches among `limit` entries, so it may be empty although more follow.
-Answer ListAudit(accounts::AuditLog* audit, op::AuditList request) {
-  const store::ValueQuery page{.after = request.after, .limit = request.limit};
+Answer ListAudit(accounts::AuditLog* audit, const CommandTable* table, op::AuditList request) {
+  const auto time_of = [](std::uint64_t seconds) { return base::WallTime(std::chrono::seconds(seconds)); };
+  store::ValueQuery page{.after = request.after, .limit = request.limit};
+  if (request.until) page.after = std::max(page.after, accounts::AuditLog::KeyBefore(time_of(*request.until)));
   const std::string text = SearchText(request.text);
   ASSIGN_OR_CO_RETURN(auto rows, co_await audit->List(page.after, page.limit));
+  // The page is then short, and so the last.
+  std::erase_if(rows, [&](const auto& row) { return row.second.time < time_of(request.since); });
   const auto is_left_out = [&](const auto& row) {
     const accounts::AuditEntry& entry = row.second;
     if (!request.domains.empty() && !IsAboutDomains(entry, request.domains)) return true;
-    return !mail::LowerAscii(
-                fmt::format("{}\n{}\n{}\n{}\n{}", entry.actor, entry.source, entry.action, entry.target, entry.details))
+    return !mail::LowerAscii(fmt::format("{}\n{}\n{}\n{}\n{}\n{}", entry.actor, entry.source, entry.action,
+                                         SummaryOfAction(*table, entry.action), entry.target, entry.details))
                 .contains(text);
   };
-  co_return PageOfMatches("entries", std::move(rows), page.limit, is_left_out, AuditJson);
+  co_return PageOfMatches("entries", std::move(rows), page.limit, is_left_out, std::bind_front(AuditJson, table));
 }
 
 // The change has been made, so its answer waits for the entry only briefly. The entry is not lost by that.
@@ -217,7 +230,7 @@ void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, Com
   table->Add<op::AppPasswordRevoke>(RevokeAppPassword, parts);
   table->Add<op::RoleSet>(SetRole, parts);
   table->Add<op::RoleList>(ListRoles, parts);
-  table->Add<op::AuditList>(ListAudit, audit);
+  table->Add<op::AuditList>(ListAudit, audit, table);
   table->SetAuditor(std::bind_front(AuditCommand, audit));
 }
 

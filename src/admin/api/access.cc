@@ -1,7 +1,6 @@
 #include "admin/api/access.h"
 
 #include <functional>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,9 +14,12 @@
 #include "accounts/policy.h"
 #include "accounts/team_member.h"
 #include "admin/accounts/parts.h"
+#include "admin/api/mail_viewer.h"
 #include "admin/api/messages.h"
 #include "admin/api/trace_view.h"
+#include "admin/api/visible_traces.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/queue.h"
 #include "base/log.h"
 #include "console/second_factor.h"
 #include "gateway/sharing.h"
@@ -234,6 +236,11 @@ Answer Access::Run(const Actor* actor, const op::Operation* operation, const op:
   const std::string address = account == nullptr ? "" : StringIn(arguments, account->name);
   if ((route->own_account & (op::kNeedsPassword | op::kNeedsPasswordInConsole)) != 0)
     CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, route, address, &arguments));
+  MailViewer viewer(site(), actor->address, actor->role);
+  if (!has_all && operation->name == op::TraceFind::kDeclaration.name) {
+    ASSIGN_OR_CO_RETURN(VisibleTraces found, co_await FindVisibleTraces(table(), &viewer, std::move(arguments)));
+    co_return std::move(found).ToJson();
+  }
   const Caller caller{.actor = actor->name, .client_ip = actor->client_ip};
   ASSIGN_OR_CO_RETURN(json::object answer,
                       co_await world_.table->Run(std::string(operation->name), std::move(arguments), caller));
@@ -244,8 +251,9 @@ Answer Access::Run(const Actor* actor, const op::Operation* operation, const op:
   if (!route->hides.list.empty())
     CO_RETURN_IF_ERROR(co_await HideUnmanaged(actor, route->hides.member, &answer.at(route->hides.list).as_array()));
   if (operation->Find(op::kTraced) == nullptr) co_return answer;
-  const TraceViewer viewer{.is_in_scope = std::bind_front(IsInScope, *actor), .addresses = world_.site->addresses()};
-  co_return CutTraceDown(std::move(answer), viewer);
+  ASSIGN_OR_CO_RETURN(auto visible, co_await CutMailsDown(std::move(answer.at("mails").as_array()), &viewer));
+  answer["mails"] = RowsOfVisible(std::move(visible));
+  co_return answer;
 }
 
 Answer Access::Run(const Actor* actor, std::string_view command, json::object arguments) const {
@@ -322,15 +330,20 @@ Task<Result<>> Access::PermitAddress(const Actor* actor, const op::Route* route,
 }
 
 Task<Result<>> Access::HideUnmanaged(const Actor* actor, std::string_view member, json::array* rows) const {
-  std::map<std::string, bool> is_shown{{actor->address, true}};
+  MailViewer viewer(site(), actor->address, actor->role);
   json::array shown;
-  for (json::value& row : *rows) {
-    const std::string text = StringIn(row.as_object(), member);
-    const std::string address = CanonicalAddress(text.substr(0, text.find(' '))).value_or(actor->address);
-    if (!is_shown.contains(address)) {
-      ASSIGN_OR_CO_RETURN(is_shown[address], co_await MayManageAddress(site(), actor, address));
+  for (json::value& value : *rows) {
+    const json::object& row = value.as_object();
+    const std::string text = StringIn(row, member);
+    const Result<std::string> address = CanonicalAddress(text.substr(0, text.find(' ')));
+    Result<bool> is_shown = true;
+    if (address && row.contains("time_us")) {
+      is_shown = co_await viewer.SeesOwner(*address, base::WallTimeOf(row.at("time_us").to_number<std::int64_t>()));
+    } else if (address) {
+      is_shown = co_await viewer.SeesAccount(*address);
     }
-    if (is_shown[address]) shown.push_back(std::move(row));
+    CO_RETURN_IF_ERROR(is_shown);
+    if (*is_shown) shown.push_back(std::move(value));
   }
   *rows = std::move(shown);
   co_return Result<>();

@@ -9,8 +9,8 @@
 
 #include "accounts/site.h"
 #include "admin/control/json_values.h"
+#include "async/turn.h"
 #include "deliver/local/script_note.h"
-#include "mail/address.h"
 #include "mail/delivery_status.h"
 #include "queue/delivery_log.h"
 
@@ -35,24 +35,29 @@ std::string AddressOfRow(const json::value& row) {
   return row.is_string() ? std::string(row.get_string()) : StringIn(row.as_object(), "address");
 }
 
-std::set<std::string> ArchivesOfMail(const TraceViewer& viewer, const json::object& mail) {
-  std::vector<std::string> addresses{StringIn(mail, "account"), StringIn(mail, "sender")};
+std::set<std::string> AddressesOfMail(const json::object& mail) {
+  std::set<std::string> addresses{StringIn(mail, "account"), StringIn(mail, "sender")};
   for (const std::string_view name : {"recipients", "aliases"}) {
-    if (!mail.contains(name)) continue;
-    for (const json::value& row : mail.at(name).as_array()) addresses.push_back(AddressOfRow(row));
+    for (const json::value& row : ListIn(mail, name)) addresses.insert(AddressOfRow(row));
   }
+  for (const json::value& event : ListIn(mail, "events")) {
+    for (const json::value& row : ListIn(event.as_object(), "accounts")) addresses.insert(AddressOfRow(row));
+  }
+  return addresses;
+}
+
+std::set<std::string> ArchivesOfMail(const routing::AddressBook& book, const std::set<std::string>& addresses) {
   std::set<std::string> archives;
   for (const std::string& address : addresses) {
-    for (std::string& archive : viewer.addresses->ArchivesOf(accounts::DomainOf(address)))
-      archives.insert(std::move(archive));
+    for (std::string& archive : book.ArchivesOf(accounts::DomainOf(address))) archives.insert(std::move(archive));
   }
   return archives;
 }
 
 // Somebody else's folders and rules are private, and a discard looks like a delivery, as in a DSN.
-void HideFiling(const TraceViewer& viewer, json::value* value) {
+void HideFiling(const std::set<std::string>& seen, json::value* value) {
   json::object& row = value->as_object();
-  if (viewer.Sees(AddressOfRow(*value))) return;
+  if (seen.contains(AddressOfRow(*value))) return;
   const std::string answer = StringIn(row, "answer");
   if (answer == queue::AnswerOfMailbox(mail::Class::kSuspect)) row["answer"] = deliver::kDeliveredByScript;
   if (answer.contains(deliver::kScriptNoteStart)) row["answer"] = deliver::WithoutScriptNote(answer);
@@ -61,27 +66,25 @@ void HideFiling(const TraceViewer& viewer, json::value* value) {
   }
 }
 
-bool CutMailDown(json::object* mail, const TraceViewer& viewer) {
-  const std::string account = StringIn(*mail, "account");
-  const bool is_sender = !account.empty() && viewer.is_in_scope(account);
-  const std::set<std::string> archives = ArchivesOfMail(viewer, *mail);
+bool CutMailDown(json::object* mail, const std::set<std::string>& seen, const std::set<std::string>& archives) {
+  const bool is_sender = seen.contains(StringIn(*mail, "account"));
   std::set<std::string> shown;
   const bool has_recipient = KeepOnly(mail, "recipients", [&](json::value* row) {
     const std::string address = AddressOfRow(*row);
     const std::string original = StringIn(row->as_object(), "original");
     const std::string named = original.empty() ? address : mail::FromXtext(original.substr(original.find(';') + 1));
     const bool is_visible = is_sender && !archives.contains(address);
-    if (viewer.Sees(address) || (is_visible && named == address)) {
+    if (seen.contains(address) || (is_visible && named == address)) {
       shown.insert(address);
-      HideFiling(viewer, row);
+      HideFiling(seen, row);
       return true;
     }
     if (is_visible) *row = json::object{{"address", JsonText(named)}, {"attempts", 0}, {"now", "expanded"}};
     return is_visible && shown.insert(named).second;
   });
   const auto is_shown = [&](json::value* row) {
-    if (row->is_object()) HideFiling(viewer, row);
-    return shown.contains(AddressOfRow(*row)) || viewer.Sees(AddressOfRow(*row));
+    if (row->is_object()) HideFiling(seen, row);
+    return shown.contains(AddressOfRow(*row)) || seen.contains(AddressOfRow(*row));
   };
   if (!is_sender) KeepOnly(mail, "aliases", is_shown);
   KeepOnly(mail, "events", [&](json::value* event) {
@@ -92,15 +95,29 @@ bool CutMailDown(json::object* mail, const TraceViewer& viewer) {
 
 }  // namespace
 
-bool TraceViewer::Sees(const std::string& text) const {
-  const auto address = mail::Address::Parse(text, mail::kStoredAddress);
-  const std::string account = address ? addresses->AccountOf(*address) : std::string();
-  return !account.empty() && is_in_scope(account);
+async::Task<base::Result<std::vector<VisibleMail>>> CutMailsDown(json::array mails, MailViewer* viewer) {
+  std::vector<VisibleMail> visible;
+  async::Turn turn;
+  for (json::value& row : mails) {
+    VisibleMail one{.mail = std::move(row.as_object()), .seen = {}};
+    // A mail whose arrival is no longer kept has the time 0, and so belongs to the earliest owner that is known.
+    const base::WallTime time = base::WallTimeOf(static_cast<std::int64_t>(CountIn(one.mail, "time_us")));
+    const std::set<std::string> addresses = AddressesOfMail(one.mail);
+    for (const std::string& address : addresses) {
+      if (turn.IsOver()) co_await turn.Pass();
+      ASSIGN_OR_CO_RETURN(const bool is_seen, co_await viewer->SeesAddress(address, time));
+      if (is_seen) one.seen.insert(address);
+    }
+    if (CutMailDown(&one.mail, one.seen, ArchivesOfMail(*viewer->site()->addresses(), addresses)))
+      visible.push_back(std::move(one));
+  }
+  co_return visible;
 }
 
-json::object CutTraceDown(json::object answer, const TraceViewer& viewer) {
-  KeepOnly(&answer, "mails", [&viewer](json::value* mail) { return CutMailDown(&mail->as_object(), viewer); });
-  return answer;
+json::array RowsOfVisible(std::vector<VisibleMail> mails) {
+  json::array rows;
+  for (VisibleMail& one : mails) rows.push_back(std::move(one.mail));
+  return rows;
 }
 
 }  // namespace admin::api

@@ -1,28 +1,25 @@
-// Cuts the answer of trace.find down to what somebody may see who has only some addresses or domains.
+// Cuts the mails of a trace down to what somebody may see who has only some accounts or domains.
 #pragma once
 
-#include <functional>
-#include <memory>
+#include <set>
 #include <string>
-#include <string_view>
+#include <vector>
 
 #include <boost/json.hpp>
 
-#include "routing/address_book.h"
+#include "admin/api/mail_viewer.h"
 
 namespace admin::api {
 
-struct TraceViewer {
-  std::function<bool(std::string_view account)> is_in_scope;  // Canonical.
-  std::shared_ptr<const routing::AddressBook> addresses;
-
-  // Whether the address is that of an account in its scope.
-  bool Sees(const std::string& text) const;
+struct VisibleMail {
+  boost::json::object mail;    // A row of trace.find.
+  std::set<std::string> seen;  // Those of its addresses whose accounts the viewer sees, as the row writes them.
 };
 
-// The viewer sees the recipients that are in its scope. Of a mail that one of its accounts has sent it also sees the
+// The viewer sees the recipients whose accounts it sees. Of a mail that such an account has sent it also sees the
 // recipients as that account named them, but not the members of their lists, nor an archive, nor what their scripts and
-// the filter did with the mail.
-boost::json::object CutTraceDown(boost::json::object answer, const TraceViewer& viewer);
+// the filter did with the mail. Other mails are left out.
+async::Task<base::Result<std::vector<VisibleMail>>> CutMailsDown(boost::json::array mails, MailViewer* viewer);
+boost::json::array RowsOfVisible(std::vector<VisibleMail> mails);
 
 }  // namespace admin::api

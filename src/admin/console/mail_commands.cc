@@ -13,13 +13,13 @@
 
 #include <fmt/format.h>
 
-#include "admin/api/trace_view.h"
+#include "admin/api/visible_traces.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
 #include "admin/operations/queue.h"
 #include "admin/queue/queue_commands.h"
+#include "admin/queue/queue_list.h"
 #include "admin/queue/queue_selection.h"
-#include "admin/queue/queue_walk.h"
 #include "console/folder_search.h"
 #include "console/mail_preview.h"
 #include "mailboxes/destination.h"
@@ -38,6 +38,10 @@ constexpr std::size_t kSearchesOfAccountMax = 3;
 constexpr int kPagesReadMax = 10;
 constexpr std::size_t kQuarantinedReadMax = 500;
 
+bool IsWhereaboutsGroup(std::string_view word) {
+  return !word.contains('|') && fmt::format("|{}|", op::kWhereaboutsGroups).contains(fmt::format("|{}|", word));
+}
+
 }  // namespace
 
 void MailCommands::AddTo(CommandTable* table) {
@@ -49,6 +53,9 @@ void MailCommands::AddTo(CommandTable* table) {
 
 Answer MailCommands::Find(op::MailFind request) {
   const std::string text = console::SingleSpaced(request.text);
+  const std::string& group = request.state;
+  if (!group.empty() && !IsWhereaboutsGroup(group))
+    co_return Error(Errc::kInvalid, fmt::format("the state must be one of {}", op::kWhereaboutsGroups));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(request.address));
   if (searching_.count(account.id) >= kSearchesOfAccountMax)
     co_return Error(Errc::kBusy, "other searches of this account are still running; try again");
@@ -57,9 +64,12 @@ Answer MailCommands::Find(op::MailFind request) {
   };
   const std::unique_ptr<std::multiset<store::AccountId>, decltype(end_search)> running(&searching_, end_search);
 
-  Whereabouts found(account.address, text);
+  Whereabouts found(text);
+  const auto is_searched = [&group](filter::FolderRole role) { return group.empty() || IsFolderOfGroup(group, role); };
+  const bool is_narrowed = !text.empty() || !group.empty();
   mailboxes::Mailboxes user(&mail_, {account.address, account.id});
-  ASSIGN_OR_CO_RETURN(const console::StoredMails stored, co_await console::SearchFolders(&user, text, kFoundMailsMax));
+  ASSIGN_OR_CO_RETURN(const console::StoredMails stored,
+                      co_await console::SearchFolders(&user, text, kFoundMailsMax, is_searched));
   found.AddStored(stored.mails);
   const json::object of_deleted{
       {"address", account.address}, {"text", text}, {"limit", text.empty() ? 2 * kFoundMailsMax : 1000}};
@@ -73,10 +83,12 @@ Answer MailCommands::Find(op::MailFind request) {
     found.AddQuarantined(held.rows);
     found.AddRefused(recent.refused);
   }));
-  ASSIGN_OR_CO_RETURN(const bool has_all_nodes, co_await AddTraces(account.address, text, &found));
+  ASSIGN_OR_CO_RETURN(const bool has_all_nodes, co_await AddTraces(account.address, text, is_narrowed, &found));
+  if (!group.empty()) found.KeepGroup(group);
   // The history has mails that were found nowhere else. That says that they are gone only if all was searched.
   const bool was_all_searched = !stored.has_more && deleted.is_whole;
-  const bool has_more = !was_all_searched || found.size() > kFoundMailsMax;
+  const bool lacks_deleted = !deleted.is_whole && (group.empty() || group == "deleted");
+  const bool has_more = stored.has_more || lacks_deleted || found.size() > kFoundMailsMax;
   json::array mails = std::move(found).Take(kFoundMailsMax);
   for (json::value& row : mails) {
     if (!was_all_searched && row.at("state") == "gone") row.at("state") = "not_found";
@@ -87,23 +99,19 @@ Answer MailCommands::Find(op::MailFind request) {
 }
 
 // The history has no index for a part of a sender's address, so that is looked for in the account's newest mails.
-Task<Result<bool>> MailCommands::AddTraces(std::string account, std::string text, Whereabouts* found) const {
-  const api::TraceViewer viewer{.is_in_scope = [&account](std::string_view other) { return other == account; },
-                                .addresses = site_->addresses()};
-  std::vector<json::object> questions{{{"address", account}, {"limit", text.empty() ? 2 * kFoundMailsMax : 1000}}};
+Task<Result<bool>> MailCommands::AddTraces(std::string account, std::string text, bool is_narrowed,
+                                           Whereabouts* found) const {
+  api::MailViewer viewer(site_, account, {});
+  std::vector<json::object> questions{{{"address", account}, {"limit", is_narrowed ? 1000 : 2 * kFoundMailsMax}}};
   if (!text.empty()) questions.push_back({{"address", account}, {"subject", text}, {"limit", kFoundMailsMax}});
   bool has_all_nodes = true;
   for (const json::object& question : questions) {
-    Result<json::object> traced = co_await table_->Run("trace.find", question, {});
+    const Result<api::VisibleTraces> traced = co_await api::FindVisibleTraces(table_, &viewer, question);
     if (!traced && traced.error().code() == Errc::kUnsupported) break;  // No history is kept.
     CO_RETURN_IF_ERROR(traced);
-    const bool has_more = traced->at("more").as_bool();
-    has_all_nodes = has_all_nodes && ListIn(*traced, "silent_nodes").empty();
-    CO_RETURN_IF_ERROR(co_await site_->worker->Run([&] {
-      found->AddTraced(api::CutTraceDown(*std::move(traced), viewer).at("mails").as_array(),
-                       std::bind_front(&api::TraceViewer::Sees, &viewer));
-    }));
-    if (!has_more) break;
+    has_all_nodes = has_all_nodes && traced->silent_nodes.empty();
+    CO_RETURN_IF_ERROR(co_await site_->worker->Run([&] { found->AddTraced(traced->mails); }));
+    if (!traced->has_more) break;
   }
   co_return has_all_nodes;
 }
@@ -138,28 +146,24 @@ Answer MailCommands::MoveToInbox(op::MailMoveToInbox request) const {
 
 // The queue as a trace, which can be cut down to what the administrator of one domain may see.
 Answer MailCommands::TraceQueued(op::TraceQueued request) const {
-  ASSIGN_OR_CO_RETURN(const queue::QueueId after, PlaceIn(request.after));
+  ASSIGN_OR_CO_RETURN(const ListCursor cursor, CursorIn(request.after));
   const QueueSelection from{.sender = request.address.text()};
   const QueueSelection to{.recipient = request.address.text()};
   const base::WallTime now = site_->clock->WallNow();
-  QueueWalk walk(site_->mail->queues(), after);
-  std::vector<std::string> ids;
-  bool is_end = false;
-  while (ids.size() < request.limit && walk.examined() < kExaminedMax && !is_end) {
-    const auto mails = co_await walk.Next(request.limit - ids.size());
-    is_end = mails.empty();
-    for (const queue::QueuedMail& mail : mails) {
-      if (mail.cls != mail::Class::kHeld && (from.Matches(mail, now) || to.Matches(mail, now)))
-        ids.push_back(mail.id.ToString());
-    }
-  }
+  ListRequest wanted{
+      .cursor = cursor, .now = now, .mails_max = request.limit, .window_mails = kExaminedMax, .is_held_first = false};
+  wanted.is_wanted = [&](const queue::QueuedMail& mail) {
+    return mail.cls != mail::Class::kHeld && (from.Matches(mail, now) || to.Matches(mail, now));
+  };
+  const ListPage page = co_await ReadListPage(site_->mail->queues(), std::move(wanted));
   json::array rows;
-  for (const std::string& id : ids) {
-    ASSIGN_OR_CO_RETURN(const json::object traced, co_await table_->Run("trace.find", {{"id", id}}, {}));
+  for (const queue::QueuedMail& mail : page.mails) {
+    const json::object question{{"id", mail.id.ToString()}};
+    ASSIGN_OR_CO_RETURN(const json::object traced, co_await table_->Run("trace.find", question, {}));
     std::ranges::copy(traced.at("mails").as_array(), std::back_inserter(rows));
   }
-  json::object answer{{"mails", std::move(rows)}, {"more", !is_end}};
-  if (!is_end) answer["next"] = walk.reached().ToString();
+  json::object answer{{"mails", std::move(rows)}, {"more", page.next.has_value()}};
+  if (page.next) answer["next"] = page.next->ToString();
   co_return answer;
 }
 

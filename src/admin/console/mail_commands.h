@@ -34,7 +34,8 @@ class MailCommands {
   };
 
   // False: a node has not answered.
-  async::Task<base::Result<bool>> AddTraces(std::string account, std::string text, Whereabouts* found) const;
+  async::Task<base::Result<bool>> AddTraces(std::string account, std::string text, bool is_narrowed,
+                                            Whereabouts* found) const;
   // The member `rows` of the first few pages, until there are `wanted`.
   async::Task<base::Result<Listing>> ReadPages(std::string command, boost::json::object arguments, std::string rows,
                                                std::size_t wanted) const;

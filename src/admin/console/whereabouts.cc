@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <initializer_list>
 #include <map>
 #include <ranges>
 #include <string>
@@ -68,13 +69,33 @@ int UrgencyOf(std::string_view state) {
   return static_cast<int>(std::ranges::find(kRising, state) - kRising.begin());
 }
 
+std::string_view StateInFolder(FolderRole role) {
+  if (role == FolderRole::kJunk) return "junk";
+  if (role == FolderRole::kTrash) return "trash";
+  return role == FolderRole::kOutgoing ? "own" : "delivered";
+}
+
+// Empty: the state says that the mail was not found.
+std::string_view GroupOfState(std::string_view state) {
+  const auto is_one_of = [state](std::initializer_list<std::string_view> states) {
+    return std::ranges::count(states, state) > 0;
+  };
+  if (is_one_of({"junk", "quarantined"})) return state;
+  if (is_one_of({"delivered", "filed", "forwarded", "arriving"})) return "delivered";
+  if (is_one_of({"trash", "deleted", "discarded", "expired", "removed"})) return "deleted";
+  if (is_one_of({"refused", "deferred"})) return "refused";
+  return is_one_of({"own", "sent", "sending", "accepted", "bounced", "held"}) ? "sent" : "";
+}
+
 }  // namespace
+
+bool IsFolderOfGroup(std::string_view group, FolderRole role) {
+  return GroupOfState(StateInFolder(role)) == group;
+}
 
 void Whereabouts::AddStored(const std::vector<console::StoredMail>& mails) {
   for (const console::StoredMail& mail : mails) {
-    const std::map<FolderRole, std::string_view> states{
-        {FolderRole::kJunk, "junk"}, {FolderRole::kTrash, "trash"}, {FolderRole::kOutgoing, "own"}};
-    json::object row{{"state", states.contains(mail.role) ? states.at(mail.role) : "delivered"},
+    json::object row{{"state", StateInFolder(mail.role)},
                      {"time", JsonTime(mail.state.internal_date)},
                      {"from", mail.from},
                      {"subject", mail.subject},
@@ -133,17 +154,18 @@ void Whereabouts::AddRefused(const std::vector<console::RefusedMail>& mails) {
   }
 }
 
-void Whereabouts::AddTraced(const json::array& mails, const std::function<bool(const std::string&)>& is_own) {
-  for (const json::value& value : mails) {
-    const json::object& mail = value.as_object();
+void Whereabouts::AddTraced(const std::vector<api::VisibleMail>& mails) {
+  for (const auto& [mail, seen] : mails) {
     // What a retention rule has removed is among the deleted mail.
     if (!mail.contains("time") || StringIn(mail, "path") == "retention") continue;
     if (!traced_.insert(StringIn(mail, "mail_id") + StringIn(mail, "queue_id")).second) continue;
     const json::array& recipients = mail.at("recipients").as_array();
-    const auto is_to_us = [&is_own](const json::value& row) { return is_own(StringIn(row.as_object(), "address")); };
+    const auto is_to_us = [&seen](const json::value& row) {
+      return seen.contains(StringIn(row.as_object(), "address"));
+    };
     const auto* const own = std::ranges::find_if(recipients, is_to_us);
     if (own != recipients.end()) AddIncoming(mail, own->as_object());
-    if (StringIn(mail, "account") == account_ && !std::ranges::all_of(recipients, is_to_us)) AddOutgoing(mail);
+    if (seen.contains(StringIn(mail, "account")) && !std::ranges::all_of(recipients, is_to_us)) AddOutgoing(mail);
   }
 }
 
@@ -223,6 +245,10 @@ void Whereabouts::Add(Row row) {
   row.order = fmt::format("{} {:020} {}", StringIn(row.json, "time"), row.micros, StringIn(row.json, "subject"));
   const auto matches = [&](std::string_view name) { return sought_.Matches(StringIn(row.json, name)); };
   if (matches("from") || matches("subject") || matches("to")) rows_.push_back(std::move(row));
+}
+
+void Whereabouts::KeepGroup(std::string_view group) {
+  std::erase_if(rows_, [group](const Row& row) { return GroupOfState(StringIn(row.json, "state")) != group; });
 }
 
 json::array Whereabouts::Take(std::size_t limit) && {

@@ -13,17 +13,21 @@
 
 #include <boost/json.hpp>
 
+#include "admin/api/trace_view.h"
 #include "console/activity.h"
 #include "console/folder_search.h"
 #include "mail/text.h"
 
 namespace admin {
 
+// Whether mail in a folder with this role can be in that group.
+bool IsFolderOfGroup(std::string_view group, filter::FolderRole role);
+
 // Add the sources in the order of these functions: a later one leaves out what an earlier one has.
 class Whereabouts {
  public:
   // Only mails are listed that have `text` in their sender, their subject or, if they were sent, a recipient.
-  Whereabouts(std::string account, std::string_view text) : account_(std::move(account)), sought_(text) {}
+  explicit Whereabouts(std::string_view text) : sought_(text) {}
 
   void AddStored(const std::vector<console::StoredMail>& mails);
   // The rows of undelete.list.
@@ -31,8 +35,11 @@ class Whereabouts {
   // The rows of quarantine.list.
   void AddQuarantined(const boost::json::array& mails);
   void AddRefused(const std::vector<console::RefusedMail>& mails);
-  // The rows of trace.find, cut down to what the account may see. `is_own` tells its addresses.
-  void AddTraced(const boost::json::array& mails, const std::function<bool(const std::string&)>& is_own);
+  // As the account itself sees them.
+  void AddTraced(const std::vector<api::VisibleMail>& mails);
+
+  // After all sources: keeps the mails of one of op::kWhereaboutsGroups.
+  void KeepGroup(std::string_view group);
 
   std::size_t size() const { return rows_.size(); }
   // The newest first.
@@ -54,7 +61,6 @@ class Whereabouts {
   // One with the subject of this mail and nearly its time, which it has not given before. Null: there is none.
   Row* FindAlike(const boost::json::object& mail, const std::function<bool(const Row&)>& is_candidate);
 
-  std::string account_;
   mail::TextSearch sought_;
   std::vector<Row> rows_;
   std::set<std::string> traced_;  // The ids of the mails that AddTraced() has had.

@@ -154,6 +154,7 @@ inline constexpr Shape kRevokedToken{"RevokedToken", {{Optional(kTexts), {"warni
 inline constexpr Shape kNewToken{"NewToken", {{kText, {"token"}}}, &kToken};
 inline constexpr Shape kTokens{"Tokens", {{List(kToken), {"tokens"}}}};
 inline constexpr Shape kAuditEntry{"AuditEntry", {{kText, {"time", "actor", "source", "action", "target", "details"}},
+    {Optional(kText), {"summary"}, "The action in words"}, {Optional(kInteger), {"time_us"}},
     {Optional(kText), {"error"}}}};
 inline constexpr Shape kAudit{"Audit", {{List(kAuditEntry), {"entries"}}, kNext}};
 
@@ -209,6 +210,8 @@ struct AuditList : Page {
       "Show who has changed what, when and from where, the newest first", &kAudit,
       {{"GET", "/audit", kDomainAdmin, 0, nullptr, {"entries", "target"}}}};
   std::string text = OptionalText({"text", "Only the entries that contain this", "[TEXT]"});
+  std::uint64_t since = Number({"since", "Unix time"}, kUnixSecondsMax);
+  std::optional<std::uint64_t> until = IfGiven(Number({"until", "Unix time"}, kUnixSecondsMax));
   std::vector<std::string> domains = Domains();
 };
 

@@ -10,6 +10,7 @@ namespace admin::op {
 inline constexpr std::size_t kFolderBytesMax = 4096;  // The store has the real limit.
 inline constexpr Type kWhereabouts = OneOf("delivered|filed|junk|trash|own|deleted|discarded|expired|quarantined|held|"
     "arriving|deferred|refused|removed|forwarded|gone|not_found|accepted|sending|sent|bounced");
+inline constexpr std::string_view kWhereaboutsGroups = "delivered|junk|quarantined|deleted|refused|sent";
 inline constexpr Shape kFoundMail{"FoundMail", {{kWhereabouts, {"state"}}, {kText, {"time", "from", "subject"}},
     {Optional(kText), {"to", "folder", "rule", "detail", "next_attempt", "deleted", "queue_id"}},
     {Optional(kInteger), {"uid", "deleted_id"}}, {Optional(kTexts), {"reasons"}}, {Optional(kBool), {"may_release"}}}};
@@ -21,7 +22,8 @@ inline constexpr Shape kClientSettings{"ClientSettings", {{kText, {"host", "logi
 struct MailFind : OfAccount {
   static constexpr Declaration kDeclaration{"mail.find", kReads, "Find mail by sender or subject, wherever it is",
       &kFoundMails, {{"GET", "/accounts/{address}/mail", kHelpDesk, kOrOwn | kOrTeamReader}}};
-  std::string text = OptionalText("text", 300);
+  std::string text = OptionalText({"text", "A part of the sender or the subject"}, 300);
+  std::string state = Word({"state", "Only mail in this state"}, kWhereaboutsGroups);
 };
 
 struct MailMoveToInbox : OfAccount {

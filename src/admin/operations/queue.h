@@ -8,6 +8,7 @@
 namespace admin::op {
 
 inline constexpr std::size_t kQueueIdBytesMax = 64;
+inline constexpr std::size_t kQueueCursorBytesMax = 128;
 inline constexpr std::size_t kPatternBytesMax = 400;  // The longest address (RFC 5321 §4.5.3.1.3) and some asterisks.
 inline constexpr Shape kPause{"Pause", {{Optional(kInteger), {"paused_seconds"}}, {Optional(kText), {"pause_reason"}}}};
 inline constexpr Shape kQueuedRecipient{"QueuedRecipient", {{kText, {"address", "destination", "last_answer"}},
@@ -68,9 +69,10 @@ inline constexpr Audit kQueueAudit{.make_text = AuditTextOfQueueChange};
 struct QueueList : Criteria {
   static constexpr Declaration kDeclaration{"queue.list", kReads, "List queued mail", &kQueue,
       {{"GET", "/queue", kAdmin}}};
-  std::string after = OptionalText(kAfter, kQueueIdBytesMax);
+  std::string after = OptionalText(kAfter, kQueueCursorBytesMax);
   std::uint32_t limit = Count("limit", 50, 200);
   bool subjects = Flag("subjects");
+  bool oldest_first = Flag({"oldest_first", "By age within each 20,000 mails, instead of by queue id"});
 };
 
 struct QueueTally : Criteria {
@@ -138,10 +140,11 @@ struct OfQuarantined : Request {
 struct QuarantineList : Request {
   static constexpr Declaration kDeclaration{"quarantine.list", kReads,
       "List quarantined mail, once for each account that it is for", &kQuarantine,
-      {{"GET", "/quarantine", kHelpDesk, kOrOwn, nullptr, {"mails", "address"}}}};
+      {{"GET", "/quarantine", kHelpDesk, kOrOwn}}};
   ScopedAddress address = OptionalAddress({"address", "Only that of this account", "[ADDRESS]"}, kAccount);
   std::vector<std::string> domains = Domains(kDomainsOption);
-  std::string text = OptionalText("text");
+  std::string text = OptionalText({"text", "A part of the recipient, the sender or the subject", "--text TEXT"});
+  accounts::Role viewer = CallerRole();
   std::string after = OptionalText(kAfter, kQueueIdBytesMax);
   std::uint32_t limit = Count("limit", 50, 200);
 };
@@ -155,6 +158,13 @@ struct QuarantineRelease : OfQuarantined {
   static constexpr Declaration kDeclaration{"quarantine.release", kChanges,
       "Deliver a quarantined mail to one of its recipients", &kReleased,
       {{"POST", "/quarantine/{id}/release", kHelpDesk, kOrOwn}}, {"{id} {address}"}};
+};
+
+struct QuarantineDelete : OfQuarantined {
+  static constexpr Declaration kDeclaration{"quarantine.delete", kChanges,
+      "Delete a quarantined mail permanently for one of its recipients", &kReleased,
+      {{"DELETE", "/quarantine/{id}", kDomainAdmin, kOrOwn}}, {"{id} {address}"}};
+  accounts::Role viewer = CallerRole();
 };
 
 // ---- Traces ----
@@ -203,7 +213,7 @@ struct TraceQueued : Request {
   static constexpr Declaration kDeclaration{"trace.queued", kReads, "Trace the queued mail of an address or a domain",
       &kTrace, {{"GET", "/trace/queued", kHelpDesk, kOrOwn}}};
   ScopedAddress address = SoughtAddress("address", kTraced);
-  std::string after = OptionalText(kAfter, kQueueIdBytesMax);
+  std::string after = OptionalText(kAfter, kQueueCursorBytesMax);
   std::uint32_t limit = Count("limit", 50, 200);
 };
 

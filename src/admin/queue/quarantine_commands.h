@@ -3,13 +3,13 @@
 
 #include <boost/json.hpp>
 
+#include "accounts/site.h"
 #include "admin/control/command_table.h"
 #include "deliver/quarantine/releases.h"
-#include "gateway/queues.h"
 
 namespace admin {
 
-// Thread: the node's shard. Borrows the releases.
-void AddQuarantineCommands(gateway::Queues queues, deliver::held::Releases* releases, CommandTable* table);
+// Thread: the node's shard. Borrows site and releases.
+void AddQuarantineCommands(const accounts::Site* site, deliver::held::Releases* releases, CommandTable* table);
 
 }  // namespace admin

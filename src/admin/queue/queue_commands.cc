@@ -11,6 +11,7 @@
 #include "admin/control/json_values.h"
 #include "admin/operations/queue.h"
 #include "admin/queue/queue_json.h"
+#include "admin/queue/queue_list.h"
 #include "admin/queue/queue_selection.h"
 #include "admin/queue/queue_subject.h"
 #include "admin/queue/queue_tally.h"
@@ -30,7 +31,27 @@ namespace {
 
 constexpr std::size_t kQueuedReadBytesMax = 256u << 10;
 
+Answer ListQueueByAge(const NodeParts* parts, op::QueueList request) {
+  ASSIGN_OR_CO_RETURN(const ListCursor cursor, CursorIn(request.after));
+  ASSIGN_OR_CO_RETURN(const QueueSelection selection, QueueSelection::Of(request));
+  const ListRequest wanted{.selection = selection,
+                           .cursor = cursor,
+                           .now = parts->clock->WallNow(),
+                           .mails_max = request.limit,
+                           .window_mails = kExaminedMax,
+                           .is_held_first = false};
+  const ListPage page = co_await ReadListPage(parts->mail->queues(), wanted);
+  json::array rows;
+  for (const QueuedMail& mail : page.mails) rows.push_back(QueuedMailSummary(mail, selection, wanted.now));
+  if (request.subjects) co_await ListedSubjects(parts->mail->queues()).AddTo(&rows);
+  json::object answer{{"mails", std::move(rows)}, {"examined", page.examined}};
+  AddMissing(page.missing, &answer);
+  if (page.next) answer["next"] = page.next->ToString();
+  co_return answer;
+}
+
 Answer ListQueue(const NodeParts* parts, op::QueueList request) {
+  if (request.oldest_first) co_return co_await ListQueueByAge(parts, std::move(request));
   ASSIGN_OR_CO_RETURN(const QueueId after, PlaceIn(request.after));
   ASSIGN_OR_CO_RETURN(const QueueSelection selection, QueueSelection::Of(request));
   const base::WallTime now = parts->clock->WallNow();

@@ -50,13 +50,21 @@ std::string ListCursor::ToString() const {
                      after->queued_at.time_since_epoch().count(), after->id.ToString());
 }
 
+base::Result<ListCursor> CursorIn(const std::string& text) {
+  const std::optional<ListCursor> cursor = text.empty() ? ListCursor() : ListCursor::Parse(text);
+  if (!cursor) return base::Error(base::Errc::kInvalid, "\"after\" must be the \"next\" of the previous page");
+  return *cursor;
+}
+
 async::Task<ListPage> ReadListPage(gateway::Queues queues, ListRequest request) {
   std::map<ListRank, queue::QueuedMail> first;  // One more than the page has, to know whether another page follows.
   const auto offer = [&request, &first](const queue::QueuedMail& mail) {
-    const ListRank rank = ListRankOf(mail);
+    ListRank rank = ListRankOf(mail);
+    rank.is_unheld = rank.is_unheld || !request.is_held_first;
     const bool is_on_earlier_page = request.cursor.after && rank <= *request.cursor.after;
     const bool is_on_later_page = first.size() > request.mails_max && rank > first.rbegin()->first;
     if (is_on_earlier_page || is_on_later_page || !request.selection.Matches(mail, request.now)) return;
+    if (request.is_wanted && !request.is_wanted(mail)) return;
     first.emplace(rank, mail);
     if (first.size() > request.mails_max + 1) first.erase(std::prev(first.end()));
   };
@@ -67,7 +75,7 @@ async::Task<ListPage> ReadListPage(gateway::Queues queues, ListRequest request) 
     is_end = mails.empty();
     std::ranges::for_each(mails, offer);
   }
-  ListPage page{.mails = {}, .examined = walk.examined(), .next = {}};
+  ListPage page{.mails = {}, .examined = walk.examined(), .missing = walk.missing(), .next = {}};
   if (first.size() > request.mails_max) {
     first.erase(std::prev(first.end()));
     page.next = ListCursor{.window_after = request.cursor.window_after, .after = first.rbegin()->first};

@@ -1,9 +1,10 @@
-// The list of the queue page: held mail first, since it needs a person, and the oldest first.
+// A page of the queue, the oldest mail first.
 #pragma once
 
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,18 +39,24 @@ struct ListCursor {
 };
 
 struct ListRequest {
-  QueueSelection selection;
+  QueueSelection selection{};
   ListCursor cursor;
   base::WallTime now;
   std::size_t mails_max = 0;
   std::uint64_t window_mails = 0;
+  bool is_held_first = true;                                  // Held mail needs a person.
+  std::function<bool(const queue::QueuedMail&)> is_wanted{};  // Beside the selection. Null: all are.
 };
 
 struct ListPage {
   std::vector<queue::QueuedMail> mails;
   std::uint64_t examined = 0;
+  std::size_t missing = 0;         // As QueueWalk::missing().
   std::optional<ListCursor> next;  // Nothing: the list ends here.
 };
+
+// An empty text is the start. Errors: kInvalid.
+base::Result<ListCursor> CursorIn(const std::string& text);
 
 // Reads one window, and keeps no more mails than the page has.
 async::Task<ListPage> ReadListPage(gateway::Queues queues, ListRequest request);

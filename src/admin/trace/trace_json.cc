@@ -39,8 +39,8 @@ struct RecipientFate {
   std::optional<base::WallTime> ended_at;  // Unless it goes on.
 };
 
-// Only what is done for single recipients is of class held: a user's own release, and the end of what was held for
-// long.
+// Only what is done for single recipients is of class held: a user's own release or deletion, and the end of what
+// was held for long.
 std::string_view EventNameOf(const Control& control) {
   const bool is_for_some = control.cls == mail::Class::kHeld;
   switch (control.operation) {
@@ -87,6 +87,8 @@ void Follow(const Outcome& outcome, base::WallTime at, std::vector<RecipientFate
     const bool is_final = recipient.state == RecipientState::kDelivered ||
                           (recipient.state == RecipientState::kBounced && recipient.told);
     if (fate.state != RecipientState::kHeld || is_final) fate.state = recipient.state;
+    // The event of a deletion from the quarantine does not say for whom it was.
+    if (std::exchange(fate.removed, false)) fate.ended_at.reset();
     if (queue::IsOver(fate.state)) fate.ended_at = at;
     fate.attempts += 1;
     fate.answer = recipient.answer;
@@ -169,6 +171,8 @@ json::object ToJson(const Event& event, const Arrival* arrival) {
 
 // Of a recipient that the queue still has.
 void AddWait(const queue::RecipientStatus& recipient, base::WallTime now, json::object* out) {
+  if (recipient.state == RecipientState::kBounced && StringIn(*out, "now") == "removed") return;
+  if (!queue::IsOver(recipient.state)) out->erase("ended");
   (*out)["now"] = ToString(recipient.state);
   AddText("destination", recipient.destination, out);
   AddText("answer", recipient.last_answer, out);

@@ -9,8 +9,10 @@
 #include <string>
 #include <utility>
 
+#include "accounts/tenure.h"
 #include "async/side_by_side.h"
 #include "base/slow_thresholds.h"
+#include "deliver/local/archive_copies.h"
 #include "deliver/local/local_courier_lookup.h"
 #include "deliver/local/sent_copy.h"
 #include "gateway/sharing.h"
@@ -112,6 +114,24 @@ async::Task<base::Result<std::string>> FollowRename(std::shared_ptr<const routin
 }  // namespace
 
 async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
+  if (claim.cls != mail::Class::kSuspect || !tables_) return DeliverAlike(std::move(claim), outcomes);
+  return DeliverJunk(std::move(claim), outcomes);
+}
+
+async::Task<void> LocalCourier::DeliverJunk(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
+  const std::vector<std::uint32_t> copies = ArchiveCopiesIn(*tables_(), claim.envelope);
+  if (!copies.empty() && IsFromBlockedSender(claim.envelope)) {
+    const auto is_copy = [&copies](std::uint32_t recipient) { return std::ranges::binary_search(copies, recipient); };
+    queue::Claim for_archives = claim;
+    for_archives.cls = mail::Class::kNormal;
+    std::erase_if(for_archives.recipients, std::not_fn(is_copy));
+    std::erase_if(claim.recipients, is_copy);
+    if (!for_archives.recipients.empty()) co_await DeliverAlike(std::move(for_archives), outcomes);
+  }
+  if (!claim.recipients.empty()) co_await DeliverAlike(std::move(claim), outcomes);
+}
+
+async::Task<void> LocalCourier::DeliverAlike(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
   std::map<replog::PartitionId, Stops> stops_of;
   std::vector<async::Task<void>> copies;
   const std::size_t before = outcomes->size();
@@ -121,11 +141,15 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
       outcomes->push_back(OutcomeOfDiscard(claim, recipient));
       continue;
     }
-    if (claim.envelope.recipients[recipient].original == gateway::kSentCopy) {
-      copies.push_back(FileSentCopy(&claim, {recipient, address, {}}, outcomes));
+    const bool is_sent_copy = claim.envelope.recipients[recipient].original == gateway::kSentCopy;
+    Stop stop =
+        is_sent_copy ? Stop{recipient, address, {}} : Stop{recipient, AccountOf(address), PrefixFor(claim, address)};
+    if (mailboxes_->site_table().MayHave(accounts::Tenures::kName) && !co_await FollowOwner(&claim, &stop, outcomes))
+      continue;
+    if (is_sent_copy) {
+      copies.push_back(FileSentCopy(&claim, std::move(stop), outcomes));
       continue;
     }
-    Stop stop{recipient, AccountOf(address), PrefixFor(claim, address)};
     // An account gets one copy only if all its recipients go into one entry, under one address.
     if (tables_ && tables_()->OtherAddressOf(stop.account))
       stop.account = (co_await FollowRename(tables_(), mailboxes_, stop.account)).value_or(stop.account);
@@ -148,6 +172,23 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
     LogDelivery(claim, outcome, clock_->WallNow());
   }
   if (place.is_away()) co_await place.Return();
+}
+
+async::Task<bool> LocalCourier::FollowOwner(const queue::Claim* claim, Stop* stop,
+                                            std::vector<queue::RecipientOutcome>* outcomes) {
+  const auto found = co_await accounts::FindDeliveryAddress(mailboxes_, clock_, stop->account, claim->queued_at);
+  if (!found) {
+    outcomes->push_back(OutcomeOfFailure(stop->recipient, found.error()));
+    co_return false;
+  }
+  const std::optional<std::string>& address = *found;
+  if (address) {
+    stop->account = *address;
+  } else {
+    outcomes->push_back({stop->recipient, queue::Outcome::kRejected,
+                         "5.1.1 the account that this mail was accepted for has been removed"});
+  }
+  co_return address.has_value();
 }
 
 std::deque<LocalCourier::Entry> LocalCourier::LineUp(std::map<replog::PartitionId, Stops>* stops_of) const {
@@ -382,6 +423,8 @@ async::Task<base::Result<>> LocalCourier::SendOn(const queue::Claim* claim, std:
   const mail::Recipient& before = claim->envelope.recipients[recipient];
   mail::Envelope envelope = claim->envelope;
   envelope.recipients.clear();
+  // A mail that is being delivered has been judged, and released if it was quarantined.
+  envelope.cls = claim->cls == mail::Class::kHeld ? mail::Class::kNormal : claim->cls;
   for (std::string& address : addresses) {
     envelope.recipients.push_back(
         {.address = std::move(address), .notify = before.notify, .original = before.original});

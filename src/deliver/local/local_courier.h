@@ -89,6 +89,12 @@ class LocalCourier final : public Courier {
     Stops stops;
   };
 
+  // An archive's copy goes to its INBOX if the sender is on a blocklist.
+  async::Task<void> DeliverJunk(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes);
+  // To all recipients of the claim, with its class.
+  async::Task<void> DeliverAlike(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes);
+  // Makes the stop that of the account which had its address when the mail was queued. False: it has got its outcome.
+  async::Task<bool> FollowOwner(const queue::Claim* claim, Stop* stop, std::vector<queue::RecipientOutcome>* outcomes);
   // Those of one account stay together, which gets one copy.
   static std::vector<Stops> CutToEntries(Stops stops);
   // Those of partitions that are held up come last. Takes the stops, and leaves the partitions.

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "async/given.h"
 #include "deliver/local/local_courier.h"
 #include "deliver/testing.h"
 #include "gateway/queues.h"
@@ -48,11 +49,12 @@ class HeldCourierTest : public ::testing::Test {
   held::ReleaseKey key_{&bed_.node().store()};
   LocalCourier mailboxes_{bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {}};
   const gateway::Queues queues_{bed_.queue(), nullptr};
-  held::Releases releases_{
-      {.show = std::bind_front(&gateway::Queues::Show, queues_),
-       .release = std::bind_front(&gateway::Queues::Release, queues_),
-       .key = &key_,
-       .account_of = [this](const std::string& recipient) { return mailboxes_.AccountOf(recipient); }}};
+  held::Releases releases_{{.show = std::bind_front(&gateway::Queues::Show, queues_),
+                            .release = std::bind_front(&gateway::Queues::Release, queues_),
+                            .key = &key_,
+                            .owner_of = [this](const std::string& recipient, base::WallTime) {
+                              return async::Given(base::Result<std::string>(mailboxes_.AccountOf(recipient)));
+                            }}};
   QuarantineCourier courier_{bed_.queue(), &releases_, &bed_.node().clock(), &mailboxes_};
 };
 

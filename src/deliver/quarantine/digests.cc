@@ -71,7 +71,7 @@ async::Task<base::Result<>> Digests::RunIn(replog::PartitionId partition, base::
   queue::QueueId after{partition, {}};
   for (bool is_end = false; !is_end;) {
     Found found;
-    is_end = co_await Gather(due, &after, &found);
+    ASSIGN_OR_CO_RETURN(is_end, co_await Gather(due, &after, &found));
     for (auto& [user, places] : found.untold) CO_RETURN_IF_ERROR(co_await Tell(user, std::move(places)));
     for (Place& place : found.expired) CO_RETURN_IF_ERROR(co_await End(std::move(place)));
   }
@@ -81,36 +81,38 @@ async::Task<base::Result<>> Digests::RunIn(replog::PartitionId partition, base::
 
 // ---- What there is to do ----
 
-async::Task<bool> Digests::Gather(base::WallTime due, queue::QueueId* after, Found* found) const {
+async::Task<base::Result<bool>> Digests::Gather(base::WallTime due, queue::QueueId* after, Found* found) const {
   async::Turn turn;
   while (found->size < kFoundMax) {
     if (turn.IsOver()) co_await turn.Pass();
     const std::vector<queue::QueuedMail> mails = world_.queue->ListPartition(*after, kListedAtOnce);
     if (mails.empty()) co_return true;
     *after = mails.back().id;
-    for (const queue::QueuedMail& mail : mails) Add(mail, due, found);
+    for (const queue::QueuedMail& mail : mails) {
+      if (mail.cls == mail::Class::kHeld && mail.queued_at <= due) CO_RETURN_IF_ERROR(co_await Add(&mail, found));
+    }
   }
   co_return false;
 }
 
-void Digests::Add(const queue::QueuedMail& mail, base::WallTime due, Found* found) const {
-  if (mail.cls != mail::Class::kHeld || mail.queued_at > due) return;
-  if (std::vector<std::uint32_t> expired = ExpiredOf(mail); !expired.empty()) {
-    found->expired.push_back({mail.id, std::move(expired)});
+async::Task<base::Result<>> Digests::Add(const queue::QueuedMail* mail, Found* found) const {
+  if (std::vector<std::uint32_t> expired = ExpiredOf(*mail); !expired.empty()) {
+    found->expired.push_back({mail->id, std::move(expired)});
     found->size += 1;
-    return;
+    co_return base::Result<>();
   }
-  if (!IsForUsers(mail)) return;
-  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
-    if (!MustBeNamed(mail, mail.recipients[i])) continue;
-    std::string account = world_.account_of(mail.recipients[i].address);
+  if (!IsForUsers(*mail)) co_return base::Result<>();
+  for (std::uint32_t i = 0; i < mail->recipients.size(); ++i) {
+    if (!MustBeNamed(*mail, mail->recipients[i])) continue;
+    ASSIGN_OR_CO_RETURN(std::string account, co_await world_.owner_of(mail->recipients[i].address, mail->queued_at));
     if (account.empty()) continue;
-    std::vector<Place>& places = found->untold[{mail.id.partition, std::move(account)}];
-    const bool is_known = !places.empty() && places.back().mail == mail.id;
-    if (!is_known) places.push_back({mail.id, {}});
+    std::vector<Place>& places = found->untold[{mail->id.partition, std::move(account)}];
+    const bool is_known = !places.empty() && places.back().mail == mail->id;
+    if (!is_known) places.push_back({mail->id, {}});
     places.back().recipients.push_back(i);
     found->size += 1;
   }
+  co_return base::Result<>();
 }
 
 // Who was told that it is kept without an end is told again once there is one.
@@ -198,7 +200,7 @@ async::Task<std::optional<DigestItem>> Digests::Describe(queue::QueuedMail mail,
   item.subject = mail::DecodeHeaderText(fields.subject.value_or(""));
   item.why = WhyHeld(mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields)).value_or(mail::Verdict()));
   ReleaseName name{.mail = mail.id, .recipient = recipient, .proof = {}};
-  name.proof = ProofOf(world_.key->bytes(), name, mail.envelope.id, account);
+  name.proof = ProofOf(world_.key->bytes(), name, mail.envelope.id, mail.recipients[recipient].address);
   item.release_address = name.ToString() + account.substr(account.rfind('@'));
   co_return item;
 }

@@ -51,7 +51,7 @@ class Digests {
     std::function<async::Task<base::Result<store::Account>>(std::string address)> find_account;
     const base::Clock* clock = nullptr;
     ReleaseKey* key = nullptr;
-    AccountOf account_of;
+    OwnerOf owner_of;
     DigestMetrics metrics{};
     // The partitions of nodes' queues that this node runs now. Null: it has none.
     std::function<std::vector<replog::PartitionId>()> node_queues{};
@@ -88,8 +88,8 @@ class Digests {
   async::Task<void> Watch();
   async::Task<base::Result<>> RunIn(replog::PartitionId partition, base::WallTime due);
   // Looks through one partition from `after` on. True: to its end.
-  async::Task<bool> Gather(base::WallTime due, queue::QueueId* after, Found* found) const;
-  void Add(const queue::QueuedMail& mail, base::WallTime due, Found* found) const;
+  async::Task<base::Result<bool>> Gather(base::WallTime due, queue::QueueId* after, Found* found) const;
+  async::Task<base::Result<>> Add(const queue::QueuedMail* mail, Found* found) const;
   bool MustBeNamed(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) const;
   std::vector<std::uint32_t> ExpiredOf(const queue::QueuedMail& mail) const;
   async::Task<base::Result<>> Tell(User user, std::vector<Place> places);

@@ -21,8 +21,9 @@ inline bool IsHeldFor(const queue::QueuedMail& mail, const queue::RecipientStatu
 // Whether its recipients may decide what becomes of it. A mail with a virus only an operator lets through.
 bool IsForUsers(const queue::QueuedMail& mail);
 
-// The account whose mailbox a recipient's mail goes to, whether or not it exists; empty: it goes elsewhere.
-using AccountOf = std::function<std::string(const std::string& recipient)>;
+// The present address of the account that a mail is for which was queued for a recipient at that time, whether or not
+// the account exists yet. Empty: it goes elsewhere, or its account has been removed.
+using OwnerOf = std::function<async::Task<base::Result<std::string>>(std::string recipient, base::WallTime queued_at)>;
 
 // The secret that proves release addresses. It lies in the volume, so that addresses outlive a restart and a backup.
 //

@@ -35,9 +35,9 @@ constexpr std::string_view kAlice = "alice@example.test";
 constexpr std::string_view kBob = "bob@example.test";
 
 // As the node has it: sub-addresses are the account's, and mail for elsewhere has none.
-std::string AccountOf(const std::string& recipient) {
+async::Task<base::Result<std::string>> OwnerOfRecipient(std::string recipient, base::WallTime /*queued_at*/) {
   const mail::Address address = *mail::Address::Parse(recipient);
-  return address.domain == "example.test" ? address.WithoutDetail('+').CanonicalKey() : "";
+  co_return address.domain == "example.test" ? address.WithoutDetail('+').CanonicalKey() : "";
 }
 
 class HeldMailTest : public ::testing::Test {
@@ -65,7 +65,7 @@ class HeldMailTest : public ::testing::Test {
                         .release = [this](queue::QueueId id, std::vector<std::uint32_t> recipients,
                                           mail::Class cls) { return queue_->Release(id, std::move(recipients), cls); },
                         .key = key_.get(),
-                        .account_of = AccountOf,
+                        .owner_of = OwnerOfRecipient,
                         .before_release = std::bind_front(&HeldMailTest::Hear, this)});
     digests_ = std::make_unique<Digests>(
         Digests::World{
@@ -74,7 +74,7 @@ class HeldMailTest : public ::testing::Test {
             .find_account = [this](std::string address) { return node_.store().FindAccount(std::move(address)); },
             .clock = &clock_,
             .key = key_.get(),
-            .account_of = AccountOf},
+            .owner_of = OwnerOfRecipient},
         rules_);
   }
   async::Task<void> Hear(queue::QueueId id, std::string account) {

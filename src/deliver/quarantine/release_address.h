@@ -28,7 +28,7 @@ struct ReleaseName {
   friend bool operator==(const ReleaseName&, const ReleaseName&) = default;
 };
 
-// A keyed checksum (HMAC-SHA-256, 130 bits of it) over the place and the id of a mail and the account that it is for:
+// A keyed checksum (HMAC-SHA-256, 130 bits of it) over the place and the id of a mail and the address that it is for:
 // of a volume that was put back from a copy, another mail may have the same place.
 std::string ProofOf(std::string_view key, const ReleaseName& name, std::string_view mail_id, std::string_view account);
 // Takes as long wherever they differ.

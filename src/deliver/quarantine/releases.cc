@@ -1,5 +1,7 @@
 #include "deliver/quarantine/releases.h"
 
+#include <algorithm>
+#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -27,12 +29,27 @@ async::Task<base::Result<Releases::Held>> Releases::Find(mail::Address address) 
   const std::optional<queue::QueuedMail>& mail = *shown;
   if (!mail) co_return Error(is_gone);
   if (name->recipient >= mail->recipients.size() || !IsForUsers(*mail)) co_return Error(never_made);
-  Held held{.mail = name->mail, .account = world_.account_of(mail->recipients[name->recipient].address)};
-  const std::string proof = ProofOf(world_.key->bytes(), *name, mail->envelope.id, held.account);
-  if (held.account.empty() || !IsSameProof(proof, name->proof)) co_return Error(never_made);
-  held.recipients = RecipientsOf(*mail)[held.account];
-  if (held.recipients.empty()) co_return Error(is_gone);
-  co_return held;
+  const std::string& recipient = mail->recipients[name->recipient].address;
+  ASSIGN_OR_CO_RETURN(std::string owner, co_await world_.owner_of(recipient, mail->queued_at));
+  const auto is_made_for = [&](const std::string& subject) {
+    return IsSameProof(ProofOf(world_.key->bytes(), *name, mail->envelope.id, subject), name->proof);
+  };
+  // Earlier releases have made the proof for the account's address, which a rename changes.
+  if (!is_made_for(recipient) && !is_made_for(owner)) co_return Error(never_made);
+  ASSIGN_OR_CO_RETURN(Recipients recipients, co_await RecipientsOf(&*mail));
+  const auto own = recipients.find(owner);
+  if (own == recipients.end()) co_return Error(is_gone);
+  co_return Held{.mail = *mail, .account = std::move(owner), .recipients = std::move(own->second)};
+}
+
+async::Task<base::Result<Releases::Held>> Releases::FindFor(queue::QueueId id, std::string account) const {
+  const Error is_gone(Errc::kNotFound, "there is no such mail in the quarantine of " + account);
+  ASSIGN_OR_CO_RETURN(std::optional<queue::QueuedMail> mail, co_await world_.show(id));
+  if (!mail) co_return Error(is_gone);
+  ASSIGN_OR_CO_RETURN(Recipients recipients, co_await RecipientsOf(&*mail));
+  const auto own = recipients.find(account);
+  if (own == recipients.end()) co_return Error(is_gone);
+  co_return Held{.mail = *std::move(mail), .account = std::move(account), .recipients = std::move(own->second)};
 }
 
 async::Task<base::Result<>> Releases::Release(mail::Address address) {
@@ -41,31 +58,51 @@ async::Task<base::Result<>> Releases::Release(mail::Address address) {
 }
 
 async::Task<base::Result<>> Releases::ReleaseFor(queue::QueueId id, std::string account) {
-  ASSIGN_OR_CO_RETURN(const std::optional<queue::QueuedMail> mail, co_await world_.show(id));
-  Held held{.mail = id, .account = std::move(account)};
-  if (mail) held.recipients = RecipientsOf(*mail)[held.account];
-  if (!mail || held.recipients.empty())
-    co_return Error(Errc::kNotFound, "there is no such mail in the quarantine of " + held.account);
-  if (!IsForUsers(*mail))
+  ASSIGN_OR_CO_RETURN(Held held, co_await FindFor(id, std::move(account)));
+  if (!IsForUsers(held.mail))
     co_return Error(Errc::kDenied, "this mail has a virus; only `posthorn queue release` releases it");
   co_return co_await Let(std::move(held));
 }
 
-std::map<std::string, std::vector<std::uint32_t>> Releases::RecipientsOf(const queue::QueuedMail& mail) const {
-  std::map<std::string, std::vector<std::uint32_t>> recipients;
-  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
-    if (IsHeldFor(mail, mail.recipients[i])) recipients[world_.account_of(mail.recipients[i].address)].push_back(i);
+async::Task<base::Result<std::vector<std::uint32_t>>> Releases::FindDeletable(queue::QueueId id,
+                                                                              std::string account) const {
+  ASSIGN_OR_CO_RETURN(Held held, co_await FindFor(id, std::move(account)));
+  const std::vector<std::uint32_t> copies = ArchiveCopiesOf(held.mail);
+  const auto is_held = [&held](const queue::RecipientStatus& one) { return IsHeldFor(held.mail, one); };
+  const bool is_archive = std::ranges::find_first_of(held.recipients, copies) != held.recipients.end();
+  if (is_archive && std::cmp_greater(std::ranges::count_if(held.mail.recipients, is_held), copies.size())) {
+    co_return Error(Errc::kDenied, "the archive needs this mail if a recipient releases it; delete their copies first");
   }
-  recipients.erase(std::string());
-  return recipients;
+  co_return std::move(held.recipients);
+}
+
+async::Task<base::Result<Releases::Recipients>> Releases::RecipientsOf(const queue::QueuedMail* mail) const {
+  Recipients recipients;
+  for (std::uint32_t i = 0; i < mail->recipients.size(); ++i) {
+    if (!IsHeldFor(*mail, mail->recipients[i])) continue;
+    ASSIGN_OR_CO_RETURN(const std::string owner,
+                        co_await world_.owner_of(mail->recipients[i].address, mail->queued_at));
+    if (!owner.empty()) recipients[owner].push_back(i);
+  }
+  co_return recipients;
+}
+
+// Those that are still in quarantine.
+std::vector<std::uint32_t> Releases::ArchiveCopiesOf(const queue::QueuedMail& mail) const {
+  if (!world_.archive_copies) return {};
+  std::vector<std::uint32_t> copies = world_.archive_copies(mail.envelope);
+  std::erase_if(copies, [&mail](std::uint32_t copy) { return !IsHeldFor(mail, mail.recipients[copy]); });
+  return copies;
 }
 
 async::Task<base::Result<>> Releases::Let(Held held) {
-  if (world_.before_release) co_await world_.before_release(held.mail, held.account);
+  if (world_.before_release) co_await world_.before_release(held.mail.id, held.account);
+  std::vector<std::uint32_t> recipients;
+  std::ranges::set_union(held.recipients, ArchiveCopiesOf(held.mail), std::back_inserter(recipients));
   // Still of class held: others may wait for it, and whoever has it released finds it in the INBOX.
-  CO_RETURN_IF_ERROR(co_await world_.release(held.mail, held.recipients, mail::Class::kHeld));
+  CO_RETURN_IF_ERROR(co_await world_.release(held.mail.id, std::move(recipients), mail::Class::kHeld));
   if (world_.released != nullptr) world_.released->Add();
-  base::LogInfo("held_mail_released", {{"queue_id", held.mail.ToString()}, {"to", held.account}});
+  base::LogInfo("held_mail_released", {{"queue_id", held.mail.id.ToString()}, {"to", held.account}});
   co_return base::Result<>();
 }
 

@@ -162,6 +162,11 @@ async::Task<std::vector<mail::Recipient>> Bounces::RecipientsOf(std::string addr
 async::Task<std::optional<queue::Notice>> Bounces::Write(const queue::Claim* claim,
                                                          std::vector<mail::DsnRecipient> recipients) {
   const bool to_postmaster = claim->envelope.sender.empty();
+  base::Result<std::optional<std::string>> sender = claim->envelope.sender;
+  if (!to_postmaster && options_.follow_sender)
+    sender = co_await options_.follow_sender(claim->envelope.sender, claim->queued_at);
+  if (!sender) co_return std::nullopt;
+  const std::optional<std::string> told = to_postmaster ? std::nullopt : *std::move(sender);
   // RFC 3461 §4.3: RET is for failures.
   const bool has_failure =
       std::ranges::any_of(recipients, [](const auto& one) { return one.action == mail::DsnAction::kFailed; });
@@ -185,7 +190,7 @@ async::Task<std::optional<queue::Notice>> Bounces::Write(const queue::Claim* cla
   const mail::DeliveryNotice composed = mail::ComposeNotice(status);
   queue::Notice notice;
   notice.envelope.id = std::move(status.id);
-  notice.envelope.recipients = co_await RecipientsOf(std::move(status.to), to_postmaster);
+  notice.envelope.recipients = co_await RecipientsOf(told.value_or(options_.postmaster), !told);
   notice.envelope.smtputf8 = composed.smtputf8;
   notice.envelope.body = composed.body;
   notice.envelope.received = now;

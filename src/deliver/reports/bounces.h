@@ -29,6 +29,10 @@ struct NoticesOptions {
   // Sees the result of each attempt for a recipient with NOTIFY=NEVER; kBounced means dropped. May be empty.
   std::function<void(const mail::Envelope&, const queue::Decision&)> on_unreported{};
   NoticeMetrics metrics{};
+  // The address that leads to whoever had a sender's address at that time. Nothing: it would lead to its next owner,
+  // so the postmaster is told. Null: the same address.
+  std::function<async::Task<base::Result<std::optional<std::string>>>(std::string sender, base::WallTime)>
+      follow_sender{};
 };
 
 // Who is told what (docs/design/mail-flow.md, "Bounces"):
@@ -59,7 +63,7 @@ class Bounces {
   std::optional<mail::DsnAction> SettleFailure(const queue::Claim& claim, queue::Decision* decision) const;
   bool IsPostmaster(const mail::Envelope& envelope, const mail::Recipient& recipient) const;
   async::Task<std::vector<mail::Recipient>> RecipientsOf(std::string address, bool is_postmaster);
-  // Nothing: there was no room for it. `claim` outlives the task.
+  // Nothing: there was no room for it, or its recipient cannot be looked up now. `claim` outlives the task.
   async::Task<std::optional<queue::Notice>> Write(const queue::Claim* claim,
                                                   std::vector<mail::DsnRecipient> recipients);
   // What of the mail is returned; nothing when it cannot be read.

@@ -26,6 +26,7 @@
 #include "gateway/account_records.h"
 #include "gateway/calls.h"
 #include "gateway/router.h"
+#include "node/accounts/tenure_watch.h"
 #include "node/addresses/address_resolution.h"
 #include "node/config/settings.h"
 #include "node/console/console_service.h"
@@ -98,7 +99,8 @@ AccountService::AccountService(Node::Parts* parts)
             .spread = std::bind_front(&AccountService::Spread, this),
             .changes = &changes_,
             .group_sync = &group_sync_,
-            .notices = &notices_},
+            .notices = &notices_,
+            .clock_lead = std::bind_front(LeadOfPeerClocks, parts)},
       directories_(site_.mail, site_.clock),
       live_(
           std::make_shared<const accounts::LiveAddresses>(&site_.mail->site_table(), &directories_, &domain_members_)),
@@ -175,7 +177,7 @@ void AccountService::AddCommands() {
   admin::AddOverviewCommand(&command_parts_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
   AddSenderCommands(table);
-  admin::AddQuarantineCommands(site_.mail->queues(), parts_->held_mail->releases(), table);
+  admin::AddQuarantineCommands(&site_, parts_->held_mail->releases(), table);
   erasure_.emplace(parts_, &command_parts_, &audit_).AddTo(table);
   table->Add<admin::op::NodeAwaitTable>(&AccountService::AwaitTable, this);
   table->Add<admin::op::NodeRecheckSessions>(&AccountService::RecheckSessions, this);
@@ -199,6 +201,7 @@ void AccountService::Start() {
   tasks_.Spawn(FollowDirectories());
   tasks_.Spawn(WatchAdministratorSessions());
   tasks_.Spawn(ExpireAuditLog());
+  tasks_.Spawn(WatchTenures(parts_, &site_, &audit_));
 }
 
 Task<void> AccountService::Stop() {

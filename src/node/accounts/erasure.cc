@@ -34,7 +34,8 @@ using base::Error;
 using base::Result;
 
 Task<Result<>> DropFor(Node::Parts* node, const queue::QueuedMail* mail, const std::vector<std::string>* accounts) {
-  for (auto& [account, recipients] : node->held_mail->releases()->RecipientsOf(*mail)) {
+  ASSIGN_OR_CO_RETURN(auto held, co_await node->held_mail->releases()->RecipientsOf(mail));
+  for (auto& [account, recipients] : held) {
     if (std::ranges::count(*accounts, account) == 0) continue;
     const Result<> dropped = co_await node->mail->queues().Drop(mail->id, std::move(recipients));
     if (!accounts::IsNotFound(dropped)) CO_RETURN_IF_ERROR(dropped);

@@ -27,24 +27,26 @@ Quarantine::Quarantine(World world, const NodeConfig& config)
       releases_({.show = std::bind_front(&gateway::Queues::Show, world.mailboxes->queues()),
                  .release = std::bind_front(&gateway::Queues::Release, world.mailboxes->queues()),
                  .key = &key_,
-                 .account_of = world.account_of,
+                 .owner_of = world.owner_of,
                  .released = &world.metrics->AddCounter("posthorn_held_released",
                                                         "Quarantined messages released by their recipients."),
-                 .before_release = world.before_release}),
+                 .before_release = world.before_release,
+                 .archive_copies = world.archive_copies}),
       digests_({.executor = world.executor,
                 .queue = world.queue,
                 .find_account = [mailboxes = world.mailboxes](
                                     std::string address) { return mailboxes->FindAccount(std::move(address)); },
                 .clock = world.clock,
                 .key = &key_,
-                .account_of = world.account_of,
+                .owner_of = world.owner_of,
                 .metrics = AddDigestMetrics(world.metrics),
                 .node_queues = world.node_queues},
                DigestRulesOf(config)),
       replay_(world.executor, {.queue = world.queue,
                                .judge = world.judge,
                                .account_of = world.account_of,
-                               .all_queues = world.mailboxes->queues()}) {}
+                               .all_queues = world.mailboxes->queues(),
+                               .archive_copies = world.archive_copies}) {}
 
 async::Task<base::Result<>> Quarantine::Load() {
   base::Result<> loaded = co_await key_.Load();

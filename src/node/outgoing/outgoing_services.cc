@@ -2,12 +2,15 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "accounts/aliases.h"
+#include "accounts/tenure.h"
 #include "async/hop.h"
+#include "deliver/local/archive_copies.h"
 #include "mail/address.h"
 #include "node/accounts/account_service.h"
 #include "node/addresses/forwarding.h"
@@ -84,6 +87,31 @@ void MakeSigner(Node::Parts* parts) {
       .postmaster_domain = postmaster ? postmaster->domain : ""});
 }
 
+// The account that a recipient's address stands for, whether or not it exists. Empty: its mail goes elsewhere.
+std::string LocalAccountOf(Node::Parts* parts, const std::string& recipient) {
+  const bool is_elsewhere = deliver::IsRemoteDestination(parts->next_hops.DestinationOf(recipient));
+  return is_elsewhere ? std::string() : parts->courier->AccountOf(recipient);
+}
+
+async::Task<base::Result<std::string>> FindOwnerOfQueued(Node::Parts* parts, std::string recipient,
+                                                         base::WallTime queued_at) {
+  const std::string account = LocalAccountOf(parts, recipient);
+  if (account.empty()) co_return account;
+  ASSIGN_OR_CO_RETURN(accounts::Owner owner,
+                      co_await accounts::FindOwner(parts->mail.get(), parts->world.clock, account, queued_at));
+  co_return std::move(owner.address);
+}
+
+async::Task<base::Result<std::optional<std::string>>> FollowSender(Node::Parts* parts, std::string sender,
+                                                                   base::WallTime queued_at) {
+  const std::string account = parts->courier->AccountOf(sender);
+  ASSIGN_OR_CO_RETURN(
+      std::optional<std::string> address,
+      co_await accounts::FindDeliveryAddress(parts->mail.get(), parts->world.clock, account, queued_at));
+  if (address == account) co_return std::move(sender);
+  co_return address;
+}
+
 }  // namespace
 
 deliver::NoticeRecipients NoticeRecipientsOf(Node::Parts* parts) {
@@ -107,7 +135,8 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
                               .recipients_of = NoticeRecipientsOf(parts),
                               .on_unknown_recipient = std::bind_front(SeeUnknownRecipientOf, parts),
                               .on_unreported = std::bind_front(&ArchiveWatch::Observe, parts->health->archives()),
-                              .metrics = AddNoticeMetrics(&parts->metrics)});
+                              .metrics = AddNoticeMetrics(&parts->metrics),
+                              .follow_sender = std::bind_front(FollowSender, parts)});
   // A test's own stays.
   if (parts->world.resolver == nullptr) {
     parts->reloader.Add("dns", [parts](const NodeConfig& effective) { return PrepareDns(parts, effective); });
@@ -147,9 +176,10 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
 
 void MakeHeldMail(Node::Parts* parts) {
   const auto account_of = [parts](const std::string& recipient) {
-    const bool is_elsewhere = deliver::IsRemoteDestination(parts->next_hops.DestinationOf(recipient));
-    return is_elsewhere ? std::string()
-                        : accounts::CurrentAddress(parts->store->site_table(), parts->courier->AccountOf(recipient));
+    return accounts::CurrentAddress(parts->store->site_table(), LocalAccountOf(parts, recipient));
+  };
+  const auto archive_copies = [parts](const mail::Envelope& envelope) {
+    return deliver::ArchiveCopiesIn(*parts->smtp_services.addresses, envelope);
   };
   // A user who wants a mail says that it is good, but vouches for no account of ours that was stopped.
   std::function<async::Task<void>(queue::QueueId, std::string account)> before_release;
@@ -163,6 +193,8 @@ void MakeHeldMail(Node::Parts* parts) {
                         .metrics = &parts->metrics,
                         .judge = parts->judge,
                         .account_of = account_of,
+                        .owner_of = std::bind_front(FindOwnerOfQueued, parts),
+                        .archive_copies = archive_copies,
                         .before_release = std::move(before_release),
                         .node_queues =
                             [parts] {
@@ -170,9 +202,11 @@ void MakeHeldMail(Node::Parts* parts) {
                                                          : std::vector<replog::PartitionId>();
                             }},
       parts->config);
-  parts->late_judge = std::make_unique<deliver::LateJudge>(
-      parts->executor(),
-      deliver::QueuedJudging{.queue = parts->queue.get(), .judge = parts->judge, .account_of = account_of});
+  parts->late_judge =
+      std::make_unique<deliver::LateJudge>(parts->executor(), deliver::QueuedJudging{.queue = parts->queue.get(),
+                                                                                     .judge = parts->judge,
+                                                                                     .account_of = account_of,
+                                                                                     .archive_copies = archive_copies});
   parts->outgoing->SetLateJudge(parts->late_judge.get());
   parts->smtp_services.check_release = [parts](mail::Address address) {
     return async::RunOn(parts->executor(), [parts, address = std::move(address)]() mutable {

@@ -13,6 +13,8 @@ bool RequiresQueue(const Transaction& transaction, const IntakeSettings& setting
   // Quarantined and unfiltered mail waits in the queue. Spam and bulk mail does not: it has waited at admission, and
   // writing it twice would take twice as much of the disk from good mail.
   if (transaction.cls() == mail::Class::kHeld || transaction.cls() == mail::Class::kUnjudged) return true;
+  // An archive's copy may go to another folder than those of the users.
+  if (transaction.cls() == mail::Class::kSuspect && !transaction.archives().empty()) return true;
   // Only the queue sends notifications of success (RFC 3461 §4.1), and files into a team's Sent folder.
   const auto needs_courier = [](const Accepted& accepted) {
     return (accepted.recipient.notify & mail::kNotifySuccess) != 0 || accepted.recipient.original == gateway::kSentCopy;

@@ -12,6 +12,7 @@
 #include "app/cli/accounts/forwarding.h"
 #include "app/cli/accounts/imports.h"
 #include "app/cli/accounts/leavers.h"
+#include "app/cli/queue/trace.h"
 #include "app/cli/subcommands.h"
 
 namespace app {
@@ -38,6 +39,21 @@ std::string TokenCreatorCell(const json::object& row, std::string_view name) {
 std::string NodesCell(const json::object& row, std::string_view name) {
   const std::string list = json::serialize(row.at(name));
   return list == "[0]" ? "this node" : list.substr(1, list.size() - 2);
+}
+
+base::Result<> DeleteQuarantinedMail(CommandCall* call) {
+  RETURN_IF_ERROR(call->Confirm("Delete this mail for " + call->Text("address") + " permanently?"));
+  return Say("deleted it for {address}")(call);
+}
+
+base::Result<> PrintAuditLog(CommandCall* call) {
+  RETURN_IF_ERROR(ParseTimeArguments(call));
+  return Table("entries", {{"TIME", "time", TimeCell},
+                           {"WHO", "actor"},
+                           {"FROM", "source"},
+                           {"ACTION", "action"},
+                           {"TARGET", "target"},
+                           {"ERROR", "error"}})(call);
 }
 
 }  // namespace
@@ -124,17 +140,19 @@ Subcommand MigrateSubcommand() {
 }
 
 Subcommand QuarantineSubcommand() {
-  return Group("quarantine", "List and release quarantined mail by recipient", {
+  return Group("quarantine", "List, release and delete quarantined mail by recipient", {
       {"list", Of<op::QuarantineList>(), {"", "alice@example.test"}, Table("mails", {{"ID", "id"}, {"FOR", "address"},
        {"SINCE", "queued_at", TimeCell}, {"FROM", "sender"}, {"SUBJECT", "subject"}})},
       {"release", Of<op::QuarantineRelease>(), {"ID alice@example.test"}, Say("released it to {address}")},
+      {"delete", Of<op::QuarantineDelete>(), {"ID alice@example.test"}, DeleteQuarantinedMail, {YesOption()}},
   });
 }
 
 Subcommand AuditSubcommand() {
-  return {"audit", Of<op::AuditList>(), {"--limit 20", "alice@example.test"}, Table("entries",
-      {{"TIME", "time", TimeCell}, {"WHO", "actor"}, {"FROM", "source"}, {"ACTION", "action"}, {"TARGET", "target"},
-      {"ERROR", "error"}}), {{"--limit NUMBER", "limit", kNumber, "At most so many entries"}}};
+  return {"audit", Of<op::AuditList>(), {"--limit 20", "alice@example.test --since 2026-11-20"}, PrintAuditLog,
+      {{"--limit NUMBER", "limit", kNumber, "At most so many entries"},
+      {"--since TIME", "since", kText, "Since this time: 2h (ago), 3d, 2026-11-20, 2026-11-20T08:30 (local time)"},
+      {"--until TIME", "until", kText, "Before this time"}}};
 }
 // clang-format on
 

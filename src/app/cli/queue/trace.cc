@@ -70,6 +70,15 @@ Result<> TraceMail(CommandCall* call) {
   if (!what.empty()) call->arguments[what.contains('@') ? "address" : "id"] = what;
   // A node of an older version refuses the argument.
   if (mail::Trim(call->Text("subject")).empty()) call->arguments.erase("subject");
+  RETURN_IF_ERROR(ParseTimeArguments(call));
+  ASSIGN_OR_RETURN(const json::object answer, call->Call());
+  PrintTraces(*call, answer);
+  return {};
+}
+
+}  // namespace
+
+base::Result<> ParseTimeArguments(CommandCall* call) {
   for (const char* const name : {"since", "until"}) {
     const std::string text = call->Text(name);
     call->arguments.erase(name);
@@ -77,12 +86,8 @@ Result<> TraceMail(CommandCall* call) {
     ASSIGN_OR_RETURN(const base::WallTime time, ParseMoment(text, base::SystemClock().WallNow()));
     call->arguments[name] = SecondsOf(time);
   }
-  ASSIGN_OR_RETURN(const json::object answer, call->Call());
-  PrintTraces(*call, answer);
   return {};
 }
-
-}  // namespace
 
 base::Result<base::WallTime> ParseMoment(const std::string& typed, base::WallTime now) {
   const std::string text(mail::Trim(typed));

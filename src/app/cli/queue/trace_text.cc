@@ -101,7 +101,8 @@ std::string AttemptText(const json::object& recipient) {
 std::string EventLines(const json::object& event) {
   const std::string what = TextOf(event, "event");
   if (what == "release_by_user") return Line(event, "released by its recipient");
-  if (what == "expire") return Line(event, "removed: it was quarantined for filter.held_days");
+  if (what == "expire")
+    return Line(event, "removed: it was quarantined for filter.held_days, or a recipient deleted it");
   if (what == "moved_to_junk") {
     return Line(event, fmt::format("{}: moved to Junk, still unread: {}", fmt::join(TextsOf(event, "accounts"), ", "),
                                    TextOf(event, "reason")));

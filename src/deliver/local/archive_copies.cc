@@ -1,0 +1,36 @@
+#include "deliver/local/archive_copies.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "mail/address_domain.h"
+#include "mail/verdict_fields.h"
+
+namespace deliver {
+
+std::vector<std::uint32_t> ArchiveCopiesIn(const routing::AddressBook& book, const mail::Envelope& envelope) {
+  std::set<std::string_view> domains{mail::DomainOf(envelope.sender), mail::DomainOf(envelope.auth_account)};
+  for (const mail::Recipient& recipient : envelope.recipients) domains.insert(mail::DomainOf(recipient.address));
+  for (const std::string& alias : envelope.aliases) domains.insert(mail::DomainOf(alias));
+  std::set<std::string> archives;
+  for (const std::string_view domain : domains) {
+    for (std::string& archive : book.ArchivesOf(domain)) archives.insert(std::move(archive));
+  }
+  std::vector<std::uint32_t> copies;
+  for (std::uint32_t i = 0; i < envelope.recipients.size() && !archives.empty(); ++i) {
+    const std::string& address = envelope.recipients[i].address;
+    if (archives.contains(address) || archives.contains(book.OtherAddressOf(address).value_or(""))) copies.push_back(i);
+  }
+  return copies;
+}
+
+bool IsFromBlockedSender(const mail::Envelope& envelope) {
+  constexpr std::string_view kBlockedReason = "bad_sender";  // As in docs/reference/filter-scores.md.
+  const auto verdict = mail::ReadVerdict(mail::FindVerdict(envelope.fields));
+  return verdict && std::ranges::count(verdict->reasons, kBlockedReason, &mail::Reason::name) > 0;
+}
+
+}  // namespace deliver

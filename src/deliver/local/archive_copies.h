@@ -1,0 +1,18 @@
+// The recipients of a queued mail that are archives. The envelope does not mark them.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "mail/envelope.h"
+#include "routing/address_book.h"
+
+namespace deliver {
+
+// Their indexes, ascending: the site's archive, and those of the domains that the mail is from or to.
+std::vector<std::uint32_t> ArchiveCopiesIn(const routing::AddressBook& book, const mail::Envelope& envelope);
+
+// Whether the filter has found the sender on a blocklist. That is its users' choice, and says nothing for an archive.
+bool IsFromBlockedSender(const mail::Envelope& envelope);
+
+}  // namespace deliver
