@@ -71,11 +71,12 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   AddSubcommand(&root, &invocation, ConfigSubcommand());
   SetupSubcommand setup(&root, &invocation);
   for (const auto make :
-       {DnsSubcommand,         DkimSubcommand,    AcmeSubcommand,        TlsReportsSubcommand,  UserSubcommand,
-        DomainSubcommand,      AliasSubcommand,   MailingListSubcommand, AppPasswordSubcommand, RoleSubcommand,
-        TokenSubcommand,       MigrateSubcommand, QuarantineSubcommand,  AuditSubcommand,       ForwardingSubcommand,
-        OutOfOfficeSubcommand, SendAsSubcommand,  TeamSubcommand,        AclSubcommand,         UndeleteSubcommand,
-        SieveSubcommand,       QueueSubcommand,   TraceSubcommand,       FilterSubcommand,      ClusterSubcommand}) {
+       {DnsSubcommand,        DkimSubcommand,        AcmeSubcommand,        TlsReportsSubcommand,  UserSubcommand,
+        DomainSubcommand,     AliasSubcommand,       MailingListSubcommand, AppPasswordSubcommand, RoleSubcommand,
+        PolicySubcommand,     TokenSubcommand,       MigrateSubcommand,     QuarantineSubcommand,  AuditSubcommand,
+        ForwardingSubcommand, OutOfOfficeSubcommand, SendAsSubcommand,      TeamSubcommand,        AclSubcommand,
+        UndeleteSubcommand,   SieveSubcommand,       QueueSubcommand,       TraceSubcommand,       FilterSubcommand,
+        ClusterSubcommand}) {
     AddSubcommand(&root, &invocation, make());
   }
   AddSendmail(&root, &invocation);

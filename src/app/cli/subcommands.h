@@ -23,6 +23,7 @@ Subcommand ImportSubcommand();
 Subcommand MailingListSubcommand();
 Subcommand MigrateSubcommand();
 Subcommand OutOfOfficeSubcommand();
+Subcommand PolicySubcommand();
 Subcommand QuarantineSubcommand();
 Subcommand QueueSubcommand();
 Subcommand ReloadSubcommand();
@@ -44,6 +45,7 @@ Subcommand FilterReplaySubcommand();
 Subcommand UserValuesSubcommand();
 void AppendPersonSubcommands(std::vector<Subcommand>* commands);
 void AppendQueueChangeSubcommands(std::vector<Subcommand>* commands);
+void AppendRecoverySubcommands(std::vector<Subcommand>* commands);
 void AppendSenderSubcommands(std::vector<Subcommand>* commands);
 
 }  // namespace app

@@ -42,7 +42,16 @@ async::Task<base::Result<mailboxes::FoundFolder>> FindAdministered(Conversation*
 async::Task<base::Result<>> ChangeRights(Conversation* c, SetAcl set, store::RightsUpdate update) {
   ASSIGN_OR_CO_RETURN(const mailboxes::FoundFolder found, co_await FindAdministered(c, std::move(set.mailbox)));
   ASSIGN_OR_CO_RETURN(update.user, UserOf(set.identifier, found.folder.owner()));
-  co_return co_await found.folder.ChangeRights(std::move(update));
+  CO_RETURN_IF_ERROR(co_await found.folder.ChangeRights(update));
+  if (!c->services->on_rights_changed) co_return base::Result<>();
+  co_await c->services->on_rights_changed(
+      {.owner = found.folder.owner(),
+       .mailbox = found.listing.mailbox.name,
+       .user = std::move(update.user),
+       .is_granted = update.rights != 0 && update.change != store::FlagsChange::kRemove,
+       .actor = c->mail->actor().address,
+       .client_ip = c->out.peer().ip});
+  co_return base::Result<>();
 }
 
 }  // namespace

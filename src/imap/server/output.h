@@ -18,6 +18,8 @@ class Output {
  public:
   Output(net::Connection* connection, std::chrono::seconds timeout) : connection_(connection), timeout_(timeout) {}
 
+  const net::PeerAddress& peer() const { return connection_->peer(); }
+
   // Append here; FlushIfLarge() now and then.
   std::string& buffer() { return buffer_; }
   void Add(std::string_view text) { buffer_.append(text); }

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "async/worker_pool.h"
@@ -44,6 +45,15 @@ struct SessionMetrics {
   store::RefusalCounters refused_appends;
 };
 
+struct RightsChange {
+  std::string owner;
+  std::string mailbox;
+  std::string user;
+  bool is_granted = false;  // Else rights were only taken away.
+  std::string actor;
+  std::string client_ip;
+};
+
 // All borrowed; they outlive every session.
 struct Services {
   mailboxes::Services mail{};
@@ -52,6 +62,8 @@ struct Services {
   const base::Clock* clock = nullptr;
   KeyCache* sort_keys = nullptr;
   async::WorkerPool* sort_workers = nullptr;  // For SORT and THREAD.
+  // Hears of each SETACL and DELETEACL that has succeeded. May be empty.
+  std::function<async::Task<void>(RightsChange)> on_rights_changed{};
   SessionMetrics metrics{};
 };
 

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/console/console_pages.h"
 #include "base/text.h"
 #include "mail/ascii.h"
 #include "node/dns/dns_records.h"
@@ -97,6 +98,12 @@ discovery::Site SiteOf(const NodeConfig& config) {
     if (std::ranges::count(config.domains, alias.target) > 0) site.domains.emplace(alias.name, alias.target);
   }
   return site;
+}
+
+std::string ConsoleUrlOf(const NodeConfig& config) {
+  if (!ServesConsole(config)) return {};
+  const discovery::Site site = SiteOf(config);
+  return site.HttpsUrl(admin::kConsolePath);
 }
 
 base::Result<> CheckPublicPorts(const std::vector<std::string>& ports) {

@@ -23,6 +23,8 @@ inline bool ServesSite(const NodeConfig& config) {
 inline bool ServesConsole(const NodeConfig& config) {
   return ServesSite(config) && config.console_enabled && config.api_enabled;
 }
+// Empty: it is not served.
+std::string ConsoleUrlOf(const NodeConfig& config);
 
 // For the check of a configuration. Errors: kInvalid, without the name of the key.
 base::Result<> CheckPublicPorts(const std::vector<std::string>& ports);

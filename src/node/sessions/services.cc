@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/notices.h"
 #include "base/log.h"
 #include "filter/dnsbl/list_monitor.h"
 #include "node/accounts/account_service.h"
@@ -122,6 +123,14 @@ base::Result<> OpenPop3(Node::Parts* parts) {
       parts->config.pop3_listen_tls);
 }
 
+async::Task<void> ReportRightsChange(Node::Parts* parts, imap::RightsChange change) {
+  std::string what =
+      change.user + (change.is_granted ? " was given" : " has lost") + " rights on the folder " + change.mailbox;
+  return parts->accounts->site()->notices->Report(
+      std::move(change.owner),
+      {.what = std::move(what), .by = std::move(change.actor), .client_ip = std::move(change.client_ip)});
+}
+
 base::Result<> OpenImap(Node::Parts* parts) {
   parts->imap_settings.hostname = parts->config.HostName();
   parts->imap_services.mail.client = parts->mail.get();
@@ -131,6 +140,7 @@ base::Result<> OpenImap(Node::Parts* parts) {
   parts->imap_services.mail.recent = &parts->recent;
   parts->imap_services.sort_keys = &parts->sort_keys;
   parts->imap_services.sort_workers = &parts->sort_workers;
+  parts->imap_services.on_rights_changed = std::bind_front(ReportRightsChange, parts);
   parts->imap_services.metrics = AddImapMetrics(&parts->metrics);
   return OpenPlainAndTls(parts,
                          {.protocol = "imap",

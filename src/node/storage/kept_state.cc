@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "accounts/password_rules.h"
+#include "accounts/policy.h"
 #include "accounts/role.h"
 #include "accounts/site.h"
 #include "base/log.h"
@@ -37,7 +39,23 @@ async::Task<base::Result<>> MakeFirstAccount(Node::Parts* parts) {
   ASSIGN_OR_CO_RETURN(const bool has_account, co_await HasAnyAccount(parts));
   if (has_account) co_return base::Result<>();
   ASSIGN_OR_CO_RETURN(FirstAccount first, ReadFirstAccount(parts->config));
-  co_return co_await CreateWithPassword(parts, std::move(first.address), std::move(first.password));
+  CO_RETURN_IF_ERROR(co_await CreateWithPassword(parts, first.address, first.password));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->mail->FindAccount(first.address));
+  const store::SiteTable& table = parts->mail->site_table();
+  std::vector<store::ValueChange> rows{
+      accounts::PutRow(accounts::KeyOf(account.id), accounts::Role{.level = accounts::Level::kAdministrator})};
+  if (!accounts::FindRow<accounts::PolicyRow>(table, accounts::PolicyRow::kSiteKey))
+    rows.push_back(accounts::PutRow(accounts::PolicyRow::kSiteKey, accounts::PolicyOfNewSite()));
+  CO_RETURN_IF_ERROR(co_await parts->mail->ChangeValues(store::kSiteTableAccount, std::move(rows)));
+  // It is not refused, because a container that does not start tells its operator less than this line.
+  if (const base::Result<> checked =
+          co_await accounts::CheckPasswordOfAccount(parts->mail.get(), account, first.password);
+      !checked) {
+    base::LogWarning("first_password_weak", {{"account", account.address},
+                                             {"why", checked.error().message()},
+                                             {"do", "change it in the console, or with `posthorn user passwd`"}});
+  }
+  co_return base::Result<>();
 }
 
 async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {

@@ -9,7 +9,8 @@ namespace node {
 
 // In this node's own store.
 async::Task<base::Result<bool>> HasAnyAccount(const Node::Parts* parts);
-// Creates the account of [first_account] on a standalone node that has none.
+// Creates the account of [first_account] on a standalone node that has none. It becomes the administrator, and
+// the site gets the policy of a new one.
 async::Task<base::Result<>> MakeFirstAccount(Node::Parts* parts);
 // Accounts of the configuration that do not exist yet (dev).
 async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/policy.h"
 #include "base/log.h"
 #include "gateway/current_table.h"
 #include "gateway/sharing.h"
@@ -14,6 +15,14 @@
 namespace smtp {
 
 using async::Task;
+
+accounts::Policy ConfiguredPolicyOf(const SubmissionSettings& settings) {
+  accounts::Policy policy;
+  policy[accounts::Setting::kFromCheck] = settings.check_from ? 1 : 0;
+  policy[accounts::Setting::kMailsPerHour] = settings.submission_rates.mails_per_hour;
+  policy[accounts::Setting::kRecipientsPerHour] = settings.submission_rates.recipients_per_hour;
+  return policy;
+}
 
 Submission::Submission(SubmissionContext context, MailFrom from)
     : context_(context),
@@ -67,8 +76,7 @@ std::optional<Refusal> Submission::CheckSize() const {
 
 Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSource* source) {
   std::optional<Refusal> refusal;
-  if (!context_.account.empty() && context_.services->submission_limit != nullptr)
-    refusal = co_await TakeFromRateLimit();
+  if (!context_.account.empty()) refusal = co_await ApplyPolicy();
   // The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
   if (!team_.empty()) {
     transaction_.Add(
@@ -80,10 +88,20 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
   co_return refusal ? refusal : intake_->CheckSpace();
 }
 
-Task<std::optional<Refusal>> Submission::TakeFromRateLimit() {
+Task<std::optional<Refusal>> Submission::ApplyPolicy() {
+  using accounts::Setting;
+  const base::Result<accounts::Policy> policy = co_await accounts::FindPolicy(
+      context_.services->mail, std::string(context_.account), ConfiguredPolicyOf(*context_.settings));
+  if (!policy) co_return Refusal{451, std::string(kNotLookedUp)};
+  checks_authors_ = policy->IsOn(Setting::kFromCheck);
+  if (context_.services->submission_limit == nullptr) co_return std::nullopt;
+  co_return co_await TakeFromRateLimit({.mails_per_hour = (*policy)[Setting::kMailsPerHour],
+                                        .recipients_per_hour = (*policy)[Setting::kRecipientsPerHour]});
+}
+
+Task<std::optional<Refusal>> Submission::TakeFromRateLimit(SubmissionLimit::Rates rates) {
   using Verdict = SubmissionLimit::Verdict;
   const std::string account(context_.account);
-  const SubmissionLimit::Rates rates = context_.settings->submission_rates;
   const std::size_t recipients = transaction_.recipients().size();
   const Verdict verdict = co_await context_.services->submission_limit->TakeAnywhere(
       account, recipients, rates, context_.services->clock->SteadyNow());
@@ -117,11 +135,11 @@ std::optional<MissingFields> Submission::FieldsToAdd() const {
       .message_id = fmt::format("<{:x}.{}@{}>", base::SecondsOf(now), transaction_.id(), settings.hostname),
       .author = !author.empty() ? author : "postmaster@" + settings.domain_of_names,
       .domain = settings.domain_of_names,
-      .reads_authors = checks_authors()};
+      .reads_authors = checks_authors_};
 }
 
 Task<IntakeOutcome> Submission::Send(ReceivedMail received, const SubmissionHeader* header) {
-  if (header != nullptr && checks_authors()) {
+  if (header != nullptr && checks_authors_) {
     if (auto refusal = co_await CheckAuthors(header)) co_return IntakeOutcome{.refusal = *std::move(refusal)};
   }
   // Only now, so that neither the filter nor the Received field knows of them.

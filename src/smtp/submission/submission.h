@@ -12,7 +12,14 @@
 #include "smtp/submission/submission_context.h"
 #include "smtp/submission/submission_header.h"
 
+namespace accounts {
+struct Policy;
+}
+
 namespace smtp {
+
+// What the policies of the site, its domains and its accounts start from.
+accounts::Policy ConfiguredPolicyOf(const SubmissionSettings& settings);
 
 // The steps, in order: CheckSender(), recipients(), BeginMessage(), writing the mail to intake()->NewBody(), Send(). It
 // may be dropped before Send(). Mail from other servers takes the same steps without an acting user.
@@ -53,8 +60,9 @@ class Submission {
   using Decision = async::Task<base::Result<std::optional<Refusal>>>;
 
   Decision DecideSender(bool needs_right);
-  async::Task<std::optional<Refusal>> TakeFromRateLimit();
-  bool checks_authors() const { return !context_.account.empty() && context_.settings->check_from; }
+  // Sets `checks_authors_`, and counts the mail.
+  async::Task<std::optional<Refusal>> ApplyPolicy();
+  async::Task<std::optional<Refusal>> TakeFromRateLimit(SubmissionLimit::Rates rates);
   async::Task<std::optional<Refusal>> CheckAuthors(const SubmissionHeader* header);
   Decision DecideAuthor(const mail::Address* author);
 
@@ -62,6 +70,7 @@ class Submission {
   Transaction transaction_;
   Recipients recipients_;
   std::string team_;  // That the user sends this mail as; empty: none.
+  bool checks_authors_ = false;
   std::optional<MailIntake> intake_;
 };
 

@@ -215,6 +215,7 @@ Subcommand UserSubcommand() {
       {"kick", Of<op::UserKick>(), {"alice@example.test"}, KickUser},
   };
   AppendPersonSubcommands(&commands);
+  AppendRecoverySubcommands(&commands);
   return Group("user", "Manage accounts: add, import, passwd, lock, rename, remove, erase, list and more",
       std::move(commands), {"add alice@example.test"});
 }

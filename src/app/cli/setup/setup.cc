@@ -12,6 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "accounts/password_rules.h"
+#include "admin/accounts/policy_text.h"
 #include "app/cli/dns/dns.h"
 #include "app/cli/dns/dns_dkim.h"
 #include "app/cli/dns/dns_text.h"
@@ -25,10 +27,12 @@
 #include "mail/address.h"
 #include "mail/address_domain.h"
 #include "mail/ascii.h"
+#include "mail/spam_trap.h"
 #include "node/addresses/address_sources.h"
 #include "node/config/config_warnings.h"
 #include "node/config/password_file.h"
 #include "node/dns/dns_records.h"
+#include "node/public/public_site.h"
 #include "transfer/files.h"
 
 namespace app {
@@ -347,6 +351,10 @@ Result<> SetupSubcommand::StartNode(bool is_running) const {
 
 Result<> SetupSubcommand::AddAccount(const std::string& password) const {
   ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
+  ASSIGN_OR_RETURN(const boost::json::object listed, node.Call("user.list", {{"limit", 2}}));
+  const bool is_first = std::ranges::all_of(RowsOf(listed, "accounts"), [](const boost::json::object& row) {
+    return TextOf(row, "address") == mail::kSpamTrapAccount;
+  });
   const auto made = node.Call("user.add", {{"address", account_}, {"password", password}});
   // The node was stopped when we looked for the account.
   if (!made && made.error().code() == Errc::kExists) {
@@ -355,6 +363,28 @@ Result<> SetupSubcommand::AddAccount(const std::string& password) const {
   }
   RETURN_IF_ERROR(made);
   Say("Created the account " + account_ + (GetsMailToRoot() ? "; it also gets mail to postmaster and root." : "."));
+  if (!is_first) return {};
+  Result<> started = StartSite(&node, password);
+  if (started) return {};
+  return std::move(started).error().In("finish with `posthorn role set " + account_ +
+                                       " admin` and `posthorn policy set`");
+}
+
+Result<> SetupSubcommand::StartSite(admin::ControlClient* node, const std::string& password) const {
+  RETURN_IF_ERROR(node->Call("role.set", {{"address", account_}, {"role", "admin"}}));
+  ASSIGN_OR_RETURN(const boost::json::object present, node->Call("policy.show", {}));
+  const accounts::PolicyChain chain{.site = accounts::PolicyOfNewSite()};
+  boost::json::object chosen;
+  for (const accounts::PolicyEntry& entry : chain.site.entries) {
+    const auto setting = static_cast<accounts::Setting>(entry.setting);
+    const std::string_view name = admin::NameOf(setting);
+    if (TextOf(present, name) == admin::kInherit) chosen[name] = admin::SettingJson(setting, entry.value);
+  }
+  RETURN_IF_ERROR(node->Call("policy.set", std::move(chosen)));
+  Say("It is the administrator. `posthorn policy show` lists the rules for passwords, second factors, forwarding and "
+      "the From field that this site starts with.");
+  if (const Result<> checked = accounts::CheckPasswordRules(password, {account_}, chain.Effective()); !checked)
+    Say("warning: " + checked.error().message() + "; change it with `posthorn user passwd " + account_ + "`");
   return {};
 }
 
@@ -395,7 +425,18 @@ void SetupSubcommand::TellWhatIsLeft(const node::NodeConfig& config) const {
                      << DkimInstructions(AskForDkimRecords(*invocation_)) << "\nIn a mail client:\n  login            "
                      << account_ << "\n  IMAP server      " << host << ", " << PortText(imap) << "\n  outgoing server  "
                      << host << ", " << PortText(submission) << '\n';
+  TellOfConsole(config);
   TellOfCertificate(config);
+}
+
+void SetupSubcommand::TellOfConsole(const node::NodeConfig& config) const {
+  invocation_->out() << '\n';
+  const std::string url = node::ConsoleUrlOf(config);
+  if (url.empty())
+    return Say("The web console needs HTTPS: `posthorn setup --acme` turns it on, and so does public.listen_tls.");
+  Say("The web console is at " + url +
+      ". Add a second factor there, and then require one with `posthorn policy set "
+      "--second-factor administrators`.");
 }
 
 // As it sees itself, now that it has an account.

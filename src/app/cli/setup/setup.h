@@ -56,10 +56,13 @@ class SetupSubcommand {
   base::Result<> CheckCandidate(const std::string& path) const;
   base::Result<> StartNode(bool is_running) const;
   base::Result<> AddAccount(const std::string& password) const;
+  // Makes the first account the administrator, and chooses the policy.
+  base::Result<> StartSite(admin::ControlClient* node, const std::string& password) const;
   void AddSigningKey() const;
   bool GetsMailToRoot() const;
   void TellWarnings() const;
   void TellWhatIsLeft(const node::NodeConfig& config) const;
+  void TellOfConsole(const node::NodeConfig& config) const;
   void TellOfCertificate(const node::NodeConfig& config) const;
   void Say(const std::string& text) const;
 

@@ -1,0 +1,119 @@
+// posthorn policy, and the commands for invitations and recovery addresses.
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "admin/operations/policies.h"
+#include "app/cli/subcommands.h"
+#include "app/cli/text.h"
+
+namespace app {
+namespace {
+
+namespace json = boost::json;
+using base::Result;
+
+// Calls the operation of the site, or its twin for the domain or the account that an option names.
+Result<json::object> CallForHolder(CommandCall* call) {
+  std::string name(call->operation.name);
+  if (call->arguments.contains("domain")) name += "_domain";
+  if (call->arguments.contains("address")) name += "_account";
+  return call->Call(name, call->arguments);
+}
+
+std::string PolicyTable(const json::object& policy) {
+  TextTable table({{"SETTING"}, {"VALUE"}, {"SET BY"}});
+  for (const json::object& setting : RowsOf(policy, "settings")) {
+    std::string name = TextOf(setting, "name");
+    const json::value& value = policy.at("effective").at(name);
+    const std::string text = value.is_string() ? std::string(value.get_string()) : json::serialize(value);
+    const bool has_key = name.ends_with("_per_hour") || name == "from_check";
+    std::string source = TextOf(setting, "source");
+    if (source == "configuration" && !has_key) source = "default";
+    if (FlagOf(setting, "exception")) source += ", as an exception";
+    std::ranges::replace(name, '_', '-');
+    table.AddRow({std::move(name), text == "0" ? "none" : text, std::move(source)});
+  }
+  return table.ToString();
+}
+
+Result<> ShowPolicyOfHolder(CommandCall* call) {
+  ASSIGN_OR_RETURN(const json::object policy, CallForHolder(call));
+  if (!call->PrintsJson(policy)) call->invocation.out() << PolicyTable(policy);
+  return {};
+}
+
+std::string_view SentenceOfEffect(std::string_view effect) {
+  if (effect == "must_enrol") return "must add a second factor";
+  if (effect == "needs_app_password") return "needs app passwords in mail clients";
+  return effect == "loses_protocol" ? "loses a protocol" : effect;
+}
+
+std::string AffectedTable(const json::object& preview) {
+  TextTable table({{"ADDRESS"}, {"EFFECT"}});
+  for (const json::object& row : RowsOf(preview, "affected")) {
+    std::vector<std::string> effects;
+    for (const std::string& effect : TextsOf(row, "effects")) effects.emplace_back(SentenceOfEffect(effect));
+    table.AddRow({TextOf(row, "address"), fmt::format("{}", fmt::join(effects, "; "))});
+  }
+  return fmt::format("\n{}nothing was changed; accounts whose logins would change: {}\n",
+                     table.size() == 0 ? "" : table.ToString(), table.size());
+}
+
+Result<> SetPolicyOfHolder(CommandCall* call) {
+  ASSIGN_OR_RETURN(json::object result, CallForHolder(call));
+  while (result.contains("next")) {
+    call->arguments["after"] = result.at("next");
+    json::array affected = std::move(result.at("affected").as_array());
+    ASSIGN_OR_RETURN(result, CallForHolder(call));
+    for (json::value& row : result.at("affected").as_array()) affected.push_back(std::move(row));
+    result["affected"] = std::move(affected);
+  }
+  if (call->PrintsJson(result)) return {};
+  call->invocation.out() << PolicyTable(result) << (call->Flag("dry_run") ? AffectedTable(result) : "");
+  call->PrintWarnings(result);
+  return {};
+}
+
+std::string TellOfInvitation(const json::object& invitation) {
+  const std::string sent_to = TextOf(invitation, "sent_to");
+  return fmt::format("{}\nit works once, until {}; {}", TextOf(invitation, "link"), TimeCell(invitation, "expires"),
+                     sent_to.empty() ? "hand it to the user yourself" : "it was mailed to " + sent_to);
+}
+
+}  // namespace
+
+// clang-format off
+Subcommand PolicySubcommand() {
+  const std::vector<CommandOption> holder{
+      {"--domain DOMAIN", "domain", CommandOption::Kind::kText, "That of a domain, in place of the site's"},
+      {"--account ADDRESS", "address", CommandOption::Kind::kText, "That of one account", {"--domain"}}};
+  return Group("policy", "Require second factors and good passwords; limit forwarding, protocols and sending", {
+      {"show", Of<op::PolicyShow>("Show the policy of the site, a domain or an account, and what is inherited"),
+       {"", "--account alice@example.test"}, ShowPolicyOfHolder, holder},
+      {"set", Of<op::PolicySet>("Change a policy; the value `inherit` removes a setting"),
+       {"--second-factor everybody --dry-run", "--domain example.test --forwarding forbidden",
+        "--account scanner@example.test --imap forbidden --mails-per-hour 20",
+        "--account news@example.test --recipients-per-hour 50000 --exception"}, SetPolicyOfHolder, holder},
+  });
+}
+
+void AppendRecoverySubcommands(std::vector<Subcommand>* commands) {
+  const std::vector<ListColumn> recovery{{"address", "address"}, {"recovery address", "recovery_address"},
+      {"invited until", "invitation_expires", TimeCell}};
+  commands->insert(commands->end(), {
+      {"invite", Of<op::UserInvite>(), {"alice@example.test --to alice@home.example", "alice@example.test --days 2"},
+       Tell(TellOfInvitation)},
+      {"recovery", Of<op::UserRecovery>(), {"alice@example.test"}, Show(recovery)},
+      {"set-recovery", Of<op::UserSetRecovery>(), {"alice@example.test alice@home.example", "alice@example.test ''"},
+       Show(recovery)},
+  });
+}
+// clang-format on
+
+}  // namespace app
