@@ -43,10 +43,10 @@ class DeletedExpiry {
   // In this node's replicas, as of the last round: what may expire, and what holds keep.
   const store::Usage& kept() const { return kept_; }
   const store::Usage& held() const { return held_; }
-  // Brings held() up to date.
-  async::Task<void> CountHeld();
+  // Brings both up to date.
+  async::Task<void> Count() { co_await Survey(); }
   // Whether the volume is short of space, and only holds keep deleted mail from making room.
-  bool AreHoldsInTheWay() const { return rounds_short_ > 0 && held_.bytes > 0; }
+  bool AreHoldsInTheWay() const { return rounds_short_ > 1 && held_.bytes > 0; }
   // Messages that were removed before their time, since the start.
   std::uint64_t removed_for_space() const { return removed_for_space_; }
 
@@ -60,6 +60,7 @@ class DeletedExpiry {
   void TellIfShort();
   // Of the replicas that have deleted items which are not held.
   async::Task<Surveys> Survey();
+  async::Task<void> CountHeld();
   async::Task<store::Usage> Forget(replog::PartitionId partition, base::WallTime before, std::uint64_t bytes_max);
 
   World world_;

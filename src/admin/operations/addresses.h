@@ -17,7 +17,8 @@ inline constexpr Shape kDomainRow{"Domain", {{OneOf("configuration|command"), {"
 inline constexpr Shape kDomainDetails{"DomainDetails", {{kInteger, {"accounts"}}}, &kDomainRow};
 inline constexpr Shape kDomainRows{"Domains", {{List(kDomainRow), {"domains"}}, kNext}};
 inline constexpr Shape kDnsRecord{"DnsRecord", {{kText, {"record", "name", "type", "value"}},
-    {Optional(kBool), {"optional"}}, {OneOf("ok|missing|other|unknown"), {"state"}}, {kText, {"found", "advice"}}}};
+    {Optional(kBool), {"optional"}}, {OneOf("ok|missing|other|unknown"), {"state"}}, {kText, {"found", "advice"}},
+    {Optional(kTexts), {"warnings"}, "What `value` lacks"}}};
 inline constexpr Shape kDnsCheck{"DnsCheck", {{List(kDnsRecord), {"records"}}, {kBool, {"has_key"}}}, &kDomainName};
 inline constexpr Shape kReportedSource{"ReportedSource", {{kText, {"ip", "dkim_domain", "spf_domain"}},
     {kBool, {"dkim", "spf"}}, {kInteger, {"mails", "blocked"}}}};

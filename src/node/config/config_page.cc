@@ -50,4 +50,11 @@ std::string DefaultOf(const ConfigKey& key) {
   return std::visit(DefaultText{NodeConfig{}, key.form}, key.member);
 }
 
+std::vector<std::string> ValuesOf(const ConfigKey& key, const NodeConfig& config) {
+  if (const auto* const list = std::get_if<std::vector<std::string> NodeConfig::*>(&key.member)) return config.**list;
+  std::string text = std::visit(DefaultText{config, key.form}, key.member);
+  if (text.starts_with('"')) text = text.substr(1, text.size() - 2);
+  return text.empty() ? std::vector<std::string>() : std::vector{text};
+}
+
 }  // namespace node

@@ -17,6 +17,7 @@
 #include "async/side_by_side.h"
 #include "net/interface_addresses.h"
 #include "node/accounts/account_service.h"
+#include "node/console/settings_commands.h"
 #include "node/dns/dns_check.h"
 #include "node/dns/dns_json.h"
 #include "node/node_parts.h"
@@ -43,7 +44,10 @@ NodeConfig ConfigForDomain(NodeConfig config, const std::string& domain, bool is
 Task<void> CheckOneRecord(net::Resolver* resolver, const CheckedServer* server, DnsRecord record, json::object* row) {
   Result<net::DnsAnswer> answer = co_await resolver->LookUp(record.name, record.type);
   *row = ToJson(record);
-  AddFinding(co_await CheckDnsRecord(resolver, server, std::move(record), std::move(answer)), row);
+  const std::string advice = record.purpose == DnsRecord::Purpose::kSpf ? SpfAdviceOf(*server->config) : std::string();
+  const DnsFinding finding = co_await CheckDnsRecord(resolver, server, std::move(record), std::move(answer));
+  AddFinding(finding, row);
+  if (!advice.empty() && !finding.found.contains("include:")) (*row)["warnings"] = admin::JsonTexts({advice});
 }
 
 // What `posthorn dns --check` finds for one domain, but for PTR, TLSA, MTA-STS and port 25, which are about the server.
@@ -92,6 +96,7 @@ Answer ShowClientSettings(Node::Parts* parts, admin::op::ClientSettingsShow requ
 }  // namespace
 
 void AddSiteCommands(Node::Parts* parts) {
+  AddSettingsCommands(parts);
   parts->commands->table()->Add<admin::op::DomainCheck>(CheckDomain, parts);
   parts->commands->table()->Add<admin::op::ClientSettingsShow>(ShowClientSettings, parts);
 }

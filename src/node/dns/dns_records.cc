@@ -259,6 +259,13 @@ std::optional<std::uint16_t> PublicPort(const std::vector<std::string>& listen) 
   return std::nullopt;
 }
 
+std::string SpfAdviceOf(const NodeConfig& config) {
+  const std::string smarthost = SmarthostOf(config);
+  if (smarthost.empty()) return {};
+  return "Mail leaves through " + smarthost +
+         ": add the include:... that its operator specifies to the SPF record, before -all.";
+}
+
 std::string SmarthostOf(const NodeConfig& config) {
   for (const std::string& route : config.routes) {
     if (route.starts_with("* ")) return std::string(mail::Trim(std::string_view(route).substr(2)));

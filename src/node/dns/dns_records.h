@@ -71,6 +71,8 @@ std::optional<std::uint16_t> PublicPort(const std::vector<std::string>& listen);
 
 // The server that takes all mail for others ("smtp:relay.example.org:587"); empty: mail goes where the DNS says.
 std::string SmarthostOf(const NodeConfig& config);
+// What the SPF record of NeededDnsRecords() lacks, and only the operator can add. Empty: nothing.
+std::string SpfAdviceOf(const NodeConfig& config);
 
 // What the DNS has in a record's place. The texts are for people and may hold bytes of strangers.
 struct DnsFinding {

@@ -12,6 +12,7 @@
 #include "node/accounts/account_service.h"
 #include "node/clock_watch.h"
 #include "node/node_parts.h"
+#include "node/storage/retention.h"
 
 namespace node {
 namespace {
@@ -45,6 +46,13 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
   std::vector<admin::StatusWarning> warnings;
   if (auto why = WhyMailIsDeferredForSpace()) {
     warnings.push_back({.key = "volume.size", .text = *std::move(why), .is_critical = true});
+  }
+  if (const retention::DeletedExpiry* const deleted = parts_->retention->deleted(); deleted->AreHoldsInTheWay()) {
+    warnings.push_back(
+        {.key = "hold",
+         .text = fmt::format(
+             "the volume is short of space, and legal holds keep {} MiB of deleted mail; deleting held mail frees nothing, so run `posthorn mffs grow`",
+             (deleted->held().bytes + (1u << 20) - 1) >> 20)});
   }
   if (const auto failure = parts_->store->index_failure()) {
     warnings.push_back(

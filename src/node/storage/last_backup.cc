@@ -21,6 +21,10 @@ std::string LastBackupPath(const NodeConfig& config) {
   return config.data_folder + "/last-backup";
 }
 
+std::chrono::hours AgeOfBackup(const Node::Parts& parts, base::WallTime ended_at) {
+  return std::chrono::duration_cast<std::chrono::hours>(parts.world.clock->WallNow() - ended_at);
+}
+
 async::Task<base::Result<boost::json::object>> NoteBackupDone(Node::Parts* parts, base::Gauge* ended_at) {
   ended_at->Set(std::chrono::floor<std::chrono::seconds>(parts->world.clock->WallNow()).time_since_epoch().count());
   auto written =
@@ -42,16 +46,26 @@ void AddLastBackup(Node::Parts* parts) {
   parts->commands->table()->Add<admin::op::VolumeBackupDone>(NoteBackupDone, parts, ended_at);
 }
 
+LastBackup FindLastBackup(const Node::Parts& parts) {
+  using enum LastBackup::State;
+  const base::WallTime ended_at{std::chrono::seconds(parts.last_backup_time->value())};
+  if (ended_at == base::WallTime()) return {};
+  const std::chrono::hours age = AgeOfBackup(parts, ended_at);
+  if (age.count() < 0) return {kInFuture, ended_at};
+  return {age < kRecentBackupAgeMax ? kRecent : kOld, ended_at};
+}
+
 std::optional<std::string> NoteOnLastBackup(const Node::Parts& parts) {
-  const std::chrono::seconds ended_at(parts.last_backup_time->value());
-  const auto age =
-      std::chrono::duration_cast<std::chrono::hours>(parts.world.clock->WallNow() - base::WallTime(ended_at));
+  using enum LastBackup::State;
+  const LastBackup last = FindLastBackup(parts);
+  if (last.state == kRecent) return std::nullopt;
   const std::string advice =
       fmt::format("run `posthorn backup FOLDER{}` every night", parts.cluster->member() != nullptr ? " --cluster" : "");
-  if (ended_at.count() == 0) return "no backup of this node is recorded: " + advice;
-  if (age.count() < 0) return "the last backup of this node is dated in the future, so its age is unknown: " + advice;
-  if (age < kRecentBackupAgeMax) return std::nullopt;
-  return fmt::format("the last complete backup of this node is {} hours old: {}", age.count(), advice);
+  if (last.state == kNever) return "no backup of this node is recorded: " + advice;
+  if (last.state == kInFuture)
+    return "the last backup of this node is dated in the future, so its age is unknown: " + advice;
+  return fmt::format("the last complete backup of this node is {} hours old: {}",
+                     AgeOfBackup(parts, last.ended_at).count(), advice);
 }
 
 }  // namespace node

@@ -47,10 +47,7 @@ std::string DnsInstructions(const node::NodeConfig& config, const std::vector<st
   out += WrapParagraph(fmt::format("Ask the provider of {} to set its reverse DNS (PTR): {}",
                                    addresses.empty() ? "that address" : fmt::format("{}", fmt::join(addresses, ", ")),
                                    host));
-  if (const std::string smarthost = node::SmarthostOf(config); !smarthost.empty()) {
-    out += WrapParagraph("Mail leaves through " + smarthost +
-                         ": add the include:... that its operator specifies to the SPF record, before -all.");
-  }
+  if (const std::string advice = node::SpfAdviceOf(config); !advice.empty()) out += WrapParagraph(advice);
   return out;
 }
 
