@@ -21,6 +21,11 @@ export interface AccountFile {
   ignored_columns: string[];
 }
 
+export interface AccountForwarding {
+  address: string;
+  forwarding: ForwardTarget[];
+}
+
 export interface Accounts {
   accounts: Account[];
   next?: string;
@@ -60,6 +65,7 @@ export interface AppPassword {
   name: string;
   scope: ("imap" | "pop3" | "smtp" | "sieve")[];
   created: string;
+  other_accounts: boolean;
   last_used?: string;
   last_client?: string;
   password?: string;
@@ -345,6 +351,15 @@ export interface ForwardSettings {
   keep?: boolean;
 }
 
+export interface ForwardTarget {
+  to: string;
+  source: "console" | "script" | "alias" | "file" | "directory";
+  name: string;
+  outside: boolean;
+  by_administrator: boolean;
+  state: "active" | "locked" | "forbidden";
+}
+
 export interface FoundMail {
   state:
     | "delivered"
@@ -395,6 +410,7 @@ export interface Grant {
   rights: string;
   folder?: string;
   folder_only?: boolean;
+  groups?: string[];
 }
 
 export interface Granted {
@@ -402,14 +418,9 @@ export interface Granted {
   rights: string;
   folder?: string;
   folder_only?: boolean;
+  groups?: string[];
   shown_as: string;
   except: string[];
-}
-
-export interface Grantee {
-  user: string;
-  rights?: string;
-  folder?: string;
 }
 
 export interface GroupGrant {
@@ -489,6 +500,21 @@ export interface List {
   removed?: boolean;
 }
 
+export interface ListedForward {
+  to: string;
+  source: "console" | "script" | "alias" | "file" | "directory";
+  name: string;
+  outside: boolean;
+  by_administrator: boolean;
+  state: "active" | "locked" | "forbidden";
+  address: string;
+}
+
+export interface ListedForwards {
+  forwarding: ListedForward[];
+  next?: string;
+}
+
 export interface ListedSender {
   sender: string;
   opinion?: "good" | "bad";
@@ -505,6 +531,8 @@ export interface Locked {
   sessions_ended: number;
   silent_nodes: number;
   locked: boolean;
+  forwarding?: ForwardTarget[];
+  warnings?: string[];
 }
 
 export interface LogStatus {
@@ -527,6 +555,7 @@ export interface Login {
 
 export interface Logins {
   logins: RecentLogin[];
+  failed_logins: RecentLogin[];
 }
 
 export interface MapNode {
@@ -542,6 +571,16 @@ export interface Me {
   role: "user" | "helpdesk" | "domain-admin" | "admin";
   domains: string[];
   address?: string;
+}
+
+export interface Membership {
+  team: string;
+  may_search: boolean;
+  may_send: boolean;
+}
+
+export interface Memberships {
+  teams: Membership[];
 }
 
 export interface Migration {
@@ -560,15 +599,13 @@ export interface Migrations {
   next?: string;
 }
 
-export interface Name {
-  name: string;
-}
-
 export interface NewAccount {
   address: string;
   password?: string;
   password_hash?: string;
   name?: string;
+  given_name?: string;
+  family_name?: string;
   quota_bytes?: number;
   locked?: boolean;
 }
@@ -577,6 +614,7 @@ export interface NewAppPassword {
   name: string;
   scope: ("imap" | "pop3" | "smtp" | "sieve")[];
   created: string;
+  other_accounts: boolean;
   last_used?: string;
   last_client?: string;
   password: string;
@@ -593,7 +631,13 @@ export interface NewToken {
   role: "user" | "helpdesk" | "domain-admin" | "admin";
   domains: string[];
   created: string;
+  origin: "account" | "command" | "login" | "unknown";
+  creator?: string;
+  parent?: string;
+  account?: string;
   expires?: string;
+  last_used?: string;
+  last_client?: string;
   token: string;
 }
 
@@ -652,6 +696,8 @@ export interface Passkey {
 
 export interface PasswordSet {
   address: string;
+  forwarding?: ForwardTarget[];
+  warnings?: string[];
   sessions_ended?: number;
   silent_nodes?: number;
   app_passwords_revoked?: number;
@@ -678,6 +724,7 @@ export interface Person {
   domains: string[];
   former_addresses: string[];
   administrator_logins: AdministratorLogin[];
+  forwarding?: ForwardTarget[];
 }
 
 export interface Preview {
@@ -933,6 +980,18 @@ export interface RevokedAppPassword {
   silent_nodes: number;
 }
 
+export interface RevokedGrant {
+  user: string;
+  rights?: string;
+  folder?: string;
+  warnings?: string[];
+}
+
+export interface RevokedToken {
+  name: string;
+  warnings?: string[];
+}
+
 export interface Role {
   address: string;
   role: "user" | "helpdesk" | "domain-admin" | "admin";
@@ -968,6 +1027,7 @@ export interface Rules {
   suspended: boolean;
   included: boolean;
   own_script?: string;
+  own_script_replies?: boolean;
 }
 
 export interface SecondFactor {
@@ -975,6 +1035,15 @@ export interface SecondFactor {
   passkeys: Passkey[];
   recovery_codes_left: number;
   app_passwords_only: boolean;
+}
+
+export interface SendAs {
+  address: string;
+  user: string;
+}
+
+export interface SendAsRights {
+  rights: SendAs[];
 }
 
 export interface Sender {
@@ -1010,6 +1079,7 @@ export interface Session {
   since: string;
   tls: boolean;
   node: string;
+  administrator?: string;
 }
 
 export interface Sessions {
@@ -1046,6 +1116,13 @@ export interface Status {
   notes: Note[];
 }
 
+export interface StoppedForwarding {
+  address: string;
+  forwarding: ForwardTarget[];
+  stopped: ForwardTarget[];
+  warnings: string[];
+}
+
 export interface Team {
   address: string;
   mails: number;
@@ -1071,7 +1148,13 @@ export interface Token {
   role: "user" | "helpdesk" | "domain-admin" | "admin";
   domains: string[];
   created: string;
+  origin: "account" | "command" | "login" | "unknown";
+  creator?: string;
+  parent?: string;
+  account?: string;
   expires?: string;
+  last_used?: string;
+  last_client?: string;
   token?: string;
 }
 
@@ -1296,6 +1379,12 @@ export interface Routes {
       };
       result: Folders;
     };
+    "/accounts/{address}/forwarding": {
+      arguments: {
+        address: string;
+      };
+      result: AccountForwarding;
+    };
     "/accounts/{address}/logins": {
       arguments: {
         address: string;
@@ -1336,6 +1425,25 @@ export interface Routes {
         limit?: number;
       };
       result: Sessions;
+    };
+    "/accounts/{address}/teams": {
+      arguments: {
+        address: string;
+      };
+      result: Memberships;
+    };
+    "/accounts/{address}/tokens": {
+      arguments: {
+        address: string;
+        creator?: string;
+      };
+      result: Tokens;
+    };
+    "/accounts/{address}/vacation": {
+      arguments: {
+        address: string;
+      };
+      result: Vacation;
     };
     "/aliases": {
       arguments: {
@@ -1418,6 +1526,15 @@ export interface Routes {
         domains?: string[];
       };
       result: Erasures;
+    };
+    "/forwarding": {
+      arguments: {
+        outside?: boolean;
+        domains?: string[];
+        after?: string;
+        limit?: number;
+      };
+      result: ListedForwards;
     };
     "/keys": {
       arguments: {
@@ -1514,6 +1631,13 @@ export interface Routes {
       };
       result: Roles;
     };
+    "/send-as": {
+      arguments: {
+        address?: string;
+        domains?: string[];
+      };
+      result: SendAsRights;
+    };
     "/senders": {
       arguments: {
         address?: string;
@@ -1550,6 +1674,7 @@ export interface Routes {
     "/tokens": {
       arguments: {
         address?: string;
+        creator?: string;
       };
       result: Tokens;
     };
@@ -1602,8 +1727,10 @@ export interface Routes {
     "/accounts/{address}/app-passwords": {
       arguments: {
         address: string;
-        scope?: ("imap" | "pop3" | "smtp" | "sieve")[];
+        other_accounts?: boolean;
         name: string;
+        scope?: ("imap" | "pop3" | "smtp" | "sieve")[];
+        current_password?: string;
       };
       result: NewAppPassword;
     };
@@ -1613,6 +1740,14 @@ export interface Routes {
         removed?: boolean;
       };
       result: Erasure;
+    };
+    "/accounts/{address}/forwarding": {
+      arguments: {
+        address: string;
+        no_copy?: boolean;
+        to: string[];
+      };
+      result: AccountForwarding;
     };
     "/accounts/{address}/handover": {
       arguments: {
@@ -1722,6 +1857,8 @@ export interface Routes {
         address: string;
         targets?: string[];
         replace?: boolean;
+        without?: string[];
+        only_if_new?: boolean;
       };
       result: Alias;
     };
@@ -1795,6 +1932,8 @@ export interface Routes {
         senders?: string[];
         owner?: string;
         replace?: boolean;
+        without?: string[];
+        only_if_new?: boolean;
         name?: string;
         external_id?: string;
       };
@@ -1961,6 +2100,13 @@ export interface Routes {
       };
       result: NewFactor;
     };
+    "/accounts/{address}/send-as/{user}": {
+      arguments: {
+        address: string;
+        user: string;
+      };
+      result: SendAs;
+    };
     "/accounts/{address}/senders": {
       arguments: {
         address: string;
@@ -1969,6 +2115,18 @@ export interface Routes {
         sender: string;
       };
       result: Sender;
+    };
+    "/accounts/{address}/vacation": {
+      arguments: {
+        address: string;
+        zone?: string;
+        enabled?: boolean;
+        text?: string;
+        subject?: string;
+        first_day?: string;
+        last_day?: string;
+      };
+      result: Vacation;
     };
     "/cluster/nodes/{node}/weight": {
       arguments: {
@@ -2044,7 +2202,7 @@ export interface Routes {
         user: string;
         folder?: string;
       };
-      result: Grantee;
+      result: RevokedGrant;
     };
     "/accounts/{address}/app-passwords/{name}": {
       arguments: {
@@ -2053,12 +2211,31 @@ export interface Routes {
       };
       result: RevokedAppPassword;
     };
+    "/accounts/{address}/forwarding": {
+      arguments: {
+        address: string;
+      };
+      result: StoppedForwarding;
+    };
+    "/accounts/{address}/forwarding/rules": {
+      arguments: {
+        address: string;
+      };
+      result: StoppedForwarding;
+    };
     "/accounts/{address}/group-acl/{group}": {
       arguments: {
         address: string;
         group: string;
       };
       result: GroupGrant;
+    };
+    "/accounts/{address}/send-as/{user}": {
+      arguments: {
+        address: string;
+        user: string;
+      };
+      result: SendAs;
     };
     "/accounts/{address}/senders": {
       arguments: {
@@ -2073,6 +2250,13 @@ export interface Routes {
         address: string;
       };
       result: Ended;
+    };
+    "/accounts/{address}/tokens/{name}": {
+      arguments: {
+        address: string;
+        name: string;
+      };
+      result: RevokedToken;
     };
     "/aliases/{address}": {
       arguments: {
@@ -2120,7 +2304,7 @@ export interface Routes {
         address?: string;
         name: string;
       };
-      result: Name;
+      result: RevokedToken;
     };
   };
 }
