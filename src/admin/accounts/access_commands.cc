@@ -17,6 +17,7 @@
 
 #include "accounts/app_passwords.h"
 #include "accounts/audit_log.h"
+#include "accounts/policy.h"
 #include "accounts/role.h"
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
@@ -145,6 +146,9 @@ Answer SetRole(const AccountParts* parts, op::RoleSet request) {
   const std::string key = accounts::KeyOf(account.id);
   CO_RETURN_IF_ERROR(co_await accounts::Commit(
       parts->site, {role == Role() ? accounts::RemoveRow<Role>(key) : accounts::PutRow(key, role)}));
+  // The policy may keep an administrator's password out of mail clients.
+  if (old.level == accounts::Level::kUser && accounts::MayHavePolicies(parts->mail()->site_table()))
+    co_await parts->every_node->Run("node.recheck_sessions", {{"address", account.address}});
   co_return RoleJson(account.address, role);
 }
 

@@ -44,6 +44,11 @@ struct NewAccount {
   Result<> outcome{};
 };
 
+accounts::PasswordOwner OwnerOf(const NewAccount& account) {
+  const accounts::Profile& profile = account.profile;
+  return {account.address, fmt::format("{} {} {}", profile.name, profile.given_name, profile.family_name)};
+}
+
 Result<> ReadImportedPassword(const op::AccountEntry& entry, NewAccount* account) {
   account->password = entry.password;
   account->state.hash = accounts::kNoPassword;
@@ -75,13 +80,20 @@ async::Task<void> FindImported(gateway::Client* mail, NewAccount* account) {
   const Result<store::Account> found = co_await mail->FindAccount(account->address);
   account->exists = found.has_value();
   if (!found && !accounts::IsNotFound(found)) account->outcome = Error(found.error());
+  if (!accounts::IsNotFound(found) || account->password.empty()) co_return;
+  // Before any account is created. One that exists keeps its password, so the file's may be older than the policy.
+  account->outcome = accounts::CheckPasswordRules(
+      account->password, OwnerOf(*account), accounts::PolicyOf(mail->site_table(), account->address, std::nullopt));
 }
 
 async::Task<Result<>> CreateImported(const AccountParts* parts, NewAccount* account) {
   store::Credentials credentials;
   if (!account->password.empty()) {
-    ASSIGN_OR_CO_RETURN(credentials, co_await parts->users->MakeCredentials(account->password));
-    account->state.hash = credentials.password_hash;
+    ASSIGN_OR_CO_RETURN(credentials, co_await parts->users->MakeFirstCredentials(OwnerOf(*account), account->password,
+                                                                                 /*is_temporary=*/false));
+    const bool is_locked = account->state.is_locked;
+    account->state = accounts::LoginState::Of(credentials.password_hash);
+    account->state.is_locked = is_locked;
   }
   credentials.password_hash = account->state.ToStored();
   const Result<store::Account> made =

@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "accounts/login_state.h"
+#include "accounts/password_rules.h"
 #include "accounts/profile.h"
 #include "admin/accounts/parts.h"
 #include "admin/api/scim_resources.h"
 #include "admin/control/json_values.h"
-#include "auth/password_mistakes.h"
 #include "mail/ascii.h"
 
 namespace admin::api {
@@ -99,7 +99,11 @@ class ScimUsers final : public ScimResources {
   Task<Result<std::string>> Create(json::object wanted) override {
     ASSIGN_OR_CO_RETURN(const std::string address, AddressOfUser(wanted));
     ASSIGN_OR_CO_RETURN(const bool is_active, IsActive(wanted, true));
-    CO_RETURN_IF_ERROR(auth::CheckIsPassword(TextAttribute(wanted, "password")));  // Before an account is left behind.
+    if (const std::string password = TextAttribute(wanted, "password"); !password.empty()) {
+      // Before an account is left behind.
+      CO_RETURN_IF_ERROR(accounts::CheckPasswordRules(password, {address, StringIn(ProfileOfUser(wanted), "name")},
+                                                      accounts::PolicyOf(mail_->site_table(), address, std::nullopt)));
+    }
     const Result<json::object> made =
         co_await access_->Run(actor_, "user.add", {{"address", address}, {"no_password", true}});
     if (!made && made.error().code() != Errc::kExists) co_return Error(made.error());
@@ -133,7 +137,8 @@ class ScimUsers final : public ScimResources {
     }
     if (const std::string password = TextAttribute(wanted, "password"); !password.empty()) {
       CO_RETURN_IF_ERROR(co_await access_->Run(
-          actor_, "user.passwd", {{"address", address}, {"password", password}, {"keep_app_passwords", true}}));
+          actor_, "user.passwd",
+          {{"address", address}, {"password", password}, {"keep_app_passwords", true}, {"chosen_by_user", true}}));
     }
     if (!was_active && is_active)
       CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.unlock", {{"address", address}}));

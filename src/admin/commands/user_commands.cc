@@ -20,7 +20,8 @@
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
-#include "auth/password_mistakes.h"
+#include "auth/password_hash.h"
+#include "auth/prepared_password.h"
 #include "base/text.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
@@ -75,6 +76,21 @@ async::Task<Result<>> RemoveRowsOf(const accounts::Site* site, const store::Acco
   return accounts::Commit(site, std::move(removals));
 }
 
+bool IsTemporary(const store::SiteTable& table, const store::Account& account, const op::UserPasswd& request) {
+  const bool is_users_own = request.chosen_by_user || request.caller().actor == account.address;
+  return request.temporary ||
+         (!is_users_own &&
+          accounts::PolicyOf(table, account.address, account.id).IsOn(accounts::Setting::kTemporaryPasswords));
+}
+
+async::Task<Result<>> CheckDiffers(const accounts::Site* site, std::string password, std::string temporary_hash) {
+  ASSIGN_OR_CO_RETURN(const bool is_same, co_await site->worker->Run([password, temporary_hash] {
+    return auth::MatchesHash(auth::PreparedPassword(password), temporary_hash);
+  }));
+  if (is_same) co_return Error(Errc::kInvalid, "the new password must differ from the temporary one");
+  co_return Result<>();
+}
+
 }  // namespace
 
 void UserCommands::AddTo(CommandTable* table) {
@@ -96,7 +112,8 @@ Answer UserCommands::Add(op::UserAdd request) {
   ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(request.address));
   store::Credentials made{.password_hash = std::string(accounts::kNoPassword), .scram_keys = {}};
   if (!request.no_password) {
-    ASSIGN_OR_CO_RETURN(made, co_await MakeCredentials(*request.password));
+    ASSIGN_OR_CO_RETURN(made,
+                        co_await MakeFirstCredentials({address, request.name}, *request.password, request.temporary));
   }
   const auto account = co_await Create(address, std::move(made));
   if (!account && account.error().code() == Errc::kExists) {
@@ -183,13 +200,19 @@ Answer UserCommands::ReplacePassword(op::UserPasswd request) {
   if (state.is_in_directory() && parts_.site->addresses()->live()->HasDirectory(accounts::DomainOf(address))) {
     co_return Error(Errc::kInvalid, fmt::format("the password of {} is in the directory; change it there", address));
   }
+  CO_RETURN_IF_ERROR(co_await accounts::CheckPasswordOfAccount(parts_.mail, account, request.password));
+  const bool is_temporary = IsTemporary(parts_.mail->site_table(), account, request);
+  if (state.is_temporary && !is_temporary)
+    CO_RETURN_IF_ERROR(co_await CheckDiffers(parts_.site, request.password, state.hash));
   ASSIGN_OR_CO_RETURN(const auto app_passwords, co_await accounts::ReadAppPasswords(parts_.mail, account.id));
   // Whoever had the old password may have made one. They share the salt of the account's SCRAM keys, if they stay.
   const std::size_t revoked = request.keep_sessions || request.keep_app_passwords ? 0 : app_passwords.size();
   ASSIGN_OR_CO_RETURN(
       store::Credentials made,
       co_await MakeCredentials(request.password, app_passwords.size() > revoked ? old->scram_keys : ""));
+  const std::string old_hash = state.ToVerified();
   state.hash = std::move(made.password_hash);
+  state.is_temporary = is_temporary;
   made.password_hash = state.ToStored();
   Result<> set = co_await parts_.mail->SetCredentials(address, made);
   Result<std::uint64_t> removed;
@@ -203,7 +226,7 @@ Answer UserCommands::ReplacePassword(op::UserPasswd request) {
     co_return ended;
   }
   if (!set) co_return OfAccount(set.error(), address);
-  sessions_.Keep({.account = address, .password_hash = old->password_hash}, made.password_hash);
+  sessions_.Keep({.account = address, .password_hash = old_hash}, state.ToVerified());
   parts_.authenticator->Forget(address);
   json::object answer;
   answer["address"] = JsonText(address);
@@ -353,9 +376,20 @@ async::Task<Result<std::string>> UserCommands::NameOf(op::ScopedAddress given) c
   co_return typed.CanonicalKey();
 }
 
+async::Task<Result<store::Credentials>> UserCommands::MakeFirstCredentials(accounts::PasswordOwner owner,
+                                                                           std::string password,
+                                                                           bool is_temporary) const {
+  const accounts::Policy policy = accounts::PolicyOf(parts_.mail->site_table(), owner.address, std::nullopt);
+  CO_RETURN_IF_ERROR(accounts::CheckPasswordRules(password, owner, policy));
+  ASSIGN_OR_CO_RETURN(store::Credentials made, co_await MakeCredentials(std::move(password), {}));
+  const accounts::LoginState state{.hash = made.password_hash,
+                                   .is_temporary = is_temporary || policy.IsOn(accounts::Setting::kTemporaryPasswords)};
+  made.password_hash = state.ToStored();
+  co_return made;
+}
+
 async::Task<Result<store::Credentials>> UserCommands::MakeCredentials(std::string password,
                                                                       std::string old_scram_keys) const {
-  CO_RETURN_IF_ERROR(auth::CheckIsPassword(password));
   ASSIGN_OR_CO_RETURN(
       auto made, co_await parts_.site->worker->Run([password, old_scram_keys, authenticator = parts_.authenticator] {
         return authenticator->MakeCredentials(password, old_scram_keys);

@@ -9,6 +9,7 @@
 
 #include <boost/json/object.hpp>
 
+#include "accounts/password_rules.h"
 #include "accounts/site.h"
 #include "admin/commands/site_sessions.h"
 #include "admin/control/command_table.h"
@@ -62,8 +63,9 @@ class UserCommands {
   base::Result<std::string> NewAddress(const op::ScopedAddress& given) const;
   // Errors: kNotFound, with a sentence for the operator.
   async::Task<base::Result<store::Account>> FindAccount(std::string address) const;
-  async::Task<base::Result<store::Credentials>> MakeCredentials(std::string password,
-                                                                std::string old_scram_keys = {}) const;
+  // Checks the password against the policy of that address.
+  async::Task<base::Result<store::Credentials>> MakeFirstCredentials(accounts::PasswordOwner owner,
+                                                                     std::string password, bool is_temporary) const;
   Answer RemoveAccount(std::string address);
   // After an attempt to change or remove the account, whose outcome is `changed`.
   Answer EndSessions(std::string address, base::Result<> changed, auth::EndReason reason);
@@ -85,6 +87,7 @@ class UserCommands {
   Answer Sessions(op::UserSessions request);
   Answer Kick(op::UserKick request);
 
+  async::Task<base::Result<store::Credentials>> MakeCredentials(std::string password, std::string old_scram_keys) const;
   async::Task<base::Result<store::Account>> Create(std::string address, store::Credentials credentials) const;
 
   Parts parts_;

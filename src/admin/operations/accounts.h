@@ -36,6 +36,9 @@ inline constexpr Shape kRestored{"Restored", {{kBool, {"made"}},
     {Optional(kBool), {"other_password", "bypassed"}}}, &kAddress};
 inline constexpr Shape kPasswordMatch{"PasswordMatch", {{kBool, {"matches"}}}};
 
+inline constexpr Label kTemporary{"temporary", "The user must change it at the first login, whatever the policy",
+    "--temporary"};
+
 struct UserList : Page {
   static constexpr Declaration kDeclaration{"user.list", kReads, "List all accounts by address", &kAccounts,
       {{"GET", "/accounts", kHelpDesk}}};
@@ -49,6 +52,7 @@ struct UserAdd : OfAccount {
   std::optional<std::string> password = IfGiven(OptionalText(Password({"password", "Required without `no_password`"}),
       kPasswordBytesMax));
   bool no_password = Flag({"no_password", "It has none, and logs in by OAuth 2.0 or an app password", "--no-password"});
+  bool temporary = Flag(kTemporary);
   std::string name = OptionalText({"name", "The person's name", "--name NAME"}, kProfileBytesMax);
 };
 
@@ -89,11 +93,15 @@ struct UserRemove : OfAccount {
 struct UserPasswd : OfAccount {
   static constexpr Declaration kDeclaration{"user.passwd", kChanges,
       "Change an account's password and end its sessions", &kPasswordSet,
-      {{"PUT", "/accounts/{address}/password", kHelpDesk, kOrOwn | kNeedsPassword}}};
+      {{"PUT", "/accounts/{address}/password", kHelpDesk, kOrOwn | kNeedsPassword | kChangesPassword}}};
+  static constexpr Notice kNotice{"The password was changed", kAboutLogins};
   std::string password = Text(Password("password"), kPasswordBytesMax);
   bool keep_sessions = Flag({"keep_sessions", "Do not end the sessions that are logged in, nor app passwords",
       "--keep-sessions"});
   bool keep_app_passwords = Flag({"keep_app_passwords", "Do not revoke its app passwords", "--keep-app-passwords"});
+  bool temporary = Flag(kTemporary);
+  bool chosen_by_user = Flag(Needs(kDomainAdmin, {"chosen_by_user",
+      "It comes from the user, as through an identity provider, so the policy does not make it temporary"}));
 };
 
 // Unlike a login it is not throttled and sees through a lock, so it must not get a route.

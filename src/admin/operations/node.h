@@ -308,8 +308,8 @@ struct NodeAwaitTable : Request {
 };
 
 struct NodeRecheckSessions : OfAccount {
-  static constexpr Declaration kDeclaration{"node.recheck_sessions", kReads, "End sessions whose credentials are gone",
-      nullptr};
+  static constexpr Declaration kDeclaration{"node.recheck_sessions", kReads,
+      "End sessions whose credentials are gone; with an empty address those of all accounts", nullptr};
 };
 
 struct NodeFlushStatistics : Request {

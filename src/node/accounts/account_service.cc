@@ -17,6 +17,7 @@
 #include "admin/accounts/import_command.h"
 #include "admin/accounts/parts.h"
 #include "admin/accounts/person_commands.h"
+#include "admin/accounts/policy_commands.h"
 #include "admin/operations/node.h"
 #include "admin/queue/quarantine_commands.h"
 #include "async/deadline.h"
@@ -31,7 +32,9 @@
 #include "node/config/settings.h"
 #include "node/console/console_service.h"
 #include "node/node_parts.h"
+#include "node/public/public_site.h"
 #include "node/version.h"
+#include "smtp/submission/submission.h"
 
 namespace node {
 namespace {
@@ -73,11 +76,6 @@ std::chrono::nanoseconds TimeWithoutRenewal(const Node::Parts& parts, raft::Node
                                               parts.router->leaders().LedHereFor(kTablePartition));
 }
 
-Task<Result<bool>> AccountHasSecondFactor(gateway::Client* mail, store::AccountId account) {
-  ASSIGN_OR_CO_RETURN(const auto factor, co_await gateway::ReadRecord<console::SecondFactor>(mail, account));
-  co_return factor && factor->is_on();
-}
-
 accounts::Notices::Sender SenderOfNotices(const Node::Parts* parts) {
   return {.address = PostmasterOf(parts->config), .host_name = parts->config.HostName()};
 }
@@ -100,7 +98,8 @@ AccountService::AccountService(Node::Parts* parts)
             .changes = &changes_,
             .group_sync = &group_sync_,
             .notices = &notices_,
-            .clock_lead = std::bind_front(LeadOfPeerClocks, parts)},
+            .clock_lead = std::bind_front(LeadOfPeerClocks, parts),
+            .console_url = [parts] { return ConsoleUrlOf(parts->config); }},
       directories_(site_.mail, site_.clock),
       live_(
           std::make_shared<const accounts::LiveAddresses>(&site_.mail->site_table(), &directories_, &domain_members_)),
@@ -120,7 +119,7 @@ AccountService::AccountService(Node::Parts* parts)
                .check_ready = std::bind_front(CheckReadyForLogins, parts),
                .is_migrating = std::bind_front(&migration::Migrator::IsMigrating, &migrator_),
                .check_at_old_server = std::bind_front(&migration::Migrator::CheckPassword, &migrator_),
-               .has_second_factor = std::bind_front(AccountHasSecondFactor, site_.mail)}),
+               .has_second_factor = std::bind_front(console::HasSecondFactor, site_.mail)}),
       domains_(parts),
       tasks_(parts->executor(), "accounts") {}
 
@@ -175,6 +174,9 @@ void AccountService::AddCommands() {
   admin::AddAccessCommands(&command_parts_, &audit_, table);
   admin::AddTokenCommands(&command_parts_, table);
   admin::AddOverviewCommand(&command_parts_, table);
+  admin::AddPolicyCommands(
+      &command_parts_, [parts = parts_] { return smtp::ConfiguredPolicyOf(parts->smtp_settings); }, table);
+  admin::AddRecoveryCommands(&command_parts_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
   AddSenderCommands(table);
   admin::AddQuarantineCommands(&site_, parts_->held_mail->releases(), table);
@@ -208,6 +210,7 @@ Task<void> AccountService::Stop() {
   co_await tasks_.Stop();
   if (erasure_) co_await erasure_->Stop();
   co_await migrator_.Stop();
+  if (api_) co_await api_->Stop();
   co_await notices_.Stop();
   co_await audit_.Stop();
 }
@@ -285,8 +288,9 @@ admin::Answer AccountService::AwaitTable(admin::op::NodeAwaitTable request) {
 }
 
 admin::Answer AccountService::RecheckSessions(admin::op::NodeRecheckSessions request) {
-  const bool has_all = co_await parts_->authenticator->RecheckSessions(
-      [&request](const std::string& account) { return account == request.address.text(); });
+  const bool has_all = co_await parts_->authenticator->RecheckSessions([&request](const std::string& account) {
+    return request.address.text().empty() || account == request.address.text();
+  });
   if (!has_all) co_return base::Error(base::Errc::kBusy, "the account cannot be read now");
   co_return json::object();
 }
