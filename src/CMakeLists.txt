@@ -48,6 +48,7 @@ posthorn_module(mailboxes SUBFOLDERS read search DEPS posthorn_gateway posthorn_
 posthorn_module(deliver/tls_policy COLD DEPS posthorn_net_http posthorn_mail Boost::json)
 posthorn_module(deliver/quarantine COLD DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
 posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_filter)
+posthorn_module(accounts COLD HOT_FILES live_addresses.cc policy.cc DEPS posthorn_mailboxes posthorn_auth posthorn_routing posthorn_directory posthorn_oidc)
 posthorn_module(smtp/submission DEPS posthorn_accounts posthorn_smtp_intake posthorn_routing posthorn_deliver_quarantine)
 posthorn_module(sieve/account DEPS posthorn_sieve posthorn_mailboxes posthorn_routing posthorn_filter_sender posthorn_deliver_quarantine)
 posthorn_module(deliver SUBFOLDERS local remote signing reports
@@ -55,7 +56,6 @@ posthorn_module(deliver SUBFOLDERS local remote signing reports
   posthorn_filter_sender posthorn_sieve_account posthorn_smtp_submission posthorn_accounts)
 posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
-posthorn_module(accounts COLD HOT_FILES live_addresses.cc policy.cc DEPS posthorn_mailboxes posthorn_auth posthorn_routing posthorn_directory posthorn_oidc)
 posthorn_module(migration COLD DEPS posthorn_accounts posthorn_transfer)
 posthorn_module(console COLD HOT_FILES people_table.cc statistics.cc DEPS posthorn_accounts posthorn_filter posthorn_history posthorn_deliver_tls_policy Boost::json OpenSSL::Crypto)
 posthorn_module(smtp/server DEPS posthorn_smtp_submission posthorn_auth TEST_DEPS posthorn_smtp_client)
