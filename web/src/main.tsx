@@ -1,10 +1,13 @@
 import { render } from "preact";
 import { useLoading } from "./core/loading";
+import { route } from "./core/route";
 import { loadSession, session, watchSession } from "./core/session";
 import { useStore } from "./core/store";
 import { language, preferredLanguage, setLanguage } from "./core/texts";
 import { LoginPage } from "./shell/login";
+import { ForgotPasswordPage, PasswordLinkPage } from "./shell/password_link";
 import { applyTheme } from "./shell/preferences";
+import { RequiredStepPage } from "./shell/required_step";
 import { Shell } from "./shell/shell";
 import { Loaded } from "./ui/states";
 
@@ -23,7 +26,11 @@ function Start() {
 function App() {
   useStore(language);
   const { me, idle_seconds } = useStore(session);
+  const [place, token] = useStore(route);
   if (idle_seconds === 0) return <Start />;
+  if (place === "password" && token) return <PasswordLinkPage token={token} />;
+  if (place === "forgot-password") return <ForgotPasswordPage />;
+  if (me?.required_step) return <RequiredStepPage step={me.required_step} />;
   return me ? <Shell /> : <LoginPage />;
 }
 

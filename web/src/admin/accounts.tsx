@@ -1,14 +1,35 @@
+import { useState } from "preact/hooks";
 import { api, path } from "../core/api";
 import { goTo } from "../core/route";
 import { hasRole } from "../core/session";
 import { t } from "../core/texts";
 import { ColleaguesInput } from "../ui/colleagues";
-import { ask } from "../ui/dialog";
-import { AddressInput, Input } from "../ui/form";
+import { ask, showDialog } from "../ui/dialog";
+import { AddressInput, Input, Select } from "../ui/form";
 import { Page } from "../ui/layout";
-import { NewPassword, newPasswordIn } from "../user/security";
+import { Failure } from "../ui/states";
+import { NewPassword, newPasswordIn } from "../user/new_password";
+import { RecoveryInput, showInvitation } from "../user/recovery";
 import { importAccounts } from "./account_import";
 import { PeopleList } from "./people_list";
+
+function FirstPassword() {
+  const [way, setWay] = useState("password");
+  return (
+    <>
+      <Select
+        name="way"
+        label={t("accounts.first_login")}
+        options={[
+          ["password", t("accounts.password_by_me")],
+          ["invitation", t("accounts.password_by_link")],
+        ]}
+        onChoice={setWay}
+      />
+      {way === "password" ? <NewPassword /> : <RecoveryInput initial="" hint={t("recovery.invite_hint")} />}
+    </>
+  );
+}
 
 const addAccount = () =>
   ask({
@@ -18,15 +39,21 @@ const addAccount = () =>
       <>
         <AddressInput name="address" label={t("common.email")} />
         <Input name="name" label={t("accounts.full_name")} />
-        <NewPassword />
+        <FirstPassword />
       </>
     ),
     run: async (values) => {
+      const isInvited = values.text("way") === "invitation";
       const { address } = await api.post("/accounts", {
         address: values.text("address"),
         name: values.text("name"),
-        password: newPasswordIn(values),
+        ...(isInvited ? { no_password: true } : { password: newPasswordIn(values) }),
       });
+      // If only the invitation fails, the account's own page can repeat it.
+      if (isInvited)
+        return api
+          .post("/accounts/{address}/invitation", { address, to: values.text("recovery") })
+          .then(showInvitation, (error: unknown) => showDialog(t("accounts.not_invited"), <Failure error={error} />));
       goTo(path`/accounts/${address}`);
     },
   });

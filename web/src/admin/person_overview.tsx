@@ -5,6 +5,7 @@ import type { Overview } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { t, word } from "../core/texts";
 import { Card, Facts, Notice } from "../ui/layout";
+import { FactorStateOf } from "../user/second_factor";
 import { folderName, rightsText } from "../user/folders";
 
 const ITEMS_SHOWN_MAX = 8;
@@ -104,7 +105,7 @@ export function Devices({ overview }: { overview: Overview }) {
       {overview.silent_nodes > 0 && <Notice tone="warning">{t("common.incomplete")}</Notice>}
       <Facts
         facts={[
-          [t("factor.title"), t(overview.second_factor ? "common.on" : "common.off")],
+          [t("factor.title"), <FactorStateOf address={overview.address} />],
           [t("apps.title"), listed(devices)],
           [t("person.sessions"), listed(sessions)],
           [t("person.tokens"), listed(tokens(overview.tokens))],

@@ -2,6 +2,7 @@
 import type { ComponentType } from "preact";
 import type { Person } from "../core/api_types";
 import type { RoleName } from "../core/session";
+import { PolicySection } from "./policies";
 
 interface Part {
   name: string;
@@ -11,7 +12,7 @@ interface Part {
 }
 
 /** The cards of the first tab, below the account's own facts. One that has nothing to show renders nothing. */
-export const PERSON_SECTIONS: Part[] = [];
+export const PERSON_SECTIONS: Part[] = [{ name: "policy", role: "helpdesk", part: PolicySection }];
 
 /**
  * Guided steps. Each is a page at #/accounts/ADDRESS/NAME, and has a button on the first tab with the texts

@@ -1,10 +1,12 @@
 // An administrator gives somebody else a new password. The dialog proposes a random one, and shows it once it is set.
 import { useState } from "preact/hooks";
 import { api } from "../core/api";
+import { useGet } from "../core/loading";
 import { t } from "../core/texts";
 import { Copyable } from "../ui/action";
 import { ask, showDialog } from "../ui/dialog";
-import { Input } from "../ui/form";
+import { Checkbox, Input } from "../ui/form";
+import { Loaded } from "../ui/states";
 
 /** 32 characters, so each has 5 bits, and none of them looks like another. */
 const ALPHABET = "abcdefghijkmnpqrstuvwxyz23456789";
@@ -41,15 +43,30 @@ function GeneratedPassword({ lengthMin }: { lengthMin: number }) {
   );
 }
 
+const PasswordFields = ({ address }: { address: string }) => (
+  <Loaded from={useGet("/accounts/{address}/policy", { address })}>
+    {({ effective }) => (
+      <>
+        <GeneratedPassword lengthMin={effective.password_length} />
+        {effective.temporary_passwords === "on" ? (
+          <p class="muted">{t("reset.is_temporary")}</p>
+        ) : (
+          <Checkbox name="temporary" label={t("reset.temporary")} />
+        )}
+      </>
+    )}
+  </Loaded>
+);
+
 export function resetPassword(address: string): void {
   ask({
     title: t("reset.title"),
     text: t("security.change_text"),
     submit: t("reset.title"),
-    fields: <GeneratedPassword lengthMin={0} />,
+    fields: <PasswordFields address={address} />,
     run: async (values) => {
       const password = values.exact("password");
-      await api.put("/accounts/{address}/password", { address, password });
+      await api.put("/accounts/{address}/password", { address, password, temporary: values.flag("temporary") });
       showDialog(
         t("reset.done"),
         <>

@@ -8,10 +8,12 @@ export type RoleName = Role["role"];
 /** From the lowest to the highest. */
 export const ROLES: RoleName[] = ["user", "helpdesk", "domain-admin", "admin"];
 
+export type RequiredStep = "change_password" | "add_second_factor";
+
 interface Session {
   oidc: boolean;
   idle_seconds: number;
-  me?: { address: string; role: RoleName; domains: string[] };
+  me?: { address: string; role: RoleName; domains: string[]; required_step?: RequiredStep };
   /** Why the login form is shown. */
   notice?: TextKey;
 }

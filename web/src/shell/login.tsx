@@ -1,18 +1,11 @@
 import { useEffect, useState } from "preact/hooks";
 import { ApiError, type Arguments, request } from "../core/api";
-import { canUsePasskeys, signWithPasskey } from "../core/passkeys";
 import { loadSession, session } from "../core/session";
 import { t, word } from "../core/texts";
 import { closeDialog } from "../ui/dialog";
 import { AddressInput, Form, Input } from "../ui/form";
 import { Card, Notice } from "../ui/layout";
-import { Preferences } from "./preferences";
-
-interface Choices {
-  totp: boolean;
-  passkeys: string[];
-  challenge: string;
-}
+import { type Choices, Entrance, SecondStep } from "./entrance";
 
 /** What else the account needs, or else the session has begun. `wrong` replaces the general text for a refusal. */
 async function logIn(credentials: Arguments, wrong: string): Promise<Choices | undefined> {
@@ -22,42 +15,6 @@ async function logIn(credentials: Arguments, wrong: string): Promise<Choices | u
   });
   if (!answer.second_factor) await loadSession();
   return answer.second_factor;
-}
-
-function SecondStep({
-  credentials,
-  choices,
-  goBack,
-}: {
-  credentials: Arguments;
-  choices: Choices;
-  goBack: () => void;
-}) {
-  const wrong = t("login.wrong_code");
-  const withPasskey = async () =>
-    logIn({ ...credentials, passkey: await signWithPasskey(choices.challenge, choices.passkeys) }, wrong);
-  return (
-    <>
-      {choices.passkeys.length > 0 && canUsePasskeys() && <Form submit={t("login.passkey")} run={withPasskey} />}
-      <Form
-        submit={t("login.verify")}
-        run={(values) => logIn({ ...credentials, code: values.text("code") }, wrong)}
-        extra={
-          <button type="button" onClick={goBack}>
-            {t("login.back")}
-          </button>
-        }
-      >
-        <Input
-          name="code"
-          label={choices.totp ? t("login.code") : t("login.recovery_code")}
-          hint={t("login.code_hint")}
-          autocomplete="one-time-code"
-          required
-        />
-      </Form>
-    </>
-  );
 }
 
 export function LoginPage() {
@@ -71,16 +28,16 @@ export function LoginPage() {
   useEffect(() => document.querySelector("input")?.focus(), [step]);
   const { notice, oidc } = session.value;
   return (
-    <main class="login">
-      <h1 class="brand">
-        <img src="icon.svg" alt="" />
-        {"Posthorn"}
-      </h1>
+    <Entrance>
       <Card>
         {notice && <Notice tone="plain">{t(notice)}</Notice>}
         {failure && <Notice tone="bad">{word("login.oidc", failure, "")}</Notice>}
         {step ? (
-          <SecondStep {...step} goBack={() => setStep(undefined)} />
+          <SecondStep
+            choices={step.choices}
+            send={(factor) => logIn({ ...step.credentials, ...factor }, t("login.wrong_code"))}
+            goBack={() => setStep(undefined)}
+          />
         ) : (
           <Form
             submit={t("login.submit")}
@@ -107,8 +64,12 @@ export function LoginPage() {
             />
           </Form>
         )}
+        {!step && (
+          <p class="small">
+            <a href="#/forgot-password">{t("login.forgot")}</a>
+          </p>
+        )}
       </Card>
-      <Preferences />
-    </main>
+    </Entrance>
   );
 }

@@ -9,6 +9,7 @@ import { DomainPage } from "../admin/domain";
 import { DomainsPage } from "../admin/domains";
 import { FilterPage } from "../admin/filter";
 import { OverviewPage } from "../admin/overview";
+import { PoliciesPage } from "../admin/policies";
 import { QuarantinePage } from "../admin/quarantine";
 import { QueuePage } from "../admin/queue";
 import { ReportsPage } from "../admin/reports";
@@ -50,6 +51,7 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "filter", group: "mail", icon: "filter", role: "helpdesk", page: FilterPage },
   { name: "reports", group: "mail", icon: "chart", role: "helpdesk", page: ReportsPage },
 
+  { name: "policies", group: "security", icon: "policy", role: "helpdesk", page: PoliciesPage },
   { name: "audit", group: "security", icon: "document", role: "domain-admin", page: AuditPage },
 
   { name: "domains", group: "server", icon: "globe", role: "helpdesk", page: DomainsPage, detail: DomainDetail },

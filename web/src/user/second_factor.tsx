@@ -57,9 +57,13 @@ function confirmApp(secret: string): void {
   });
 }
 
-const addApp = () =>
+const consequenceOf = (factor: SecondFactor) =>
+  factor.app_passwords_by_policy && !factor.protects_mail ? t("factor.then_app_passwords") : undefined;
+
+const addApp = (factor: SecondFactor) =>
   ask({
     title: t("factor.add_app"),
+    text: consequenceOf(factor),
     submit: t("common.continue"),
     fields: <CurrentPassword />,
     run: async (values) => confirmApp((await api.post(`${ROUTE}/totp`, credentials(values))).secret),
@@ -70,6 +74,7 @@ function addPasskey(factor: SecondFactor): void {
   let made: Awaited<ReturnType<typeof createPasskey>> | undefined;
   ask({
     title: t("factor.add_passkey"),
+    text: consequenceOf(factor),
     submit: t("common.continue"),
     fields: (
       <>
@@ -154,8 +159,18 @@ function Factors({ factor, isOwn }: { factor: SecondFactor; isOwn: boolean }) {
       },
       {
         title: t("page.clients"),
-        text: t(factor.app_passwords_only ? "factor.only" : "factor.not_only"),
-        action: <button onClick={() => chooseForClients(factor)}>{t("common.change")}</button>,
+        text: t(
+          factor.app_passwords_by_policy
+            ? "factor.only_by_policy"
+            : factor.protects_mail
+              ? "factor.only"
+              : "factor.not_only",
+        ),
+        action: factor.app_passwords_by_policy ? (
+          <></>
+        ) : (
+          <button onClick={() => chooseForClients(factor)}>{t("common.change")}</button>
+        ),
       },
     );
   }
@@ -169,15 +184,40 @@ function Factors({ factor, isOwn }: { factor: SecondFactor; isOwn: boolean }) {
   );
 }
 
+function FactorState({ factor }: { factor: SecondFactor }) {
+  if (!isOn(factor))
+    return factor.required ? (
+      <Badge tone="warning" text={t("factor.missing")} />
+    ) : (
+      <Badge tone="plain" text={t("common.off")} />
+    );
+  return factor.protects_mail ? (
+    <Badge tone="good" text={t("factor.on_everywhere")} />
+  ) : (
+    <Badge tone="warning" text={t("factor.on_console_only")} />
+  );
+}
+
+export function FactorStateOf({ address }: { address: string }) {
+  const factor = useGet(ROUTE, { address }).data;
+  return factor ? <FactorState factor={factor} /> : null;
+}
+
+export const AddFactorButtons = ({ factor }: { factor: SecondFactor }) => (
+  <>
+    {!factor.totp && <button onClick={() => addApp(factor)}>{t("factor.add_app")}</button>}
+    {canUsePasskeys() && <button onClick={() => addPasskey(factor)}>{t("factor.add_passkey")}</button>}
+  </>
+);
+
 export function SecondFactorCard({ address }: { address: string }) {
   const loading = useGet(ROUTE, { address });
   const factor = loading.data;
   const isOwn = address === myAddress();
   const actions = factor && (
     <>
-      <Badge tone={isOn(factor) ? "good" : "plain"} text={t(isOn(factor) ? "common.on" : "common.off")} />
-      {isOwn && !factor.totp && <button onClick={addApp}>{t("factor.add_app")}</button>}
-      {isOwn && canUsePasskeys() && <button onClick={() => addPasskey(factor)}>{t("factor.add_passkey")}</button>}
+      <FactorState factor={factor} />
+      {isOwn && <AddFactorButtons factor={factor} />}
       {!isOwn && isOn(factor) && (
         <button class="danger" onClick={() => reset(address)}>
           {t("factor.reset")}

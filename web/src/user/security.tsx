@@ -7,31 +7,13 @@ import { endSession, hasRole, myAddress } from "../core/session";
 import { t, word } from "../core/texts";
 import { Copyable } from "../ui/action";
 import { ask, askToRemove, showDialog } from "../ui/dialog";
-import { CurrentPassword, Input, type Values } from "../ui/form";
+import { CurrentPassword, Input } from "../ui/form";
 import { Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
+import { NewPasswordOf, newPasswordIn } from "./new_password";
+import { RecoveryCard } from "./recovery";
 import { SecondFactorCard } from "./second_factor";
-
-export const NewPassword = () => (
-  <>
-    <Input
-      name="password"
-      label={t("security.new")}
-      hint={t("security.new_hint")}
-      type="password"
-      autocomplete="new-password"
-      minLength={8}
-      required
-    />
-    <Input name="again" label={t("security.again")} type="password" autocomplete="new-password" required />
-  </>
-);
-
-export function newPasswordIn(values: Values): string {
-  if (values.exact("password") !== values.exact("again")) throw new Error(t("security.differ"));
-  return values.exact("password");
-}
 
 function changePassword(address: string): void {
   const isOwn = address === myAddress();
@@ -41,7 +23,7 @@ function changePassword(address: string): void {
     fields: (
       <>
         {isOwn && <CurrentPassword />}
-        <NewPassword />
+        <NewPasswordOf address={address} />
       </>
     ),
     run: async (values) => {
@@ -172,6 +154,7 @@ export function SecurityPage({ address }: { address: string }) {
               actions={mayChange && <button onClick={() => changePassword(address)}>{t("security.change")}</button>}
             />
             {!(isOwn && person.password === "none") && <SecondFactorCard address={address} />}
+            {mayChange && <RecoveryCard address={address} />}
             <AppPasswords address={address} />
             <Logins address={address} others={person.administrator_logins} />
           </>

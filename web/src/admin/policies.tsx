@@ -1,0 +1,219 @@
+// The policies of the site, a domain and an account, with what each inherits.
+import { type Arguments, path, request } from "../core/api";
+import type { Affected, ChangedPolicy, Person, Policy, PolicySetting, PolicyValues } from "../core/api_types";
+import { useGet, useLoading } from "../core/loading";
+import { goTo } from "../core/route";
+import { hasRole } from "../core/session";
+import { t, word } from "../core/texts";
+import { ask } from "../ui/dialog";
+import { Checkbox, Form, Input, Select, type Values } from "../ui/form";
+import { Card, Facts, Lines, Page } from "../ui/layout";
+import { Loaded } from "../ui/states";
+import { Table } from "../ui/table";
+import { Warnings } from "../ui/warnings";
+import { useDomainNames } from "./domain_choice";
+
+type Name = keyof PolicyValues;
+
+const INHERIT = "inherit";
+const AFFECTED_SHOWN_MAX = 20;
+const PERMISSION = ["allowed", "forbidden"];
+const SWITCH = ["off", "on"];
+
+/** The words of each setting, from the loosest to the strictest. A setting without any is a number. */
+const SECTIONS: Record<string, Partial<Record<Name, string[]>>> = {
+  logins: { second_factor: ["nobody", "enrolled", "administrators", "everybody"], notices: SWITCH },
+  passwords: {
+    password_length: [],
+    guessable_passwords: PERMISSION,
+    temporary_passwords: SWITCH,
+    password_reset: PERMISSION,
+  },
+  sending: {
+    forwarding: ["allowed", "reported", "forbidden"],
+    from_check: SWITCH,
+    mails_per_hour: [],
+    recipients_per_hour: [],
+  },
+  protocols: { imap: PERMISSION, pop3: PERMISSION, smtp: PERMISSION, sieve: PERMISSION },
+};
+
+/** The keys of the configuration file that the site's policy inherits from. */
+const KEYS: Partial<Record<Name, string>> = {
+  from_check: "submission.check_from",
+  mails_per_hour: "submission.mails_per_hour",
+  recipients_per_hour: "submission.recipients_per_hour",
+};
+
+/** `holder` is an address, a domain, or empty for the site. */
+function routeOf(holder: string): string {
+  if (holder === "") return "/policy";
+  return holder.includes("@") ? path`/accounts/${holder}/policy` : path`/domains/${holder}/policy`;
+}
+
+function valueText(value: string | number): string {
+  if (typeof value === "string") return word("policy.value", value);
+  return value === 0 ? t("policy.value.none") : String(value);
+}
+
+function hintOf(policy: Policy, setting: PolicySetting, isSite: boolean): string {
+  const name = setting.name as Name;
+  const sentences = [word("policy.hint", name, "")];
+  const key = KEYS[name];
+  if (key && isSite) sentences.push(t("policy.key", { key }));
+  if (setting.exception) sentences.push(t("policy.is_exception", { value: valueText(setting.loosest) }));
+  if (policy[name] !== INHERIT && policy[name] !== policy.effective[name])
+    sentences.push(t("policy.is_overruled", { value: valueText(policy.effective[name]) }));
+  return sentences.filter(Boolean).join(" ");
+}
+
+function SettingField(props: { policy: Policy; setting: PolicySetting; words: string[]; isSite: boolean }) {
+  const { policy, setting, words, isSite } = props;
+  const own = policy[setting.name as Name];
+  const labelled = {
+    name: setting.name,
+    label: word("policy.setting", setting.name),
+    hint: hintOf(policy, setting, isSite),
+  };
+  const inherited = t(isSite ? "policy.default" : "policy.inherited", { value: valueText(setting.inherited) });
+  if (words.length === 0)
+    return <Input {...labelled} type="number" min={0} placeholder={inherited} initial={own === INHERIT ? "" : own} />;
+  const loosest = hasRole("admin") ? 0 : words.indexOf(String(setting.loosest));
+  const offered = words.filter((one, index) => index >= loosest || one === own);
+  return (
+    <Select
+      {...labelled}
+      initial={String(own)}
+      options={[[INHERIT, inherited], ...offered.map((one) => [one, valueText(one)] as const)]}
+    />
+  );
+}
+
+async function preview(route: string, change: Arguments): Promise<ChangedPolicy> {
+  const affected: Affected[] = [];
+  for (let after: string | undefined; ;) {
+    const page = await request<ChangedPolicy>("PATCH", route, { ...change, dry_run: true, after });
+    affected.push(...page.affected);
+    after = page.next;
+    if (after === undefined) return { ...page, affected };
+  }
+}
+
+function AffectedAccounts({ affected }: { affected: Affected[] }) {
+  const effectsOf = (row: Affected) => row.effects.map((effect) => word("policy.effect", effect)).join(" ");
+  return (
+    <>
+      <Table
+        rows={affected.slice(0, AFFECTED_SHOWN_MAX)}
+        empty=""
+        columns={[[t("common.address"), (row) => <Lines first={row.address} second={effectsOf(row)} />]]}
+      />
+      {affected.length > AFFECTED_SHOWN_MAX && (
+        <p class="muted">{t("policy.more", { count: affected.length - AFFECTED_SHOWN_MAX })}</p>
+      )}
+    </>
+  );
+}
+
+/** Asks first if somebody's logins would change. */
+async function save(route: string, policy: Policy, values: Values): Promise<string | undefined> {
+  // Only what has changed is sent, so that two administrators do not undo each other's work.
+  const change: Arguments = values.flag("exception") ? { exception: true } : {};
+  for (const { name } of policy.settings) {
+    const value = values.text(name) || INHERIT;
+    if (value !== String(policy[name as Name])) change[name] = value;
+  }
+  const apply = () => request("PATCH", route, change).then(() => t("common.saved"));
+  const { affected, warnings } = await preview(route, change);
+  if (affected.length === 0) return apply();
+  ask({
+    title: t("policy.preview"),
+    text: t("policy.preview_text", { count: affected.length }),
+    submit: t("policy.apply"),
+    fields: (
+      <>
+        <Warnings list={warnings} />
+        <AffectedAccounts affected={affected} />
+      </>
+    ),
+    run: apply,
+  });
+}
+
+function PolicyForm({ holder, policy }: { holder: string; policy: Policy }) {
+  return (
+    <div class="policy">
+      <Form
+        submit={t("common.save")}
+        isReadOnly={!hasRole("domain-admin")}
+        run={(values) => save(routeOf(holder), policy, values)}
+      >
+        {Object.entries(SECTIONS).map(([section, settings]) => (
+          <Card key={section} title={word("policy.section", section)}>
+            <div class="columns">
+              {policy.settings.map((setting) => {
+                const words = settings[setting.name as Name];
+                return words && <SettingField key={setting.name} {...{ policy, setting, words }} isSite={!holder} />;
+              })}
+            </div>
+          </Card>
+        ))}
+        {hasRole("admin") && <Checkbox name="exception" label={t(holder ? "policy.except" : "policy.except_site")} />}
+      </Form>
+    </div>
+  );
+}
+
+function HolderChoice({ holder, domains }: { holder: string; domains: string[] }) {
+  const options = [...new Set([...(hasRole("admin") ? [""] : []), ...domains, holder])];
+  return (
+    <Select
+      key={holder}
+      name="holder"
+      label={t("policy.holder")}
+      initial={holder}
+      options={options.map((name) => [name, name || t("policy.site")] as const)}
+      onChoice={(name) => goTo(path`#/policies/${name}`)}
+    />
+  );
+}
+
+export function PoliciesPage({ subject }: { subject: string }) {
+  const domains = useDomainNames().data;
+  const holder = subject || (hasRole("admin") ? "" : domains?.[0]);
+  const route = holder === undefined ? undefined : routeOf(holder);
+  const loading = useLoading(route, () => request<Policy>("GET", route ?? ""));
+  return (
+    <Page
+      title={t("page.policies")}
+      text={t("policy.text")}
+      actions={domains && holder !== undefined && <HolderChoice holder={holder} domains={domains} />}
+    >
+      <Loaded from={loading}>
+        {(policy) => <PolicyForm key={JSON.stringify([holder, policy])} holder={holder ?? ""} policy={policy} />}
+      </Loaded>
+    </Page>
+  );
+}
+
+/** What is set for this account alone. */
+export function PolicySection({ person: { address } }: { person: Person }) {
+  const policy = useGet("/accounts/{address}/policy", { address }).data;
+  if (!policy) return null;
+  const own = policy.settings.map(({ name }) => name as Name).filter((name) => policy[name] !== INHERIT);
+  return (
+    <Card
+      title={t("policy.title")}
+      text={t(own.length === 0 ? "policy.all_inherited" : "policy.own")}
+      actions={
+        <a class="button" href={path`#/policies/${address}`}>
+          {t(hasRole("domain-admin") ? "policy.change" : "policy.show")}
+        </a>
+      }
+    >
+      {own.length > 0 && (
+        <Facts facts={own.map((name) => [word("policy.setting", name), valueText(policy.effective[name])])} />
+      )}
+    </Card>
+  );
+}
