@@ -32,5 +32,7 @@ struct SendAsRight {
 
 // By this node's replica of the site table. Both addresses are canonical. It borrows the client. Thread: any.
 async::Task<base::Result<bool>> HasSendAsRight(Client* client, std::string owner, std::string user);
+// Whether an account has this address, and is no team.
+async::Task<base::Result<bool>> IsPersonalAccount(Client* client, std::string address);
 
 }  // namespace gateway

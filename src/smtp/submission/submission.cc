@@ -8,6 +8,7 @@
 #include "accounts/policy.h"
 #include "base/log.h"
 #include "gateway/current_table.h"
+#include "gateway/send_as.h"
 #include "gateway/sharing.h"
 #include "mail/date.h"
 #include "routing/lookup.h"
@@ -60,10 +61,36 @@ Submission::Decision Submission::DecideSender(bool needs_right) {
     team_ = team;
     co_return std::nullopt;
   }
-  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(services->addresses, sender));
-  if (!needs_right || services->addresses->MaySendAs(context_.account, sender, expansion)) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(const bool has_right, co_await MayUseAddress(&sender));
+  if (!needs_right || has_right) co_return std::nullopt;
   co_return context_.RefusalOfRight(
       fmt::format("5.7.1 {} may not send mail as {}", context_.account, sender.ToString()));
+}
+
+Task<base::Result<bool>> Submission::MayUseAddress(const mail::Address* address) const {
+  gateway::Client* const mail = context_.services->mail;
+  const auto book = context_.services->addresses;
+  const std::string user(context_.account);
+  std::vector<std::string> owners;
+  if (std::string owner = book->AccountOf(*address); !owner.empty()) owners.push_back(std::move(owner));
+  if (auto renamed = owners.empty() ? std::nullopt : book->OtherAddressOf(owners.front()))
+    owners.push_back(*std::move(renamed));
+  for (const std::string& owner : owners) {
+    ASSIGN_OR_CO_RETURN(const bool is_granted, co_await gateway::HasSendAsRight(mail, owner, user));
+    if (is_granted) co_return true;
+  }
+  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(book, *address));
+  if (!book->MaySendAs(user, *address, expansion)) co_return false;
+  if (book->MaySendAs(user, *address, routing::Expansion())) co_return true;
+  // The right comes only from an alias. The key submission.check_from is left out here, since a site that has set it
+  // may rely on such rights.
+  ASSIGN_OR_CO_RETURN(const accounts::Policy policy, co_await accounts::FindPolicy(mail, user));
+  if (!policy.IsOn(accounts::Setting::kFromCheck)) co_return true;
+  for (const std::string& owner : owners) {
+    ASSIGN_OR_CO_RETURN(const bool is_person, co_await gateway::IsPersonalAccount(mail, owner));
+    if (is_person && owner != user) co_return false;
+  }
+  co_return true;
 }
 
 std::optional<Refusal> Submission::CheckSize() const {
@@ -164,8 +191,8 @@ Submission::Decision Submission::DecideAuthor(const mail::Address* author) {
   const std::string account = services->addresses->AccountOf(*author);
   if (!team_.empty() && (account == team_ || services->addresses->OtherAddressOf(account) == team_))
     co_return std::nullopt;
-  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(services->addresses, *author));
-  if (services->addresses->MaySendAs(context_.account, *author, expansion)) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(const bool has_right, co_await MayUseAddress(author));
+  if (has_right) co_return std::nullopt;
   co_return context_.RefusalOfRight(fmt::format("5.7.1 {} may not send mail with this From field", context_.account));
 }
 
