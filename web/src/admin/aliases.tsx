@@ -7,7 +7,7 @@ import { hasRole } from "../core/session";
 import { t, word } from "../core/texts";
 import { ColleagueInput, ColleaguesInput } from "../ui/colleagues";
 import { ask, askToRemove } from "../ui/dialog";
-import { AddressInput, Checkbox, Input, SearchBox } from "../ui/form";
+import { AddressInput, Checkbox, Input, SearchBox, type Values } from "../ui/form";
 import { Card, Page } from "../ui/layout";
 import { type Column, PagedTable } from "../ui/table";
 
@@ -15,7 +15,7 @@ type Kind = "aliases" | "lists";
 
 const ADDRESSES_SHOWN_MAX = 5;
 
-function someOf(addresses: string[]): string {
+export function someOf(addresses: string[]): string {
   const some = addresses.slice(0, ADDRESSES_SHOWN_MAX).join(", ");
   const count = addresses.length - ADDRESSES_SHOWN_MAX;
   return count > 0 ? t("common.and_more", { some, count }) : some;
@@ -23,7 +23,39 @@ function someOf(addresses: string[]): string {
 
 const savedText = ({ warnings = [] }: Alias | List) => warnings.length === 0 && t("common.saved");
 
-// A new one with an address that exists gets further targets, and loses none.
+// A dialog sends only what its user has changed, because somebody else may have changed the rest meanwhile.
+const added = (typed: string[], shown: string[] = []) => typed.filter((one) => !shown.includes(one));
+const removed = (typed: string[], shown: string[] = []) => added(shown, typed);
+const ifChanged = <T,>(typed: T, shown?: T) => (typed === shown ? undefined : typed);
+
+async function saveAlias(values: Values, shown?: Alias) {
+  const address = shown?.address ?? values.text("address");
+  const targets = values.list("targets");
+  // This fails if it has been removed, so that it is not created again.
+  if (shown) await api.get("/aliases/{address}", { address });
+  return api.post("/aliases", {
+    address,
+    targets: added(targets, shown?.targets),
+    without: removed(targets, shown?.targets),
+    only_if_new: !shown,
+  });
+}
+
+async function saveList(values: Values, shown?: List) {
+  const address = shown?.address ?? values.text("address");
+  const [members, senders] = [values.list("members"), values.list("senders")];
+  const sendersNow = shown ? (await api.get("/lists/{address}", { address })).senders : [];
+  return api.post("/lists", {
+    address,
+    members: added(members, shown?.members),
+    without: removed(members, shown?.members),
+    senders: [...added(sendersNow, removed(senders, shown?.senders)), ...added(senders, shown?.senders)],
+    members_only: ifChanged(values.flag("members_only"), shown?.members_only),
+    owner: ifChanged(values.text("owner"), shown?.owner),
+    only_if_new: !shown,
+  });
+}
+
 const editAlias = (alias?: Alias) =>
   ask({
     title: alias?.address ?? t("aliases.add"),
@@ -33,14 +65,7 @@ const editAlias = (alias?: Alias) =>
         <ColleaguesInput name="targets" label={t("aliases.targets")} initial={alias?.targets} required />
       </>
     ),
-    run: (values) =>
-      api
-        .post("/aliases", {
-          address: alias?.address ?? values.text("address"),
-          targets: values.list("targets"),
-          replace: alias !== undefined,
-        })
-        .then(savedText),
+    run: (values) => saveAlias(values, alias).then(savedText),
   });
 
 const editList = (list?: List) =>
@@ -55,17 +80,7 @@ const editList = (list?: List) =>
         <ColleagueInput name="owner" label={t("lists.owner")} initial={list?.owner} required={false} />
       </>
     ),
-    run: (values) =>
-      api
-        .post("/lists", {
-          address: list?.address ?? values.text("address"),
-          members: values.list("members"),
-          members_only: values.flag("members_only"),
-          senders: values.list("senders"),
-          owner: values.text("owner"),
-          replace: list !== undefined,
-        })
-        .then(savedText),
+    run: (values) => saveList(values, list).then(savedText),
   });
 
 function Listing<Row extends { address: string }>({

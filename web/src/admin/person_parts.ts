@@ -2,6 +2,8 @@
 import type { ComponentType } from "preact";
 import type { Person } from "../core/api_types";
 import type { RoleName } from "../core/session";
+import { ForwardingSection } from "../user/forwarding";
+import { SendAsSection } from "../user/send_as";
 import { PolicySection } from "./policies";
 
 interface Part {
@@ -12,7 +14,11 @@ interface Part {
 }
 
 /** The cards of the first tab, below the account's own facts. One that has nothing to show renders nothing. */
-export const PERSON_SECTIONS: Part[] = [{ name: "policy", role: "helpdesk", part: PolicySection }];
+export const PERSON_SECTIONS: Part[] = [
+  { name: "forwarding", role: "helpdesk", part: ForwardingSection },
+  { name: "send-as", role: "helpdesk", part: SendAsSection },
+  { name: "policy", role: "helpdesk", part: PolicySection },
+];
 
 /**
  * Guided steps. Each is a page at #/accounts/ADDRESS/NAME, and has a button on the first tab with the texts

@@ -8,11 +8,13 @@ import { ClusterPage } from "../admin/cluster";
 import { DomainPage } from "../admin/domain";
 import { DomainsPage } from "../admin/domains";
 import { FilterPage } from "../admin/filter";
+import { ForwardingPage } from "../admin/forwarding";
 import { OverviewPage } from "../admin/overview";
 import { PoliciesPage } from "../admin/policies";
 import { QuarantinePage } from "../admin/quarantine";
 import { QueuePage } from "../admin/queue";
 import { ReportsPage } from "../admin/reports";
+import { TeamPage, TeamsPage } from "../admin/teams";
 import { TracePage } from "../admin/trace";
 import { hasRole, type RoleName } from "../core/session";
 import type { IconName } from "../ui/icon";
@@ -42,8 +44,10 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "overview", group: "start", icon: "home", role: "helpdesk", page: OverviewPage },
 
   { name: "accounts", group: "people", icon: "person", role: "helpdesk", page: AccountsPage, detail: AccountPage, count: countPeople },
+  { name: "teams", group: "people", icon: "people", role: "helpdesk", page: TeamsPage, detail: TeamPage },
   { name: "lists", group: "people", icon: "list", role: "helpdesk", page: ListsPage },
   { name: "aliases", group: "people", icon: "at", role: "helpdesk", page: AliasesPage },
+  { name: "forwarding", group: "people", icon: "forward", role: "helpdesk", page: ForwardingPage },
 
   { name: "queue", group: "mail", icon: "queue", role: "helpdesk", page: QueuePage, count: countWaiting },
   { name: "quarantine", group: "mail", icon: "quarantine", role: "helpdesk", page: QuarantinePage, count: countQuarantined },

@@ -1,9 +1,14 @@
+import { api } from "../core/api";
 import type { Rules } from "../core/api_types";
+import { useGet } from "../core/loading";
 import { t } from "../core/texts";
+import { ColleaguesInput } from "../ui/colleagues";
 import { Checkbox, Form, Input, TextArea, type Values } from "../ui/form";
 import { Badge, Card } from "../ui/layout";
 import { Loaded } from "../ui/states";
-import { type RuleChanges, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
+import { ForwardingCard, useForwarding } from "./forwarding";
+import { mayEditRules, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
+import { TeamChoice } from "./team_choice";
 
 /** The browser's time zone as Sieve takes it: "+0800". The days of an absence are meant in that zone. */
 function ownZone(): string {
@@ -29,53 +34,71 @@ const vacationOf = (values: Values) => ({
   zone: ownZone(),
 });
 
-export function AwayPage({ address }: { address: string }) {
+export function VacationCard({ address }: { address: string }) {
+  const save = (values: Values) =>
+    api.put("/accounts/{address}/vacation", { address, ...vacationOf(values) }).then(() => t("common.saved"));
   return (
-    <Loaded from={useRuleSettings(address)}>
-      {(settings) => {
-        const { vacation, forward } = settings;
-        const save = (changes: RuleChanges) => saveRuleSettings(address, settings, changes);
-        return (
-          <>
-            <ScriptNotice address={address} settings={settings} />
-            <Card title={t("away.reply")} text={t("away.reply_text")} actions={<VacationState vacation={vacation} />}>
-              <Form submit={t("away.save_reply")} run={(values) => save({ vacation: vacationOf(values) })}>
-                <Checkbox name="enabled" label={t("away.enabled")} initial={vacation?.enabled} />
-                <div class="side-by-side">
-                  <Input name="first_day" type="date" label={t("away.first_day")} initial={vacation?.first_day} />
-                  <Input name="last_day" type="date" label={t("away.last_day")} initial={vacation?.last_day} />
-                </div>
-                <Input name="subject" label={t("away.subject")} initial={vacation?.subject} />
-                <TextArea name="text" label={t("away.text")} initial={vacation?.text} />
-              </Form>
-            </Card>
-            <Card
-              title={t("away.forwarding")}
-              text={t("away.forwarding_text")}
-              actions={
-                <Badge
-                  tone={forward?.to.length ? "good" : "plain"}
-                  text={t(forward?.to.length ? "common.on" : "common.off")}
-                />
-              }
-            >
-              <Form
-                submit={t("away.save_forwarding")}
-                run={(values) => save({ forward: { to: values.list("to"), keep: values.flag("keep") } })}
-              >
-                <Input
-                  name="to"
-                  inputMode="email"
-                  label={t("away.to")}
-                  hint={t("away.to_hint")}
-                  initial={forward?.to.join(", ")}
-                />
-                <Checkbox name="keep" label={t("away.keep")} initial={forward?.keep ?? true} />
-              </Form>
-            </Card>
-          </>
-        );
-      }}
+    <Loaded from={useGet("/accounts/{address}/vacation", { address })}>
+      {(vacation) => (
+        <Card title={t("away.reply")} text={t("away.reply_text")} actions={<VacationState vacation={vacation} />}>
+          <Form submit={t("away.save_reply")} run={save}>
+            <Checkbox name="enabled" label={t("away.enabled")} initial={vacation.enabled} />
+            <div class="side-by-side">
+              <Input name="first_day" type="date" label={t("away.first_day")} initial={vacation.first_day} />
+              <Input name="last_day" type="date" label={t("away.last_day")} initial={vacation.last_day} />
+            </div>
+            <Input name="subject" label={t("away.subject")} initial={vacation.subject} />
+            <TextArea name="text" label={t("away.text")} initial={vacation.text} />
+          </Form>
+        </Card>
+      )}
     </Loaded>
   );
 }
+
+function OwnAwayPage({ address }: { address: string }) {
+  const forwards = useForwarding(address);
+  const save = (values: Values) =>
+    saveRuleSettings(address, { forward: { to: values.list("to"), keep: values.flag("keep") } });
+  return (
+    <Loaded from={useRuleSettings(address)}>
+      {(settings) => (
+        <>
+          <ScriptNotice address={address} settings={settings} />
+          <ForwardingCard address={address} forwards={forwards} />
+          <VacationCard address={address} />
+          <Card
+            title={t("away.forwarding")}
+            text={t("away.forwarding_text")}
+            actions={settings.forward?.to.length ? <Badge tone="good" text={t("common.on")} /> : undefined}
+          >
+            <Form
+              key={settings.forward?.to.join()}
+              submit={t("away.save_forwarding")}
+              isReadOnly={!mayEditRules(address)}
+              run={save}
+            >
+              <ColleaguesInput
+                name="to"
+                rows={2}
+                label={t("away.to")}
+                hint={t("away.to_hint")}
+                initial={settings.forward?.to}
+              />
+              <Checkbox name="keep" label={t("away.keep")} initial={settings.forward?.keep ?? true} />
+            </Form>
+          </Card>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+export const AwayPage = ({ address }: { address: string }) => (
+  <TeamChoice
+    address={address}
+    needs="may_send"
+    own={<OwnAwayPage address={address} />}
+    team={(team) => <VacationCard key={team} address={team} />}
+  />
+);

@@ -1,15 +1,18 @@
 // Quota by folder, sharing, and deleted folders.
 import { api } from "../core/api";
-import type { Folders, Usage } from "../core/api_types";
+import type { Folders, Grant, Usage } from "../core/api_types";
 import { formatBytes, formatNumber, formatTime } from "../core/format";
 import { useGet, useLoading, usePaging } from "../core/loading";
+import { hasRole, myAddress } from "../core/session";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
+import { ColleagueInput } from "../ui/colleagues";
 import { ask } from "../ui/dialog";
-import { AddressInput, Select } from "../ui/form";
-import { Bar, Card } from "../ui/layout";
+import { Select } from "../ui/form";
+import { Bar, Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { PagedTable, Table } from "../ui/table";
+import { SendAsCard } from "./send_as";
 
 export const folderName = (name: string) => (name === "INBOX" ? t("folders.inbox") : name);
 
@@ -50,7 +53,10 @@ function Space({ address }: { address: string }) {
                 [t("common.folder"), (folder) => folderName(folder.name)],
                 [t("common.mails"), (folder) => formatNumber(folder.mails), "number"],
                 [t("common.size"), (folder) => formatBytes(folder.bytes), "number"],
-                [t("common.share"), (folder) => <Bar share={folder.bytes / Math.max(usage?.bytes ?? Infinity, 1)} />],
+                [
+                  t("folders.portion"),
+                  (folder) => <Bar share={folder.bytes / Math.max(usage?.bytes ?? Infinity, 1)} />,
+                ],
               ]}
             />
             {all.length > FOLDERS_SHOWN_MAX && (
@@ -69,11 +75,14 @@ export function rightsText(letters: string): string {
   return /[itw]/.test(letters) ? t("rights.write") : t("rights.read");
 }
 
+export const groupText = ({ groups }: Grant) => groups && t("folders.through_group", { groups: groups.join(", ") });
+
 function Sharing({ address }: { address: string }) {
   const acl = useGet("/accounts/{address}/acl", { address });
   const names = (useFolders(address).data ?? [])
     .map((folder) => folder.name)
     .sort((a, b) => Number(b === "INBOX") - Number(a === "INBOX") || a.localeCompare(b));
+  const mayShare = address === myAddress() || hasRole("domain-admin");
   const allFolders = t("folders.all");
   const share = () =>
     ask({
@@ -87,7 +96,7 @@ function Sharing({ address }: { address: string }) {
             hint={t("folders.share_hint")}
             options={[...names.map((name) => [name, folderName(name)] as const), ["", allFolders]]}
           />
-          <AddressInput name="user" label={t("folders.with")} />
+          <ColleagueInput name="user" label={t("folders.with")} />
           <Select
             name="rights"
             label={t("folders.rights")}
@@ -109,6 +118,7 @@ function Sharing({ address }: { address: string }) {
     <Card
       title={t("folders.sharing")}
       actions={
+        mayShare &&
         names.length > 0 && (
           <button class="primary" onClick={share}>
             {t("folders.share")}
@@ -123,14 +133,17 @@ function Sharing({ address }: { address: string }) {
             empty={t("folders.not_shared")}
             columns={[
               [t("common.folder"), (grant) => folderName(grant.folder ?? allFolders)],
-              [t("folders.with"), (grant) => grant.user],
+              [t("folders.with"), (grant) => <Lines first={grant.user} second={groupText(grant)} />],
               [t("folders.rights"), (grant) => (grant.rights ? rightsText(grant.rights) : t("rights.none"))],
             ]}
-            actions={({ user, folder }) => (
-              <ActionButton run={() => api.delete("/accounts/{address}/acl/{user}", { address, user, folder })}>
-                {t("folders.unshare")}
-              </ActionButton>
-            )}
+            actions={({ user, folder, groups }) =>
+              mayShare &&
+              !groups && (
+                <ActionButton run={() => api.delete("/accounts/{address}/acl/{user}", { address, user, folder })}>
+                  {t("folders.unshare")}
+                </ActionButton>
+              )
+            }
           />
         )}
       </Loaded>
@@ -164,6 +177,7 @@ export const FoldersPage = ({ address }: { address: string }) => (
   <>
     <Space address={address} />
     <Sharing address={address} />
+    {address === myAddress() && <SendAsCard address={address} />}
     <DeletedFolders address={address} />
   </>
 );

@@ -11,6 +11,7 @@ import { Badge, Card, Lines, Notice, type Tone } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { folderName } from "./folders";
 import { QuarantineActions, reasonsText } from "./quarantined";
+import { TeamChoice } from "./team_choice";
 
 function toneOf(state: string): Tone {
   if (["delivered", "filed", "sent", "forwarded"].includes(state)) return "good";
@@ -52,7 +53,8 @@ function MailActions({ mail, address }: { mail: FoundMail; address: string }) {
   );
 }
 
-export function MailPage({ address }: { address: string }) {
+/** The members of a team only search here. They move its mail in their mail clients. */
+function MailSearch({ address, isOfTeam }: { address: string; isOfTeam?: boolean }) {
   const [text, setText] = useState("");
   const found = useGet("/accounts/{address}/mail", { address, text });
   const nothing = text ? t("where.no_match") : t("where.empty");
@@ -82,9 +84,7 @@ export function MailPage({ address }: { address: string }) {
                       </div>
                     )}
                   </div>
-                  <div class="actions">
-                    <MailActions mail={mail} address={address} />
-                  </div>
+                  <div class="actions">{!isOfTeam && <MailActions mail={mail} address={address} />}</div>
                 </li>
               ))}
             </ul>
@@ -95,3 +95,12 @@ export function MailPage({ address }: { address: string }) {
     </Card>
   );
 }
+
+export const MailPage = ({ address }: { address: string }) => (
+  <TeamChoice
+    address={address}
+    needs="may_search"
+    own={<MailSearch address={address} />}
+    team={(team) => <MailSearch key={team} address={team} isOfTeam />}
+  />
+);

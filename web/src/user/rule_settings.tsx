@@ -1,22 +1,23 @@
-// What the pages for out-of-office and for filing rules share: both edit the one Sieve script of the console.
+// What the pages for out-of-office and for filing rules share: both edit the console's rules of an account.
 import { api } from "../core/api";
 import type { Rules } from "../core/api_types";
 import { useGet } from "../core/loading";
+import { hasRole, myAddress } from "../core/session";
 import { t } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { Notice } from "../ui/layout";
 
-export type RuleChanges = Partial<Pick<Rules, "vacation" | "forward" | "rules" | "rules_version">>;
+export type RuleChanges = Partial<Pick<Rules, "forward" | "rules" | "rules_version">> & {
+  include_own_script?: boolean;
+};
 
 export const useRuleSettings = (address: string) => useGet("/accounts/{address}/rules", { address });
 
-/** A hand-written script is included only if the page has told of it, so `shown` is what the page has. */
-export async function saveRuleSettings(address: string, shown: Rules, changes: RuleChanges): Promise<string> {
-  await api.patch("/accounts/{address}/rules", {
-    address,
-    ...changes,
-    include_own_script: shown.own_script !== undefined,
-  });
+/** The help desk sees them, and may change only the out-of-office reply. */
+export const mayEditRules = (address: string) => address === myAddress() || hasRole("domain-admin");
+
+export async function saveRuleSettings(address: string, changes: RuleChanges): Promise<string> {
+  await api.patch("/accounts/{address}/rules", { address, ...changes });
   return t("common.saved");
 }
 
@@ -26,10 +27,20 @@ export function ScriptNotice({ address, settings }: { address: string; settings:
     return (
       <Notice tone="warning">
         <p>{t("rules.suspended")}</p>
-        <ActionButton run={() => saveRuleSettings(address, settings, {})}>{t("rules.resume")}</ActionButton>
+        {mayEditRules(address) && (
+          <ActionButton run={() => saveRuleSettings(address, { include_own_script: true })}>
+            {t("rules.resume")}
+          </ActionButton>
+        )}
       </Notice>
     );
   }
   if (name === undefined) return null;
-  return <Notice tone="plain">{t("rules.own_script", { name })}</Notice>;
+  return (
+    <Notice tone="plain">
+      <p>
+        {t("rules.own_script", { name })} {settings.own_script_replies && t("rules.own_reply")}
+      </p>
+    </Notice>
+  );
 }

@@ -3,13 +3,14 @@ import { useState } from "preact/hooks";
 import type { Condition, Rule } from "../core/api_types";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
+import { ColleagueInput } from "../ui/colleagues";
 import { askToRemove, DialogForm, openDialog } from "../ui/dialog";
-import { AddressInput, Input, Select, type Values } from "../ui/form";
+import { Input, Select, type Values } from "../ui/form";
 import { Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 import { folderName, useFolders } from "./folders";
-import { saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
+import { mayEditRules, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
 
 const CONDITIONS_MAX = 10;
 const NEW_CONDITION: Condition = { field: "from", test: "contains", value: "" };
@@ -83,7 +84,7 @@ function RuleEditor({ address, rule, save }: { address: string; rule: Rule; save
         initial={action}
         onChoice={setAction}
       />
-      {action === "forward" && <AddressInput name="target" label={t("away.to")} initial={target} />}
+      {action === "forward" && <ColleagueInput name="target" label={t("away.to")} initial={target} />}
       {action === "move" && (
         <Input
           name="target"
@@ -115,7 +116,7 @@ export function RulesPage({ address }: { address: string }) {
         const { rules } = settings;
         /** Puts `others` in the place of `count` rules. */
         const replace = (index: number, count: number, ...others: Rule[]) =>
-          saveRuleSettings(address, settings, {
+          saveRuleSettings(address, {
             rules_version: settings.rules_version,
             rules: [...rules.slice(0, index), ...others, ...rules.slice(index + count)],
           });
@@ -131,9 +132,11 @@ export function RulesPage({ address }: { address: string }) {
               title={t("rules.title")}
               text={t("rules.text")}
               actions={
-                <button class="primary" onClick={() => edit(t("rules.add"), NEW_RULE, rules.length)}>
-                  {t("rules.add")}
-                </button>
+                mayEditRules(address) && (
+                  <button class="primary" onClick={() => edit(t("rules.add"), NEW_RULE, rules.length)}>
+                    {t("rules.add")}
+                  </button>
+                )
               }
             >
               <Table
@@ -149,22 +152,24 @@ export function RulesPage({ address }: { address: string }) {
                     (rule) => <Lines first={word("action", rule.action)} second={folderName(rule.target)} />,
                   ],
                 ]}
-                actions={(rule, index) => (
-                  <>
-                    {index > 0 && (
-                      <ActionButton run={() => replace(index - 1, 2, rule, ...rules.slice(index - 1, index))}>
-                        {t("rules.up")}
-                      </ActionButton>
-                    )}
-                    <button onClick={() => edit(rule.name, rule, index)}>{t("common.edit")}</button>
-                    <button
-                      class="danger"
-                      onClick={() => askToRemove(rule.name, t("rules.remove_text"), () => replace(index, 1))}
-                    >
-                      {t("common.remove")}
-                    </button>
-                  </>
-                )}
+                actions={(rule, index) =>
+                  mayEditRules(address) && (
+                    <>
+                      {index > 0 && (
+                        <ActionButton run={() => replace(index - 1, 2, rule, ...rules.slice(index - 1, index))}>
+                          {t("rules.up")}
+                        </ActionButton>
+                      )}
+                      <button onClick={() => edit(rule.name, rule, index)}>{t("common.edit")}</button>
+                      <button
+                        class="danger"
+                        onClick={() => askToRemove(rule.name, t("rules.remove_text"), () => replace(index, 1))}
+                      >
+                        {t("common.remove")}
+                      </button>
+                    </>
+                  )
+                }
               />
             </Card>
           </>
