@@ -16,6 +16,7 @@
 #include "accounts/notices.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
+#include "accounts/tenure.h"
 #include "admin/accounts/forward_search.h"
 #include "admin/console/rule_script.h"
 #include "admin/control/json_values.h"
@@ -42,6 +43,20 @@ ForwardingRule ForwardingRuleOf(const accounts::Site* site, std::string_view add
 Forward::State StateOfOutsideForward(ForwardingRule rule, bool is_locked, bool is_by_administrator) {
   if (rule == ForwardingRule::kForbidden) return Forward::State::kForbidden;
   return is_locked && !is_by_administrator ? Forward::State::kLocked : Forward::State::kActive;
+}
+
+// Scripts name addresses, and a newcomer must not get the mail that was meant for the former owner of one.
+Task<Result<bool>> IsReassigned(const accounts::Site* site, std::string target, std::uint64_t script_revision) {
+  const auto address = mail::Address::Parse(target, mail::kStoredAddress);
+  if (!address || !site->mail->site_table().MayHave(accounts::Tenures::kName)) co_return false;
+  const std::string account = site->addresses()->AccountOf(*address);
+  // A revision is the time of its change (docs/format/account-values.md).
+  const base::WallTime saved{std::chrono::microseconds(script_revision)};
+  const auto tenure = accounts::FindEndedTenure(site->mail->site_table(), *site->clock, account, saved);
+  if (!tenure) co_return false;
+  const Result<store::Recipient> present = co_await site->mail->FindRecipient(account);
+  if (!accounts::IsNotFound(present)) CO_RETURN_IF_ERROR(present);
+  co_return present && present->id != tenure->account;
 }
 
 // For a sentence. Empty: none matches.
@@ -90,7 +105,7 @@ Result<> RemoveForwarding(const std::vector<Forward>& forwards, sieve::ScriptLis
 
 json::array ToJson(const std::vector<Forward>& forwards) {
   constexpr std::array<std::string_view, 5> kSources{"console", "script", "alias", "file", "directory"};
-  constexpr std::array<std::string_view, 3> kStates{"active", "locked", "forbidden"};
+  constexpr std::array<std::string_view, 4> kStates{"active", "locked", "forbidden", "reassigned"};
   json::array rows;
   for (const Forward& forward : forwards) {
     rows.push_back(json::object{{"to", JsonText(forward.to)},
@@ -118,7 +133,10 @@ Task<Result<std::vector<Forward>>> Forwarding::List(store::ListedAccount listed)
     ASSIGN_OR_CO_RETURN(forwards, co_await FindScriptForwards(world_.site, world_.runner, scripts.get()));
   }
   for (Forward& forward : forwards) {
-    if (!forward.is_outside) continue;
+    ASSIGN_OR_CO_RETURN(const bool is_reassigned,
+                        co_await IsReassigned(world_.site, forward.to, account.script_revision));
+    if (is_reassigned) forward.state = Forward::State::kReassigned;
+    if (is_reassigned || !forward.is_outside) continue;
     forward.state =
         StateOfOutsideForward(ForwardingRuleOf(world_.site, account.address, account.id),
                               accounts::LoginState::Of(listed.password_hash).is_locked, forward.is_by_administrator);
@@ -263,7 +281,12 @@ Task<void> Forwarding::ReportAlias(std::string address, Caller caller) const {
   co_await world_.site->notices->Report(address, {std::move(what), NameOf(caller), caller.client_ip});
 }
 
-Task<Result<std::string>> Forwarding::WhyNotForwarded(const sieve::Job* job, std::string target) const {
+Task<Result<std::string>> Forwarding::WhyNotForwarded(const sieve::Job* job, std::string target,
+                                                      bool leads_outside) const {
+  ASSIGN_OR_CO_RETURN(const bool is_reassigned,
+                      co_await IsReassigned(world_.site, target, job->account.script_revision));
+  if (is_reassigned) co_return "the address has a new owner";
+  if (!leads_outside) co_return "";
   ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await world_.site->mail->FindCredentials(job->address));
   const Forward::State state =
       StateOfOutsideForward(ForwardingRuleOf(world_.site, job->address, job->account.id),

@@ -28,7 +28,13 @@ namespace admin {
 // One address to which mail of an account goes, or may go.
 struct Forward {
   enum class Source : std::uint8_t { kConsole, kScript, kAlias, kFile, kDirectory };
-  enum class State : std::uint8_t { kActive, kLocked, kForbidden };  // In the last two, the mail is kept instead.
+  // Unless it is active, the mail is kept instead.
+  enum class State : std::uint8_t {
+    kActive,
+    kLocked,
+    kForbidden,
+    kReassigned,  // The target has become somebody else's address since the scripts were saved.
+  };
 
   std::string to;
   Source source = Source::kConsole;
@@ -79,7 +85,8 @@ class Forwarding {
   async::Task<void> ReportAlias(std::string address, Caller caller) const;
 
   // For a delivery: see deliver::ScriptDelivery::World. `job` outlives the task.
-  async::Task<base::Result<std::string>> WhyNotForwarded(const sieve::Job* job, std::string target) const;
+  async::Task<base::Result<std::string>> WhyNotForwarded(const sieve::Job* job, std::string target,
+                                                         bool leads_outside) const;
 
  private:
   // A user who keeps changing the forwarding must not flood the administrators. The audit log has every change.

@@ -40,7 +40,7 @@ inline constexpr Shape kEnded{"Ended", {{kInteger, {"sessions_ended"}},
 inline constexpr Shape kForwardTarget{"ForwardTarget", {{kText, {"to"}},
     {OneOf("console|script|alias|file|directory"), {"source"}}, {kText, {"name"}, "Of the rule or the script"},
     {kBool, {"outside"}, "The mail leaves the site, also through an alias"}, {kBool, {"by_administrator"}},
-    {OneOf("active|locked|forbidden"), {"state"}, "Unless it is active, the mail is kept instead"}}};
+    {OneOf("active|locked|forbidden|reassigned"), {"state"}, "Unless it is active, the mail is kept instead"}}};
 inline constexpr Shape::Members kForwardingIfKnown{Optional(List(kForwardTarget)), {"forwarding"}};
 inline constexpr Shape kContent{"Content", {{kText, {"base64"}, "At most 256 KiB of the message; empty at its end"}}};
 inline constexpr Shape kImportError{"ImportError", {{kInteger, {"index"}}, {kText, {"error"}}}};

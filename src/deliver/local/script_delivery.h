@@ -62,8 +62,9 @@ class ScriptDelivery {
     const smtp::SubmissionServices* submission_services = nullptr;
     NoticeRecipients recipients_of;  // Of a vacation reply, which anybody can cause.
     ScriptMetrics metrics;
-    // Why the account's scripts may not send mail to `target`, which leads to the outside; empty: they may.
-    std::function<async::Task<base::Result<std::string>>(const sieve::Job*, std::string target)> why_no_forwarding;
+    // Why the account's scripts may not send mail to `target`; empty: they may.
+    std::function<async::Task<base::Result<std::string>>(const sieve::Job*, std::string target, bool leads_outside)>
+        why_no_forwarding;
   };
   explicit ScriptDelivery(World world) : world_(std::move(world)) {}
 

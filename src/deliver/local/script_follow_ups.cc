@@ -83,12 +83,16 @@ Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action
   co_return std::string();
 }
 
-// It goes by the final recipients, so an alias or a list here is no way around it.
+// "Outside" goes by the final recipients, so an alias or a list here is no way around a policy.
 Task<Result<std::string>> ScriptFollowUps::WhyNotForwarded(const sieve::Action* action) const {
-  if (action->origin.is_site || !leads_outside_.contains(action)) co_return std::string();
-  const auto* const redirect = std::get_if<sieve::Redirect>(&action->what);
-  co_return co_await world_->why_no_forwarding(&evaluation_->job(),
-                                               redirect == nullptr ? "" : redirect->to.CanonicalKey());
+  if (action->origin.is_site) co_return std::string();
+  const std::vector<mail::Address> addresses = AddressesOf(*action);
+  for (const mail::Address& address : addresses) {
+    ASSIGN_OR_CO_RETURN(std::string why, co_await world_->why_no_forwarding(&evaluation_->job(), address.CanonicalKey(),
+                                                                            leads_outside_.contains(action)));
+    if (!why.empty()) co_return why;
+  }
+  co_return std::string();
 }
 
 Task<Result<std::string>> ScriptFollowUps::Send(const sieve::Action* action) {

@@ -30,7 +30,7 @@ class ScriptFollowUps {
   // For each action, before the mail is filed. The addresses of a redirect or a notification are expanded and checked
   // as if the account had submitted the mail. Returns why one of them is refused, or an empty text.
   async::Task<base::Result<std::string>> ResolveRecipients(const sieve::Action* action);
-  // After that: why the action may not send mail to the outside, or an empty text.
+  // After that: why the action may not send its mail, or an empty text.
   async::Task<base::Result<std::string>> WhyNotForwarded(const sieve::Action* action) const;
   // Returns why nothing was sent after all, or an empty text. Actions that cause no mail are ignored.
   async::Task<base::Result<std::string>> Send(const sieve::Action* action);
