@@ -99,21 +99,21 @@ struct PolicySetAccount : PolicyChange {
 
 // ---- Recovery addresses and invitations ----
 
-inline constexpr Shape kRecovery{"Recovery", {{kText, {"recovery_address"}, "Empty: it has none"},
+inline constexpr Shape kRecoveryAddress{"RecoveryAddress", {{kText, {"recovery_address"}, "Empty: it has none"},
     {Optional(kText), {"invitation_expires"}, "Of an invitation that has not been used"}}, &kAddress};
 inline constexpr Shape kInvitation{"Invitation", {{kText, {"link", "expires"}},
     {Optional(kText), {"sent_to"}, "Absent: the account has no recovery address, so hand the link over yourself"}},
     &kAddress};
 
 struct UserRecovery : OfAccount {
-  static constexpr Declaration kDeclaration{"user.recovery", kReads, "Show an account's recovery address", &kRecovery,
+  static constexpr Declaration kDeclaration{"user.recovery", kReads, "Show an account's recovery address", &kRecoveryAddress,
       {{"GET", "/accounts/{address}/recovery", kHelpDesk, kOrOwn}}};
 };
 
 struct UserSetRecovery : OfAccount {
   static constexpr Declaration kDeclaration{"user.set_recovery", kChanges,
       "Set the address outside the site that gets an account's password links, and end the links that it has",
-      &kRecovery, {{"PUT", "/accounts/{address}/recovery", kHelpDesk, kOrOwn | kNeedsPassword, &kRecovery}}};
+      &kRecoveryAddress, {{"PUT", "/accounts/{address}/recovery", kHelpDesk, kOrOwn | kNeedsPassword, &kRecoveryAddress}}};
   std::string recovery_address = Text({"recovery_address", "An address at another provider; empty removes it",
       "RECOVERY_ADDRESS"}, 254);
 };
