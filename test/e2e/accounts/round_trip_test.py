@@ -32,6 +32,8 @@ PAIRS = [
     Pair("PUT", ACCOUNT + "/role", {"role": "helpdesk", "domains": ["example.test"]}, "/roles", "roles"),
     Pair("PATCH", FACTOR, {"app_passwords_only": True}),
     Pair("PATCH", ACCOUNT + "/rules", {"vacation": {"enabled": True, "text": "away"}, "forward": {"to": [BOB]}, "rules": [RULE]}),
+    Pair("PUT", ACCOUNT + "/vacation", {"text": "back soon", "last_day": "2027-01-31"}),
+    Pair("PUT", ACCOUNT + "/send-as/{user}", {}, "/send-as", "rights"),
     Pair("PUT", ACCOUNT + "/senders", {"sender": "far.test", "opinion": "bad"}, rows="senders"),
     Pair("PUT", "/senders", {"sender": "near.test", "opinion": "good"}, rows="senders"),
     Pair("PUT", ACCOUNT + "/acl/{user}", {"rights": "read", "folder": "INBOX"}, ACCOUNT + "/acl", "grants"),
@@ -124,14 +126,13 @@ class RoundTripTest(OrganisationCase):
         self.assertEqual(self.api.call("PATCH", route, shown)["archive"], BOB)
         self.api.call("PATCH", route, shown | {"archive": "nobody@example.test"}, status=404)
 
-    def test_suspended_rules_can_be_sent_back(self) -> None:
+    def test_rules_beside_a_script_can_be_sent_back(self) -> None:
         route = self.account + "/rules"
         self.api.call("PATCH", route, {"forward": {"to": [BOB]}})
         self.posthorn("sieve", "put", ALICE, "mine", "-", "--activate", stdin="keep;")
         shown = self.api.call("GET", route)
-        self.assertTrue(shown["suspended"])
+        self.assertEqual(shown["own_script"], "mine")
         self.assertEqual(self.api.call("PATCH", route, shown), shown)
-        self.api.call("PATCH", route, shown | {"rules": [RULE]}, status=409)
 
     def test_a_changed_resource_takes_effect(self) -> None:
         shown = self.api.call("GET", self.account)

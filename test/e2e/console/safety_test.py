@@ -186,30 +186,21 @@ class WithoutBrowserTest(SiteCase):
         self.posthorn("reload")
         self.assertIn("only the console", ApiClient(self).call("GET", "/session", status=403)["detail"])
 
-    def test_a_script_that_somebody_has_edited_is_left_alone(self):
+    def test_a_clients_script_is_left_alone(self):
         self.start_site()
         api, route = client_with_role(self, "admin"), f"/accounts/{BOB}/rules"
-        api.call("PATCH", route, {"forward": {"to": [ALICE], "keep": True}})
-        edited = self.node.call("sieve.get", address=BOB)["text"].replace("\r", "") + "# Mine now.\n"
-        self.posthorn("sieve", "put", BOB, "console", "-", stdin=edited)
-        shown = api.call("GET", route)
-        self.assertEqual(("forward" in shown, shown["own_script"]), (False, "console"))
-        away = {"vacation": {"enabled": True, "text": "Away."}}
-        api.call("PATCH", route, away, 409)
-        self.assertTrue(api.call("PATCH", route, away | {"include_own_script": True})["included"])
-        self.assertEqual(self.node.call("sieve.get", address=BOB)["name"], "console-2")
-        api.call("PATCH", route, {"vacation": {"enabled": False}})
-        self.assertEqual(self.node.call("sieve.get", address=BOB), {"name": "console", "text": edited})
+        self.posthorn("sieve", "put", BOB, "console", "-", "--activate", stdin="keep;\n")
+        for is_enabled in (True, False):
+            shown = api.call("PATCH", route, {"vacation": {"enabled": is_enabled, "text": "Away."}})
+            self.assertEqual((shown["included"], shown["own_script"]), (is_enabled, "console"))
+            self.assertEqual(self.node.call("sieve.get", address=BOB), {"name": "console", "text": "keep;\n"})
 
-    def test_rules_that_would_fail_or_overwrite_newer_ones_are_not_saved(self):
+    def test_rules_that_would_overwrite_newer_ones_are_not_saved(self):
         self.start_site()
         api, route = client_with_role(self, "admin"), f"/accounts/{BOB}/rules"
         version = api.call("GET", route)["rules_version"]
         api.call("PATCH", route, {"rules": [RULE], "rules_version": version})
         api.call("PATCH", route, {"rules": [], "rules_version": version}, 409)
-        self.posthorn("sieve", "put", BOB, "mine", "-", "--activate", stdin='require "vacation"; vacation "Away.";')
-        self.assertTrue(api.call("GET", route)["suspended"])
-        api.call("PATCH", route, {"vacation": {"enabled": True, "text": "Gone."}, "include_own_script": True}, 400)
 
     def test_released_mail_meets_the_rules_and_a_stranger_cannot_pretend_to_be_released(self):
         self.start_site()

@@ -8,7 +8,7 @@ from life.model import FOLDERS, kind_of
 
 
 def check_all(site):
-    for check in (queue, quarantine, accounts, mailboxes, deleted_mail, forbidden_folders, ended_access, recipients):
+    for check in (queue, quarantine, accounts, mailboxes, deleted_mail, forbidden_folders, ended_access, rules_and_delegates, recipients):
         site.persist(lambda: check(site, site.expected))
     site.in_transit.clear()
     site.assert_no_crash()
@@ -110,6 +110,15 @@ def ended_access(site, model):
         if address.startswith("user") and (address, site.node.process) not in site.refused_logins:
             assert is_refused(lambda: Imap(site.node, address).close()), f"{address} can log in"
             site.refused_logins.add((address, site.node.process))
+
+
+def rules_and_delegates(site, model):
+    found = {(row["address"], row["user"]) for row in site.command("send_as.list")["rights"]}
+    expected = {(owner.address, user.address) for owner in model.people() for user in model.people() if user.id in owner.delegates}
+    assert found == expected, f"the rights to send as others are {found}, and should be {expected}"
+    for account in model.accounts.values():
+        if account.has_rules:
+            assert site.command("rules.show", address=account.address)["rules"], f"{account.address} has lost its rules"
 
 
 def recipients(site, model):

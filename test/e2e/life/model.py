@@ -53,6 +53,8 @@ class Account:
     is_team: bool = False
     is_locked: bool = False
     script: Script = Script()
+    has_rules: bool = False  # Those of the console.
+    delegates: set[str] = field(default_factory=set)  # The ids of those who may send as this account.
     grants: dict[str, Grant] = field(default_factory=dict)  # By the id of the reader.
     mails: dict[str, Copy] = field(default_factory=dict)
     deleted: dict[str, Copy] = field(default_factory=dict)

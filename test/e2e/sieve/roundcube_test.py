@@ -29,6 +29,7 @@ $config = [
   'managesieve_vacation' => 1,
 ];
 """
+NEWS = {"match": "all", "conditions": [{"field": "subject", "test": "contains", "value": "news"}], "action": "move", "target": "News"}
 FORM = "iframe#filter-box >> internal:control=enter-frame >> "
 
 
@@ -73,8 +74,10 @@ class Roundcube(SieveCase):
         browser.do("click", selector="button.submit")
         self.await_script("currentdate")
 
-    def test_a_filter_and_a_vacation_reply_made_in_the_browser_work(self):
+    def test_a_filter_and_a_vacation_reply_made_in_the_browser_work_beside_the_consoles_rules(self):
         self.start()
+        saved = self.node.call("rules.set", address=ALICE, rules=[NEWS],
+                               vacation={"enabled": True, "text": "A planned absence.", "first_day": "2999-01-01"})
         with self.imap() as client:
             client.create("Bills")
             client.subscribe("Bills")
@@ -97,6 +100,11 @@ class Roundcube(SieveCase):
         (reply,) = self.remote.mails
         self.assertEqual(reply.recipients, [ANN])
         self.assertRegex(reply.text, rb"(?s)Subject: Out of office\r\n.*\r\nBack next week.\r\n\.\r\nGr=C3=BC=C3=9Fe")
+        self.send("Weekly news")
+        self.settle()
+        self.assertEqual(self.subjects("News"), ["Weekly news"])
+        shown = self.node.call("rules.show", address=ALICE)
+        self.assertEqual((shown["rules"], shown["vacation"], shown["included"]), (saved["rules"], saved["vacation"], True))
 
 
 if __name__ == "__main__":
