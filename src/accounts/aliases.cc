@@ -3,13 +3,17 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "accounts/domains.h"
 
@@ -56,6 +60,29 @@ std::vector<store::ValueChange> PlanReplacement(const store::SiteTable& table, c
   return changes;
 }
 
+// The aliases and lists that name each of the accounts.
+std::map<std::string, std::set<std::string>> FindMentions(const store::SiteTable& table,
+                                                          const std::set<std::string>& accounts) {
+  std::map<std::string, std::set<std::string>> mentions;
+  const auto note = [&](std::string_view key, const std::vector<std::string>& named) {
+    for (const std::string& address : named) {
+      if (accounts.contains(address) && AliasKey(address) != key) mentions[address].insert(AddressOfAliasKey(key));
+    }
+  };
+  table.ForEach(Alias::kName, [&](std::string_view key, std::string_view bytes) {
+    if (accounts.size() == 1 && !bytes.contains(*accounts.begin())) return;
+    if (const auto alias = base::DecodeRecord<Alias>(bytes)) note(key, alias->record.targets);
+  });
+  table.ForEach(MailingList::kName, [&](std::string_view key, std::string_view bytes) {
+    const auto list = base::DecodeRecord<MailingList>(bytes);
+    if (!list) return;
+    note(key, list->record.targets);
+    note(key, list->record.senders);
+    note(key, {list->record.owner});
+  });
+  return mentions;
+}
+
 }  // namespace
 
 std::string AliasKey(std::string_view address) {
@@ -73,6 +100,27 @@ std::string CurrentAddress(const store::SiteTable& table, std::string address) {
   std::optional<Alias> alias = address.contains('@') ? FindRow<Alias>(table, AliasKey(address)) : std::nullopt;
   const bool is_former = alias && alias->use == Alias::Use::kFormerAddress && alias->targets.size() == 1;
   return is_former ? std::move(alias->targets.front()) : std::move(address);
+}
+
+base::Result<> CheckIsNotDiverted(const store::SiteTable& table, const std::string& address) {
+  const auto refusal = [&address](std::string_view what, std::string_view command) {
+    return base::Error(base::Errc::kInvalid,
+                       fmt::format("{0} is {1}, so an account there would get no mail; choose another address, or "
+                                   "remove it with `posthorn {2} remove {0}`",
+                                   address, what, command));
+  };
+  const std::optional<MailingList> list = FindRow<MailingList>(table, AliasKey(address));
+  if (list && std::ranges::count(list->targets, address) == 0) return refusal("a mailing list", "list");
+  const std::optional<Alias> alias = FindRow<Alias>(table, AliasKey(address));
+  if (!alias || std::ranges::count(alias->targets, address) > 0) return {};
+  return refusal(alias->use == Alias::Use::kPlain ? "an alias" : "the former address of a renamed account", "alias");
+}
+
+std::string NameSome(const std::vector<std::string>& addresses) {
+  constexpr std::size_t kNamedMax = 10;
+  const std::span named = std::span(addresses).first(std::min(addresses.size(), kNamedMax));
+  const std::size_t more = addresses.size() - named.size();
+  return fmt::format("{}{}", fmt::join(named, ", "), more > 0 ? fmt::format(" and {} more", more) : "");
 }
 
 async::Task<base::Result<>> CheckRoomForAliases(gateway::Client* mail, std::string domain, std::uint64_t more) {
@@ -100,6 +148,25 @@ async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(const Site* si
     std::ranges::sort(addresses);
     return addresses;
   });
+}
+
+async::Task<std::vector<std::string>> WarnOfEarlierMentions(const Site* site, std::set<std::string> accounts) {
+  constexpr std::size_t kWarningsMax = 20;
+  const store::SiteTable& table = site->mail->site_table();
+  std::vector<std::string> warnings;
+  if (accounts.empty() || (!table.MayHave(Alias::kName) && !table.MayHave(MailingList::kName))) co_return warnings;
+  const auto mentions = co_await site->worker->Run([&] { return FindMentions(table, accounts); });
+  if (!mentions) co_return std::vector<std::string>{"the aliases and lists cannot be searched for the new address now"};
+  for (const auto& [account, rows] : *mentions) {
+    if (warnings.size() == kWarningsMax) {
+      warnings.push_back(fmt::format("the same holds for {} more accounts", mentions->size() - kWarningsMax));
+      break;
+    }
+    warnings.push_back(
+        fmt::format("{} is in these aliases or lists already: {}; check that they are meant for this person", account,
+                    NameSome({rows.begin(), rows.end()})));
+  }
+  co_return warnings;
 }
 
 async::Task<base::Result<>> ReplaceInAliases(const Site* site, std::string from, std::optional<std::string> to) {

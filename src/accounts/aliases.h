@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -60,11 +61,20 @@ std::string AddressOfAliasKey(std::string_view key);
 // The address that the account with this address has since it was renamed, or else the same. Thread: any.
 std::string CurrentAddress(const store::SiteTable& table, std::string address);
 
+// Before an account gets the address. Errors: kInvalid, if an alias or a list would send its mail to others alone.
+// Thread: any.
+base::Result<> CheckIsNotDiverted(const store::SiteTable& table, const std::string& address);
+
+// "a@x, b@x and 30 more", for a message.
+std::string NameSome(const std::vector<std::string>& addresses);
+
 // Errors: kLimit, if the domain may not have `more` aliases and lists.
 async::Task<base::Result<>> CheckRoomForAliases(gateway::Client* mail, std::string domain, std::uint64_t more);
 
 // The aliases and lists that name the account themselves, in order. It reads the whole table, on the worker.
 async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(const Site* site, std::string account);
+// For new accounts: a warning for each one that aliases or lists name already, as a target, an owner or a sender.
+async::Task<std::vector<std::string>> WarnOfEarlierMentions(const Site* site, std::set<std::string> accounts);
 // Puts `to` in the place of `from` in all of them. Without `to` it is taken out, and an alias that is left without a
 // target is removed.
 async::Task<base::Result<>> ReplaceInAliases(const Site* site, std::string from, std::optional<std::string> to);

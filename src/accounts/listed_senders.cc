@@ -11,6 +11,8 @@
 
 #include <fmt/format.h>
 
+#include "mail/removed_address.h"
+
 namespace accounts {
 
 using async::Task;
@@ -67,6 +69,7 @@ Task<Result<std::vector<ListedSenders::Entry>>> ListedSenders::List(std::optiona
     // A crash in Put() can leave an entry in both places. Its row counts.
     if (!FindListedRow(world_.site->mail->site_table(), entry.user, entry.sender)) entries.push_back(std::move(entry));
   }
+  if (!user) std::erase_if(entries, [](const Entry& entry) { return mail::IsRemovedAddress(entry.user); });
   std::ranges::sort(entries, {}, [](const Entry& entry) { return std::tie(entry.user, entry.sender); });
   co_return entries;
 }

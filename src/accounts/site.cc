@@ -21,7 +21,8 @@ store::AccountId AccountOfKey(std::string_view key) {
   return store::AccountId(value);
 }
 
-async::Task<base::Result<>> Commit(const Site* site, std::vector<store::ValueChange> changes) {
+async::Task<base::Result<std::uint64_t>> ChangeInBatches(gateway::Client* mail, store::AccountId account,
+                                                         std::vector<store::ValueChange> changes) {
   std::uint64_t revision = store::kNoRevision;
   for (auto next = changes.begin(); next != changes.end();) {
     std::vector<store::ValueChange> batch;
@@ -30,8 +31,14 @@ async::Task<base::Result<>> Commit(const Site* site, std::vector<store::ValueCha
       if (bytes > store::kBatchBytesMax && !batch.empty()) break;
       batch.push_back(std::move(*next));
     }
-    ASSIGN_OR_CO_RETURN(revision, co_await site->mail->ChangeValues(store::kSiteTableAccount, std::move(batch)));
+    ASSIGN_OR_CO_RETURN(revision, co_await mail->ChangeValues(account, std::move(batch)));
   }
+  co_return revision;
+}
+
+async::Task<base::Result<>> Commit(const Site* site, std::vector<store::ValueChange> changes) {
+  ASSIGN_OR_CO_RETURN(const std::uint64_t revision,
+                      co_await ChangeInBatches(site->mail, store::kSiteTableAccount, std::move(changes)));
   if (revision != store::kNoRevision) co_await site->spread(revision);
   co_return base::Result<>();
 }

@@ -25,6 +25,7 @@
 
 namespace accounts {
 
+class AccountEvents;
 class Notices;
 
 // All borrowed. Thread: the engine's.
@@ -44,6 +45,11 @@ struct Site {
   std::function<std::chrono::milliseconds()> clock_lead{};
   // By the configuration, and never by a request. Empty: the console is not served.
   std::function<std::string()> console_url{};
+  AccountEvents* events = nullptr;
+  // False: the cluster has a node whose program does not read this table.
+  std::function<bool()> may_write_rows = [] { return true; };
+  // How long a removed account can be undeleted.
+  std::function<std::chrono::days()> keep_removed = [] { return std::chrono::days(0); };
 };
 
 using mail::DomainOf;
@@ -107,6 +113,10 @@ template <store::AccountRecord T>
 store::ValueChange RemoveRow(std::string_view key) {
   return {.name = std::string(T::kName) + std::string(key)};
 }
+
+// Changes any number of an account's values. Returns the last revision, or store::kNoRevision without a change.
+async::Task<base::Result<std::uint64_t>> ChangeInBatches(gateway::Client* mail, store::AccountId account,
+                                                         std::vector<store::ValueChange> changes);
 
 // Makes the changes, and returns when they are in force on all nodes. As many as fit into one batch take
 // effect together; more are cut into several.

@@ -36,7 +36,6 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
               .is_bypassed = parts.is_bypassed,
               .aliases_of = parts.aliases_of,
               .remote_sessions = parts.remote_sessions,
-              .check_removal = parts.check_removal,
               .forwarding = parts.forwarding}),
       mailboxes_(executor, {.mail = parts.mail,
                             .log = parts.log,

@@ -76,10 +76,9 @@ struct NodeParts {
   // Whether the configuration has a use for keys of a domain. Needed with `signing_keys`.
   std::function<bool(const std::string& domain)> is_configured_domain{};
   const std::vector<std::string>* served_domains = nullptr;  // The same: `domains`, and those that commands manage.
-  UserCommands::CheckRemoval check_removal{};
-  sieve::Runner* sieve_runner = nullptr;  // Null: there are no scripts.
-  Forwarding* forwarding = nullptr;       // The same.
-  UserCommands* users = nullptr;          // Commands sets these two.
+  sieve::Runner* sieve_runner = nullptr;                     // Null: there are no scripts.
+  Forwarding* forwarding = nullptr;                          // The same.
+  UserCommands* users = nullptr;                             // Commands sets these two.
   QueueKeys* queue_keys = nullptr;
 };
 

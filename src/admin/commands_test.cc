@@ -69,7 +69,12 @@ class CommandsTest : public testing::Test {
     authenticator_.emplace(&*directory_, &clock_, auth::AuthenticatorOptions{});
     mail_.emplace(
         gateway::Client::Engine{.executor = executor(), .log = &*log_, .store = store_.get(), .queue = &*queue_});
-    site_ = {.mail = &*mail_, .clock = &clock_, .worker = &workers_, .changes = &changes_};
+    site_ = {.mail = &*mail_,
+             .clock = &clock_,
+             .worker = &workers_,
+             .changes = &changes_,
+             .events = &events_,
+             .may_write_rows = [] { return false; }};
     commands_.emplace(
         executor(),
         NodeParts{.mail = &*mail_,
@@ -140,6 +145,7 @@ class CommandsTest : public testing::Test {
   mffs::BufferPool pool_{executor(), {.budget_bytes = 32u << 20}};
   replog::LocalCoordinator coordinator_{executor(), &workers_, (folder_ / "epochs").string()};
   async::TaskLock changes_{executor()};
+  accounts::AccountEvents events_;
   accounts::Site site_;
   std::unique_ptr<mffs::Volume> volume_;
   std::optional<replog::Log> log_;

@@ -9,6 +9,7 @@
 #include <rocksdb/db.h>
 
 #include "mail/address_domain.h"
+#include "mail/removed_address.h"
 #include "store/engine/engine.h"
 #include "store/index/account_values.h"
 #include "store/index/queries.h"
@@ -17,7 +18,9 @@ namespace store {
 
 bool AccountQuery::Matches(std::string_view address) const {
   const std::string_view domain = mail::DomainOf(address);
-  return address.contains(text) && (domains.empty() || std::ranges::find(domains, domain) != domains.end());
+  // A removed account is found only by a query that names its reserved domain.
+  return address.contains(text) &&
+         (domains.empty() ? domain != mail::kRemovedDomain : std::ranges::find(domains, domain) != domains.end());
 }
 
 async::Task<base::Result<std::vector<ListedAccount>>> AccountAdmin::Search(std::vector<replog::PartitionId> partitions,

@@ -17,6 +17,7 @@
 
 #include "accounts/app_passwords.h"
 #include "accounts/audit_log.h"
+#include "accounts/lifecycle/handlers.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
 #include "admin/accounts/parts.h"
@@ -143,13 +144,13 @@ Answer SetRole(const AccountParts* parts, op::RoleSet request) {
   ASSIGN_OR_CO_RETURN(const Role old, co_await accounts::ReadRole(parts->mail(), account.id));
   // A role that is sent back as it was listed may name a domain that has been removed since.
   if (role != old) CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, role));
-  const std::string key = accounts::KeyOf(account.id);
-  CO_RETURN_IF_ERROR(co_await accounts::Commit(
-      parts->site, {role == Role() ? accounts::RemoveRow<Role>(key) : accounts::PutRow(key, role)}));
-  // The policy may keep an administrator's password out of mail clients.
-  if (old.level == accounts::Level::kUser && accounts::MayHavePolicies(parts->mail()->site_table()))
-    co_await parts->every_node->Run("node.recheck_sessions", {{"address", account.address}});
-  co_return RoleJson(account.address, role);
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  accounts::AccountChange change{.account = account, .actor = request.caller().actor};
+  CO_RETURN_IF_ERROR(co_await accounts::ChangeRole(parts->site, role, &change));
+  json::object answer = ResultOf(change);
+  answer["role"] = role.name();
+  answer["domains"] = JsonTexts(role.domains);
+  co_return answer;
 }
 
 Answer ListRoles(const AccountParts* parts, op::RoleList request) {

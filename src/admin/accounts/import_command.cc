@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,6 +13,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "accounts/aliases.h"
 #include "accounts/domains.h"
 #include "accounts/login_state.h"
 #include "accounts/profile.h"
@@ -80,6 +82,8 @@ async::Task<void> FindImported(gateway::Client* mail, NewAccount* account) {
   const Result<store::Account> found = co_await mail->FindAccount(account->address);
   account->exists = found.has_value();
   if (!found && !accounts::IsNotFound(found)) account->outcome = Error(found.error());
+  if (accounts::IsNotFound(found))
+    account->outcome = accounts::CheckIsNotDiverted(mail->site_table(), account->address);
   if (!accounts::IsNotFound(found) || account->password.empty()) co_return;
   // Before any account is created. One that exists keeps its password, so the file's may be older than the policy.
   account->outcome = accounts::CheckPasswordRules(
@@ -147,14 +151,20 @@ Answer ImportAccounts(const AccountParts* parts, op::UserImport request) {
   co_await async::SideBySide(std::move(creations));
   json::array errors;
   std::size_t created = 0;
+  std::set<std::string> addresses;
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (!batch[i].outcome)
       errors.push_back(json::object{{"index", i}, {"error", JsonText(batch[i].outcome.error().message())}});
-    if (is_valid && batch[i].outcome && !batch[i].exists) created += 1;
+    if (!is_valid || !batch[i].outcome || batch[i].exists) continue;
+    created += 1;
+    addresses.insert(batch[i].address);
   }
-  co_return json::object{{"created", created},
-                         {"existing", std::ranges::count_if(batch, &NewAccount::exists)},
-                         {"errors", std::move(errors)}};
+  json::object answer{{"created", created},
+                      {"existing", std::ranges::count_if(batch, &NewAccount::exists)},
+                      {"errors", std::move(errors)}};
+  const std::vector<std::string> warnings = co_await accounts::WarnOfEarlierMentions(parts->site, std::move(addresses));
+  if (!warnings.empty()) answer["warnings"] = JsonTexts(warnings);
+  co_return answer;
 }
 
 // For a client that cannot parse the file itself. It changes nothing.

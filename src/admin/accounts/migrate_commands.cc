@@ -48,6 +48,20 @@ async::Task<Result<>> CheckMayMigrate(gateway::Client* mail, store::Account acco
                   account.address + " is a team or has a password here; `posthorn import` fetches its mail");
 }
 
+// The old server checks the logins only of an account without a password.
+async::Task<Result<>> DropPassword(const AccountParts* parts, std::string address) {
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  accounts::AccountChange change;
+  ASSIGN_OR_CO_RETURN(change.account, co_await parts->users->FindAccount(address));
+  CO_RETURN_IF_ERROR(
+      co_await accounts::EditLogin(parts->mail(), address, [](accounts::LoginState* state, std::string* scram_keys) {
+        *state = {.hash = std::string(accounts::kNoPassword), .is_locked = state->is_locked};
+        scram_keys->clear();
+        return Result<>();
+      }));
+  co_return co_await parts->site->events->Run(accounts::Event::kNewPassword, &change);
+}
+
 // An account that has begun to move in is left as it is, so a list can be given again.
 Answer AddMigration(const AccountParts* parts, const migration::Migrator* migrator, op::MigrateAdd request) {
   ASSIGN_OR_CO_RETURN(const std::string address, parts->users->NewAddress(request.address));
@@ -59,7 +73,11 @@ Answer AddMigration(const AccountParts* parts, const migration::Migrator* migrat
     row.login = migrator->settings().logs_in_with_local_part ? address.substr(0, address.rfind('@')) : address;
   ASSIGN_OR_CO_RETURN(const std::optional<Migration> old,
                       co_await accounts::ReadRow<Migration>(parts->mail(), address));
-  if (old && old->first_login != base::WallTime()) co_return MigrationJson(address, *old);
+  const bool is_stopped = old && old->state == Migration::State::kFailed;
+  if (old && (old->first_login != base::WallTime() || (is_stopped && !request.restart)))
+    co_return MigrationJson(address, *old);
+  if (is_stopped) CO_RETURN_IF_ERROR(co_await DropPassword(parts, address));
+  if (is_stopped && request.login.empty()) row.login = old->login;
   Result<store::Account> account = co_await parts->users->AddWithoutPassword(request.address, false);
   if (!account && account.error().code() == Errc::kExists) account = co_await parts->users->FindAccount(address);
   CO_RETURN_IF_ERROR(account);

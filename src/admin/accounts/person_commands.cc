@@ -32,6 +32,7 @@ Answer ShowPerson(const AccountParts* parts, op::OfAccount request) {
   ASSIGN_OR_CO_RETURN(const Profile profile, co_await accounts::ReadProfile(parts->mail(), account));
   ASSIGN_OR_CO_RETURN(const accounts::Role role, co_await accounts::ReadRole(parts->mail(), account.id));
   json::object answer = parts->users->ToJson(store::ListedAccount{account, credentials.password_hash});
+  answer["id"] = accounts::KeyOf(account.id);
   answer["name"] = JsonText(profile.name);
   answer["given_name"] = JsonText(profile.given_name);
   answer["family_name"] = JsonText(profile.family_name);
@@ -65,28 +66,26 @@ Answer SetPerson(const AccountParts* parts, op::UserSet request) {
 
 // Mail is still delivered to a locked account, and its password is kept.
 Answer SetLocked(const AccountParts* parts, bool is_locked, op::OfAccount request) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  accounts::AccountChange change{.actor = request.caller().actor};
+  ASSIGN_OR_CO_RETURN(change.account, co_await parts->users->FindNamedAccount(request.address));
   async::TaskLock::Held held = co_await parts->site->changes->Take();
+  if (is_locked) CO_RETURN_IF_ERROR(co_await parts->site->events->Check(accounts::Event::kLock, &change));
   const Result<std::string> before = co_await accounts::EditLogin(
-      parts->mail(), account.address, [is_locked](accounts::LoginState* state, std::string*) {
+      parts->mail(), change.account.address, [is_locked](accounts::LoginState* state, std::string*) {
         state->is_locked = is_locked;
         return Result<>();
       });
-  held.reset();
   Result<> changed = before ? Result<>() : Error(before.error());
-  json::object answer{{"address", JsonText(account.address)}};
-  if (is_locked) {
-    ASSIGN_OR_CO_RETURN(
-        answer, co_await parts->users->EndSessions(account.address, std::move(changed), auth::EndReason::kKicked));
-    co_await parts->forwarding->Mention(account, /*warns=*/true, &answer);
-  } else {
-    CO_RETURN_IF_ERROR(changed);
-  }
+  if (is_locked) changed = co_await parts->site->events->RunAfter(std::move(changed), accounts::Event::kLock, &change);
+  CO_RETURN_IF_ERROR(changed);
+  held.reset();
+  json::object answer = ResultOf(change);
+  if (is_locked) co_await parts->forwarding->Mention(change.account, /*warns=*/true, &answer);
   answer["locked"] = is_locked;
   co_return answer;
 }
 
-Answer RenamePerson(const AccountParts* parts, AfterRename after_rename, op::UserRename request) {
+Answer RenamePerson(const AccountParts* parts, op::UserRename request) {
   const auto from_leaders = parts->mail()->ReadFromLeaders();
   ASSIGN_OR_CO_RETURN(const std::string from, co_await parts->users->NameOf(request.address));
   ASSIGN_OR_CO_RETURN(const std::string to, parts->users->NewAddress(request.to));
@@ -97,17 +96,15 @@ Answer RenamePerson(const AccountParts* parts, AfterRename after_rename, op::Use
     CO_RETURN_IF_ERROR(co_await accounts::CheckRoomForAccounts(parts->mail(), std::string(accounts::DomainOf(to)), 1));
     CO_RETURN_IF_ERROR(accounts::CheckQuota(*parts->mail(), accounts::DomainOf(to), account->own_quota));
   }
-  const Result<store::Account> renamed = co_await accounts::RenameAccount(parts->site, from, to);
-  // Also after a failure: no session may go on under an address that its account no longer has.
-  const Result<store::Account> old = co_await parts->users->FindAccount(from);
-  json::object answer;
-  if (accounts::IsNotFound(old)) {
-    ASSIGN_OR_CO_RETURN(answer, co_await parts->users->EndSessions(from, {}, auth::EndReason::kKicked));
+  accounts::AccountChange change{.actor = request.caller().actor};
+  if (const Result<> renamed = co_await accounts::RenameAccount(parts->site, from, to, &change); !renamed) {
+    // No session may go on under an address that its account no longer has.
+    const Result<store::Account> old = co_await parts->users->FindAccount(from);
+    if (accounts::IsNotFound(old))
+      CO_RETURN_IF_ERROR(co_await parts->users->EndSessions(from, {}, auth::EndReason::kKicked));
+    co_return Error(accounts::IsNotFound(renamed) && !old ? old.error() : renamed.error());
   }
-  if (accounts::IsNotFound(renamed) && !old) co_return Error(old.error());
-  CO_RETURN_IF_ERROR(renamed);
-  CO_RETURN_IF_ERROR(co_await after_rename(from, to));
-  answer["address"] = JsonText(to);
+  json::object answer = ResultOf(change);
   answer["former_address"] = JsonText(from);
   co_return answer;
 }
@@ -135,12 +132,12 @@ Answer HandOverMail(const AccountParts* parts, op::UserHandover request) {
 
 }  // namespace
 
-void AddPersonCommands(const AccountParts* parts, AfterRename after_rename, CommandTable* table) {
+void AddPersonCommands(const AccountParts* parts, CommandTable* table) {
   table->Add<op::UserShow>(ShowPerson, parts);
   table->Add<op::UserSet>(SetPerson, parts);
   table->Add<op::UserLock>(SetLocked, parts, true);
   table->Add<op::UserUnlock>(SetLocked, parts, false);
-  table->Add<op::UserRename>(RenamePerson, parts, std::move(after_rename));
+  table->Add<op::UserRename>(RenamePerson, parts);
   table->Add<op::UserHandover>(HandOverMail, parts);
 }
 

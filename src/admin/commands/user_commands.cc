@@ -1,6 +1,8 @@
 #include "admin/commands/user_commands.h"
 
 #include <algorithm>
+#include <chrono>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -12,6 +14,8 @@
 #include "accounts/api_tokens.h"
 #include "accounts/app_passwords.h"
 #include "accounts/domains.h"
+#include "accounts/lifecycle/handlers.h"
+#include "accounts/lifecycle/removal.h"
 #include "accounts/login_state.h"
 #include "accounts/migration_row.h"
 #include "accounts/profile.h"
@@ -22,11 +26,13 @@
 #include "admin/operations/accounts.h"
 #include "auth/password_hash.h"
 #include "auth/prepared_password.h"
+#include "base/base64.h"
 #include "base/text.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
+#include "mail/removed_address.h"
 #include "mail/typed_text.h"
 #include "store/sharing/access_list.h"
 
@@ -53,27 +59,18 @@ async::Task<Result<>> CheckIsNoTeam(gateway::Client* mail, store::Account accoun
   co_return Error(Errc::kInvalid, account.address + " is a team and has no password; its members log in as themselves");
 }
 
-async::Task<Result<>> RemoveOtherLogins(gateway::Client* mail, store::Account account) {
-  ASSIGN_OR_CO_RETURN(const store::ValueListing secrets, co_await mail->ListValues(account.id, "secret/"));
-  std::vector<store::ValueChange> removals;
-  for (const store::AccountValue& value : secrets.values) {
-    const bool is_login =
-        value.name == accounts::AppPasswords::kName || value.name.starts_with(accounts::ApiToken::kName);
-    if (is_login) removals.push_back({.name = value.name});
+// Each is the kind of a row that the backup has under the account's old id, a space, and its bytes in base64.
+Result<std::vector<store::ValueChange>> RowsToRestore(const std::vector<std::string>& saved) {
+  std::vector<store::ValueChange> rows;
+  for (const std::string_view text : saved) {
+    const std::string_view kind = text.substr(0, text.find(' '));
+    const accounts::StateRow* const state = accounts::FindStateOfRecord(kind);
+    if (state == nullptr || state->restore.outcome != accounts::Outcome::kRestored || kind.size() == text.size())
+      return Error(Errc::kInvalid, fmt::format("a row of the kind {} cannot be restored", kind));
+    ASSIGN_OR_RETURN(std::string bytes, base::DecodeBase64(text.substr(kind.size() + 1)));
+    rows.push_back({.name = std::string(kind), .bytes = std::move(bytes)});
   }
-  if (!removals.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(account.id, std::move(removals)));
-  co_return Result<>();
-}
-
-// Those rows of the site table that give an account a way in or a right.
-async::Task<Result<>> RemoveRowsOf(const accounts::Site* site, const store::Account& account) {
-  const store::SiteTable& table = site->mail->site_table();
-  std::vector<store::ValueChange> removals;
-  if (table.Find(accounts::Role::kName, accounts::KeyOf(account.id)))
-    removals.push_back(accounts::RemoveRow<accounts::Role>(accounts::KeyOf(account.id)));
-  if (table.Find(accounts::Migration::kName, account.address))
-    removals.push_back(accounts::RemoveRow<accounts::Migration>(account.address));
-  return accounts::Commit(site, std::move(removals));
+  return rows;
 }
 
 bool IsTemporary(const store::SiteTable& table, const store::Account& account, const op::UserPasswd& request) {
@@ -103,6 +100,11 @@ void UserCommands::AddTo(CommandTable* table) {
   table->Add<op::UserList>(&UserCommands::List, this);
   table->Add<op::UserSessions>(&UserCommands::Sessions, this);
   table->Add<op::UserKick>(&UserCommands::Kick, this);
+  using enum accounts::Event;
+  for (const auto& [event, reason] :
+       {std::pair(kLock, auth::EndReason::kKicked), std::pair(kNewPassword, auth::EndReason::kPasswordChanged),
+        std::pair(kRename, auth::EndReason::kKicked), std::pair(kRemoval, auth::EndReason::kAccountRemoved)})
+    parts_.site->events->On("sessions", event, std::bind_front(&UserCommands::EndSessionsAfter, this, reason));
 }
 
 Answer UserCommands::Add(op::UserAdd request) {
@@ -127,12 +129,21 @@ Answer UserCommands::Add(op::UserAdd request) {
   }
   parts_.authenticator->Forget(address);
   json::object answer = ToJson(*account);
-  if (parts_.is_bypassed && parts_.is_bypassed(address)) answer["bypassed"] = true;
+  std::vector<std::string> warnings = co_await accounts::WarnOfEarlierMentions(parts_.site, {address});
+  if (IsBypassed(address)) {
+    answer["bypassed"] = true;
+    warnings.push_back(fmt::format(
+        "it gets no mail: an alias or mail.postmaster sends that elsewhere; see `posthorn config resolve {}`",
+        address));
+  }
+  if (!warnings.empty()) answer["warnings"] = JsonTexts(warnings);
   co_return answer;
 }
 
 // Only a domain with a limit needs the lock. Without it, accounts that are created at the same time share a flush.
 async::Task<Result<store::Account>> UserCommands::Create(std::string address, store::Credentials credentials) const {
+  const Result<> is_free = accounts::CheckIsNotDiverted(parts_.mail->site_table(), address);
+  if (!is_free && !co_await parts_.mail->FindAccount(address)) co_return Error(is_free.error());
   const std::string domain(accounts::DomainOf(address));
   async::TaskLock::Held held;
   if (accounts::FindRow<accounts::Domain>(parts_.mail->site_table(), domain)
@@ -145,22 +156,34 @@ async::Task<Result<store::Account>> UserCommands::Create(std::string address, st
   co_return co_await accounts::CreateAccount(parts_.mail, std::move(address), std::move(credentials));
 }
 
-async::Task<Result<store::Account>> UserCommands::AddWithoutPassword(op::ScopedAddress given, bool may_exist) {
+async::Task<Result<store::Account>> UserCommands::AddWithoutPassword(op::ScopedAddress given, bool may_exist,
+                                                                     std::string actor) {
   ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(given));
   const store::Credentials none{.password_hash = std::string(accounts::kNoPassword), .scram_keys = {}};
   Result<store::Account> account = co_await Create(address, none);
   if (account || account.error().code() != Errc::kExists || !may_exist) co_return account;
-  ASSIGN_OR_CO_RETURN(store::Account old, co_await FindAccount(address));
-  CO_RETURN_IF_ERROR(co_await RemoveOtherLogins(parts_.mail, old));
-  CO_RETURN_IF_ERROR(co_await RemoveRowsOf(parts_.site, old));
-  Result<> set = co_await parts_.mail->SetCredentials(address, none);
-  CO_RETURN_IF_ERROR(co_await EndSessions(address, std::move(set), auth::EndReason::kPasswordChanged));
-  co_return old;
+  accounts::AccountChange change{.actor = std::move(actor)};
+  ASSIGN_OR_CO_RETURN(change.account, co_await FindAccount(address));
+  CO_RETURN_IF_ERROR(co_await TakeLoginsAway(&change));
+  co_return change.account;
+}
+
+async::Task<Result<>> UserCommands::TakeLoginsAway(accounts::AccountChange* change) {
+  const async::TaskLock::Held held = co_await parts_.site->changes->Take();
+  const std::string& address = change->account.address;
+  CO_RETURN_IF_ERROR(co_await accounts::ChangeRole(parts_.site, accounts::Role(), change));
+  // The old server would check the logins of an account that is moving in and has no password.
+  if (parts_.mail->site_table().Find(accounts::Migration::kName, address))
+    CO_RETURN_IF_ERROR(co_await accounts::Commit(parts_.site, {accounts::RemoveRow<accounts::Migration>(address)}));
+  Result<> set = co_await parts_.mail->SetCredentials(
+      address, {.password_hash = std::string(accounts::kNoPassword), .scram_keys = {}});
+  co_return co_await parts_.site->events->RunAfter(std::move(set), accounts::Event::kNewPassword, change);
 }
 
 Answer UserCommands::Restore(op::UserRestore request) {
   std::string scram_keys = request.scram_keys;
   ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(request.address));
+  ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> rows, RowsToRestore(request.rows));
   const auto account = co_await parts_.mail->CreateAccount(
       address, {.password_hash = request.password_hash, .scram_keys = std::move(scram_keys)});
   const bool existed = !account && account.error().code() == Errc::kExists;
@@ -168,9 +191,14 @@ Answer UserCommands::Restore(op::UserRestore request) {
   json::object answer{{"address", JsonText(address)}, {"made", !existed}};
   if (existed) {
     ASSIGN_OR_CO_RETURN(const store::Credentials present, co_await parts_.mail->FindCredentials(address));
-    answer["other_password"] = present.password_hash != request.password_hash;
+    // All accounts of a directory have the same marker in place of a hash, so that proves nothing.
+    answer["other_password"] = present.password_hash != request.password_hash ||
+                               !accounts::LoginState::Of(present.password_hash).has_password();
+  } else {
+    for (store::ValueChange& row : rows) row.name += accounts::KeyOf(account->id);
+    CO_RETURN_IF_ERROR(co_await accounts::Commit(parts_.site, std::move(rows)));
   }
-  if (parts_.is_bypassed && parts_.is_bypassed(address)) answer["bypassed"] = true;
+  if (IsBypassed(address)) answer["bypassed"] = true;
   co_return answer;
 }
 
@@ -178,7 +206,10 @@ Answer UserCommands::AddressOfId(op::UserAddress request) {
   const auto id = base::ParseNumber<std::uint64_t>(request.id);
   if (!id) co_return Error(Errc::kInvalid, "give the account's id as a string of digits");
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_.mail->FindAccount(store::AccountId(*id)));
-  co_return json::object{{"address", JsonText(account.address)}};
+  json::object answer{{"address", JsonText(account.address)}};
+  if (mail::IsRemovedAddress(account.address))
+    answer["removed_as"] = JsonText(accounts::OwnAddressOf(parts_.mail->site_table(), account));
+  co_return answer;
 }
 
 // Whoever knew the old password may have set up forwarding, which a new one does not end.
@@ -205,59 +236,75 @@ Answer UserCommands::ReplacePassword(op::UserPasswd request) {
   if (state.is_temporary && !is_temporary)
     CO_RETURN_IF_ERROR(co_await CheckDiffers(parts_.site, request.password, state.hash));
   ASSIGN_OR_CO_RETURN(const auto app_passwords, co_await accounts::ReadAppPasswords(parts_.mail, account.id));
-  // Whoever had the old password may have made one. They share the salt of the account's SCRAM keys, if they stay.
-  const std::size_t revoked = request.keep_sessions || request.keep_app_passwords ? 0 : app_passwords.size();
+  accounts::AccountChange change{.account = account,
+                                 .actor = request.caller().actor,
+                                 .keeps_sessions = request.keep_sessions,
+                                 .keeps_app_passwords = request.keep_sessions || request.keep_app_passwords};
+  // App passwords that stay share the salt of the account's SCRAM keys.
   ASSIGN_OR_CO_RETURN(
       store::Credentials made,
-      co_await MakeCredentials(request.password, app_passwords.size() > revoked ? old->scram_keys : ""));
+      co_await MakeCredentials(request.password,
+                               change.keeps_app_passwords && !app_passwords.empty() ? old->scram_keys : ""));
   const std::string old_hash = state.ToVerified();
   state.hash = std::move(made.password_hash);
   state.is_temporary = is_temporary;
   made.password_hash = state.ToStored();
   Result<> set = co_await parts_.mail->SetCredentials(address, made);
-  Result<std::uint64_t> removed;
-  if (set && revoked > 0)
-    removed = co_await parts_.mail->ChangeValues(account.id, {accounts::RemoveRow<accounts::AppPasswords>({})});
-  if (!request.keep_sessions) {
-    ASSIGN_OR_CO_RETURN(json::object ended,
-                        co_await EndSessions(address, std::move(set), auth::EndReason::kPasswordChanged));
-    if (!removed) co_return std::move(removed).error().In("the password is set, but the app passwords are not revoked");
-    if (revoked > 0) ended["app_passwords_revoked"] = revoked;
-    co_return ended;
-  }
-  if (!set) co_return OfAccount(set.error(), address);
-  sessions_.Keep({.account = address, .password_hash = old_hash}, state.ToVerified());
-  parts_.authenticator->Forget(address);
-  json::object answer;
-  answer["address"] = JsonText(address);
-  co_return answer;
+  if (set && request.keep_sessions) sessions_.Keep({.account = address, .password_hash = old_hash}, state.ToVerified());
+  const Result<> done = co_await parts_.site->events->RunAfter(std::move(set), accounts::Event::kNewPassword, &change);
+  if (!done) co_return OfAccount(done.error(), address);
+  co_return ResultOf(change);
 }
 
 Answer UserCommands::Remove(op::UserRemove request) {
-  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(request.address));
-  co_return co_await RemoveAccount(address);
-}
-
-Answer UserCommands::RemoveAccount(std::string address) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(address));
-  if (parts_.check_removal) CO_RETURN_IF_ERROR(co_await parts_.check_removal(address));
-  CO_RETURN_IF_ERROR(co_await RemoveRowsOf(parts_.site, account));
-  if (const Result<> revoked = co_await gateway::RevokeRightsEverywhere(parts_.mail, address); !revoked) {
-    co_return OfAccount(revoked.error(), address);
-  }
-  Result<> removed = co_await parts_.mail->RemoveAccount(address);
-  ASSIGN_OR_CO_RETURN(json::object answer,
-                      co_await EndSessions(address, std::move(removed), auth::EndReason::kAccountRemoved));
+  const auto from_leaders = parts_.mail->ReadFromLeaders();
+  accounts::AccountChange change{.actor = request.caller().actor};
+  ASSIGN_OR_CO_RETURN(change.account, co_await FindNamedAccount(request.address));
+  const std::string address = change.account.address;
+  const std::chrono::days kept =
+      request.purge || !parts_.site->may_write_rows() ? std::chrono::days(0) : parts_.site->keep_removed();
+  // Not under the lock, since it may wait for a directory.
+  CO_RETURN_IF_ERROR(co_await parts_.site->events->Check(accounts::Event::kRemoval, &change));
+  if (const Result<> removed = co_await RemoveUnderLock(kept.count() == 0, &change); !removed)
+    co_return OfAccount(removed.error(), address);
+  change.account.address = address;
+  json::object answer = ResultOf(change);
+  answer["id"] = accounts::KeyOf(change.account.id);
+  answer["kept_days"] = kept.count();
   if (!parts_.aliases_of) co_return answer;
   // The account is gone, whether or not they can be found.
-  const auto aliases = co_await parts_.aliases_of(address);
+  auto aliases = co_await parts_.aliases_of(address);
   if (!aliases) co_return answer;
-  json::array named;
-  for (std::size_t i = 0; i < std::min(aliases->size(), kAliasesNamedMax); ++i)
-    named.push_back(JsonText((*aliases)[i]));
-  answer["aliases"] = std::move(named);
+  if (!aliases->empty()) {
+    answer.emplace("warnings", json::array())
+        .first->value()
+        .as_array()
+        .push_back(JsonText(fmt::format(
+            "these addresses still lead to it: {}; change the tables or mail.postmaster, and reload (`posthorn config "
+            "check` names the lines)",
+            accounts::NameSome(*aliases))));
+  }
   answer["alias_count"] = aliases->size();
+  aliases->resize(std::min(aliases->size(), kAliasesNamedMax));
+  answer["aliases"] = JsonTexts(*aliases);
   co_return answer;
+}
+
+async::Task<Result<>> UserCommands::RemoveUnderLock(bool purges, accounts::AccountChange* change) const {
+  const async::TaskLock::Held held = co_await parts_.site->changes->Take();
+  // Again, because two administrators may be removing each other.
+  CO_RETURN_IF_ERROR(co_await accounts::CheckIsNotLastAdministrator(parts_.site, change));
+  co_return co_await (purges ? accounts::DeleteAccount(parts_.site, change)
+                             : accounts::SetAccountAside(parts_.site, change));
+}
+
+async::Task<Result<>> UserCommands::EndSessionsAfter(auth::EndReason reason, accounts::AccountChange* change) {
+  const std::string address = change->old_address.empty() ? change->account.address : change->old_address;
+  parts_.authenticator->Forget(address);
+  if (change->keeps_sessions) co_return Result<>();
+  const json::object ended = co_await sessions_.End(address, reason);
+  for (const char* const count : {"sessions_ended", "silent_nodes"}) change->counts[count] = CountIn(ended, count);
+  co_return Result<>();
 }
 
 Answer UserCommands::EndSessions(std::string address, Result<> changed, auth::EndReason reason) {
@@ -373,6 +420,8 @@ async::Task<Result<std::string>> UserCommands::NameOf(op::ScopedAddress given) c
     if (co_await parts_.mail->FindAccount(address)) co_return address;
   }
   ASSIGN_OR_CO_RETURN(const mail::Address typed, mail::Address::Parse(mail::TypedAddress(text), {.utf8 = true}));
+  if (typed.domain == mail::kRemovedDomain)
+    co_return Error(Errc::kNotFound, "this account is removed; `posthorn user undelete` brings it back");
   co_return typed.CanonicalKey();
 }
 
@@ -397,6 +446,13 @@ async::Task<Result<store::Credentials>> UserCommands::MakeCredentials(std::strin
   if (!made) co_return std::move(made).error().In("set the password");
   co_return store::Credentials{.password_hash = std::move(made->password_hash),
                                .scram_keys = std::move(made->scram_keys)};
+}
+
+json::object ResultOf(const accounts::AccountChange& change) {
+  json::object result{{"address", JsonText(change.account.address)}};
+  for (const auto& [name, count] : change.counts) result[name] = count;
+  if (!change.warnings.empty()) result["warnings"] = JsonTexts(change.warnings);
+  return result;
 }
 
 Result<> ReadQuotaLimit(std::string_view name, std::string_view text, std::optional<std::uint64_t>* limit) {

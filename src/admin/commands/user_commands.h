@@ -9,6 +9,7 @@
 
 #include <boost/json/object.hpp>
 
+#include "accounts/account_events.h"
 #include "accounts/password_rules.h"
 #include "accounts/site.h"
 #include "admin/commands/site_sessions.h"
@@ -30,8 +31,6 @@ class Forwarding;
 class UserCommands {
  public:
   using FindAliases = std::function<async::Task<base::Result<std::vector<std::string>>>(std::string account)>;
-  // Errors: why this account must not be removed. May be null.
-  using CheckRemoval = std::function<async::Task<base::Result<>>(std::string account)>;
   // As in NodeParts.
   struct Parts {
     gateway::Client* mail;
@@ -42,12 +41,12 @@ class UserCommands {
     std::function<bool(const std::string& account)> is_bypassed;
     FindAliases aliases_of;
     auth::RemoteSessions* remote_sessions;
-    CheckRemoval check_removal;
     Forwarding* forwarding = nullptr;
   };
   explicit UserCommands(const Parts& parts)
       : parts_(parts), sessions_(parts.authenticator->sessions(), parts.remote_sessions) {}
 
+  // Also registers the handlers that end sessions.
   void AddTo(CommandTable* table);
 
   // Errors: kInvalid, kNotFound.
@@ -56,7 +55,8 @@ class UserCommands {
   // since.
   async::Task<base::Result<std::string>> NameOf(op::ScopedAddress given) const;
   // Makes an account that nobody can log in to. With `may_exist`, an existing one loses its password and its sessions.
-  async::Task<base::Result<store::Account>> AddWithoutPassword(op::ScopedAddress given, bool may_exist);
+  async::Task<base::Result<store::Account>> AddWithoutPassword(op::ScopedAddress given, bool may_exist,
+                                                               std::string actor = {});
 
   // ---- For the other commands about accounts. Addresses are canonical. ----
   // As AccountAddress(), with the domains that commands manage.
@@ -66,7 +66,8 @@ class UserCommands {
   // Checks the password against the policy of that address.
   async::Task<base::Result<store::Credentials>> MakeFirstCredentials(accounts::PasswordOwner owner,
                                                                      std::string password, bool is_temporary) const;
-  Answer RemoveAccount(std::string address);
+  // Whether mail to the address goes to others alone.
+  bool IsBypassed(const std::string& address) const { return parts_.is_bypassed && parts_.is_bypassed(address); }
   // After an attempt to change or remove the account, whose outcome is `changed`.
   Answer EndSessions(std::string address, base::Result<> changed, auth::EndReason reason);
   boost::json::object ToJson(const store::Account& account) const;
@@ -88,11 +89,17 @@ class UserCommands {
   Answer Kick(op::UserKick request);
 
   async::Task<base::Result<store::Credentials>> MakeCredentials(std::string password, std::string old_scram_keys) const;
+  async::Task<base::Result<>> TakeLoginsAway(accounts::AccountChange* change);
+  async::Task<base::Result<>> RemoveUnderLock(bool purges, accounts::AccountChange* change) const;
+  async::Task<base::Result<>> EndSessionsAfter(auth::EndReason reason, accounts::AccountChange* change);
   async::Task<base::Result<store::Account>> Create(std::string address, store::Credentials credentials) const;
 
   Parts parts_;
   SiteSessions sessions_;
 };
+
+// The address, the counts and the warnings of an event, as the result of its command.
+boost::json::object ResultOf(const accounts::AccountChange& change);
 
 // A limit as an operator gives it: "default", "none" (0 means the same) or a number; empty text leaves it as it is.
 base::Result<> ReadQuotaLimit(std::string_view name, std::string_view text, std::optional<std::uint64_t>* limit);

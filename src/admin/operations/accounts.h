@@ -14,26 +14,30 @@ inline constexpr Shape kUsage{"Usage", {{kInteger, {"mails", "bytes"}},
     {kBool, {"own_mails_max", "own_bytes_max"}, "It is not the configured limit"},
     {kBool, {"scram"}, "It has keys for SCRAM"}}, &kAddress};
 inline constexpr Shape kCreatedAccount{"CreatedAccount", {
-    {Optional(kBool), {"bypassed"}, "An alias diverts all its mail"}}, &kUsage};
+    {Optional(kBool), {"bypassed"}, "An alias diverts all its mail"}, {Optional(kTexts), {"warnings"}}}, &kUsage};
 inline constexpr Shape kListedAccount{"Account", {{kBool, {"locked"}}, {OneOf("own|directory|none"), {"password"}}},
     &kUsage};
 inline constexpr Shape kAccounts{"Accounts", {{List(kListedAccount), {"accounts"}}, kNext}};
 inline constexpr Shape kAdministratorLogin{"AdministratorLogin", {
     {kText, {"time", "administrator", "protocol", "client"}}}};
-inline constexpr Shape kPerson{"Person", {{kText, {"name", "given_name", "family_name", "external_id"}},
+inline constexpr Shape kPerson{"Person", {{Optional(kText), {"id"}, "It never changes, and no other account gets it"},
+    {kText, {"name", "given_name", "family_name", "external_id"}},
     {kBool, {"deprovisioned"}}, {kRoleName, {"role"}}, {kTexts, {"domains", "former_addresses"}},
     {List(kAdministratorLogin), {"administrator_logins"}}, kForwardingIfKnown}, &kListedAccount, &kListedAccount};
 inline constexpr Shape kLocked{"Locked", {{kBool, {"locked"}}, kForwardingIfKnown,
     {Optional(kTexts), {"warnings"}}}, &kEnded};
 inline constexpr Shape kUnlocked{"Unlocked", {{kBool, {"locked"}}}, &kAddress};
 inline constexpr Shape kRemoved{"Removed", {{Optional(kTexts), {"aliases"}, "The first 20 that lead to it"},
-    {Optional(kInteger), {"alias_count"}}}, &kEnded};
-inline constexpr Shape kRenamed{"Renamed", {{kText, {"former_address"}},
+    {Optional(kInteger), {"alias_count"}}, {kText, {"id"}},
+    {kInteger, {"kept_days"}, "For how long it can be undeleted"}, {Optional(kTexts), {"warnings"}}}, &kEnded};
+inline constexpr Shape kRenamed{"Renamed", {{kText, {"former_address"}}, {Optional(kTexts), {"warnings"}},
     {Optional(kInteger), {"sessions_ended", "silent_nodes"}}}, &kAddress};
 inline constexpr Shape kPasswordSet{"PasswordSet", {kForwardingIfKnown, {Optional(kTexts), {"warnings"}},
     {Optional(kInteger), {"sessions_ended", "silent_nodes", "app_passwords_revoked"}}}, &kAddress};
 inline constexpr Shape kRestored{"Restored", {{kBool, {"made"}},
     {Optional(kBool), {"other_password", "bypassed"}}}, &kAddress};
+inline constexpr Shape kAddressOfId{"AddressOfId", {
+    {Optional(kText), {"removed_as"}, "It is removed, and had this address"}}, &kAddress};
 inline constexpr Shape kPasswordMatch{"PasswordMatch", {{kBool, {"matches"}}}};
 
 inline constexpr Label kTemporary{"temporary", "The user must change it at the first login, whatever the policy",
@@ -61,11 +65,12 @@ struct UserRestore : OfAccount {
       "Create an account with the credentials of a backup, unless it exists", &kRestored};
   std::string password_hash = Text(Password("password_hash"), kPasswordBytesMax);
   std::string scram_keys = OptionalText(Secret("scram_keys"), store::kScramKeysBytesMax);
+  std::vector<std::string> rows = Texts(Secret({"rows", "Its rows of the site table: kind, space, base64"}), 100);
 };
 
 struct UserAddress : Request {
   static constexpr Declaration kDeclaration{"user.address", kReads, "Find the current address of an account",
-      &kAddress};
+      &kAddressOfId};
   std::string id = Text({"id", "The account's id, in digits"}, 20);
 };
 
@@ -86,8 +91,10 @@ struct UserSet : OfAccount {
 };
 
 struct UserRemove : OfAccount {
-  static constexpr Declaration kDeclaration{"user.remove", kChanges, "Remove an account and all its mail permanently",
-      &kRemoved, {{"DELETE", "/accounts/{address}", kDomainAdmin}}};
+  static constexpr Declaration kDeclaration{"user.remove", kChanges,
+      "Remove an account and free its address; it can be undeleted for undelete.keep_days", &kRemoved,
+      {{"DELETE", "/accounts/{address}", kDomainAdmin}}};
+  bool purge = Flag({"purge", "Delete it and all its mail now, for good", "--purge"});
 };
 
 struct UserPasswd : OfAccount {
@@ -146,6 +153,7 @@ inline constexpr Shape kNewAccount{"NewAccount", {{Optional(kText), {"password",
     {Optional(kText), {"given_name", "family_name"}},
     {Optional(kInteger), {"quota_bytes"}}, {Optional(kBool), {"locked"}}}, &kAddress};
 inline constexpr Shape kLineError{"LineError", {{kInteger, {"line"}}, {kText, {"error"}}}};
+inline constexpr Shape kImportedAccounts{"ImportedAccounts", {{Optional(kTexts), {"warnings"}}}, &kImported};
 inline constexpr Shape kAccountFile{"AccountFile", {{List(kNewAccount), {"accounts"}}, {List(kInteger), {"lines"}},
     {List(kLineError), {"errors"}}, {kTexts, {"ignored_columns"}}}};
 inline constexpr Shape kMigration{"Migration", {{kText, {"login"}},
@@ -167,7 +175,7 @@ struct AccountEntry : OfAccount {
 };
 
 struct UserImport : Request {
-  static constexpr Declaration kDeclaration{"user.import", kChanges, "Create up to 1000 accounts", &kImported,
+  static constexpr Declaration kDeclaration{"user.import", kChanges, "Create up to 1000 accounts", &kImportedAccounts,
       {{"POST", "/account-imports", kDomainAdmin}}, {"{accounts}"}};
   std::vector<Arguments> accounts = Entries("accounts", 1000, kNewAccount, ArgumentsOf<AccountEntry>);
   bool dry_run = DryRun({"dry_run", "Only check the file", "--dry-run"});
@@ -188,6 +196,7 @@ struct MigrateAdd : Request {
       kAccount);
   std::string login = OptionalText({"login", "Its name at the old server, if migration.login does not give it",
       "--login NAME"});
+  bool restart = Flag({"restart", "If a new password has stopped its migration, remove that password", "--restart"});
 };
 
 struct MigrateStatus : Page {
@@ -218,7 +227,7 @@ inline constexpr Shape kHandover{"Handover", {{kText, {"to", "folder"}},
     {kInteger, {"mails", "copied"}, "In this batch"}, {kInteger, {"total"}}, {kBool, {"over_quota"}},
     kNext}, &kAddress};
 inline constexpr Shape kErasure{"Erasure", {{kText, {"id", "since"}}, {OneOf("removing|overwriting"), {"step"}},
-    {List(kInteger), {"waits_for"}, "Nodes"}}, &kAddress};
+    {List(kInteger), {"waits_for"}, "Nodes"}, {Optional(kTexts), {"warnings"}}}, &kAddress};
 inline constexpr Shape kErasingNode{"ErasingNode", {{kInteger, {"node", "percent"}}, {kText, {"trouble"}}}};
 inline constexpr Shape kErasures{"Erasures", {{List(kErasure), {"erasures"}}, {List(kErasingNode), {"nodes"}}}};
 
@@ -237,6 +246,7 @@ struct UserErase : OfAccount {
       "Remove an account, and overwrite its mail and its traces on every node", &kErasure,
       {{"POST", "/accounts/{address}/erase", kDomainAdmin}}};
   bool removed = Flag({"removed", "The account has been removed before", "--removed"});
+  std::string id = OptionalText({"id", "Which one, if several removed accounts had the address", "--id ID"}, 16);
 };
 
 struct UserErasures : Request {

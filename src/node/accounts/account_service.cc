@@ -13,11 +13,14 @@
 #include <fmt/format.h>
 
 #include "accounts/group_rights.h"
+#include "accounts/lifecycle/audit_erasure.h"
+#include "accounts/lifecycle/handlers.h"
 #include "admin/accounts/forwarding_commands.h"
 #include "admin/accounts/import_command.h"
 #include "admin/accounts/parts.h"
 #include "admin/accounts/person_commands.h"
 #include "admin/accounts/policy_commands.h"
+#include "admin/accounts/removal_commands.h"
 #include "admin/operations/node.h"
 #include "admin/queue/quarantine_commands.h"
 #include "async/deadline.h"
@@ -80,6 +83,11 @@ accounts::Notices::Sender SenderOfNotices(const Node::Parts* parts) {
   return {.address = PostmasterOf(parts->config), .host_name = parts->config.HostName()};
 }
 
+bool AllNodesReadRows(const Node::Parts* parts) {
+  const cluster::member::Member* const member = parts->replicas != nullptr ? parts->cluster->member() : nullptr;
+  return member == nullptr || member->ClusterVersion() >= gateway::call::ChangeValues::kVersion;
+}
+
 }  // namespace
 
 AccountService::AccountService(Node::Parts* parts)
@@ -99,7 +107,10 @@ AccountService::AccountService(Node::Parts* parts)
             .group_sync = &group_sync_,
             .notices = &notices_,
             .clock_lead = std::bind_front(LeadOfPeerClocks, parts),
-            .console_url = [parts] { return ConsoleUrlOf(parts->config); }},
+            .console_url = [parts] { return ConsoleUrlOf(parts->config); },
+            .events = &events_,
+            .may_write_rows = std::bind_front(AllNodesReadRows, parts),
+            .keep_removed = [parts] { return std::chrono::days(parts->config.undelete_keep_days); }},
       directories_(site_.mail, site_.clock),
       live_(
           std::make_shared<const accounts::LiveAddresses>(&site_.mail->site_table(), &directories_, &domain_members_)),
@@ -147,15 +158,24 @@ void AccountService::Set(const AccountServers& servers) {
 
 void AccountService::AddSenderCommands(admin::CommandTable* table) {
   if (parts_->known_senders == nullptr) return;
-  const auto may_write_rows = [parts = parts_] {
-    const cluster::member::Member* const member = parts->replicas != nullptr ? parts->cluster->member() : nullptr;
-    return member == nullptr || member->ClusterVersion() >= gateway::call::ChangeValues::kVersion;
-  };
   listed_senders_.emplace(accounts::ListedSenders::World{.site = &site_,
                                                          .senders = parts_->known_senders.get(),
                                                          .keeper = parts_->known_keeper.get(),
-                                                         .may_write_rows = may_write_rows});
+                                                         .may_write_rows = site_.may_write_rows});
   sender_commands_.emplace(&*listed_senders_, site_.mail).AddTo(table);
+}
+
+void AccountService::AddStateHandlers() {
+  using enum accounts::Event;
+  accounts::AddAliasHandlers(&site_);
+  accounts::AddRightsHandlers(&site_);
+  accounts::AddRoleHandlers(&site_);
+  accounts::AddSettingHandlers(&site_);
+  events_.On("audit entries", kErasure, std::bind_front(accounts::EraseFromAuditLog, &site_));
+  for (const accounts::Event event : {kRemoval, kErasure})
+    events_.On("directory user", event, std::bind_front(&AccountService::CheckIsNotInDirectory, this));
+  for (const accounts::Event event : {kRename, kRemoval, kUndelete, kPurge, kErasure})
+    events_.On("sender lists", event, std::bind_front(&AccountService::MoveSenderLists, this, event));
 }
 
 void AccountService::AddCommands() {
@@ -170,7 +190,8 @@ void AccountService::AddCommands() {
   admin::AddDomainCommands(&command_parts_, table);
   admin::AddAliasCommands(&command_parts_, table);
   admin::AddImportCommand(&command_parts_, table);
-  admin::AddPersonCommands(&command_parts_, std::bind_front(&AccountService::MoveSenderLists, this), table);
+  admin::AddPersonCommands(&command_parts_, table);
+  admin::AddRemovalCommands(&command_parts_, table);
   admin::AddAccessCommands(&command_parts_, &audit_, table);
   admin::AddTokenCommands(&command_parts_, table);
   admin::AddOverviewCommand(&command_parts_, table);
@@ -179,6 +200,7 @@ void AccountService::AddCommands() {
   admin::AddRecoveryCommands(&command_parts_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
   AddSenderCommands(table);
+  AddStateHandlers();
   admin::AddQuarantineCommands(&site_, parts_->held_mail->releases(), table);
   erasure_.emplace(parts_, &command_parts_, &audit_).AddTo(table);
   table->Add<admin::op::NodeAwaitTable>(&AccountService::AwaitTable, this);
@@ -203,6 +225,7 @@ void AccountService::Start() {
   tasks_.Spawn(FollowDirectories());
   tasks_.Spawn(WatchAdministratorSessions());
   tasks_.Spawn(ExpireAuditLog());
+  tasks_.Spawn(removal_expiry_.Run());
   tasks_.Spawn(WatchTenures(parts_, &site_, &audit_));
 }
 
@@ -220,8 +243,9 @@ Task<void> AccountService::CatchUp() {
   co_await domains_.Follow();
 }
 
-Task<Result<>> AccountService::CheckRemoval(std::string address) {
-  if (!directories_.Has(accounts::DomainOf(address))) co_return Result<>();
+Task<Result<>> AccountService::CheckIsNotInDirectory(const accounts::AccountChange* change) {
+  const std::string& address = change->account.address;
+  if (change->is_replaced || !directories_.Has(accounts::DomainOf(address))) co_return Result<>();
   ASSIGN_OR_CO_RETURN(const std::optional<directory::User> user, co_await directories_.FindUser(address));
   if (user)
     co_return base::Error(base::Errc::kInvalid,
@@ -229,13 +253,17 @@ Task<Result<>> AccountService::CheckRemoval(std::string address) {
   co_return Result<>();
 }
 
-Task<Result<>> AccountService::PrepareRemoval(std::string address) {
-  CO_RETURN_IF_ERROR(co_await CheckRemoval(address));
-  co_return co_await MoveSenderLists(std::move(address), std::nullopt);
-}
-
-Task<Result<>> AccountService::MoveSenderLists(std::string from, std::optional<std::string> to) {
-  if (!listed_senders_) co_return Result<>();
+// The lists of a removed account wait under its reserved address.
+Task<Result<>> AccountService::MoveSenderLists(accounts::Event event, const accounts::AccountChange* change) {
+  using enum accounts::Event;
+  if (!listed_senders_ || change->has_successor) co_return Result<>();
+  const std::string reserved = accounts::RemovedAddressOf(change->account.id);
+  std::string from = change->account.address;
+  std::optional<std::string> to;
+  if (event == kRename) from = change->old_address;
+  if (event == kUndelete || event == kPurge) from = reserved;
+  if (event == kRename || event == kUndelete) to = change->account.address;
+  if (event == kRemoval && change->is_undoable) to = reserved;
   co_return co_await listed_senders_->Move(std::move(from), std::move(to));
 }
 

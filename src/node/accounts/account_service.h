@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "accounts/account_events.h"
 #include "accounts/audit_log.h"
 #include "accounts/directories.h"
 #include "accounts/listed_senders.h"
@@ -25,6 +26,7 @@
 #include "node/accounts/account_keys.h"
 #include "node/accounts/erasure.h"
 #include "node/accounts/managed_domains.h"
+#include "node/accounts/removal_expiry.h"
 #include "node/node.h"
 
 namespace node {
@@ -42,12 +44,6 @@ class AccountService {
 
   // Returns when this node's site table is as new as its leader's, or after a few seconds, and the queue goes by it.
   async::Task<void> CatchUp();
-  // Errors: kInvalid (its directory would create it again).
-  async::Task<base::Result<>> CheckRemoval(std::string address);
-  // The same, and then it removes the account's sender lists, which the next owner of the address must not inherit.
-  async::Task<base::Result<>> PrepareRemoval(std::string address);
-  // The account's allowed and blocked senders get its new address, or are removed.
-  async::Task<base::Result<>> MoveSenderLists(std::string from, std::optional<std::string> to);
   bool IsCoordinator() const;
   // A node that has not may still join a cluster.
   bool HasUsedLog() const;
@@ -68,6 +64,9 @@ class AccountService {
 
   void Set(const AccountServers& servers);
   void AddSenderCommands(admin::CommandTable* table);
+  void AddStateHandlers();
+  async::Task<base::Result<>> CheckIsNotInDirectory(const accounts::AccountChange* change);
+  async::Task<base::Result<>> MoveSenderLists(accounts::Event event, const accounts::AccountChange* change);
   async::Task<void> Spread(std::uint64_t revision);
   admin::Answer AwaitTable(admin::op::NodeAwaitTable request);
   admin::Answer RecheckSessions(admin::op::NodeRecheckSessions request);
@@ -80,7 +79,9 @@ class AccountService {
   async::TaskLock changes_;
   async::TaskLock group_sync_;
   accounts::Notices notices_;
+  accounts::AccountEvents events_;
   const accounts::Site site_;
+  RemovalExpiry removal_expiry_{parts_, &site_};
   accounts::Directories directories_;
   accounts::DomainMembers domain_members_{&site_};
   const std::shared_ptr<const accounts::LiveAddresses> live_;  // Shared with the address books.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <iterator>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,6 +14,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/profile.h"
+#include "admin/accounts/removal_commands.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/accounts.h"
 #include "admin/operations/node.h"
@@ -43,15 +44,31 @@ Task<Result<>> DropFor(Node::Parts* node, const queue::QueuedMail* mail, const s
   co_return Result<>();
 }
 
-Task<Result<>> DropQuarantinedMail(Node::Parts* node, std::vector<std::string> accounts) {
+Task<Result<>> DropQuarantinedMail(Node::Parts* node, const accounts::AccountChange* change) {
+  if (change->has_successor) co_return Result<>();
   admin::QueueWalk walk(node->mail->queues(), {});
   for (;;) {
     const auto mails = co_await walk.Next(1000);
     if (walk.missing() > 0)
       co_return Error(Errc::kBusy, "a queue of the cluster has no leader; see `posthorn cluster status`");
     if (mails.empty()) co_return Result<>();
-    for (const queue::QueuedMail& mail : mails) CO_RETURN_IF_ERROR(co_await DropFor(node, &mail, &accounts));
+    for (const queue::QueuedMail& mail : mails)
+      CO_RETURN_IF_ERROR(co_await DropFor(node, &mail, &change->erased_addresses));
   }
+}
+
+// Those that nobody else has by now. A removal has taken their aliases away.
+Task<Result<std::vector<std::string>>> FindUnusedFormerAddresses(gateway::Client* mail, store::AccountId id) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail->FindAccount(id));
+  ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(mail, account));
+  std::vector<std::string> unused;
+  for (const std::string& former : profile.former_addresses) {
+    const Result<store::Account> other = co_await mail->FindAccount(former);
+    if (!accounts::IsNotFound(other)) CO_RETURN_IF_ERROR(other);
+    const bool is_free = !other && accounts::CheckIsNotDiverted(mail->site_table(), former);
+    if (is_free || accounts::CurrentAddress(mail->site_table(), former) == account.address) unused.push_back(former);
+  }
+  co_return unused;
 }
 
 // For each partition the furthest that any node has come.
@@ -76,6 +93,7 @@ void Erasure::AddTo(admin::CommandTable* table) {
   table->Add<admin::op::UserErase>(&Erasure::Begin, this);
   table->Add<admin::op::UserErasures>(&Erasure::List, this);
   table->Add<admin::op::NodeErasure>(&Erasure::Report, this);
+  parts_->site->events->On("quarantine", accounts::Event::kErasure, std::bind_front(DropQuarantinedMail, node_));
 }
 
 admin::Answer Erasure::Begin(admin::op::UserErase request) {
@@ -85,29 +103,50 @@ admin::Answer Erasure::Begin(admin::op::UserErase request) {
   if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
   ASSIGN_OR_CO_RETURN(const Rows rows, co_await accounts::ListAllRows<ErasureRow>(mail));
   for (const auto& [id, row] : rows) {
-    if (row.addresses.front() == address && (!account || account->id == row.account)) co_return ToJson(id, row);
+    if (row.addresses.front() == address && request.id.empty() && (!account || account->id == row.account))
+      co_return ToJson(id, row);
   }
-  if (account && request.removed)
-    co_return Error(Errc::kExists, fmt::format("there is an account {}; leave out --removed to erase it", address));
-  if (!account && !request.removed) {
-    co_return Error(
-        Errc::kNotFound,
-        fmt::format("there is no account {}; --removed overwrites what a removed account has left", address));
-  }
-  ErasureRow row{
-      .addresses = {address}, .partition = mail->PartitionOf(address), .since = parts_->site->clock->WallNow()};
-  if (account) {
-    CO_RETURN_IF_ERROR(co_await node_->accounts->CheckRemoval(address));
-    ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(mail, *account));
-    std::ranges::copy_if(profile.former_addresses, std::back_inserter(row.addresses), [&](const std::string& former) {
-      return accounts::CurrentAddress(mail->site_table(), former) == address;
-    });
-    row.account = account->id;
+  accounts::AccountChange change{.account = account.value_or(store::Account{.address = address}),
+                                 .actor = request.caller().actor};
+  CO_RETURN_IF_ERROR(co_await Choose(&request, &change));
+  ErasureRow row{.addresses = {address},
+                 .account = change.account.id,
+                 .partition = mail->PartitionOf(address),
+                 .since = parts_->site->clock->WallNow()};
+  if (row.account != store::AccountId()) {
+    row.partition = store::PartitionOf(row.account);
+    ASSIGN_OR_CO_RETURN(const std::vector<std::string> former, co_await FindUnusedFormerAddresses(mail, row.account));
+    row.addresses.insert(row.addresses.end(), former.begin(), former.end());
   }
   const std::string id = base::RandomHex(8);
   CO_RETURN_IF_ERROR(co_await accounts::Commit(parts_->site, {accounts::PutRow(id, row)}));
   CO_RETURN_IF_ERROR(co_await RemoveAccount(&row));
-  co_return ToJson(id, row);
+  json::object answer = ToJson(id, row);
+  if (!change.warnings.empty()) answer["warnings"] = admin::JsonTexts(change.warnings);
+  co_return answer;
+}
+
+Task<Result<>> Erasure::Choose(const admin::op::UserErase* request, accounts::AccountChange* change) {
+  const std::string address = change->account.address;
+  const bool exists = change->account.id != store::AccountId();
+  if (!request->removed && (!exists || !request->id.empty())) {
+    co_return Error(Errc::kNotFound,
+                    fmt::format("there is no {}account {}; --removed overwrites what a removed account has left",
+                                exists ? "such " : "", address));
+  }
+  if (!request->removed) co_return co_await parts_->site->events->Check(accounts::Event::kErasure, change);
+  const auto removed = co_await admin::FindRemovedAccount(parts_, request->id.empty() ? address : request->id, {});
+  if (!accounts::IsNotFound(removed) || !request->id.empty()) CO_RETURN_IF_ERROR(removed);
+  if (!removed && exists)
+    co_return Error(Errc::kExists, fmt::format("there is an account {}; leave out --removed to erase it", address));
+  if (removed && removed->row.address != address)
+    co_return Error(Errc::kNotFound, "that removed account had another address than " + address);
+  // The API has checked the caller's role only against the account that has the address now.
+  if (removed && !change->actor.empty() && !admin::IsOrdinaryRemoval(parts_, removed->row))
+    co_return Error(Errc::kDenied,
+                    "this removed account had a role, or is an archive's or another domain's; purge it first");
+  change->account = {.id = removed ? removed->id : store::AccountId(), .address = address};
+  co_return co_await parts_->site->events->Check(accounts::Event::kPurge, change);
 }
 
 admin::Answer Erasure::List(admin::op::UserErasures request) {
@@ -184,11 +223,11 @@ Task<Result<>> Erasure::Step() {
 }
 
 Task<Result<>> Erasure::RemoveAccount(const ErasureRow* row) {
-  const Result<store::Account> account = co_await parts_->mail()->FindAccount(row->addresses.front());
-  if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
-  if (!account || account->id != row->account) co_return Result<>();
-  const Result<json::object> removed = co_await parts_->users->RemoveAccount(account->address);
-  if (!accounts::IsNotFound(removed)) CO_RETURN_IF_ERROR(removed);
+  if (row->account == store::AccountId()) co_return Result<>();
+  const async::TaskLock::Held held = co_await parts_->site->changes->Take();
+  accounts::AccountChange change{.account = {.id = row->account}};
+  const Result<> deleted = co_await accounts::DeleteAccount(parts_->site, &change);
+  if (!accounts::IsNotFound(deleted)) CO_RETURN_IF_ERROR(deleted);
   co_return Result<>();
 }
 
@@ -200,12 +239,13 @@ Task<Result<>> Erasure::Remove(std::string id, ErasureRow row) {
   const async::TaskLock::Held held = co_await parts_->site->changes->Take();
   const Result<store::Account> successor = co_await mail->FindAccount(address);
   if (!accounts::IsNotFound(successor)) CO_RETURN_IF_ERROR(successor);
-  if (!successor) {
-    CO_RETURN_IF_ERROR(co_await DropQuarantinedMail(node_, row.addresses));
-    CO_RETURN_IF_ERROR(co_await accounts::ReplaceInAliases(parts_->site, address, std::nullopt));
-    CO_RETURN_IF_ERROR(co_await node_->accounts->MoveSenderLists(address, std::nullopt));
-  }
+  // First, because it fails until the mail is purged, and the handlers need not be repeated that often.
   CO_RETURN_IF_ERROR(co_await mail->ForgetAddress(address));
+  accounts::AccountChange change{.account = {.id = row.account, .address = address},
+                                 .erased_addresses = row.addresses,
+                                 .has_successor = successor.has_value(),
+                                 .erased_at = row.since};
+  CO_RETURN_IF_ERROR(co_await parts_->site->events->Run(accounts::Event::kErasure, &change));
   std::vector<store::ValueChange> changes;
   if (!successor) changes.push_back(accounts::RemoveRow<store::Placement>(address));
   row.barrier = BarrierOf(co_await parts_->every_node->Run("node.erasure", {}));

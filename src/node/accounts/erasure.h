@@ -11,6 +11,7 @@
 
 #include <boost/json.hpp>
 
+#include "accounts/account_events.h"
 #include "accounts/audit_log.h"
 #include "admin/accounts/parts.h"
 #include "admin/operations/accounts.h"
@@ -49,6 +50,7 @@ class Erasure {
  public:
   Erasure(Node::Parts* node, const admin::AccountParts* parts, accounts::AuditLog* audit);
 
+  // Also registers the handler that drops quarantined mail.
   void AddTo(admin::CommandTable* table);
   void Start() { task_.Spawn(Watch()); }
   async::Task<void> Stop() { return task_.Stop(); }
@@ -59,6 +61,8 @@ class Erasure {
   using Rows = std::vector<std::pair<std::string, ErasureRow>>;
 
   admin::Answer Begin(admin::op::UserErase request);
+  // Sets the account that the request means, and checks that it may be erased. Its id is 0 if it has been purged.
+  async::Task<base::Result<>> Choose(const admin::op::UserErase* request, accounts::AccountChange* change);
   admin::Answer List(admin::op::UserErasures request);
   admin::Answer Report();
   boost::json::object ToJson(const std::string& id, const ErasureRow& row) const;

@@ -29,7 +29,8 @@ async::Task<base::Result<>> ReleaseTraces(Node::Parts* parts, const ErasureRow* 
   CO_RETURN_IF_ERROR(co_await parts->search_index->AwaitRemovals());
   for (const std::string& address : row->addresses)
     CO_RETURN_IF_ERROR(co_await parts->authenticator->EraseKnownClients(address));
-  for (const replog::PartitionId partition : {row->partition, store::PartitionOf(store::kSiteTableAccount)}) {
+  for (const replog::PartitionId partition :
+       {row->partition, store::PartitionOf(store::kSiteTableAccount), store::PartitionOf(store::kAuditLogAccount)}) {
     CO_RETURN_IF_ERROR(co_await parts->store->admin()->CompactIndex(partition));
   }
   co_return base::Result<>();

@@ -9,6 +9,7 @@
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
 #include "admin/operations/queue.h"
+#include "admin/operations/removals.h"
 #include "app/cli/accounts/forwarding.h"
 #include "app/cli/accounts/imports.h"
 #include "app/cli/accounts/leavers.h"
@@ -56,11 +57,21 @@ base::Result<> PrintAuditLog(CommandCall* call) {
                            {"ERROR", "error"}})(call);
 }
 
+std::string ExpiryCell(const json::object& row, std::string_view name) {
+  return row.contains(name) ? TimeCell(row, name) : "never";
+}
+
+base::Result<> PurgeUser(CommandCall* call) {
+  RETURN_IF_ERROR(call->Node());
+  RETURN_IF_ERROR(call->Confirm("Delete the removed account " + call->Text("account") + " and all its mail for good?"));
+  return Say("purged {address}")(call);
+}
+
 }  // namespace
 
 // clang-format off
 void AppendPersonSubcommands(std::vector<Subcommand>* commands) {
-  const std::vector<ListColumn> person = {{"address", "address"}, {"name", "name"}, {"locked", "locked"},
+  const std::vector<ListColumn> person = {{"address", "address"}, {"id", "id"}, {"name", "name"}, {"locked", "locked"},
       {"password", "password"}, {"role", "role"}, {"domains", "domains"}, {"mails", "mails"},
       {"size", "bytes", SizeCell}, {"quota", "bytes_max", SizeCell}, {"former addresses", "former_addresses"},
       {"forwarding", "forwarding", ForwardingCell},
@@ -86,6 +97,12 @@ void AppendPersonSubcommands(std::vector<Subcommand>* commands) {
        Say("renamed {former_address} to {address}\n"
            "{former_address} is an alias now; mail clients must log in as {address}")},
       {"handover", Of<op::UserHandover>(), {"alice@example.test bob@example.test --folder Alice"}, HandOverMail},
+      {"removed", Of<op::UserRemoved>(), {""}, Table("accounts", {{"ADDRESS", "address"}, {"ID", "id"},
+       {"NAME", "name"}, {"MAILS", "mails"}, {"REMOVED", "removed", TimeCell}, {"EXPIRES", "expires", ExpiryCell}},
+       "there is no removed account")},
+      {"undelete", Of<op::UserUndelete>(), {"alice@example.test", "alice@example.test --to alice.old@example.test"},
+       Say("{address} is back, with {mails} mails")},
+      {"purge", Of<op::UserPurge>(), {"alice@example.test"}, PurgeUser, {YesOption()}},
       {"erase", Of<op::UserErase>(), {"alice@example.test", "alice@example.test --yes --no-wait"}, EraseAccount,
        {YesOption(), {"--no-wait", "no_wait", kFlag, "Do not wait until it is done"}}},
       {"erasures", Of<op::UserErasures>(), {""}, Table("erasures", {{"ADDRESS", "address"},

@@ -57,18 +57,6 @@ std::string WarningOfSilentNodes(std::uint64_t count, std::string_view consequen
                      consequence);
 }
 
-std::string WarningOfAliases(const json::object& removed) {
-  const std::vector<std::string> named = TextsOf(removed, "aliases");
-  if (named.empty()) return {};
-  const std::uint64_t count = NumberOf(removed, "alias_count");
-  const std::string more = count > named.size() ? fmt::format(" and {} more", count - named.size()) : "";
-  return Printable(fmt::format(
-             "warning: these addresses still lead to it: {}{}; use `posthorn alias remove` or `posthorn list remove`, or change the tables or mail.postmaster, "
-             "and reload (`posthorn config check` names the lines)",
-             fmt::join(named, ", "), more)) +
-         '\n';
-}
-
 // Connects first, so that nobody types a password for a node that is not there.
 Result<json::object> CallWithPassword(CommandCall* call) {
   RETURN_IF_ERROR(call->Node());
@@ -82,6 +70,11 @@ Result<json::object> CallWithPassword(CommandCall* call) {
   return call->Call();
 }
 
+void PrintWarningsOf(const CommandCall& call, const json::object& result) {
+  for (const std::string& warning : TextsOf(result, "warnings"))
+    call.invocation.Warn("warning: " + Printable(warning) + "\n");
+}
+
 // `done` is the first line, and may be empty.
 Result<> ReportEnded(const CommandCall& call, const json::object& result, const std::string& done,
                      const char* of_silent_nodes) {
@@ -91,7 +84,7 @@ Result<> ReportEnded(const CommandCall& call, const json::object& result, const 
     call.invocation.out() << "ended " << ended << (ended == 1 ? " session\n" : " sessions\n");
   }
   call.invocation.Warn(WarningOfSilentNodes(NumberOf(result, "silent_nodes"), of_silent_nodes));
-  call.invocation.Warn(WarningOfAliases(result));
+  PrintWarningsOf(call, result);
   return {};
 }
 
@@ -100,11 +93,7 @@ Result<> AddUser(CommandCall* call) {
   if (call->PrintsJson(account)) return {};
   const std::string address = TextOf(account, "address");
   call->invocation.out() << "added " << address << '\n';
-  if (FlagOf(account, "bypassed")) {
-    call->invocation.Warn(
-        "warning: it gets no mail: an alias or mail.postmaster sends that elsewhere; see `posthorn config resolve " +
-        address + "`\n");
-  }
+  PrintWarningsOf(*call, account);
   return {};
 }
 
@@ -113,18 +102,19 @@ Result<> SetUserPassword(CommandCall* call) {
   std::string done = "the password of " + TextOf(account, "address") + " is set\n";
   if (const std::uint64_t revoked = NumberOf(account, "app_passwords_revoked"); revoked > 0)
     done += fmt::format("app passwords revoked: {}\n", revoked);
-  RETURN_IF_ERROR(ReportEnded(*call, account, done, kSilentNodesRecheck));
-  if (call->invocation.is_json()) return {};
-  for (const std::string& warning : TextsOf(account, "warnings"))
-    call->invocation.Warn("warning: " + Printable(warning) + "\n");
-  return {};
+  return ReportEnded(*call, account, done, kSilentNodesRecheck);
 }
 
 Result<> RemoveUser(CommandCall* call) {
   RETURN_IF_ERROR(call->Node());
-  RETURN_IF_ERROR(call->Confirm("Remove " + call->Text("address") + " and all its mail?"));
+  RETURN_IF_ERROR(call->Confirm("Remove " + call->Text("address") +
+                                (call->Flag("purge") ? " and all its mail for good?" : " and all its mail?")));
   ASSIGN_OR_RETURN(const json::object removed, call->Call());
-  return ReportEnded(*call, removed, "removed " + TextOf(removed, "address") + '\n', kSilentNodesRecheck);
+  std::string done = "removed " + TextOf(removed, "address") + '\n';
+  if (const std::uint64_t days = NumberOf(removed, "kept_days"); days > 0)
+    done +=
+        fmt::format("`posthorn user undelete {}` brings it back within {} days\n", TextOf(removed, "address"), days);
+  return ReportEnded(*call, removed, done, kSilentNodesRecheck);
 }
 
 Result<> KickUser(CommandCall* call) {
@@ -204,7 +194,7 @@ Subcommand UserSubcommand() {
       {"add", Of<op::UserAdd>("Create an account; asks for its password"), with_password, AddUser, {unless_none}},
       {"passwd", Of<op::UserPasswd>("Change an account's password and end its sessions; asks for the password"),
        with_password, SetUserPassword, {from_stdin}},
-      {"remove", Of<op::UserRemove>(), {"alice@example.test", "alice@example.test --yes"}, RemoveUser, {YesOption()}},
+      {"remove", Of<op::UserRemove>(), {"alice@example.test", "alice@example.test --purge --yes"}, RemoveUser, {YesOption()}},
       {"quota", Of<op::UserQuota>(),
        {"alice@example.test", "alice@example.test --bytes 2GiB --mails none", "alice@example.test --bytes default"},
        ShowOrSetQuota},

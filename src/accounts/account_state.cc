@@ -1,0 +1,113 @@
+#include "accounts/account_state.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <span>
+#include <string_view>
+
+namespace accounts {
+namespace {
+
+using enum Outcome;
+
+// clang-format off
+constexpr StateRow kStateRows[] = {
+    // ---- What can refuse an event ----
+    {.name = "last administrator", .lock = kRefuses, .demotion = kRefuses, .removal = kRefuses, .erasure = kRefuses,
+     .restore = kLost, .note = "Only the API and the console refuse. A command warns."},
+    {.name = "directory user", .removal = kRefuses, .erasure = kRefuses, .restore = kKept,
+     .note = "Refused while the directory has the user, because it would create the account again."},
+    {.name = "legal hold", .records = {"hold/", "hold-origins/"}, .purge = kRefuses, .erasure = kRefuses,
+     .restore = kLost, .note = "A hold on the account or on its domain."},
+
+    // ---- Access. It comes first, so that it ends even if a later handler takes long. ----
+    {.name = "sessions", .lock = Handled(kEnded), .new_password = Handled(kEnded), .rename = Handled(kEnded),
+     .removal = Handled(kEnded), .restore = kLost, .note = "IMAP, POP3, SMTP and ManageSieve."},
+    {.name = "password", .lock = kSuspended, .new_password = kEnded, .removal = kSuspended, .undelete = kRestored,
+     .note = "With the lock. A restore brings back the backup's."},
+    {.name = "app passwords", .records = {"secret/app-passwords"}, .lock = kSuspended, .new_password = Handled(kEnded),
+     .removal = kSuspended, .undelete = kRestored, .restore = kLost,
+     .note = "A backup cannot know which were revoked later."},
+    {.name = "tokens", .records = {"secret/api-tokens/", "token-owners/"}, .lock = kSuspended,
+     .new_password = Handled(kEnded), .removal = kSuspended, .undelete = kRestored, .restore = kLost,
+     .note = "Tokens that act as the account."},
+    {.name = "second factor", .records = {"secret/second-factor"}},
+    {.name = "app password rule", .records = {"app-passwords-only/"}, .purge = Handled(kRemoved),
+     .note = "Mail clients need an app password."},
+    {.name = "own policy", .records = {"account-policy/"}, .purge = Handled(kRemoved),
+     .note = "Its protocols, sending limit and other exceptions from the domain's policy."},
+    {.name = "role", .records = {"role/"}, .lock = kSuspended, .demotion = kEnded, .removal = Handled(kDetached),
+     .undelete = Handled(kRestored), .restore = kLost},
+
+    // ---- Addresses and rights ----
+    {.name = "address", .records = {"placement/", "removed/", "erasure/"}, .rename = kFollows, .removal = kDetached,
+     .undelete = kRestored, .note = "A removal frees it at once."},
+    {.name = "aliases and lists", .records = {"alias/", "list/"}, .rename = Handled(kFollows),
+     .removal = Handled(kDetached), .undelete = Handled(kRestored), .erasure = Handled(kRemoved), .restore = kLost,
+     .note = "As a target, member, owner or sender, and its former addresses. Alias files are never changed."},
+    {.name = "rights held", .records = {"shared/"}, .lock = kSuspended, .rename = Handled(kFollows),
+     .removal = Handled(kDetached), .undelete = Handled(kRestored), .restore = kLost,
+     .note = "Its teams, and the folders of others."},
+    {.name = "rights given", .records = {"acl"}, .rename = Handled(kFollows), .removal = Handled(kDetached),
+     .undelete = Handled(kRestored), .restore = kLost, .note = "A restored team is a team without members."},
+    {.name = "group rights", .records = {"group-rights/"}, .rename = Handled(kFollows), .removal = Handled(kDetached),
+     .undelete = Handled(kRestored), .restore = kLost, .note = "Those of groups on it, and its own through a group."},
+    {.name = "send-as rights", .records = {"send-as/"}, .removal = kSuspended, .undelete = kRestored,
+     .purge = Handled(kRemoved), .restore = kLost, .note = "Held and given."},
+    {.name = "use as an archive", .removal = kRefuses, .erasure = kRefuses, .restore = kKept,
+     .note = "Only the API and the console refuse. A command warns, and `status` becomes critical."},
+    {.name = "archive setting", .records = {"archive"}, .rename = Handled(kFollows),
+     .note = "A domain's `--archive`, and the mark that leaves the account to the role `admin`."},
+
+    // ---- Mail and settings ----
+    {.name = "mail", .records = {"retention/", "imap/metadata/"}, .removal = kSuspended, .undelete = kRestored,
+     .note = "With folders, flags and quota. A locked account still gets mail, and a removed one does not."},
+    {.name = "queued mail", .purge = kKept, .erasure = kKept, .restore = kKept,
+     .note = "What it has sent is still delivered. Mail for a removed account bounces."},
+    {.name = "quarantine", .purge = kKept, .erasure = Handled(kRemoved), .restore = kLost},
+    {.name = "Sieve scripts", .records = {"sieve/scripts/", "sieve/active", "sieve-seen/"}, .removal = kSuspended,
+     .undelete = kRestored, .note = "With rules, forwarding and out-of-office replies."},
+    {.name = "sender lists", .records = {"sender/"}, .rename = Handled(kFollows), .removal = Handled(kDetached),
+     .undelete = Handled(kRestored), .purge = Handled(kRemoved), .erasure = Handled(kRemoved),
+     .note = "Its allowlist and blocklist."},
+    {.name = "migration", .records = {"migration/", "secret/migration"}, .new_password = Handled(kEnded),
+     .rename = Handled(kFollows), .removal = Handled(kDetached), .undelete = Handled(kRestored), .restore = kLost,
+     .note = "A new password ends only one that waits for the first login, with a warning."},
+    {.name = "profile", .records = {"profile"}, .rename = Handled(kFollows),
+     .note = "Its names, and the record of its former addresses."},
+    {.name = "filter data", .records = {"correspondents", "habits"}, .note = "Its correspondents and sending habits."},
+    {.name = "site values", .records = {"site/"}, .note = "What `posthorn user values` has stored."},
+
+    // ---- Records of the past ----
+    {.name = "activity", .records = {"activity"}, .note = "Recent logins and refused mail."},
+    {.name = "known clients", .purge = kKept, .restore = kKept,
+     .note = "Networks that the brute-force throttle trusts. They grant no access."},
+    {.name = "history", .records = {"tenure/"}, .rename = kFollows, .purge = kKept, .restore = kLost,
+     .note = "What `posthorn trace` shows."},
+    {.name = "audit entries", .records = {"audit/"}, .purge = kKept, .erasure = Handled(kRemoved), .restore = kKept,
+     .note = "An erasure removes names, rules and senders from them. Time, actor, action and address stay."},
+};
+// clang-format on
+
+}  // namespace
+
+Cell StateRow::CellOf(Event event) const {
+  const std::array cells{lock, new_password, demotion, rename, removal, undelete, purge, erasure, restore};
+  return cells.at(static_cast<std::size_t>(event));
+}
+
+std::span<const StateRow> AccountStateTable() {
+  return kStateRows;
+}
+
+const StateRow* FindStateOfRecord(std::string_view name) {
+  const auto is_its_kind = [name](std::string_view kind) {
+    return kind.ends_with('/') ? name.starts_with(kind) : name == kind;
+  };
+  const auto* const found = std::ranges::find_if(
+      kStateRows, [&is_its_kind](const StateRow& row) { return std::ranges::any_of(row.records, is_its_kind); });
+  return found == std::end(kStateRows) ? nullptr : found;
+}
+
+}  // namespace accounts

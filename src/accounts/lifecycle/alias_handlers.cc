@@ -1,0 +1,230 @@
+// What the events of an account do to the aliases and lists that name it.
+#include <algorithm>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/aliases.h"
+#include "accounts/lifecycle/detached.h"
+#include "accounts/lifecycle/handlers.h"
+#include "accounts/lifecycle/removal.h"
+#include "accounts/profile.h"
+#include "mail/address.h"
+
+namespace accounts {
+namespace {
+
+using async::Task;
+using base::Result;
+
+// Finds the account in all aliases and lists, also by a sub-address, an alias domain or a former address.
+class AliasDetachment {
+ public:
+  AliasDetachment(std::shared_ptr<const routing::AddressBook> book, std::vector<std::string> addresses)
+      : book_(std::move(book)), addresses_(std::move(addresses)) {}
+
+  // It reads the whole table, so it runs on the worker.
+  void Plan(const store::SiteTable& table) {
+    table.ForEach(Alias::kName, std::bind_front(&AliasDetachment::VisitAlias, this));
+    table.ForEach(MailingList::kName, std::bind_front(&AliasDetachment::VisitList, this));
+    std::ranges::sort(emptied);
+    // Until the former addresses are gone, a repeated run can still tell what they mean.
+    std::ranges::move(former_, std::back_inserter(changes));
+  }
+
+  std::vector<store::ValueChange> detached;
+  std::vector<store::ValueChange> changes;
+  std::vector<std::string> emptied;  // Aliases that had no other target.
+
+ private:
+  bool MayName(std::string_view bytes) const {
+    return std::ranges::any_of(addresses_, [bytes](std::string_view address) {
+      return bytes.contains(address.substr(0, address.rfind('@')));
+    });
+  }
+
+  bool Names(const std::string& target) const {
+    if (std::ranges::count(addresses_, target) > 0) return true;
+    const auto parsed = mail::Address::Parse(target, mail::kStoredAddress);
+    return parsed && std::ranges::count(addresses_, book_->AccountOf(*parsed)) > 0;
+  }
+
+  // Returns the targets that it has taken out.
+  std::vector<std::string> Take(std::vector<std::string>* targets) const {
+    const auto names = std::bind_front(&AliasDetachment::Names, this);
+    std::vector<std::string> taken;
+    std::ranges::copy_if(*targets, std::back_inserter(taken), names);
+    std::erase_if(*targets, names);
+    return taken;
+  }
+
+  // An undelete creates an alias again only if it is the removal that has deleted it.
+  void VisitAlias(std::string_view key, std::string_view bytes) {
+    if (!MayName(bytes)) return;
+    auto decoded = base::DecodeRecord<Alias>(bytes);
+    if (!decoded) return;
+    Alias& alias = decoded->record;
+    const Alias taken{.targets = Take(&alias.targets), .use = alias.use};
+    if (taken.targets.empty()) return;
+    if (!alias.targets.empty()) {
+      detached.push_back(PutDetached(fmt::format("shared/{}", key), taken));
+      changes.push_back(PutRow(key, alias));
+      return;
+    }
+    if (alias.use != Alias::Use::kRenaming) detached.push_back(PutDetached(fmt::format("own/{}", key), taken));
+    if (alias.use == Alias::Use::kPlain) emptied.push_back(AddressOfAliasKey(key));
+    (alias.use == Alias::Use::kPlain ? changes : former_).push_back(RemoveRow<Alias>(key));
+  }
+
+  void VisitList(std::string_view key, std::string_view bytes) {
+    if (!MayName(bytes)) return;
+    auto decoded = base::DecodeRecord<MailingList>(bytes);
+    if (!decoded) return;
+    MailingList& list = decoded->record;
+    MailingList taken{.targets = Take(&list.targets), .senders = Take(&list.senders)};
+    if (Names(list.owner)) taken.owner = std::exchange(list.owner, {});
+    if (taken == MailingList()) return;
+    detached.push_back(PutDetached(key, taken));
+    changes.push_back(PutRow(key, list));
+  }
+
+  const std::shared_ptr<const routing::AddressBook> book_;
+  const std::vector<std::string> addresses_;
+  std::vector<store::ValueChange> former_;
+};
+
+Task<Result<>> DetachFromAliases(const Site* site, AccountChange* change) {
+  const store::SiteTable& table = site->mail->site_table();
+  if (!table.MayHave(Alias::kName) && !table.MayHave(MailingList::kName)) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(const Profile profile, co_await ReadProfile(site->mail, change->account));
+  std::vector<std::string> addresses{change->account.address};
+  std::ranges::copy_if(profile.former_addresses, std::back_inserter(addresses), [&](const std::string& former) {
+    return CurrentAddress(table, former) == change->account.address;
+  });
+  const std::shared_ptr<const routing::AddressBook> book = site->addresses();
+  ASSIGN_OR_CO_RETURN(AliasDetachment plan, co_await site->worker->Run([&] {
+    AliasDetachment detachment(book, addresses);
+    detachment.Plan(table);
+    return detachment;
+  }));
+  CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, std::move(plan.detached)));
+  CO_RETURN_IF_ERROR(co_await Commit(site, std::move(plan.changes)));
+  if (!plan.emptied.empty())
+    change->Warn(fmt::format("these aliases led only to it, and are removed too: {}", NameSome(plan.emptied)));
+  co_return Result<>();
+}
+
+// Puts the account back where it was, unless the alias or the list has become something else.
+class AliasReturn {
+ public:
+  AliasReturn(const Site* site, AccountChange* change) : site_(site), change_(change), account_(change->account) {}
+
+  Task<Result<>> Run() {
+    ASSIGN_OR_CO_RETURN(auto own, co_await ListDetached<Alias>(site_, account_.id, "own/"));
+    for (auto& [key, alias] : own) CO_RETURN_IF_ERROR(co_await Recreate(key, std::move(alias)));
+    ASSIGN_OR_CO_RETURN(const auto shared, co_await ListDetached<Alias>(site_, account_.id, "shared/"));
+    for (const auto& [key, taken] : shared) CO_RETURN_IF_ERROR(co_await Rejoin(key, &taken));
+    ASSIGN_OR_CO_RETURN(const auto lists, co_await ListDetached<MailingList>(site_, account_.id));
+    for (const auto& [key, taken] : lists) CO_RETURN_IF_ERROR(co_await Rejoin(key, &taken));
+    if (!lost_.empty()) {
+      change_->Warn(
+          fmt::format("these aliases or lists have changed or gone, and do not lead to it again: {}", NameSome(lost_)));
+    }
+    co_return co_await Commit(site_, std::move(changes_));
+  }
+
+ private:
+  // A former address among the targets may be somebody else's by now, so only a sub-address is kept as it was.
+  void Add(const std::vector<std::string>& taken, std::vector<std::string>* targets) const {
+    for (const std::string& target : taken) {
+      const auto parsed = mail::Address::Parse(target, mail::kStoredAddress);
+      const bool is_valid = parsed && site_->addresses()->AccountOf(*parsed) == account_.address;
+      const std::string& address = is_valid ? target : account_.address;
+      if (std::ranges::count(*targets, address) == 0) targets->push_back(address);
+    }
+  }
+
+  template <class Row>
+  void Put(const std::string& key, const std::optional<Row>& row) {
+    if (row && row->targets.size() <= kTargetsMax) return changes_.push_back(PutRow(key, *row));
+    lost_.push_back(AddressOfAliasKey(key));
+  }
+
+  Task<Result<>> Recreate(std::string key, Alias taken) {
+    const std::string address = AddressOfAliasKey(key);
+    if (address == account_.address) co_return Result<>();
+    Alias alias{.use = taken.use};
+    Add(taken.targets, &alias.targets);
+    ASSIGN_OR_CO_RETURN(const std::optional<Alias> present, co_await ReadRow<Alias>(site_->mail, key));
+    ASSIGN_OR_CO_RETURN(const std::optional<MailingList> list, co_await ReadRow<MailingList>(site_->mail, key));
+    const Result<store::Account> other = co_await site_->mail->FindAccount(address);
+    if (!IsNotFound(other)) CO_RETURN_IF_ERROR(other);
+    // An account or a domain with this name may be new, and its mail is not the undeleted account's.
+    const bool is_free = (!present || present == alias) && !list && !other && IsSameDomain(address);
+    Put(key, is_free ? std::optional(std::move(alias)) : std::nullopt);
+    co_return Result<>();
+  }
+
+  Task<Result<>> Rejoin(std::string key, const Alias* taken) {
+    ASSIGN_OR_CO_RETURN(std::optional<Alias> alias, co_await ReadRow<Alias>(site_->mail, key));
+    if (alias && (alias->use != Alias::Use::kPlain || !IsSameDomain(AddressOfAliasKey(key)))) alias.reset();
+    if (alias) Add(taken->targets, &alias->targets);
+    Put(key, alias);
+    co_return Result<>();
+  }
+
+  Task<Result<>> Rejoin(std::string key, const MailingList* taken) {
+    ASSIGN_OR_CO_RETURN(std::optional<MailingList> list, co_await ReadRow<MailingList>(site_->mail, key));
+    if (!IsSameDomain(AddressOfAliasKey(key))) list.reset();
+    if (list) {
+      Add(taken->targets, &list->targets);
+      Add(taken->senders, &list->senders);
+      if (!taken->owner.empty() && list->owner.empty()) list->owner = account_.address;
+    }
+    Put(key, list);
+    co_return Result<>();
+  }
+
+  bool IsSameDomain(std::string_view address) const {
+    return IsDomainAsAtRemoval(site_, account_.id, DomainOf(address));
+  }
+
+  const Site* site_;
+  AccountChange* change_;
+  const store::Account account_;
+  std::vector<store::ValueChange> changes_;
+  std::vector<std::string> lost_;
+};
+
+Task<Result<>> ReturnToAliases(const Site* site, AccountChange* change) {
+  AliasReturn aliases(site, change);
+  co_return co_await aliases.Run();
+}
+
+Task<Result<>> RenameInAliases(const Site* site, const AccountChange* change) {
+  return ReplaceInAliases(site, change->old_address, change->account.address);
+}
+
+// An earlier release left a removed account in its aliases.
+Task<Result<>> EraseFromAliases(const Site* site, const AccountChange* change) {
+  if (change->has_successor) co_return Result<>();
+  co_return co_await ReplaceInAliases(site, change->account.address, std::nullopt);
+}
+
+}  // namespace
+
+void AddAliasHandlers(const Site* site) {
+  site->events->On("aliases and lists", Event::kRename, std::bind_front(RenameInAliases, site));
+  site->events->On("aliases and lists", Event::kRemoval, std::bind_front(DetachFromAliases, site));
+  site->events->On("aliases and lists", Event::kUndelete, std::bind_front(ReturnToAliases, site));
+  site->events->On("aliases and lists", Event::kErasure, std::bind_front(EraseFromAliases, site));
+}
+
+}  // namespace accounts

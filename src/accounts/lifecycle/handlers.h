@@ -1,0 +1,36 @@
+// The handlers of account_state.h for the state that this module stores.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "accounts/account_events.h"
+#include "accounts/role.h"
+#include "accounts/site.h"
+#include "store/sharing/access_list.h"
+
+namespace accounts {
+
+// Each registers the handlers of the file of that name with `site->events`. The site outlives them.
+void AddAliasHandlers(const Site* site);
+void AddRightsHandlers(const Site* site);
+void AddRoleHandlers(const Site* site);
+void AddSettingHandlers(const Site* site);
+
+// Everybody who has a grant in the list.
+std::set<std::string> UsersOf(const store::AccessList& list);
+
+// Objects if no other account that can log in has the role `admin`. It is reliable only under Site::changes.
+async::Task<base::Result<>> CheckIsNotLastAdministrator(const Site* site, AccountChange* change);
+// Gives `change->account` the role, and runs the table if that is a demotion. The caller holds Site::changes.
+async::Task<base::Result<>> ChangeRole(const Site* site, Role role, AccountChange* change);
+
+// A handler that removes the row of this kind that is keyed by the account's id.
+template <store::AccountRecord T>
+async::Task<base::Result<>> RemoveRowOfAccount(const Site* site, AccountChange* change) {
+  const std::string key = KeyOf(change->account.id);
+  if (!site->mail->site_table().Find(T::kName, key)) co_return base::Result<>();
+  co_return co_await Commit(site, {RemoveRow<T>(key)});
+}
+
+}  // namespace accounts

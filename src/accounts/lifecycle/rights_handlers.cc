@@ -1,0 +1,229 @@
+// What the events of an account do to its rights on other accounts, and to the rights of others on it.
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <iterator>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "accounts/group_rights.h"
+#include "accounts/lifecycle/detached.h"
+#include "accounts/lifecycle/handlers.h"
+#include "gateway/mail_access.h"
+#include "gateway/sharing.h"
+#include "mail/removed_address.h"
+#include "store/sharing/access_list.h"
+
+namespace accounts {
+namespace {
+
+using async::Task;
+using base::Result;
+using store::AccessList;
+
+// ---- Renaming. rename.cc has given the new address the old one's rights. ----
+
+Task<Result<>> CopySeenMarksOfMailbox(gateway::MailboxAccess before, gateway::MailboxAccess after) {
+  constexpr std::uint32_t kMarkedAtOnce = 1000;
+  for (std::uint32_t first = 1;;) {
+    ASSIGN_OR_CO_RETURN(const auto states, co_await before.ListStates(first, UINT32_MAX, kMarkedAtOnce));
+    if (states.empty()) co_return Result<>();
+    std::vector<std::uint32_t> seen;
+    for (const store::MessageState& state : states) {
+      if ((state.flags.system & store::Flags::kSeen) != 0) seen.push_back(state.uid);
+    }
+    const store::FlagsUpdate update{.flags = {.system = store::Flags::kSeen, .keywords = {}}};
+    if (!seen.empty()) CO_RETURN_IF_ERROR(co_await after.StoreFlags(std::move(seen), update));
+    first = states.back().uid + 1;
+  }
+}
+
+// What a user has read in a shared mailbox is marked by the user's address.
+Task<Result<>> CopySeenMarks(gateway::Client* mail, store::AccountId owner, const AccountChange* change) {
+  const gateway::AccountAccess before(mail, owner, change->old_address);
+  const gateway::AccountAccess after(mail, owner, change->account.address);
+  ASSIGN_OR_CO_RETURN(const store::SharedMailboxes shared, co_await before.List());
+  for (const store::SharedMailbox& one : shared.mailboxes) {
+    if (!one.listing.mailbox.exists || !store::HasAll(one.rights, store::right::kRead | store::right::kSeen)) continue;
+    const store::MailboxId id = one.listing.mailbox.id;
+    CO_RETURN_IF_ERROR(co_await CopySeenMarksOfMailbox({before, id, one.rights}, {after, id, one.rights}));
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> RenameHeldRights(const Site* site, const AccountChange* change) {
+  ASSIGN_OR_CO_RETURN(const auto owners, co_await gateway::ListSharingAccounts(site->mail, change->account.id));
+  for (const store::Account& owner : owners) {
+    CO_RETURN_IF_ERROR(co_await CopySeenMarks(site->mail, owner.id, change));
+    CO_RETURN_IF_ERROR(co_await gateway::RevokeRights(site->mail, owner.id, change->old_address));
+  }
+  co_return Result<>();
+}
+
+// Those of another user to this account's mailboxes, whose names have its address.
+Task<Result<>> MoveSubscriptions(gateway::Client* mail, const AccountChange* change, const AccessList* list,
+                                 std::string user) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail->FindAccount(std::move(user)));
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> names, co_await mail->ListMailboxes(account.id));
+  const std::string old_prefix = gateway::PrefixOfShared(change->old_address, *list);
+  const std::string new_prefix = gateway::PrefixOfShared(change->account.address, *list);
+  for (const store::Mailbox& one : names) {
+    if (!one.subscribed || one.exists || !one.name.starts_with(old_prefix)) continue;
+    CO_RETURN_IF_ERROR(co_await mail->Subscribe(account.id, new_prefix + one.name.substr(old_prefix.size()), true));
+    CO_RETURN_IF_ERROR(co_await mail->Subscribe(account.id, one.name, false));
+  }
+  CO_RETURN_IF_ERROR(
+      co_await mail->ChangeValues(account.id, {RemoveRow<gateway::SharingAccount>(change->old_address)}));
+  co_return Result<>();
+}
+
+Task<Result<>> RenameGivenRights(const Site* site, const AccountChange* change) {
+  ASSIGN_OR_CO_RETURN(const AccessList list, co_await gateway::ReadAccessList(site->mail, change->account.id));
+  for (const std::string& user : UsersOf(list)) {
+    const Result<> moved = co_await MoveSubscriptions(site->mail, change, &list, user);
+    if (!IsNotFound(moved)) CO_RETURN_IF_ERROR(moved);
+  }
+  co_return Result<>();
+}
+
+// Without `to` the member is taken out.
+Task<Result<>> ReplaceGroupMember(const Site* site, std::string from, std::optional<std::string> to) {
+  std::vector<store::ValueChange> changes;
+  ASSIGN_OR_CO_RETURN(auto rows, co_await ListAllRows<GroupRights>(site->mail));
+  for (auto& [key, row] : rows) {
+    if (std::erase(row.members, from) == 0) continue;
+    if (to) row.members.push_back(*to);
+    changes.push_back(PutRow(key, row));
+  }
+  co_return co_await Commit(site, std::move(changes));
+}
+
+Task<Result<>> RenameGroupMember(const Site* site, const AccountChange* change) {
+  return ReplaceGroupMember(site, change->old_address, change->account.address);
+}
+
+// ---- Removing. Grants are remembered by the id of the other account, whose address may change hands. ----
+
+constexpr std::string_view kHeldKey = "/held/";
+constexpr std::string_view kGivenKey = "/given/";
+
+store::ValueChange PutDetachedGrants(std::string_view side, store::AccountId other, const AccessList& grants) {
+  return PutDetached(std::string(side) + KeyOf(other), grants);
+}
+
+// What a group has given comes back with the membership, and must not become a personal grant.
+AccessList PersonalGrants(const Site* site, store::AccountId owner, AccessList list, const std::string& user) {
+  const auto groups = FindRow<GroupRights>(site->mail->site_table(), KeyOf(owner));
+  const bool is_member = groups && std::ranges::count(groups->members, user) > 0;
+  std::erase_if(list.grants, [&](const store::Grant& grant) {
+    return grant.user != user || (is_member && grant.uid_validity == store::kAllMailboxes);
+  });
+  return list;
+}
+
+Task<Result<>> DetachHeldRights(const Site* site, const AccountChange* change) {
+  const store::Account& user = change->account;
+  ASSIGN_OR_CO_RETURN(const auto owners, co_await gateway::ListSharingAccounts(site->mail, user.id));
+  for (const store::Account& owner : owners) {
+    ASSIGN_OR_CO_RETURN(AccessList list, co_await gateway::ReadAccessList(site->mail, owner.id));
+    if (const AccessList held = PersonalGrants(site, owner.id, std::move(list), user.address); !held.grants.empty())
+      CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, {PutDetachedGrants(kHeldKey, owner.id, held)}));
+    CO_RETURN_IF_ERROR(co_await gateway::RevokeRights(site->mail, owner.id, user.address));
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> DetachGivenRights(const Site* site, const AccountChange* change) {
+  if (!change->is_undoable) co_return Result<>();
+  const store::AccountId owner = change->account.id;
+  ASSIGN_OR_CO_RETURN(const AccessList list, co_await gateway::ReadAccessList(site->mail, owner));
+  std::vector<store::ValueChange> detached;
+  for (const std::string& address : UsersOf(list)) {
+    const Result<store::Account> user = co_await site->mail->FindAccount(address);
+    if (!IsNotFound(user)) CO_RETURN_IF_ERROR(user);
+    if (const AccessList given = PersonalGrants(site, owner, list, address); user && !given.grants.empty())
+      detached.push_back(PutDetachedGrants(kGivenKey, user->id, given));
+  }
+  CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, std::move(detached)));
+  co_return co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, [](std::optional<AccessList>& stored) {
+    if (stored) stored->grants.clear();
+    return Result<>();
+  });
+}
+
+Task<Result<>> GrantAgain(gateway::Client* mail, store::Account owner, std::string user, const AccessList* detached) {
+  CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(mail, owner.address, user));
+  CO_RETURN_IF_ERROR(
+      co_await gateway::UpdateRecord<AccessList>(mail, owner.id, {}, [&](std::optional<AccessList>& list) -> Result<> {
+        if (!list) list.emplace();
+        for (const store::Grant& grant : detached->grants)
+          RETURN_IF_ERROR(list->Set({user, grant.uid_validity, grant.rights}));
+        return {};
+      }));
+  ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(owner.id));
+  co_return co_await gateway::AdjustSubscriptions(mail, std::move(owner), std::move(user), std::move(folders));
+}
+
+Task<Result<>> ReturnRights(const Site* site, std::string_view side, const AccountChange* change) {
+  const store::Account& account = change->account;
+  ASSIGN_OR_CO_RETURN(const auto all, co_await ListDetached<AccessList>(site, account.id, std::string(side)));
+  for (const auto& [key, grants] : all) {
+    const Result<store::Account> other = co_await site->mail->FindAccount(AccountOfKey(key));
+    if (IsNotFound(other)) continue;
+    CO_RETURN_IF_ERROR(other);
+    const bool is_held = side == kHeldKey;
+    if (mail::IsRemovedAddress(other->address)) {
+      // The other account is removed too, so the grants wait for its undelete.
+      CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(
+          other->id, {PutDetachedGrants(is_held ? kGivenKey : kHeldKey, account.id, grants)}));
+    } else {
+      CO_RETURN_IF_ERROR(co_await GrantAgain(site->mail, is_held ? *other : account,
+                                             is_held ? account.address : other->address, &grants));
+    }
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> DetachGroupRights(const Site* site, AccountChange* change) {
+  if (auto row = FindRow<GroupRights>(site->mail->site_table(), KeyOf(change->account.id))) {
+    row->members.clear();
+    CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, {PutDetached("own", *row)}));
+    CO_RETURN_IF_ERROR(co_await RemoveRowOfAccount<GroupRights>(site, change));
+  }
+  co_return co_await ReplaceGroupMember(site, change->account.address, std::nullopt);
+}
+
+// The next SyncGroupRights() makes the grants.
+Task<Result<>> ReturnGroupRights(const Site* site, const AccountChange* change) {
+  const std::string key = KeyOf(change->account.id);
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await ListDetached<GroupRights>(site, change->account.id));
+  if (rows.empty() || site->mail->site_table().Find(GroupRights::kName, key)) co_return Result<>();
+  co_return co_await Commit(site, {PutRow(key, rows.front().second)});
+}
+
+}  // namespace
+
+std::set<std::string> UsersOf(const AccessList& list) {
+  std::set<std::string> users;
+  for (const store::Grant& grant : list.grants) users.insert(grant.user);
+  return users;
+}
+
+void AddRightsHandlers(const Site* site) {
+  AccountEvents* const events = site->events;
+  events->On("rights held", Event::kRename, std::bind_front(RenameHeldRights, site));
+  events->On("rights held", Event::kRemoval, std::bind_front(DetachHeldRights, site));
+  events->On("rights held", Event::kUndelete, std::bind_front(ReturnRights, site, kHeldKey));
+  events->On("rights given", Event::kRename, std::bind_front(RenameGivenRights, site));
+  events->On("rights given", Event::kRemoval, std::bind_front(DetachGivenRights, site));
+  events->On("rights given", Event::kUndelete, std::bind_front(ReturnRights, site, kGivenKey));
+  events->On("group rights", Event::kRename, std::bind_front(RenameGroupMember, site));
+  events->On("group rights", Event::kRemoval, std::bind_front(DetachGroupRights, site));
+  events->On("group rights", Event::kUndelete, std::bind_front(ReturnGroupRights, site));
+}
+
+}  // namespace accounts
