@@ -19,7 +19,8 @@ from fixtures.posthorn_node import free_port, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.sieve_node import ANN, REQUIRE, ManageSieve, mail_text
 
-from cluster_nodes import PASSWORD, crc32c
+from cluster_nodes import PASSWORD
+from mffs_read.wire import crc32c
 
 HOME, TEAM, STAFF = "bob@home.test", "info@example.test", "staff@example.test"
 NEWS = {"name": "News", "match": "all", "conditions": [{"field": "subject", "test": "contains", "value": "news"}], "action": "move",
