@@ -8,6 +8,8 @@
 
 #include "accounts/aliases.h"
 #include "accounts/domain_identity.h"
+#include "accounts/lifecycle/removal.h"
+#include "accounts/tenure.h"
 #include "mail/address.h"
 
 namespace accounts {
@@ -25,6 +27,18 @@ base::Error HeldError(const std::string& name) {
   return {base::Errc::kDenied, name + " is under a legal hold; see `posthorn hold list`"};
 }
 
+Task<Result<>> CheckOwnerNotHeld(const Site* site, std::string address, base::WallTime time) {
+  CO_RETURN_IF_ERROR(co_await site->mail->AwaitSiteRevision());
+  const store::SiteTable& table = site->mail->site_table();
+  if (!table.MayHave(LegalHold::kName)) co_return Result<>();
+  const std::optional<Tenure> ended = FindEndedTenure(table, *site->clock, address, time);
+  if (!ended || ended->account == store::AccountId()) co_return co_await CheckAddressNotHeld(site->mail, address);
+  const Result<store::Account> owner = co_await site->mail->FindAccount(ended->account);
+  if (IsNotFound(owner)) co_return co_await CheckDomainNotHeld(site->mail, std::string(DomainOf(address)));
+  CO_RETURN_IF_ERROR(owner);
+  co_return co_await CheckNotHeld(site->mail, *owner);
+}
+
 }  // namespace
 
 std::string HoldKeyOf(const store::SiteTable& table, std::string_view domain) {
@@ -34,7 +48,11 @@ std::string HoldKeyOf(const store::SiteTable& table, std::string_view domain) {
 std::vector<std::string> FindHoldKeys(const store::SiteTable& table, const store::Account& account) {
   if (!table.MayHave(LegalHold::kName)) return {};
   std::vector<std::string> keys = FindRow<HoldOrigins>(table, KeyOf(account.id)).value_or(HoldOrigins()).keys;
-  const std::string of_domain = HoldKeyOf(table, DomainOf(account.address));
+  const std::optional<Removal> removal = FindRow<Removal>(table, KeyOf(account.id));
+  const std::string of_domain = removal ? "@" + removal->domain_id : HoldKeyOf(table, DomainOf(account.address));
+  // During an undelete it may be in another domain already.
+  if (removal && removal->step == Removal::Step::kUndeleting)
+    keys.push_back(HoldKeyOf(table, DomainOf(account.address)));
   if (std::ranges::count(keys, of_domain) == 0) keys.push_back(of_domain);
   keys.push_back(KeyOf(account.id));
   std::erase_if(keys, [&table](const std::string& key) { return !HasHoldRow(table, key); });
@@ -47,7 +65,7 @@ bool IsHeld(const store::SiteTable& table, const store::Account& account) {
 
 Task<Result<>> CheckNotHeld(gateway::Client* mail, store::Account account) {
   CO_RETURN_IF_ERROR(co_await mail->AwaitSiteRevision());
-  if (IsHeld(mail->site_table(), account)) co_return HeldError(account.address);
+  if (IsHeld(mail->site_table(), account)) co_return HeldError(OwnAddressOf(mail->site_table(), account));
   co_return Result<>();
 }
 
@@ -71,21 +89,31 @@ Task<Result<>> CheckRecipientsNotHeld(const Site* site, queue::QueuedMail mail) 
     const auto address = mail::Address::Parse(recipient.address, mail::kStoredAddress);
     if (queue::IsOver(recipient.state) || !address) continue;
     std::string account = site->addresses()->AccountOf(*address);
-    if (!account.empty()) CO_RETURN_IF_ERROR(co_await CheckAddressNotHeld(site->mail, std::move(account)));
+    if (!account.empty()) CO_RETURN_IF_ERROR(co_await CheckOwnerNotHeld(site, std::move(account), mail.queued_at));
   }
   co_return Result<>();
 }
 
-Task<Result<>> CarryDomainHold(const Site* site, store::Account account, std::string to) {
+Task<Result<>> CarryDomainHolds(const Site* site, store::Account account, std::string to) {
   CO_RETURN_IF_ERROR(co_await site->mail->AwaitSiteRevision());
   const store::SiteTable& table = site->mail->site_table();
-  const std::string key = HoldKeyOf(table, DomainOf(account.address));
-  if (!HasHoldRow(table, key) || key == HoldKeyOf(table, DomainOf(to))) co_return Result<>();
-  co_return co_await UpdateRow<HoldOrigins>(site, KeyOf(account.id), [&key](std::optional<HoldOrigins>& row) {
-    if (!row) row.emplace();
-    if (std::ranges::count(row->keys, key) == 0) row->keys.push_back(key);
-    return Result<>();
-  });
+  HoldOrigins origins{FindHoldKeys(table, account)};
+  std::erase(origins.keys, KeyOf(account.id));
+  std::erase(origins.keys, HoldKeyOf(table, DomainOf(to)));
+  if (origins.keys.empty()) co_return Result<>();
+  co_return co_await Commit(site, {PutRow(KeyOf(account.id), origins)});
+}
+
+Task<Result<std::vector<std::string>>> FindDomainsById(gateway::Client* mail, std::string id, std::string former_name) {
+  std::vector<std::string> names;
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await ListAllRows<DomainIdentity>(mail));
+  for (const auto& [name, row] : rows) {
+    if (!row.is_vacant && DomainIdOf(mail->site_table(), name) == id) names.push_back(name);
+  }
+  // A name without a row has the id that follows from the name.
+  if (std::ranges::count(names, former_name) == 0 && DomainIdOf(mail->site_table(), former_name) == id)
+    names.push_back(std::move(former_name));
+  co_return names;
 }
 
 Task<Result<>> SiteHolds::AwaitCurrent() const {

@@ -56,8 +56,14 @@ async::Task<base::Result<>> CheckAddressNotHeld(gateway::Client* mail, std::stri
 // The same for each account that still waits for this mail, which is to be removed from the queue or the quarantine.
 async::Task<base::Result<>> CheckRecipientsNotHeld(const Site* site, queue::QueuedMail mail);
 
-// Before the account gets another address: a hold on the domain that it leaves goes on covering it.
-async::Task<base::Result<>> CarryDomainHold(const Site* site, store::Account account, std::string to);
+// Before the account gets another address: a hold on the domain that it leaves goes on covering it. The caller holds
+// Site::changes.
+async::Task<base::Result<>> CarryDomainHolds(const Site* site, store::Account account, std::string to);
+
+// The names that the domain with this id has now: none after its removal, and two during a rename. `former_name` is
+// one that it has had.
+async::Task<base::Result<std::vector<std::string>>> FindDomainsById(gateway::Client* mail, std::string id,
+                                                                    std::string former_name);
 
 // The holds of the site table, for the store. Borrows the client.
 class SiteHolds final : public store::Holds {

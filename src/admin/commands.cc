@@ -1,5 +1,6 @@
 #include "admin/commands.h"
 
+#include "accounts/legal_hold.h"
 #include "admin/operations/node.h"
 
 namespace admin {
@@ -42,7 +43,8 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                             .volume_id = parts.volume_id,
                             .uidl_format = parts.uidl_format,
                             .message_bytes_max = parts.message_bytes_max}),
-      queue_changes_(std::move(executor), parts.mail->queues(), parts.clock, parts.before_release),
+      queue_changes_(std::move(executor), parts.mail->queues(), parts.clock, parts.before_release,
+                     std::bind_front(accounts::CheckRecipientsNotHeld, parts.site)),
       queue_keys_(parts.clock),
       status_({.queues = parts.mail->queues(),
                .volume = parts.volume,

@@ -10,6 +10,7 @@
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "accounts/legal_hold.h"
 #include "admin/commands.h"
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
@@ -50,6 +51,24 @@ Result<store::DeletedQuery> DeletedSince(const std::string& folder, std::uint64_
   query.since = base::WallTime(std::chrono::seconds(seconds));
   query.limit = kDeletedPerPageMax;
   return query;
+}
+
+// What only a legal hold has kept is hidden, or undelete would tell a user of the hold.
+base::WallTime EarliestUndeletable(const NodeParts* parts, const store::Account& account) {
+  if (!accounts::IsHeld(parts->mail->site_table(), account)) return {};
+  const std::chrono::days keep(*parts->undelete_keep_days);
+  return keep.count() == 0 ? base::WallTime::max() : parts->clock->WallNow() - keep;
+}
+
+async::Task<Result<store::Usage>> CountDeletedSince(gateway::Client* mail, store::AccountId account,
+                                                    base::WallTime since) {
+  store::Usage total;
+  for (store::DeletedQuery query{.since = since}; query.below != 0;) {
+    ASSIGN_OR_CO_RETURN(const store::DeletedPage page, co_await mail->ListDeleted(account, query));
+    for (const store::DeletedItem& item : page.items) total += {item.size_bytes, IsMessage(item.kind) ? 1u : 0u};
+    query.below = page.next;
+  }
+  co_return total;
 }
 
 Result<std::set<std::uint32_t>> DeletedIdsIn(const json::value& ids) {
@@ -115,7 +134,12 @@ Answer ListDeleted(const NodeParts* parts, op::UndeleteList request) {
     co_return Error(Errc::kInvalid, R"("after" must be the "next" of the page before)");
   }
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  const base::WallTime earliest = EarliestUndeletable(parts, account);
+  query.since = std::max(query.since, earliest);
   ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await parts->mail->ListDeleted(account.id, std::move(query)));
+  if (earliest != base::WallTime()) {
+    ASSIGN_OR_CO_RETURN(page.total, co_await CountDeletedSince(parts->mail, account.id, earliest));
+  }
   if (request.only_folders)
     std::erase_if(page.items, [](const store::DeletedItem& item) { return item.kind != store::DeletedKind::kMailbox; });
   std::vector<std::uint32_t> numbers;
@@ -146,9 +170,10 @@ Answer RestoreMail(const NodeParts* parts, op::UndeleteMail request) {
   retention::Undeleter undeleter(parts->mail, account.id,
                                  {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
   retention::DeletedItems items;
+  const base::WallTime earliest = EarliestUndeletable(parts, account);
   for (const std::uint32_t number : numbers) {
-    ASSIGN_OR_CO_RETURN(store::DeletedPage page,
-                        co_await parts->mail->ListDeleted(account.id, {.below = number + 1, .limit = 1}));
+    ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await parts->mail->ListDeleted(
+                                                     account.id, {.below = number + 1, .since = earliest, .limit = 1}));
     if (page.items.empty() || page.items.front().number != number || !IsMessage(page.items.front().kind)) {
       co_return Error(Errc::kNotFound,
                       fmt::format("{0} has no deleted message {1}; `posthorn undelete list {0}` shows those it has",
@@ -168,6 +193,7 @@ Answer RestoreFolder(const NodeParts* parts, op::UndeleteFolder request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   retention::Undeleter undeleter(parts->mail, account.id,
                                  {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
+  query.since = std::max(query.since, EarliestUndeletable(parts, account));
   ASSIGN_OR_CO_RETURN(retention::DeletedItems items, co_await undeleter.List(std::move(query)));
   const std::size_t item_count = items.size();
   const auto make_plan = [&] { return retention::PlanFolder(std::exchange(items, {}), choice); };
@@ -193,7 +219,8 @@ Answer RestoreAccount(const NodeParts* parts, op::UndeleteAccount request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   retention::Undeleter undeleter(parts->mail, account.id,
                                  {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
-  ASSIGN_OR_CO_RETURN(retention::DeletedItems items, co_await undeleter.List({.since = time, .with_moves = true}));
+  const base::WallTime since = std::max(time, EarliestUndeletable(parts, account));
+  ASSIGN_OR_CO_RETURN(retention::DeletedItems items, co_await undeleter.List({.since = since, .with_moves = true}));
   const auto make_plan = [&] { return retention::PlanPointInTime(std::exchange(items, {}), time); };
   ASSIGN_OR_CO_RETURN(retention::UndeletePlan plan, co_await parts->site->worker->Run(make_plan));
   ASSIGN_OR_CO_RETURN(json::object answer, co_await CarryOut(&undeleter, std::move(plan), account.address));

@@ -82,6 +82,7 @@ Answer QueueChanges::ChangeOne(Verb verb, op::QueueTargets request) {
     if (mail) AddPauses(*mail, {}, clock_->WallNow(), &pauses);
     co_await EndPauses(std::move(pauses), false);
   }
+  if (verb == Verb::kRemove) CO_RETURN_IF_ERROR(co_await CheckRemovalOf(id));
   const auto changed = co_await Apply(verb, id, NameOf(request.caller()));
   if (!changed && changed.error().code() == Errc::kNotFound) co_return NoSuchQueuedMail(id);
   CO_RETURN_IF_ERROR(changed);
@@ -119,11 +120,15 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
     }
   }
   const std::uint64_t pauses_ended = co_await EndPauses(std::move(pauses), request.dry_run);
+  json::object answer;
+  if (verb == Verb::kRemove) {
+    ASSIGN_OR_CO_RETURN(const std::uint64_t spared, co_await SpareHeld(&found.ids));
+    if (spared > 0) answer["under_hold"] = spared;
+  }
   std::uint64_t changed = found.ids.size();
   if (!request.dry_run) {
     ASSIGN_OR_CO_RETURN(changed, co_await ApplyToAll(verb, std::move(found.ids), NameOf(request.caller())));
   }
-  json::object answer;
   answer["examined"] = walk.examined();
   answer["changed"] = changed;
   answer["left"] = found.left;
@@ -132,6 +137,25 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
   AddMissing(walk.missing(), &answer);
   if (!is_end) answer["next"] = JsonText(walk.reached().ToString());
   co_return answer;
+}
+
+Task<Result<std::uint64_t>> QueueChanges::SpareHeld(std::vector<QueueId>* ids) {
+  const std::vector<QueueId> all = std::exchange(*ids, {});
+  for (const QueueId id : all) {
+    const Result<> allowed = co_await CheckRemovalOf(id);
+    if (!allowed && allowed.error().code() != Errc::kDenied) co_return Error(allowed.error());
+    if (allowed) ids->push_back(id);
+  }
+  co_return all.size() - ids->size();
+}
+
+Task<Result<>> QueueChanges::CheckRemovalOf(QueueId id) {
+  if (!check_removal_) co_return Result<>();
+  // A mail that is not there is reported by the removal itself.
+  const Result<std::optional<QueuedMail>> mail = co_await queues_.Show(id);
+  if (!mail && mail.error().code() != Errc::kNotFound) co_return Error(mail.error());
+  if (!mail || !*mail) co_return Result<>();
+  co_return co_await check_removal_(**mail);
 }
 
 void QueueChanges::AddPauses(const QueuedMail& mail, const QueueSelection& selection, base::WallTime now,

@@ -29,13 +29,16 @@ class QueueChanges {
  public:
   // Sees each mail that an operator is about to release. May be empty.
   using BeforeRelease = std::function<async::Task<void>(queue::QueueId)>;
+  // kDenied: a legal hold forbids removing the mail. May be empty.
+  using CheckRemoval = std::function<async::Task<base::Result<>>(queue::QueuedMail)>;
 
   // Both borrowed, outlive this.
   QueueChanges(async::Executor executor, gateway::Queues queues, const base::Clock* clock,
-               BeforeRelease before_release = {})
+               BeforeRelease before_release = {}, CheckRemoval check_removal = {})
       : queues_(queues),
         clock_(clock),
         before_release_(std::move(before_release)),
+        check_removal_(std::move(check_removal)),
         changes_(std::move(executor), "queue changes") {}
 
   void AddTo(CommandTable* table);
@@ -48,6 +51,9 @@ class QueueChanges {
   struct Batch;
 
   Answer Remove(const op::QueueRemove& request);
+  // Takes those out of `ids` that must not be removed, and returns how many they were.
+  async::Task<base::Result<std::uint64_t>> SpareHeld(std::vector<queue::QueueId>* ids);
+  async::Task<base::Result<>> CheckRemovalOf(queue::QueueId id);
   Answer Change(Verb verb, bool whole_mail, const op::QueueTargets& request);
   Answer ChangeOne(Verb verb, op::QueueTargets request);
   Answer ChangeMany(Verb verb, bool whole_mail, op::QueueTargets request);
@@ -64,6 +70,7 @@ class QueueChanges {
   gateway::Queues queues_;
   const base::Clock* clock_;
   BeforeRelease before_release_;
+  CheckRemoval check_removal_;
   async::TaskGroup changes_;
 };
 

@@ -209,6 +209,10 @@ async::Task<std::optional<DigestItem>> Digests::Describe(queue::QueuedMail mail,
 
 async::Task<base::Result<>> Digests::End(Place place) {
   const std::optional<queue::QueuedMail> mail = world_.queue->Show(place.mail);
+  if (mail && world_.check_expiry) {
+    const base::Result<> allowed = co_await world_.check_expiry(*mail);
+    if (!allowed) co_return allowed.error().code() == base::Errc::kDenied ? base::Result<>() : allowed;
+  }
   const base::Result<> dropped = co_await world_.queue->Drop(place.mail, std::move(place.recipients));
   if (!dropped && dropped.error().code() == base::Errc::kNotFound) co_return base::Result<>();
   CO_RETURN_IF_ERROR(dropped);

@@ -55,6 +55,8 @@ class Digests {
     DigestMetrics metrics{};
     // The partitions of nodes' queues that this node runs now. Null: it has none.
     std::function<std::vector<replog::PartitionId>()> node_queues{};
+    // kDenied: a legal hold keeps the mail from expiring. Null: there are no holds.
+    std::function<async::Task<base::Result<>>(queue::QueuedMail)> check_expiry{};
   };
 
   static constexpr std::size_t kItemsMax = 50;  // Of one digest; of more a user gets several.

@@ -74,7 +74,8 @@ class HeldMailTest : public ::testing::Test {
             .find_account = [this](std::string address) { return node_.store().FindAccount(std::move(address)); },
             .clock = &clock_,
             .key = key_.get(),
-            .owner_of = OwnerOfRecipient},
+            .owner_of = OwnerOfRecipient,
+            .check_expiry = [this](const queue::QueuedMail&) { return async::Given(base::Result<>(may_expire_)); }},
         rules_);
   }
   async::Task<void> Hear(queue::QueueId id, std::string account) {
@@ -123,6 +124,7 @@ class HeldMailTest : public ::testing::Test {
   store::TestNode node_;
   base::CheckedClock clock_{&node_.clock()};
   DigestRules rules_{.at = minutes(7 * 60)};
+  base::Result<> may_expire_;
   std::unique_ptr<ReleaseKey> key_;
   std::unique_ptr<Releases> releases_;
   std::unique_ptr<Digests> digests_;
@@ -233,6 +235,17 @@ TEST_F(HeldMailTest, IsKeptForEverUnlessADigestHasNamedItsEnd) {
   RunDigests();
   EXPECT_THAT(StatesOf(shared), IsEmpty());
   EXPECT_THAT(StatesOf(elsewhere), SizeIs(1));
+}
+
+TEST_F(HeldMailTest, MailUnderALegalHoldExpiresOnlyAfterThatIsLifted) {
+  SetRules({.at = rules_.at, .keep = days(1)});
+  may_expire_ = base::Error(base::Errc::kDenied, "under a legal hold");
+  const queue::QueueId id = Hold({kAlice});
+  for (int day = 0; day < 5; ++day) NextDay();
+  EXPECT_THAT(StatesOf(id), SizeIs(1));
+  may_expire_ = {};
+  NextDay();
+  EXPECT_THAT(StatesOf(id), IsEmpty());
 }
 
 TEST_F(HeldMailTest, AJumpOfTheClockDoesNotShortenItsTime) {

@@ -33,7 +33,8 @@ class Quarantine {
     std::function<std::vector<std::uint32_t>(const mail::Envelope&)> archive_copies;
     // As in Releases::World.
     std::function<async::Task<void>(queue::QueueId, std::string account)> before_release{};
-    std::function<std::vector<replog::PartitionId>()> node_queues{};  // As in Digests::World.
+    std::function<std::vector<replog::PartitionId>()> node_queues{};               // As in Digests::World.
+    std::function<async::Task<base::Result<>>(queue::QueuedMail)> check_expiry{};  // The same.
   };
   Quarantine(World world, const NodeConfig& config);
 

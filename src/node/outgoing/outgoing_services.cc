@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "accounts/aliases.h"
+#include "accounts/legal_hold.h"
 #include "accounts/tenure.h"
 #include "async/hop.h"
 #include "deliver/local/archive_copies.h"
@@ -200,7 +201,8 @@ void MakeHeldMail(Node::Parts* parts) {
                             [parts] {
                               return parts->queue_runner ? parts->queue_runner->Running()
                                                          : std::vector<replog::PartitionId>();
-                            }},
+                            },
+                        .check_expiry = std::bind_front(accounts::CheckRecipientsNotHeld, parts->accounts->site())},
       parts->config);
   parts->late_judge =
       std::make_unique<deliver::LateJudge>(parts->executor(), deliver::QueuedJudging{.queue = parts->queue.get(),
