@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,17 +30,6 @@ constexpr std::size_t kLoginTokensMax = 20;
 // The tokens of the site are rows of the site table, and each change of that concerns all nodes.
 constexpr std::chrono::minutes kTokenUseNotedEvery{10};
 constexpr std::chrono::seconds kTokenUseAwaitedMax{1};
-
-async::Task<base::Result<>> RemoveChosenTokens(gateway::Client* mail, store::AccountId owner,
-                                               std::function<bool(const std::string& id, const ApiToken&)> is_chosen) {
-  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ListRecords<ApiToken>(mail, owner));
-  std::vector<store::ValueChange> removals;
-  for (const auto& [id, token] : stored) {
-    if (is_chosen(id, token)) removals.push_back(RemoveRow<ApiToken>(id));
-  }
-  if (!removals.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner, std::move(removals)));
-  co_return base::Result<>();
-}
 
 }  // namespace
 
@@ -105,14 +93,14 @@ async::Task<void> NoteTokenUse(const Site* site, TokenName name, ApiToken token,
                                             kTokenUseAwaitedMax));
 }
 
-async::Task<base::Result<>> RemoveNamedTokens(gateway::Client* mail, store::AccountId owner) {
-  return RemoveChosenTokens(mail, owner, [](const std::string&, const ApiToken& token) { return !token.is_login(); });
-}
-
 async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner, std::string kept) {
-  return RemoveChosenTokens(mail, owner, [kept = std::move(kept)](const std::string& id, const ApiToken& token) {
-    return token.is_login() && id != kept;
-  });
+  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ListRecords<ApiToken>(mail, owner));
+  std::vector<store::ValueChange> removals;
+  for (const auto& [id, token] : stored) {
+    if (token.is_login() && id != kept) removals.push_back(RemoveRow<ApiToken>(id));
+  }
+  if (!removals.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner, std::move(removals)));
+  co_return base::Result<>();
 }
 
 std::string DigestOfSecret(std::string_view text) {

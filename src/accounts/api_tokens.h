@@ -66,8 +66,6 @@ async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client*
 // Records the use of `token`, unless a recent one is recorded. The request goes on if that fails or is slow.
 async::Task<void> NoteTokenUse(const Site* site, TokenName name, ApiToken token, std::string client_ip);
 
-// Revokes the tokens that act as the account and are no logins.
-async::Task<base::Result<>> RemoveNamedTokens(gateway::Client* mail, store::AccountId owner);
 // Ends all logins of the account to the API and the console, but for the one whose token has the id `kept`.
 async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner, std::string kept = {});
 

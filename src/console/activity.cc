@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/tenure.h"
 #include "async/deadline.h"
 #include "base/checked_clock.h"
 #include "base/printable.h"
@@ -65,7 +66,7 @@ void Activity::NoteLogin(const std::string& account, auth::Service service, std:
   const std::string key = fmt::format("{} {} {}", account, protocol, client_ip);
   const bool is_news = waiting_.With([&](Waiting& waiting) {
     std::optional<base::WallTime>& noted = waiting.noted_logins.Touch(key);
-    if (noted && now - *noted < kLoginNotedEvery) return false;
+    if (noted && now - *noted < kLoginNotedEvery && !IsOfFormerOwner(account, *noted)) return false;
     noted = now;
     return true;
   });
@@ -98,14 +99,17 @@ void Activity::Note(Queue Waiting::* queue, std::string_view account, const Rece
   });
 }
 
-void Activity::Forget(const std::string& account) {
-  waiting_.With([&account](Waiting& waiting) {
-    for (Queue* const queue : {&waiting.usual, &waiting.failures}) {
-      if (queue->entries.erase(account) > 0) std::erase(queue->order, account);
-    }
-    waiting.noted_logins.EraseIf(
-        [prefix = account + ' '](const std::string& key, const auto&) { return key.starts_with(prefix); });
-  });
+bool Activity::IsOfFormerOwner(std::string_view address, base::WallTime noted) const {
+  return accounts::FindEndedTenure(mail_->site_table(), *clock_, address, noted).has_value();
+}
+
+RecentActivity Activity::OfPresentOwner(std::string_view address, RecentActivity waiting) const {
+  const auto is_former = [this, address](const auto& entry) { return IsOfFormerOwner(address, entry.time); };
+  std::erase_if(waiting.logins, is_former);
+  std::erase_if(waiting.refused, is_former);
+  std::erase_if(waiting.failed_logins, is_former);
+  waiting.last_login = {};  // Add() takes it from the logins.
+  return waiting;
 }
 
 async::Task<void> Activity::KeepWriting() {
@@ -134,7 +138,8 @@ async::Task<void> Activity::WriteSome(Queue Waiting::* queue, std::size_t count_
 }
 
 async::Task<base::Result<>> Activity::Write(std::string account, RecentActivity more) {
-  ASSIGN_OR_CO_RETURN(const store::Recipient owner, co_await mail_->FindRecipient(std::move(account)));
+  ASSIGN_OR_CO_RETURN(const store::Recipient owner, co_await mail_->FindRecipient(account));
+  more = OfPresentOwner(account, std::move(more));
   const base::WallTime now = base::EarliestPossibleNow(*clock_);
   co_return co_await gateway::UpdateRecord<RecentActivity>(mail_, owner.id, {},
                                                            [&](std::optional<RecentActivity>& stored) {
@@ -153,6 +158,7 @@ async::Task<base::Result<RecentActivity>> Activity::Read(store::Account account)
     }
   });
   if (writing_ && writing_.key() == account.address) all.Add(writing_.mapped(), clock_->WallNow());
+  all = OfPresentOwner(account.address, std::move(all));
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<RecentActivity>(mail_, account.id));
   all.Add(stored.value_or(RecentActivity()), clock_->WallNow());
   co_return all;

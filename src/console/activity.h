@@ -82,9 +82,6 @@ class Activity {
   void NoteFailedLogin(const std::string& account, auth::Service service, std::string_view client_ip);
   void NoteRefusal(std::string_view account, std::string_view sender, std::string_view header, std::string_view reply);
 
-  // Drops what is not written yet, so that a later account with this address does not get it.
-  void Forget(const std::string& account);
-
   // Runs until it is cancelled.
   async::Task<void> KeepWriting();
   // With what this node has yet to write.
@@ -106,6 +103,9 @@ class Activity {
 
   void Note(Queue Waiting::* queue, std::string_view account, const RecentActivity& more);
   async::Task<void> WriteSome(Queue Waiting::* queue, std::size_t count_max);
+  // Entries wait by address. One that was noted before the address changed hands is not the present account's.
+  bool IsOfFormerOwner(std::string_view address, base::WallTime noted) const;
+  RecentActivity OfPresentOwner(std::string_view address, RecentActivity waiting) const;
   async::Task<base::Result<>> Write(std::string account, RecentActivity more);
 
   gateway::Client* mail_;

@@ -93,6 +93,7 @@ base::Result<> SecondFactor::ConfirmTotp(std::string_view typed, base::WallTime 
   const std::optional<std::uint64_t> step = FindTotpStep(pending_totp_secret, PlainCode(typed), now);
   if (!step) return base::Error(base::Errc::kInvalid, "the code is wrong; check the clock of the device that shows it");
   totp_secret = std::exchange(pending_totp_secret, {});
+  totp_created = now;
   last_totp_step = *step;
   return {};
 }

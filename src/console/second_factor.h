@@ -61,6 +61,7 @@ struct SecondFactor {
   base::WallTime last_challenge{};  // When the last one that was used had been issued.
   std::uint32_t failures = 0;
   base::WallTime last_failure{};
+  base::WallTime totp_created{};  // The epoch: a release that did not record it has stored the secret.
 
   bool is_on() const { return !totp_secret.empty() || !passkeys.empty(); }
 
@@ -76,7 +77,7 @@ struct SecondFactor {
   friend bool operator==(const SecondFactor&, const SecondFactor&) = default;
   friend auto Fields(base::Of<SecondFactor> auto& v) {
     return std::tie(v.totp_secret, v.pending_totp_secret, v.last_totp_step, v.recovery_digests, v.passkeys,
-                    v.last_challenge, v.failures, v.last_failure);
+                    v.last_challenge, v.failures, v.last_failure, v.totp_created);
   }
 };
 

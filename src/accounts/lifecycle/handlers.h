@@ -16,6 +16,7 @@ void AddAliasHandlers(const Site* site);
 void AddRightsHandlers(const Site* site);
 void AddRoleHandlers(const Site* site);
 void AddSettingHandlers(const Site* site);
+void AddTokenHandlers(const Site* site);
 
 // Everybody who has a grant in the list.
 std::set<std::string> UsersOf(const store::AccessList& list);

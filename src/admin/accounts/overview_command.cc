@@ -124,6 +124,7 @@ async::Task<Result<>> OverviewReader::ReadRightsHeld() {
       if (StringIn(grant, "user") != account_.address || StringIn(grant, "rights").empty()) continue;
       json::object folder{{"owner", JsonText(owner.address)}, {"team", acl.at("team")}, {"rights", grant.at("rights")}};
       if (grant.contains("folder")) folder["folder"] = grant.at("folder");
+      if (grant.contains("groups")) folder["groups"] = grant.at("groups");
       reached.push_back(std::move(folder));
     }
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "accounts/aliases.h"
+#include "accounts/api_tokens.h"
 #include "accounts/domains.h"
 #include "accounts/handover.h"
 #include "accounts/login_state.h"
@@ -64,12 +65,20 @@ Answer SetPerson(const AccountParts* parts, op::UserSet request) {
   co_return co_await ShowPerson(parts, request);
 }
 
+// A login that was under way at the lock has outlived it, and so have all if an older release has locked the account.
+async::Task<Result<>> EndLoginsIfLocked(const AccountParts* parts, store::Account account) {
+  ASSIGN_OR_CO_RETURN(const store::Credentials stored, co_await parts->mail()->FindCredentials(account.address));
+  if (!accounts::LoginState::Of(stored.password_hash).is_locked) co_return Result<>();
+  co_return co_await accounts::RemoveLoginTokens(parts->mail(), account.id);
+}
+
 // Mail is still delivered to a locked account, and its password is kept.
 Answer SetLocked(const AccountParts* parts, bool is_locked, op::OfAccount request) {
   accounts::AccountChange change{.actor = request.caller().actor};
   ASSIGN_OR_CO_RETURN(change.account, co_await parts->users->FindNamedAccount(request.address));
   async::TaskLock::Held held = co_await parts->site->changes->Take();
   if (is_locked) CO_RETURN_IF_ERROR(co_await parts->site->events->Check(accounts::Event::kLock, &change));
+  if (!is_locked) CO_RETURN_IF_ERROR(co_await EndLoginsIfLocked(parts, change.account));
   const Result<std::string> before = co_await accounts::EditLogin(
       parts->mail(), change.account.address, [is_locked](accounts::LoginState* state, std::string*) {
         state->is_locked = is_locked;

@@ -103,7 +103,8 @@ void UserCommands::AddTo(CommandTable* table) {
   using enum accounts::Event;
   for (const auto& [event, reason] :
        {std::pair(kLock, auth::EndReason::kKicked), std::pair(kNewPassword, auth::EndReason::kPasswordChanged),
-        std::pair(kRename, auth::EndReason::kKicked), std::pair(kRemoval, auth::EndReason::kAccountRemoved)})
+        std::pair(kDemotion, auth::EndReason::kKicked), std::pair(kRename, auth::EndReason::kKicked),
+        std::pair(kRemoval, auth::EndReason::kAccountRemoved)})
     parts_.site->events->On("sessions", event, std::bind_front(&UserCommands::EndSessionsAfter, this, reason));
 }
 

@@ -143,8 +143,8 @@ struct SecondFactorReset : OfAccount {
 // ---- Roles, tokens and the audit log ----
 
 inline constexpr Label kRoleDomains{"domains", "A domain of a domain-admin or helpdesk", "--domain DOMAIN"};
-inline constexpr Shape kRole{"Role", {{kRoleName, {"role"}}, {kTexts, {"domains"}}, {Optional(kTexts), {"warnings"}}},
-    &kAddress};
+inline constexpr Shape kRole{"Role", {{kRoleName, {"role"}}, {kTexts, {"domains"}}, {Optional(kTexts), {"warnings"}},
+    {Optional(kInteger), {"sessions_ended", "silent_nodes"}, "After a demotion"}}, &kAddress};
 inline constexpr Shape kRoles{"Roles", {{List(kRole), {"roles"}}, kNext}};
 inline constexpr Shape kToken{"Token", {{kRoleName, {"role"}}, {kTexts, {"domains"}}, {kText, {"created"}},
     {OneOf("account|command|login|unknown"), {"origin"}, "Only one from an account ends with its creator's access"},

@@ -8,7 +8,7 @@
 namespace admin::op {
 
 inline constexpr Shape kReachedFolder{"ReachedFolder", {{kText, {"owner", "rights"}}, {kBool, {"team"}},
-    {Optional(kText), {"folder"}, "Absent: all"}}};
+    {Optional(kText), {"folder"}, "Absent: all"}, {Optional(kTexts), {"groups"}, "These rights come from them"}}};
 inline constexpr Shape kOverview{"Overview", {{kRoleName, {"role"}}, {kTexts, {"domains"}},
     {kBool, {"locked", "second_factor"}}, {kTexts, {"aliases"}, "They lead only to this account"},
     {kTexts, {"shared_aliases"}, "They lead to others too"}, {kTexts, {"configured_aliases"}, "They are in files"},

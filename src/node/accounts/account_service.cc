@@ -16,6 +16,7 @@
 #include "accounts/lifecycle/audit_erasure.h"
 #include "accounts/lifecycle/handlers.h"
 #include "admin/accounts/forwarding_commands.h"
+#include "admin/accounts/guided_step.h"
 #include "admin/accounts/import_command.h"
 #include "admin/accounts/parts.h"
 #include "admin/accounts/person_commands.h"
@@ -171,6 +172,7 @@ void AccountService::AddStateHandlers() {
   accounts::AddRightsHandlers(&site_);
   accounts::AddRoleHandlers(&site_);
   accounts::AddSettingHandlers(&site_);
+  accounts::AddTokenHandlers(&site_);
   events_.On("audit entries", kErasure, std::bind_front(accounts::EraseFromAuditLog, &site_));
   for (const accounts::Event event : {kRemoval, kErasure})
     events_.On("directory user", event, std::bind_front(&AccountService::CheckIsNotInDirectory, this));
@@ -198,6 +200,8 @@ void AccountService::AddCommands() {
   admin::AddPolicyCommands(
       &command_parts_, [parts = parts_] { return smtp::ConfiguredPolicyOf(parts->smtp_settings); }, table);
   admin::AddRecoveryCommands(&command_parts_, table);
+  admin::AddOffboardCommand(&command_parts_, table);
+  admin::AddSecureCommand(&command_parts_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
   AddSenderCommands(table);
   AddStateHandlers();

@@ -83,7 +83,8 @@ TEST_F(GoldenRecords, OfTheConsole) {
                                             {{"laptop", "id", "key", "a.test", 3, first_, second_}},
                                             first_,
                                             2,
-                                            second_},
+                                            second_,
+                                            first_},
                       "test/golden/records"));
   EXPECT_TRUE(matches(console::RecentActivity{{{first_, "imap", "192.0.2.1"}},
                                               {{second_, "pat@b.test", "Hello", "550 no"}},

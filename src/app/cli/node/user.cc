@@ -8,6 +8,7 @@
 
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
+#include "app/cli/accounts/guided_steps.h"
 #include "app/cli/accounts/selection.h"
 #include "app/cli/password.h"
 #include "app/cli/subcommands.h"
@@ -135,8 +136,10 @@ Result<> ListSessions(CommandCall* call) {
   };
   RETURN_IF_ERROR(ForEachRow(node, paged, [&](const json::object& session) {
     if (call->PrintsJson(session)) return;
-    table.AddRow({TextOf(session, "address"), TextOf(session, "protocol"), TextOf(session, "client"),
-                  FlagOf(session, "tls") ? "yes" : "no", TimeCell(session, "since"), TextOf(session, "node")});
+    std::string login = TextOf(session, "address");
+    if (session.contains("administrator")) login += '*' + TextOf(session, "administrator");
+    table.AddRow({login, TextOf(session, "protocol"), TextOf(session, "client"), FlagOf(session, "tls") ? "yes" : "no",
+                  TimeCell(session, "since"), TextOf(session, "node")});
   }));
   if (!call->invocation.is_json())
     call->invocation.out() << (table.size() == 0 ? "no session is logged in\n" : table.ToString());
@@ -205,6 +208,7 @@ Subcommand UserSubcommand() {
       {"kick", Of<op::UserKick>(), {"alice@example.test"}, KickUser},
   };
   AppendPersonSubcommands(&commands);
+  AppendGuidedStepSubcommands(&commands);
   AppendRecoverySubcommands(&commands);
   return Group("user", "Manage accounts: add, import, passwd, lock, rename, remove, erase, list and more",
       std::move(commands), {"add alice@example.test"});

@@ -1,0 +1,41 @@
+// What the events do to an account's logins to the console, and to the tokens that it has created.
+#include <functional>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/aliases.h"
+#include "accounts/api_tokens.h"
+#include "accounts/created_tokens.h"
+#include "accounts/lifecycle/handlers.h"
+
+namespace accounts {
+namespace {
+
+using async::Task;
+using base::Result;
+
+Task<Result<>> EndConsoleLogins(const Site* site, const AccountChange* change) {
+  return RemoveLoginTokens(site->mail, change->account.id);
+}
+
+Task<Result<>> EndCreatedTokens(const Site* site, AccountChange* change) {
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> names,
+                      co_await RevokeCreatedTokens(site->mail, change->account.id));
+  if (!names.empty())
+    change->Warn(
+        fmt::format("the tokens that {} has created are revoked: {}", change->account.address, NameSome(names)));
+  co_return Result<>();
+}
+
+}  // namespace
+
+void AddTokenHandlers(const Site* site) {
+  for (const Event event : {Event::kLock, Event::kRemoval, Event::kUndelete})
+    site->events->On("console logins", event, std::bind_front(EndConsoleLogins, site));
+  for (const Event event : {Event::kLock, Event::kDemotion, Event::kRemoval})
+    site->events->On("tokens created", event, std::bind_front(EndCreatedTokens, site));
+}
+
+}  // namespace accounts

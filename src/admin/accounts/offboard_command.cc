@@ -1,0 +1,194 @@
+// user.offboard: the guided step for somebody who leaves.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "accounts/account_events.h"
+#include "admin/accounts/guided_step.h"
+#include "admin/control/json_values.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+// What is to become of the leaver's mail. Addresses are canonical, and empty if that is not wanted.
+struct Succession {
+  std::string hand_over_to{};
+  std::string share_with{};
+  std::string forward_to{};
+  std::string reply{};
+  bool removes = false;
+};
+
+Task<Result<std::string>> FindColleague(const AccountParts* parts, const GuidedStep* step,
+                                        std::optional<op::ScopedAddress> given, bool needs_account) {
+  if (!given || given->text().empty()) co_return std::string();
+  ASSIGN_OR_CO_RETURN(std::string address, co_await parts->users->NameOf(*std::move(given)));
+  if (address == step->account().address) co_return Error(Errc::kInvalid, address + " is the one who leaves");
+  if (needs_account) CO_RETURN_IF_ERROR(co_await parts->users->FindAccount(address));
+  co_return address;
+}
+
+Task<Result<Succession>> ReadSuccession(const AccountParts* parts, const GuidedStep* step, op::UserOffboard request) {
+  Succession succession{.reply = request.reply, .removes = request.remove};
+  ASSIGN_OR_CO_RETURN(succession.hand_over_to, co_await FindColleague(parts, step, request.hand_over_to, true));
+  ASSIGN_OR_CO_RETURN(succession.share_with, co_await FindColleague(parts, step, request.share_with, true));
+  // After a removal no copy stays, so a mistyped successor would lose the mail.
+  ASSIGN_OR_CO_RETURN(succession.forward_to, co_await FindColleague(parts, step, request.forward_to, request.remove));
+  if (request.remove && (!succession.share_with.empty() || !succession.reply.empty()))
+    co_return Error(Errc::kInvalid,
+                    "a removed account cannot be shared and sends no reply; hand its mail over, or keep it");
+  co_return succession;
+}
+
+// Before anything is changed, so that the preview shows a refusal too.
+Task<Result<>> CheckMayLeave(const AccountParts* parts, GuidedStep* step, bool removes) {
+  accounts::AccountChange change{.account = step->account(), .actor = step->caller().actor};
+  CO_RETURN_IF_ERROR(co_await parts->site->events->Check(accounts::Event::kLock, &change));
+  if (removes) CO_RETURN_IF_ERROR(co_await parts->site->events->Check(accounts::Event::kRemoval, &change));
+  for (const std::string& warning : change.warnings) step->Warn(warning);
+  co_return Result<>();
+}
+
+Task<void> StopLeaversForwarding(GuidedStep* step, const json::object* overview) {
+  std::vector<std::string> targets = NamesIn(*overview, "forwarding", "to");
+  if (targets.empty()) co_return;
+  co_await step->Do({"forwarding", std::move(targets)}, step->CallOf("forwarding.stop"));
+}
+
+Task<void> EndMemberships(GuidedStep* step, const json::object* overview) {
+  const json::value leaver = JsonTexts({step->account().address});
+  const std::vector<std::string> lists = NamesIn(*overview, "lists");
+  std::vector<GuidedStep::Call> calls;
+  for (const std::string& list : lists) calls.push_back({"list.remove", {{"address", list}, {"members", leaver}}});
+  co_await step->TakeAway({"lists", lists}, std::exchange(calls, {}));
+  const std::vector<std::string> aliases = NamesIn(*overview, "shared_aliases");
+  for (const std::string& alias : aliases) calls.push_back({"alias.remove", {{"address", alias}, {"targets", leaver}}});
+  co_await step->TakeAway({"aliases", aliases}, std::move(calls));
+  if (const std::vector<std::string> in_files = NamesIn(*overview, "configured_aliases"); !in_files.empty())
+    step->Warn(
+        fmt::format("alias files lead to this account, and no command changes them: {}", fmt::join(in_files, ", ")));
+}
+
+// Rights that come from a list have ended with the membership. Those from any other group cannot be taken away here.
+Task<void> EndRightsHeld(GuidedStep* step, const json::object* before, const json::object* now) {
+  const std::string& leaver = step->account().address;
+  const std::vector<std::string> lists = NamesIn(*now, "lists");
+  std::vector<std::string> owners = NamesIn(*before, "reaches", "owner");
+  std::vector<GuidedStep::Call> calls;
+  for (const json::value& row : ListIn(*now, "reaches")) {
+    const std::string owner = StringIn(row.as_object(), "owner");
+    for (const std::string& group : NamesIn(row.as_object(), "groups")) {
+      if (std::ranges::count(lists, group) > 0) continue;
+      step->Warn(fmt::format("{} keeps rights on {} as a member of {}, but cannot use them while locked", leaver, owner,
+                             group));
+      std::erase(owners, owner);
+    }
+  }
+  for (const std::string& owner : owners) calls.push_back({"acl.revoke", {{"address", owner}, {"user", leaver}}});
+  co_await step->TakeAway({"rights_held", owners}, std::exchange(calls, {}));
+  const std::vector<std::string> senders = NamesIn(*now, "send_as");
+  for (const std::string& owner : senders) calls.push_back({"send_as.revoke", {{"address", owner}, {"user", leaver}}});
+  co_await step->TakeAway({"send_as", senders}, std::move(calls));
+}
+
+Task<void> PassMailOn(GuidedStep* step, const Succession* succession) {
+  if (const std::string& colleague = succession->share_with; !colleague.empty())
+    co_await step->Do({"share", {colleague}}, step->CallOf("acl.grant", {{"user", colleague}, {"rights", "read"}}));
+  if (const std::string& successor = succession->forward_to; !successor.empty()) {
+    const json::value targets = JsonTexts({successor});
+    // Only an alias outlives the account.
+    GuidedStep::Call call = succession->removes ? step->CallOf("alias.add", {{"targets", targets}, {"replace", true}})
+                                                : step->CallOf("forwarding.set", {{"to", targets}});
+    call.is_quiet = succession->removes;
+    co_await step->Do({"forward", {successor}}, std::move(call));
+  }
+  if (!succession->reply.empty())
+    co_await step->Do({"reply"}, step->CallOf("vacation.set", {{"text", succession->reply}}));
+}
+
+// The lock comes first: everything after it is safe to leave half done.
+Task<Result<>> EndLeaversAccess(GuidedStep* step) {
+  ASSIGN_OR_CO_RETURN(const json::object before, co_await step->ReadOverview());
+  if (!step->is_dry_run()) CO_RETURN_IF_ERROR(co_await step->Ask(step->CallOf("user.lock")));
+  step->Report({"lock"});
+  ASSIGN_OR_CO_RETURN(json::object now, co_await step->ReadOverviewAgain(&before));
+  co_await step->EndAccess(&before, &now);
+  if (const std::string role = StringIn(now, "role"); role != "user")
+    co_await step->Do({"role", {role}}, step->CallOf("role.set", {{"role", "user"}}));
+  co_await StopLeaversForwarding(step, &now);
+  co_await EndMemberships(step, &now);
+  ASSIGN_OR_CO_RETURN(now, co_await step->ReadOverviewAgain(&before));
+  co_await EndRightsHeld(step, &before, &now);
+  co_return Result<>();
+}
+
+// Returns the batch. It is empty in a preview and after a failure.
+Task<json::object> HandOverBatch(GuidedStep* step, std::string colleague, std::string after) {
+  const GuidedStep::Action action{"handover", {colleague}, step->account().usage.mails};
+  if (step->is_dry_run()) {
+    step->Report(action);
+    co_return json::object();
+  }
+  Result<json::object> batch = co_await step->Ask(step->CallOf("user.handover", {{"to", colleague}, {"after", after}}));
+  if (!batch) {
+    step->Report(action, std::move(batch).error());
+    co_return json::object();
+  }
+  if (batch->contains("next")) co_return *std::move(batch);
+  step->Report(action);
+  if (batch->at("over_quota") == true)
+    step->Warn(colleague + " is over quota now, and gets no mail until that is raised");
+  co_return *std::move(batch);
+}
+
+Task<void> RemoveLeaver(GuidedStep* step) {
+  const Result<json::object> overview = co_await step->ReadOverview();
+  const GuidedStep::Action action{"remove", overview ? NamesIn(*overview, "aliases") : std::vector<std::string>()};
+  if (step->has_failed())
+    co_return step->Report(action, Error(Errc::kBusy, "not done, because an earlier action has failed"));
+  GuidedStep::Call call = step->CallOf("user.remove");
+  call.is_quiet = true;
+  co_await step->Do(action, std::move(call));
+}
+
+Answer Offboard(const AccountParts* parts, const CommandTable* table, op::UserOffboard request) {
+  ASSIGN_OR_CO_RETURN(GuidedStep step, co_await GuidedStep::Begin(parts, table, request));
+  ASSIGN_OR_CO_RETURN(const Succession succession, co_await ReadSuccession(parts, &step, request));
+  if (request.after.empty()) {
+    CO_RETURN_IF_ERROR(co_await CheckMayLeave(parts, &step, succession.removes));
+    CO_RETURN_IF_ERROR(co_await EndLeaversAccess(&step));
+    co_await PassMailOn(&step, &succession);
+  }
+  json::object batch;
+  // A later call would not know of this call's failures, and would go on to the removal.
+  if (!succession.hand_over_to.empty() && step.has_failed()) {
+    step.Report({"handover", {succession.hand_over_to}},
+                Error(Errc::kBusy, "not done, because an earlier action has failed"));
+  } else if (!succession.hand_over_to.empty()) {
+    batch = co_await HandOverBatch(&step, succession.hand_over_to, request.after);
+  }
+  if (succession.removes && !batch.contains("next")) co_await RemoveLeaver(&step);
+  json::object report = step.Finish();
+  if (batch.contains("next")) report["next"] = batch.at("next");
+  if (!batch.empty()) report["handover"] = std::move(batch);
+  co_return report;
+}
+
+}  // namespace
+
+void AddOffboardCommand(const AccountParts* parts, CommandTable* table) {
+  table->Add<op::UserOffboard>(Offboard, parts, table);
+}
+
+}  // namespace admin
