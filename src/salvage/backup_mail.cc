@@ -67,7 +67,7 @@ Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup,
   CO_RETURN_IF_ERROR(mail->TakeAccount(state.get(), options.address));
   if (!fits_checkpoint) mail->is_complete_ = false;
   if (!mail->is_complete_) mail->AddUnlistedMailboxes();
-  mail->listed_senders_ = mail->ReadListedSenders(state.get(), options.address);
+  mail->ReadSiteTable(state.get(), options.address);
   co_return mail;
 }
 
@@ -116,11 +116,24 @@ void BackupMail::AddUnlistedMailboxes() {
   }
 }
 
-Result<std::vector<SenderLists::Entry>> BackupMail::ReadListedSenders(MailState* state,
+void BackupMail::ReadSiteTable(MailState* state, const std::string& address) {
+  const Result<SalvagedValues> table = state->ValuesOf(store::kSiteTableAccount);
+  if (!table) {
+    listed_senders_ = Error(table.error());
+    site_rows_ = Error(table.error());
+    return;
+  }
+  listed_senders_ = ReadListedSenders(state, *table, address);
+  const std::string key = fmt::format("/{:016x}", account_.id.value());
+  for (const store::AccountValue& row : table->values) {
+    if (row.name.ends_with(key) || row.bytes.contains(address)) site_rows_->push_back(row);
+  }
+}
+
+Result<std::vector<SenderLists::Entry>> BackupMail::ReadListedSenders(MailState* state, const SalvagedValues& table,
                                                                       const std::string& address) const {
   std::vector<SenderLists::Entry> entries;
   const std::string prefix = std::string(ListedRow::kName) + ListedRow::KeyOf(address, "");
-  ASSIGN_OR_RETURN(const SalvagedValues table, state->ValuesOf(store::kSiteTableAccount));
   for (const store::AccountValue& value : table.values) {
     if (!value.name.starts_with(prefix)) continue;
     ASSIGN_OR_RETURN(const auto row, store::DecodeValue<ListedRow>(value));

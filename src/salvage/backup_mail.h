@@ -42,6 +42,8 @@ class BackupMail {
   bool is_complete() const { return is_complete_; }
   // The account's allowlist and blocklist.
   const base::Result<std::vector<filter::known::SenderLists::Entry>>& listed_senders() const { return listed_senders_; }
+  // The rows of the site table that have the account's id as their key, or its address in their bytes.
+  const base::Result<std::vector<store::AccountValue>>& site_rows() const { return site_rows_; }
   // False: this node of a cluster had no replica of the entries that an older release has made.
   bool has_older_senders() const { return Holds(store::SalvagedIndex::SitePartition()); }
   // In the order of mailboxes and UIDs.
@@ -56,7 +58,9 @@ class BackupMail {
   bool Holds(replog::PartitionId partition) const;
   base::Result<> TakeAccount(MailState* state, const std::string& address);
   void AddUnlistedMailboxes();
+  void ReadSiteTable(MailState* state, const std::string& address);
   base::Result<std::vector<filter::known::SenderLists::Entry>> ReadListedSenders(MailState* state,
+                                                                                 const SalvagedValues& table,
                                                                                  const std::string& address) const;
 
   mffs::RecordReader reader_;
@@ -67,6 +71,7 @@ class BackupMail {
   SalvagedValues values_;
   bool is_complete_ = true;
   base::Result<std::vector<filter::known::SenderLists::Entry>> listed_senders_;
+  base::Result<std::vector<store::AccountValue>> site_rows_;
   std::vector<store::SalvagedMessage> messages_;
 };
 

@@ -117,7 +117,8 @@ Result<> CheckIsNotFromGroup(const GroupMembers& members, const Subject& subject
 }
 
 Answer AddTeam(const NodeParts* parts, op::TeamAdd request) {
-  const Result<store::Account> account = co_await parts->users->AddWithoutPassword(request.address, request.convert);
+  const Result<store::Account> account =
+      co_await parts->users->AddWithoutPassword(request.address, request.convert, request.caller().actor);
   if (!account && account.error().code() == Errc::kExists) {
     co_return Error(Errc::kExists,
                     fmt::format("the account {} exists; --convert makes it a team and removes its password, and "

@@ -1,17 +1,23 @@
 #include "app/backup/account_restore.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "accounts/account_state.h"
+#include "accounts/aliases.h"
+#include "accounts/lifecycle/detached.h"
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
+#include "base/base64.h"
 #include "filter/known/sender_lists.h"
+#include "gateway/sharing.h"
 #include "store/account_record.h"
 #include "store/names.h"
 #include "store/sharing/access_list.h"
@@ -65,9 +71,30 @@ Relation RelationOf(const AccountListing& account, const store::SalvagedAccount&
   return inbox->id == std::to_string(saved_inbox->id.value()) ? Relation::kSame : Relation::kRestored;
 }
 
+bool IsRestored(std::string_view record) {
+  const accounts::StateRow* const state = accounts::FindStateOfRecord(record);
+  return state == nullptr ? !record.starts_with(accounts::kDetachedPrefix)
+                          : state->restore.outcome == accounts::Outcome::kRestored;
+}
+
+// Empty: the row's key is not this id.
+std::string_view KindOfRowOf(const store::AccountValue& row, store::AccountId account) {
+  const std::string_view kind = std::string_view(row.name).substr(0, row.name.find('/') + 1);
+  return row.name == std::string(kind) + accounts::KeyOf(account) ? kind : std::string_view();
+}
+
+// The address of an alias or a list that has the account as a target, or else empty.
+template <class Row>
+std::string AddressIfMember(const store::AccountValue& value, const std::string& account) {
+  if (!value.name.starts_with(Row::kName)) return {};
+  const auto row = store::DecodeValue<Row>(value);
+  if (!row || std::ranges::count(row->record.targets, account) == 0) return {};
+  return accounts::AddressOfAliasKey(std::string_view(value.name).substr(Row::kName.size()));
+}
+
 }  // namespace
 
-Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const BackupSource& source) {
+Result<std::optional<CurrentAccount>> FindCurrentAccount(TransferNode* node, const BackupSource& source) {
   const store::SalvagedAccount& saved = source.contents().account();
   const Result<json::object> found = node->Call("user.address", {{"id", std::to_string(saved.id.value())}});
   // kInvalid: the coordinator runs an older release, which lacks the command.
@@ -83,17 +110,20 @@ Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const 
     const Result<json::object> cluster = node->Call("cluster.status", {});
     if (!cluster && cluster.error().code() == Errc::kNotFound) return std::nullopt;
   }
-  return RelationOf(account, saved) == Relation::kSame ? std::optional(address) : std::nullopt;
+  if (RelationOf(account, saved) != Relation::kSame) return std::nullopt;
+  const bool is_removed = found->contains("removed_as");
+  return CurrentAccount{.address = is_removed ? TextOf(*found, "removed_as") : address, .is_removed = is_removed};
 }
 
 bool RestoreReport::HasChanges() const {
-  return account_created || quota_restored || !mailboxes_created.empty() ||
+  return account_created || account_undeleted || quota_restored || !mailboxes_created.empty() ||
          mail.imported + mail.flags_changed + subscriptions + senders + values > 0;
 }
 
 json::object ToJson(const RestoreReport& report) {
   json::object out = ToJson(report.mail);
   out["account_created"] = report.account_created;
+  out["account_undeleted"] = report.account_undeleted;
   out["mailboxes_created"] = admin::JsonTexts(report.mailboxes_created);
   out["subscriptions"] = report.subscriptions;
   out["quota_restored"] = report.quota_restored;
@@ -127,14 +157,25 @@ Result<RestoreReport> AccountRestore::Run(bool may_merge) {
   }
   ASSIGN_OR_RETURN(const AccountListing after, ListAccount(node_, address()));
   CountChanges(before, after);
+  if (report_.account_created || (source_->selects_all() && relation == Relation::kOther)) TellWhatIsLost();
   return report_;
 }
 
 Result<bool> AccountRestore::CreateAccount() {
-  ASSIGN_OR_RETURN(const json::object answer,
-                   node_->Call("user.restore", {{"address", address()},
-                                                {"password_hash", saved().credentials.password_hash},
-                                                {"scram_keys", saved().credentials.scram_keys}}));
+  json::object arguments{{"address", address()},
+                         {"password_hash", saved().credentials.password_hash},
+                         {"scram_keys", saved().credentials.scram_keys}};
+  const auto& rows = source_->contents().site_rows();
+  if (!rows) RETURN_IF_ERROR(Tolerate("the app password rule and the account's policy", Error(rows.error())));
+  for (const store::AccountValue& row : rows.value_or(std::vector<store::AccountValue>())) {
+    const std::string_view kind = KindOfRowOf(row, saved().id);
+    if (kind.empty() || accounts::FindStateOfRecord(kind) == nullptr || !IsRestored(kind)) continue;
+    arguments.emplace("rows", json::array())
+        .first->value()
+        .as_array()
+        .emplace_back(fmt::format("{} {}", kind, base::EncodeBase64(row.bytes)));
+  }
+  ASSIGN_OR_RETURN(const json::object answer, node_->Call("user.restore", arguments));
   report_.account_created = FlagOf(answer, "made");
   if (FlagOf(answer, "bypassed")) {
     tell_(Printable(fmt::format(
@@ -144,15 +185,35 @@ Result<bool> AccountRestore::CreateAccount() {
   return FlagOf(answer, "other_password");
 }
 
-// An empty account is usually one that the operator has just recreated for this restore.
 Result<> AccountRestore::CheckMerge(bool may_merge) {
-  ASSIGN_OR_RETURN(const json::object account, node_->Call("user.quota", {{"address", address()}}));
   const std::string fact = address() + " is not the account of the backup, but a later one with the same address";
-  if (NumberOf(account, "mails") > 0 && !may_merge) {
-    return Error(Errc::kExists, fact + ", and has mail of its own; if it is the same person's, add --force");
-  }
+  if (!may_merge) return Error(Errc::kExists, fact + "; if it is the same person's, add --force");
   tell_(Printable(fact + "; it gets the earlier one's mail and rules"));
   return {};
+}
+
+void AccountRestore::TellWhatIsLost() {
+  std::map<std::string_view, std::vector<std::string>> lost;  // By row of the table, with the addresses concerned.
+  const auto note = [&lost](std::string_view record, std::string address) {
+    const accounts::StateRow* const state = accounts::FindStateOfRecord(record);
+    if (state == nullptr || state->restore.outcome != accounts::Outcome::kLost) return;
+    std::vector<std::string>& addresses = lost[state->name];
+    if (!address.empty()) addresses.push_back(std::move(address));
+  };
+  constexpr std::string_view kShared = gateway::SharingAccount::kName;
+  for (const store::AccountValue& value : source_->contents().values().values) {
+    if (value.name == store::kAccessListName) continue;
+    note(value.name, value.name.starts_with(kShared) ? value.name.substr(kShared.size()) : std::string());
+  }
+  for (const store::AccountValue& row : source_->contents().site_rows().value_or(std::vector<store::AccountValue>())) {
+    std::string alias = AddressIfMember<accounts::Alias>(row, source_->address()) +
+                        AddressIfMember<accounts::MailingList>(row, source_->address());
+    if (!alias.empty() || !KindOfRowOf(row, saved().id).empty()) note(row.name, std::move(alias));
+  }
+  for (const auto& [name, addresses] : lost) {
+    tell_(Printable(fmt::format("not restored: its {}{}", name,
+                                addresses.empty() ? "" : " (" + accounts::NameSome(addresses) + ")")));
+  }
 }
 
 bool AccountRestore::IsSelected(const std::string& mailbox) const {
@@ -174,6 +235,8 @@ Result<> AccountRestore::RestoreValues() {
 }
 
 Result<> AccountRestore::RestoreValue(const store::AccountValue& value) {
+  // The access list also says whether the account is a team.
+  if (value.name != store::kAccessListName && !IsRestored(value.name)) return {};
   json::object arguments{{"address", address()}, {"name", value.name}};
   const Result<json::object> present = node_->Call("user.values.get", arguments);
   if (present) return {};

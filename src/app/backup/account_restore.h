@@ -19,6 +19,7 @@ namespace app {
 struct RestoreReport {
   ImportReport mail;  // Its `failed` also counts settings that could not be restored.
   bool account_created = false;
+  bool account_undeleted = false;
   std::vector<std::string> mailboxes_created;
   std::uint64_t subscriptions = 0;
   bool quota_restored = false;
@@ -36,9 +37,12 @@ enum class Relation : std::uint8_t {
   kOther,     // It only has the same address or id.
 };
 
-// The address that the backup's account has in the node now, which differs after a rename. Nothing: it was removed, or
-// the node is of another site.
-base::Result<std::optional<std::string>> FindCurrentAddress(TransferNode* node, const BackupSource& source);
+struct CurrentAccount {
+  std::string address;  // It differs from the backup's after a rename. Of a removed account: the last one that it had.
+  bool is_removed = false;
+};
+// The backup's account in the node, found by its id. Nothing: it was purged, or the node is of another site.
+base::Result<std::optional<CurrentAccount>> FindCurrentAccount(TransferNode* node, const BackupSource& source);
 
 // Adds what is missing, and neither deletes mail nor replaces a setting. Every step may be repeated, so a run that was
 // interrupted is simply started again.
@@ -52,13 +56,15 @@ class AccountRestore {
       : node_(node), address_(std::move(address)), source_(source), progress_(progress), tell_(std::move(tell)) {}
 
   // Errors: what stops the whole restore. A single mail or setting that fails is told and counted. kExists: the account
-  // has mail and may be another person's, and `may_merge` is false.
+  // may be another person's, and `may_merge` is false.
   base::Result<RestoreReport> Run(bool may_merge);
 
  private:
   // True: it existed, with another password hash than the backup's.
   base::Result<bool> CreateAccount();
   base::Result<> CheckMerge(bool may_merge);
+  // Of a new account: names the state that the backup has and a restore does not bring back.
+  void TellWhatIsLost();
   bool IsSelected(const std::string& mailbox) const;
   base::Result<> RestoreValues();
   base::Result<> RestoreValue(const store::AccountValue& value);

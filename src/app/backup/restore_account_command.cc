@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "accounts/site.h"
 #include "admin/control/json_values.h"
 #include "app/backup/account_restore.h"
 #include "app/backup/backup_contents.h"
@@ -43,6 +44,7 @@ std::string Summary(const RestoreReport& report, const std::string& run) {
                                  ReadableBytes(mail.bytes), mail.mailboxes, mail.were_there);
   if (mail.failed > 0) text += fmt::format("; {} could not be restored", mail.failed);
   text += fmt::format("\nfrom backup {}\n", run);
+  if (report.account_undeleted) text += "undeleted the removed account, with its role and its rights\n";
   if (report.account_created) text += "created the account with its password\n";
   if (!report.mailboxes_created.empty()) {
     text += Printable(fmt::format("created the mailboxes {}", fmt::join(report.mailboxes_created, ", "))) + "\n";
@@ -65,10 +67,25 @@ base::Result<std::unique_ptr<BackupSource>> OpenUnderAnyAddress(TransferNode* no
     options.address = std::move(former);
     auto earlier = BackupSource::Open(options);
     if (!earlier) continue;
-    ASSIGN_OR_RETURN(const auto current, FindCurrentAddress(node, **earlier));
-    if (current == address) return earlier;
+    ASSIGN_OR_RETURN(const auto current, FindCurrentAccount(node, **earlier));
+    if (current && !current->is_removed && current->address == address) return earlier;
   }
   return source;
+}
+
+// A removed account has more than any backup: its id, its rights, and its newest mail and credentials. Returns its
+// address. Nothing: another account has that now.
+base::Result<std::optional<std::string>> UndeleteForRestore(TransferNode* node, const BackupSource& source,
+                                                            const ImportRun::Listener& tell) {
+  const std::string id = accounts::KeyOf(source.contents().account().id);
+  const auto undeleted = node->Call("user.undelete", {{"account", id}});
+  if (!undeleted && undeleted.error().code() == Errc::kExists) {
+    tell(fmt::format("the backup's account is removed; `posthorn user undelete {} --to ADDRESS` brings it back", id));
+    return std::nullopt;
+  }
+  if (!undeleted) return Error(undeleted.error()).In("undelete the removed account " + id);
+  for (const std::string& warning : TextsOf(*undeleted, "warnings")) tell(Printable(warning));
+  return TextOf(*undeleted, "address");
 }
 
 }  // namespace
@@ -128,11 +145,14 @@ base::Result<int> BackupSubcommands::RestoreAccount(const std::vector<std::strin
   auto source = OpenUnderAnyAddress(&node, SelectionOf(run, &bar));
   bar.Finish();
   if (!source) return FailWithOtherRuns(all_runs, run, source.error());
-  ASSIGN_OR_RETURN(const auto current, FindCurrentAddress(&node, **source));
-  const std::string address = current.value_or(address_);
-
   TransferProgress progress(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   const auto tell = [this](const std::string& sentence) { invocation_->Warn("posthorn: " + sentence + "\n"); };
+  ASSIGN_OR_RETURN(const auto current, FindCurrentAccount(&node, **source));
+  std::optional<std::string> undeleted;
+  if (current && current->is_removed) {
+    ASSIGN_OR_RETURN(undeleted, UndeleteForRestore(&node, **source, tell));
+  }
+  const std::string address = current && !current->is_removed ? current->address : undeleted.value_or(address_);
   if (address != address_)
     tell(Printable(fmt::format("{} has been renamed, so its mail goes to {}", address_, address)));
   if (const auto config = node::LoadConfig(invocation_->ConfigPath()); config && node::ReadNewVolumeMark(*config)) {
@@ -141,7 +161,8 @@ base::Result<int> BackupSubcommands::RestoreAccount(const std::vector<std::strin
         "this node started without its data, so it goes on deferring mail for unknown recipients; to bring back the "
         "whole site, stop it and restore without --account");
   }
-  ASSIGN_OR_RETURN(const auto report, AccountRestore(&node, address, source->get(), &progress, tell).Run(force_));
+  ASSIGN_OR_RETURN(auto report, AccountRestore(&node, address, source->get(), &progress, tell).Run(force_));
+  report.account_undeleted = undeleted.has_value();
   const bool did_nothing = !report.HasChanges() && report.mail.failed == 0;
   if (did_nothing && report.mail.were_there == 0) {
     const std::string where = mailboxes_.empty() ? "" : fmt::format(" in {}", fmt::join(mailboxes_, ", "));

@@ -55,6 +55,7 @@ struct ImportJob {
 struct ImportCounts {
   std::uint64_t created = 0;
   std::uint64_t existing = 0;
+  std::vector<std::string> warnings{};
 };
 
 Result<std::string> ReadImportFile(const Invocation& invocation, const std::string& path) {
@@ -103,6 +104,9 @@ Result<ImportCounts> SendBatches(const Invocation& invocation, admin::ControlCli
     }
     counts.created += NumberOf(*answer, "created");
     counts.existing += NumberOf(*answer, "existing");
+    for (std::string& warning : TextsOf(*answer, "warnings")) {
+      if (counts.warnings.size() < kErrorsShownMax) counts.warnings.push_back(std::move(warning));
+    }
     done += size;
     bar.Update(is_dry_run ? "checking" : "importing", ProgressUnit::kThings, done, job->entries.size());
   }
@@ -137,6 +141,7 @@ Result<> RunImport(const Invocation& invocation, admin::ControlClient* node, Imp
     if (!job.errors.empty())
       return ReportLineErrors(invocation, job.path, std::move(job.errors), "the same command goes on from there");
   }
+  for (const std::string& warning : counts.warnings) invocation.Warn("warning: " + Printable(warning) + "\n");
   if (invocation.is_json()) {
     invocation.PrintJson({{"created", counts.created}, {"existing", counts.existing}, {"dry_run", is_dry_run}});
     return {};
