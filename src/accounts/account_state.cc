@@ -18,8 +18,9 @@ constexpr StateRow kStateRows[] = {
      .restore = kLost, .note = "Only the API and the console refuse. A command warns."},
     {.name = "directory user", .removal = kRefuses, .erasure = kRefuses, .restore = kKept,
      .note = "Refused while the directory has the user, because it would create the account again."},
-    {.name = "legal hold", .records = {"hold/", "hold-origins/"}, .purge = kRefuses, .erasure = kRefuses,
-     .restore = kLost, .note = "A hold on the account or on its domain."},
+    {.name = "legal hold", .records = {"hold/", "hold-origins/"}, .undelete = Handled(kKept), .purge = kRefuses,
+     .erasure = kRefuses, .restore = kLost,
+     .note = "A hold on the account or on its domain, which also covers it in another domain."},
 
     // ---- Access. It comes first, so that it ends even if a later handler takes long. ----
     {.name = "sessions", .lock = Handled(kEnded), .new_password = Handled(kEnded), .demotion = Handled(kEnded),
@@ -45,6 +46,8 @@ constexpr StateRow kStateRows[] = {
      .note = "Its protocols, sending limit and other exceptions from the domain's policy."},
     {.name = "role", .records = {"role/"}, .lock = kSuspended, .demotion = kEnded, .removal = Handled(kDetached),
      .undelete = Handled(kRestored), .restore = kLost},
+    {.name = "search right", .records = {"search-right/"}, .lock = Handled(kEnded), .demotion = Handled(kEnded),
+     .removal = Handled(kEnded), .restore = kLost, .note = "The right to search across mailboxes."},
 
     // ---- Addresses and rights ----
     {.name = "address", .records = {"placement/", "removed/", "erasure/"}, .rename = kFollows, .removal = kDetached,

@@ -10,20 +10,28 @@
 
 #include <fmt/format.h>
 
+#include "accounts/legal_hold.h"
 #include "accounts/site.h"
 #include "async/deadline.h"
 #include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "mail/ascii.h"
 
 namespace accounts {
 namespace {
 
-constexpr std::size_t kAuditTextBytesMax = 2000;
 constexpr std::size_t kAuditEntriesAtOnce = 16;
 
 std::string KeyOfTime(base::WallTime time) {
   return fmt::format("{:016x}", ~static_cast<std::uint64_t>(base::MicrosOf(time)));
+}
+
+// An entry is about its actor, and about the address or domain with which its target begins.
+async::Task<base::Result<>> CheckEntryNotHeld(gateway::Client* mail, AuditEntry entry) {
+  const std::string target = mail::LowerAscii(entry.target.substr(0, entry.target.find(' ')));
+  if (entry.actor.contains('@')) CO_RETURN_IF_ERROR(co_await CheckAddressNotHeld(mail, entry.actor));
+  co_return co_await (target.contains('@') ? CheckAddressNotHeld(mail, target) : CheckDomainNotHeld(mail, target));
 }
 
 }  // namespace
@@ -36,7 +44,7 @@ async::Task<bool> AuditLog::Add(AuditEntry entry, std::chrono::milliseconds most
   }
   entry.time = world_.clock->WallNow();
   for (std::string* const text : {&entry.target, &entry.details, &entry.error})
-    text->resize(std::min(text->size(), kAuditTextBytesMax));
+    text->resize(std::min(text->size(), kTextBytesMax));
   waiting_.push_back(PutRow(KeyOfTime(entry.time) + base::RandomHex(4), entry));
   const std::uint64_t position = written_ + waiting_.size();
   changed_.NotifyAll();
@@ -72,7 +80,10 @@ async::Task<base::Result<>> AuditLog::RemoveOlderThan(std::chrono::days age) {
     if (old.empty()) co_return base::Result<>();
     std::vector<store::ValueChange> removals;
     for (const auto& [key, entry] : old) {
-      if (base::AgeOf(*world_.clock, entry.time) >= age) removals.push_back(RemoveRow<AuditEntry>(key));
+      if (base::AgeOf(*world_.clock, entry.time) < age) continue;
+      const base::Result<> allowed = co_await CheckEntryNotHeld(world_.mail, entry);
+      if (!allowed && allowed.error().code() != base::Errc::kDenied) co_return allowed;
+      if (allowed) removals.push_back(RemoveRow<AuditEntry>(key));
     }
     after = old.back().first;
     if (removals.empty()) continue;

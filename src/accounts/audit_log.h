@@ -54,6 +54,9 @@ class AuditLog {
     std::function<bool()> may_write;
   };
 
+  // A longer target, details or error is cut off.
+  static constexpr std::size_t kTextBytesMax = 2000;
+
   explicit AuditLog(World world)
       : world_(std::move(world)), changed_(world_.executor), writer_(world_.executor, "audit log") {}
 
@@ -69,6 +72,7 @@ class AuditLog {
                                                                                   std::uint32_t limit);
   // The `after` from which List() gives the entries that are older than `time`.
   static std::string KeyBefore(base::WallTime time);
+  // Entries about what is under a legal hold stay.
   async::Task<base::Result<>> RemoveOlderThan(std::chrono::days age);
 
  private:

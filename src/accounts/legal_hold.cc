@@ -79,9 +79,13 @@ Task<Result<>> CheckAddressNotHeld(gateway::Client* mail, std::string address) {
   CO_RETURN_IF_ERROR(co_await mail->AwaitSiteRevision());
   if (!mail->site_table().MayHave(LegalHold::kName)) co_return Result<>();
   const Result<store::Account> account = co_await mail->FindAccount(CurrentAddress(mail->site_table(), address));
-  if (IsNotFound(account)) co_return co_await CheckDomainNotHeld(mail, std::string(DomainOf(address)));
-  CO_RETURN_IF_ERROR(account);
-  co_return co_await CheckNotHeld(mail, *account);
+  if (!IsNotFound(account)) CO_RETURN_IF_ERROR(account);
+  if (account) co_return co_await CheckNotHeld(mail, *account);
+  const Tenures tenures = FindRow<Tenures>(mail->site_table(), address).value_or(Tenures());
+  for (const Tenure& tenure : tenures.ended) {
+    if (IsHeld(mail->site_table(), {.id = tenure.account, .address = address})) co_return HeldError(address);
+  }
+  co_return co_await CheckDomainNotHeld(mail, std::string(DomainOf(address)));
 }
 
 Task<Result<>> CheckRecipientsNotHeld(const Site* site, queue::QueuedMail mail) {

@@ -51,7 +51,8 @@ bool IsHeld(const store::SiteTable& table, const store::Account& account);
 async::Task<base::Result<>> CheckNotHeld(gateway::Client* mail, store::Account account);
 // The same for a hold on the domain itself.
 async::Task<base::Result<>> CheckDomainNotHeld(gateway::Client* mail, std::string domain);
-// The same for the account that has this canonical address or was renamed from it, or else for the address's domain.
+// The same for the account that has this canonical address or was renamed from it. If there is none: for the address's
+// former owners and its domain.
 async::Task<base::Result<>> CheckAddressNotHeld(gateway::Client* mail, std::string address);
 // The same for each account that still waits for this mail, which is to be removed from the queue or the quarantine.
 async::Task<base::Result<>> CheckRecipientsNotHeld(const Site* site, queue::QueuedMail mail);

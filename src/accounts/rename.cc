@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "accounts/aliases.h"
+#include "accounts/legal_hold.h"
 #include "accounts/lifecycle/handlers.h"
 #include "accounts/tenure.h"
 #include "gateway/sharing.h"
@@ -50,6 +51,7 @@ class Renaming {
   // `old` is null if the account has its new address already.
   Task<Result<>> TakeSteps(const store::Account* old) {
     if (old != nullptr) {
+      CO_RETURN_IF_ERROR(co_await CarryDomainHolds(site_, *old, to_));
       CO_RETURN_IF_ERROR(co_await Prepare(*old));
       CO_RETURN_IF_ERROR(co_await EndTenure(site_, old->id, from_));
       CO_RETURN_IF_ERROR(co_await mail_->RenameAccount(*old, to_));

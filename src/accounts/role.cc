@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "accounts/aliases.h"
+#include "accounts/search_right.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
 
@@ -64,7 +65,8 @@ async::Task<base::Result<bool>> MayManage(const Site* site, Role role, store::Ac
   if (role.level == Level::kAdministrator) co_return true;
   ASSIGN_OR_CO_RETURN(const bool is_archive, co_await IsOrWasArchive(site, account));
   ASSIGN_OR_CO_RETURN(const Role other, co_await ReadRole(site->mail, account.id));
-  co_return !is_archive && role.Covers(account.address, other);
+  ASSIGN_OR_CO_RETURN(const auto search_right, co_await ReadRow<SearchRight>(site->mail, KeyOf(account.id)));
+  co_return !is_archive && !search_right && role.Covers(account.address, other);
 }
 
 }  // namespace accounts

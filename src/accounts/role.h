@@ -57,7 +57,8 @@ struct ArchiveMark {
 // Whether the account has the mail of others, as the archive of the site or of a domain. Thread: the engine's.
 async::Task<base::Result<bool>> IsOrWasArchive(const Site* site, store::Account account);
 
-// Whether `role` may manage the account, or log in to it. Only an administrator may do that with an archive.
+// Whether `role` may manage the account, or log in to it. Only an administrator may do that with an archive, or
+// with an account that has the right to search the mail of others.
 // Thread: the engine's.
 async::Task<base::Result<bool>> MayManage(const Site* site, Role role, store::Account account);
 

@@ -75,8 +75,8 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
         DomainSubcommand,     AliasSubcommand,       MailingListSubcommand, AppPasswordSubcommand, RoleSubcommand,
         PolicySubcommand,     TokenSubcommand,       MigrateSubcommand,     QuarantineSubcommand,  AuditSubcommand,
         ForwardingSubcommand, OutOfOfficeSubcommand, SendAsSubcommand,      TeamSubcommand,        AclSubcommand,
-        UndeleteSubcommand,   SieveSubcommand,       QueueSubcommand,       TraceSubcommand,       FilterSubcommand,
-        ClusterSubcommand}) {
+        UndeleteSubcommand,   HoldSubcommand,        ComplianceSubcommand,  SieveSubcommand,       QueueSubcommand,
+        TraceSubcommand,      FilterSubcommand,      ClusterSubcommand}) {
     AddSubcommand(&root, &invocation, make());
   }
   AddSendmail(&root, &invocation);

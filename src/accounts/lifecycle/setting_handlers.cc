@@ -16,6 +16,7 @@
 #include "accounts/migration_row.h"
 #include "accounts/policy.h"
 #include "accounts/profile.h"
+#include "accounts/search_right.h"
 #include "accounts/send_as.h"
 
 namespace accounts {
@@ -89,6 +90,10 @@ Task<Result<>> PurgeSendAsRights(const Site* site, const AccountChange* change) 
   return RemoveSendAsRights(site, change->account.id);
 }
 
+Task<Result<>> CarryHoldsOfRemoved(const Site* site, const AccountChange* change) {
+  return CarryDomainHolds(site, change->account, change->account.address);
+}
+
 Task<Result<>> CheckHasNoHold(const Site* site, const AccountChange* change) {
   return CheckNotHeld(site->mail, change->account);
 }
@@ -99,6 +104,9 @@ void AddSettingHandlers(const Site* site) {
   AccountEvents* const events = site->events;
   for (const Event event : {Event::kPurge, Event::kErasure})
     events->On("legal hold", event, std::bind_front(CheckHasNoHold, site));
+  events->On("legal hold", Event::kUndelete, std::bind_front(CarryHoldsOfRemoved, site));
+  for (const Event event : {Event::kLock, Event::kDemotion, Event::kRemoval})
+    events->On("search right", event, std::bind_front(RemoveRowOfAccount<SearchRight>, site));
   events->On("app passwords", Event::kNewPassword, std::bind_front(RevokeAppPasswords, site));
   events->On("tokens", Event::kNewPassword, std::bind_front(RevokeOwnTokens, site));
   events->On("app password rule", Event::kPurge, std::bind_front(RemoveRowOfAccount<AppPasswordsOnly>, site));

@@ -187,7 +187,8 @@ json::object AuditJson(const CommandTable* table, const std::string& /*key*/, co
 
 // The target of most commands begins with an address or a domain of the site. The others are for administrators only.
 bool IsAboutDomains(const accounts::AuditEntry& entry, const std::vector<std::string>& domains) {
-  constexpr std::array<std::string_view, 6> kOthers{"role.", "senders.", "token.", "queue.", "cluster.", "quarantine."};
+  constexpr std::array<std::string_view, 8> kOthers{"role.",    "senders.",    "token.", "queue.",
+                                                    "cluster.", "quarantine.", "hold.",  "compliance."};
   if (std::ranges::any_of(kOthers, [&entry](std::string_view prefix) { return entry.action.starts_with(prefix); }))
     return false;
   const std::string first = mail::LowerAscii(entry.target.substr(0, entry.target.find(' ')));
@@ -216,18 +217,21 @@ Answer ListAudit(accounts::AuditLog* audit, const CommandTable* table, op::Audit
 // The change has been made, so its answer waits for the entry only briefly. The entry is not lost by that.
 async::Task<void> AuditCommand(accounts::AuditLog* audit, CommandReport report) {
   if (report.name == "volume.checkpoint") co_return;  // It changes nothing that anybody could see.
-  const Caller& caller = report.caller;
-  accounts::AuditEntry entry{.actor = caller.actor.empty() ? fmt::format("uid {}", caller.user_id) : caller.actor,
-                             .source = caller.is_queue_page ? "queue page" : "socket",
-                             .action = std::move(report.name),
-                             .target = std::move(report.target),
-                             .details = std::move(report.details),
-                             .error = std::move(report.error)};
-  if (!caller.client_ip.empty()) entry.source = caller.client_ip;
+  accounts::AuditEntry entry = AuditEntryOf(report.caller);
+  entry.action = std::move(report.name);
+  entry.target = std::move(report.target);
+  entry.details = std::move(report.details);
+  entry.error = std::move(report.error);
   if (!report.is_batch || !audit->IsRepeated(entry)) co_await audit->Add(std::move(entry), std::chrono::seconds(1));
 }
 
 }  // namespace
+
+accounts::AuditEntry AuditEntryOf(const Caller& caller) {
+  const char* const local_source = caller.is_queue_page ? "queue page" : "socket";
+  return {.actor = caller.actor.empty() ? fmt::format("uid {}", caller.user_id) : caller.actor,
+          .source = caller.client_ip.empty() ? local_source : caller.client_ip};
+}
 
 void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, CommandTable* table) {
   table->Add<op::AppPasswordAdd>(AddAppPassword, parts);

@@ -17,8 +17,9 @@
 #include "admin/control/every_node.h"
 
 namespace accounts {
+struct AuditEntry;
 class AuditLog;
-}
+}  // namespace accounts
 namespace console {
 class Activity;
 }
@@ -56,6 +57,9 @@ void AddTokenCommands(const AccountParts* parts, CommandTable* table);
 async::Task<base::Result<store::Account>> FindPerson(const AccountParts* parts, op::ScopedAddress address);
 // Errors: kNotFound (the site lacks one of them).
 base::Result<> CheckDomainsOfRole(const AccountParts* parts, const accounts::Role& role);
+
+// With the actor and the source.
+accounts::AuditEntry AuditEntryOf(const Caller& caller);
 
 // The canonical form of an address as a person types it. Errors: kInvalid.
 base::Result<std::string> CanonicalAddress(const std::string& typed);

@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/search_right.h"
 #include "admin/api/messages.h"
 #include "admin/console/console_pages.h"
 #include "auth/scram_keys.h"
@@ -123,6 +124,9 @@ BrowserSessions::Answer BrowserSessions::Show(Request request, std::chrono::seco
   if (!actor && actor.error().code() != Errc::kDenied) co_return ResponseOf(Error(actor.error()));
   json::object session{{"oidc", LoginProvider() != nullptr}, {"idle_seconds", lasts.count()}};
   if (actor) session["me"] = ToJson(*actor);
+  if (actor && actor->login &&
+      access_->mail()->site_table().Find(accounts::SearchRight::kName, accounts::KeyOf(actor->login->owner)))
+    session["may_search"] = true;
   co_return ResponseOf(session);
 }
 

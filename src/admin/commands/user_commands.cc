@@ -14,6 +14,7 @@
 #include "accounts/api_tokens.h"
 #include "accounts/app_passwords.h"
 #include "accounts/domains.h"
+#include "accounts/legal_hold.h"
 #include "accounts/lifecycle/handlers.h"
 #include "accounts/lifecycle/removal.h"
 #include "accounts/login_state.h"
@@ -266,7 +267,12 @@ Answer UserCommands::Remove(op::UserRemove request) {
       request.purge || !parts_.site->may_write_rows() ? std::chrono::days(0) : parts_.site->keep_removed();
   // Not under the lock, since it may wait for a directory.
   CO_RETURN_IF_ERROR(co_await parts_.site->events->Check(accounts::Event::kRemoval, &change));
-  if (const Result<> removed = co_await RemoveUnderLock(kept.count() == 0, &change); !removed)
+  bool purges = kept.count() == 0;
+  if (!request.purge && accounts::IsHeld(parts_.mail->site_table(), change.account)) {
+    purges = false;
+    change.Warn("it is under a legal hold, so it is kept with its mail until that is lifted");
+  }
+  if (const Result<> removed = co_await RemoveUnderLock(purges, &change); !removed)
     co_return OfAccount(removed.error(), address);
   change.account.address = address;
   json::object answer = ResultOf(change);

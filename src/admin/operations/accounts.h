@@ -213,7 +213,8 @@ struct MigrateFinish : OfAccount {
 
 struct MigrateLeftOut : OfAccount {
   static constexpr Declaration kDeclaration{"migrate.left_out", kReads,
-      "List the messages of an account that could not be fetched, by folder and UID at the old server", &kLeftOut};
+      "List the messages of an account that could not be fetched, by folder and UID at the old server", &kLeftOut,
+      {{"GET", "/migrations/{address}/left-out", kHelpDesk}}};
 };
 
 struct MigrateRemove : OfAccount {

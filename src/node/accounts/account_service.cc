@@ -180,6 +180,16 @@ void AccountService::AddStateHandlers() {
     events_.On("sender lists", event, std::bind_front(&AccountService::MoveSenderLists, this, event));
 }
 
+void AccountService::AddComplianceCommands(admin::CommandTable* table) {
+  search_parts_ = {.accounts = &command_parts_,
+                   .audit = &audit_,
+                   .reader = {.mail = site_.mail, .replica = parts_->store->deleted(), .every_node = &*every_node_},
+                   .secret = [parts = parts_] { return parts->authenticator->scram_secret(); }};
+  admin::AddHoldCommands(&command_parts_, table);
+  admin::AddSearchRightCommands(&command_parts_, table);
+  admin::AddMailSearchCommands(&search_parts_, table);
+}
+
 void AccountService::AddCommands() {
   admin::CommandTable* const table = parts_->commands->table();
   command_parts_ = {.site = &site_,
@@ -204,6 +214,7 @@ void AccountService::AddCommands() {
   admin::AddSecureCommand(&command_parts_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
   AddSenderCommands(table);
+  AddComplianceCommands(table);
   AddStateHandlers();
   admin::AddQuarantineCommands(&site_, parts_->held_mail->releases(), table);
   erasure_.emplace(parts_, &command_parts_, &audit_).AddTo(table);

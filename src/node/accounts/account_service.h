@@ -19,6 +19,7 @@
 #include "admin/accounts/parts.h"
 #include "admin/api/api_server.h"
 #include "admin/commands/sender_commands.h"
+#include "admin/compliance/commands.h"
 #include "admin/operations/node.h"
 #include "async/task_group.h"
 #include "async/task_lock.h"
@@ -63,6 +64,7 @@ class AccountService {
   explicit AccountService(Node::Parts* parts);
 
   void Set(const AccountServers& servers);
+  void AddComplianceCommands(admin::CommandTable* table);
   void AddSenderCommands(admin::CommandTable* table);
   void AddStateHandlers();
   async::Task<base::Result<>> CheckIsNotInDirectory(const accounts::AccountChange* change);
@@ -91,6 +93,7 @@ class AccountService {
   ManagedDomains domains_;
   std::optional<admin::EveryNode> every_node_;  // These are made by AddCommands().
   admin::AccountParts command_parts_;
+  admin::SearchParts search_parts_;
   std::optional<accounts::ListedSenders> listed_senders_;  // These two only if the node has a filter.
   std::optional<admin::SenderCommands> sender_commands_;
   std::optional<Erasure> erasure_;

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "accounts/aliases.h"
+#include "accounts/legal_hold.h"
 #include "accounts/profile.h"
 #include "admin/accounts/removal_commands.h"
 #include "admin/control/json_values.h"
@@ -212,6 +213,11 @@ Task<Result<>> Erasure::Step() {
   Result<> result;
   Rows due;
   for (const auto& [id, row] : rows) {
+    const store::Account erased{.id = row.account, .address = row.addresses.front()};
+    if (const Result<> allowed = co_await accounts::CheckNotHeld(parts_->mail(), erased); !allowed) {
+      result = Error(Errc::kBusy, allowed.error().message());
+      continue;
+    }
     const std::vector<std::uint32_t> left = NodesLeft(row);
     if (row.is_removed() && std::ranges::count(left, parts_->every_node->self()) > 0) due.emplace_back(id, row);
     if (!node_->accounts->IsCoordinator() || (row.is_removed() && !left.empty())) continue;

@@ -8,9 +8,11 @@
 #include "accounts/created_tokens.h"
 #include "accounts/domains.h"
 #include "accounts/group_rights.h"
+#include "accounts/legal_hold.h"
 #include "accounts/migration_row.h"
 #include "accounts/profile.h"
 #include "accounts/role.h"
+#include "accounts/search_right.h"
 #include "console/activity.h"
 #include "console/reports.h"
 #include "console/second_factor.h"
@@ -48,6 +50,9 @@ TEST_F(GoldenRecords, OfTheSiteTable) {
   EXPECT_TRUE(IsSiteRow(accounts::MailingList{{"bob@a.test"}, true, {"@b.test"}, "ann@a.test", "Staff", "g1"}));
   EXPECT_TRUE(IsSiteRow(store::Placement{id_}));
   EXPECT_TRUE(IsSiteRow(role_));
+  EXPECT_TRUE(IsSiteRow(accounts::LegalHold{"bob@a.test", "Case 17", "uid 0", first_}));
+  EXPECT_TRUE(IsSiteRow(accounts::HoldOrigins{{"@01"}}));
+  EXPECT_TRUE(IsSiteRow(accounts::SearchRight{{{"01", "a.test"}}, "uid 0", first_}));
   EXPECT_TRUE(IsSiteRow(filter::known::ListedRow{true, 10}));
   EXPECT_TRUE(IsSiteRow(accounts::GroupRights{id_, {{"staff@a.test", 3}}, {"bob@a.test"}}));
   EXPECT_TRUE(IsSiteRow(

@@ -1,0 +1,72 @@
+#include "admin/compliance/mail_query.h"
+
+#include <charconv>
+#include <chrono>
+#include <cstddef>
+#include <initializer_list>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "admin/accounts/parts.h"
+#include "base/utc_time.h"
+
+namespace admin {
+namespace {
+
+using base::Result;
+using imap::SearchKey;
+
+Result<std::chrono::sys_days> ParseSoughtDay(const std::string& text) {
+  const auto number_at = [&text](std::size_t offset, std::size_t size) {
+    unsigned number = 0;
+    if (offset + size <= text.size()) std::from_chars(text.data() + offset, text.data() + offset + size, number);
+    return number;
+  };
+  const std::chrono::sys_days day = std::chrono::year(static_cast<int>(number_at(0, 4))) /
+                                    std::chrono::month(number_at(5, 2)) / std::chrono::day(number_at(8, 2));
+  if (base::FormatUtc(day, "%Y-%m-%d") == text) return day;
+  return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is not a day; write it as 2026-12-24", text));
+}
+
+}  // namespace
+
+Result<SearchScope> ScopeOfQuery(const op::MailQuery& request) {
+  SearchScope scope;
+  for (const std::string& address : request.accounts) {
+    ASSIGN_OR_RETURN(scope.addresses.emplace_back(), CanonicalAddress(address));
+  }
+  for (const std::string& domain : request.domains) {
+    ASSIGN_OR_RETURN(scope.domains.emplace_back(), CanonicalDomainName(domain));
+  }
+  return scope;
+}
+
+Result<SearchKey> KeyOfQuery(const op::MailQuery& request) {
+  SearchKey all;
+  std::size_t header_keys = 0;
+  const auto seek = [&](const std::string& text, std::initializer_list<const char*> fields) {
+    SearchKey any{.kind = SearchKey::Kind::kOr};
+    if (text.empty()) return;
+    for (const char* const field : fields)
+      any.children.push_back(
+          {.kind = SearchKey::Kind::kHeader, .field = field, .text = text, .text_index = header_keys++});
+    all.children.push_back(std::move(any));
+  };
+  seek(request.from, {"From"});
+  seek(request.to, {"To", "Cc", "Bcc", "Delivered-To"});
+  seek(request.subject, {"Subject"});
+  if (!request.text.empty()) all.children.push_back({.kind = SearchKey::Kind::kText, .text = request.text});
+  if (!request.since.empty()) {
+    ASSIGN_OR_RETURN(const std::chrono::sys_days first, ParseSoughtDay(request.since));
+    all.children.push_back({.kind = SearchKey::Kind::kSince, .date = first});
+  }
+  if (!request.until.empty()) {
+    ASSIGN_OR_RETURN(const std::chrono::sys_days last, ParseSoughtDay(request.until));
+    all.children.push_back({.kind = SearchKey::Kind::kBefore, .date = last + std::chrono::days(1)});
+  }
+  return all;
+}
+
+}  // namespace admin

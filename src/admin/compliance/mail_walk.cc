@@ -1,0 +1,177 @@
+#include "admin/compliance/mail_walk.h"
+
+#include <algorithm>
+#include <chrono>
+#include <ranges>
+#include <span>
+
+#include <fmt/format.h>
+
+#include "accounts/site.h"
+#include "async/deadline.h"
+#include "imap/proto/search_evaluation.h"
+#include "mailboxes/mailboxes.h"
+#include "mailboxes/search/folder_search.h"
+
+namespace admin {
+namespace {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::uint32_t kWalkedAccountsAtOnce = 100;
+constexpr std::uint32_t kWalkedMailsAtOnce = 500;
+constexpr std::uint32_t kWalkedDeletedAtOnce = 20;
+constexpr std::chrono::milliseconds kFolderDeletionWait{50};
+
+}  // namespace
+
+Task<Result<>> MailWalk::Step() {
+  if (turn_.IsOver()) co_await turn_.Pass();
+  if (at_.account == store::AccountId()) co_return co_await BeginAccount();
+  if (!at_.matches.empty()) co_return co_await TakeMatch();
+  Result<> searched = co_await (at_.is_in_deleted ? SearchDeleted() : SearchFolders());
+  if (!accounts::IsNotFound(searched)) co_return searched;
+  warnings_.push_back(at_.address + " was removed for good during the search");
+  EndAccount();
+  co_return Result<>();
+}
+
+Task<Result<std::optional<std::string>>> MailWalk::Read(std::uint64_t offset) {
+  const WalkHit hit = at_.hit.value_or(WalkHit());
+  Result<std::string> piece = co_await (
+      at_.is_in_deleted ? reader_->Read(at_.account, hit.number, offset)
+                        : reader_->mail->ReadMessage(at_.mailbox, hit.number, offset, DeletedReader::kPieceBytes));
+  if (piece && piece->empty() && offset < hit.size_bytes) piece = Error(Errc::kCorrupt, "the message is too short");
+  if (piece) co_return *std::move(piece);
+  CO_RETURN_IF_ERROR(WarnOfSkipped(piece.error(), hit.folder));
+  co_return std::nullopt;
+}
+
+Task<Result<>> MailWalk::BeginAccount() {
+  if (upcoming_.empty()) {
+    ASSIGN_OR_CO_RETURN(const auto some, co_await scope_.List(reader_->mail, at_.after, kWalkedAccountsAtOnce));
+    upcoming_.assign(some.begin(), some.end());
+  }
+  is_done_ = upcoming_.empty();
+  if (is_done_) co_return Result<>();
+  SearchedAccount& next = upcoming_.front();
+  at_ = {.after = std::move(next.order),
+         .account = next.id,
+         .address = std::move(next.address),
+         .is_removed = next.is_removed,
+         .accounts_searched = at_.accounts_searched};
+  upcoming_.pop_front();
+  co_return Result<>();
+}
+
+void MailWalk::EndAccount() {
+  at_ = {.after = at_.after, .accounts_searched = at_.accounts_searched + 1};
+}
+
+Task<Result<>> MailWalk::SearchFolders() {
+  ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> folders, co_await reader_->mail->ListMailboxes(at_.account));
+  std::erase_if(folders, [this](const store::Mailbox& folder) {
+    const bool is_searched = folder.id < at_.mailbox || (folder.id == at_.mailbox && at_.next >= folder.uid_next);
+    return is_searched || !folder.exists || folder.messages == 0;
+  });
+  if (folders.empty()) {
+    at_.is_in_deleted = true;
+    at_.next = UINT32_MAX;
+    co_return Result<>();
+  }
+  const store::Mailbox& folder = *std::ranges::min_element(folders, {}, &store::Mailbox::id);
+  if (folder.id != at_.mailbox) at_.next = 1;
+  at_.mailbox = folder.id;
+  at_.folder = folder.name;
+  Result<> searched = co_await SearchSome(folder);
+  // The messages of a folder that has just been deleted are among the deleted mail.
+  co_return accounts::IsNotFound(searched) ? Result<>() : searched;
+}
+
+Task<Result<>> MailWalk::SearchSome(store::Mailbox folder) {
+  ASSIGN_OR_CO_RETURN(const auto states,
+                      co_await reader_->mail->ListStates(folder.id, at_.next, UINT32_MAX, kWalkedMailsAtOnce));
+  std::vector<std::uint32_t> uids;
+  for (const store::MessageState& state : states) uids.push_back(state.uid);
+  const store::UidList list{std::span<const std::uint32_t>(uids)};
+  const mailboxes::Services services{.client = reader_->mail};
+  mailboxes::Mailboxes owner(&services, {.address = at_.address, .account = at_.account});
+  const mailboxes::Folder opened = owner.OpenOwn(folder);
+  const mailboxes::Snapshot snapshot{&opened, &list, &turn_};
+  ASSIGN_OR_CO_RETURN(const mailboxes::SearchResult found, co_await mailboxes::Search(snapshot, &query_, {}));
+  if (found.unreadable) CO_RETURN_IF_ERROR(WarnOfSkipped(*found.unreadable, folder.name));
+  for (const std::uint32_t number : found.numbers) at_.matches.push_back(snapshot.uid(number));
+  std::ranges::reverse(at_.matches);
+  const std::uint32_t after_these = uids.empty() ? at_.next : uids.back() + 1;
+  at_.next = uids.size() == kWalkedMailsAtOnce ? after_these : std::max(after_these, folder.uid_next);
+  co_return Result<>();
+}
+
+Task<Result<>> MailWalk::SearchDeleted() {
+  if (at_.next == 0) {
+    EndAccount();
+    co_return Result<>();
+  }
+  ASSIGN_OR_CO_RETURN(
+      const store::DeletedPage page,
+      co_await reader_->mail->ListDeleted(at_.account, {.below = at_.next, .limit = kWalkedDeletedAtOnce}));
+  if (page.is_incomplete && at_.next == UINT32_MAX) {
+    co_await async::Sleep(kFolderDeletionWait);
+    co_return Result<>();
+  }
+  for (const store::DeletedItem& item : page.items) {
+    if (!IsMessage(item.kind)) continue;
+    const Result<bool> matches = co_await Matches(item);
+    if (!matches) CO_RETURN_IF_ERROR(WarnOfSkipped(matches.error(), item.mailbox_name));
+    if (matches.value_or(false)) at_.matches.push_back(item.number);
+  }
+  std::ranges::reverse(at_.matches);
+  at_.next = page.next;
+  co_return Result<>();
+}
+
+Task<Result<bool>> MailWalk::Matches(store::DeletedItem item) {
+  const imap::FlagSet no_flags;
+  const imap::Match by_date = imap::Matches(
+      query_, {.flags = &no_flags, .internal_date = std::chrono::floor<std::chrono::seconds>(item.internal_date)});
+  if (by_date == imap::Match::kYes || by_date == imap::Match::kNo) co_return by_date == imap::Match::kYes;
+  const bool needs_body = !imap::ContentTexts(query_).empty();
+  std::string message;
+  while (message.size() < item.size_bytes && (message.empty() || needs_body)) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await reader_->Read(at_.account, item.number, message.size()));
+    if (piece.empty()) co_return Error(Errc::kCorrupt, "the message is too short");
+    message += piece;
+  }
+  co_return co_await mailboxes::MatchesText(&query_, std::move(message), item.internal_date, &turn_);
+}
+
+Task<Result<>> MailWalk::TakeMatch() {
+  const std::uint32_t number = at_.matches.back();
+  at_.matches.pop_back();
+  if (at_.is_in_deleted) {
+    const Result<store::DeletedItem> item = co_await reader_->Find(at_.account, number);
+    if (!item) co_return WarnOfSkipped(item.error(), "deleted mail");
+    at_.hit = {item->mailbox_name, number, item->internal_date, item->size_bytes};
+    co_return Result<>();
+  }
+  const auto states = co_await reader_->mail->ListStates(at_.mailbox, number, number, 1);
+  if (!states || states->empty())
+    co_return WarnOfSkipped(states ? Error(Errc::kNotFound, "expunged") : states.error(), at_.folder);
+  at_.hit = {at_.folder, number, states->front().internal_date, states->front().size_bytes};
+  co_return Result<>();
+}
+
+Result<> MailWalk::WarnOfSkipped(const Error& error, const std::string& folder) {
+  if (error.code() != Errc::kNotFound && error.code() != Errc::kCorrupt) return Error(error);
+  std::string warning = fmt::format("mail of {} in {} {}", at_.address, folder,
+                                    error.code() == Errc::kCorrupt
+                                        ? "is damaged, and is missing or incomplete; see `posthorn mffs scrub`"
+                                        : "was moved or deleted during the search, and may be missing; search again");
+  if (std::ranges::count(warnings_, warning) == 0) warnings_.push_back(std::move(warning));
+  return {};
+}
+
+}  // namespace admin

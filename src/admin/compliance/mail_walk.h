@@ -1,0 +1,91 @@
+// MailWalk: goes through the folders and the deleted mail of many accounts, and finds the messages that match.
+// docs/design/legal-hold.md, "The search"
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "admin/compliance/deleted_reader.h"
+#include "admin/compliance/search_scope.h"
+#include "async/turn.h"
+#include "base/fields.h"
+#include "imap/proto/search_key.h"
+
+namespace admin {
+
+// A match in the account that the walk is at.
+struct WalkHit {
+  std::string folder{};
+  std::uint32_t number = 0;  // Its UID, or its number among the deleted mail.
+  base::WallTime received{};
+  std::uint64_t size_bytes = 0;
+
+  friend auto Fields(base::Of<WalkHit> auto& v) { return std::tie(v.folder, v.number, v.received, v.size_bytes); }
+};
+
+// All the state of a walk, so that any node can go on with it.
+struct WalkPosition {
+  std::string after{};         // SearchedAccount::order of the last account that was begun.
+  store::AccountId account{};  // 0: between two accounts.
+  std::string address{};       // These two are as in SearchedAccount.
+  bool is_removed = false;
+  bool is_in_deleted = false;  // The account's folders are done.
+  store::MailboxId mailbox{};  // Folders are searched in the order of their ids.
+  std::string folder{};
+  std::uint32_t next = 0;                // The first UID to look at, or DeletedQuery::below.
+  std::vector<std::uint32_t> matches{};  // Found, but not given out yet. The next one is the last.
+  std::optional<WalkHit> hit{};
+  std::uint64_t accounts_searched = 0;
+
+  friend auto Fields(base::Of<WalkPosition> auto& v) {
+    return std::tie(v.after, v.account, v.address, v.is_removed, v.is_in_deleted, v.mailbox, v.folder, v.next,
+                    v.matches, v.hit, v.accounts_searched);
+  }
+};
+
+// Deleted mail comes last in each account, so a message that is deleted during the walk is still found.
+//
+// Thread: the node's shard, in turns. Borrows the reader. Memory: one deleted message. Errors: those of the client.
+class MailWalk {
+ public:
+  MailWalk(const DeletedReader* reader, SearchScope scope, imap::SearchKey query, WalkPosition position)
+      : reader_(reader), scope_(std::move(scope)), query_(std::move(query)), at_(std::move(position)) {}
+
+  // Does a limited amount of work, which may set position().hit. Not while there is a hit, or when it is done.
+  async::Task<base::Result<>> Step();
+  // A piece of the hit. Nothing: it is damaged or gone, which warnings() then says.
+  async::Task<base::Result<std::optional<std::string>>> Read(std::uint64_t offset);
+  void DropHit() { at_.hit.reset(); }
+
+  bool is_done() const { return is_done_; }
+  const WalkPosition& position() const { return at_; }
+  // About messages that the result may lack.
+  const std::vector<std::string>& warnings() const { return warnings_; }
+
+ private:
+  async::Task<base::Result<>> BeginAccount();
+  void EndAccount();
+  async::Task<base::Result<>> SearchFolders();
+  async::Task<base::Result<>> SearchSome(store::Mailbox folder);
+  async::Task<base::Result<>> SearchDeleted();
+  async::Task<base::Result<bool>> Matches(store::DeletedItem item);
+  async::Task<base::Result<>> TakeMatch();
+  // Passes other errors on.
+  base::Result<> WarnOfSkipped(const base::Error& error, const std::string& folder);
+
+  const DeletedReader* reader_;
+  const SearchScope scope_;
+  const imap::SearchKey query_;
+  WalkPosition at_;
+  std::deque<SearchedAccount> upcoming_;
+  bool is_done_ = false;
+  std::vector<std::string> warnings_;
+  async::Turn turn_;
+};
+
+}  // namespace admin
