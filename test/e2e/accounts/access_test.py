@@ -1,0 +1,291 @@
+"""Access ends with its holder's own: logins as another user, console logins and tokens. And the two guided steps."""
+
+import contextlib
+import imaplib
+import json
+import os
+import poplib
+import smtplib
+import sys
+from collections.abc import Iterator
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.api_client import ApiClient
+from fixtures.authenticator_app import totp
+from fixtures.cluster_case import run_cluster_tests
+from fixtures.organisation import ALICE, BOB, CAROL, Json, OrganisationCase
+from fixtures.posthorn_node import free_port, wait_until
+from fixtures.user_sessions import rest_of
+
+from cluster_nodes import PASSWORD
+
+DAVE = "dave@example.test"
+NEW_PASSWORD = "quite another password"
+SCRIPT = 'require "copy"; redirect :copy "private@far.test";'
+
+
+class AccessCase(OrganisationCase):
+    """Alice is an administrator. Mail for far.test stays in the queue."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.start(more=f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]\n')
+        self.add(CAROL, DAVE)
+        self.posthorn("role", "set", ALICE, "admin")
+
+    def log_in(self, account: str, password: str = PASSWORD) -> ApiClient:
+        return ApiClient(self, ApiClient(self).call("POST", "/login", {"address": account, "password": password})["token"])
+
+    def token_by(self, creator: ApiClient, name: str, **more: str) -> ApiClient:
+        return ApiClient(self, creator.call("POST", "/tokens", {"name": name, "role": "admin"} | more)["token"])
+
+    def works(self, client: ApiClient) -> bool:
+        status = client.send("GET", "/me").status
+        self.assertIn(status, (200, 401))
+        return status == 200
+
+    def add_totp(self, account: str) -> None:
+        secret = self.node.call("second_factor.begin_totp", address=account)["secret"]
+        self.node.call("second_factor.confirm_totp", address=account, code=totp(secret))
+
+    def overview(self, account: str) -> Json:
+        return self.rows("user", "overview", account)[0]
+
+    @contextlib.contextmanager
+    def ending(self, login: str, password: str = PASSWORD) -> Iterator[None]:
+        """The body must end an IMAP session of this login before it returns."""
+        with self.imap(login, password) as session:
+            yield
+            with self.assertRaises((imaplib.IMAP4.abort, OSError)):
+                session.select()
+
+
+class LoginAsUserTest(AccessCase):
+    def test_the_session_ends_with_the_administrators_own_access(self) -> None:
+        self.posthorn("domain", "add", "other.test")
+        events = {"demoted": ("role", "set", "{}", "helpdesk"), "moved": ("role", "set", "{}", "domain-admin", "--domain", "other.test"),
+                  "kicked": ("user", "kick", "{}"), "locked": ("user", "lock", "{}"), "reset": ("user", "passwd", "{}", "--password-stdin"),
+                  "renamed": ("user", "rename", "{}", "new@example.test"), "removed": ("user", "remove", "{}", "--yes")}
+        self.add(*(f"{name}@example.test" for name in events))
+        with self.imap(CAROL) as own:
+            for name, words in events.items():
+                administrator = f"{name}@example.test"
+                self.posthorn("role", "set", administrator, "domain-admin", "--domain", "example.test")
+                with self.subTest(name), self.ending(f"{CAROL}*{administrator}"):
+                    (result,) = self.rows(*(word.format(administrator) for word in words)) if name != "reset" else [
+                        self.node.call("user.passwd", address=administrator, password=NEW_PASSWORD)]
+                    self.assertEqual(result.get("sessions_ended", 1), 1)
+            self.assertEqual(own.noop()[0], "OK")
+
+    def test_it_is_listed_for_both_accounts_in_each_protocol(self) -> None:
+        login = f"{CAROL}*{ALICE}"
+        with (self.imap(login) as imap, contextlib.closing(poplib.POP3(self.node.ip, self.node.ports["pop3"], 60)) as pop3,
+              contextlib.closing(smtplib.SMTP(self.node.ip, self.node.ports["submission"], "client.test", 60)) as smtp):
+            pop3.user(login)
+            pop3.pass_(PASSWORD)
+            smtp.login(login, PASSWORD)
+            for account in ([], [ALICE], [CAROL]):
+                listed = [(row["address"], row["administrator"]) for row in self.rows("user", "sessions", *account)]
+                self.assertEqual(listed, [(CAROL, ALICE)] * 3)
+            self.assertIn(ALICE, self.posthorn("user", "sessions", CAROL))
+            self.assertEqual(self.rows("user", "kick", ALICE)[0]["sessions_ended"], 3)
+            self.assertIn("BYE", rest_of(imap.file))
+            self.assertEqual((rest_of(pop3.file), smtp.getreply()[0]), ("", 421))
+
+    def test_a_password_alone_does_not_get_past_a_second_factor(self) -> None:
+        def assert_needs_app_password(user: str) -> None:
+            with self.assertRaisesRegex(imaplib.IMAP4.error, "CONTACTADMIN.*app password"), self.imap(f"{user}*{ALICE}"):
+                pass
+        self.node.call("second_factor.set", address=DAVE, app_passwords_only=True)
+        assert_needs_app_password(DAVE)
+        with self.imap(f"{CAROL}*{ALICE}") as session:
+            self.add_totp(ALICE)
+            assert_needs_app_password(CAROL)
+            self.assertIn("BYE", rest_of(session.file))
+        phone = self.posthorn("app-password", "add", ALICE, "phone").strip()
+        support = self.posthorn("app-password", "add", ALICE, "support", "--scope", "imap", "--other-accounts").strip()
+        self.assertFalse(self.logs_in(f"{DAVE}*{ALICE}", phone))
+        with self.ending(f"{DAVE}*{ALICE}", support):
+            self.posthorn("app-password", "revoke", ALICE, "support")
+        self.fails("no administrator", "app-password", "add", BOB, "support", "--other-accounts")
+        limited = ApiClient(self, self.posthorn("token", "add", "script", "user", "--account", ALICE).strip())
+        limited.call("POST", f"/accounts/{ALICE}/app-passwords", {"name": "wider", "other_accounts": True}, status=403)
+        limited.call("POST", f"/accounts/{ALICE}/app-passwords", {"name": "plain"})
+
+
+class LoginAsUserInClusterTest(AccessCase):
+    node_count = 2
+
+    test_sessions = LoginAsUserTest.test_the_session_ends_with_the_administrators_own_access
+
+    def test_tokens_and_the_queue_at_a_node_that_is_not_the_coordinator(self) -> None:
+        self.posthorn("role", "set", CAROL, "admin")
+        created = self.token_by(self.log_in(CAROL), "created")
+        self.assertEqual(self.rows("token", "list")[0]["creator"], CAROL)
+        self.submit("offer", CAROL, "victim@far.test")
+        with self.ending(f"{DAVE}*{CAROL}"):
+            self.assertFalse(self.rows("user", "secure", CAROL, "--yes")[0]["failed"])
+        self.assertFalse(self.works(created))
+        wait_until(lambda: len(self.rows("queue", "list", "--account", CAROL, "--state", "held")) == 1, "the hold")
+
+
+class TokenTest(AccessCase):
+    def test_a_token_ends_with_its_creators_access(self) -> None:
+        independent = ApiClient(self, self.posthorn("token", "add", "independent", "admin").strip())
+        self.token_by(independent, "rotated")
+        events = {"locked": [("user", "lock", "{}"), ("user", "unlock", "{}")], "removed": [("user", "remove", "{}", "--yes")],
+                  "demoted": [("role", "set", "{}", "helpdesk"), ("role", "set", "{}", "admin")]}
+        for name, commands in events.items():
+            creator = f"{name}@example.test"
+            self.add(creator)
+            self.posthorn("role", "set", creator, "admin")
+            first = self.token_by(self.log_in(creator), "first")
+            tokens = [first, self.token_by(first, "second"), self.token_by(first, "third", role="user", address=BOB)]
+            self.assertEqual([self.works(token) for token in tokens], [True] * 3)
+            listed = self.rows("token", "list", "--creator", creator)
+            self.assertEqual([(row["name"], row["creator"], row.get("parent"), "last_used" in row) for row in listed],
+                             [("first", creator, None, True), ("second", creator, "first", True), ("third", creator, "first", True)])
+            self.posthorn(*(word.format(creator) for word in commands[0]))
+            self.assertIn("first, second, third", self.warnings)
+            for words in commands[1:]:
+                self.posthorn(*(word.format(creator) for word in words))
+            self.assertEqual([self.works(token) for token in tokens], [False] * 3, name)
+        self.assertEqual([(row["name"], row["origin"]) for row in self.rows("token", "list")],
+                         [("independent", "command"), ("rotated", "command")])
+        self.posthorn("token", "revoke", "independent")
+        self.assertIn("still work: rotated", self.warnings)
+
+    def test_a_rename_keeps_tokens_and_a_new_password_ends_only_the_accounts_own(self) -> None:
+        created = self.token_by(self.log_in(ALICE), "created")
+        own = ApiClient(self, self.posthorn("token", "add", "own", "user", "--account", ALICE).strip())
+        self.posthorn("user", "rename", ALICE, "alicia@example.test")
+        self.assertEqual(self.rows("token", "list")[0]["creator"], "alicia@example.test")
+        self.posthorn("user", "passwd", "alicia@example.test", "--password-stdin", "--keep-sessions", stdin=NEW_PASSWORD)
+        self.assertTrue(self.works(own))
+        self.posthorn("user", "passwd", "alicia@example.test", "--password-stdin", stdin=NEW_PASSWORD + "!")
+        self.assertEqual([self.works(own), self.works(created)], [False, True])
+
+    def test_an_unlock_revives_no_login_and_failed_logins_are_listed(self) -> None:
+        def failures(account: str) -> list[str]:
+            return sorted(row["protocol"] for row in self.node.call("user.logins", address=account)["failed_logins"])
+        browser = self.log_in(CAROL)
+        self.posthorn("user", "lock", CAROL)
+        self.posthorn("user", "unlock", CAROL)
+        self.assertFalse(self.works(browser))
+        self.assertFalse(self.logs_in(DAVE, "guess"))
+        ApiClient(self).call("POST", "/login", {"address": DAVE, "password": "guess"}, status=401)
+        self.assertEqual(failures(DAVE), ["imap", "web"])
+        self.posthorn("user", "remove", DAVE, "--yes")
+        self.add(DAVE)
+        self.assertEqual(failures(DAVE), [])
+
+
+class GuidedStepTest(AccessCase):
+    @staticmethod
+    def actions_of(report: Json) -> dict[str, list[str]]:
+        return {action["action"]: action["items"] for action in report["actions"]}
+
+    def give_carol_everything(self) -> None:
+        for words in (("role", "set", CAROL, "admin"), ("alias", "add", "c@example.test", CAROL),
+                      ("alias", "add", "hr@example.test", CAROL, BOB), ("list", "add", "staff@example.test", CAROL, BOB),
+                      ("app-password", "add", CAROL, "phone"), ("token", "add", "own", "user", "--account", CAROL),
+                      ("sieve", "put", CAROL, "mine", self.file("script", SCRIPT), "--activate")):
+            self.posthorn(*words)
+        for team in ("info@example.test", "desk@example.test"):
+            self.node.call("team.add", address=team)
+        self.node.call("acl.grant", address="info@example.test", user=CAROL, rights="write")
+        self.node.call("acl.grant_group", address="desk@example.test", group="staff@example.test", rights="read")
+        self.node.call("acl.grant", address=CAROL, user=DAVE, rights="read", folder="INBOX")
+        self.node.call("send_as.grant", address=BOB, user=CAROL)
+        self.token_by(self.log_in(CAROL), "created")
+
+    def test_somebody_leaves_and_the_account_stays(self) -> None:
+        self.give_carol_everything()
+        before = self.overview(CAROL)
+        self.assertEqual([before[name] for name in ("aliases", "shared_aliases", "lists", "send_as", "console_logins")],
+                         [["c@example.test"], ["hr@example.test"], ["staff@example.test"], [BOB], 1])
+        self.assertRegex(self.posthorn("user", "overview", CAROL), r"forwards to:? +private@far.test \(script\)")
+        command = ("user", "offboard", CAROL, "--share-with", BOB, "--forward-to", BOB, "--reply", "Please write to Bob.")
+        preview = self.actions_of(self.rows(*command, "--dry-run")[0])
+        self.assertEqual(preview, {
+            "lock": [], "console_logins": [], "app_passwords": ["phone"], "tokens": ["own"], "created_tokens": ["created"], "role": ["admin"],
+            "forwarding": ["private@far.test"], "lists": ["staff@example.test"], "aliases": ["hr@example.test"],
+            "rights_held": ["desk@example.test", "info@example.test"], "send_as": [BOB], "share": [BOB], "forward": [BOB], "reply": []})
+        self.assertEqual(self.overview(CAROL), before)
+        self.assertEqual(self.actions_of(self.rows(*command, "--yes")[0]), preview)
+        after = self.overview(CAROL)
+        self.assertEqual({name for name, value in after.items() if value}, {"address", "role", "locked", "aliases", "grants", "forwarding"})
+        self.assertEqual((after["role"], [row["to"] for row in after["forwarding"]]), ("user", [BOB]))
+        self.assertIn("lock the account", self.posthorn(*command, "--yes"))
+        self.assertEqual(self.overview(CAROL), after)
+        self.deliver("for the successor", "c@example.test")
+        self.await_subjects(BOB, "for the successor")
+
+    def test_somebody_leaves_and_the_account_goes(self) -> None:
+        count = 300  # More than one batch.
+        with self.imap(CAROL) as client:
+            client.append("INBOX", "", "", b"Subject: old\r\n\r\ntext\r\n")
+            client.select()
+            while (have := int(client.select()[1][0] or 0)) < count:
+                client.copy(f"1:{min(have, count - have)}", "INBOX")
+        self.fails("cannot be shared", "user", "offboard", CAROL, "--remove", "--share-with", BOB, "--yes")
+        self.fails("no account", "user", "offboard", CAROL, "--remove", "--forward-to", "typo@example.test", "--yes")
+        self.assertFalse(self.overview(CAROL)["locked"])
+        (report,) = self.rows("user", "offboard", CAROL, "--hand-over-to", BOB, "--forward-to", DAVE, "--remove", "--yes")
+        self.assertEqual(list(self.actions_of(report))[-3:], ["forward", "handover", "remove"])
+        self.assertEqual(self.rows("user", "show", BOB)[0]["mails"], count)
+        self.fails("no account", "user", "show", CAROL)
+        self.deliver("for the successor", CAROL)
+        self.await_subjects(DAVE, "for the successor")
+
+    def test_the_api_keeps_the_steps_within_the_callers_role(self) -> None:
+        self.posthorn("domain", "add", "other.test")
+        self.add("eve@other.test")
+        self.posthorn("role", "set", BOB, "domain-admin", "--domain", "example.test")
+        bob, site = self.log_in(BOB), ApiClient(self, self.posthorn("token", "add", "site", "admin").strip())
+        for step in ("offboard", "secure"):
+            bob.call("POST", f"/accounts/{ALICE}/{step}", {}, status=403)
+            self.assertIn("your own account", json.dumps(bob.send("POST", f"/accounts/{BOB}/{step}", {}).body))
+        for option in ("hand_over_to", "share_with", "forward_to"):
+            bob.call("POST", f"/accounts/{CAROL}/offboard", {option: "eve@other.test"}, status=403)
+        self.assertIn("last administrator", json.dumps(site.send("POST", f"/accounts/{ALICE}/offboard", {"dry_run": True}).body))
+        bob.call("POST", f"/accounts/{CAROL}/offboard", {})
+        self.assertEqual([row["actor"] for row in self.rows("audit", "user.lock")], [BOB])
+
+    def test_an_account_was_stolen(self) -> None:
+        self.give_carol_everything()
+        self.node.call("rules.set", address=CAROL, rules=[
+            {"name": "hide", "match": "all", "conditions": [{"field": "subject", "test": "contains", "value": "invoice"}], "action": "discard"}])
+        self.add_totp(CAROL)
+        self.deliver("offer", "victim@far.test", sender="c@example.test", login=CAROL)
+        self.submit("innocent", BOB, "friend@far.test")
+        self.posthorn("user", "rename", CAROL, stolen := "caroline@example.test")
+        with self.ending(stolen):
+            before = self.overview(stolen)
+            preview = self.actions_of(self.rows("user", "secure", stolen, "--dry-run")[0])
+            self.assertEqual(self.overview(stolen), before)
+            (report,) = self.rows("user", "secure", stolen, "--yes")
+        self.assertEqual(list(self.actions_of(report)), list(preview))
+        self.assertEqual(list(preview), ["password", "sessions", "console_logins", "app_passwords", "tokens", "created_tokens", "queue",
+                                         "rules", "forwarding", "rights_given", "second_factors", "recovery_codes"])
+        after = self.overview(stolen)
+        for name in ("second_factor", "app_passwords", "sessions", "console_logins", "tokens", "created_tokens", "forwarding", "grants"):
+            self.assertFalse(after[name], name)
+        self.assertEqual([self.logs_in(stolen), self.logs_in(stolen, report["password"])], [False, True])
+        self.assertNotIn(report["password"], self.posthorn("audit", "--json"))
+        wait_until(lambda: [row["sender"] for row in self.rows("queue", "list", "--state", "held")] == ["c@example.test"], "the hold")
+        script, rules = self.actions_of(report)["rules"]
+        self.assertEqual(self.posthorn("sieve", "get", stolen, script).strip(), SCRIPT)
+        self.assertIn("invoice", self.posthorn("sieve", "get", stolen, rules))
+        self.deliver("invoice", stolen)
+        wait_until(lambda: self.rows("user", "show", stolen)[0]["mails"] == 1, "the mail that the rule would have discarded")
+        self.assertEqual(list(self.actions_of(self.rows("user", "secure", stolen, "--lock", "--yes")[0]))[:2], ["password", "lock"])
+
+    def test_a_stolen_account_without_a_password_here_is_locked(self) -> None:
+        self.posthorn("user", "add", "sso@example.test", "--no-password")
+        (report,) = self.rows("user", "secure", "sso@example.test", "--yes")
+        self.assertEqual((list(self.actions_of(report)), "password" in report), (["lock"], False))
+
+
+if __name__ == "__main__":
+    run_cluster_tests()

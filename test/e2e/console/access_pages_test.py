@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""The console's guided steps, tokens and app passwords. Its pictures are left in build/e2e-pictures."""
+
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from console.console_case import ConsoleCase, letter
+from fixtures.api_client import ApiClient
+from fixtures.cluster_case import run_cluster_tests
+from fixtures.organisation import ALICE, BOB, CAROL
+from fixtures.posthorn_node import wait_until
+
+from cluster_nodes import PASSWORD
+
+DAVE = "dave@example.test"
+
+
+class AccessPagesTest(ConsoleCase):
+    def judge(self, name: str) -> None:
+        for width, suffix in ((390, "narrow"), (1366, "wide")):
+            self.browser.do("resize", width=width, height=860, scheme="light")
+            self.assertEqual(self.browser.do("audit"), [], name)
+            self.assertLessEqual(self.browser.evaluate("document.documentElement.scrollWidth"), width, name)
+            self.browser.picture(f"access-{name}-{suffix}", whole=not self.browser.count("dialog[open]"))
+
+    def begin_step(self, account: str, step: str) -> None:
+        self.browser.open(f"{self.url}#/accounts/{account}")
+        self.see(account, "main")
+        self.press(step, role="link")
+        self.see("Show what will happen")
+
+    def test_an_administrator_ends_access(self) -> None:
+        self.start_site()
+        self.add(CAROL, DAVE)
+        self.log_in(ALICE)
+        for part in (self.tokens, self.app_passwords, self.stolen_account, self.leaver):
+            part()
+
+    def tokens(self) -> None:
+        self.posthorn("token", "add", "monitoring", "helpdesk", "--days", "90")
+        self.go("Tokens")
+        self.fill_dialog("Create a token", {"Name of the program": "provisioning", "Role": "Administrator"}, "Create")
+        self.see("shown only now", "dialog")
+        program = ApiClient(self, self.browser.text("dialog code"))
+        self.press("Close", "dialog")
+        program.call("POST", "/tokens", {"name": "sync", "role": "domain-admin", "domains": ["example.test"]})
+        self.browser.evaluate("location.reload()")
+        self.see("by the token provisioning")
+        self.see(ALICE, "main table")
+        self.judge("tokens")
+        self.press("Revoke", "tr:has(td:first-child :text-is('provisioning'))")
+        self.press("Revoke", "dialog")
+        self.see("still work: sync", "#warnings")
+        self.press("Dismiss")
+        program.call("GET", "/me", status=401)
+
+    def app_passwords(self) -> None:
+        self.assertFalse(self.logs_in(ALICE, "guess"))
+        self.posthorn("token", "add", "script", "user", "--account", ALICE)
+        self.browser.open(f"{self.url}#/security")
+        self.see("Failed logins")
+        fields = {"Name of the device": "Support", "Downloading mail (POP3)": False, "Logging in as other users, as an administrator": True}
+        self.fill_dialog("Create an app password", fields | {"Your current password": "not it"}, "Create")
+        self.see("wrong", "dialog [role=alert]")
+        self.enter({"Your current password": PASSWORD})
+        self.judge("app-password")
+        self.press("Create", "dialog")
+        self.see("shown only now", "dialog")
+        self.assertTrue(self.logs_in(f"{BOB}*{ALICE}", self.browser.text("dialog code")))
+        self.press("Close", "dialog")
+        self.see("IMAP, SMTP, ManageSieve")
+        self.see("Command line")
+        self.judge("security")
+
+    def stolen_account(self) -> None:
+        self.posthorn("app-password", "add", DAVE, "unknown device")
+        self.node.call("rules.set", address=DAVE, forward={"to": ["thief@far.test"], "keep": True})
+        self.send(letter("offer", DAVE, "victim@far.test"), login=DAVE)
+        self.begin_step(DAVE, "The account was stolen")
+        self.judge("secure-choices")
+        self.press("Show what will happen")
+        self.see("thief@far.test", ".step-actions")
+        self.assertTrue(self.logs_in(DAVE))
+        self.press("Secure the account")
+        self.see("This has been done")
+        self.judge("secure-report")
+        self.assertEqual([self.logs_in(DAVE), self.logs_in(DAVE, self.browser.text("main code"))], [False, True])
+        self.press("Review it in the queue", role="link")
+        self.see("victim@far.test")
+
+    def leaver(self) -> None:
+        self.posthorn("list", "add", "staff@example.test", CAROL, BOB)
+        self.posthorn("alias", "add", "c@example.test", CAROL)
+        self.posthorn("role", "set", CAROL, "helpdesk")
+        self.receive("contract", CAROL)
+        self.await_mail(CAROL, "contract")
+        self.begin_step(CAROL, "Somebody leaves")
+        self.judge("offboard-choices")
+        self.enter({"The account": "Remove it at the end", "Copy all mail to": BOB, "Forward new mail to": BOB})
+        wait_until(lambda: not self.browser.count("main textarea"), "the reply to go")
+        self.press("Show what will happen")
+        self.see("staff@example.test", ".step-actions")
+        self.judge("offboard-preview")
+        self.press("End all access")
+        self.see("This has been done")
+        self.assertEqual(self.subjects_of(BOB, f"{CAROL}/INBOX"), ["contract"])
+        self.fails("no account", "user", "show", CAROL)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
