@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "gateway/send_as.h"
+#include "mail/removed_address.h"
 
 namespace accounts {
 
@@ -21,6 +22,8 @@ async::Task<base::Result<std::vector<NamedSendAsRight>>> ListSendAsRights(gatewa
     if (IsNotFound(owner) || IsNotFound(user)) continue;
     CO_RETURN_IF_ERROR(owner);
     CO_RETURN_IF_ERROR(user);
+    // The row stays until the purge, for an undelete.
+    if (mail::IsRemovedAddress(owner->address) || mail::IsRemovedAddress(user->address)) continue;
     rights.push_back({std::move(owner->address), std::move(user->address)});
   }
   std::ranges::sort(rights, {}, [](const NamedSendAsRight& one) { return std::tie(one.owner, one.user); });
