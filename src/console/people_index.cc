@@ -9,6 +9,7 @@
 #include "accounts/login_state.h"
 #include "console/activity.h"
 #include "console/second_factor.h"
+#include "mail/removed_address.h"
 #include "store/sharing/access_list.h"
 
 namespace console {
@@ -66,15 +67,11 @@ PeopleIndex::PeopleIndex(const accounts::Site* site, std::function<bool()> is_co
 
 Task<void> PeopleIndex::KeepCurrent() {
   for (SteadyTime next_sweep{};;) {
-    const bool is_awaited = sweep_awaited_ > sweeps_begun_;
-    if (!is_awaited && !last_search_) {
-      co_await sweep_requested_.Wait();
-    } else if (!is_awaited && (!is_coordinator_() || steady_clock::now() - *last_search_ > kUnusedIndexKeptFor)) {
-      co_await Drop();
-    } else if (!is_awaited && steady_clock::now() < next_sweep) {
-      co_await sweep_requested_.WaitFor(std::chrono::seconds(1));
-    } else {
-      const SteadyTime began = steady_clock::now();
+    // Commands run on the coordinator, so another node does not hear of their changes.
+    const bool is_coordinator = is_coordinator_();
+    if (!is_coordinator) NoteChangeOfAll();
+    const SteadyTime began = steady_clock::now();
+    if (sweep_awaited_ > sweeps_begun_ || (last_search_ && is_coordinator && began >= next_sweep)) {
       sweeps_begun_ += 1;
       last_sweep_ = co_await Sweep();
       sweeps_ended_ = sweeps_begun_;
@@ -82,6 +79,12 @@ Task<void> PeopleIndex::KeepCurrent() {
       sweep_ended_.NotifyAll();
       const SteadyTime now = steady_clock::now();
       next_sweep = now + std::max<steady_clock::duration>(kSweepPauseMin, kPausePerSweepTime * (now - began));
+    } else if (!last_search_) {
+      co_await sweep_requested_.Wait();
+    } else if (began - *last_search_ > kUnusedIndexKeptFor && !table_lock_.is_held()) {
+      Drop();
+    } else {
+      co_await sweep_requested_.WaitFor(std::chrono::seconds(1));
     }
   }
 }
@@ -91,7 +94,6 @@ Task<Result<PeoplePage>> PeopleIndex::Search(PeopleQuery query) {
   if (table_.size() < kPageAccounts) NoteChangeOfAll();
   if (sweep_succeeded_ < sweep_needed_) CO_RETURN_IF_ERROR(co_await AwaitSweep(sweep_needed_));
   const async::TaskLock::Held held = co_await table_lock_.Take();
-  if (!last_search_) co_return base::Error(base::Errc::kBusy, "the coordinator has changed; try again");
   CO_RETURN_IF_ERROR(co_await ReadChanged());
   ASSIGN_OR_CO_RETURN(Result<PeoplePage> page,
                       co_await site_->worker->Run([this, &query] { return SearchPeople(table_, query); }));
@@ -99,6 +101,7 @@ Task<Result<PeoplePage>> PeopleIndex::Search(PeopleQuery query) {
 }
 
 void PeopleIndex::NoteChange(const std::string& address) {
+  if (mail::IsRemovedAddress(address)) return;
   // After an import, one sweep is cheaper than reading each account.
   if (changed_.size() >= kPageAccounts || changed_during_page_.size() >= kPageAccounts) {
     changed_.clear();
@@ -202,8 +205,7 @@ Task<Result<std::vector<PersonRow>>> PeopleIndex::RowsOf(std::vector<store::List
   co_return rows;
 }
 
-Task<void> PeopleIndex::Drop() {
-  const async::TaskLock::Held held = co_await table_lock_.Take();
+void PeopleIndex::Drop() {
   // Freeing a million rows would stall this thread.
   site_->worker->Post([rows = std::exchange(table_, {})] {});
   changed_.clear();

@@ -21,8 +21,7 @@
 
 namespace console {
 
-// Nothing of it is stored. The first search builds it, and it is dropped when nobody has searched for a day or the node
-// is no longer the coordinator.
+// Nothing of it is stored. The first search builds it, and it is dropped when nobody has searched for a day.
 //
 // A search sees every change that was noted before it. Other changes, such as logins and deliveries, it sees at once on
 // a site with fewer than kPageAccounts accounts, and otherwise after the next sweep.
@@ -56,7 +55,7 @@ class PeopleIndex {
   void MergePage(const std::string& after, const std::string& last, std::vector<PersonRow> rows);
   async::Task<base::Result<>> ReadChanged();
   async::Task<base::Result<std::vector<PersonRow>>> RowsOf(std::vector<store::ListedAccount> listed);
-  async::Task<void> Drop();
+  void Drop();
 
   const accounts::Site* site_;
   std::function<bool()> is_coordinator_;
