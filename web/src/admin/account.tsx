@@ -128,11 +128,12 @@ const remove = ({ address }: Person) =>
     ),
     run: async (values) => {
       if (values.text("confirmation") !== address) throw new Error(t("account.wrong_confirmation"));
-      await (values.flag("erase")
-        ? api.post("/accounts/{address}/erase", { address })
-        : api.delete("/accounts/{address}", { address }));
+      const keptDays = values.flag("erase")
+        ? await api.post("/accounts/{address}/erase", { address }).then(() => undefined)
+        : (await api.delete("/accounts/{address}", { address })).kept_days;
       goTo("/accounts");
-      return t(values.flag("erase") ? "account.erasing" : "account.removed");
+      if (keptDays === undefined) return t("account.erasing");
+      return keptDays > 0 ? t("account.removed_for", { days: keptDays }) : t("account.removed");
     },
   });
 
@@ -172,6 +173,7 @@ function AccountFacts({ person }: { person: Person }) {
           [t("common.mails"), formatNumber(person.mails)],
           [t("folders.space"), space],
           [t("account.former"), person.former_addresses.join(", ")],
+          [t("account.id"), person.id],
         ]}
       />
       {hasRole("domain-admin") && (

@@ -13,6 +13,7 @@ import { OverviewPage } from "../admin/overview";
 import { PoliciesPage } from "../admin/policies";
 import { QuarantinePage } from "../admin/quarantine";
 import { QueuePage } from "../admin/queue";
+import { RemovedPage } from "../admin/removed";
 import { ReportsPage } from "../admin/reports";
 import { TeamPage, TeamsPage } from "../admin/teams";
 import { TracePage } from "../admin/trace";
@@ -48,6 +49,7 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "lists", group: "people", icon: "list", role: "helpdesk", page: ListsPage },
   { name: "aliases", group: "people", icon: "at", role: "helpdesk", page: AliasesPage },
   { name: "forwarding", group: "people", icon: "forward", role: "helpdesk", page: ForwardingPage },
+  { name: "removed", group: "people", icon: "trash", role: "domain-admin", page: RemovedPage },
 
   { name: "queue", group: "mail", icon: "queue", role: "helpdesk", page: QueuePage, count: countWaiting },
   { name: "quarantine", group: "mail", icon: "quarantine", role: "helpdesk", page: QuarantinePage, count: countQuarantined },
