@@ -1,0 +1,83 @@
+#include "accounts/policy.h"
+
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+#include <gtest/gtest.h>
+
+#include "accounts/login_state.h"
+#include "accounts/password_links.h"
+#include "gateway/account_records_testing.h"
+
+namespace accounts {
+namespace {
+
+PolicyRow RowWith(Setting setting, std::uint64_t value, bool is_exception = false) {
+  return {{{std::to_underlying(setting), value, is_exception}}};
+}
+
+TEST(PolicyChain, TakesTheMostSpecificValueThatIsNotLooserThanTheSites) {
+  using enum PolicyLevel;
+  constexpr Setting kLength = Setting::kPasswordLength;
+  const struct {
+    const char* label;
+    PolicyChain chain;
+    std::uint64_t value;
+    PolicyLevel source;
+  } cases[] = {
+      {"nothing is set", {}, 0, kConfiguration},
+      {"inherited", {.site = RowWith(kLength, 10)}, 10, kSite},
+      {"a domain tightens", {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 12)}, 12, kDomain},
+      {"the site has overtaken the domain", {.site = RowWith(kLength, 14), .domain = RowWith(kLength, 12)}, 14, kSite},
+      {"an account relaxes its domain's",
+       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 14), .account = RowWith(kLength, 11)}, 11, kAccount},
+      {"but not the site's",
+       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 14), .account = RowWith(kLength, 6)}, 10, kSite},
+      {"an exception", {.site = RowWith(kLength, 10), .account = RowWith(kLength, 6, true)}, 6, kAccount},
+      {"a domain's exception bounds its accounts",
+       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 8, true), .account = RowWith(kLength, 6)}, 8, kDomain},
+  };
+  for (const auto& one : cases) {
+    EXPECT_EQ(one.chain.Resolve(kLength).value, one.value) << one.label;
+    EXPECT_EQ(one.chain.Resolve(kLength).source, one.source) << one.label;
+  }
+}
+
+TEST(PolicyChain, TreatsNoLimitAsTheLoosestLimit) {
+  constexpr Setting kMails = Setting::kMailsPerHour;
+  PolicyChain chain;
+  chain.configured[kMails] = 1000;
+  for (const auto& [own, effective] : {std::pair(0u, 1000u), std::pair(5000u, 1000u), std::pair(20u, 20u)}) {
+    chain.account = RowWith(kMails, own);
+    EXPECT_EQ(chain.Effective()[kMails], effective) << own;
+  }
+  chain.account = RowWith(kMails, 0, true);
+  EXPECT_EQ(chain.Effective()[kMails], 0);
+}
+
+TEST(PolicyChain, IgnoresASettingOfANewerProgram) {
+  EXPECT_EQ(PolicyChain{.site = RowWith(static_cast<Setting>(200), 1)}.Effective(), Policy());
+}
+
+TEST(LoginState, KeepsATemporaryPasswordUnderALock) {
+  const LoginState locked = LoginState::Of("!locked:!temporary:$y$hash");
+  EXPECT_TRUE(locked.is_locked && locked.is_temporary && locked.has_password());
+  EXPECT_EQ(locked.ToVerified(), "!locked:!temporary:$y$hash");
+  EXPECT_EQ(LoginState::Of("!temporary:$y$hash").ToVerified(), "$y$hash");
+}
+
+TEST(PolicyRecords, MatchTheirGoldenSamples) {
+  const gateway::GoldenRecordPlaces of_site{"test/golden/records/site", "docs/format/policies.md"};
+  const gateway::GoldenRecordPlaces of_account{.page = of_site.page};
+  const PolicyRow row{{{1, 12, false}, {12, 300, true}}};
+  EXPECT_TRUE(gateway::MatchesGoldenSample(row, of_site));
+  EXPECT_TRUE(gateway::MatchesGoldenSample(AccountPolicyRow{row}, of_site));
+  EXPECT_TRUE(gateway::MatchesGoldenSample(RecoveryAddress{"a@b.test"}, of_account));
+  const PasswordLink link{"token", "hash", base::WallTime(std::chrono::microseconds(1)),
+                          base::WallTime(std::chrono::microseconds(2)), store::AccountId(3)};
+  EXPECT_TRUE(gateway::MatchesGoldenSample(link, of_account));
+}
+
+}  // namespace
+}  // namespace accounts

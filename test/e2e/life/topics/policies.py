@@ -1,0 +1,66 @@
+"""Second factors, and the policies that keep a password out of mail clients.
+
+Model.users() leaves such accounts out, so the checks demand that their sessions end and that they cannot log in.
+"""
+
+from life.clients import NotYet
+from life.driver import Site
+from life.model import require
+from life.plan import Call, Life, operation
+from life.topics.faults import ensure_health
+
+PASSKEY = {"name": "key", "host": "example.test", "id": "AQ", "public_key": "MCowBQYDK2VwAyEA" + "A" * 43}  # Ed25519.
+
+
+@operation()
+def add_second_factor(life: Life) -> None:
+    """A passkey, since the codes of an authenticator app would depend on the node's clock."""
+    ensure_health(life)
+    person = life.one_of(person for person in life.model.people() if not person.has_second_factor)
+    person.has_second_factor = True
+    require(life.model.users())
+    life.step(Call(add_passkey, person.address))
+
+
+@operation()
+def reset_second_factor(life: Life) -> None:
+    person = life.one_of(person for person in life.model.people() if person.has_second_factor)
+    person.has_second_factor = False
+    life.step(Call(Site.command, "second_factor.reset", address=person.address))
+
+
+@operation()
+def switch_site_policy(life: Life) -> None:
+    ensure_health(life)
+    life.model.second_factors_protect_mail = is_on = not life.model.second_factors_protect_mail
+    require(life.model.users())
+    life.step(Call(set_policy, "policy.set", second_factor="enrolled" if is_on else "inherit"))
+
+
+@operation()
+def require_second_factor(life: Life) -> None:
+    ensure_health(life)
+    user = life.one_of(life.model.users())
+    user.must_have_second_factor = True
+    require(life.model.users())
+    life.step(Call(set_policy, "policy.set_account", address=user.address, second_factor="everybody"))
+
+
+@operation(weight=2)
+def inherit_policy(life: Life) -> None:
+    person = life.one_of(person for person in life.model.people() if person.must_have_second_factor)
+    person.must_have_second_factor = False
+    life.step(Call(Site.command, "policy.set_account", address=person.address, second_factor="inherit"))
+
+
+def set_policy(site: Site, command: str, **arguments: str) -> None:
+    """It is repeated, as its warning advises, until every node has checked its sessions."""
+    def attempt() -> None:
+        if site.command(command, **arguments)["silent_nodes"]:
+            raise NotYet("a node has not checked its sessions")
+    site.persist(attempt)
+
+
+def add_passkey(site: Site, address: str) -> None:
+    site.command("second_factor.add_passkey", address=address, **PASSKEY)
+    set_policy(site, "policy.set_account", address=address)
