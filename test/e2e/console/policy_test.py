@@ -1,0 +1,142 @@
+"""Policies, invitations and "forgot password" in Chromium."""
+
+import os
+import re
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from console.console_case import HOST, ConsoleCase
+from fixtures.authenticator_app import totp
+from fixtures.cluster_case import run_cluster_tests
+from fixtures.organisation import ALICE, BOB
+from fixtures.posthorn_node import wait_until
+from fixtures.remote_server import RemoteServer
+
+from cluster_nodes import PASSWORD
+
+DANA, HOME = "dana@example.test", "dana@home.test"
+GOOD, BETTER = "seven green kettles", "nine purple lanterns"
+
+
+class PolicyTest(ConsoleCase):
+    def picture(self, name: str) -> None:
+        for width, height, suffix in ((390, 844, "narrow"), (1366, 768, "wide")):
+            self.browser.do("resize", scheme="light", width=width, height=height)
+            self.assertLessEqual(self.browser.evaluate("document.documentElement.scrollWidth"), width)
+            self.browser.picture(f"console-policy-{name}-{suffix}", whole=not self.browser.count("dialog[open]"))
+        self.assertEqual(self.browser.do("audit"), [])
+
+    def open_link(self, text: str) -> None:
+        (token,) = re.findall(rf"https://{HOST}/console/#/password/(\w+)", text)
+        self.browser.open(f"{self.url}#/password/{token}")
+
+    def choose_password(self, password: str, button: str) -> None:
+        self.see("At least 12 characters")
+        self.enter({"New password": password, "The same again": password})
+        self.press(button)
+
+    def test_a_first_year_with_policies(self) -> None:
+        self.home = self.enterContext(RemoteServer())
+        self.start_site()
+        self.edit(self.node, "routes = [", f'routes = ["home.test smtp:127.0.0.1:{self.home.port}", ')
+        self.posthorn("reload")
+        self.log_in(ALICE)
+        for task in (self.set_the_sites_policy, self.add_the_required_factor, self.limit_one_account, self.invite_a_newcomer,
+                     self.reset_a_forgotten_password, self.change_a_temporary_password):
+            task()
+
+    def set_the_sites_policy(self) -> None:
+        self.go("Policies")
+        self.enter({"Second factor": "Required for administrators", "Tell users of changes": "On", "Minimum length": "12",
+                    "Passwords that are easy to guess": "Forbidden", "Change at the first login": "On",
+                    "Forwarding to the outside": "Forbidden"})
+        self.picture("site")
+        self.press("Save")
+        self.see("Must add a second factor", "dialog")
+        self.assertNotIn(BOB, self.browser.text("dialog"))
+        self.picture("preview")
+        self.press("Apply the policy")
+
+    def add_the_required_factor(self) -> None:
+        self.see("Your organisation requires one")
+        self.picture("enrol")
+        self.fill_dialog("Add an authenticator app", {"Your current password": PASSWORD}, "Continue")
+        self.see("Scan this code", "dialog")
+        self.enter({"Code from your authenticator app": totp(self.browser.text("dialog code"))})
+        self.press("Verify")
+        self.see("Keep these in a safe place", "dialog")
+        self.press("Close")
+        self.press("Open the console")
+        self.see(ALICE, "#menu")
+        self.go("Security")
+        self.see("On, for mail clients too")
+        self.picture("security")
+
+    def limit_one_account(self) -> None:
+        self.browser.open(f"{self.url}#/accounts/{BOB}")
+        self.press("Change policy", role="link")
+        self.see("Inherited: Required for administrators")
+        self.enter({"Messages an hour": "20", "POP3": "Forbidden"})
+        self.press("Save")
+        self.see("Loses a protocol", "dialog")
+        self.press("Apply the policy")
+        self.see("Saved.")
+        self.picture("account")
+        self.browser.open(f"{self.url}#/accounts/{BOB}")
+        self.see("Messages an hour")
+        self.picture("person")
+        effective = self.rows("policy", "show", "--account", BOB)[0]["effective"]
+        self.assertEqual([effective[name] for name in ("mails_per_hour", "pop3", "forwarding")], [20, "forbidden", "forbidden"])
+
+    def invite_a_newcomer(self) -> None:
+        self.go("Accounts")
+        self.fill_dialog("Add an account", {"Email address": DANA, "First login": "By an invitation link", "Recovery address": HOME},
+                         "Create")
+        self.see(f"mailed to {HOME}", "dialog")
+        self.picture("invitation")
+        link = self.browser.text("dialog code")
+        self.press("Close")
+        self.log_out()
+        self.open_link(link)
+        self.see("At least 12 characters")
+        self.picture("link")
+        self.choose_password("Password2027!", "Set the password")
+        self.see("easy to guess")
+        self.choose_password(GOOD, "Set the password")
+        self.see("Your password is set")
+        self.assertTrue(self.logs_in(DANA, GOOD))
+        self.open_link(link)
+        self.see("This link has expired")
+
+    def reset_a_forgotten_password(self) -> None:
+        self.press("Back to the login", role="link")
+        self.await_login_form()
+        self.picture("login")
+        self.press("Forgot your password?", role="link")
+        self.see("Send the link")
+        self.enter({"Email address": DANA})
+        self.press("Send the link")
+        self.see("a link is on its way")
+        self.picture("forgot")
+
+        def resets() -> list[bytes]:
+            return [mail.text for mail in list(self.home.mails) if b"Subject: Reset the password" in mail.text]
+        wait_until(resets, "the link", 60)
+        self.open_link(resets()[0].decode())
+        self.choose_password(BETTER, "Set the password")
+        self.see("Your password is set")
+        self.assertTrue(self.logs_in(DANA, BETTER))
+
+    def change_a_temporary_password(self) -> None:
+        self.posthorn("user", "passwd", BOB, "--password-stdin", stdin=GOOD + "\n")
+        self.give_password(BOB, GOOD)
+        self.see("At least 12 characters")
+        self.picture("temporary")
+        self.enter({"Your current password": GOOD})
+        self.choose_password(BETTER, "Change password")
+        self.see("Your password has been changed")
+        self.log_in(BOB, BETTER)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
