@@ -67,9 +67,9 @@ TEST_F(GoldenRecords, OfAnAccount) {
       "Bob Baker", "Bob", "Baker", "u1", true, {"old@a.test"}, {{first_, "ann@a.test", "imap", "192.0.2.1"}}}));
   EXPECT_TRUE(IsAccountRecord(
       accounts::AppPasswords{{auth::AppPassword{"phone", 5, "digest", "keys", first_, second_, "192.0.2.1"}}}));
-  EXPECT_TRUE(
-      IsAccountRecord(accounts::ApiToken{"backup", role_, "digest", first_, second_, "login",
-                                         store::AccountId(0x300000007), true, "parent", first_, "192.0.2.1", true}));
+  EXPECT_TRUE(IsAccountRecord(accounts::ApiToken{"backup", role_, "digest", first_, second_, "login",
+                                                 store::AccountId(0x300000007), true, "parent", first_, "192.0.2.1",
+                                                 true, true}));
   EXPECT_TRUE(IsAccountRecord(accounts::TokenOwner()));
   EXPECT_TRUE(IsAccountRecord(accounts::ArchiveMark()));
   EXPECT_TRUE(IsAccountRecord(migration::OldPassword{"sealed"}));

@@ -51,7 +51,7 @@ std::vector<ConfigKey> StorageKeys() {
       OneOf({"stderr", "stdout"}, {"log.output", &C::log_output, "The stream that the log is written to."}),
       {"first_account.address", &C::first_account_address,
        "Account that a standalone node creates at its start if it has no accounts, for containers and other "
-       "unattended installations. It cannot be used with `cluster.listen`."},
+       "unattended installations. It becomes the administrator, and the site gets the policy of a new site. It cannot be used with `cluster.listen`."},
       {"first_account.password", &C::first_account_password,
        "That account's first password. It is not needed once the account exists, and never changes a password."},
       {"first_account.password_file", &C::first_account_password_file,
@@ -225,15 +225,16 @@ std::vector<ConfigKey> SubmissionKeys() {
        "addresses granted in `submission.sender_login_files` (Postfix: `reject_sender_login_mismatch`).",
        kReload},
       {"submission.check_from", &C::submission_check_from,
-       "Applies the same restriction to the addresses in the From field.", kReload},
+       "Applies the same restriction to the addresses in the From field. A policy can require that too.", kReload},
       {"submission.sender_login_files", &C::sender_login_files,
        "Files that map an address or `@domain` to further accounts that may send as it: `news@example.org  alice, bob` "
        "(Postfix: `smtpd_sender_login_maps`).",
        kReload, kFile},
       {"submission.mails_per_hour", &C::submission_mails_per_hour,
-       "Rate limit: messages per account and hour. 0: no limit.", kReload},
+       "Rate limit: messages per account and hour. 0: no limit. A policy can set another.", kReload},
       {"submission.recipients_per_hour", &C::submission_recipients_per_hour,
-       "Rate limit: recipients per account and hour, over all its messages. 0: no limit.", kReload},
+       "Rate limit: recipients per account and hour, over all its messages. 0: no limit. A policy can set another.",
+       kReload},
   };
 }
 

@@ -8,7 +8,7 @@ from life.model import FOLDERS, kind_of
 
 
 def check_all(site):
-    for check in (queue, quarantine, accounts, mailboxes, deleted_mail, forbidden_folders, ended_access, rules_and_delegates, recipients):
+    for check in (queue, quarantine, accounts, second_factors, mailboxes, deleted_mail, forbidden_folders, ended_access, rules_and_delegates, recipients):
         site.persist(lambda: check(site, site.expected))
     site.in_transit.clear()
     site.assert_no_crash()
@@ -66,6 +66,14 @@ def accounts(site, model):
         if count < len(account.mails):
             is_late = count >= len(account.mails.keys() - site.in_transit)
             raise (NotYet if is_late else AssertionError)(f"{account.address} has only {count} of {list(account.mails)}")
+
+
+def second_factors(site, model):
+    for person in model.people():
+        shown = site.command("second_factor.show", address=person.address)
+        found = bool(shown["passkeys"]), shown["required"], shown["protects_mail"]
+        expected = person.has_second_factor, person.must_have_second_factor, model.needs_app_password(person)
+        assert found == expected, f"the second factor of {person.address} is {found}, and should be {expected}"
 
 
 def mailboxes(site, model):

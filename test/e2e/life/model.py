@@ -52,6 +52,8 @@ class Account:
     address: str
     is_team: bool = False
     is_locked: bool = False
+    has_second_factor: bool = False
+    must_have_second_factor: bool = False  # By its own policy.
     script: Script = Script()
     has_rules: bool = False  # Those of the console.
     delegates: set[str] = field(default_factory=set)  # The ids of those who may send as this account.
@@ -88,13 +90,17 @@ class Model:
     removed: set[str] = field(default_factory=set)  # The ids and last addresses of removed accounts.
     outgoing: list[str] = field(default_factory=list)  # Mail for OUTSIDER.
     discarded_twice: set[str] = field(default_factory=set)
+    second_factors_protect_mail: bool = False
 
     def people(self):
         return [account for account in self.accounts.values() if not account.is_team]
 
     def users(self):
         """The accounts that can log in."""
-        return [account for account in self.people() if not account.is_locked]
+        return [account for account in self.people() if not account.is_locked and not self.needs_app_password(account)]
+
+    def needs_app_password(self, account):
+        return account.must_have_second_factor or (account.has_second_factor and self.second_factors_protect_mail)
 
     def resolve(self, address, sender=None):
         """The accounts that get mail for this address from `sender`, who is None for a stranger. Empty: it is rejected."""

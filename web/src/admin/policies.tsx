@@ -3,7 +3,7 @@ import { type Arguments, path, request } from "../core/api";
 import type { Affected, ChangedPolicy, Person, Policy, PolicySetting, PolicyValues } from "../core/api_types";
 import { useGet, useLoading } from "../core/loading";
 import { goTo } from "../core/route";
-import { hasRole } from "../core/session";
+import { hasRole, loadSession } from "../core/session";
 import { t, word } from "../core/texts";
 import { ask } from "../ui/dialog";
 import { Checkbox, Form, Input, Select, type Values } from "../ui/form";
@@ -123,7 +123,11 @@ async function save(route: string, policy: Policy, values: Values): Promise<stri
     const value = values.text(name) || INHERIT;
     if (value !== String(policy[name as Name])) change[name] = value;
   }
-  const apply = () => request("PATCH", route, change).then(() => t("common.saved"));
+  const apply = async () => {
+    await request("PATCH", route, change);
+    await loadSession(); // The new policy may require a second factor of this very user.
+    return t("common.saved");
+  };
   const { affected, warnings } = await preview(route, change);
   if (affected.length === 0) return apply();
   ask({
