@@ -135,9 +135,21 @@ def typescript_types(document: Json) -> str:
     return text + "}\n"
 
 
-def generated_files(root: pathlib.Path, run: Run, calls: Json, document: Json) -> dict[pathlib.Path, str]:
+def state_table(state: Json) -> str:
+    """`state` is the result of node.account_state. A cell is empty where the event changes nothing."""
+    def cells(outcomes: list[str]) -> Iterator[str]:
+        is_gone = False
+        for event, outcome in zip(state["events"], outcomes):
+            yield "" if outcome == "kept" or (is_gone and outcome in ("removed", "lost")) else outcome
+            is_gone = is_gone or (event == "removal" and outcome in ("ended", "removed", "refused"))
+    return table(["State", *(event.capitalize() for event in state["events"]), "Notes"],
+                 [[row["name"][0].upper() + row["name"][1:], *cells(row["outcomes"]), row["note"]] for row in state["rows"]])
+
+
+def generated_files(root: pathlib.Path, run: Run, calls: Json, state: Json, document: Json) -> dict[pathlib.Path, str]:
     """The whole text of each. `calls` is the result of node.operations, and `document` the OpenAPI document."""
     pages = {
+        "account-lifecycle.md": {"state": state_table(state)},
         "cli.md": {"commands": table(["Command", "Purpose", "Options"], list(command_rows(run)))},
         "control-calls.md": {
             "calls": table(["Call", "Purpose", "Arguments", "Result"],

@@ -32,7 +32,8 @@ class ReferenceTest(OrganisationCase):
         def run(words: Sequence[str], stdin: str) -> str:
             return self.posthorn(*words, stdin=stdin)
 
-        for path, text in generated_files(pathlib.Path(ROOT), run, self.node.call("node.operations"), self.document).items():
+        calls, state = self.node.call("node.operations"), self.node.call("node.account_state")
+        for path, text in generated_files(pathlib.Path(ROOT), run, calls, state, self.document).items():
             if "POSTHORN_WRITE_DOCS" in os.environ:
                 path.write_text(text)
             with self.subTest(path=path.name):
