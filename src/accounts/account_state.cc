@@ -50,8 +50,11 @@ constexpr StateRow kStateRows[] = {
      .removal = Handled(kEnded), .restore = kLost, .note = "The right to search across mailboxes."},
 
     // ---- Addresses and rights ----
-    {.name = "address", .records = {"placement/", "removed/", "erasure/"}, .rename = kFollows, .removal = kDetached,
+    {.name = "address", .records = {"placement/", "move/", "removed/", "erasure/"}, .rename = kFollows, .removal = kDetached,
      .undelete = kRestored, .note = "A removal frees it at once."},
+    {.name = "directory id", .records = {"directory-id", "bound/", "doubt/"}, .rename = Handled(kKept),
+     .removal = Handled(kKept), .undelete = Handled(kFollows), .purge = Handled(kRemoved),
+     .note = "An undelete binds it to the user that the directory has at its address."},
     {.name = "aliases and lists", .records = {"alias/", "list/"}, .rename = Handled(kFollows),
      .removal = Handled(kDetached), .undelete = Handled(kRestored), .erasure = Handled(kRemoved), .restore = kLost,
      .note = "As a target, member, owner or sender, and its former addresses. Alias files are never changed."},

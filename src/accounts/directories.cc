@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/aliases.h"
 #include "accounts/domains.h"
 #include "accounts/login_state.h"
 #include "async/hop.h"
@@ -22,6 +24,14 @@ namespace accounts {
 using async::Task;
 using base::Result;
 using routing::LiveEntry;
+
+namespace {
+
+base::Error Reconfigured() {
+  return {base::Errc::kBusy, "the directories have just been reconfigured"};
+}
+
+}  // namespace
 
 void Directories::Set(const std::vector<directory::Settings>& all) {
   std::erase_if(retired_, [](const Server& server) { return server.use_count() == 1; });
@@ -44,9 +54,10 @@ void Directories::Set(const std::vector<directory::Settings>& all) {
 
 routing::SharedEntry Directories::FindCached(std::string_view key) const {
   const base::SteadyTime now = clock_->SteadyNow();
+  const std::uint64_t stamp = IdentityStamp();
   return state_.With([&](State& state) {
     const Cached* const cached = state.cache.Find(key);
-    return cached != nullptr && now < cached->until ? cached->entry : nullptr;
+    return cached != nullptr && now < cached->until && cached->stamp == stamp ? cached->entry : nullptr;
   });
 }
 
@@ -62,6 +73,32 @@ Task<Result<bool>> Directories::CheckPassword(std::string address, std::string p
   return async::WaitOn(mail_->home(), [this, address = std::move(address), password = std::move(password)] {
     return CheckPasswordHere(address, password);
   });
+}
+
+Task<Result<std::optional<directory::User>>> Directories::PeekUser(std::string address) {
+  const Server server = ServerOf(DomainOf(address));
+  if (server == nullptr) co_return Reconfigured();
+  ASSIGN_OR_CO_RETURN(directory::Entry entry, co_await server->Find(std::move(address), directory::Wanted::kUser));
+  co_return std::move(entry.user);
+}
+
+Task<Result<Standing>> Directories::Examine(std::string address, directory::UserId id) {
+  const Server server = ServerOf(DomainOf(address));
+  if (server == nullptr) co_return Reconfigured();
+  co_return co_await ExamineAddress(mail_, server->settings().domains, std::move(address), std::move(id));
+}
+
+Task<Result<std::optional<std::string>>> Directories::FindNewAddress(std::string address, directory::UserId id,
+                                                                     std::string guess) {
+  const Server server = ServerOf(DomainOf(address));
+  if (server == nullptr) co_return Reconfigured();
+  if (id.value.empty()) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(const std::optional<std::string> found, co_await server->FindAddress(id));
+  const std::string other = found.value_or(std::move(guess));
+  if (other.empty() || other == address || ServerOf(DomainOf(other)) != server) co_return std::nullopt;
+  // The entry may no longer match the filter for users.
+  ASSIGN_OR_CO_RETURN(const std::optional<directory::User> user, co_await PeekUser(other));
+  co_return user && user->id == id ? std::optional(other) : std::nullopt;
 }
 
 directory::Settings Directories::SettingsOf(std::string_view domain) const {
@@ -95,18 +132,31 @@ Directories::Server Directories::ServerOf(std::string_view domain) const {
   });
 }
 
+std::uint64_t Directories::IdentityStamp() const {
+  return FindRow<DomainStamp>(mail_->site_table(), kIdentityStampKey).value_or(DomainStamp()).random;
+}
+
 Task<Result<directory::Entry>> Directories::Find(Server server, std::string key, directory::Wanted wanted) {
-  if (server == nullptr) co_return base::Error(base::Errc::kBusy, "the directories have just been reconfigured");
+  if (server == nullptr) co_return Reconfigured();
   ASSIGN_OR_CO_RETURN(directory::Entry entry, co_await server->Find(key, wanted));
   if (key.starts_with('@')) entry.user.reset();
-  if (!entry.user) co_return entry;
-  const Result<> provisioned = co_await Provision(std::move(key), *entry.user);
-  if (!provisioned) co_return base::Error(base::Errc::kBusy, provisioned.error().message());
+  if (key.starts_with('@') || entry.is_suspended) co_return entry;
+  if (entry.user) {
+    const Result<> provisioned = co_await Provision(std::move(key), *entry.user);
+    if (!provisioned) co_return base::Error(base::Errc::kBusy, provisioned.error().message());
+    co_return entry;
+  }
+  const Result<std::optional<std::string>> moved = co_await TraceFormerUser(key);
+  if (!moved) co_return base::Error(base::Errc::kBusy, moved.error().message());
+  // The lookup of the new address then renames the account, which leaves just this alias.
+  if (*moved && !entry.is_group && (entry.targets.empty() || entry.targets == std::vector{key}))
+    entry.targets = {**moved};
   co_return entry;
 }
 
 Task<Result<routing::SharedEntry>> Directories::AskHere(std::string key) {
   const Server server = ServerOf(DomainOf(key));
+  const std::uint64_t stamp = IdentityStamp();
   ASSIGN_OR_CO_RETURN(directory::Entry found, co_await Find(server, key, directory::Wanted::kAll));
   // PostfixAdmin gives each mailbox an alias to itself.
   if (found.targets == std::vector{key}) found.targets.clear();
@@ -121,11 +171,14 @@ Task<Result<routing::SharedEntry>> Directories::AskHere(std::string key) {
     if (!own && !IsNotFound(own)) co_return base::Error(base::Errc::kBusy, own.error().message());
     if (!own || LoginState::Of(own->password_hash).is_in_directory()) {
       entry.kind = own ? LiveEntry::Kind::kGone : LiveEntry::Kind::kAbsent;
+      if (std::string current = CurrentAddress(mail_->site_table(), key); !own && current != key)
+        entry = {.kind = LiveEntry::Kind::kAlias, .key = key, .targets = {std::move(current)}};
       co_return std::make_shared<const LiveEntry>(std::move(entry));
     }
   }
   const Cached cached{.entry = std::make_shared<const LiveEntry>(std::move(entry)),
-                      .until = clock_->SteadyNow() + std::chrono::seconds(server->settings().cache_seconds)};
+                      .until = clock_->SteadyNow() + std::chrono::seconds(server->settings().cache_seconds),
+                      .stamp = stamp};
   state_.With([&](State& state) { state.cache.Touch(key) = cached; });
   co_return cached.entry;
 }
@@ -143,23 +196,45 @@ Task<Result<bool>> Directories::CheckPasswordHere(std::string address, std::stri
   co_return co_await server->CheckPassword(*std::move(entry.user), std::move(password));
 }
 
-// A password that the account had before must not come back to life when the directory drops its user.
 Task<Result<>> Directories::Provision(std::string address, directory::User user) {
+  ASSIGN_OR_CO_RETURN(Standing standing, co_await ExamineAndSettle(address, user.id));
   const store::OwnQuota quota{.bytes = user.quota_bytes, .mails = {}};
-  Result<store::Account> account = co_await mail_->FindAccount(address);
-  if (IsNotFound(account)) {
-    account = co_await CreateAccount(mail_, address,
-                                     {.password_hash = std::string(kDirectoryPassword), .scram_keys = {}}, quota);
-    if (account) base::LogInfo("account_created", {{"account", address}});
-    if (account || account.error().code() == base::Errc::kExists) co_return Result<>();
+  if (!standing.holder) {
+    const Result<store::Account> made = co_await CreateAccount(
+        mail_, address, {.password_hash = std::string(kDirectoryPassword), .scram_keys = {}}, quota);
+    if (made) base::LogInfo("account_created", {{"account", address}});
+    if (!made && made.error().code() != base::Errc::kExists) co_return base::Error(made.error());
+    ASSIGN_OR_CO_RETURN(standing, co_await ExamineAndSettle(address, user.id));
+    if (!standing.holder) co_return base::Error(base::Errc::kBusy, "the account has just been removed");
   }
-  CO_RETURN_IF_ERROR(account);
-  if (quota.bytes && account->own_quota.bytes != quota.bytes) {
-    CO_RETURN_IF_ERROR(co_await mail_->SetQuota(address, {.bytes = quota.bytes, .mails = account->own_quota.mails}));
+  const store::Account& account = *standing.holder;
+  if (quota.bytes && account.own_quota.bytes != quota.bytes)
+    CO_RETURN_IF_ERROR(co_await mail_->SetQuota(address, {.bytes = quota.bytes, .mails = account.own_quota.mails}));
+  if (standing.is_team) co_return Result<>();
+  CO_RETURN_IF_ERROR(co_await Bind(mail_, account.id, standing.binding, std::move(user.id)));
+  CO_RETURN_IF_ERROR(co_await ClearDoubt(mail_, address));
+  co_return co_await TakeOver(std::move(address));
+}
+
+// The verdict of the result is kOwn or kNew.
+Task<Result<Standing>> Directories::ExamineAndSettle(std::string address, directory::UserId id) {
+  using Verdict = Standing::Verdict;
+  ASSIGN_OR_CO_RETURN(Standing standing, co_await Examine(address, id));
+  if (standing.verdict == Verdict::kChange) {
+    CO_RETURN_IF_ERROR(co_await settle_(address));
+    ASSIGN_OR_CO_RETURN(standing, co_await Examine(address, std::move(id)));
   }
+  if (standing.verdict == Verdict::kOwn || standing.verdict == Verdict::kNew) co_return standing;
+  if (standing.verdict == Verdict::kDoubt) CO_RETURN_IF_ERROR(co_await NoteDoubt(site_, address, standing.doubt));
+  co_return base::Error(base::Errc::kBusy, "it is not yet known whose address " + address + " is");
+}
+
+// A password that the account had before must not come back to life when the directory drops its user.
+Task<Result<>> Directories::TakeOver(std::string address) {
   ASSIGN_OR_CO_RETURN(const store::Credentials stored, co_await mail_->FindCredentials(address));
   if (LoginState::Of(stored.password_hash).is_in_directory()) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail_, account->id));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail_->FindAccount(address));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail_, account.id));
   if (list.is_team) co_return Result<>();
   base::LogInfo("account_taken_over", {{"account", address}, {"by", "directory"}});
   CO_RETURN_IF_ERROR(co_await EditLogin(mail_, std::move(address), [](LoginState* state, std::string* scram_keys) {
@@ -168,6 +243,25 @@ Task<Result<>> Directories::Provision(std::string address, directory::User user)
     return Result<>();
   }));
   co_return Result<>();
+}
+
+Task<Result<std::optional<std::string>>> Directories::TraceFormerUser(std::string address) {
+  CO_RETURN_IF_ERROR(co_await ClearDoubt(mail_, address));
+  const Result<store::Account> account = co_await mail_->FindAccount(address);
+  if (IsNotFound(account)) co_return std::nullopt;
+  CO_RETURN_IF_ERROR(account);
+  ASSIGN_OR_CO_RETURN(const Binding binding, co_await ReadBinding(mail_, *account));
+  ASSIGN_OR_CO_RETURN(std::optional<std::string> moved, co_await FindNewAddress(address, binding.id, {}));
+  if (moved) co_return moved;
+  if (address == ParkingAddressOf(*account)) co_return base::Error(base::Errc::kBusy, "the account is being moved");
+  if (binding.was_gone) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(const store::Credentials stored, co_await mail_->FindCredentials(address));
+  if (!LoginState::Of(stored.password_hash).is_in_directory()) co_return std::nullopt;
+  // The user and the account may both have been created since the directory has answered.
+  ASSIGN_OR_CO_RETURN(const std::optional<directory::User> user, co_await PeekUser(address));
+  if (user) co_return base::Error(base::Errc::kBusy, "the user has just been created");
+  CO_RETURN_IF_ERROR(co_await NoteGone(mail_, account->id));
+  co_return std::nullopt;
 }
 
 }  // namespace accounts

@@ -4,13 +4,18 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "accounts/identity/binding.h"
+#include "accounts/site.h"
 #include "base/bounded_table.h"
 #include "base/clock.h"
 #include "base/guarded.h"
@@ -22,14 +27,21 @@ namespace accounts {
 
 // A user that a directory knows gets an account here the first time that anybody asks for the address. What leads
 // somewhere is cached for `cache_ttl`. That an address is unknown is not, so a new user gets mail at once.
+// A lookup succeeds only if the address's account is bound to the user who has the address now.
 //
-// Thread: any; the servers are asked from the engine's. Borrows client and clock. Addresses are canonical.
+// Thread: any; the servers are asked from the engine's. Borrows the site. Addresses are canonical.
 // Errors: all are temporary.
 class Directories {
  public:
   static constexpr std::size_t kCachedMax = 100'000;
 
-  Directories(gateway::Client* mail, const base::Clock* clock) : mail_(mail), clock_(clock) {}
+  // Has the coordinator run SettleAddress() (identity/settlement.h). It is called on the engine's thread.
+  using Settler = std::function<async::Task<base::Result<>>(std::string address)>;
+
+  explicit Directories(const Site* site) : site_(site), mail_(site->mail), clock_(site->clock) {}
+
+  // Before the first lookup.
+  void SetSettler(Settler settle) { settle_ = std::move(settle); }
 
   // On the engine's thread. The settings are complete, and have their passwords.
   void Set(const std::vector<directory::Settings>& all);
@@ -44,6 +56,15 @@ class Directories {
   // Never from the cache, so that a user who was disabled cannot log in any more. Nothing: there is no such user.
   async::Task<base::Result<std::optional<directory::User>>> FindUser(std::string address);
   async::Task<base::Result<bool>> CheckPassword(std::string address, std::string password);
+
+  // These three change no account, so a caller may hold Site::changes. On the engine's thread.
+  async::Task<base::Result<std::optional<directory::User>>> PeekUser(std::string address);
+  async::Task<base::Result<Standing>> Examine(std::string address, directory::UserId id);
+  // Where the user with this id is now, who has lost `address`. `guess` is tried if the directory cannot be searched
+  // by id, and may be empty. Nothing: the user is gone, or cannot be found.
+  async::Task<base::Result<std::optional<std::string>>> FindNewAddress(std::string address, directory::UserId id,
+                                                                       std::string guess);
+
   // Of the domain's directory, which must exist.
   directory::Settings SettingsOf(std::string_view domain) const;
 
@@ -58,6 +79,7 @@ class Directories {
   struct Cached {
     routing::SharedEntry entry;
     base::SteadyTime until;
+    std::uint64_t stamp = 0;  // IdentityStamp() before the directory was asked.
   };
   struct State {
     std::map<std::string, Server, std::less<>> servers{};  // By domain.
@@ -65,14 +87,21 @@ class Directories {
   };
 
   Server ServerOf(std::string_view domain) const;
+  std::uint64_t IdentityStamp() const;
   async::Task<base::Result<directory::Entry>> Find(Server server, std::string key, directory::Wanted wanted);
   async::Task<base::Result<routing::SharedEntry>> AskHere(std::string key);
   async::Task<base::Result<std::optional<directory::User>>> FindUserHere(std::string address);
   async::Task<base::Result<bool>> CheckPasswordHere(std::string address, std::string password);
   async::Task<base::Result<>> Provision(std::string address, directory::User user);
+  async::Task<base::Result<Standing>> ExamineAndSettle(std::string address, directory::UserId id);
+  async::Task<base::Result<>> TakeOver(std::string address);
+  // For an address that is no user's. Returns the new address of the user whose account has it, if there is one.
+  async::Task<base::Result<std::optional<std::string>>> TraceFormerUser(std::string address);
 
+  const Site* site_;
   gateway::Client* mail_;
   const base::Clock* clock_;
+  Settler settle_;
   std::atomic<bool> is_empty_{true};
   mutable base::Guarded<State> state_;
   std::vector<Server> retired_;  // Its workers may take a while to end, which a request must not wait for.

@@ -1,4 +1,4 @@
-// The id of a domain, which survives a rename and is never reused. docs/design/accounts.md, "Domain ids"
+// The id of a domain, which survives a rename and is never reused. docs/design/domains.md, "Ids"
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,15 @@ struct DomainIdentity {
   static constexpr std::uint8_t kRecordVersion = 1;
 
   std::uint64_t id = 0;
-  base::WallTime since{};    // What happened under this name before then belongs to another domain.
-  bool is_vacant = false;    // The name has no domain now. The next one gets this id.
-  std::string other_name{};  // While the domain is being renamed: the new name of the old one, and vice versa.
+  base::WallTime since{};     // What happened under this name before then belongs to another domain.
+  bool is_vacant = false;     // The name has no domain now. The next one gets this id.
+  std::string other_name{};   // While the domain is being renamed: the new name of the old one, and vice versa.
+  std::string former_name{};  // Before its last rename.
 
   friend bool operator==(const DomainIdentity&, const DomainIdentity&) = default;
-  friend auto Fields(base::Of<DomainIdentity> auto& v) { return std::tie(v.id, v.since, v.is_vacant, v.other_name); }
+  friend auto Fields(base::Of<DomainIdentity> auto& v) {
+    return std::tie(v.id, v.since, v.is_vacant, v.other_name, v.former_name);
+  }
 };
 
 // By this node's replica. Thread: any.

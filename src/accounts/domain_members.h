@@ -1,5 +1,5 @@
 // DomainMembers: the accounts that "@domain" stands for as a member of a list.
-// docs/design/accounts.md, "Lists that follow a domain"
+// docs/design/domains.md, "Lists that follow a domain"
 #pragma once
 
 #include <cstddef>

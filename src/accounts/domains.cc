@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/random.h"
 #include "store/account_admin.h"
 
 namespace accounts {
@@ -22,9 +23,28 @@ bool ExceedsDomainQuota(const gateway::Client& mail, const Domain& domain, const
 
 }  // namespace
 
+store::ValueChange NewStamp(std::string_view key) {
+  return PutRow(key, DomainStamp{base::SecureRandom64()});
+}
+
 bool IsManagedDomain(const store::SiteTable& table, std::string_view domain) {
   const std::optional<Domain> row = FindRow<Domain>(table, domain);
   return row && row->is_served && row->alias_of.empty();
+}
+
+std::string NewNameOfDomain(const store::SiteTable& table, std::string_view domain) {
+  const std::optional<Domain> row = FindRow<Domain>(table, domain);
+  return row && row->is_former_name ? row->alias_of : std::string();
+}
+
+async::Task<base::Result<std::vector<store::Account>>> ListAccountsOfDomain(gateway::Client* mail, std::string domain) {
+  std::vector<store::Account> accounts;
+  for (store::AccountQuery query{.limit = 1000, .domains = {std::move(domain)}};;) {
+    ASSIGN_OR_CO_RETURN(std::vector<store::ListedAccount> page, co_await mail->SearchAccounts(query));
+    for (store::ListedAccount& listed : page) accounts.push_back(std::move(listed.account));
+    if (page.size() < query.limit) co_return accounts;
+    query.after = accounts.back().address;
+  }
 }
 
 async::Task<base::Result<std::uint64_t>> CountAccounts(gateway::Client* mail, std::string domain, std::uint64_t most) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "accounts/site.h"
 #include "base/fields.h"
@@ -24,11 +25,12 @@ struct Domain {
   std::uint64_t quota_bytes_max = 0;  // The most that one account may be given.
   std::uint64_t accounts_max = 0;
   std::uint64_t aliases_max = 0;  // Aliases and lists together.
+  bool is_former_name = false;    // The domain was renamed to `alias_of`. This holds even if mail.domains has it.
 
   friend bool operator==(const Domain&, const Domain&) = default;
   friend auto Fields(base::Of<Domain> auto& v) {
     return std::tie(v.is_served, v.alias_of, v.archive, v.quota_bytes, v.quota_mails, v.quota_bytes_max, v.accounts_max,
-                    v.aliases_max);
+                    v.aliases_max, v.is_former_name);
   }
 };
 
@@ -44,9 +46,19 @@ struct DomainStamp {
   friend auto Fields(base::Of<DomainStamp> auto& v) { return std::tie(v.random); }
 };
 
+// A new value for the stamp with this key.
+store::ValueChange NewStamp(std::string_view key);
+
 // Whether a command has added it as a domain with accounts of its own. Thread: any.
 bool IsManagedDomain(const store::SiteTable& table, std::string_view domain);
 
+// The domain's new name if it has been renamed, or else empty. Thread: any.
+std::string NewNameOfDomain(const store::SiteTable& table, std::string_view domain);
+inline bool IsFormerDomain(const store::SiteTable& table, std::string_view domain) {
+  return !NewNameOfDomain(table, domain).empty();
+}
+
+async::Task<base::Result<std::vector<store::Account>>> ListAccountsOfDomain(gateway::Client* mail, std::string domain);
 // The accounts of the domain, counted up to `most`.
 async::Task<base::Result<std::uint64_t>> CountAccounts(gateway::Client* mail, std::string domain, std::uint64_t most);
 // Errors: kLimit, if the domain may not have `more` accounts.

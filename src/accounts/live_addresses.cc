@@ -15,8 +15,10 @@ namespace accounts {
 std::optional<routing::LiveDomain> LiveAddresses::FindDomain(std::string_view domain) const {
   std::optional<Domain> row = FindRow<Domain>(*table_, domain);
   if (!row) return std::nullopt;
-  return routing::LiveDomain{
-      .is_served = row->is_served, .alias_of = std::move(row->alias_of), .archive = std::move(row->archive)};
+  // As a setting, the new name also applies to a domain of the configuration.
+  return routing::LiveDomain{.is_served = row->is_served && !row->is_former_name,
+                             .alias_of = std::move(row->alias_of),
+                             .archive = std::move(row->archive)};
 }
 
 routing::SharedEntry LiveAddresses::FindManaged(std::string_view key) const {
@@ -24,12 +26,15 @@ routing::SharedEntry LiveAddresses::FindManaged(std::string_view key) const {
   if (!table_->MayHave(Alias::kName) && !table_->MayHave(MailingList::kName)) return nullptr;
   const std::string row_key = AliasKey(key);
   if (std::optional<Alias> alias = FindRow<Alias>(*table_, row_key)) {
-    const Kind kind = alias->use == Alias::Use::kRenaming ? Kind::kFallback : Kind::kAlias;
+    // A directory may have given a former address to somebody else, so it is asked first.
+    const bool yields = alias->use == Alias::Use::kRenaming ||
+                        (alias->use == Alias::Use::kFormerAddress && directories_->Has(DomainOf(key)));
+    const Kind kind = yields ? Kind::kFallback : Kind::kAlias;
     return std::make_shared<const routing::LiveEntry>(
         routing::LiveEntry{.kind = kind,
                            .key = std::string(key),
                            .targets = std::move(alias->targets),
-                           .is_of_rename = kind == Kind::kFallback || alias->use == Alias::Use::kFormerAddress});
+                           .is_of_rename = alias->use != Alias::Use::kPlain});
   }
   std::optional<MailingList> list = FindRow<MailingList>(*table_, row_key);
   if (!list) return nullptr;

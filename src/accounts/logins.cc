@@ -12,7 +12,9 @@
 
 #include <fmt/format.h>
 
+#include "accounts/aliases.h"
 #include "accounts/app_passwords.h"
+#include "accounts/domain/rename.h"
 #include "accounts/login_state.h"
 #include "accounts/notices.h"
 #include "accounts/policy.h"
@@ -50,6 +52,17 @@ std::string HashOfSqlUser(const std::string& address, const directory::User& use
   return std::string(kNoPassword);
 }
 
+// While its domain is being renamed, an account may have just left the address. Its client must try again, and not ask
+// its user for another password.
+Task<Result<store::Credentials>> FindCredentialsForLogin(gateway::Client* mail, std::string address) {
+  Result<store::Credentials> stored = co_await mail->FindCredentials(address);
+  const store::SiteTable& table = mail->site_table();
+  if (!IsNotFound(stored) || !table.MayHave(DomainRename::kName) || !address.contains('@')) co_return stored;
+  const bool is_moving =
+      table.Find(DomainRename::kName, DomainOf(address)) && table.Find(Alias::kName, AliasKey(address));
+  co_return is_moving ? base::Error(base::Errc::kBusy, "the domain is being renamed") : stored;
+}
+
 }  // namespace
 
 void Logins::SetProvider(const std::optional<oidc::Settings>& settings) {
@@ -64,7 +77,7 @@ Task<Result<auth::Credentials>> Logins::Find(std::string address) {
   if (address.contains('@') && world_.directories->Has(DomainOf(address))) {
     ASSIGN_OR_CO_RETURN(user, co_await world_.directories->FindUser(address));
   }
-  ASSIGN_OR_CO_RETURN(store::Credentials stored, co_await mail_->FindCredentials(address));
+  ASSIGN_OR_CO_RETURN(store::Credentials stored, co_await FindCredentialsForLogin(mail_, address));
   const LoginState state = LoginState::Of(stored.password_hash);
   ASSIGN_OR_CO_RETURN(const store::Recipient account, co_await mail_->FindRecipient(address));
   auth::Credentials found{.password_hash = state.ToVerified(),
@@ -118,6 +131,10 @@ Task<Result<>> Logins::SwapCredentials(std::string address, std::string old_hash
 // A directory and an old server can only check a password that the client has sent.
 bool Logins::AllHaveScramKeys() const {
   return world_.directories->is_empty() && !has_old_server_ && mail_->AllHaveScramKeys();
+}
+
+std::string Logins::CurrentLoginName(std::string address) const {
+  return AddressAfterDomainRename(mail_->site_table(), std::move(address));
 }
 
 Task<Result<bool>> Logins::CheckRemotely(std::string address, std::string password) {

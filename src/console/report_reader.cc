@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/domain_identity.h"
 #include "base/log.h"
 #include "console/day_rows.h"
 #include "console/mail_headers.h"
@@ -100,6 +101,9 @@ Task<Result<>> ReportReader::ReadMail(store::MailboxId folder, store::MessageSta
   const std::uint32_t today = DayOf(site_->clock->WallNow());
   for (const DomainReport& one : *reports) {
     if (one.day + kDaysKept <= today || one.day > today + 1 || !site_->addresses()->IsOwnDomain(one.domain)) continue;
+    // The mailbox may still have reports about an earlier domain of this name.
+    const base::WallTime since = accounts::IdentityOfDomain(site_->mail->site_table(), one.domain).since;
+    if (state.internal_date < std::chrono::floor<std::chrono::seconds>(since)) continue;
     CO_RETURN_IF_ERROR(co_await UpdateDay<DayReports>(site_->mail, KeyOfDay(one.day, one.domain),
                                                       [&one](DayReports* row) { row->AddOnce(one.report); }));
   }

@@ -13,6 +13,12 @@ base::Result<mail::Address> ParseKey(std::string_view key) {
   return mail::Address::Parse(key, {.utf8 = true, .mailbox_bytes_max = 2000});
 }
 
+// Of a domain of the configuration that a command has renamed. Empty for any other.
+std::string NewNameOf(const LiveEntries* live, std::string_view domain) {
+  std::optional<LiveDomain> settings = live == nullptr ? std::nullopt : live->FindDomain(domain);
+  return settings && !settings->is_served ? std::move(settings->alias_of) : std::string();
+}
+
 }  // namespace
 
 Expansion AddressBook::Resolve(const mail::Address& recipient) const {
@@ -106,15 +112,20 @@ std::vector<std::string> AddressBook::ArchivesOf(std::string_view domain) const 
 }
 
 bool AddressBook::IsLocalDomain(std::string_view domain) const {
-  if (local_.contains(domain)) return true;
+  if (local_.contains(domain)) return NewNameOf(live_.get(), domain).empty();
   if (live_ == nullptr || relay_.contains(domain) || domain_aliases_.contains(domain)) return false;
   const std::optional<LiveDomain> managed = live_->FindDomain(domain);
   return managed && managed->is_served && managed->alias_of.empty();
 }
 
 std::string AddressBook::TargetOf(std::string_view domain) const {
-  if (const auto alias = domain_aliases_.find(domain); alias != domain_aliases_.end()) return alias->second;
-  if (live_ == nullptr || local_.contains(domain) || relay_.contains(domain)) return std::string(domain);
+  const auto alias = domain_aliases_.find(domain);
+  if (alias != domain_aliases_.end()) domain = alias->second;
+  if (live_ == nullptr || relay_.contains(domain)) return std::string(domain);
+  if (alias != domain_aliases_.end() || local_.contains(domain)) {
+    std::string renamed = NewNameOf(live_.get(), domain);
+    return renamed.empty() ? std::string(domain) : renamed;
+  }
   std::optional<LiveDomain> managed = live_->FindDomain(domain);
   return managed && !managed->alias_of.empty() ? std::move(managed->alias_of) : std::string(domain);
 }

@@ -21,6 +21,8 @@ void AddTokenHandlers(const Site* site);
 // Everybody who has a grant in the list.
 std::set<std::string> UsersOf(const store::AccessList& list);
 
+// Objects if the site or a domain has the account as its archive.
+async::Task<base::Result<>> CheckIsNoArchive(const Site* site, AccountChange* change);
 // Objects if no other account that can log in has the role `admin`. It is reliable only under Site::changes.
 async::Task<base::Result<>> CheckIsNotLastAdministrator(const Site* site, AccountChange* change);
 // Gives `change->account` the role, and runs the table if that is a demotion. The caller holds Site::changes.

@@ -61,6 +61,23 @@ bool LeadsTo(const Site* site, const std::string& archive, const std::string& ac
   return address && CurrentAddress(site->mail->site_table(), site->addresses()->AccountOf(*address)) == account;
 }
 
+Task<Result<>> RenameArchive(const Site* site, AccountChange* change) {
+  for (const std::string& archive : site->addresses()->ArchivesOf({})) {
+    if (archive == change->old_address)
+      change->Warn("mail.archive names its old address, which works only as long as that is an alias; change the key");
+  }
+  std::vector<store::ValueChange> changes;
+  ASSIGN_OR_CO_RETURN(auto domains, co_await ListAllRows<Domain>(site->mail));
+  for (auto& [name, domain] : domains) {
+    if (domain.archive != change->old_address) continue;
+    domain.archive = change->account.address;
+    changes.push_back(PutRow(name, domain));
+  }
+  co_return co_await Commit(site, std::move(changes));
+}
+
+}  // namespace
+
 Task<Result<>> CheckIsNoArchive(const Site* site, AccountChange* change) {
   const std::string& address = change->account.address;
 
@@ -78,23 +95,6 @@ Task<Result<>> CheckIsNoArchive(const Site* site, AccountChange* change) {
   }
   co_return Result<>();
 }
-
-Task<Result<>> RenameArchive(const Site* site, AccountChange* change) {
-  for (const std::string& archive : site->addresses()->ArchivesOf({})) {
-    if (archive == change->old_address)
-      change->Warn("mail.archive names its old address, which works only as long as that is an alias; change the key");
-  }
-  std::vector<store::ValueChange> changes;
-  ASSIGN_OR_CO_RETURN(auto domains, co_await ListAllRows<Domain>(site->mail));
-  for (auto& [name, domain] : domains) {
-    if (domain.archive != change->old_address) continue;
-    domain.archive = change->account.address;
-    changes.push_back(PutRow(name, domain));
-  }
-  co_return co_await Commit(site, std::move(changes));
-}
-
-}  // namespace
 
 Task<Result<>> CheckIsNotLastAdministrator(const Site* site, AccountChange* change) {
   const store::AccountId id = change->account.id;

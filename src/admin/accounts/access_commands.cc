@@ -17,6 +17,8 @@
 
 #include "accounts/app_passwords.h"
 #include "accounts/audit_log.h"
+#include "accounts/domain_identity.h"
+#include "accounts/domains.h"
 #include "accounts/lifecycle/handlers.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
@@ -186,17 +188,22 @@ json::object AuditJson(const CommandTable* table, const std::string& /*key*/, co
 }
 
 // The target of most commands begins with an address or a domain of the site. The others are for administrators only.
-bool IsAboutDomains(const accounts::AuditEntry& entry, const std::vector<std::string>& domains) {
+bool IsAboutDomains(const store::SiteTable& table, const accounts::AuditEntry& entry,
+                    const std::vector<std::string>& domains) {
   constexpr std::array<std::string_view, 8> kOthers{"role.",    "senders.",    "token.", "queue.",
                                                     "cluster.", "quarantine.", "hold.",  "compliance."};
   if (std::ranges::any_of(kOthers, [&entry](std::string_view prefix) { return entry.action.starts_with(prefix); }))
     return false;
   const std::string first = mail::LowerAscii(entry.target.substr(0, entry.target.find(' ')));
-  return std::ranges::count(domains, accounts::DomainOf(first)) > 0;
+  const std::string_view domain = accounts::DomainOf(first);
+  if (std::ranges::count(domains, domain) + std::ranges::count(domains, accounts::NewNameOfDomain(table, domain)) == 0)
+    return false;
+  return entry.time >= accounts::IdentityOfDomain(table, domain).since;
 }
 
 // A page has the matches among `limit` entries, so it may be empty although more follow.
-Answer ListAudit(accounts::AuditLog* audit, const CommandTable* table, op::AuditList request) {
+Answer ListAudit(const AccountParts* parts, accounts::AuditLog* audit, const CommandTable* table,
+                 op::AuditList request) {
   const auto time_of = [](std::uint64_t seconds) { return base::WallTime(std::chrono::seconds(seconds)); };
   store::ValueQuery page{.after = request.after, .limit = request.limit};
   if (request.until) page.after = std::max(page.after, accounts::AuditLog::KeyBefore(time_of(*request.until)));
@@ -206,7 +213,7 @@ Answer ListAudit(accounts::AuditLog* audit, const CommandTable* table, op::Audit
   std::erase_if(rows, [&](const auto& row) { return row.second.time < time_of(request.since); });
   const auto is_left_out = [&](const auto& row) {
     const accounts::AuditEntry& entry = row.second;
-    if (!request.domains.empty() && !IsAboutDomains(entry, request.domains)) return true;
+    if (!request.domains.empty() && !IsAboutDomains(parts->mail()->site_table(), entry, request.domains)) return true;
     return !mail::LowerAscii(fmt::format("{}\n{}\n{}\n{}\n{}\n{}", entry.actor, entry.source, entry.action,
                                          SummaryOfAction(*table, entry.action), entry.target, entry.details))
                 .contains(text);
@@ -217,6 +224,7 @@ Answer ListAudit(accounts::AuditLog* audit, const CommandTable* table, op::Audit
 // The change has been made, so its answer waits for the entry only briefly. The entry is not lost by that.
 async::Task<void> AuditCommand(accounts::AuditLog* audit, CommandReport report) {
   if (report.name == "volume.checkpoint") co_return;  // It changes nothing that anybody could see.
+  if (report.name == "directory.settle") co_return;   // It writes an entry for each account that it changes.
   accounts::AuditEntry entry = AuditEntryOf(report.caller);
   entry.action = std::move(report.name);
   entry.target = std::move(report.target);
@@ -239,7 +247,7 @@ void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, Com
   table->Add<op::AppPasswordRevoke>(RevokeAppPassword, parts);
   table->Add<op::RoleSet>(SetRole, parts);
   table->Add<op::RoleList>(ListRoles, parts);
-  table->Add<op::AuditList>(ListAudit, audit, table);
+  table->Add<op::AuditList>(ListAudit, parts, audit, table);
   table->SetAuditor(std::bind_front(AuditCommand, audit));
 }
 

@@ -14,11 +14,17 @@
 #include <fmt/format.h>
 
 #include "accounts/aliases.h"
+#include "accounts/domain/removal.h"
+#include "accounts/domain/rename.h"
+#include "accounts/domain_identity.h"
 #include "accounts/domains.h"
+#include "accounts/legal_hold.h"
 #include "accounts/role.h"
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
+#include "admin/identity/domain_upkeep.h"
 #include "admin/operations/addresses.h"
+#include "admin/queue/queue_walk.h"
 #include "base/random.h"
 
 namespace admin {
@@ -36,6 +42,10 @@ bool IsConfigured(const AccountParts* parts, const std::string& name) {
 
 json::object DomainJson(const AccountParts* parts, const std::string& name, const Domain& domain) {
   json::object out{{"domain", name}, {"source", IsConfigured(parts, name) ? "configuration" : "command"}};
+  const store::SiteTable& table = parts->mail()->site_table();
+  out["id"] = accounts::DomainIdOf(table, name);
+  if (domain.is_former_name) out["renamed_to"] = domain.alias_of;
+  if (const auto rename = accounts::FindRow<accounts::DomainRename>(table, name)) out["renamed_to"] = rename->to;
   out["directory"] = parts->site->addresses()->live()->HasDirectory(name);
   if (!domain.alias_of.empty()) out["alias_of"] = domain.alias_of;
   if (!domain.archive.empty()) out["archive"] = JsonText(domain.archive);
@@ -60,7 +70,8 @@ Result<> ReadDomainSettings(const op::DomainSettings& request, Domain* domain) {
   if (domain->quota_bytes_max != 0 && domain->quota_bytes > domain->quota_bytes_max) {
     return Error(Errc::kInvalid, "the default quota is greater than the domain's maximum");
   }
-  if (!domain->alias_of.empty() && *domain != Domain{.is_served = true, .alias_of = domain->alias_of}) {
+  if (!domain->alias_of.empty() &&
+      *domain != Domain{.is_served = true, .alias_of = domain->alias_of, .is_former_name = domain->is_former_name}) {
     return Error(Errc::kInvalid, "an alias domain has no settings of its own; set them for " + domain->alias_of);
   }
   return {};
@@ -82,15 +93,37 @@ async::Task<Result<Domain>> FindDomain(const AccountParts* parts, std::string na
   co_return Error(Errc::kNotFound, fmt::format("there is no domain {}; `posthorn domain list` shows all", name));
 }
 
-store::ValueChange NewDomainStamp() {
-  return accounts::PutRow(accounts::DomainStamp::kKey, accounts::DomainStamp{base::SecureRandom64()});
+Result<> CheckIsNotBeingRenamed(const AccountParts* parts, const std::string& name) {
+  if (accounts::NamesOfDomain(parts->mail()->site_table(), name).size() == 1) return {};
+  return Error(Errc::kBusy, name + " is being renamed; wait until that is done");
+}
+
+// A name that still has accounts or a hold is a domain that moves here from the configuration, and keeps its id.
+// Any other starts afresh, also if an earlier release has left it in roles and tokens.
+async::Task<Result<std::vector<store::ValueChange>>> PlanIdentity(const AccountParts* parts, std::string name) {
+  ASSIGN_OR_CO_RETURN(const std::uint64_t count, co_await accounts::CountAccounts(parts->mail(), name, 1));
+  const Result<> unheld = co_await accounts::CheckDomainNotHeld(parts->mail(), name);
+  if (count > 0 || (!unheld && unheld.error().code() == Errc::kDenied)) co_return std::vector<store::ValueChange>();
+  CO_RETURN_IF_ERROR(unheld);
+  CO_RETURN_IF_ERROR(co_await ForgetDomainStatistics(parts, name));
+  ASSIGN_OR_CO_RETURN(accounts::ScopeChanges plan, co_await accounts::PlanDisowning(parts->site, name));
+  plan.changes.push_back(accounts::PutRow(
+      name, accounts::DomainIdentity{.id = base::SecureRandom64(), .since = parts->site->clock->WallNow()}));
+  co_return std::move(plan.changes);
+}
+
+bool WaitsForDomain(const std::string& name, const queue::QueuedMail& mail) {
+  for (std::size_t i = 0; i < mail.recipients.size(); ++i) {
+    if (!queue::IsOver(mail.recipients[i].state) && accounts::DomainOf(mail.envelope.recipients[i].address) == name)
+      return true;
+  }
+  return false;
 }
 
 Answer AddDomain(const AccountParts* parts, op::DomainAdd request) {
-  ASSIGN_OR_CO_RETURN(const std::string name, CanonicalDomainName(request.domain));
-  if (!name.contains('.'))
-    co_return Error(Errc::kInvalid, fmt::format("\"{}\" is not a full domain name, such as example.org", name));
+  ASSIGN_OR_CO_RETURN(const std::string name, NewDomainName(request.domain));
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  CO_RETURN_IF_ERROR(CheckIsNotBeingRenamed(parts, name));
   const std::shared_ptr<const routing::AddressBook> book = parts->site->addresses();
   if (book->IsOwnDomain(name) || book->IsRelayDomain(book->TargetOf(name))) {
     co_return Error(Errc::kExists, fmt::format("{} is a domain of this server already", name));
@@ -103,13 +136,16 @@ Answer AddDomain(const AccountParts* parts, op::DomainAdd request) {
   }
   CO_RETURN_IF_ERROR(ReadDomainSettings(request, &domain));
   CO_RETURN_IF_ERROR(co_await PrepareArchive(parts, domain.archive));
-  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(name, domain), NewDomainStamp()}));
+  ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> changes, co_await PlanIdentity(parts, name));
+  changes.insert(changes.end(), {accounts::NewStamp(accounts::DomainStamp::kKey), accounts::PutRow(name, domain)});
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, std::move(changes)));
   co_return DomainJson(parts, name, domain);
 }
 
 Answer SetDomain(const AccountParts* parts, op::DomainSet request) {
   ASSIGN_OR_CO_RETURN(const std::string name, CanonicalDomainName(request.domain));
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  CO_RETURN_IF_ERROR(CheckIsNotBeingRenamed(parts, name));
   ASSIGN_OR_CO_RETURN(Domain domain, co_await FindDomain(parts, name));
   const std::string old_archive = domain.archive;
   CO_RETURN_IF_ERROR(ReadDomainSettings(request, &domain));
@@ -123,23 +159,19 @@ Answer SetDomain(const AccountParts* parts, op::DomainSet request) {
   co_return DomainJson(parts, name, domain);
 }
 
-// Empty: nothing is left that needs the domain.
-async::Task<Result<std::string>> FindUseOfDomain(const AccountParts* parts, std::string name) {
-  ASSIGN_OR_CO_RETURN(const auto accounts, co_await parts->mail()->SearchAccounts({.limit = 1, .domains = {name}}));
-  if (!accounts.empty()) co_return "the account " + accounts.front().account.address;
-  const store::ValueQuery first{.prefix = name + "/", .limit = 1};
-  ASSIGN_OR_CO_RETURN(const auto aliases, co_await accounts::ListRows<accounts::Alias>(parts->mail(), first));
-  if (!aliases.empty()) co_return "the alias " + accounts::AddressOfAliasKey(aliases.front().first);
-  ASSIGN_OR_CO_RETURN(const auto lists, co_await accounts::ListRows<accounts::MailingList>(parts->mail(), first));
-  if (!lists.empty()) co_return "the list " + accounts::AddressOfAliasKey(lists.front().first);
-  co_return co_await parts->site->worker->Run([&] {
-    std::string use;
-    parts->mail()->site_table().ForEach(Domain::kName, [&](std::string_view other, std::string_view bytes) {
-      const auto decoded = base::DecodeRecord<Domain>(bytes);
-      if (decoded && decoded->record.alias_of == name) use = fmt::format("the alias domain {}", other);
-    });
-    return use;
-  });
+// Once the domain is gone, such mail would be sent to its MX.
+async::Task<Result<>> CheckNoMailNeedsFormerName(const AccountParts* parts, std::string name) {
+  constexpr std::uint64_t kMailsAtOnce = 100;
+  if (!accounts::IsFormerDomain(parts->mail()->site_table(), name)) co_return Result<>();
+  QueueWalk walk(parts->mail()->queues(), {});
+  for (auto mails = co_await walk.Next(kMailsAtOnce); !mails.empty(); mails = co_await walk.Next(kMailsAtOnce)) {
+    const auto found = std::ranges::find_if(mails, std::bind_front(WaitsForDomain, std::cref(name)));
+    if (found == mails.end()) continue;
+    co_return Error(Errc::kBusy,
+                    fmt::format("mail from before the rename still waits for {}, such as {}; see `posthorn queue list`",
+                                name, found->id.ToString()));
+  }
+  co_return walk.missing() == 0 ? Result<>() : Error(Errc::kBusy, "a part of the queue cannot be read now");
 }
 
 Answer RemoveDomain(const AccountParts* parts, op::DomainRemove request) {
@@ -148,10 +180,19 @@ Answer RemoveDomain(const AccountParts* parts, op::DomainRemove request) {
   CO_RETURN_IF_ERROR(co_await FindDomain(parts, name));
   if (IsConfigured(parts, name))
     co_return Error(Errc::kInvalid, name + " is in mail.domains; remove it there, and reload");
-  ASSIGN_OR_CO_RETURN(const std::string use, co_await FindUseOfDomain(parts, name));
+  CO_RETURN_IF_ERROR(CheckIsNotBeingRenamed(parts, name));
+  ASSIGN_OR_CO_RETURN(const std::string use, co_await accounts::FindUseOfDomain(parts->site, name));
   if (!use.empty()) co_return Error(Errc::kExists, fmt::format("{} still has {}; remove that first", name, use));
-  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::RemoveRow<Domain>(name), NewDomainStamp()}));
-  co_return json::object{{"domain", name}};
+  CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerName(parts, name));
+  ASSIGN_OR_CO_RETURN(const accounts::ScopeChanges ended, co_await accounts::EndDomain(parts->site, name));
+  base::Ignore(co_await ForgetDomainStatistics(parts, name));  // They expire, and domain.add does it again.
+  json::array warnings;
+  if (ended.roles + ended.tokens > 0) {
+    warnings.push_back(JsonText(
+        fmt::format("{} was taken out of roles ({}) and tokens ({}); those that had no other domain are removed", name,
+                    ended.roles, ended.tokens)));
+  }
+  co_return json::object{{"domain", name}, {"warnings", std::move(warnings)}};
 }
 
 Answer ShowDomain(const AccountParts* parts, op::DomainShow request) {

@@ -44,6 +44,12 @@ base::Result<std::string> CanonicalDomainName(const std::string& typed) {
   return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is not a domain; write it as example.org", typed));
 }
 
+base::Result<std::string> NewDomainName(const std::string& typed) {
+  ASSIGN_OR_RETURN(std::string name, CanonicalDomainName(typed));
+  if (name.contains('.')) return name;
+  return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is not a full domain name, such as example.org", name));
+}
+
 base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed) {
   std::string text = mail::TypedAddress(typed);
   if (text.starts_with("*@")) text.erase(0, 1);

@@ -65,6 +65,8 @@ accounts::AuditEntry AuditEntryOf(const Caller& caller);
 base::Result<std::string> CanonicalAddress(const std::string& typed);
 // The same for a domain.
 base::Result<std::string> CanonicalDomainName(const std::string& typed);
+// The same for one that the site is to serve, which needs a dot.
+base::Result<std::string> NewDomainName(const std::string& typed);
 // The same for an address or "@domain".
 base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed);
 

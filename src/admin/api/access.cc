@@ -196,7 +196,8 @@ Task<Result<std::optional<Actor>>> Access::ActorOfToken(accounts::TokenName name
   if (name.owner == store::kSiteTableAccount) co_return actor;
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail()->FindAccount(name.owner));
   ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(account.address));
-  if (credentials.is_locked) co_return std::nullopt;
+  // That lookup may have found another person at the address, whose credentials these are.
+  if (credentials.is_locked || credentials.account_id != account.id.value()) co_return std::nullopt;
   actor.address = account.address;
   if (!token.is_login()) {
     actor.name += " of " + account.address;
@@ -224,7 +225,7 @@ Task<Result<bool>> Access::CreatorHasAccess(store::AccountId creator) const {
   if (accounts::IsNotFound(account)) co_return false;
   CO_RETURN_IF_ERROR(account);
   ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(account->address));
-  co_return !credentials.is_locked;
+  co_return !credentials.is_locked && credentials.account_id == creator.value();
 }
 
 Answer Access::Run(const Actor* actor, const op::Operation* operation, const op::Route* route,

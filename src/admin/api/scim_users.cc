@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/aliases.h"
+#include "accounts/identity/decisions.h"
 #include "accounts/login_state.h"
 #include "accounts/password_rules.h"
 #include "accounts/profile.h"
@@ -95,7 +97,7 @@ class ScimUsers final : public ScimResources {
     co_return UserJson(listed, profile);
   }
 
-  // A deleted user comes back with its mail only if its externalId shows that it is the same person.
+  // A new resource is a new person, whatever its externalId (decision 0121).
   Task<Result<std::string>> Create(json::object wanted) override {
     ASSIGN_OR_CO_RETURN(const std::string address, AddressOfUser(wanted));
     ASSIGN_OR_CO_RETURN(const bool is_active, IsActive(wanted, true));
@@ -104,22 +106,18 @@ class ScimUsers final : public ScimResources {
       CO_RETURN_IF_ERROR(accounts::CheckPasswordRules(password, {address, StringIn(ProfileOfUser(wanted), "name")},
                                                       accounts::PolicyOf(mail_->site_table(), address, std::nullopt)));
     }
+    CO_RETURN_IF_ERROR(co_await FreeFromLeaver(address));
     const Result<json::object> made =
         co_await access_->Run(actor_, "user.add", {{"address", address}, {"no_password", true}});
-    if (!made && made.error().code() != Errc::kExists) co_return Error(made.error());
+    if (!made && made.error().code() == Errc::kExists)
+      co_return Error(Errc::kExists, "the user " + address + " exists");
+    if (const Result<> free = accounts::CheckIsNotDiverted(mail_->site_table(), address);
+        !made && made.error().code() == Errc::kInvalid && !free)
+      co_return Error(Errc::kExists, free.error().message());
+    CO_RETURN_IF_ERROR(made);
     ASSIGN_OR_CO_RETURN(const store::ListedAccount listed, co_await Complete(co_await mail_->FindAccount(address)));
-    ASSIGN_OR_CO_RETURN(const Profile profile, co_await accounts::ReadProfile(mail_, listed.account));
-    if (!made && !IsDeleted(listed, profile)) co_return Error(Errc::kExists, "the user " + address + " exists");
-    if (!made && (profile.external_id.empty() || profile.external_id != TextAttribute(wanted, "externalId"))) {
-      co_return Error(
-          Errc::kExists,
-          address +
-              " is a deleted user whose mail is still here, and no externalId shows that this is the same person; unlock, rename or remove that account");
-    }
-    if (!made)
-      CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.set", {{"address", address}, {"deprovisioned", false}}));
     wanted.insert_or_assign("active", is_active);
-    CO_RETURN_IF_ERROR(co_await Change(UserJson(listed, profile), std::move(wanted)));
+    CO_RETURN_IF_ERROR(co_await Change(UserJson(listed, Profile()), std::move(wanted)));
     co_return accounts::KeyOf(listed.account.id);
   }
 
@@ -142,8 +140,10 @@ class ScimUsers final : public ScimResources {
     }
     if (!was_active && is_active)
       CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.unlock", {{"address", address}}));
-    if (new_address != address)
-      CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.rename", {{"address", address}, {"to", new_address}}));
+    if (new_address == address) co_return Result<>();
+    if (accounts::CurrentAddress(mail_->site_table(), new_address) != address)
+      CO_RETURN_IF_ERROR(co_await FreeFromLeaver(new_address));
+    CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.rename", {{"address", address}, {"to", new_address}}));
     co_return Result<>();
   }
 
@@ -161,6 +161,17 @@ class ScimUsers final : public ScimResources {
   }
   static bool IsDeleted(const store::ListedAccount& listed, const Profile& profile) {
     return profile.is_deprovisioned && IsLocked(listed);
+  }
+
+  // A deleted user's account may still have the address. Microsoft Entra ID instead renames and deactivates a leaver,
+  // which leaves an alias there.
+  Task<Result<>> FreeFromLeaver(std::string address) {
+    const Result<store::Account> holder = co_await mail_->FindAccount(address);
+    if (!accounts::IsNotFound(holder)) CO_RETURN_IF_ERROR(holder);
+    ASSIGN_OR_CO_RETURN(const bool is_leavers, co_await (holder ? accounts::IsDeletedByScim(mail_, *holder)
+                                                                : accounts::IsFormerAddressOfLeaver(mail_, address)));
+    if (is_leavers) CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.new_person", {{"address", address}}));
+    co_return Result<>();
   }
 
   Task<Result<store::ListedAccount>> Complete(Result<store::Account> account) {

@@ -13,6 +13,7 @@
 #include "accounts/aliases.h"
 #include "accounts/api_tokens.h"
 #include "accounts/app_passwords.h"
+#include "accounts/domain/rename.h"
 #include "accounts/domains.h"
 #include "accounts/legal_hold.h"
 #include "accounts/lifecycle/handlers.h"
@@ -482,6 +483,11 @@ Result<std::string> AccountAddress(std::string_view text, const std::vector<std:
   if (!parsed) {
     return Error(Errc::kInvalid,
                  fmt::format("\"{}\" is not an address ({}); write it as name@domain", text, parsed.error().message()));
+  }
+  if (table != nullptr && (accounts::IsFormerDomain(*table, parsed->domain) ||
+                           table->Find(accounts::DomainRename::kName, parsed->domain))) {
+    return Error(Errc::kInvalid,
+                 fmt::format("{0} has been renamed; `posthorn domain show {0}` shows its new name", parsed->domain));
   }
   const bool is_managed = table != nullptr && accounts::IsManagedDomain(*table, parsed->domain);
   if (!is_managed && std::ranges::find(domains, parsed->domain) == domains.end()) {

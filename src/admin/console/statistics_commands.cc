@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/domain_identity.h"
+#include "accounts/domains.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/addresses.h"
 #include "admin/operations/node.h"
@@ -127,6 +129,12 @@ Answer StatisticsCommands::FlushHere(op::NodeFlushStatistics request) const {
 
 async::Task<Result<console::DayStatistics>> StatisticsCommands::Read(std::vector<std::string> domains,
                                                                      std::uint32_t days) const {
+  const store::SiteTable& table = world_.parts->mail()->site_table();
+  for (const std::string& domain : std::vector(domains)) {
+    std::string former = accounts::IdentityOfDomain(table, domain).former_name;
+    if (accounts::NewNameOfDomain(table, former) == domain && std::ranges::count(domains, former) == 0)
+      domains.push_back(std::move(former));
+  }
   if (domains.empty()) domains.emplace_back(console::kWholeSite);
   co_await world_.parts->every_node->Run("node.flush_statistics", {{"domains", JsonTexts(domains)}});
   co_return co_await console::SumOfDays<console::DayStatistics>(world_.parts->mail(), std::move(domains),

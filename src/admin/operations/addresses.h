@@ -11,10 +11,12 @@ namespace admin::op {
 
 inline constexpr Shape kDomainName{"DomainName", {{kText, {"domain"}}}};
 inline constexpr Shape kDomainRow{"Domain", {{OneOf("configuration|command"), {"source"}}, {kBool, {"directory"}},
-    {Optional(kText), {"alias_of", "archive"}},
+    {Optional(kText), {"id"}, "It survives a rename, and is never reused"}, {Optional(kText), {"alias_of", "archive"}},
+    {Optional(kText), {"renamed_to"}, "Its new name, from the beginning of a rename on"},
     {kInteger, {"quota_bytes", "quota_mails", "quota_bytes_max", "accounts_max", "aliases_max"}, "0: none"},
     {Optional(kInteger), {"accounts"}}}, &kDomainName};
 inline constexpr Shape kDomainDetails{"DomainDetails", {{kInteger, {"accounts"}}}, &kDomainRow};
+inline constexpr Shape kDomainRemoved{"DomainRemoved", {{kTexts, {"warnings"}}}, &kDomainName};
 inline constexpr Shape kDomainRows{"Domains", {{List(kDomainRow), {"domains"}}, kNext}};
 inline constexpr Shape kDnsRecord{"DnsRecord", {{kText, {"record", "name", "type", "value"}},
     {Optional(kBool), {"optional"}}, {OneOf("ok|missing|other|unknown"), {"state"}}, {kText, {"found", "advice"}},
@@ -72,8 +74,8 @@ struct DomainSet : DomainSettings {
 
 struct DomainRemove : OfDomain {
   static constexpr Declaration kDeclaration{"domain.remove", kChanges,
-      "Remove a domain that has no accounts, aliases or lists", &kDomainName, {{"DELETE", "/domains/{domain}", kAdmin}},
-      {"{domain}"}};
+      "Remove a domain that has no accounts, aliases or lists", &kDomainRemoved,
+      {{"DELETE", "/domains/{domain}", kAdmin}}, {"{domain}"}};
 };
 
 struct DomainCheck : OfDomain {

@@ -112,7 +112,7 @@ AccountService::AccountService(Node::Parts* parts)
             .events = &events_,
             .may_write_rows = std::bind_front(AllNodesReadRows, parts),
             .keep_removed = [parts] { return std::chrono::days(parts->config.undelete_keep_days); }},
-      directories_(site_.mail, site_.clock),
+      directories_(&site_),
       live_(
           std::make_shared<const accounts::LiveAddresses>(&site_.mail->site_table(), &directories_, &domain_members_)),
       audit_({.executor = parts->executor(),
@@ -155,6 +155,15 @@ void AccountService::Set(const AccountServers& servers) {
   logins_.SetProvider(servers.provider);
   logins_.SetHasOldServer(!servers.migration.server.empty());
   migrator_.Set(servers.migration);
+}
+
+void AccountService::AddIdentityCommands(admin::CommandTable* table) {
+  identities_.emplace(&command_parts_, accounts::IdentityParts{&site_, &directories_, &audit_}).AddTo(table);
+  domain_upkeep_
+      .emplace(admin::DomainUpkeep::World{.parts = &command_parts_,
+                                          .may_work = [this] { return IsCoordinator() && HasUsedLog(); },
+                                          .keys_naming = std::bind_front(KeysNamingDomain, std::cref(parts_->config))})
+      .AddTo(table);
 }
 
 void AccountService::AddSenderCommands(admin::CommandTable* table) {
@@ -214,6 +223,7 @@ void AccountService::AddCommands() {
   admin::AddSecureCommand(&command_parts_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
   AddSenderCommands(table);
+  AddIdentityCommands(table);
   AddComplianceCommands(table);
   AddStateHandlers();
   admin::AddQuarantineCommands(&site_, parts_->held_mail->releases(), table);
@@ -236,6 +246,7 @@ void AccountService::Start() {
   notices_.Start();
   migrator_.Start();
   erasure_->Start();
+  domain_upkeep_->Start();
   tasks_.Spawn(FollowDomains());
   tasks_.Spawn(FollowDirectories());
   tasks_.Spawn(WatchAdministratorSessions());
@@ -246,6 +257,8 @@ void AccountService::Start() {
 
 Task<void> AccountService::Stop() {
   co_await tasks_.Stop();
+  if (identities_) co_await identities_->Stop();
+  if (domain_upkeep_) co_await domain_upkeep_->Stop();
   if (erasure_) co_await erasure_->Stop();
   co_await migrator_.Stop();
   if (api_) co_await api_->Stop();
@@ -261,7 +274,7 @@ Task<void> AccountService::CatchUp() {
 Task<Result<>> AccountService::CheckIsNotInDirectory(const accounts::AccountChange* change) {
   const std::string& address = change->account.address;
   if (change->is_replaced || !directories_.Has(accounts::DomainOf(address))) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const std::optional<directory::User> user, co_await directories_.FindUser(address));
+  ASSIGN_OR_CO_RETURN(const std::optional<directory::User> user, co_await directories_.PeekUser(address));
   if (user)
     co_return base::Error(base::Errc::kInvalid,
                           address + " is in the directory, which would create it again; remove it there first");
@@ -303,6 +316,9 @@ std::vector<routing::Problem> AccountService::Warnings() const {
            fmt::format("{0} gets no mail; add it to mail.domains, or run `posthorn domain add {0}`", domain)});
     }
   }
+  if (std::string waiting = identities_->Warning(); !waiting.empty())
+    warnings.push_back({"directory", 0, std::move(waiting)});
+  for (std::string& stalled : domain_upkeep_->Warnings()) warnings.push_back({"domain rename", 0, std::move(stalled)});
   if (!erasure_->trouble().empty())
     warnings.push_back({"user erase", 0, "an erasure is not done: " + erasure_->trouble()});
   return warnings;

@@ -20,6 +20,8 @@
 #include "admin/api/api_server.h"
 #include "admin/commands/sender_commands.h"
 #include "admin/compliance/commands.h"
+#include "admin/identity/domain_upkeep.h"
+#include "admin/identity/identity_commands.h"
 #include "admin/operations/node.h"
 #include "async/task_group.h"
 #include "async/task_lock.h"
@@ -65,6 +67,7 @@ class AccountService {
 
   void Set(const AccountServers& servers);
   void AddComplianceCommands(admin::CommandTable* table);
+  void AddIdentityCommands(admin::CommandTable* table);
   void AddSenderCommands(admin::CommandTable* table);
   void AddStateHandlers();
   async::Task<base::Result<>> CheckIsNotInDirectory(const accounts::AccountChange* change);
@@ -96,6 +99,8 @@ class AccountService {
   admin::SearchParts search_parts_;
   std::optional<accounts::ListedSenders> listed_senders_;  // These two only if the node has a filter.
   std::optional<admin::SenderCommands> sender_commands_;
+  std::optional<admin::IdentityCommands> identities_;
+  std::optional<admin::DomainUpkeep> domain_upkeep_;
   std::optional<Erasure> erasure_;
   std::optional<admin::api::ApiServer> api_;
   async::TaskGroup tasks_;

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "node/config/settings.h"
@@ -24,6 +25,21 @@ void AddDomainTo(const NodeConfig& own, const std::string& domain, const std::st
   }
 }
 
+std::vector<std::string> KeysNamingDomain(const NodeConfig& config, const std::string& domain) {
+  const auto names_it = [&domain](const std::string& value) {
+    return value == domain || value.ends_with("@" + domain) || value.ends_with(" " + domain);
+  };
+  std::vector<std::string> keys;
+  for (const ConfigKey& key : ConfigKeys()) {
+    const auto* const text = std::get_if<std::string NodeConfig::*>(&key.member);
+    const auto* const texts = std::get_if<std::vector<std::string> NodeConfig::*>(&key.member);
+    if ((text != nullptr && names_it(config.**text)) ||
+        (texts != nullptr && std::ranges::any_of(config.**texts, names_it)))
+      keys.emplace_back(key.name);
+  }
+  return keys;
+}
+
 ManagedDomains::ManagedDomains(Node::Parts* parts)
     : parts_(parts),
       for_discovery_([table = &parts->store->site_table()](std::string_view domain) -> std::optional<std::string> {
@@ -35,7 +51,10 @@ ManagedDomains::ManagedDomains(Node::Parts* parts)
 }
 
 std::function<bool(std::string_view)> ManagedDomains::Test() const {
-  return std::bind_front(accounts::IsManagedDomain, std::cref(parts_->store->site_table()));
+  // Queued mail and users' rules may still name addresses of a renamed domain.
+  return [table = &parts_->store->site_table()](std::string_view domain) {
+    return accounts::IsManagedDomain(*table, domain) || accounts::IsFormerDomain(*table, domain);
+  };
 }
 
 NodeConfig ManagedDomains::AddTo(const NodeConfig& own) const {

@@ -18,6 +18,9 @@ namespace node {
 // Adds a domain to `config` as if its file had it, unless `own` has it. `alias_of` may be empty.
 void AddDomainTo(const NodeConfig& own, const std::string& domain, const std::string& alias_of, NodeConfig* config);
 
+// The keys whose value is the domain or one of its addresses.
+std::vector<std::string> KeysNamingDomain(const NodeConfig& config, const std::string& domain);
+
 // What is asked for each mail or request reads the site table itself. What goes through all domains, such as
 // certificates and warnings, gets the first kListedMax.
 //

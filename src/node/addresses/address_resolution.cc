@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -65,8 +66,8 @@ async::Task<base::Result<json::object>> ResolveAddress(Node::Parts* parts, admin
     ASSIGN_OR_CO_RETURN(caught, co_await routing::LookUp(book, address, routing::LookupOf::kUnknown));
   }
   json::object answer = ExpansionJson(expansion, caught);
-  const bool is_managed =
-      book->live()->FindDomain(address.domain).value_or(routing::LiveDomain{.is_served = false}).is_served;
+  const std::optional<routing::LiveDomain> domain = book->live()->FindDomain(address.domain);
+  const bool is_managed = domain && (domain->is_served || !domain->alias_of.empty());
   if (expansion.is_live || caught.is_live || is_managed) answer["live"] = true;
   co_return answer;
 }

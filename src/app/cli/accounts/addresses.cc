@@ -8,6 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "admin/operations/addresses.h"
+#include "admin/operations/identity.h"
+#include "app/cli/accounts/domain_rename.h"
 #include "app/cli/accounts/imports.h"
 #include "app/cli/subcommands.h"
 #include "node/accounts/managed_domains.h"
@@ -37,7 +39,8 @@ std::string TellList(const json::object& answer) {
 
 // clang-format off
 Subcommand DomainSubcommand() {
-  const std::vector<ListColumn> shown = {{"domain", "domain"}, {"comes from", "source"}, {"alias of", "alias_of"},
+  const std::vector<ListColumn> shown = {{"domain", "domain"}, {"id", "id"}, {"comes from", "source"},
+      {"alias of", "alias_of"}, {"renamed to", "renamed_to"},
       {"has a directory", "directory"}, {"accounts", "accounts"}, {"most accounts", "accounts_max", LimitCell},
       {"most aliases", "aliases_max", LimitCell}, {"default quota", "quota_bytes", SizeCell},
       {"default mails", "quota_mails", LimitCell}, {"greatest quota", "quota_bytes_max", SizeCell},
@@ -50,6 +53,10 @@ Subcommand DomainSubcommand() {
       {"list", Of<op::DomainList>(), {""}, Table("domains", {{"DOMAIN", "domain"}, {"COMES FROM", "source"},
        {"ALIAS OF", "alias_of"}, {"QUOTA", "quota_bytes", SizeCell}, {"MOST ACCOUNTS", "accounts_max", LimitCell},
        {"ARCHIVE", "archive"}})},
+      {"rename", Of<op::DomainRename>(), {"example.org example.com --dry-run", "example.org example.com"}, RenameDomain,
+       {YesOption(), {"--no-wait", "no_wait", kFlag, "Do not wait until it is done"}}},
+      {"forget-ids", Of<op::DomainForgetIds>(), {"example.org"},
+       Say("accounts of {domain} that are bound anew at their next lookup: {accounts}")},
       {"remove", Of<op::DomainRemove>(), {"example.org"}, Say("removed {domain}")},
   });
 }

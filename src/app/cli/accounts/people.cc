@@ -8,6 +8,7 @@
 
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
+#include "admin/operations/identity.h"
 #include "admin/operations/queue.h"
 #include "admin/operations/removals.h"
 #include "app/cli/accounts/forwarding.h"
@@ -67,6 +68,14 @@ base::Result<> PurgeUser(CommandCall* call) {
   return Say("purged {address}")(call);
 }
 
+std::string WaitingReasonCell(const boost::json::object& row, std::string_view name) {
+  const std::string reason = TextOf(row, name);
+  if (reason == "reappeared") return "it was gone from the directory, and is back";
+  if (reason == "id_missing") return "the directory no longer gives the user's id";
+  if (reason == "two_accounts") return "the user also has the account " + TextOf(row, "detail");
+  return TextOf(row, "detail");
+}
+
 }  // namespace
 
 // clang-format off
@@ -96,6 +105,12 @@ void AppendPersonSubcommands(std::vector<Subcommand>* commands) {
       {"rename", Of<op::UserRename>(), {"alice@example.test alice.new@example.test"},
        Say("renamed {former_address} to {address}\n"
            "{former_address} is an alias now; mail clients must log in as {address}")},
+      {"waiting", Of<op::UserWaiting>(), {""}, Table("accounts", {{"ADDRESS", "address"}, {"SINCE", "since", TimeCell},
+       {"WHY", "reason", WaitingReasonCell}}, "no account waits"), {},
+       "Answer with `posthorn user same-person ADDRESS` or `posthorn user new-person ADDRESS`.\n\n{}"},
+      {"same-person", Of<op::UserSamePerson>(), {"alice@example.test"}, Say("{address} keeps the account")},
+      {"new-person", Of<op::UserNewPerson>(), {"alice@example.test"},
+       Say("{address} is free for the newcomer; `posthorn user removed` shows the accounts that were set aside")},
       {"handover", Of<op::UserHandover>(), {"alice@example.test bob@example.test --folder Alice"}, HandOverMail},
       {"removed", Of<op::UserRemoved>(), {""}, Table("accounts", {{"ADDRESS", "address"}, {"ID", "id"},
        {"NAME", "name"}, {"MAILS", "mails"}, {"REMOVED", "removed", TimeCell}, {"EXPIRES", "expires", ExpiryCell}},

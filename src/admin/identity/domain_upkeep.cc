@@ -1,0 +1,218 @@
+#include "admin/identity/domain_upkeep.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "accounts/domain/removal.h"
+#include "accounts/domain/rename.h"
+#include "accounts/domain_identity.h"
+#include "accounts/domains.h"
+#include "accounts/identity/move.h"
+#include "admin/control/json_values.h"
+#include "async/deadline.h"
+#include "base/log.h"
+#include "console/day_rows.h"
+#include "console/reports.h"
+#include "console/statistics.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+// By then a node of a cluster has the site's shared configuration.
+constexpr std::chrono::seconds kConfigurationComparedAfter{60};
+constexpr std::chrono::seconds kRenameRetriedEvery{3};
+
+json::object PreviewJson(const std::string& from, const std::string& to, const accounts::DomainRenamePlan& plan) {
+  return {{"domain", from},          {"to", to},
+          {"state", "planned"},      {"accounts", plan.accounts},
+          {"aliases", plan.aliases}, {"accounts_left", plan.accounts},
+          {"lists", plan.lists},     {"roles", plan.roles},
+          {"tokens", plan.tokens},   {"obstacles", JsonTexts(plan.obstacles)}};
+}
+
+// A domain with accounts has not been removed but mistyped, and `status` says so. One under a hold waits for its end.
+Task<Result<>> EndIfUnused(const AccountParts* parts, std::string name) {
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  if (parts->site->addresses()->IsOwnDomain(name) ||
+      accounts::NamesOfDomain(parts->mail()->site_table(), name).size() > 1)
+    co_return Result<>();
+  ASSIGN_OR_CO_RETURN(const std::string use, co_await accounts::FindUseOfDomain(parts->site, name));
+  if (!use.empty()) co_return Result<>();
+  const Result<accounts::ScopeChanges> ended = co_await accounts::EndDomain(parts->site, name);
+  if (!ended) co_return ended.error().code() == Errc::kDenied ? Result<>() : Error(ended.error());
+  base::LogInfo("domain_ended", {{"domain", name}, {"roles", ended->roles}, {"tokens", ended->tokens}});
+  co_return co_await ForgetDomainStatistics(parts, std::move(name));
+}
+
+// The row lets a later start notice that the domain has left the configuration.
+Task<Result<>> RecordConfigured(const AccountParts* parts) {
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  const store::SiteTable& table = parts->mail()->site_table();
+  std::vector<store::ValueChange> changes;
+  for (const std::string& name : *parts->configured_domains) {
+    accounts::DomainIdentity identity = accounts::IdentityOfDomain(table, name);
+    if (std::exchange(identity.is_vacant, false) || !table.Find(accounts::DomainIdentity::kName, name))
+      changes.push_back(accounts::PutRow(name, identity));
+  }
+  co_return co_await accounts::Commit(parts->site, std::move(changes));
+}
+
+}  // namespace
+
+DomainUpkeep::DomainUpkeep(World world)
+    : world_(std::move(world)),
+      site_(world_.parts->site),
+      begun_(site_->mail->home()),
+      tasks_(site_->mail->home(), "domains") {}
+
+void DomainUpkeep::AddTo(CommandTable* table) {
+  table_ = table;
+  table->Add<op::DomainRename>(&DomainUpkeep::Rename, this);
+  table->Add<op::DomainRenameShow>(&DomainUpkeep::ShowRename, this);
+}
+
+void DomainUpkeep::Start() {
+  tasks_.Spawn(FollowRenames());
+  tasks_.Spawn(FollowConfiguration());
+}
+
+std::vector<std::string> DomainUpkeep::Warnings() const {
+  std::vector<std::string> warnings;
+  for (const auto& [from, trouble] : troubles_) {
+    if (site_->mail->site_table().Find(accounts::DomainRename::kName, from))
+      warnings.push_back(fmt::format("the rename of {} is not complete: {}", from, trouble));
+  }
+  return warnings;
+}
+
+// The same request again only reports the progress.
+Answer DomainUpkeep::Rename(op::DomainRename request) {
+  const auto from_leaders = site_->mail->ReadFromLeaders();
+  ASSIGN_OR_CO_RETURN(const std::string from, CanonicalDomainName(request.domain));
+  ASSIGN_OR_CO_RETURN(const std::string to, NewDomainName(request.to));
+  if (from == to) co_return Error(Errc::kInvalid, "the two names are the same");
+  async::TaskLock::Held held = co_await site_->changes->Take();
+  Result<json::object> earlier = co_await Progress(from);
+  if (!accounts::IsNotFound(earlier) && (!earlier || StringIn(*earlier, "to") == to)) co_return earlier;
+  ASSIGN_OR_CO_RETURN(const accounts::DomainRenamePlan plan, co_await accounts::PlanDomainRename(site_, from, to));
+  if (request.dry_run) co_return co_await AddRemainingSteps(PreviewJson(from, to, plan));
+  if (!plan.obstacles.empty()) co_return Error(Errc::kExists, plan.obstacles.front());
+  if (site_->addresses()->TargetOf(to) != from) CO_RETURN_IF_ERROR(co_await ForgetDomainStatistics(world_.parts, to));
+  CO_RETURN_IF_ERROR(co_await accounts::BeginDomainRename(site_, from, {.to = to, .accounts = plan.accounts}));
+  held.reset();
+  begun_.NotifyAll();
+  co_return co_await Progress(from);
+}
+
+Answer DomainUpkeep::ShowRename(op::DomainRenameShow request) {
+  ASSIGN_OR_CO_RETURN(std::string from, CanonicalDomainName(request.domain));
+  co_return co_await Progress(std::move(from));
+}
+
+Answer DomainUpkeep::Progress(std::string from) {
+  ASSIGN_OR_CO_RETURN(const auto rename, co_await accounts::ReadRow<accounts::DomainRename>(site_->mail, from));
+  ASSIGN_OR_CO_RETURN(const auto domain, co_await accounts::ReadRow<accounts::Domain>(site_->mail, from));
+  if (!rename && !(domain && domain->is_former_name)) co_return Error(Errc::kNotFound, from + " has not been renamed");
+  const std::string to = rename ? rename->to : domain->alias_of;
+  ASSIGN_OR_CO_RETURN(const std::uint64_t count,
+                      co_await accounts::CountAccounts(site_->mail, rename ? from : to, UINT64_MAX));
+  json::array obstacles;
+  if (rename && troubles_.contains(from)) obstacles.push_back(JsonText(troubles_[from]));
+  json::object answer{{"domain", from},
+                      {"to", to},
+                      {"state", rename ? "running" : "done"},
+                      {"accounts", rename ? std::max(rename->accounts, count) : count},
+                      {"accounts_left", rename ? count : 0},
+                      {"obstacles", std::move(obstacles)}};
+  // The last commit is visible here before every node goes by it.
+  if (!rename && continued_ == from) answer["state"] = "running";
+  co_return co_await AddRemainingSteps(std::move(answer));
+}
+
+Answer DomainUpkeep::AddRemainingSteps(json::object answer) {
+  ASSIGN_OR_CO_RETURN(const json::object keys, co_await table_->Run("dkim.list", {{"domain", answer.at("to")}}, {}));
+  answer["has_key"] = !ListIn(keys, "keys").empty();
+  answer["configuration_keys"] = JsonTexts(world_.keys_naming(StringIn(answer, "domain")));
+  co_return answer;
+}
+
+Task<void> DomainUpkeep::FollowRenames() {
+  const store::SiteTable& table = site_->mail->site_table();
+  for (;;) {
+    co_await begun_.WaitFor(kRenameRetriedEvery);
+    if (!world_.may_work()) continue;
+    if (table.MayHave(accounts::AccountMove::kName)) {
+      const async::TaskLock::Held held = co_await site_->changes->Take();
+      base::Ignore(co_await accounts::ResumeMoves(site_));  // The next round tries again.
+    }
+    const auto renames = co_await accounts::ListAllRows<accounts::DomainRename>(site_->mail);
+    if (!renames) continue;
+    for (const auto& [from, rename] : *renames) {
+      continued_ = from;
+      const Result<> done = co_await accounts::ContinueDomainRename(site_, from);
+      continued_.clear();
+      if (done) {
+        troubles_.erase(from);
+      } else if (std::exchange(troubles_[from], done.error().message()) != done.error().message()) {
+        base::LogWarning("domain_rename_stalled", {{"domain", from}, {"error", done.error().message()}});
+      }
+    }
+  }
+}
+
+Task<void> DomainUpkeep::FollowConfiguration() {
+  const std::vector<std::string>* const configured = world_.parts->configured_domains;
+  std::vector<std::string> seen = *configured;
+  std::set<std::string> dropped;
+  std::optional<base::SteadyTime> due = site_->clock->SteadyNow() + kConfigurationComparedAfter;
+  for (;;) {
+    co_await async::Sleep(std::chrono::seconds(1));
+    if (seen != *configured) {
+      dropped.insert(seen.begin(), seen.end());
+      seen = *configured;
+      due = site_->clock->SteadyNow();
+    }
+    if (!due || site_->clock->SteadyNow() < *due || !world_.may_work()) continue;
+    due = site_->clock->SteadyNow() + kConfigurationComparedAfter;
+    if (!co_await EndUnconfigured(dropped)) continue;
+    dropped.clear();
+    due.reset();
+  }
+}
+
+// `names` are candidates beside those that have a row.
+Task<Result<>> DomainUpkeep::EndUnconfigured(std::set<std::string> names) {
+  CO_RETURN_IF_ERROR(co_await site_->mail->AwaitSiteRevision());
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListAllRows<accounts::DomainIdentity>(site_->mail));
+  for (const auto& [name, identity] : rows) {
+    if (!identity.is_vacant) names.insert(name);
+  }
+  for (const std::string& name : names) CO_RETURN_IF_ERROR(co_await EndIfUnused(world_.parts, name));
+  co_return co_await RecordConfigured(world_.parts);
+}
+
+Task<Result<>> ForgetDomainStatistics(const AccountParts* parts, std::string domain) {
+  co_await parts->every_node->Run("node.flush_statistics", {{"domains", JsonTexts({domain})}});
+  const std::uint32_t today = console::DayOf(parts->site->clock->WallNow());
+  std::vector<store::ValueChange> removals;
+  // A report of today may end at midnight, which is tomorrow.
+  for (std::uint32_t day = today - console::kDaysKept; day <= today + 1; ++day) {
+    removals.push_back(accounts::RemoveRow<console::DayStatistics>(console::KeyOfDay(day, domain)));
+    removals.push_back(accounts::RemoveRow<console::DayReports>(console::KeyOfDay(day, domain)));
+  }
+  CO_RETURN_IF_ERROR(co_await parts->mail()->ChangeValues(console::kDayRowsAccount, std::move(removals)));
+  co_return Result<>();
+}
+
+}  // namespace admin
