@@ -10,6 +10,7 @@
 
 #include "admin/control/control_client.h"
 #include "admin/control/json_values.h"
+#include "admin/operations/result_warnings.h"
 #include "base/check.h"
 #include "base/log.h"
 
@@ -192,6 +193,7 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
     if (Result<> checked = op::CheckValue(*operation.result, *result); !checked)
       result = std::move(checked).error().In("the result of " + found->first + " differs from its declaration");
   }
+  if (result && operation.result != nullptr) op::AddImpliedWarnings(&*result);
   if (changes) LogChange(found->first, target, caller, result);
   if (is_audited) {
     co_await auditor_({.name = found->first,

@@ -7,6 +7,8 @@
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "admin/operations/result_warnings.h"
+
 namespace admin::op {
 namespace {
 
@@ -53,6 +55,7 @@ void AddMembersToSchema(const Shape& shape, json::object* schema, json::object* 
     if (!members.meaning.empty()) property["description"] = members.meaning;
     for (const char* const name : members.names) {
       schema->at("properties").as_object()[name] = property;
+      if (MayCauseWarning(name)) schema->at("properties").as_object().emplace("warnings", SchemaOf(kTexts, schemas));
       if (!members.type.is_optional) schema->at("required").as_array().emplace_back(name);
     }
   }

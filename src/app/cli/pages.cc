@@ -7,6 +7,7 @@
 #include <boost/json/value.hpp>
 
 #include "admin/control/json_values.h"
+#include "admin/operations/result_warnings.h"
 #include "app/cli/text.h"
 
 namespace app {
@@ -66,7 +67,7 @@ std::vector<std::string> TextsOf(const json::object& object, std::string_view na
 
 std::string WarningOfMissing(const json::object& answer) {
   if (NumberOf(answer, "missing") == 0) return {};
-  return "posthorn: part of the queue is unavailable, and its mail was left out; see `posthorn cluster status`\n";
+  return "posthorn: " + std::string(admin::op::kQueueIsIncomplete) + "\n";
 }
 
 base::Result<> ForEachRow(admin::ControlClient* node, const PagedCommand& command,

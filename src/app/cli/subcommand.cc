@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "admin/operations/result_warnings.h"
 #include "app/cli/hint.h"
 #include "app/cli/password.h"
 #include "app/cli/text.h"
@@ -217,12 +218,11 @@ Result<> CommandCall::Report(const json::object& result, const std::string& line
 }
 
 void CommandCall::PrintWarnings(const json::object& result) const {
-  for (const std::string& warning : TextsOf(result, "warnings"))
+  // A node of an earlier release does not add them itself.
+  json::object complete = result;
+  op::AddImpliedWarnings(&complete);
+  for (const std::string& warning : TextsOf(complete, "warnings"))
     invocation.Warn("warning: " + Printable(warning) + "\n");
-  if (const std::uint64_t silent = NumberOf(result, "silent_nodes"); silent > 0) {
-    invocation.Warn(fmt::format(
-        "warning: {} of the cluster's nodes did not answer, and sessions there may still be open\n", silent));
-  }
 }
 
 op::Operation About(std::string_view description) {

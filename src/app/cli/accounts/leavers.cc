@@ -90,12 +90,7 @@ Result<> HandOverMail(CommandCall* call) {
                                                TextOf(step, "address"), TextOf(step, "folder"), TextOf(step, "to"),
                                                copied, mails - copied)) +
                          "\n");
-  if (FlagOf(step, "over_quota")) {
-    call->invocation.Warn(
-        Printable(fmt::format("warning: {} is over quota now and gets no mail; see `posthorn user quota`",
-                              TextOf(step, "to"))) +
-        "\n");
-  }
+  call->PrintWarnings(step);
   return {};
 }
 

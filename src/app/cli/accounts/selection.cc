@@ -113,8 +113,7 @@ Result<> SendBulkRequest(CommandCall* call, BulkRequest request, std::span<const
     if (!answer) return std::move(answer).error().In(fmt::format("stopped after {} changed accounts", changed));
     changed += NumberOf(*answer, "changed");
     skipped += NumberOf(*answer, "skipped");
-    for (const std::string& warning : TextsOf(*answer, "warnings"))
-      call->invocation.Warn("warning: " + Printable(warning) + '\n');
+    call->PrintWarnings(*answer);
     for (const json::object& error : RowsOf(*answer, "errors")) {
       call->invocation.Warn(Printable(TextOf(error, "address") + ": " + TextOf(error, "error")) + '\n');
       failed += 1;

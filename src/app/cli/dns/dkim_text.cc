@@ -32,15 +32,6 @@ std::string TypeText(const json::object& key) {
   return TextOf(key, "type") == "ed25519" ? "Ed25519" : "RSA";
 }
 
-// A node of an earlier version does not say whether a domain is configured.
-std::string UnconfiguredKeyWarning(const json::object& key) {
-  if (!key.contains("configured") || FlagOf(key, "configured") || TextOf(key, "state") != "signing") return {};
-  return WrapParagraph(
-      fmt::format("warning: {0} is not a domain of this server, but its key still signs mail for any user who names "
-                  "it in From. If that is not intended: `posthorn dkim remove {0} {1}`",
-                  TextOf(key, "domain"), TextOf(key, "selector")));
-}
-
 }  // namespace
 
 std::string KeyTable(const json::object& answer) {
@@ -48,8 +39,8 @@ std::string KeyTable(const json::object& answer) {
   std::string warnings;
   for (const json::object& key : RowsOf(answer, "keys")) {
     table.AddRow({TextOf(key, "domain"), TextOf(key, "selector"), TypeText(key), StateText(key)});
-    warnings += UnconfiguredKeyWarning(key);
   }
+  for (const std::string& warning : TextsOf(answer, "warnings")) warnings += WrapParagraph("warning: " + warning);
   for (const std::string& domain : TextsOf(answer, "without_key")) table.AddRow({domain, "-", "-", "no key: unsigned"});
   return table.size() == 0 ? "no domain has a key; `posthorn dkim add DOMAIN` creates one\n"
                            : table.ToString() + warnings;

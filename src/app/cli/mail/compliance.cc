@@ -36,9 +36,9 @@ Result<bool> ForEachSearchPage(CommandCall* call, const std::function<Result<>(c
     call->arguments["after"] = TextOf(page, "next");
     ASSIGN_OR_RETURN(page, call->Call());
     RETURN_IF_ERROR(visit(page));
-    for (const std::string& warning : TextsOf(page, "warnings")) {
+    if (page.contains("warnings")) {
       bar.Finish();
-      call->invocation.Warn("warning: " + Printable(warning) + "\n");
+      call->PrintWarnings(page);
       is_complete = false;
     }
     bar.Update("accounts", ProgressUnit::kThings, NumberOf(page, "accounts_searched"), NumberOf(page, "accounts"));

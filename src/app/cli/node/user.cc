@@ -50,14 +50,6 @@ std::string UsedText(const json::object& account, std::string_view name) {
   return std::to_string(NumberOf(account, name)) + "%";
 }
 
-constexpr const char* kSilentNodesRecheck = "a node that is cut off ends these sessions when it can read the account";
-
-std::string WarningOfSilentNodes(std::uint64_t count, std::string_view consequence) {
-  if (count == 0) return {};
-  return fmt::format("warning: {} of the cluster's nodes did not answer; {}; see `posthorn cluster status`\n", count,
-                     consequence);
-}
-
 // Connects first, so that nobody types a password for a node that is not there.
 Result<json::object> CallWithPassword(CommandCall* call) {
   RETURN_IF_ERROR(call->Node());
@@ -71,21 +63,14 @@ Result<json::object> CallWithPassword(CommandCall* call) {
   return call->Call();
 }
 
-void PrintWarningsOf(const CommandCall& call, const json::object& result) {
-  for (const std::string& warning : TextsOf(result, "warnings"))
-    call.invocation.Warn("warning: " + Printable(warning) + "\n");
-}
-
 // `done` is the first line, and may be empty.
-Result<> ReportEnded(const CommandCall& call, const json::object& result, const std::string& done,
-                     const char* of_silent_nodes) {
+Result<> ReportEnded(const CommandCall& call, const json::object& result, const std::string& done) {
   if (call.PrintsJson(result)) return {};
   call.invocation.out() << done;
   if (const std::uint64_t ended = NumberOf(result, "sessions_ended"); ended > 0) {
     call.invocation.out() << "ended " << ended << (ended == 1 ? " session\n" : " sessions\n");
   }
-  call.invocation.Warn(WarningOfSilentNodes(NumberOf(result, "silent_nodes"), of_silent_nodes));
-  PrintWarningsOf(call, result);
+  call.PrintWarnings(result);
   return {};
 }
 
@@ -94,7 +79,7 @@ Result<> AddUser(CommandCall* call) {
   if (call->PrintsJson(account)) return {};
   const std::string address = TextOf(account, "address");
   call->invocation.out() << "added " << address << '\n';
-  PrintWarningsOf(*call, account);
+  call->PrintWarnings(account);
   return {};
 }
 
@@ -103,7 +88,7 @@ Result<> SetUserPassword(CommandCall* call) {
   std::string done = "the password of " + TextOf(account, "address") + " is set\n";
   if (const std::uint64_t revoked = NumberOf(account, "app_passwords_revoked"); revoked > 0)
     done += fmt::format("app passwords revoked: {}\n", revoked);
-  return ReportEnded(*call, account, done, kSilentNodesRecheck);
+  return ReportEnded(*call, account, done);
 }
 
 Result<> RemoveUser(CommandCall* call) {
@@ -115,14 +100,13 @@ Result<> RemoveUser(CommandCall* call) {
   if (const std::uint64_t days = NumberOf(removed, "kept_days"); days > 0)
     done +=
         fmt::format("`posthorn user undelete {}` brings it back within {} days\n", TextOf(removed, "address"), days);
-  return ReportEnded(*call, removed, done, kSilentNodesRecheck);
+  return ReportEnded(*call, removed, done);
 }
 
 Result<> KickUser(CommandCall* call) {
   ASSIGN_OR_RETURN(const json::object kicked, call->Call());
   const bool had_none = NumberOf(kicked, "sessions_ended") == 0;
-  return ReportEnded(*call, kicked, had_none ? TextOf(kicked, "address") + " has no session\n" : "",
-                     "sessions there may still be open, so repeat this later");
+  return ReportEnded(*call, kicked, had_none ? TextOf(kicked, "address") + " has no session\n" : "");
 }
 
 Result<> ListSessions(CommandCall* call) {
@@ -143,7 +127,7 @@ Result<> ListSessions(CommandCall* call) {
   }));
   if (!call->invocation.is_json())
     call->invocation.out() << (table.size() == 0 ? "no session is logged in\n" : table.ToString());
-  call->invocation.Warn(WarningOfSilentNodes(silent_nodes, "sessions there are not listed"));
+  call->PrintWarnings({{"silent_nodes", silent_nodes}});
   return {};
 }
 

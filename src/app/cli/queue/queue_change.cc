@@ -28,6 +28,7 @@ struct QueueChanged {
   std::uint64_t left = 0;
   std::uint64_t with_others = 0;
   std::uint64_t pauses_ended = 0;
+  std::uint64_t under_hold = 0;
   std::string warning;
 };
 
@@ -52,6 +53,7 @@ Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, boo
                    fmt::format("{} {}, then: {}", verb.done, MailCount(changed.mails), step.error().message()));
     }
     changed.mails += NumberOf(*step, "changed");
+    changed.under_hold += NumberOf(*step, "under_hold");
     changed.left += NumberOf(*step, "left");
     changed.with_others += NumberOf(*step, "with_others");
     changed.pauses_ended += NumberOf(*step, "pauses_ended");
@@ -87,6 +89,7 @@ void ReportQueueChange(CommandCall* call, const QueueVerb& verb, const QueueChan
 Result<> ChangeMatching(CommandCall* call, const QueueVerb& verb) {
   ASSIGN_OR_RETURN(const QueueChanged changed, ChangeInSteps(call, verb, call->Flag("dry_run")));
   call->invocation.Warn(changed.warning);
+  if (changed.under_hold > 0) call->PrintWarnings({{"under_hold", changed.under_hold}});
   const json::object result{{"changed", changed.mails},
                             {"left", changed.left},
                             {"with_others", changed.with_others},
