@@ -27,6 +27,7 @@
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
 #include "auth/password_hash.h"
+#include "auth/password_mistakes.h"
 #include "auth/prepared_password.h"
 #include "base/base64.h"
 #include "base/text.h"
@@ -133,6 +134,8 @@ Answer UserCommands::Add(op::UserAdd request) {
   parts_.authenticator->Forget(address);
   json::object answer = ToJson(*account);
   std::vector<std::string> warnings = co_await accounts::WarnOfEarlierMentions(parts_.site, {address});
+  if (const std::string_view blanks = auth::WarningOfBlanks(request.password.value_or("")); !blanks.empty())
+    warnings.emplace_back(blanks);
   if (IsBypassed(address)) {
     answer["bypassed"] = true;
     warnings.push_back(fmt::format(
@@ -220,6 +223,8 @@ Answer UserCommands::SetPassword(op::UserPasswd request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(json::object answer, co_await ReplacePassword(request));
   if (parts_.forwarding != nullptr) co_await parts_.forwarding->Mention(account, /*warns=*/true, &answer);
+  if (const std::string_view blanks = auth::WarningOfBlanks(request.password); !blanks.empty())
+    answer.emplace("warnings", json::array()).first->value().as_array().emplace_back(blanks);
   co_return answer;
 }
 

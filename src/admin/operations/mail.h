@@ -151,7 +151,7 @@ inline constexpr Shape kUndeletedFolder{"UndeletedFolder", {{kText, {"folder"}},
     {kBool, {"created"}}}};
 inline constexpr Shape kUndeleted{"Undeleted", {{List(kUndeletedFolder), {"folders"}},
     {kInteger, {"left"}, "Repeat the call until it is 0"}}, &kAddress};
-inline constexpr Shape kUndeletedAccount{"UndeletedAccount", {{kInteger, {"keep_days"}}}, &kUndeleted};
+inline constexpr Shape kUndeletedToTime{"UndeletedToTime", {{kInteger, {"keep_days"}}}, &kUndeleted};
 
 struct UndeleteList : OfAccount {
   static constexpr Declaration kDeclaration{"undelete.list", kReads, "List an account's deleted mail, the latest first",
@@ -188,7 +188,7 @@ struct UndeleteFolder : OfAccount {
 
 struct UndeleteAccount : OfAccount {
   static constexpr Declaration kDeclaration{"undelete.account", kChanges,
-      "Put all mail back where it was at a given minute; newer mail stays", &kUndeletedAccount};
+      "Put all mail back where it was at a given minute; newer mail stays", &kUndeletedToTime};
   std::uint64_t at = Number(Required({"at", "Unix time"}), kUnixSecondsMax);
   bool dry_run = DryRun(kUndeleteDryRun);
 };

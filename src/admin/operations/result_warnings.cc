@@ -25,9 +25,10 @@ std::uint64_t CountOfMember(const json::value& value) {
 
 Sentences WarnOfSilentNodes(const json::value& nodes, const json::object& result) {
   if (CountOfMember(nodes) == 0) return {};
+  const bool is_listing = result.contains("sessions") || result.contains("mails") || result.contains("nodes");
   return {fmt::format("{} of the cluster's nodes did not answer, so {}; see `posthorn cluster status`",
                       CountOfMember(nodes),
-                      result.contains("sessions_ended") ? "sessions there may still be open" : "this leaves them out")};
+                      is_listing ? "they are left out here" : "sessions there may still be open")};
 }
 
 Sentences WarnOfMissingQueues(const json::value& partitions, const json::object& /*result*/) {

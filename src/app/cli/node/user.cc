@@ -58,7 +58,6 @@ Result<json::object> CallWithPassword(CommandCall* call) {
                                              ? node::ReadPasswordLine(call->invocation.terminal().in)
                                              : AskForPassword(Printable(call->Text("address"))));
   ASSIGN_OR_RETURN(password, node::CheckNewPassword(std::move(password)));
-  WarnOfBlanks(call->invocation, password);
   call->arguments["password"] = password;
   return call->Call();
 }
@@ -127,7 +126,7 @@ Result<> ListSessions(CommandCall* call) {
   }));
   if (!call->invocation.is_json())
     call->invocation.out() << (table.size() == 0 ? "no session is logged in\n" : table.ToString());
-  call->PrintWarnings({{"silent_nodes", silent_nodes}});
+  call->PrintWarnings({{"sessions", json::array()}, {"silent_nodes", silent_nodes}});
   return {};
 }
 
