@@ -77,7 +77,8 @@ constexpr StateRow kStateRows[] = {
      .note = "With folders, flags and quota. A locked account still gets mail, and a removed one does not."},
     {.name = "queued mail", .purge = kKept, .erasure = kKept, .restore = kKept,
      .note = "What it has sent is still delivered. Mail for a removed account bounces."},
-    {.name = "quarantine", .purge = kKept, .erasure = Handled(kRemoved), .restore = kLost},
+    {.name = "quarantine", .rename = kFollows, .removal = kSuspended, .undelete = kRestored, .purge = kKept,
+     .erasure = Handled(kRemoved), .restore = kLost, .note = "What a purge leaves is only in `posthorn queue list`."},
     {.name = "Sieve scripts", .records = {"sieve/scripts/", "sieve/active", "sieve-seen/"}, .removal = kSuspended,
      .undelete = kRestored, .note = "With rules, forwarding and out-of-office replies."},
     {.name = "sender lists", .records = {"sender/"}, .rename = Handled(kFollows), .removal = Handled(kDetached),
@@ -96,7 +97,7 @@ constexpr StateRow kStateRows[] = {
     {.name = "known clients", .purge = kKept, .restore = kKept,
      .note = "Networks that the brute-force throttle trusts. They grant no access."},
     {.name = "history", .records = {"tenure/"}, .rename = kFollows, .purge = kKept, .restore = kLost,
-     .note = "What `posthorn trace` shows."},
+     .note = "What `posthorn trace` shows. The next owner of its address sees none of it."},
     {.name = "audit entries", .records = {"audit/"}, .purge = kKept, .erasure = Handled(kRemoved), .restore = kKept,
      .note = "An erasure removes names, rules and senders from them. Time, actor, action and address stay."},
 };

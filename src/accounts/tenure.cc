@@ -6,6 +6,7 @@
 #include "accounts/aliases.h"
 #include "accounts/role.h"
 #include "base/checked_clock.h"
+#include "mail/removed_address.h"
 
 namespace accounts {
 namespace {
@@ -38,7 +39,7 @@ Task<Result<std::string>> PresentAddressOf(gateway::Client* mail, store::Account
   Result<store::Account> account = co_await mail->FindAccount(id);
   if (IsNotFound(account)) co_return std::string();
   CO_RETURN_IF_ERROR(account);
-  co_return std::move(account->address);
+  co_return mail::IsRemovedAddress(account->address) ? std::string() : std::move(account->address);
 }
 
 Task<Result<bool>> IsTakenByAnother(gateway::Client* mail, std::string address, store::AccountId id) {

@@ -21,4 +21,10 @@ class Courier {
   virtual async::Task<void> Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) = 0;
 };
 
+// Of a copy that a delivery queues for other recipients. A mail of class held has been released by then, and must not
+// be quarantined again.
+inline mail::Class ClassOfOnwardMail(const queue::Claim& claim) {
+  return claim.cls == mail::Class::kHeld ? mail::Class::kNormal : claim.cls;
+}
+
 }  // namespace deliver

@@ -35,13 +35,23 @@ bool EventEraser::Erase(std::span<char> events, base::WallTime now) {
     const std::span<char> place = events.subspan(events.size() - in.remaining() - bytes.size(), bytes.size());
     // A headline is no event by itself, and shares the fate of the arrival before it.
     if (const base::Result<Event> event = Event::Decode(bytes)) {
-      is_late = event->time > until_ && event->time <= now + kClockSkewMax;
+      const bool is_time_wrong = event->time > now + kClockSkewMax;
+      is_late = event->time > until_ && !is_time_wrong;
+      // What follows a mail's arrival may name an address that the account has given up meanwhile.
+      TakeAddressesAt(event->time, is_time_wrong || event->arrival() == nullptr);
       is_own = !is_late && IsOfOwnMail(*event);
     }
     if (is_own) std::ranges::fill(place, '\0');
     has_changed = is_own || (!is_late && Mask(place)) || has_changed;
   }
   return has_changed;
+}
+
+void EventEraser::TakeAddressesAt(base::WallTime time, bool takes_all) {
+  addresses_.clear();
+  for (const AddressSpan& span : spans_) {
+    if (takes_all || span.Has(time)) addresses_.push_back(span.address);
+  }
 }
 
 bool EventEraser::IsOwn(std::string_view address) const {

@@ -14,21 +14,31 @@
 
 namespace history {
 
+// A canonical address, for the time in which one account had it.
+struct AddressSpan {
+  std::string address;
+  base::WallTime after = base::WallTime::min();
+  base::WallTime until = base::WallTime::max();
+
+  bool Has(base::WallTime time) const { return time > after && time <= until; }
+};
+
 // A mail that the account has sent, or has got alone, goes with all its events. In other events the address is masked.
 // All sizes stay, so the positions in the index hold.
 //
 // Thread: one at a time. Pure.
 class EventEraser {
  public:
-  // `addresses` are canonical. Later events than `until` are of another account with the same address.
-  EventEraser(std::vector<std::string> addresses, char recipient_delimiter, base::WallTime until)
-      : addresses_(std::move(addresses)), delimiter_(recipient_delimiter), until_(until) {}
+  // Later events than `until` are of another account with the same address.
+  EventEraser(std::vector<AddressSpan> spans, char recipient_delimiter, base::WallTime until)
+      : spans_(std::move(spans)), delimiter_(recipient_delimiter), until_(until) {}
 
   // The events of one record; records must come in their order. False: nothing has changed. An event that is later than
   // `now` was written before the clock went back, and so counts as earlier than `until`.
   bool Erase(std::span<char> events, base::WallTime now);
 
  private:
+  void TakeAddressesAt(base::WallTime time, bool takes_all);
   bool IsOwn(std::string_view address) const;
   // Remembers the mail if it is.
   bool IsOfOwnMail(const Event& event);
@@ -36,7 +46,8 @@ class EventEraser {
   std::size_t MatchAt(std::string_view text, std::string_view address) const;
   bool Mask(std::span<char> event) const;
 
-  std::vector<std::string> addresses_;
+  std::vector<AddressSpan> spans_;
+  std::vector<std::string> addresses_;  // The account's, at the time of the current event.
   char delimiter_;
   base::WallTime until_;
   std::set<std::pair<replog::PartitionId, replog::Index>> own_mails_;  // Queued ones.

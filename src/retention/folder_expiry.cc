@@ -89,6 +89,10 @@ async::Task<base::Result<>> FolderExpiry::ApplyTo(store::Account account) {
   for (const store::Mailbox& folder : folders) {
     const std::optional<FolderRule> rule = folder.messages == 0 ? std::nullopt : rules_.RuleFor(folder.name, folders);
     if (!rule.has_value()) continue;
+    if (folder.use == store::SpecialUse::kJunk && world_.is_archive) {
+      ASSIGN_OR_CO_RETURN(const bool is_archive, co_await world_.is_archive(account));
+      if (is_archive) continue;
+    }
     const std::string key = std::to_string(folder.uid_validity);
     const FolderAges before = unused[key];
     unused.erase(key);

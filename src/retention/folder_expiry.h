@@ -30,6 +30,8 @@ class FolderExpiry {
     gateway::Client* mail = nullptr;
     // Hears of each message that is removed, as the history is to keep it.
     std::function<void(history::Arrival)> on_removed;
+    // An archive keeps its Junk: users may have read what the filter has put there. Null: no account is one.
+    std::function<async::Task<base::Result<bool>>(store::Account)> is_archive{};
   };
 
   explicit FolderExpiry(World world)

@@ -196,7 +196,8 @@ bool WaitsForAccount(const queue::QueuedMail& mail, const routing::AddressBook& 
   return false;
 }
 
-// Mail that was queued or quarantined before a rename finds its account only through the alias of the former address.
+// Queued mail may find its account only through the alias of the former address: an archive's copy, or on a node of an
+// earlier release any mail from before the rename.
 async::Task<Result<>> CheckNoMailNeedsFormerAddress(const AccountParts* parts, std::string address) {
   constexpr std::uint64_t kMailsAtOnce = 100;
   const auto book = parts->site->addresses();

@@ -423,8 +423,7 @@ async::Task<base::Result<>> LocalCourier::SendOn(const queue::Claim* claim, std:
   const mail::Recipient& before = claim->envelope.recipients[recipient];
   mail::Envelope envelope = claim->envelope;
   envelope.recipients.clear();
-  // A mail that is being delivered has been judged, and released if it was quarantined.
-  envelope.cls = claim->cls == mail::Class::kHeld ? mail::Class::kNormal : claim->cls;
+  envelope.cls = ClassOfOnwardMail(*claim);
   for (std::string& address : addresses) {
     envelope.recipients.push_back(
         {.address = std::move(address), .notify = before.notify, .original = before.original});

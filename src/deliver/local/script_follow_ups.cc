@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "base/random.h"
+#include "deliver/courier.h"
 #include "deliver/remote/script_limit.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
@@ -149,7 +150,7 @@ Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, std::vector<mail::Re
   const mail::Recipient& before = claim.envelope.recipients[mail_->recipient];
   queue::Notice notice{.envelope = claim.envelope};
   mail::Envelope& envelope = notice.envelope;
-  envelope.cls = claim.cls;
+  envelope.cls = ClassOfOnwardMail(claim);
   envelope.fields += fmt::format("{}: {}\r\n", sieve::kRedirectedField, mail_->account);
   envelope.aliases = {before.address};
   envelope.recipients = std::move(recipients);

@@ -23,6 +23,7 @@
 #include "async/deadline.h"
 #include "base/log.h"
 #include "node/accounts/account_service.h"
+#include "node/accounts/erased_spans.h"
 #include "node/accounts/local_traces.h"
 #include "node/node_parts.h"
 
@@ -35,26 +36,38 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-Task<Result<>> DropFor(Node::Parts* node, const queue::QueuedMail* mail, const std::vector<std::string>* accounts) {
-  ASSIGN_OR_CO_RETURN(auto held, co_await node->held_mail->releases()->RecipientsOf(mail));
-  for (auto& [account, recipients] : held) {
-    if (std::ranges::count(*accounts, account) == 0) continue;
-    const Result<> dropped = co_await node->mail->queues().Drop(mail->id, std::move(recipients));
-    if (!accounts::IsNotFound(dropped)) CO_RETURN_IF_ERROR(dropped);
+Task<Result<>> DropFor(Node::Parts* node, const queue::QueuedMail* mail,
+                       const std::vector<history::AddressSpan>* spans) {
+  std::vector<std::uint32_t> recipients;
+  for (std::uint32_t i = 0; i < mail->recipients.size(); ++i) {
+    if (!deliver::held::IsHeldFor(*mail, mail->recipients[i])) continue;
+    const std::string account = node->courier->AccountOf(mail->recipients[i].address);
+    const auto has_it = [&](const history::AddressSpan& span) {
+      return span.address == account && span.Has(mail->queued_at);
+    };
+    if (std::ranges::any_of(*spans, has_it)) recipients.push_back(i);
   }
-  co_return Result<>();
+  if (recipients.empty()) co_return Result<>();
+  Result<> dropped = co_await node->mail->queues().Drop(mail->id, std::move(recipients));
+  co_return accounts::IsNotFound(dropped) ? Result<>() : dropped;
 }
 
 Task<Result<>> DropQuarantinedMail(Node::Parts* node, const accounts::AccountChange* change) {
-  if (change->has_successor) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(auto spans,
+                      co_await FindErasedSpans(node->mail.get(), change->account.id, change->erased_addresses));
+  // If the removal could not be recorded, nothing tells the account's mail from its successor's.
+  if (change->has_successor) {
+    std::erase_if(spans, [change](const history::AddressSpan& span) {
+      return span.address == change->account.address && span.until == base::WallTime::max();
+    });
+  }
   admin::QueueWalk walk(node->mail->queues(), {});
   for (;;) {
     const auto mails = co_await walk.Next(1000);
     if (walk.missing() > 0)
       co_return Error(Errc::kBusy, "a queue of the cluster has no leader; see `posthorn cluster status`");
     if (mails.empty()) co_return Result<>();
-    for (const queue::QueuedMail& mail : mails)
-      CO_RETURN_IF_ERROR(co_await DropFor(node, &mail, &change->erased_addresses));
+    for (const queue::QueuedMail& mail : mails) CO_RETURN_IF_ERROR(co_await DropFor(node, &mail, &spans));
   }
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "history/erasure.h"
+#include "node/accounts/erased_spans.h"
 #include "node/node_parts.h"
 #include "search/indexer.h"
 #include "store/account_admin.h"
@@ -24,8 +25,9 @@ async::Task<base::Result<>> ReleaseTraces(Node::Parts* parts, const ErasureRow* 
     if (here != applied.end() && here->second < index)
       co_return base::Error(base::Errc::kBusy, "this node's replicas are catching up");
   }
+  ASSIGN_OR_CO_RETURN(auto spans, co_await FindErasedSpans(parts->mail.get(), row->account, row->addresses));
   CO_RETURN_IF_ERROR(co_await parts->history->Erase(
-      history::EventEraser(row->addresses, parts->config.recipient_delimiter.front(), row->removed)));
+      history::EventEraser(std::move(spans), parts->config.recipient_delimiter.front(), row->removed)));
   CO_RETURN_IF_ERROR(co_await parts->search_index->AwaitRemovals());
   for (const std::string& address : row->addresses)
     CO_RETURN_IF_ERROR(co_await parts->authenticator->EraseKnownClients(address));

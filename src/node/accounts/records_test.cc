@@ -13,6 +13,7 @@
 #include "accounts/profile.h"
 #include "accounts/role.h"
 #include "accounts/search_right.h"
+#include "accounts/tenure.h"
 #include "console/activity.h"
 #include "console/reports.h"
 #include "console/second_factor.h"
@@ -50,6 +51,7 @@ TEST_F(GoldenRecords, OfTheSiteTable) {
   EXPECT_TRUE(IsSiteRow(accounts::MailingList{{"bob@a.test"}, true, {"@b.test"}, "ann@a.test", "Staff", "g1"}));
   EXPECT_TRUE(IsSiteRow(store::Placement{id_}));
   EXPECT_TRUE(IsSiteRow(role_));
+  EXPECT_TRUE(IsSiteRow(accounts::Tenures{{{id_, second_, 300, true, first_}}}));
   EXPECT_TRUE(IsSiteRow(accounts::LegalHold{"bob@a.test", "Case 17", "uid 0", first_}));
   EXPECT_TRUE(IsSiteRow(accounts::HoldOrigins{{"@01"}}));
   EXPECT_TRUE(IsSiteRow(accounts::SearchRight{{{"01", "a.test"}}, "uid 0", first_}));

@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "accounts/role.h"
 #include "gateway/router.h"
+#include "node/accounts/account_service.h"
 #include "node/node_parts.h"
 
 namespace node {
@@ -16,10 +18,15 @@ retention::FolderExpiry::World FolderWorldOf(Node::Parts* parts) {
           .log = parts->log.get(),
           .store = parts->store.get(),
           .mail = parts->mail.get(),
-          .on_removed = [parts, expunged](history::Arrival removed) {
-            expunged->Add();
-            parts->history->AddRemoval(std::move(removed));
-          }};
+          .on_removed =
+              [parts, expunged](history::Arrival removed) {
+                expunged->Add();
+                parts->history->AddRemoval(std::move(removed));
+              },
+          .is_archive =
+              [parts](store::Account account) {
+                return accounts::IsOrWasArchive(parts->accounts->site(), std::move(account));
+              }};
 }
 
 }  // namespace

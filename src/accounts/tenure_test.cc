@@ -1,0 +1,168 @@
+// Whose mail is whose, with wrong clocks and with the data of an earlier release.
+#include "accounts/tenure.h"
+
+#include <gtest/gtest.h>
+
+#include "accounts/tenure_upkeep.h"
+#include "base/checked_clock.h"
+#include "store/testing.h"
+
+namespace accounts {
+namespace {
+
+using std::chrono::days;
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+class TenureTest : public testing::Test {
+ protected:
+  static async::Task<void> SpreadNowhere(std::uint64_t /*revision*/) { co_return; }
+
+  // The time of a mail, a millisecond apart from what comes before and after.
+  base::WallTime Stamp() {
+    node_.clock().Advance(milliseconds(1));
+    const base::WallTime now = clock_.WallNow();
+    node_.clock().Advance(milliseconds(1));
+    return now;
+  }
+  void Replace(const std::string& address) {
+    const store::AccountId id = node_.Do(mail_.FindAccount(address)).id;
+    node_.Do(EndTenure(&site_, id, address));
+    node_.Do(mail_.RemoveAccount(address));
+    node_.Do(EndTenure(&site_, id, address));
+    node_.AddAccount(address);
+  }
+  std::string OwnerOf(const std::string& address, base::WallTime time) {
+    return node_.Do(FindOwner(&mail_, &clock_, address, time)).address;
+  }
+  bool IsDelivered(const std::string& address, base::WallTime time) {
+    return node_.Do(FindDeliveryAddress(&mail_, &clock_, address, time)).has_value();
+  }
+  void AuditAndRecover(const std::function<void(AuditLog*)>& fill) {
+    AuditLog audit({.executor = node_.executor(), .mail = &mail_, .clock = &clock_, .may_write = [] { return true; }});
+    audit.Start();
+    fill(&audit);
+    for (int run = 0; run < 2; ++run) node_.Do(RecoverTenures(&site_, &audit));
+    node_.Run(audit.Stop());
+  }
+  void Audit(AuditLog* audit, AuditEntry entry) { EXPECT_TRUE(node_.Run(audit->Add(std::move(entry), seconds(60)))); }
+
+  const std::string ann_ = "ann@example.test";
+  store::TestNode node_;
+  base::CheckedClock clock_{&node_.clock()};
+  gateway::Client mail_{{.executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = nullptr}};
+  Site site_{.mail = &mail_,
+             .clock = &clock_,
+             .addresses = [] { return std::make_shared<const routing::AddressBook>(); },
+             .spread = SpreadNowhere};
+  const store::Account first_ = node_.AddAccount(ann_);
+};
+
+TEST_F(TenureTest, TellsTwoOwnersApartWithinOneSecond) {
+  const base::WallTime before = Stamp();
+  Replace(ann_);
+  const base::WallTime after = Stamp();
+  EXPECT_EQ(OwnerOf(ann_, before), "");
+  EXPECT_FALSE(IsDelivered(ann_, before));
+  EXPECT_EQ(OwnerOf(ann_, after), ann_);
+  EXPECT_TRUE(IsDelivered(ann_, after));
+}
+
+TEST_F(TenureTest, ARepeatedCallTakesNothingFromTheNextOwner) {
+  Replace(ann_);
+  const base::WallTime after = Stamp();
+  node_.Do(EndTenure(&site_, first_.id, ann_));
+  EXPECT_EQ(OwnerOf(ann_, after), ann_);
+}
+
+TEST_F(TenureTest, WhatAFasterNodeMayHaveStampedIsDeliveredButNotShown) {
+  site_.clock_lead = [] { return milliseconds(3000); };
+  Replace(ann_);
+  const base::WallTime doubtful = Stamp();
+  node_.clock().Advance(seconds(3));
+  const base::WallTime certain = Stamp();
+  EXPECT_EQ(OwnerOf(ann_, doubtful), "");
+  EXPECT_TRUE(IsDelivered(ann_, doubtful));
+  EXPECT_EQ(OwnerOf(ann_, certain), ann_);
+}
+
+TEST_F(TenureTest, MailOfAClockThatWasAheadStaysWithItsOwner) {
+  node_.clock().JumpWall(days(400));
+  const base::WallTime before = Stamp();
+  EXPECT_TRUE(clock_.RecentJump());
+  node_.clock().JumpWall(-days(400));
+  Replace(ann_);
+  EXPECT_EQ(OwnerOf(ann_, before), "");
+  EXPECT_EQ(OwnerOf(ann_, Stamp()), ann_);
+}
+
+TEST_F(TenureTest, ARemovalUnderAClockThatWasAheadCostsTheNextOwnerNothing) {
+  const base::WallTime before = Stamp();
+  node_.clock().JumpWall(days(400));
+  Replace(ann_);
+  node_.clock().JumpWall(-days(400));
+  const base::WallTime after = Stamp();
+  EXPECT_EQ(OwnerOf(ann_, before), "");
+  EXPECT_EQ(OwnerOf(ann_, after), ann_);
+}
+
+TEST_F(TenureTest, MailFromBeforeTheClockWasSetBackIsNotShownWhenItCatchesUp) {
+  const base::WallTime before = Stamp();
+  node_.clock().JumpWall(-std::chrono::hours(1));
+  Replace(ann_);
+  node_.clock().Advance(days(1));
+  EXPECT_EQ(OwnerOf(ann_, before), "");
+}
+
+TEST_F(TenureTest, TheAuditLogOfAnEarlierReleaseGivesRemovalsAndRenames) {
+  const store::Account last = node_.AddAccount("third@example.test");
+  std::vector<base::WallTime> times;
+  AuditAndRecover([&](AuditLog* audit) {
+    for (const AuditEntry& entry :
+         std::vector<AuditEntry>{{.action = "user.remove", .target = "Ann@Example.test"},
+                                 {.action = "user.rename", .target = "ann@example.test second@example.test"},
+                                 {.action = "user.rename", .target = "second@example.test third@example.test"},
+                                 {.action = "user.remove", .target = ann_, .error = "busy"}}) {
+      times.push_back(Stamp());
+      Audit(audit, entry);
+    }
+  });
+  EXPECT_EQ(OwnerOf(ann_, times[0]), "");
+  EXPECT_EQ(OwnerOf(ann_, times[1]), last.address);
+  EXPECT_EQ(OwnerOf("second@example.test", times[2]), last.address);
+  EXPECT_EQ(OwnerOf(ann_, times[3]), ann_);
+}
+
+TEST_F(TenureTest, TheAuditLogAddsNothingToARemovalThatWasRecordedAndUndone) {
+  const base::WallTime before = Stamp();
+  AuditAndRecover([&](AuditLog* audit) {
+    for (int removals = 0; removals < 2; ++removals) {
+      node_.Do(EndTenure(&site_, first_.id, ann_));
+      Stamp();
+      Audit(audit, {.action = "user.remove", .target = ann_});
+      Stamp();
+    }
+  });
+  EXPECT_EQ(OwnerOf(ann_, before), ann_);
+}
+
+TEST_F(TenureTest, OnlyOldTenuresExpire) {
+  Replace(ann_);
+  node_.clock().Advance(days(20));
+  node_.Do(ExpireTenures(&site_, days(30)));
+  EXPECT_TRUE(FindRow<Tenures>(mail_.site_table(), ann_));
+  node_.clock().Advance(days(20));
+  node_.Do(ExpireTenures(&site_, days(30)));
+  EXPECT_FALSE(FindRow<Tenures>(mail_.site_table(), ann_));
+}
+
+TEST(Tenures, TheOldestOfTooManyBelongToNobody) {
+  Tenures row;
+  for (std::uint32_t i = 1; i <= Tenures::kEndedMax + 1; ++i)
+    row.Append({.account = store::AccountId(i), .until = base::WallTimeOf(i)});
+  ASSERT_EQ(row.ended.size(), Tenures::kEndedMax);
+  EXPECT_EQ(row.ended.front(), (Tenure{.until = base::WallTimeOf(2), .was_privileged = true}));
+}
+
+}  // namespace
+}  // namespace accounts
