@@ -149,6 +149,9 @@ Answer SetRole(const AccountParts* parts, op::RoleSet request) {
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   accounts::AccountChange change{.account = account, .actor = request.caller().actor};
   CO_RETURN_IF_ERROR(co_await accounts::ChangeRole(parts->site, role, &change));
+  // The policy may keep an administrator's password out of mail clients.
+  if (old.level == accounts::Level::kUser && accounts::MayHavePolicies(parts->mail()->site_table()))
+    co_await parts->every_node->Run("node.recheck_sessions", {{"address", account.address}});
   json::object answer = ResultOf(change);
   answer["role"] = role.name();
   answer["domains"] = JsonTexts(role.domains);

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "accounts/account_events.h"
 #include "accounts/notices.h"
 #include "accounts/password_links.h"
 #include "admin/accounts/policy_commands.h"
@@ -83,12 +84,18 @@ async::Task<void> SendDeclaredNotice(const accounts::Site* site, CommandNotice n
                                             .is_about_logins = notice.is_about_logins});
 }
 
+async::Task<Result<>> EndLinksAfter(gateway::Client* mail, accounts::AccountChange* change) {
+  return accounts::EndPasswordLinks(mail, change->account.id);
+}
+
 }  // namespace
 
 void AddRecoveryCommands(const AccountParts* parts, CommandTable* table) {
   table->Add<op::UserRecovery>(ShowRecovery, parts);
   table->Add<op::UserSetRecovery>(SetRecovery, parts);
   table->Add<op::UserInvite>(InviteUser, parts);
+  for (const accounts::Event event : {accounts::Event::kLock, accounts::Event::kNewPassword, accounts::Event::kRemoval})
+    parts->site->events->On("password links", event, std::bind_front(EndLinksAfter, parts->mail()));
   table->SetNotifier(std::bind_front(SendDeclaredNotice, parts->site));
 }
 
