@@ -94,7 +94,7 @@ constexpr StateRow kStateRows[] = {
     {.name = "migration", .records = {"migration/", "secret/migration"}, .new_password = Handled(kEnded),
      .rename = Handled(kFollows), .removal = Handled(kDetached), .undelete = Handled(kRestored), .restore = kLost,
      .note = "A new password ends only one that waits for the first login, with a warning."},
-    {.name = "profile", .records = {"profile"}, .rename = Handled(kFollows),
+    {.name = "profile", .records = {"profile"}, .rename = Handled(kFollows), .undelete = Handled(kFollows),
      .note = "Its names, and the record of its former addresses."},
     {.name = "filter data", .records = {"correspondents", "habits"}, .note = "Its correspondents and sending habits."},
     {.name = "site values", .records = {"site/"}, .note = "What `posthorn user values` has stored."},

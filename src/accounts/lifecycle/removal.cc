@@ -165,8 +165,12 @@ Task<Result<>> DeleteAccount(const Site* site, AccountChange* change) {
 }
 
 Task<Result<>> UndeleteAccount(const Site* site, store::AccountId id, std::string to, AccountChange* change) {
-  ASSIGN_OR_CO_RETURN(Removal row, co_await ReadSettledRemoval(site, id));
   ASSIGN_OR_CO_RETURN(store::Account account, co_await site->mail->FindAccount(id));
+  ASSIGN_OR_CO_RETURN(std::optional<Removal> begun, co_await ReadRow<Removal>(site->mail, KeyOf(id)));
+  if (begun && begun->step == Removal::Step::kUndeleting && begun->new_address == to)
+    co_return co_await FinishUndelete(site, std::move(account), *std::move(begun), change);
+  ASSIGN_OR_CO_RETURN(Removal row, co_await ReadSettledRemoval(site, id));
+  account.address = RemovedAddressOf(id);
   const Result<store::Account> other = co_await site->mail->FindAccount(to);
   if (other) co_return Error(Errc::kExists, fmt::format("the account {} exists", to));
   if (!IsNotFound(other)) co_return Error(other.error());

@@ -46,6 +46,7 @@ Task<Result<>> RevokeOwnTokens(const Site* site, const AccountChange* change) {
 
 Task<Result<>> NoteFormerAddress(const Site* site, const AccountChange* change) {
   return EditProfile(site->mail, change->account.id, [change](Profile* profile) {
+    if (change->old_address == change->account.address) return;
     std::erase(profile->former_addresses, change->account.address);
     if (std::ranges::count(profile->former_addresses, change->old_address) == 0)
       profile->former_addresses.push_back(change->old_address);
@@ -112,7 +113,8 @@ void AddSettingHandlers(const Site* site) {
   events->On("app password rule", Event::kPurge, std::bind_front(RemoveRowOfAccount<AppPasswordsOnly>, site));
   events->On("own policy", Event::kPurge, std::bind_front(RemoveRowOfAccount<AccountPolicyRow>, site));
   events->On("send-as rights", Event::kPurge, std::bind_front(PurgeSendAsRights, site));
-  events->On("profile", Event::kRename, std::bind_front(NoteFormerAddress, site));
+  for (const Event event : {Event::kRename, Event::kUndelete})
+    events->On("profile", event, std::bind_front(NoteFormerAddress, site));
   events->On("migration", Event::kNewPassword, std::bind_front(EndWaitingMigration, site));
   events->On("migration", Event::kRename, std::bind_front(RenameMigration, site));
   events->On("migration", Event::kRemoval, std::bind_front(DetachMigration, site));

@@ -252,7 +252,7 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
       ->type_name("NUMBER");
   restore->add_flag(
       "--force", force_,
-      "Overwrite a block device that holds a volume; with --account, restore into a later account that has the same address and mail of its own");
+      "Overwrite a block device that holds a volume; with --account, restore into a later account that has the same address");
   restore->add_flag("--allow-damage", allows_damage_,
                     "Restore the volume even from a damaged backup; the exit code is 1");
   restore->add_flag("--quiet", is_quiet_, "Show no progress");

@@ -62,6 +62,10 @@ REQUESTS = [
     Request("GET", "/migrations", HELPDESK, {"domains": ["{domain}"]}),
     Request("POST", "/migrations/{address}/finish", DOMAIN_ADMIN),
     Request("DELETE", ACCOUNT, DOMAIN_ADMIN),
+    Request("GET", "/removed-accounts", DOMAIN_ADMIN, {"domains": ["{domain}"]}),
+    Request("POST", "/removed-accounts/{account}/undelete", DOMAIN_ADMIN, {"domains": ["{domain}"]}),
+    Request("DELETE", ACCOUNT, DOMAIN_ADMIN),
+    Request("DELETE", "/removed-accounts/{account}", DOMAIN_ADMIN, {"domains": ["{domain}"]}),
 
     Request("POST", "/accounts", DOMAIN_ADMIN, {"address": "{address}", "password": "first password"}),
     Request("POST", "/account-imports", DOMAIN_ADMIN, {"accounts": [{"address": "{user}"}]}),

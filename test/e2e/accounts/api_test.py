@@ -28,7 +28,7 @@ held_at = 8
 [migration]
 server = "imaps://localhost:1"
 """
-NAMES = {"selector": "s1", "name": "phone", "id": "0000000000000001", "node": "1"}
+NAMES = {"account": "ann@a.test", "selector": "s1", "name": "phone", "id": "0000000000000001", "node": "1"}
 ANN, ART, OTTO = "ann@a.test", "art@a.test", "otto@b.test"
 
 

@@ -113,7 +113,7 @@ class SharedMailboxesTest(Comparison):
             self.node.run(*command)
             self.assertEqual((self.alice.subjects("Diary/2026"), self.bob.folders()), (["secret"], visible))
         self.assertEqual([name for name in visible if "Diary" in name], [])
-        self.node.run("user", "remove", "--yes", ALICE)
+        self.node.run("user", "remove", "--yes", "--purge", ALICE)
         restored = self.node.run("restore", backup, "--account", ALICE)
         self.assertIn(f"the rights of {BOB} are not restored", restored.stdout + restored.stderr)
         self.assertEqual([name for name in self.bob.folders() if ALICE in name], [])

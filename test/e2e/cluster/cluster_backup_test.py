@@ -129,7 +129,7 @@ class ClusterBackupTest(ClusterCase):
 
         known = {user: self.contents(home, user) for user in USERS}
         for user in USERS[:4]:
-            front.run("user", "remove", user, "--yes")
+            front.run("user", "remove", user, "--yes", "--purge")
             self.assertIn(f"restored {len(SIZES) + 1} mails", front.run("restore", folder, "--account", user).stdout)
             self.assertEqual(self.contents(front, user), known[user])
         self.assertIn("there is no account", front.run("restore", folder, "--account", "nobody@example.test", check=False).stderr)

@@ -143,7 +143,7 @@ class LayoutTest(ClusterCase):
         backup = os.path.join(self.folder, "backup")
         nodes[1].run("backup", backup)
         for account in (USERS[1], USERS[-1]):
-            home.run("user", "remove", account, "--yes")
+            home.run("user", "remove", account, "--yes", "--purge")
             nodes[2].run("restore", backup, "--account", account)
 
         # One node loses its volume, and all start again.

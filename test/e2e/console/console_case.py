@@ -100,6 +100,14 @@ class ConsoleCase(SiteCase):
     def settle(self):
         wait_until(lambda: self.browser.count("h1") and not self.browser.count(".loading"), "the page", 60)
 
+    def judge_sizes(self, name):
+        """On a phone and on a laptop, the page is accessible and does not scroll sideways. It leaves a picture of each."""
+        for suffix, size in (("narrow", {"width": 390, "height": 800}), ("wide", {"width": 1366, "height": 768})):
+            self.browser.do("resize", scheme="light", **size)
+            self.assertEqual((self.browser.do("audit"), self.browser.evaluate("document.documentElement.scrollWidth") <= size["width"]),
+                             ([], True), f"{name}, {suffix}")
+            self.browser.picture(f"{name}-{suffix}", whole=not self.browser.count("dialog[open]"))
+
     def await_effects(self):
         """Preact runs the effects of what it has rendered, such as moving the focus, after the next frame."""
         self.browser.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")

@@ -8,7 +8,8 @@ from life.model import FOLDERS, kind_of
 
 
 def check_all(site):
-    for check in (queue, quarantine, accounts, second_factors, mailboxes, deleted_mail, forbidden_folders, ended_access, rules_and_delegates, recipients):
+    for check in (queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, deleted_mail, forbidden_folders, ended_access,
+                  rules_and_delegates, recipients):
         site.persist(lambda: check(site, site.expected))
     site.in_transit.clear()
     site.assert_no_crash()
@@ -74,6 +75,15 @@ def second_factors(site, model):
         found = bool(shown["passkeys"]), shown["required"], shown["protects_mail"]
         expected = person.has_second_factor, person.must_have_second_factor, model.needs_app_password(person)
         assert found == expected, f"the second factor of {person.address} is {found}, and should be {expected}"
+
+
+def roles_and_removals(site, model):
+    found = {row["address"]: row["role"] for row in site.rows("role.list", "roles")}
+    expected = {person.address: person.role for person in model.people() if person.role != "user"}
+    assert found == expected, f"the roles are {found}, and should be {expected}"
+    found = sorted(row["address"] for row in site.rows("user.removed", "accounts"))
+    expected = sorted(removal.account.address for removal in model.removals.values())
+    assert found == expected, f"the removed accounts are {found}, and should be {expected}"
 
 
 def mailboxes(site, model):

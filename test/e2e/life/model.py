@@ -54,6 +54,7 @@ class Account:
     is_locked: bool = False
     has_second_factor: bool = False
     must_have_second_factor: bool = False  # By its own policy.
+    role: str = "user"
     script: Script = Script()
     has_rules: bool = False  # Those of the console.
     delegates: set[str] = field(default_factory=set)  # The ids of those who may send as this account.
@@ -81,13 +82,24 @@ class Account:
 
 
 @dataclass
+class Removal:
+    """A removed account that can be undeleted, and what has been taken from it."""
+
+    account: Account
+    held: dict[str, Grant] = field(default_factory=dict)  # By the id of the owner.
+    own_aliases: list[str] = field(default_factory=list)  # They led only to it.
+    memberships: list[str] = field(default_factory=list)
+
+
+@dataclass
 class Model:
     """All that a backup contains."""
 
     accounts: dict[str, Account] = field(default_factory=dict)  # By id.
     aliases: dict[str, Alias] = field(default_factory=dict)  # By address, including the former addresses of accounts.
     retired: list[str] = field(default_factory=list)  # Addresses that once were an account or an alias.
-    removed: set[str] = field(default_factory=set)  # The ids and last addresses of removed accounts.
+    removed: set[str] = field(default_factory=set)  # The last addresses of removed accounts.
+    removals: dict[str, Removal] = field(default_factory=dict)  # By id.
     outgoing: list[str] = field(default_factory=list)  # Mail for OUTSIDER.
     discarded_twice: set[str] = field(default_factory=set)
     second_factors_protect_mail: bool = False
@@ -111,7 +123,7 @@ class Model:
         return [] if alias.kind == "members-only list" and sender not in members else members
 
     def leads_to_removed_account(self, address):
-        return not self.removed.isdisjoint(self.aliases[address].targets if address in self.aliases else [address])
+        return address in self.removed
 
     def addresses(self):
         return sorted({*(account.address for account in self.accounts.values()), *self.aliases, *self.retired})
@@ -143,9 +155,35 @@ class Model:
     def remove(self, account):
         del self.accounts[account.id]
         self.retired.append(account.address)
-        self.removed |= {account.id, account.address}
-        for owner in self.accounts.values():
-            owner.grants.pop(account.id, None)
+        self.removed.add(account.address)
+        removal = self.removals[account.id] = Removal(account)
+        removal.held = {owner.id: owner.grants.pop(account.id) for owner in self.accounts.values() if account.id in owner.grants}
+        for address, alias in list(self.aliases.items()):
+            if alias == Alias("alias", (account.id,)):
+                del self.aliases[address]
+                self.retired.append(address)
+                removal.own_aliases.append(address)
+            elif account.id in alias.targets:
+                self.aliases[address] = alias._replace(targets=tuple(target for target in alias.targets if target != account.id))
+                removal.memberships.append(address)
+
+    def undelete(self, removal):
+        """A grant whose other side is removed too waits for that."""
+        account = self.accounts[removal.account.id] = self.removals.pop(removal.account.id).account
+        for reader in account.grants.keys() - self.accounts.keys():
+            grant = account.grants.pop(reader)
+            if reader in self.removals:
+                self.removals[reader].held[account.id] = grant
+        for owner, grant in removal.held.items():
+            if owner in self.accounts or owner in self.removals:
+                (self.accounts.get(owner) or self.removals[owner].account).grants[account.id] = grant
+        for address in filter(self.aliases.__contains__, removal.memberships):
+            self.aliases[address] = self.aliases[address]._replace(targets=(*self.aliases[address].targets, account.id))
+        for address in filter(self.is_free, removal.own_aliases):
+            self.aliases[address] = Alias("alias", (account.id,))
+
+    def is_free(self, address):
+        return address not in self.aliases and all(account.address != address for account in self.accounts.values())
 
     def visible_to(self, user):
         """(mail, path, is_flagged) of all that the user must see. The user must see nothing else."""

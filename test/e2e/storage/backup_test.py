@@ -168,7 +168,7 @@ class BackupTest(BackupCase):
         self.assertEqual(self.posthorn("restore", self.backups, "--account", ALICE)["imported"], 0)
 
         # With its password, when it was removed.
-        self.posthorn("user", "remove", ALICE, "--yes")
+        self.posthorn("user", "remove", ALICE, "--yes", "--purge")
         self.posthorn("restore", self.backups, "--account", ALICE)
         self.assertEqual(set(self.mails()), set(before))
         self.assertIn("no mail lost@x.test", self.posthorn("restore", self.backups, "--account", ALICE, "--mail", "lost@x.test", code=1))
@@ -210,7 +210,7 @@ class BackupTest(BackupCase):
         self.node.start()
         receive("private")
         self.posthorn("backup", self.backups)
-        self.posthorn("user", "remove", ALICE, "--yes")
+        self.posthorn("user", "remove", ALICE, "--yes", "--purge")
         self.node.run("user", "add", ALICE, "--password-stdin", stdin="posthorn\n")
         receive("welcome")
         self.assertIn("--force", self.posthorn("restore", self.backups, "--account", ALICE, code=1))
@@ -222,7 +222,8 @@ class BackupTest(BackupCase):
         self.node.start()
         self.posthorn("backup", self.backups)
         self.posthorn("user", "rename", ALICE, "married@example.test")
-        self.posthorn("user", "remove", "married@example.test", "--yes")
+        self.posthorn("user", "remove", "married@example.test", "--yes", "--purge")
+        self.posthorn("alias", "add", ALICE, "successor@example.test")
         self.assertIn("gets no new mail", self.node.run("restore", self.backups, "--account", ALICE).stderr)
 
     def test_an_account_of_another_site_with_the_same_id_gets_nothing(self):
@@ -308,7 +309,7 @@ class BackupTest(BackupCase):
         self.assertFalse(self.posthorn("user", "quota", ALICE)["own_bytes_max"])
 
         self.posthorn("filter", "forget", "news@x.test", "--user", ALICE)
-        self.posthorn("user", "remove", ALICE, "--yes")
+        self.posthorn("user", "remove", ALICE, "--yes", "--purge")
         self.posthorn("restore", self.backups, "--account", ALICE, "--mailbox", "Typo", code=1)
         self.assertNotIn(ALICE, self.node.run("user", "list").stdout)
         report = self.posthorn("restore", self.backups, "--account", ALICE)
@@ -374,7 +375,7 @@ class BackupTest(BackupCase):
                     file.write(bytes(4096))
         self.assertIn("is damaged in backup", self.node.run("restore", self.backups, "--account", ALICE, check=False).stderr)
         self.posthorn("restore", self.backups, "--account", ALICE, code=1)
-        self.posthorn("user", "remove", ALICE, "--yes")
+        self.posthorn("user", "remove", ALICE, "--yes", "--purge")
         self.assertIn("may have revoked this secret", self.node.run("restore", self.backups, "--account", ALICE, check=False).stderr)
         self.assertEqual(self.node.run("user", "values", ALICE, "--json").stdout, "")
 

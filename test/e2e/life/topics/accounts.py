@@ -52,7 +52,9 @@ def remove(life):
 def erase(life):
     ensure_health(life)  # An erasure waits for every node.
     account = take_leaver(life)
-    kept = {mail for other in life.model.accounts.values() for mail in other.mails | other.deleted} | set(life.model.outgoing)
+    del life.model.removals[account.id]
+    others = [*life.model.accounts.values(), *(removal.account for removal in life.model.removals.values())]
+    kept = {mail for other in others for mail in other.mails | other.deleted} | set(life.model.outgoing)
     # Released spam may still be in the queue for a recipient that was removed.
     private = [mail for mail in account.mails | account.deleted if mail not in kept and kind_of(mail) != "spam"]
     life.step(Call(erase_and_search, account.address, private))

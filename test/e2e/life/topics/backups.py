@@ -38,7 +38,8 @@ def restore_account(life):
                                  for saved in life.backups[run].accounts.values() if saved.id == account.id and saved.mails)
     account.mails = saved.mails | account.mails
     life.model.discarded_twice |= life.backups[run].discarded_twice
-    life.step(Call(restore_missing_mail, run, life.one_of(sorted({account.address, saved.address}))))
+    is_known = life.backups[run].is_free(account.address)  # Otherwise the backup's account of that address is meant.
+    life.step(Call(restore_missing_mail, run, life.one_of(sorted({saved.address, *[account.address] * is_known}))))
 
 
 def folder_of(site):

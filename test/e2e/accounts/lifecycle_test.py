@@ -1,0 +1,312 @@
+#!/usr/bin/env python3
+"""Removing, undeleting, purging and restoring an account, and what the next owner of its address gets."""
+
+import json
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.api_client import ApiClient, client_with_role
+from fixtures.authenticator_app import totp
+from fixtures.cluster_case import PATIENCE, run_cluster_tests
+from fixtures.organisation import ALICE, BOB, CAROL, Json, OrganisationCase
+from fixtures.posthorn_node import wait_until
+
+from cluster_nodes import PASSWORD, settled_server
+
+MAIDEN, HR, INFO, STAFF, PAYROLL, OWN = (f"{name}@example.test" for name in ("maiden", "hr", "info", "staff", "payroll", "own"))
+
+
+class LifecycleCase(OrganisationCase):
+    def shown(self, address: str) -> Json:
+        return self.rows("user", "show", address)[0]
+
+    def remove(self, address: str, *options: str) -> None:
+        self.posthorn("user", "remove", address, "--yes", *options)
+
+    def readers_of(self, owner: str) -> set[str]:
+        return {grant["user"] for grant in self.rows("acl", "list", owner)[0]["grants"]}
+
+    def addresses(self) -> dict[str, Json]:
+        """All aliases and lists, with their members in order."""
+        return {row["address"]: {name: sorted(value) if isinstance(value, list) else value for name, value in row.items()
+                                 if name in ("targets", "members", "senders", "owner")}
+                for kind in ("alias", "list") for row in self.rows(kind, "list")}
+
+    def give_carol_everything(self) -> None:
+        self.add(MAIDEN)
+        self.posthorn("user", "rename", MAIDEN, CAROL)
+        self.posthorn("role", "set", CAROL, "helpdesk")
+        self.posthorn("user", "quota", CAROL, "--mails", "50")
+        self.posthorn("alias", "add", PAYROLL, CAROL, BOB)
+        self.posthorn("alias", "add", OWN, "carol+own@example.test")
+        self.node.call("list.add", address=STAFF, members=[CAROL, BOB], owner=CAROL, members_only=True, senders=[CAROL])
+        self.posthorn("team", "add", HR)
+        self.posthorn("acl", "grant", HR, STAFF, "--group")
+        self.posthorn("team", "add", INFO, CAROL)
+        self.posthorn("acl", "grant", CAROL, BOB, "--rights", "read")
+        self.node.call("senders.put", sender="pest@far.test", opinion="bad", user=CAROL)
+        self.submit("private", ALICE, CAROL)
+        self.await_subjects(CAROL, "private")
+
+    def state(self) -> Json:
+        shown = self.shown(CAROL)
+        return {"account": [shown[name] for name in ("id", "role", "mails", "mails_max", "locked")], "addresses": self.addresses(),
+                "rights": [self.readers_of(owner) for owner in (HR, INFO, CAROL)], "senders": self.node.call("senders.list")["senders"]}
+
+
+class UndeleteTest(LifecycleCase):
+    def test_the_next_owner_inherits_nothing_and_the_first_one_can_come_back(self) -> None:
+        self.start()
+        self.give_carol_everything()
+        before = self.state()
+        self.remove(CAROL)
+        self.assertIn(OWN, self.warnings)
+        self.assertEqual([self.deliver("late", address) for address in (CAROL, MAIDEN, OWN)], [550] * 3)
+        reserved = f"{before['account'][0]}@removed.posthorn.invalid"
+        self.assertEqual([self.logs_in(CAROL), self.logs_in(reserved)], [False, False])
+        self.fails("is removed", "user", "unlock", reserved)
+        for listing in (("user", "list"), ("user", "list", "--long"), ("role", "list"), ("team", "list")):
+            self.assertNotRegex(self.posthorn(*listing), "carol|invalid")
+
+        self.add(CAROL)
+        newcomer = self.state()
+        self.assertNotEqual(newcomer["account"][0], before["account"][0])
+        self.assertEqual(newcomer["account"][1:], ["user", 0, 0, False])
+        self.assertNotIn("carol", json.dumps(newcomer["addresses"]))
+        self.assertEqual((newcomer["rights"], newcomer["senders"]), ([{BOB}, set(), set()], []))
+        self.assertNotEqual(self.deliver("forged", BOB, sender=PAYROLL, login=CAROL), 250)
+
+        self.fails("--replace", "user", "undelete", CAROL)
+        self.posthorn("user", "undelete", CAROL, "--replace")
+        self.assertEqual(self.state(), before)
+        self.assertEqual(self.submit("again", ALICE, MAIDEN), 250)
+        self.await_subjects(CAROL, "private", "again")
+        self.assertEqual([(row["id"], "expires" in row) for row in self.rows("user", "removed")], [(newcomer["account"][0], False)])
+
+        # A right that came from a group is still the group's.
+        self.posthorn("list", "remove", STAFF, CAROL)
+        self.assertEqual(self.readers_of(HR), {BOB})
+
+        self.remove(CAROL)
+        self.fails("give the id", "user", "undelete", CAROL)
+        self.after_removal()
+        self.posthorn("user", "undelete", before["account"][0], "--to", "back@example.test")
+        self.await_subjects("back@example.test", "private", "again")
+        self.assertEqual(self.addresses()[PAYROLL], {"targets": ["back@example.test", BOB]})
+        self.assertEqual(self.readers_of(INFO), {"back@example.test"})
+        self.posthorn("user", "purge", CAROL, "--yes")
+        self.assertEqual(self.rows("user", "removed"), [])
+
+    def after_removal(self) -> None:
+        self.node.kill()
+        self.node.start()
+
+
+class UndeleteInClusterTest(UndeleteTest):
+    node_count = 3
+
+    def after_removal(self) -> None:
+        coordinator = settled_server(self.nodes) or next(node for node in self.nodes if node is not self.node)
+        others = self.without(self.nodes, coordinator)
+        self.kill(coordinator, others)
+        self.node = others[-1]
+        wait_until(lambda: self.node.run("user", "removed", check=False).returncode == 0, "a new coordinator", PATIENCE)
+
+
+class RemovalTest(LifecycleCase):
+    def test_rights_follow_ids_while_either_side_is_removed(self) -> None:
+        self.start()
+        self.add(CAROL)
+        self.posthorn("team", "add", INFO, BOB, CAROL)
+        self.posthorn("alias", "add", OWN, BOB)
+        self.posthorn("user", "lock", BOB)
+        for address in (INFO, BOB):
+            self.remove(address)
+        self.remove(CAROL, "--purge")
+        self.add(CAROL)
+        self.posthorn("alias", "add", OWN, ALICE)
+        self.posthorn("user", "undelete", INFO)
+        self.assertEqual(self.readers_of(INFO), set())
+        self.posthorn("user", "undelete", BOB)
+        self.assertIn(OWN, self.warnings)
+        self.assertEqual((self.readers_of(INFO), self.addresses(), self.shown(BOB)["locked"]), ({BOB}, {OWN: {"targets": [ALICE]}}, True))
+
+    def test_it_expires_unless_it_is_held_and_yields_to_new_mail(self) -> None:
+        self.start(volume_size="64MiB", more="[undelete]\nkeep_days = 7")
+        self.add(CAROL, MAIDEN)
+        self.node.call("hold.add", name=MAIDEN, reason="a case")
+        large = b"Subject: large\r\n\r\n" + (b"x" * 998 + b"\r\n") * 1000
+        for address, count in ((MAIDEN, 1), (BOB, 12)):
+            with self.imap(address) as client:
+                for _ in range(count):
+                    client.append("INBOX", None, None, large)
+        for address in (MAIDEN, BOB, CAROL):
+            self.remove(address)
+        self.fails("hold", "user", "purge", MAIDEN, "--yes")
+
+        def removed() -> set[str]:
+            return {row["address"] for row in self.rows("user", "removed")}
+        with self.imap(ALICE) as client:
+            while BOB in removed() and client.append("INBOX", None, None, large)[0] == "OK":
+                pass
+        wait_until(lambda: removed() == {MAIDEN, CAROL}, "the purge for space", PATIENCE)
+        self.edit(self.node, "keep_days = 7", "keep_days = 0")
+        self.posthorn("reload")
+        wait_until(lambda: removed() == {MAIDEN}, "the expiry", PATIENCE)
+
+    def test_a_domain_administrator_reaches_only_what_it_could_manage_before(self) -> None:
+        self.start()
+        self.posthorn("domain", "add", "a.test")
+        ann, boss, old = "ann@a.test", "boss@a.test", "old@a.test"
+        self.add(old)
+        self.remove(old)
+        self.posthorn("domain", "remove", "a.test")
+        self.posthorn("domain", "add", "a.test")
+        self.add(ann, boss)
+        self.posthorn("role", "set", boss, "admin")
+        for address in (ann, boss, BOB):
+            self.remove(address)
+        api = client_with_role(self, "domain-admin", "--domain", "a.test")
+        self.assertEqual([row["address"] for row in api.call("GET", "/removed-accounts")["accounts"]], [ann])
+        for row in self.rows("user", "removed"):
+            for name in (row["address"], row["id"]) if row["address"] != ann else ():
+                api.call("POST", f"/removed-accounts/{name}/undelete", {"to": "mine@a.test"}, status=404)
+                api.call("DELETE", f"/removed-accounts/{name}", status=404)
+        for address in (boss, old):
+            api.call("POST", f"/accounts/{address}/erase", {"removed": True}, status=403)
+        api.call("POST", f"/removed-accounts/{ann}/undelete", {"to": CAROL}, status=403)
+        api.call("POST", f"/removed-accounts/{ann}/undelete", {})
+
+    def test_an_address_that_leads_to_others_gets_no_account(self) -> None:
+        self.start(more='[migration]\nserver = "imaps://localhost:1"')
+        self.add(MAIDEN)
+        self.posthorn("user", "rename", MAIDEN, CAROL)
+        self.posthorn("alias", "add", INFO, BOB)
+        self.posthorn("list", "add", STAFF, BOB)
+        api = client_with_role(self, "admin")
+        scim = ApiClient(self, api.token, "/scim/v2")
+        for address, why in ((MAIDEN, "former address"), (INFO, "is an alias"), (STAFF, "mailing list")):
+            self.fails(why, "user", "add", address, "--no-password")
+            self.fails(why, "user", "import", "-", stdin=f"{address}:*\n")
+            self.fails(why, "team", "add", address)
+            self.fails(why, "migrate", "add", address)
+            api.call("POST", "/accounts", {"address": address, "no_password": True}, status=400)
+            scim.call("POST", "/Users", {"userName": address}, status=400)
+
+        # Aliases that were prepared for an account keep working, and are named.
+        self.posthorn("alias", "add", OWN, OWN, BOB)
+        self.posthorn("alias", "add", PAYROLL, OWN, HR)
+        self.assertIn(PAYROLL, api.call("POST", "/accounts", {"address": OWN, "no_password": True})["warnings"][0])
+        self.add(HR)
+        self.assertIn(PAYROLL, self.warnings)
+        self.submit("prepared", ALICE, PAYROLL)
+        self.await_subjects(HR, "prepared")
+
+    def test_the_last_administrator_and_an_archive_go_only_by_command(self) -> None:
+        self.start()
+        self.add(CAROL)
+        api = client_with_role(self, "admin")
+        for address in (ALICE, BOB):
+            self.posthorn("role", "set", address, "admin")
+        api.call("POST", f"/accounts/{BOB}/lock")
+        for method, route, arguments in (("POST", f"/accounts/{ALICE}/lock", {}), ("PUT", f"/accounts/{ALICE}/role", {"role": "helpdesk"}),
+                                         ("DELETE", f"/accounts/{ALICE}", {}), ("POST", f"/accounts/{ALICE}/erase", {}),
+                                         ("POST", "/teams", {"address": ALICE, "convert": True})):
+            self.assertIn("last administrator", api.call(method, route, arguments, status=400)["detail"])
+        self.assertTrue(self.logs_in(ALICE))
+        self.posthorn("user", "lock", ALICE)
+        self.assertIn("last administrator", self.warnings)
+
+        self.posthorn("domain", "set", "example.test", "--archive", CAROL)
+        self.posthorn("user", "rename", CAROL, OWN)
+        self.assertEqual(api.call("GET", "/domains/example.test")["archive"], OWN)
+        self.assertIn("archive", api.call("DELETE", f"/accounts/{OWN}", status=400)["detail"])
+        self.remove(OWN)
+        self.assertIn("is the archive of example.test", self.warnings)
+
+    def test_a_new_password_stops_a_waiting_migration_aloud(self) -> None:
+        self.start(more='[migration]\nserver = "imaps://localhost:1"')
+        self.posthorn("migrate", "add", CAROL, "--login", "carol.there")
+        self.posthorn("user", "passwd", CAROL, "--password-stdin", stdin="a password for now\n")
+        self.assertIn("--restart", self.warnings)
+        self.posthorn("migrate", "add", CAROL)
+        self.assertEqual([row["state"] for row in self.rows("migrate", "status")], ["failed"])
+        self.assertIn(f"migration of {CAROL}", self.node.run("status", check=False).stdout)
+        self.posthorn("migrate", "add", CAROL, "--restart")
+        self.assertEqual([(row["state"], row["login"]) for row in self.rows("migrate", "status")], [("waiting", "carol.there")])
+        self.assertEqual(self.shown(CAROL)["password"], "none")
+
+    def test_an_erasure_takes_the_person_out_of_the_audit_log(self) -> None:
+        self.start(volume_size="64MiB")
+        private = ["Quirinus", "qhome@far.test", "qpest@far.test"]
+        self.posthorn("user", "add", MAIDEN.upper(), "--no-password", "--name", private[0])
+        self.posthorn("user", "rename", MAIDEN, CAROL)
+        self.node.call("rules.set", address=CAROL, forward={"to": [private[1]]})
+        self.node.call("senders.put", sender=private[2], opinion="bad", user=CAROL)
+        self.posthorn("acl", "grant", CAROL, BOB)
+        self.posthorn("user", "set", BOB, "--name", "Bob Stays")
+        self.remove(CAROL)
+        self.posthorn("user", "erase", CAROL, "--yes", "--removed")
+        log = json.dumps(self.rows("audit"))
+        self.assertEqual([text for text in (*private, "Bob Stays", "senders.put", f"{CAROL} {BOB}") if text in log],
+                         ["Bob Stays", "senders.put", f"{CAROL} {BOB}"])
+        self.assertEqual(self.files_with(private) + self.rows("user", "removed"), [])
+
+    def test_a_new_account_cannot_import_the_uidvalidity_of_the_removed_one(self) -> None:
+        self.start()
+        for is_kept in (True, False):
+            self.assertEqual(self.node.call("mailbox.prepare", address=BOB, mailbox="Old", uid_validity=1000)["uids_kept"], is_kept)
+            self.remove(BOB)
+            self.add(BOB)
+
+
+class RestoreTest(LifecycleCase):
+    def test_a_restore_follows_the_id_and_revives_no_access(self) -> None:
+        self.start()
+        self.give_carol_everything()
+        secret = self.node.call("second_factor.begin_totp", address=CAROL)["secret"]
+        self.node.call("second_factor.confirm_totp", address=CAROL, code=totp(secret))
+        self.node.call("second_factor.set", address=CAROL, app_passwords_only=True)
+        phone = self.posthorn("app-password", "add", CAROL, "phone").strip()
+        token = self.posthorn("token", "add", "script", "user", "--account", CAROL).strip()
+        backup = os.path.join(self.folder, "backup")
+        self.posthorn("backup", backup)
+        self.posthorn("app-password", "revoke", CAROL, "phone")
+        before = self.state()
+        restore = ("restore", backup, "--account", CAROL)
+
+        self.remove(CAROL)
+        self.assertIn("undeleted", self.posthorn(*restore))
+        self.assertEqual(self.state(), before)
+
+        self.remove(CAROL)
+        self.posthorn("user", "add", CAROL, "--no-password")
+        self.assertIn("user undelete", self.fails("--force", *restore))
+        self.assertEqual(self.shown(CAROL)["mails"], 0)
+        self.remove(CAROL, "--purge")
+        self.posthorn("user", "purge", CAROL, "--yes")
+
+        self.assertIn("created the account", self.posthorn(*restore))
+        for lost in ("its role", "its app passwords", "its tokens", PAYROLL, STAFF, INFO, f"rights of {BOB}"):
+            self.assertIn(lost, self.warnings)
+        factor = self.node.call("second_factor.show", address=CAROL)
+        self.assertEqual((factor["totp"], factor["app_passwords_only"]), (True, True))
+        self.assertEqual([self.logs_in(CAROL, password) for password in (PASSWORD, phone)], [False, False])
+        self.assertEqual(self.rows("token", "list", "--account", CAROL), [])
+        ApiClient(self, token).call("GET", "/me", status=401)
+
+        # The site goes back to before this account was created. Its id is not given again.
+        given = {before["account"][0], self.shown(CAROL)["id"]}
+        self.node.stop()
+        self.posthorn("restore", backup)
+        self.node.start()
+        self.remove(CAROL, "--purge")
+        for _ in range(2):
+            self.add(CAROL)
+            self.assertGreater(self.shown(CAROL)["id"], max(given))
+            self.remove(CAROL, "--purge")
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
