@@ -13,7 +13,7 @@ inline constexpr Shape kRemovedAccount{"RemovedAccount", {{kText, {"id", "name",
 inline constexpr Shape kRemovedAccounts{"RemovedAccounts", {{List(kRemovedAccount), {"accounts"}},
     {kInteger, {"keep_days"}}, kNext}};
 inline constexpr Shape kPurged{"Purged", {{kText, {"id"}}, {Optional(kTexts), {"warnings"}}}, &kAddress};
-inline constexpr Shape kUndeletedAccount{"UndeletedAccount", {{kText, {"id"}}, {kBool, {"locked"}},
+inline constexpr Shape kReturnedAccount{"ReturnedAccount", {{kText, {"id"}}, {kBool, {"locked"}},
     {kInteger, {"mails"}}, {Optional(kTexts), {"warnings"}}}, &kAddress};
 inline constexpr Shape kStateRow{"StateRow", {{kText, {"name", "note"}}, {kTexts, {"records"}},
     {kTexts, {"outcomes"}, "One for each event"}}};
@@ -33,7 +33,7 @@ struct UserRemoved : Page {
 
 struct UserUndelete : OfRemovedAccount {
   static constexpr Declaration kDeclaration{"user.undelete", kChanges,
-      "Bring a removed account back, with its mail, role, rights and memberships", &kUndeletedAccount,
+      "Bring a removed account back, with its mail, role, rights and memberships", &kReturnedAccount,
       {{"POST", "/removed-accounts/{account}/undelete", kDomainAdmin}}, {"{account}"}};
   std::optional<ScopedAddress> to = IfGiven(OptionalAddress({"to", "Give it another address", "--to ADDRESS"}, kPeer));
   bool replace = Flag({"replace", "Remove the account that has the address now; that one can be undeleted in turn",
