@@ -218,14 +218,14 @@ Task<Result<>> Directories::Provision(std::string address, directory::User user)
 
 // The verdict of the result is kOwn or kNew.
 Task<Result<Standing>> Directories::ExamineAndSettle(std::string address, directory::UserId id) {
-  using Verdict = Standing::Verdict;
+  using enum Standing::Verdict;
   ASSIGN_OR_CO_RETURN(Standing standing, co_await Examine(address, id));
-  if (standing.verdict == Verdict::kChange) {
+  if (standing.verdict == kChange) {
     CO_RETURN_IF_ERROR(co_await settle_(address));
     ASSIGN_OR_CO_RETURN(standing, co_await Examine(address, std::move(id)));
   }
-  if (standing.verdict == Verdict::kOwn || standing.verdict == Verdict::kNew) co_return standing;
-  if (standing.verdict == Verdict::kDoubt) CO_RETURN_IF_ERROR(co_await NoteDoubt(site_, address, standing.doubt));
+  if (standing.verdict == kOwn || standing.verdict == kNew) co_return standing;
+  if (standing.verdict == kDoubt) CO_RETURN_IF_ERROR(co_await NoteDoubt(site_, address, standing.doubt));
   co_return base::Error(base::Errc::kBusy, "it is not yet known whose address " + address + " is");
 }
 

@@ -21,7 +21,6 @@ namespace {
 
 using async::Task;
 using base::Result;
-using Verdict = Standing::Verdict;
 
 // An id may be long and have any bytes.
 std::string IndexPrefixOf(const directory::UserId& id) {
@@ -65,16 +64,16 @@ bool IsComparable(const Binding& binding, const directory::UserId& id) {
 
 void JudgeHolder(const directory::UserId& id, Standing* standing) {
   using Reason = IdentityDoubt::Reason;
-  standing->verdict = Verdict::kDoubt;
+  standing->verdict = Standing::Verdict::kDoubt;
   if (IsComparable(standing->binding, id)) {
     standing->doubt.reason = Reason::kIdMissing;
-    if (!id.value.empty()) standing->verdict = Verdict::kChange;
+    if (!id.value.empty()) standing->verdict = Standing::Verdict::kChange;
   } else if (standing->own) {
     standing->doubt = {.reason = Reason::kTwoAccounts, .detail = standing->own->address};
   } else if (standing->binding.was_gone) {
     standing->doubt.reason = Reason::kReappeared;
   } else {
-    standing->verdict = Verdict::kOwn;
+    standing->verdict = Standing::Verdict::kOwn;
   }
 }
 
@@ -85,7 +84,7 @@ Task<Result<>> ChangeSiteRows(gateway::Client* mail, std::vector<store::ValueCha
 
 Task<Result<Standing>> CompareBindings(gateway::Client* mail, std::vector<std::string> domains, std::string address,
                                        directory::UserId id) {
-  Standing standing{.verdict = Verdict::kOwn};
+  Standing standing{.verdict = Standing::Verdict::kOwn};
   Result<store::Account> holder = co_await mail->FindAccount(address);
   if (!IsNotFound(holder)) CO_RETURN_IF_ERROR(holder);
   if (holder) {
@@ -105,7 +104,8 @@ Task<Result<Standing>> CompareBindings(gateway::Client* mail, std::vector<std::s
     JudgeHolder(id, &standing);
   } else {
     const std::optional<Alias> alias = FindRow<Alias>(mail->site_table(), AliasKey(address));
-    standing.verdict = standing.own || (alias && alias->use != Alias::Use::kPlain) ? Verdict::kChange : Verdict::kNew;
+    standing.verdict = standing.own || (alias && alias->use != Alias::Use::kPlain) ? Standing::Verdict::kChange
+                                                                                   : Standing::Verdict::kNew;
   }
   co_return standing;
 }
@@ -121,7 +121,7 @@ Task<Result<Standing>> ExamineAddress(gateway::Client* mail, std::vector<std::st
   Result<Standing> standing = co_await CompareBindings(mail, std::move(domains), std::move(address), std::move(id));
   // The coordinator is halfway through a removal or an undelete, and the lookup has to wait for its end.
   if (standing && standing->holder && mail->site_table().Find(Removal::kName, KeyOf(standing->holder->id)))
-    standing->verdict = Verdict::kChange;
+    standing->verdict = Standing::Verdict::kChange;
   co_return standing;
 }
 
