@@ -12,6 +12,7 @@ import { NewPassword, newPasswordIn } from "../user/new_password";
 import { RecoveryInput, showInvitation } from "../user/recovery";
 import { importAccounts } from "./account_import";
 import { PeopleList } from "./people_list";
+import { WaitingAccounts } from "./waiting_accounts";
 
 function FirstPassword() {
   const [way, setWay] = useState("password");
@@ -91,6 +92,7 @@ export function AccountsPage() {
   );
   return (
     <Page title={t("page.accounts")} actions={actions}>
+      <WaitingAccounts />
       <PeopleList />
     </Page>
   );

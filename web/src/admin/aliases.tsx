@@ -74,7 +74,12 @@ const editList = (list?: List) =>
     fields: (
       <>
         {!list && <AddressInput name="address" label={t("common.address")} />}
-        <ColleaguesInput name="members" label={t("lists.members")} initial={list?.members} />
+        <ColleaguesInput
+          name="members"
+          label={t("lists.members")}
+          hint={t("lists.members_hint")}
+          initial={list?.members}
+        />
         <Checkbox name="members_only" label={t("lists.members_only")} initial={list?.members_only ?? true} />
         <Input name="senders" label={t("lists.senders")} hint={t("senders.hint")} initial={list?.senders.join(", ")} />
         <ColleagueInput name="owner" label={t("lists.owner")} initial={list?.owner} required={false} />

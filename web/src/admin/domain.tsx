@@ -2,14 +2,16 @@ import { api, path } from "../core/api";
 import type { Domain, DomainDetails } from "../core/api_types";
 import { formatBytes, formatNumber } from "../core/format";
 import { useGet } from "../core/loading";
-import { goTo } from "../core/route";
+import { goTo, route } from "../core/route";
 import { hasRole } from "../core/session";
+import { useStore } from "../core/store";
 import { t } from "../core/texts";
 import { ask, askToRemove } from "../ui/dialog";
 import { AddressInput, Input } from "../ui/form";
 import { Card, Facts, Page } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { DnsCard, KeysCard } from "./domain_dns";
+import { DomainRenamePage } from "./domain_rename";
 import { kindOf } from "./domains";
 import { bytesIn, SizeInput } from "./size_input";
 
@@ -73,6 +75,11 @@ function Settings({ domain }: { domain: DomainDetails }) {
   const actions = hasRole("admin") && (
     <>
       <button onClick={() => edit(domain)}>{t("common.edit")}</button>
+      {(domain.renamed_to || !(domain.alias_of || domain.directory)) && (
+        <a class="button" href={path`#/domains/${domain.domain}/rename`}>
+          {domain.renamed_to ? t("domain_rename.show") : t("domain_rename.link")}
+        </a>
+      )}
       {domain.source === "command" && (
         <button class="danger" onClick={() => remove(domain)}>
           {t("common.remove")}
@@ -90,6 +97,7 @@ function Settings({ domain }: { domain: DomainDetails }) {
           [t("domain.accounts_max"), domain.accounts_max],
           [t("domain.aliases_max"), domain.aliases_max],
           [t("domain.archive"), domain.archive],
+          [t("domain.id"), domain.id],
         ]}
       />
     </Card>
@@ -97,6 +105,7 @@ function Settings({ domain }: { domain: DomainDetails }) {
 }
 
 export function DomainPage({ domain }: { domain: string }) {
+  if (useStore(route)[2] === "rename" && hasRole("admin")) return <DomainRenamePage domain={domain} />;
   return (
     <Page
       title={domain}

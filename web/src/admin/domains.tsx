@@ -10,7 +10,8 @@ import { Input, SearchBox } from "../ui/form";
 import { Card, Page } from "../ui/layout";
 import { PagedTable } from "../ui/table";
 
-export function kindOf({ alias_of, source }: Domain): string {
+export function kindOf({ alias_of, renamed_to, source }: Domain): string {
+  if (renamed_to) return t(alias_of ? "domains.renamed" : "domains.renaming", { domain: renamed_to });
   if (alias_of) return t("domains.alias_of", { domain: alias_of });
   return source === "configuration" ? t("domains.configured") : t("domains.added");
 }
