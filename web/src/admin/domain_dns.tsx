@@ -9,6 +9,7 @@ import { ask, askToRemove } from "../ui/dialog";
 import { Badge, Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
+import { Warnings } from "../ui/warnings";
 
 export const needsAction = (record: DnsRecord) =>
   record.state === "other" || (record.state === "missing" && !record.optional);
@@ -28,6 +29,7 @@ function Records({ records }: { records: DnsRecord[] }) {
           <div>
             <div>{`${record.name} (${record.type})`}</div>
             {record.state !== "ok" && record.value && <Copyable text={record.value} />}
+            <Warnings list={record.warnings} />
             {record.found && <div class="muted small">{t("dns.found", { found: record.found })}</div>}
             {record.advice && record.state !== "missing" && (
               <div class="small" lang="en">

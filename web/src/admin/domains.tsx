@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { api, path } from "../core/api";
 import type { Domain } from "../core/api_types";
-import { usePaging } from "../core/loading";
+import { useGet, usePaging } from "../core/loading";
 import { goTo } from "../core/route";
 import { hasRole } from "../core/session";
 import { t } from "../core/texts";
@@ -9,6 +9,7 @@ import { ask } from "../ui/dialog";
 import { Input, SearchBox } from "../ui/form";
 import { Card, Page } from "../ui/layout";
 import { PagedTable } from "../ui/table";
+import { Warnings } from "../ui/warnings";
 
 export function kindOf({ alias_of, renamed_to, source }: Domain): string {
   if (renamed_to) return t(alias_of ? "domains.renamed" : "domains.renaming", { domain: renamed_to });
@@ -38,6 +39,7 @@ const addDomain = () =>
 export function DomainsPage() {
   const [text, setText] = useState("");
   const paging = usePaging("/domains", "domains", { text }, text ? 1000 : undefined);
+  const keys = useGet(hasRole("admin") ? "/keys" : undefined).data;
   return (
     <Page
       title={t("page.domains")}
@@ -50,6 +52,7 @@ export function DomainsPage() {
         )
       }
     >
+      <Warnings list={keys?.warnings} />
       <Card>
         <div class="filters">
           <SearchBox label={t("common.search")} onSearch={setText} />

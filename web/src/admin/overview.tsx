@@ -9,6 +9,7 @@ import { Page, type Tone } from "../ui/layout";
 import { Plot } from "../ui/plot";
 import { Loaded } from "../ui/states";
 import { isOn } from "../user/second_factor";
+import { judgeBackups } from "./backups";
 import { needsAction } from "./domain_dns";
 
 interface Task {
@@ -61,7 +62,12 @@ function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
   const status = useGet(isAdmin ? "/status" : undefined).data;
   const dns = useLoading("dns", checkDomainsNowAndThen).data;
   const factor = useGet("/accounts/{address}/second-factor", { address: myAddress() }).data;
+  const storage = useGet(isAdmin ? "/storage" : undefined).data;
+  const backups = storage && judgeBackups(storage.nodes);
+  const lacksBackup = backups?.isRecent === false;
+  const notes = (status?.notes ?? []).filter(({ key }) => key !== "backup");
   const tasks = [
+    ...(lacksBackup ? [{ text: backups.text, link: "#/backups" }] : []),
     ...(status?.warnings ?? []).map(({ key, warning }): Task => ({ text: `${key}: ${warning}`, isEnglish: true })),
     ...(isAdmin ? tasksOfLevels(now) : []),
     ...(dns ?? []),
@@ -70,9 +76,14 @@ function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
   const overall = health === "ok" && tasks.length > 0 ? "warning" : health;
   return (
     <section class={`card health ${HEALTH_TONES[overall] ?? ""}`}>
-      <h2>{word("health", overall)}</h2>
+      <h2>{word("health", lacksBackup && overall === "warning" ? "no_backup" : overall)}</h2>
       {status && overall === health && !status.summary.endsWith("see the warnings.") && (
         <p lang="en">{status.summary}</p>
+      )}
+      {backups?.isRecent && (
+        <p>
+          <a href="#/backups">{backups.text}</a>
+        </p>
       )}
       {tasks.length > 0 && (
         <ul>
@@ -83,6 +94,9 @@ function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
           ))}
         </ul>
       )}
+      {notes.map(({ key, note }) => (
+        <p key={note} class="muted" lang="en">{`${key}: ${note}`}</p>
+      ))}
       {!dns && (
         <p class="muted loading" role="status">
           {t("overview.checking")}

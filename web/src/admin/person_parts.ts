@@ -4,6 +4,7 @@ import type { Person } from "../core/api_types";
 import type { RoleName } from "../core/session";
 import { ForwardingSection } from "../user/forwarding";
 import { SendAsSection } from "../user/send_as";
+import { HoldsSection } from "./holds";
 import { PolicySection } from "./policies";
 
 interface Part {
@@ -18,6 +19,7 @@ export const PERSON_SECTIONS: Part[] = [
   { name: "forwarding", role: "helpdesk", part: ForwardingSection },
   { name: "send-as", role: "helpdesk", part: SendAsSection },
   { name: "policy", role: "helpdesk", part: PolicySection },
+  { name: "holds", role: "admin", part: HoldsSection },
 ];
 
 /**

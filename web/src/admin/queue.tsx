@@ -11,6 +11,7 @@ import { SearchBox, Select } from "../ui/form";
 import { Badge, Card, Lines, Page } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { PagedTable, Pager, Table } from "../ui/table";
+import { Warnings } from "../ui/warnings";
 import { DomainChoice, useDomainNames } from "./domain_choice";
 import { Timelines } from "./timeline";
 
@@ -25,6 +26,7 @@ function Destinations() {
   const summary = useGet("/queue-summary", { state: "waiting", limit: 10 });
   return (
     <Card title={t("queue.why")}>
+      <Warnings list={summary.data?.warnings} />
       <Loaded from={summary}>
         {({ groups }) => (
           <Table

@@ -14,6 +14,8 @@ interface Session {
   oidc: boolean;
   idle_seconds: number;
   me?: { address: string; role: RoleName; domains: string[]; required_step?: RequiredStep };
+  /** The user has the right to search across mailboxes. */
+  may_search?: boolean;
   /** Why the login form is shown. */
   notice?: TextKey;
 }
@@ -23,6 +25,7 @@ export const session = new Store<Session>({ oidc: false, idle_seconds: 0 });
 export const myAddress = () => session.value.me?.address ?? "";
 /** Only for what is shown: the server checks each request. */
 export const hasRole = (role: RoleName) => ROLES.indexOf(session.value.me?.role ?? "user") >= ROLES.indexOf(role);
+export const maySearch = () => session.value.may_search === true;
 
 let renewedAt = 0;
 let idleTimer = 0;

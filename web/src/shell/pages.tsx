@@ -4,20 +4,25 @@ import { AccountPage } from "../admin/account";
 import { AccountsPage } from "../admin/accounts";
 import { AliasesPage, ListsPage } from "../admin/aliases";
 import { AuditPage } from "../admin/audit";
+import { BackupsPage } from "../admin/backups";
 import { ClusterPage } from "../admin/cluster";
 import { DomainPage } from "../admin/domain";
 import { DomainsPage } from "../admin/domains";
 import { FilterPage } from "../admin/filter";
 import { ForwardingPage } from "../admin/forwarding";
+import { HoldsPage } from "../admin/holds";
+import { MigrationPage } from "../admin/migration";
 import { OverviewPage } from "../admin/overview";
 import { PoliciesPage } from "../admin/policies";
 import { QuarantinePage } from "../admin/quarantine";
 import { QueuePage } from "../admin/queue";
 import { RemovedPage } from "../admin/removed";
 import { ReportsPage } from "../admin/reports";
+import { RetentionPage } from "../admin/retention";
+import { SettingsPage } from "../admin/settings";
 import { TeamPage, TeamsPage } from "../admin/teams";
 import { TracePage } from "../admin/trace";
-import { hasRole, type RoleName } from "../core/session";
+import { hasRole, maySearch, type RoleName } from "../core/session";
 import type { IconName } from "../ui/icon";
 import { countPeople, countQuarantined, countWaiting } from "./counts";
 
@@ -32,6 +37,8 @@ export interface AdminPage {
   icon: IconName;
   /** The lowest role that sees it. */
   role: RoleName;
+  /** Whether the user sees it without that role. */
+  isAlsoFor?: () => boolean;
   /** `subject` is the second part of the address, and may be empty. */
   page: ComponentType<{ subject: string }>;
   /** Replaces `page` if there is a subject. */
@@ -49,6 +56,7 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "lists", group: "people", icon: "list", role: "helpdesk", page: ListsPage },
   { name: "aliases", group: "people", icon: "at", role: "helpdesk", page: AliasesPage },
   { name: "forwarding", group: "people", icon: "forward", role: "helpdesk", page: ForwardingPage },
+  { name: "migration", group: "people", icon: "import", role: "helpdesk", page: MigrationPage },
   { name: "removed", group: "people", icon: "trash", role: "domain-admin", page: RemovedPage },
 
   { name: "queue", group: "mail", icon: "queue", role: "helpdesk", page: QueuePage, count: countWaiting },
@@ -58,10 +66,14 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "reports", group: "mail", icon: "chart", role: "helpdesk", page: ReportsPage },
 
   { name: "policies", group: "security", icon: "policy", role: "helpdesk", page: PoliciesPage },
+  { name: "holds", group: "security", icon: "scales", role: "admin", page: HoldsPage, isAlsoFor: maySearch },
+  { name: "retention", group: "security", icon: "clock", role: "admin", page: RetentionPage },
   { name: "audit", group: "security", icon: "document", role: "domain-admin", page: AuditPage },
 
   { name: "domains", group: "server", icon: "globe", role: "helpdesk", page: DomainsPage, detail: DomainDetail },
   { name: "cluster", group: "server", icon: "server", role: "admin", page: ClusterPage },
+  { name: "backups", group: "server", icon: "backup", role: "admin", page: BackupsPage },
+  { name: "settings", group: "server", icon: "settings", role: "admin", page: SettingsPage },
 ];
 
-export const permittedPages = () => ADMIN_PAGES.filter(({ role }) => hasRole(role));
+export const permittedPages = () => ADMIN_PAGES.filter(({ role, isAlsoFor }) => hasRole(role) || isAlsoFor?.());
