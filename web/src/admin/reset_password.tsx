@@ -4,8 +4,8 @@ import { api } from "../core/api";
 import { useGet } from "../core/loading";
 import { t } from "../core/texts";
 import { Copyable } from "../ui/action";
-import { ask, showDialog } from "../ui/dialog";
-import { Checkbox, Input } from "../ui/form";
+import { DialogForm, openDialog, showDialog } from "../ui/dialog";
+import { Checkbox, Input, type Values } from "../ui/form";
 import { Loaded } from "../ui/states";
 
 /** 32 characters, so each has 5 bits, and none of them looks like another. */
@@ -43,37 +43,33 @@ function GeneratedPassword({ lengthMin }: { lengthMin: number }) {
   );
 }
 
-const PasswordFields = ({ address }: { address: string }) => (
-  <Loaded from={useGet("/accounts/{address}/policy", { address })}>
-    {({ effective }) => (
+function ResetForm({ address }: { address: string }) {
+  const run = async (values: Values) => {
+    const password = values.exact("password");
+    await api.put("/accounts/{address}/password", { address, password, temporary: values.flag("temporary") });
+    showDialog(
+      t("reset.done"),
       <>
-        <GeneratedPassword lengthMin={effective.password_length} />
-        {effective.temporary_passwords === "on" ? (
-          <p class="muted">{t("reset.is_temporary")}</p>
-        ) : (
-          <Checkbox name="temporary" label={t("reset.temporary")} />
-        )}
-      </>
-    )}
-  </Loaded>
-);
-
-export function resetPassword(address: string): void {
-  ask({
-    title: t("reset.title"),
-    text: t("security.change_text"),
-    submit: t("reset.title"),
-    fields: <PasswordFields address={address} />,
-    run: async (values) => {
-      const password = values.exact("password");
-      await api.put("/accounts/{address}/password", { address, password, temporary: values.flag("temporary") });
-      showDialog(
-        t("reset.done"),
-        <>
-          <p>{t("reset.done_text", { address })}</p>
-          <Copyable text={password} />
-        </>,
-      );
-    },
-  });
+        <p>{t("reset.done_text", { address })}</p>
+        <Copyable text={password} />
+      </>,
+    );
+  };
+  return (
+    <Loaded from={useGet("/accounts/{address}/policy", { address })}>
+      {({ effective }) => (
+        <DialogForm submit={t("reset.title")} run={run}>
+          <p>{t("security.change_text")}</p>
+          <GeneratedPassword lengthMin={effective.password_length} />
+          {effective.temporary_passwords === "on" ? (
+            <p class="muted">{t("reset.is_temporary")}</p>
+          ) : (
+            <Checkbox name="temporary" label={t("reset.temporary")} />
+          )}
+        </DialogForm>
+      )}
+    </Loaded>
+  );
 }
+
+export const resetPassword = (address: string) => openDialog(t("reset.title"), <ResetForm address={address} />);
