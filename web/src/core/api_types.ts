@@ -49,6 +49,11 @@ export interface AdministratorLogin {
   client: string;
 }
 
+export interface Affected {
+  address: string;
+  effects: ("must_enrol" | "needs_app_password" | "loses_protocol")[];
+}
+
 export interface Alias {
   address: string;
   targets: string[];
@@ -108,11 +113,48 @@ export interface AuditEntry {
   action: string;
   target: string;
   details: string;
+  summary?: string;
+  time_us?: number;
   error?: string;
+}
+
+export interface BulkChange {
+  changed: number;
+  skipped: number;
+  errors: BulkError[];
+  warnings: string[];
+}
+
+export interface BulkError {
+  address: string;
+  error: string;
 }
 
 export interface ChangedKeys {
   changed: string[];
+}
+
+export interface ChangedPolicy {
+  second_factor: string;
+  guessable_passwords: string;
+  temporary_passwords: string;
+  password_reset: string;
+  notices: string;
+  forwarding: string;
+  from_check: string;
+  imap: string;
+  pop3: string;
+  smtp: string;
+  sieve: string;
+  password_length: number | string;
+  mails_per_hour: number | string;
+  recipients_per_hour: number | string;
+  effective: PolicyValues;
+  settings: PolicySetting[];
+  affected: Affected[];
+  next?: string;
+  warnings: string[];
+  silent_nodes: number;
 }
 
 export interface ClientPort {
@@ -186,6 +228,15 @@ export interface ClusterPlan {
   moves: ReplicaMove[];
 }
 
+export interface Colleague {
+  address: string;
+  name: string;
+}
+
+export interface Colleagues {
+  colleagues: Colleague[];
+}
+
 export interface Condition {
   field: "from" | "to" | "subject" | "list" | "body";
   test: "contains" | "lacks" | "is";
@@ -207,6 +258,7 @@ export interface CreatedAccount {
   own_bytes_max: boolean;
   scram: boolean;
   bypassed?: boolean;
+  warnings?: string[];
 }
 
 export interface Credentials {
@@ -255,14 +307,17 @@ export interface DnsRecord {
   state: "ok" | "missing" | "other" | "unknown";
   found: string;
   advice: string;
+  warnings?: string[];
 }
 
 export interface Domain {
   domain: string;
   source: "configuration" | "command";
   directory: boolean;
+  id?: string;
   alias_of?: string;
   archive?: string;
+  renamed_to?: string;
   quota_bytes: number;
   quota_mails: number;
   quota_bytes_max: number;
@@ -275,8 +330,10 @@ export interface DomainDetails {
   domain: string;
   source: "configuration" | "command";
   directory: boolean;
+  id?: string;
   alias_of?: string;
   archive?: string;
+  renamed_to?: string;
   quota_bytes: number;
   quota_mails: number;
   quota_bytes_max: number;
@@ -285,8 +342,24 @@ export interface DomainDetails {
   accounts: number;
 }
 
-export interface DomainName {
+export interface DomainRemoved {
   domain: string;
+  warnings: string[];
+}
+
+export interface DomainRename {
+  domain: string;
+  to: string;
+  state: "planned" | "running" | "done";
+  accounts: number;
+  accounts_left: number;
+  aliases?: number;
+  lists?: number;
+  roles?: number;
+  tokens?: number;
+  obstacles: string[];
+  has_key: boolean;
+  configuration_keys: string[];
 }
 
 export interface Domains {
@@ -300,6 +373,7 @@ export interface Ended {
   address: string;
   sessions_ended: number;
   silent_nodes: number;
+  warnings?: string[];
 }
 
 export interface ErasingNode {
@@ -314,11 +388,33 @@ export interface Erasure {
   since: string;
   step: "removing" | "overwriting";
   waits_for: number[];
+  warnings?: string[];
 }
 
 export interface Erasures {
   erasures: Erasure[];
   nodes: ErasingNode[];
+}
+
+export interface ExportPage {
+  accounts_searched: number;
+  accounts: number;
+  warnings?: string[];
+  next?: string;
+  pieces: ExportPiece[];
+  manifest: string;
+}
+
+export interface ExportPiece {
+  file: string;
+  base64: string;
+  is_last: boolean;
+}
+
+export interface FactorChoices {
+  totp: boolean;
+  passkeys: string[];
+  challenge: string;
 }
 
 export interface Folder {
@@ -341,6 +437,11 @@ export interface Folders {
   next?: string;
 }
 
+export interface ForgottenIds {
+  domain: string;
+  accounts: number;
+}
+
 export interface Forward {
   to: string[];
   keep: boolean;
@@ -357,7 +458,7 @@ export interface ForwardTarget {
   name: string;
   outside: boolean;
   by_administrator: boolean;
-  state: "active" | "locked" | "forbidden";
+  state: "active" | "locked" | "forbidden" | "reassigned";
 }
 
 export interface FoundMail {
@@ -437,6 +538,22 @@ export interface Handover {
   copied: number;
   total: number;
   over_quota: boolean;
+  warnings?: string[];
+  next?: string;
+}
+
+export interface Hold {
+  name: string;
+  id: string;
+  kind: "account" | "removed_account" | "domain";
+  reason: string;
+  placed_by: string;
+  placed_at: string;
+  warnings?: string[];
+}
+
+export interface Holds {
+  holds: Hold[];
   next?: string;
 }
 
@@ -449,6 +566,20 @@ export interface Imported {
   created: number;
   existing: number;
   errors: ImportError[];
+}
+
+export interface ImportedAccounts {
+  created: number;
+  existing: number;
+  errors: ImportError[];
+  warnings?: string[];
+}
+
+export interface Invitation {
+  address: string;
+  link: string;
+  expires: string;
+  sent_to?: string;
 }
 
 export interface JoinToken {
@@ -481,11 +612,37 @@ export interface KeyName {
 export interface Keys {
   keys: Key[];
   without_key?: string[];
+  warnings?: string[];
+}
+
+export interface LeftOut {
+  folders: LeftOutFolder[];
+}
+
+export interface LeftOutFolder {
+  folder: string;
+  uids: string;
+  error: string;
 }
 
 export interface LineError {
   line: number;
   error: string;
+}
+
+export interface LinkToken {
+  token: string;
+}
+
+export interface LinkUse {
+  token: string;
+  password: string;
+  code?: string;
+}
+
+export interface LinkUsed {
+  address: string;
+  second_factor?: FactorChoices;
 }
 
 export interface List {
@@ -506,13 +663,28 @@ export interface ListedForward {
   name: string;
   outside: boolean;
   by_administrator: boolean;
-  state: "active" | "locked" | "forbidden";
+  state: "active" | "locked" | "forbidden" | "reassigned";
   address: string;
 }
 
 export interface ListedForwards {
   forwarding: ListedForward[];
   next?: string;
+}
+
+export interface ListedPerson {
+  address: string;
+  name: string;
+  locked: boolean;
+  team: boolean;
+  mails: number;
+  bytes: number;
+  percent: number;
+  mails_max: number;
+  bytes_max: number;
+  role?: "user" | "helpdesk" | "domain-admin" | "admin";
+  second_factor?: boolean;
+  last_login?: string;
 }
 
 export interface ListedSender {
@@ -530,9 +702,9 @@ export interface Locked {
   address: string;
   sessions_ended: number;
   silent_nodes: number;
+  warnings?: string[];
   locked: boolean;
   forwarding?: ForwardTarget[];
-  warnings?: string[];
 }
 
 export interface LogStatus {
@@ -556,6 +728,7 @@ export interface Login {
 export interface Logins {
   logins: RecentLogin[];
   failed_logins: RecentLogin[];
+  last_login?: string;
 }
 
 export interface MapNode {
@@ -571,6 +744,7 @@ export interface Me {
   role: "user" | "helpdesk" | "domain-admin" | "admin";
   domains: string[];
   address?: string;
+  required_step?: "change_password" | "add_second_factor";
 }
 
 export interface Membership {
@@ -641,6 +815,12 @@ export interface NewToken {
   token: string;
 }
 
+export interface NextHop {
+  hop: string;
+  tls: string;
+  username: string;
+}
+
 export interface NodeLoad {
   busy_percent: number;
   changes_per_second: number;
@@ -649,14 +829,57 @@ export interface NodeLoad {
   volume_bytes: number;
 }
 
+export interface NodeStorage {
+  hostname: string;
+  backup: "recent" | "old" | "never" | "unknown";
+  last_backup?: string;
+  deleted_bytes: number;
+  held_bytes: number;
+}
+
 export interface Note {
   key: string;
   note: string;
   critical?: boolean;
 }
 
+export interface Offboarded {
+  address: string;
+  dry_run: boolean;
+  actions: StepAction[];
+  failed: boolean;
+  warnings: string[];
+  handover?: Handover;
+  next?: string;
+}
+
 export interface OpenApiDocument {
   openapi: string;
+}
+
+export interface Overview {
+  address: string;
+  role: "user" | "helpdesk" | "domain-admin" | "admin";
+  domains: string[];
+  locked: boolean;
+  second_factor: boolean;
+  aliases: string[];
+  shared_aliases: string[];
+  configured_aliases: string[];
+  lists: string[];
+  reaches: ReachedFolder[];
+  grants: Grant[];
+  groups: GroupGrant[];
+  send_as: string[];
+  sent_as_by: string[];
+  forwarding: ForwardTarget[];
+  app_passwords: AppPassword[];
+  sessions: Session[];
+  console_logins: number;
+  tokens: Token[];
+  created_tokens: Token[];
+  silent_nodes: number;
+  warnings?: string[];
 }
 
 export interface PartitionCounts {
@@ -694,6 +917,12 @@ export interface Passkey {
   last_used?: string;
 }
 
+export interface PasswordLink {
+  address: string;
+  purpose: "invitation" | "reset";
+  password_length: number;
+}
+
 export interface PasswordSet {
   address: string;
   forwarding?: ForwardTarget[];
@@ -701,6 +930,13 @@ export interface PasswordSet {
   sessions_ended?: number;
   silent_nodes?: number;
   app_passwords_revoked?: number;
+}
+
+export interface People {
+  accounts: ListedPerson[];
+  total: number;
+  csv?: string;
+  next?: string;
 }
 
 export interface Person {
@@ -715,6 +951,7 @@ export interface Person {
   scram: boolean;
   locked: boolean;
   password: "own" | "directory" | "none";
+  id?: string;
   name: string;
   given_name: string;
   family_name: string;
@@ -725,6 +962,55 @@ export interface Person {
   former_addresses: string[];
   administrator_logins: AdministratorLogin[];
   forwarding?: ForwardTarget[];
+}
+
+export interface PersonDecided {
+  address: string;
+  warnings: string[];
+}
+
+export interface Policy {
+  second_factor: string;
+  guessable_passwords: string;
+  temporary_passwords: string;
+  password_reset: string;
+  notices: string;
+  forwarding: string;
+  from_check: string;
+  imap: string;
+  pop3: string;
+  smtp: string;
+  sieve: string;
+  password_length: number | string;
+  mails_per_hour: number | string;
+  recipients_per_hour: number | string;
+  effective: PolicyValues;
+  settings: PolicySetting[];
+}
+
+export interface PolicySetting {
+  name: string;
+  source: "configuration" | "site" | "domain" | "account";
+  inherited: number | string;
+  loosest: number | string;
+  exception: boolean;
+}
+
+export interface PolicyValues {
+  second_factor: "nobody" | "enrolled" | "administrators" | "everybody";
+  forwarding: "allowed" | "reported" | "forbidden";
+  guessable_passwords: "allowed" | "forbidden";
+  password_reset: "allowed" | "forbidden";
+  imap: "allowed" | "forbidden";
+  pop3: "allowed" | "forbidden";
+  smtp: "allowed" | "forbidden";
+  sieve: "allowed" | "forbidden";
+  temporary_passwords: "off" | "on";
+  notices: "off" | "on";
+  from_check: "off" | "on";
+  password_length: number;
+  mails_per_hour: number;
+  recipients_per_hour: number;
 }
 
 export interface Preview {
@@ -744,10 +1030,17 @@ export interface Problem {
   status: number;
 }
 
+export interface Purged {
+  address: string;
+  id: string;
+  warnings?: string[];
+}
+
 export interface Quarantine {
   mails: QuarantinedMail[];
   next?: string;
   missing?: number;
+  warnings?: string[];
 }
 
 export interface QuarantinedMail {
@@ -778,6 +1071,7 @@ export interface Queue {
   examined: number;
   next?: string;
   missing?: number;
+  warnings?: string[];
 }
 
 export interface QueueChange {
@@ -787,6 +1081,8 @@ export interface QueueChange {
   left?: number;
   with_others?: number;
   pauses_ended?: number;
+  under_hold?: number;
+  warnings?: string[];
   next?: string;
   missing?: number;
 }
@@ -817,6 +1113,7 @@ export interface QueueStatus {
   destinations: number;
   destinations_paused: number;
   missing?: number;
+  warnings?: string[];
 }
 
 export interface QueueSummary {
@@ -827,6 +1124,7 @@ export interface QueueSummary {
   group_count: number;
   rest?: QueueGroup;
   missing?: number;
+  warnings?: string[];
 }
 
 export interface QueuedMail {
@@ -888,6 +1186,14 @@ export interface QueuedRecipient {
   due_in_seconds?: number;
 }
 
+export interface ReachedFolder {
+  owner: string;
+  rights: string;
+  team: boolean;
+  folder?: string;
+  groups?: string[];
+}
+
 export interface Reason {
   name: string;
   weight: number;
@@ -923,6 +1229,12 @@ export interface Recovery {
   corruptions: string[];
 }
 
+export interface RecoveryAddress {
+  address: string;
+  recovery_address: string;
+  invitation_expires?: string;
+}
+
 export interface Released {
   address: string;
   id: string;
@@ -939,13 +1251,35 @@ export interface Removed {
   address: string;
   sessions_ended: number;
   silent_nodes: number;
+  warnings?: string[];
   aliases?: string[];
   alias_count?: number;
+  id: string;
+  kept_days: number;
+}
+
+export interface RemovedAccount {
+  address: string;
+  id: string;
+  name: string;
+  removed: string;
+  expires?: string;
+  replaced: boolean;
+  address_taken: boolean;
+  mails: number;
+  bytes: number;
+}
+
+export interface RemovedAccounts {
+  accounts: RemovedAccount[];
+  keep_days: number;
+  next?: string;
 }
 
 export interface Renamed {
   address: string;
   former_address: string;
+  warnings?: string[];
   sessions_ended?: number;
   silent_nodes?: number;
 }
@@ -975,9 +1309,18 @@ export interface Reports {
   tls: TlsResult[];
 }
 
+export interface ReturnedAccount {
+  address: string;
+  id: string;
+  locked: boolean;
+  mails: number;
+  warnings?: string[];
+}
+
 export interface RevokedAppPassword {
   name: string;
   silent_nodes: number;
+  warnings?: string[];
 }
 
 export interface RevokedGrant {
@@ -996,6 +1339,9 @@ export interface Role {
   address: string;
   role: "user" | "helpdesk" | "domain-admin" | "admin";
   domains: string[];
+  warnings?: string[];
+  sessions_ended?: number;
+  silent_nodes?: number;
 }
 
 export interface Roles {
@@ -1030,11 +1376,56 @@ export interface Rules {
   own_script_replies?: boolean;
 }
 
+export interface SearchHit {
+  address: string;
+  folder: string;
+  received: string;
+  from: string;
+  to: string;
+  subject: string;
+  bytes: number;
+  is_deleted: boolean;
+  is_of_removed_account: boolean;
+}
+
+export interface SearchHits {
+  accounts_searched: number;
+  accounts: number;
+  warnings?: string[];
+  next?: string;
+  mails: SearchHit[];
+}
+
+export interface SearchRight {
+  address: string;
+  is_granted: boolean;
+  domains: string[];
+  granted_by?: string;
+  granted_at?: string;
+}
+
+export interface SearchRights {
+  rights: SearchRight[];
+  next?: string;
+}
+
 export interface SecondFactor {
   totp: boolean;
   passkeys: Passkey[];
   recovery_codes_left: number;
   app_passwords_only: boolean;
+  required: boolean;
+  app_passwords_by_policy: boolean;
+  protects_mail: boolean;
+}
+
+export interface Secured {
+  address: string;
+  dry_run: boolean;
+  actions: StepAction[];
+  failed: boolean;
+  warnings: string[];
+  password?: string;
 }
 
 export interface SendAs {
@@ -1085,7 +1476,18 @@ export interface Session {
 export interface Sessions {
   sessions: Session[];
   silent_nodes: number;
+  warnings?: string[];
   next?: string;
+}
+
+export interface Setting {
+  key: string;
+  values: string[];
+}
+
+export interface Settings {
+  settings: Setting[];
+  next_hops: NextHop[];
 }
 
 export interface SharedKey {
@@ -1116,11 +1518,49 @@ export interface Status {
   notes: Note[];
 }
 
+export interface StepAction {
+  action:
+    | "lock"
+    | "password"
+    | "sessions"
+    | "console_logins"
+    | "app_passwords"
+    | "tokens"
+    | "created_tokens"
+    | "role"
+    | "queue"
+    | "second_factors"
+    | "recovery_codes"
+    | "recovery_address"
+    | "rules"
+    | "forwarding"
+    | "lists"
+    | "aliases"
+    | "rights_held"
+    | "rights_given"
+    | "send_as"
+    | "share"
+    | "forward"
+    | "reply"
+    | "handover"
+    | "remove";
+  items: string[];
+  count?: number;
+  error?: string;
+}
+
 export interface StoppedForwarding {
   address: string;
   forwarding: ForwardTarget[];
   stopped: ForwardTarget[];
   warnings: string[];
+}
+
+export interface Storage {
+  nodes: NodeStorage[];
+  is_cluster: boolean;
+  silent_nodes: number;
+  warnings?: string[];
 }
 
 export interface Team {
@@ -1173,6 +1613,7 @@ export interface Trace {
   more: boolean;
   next?: string;
   silent_nodes?: number[];
+  warnings?: string[];
 }
 
 export interface TracedEvent {
@@ -1316,6 +1757,18 @@ export interface VolumeStatus {
   read_only_reason?: string;
 }
 
+export interface WaitingAccount {
+  address: string;
+  reason: "reappeared" | "id_missing" | "two_accounts" | "blocked";
+  since: string;
+  detail: string;
+}
+
+export interface WaitingAccounts {
+  accounts: WaitingAccount[];
+  next?: string;
+}
+
 export interface Warning {
   key: string;
   warning: string;
@@ -1357,6 +1810,13 @@ export interface Routes {
       };
       result: ClientSettings;
     };
+    "/accounts/{address}/colleagues": {
+      arguments: {
+        address: string;
+        search: string;
+      };
+      result: Colleagues;
+    };
     "/accounts/{address}/deleted": {
       arguments: {
         address: string;
@@ -1395,14 +1855,39 @@ export interface Routes {
       arguments: {
         address: string;
         text?: string;
+        state?: "delivered" | "junk" | "quarantined" | "deleted" | "refused" | "sent";
       };
       result: FoundMails;
+    };
+    "/accounts/{address}/overview": {
+      arguments: {
+        address: string;
+      };
+      result: Overview;
+    };
+    "/accounts/{address}/policy": {
+      arguments: {
+        address: string;
+      };
+      result: Policy;
+    };
+    "/accounts/{address}/recovery": {
+      arguments: {
+        address: string;
+      };
+      result: RecoveryAddress;
     };
     "/accounts/{address}/rules": {
       arguments: {
         address: string;
       };
       result: Rules;
+    };
+    "/accounts/{address}/search-right": {
+      arguments: {
+        address: string;
+      };
+      result: SearchRight;
     };
     "/accounts/{address}/second-factor": {
       arguments: {
@@ -1465,6 +1950,8 @@ export interface Routes {
         after?: string;
         limit?: number;
         text?: string;
+        since?: number;
+        until?: number;
         domains?: string[];
       };
       result: Audit;
@@ -1514,6 +2001,18 @@ export interface Routes {
       };
       result: Keys;
     };
+    "/domains/{domain}/policy": {
+      arguments: {
+        domain: string;
+      };
+      result: Policy;
+    };
+    "/domains/{domain}/rename": {
+      arguments: {
+        domain: string;
+      };
+      result: DomainRename;
+    };
     "/domains/{domain}/reports": {
       arguments: {
         domain: string;
@@ -1535,6 +2034,14 @@ export interface Routes {
         limit?: number;
       };
       result: ListedForwards;
+    };
+    "/holds": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        address?: string;
+      };
+      result: Holds;
     };
     "/keys": {
       arguments: {
@@ -1565,11 +2072,41 @@ export interface Routes {
       };
       result: Migrations;
     };
+    "/migrations/{address}/left-out": {
+      arguments: {
+        address: string;
+      };
+      result: LeftOut;
+    };
+    "/people": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        text?: string;
+        domains?: string[];
+        search?: string;
+        role?: "user" | "helpdesk" | "domain-admin" | "admin";
+        locked?: boolean;
+        no_second_factor?: boolean;
+        never_logged_in?: boolean;
+        inactive_days?: number;
+        sort?: "name" | "address" | "match" | "last-login" | "size" | "quota-use";
+        descending?: boolean;
+        csv?: boolean;
+        viewer?: string[];
+      };
+      result: People;
+    };
+    "/policy": {
+      arguments: Record<string, never>;
+      result: Policy;
+    };
     "/quarantine": {
       arguments: {
         address?: string;
         domains?: string[];
         text?: string;
+        viewer?: string[];
         after?: string;
         limit?: number;
       };
@@ -1585,6 +2122,7 @@ export interface Routes {
     "/queue": {
       arguments: {
         sender?: string;
+        account?: string;
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
@@ -1594,12 +2132,14 @@ export interface Routes {
         after?: string;
         limit?: number;
         subjects?: boolean;
+        oldest_first?: boolean;
       };
       result: Queue;
     };
     "/queue-summary": {
       arguments: {
         sender?: string;
+        account?: string;
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
@@ -1624,12 +2164,27 @@ export interface Routes {
       };
       result: Content;
     };
+    "/removed-accounts": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        domains?: string[];
+      };
+      result: RemovedAccounts;
+    };
     "/roles": {
       arguments: {
         after?: string;
         limit?: number;
       };
       result: Roles;
+    };
+    "/search-rights": {
+      arguments: {
+        after?: string;
+        limit?: number;
+      };
+      result: SearchRights;
     };
     "/send-as": {
       arguments: {
@@ -1645,6 +2200,10 @@ export interface Routes {
         site_only?: boolean;
       };
       result: Senders;
+    };
+    "/settings": {
+      arguments: Record<string, never>;
+      result: Settings;
     };
     "/statistics/day": {
       arguments: {
@@ -1662,6 +2221,10 @@ export interface Routes {
     "/status": {
       arguments: Record<string, never>;
       result: Status;
+    };
+    "/storage": {
+      arguments: Record<string, never>;
+      result: Storage;
     };
     "/teams": {
       arguments: {
@@ -1699,6 +2262,14 @@ export interface Routes {
       };
       result: Trace;
     };
+    "/waiting-accounts": {
+      arguments: {
+        after?: string;
+        limit?: number;
+        domains?: string[];
+      };
+      result: WaitingAccounts;
+    };
   };
   POST: {
     "/account-files": {
@@ -1713,13 +2284,29 @@ export interface Routes {
         accounts: NewAccount[];
         dry_run?: boolean;
       };
-      result: Imported;
+      result: ImportedAccounts;
+    };
+    "/account-locks": {
+      arguments: {
+        accounts: Address[];
+        unlock?: boolean;
+      };
+      result: BulkChange;
+    };
+    "/account-quotas": {
+      arguments: {
+        accounts: Address[];
+        bytes_max: number | string;
+        only_raise?: boolean;
+      };
+      result: BulkChange;
     };
     "/accounts": {
       arguments: {
         address: string;
         password?: string;
         no_password?: boolean;
+        temporary?: boolean;
         name?: string;
       };
       result: CreatedAccount;
@@ -1734,9 +2321,42 @@ export interface Routes {
       };
       result: NewAppPassword;
     };
+    "/accounts/{address}/compliance/export": {
+      arguments: {
+        address: string;
+        after?: string;
+        accounts?: string[];
+        domains?: string[];
+        from?: string;
+        to?: string;
+        subject?: string;
+        text?: string;
+        since?: string;
+        until?: string;
+        reason?: string;
+      };
+      result: ExportPage;
+    };
+    "/accounts/{address}/compliance/search": {
+      arguments: {
+        address: string;
+        after?: string;
+        accounts?: string[];
+        domains?: string[];
+        from?: string;
+        to?: string;
+        subject?: string;
+        text?: string;
+        since?: string;
+        until?: string;
+        reason?: string;
+      };
+      result: SearchHits;
+    };
     "/accounts/{address}/erase": {
       arguments: {
         address: string;
+        id?: string;
         removed?: boolean;
       };
       result: Erasure;
@@ -1758,6 +2378,15 @@ export interface Routes {
       };
       result: Handover;
     };
+    "/accounts/{address}/invitation": {
+      arguments: {
+        address: string;
+        days?: number;
+        to?: string;
+        current_password?: string;
+      };
+      result: Invitation;
+    };
     "/accounts/{address}/lock": {
       arguments: {
         address: string;
@@ -1772,12 +2401,44 @@ export interface Routes {
       };
       result: Address;
     };
+    "/accounts/{address}/new-person": {
+      arguments: {
+        address: string;
+      };
+      result: PersonDecided;
+    };
+    "/accounts/{address}/offboard": {
+      arguments: {
+        address: string;
+        after?: string;
+        dry_run?: boolean;
+        hand_over_to?: string;
+        share_with?: string;
+        forward_to?: string;
+        reply?: string;
+        remove?: boolean;
+      };
+      result: Offboarded;
+    };
     "/accounts/{address}/rename": {
       arguments: {
         address: string;
         to: string;
       };
       result: Renamed;
+    };
+    "/accounts/{address}/same-person": {
+      arguments: {
+        address: string;
+      };
+      result: PersonDecided;
+    };
+    "/accounts/{address}/search-right": {
+      arguments: {
+        address: string;
+        domains?: string[];
+      };
+      result: SearchRight;
     };
     "/accounts/{address}/second-factor/passkeys": {
       arguments: {
@@ -1818,6 +2479,16 @@ export interface Routes {
         current_password?: string;
       };
       result: TotpSecret;
+    };
+    "/accounts/{address}/secure": {
+      arguments: {
+        address: string;
+        keep_sharing?: boolean;
+        dry_run?: boolean;
+        days?: number;
+        lock?: boolean;
+      };
+      result: Secured;
     };
     "/accounts/{address}/undelete": {
       arguments: {
@@ -1924,6 +2595,28 @@ export interface Routes {
       };
       result: Keys;
     };
+    "/domains/{domain}/rename": {
+      arguments: {
+        domain: string;
+        dry_run?: boolean;
+        to: string;
+      };
+      result: DomainRename;
+    };
+    "/holds": {
+      arguments: {
+        name: string;
+        reason: string;
+      };
+      result: Hold;
+    };
+    "/holds/{name}/lift": {
+      arguments: {
+        name: string;
+        reason: string;
+      };
+      result: Hold;
+    };
     "/lists": {
       arguments: {
         address: string;
@@ -1943,6 +2636,7 @@ export interface Routes {
       arguments: {
         address: string;
         login?: string;
+        restart?: boolean;
       };
       result: Migration;
     };
@@ -1962,6 +2656,7 @@ export interface Routes {
     "/queue/hold": {
       arguments: {
         sender?: string;
+        account?: string;
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
@@ -1978,6 +2673,7 @@ export interface Routes {
     "/queue/release": {
       arguments: {
         sender?: string;
+        account?: string;
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
@@ -1994,6 +2690,7 @@ export interface Routes {
     "/queue/remove": {
       arguments: {
         sender?: string;
+        account?: string;
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
@@ -2011,6 +2708,7 @@ export interface Routes {
     "/queue/requeue": {
       arguments: {
         sender?: string;
+        account?: string;
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
@@ -2027,6 +2725,15 @@ export interface Routes {
     "/reload": {
       arguments: Record<string, never>;
       result: Reloaded;
+    };
+    "/removed-accounts/{account}/undelete": {
+      arguments: {
+        account: string;
+        replace?: boolean;
+        domains?: string[];
+        to?: string;
+      };
+      result: ReturnedAccount;
     };
     "/teams": {
       arguments: {
@@ -2068,9 +2775,11 @@ export interface Routes {
     "/accounts/{address}/password": {
       arguments: {
         address: string;
-        keep_app_passwords?: boolean;
+        chosen_by_user?: boolean;
         password: string;
         keep_sessions?: boolean;
+        keep_app_passwords?: boolean;
+        temporary?: boolean;
         current_password?: string;
       };
       result: PasswordSet;
@@ -2084,6 +2793,14 @@ export interface Routes {
         own_bytes_max?: boolean;
       };
       result: Usage;
+    };
+    "/accounts/{address}/recovery": {
+      arguments: {
+        address: string;
+        recovery_address: string;
+        current_password?: string;
+      };
+      result: RecoveryAddress;
     };
     "/accounts/{address}/role": {
       arguments: {
@@ -2157,6 +2874,29 @@ export interface Routes {
       };
       result: Person;
     };
+    "/accounts/{address}/policy": {
+      arguments: {
+        address: string;
+        second_factor?: "inherit" | "nobody" | "enrolled" | "administrators" | "everybody";
+        password_length?: number | string;
+        guessable_passwords?: "inherit" | "allowed" | "forbidden";
+        temporary_passwords?: "inherit" | "off" | "on";
+        password_reset?: "inherit" | "allowed" | "forbidden";
+        notices?: "inherit" | "off" | "on";
+        forwarding?: "inherit" | "allowed" | "reported" | "forbidden";
+        from_check?: "inherit" | "off" | "on";
+        imap?: "inherit" | "allowed" | "forbidden";
+        pop3?: "inherit" | "allowed" | "forbidden";
+        smtp?: "inherit" | "allowed" | "forbidden";
+        sieve?: "inherit" | "allowed" | "forbidden";
+        mails_per_hour?: number | string;
+        recipients_per_hour?: number | string;
+        exception?: boolean;
+        dry_run?: boolean;
+        after?: string;
+      };
+      result: ChangedPolicy;
+    };
     "/accounts/{address}/rules": {
       arguments: {
         address: string;
@@ -2188,11 +2928,57 @@ export interface Routes {
       };
       result: Domain;
     };
+    "/domains/{domain}/policy": {
+      arguments: {
+        domain: string;
+        second_factor?: "inherit" | "nobody" | "enrolled" | "administrators" | "everybody";
+        password_length?: number | string;
+        guessable_passwords?: "inherit" | "allowed" | "forbidden";
+        temporary_passwords?: "inherit" | "off" | "on";
+        password_reset?: "inherit" | "allowed" | "forbidden";
+        notices?: "inherit" | "off" | "on";
+        forwarding?: "inherit" | "allowed" | "reported" | "forbidden";
+        from_check?: "inherit" | "off" | "on";
+        imap?: "inherit" | "allowed" | "forbidden";
+        pop3?: "inherit" | "allowed" | "forbidden";
+        smtp?: "inherit" | "allowed" | "forbidden";
+        sieve?: "inherit" | "allowed" | "forbidden";
+        mails_per_hour?: number | string;
+        recipients_per_hour?: number | string;
+        exception?: boolean;
+        dry_run?: boolean;
+        after?: string;
+      };
+      result: ChangedPolicy;
+    };
+    "/policy": {
+      arguments: {
+        second_factor?: "inherit" | "nobody" | "enrolled" | "administrators" | "everybody";
+        password_length?: number | string;
+        guessable_passwords?: "inherit" | "allowed" | "forbidden";
+        temporary_passwords?: "inherit" | "off" | "on";
+        password_reset?: "inherit" | "allowed" | "forbidden";
+        notices?: "inherit" | "off" | "on";
+        forwarding?: "inherit" | "allowed" | "reported" | "forbidden";
+        from_check?: "inherit" | "off" | "on";
+        imap?: "inherit" | "allowed" | "forbidden";
+        pop3?: "inherit" | "allowed" | "forbidden";
+        smtp?: "inherit" | "allowed" | "forbidden";
+        sieve?: "inherit" | "allowed" | "forbidden";
+        mails_per_hour?: number | string;
+        recipients_per_hour?: number | string;
+        exception?: boolean;
+        dry_run?: boolean;
+        after?: string;
+      };
+      result: ChangedPolicy;
+    };
   };
   DELETE: {
     "/accounts/{address}": {
       arguments: {
         address: string;
+        purge?: boolean;
       };
       result: Removed;
     };
@@ -2229,6 +3015,12 @@ export interface Routes {
         group: string;
       };
       result: GroupGrant;
+    };
+    "/accounts/{address}/search-right": {
+      arguments: {
+        address: string;
+      };
+      result: SearchRight;
     };
     "/accounts/{address}/send-as/{user}": {
       arguments: {
@@ -2275,7 +3067,13 @@ export interface Routes {
       arguments: {
         domain: string;
       };
-      result: DomainName;
+      result: DomainRemoved;
+    };
+    "/domains/{domain}/directory-ids": {
+      arguments: {
+        domain: string;
+      };
+      result: ForgottenIds;
     };
     "/domains/{domain}/keys/{selector}": {
       arguments: {
@@ -2290,6 +3088,21 @@ export interface Routes {
         members?: string[];
       };
       result: List;
+    };
+    "/quarantine/{id}": {
+      arguments: {
+        id: string;
+        address: string;
+        viewer?: string[];
+      };
+      result: Released;
+    };
+    "/removed-accounts/{account}": {
+      arguments: {
+        account: string;
+        domains?: string[];
+      };
+      result: Purged;
     };
     "/senders": {
       arguments: {
