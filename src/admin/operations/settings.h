@@ -22,13 +22,17 @@ struct SettingsShow : Request {
       "Show the main keys of the configuration in force, without secrets", &kSettings, {{"GET", "/settings", kAdmin}}};
 };
 
-struct StorageShow : Request {
+struct OfStorage : Request {
+  bool count = Flag({"count", "Count the deleted mail now; otherwise the sizes may be ten minutes old"});
+};
+
+struct StorageShow : OfStorage {
   static constexpr Declaration kDeclaration{"storage.show", kReads,
       "Show each node's last backup, and the size of its deleted mail", &kStorage, {{"GET", "/storage", kAdmin}}};
 };
 
 // Internal: docs/format/cluster-words.md
-struct NodeStorage : Request {
+struct NodeStorage : OfStorage {
   static constexpr Declaration kDeclaration{"node.storage", kReads, "Report this node's backup and deleted mail",
       nullptr};
 };

@@ -74,10 +74,10 @@ Answer ShowSettings(Node::Parts* parts) {
   co_return json::object{{"settings", std::move(settings)}, {"next_hops", std::move(hops)}};
 }
 
-Answer ReportOwnStorage(Node::Parts* parts) {
+Answer ReportOwnStorage(Node::Parts* parts, admin::op::NodeStorage request) {
   constexpr std::array<std::string_view, 4> kStateNames{"recent", "old", "never", "unknown"};
   retention::DeletedExpiry* const deleted = parts->retention->deleted();
-  co_await deleted->Count();
+  if (request.count) co_await deleted->Count();
   const LastBackup backup = FindLastBackup(*parts);
   json::object report{{"hostname", parts->config.HostName()},
                       {"backup", kStateNames.at(static_cast<std::size_t>(backup.state))},
@@ -87,9 +87,9 @@ Answer ReportOwnStorage(Node::Parts* parts) {
   co_return report;
 }
 
-Answer ShowStorage(Node::Parts* parts) {
+Answer ShowStorage(Node::Parts* parts, admin::op::StorageShow request) {
   const admin::EveryNode* const every_node = parts->accounts->command_parts()->every_node;
-  std::vector<json::object> reports = co_await every_node->Run("node.storage", {});
+  std::vector<json::object> reports = co_await every_node->Run("node.storage", {{"count", request.count}});
   std::ranges::sort(reports, {}, [](const json::object& report) { return admin::StringIn(report, "hostname"); });
   const std::size_t nodes = every_node->nodes().size();
   co_return json::object{{"nodes", json::array(reports.begin(), reports.end())},

@@ -53,7 +53,7 @@ class HoldCase(OrganisationCase):
         """A reload that changes a key of retention starts a round at once."""
         self.edit(self.node, "keep_days = 14", "keep_days = 0")
         self.posthorn("reload")
-        wait_until(lambda: not any(node["deleted_bytes"] for node in self.node.call("storage.show")["nodes"]), "the expiry")
+        wait_until(lambda: self.node.call("storage.show", count=True)["nodes"][0]["deleted_bytes"] == 0, "the expiry")
 
 
 class HoldTest(HoldCase):
@@ -88,6 +88,7 @@ class HoldTest(HoldCase):
         self.assertEqual([row for row in deputy.call("GET", "/audit")["entries"] if row["action"].startswith(("hold.", "compliance."))], [])
 
         self.fails("legal hold", "user", "erase", ANN, "--yes")
+        self.fails("legal hold", "user", "remove", ANN, "--purge", "--yes")
         self.fails("under a hold already", "hold", "add", ANN, "--reason", "Another case")
         self.fails("give a reason", "hold", "lift", ANN, "--reason", " ")
         self.fails("no account", "hold", "add", "nobody@a.test", "--reason", "Case 17")
@@ -98,7 +99,8 @@ class HoldTest(HoldCase):
         for account in (ANN, ART, OTTO):
             self.put(account, account, is_deleted=True)
         self.deliver("", ANN, sender=ALICE, text=spam("offer", "From: alice@example.test\r\n"))
-        (quarantined,) = wait_until(lambda: self.rows("quarantine", "list"), "the quarantine")
+        wait_until(lambda: self.rows("quarantine", "list"), "the quarantine")
+        (quarantined,) = self.rows("quarantine", "list")
         self.posthorn("user", "remove", ART, "--yes")
         self.hold("a.test")
         self.posthorn("user", "rename", ANN, "ann@b.test")
@@ -108,6 +110,8 @@ class HoldTest(HoldCase):
                          [("ann@b.test", False), (ART, True)])
 
         self.fails("legal hold", "queue", "remove", quarantined["id"])
+        self.posthorn("queue", "remove", "--all", "--yes")
+        self.assertIn("legal hold is not removed", self.warnings)
         self.fails("legal hold", "user", "erase", "ann@b.test", "--yes")
         self.fails("legal hold", "user", "erase", ART, "--removed", "--yes")
         self.fails("legal hold", "user", "purge", ART, "--yes")

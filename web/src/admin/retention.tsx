@@ -24,7 +24,7 @@ function SpaceCard() {
       text={t("retention.space_text")}
       actions={<a href="#/holds">{t("holds.all")}</a>}
     >
-      <Loaded from={useGet("/storage")}>
+      <Loaded from={useGet("/storage", { count: true })}>
         {({ nodes, warnings }) => (
           <>
             <Warnings list={warnings} />
