@@ -53,7 +53,7 @@ class TenureTest : public testing::Test {
   gateway::Client mail_{{.executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = nullptr}};
   Site site_{.mail = &mail_,
              .clock = &clock_,
-             .addresses = [] { return std::make_shared<const routing::AddressBook>(); },
+             .addresses = [] { return *routing::AddressBook::Load({}); },
              .spread = SpreadNowhere};
   const store::Account first_ = node_.AddAccount(ann_);
 };
