@@ -23,7 +23,9 @@ LoginState LoginState::Of(std::string_view stored_hash) {
 }
 
 std::string LoginState::ToStored() const {
-  return std::string(is_locked ? kLockedPrefix : "") + std::string(is_temporary ? kTemporaryPrefix : "") + hash;
+  // The mark ends with the password, as when a directory takes the account over.
+  const std::string_view mark = is_temporary && has_password() ? kTemporaryPrefix : "";
+  return std::string(is_locked ? kLockedPrefix : "") + std::string(mark) + hash;
 }
 
 std::string LoginState::ToVerified() const {

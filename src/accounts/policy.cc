@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "accounts/app_passwords.h"
 #include "accounts/domain_identity.h"
 #include "accounts/role.h"
 
@@ -117,6 +118,11 @@ bool RequiresSecondFactor(const store::SiteTable& table, const Policy& policy, s
 
 bool RequiresAppPasswords(const store::SiteTable& table, const Policy& policy, store::AccountId id, bool has_factor) {
   return has_factor ? policy.second_factor() >= SecondFactorRule::kEnrolled : RequiresSecondFactor(table, policy, id);
+}
+
+bool NeedsAppPasswords(const store::SiteTable& table, const store::Account& account, bool has_factor) {
+  return table.Find(AppPasswordsOnly::kName, KeyOf(account.id)).has_value() ||
+         RequiresAppPasswords(table, PolicyOf(table, account.address, account.id), account.id, has_factor);
 }
 
 // None of these keeps a new user's mail client from logging in. docs/design/policies.md, "A new site"

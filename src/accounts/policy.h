@@ -138,6 +138,8 @@ async::Task<base::Result<Policy>> FindPolicy(gateway::Client* mail, std::string 
 bool RequiresSecondFactor(const store::SiteTable& table, const Policy& policy, store::AccountId id);
 // Whether the policy keeps the account's own password out of mail clients.
 bool RequiresAppPasswords(const store::SiteTable& table, const Policy& policy, store::AccountId id, bool has_factor);
+// The same by the policy in force, or by the user's own choice.
+bool NeedsAppPasswords(const store::SiteTable& table, const store::Account& account, bool has_factor);
 
 // What `posthorn setup` and [first_account] choose.
 PolicyRow PolicyOfNewSite();

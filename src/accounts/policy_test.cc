@@ -31,12 +31,18 @@ TEST(PolicyChain, TakesTheMostSpecificValueThatIsNotLooserThanTheSites) {
       {"a domain tightens", {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 12)}, 12, kDomain},
       {"the site has overtaken the domain", {.site = RowWith(kLength, 14), .domain = RowWith(kLength, 12)}, 14, kSite},
       {"an account relaxes its domain's",
-       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 14), .account = RowWith(kLength, 11)}, 11, kAccount},
+       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 14), .account = RowWith(kLength, 11)},
+       11,
+       kAccount},
       {"but not the site's",
-       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 14), .account = RowWith(kLength, 6)}, 10, kSite},
+       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 14), .account = RowWith(kLength, 6)},
+       10,
+       kSite},
       {"an exception", {.site = RowWith(kLength, 10), .account = RowWith(kLength, 6, true)}, 6, kAccount},
       {"a domain's exception bounds its accounts",
-       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 8, true), .account = RowWith(kLength, 6)}, 8, kDomain},
+       {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 8, true), .account = RowWith(kLength, 6)},
+       8,
+       kDomain},
   };
   for (const auto& one : cases) {
     EXPECT_EQ(one.chain.Resolve(kLength).value, one.value) << one.label;
@@ -65,6 +71,7 @@ TEST(LoginState, KeepsATemporaryPasswordUnderALock) {
   EXPECT_TRUE(locked.is_locked && locked.is_temporary && locked.has_password());
   EXPECT_EQ(locked.ToVerified(), "!locked:!temporary:$y$hash");
   EXPECT_EQ(LoginState::Of("!temporary:$y$hash").ToVerified(), "$y$hash");
+  EXPECT_EQ((LoginState{.hash = "!directory", .is_temporary = true}).ToStored(), "!directory");
 }
 
 TEST(PolicyRecords, MatchTheirGoldenSamples) {

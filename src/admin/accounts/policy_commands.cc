@@ -10,7 +10,6 @@
 
 #include <fmt/format.h>
 
-#include "accounts/app_passwords.h"
 #include "accounts/login_state.h"
 #include "admin/accounts/policy_text.h"
 #include "admin/control/json_values.h"
@@ -147,11 +146,9 @@ async::Task<Result<json::array>> EffectsOn(gateway::Client* mail, const PolicyEd
   }
   if (!has_factor && accounts::RequiresSecondFactor(table, after, id) && !RequiresSecondFactor(table, before, id))
     effects.emplace_back("must_enrol");
-  const bool has_chosen_it = table.Find(accounts::AppPasswordsOnly::kName, accounts::KeyOf(id)).has_value();
-  if (!has_chosen_it && accounts::RequiresAppPasswords(table, after, id, has_factor) &&
-      !accounts::RequiresAppPasswords(table, before, id, has_factor)) {
+  if (accounts::RequiresAppPasswords(table, after, id, has_factor) &&
+      !accounts::NeedsAppPasswords(table, listed.account, has_factor))
     effects.emplace_back("needs_app_password");
-  }
   if (loses_protocol) effects.emplace_back("loses_protocol");
   co_return effects;
 }

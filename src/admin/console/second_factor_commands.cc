@@ -62,15 +62,14 @@ Answer ShowSecondFactor(const AccountParts* parts, op::SecondFactorShow request)
   }
   const store::SiteTable& table = parts->mail()->site_table();
   const accounts::Policy policy = accounts::PolicyOf(table, account.address, account.id);
-  const bool is_chosen = HasAppPasswordsOnly(parts, account.id);
   co_return json::object{
       {"totp", !factor.totp_secret.empty()},
       {"passkeys", std::move(passkeys)},
       {"recovery_codes_left", factor.recovery_digests.size()},
-      {"app_passwords_only", is_chosen},
+      {"app_passwords_only", HasAppPasswordsOnly(parts, account.id)},
       {"required", accounts::RequiresSecondFactor(table, policy, account.id)},
       {"app_passwords_by_policy", accounts::RequiresAppPasswords(table, policy, account.id, /*has_factor=*/true)},
-      {"protects_mail", is_chosen || accounts::RequiresAppPasswords(table, policy, account.id, factor.is_on())}};
+      {"protects_mail", accounts::NeedsAppPasswords(table, account, factor.is_on())}};
 }
 
 Answer SetSecondFactor(const AccountParts* parts, op::SecondFactorSet request) {

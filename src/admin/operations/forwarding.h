@@ -89,13 +89,11 @@ struct SendAsList : Request {
 struct SendAsGrant : OfSendAs {
   static constexpr Declaration kDeclaration{"send_as.grant", kChanges, "Let a user send mail as another account",
       &kSendAs, {{"PUT", "/accounts/{address}/send-as/{user}", kDomainAdmin, 0, &kSendAs}}, {"{address} {user}"}};
-  static constexpr Notice kNotice{"{user} may now send mail as you"};
 };
 
 struct SendAsRevoke : OfSendAs {
   static constexpr Declaration kDeclaration{"send_as.revoke", kChanges, "Take that right away at once", &kSendAs,
       {{"DELETE", "/accounts/{address}/send-as/{user}", kDomainAdmin, kOrOwn}}, {"{address} {user}"}};
-  static constexpr Notice kNotice{"{user} may no longer send mail as you"};
 };
 
 }  // namespace admin::op

@@ -16,6 +16,7 @@ inline constexpr Shape kListedPerson{"ListedPerson", {{kBool, {"locked", "team"}
     {kInteger, {"mails", "bytes", "percent"}}, {kInteger, {"mails_max", "bytes_max"}, "0: no limit"},
     {Optional(kRoleName), {"role"}, "This and what follows only if the caller may manage the account"},
     {Optional(kBool), {"second_factor"}},
+    {Optional(kBool), {"protects_mail"}, "The password alone opens no mail client"},
     {Optional(kText), {"last_login"}, "Absent if none is recorded"}}, &kColleague};
 inline constexpr Shape kPeople{"People", {{List(kListedPerson), {"accounts"}}, {kInteger, {"total"}, "Of all pages"},
     {Optional(kText), {"csv"}, "In place of `accounts`, which is empty then. The first page has the titles"}, kNext}};

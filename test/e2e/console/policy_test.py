@@ -19,13 +19,6 @@ GOOD, BETTER = "seven green kettles", "nine purple lanterns"
 
 
 class PolicyTest(ConsoleCase):
-    def picture(self, name: str) -> None:
-        for width, height, suffix in ((390, 844, "narrow"), (1366, 768, "wide")):
-            self.browser.do("resize", scheme="light", width=width, height=height)
-            self.assertLessEqual(self.browser.evaluate("document.documentElement.scrollWidth"), width)
-            self.browser.picture(f"console-policy-{name}-{suffix}", whole=not self.browser.count("dialog[open]"))
-        self.assertEqual(self.browser.do("audit"), [])
-
     def open_link(self, text: str) -> None:
         (token,) = re.findall(rf"https://{HOST}/console/#/password/(\w+)", text)
         self.browser.open(f"{self.url}#/password/{token}")
@@ -50,16 +43,16 @@ class PolicyTest(ConsoleCase):
         self.enter({"Second factor": "Required for administrators", "Tell users of changes": "On", "Minimum length": "12",
                     "Passwords that are easy to guess": "Forbidden", "Change at the first login": "On",
                     "Forwarding to the outside": "Forbidden"})
-        self.picture("site")
+        self.judge_sizes("console-policy-site")
         self.press("Save")
         self.see("Must add a second factor", "dialog")
         self.assertNotIn(BOB, self.browser.text("dialog"))
-        self.picture("preview")
+        self.judge_sizes("console-policy-preview")
         self.press("Apply the policy")
 
     def add_the_required_factor(self) -> None:
         self.see("Your organisation requires one")
-        self.picture("enrol")
+        self.judge_sizes("console-policy-enrol")
         self.fill_dialog("Add an authenticator app", {"Your current password": PASSWORD}, "Continue")
         self.see("Scan this code", "dialog")
         self.enter({"Code from your authenticator app": totp(self.browser.text("dialog code"))})
@@ -70,7 +63,7 @@ class PolicyTest(ConsoleCase):
         self.see(ALICE, "#menu")
         self.go("Security")
         self.see("On, for mail clients too")
-        self.picture("security")
+        self.judge_sizes("console-policy-security")
 
     def limit_one_account(self) -> None:
         self.browser.open(f"{self.url}#/accounts/{BOB}")
@@ -81,10 +74,10 @@ class PolicyTest(ConsoleCase):
         self.see("Loses a protocol", "dialog")
         self.press("Apply the policy")
         self.see("Saved.")
-        self.picture("account")
+        self.judge_sizes("console-policy-account")
         self.browser.open(f"{self.url}#/accounts/{BOB}")
         self.see("Messages an hour")
-        self.picture("person")
+        self.judge_sizes("console-policy-person")
         effective = self.rows("policy", "show", "--account", BOB)[0]["effective"]
         self.assertEqual([effective[name] for name in ("mails_per_hour", "pop3", "forwarding")], [20, "forbidden", "forbidden"])
 
@@ -93,13 +86,13 @@ class PolicyTest(ConsoleCase):
         self.fill_dialog("Add an account", {"Email address": DANA, "First login": "By an invitation link", "Recovery address": HOME},
                          "Create")
         self.see(f"mailed to {HOME}", "dialog")
-        self.picture("invitation")
+        self.judge_sizes("console-policy-invitation")
         link = self.browser.text("dialog code")
         self.press("Close")
         self.log_out()
         self.open_link(link)
         self.see("At least 12 characters")
-        self.picture("link")
+        self.judge_sizes("console-policy-link")
         self.choose_password("Password2027!", "Set the password")
         self.see("easy to guess")
         self.choose_password(GOOD, "Set the password")
@@ -111,13 +104,13 @@ class PolicyTest(ConsoleCase):
     def reset_a_forgotten_password(self) -> None:
         self.press("Back to the login", role="link")
         self.await_login_form()
-        self.picture("login")
+        self.judge_sizes("console-policy-login")
         self.press("Forgot your password?", role="link")
         self.see("Send the link")
         self.enter({"Email address": DANA})
         self.press("Send the link")
         self.see("a link is on its way")
-        self.picture("forgot")
+        self.judge_sizes("console-policy-forgot")
 
         def resets() -> list[bytes]:
             return [mail.text for mail in list(self.home.mails) if b"Subject: Reset the password" in mail.text]
@@ -131,7 +124,7 @@ class PolicyTest(ConsoleCase):
         self.posthorn("user", "passwd", BOB, "--password-stdin", stdin=GOOD + "\n")
         self.give_password(BOB, GOOD)
         self.see("At least 12 characters")
-        self.picture("temporary")
+        self.judge_sizes("console-policy-temporary")
         self.enter({"Your current password": GOOD})
         self.choose_password(BETTER, "Change password")
         self.see("Your password has been changed")

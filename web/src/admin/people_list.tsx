@@ -83,9 +83,10 @@ function roleText({ role, team }: ListedPerson) {
   return role === "user" ? null : word("role", role);
 }
 
-function secondFactorText({ second_factor, team }: ListedPerson) {
+function secondFactorText({ second_factor, protects_mail, team }: ListedPerson) {
   if (second_factor === undefined || team) return null;
-  return second_factor ? t("common.on") : <span class="muted">{t("common.off")}</span>;
+  if (!second_factor) return <span class="muted">{t("common.off")}</span>;
+  return protects_mail ? t("common.on") : t("factor.console_only");
 }
 
 function lastLoginText({ role, team, last_login }: ListedPerson) {
