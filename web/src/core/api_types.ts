@@ -2223,7 +2223,9 @@ export interface Routes {
       result: Status;
     };
     "/storage": {
-      arguments: Record<string, never>;
+      arguments: {
+        count?: boolean;
+      };
       result: Storage;
     };
     "/teams": {
