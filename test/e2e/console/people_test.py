@@ -62,7 +62,7 @@ class PeopleTest(ConsoleCase):
         self.see("Audit log", "h1")
         self.receive("Where is it", BOB)
         self.await_mail(BOB, "Where is it")
-        self.search_everything(self.rows("trace", BOB)[0]["id"], "Trace the mail")
+        self.search_everything(self.rows("trace", BOB)[0]["mail_id"], "Trace the mail")
         self.see("Where is it", "main")
 
     def find_who_never_logs_in(self) -> None:

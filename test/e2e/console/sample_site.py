@@ -28,9 +28,21 @@ def fill_settings(case, api):
     api.call("PUT", f"{account}/acl/{BOB}", {"rights": "read", "folder": "INBOX"})
 
 
+def fill_people(case, api):
+    names = {ALICE: "Alice Example", BOB: "Bob Example", CAROL: "Carol Müller", "dave@example.test": "Dave Example"}
+    for address, name in names.items():
+        api.call("PATCH", f"/accounts/{address}", {"name": name})
+    api.call("PUT", f"/accounts/{CAROL}/role", {"role": "helpdesk"})
+    api.call("POST", "/teams", {"address": "support@example.test"})
+    api.call("PUT", f"/accounts/support@example.test/acl/{BOB}", {"rights": "write"})
+    api.call("POST", f"/accounts/{BOB}/app-passwords", {"name": "Laptop"})
+    case.posthorn("forwarding", "set", BOB, "bob@partner.test")
+
+
 def fill_site(case):
     api = client_with_role(case, "admin")
     fill_settings(case, api)
+    fill_people(case, api)
     case.send(dmarc_mail("example.test", "1", [("192.0.2.10", 412, "example.test"), ("198.51.100.7", 38, "bulk-sender.test"),
                                                ("203.0.113.99", 11, "")]))
     case.send(tls_mail("example.test", 530, 4))

@@ -16,7 +16,7 @@ import { SendAsCard } from "./send_as";
 
 export const folderName = (name: string) => (name === "INBOX" ? t("folders.inbox") : name);
 
-export const usageText = ({ bytes, bytes_max }: Usage) =>
+export const usageText = ({ bytes, bytes_max }: Pick<Usage, "bytes" | "bytes_max">) =>
   bytes_max > 0
     ? t("folders.used_of", { used: formatBytes(bytes), quota: formatBytes(bytes_max) })
     : formatBytes(bytes);
