@@ -106,13 +106,14 @@ base::Result<std::vector<Arguments>> Arguments::Objects(std::string_view name, s
 base::Result<std::uint32_t> Arguments::Count(std::string_view name, std::uint32_t fallback, std::uint32_t max) const {
   const json::value* const value = members_.if_contains(name);
   if (value == nullptr) return fallback;
-  // Whole numbers that fit are parsed as int64, whatever their sign.
-  const std::int64_t* const number = value->if_int64();
-  if (number == nullptr || *number < 1 || *number > std::int64_t{max}) {
+  // Parsed numbers are int64, but those of a caller in this process may be unsigned.
+  boost::json::error_code error;
+  const auto number = value->to_number<std::uint32_t>(error);
+  if (error || value->is_double() || number < 1 || number > max) {
     return base::Error(base::Errc::kInvalid,
                        fmt::format("the argument \"{}\" must be a whole number from 1 to {}", name, max));
   }
-  return static_cast<std::uint32_t>(*number);
+  return number;
 }
 
 base::Result<bool> Arguments::Flag(std::string_view name) const {
