@@ -1,5 +1,6 @@
 #include "accounts/created_tokens.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -47,6 +48,7 @@ Task<Result<std::vector<std::string>>> RevokeCreatedTokens(gateway::Client* mail
     if (!IsNotFound(removed)) CO_RETURN_IF_ERROR(removed);
     names.push_back(token.name);
   }
+  std::ranges::sort(names);
   co_return names;
 }
 

@@ -39,8 +39,8 @@ class UserDayTest(ConsoleCase):
         self.go("Security")
         self.create_app_password()
 
-    def create_app_password(self):
-        self.fill_dialog("Create an app password", {"Name of the device": "Phone"}, "Create")
+    def create_app_password(self, password=PASSWORD):
+        self.fill_dialog("Create an app password", {"Name of the device": "Phone", "Your current password": password}, "Create")
         self.see("shown only now")
         self.app_password = self.browser.text("dialog code")
         self.press("Close")
@@ -175,7 +175,7 @@ class UserDayTest(ConsoleCase):
         self.see("Your password has been changed")
         self.log_in(BOB, NEW_PASSWORD)
         self.assertFalse(self.logs_in(BOB, self.app_password))
-        self.create_app_password()
+        self.create_app_password(NEW_PASSWORD)
 
     def add_an_authenticator_app(self):
         self.fill_dialog("Add an authenticator app", {"Your current password": NEW_PASSWORD}, "Continue")

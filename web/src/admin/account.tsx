@@ -188,7 +188,9 @@ function AccountFacts({ person }: { person: Person }) {
 }
 
 function Steps({ person }: { person: Person }) {
-  const steps = PERSON_STEPS.filter(({ role }) => hasRole(role));
+  const isTeam = useGet("/accounts/{address}/acl", { address: person.address }).data?.team;
+  const isOtherPerson = !isTeam && person.address !== myAddress();
+  const steps = PERSON_STEPS.filter(({ role }) => isOtherPerson && hasRole(role));
   if (steps.length === 0 && !hasRole("domain-admin")) return null;
   return (
     <Card title={t("account.changes")}>

@@ -5,6 +5,7 @@ import type { RoleName } from "../core/session";
 import { ForwardingSection } from "../user/forwarding";
 import { SendAsSection } from "../user/send_as";
 import { HoldsSection } from "./holds";
+import { OffboardStep, SecureStep } from "./person_steps";
 import { PolicySection } from "./policies";
 
 interface Part {
@@ -26,4 +27,7 @@ export const PERSON_SECTIONS: Part[] = [
  * Guided steps. Each is a page at #/accounts/ADDRESS/NAME, and has a button on the first tab with the texts
  * "step.NAME" and "step.NAME_text".
  */
-export const PERSON_STEPS: Part[] = [];
+export const PERSON_STEPS: Part[] = [
+  { name: "offboard", role: "domain-admin", part: OffboardStep },
+  { name: "secure", role: "helpdesk", part: SecureStep },
+];

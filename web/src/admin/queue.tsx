@@ -82,11 +82,13 @@ function recipientsText({ first_recipients, recipients }: QueuedMail): string {
     : some;
 }
 
-function Mails() {
+/** `account` may be empty: then it shows the mail of all. */
+function Mails({ account }: { account: string }) {
   const [sender, setSender] = useState("");
   const [recipient, setRecipient] = useState("");
   const [state, setState] = useState("");
   const paging = usePaging("/queue", "mails", {
+    account,
     sender: patternOf(sender),
     recipient: patternOf(recipient),
     state: STATES.find((name) => name === state),
@@ -94,7 +96,7 @@ function Mails() {
   });
   const states = STATES.map((name) => [name, word("state", name)] as const);
   return (
-    <Card title={t("queue.mails")}>
+    <Card title={account ? t("queue.mails_of", { account }) : t("queue.mails")}>
       <div class="filters">
         <SearchBox label={t("senders.sender")} onSearch={setSender} />
         <SearchBox label={t("common.recipient")} onSearch={setRecipient} />
@@ -107,7 +109,7 @@ function Mails() {
       </div>
       <PagedTable
         paging={paging}
-        isSearched={sender + recipient + state !== ""}
+        isSearched={account + sender + recipient + state !== ""}
         empty={t("queue.no_mails")}
         columns={[
           [
@@ -156,14 +158,14 @@ function DomainQueue({ names }: { names: string[] }) {
 
 const DomainsQueue = () => <Loaded from={useDomainNames()}>{(names) => <DomainQueue names={names} />}</Loaded>;
 
-export function QueuePage() {
+export function QueuePage({ subject: account }: { subject: string }) {
   useRefreshEvery(30);
   return (
     <Page title={t("page.queue")} text={t("queue.text")}>
       {hasRole("admin") ? (
         <>
-          <Destinations />
-          <Mails />
+          {!account && <Destinations />}
+          <Mails account={account} />
         </>
       ) : (
         <DomainsQueue />

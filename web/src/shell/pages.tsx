@@ -21,6 +21,7 @@ import { ReportsPage } from "../admin/reports";
 import { RetentionPage } from "../admin/retention";
 import { SettingsPage } from "../admin/settings";
 import { TeamPage, TeamsPage } from "../admin/teams";
+import { TokensPage } from "../admin/tokens";
 import { TracePage } from "../admin/trace";
 import { hasRole, maySearch, type RoleName } from "../core/session";
 import type { IconName } from "../ui/icon";
@@ -68,6 +69,7 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "policies", group: "security", icon: "policy", role: "helpdesk", page: PoliciesPage },
   { name: "holds", group: "security", icon: "scales", role: "admin", page: HoldsPage, isAlsoFor: maySearch },
   { name: "retention", group: "security", icon: "clock", role: "admin", page: RetentionPage },
+  { name: "tokens", group: "security", icon: "key", role: "admin", page: TokensPage },
   { name: "audit", group: "security", icon: "document", role: "domain-admin", page: AuditPage },
 
   { name: "domains", group: "server", icon: "globe", role: "helpdesk", page: DomainsPage, detail: DomainDetail },

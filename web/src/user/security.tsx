@@ -1,19 +1,20 @@
-// Password, app passwords and logins.
+// Password, second factor, app passwords, tokens and logins.
 import { api } from "../core/api";
-import type { AdministratorLogin } from "../core/api_types";
+import type { AdministratorLogin, RecentLogin } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { useGet } from "../core/loading";
-import { endSession, hasRole, myAddress } from "../core/session";
+import { endSession, myAddress } from "../core/session";
 import { t, word } from "../core/texts";
-import { Copyable } from "../ui/action";
-import { ask, askToRemove, showDialog } from "../ui/dialog";
-import { CurrentPassword, Input } from "../ui/form";
+import { ask } from "../ui/dialog";
+import { CurrentPassword } from "../ui/form";
 import { Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
+import { AppPasswords } from "./app_passwords";
 import { NewPasswordOf, newPasswordIn } from "./new_password";
 import { RecoveryCard } from "./recovery";
 import { SecondFactorCard } from "./second_factor";
+import { AccountTokens } from "./tokens";
 
 function changePassword(address: string): void {
   const isOwn = address === myAddress();
@@ -38,60 +39,25 @@ function changePassword(address: string): void {
   });
 }
 
-function AppPasswords({ address }: { address: string }) {
-  const route = "/accounts/{address}/app-passwords";
-  const listed = useGet(route, { address });
-  const add = () =>
-    ask({
-      title: t("apps.add"),
-      submit: t("common.create"),
-      fields: <Input name="name" label={t("common.device")} maxLength={20} required />,
-      run: async (values) => {
-        const { name, password } = await api.post(route, { address, name: values.text("name") });
-        showDialog(
-          name,
-          <>
-            <p>{t("apps.made")}</p>
-            <Copyable text={password} />
-          </>,
-        );
-      },
-    });
-  const revoke = (name: string) =>
-    askToRemove(name, t("apps.remove_text"), () => api.delete(`${route}/{name}`, { address, name }));
-  const mayAdd = address === myAddress() || hasRole("domain-admin");
-  return (
-    <Card title={t("apps.title")} actions={mayAdd && <button onClick={add}>{t("apps.add")}</button>}>
-      <Loaded from={listed}>
-        {({ app_passwords }) => (
-          <Table
-            rows={app_passwords}
-            empty={t("apps.empty")}
-            columns={[
-              [t("common.name"), (row) => row.name],
-              [t("common.created"), (row) => formatTime(row.created), "short"],
-              [
-                t("apps.last_used"),
-                (row) => (
-                  <Lines
-                    first={row.last_used ? formatTime(row.last_used) : t("common.never")}
-                    second={row.last_client}
-                  />
-                ),
-                "short",
-              ],
-            ]}
-            actions={({ name }) => (
-              <button class="danger" onClick={() => revoke(name)}>
-                {t("common.remove")}
-              </button>
-            )}
+const LoginTable = ({ rows }: { rows: (RecentLogin & { administrator?: string })[] }) => (
+  <Table
+    rows={[...rows].sort((a, b) => b.time.localeCompare(a.time))}
+    empty={t("logins.empty")}
+    columns={[
+      [t("common.time"), (row) => formatTime(row.time), "short"],
+      [
+        t("common.protocol"),
+        (row) => (
+          <Lines
+            first={word("protocol", row.protocol)}
+            second={row.administrator && t("logins.by", { name: row.administrator })}
           />
-        )}
-      </Loaded>
-    </Card>
-  );
-}
+        ),
+      ],
+      [t("common.ip"), (row) => row.client],
+    ]}
+  />
+);
 
 function Logins({ address, others }: { address: string; others: AdministratorLogin[] }) {
   const recent = useGet("/accounts/{address}/logins", { address });
@@ -103,40 +69,26 @@ function Logins({ address, others }: { address: string; others: AdministratorLog
       isDangerous: true,
       run: () => api.delete("/accounts/{address}/sessions", { address }),
     });
+  const failed = recent.data?.failed_logins ?? [];
   return (
-    <Card
-      title={t("logins.title")}
-      text={t("logins.text")}
-      actions={
-        <button class="danger" onClick={logOutAll}>
-          {t("logins.end")}
-        </button>
-      }
-    >
-      <Loaded from={recent}>
-        {({ logins }) => (
-          <Table
-            rows={[...logins.map((login) => ({ ...login, administrator: "" })), ...others].sort((a, b) =>
-              b.time.localeCompare(a.time),
-            )}
-            empty={t("logins.empty")}
-            columns={[
-              [t("common.time"), (row) => formatTime(row.time), "short"],
-              [
-                t("common.protocol"),
-                (row) => (
-                  <Lines
-                    first={word("protocol", row.protocol)}
-                    second={row.administrator && t("logins.by", { name: row.administrator })}
-                  />
-                ),
-              ],
-              [t("common.ip"), (row) => row.client],
-            ]}
-          />
-        )}
-      </Loaded>
-    </Card>
+    <>
+      <Card
+        title={t("logins.title")}
+        text={t("logins.text")}
+        actions={
+          <button class="danger" onClick={logOutAll}>
+            {t("logins.end")}
+          </button>
+        }
+      >
+        <Loaded from={recent}>{({ logins }) => <LoginTable rows={[...logins, ...others]} />}</Loaded>
+      </Card>
+      {failed.length > 0 && (
+        <Card title={t("logins.failed")} text={t("logins.failed_text")}>
+          <LoginTable rows={failed} />
+        </Card>
+      )}
+    </>
   );
 }
 
@@ -155,7 +107,8 @@ export function SecurityPage({ address }: { address: string }) {
             />
             {!(isOwn && person.password === "none") && <SecondFactorCard address={address} />}
             {mayChange && <RecoveryCard address={address} />}
-            <AppPasswords address={address} />
+            <AppPasswords person={person} />
+            <AccountTokens address={address} />
             <Logins address={address} others={person.administrator_logins} />
           </>
         );
