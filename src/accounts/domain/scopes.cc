@@ -40,4 +40,13 @@ async::Task<base::Result<ScopeChanges>> PlanScopeChanges(gateway::Client* mail, 
   co_return plan;
 }
 
+async::Task<base::Result<std::set<std::string>>> ListDomainsInScopes(gateway::Client* mail) {
+  std::set<std::string> domains;
+  ASSIGN_OR_CO_RETURN(const auto roles, co_await ListAllRows<Role>(mail));
+  for (const auto& [key, role] : roles) domains.insert(role.domains.begin(), role.domains.end());
+  ASSIGN_OR_CO_RETURN(const auto tokens, co_await gateway::ListRecords<ApiToken>(mail, store::kSiteTableAccount));
+  for (const auto& [key, token] : tokens) domains.insert(token.role.domains.begin(), token.role.domains.end());
+  co_return domains;
+}
+
 }  // namespace accounts

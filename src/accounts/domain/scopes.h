@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,5 +20,7 @@ struct ScopeChanges {
 // because an empty list would stand for all domains.
 async::Task<base::Result<ScopeChanges>> PlanScopeChanges(gateway::Client* mail, std::string domain,
                                                          std::vector<std::string> names);
+
+async::Task<base::Result<std::set<std::string>>> ListDomainsInScopes(gateway::Client* mail);
 
 }  // namespace accounts

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/domain/rename.h"
 #include "accounts/login_state.h"
 #include "accounts/policy.h"
 #include "accounts/team_member.h"
@@ -49,8 +50,11 @@ Result<std::string> PinDown(json::value* argument, Result<std::string> (*canonic
   return text;
 }
 
-bool IsInScope(const Actor& actor, std::string_view address) {
-  return (!actor.address.empty() && address == actor.address) || actor.role.HasDomain(accounts::DomainOf(address));
+// The history has the mail from before a domain's rename under its former name.
+bool IsInScope(const store::SiteTable& table, const Actor& actor, const std::string& traced) {
+  const std::string address = accounts::AddressAfterDomainRename(table, traced);
+  return (!actor.address.empty() && address == actor.address) || actor.role.HasDomain(accounts::DomainOf(address)) ||
+         actor.role.HasDomain(accounts::DomainOf(traced));
 }
 
 // True also if no account has the address.
@@ -73,13 +77,14 @@ Task<Result<bool>> IsPermittedAsMember(gateway::Client* mail, const Actor* actor
   co_return (route->own_account & op::kOrTeamReader) != 0 ? member.reads_all : member.sends;
 }
 
-Result<> PermitTrace(const Actor& actor, const op::Operation& operation, json::object* arguments) {
+Result<> PermitTrace(const store::SiteTable& table, const Actor& actor, const op::Operation& operation,
+                     json::object* arguments) {
   if (actor.role.level == Level::kUser) arguments->emplace(operation.Find(op::kTraced)->name, actor.address);
   for (const op::Argument& declared : operation.arguments) {
     if (declared.scope != op::kTraced) continue;
     json::value argument(StringIn(*arguments, declared.name));
     const Result<std::string> address = PinDown(&argument, CanonicalAddressOrDomain);
-    if (!address || !IsInScope(actor, *address)) continue;
+    if (!address || !IsInScope(table, actor, *address)) continue;
     (*arguments)[declared.name] = std::move(argument);
     return {};
   }
@@ -274,7 +279,8 @@ Task<Result<>> Access::Permit(const Actor* actor, const op::Operation* operation
   const bool is_own_only = actor->role.level < route->level;
   if (is_own_only && ((route->own_account & op::kOrOwn) == 0 || actor->address.empty()))
     co_return NotPermitted(*actor, operation->name);
-  if (operation->Find(op::kTraced) != nullptr) CO_RETURN_IF_ERROR(PermitTrace(*actor, *operation, arguments));
+  if (operation->Find(op::kTraced) != nullptr)
+    CO_RETURN_IF_ERROR(PermitTrace(mail()->site_table(), *actor, *operation, arguments));
   std::vector<op::Argument> declared = operation->arguments;
   const op::Argument* const account = operation->Find(op::kAccount);
   if (account != nullptr && operation->Find(op::kDomains) != nullptr) {

@@ -73,6 +73,7 @@ Task<Result<>> RecordConfigured(const AccountParts* parts) {
 DomainUpkeep::DomainUpkeep(World world)
     : world_(std::move(world)),
       site_(world_.parts->site),
+      configured_(*world_.parts->configured_domains),
       begun_(site_->mail->home()),
       tasks_(site_->mail->home(), "domains") {}
 
@@ -83,8 +84,16 @@ void DomainUpkeep::AddTo(CommandTable* table) {
 }
 
 void DomainUpkeep::Start() {
+  comparison_due_ = site_->clock->SteadyNow() + kConfigurationComparedAfter;
   tasks_.Spawn(FollowRenames());
   tasks_.Spawn(FollowConfiguration());
+}
+
+void DomainUpkeep::SetConfigured(const std::vector<std::string>& domains) {
+  if (domains == configured_) return;
+  dropped_.insert(configured_.begin(), configured_.end());
+  configured_ = domains;
+  comparison_due_ = site_->clock->SteadyNow();
 }
 
 std::vector<std::string> DomainUpkeep::Warnings() const {
@@ -172,32 +181,26 @@ Task<void> DomainUpkeep::FollowRenames() {
 }
 
 Task<void> DomainUpkeep::FollowConfiguration() {
-  const std::vector<std::string>* const configured = world_.parts->configured_domains;
-  std::vector<std::string> seen = *configured;
-  std::set<std::string> dropped;
-  std::optional<base::SteadyTime> due = site_->clock->SteadyNow() + kConfigurationComparedAfter;
   for (;;) {
     co_await async::Sleep(std::chrono::seconds(1));
-    if (seen != *configured) {
-      dropped.insert(seen.begin(), seen.end());
-      seen = *configured;
-      due = site_->clock->SteadyNow();
-    }
-    if (!due || site_->clock->SteadyNow() < *due || !world_.may_work()) continue;
-    due = site_->clock->SteadyNow() + kConfigurationComparedAfter;
-    if (!co_await EndUnconfigured(dropped)) continue;
-    dropped.clear();
-    due.reset();
+    if (!comparison_due_ || site_->clock->SteadyNow() < *comparison_due_ || !world_.may_work()) continue;
+    comparison_due_.reset();
+    std::set<std::string> dropped = std::exchange(dropped_, {});
+    if (co_await EndUnconfigured(dropped)) continue;
+    dropped_.merge(dropped);
+    if (!comparison_due_) comparison_due_ = site_->clock->SteadyNow() + kConfigurationComparedAfter;
   }
 }
 
-// `names` are candidates beside those that have a row.
+// `names` are candidates beside those that have a row, or that a role or a token names.
 Task<Result<>> DomainUpkeep::EndUnconfigured(std::set<std::string> names) {
   CO_RETURN_IF_ERROR(co_await site_->mail->AwaitSiteRevision());
   ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListAllRows<accounts::DomainIdentity>(site_->mail));
   for (const auto& [name, identity] : rows) {
     if (!identity.is_vacant) names.insert(name);
   }
+  ASSIGN_OR_CO_RETURN(std::set<std::string> in_scopes, co_await accounts::ListDomainsInScopes(site_->mail));
+  names.merge(in_scopes);
   for (const std::string& name : names) CO_RETURN_IF_ERROR(co_await EndIfUnused(world_.parts, name));
   co_return co_await RecordConfigured(world_.parts);
 }

@@ -33,6 +33,9 @@ class DomainUpkeep {
   void Start();
   async::Task<void> Stop() { return tasks_.Stop(); }
 
+  // After a reload, with mail.domains.
+  void SetConfigured(const std::vector<std::string>& domains);
+
   // For `status`: the renames that cannot go on.
   std::vector<std::string> Warnings() const;
 
@@ -51,6 +54,9 @@ class DomainUpkeep {
   const CommandTable* table_ = nullptr;
   std::map<std::string, std::string> troubles_;  // By the old name: why the last attempt has failed.
   std::string continued_;                        // The old name of the rename that this node is working on.
+  std::vector<std::string> configured_;
+  std::set<std::string> dropped_;  // Were configured before a reload, and may have no row yet.
+  std::optional<base::SteadyTime> comparison_due_;
   async::Notifier begun_;
   async::TaskGroup tasks_;
 };

@@ -102,7 +102,9 @@ std::vector<ScopedAddress> Request::Addresses(Label label, Scope scope, std::siz
   // The HTTP API checks only single addresses against a role.
   CHECK(scope == Scope::kAnywhere || scope == Scope::kMembers);
   std::vector<ScopedAddress> addresses;
-  for (std::string& text : Texts(label, count_max)) addresses.push_back(ScopedAddress(std::move(text)));
+  Declare({label, List(kText), scope});
+  for (std::string& text : Take(given_.Texts(label.name, count_max, kArgumentBytesMax)))
+    addresses.push_back(ScopedAddress(std::move(text)));
   return addresses;
 }
 

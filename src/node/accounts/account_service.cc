@@ -145,6 +145,7 @@ Result<std::unique_ptr<AccountService>> AccountService::Make(Node::Parts* parts)
     return [self, servers = std::move(servers), domains = effective.domains] {
       self->Set(servers);
       self->domains_.SetConfigured(domains);
+      if (self->domain_upkeep_) self->domain_upkeep_->SetConfigured(domains);
     };
   });
   return service;
