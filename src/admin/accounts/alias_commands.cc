@@ -321,7 +321,7 @@ Result<std::pair<std::string, Alias>> ReadImportedAlias(const AccountParts* part
 
 // The entries of an address together replace its alias. If any is wrong, none is stored.
 Answer ImportAliases(const AccountParts* parts, op::AliasImport request) {
-  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  async::TaskLock::Held held = co_await parts->site->changes->Take();
   std::map<std::string, Alias> rows;
   std::map<std::string, std::uint64_t> new_by_domain;
   json::array errors;
@@ -351,6 +351,7 @@ Answer ImportAliases(const AccountParts* parts, op::AliasImport request) {
   }
   if (errors.empty() && !request.dry_run) {
     CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, std::move(changes)));
+    held.reset();  // A lookup in a directory may need the lock.
     for (const std::string& address : changed) co_await parts->forwarding->ReportAlias(address, request.caller());
   }
   const bool is_valid = errors.empty();

@@ -102,8 +102,9 @@ Answer MailCommands::Find(op::MailFind request) {
 Task<Result<bool>> MailCommands::AddTraces(std::string account, std::string text, bool is_narrowed,
                                            Whereabouts* found) const {
   api::MailViewer viewer(site_, account, {});
-  std::vector<json::object> questions{{{"address", account}, {"limit", is_narrowed ? 1000 : 2 * kFoundMailsMax}}};
-  if (!text.empty()) questions.push_back({{"address", account}, {"subject", text}, {"limit", kFoundMailsMax}});
+  constexpr int kLimit = kFoundMailsMax;  // Arguments reads only signed numbers.
+  std::vector<json::object> questions{{{"address", account}, {"limit", is_narrowed ? 1000 : 2 * kLimit}}};
+  if (!text.empty()) questions.push_back({{"address", account}, {"subject", text}, {"limit", kLimit}});
   bool has_all_nodes = true;
   for (const json::object& question : questions) {
     const Result<api::VisibleTraces> traced = co_await api::FindVisibleTraces(table_, &viewer, question);

@@ -272,7 +272,7 @@ class ForwardingInClusterTest(ForwardingCase):
         self.put(BOB, f'vacation :from "{ALICE}" "Away.";')
         wait_until(lambda: queue_is_empty(self.node), "an empty queue", 60)
         self.leaves_to("hello")
-        self.assertIn(f"From: {ALICE}".encode(), self.remote.mails[-1].text)
+        self.assertIn(f"From: <{ALICE}>".encode(), self.remote.mails[-1].text)
 
         boss, helper = "boss@example.test", "helper@example.test"
         self.posthorn("user", "rename", ALICE, boss)

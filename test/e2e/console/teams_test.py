@@ -19,13 +19,6 @@ class TeamsTest(ConsoleCase):
         self.see(text, "main")
         self.settle()
 
-    def judge(self, name: str) -> None:
-        for width, height, suffix in ((390, 800, "narrow"), (1366, 768, "wide")):
-            self.browser.do("resize", scheme="light", width=width, height=height)
-            self.assertEqual(self.browser.do("audit"), [], name)
-            self.assertLessEqual(self.browser.evaluate("document.documentElement.scrollWidth"), width, name)
-            self.browser.picture(f"teams-{name}-{suffix}")
-
     def submit_dialog(self) -> None:
         self.press("Save")
         wait_until(lambda: not self.browser.count("dialog[open]"), "the end of the dialog", 60)
@@ -64,27 +57,27 @@ class TeamsTest(ConsoleCase):
         self.do_dialog("Add a group", {"Mailing list or directory group": STAFF}, "Add")
         self.see(f"As a member of {STAFF}", "main")
         self.assertEqual(self.browser.count("main tr button"), 2)  # For the group and for Bob.
-        self.judge("team")
+        self.judge_sizes("teams-team")
         self.visit("teams", "Mailboxes that several people share")
         self.see(CAROL, "main table")
-        self.judge("list")
+        self.judge_sizes("teams-list")
         self.visit(f"accounts/{TEAM}/folders", "Shared with others")
         self.see(f"As a member of {STAFF}", "main")
         self.assertEqual(self.browser.count("button:text-is('Stop sharing')"), 1)
-        self.judge("sharing")
+        self.judge_sizes("teams-sharing")
 
     def find_and_stop_forwarding(self) -> None:
         self.posthorn("forwarding", "set", CAROL, ALICE)
         self.posthorn("sieve", "put", BOB, "roundcube", "-", "--activate", stdin=f'redirect "{HOME}";')
         self.visit(f"accounts/{BOB}/away", "has activated the Sieve script")
         self.see(HOME, "main table")
-        self.judge("away")
+        self.judge_sizes("teams-away")
         self.visit("forwarding", "Whose mail goes on")
         self.see(HOME, "main table")
         self.assertNotIn(CAROL, self.browser.text("main table"))
         self.enter({"Show": "All forwarding"})
         self.see(CAROL, "main table")
-        self.judge("forwarding")
+        self.judge_sizes("teams-forwarding")
         self.do_dialog("Stop forwarding", {}, "Stop forwarding", within=HOME)
         self.see_no_more(HOME)
         self.assertEqual(self.rows("forwarding", "list", "--outside"), [])
@@ -94,7 +87,7 @@ class TeamsTest(ConsoleCase):
         self.do_dialog("Allow a colleague", {"Colleague": BOB}, "Allow")
         self.see("May send as", "main")
         self.assertEqual(self.deliver("For Carol", ALICE, sender=CAROL, login=BOB), 250)
-        self.judge("person")
+        self.judge_sizes("teams-person")
 
     def work_as_a_member(self) -> None:
         self.receive("An order", TEAM)
@@ -103,7 +96,7 @@ class TeamsTest(ConsoleCase):
         self.visit("mail", "My own")
         self.enter({"Mailbox": TEAM})
         self.see("An order", "main")
-        self.judge("search")
+        self.judge_sizes("teams-search")
         self.visit("away", "Keep a copy here")
         self.see("My own", "main")
         self.enter({"Mailbox": TEAM})

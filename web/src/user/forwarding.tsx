@@ -62,7 +62,7 @@ export function ForwardingCard({ address, forwards = [] }: { address: string; fo
   if (forwards.length === 0) return null;
   return (
     <Card
-      title={t("forwarding.current")}
+      title={t(forwards.some(({ state }) => state === "active") ? "forwarding.current" : "forwarding.held_back")}
       actions={
         forwards.some(canStop) && (
           <button class="danger" onClick={() => askToStop(address, forwards)}>
