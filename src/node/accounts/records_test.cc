@@ -6,8 +6,12 @@
 #include "accounts/app_passwords.h"
 #include "accounts/audit_log.h"
 #include "accounts/created_tokens.h"
+#include "accounts/domain/rename.h"
+#include "accounts/domain_identity.h"
 #include "accounts/domains.h"
 #include "accounts/group_rights.h"
+#include "accounts/identity/binding.h"
+#include "accounts/identity/move.h"
 #include "accounts/legal_hold.h"
 #include "accounts/lifecycle/removal.h"
 #include "accounts/migration_row.h"
@@ -46,7 +50,12 @@ class GoldenRecords : public testing::Test {
 
 TEST_F(GoldenRecords, OfTheSiteTable) {
   const replog::PartitionId partition(3);
-  EXPECT_TRUE(IsSiteRow(accounts::Domain{true, "a.test", "archive@a.test", 1, 2, 3, 4, 5}));
+  EXPECT_TRUE(IsSiteRow(accounts::Domain{true, "a.test", "archive@a.test", 1, 2, 3, 4, 5, true}));
+  EXPECT_TRUE(IsSiteRow(accounts::DomainIdentity{300, first_, true, "b.test", "c.test"}));
+  EXPECT_TRUE(IsSiteRow(accounts::DomainRename{"b.test", 200, true}));
+  EXPECT_TRUE(IsSiteRow(accounts::AccountMove{"bob@a.test", "bob@b.test", "alias", "list"}));
+  EXPECT_TRUE(IsSiteRow(accounts::BindingIndex()));
+  EXPECT_TRUE(IsSiteRow(accounts::IdentityDoubt{accounts::IdentityDoubt::Reason::kTwoAccounts, "rob@a.test", first_}));
   EXPECT_TRUE(IsSiteRow(accounts::DomainStamp{300}));
   EXPECT_TRUE(IsSiteRow(accounts::Alias{{"bob@a.test"}, accounts::Alias::Use::kFormerAddress}));
   EXPECT_TRUE(IsSiteRow(accounts::MailingList{{"bob@a.test"}, true, {"@b.test"}, "ann@a.test", "Staff", "g1"}));
@@ -77,6 +86,7 @@ TEST_F(GoldenRecords, OfAnAccount) {
                                                  true, true}));
   EXPECT_TRUE(IsAccountRecord(accounts::TokenOwner()));
   EXPECT_TRUE(IsAccountRecord(accounts::ArchiveMark()));
+  EXPECT_TRUE(IsAccountRecord(accounts::Binding{{"entryuuid", "u1"}, true}));
   EXPECT_TRUE(IsAccountRecord(migration::OldPassword{"sealed"}));
   EXPECT_TRUE(IsAccountRecord(
       migration::FolderProgress{store::MailboxId(0x300000007), 1000, 42, 30, 4, "Work", {7, 8, 9, 10}, "NO"}));

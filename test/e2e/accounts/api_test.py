@@ -28,6 +28,7 @@ held_at = 8
 [migration]
 server = "imaps://localhost:1"
 """
+REFUSED = "/cluster/force", "/same-person", "/new-person"  # No node is lost, and no account waits.
 NAMES = {"account": "ann@a.test", "selector": "s1", "name": "phone", "id": "0000000000000001", "node": "1"}
 ANN, ART, OTTO = "ann@a.test", "art@a.test", "otto@b.test"
 
@@ -89,7 +90,7 @@ class DocumentTest(ApiCase):
                 self.posthorn("alias", "remove", ART)
             response = api.send(*request.filled(**values))
             with self.subTest(request=request):
-                self.assertEqual(response.status == 200, request.route != "/cluster/force", response.body)  # No node is lost.
+                self.assertEqual(response.status == 200, not request.route.endswith(REFUSED), response.body)
             answers.append({"route": request.route, "method": request.method.lower(), "status": response.status, "body": response.body})
         login = ApiClient(self).call("POST", "/login", {"address": BOB, "password": PASSWORD})
         answers += [{"route": "/login", "method": "post", "status": 200, "body": login},

@@ -133,6 +133,8 @@ class UsersTest(LdapCase):
         self.await_rcpt(ANN, 550)
         self.ldap.add(person("ann"))
         self.assertEqual(rcpt(self.node, ANN), 250)
+        self.await_subjects(ANN)  # The new entry has another id.
+        self.node.run("user", "undelete", ANN, "--replace")
         self.await_subjects(ANN, "before")
 
     def test_filter_metacharacters_in_an_address_stay_text(self):

@@ -55,10 +55,8 @@ class ScimTest(OrganisationCase):
         self.scim.call("DELETE", path, status=204)
         self.scim.call("GET", path, status=404)
         self.assertFalse(self.logs_in(ART))
-        self.create(ART, 409)
-        self.create(ART, 409, externalId="somebody else")
-        self.assertEqual(self.create(ART, externalId="e1")["id"], user["id"])
-        self.await_subjects(ART, "welcome")
+        self.assertNotEqual(self.create(ART, externalId="e1")["id"], user["id"])
+        self.await_subjects(ART)
         self.assertEqual({row["actor"] for row in self.rows("audit", "user.rename")}, {"token domain-admin"})
 
     def test_a_group_is_a_list_for_its_members(self):

@@ -1,0 +1,227 @@
+"""A domain as a whole: its id, its removal and its rename, a list of all its people, and Google's list of its users."""
+
+import os
+import sys
+import threading
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.api_client import ApiClient, client_with_role
+from fixtures.cluster_case import PATIENCE, run_cluster_tests
+from fixtures.organisation import ALICE, BOB, Json, OrganisationCase
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import long_test
+
+from cluster_nodes import settle, settled_server
+
+ANN, ART = "ann@a.test", "art@a.test"
+GOOGLE_EXPORT = (
+    "First Name [Required],Last Name [Required],Email Address [Required],Password [Required],Password Hash Function [UPLOAD ONLY],"
+    "Org Unit Path [Required],Status [READ ONLY],Recovery Email,New Status [UPLOAD ONLY]\r\n"
+    "Zoë,van Dam,zoe@example.test,****,,/,Active,zoe@home.test,\r\n"
+    "Old,Hand,old@example.test,****,,/Former,Suspended,,\r\n"
+    "Has,Hash,hash@example.test,e5e9fa1ba31ecd1ae84f75caaa474f3a663f05f4,SHA-1,/,Active,,\r\n")
+
+
+class DomainCase(OrganisationCase):
+    def domain(self, name: str) -> Json:
+        return self.rows("domain", "show", name)[0]
+
+    def roles(self) -> dict[str, list[str]]:
+        return {row["address"]: row["domains"] for row in self.rows("role", "list")}
+
+    def addresses(self, domain: str) -> list[str]:
+        return [row["address"] for row in self.rows("user", "list", "--domain", domain)]
+
+    def await_rename(self, old: str) -> None:
+        wait_until(lambda: "alias of" in self.node.run("domain", "show", old, check=False).stdout, "the rename", PATIENCE)
+
+
+class DomainTest(DomainCase):
+    def test_a_domain_that_is_added_again_inherits_nothing(self) -> None:
+        self.start()
+        for name in ("a.test", "b.test"):
+            self.posthorn("domain", "add", name)
+        self.add(ANN)
+        self.posthorn("role", "set", ALICE, "helpdesk", "--domain", "a.test")
+        self.posthorn("role", "set", BOB, "domain-admin", "--domain", "a.test", "--domain", "b.test")
+        self.posthorn("list", "add", "all@example.test", "@a.test", BOB)
+        self.posthorn("policy", "set", "--domain", "a.test", "--password-length", "30")
+        before = client_with_role(self, "helpdesk", "--domain", "a.test")
+        self.deliver("secret", ANN)
+        self.await_subjects(ANN, "secret")
+        self.assertEqual(sum(row["received"] for row in before.call("GET", "/statistics/day")["quarters"]), 1)
+        first = self.domain("a.test")["id"]
+        self.posthorn("user", "remove", ANN, "--yes")
+        self.posthorn("domain", "remove", "a.test")
+        self.assertIn("roles (2) and tokens (1)", self.warnings)
+
+        self.posthorn("domain", "add", "a.test")
+        self.assertNotEqual(self.domain("a.test")["id"], first)
+        self.assertEqual(self.roles(), {BOB: ["b.test"]})
+        before.call("GET", "/me", status=401)
+        self.assertEqual(self.rows("list", "show", "all@example.test")[0]["members"], [BOB])
+        after = client_with_role(self, "domain-admin", "--domain", "a.test")
+        after.call("POST", "/accounts", {"address": ART, "password": "not thirty letters"})
+        self.assertEqual(sum(row["received"] for row in after.call("GET", "/statistics/day")["quarters"]), 0)
+        self.assertEqual(after.call("GET", "/trace", {"address": "@a.test"})["mails"], [])
+        self.assertEqual([row["action"] for row in after.call("GET", "/audit")["entries"]], ["user.add", "domain.add"])
+        self.check_the_same_for_a_configured_domain()
+
+    def check_the_same_for_a_configured_domain(self) -> None:
+        def configure(old: str, new: str) -> None:
+            self.edit(self.node, f"domains = [{old}]", f"domains = [{new}]")
+            self.posthorn("reload")
+        one, two = '"example.test"', '"example.test", "c.test"'
+        configure(one, two)
+        self.posthorn("role", "set", ALICE, "helpdesk", "--domain", "c.test")
+        first = self.domain("c.test")["id"]
+        configure(two, one)
+        wait_until(lambda: ALICE not in self.roles(), "the end of the role")
+        configure(one, two)
+        self.assertNotEqual(self.domain("c.test")["id"], first)
+
+    def test_a_renamed_domain_keeps_everything(self) -> None:
+        """It is a domain of the configuration, and its new name has been an alias domain."""
+        self.start()
+        alice, bob = "alice@new.test", "bob@new.test"
+        self.posthorn("domain", "add", "new.test", "--alias-of", "example.test")
+        self.posthorn("domain", "add", "a.test")
+        self.add(ANN, "archive@example.test")
+        self.posthorn("domain", "set", "example.test", "--accounts-max", "3")
+        self.posthorn("domain", "set", "a.test", "--archive", "archive@example.test")
+        self.posthorn("alias", "add", "info@example.test", ALICE)
+        self.posthorn("alias", "add", BOB, BOB, ANN)
+        self.posthorn("alias", "add", "@example.test", ALICE)
+        self.posthorn("list", "add", "staff@example.test", "@example.test", "--members-only", "--owner", ALICE)
+        self.posthorn("list", "add", "partners@a.test", "info@example.test")
+        self.posthorn("role", "set", ALICE, "domain-admin", "--domain", "example.test")
+        desk = client_with_role(self, "helpdesk", "--domain", "example.test")
+        self.deliver("before", ALICE)
+        self.await_subjects(ALICE, "before")
+        first = self.domain("example.test")["id"]
+
+        self.fails("cannot be merged", "domain", "rename", "example.test", "a.test", "--yes")
+        self.posthorn("alias", "add", "info@new.test", ANN)
+        self.fails("both info@example.test and info@new.test exist", "domain", "rename", "example.test", "new.test", "--yes")
+        self.posthorn("alias", "remove", "info@new.test")
+        self.assertIn("accounts: 3; aliases: 3; lists: 1; roles: 1; tokens: 1",
+                      self.posthorn("domain", "rename", "example.test", "new.test", "--dry-run"))
+        said = self.posthorn("domain", "rename", "example.test", "new.test", "--yes")
+        self.assertRegex(said, r"(?s)renamed example.test to new.test.*dkim add new.test.*mail\.domains")
+
+        self.assertEqual([self.domain("new.test")[name] for name in ("id", "accounts", "accounts_max")], [first, 3, 3])
+        self.assertNotEqual(self.domain("example.test")["id"], first)
+        self.assertEqual(self.domain("a.test")["archive"], "archive@new.test")
+        self.assertEqual((self.roles(), desk.call("GET", "/me")["domains"]), ({alice: ["new.test"]}, ["new.test"]))
+        self.assertEqual({row["address"]: (row["members"], row["owner"]) for row in self.rows("list", "list")},
+                         {"partners@a.test": (["info@new.test"], ""), "staff@new.test": (["@new.test"], alice)})
+        self.assertEqual(self.rows("alias", "show", bob)[0]["targets"], [bob, ANN])
+        self.assertEqual(len(desk.call("GET", "/trace", {"address": ALICE})["mails"]), 1)
+        recipients = [ALICE, alice, "info@example.test", "info@new.test", "anybody@example.test", "postmaster@example.test"]
+        self.assertEqual({self.deliver(recipient, recipient) for recipient in recipients}, {250})
+        self.assertEqual(self.submit("from an old client", BOB, "staff@example.test"), 250)
+        for login in (ALICE, alice, "alice"):
+            self.await_subjects(login, "before", "from an old client", *recipients)
+        self.fails("has been renamed", "user", "add", "late@example.test", "--no-password")
+
+        self.posthorn("domain", "rename", "new.test", "example.test", "--yes")
+        self.assertEqual((self.domain("example.test")["id"], len(self.addresses("example.test"))), (first, 3))
+        self.assertTrue(self.logs_in(alice))
+        self.posthorn("domain", "remove", "new.test")
+        self.assertFalse(self.logs_in(alice))
+        self.assertEqual([row["address"] for row in self.rows("alias", "list")], ["@example.test", BOB, "info@example.test"])
+
+    def test_a_list_follows_the_people_of_a_domain(self) -> None:
+        self.start()
+        self.posthorn("domain", "add", "a.test")
+        others = "locked@a.test", "archive@a.test", "gone@a.test"
+        self.add(ANN, *others)
+        self.posthorn("team", "add", "info@a.test")
+        self.posthorn("user", "lock", others[0])
+        self.posthorn("domain", "set", "example.test", "--archive", others[1])
+        self.posthorn("user", "remove", others[2], "--yes")
+        self.fails("no domain with accounts", "list", "add", "all@a.test", "@far.test")
+        own = client_with_role(self, "domain-admin", "--domain", "a.test")
+        own.call("POST", "/lists", {"address": "all@a.test", "members": ["*@Example.test"]}, 403)
+        own.call("POST", "/lists", {"address": "all@a.test", "members": ["@a.test"], "members_only": True})
+        self.assertEqual(self.submit("first", ANN, "all@a.test"), 250)
+        self.add(ART)
+        self.assertEqual([self.submit("second", ART, "all@a.test"), self.deliver("no", "all@a.test")], [250, 550])
+        self.await_subjects(ANN, "first", "second")
+        self.await_subjects(ART, "second")
+        self.assertEqual({row["address"] for row in self.rows("user", "list", "--domain", "a.test") if row["mails"]}, {ANN, ART})
+        own.call("PUT", "/accounts/info@a.test/group-acl/all@a.test", {"rights": "lrs"})
+        self.assertEqual({row["user"] for row in own.call("GET", "/accounts/info@a.test/acl")["grants"]}, {ANN, ART})
+
+        self.add(*(f"user{number}@a.test" for number in range(998)))
+        self.assertEqual(self.submit("to a thousand", ANN, "all@a.test"), 250)
+        self.add("one-more@a.test")
+        self.assertEqual(self.submit("to more", ANN, "all@a.test"), 451)
+        self.fails("more than 1000 accounts", "list", "add", "everybody@a.test", "@a.test")
+
+    def test_googles_export_is_imported_unchanged(self) -> None:
+        self.start()
+        self.posthorn("user", "import", self.file("users.csv", GOOGLE_EXPORT))
+        shown = [self.rows("user", "show", f"{name}@example.test")[0] for name in ("zoe", "old")]
+        self.assertEqual([(row["name"], row["family_name"], row["locked"], row["password"]) for row in shown],
+                         [("Zoë van Dam", "van Dam", False, "none"), ("Old Hand", "Hand", True, "none")])
+        self.assertTrue(self.logs_in("hash@example.test", "secret"))
+
+
+class InterruptedRenameTest(DomainCase):
+    """The node that carries the rename out is killed as soon as it has begun, while mail comes for both names."""
+
+    people = [f"user{number}@a.test" for number in range(40)]
+
+    def interrupt(self) -> None:
+        self.node.kill()
+        self.node.start()
+
+    def keep_sending(self, refusals: list[int], stop: threading.Event) -> None:
+        while not stop.is_set():
+            for address in ("user39@a.test", "user39@b.test", "info@a.test", "info@b.test"):
+                try:
+                    refusals.append(self.deliver("meanwhile", address))
+                except (OSError, KeyError):  # The node is down, or has no ports yet.
+                    stop.wait(0.05)
+
+    def test_it_completes_by_itself(self) -> None:
+        self.start()
+        self.posthorn("domain", "add", "a.test")
+        self.posthorn("domain", "add", "b.test", "--alias-of", "a.test")
+        self.add(*self.people)
+        self.posthorn("list", "add", "info@a.test", *self.people[:3])
+        self.posthorn("alias", "add", self.people[0], self.people[0], BOB)
+        codes: list[int] = []
+        stop = threading.Event()
+        sender = threading.Thread(target=self.keep_sending, args=(codes, stop))
+        sender.start()
+        try:
+            ApiClient(self, self.posthorn("token", "add", "all", "admin").strip()).call("POST", "/domains/a.test/rename", {"to": "b.test"})
+            wait_until(lambda: self.addresses("b.test"), "the first account")
+            self.interrupt()
+            self.await_rename("a.test")
+        finally:
+            stop.set()
+            sender.join()
+        moved = [address.replace("@a.", "@b.") for address in self.people]
+        self.assertEqual(self.addresses("b.test"), sorted(moved))
+        self.assertEqual([code for code in codes if code >= 500], [])
+        self.assertEqual(self.rows("list", "show", "info@b.test")[0]["members"], moved[:3])
+        self.assertEqual(self.rows("alias", "show", moved[0])[0]["targets"], [moved[0], BOB])
+        self.assertTrue(self.logs_in(self.people[1]))
+
+
+@long_test
+class FailoverDuringRenameTest(InterruptedRenameTest):
+    node_count = 3
+
+    def interrupt(self) -> None:
+        coordinator = settled_server(self.nodes)
+        self.kill(coordinator, self.without(self.nodes, coordinator))
+        coordinator.start()
+        settle(self.nodes)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
