@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/tenure.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
@@ -37,6 +38,14 @@ bool IsEntryAbout(const AuditEntry& entry, const std::string& address) {
          details.contains(fmt::format(R"("user":"{}")", address));
 }
 
+// An earlier or a later owner of the address keeps its entries.
+bool IsOfOtherOwner(const Site* site, const AccountChange* change, const AuditEntry& bare) {
+  const std::optional<Tenure> ended = FindEndedTenure(site->mail->site_table(), *site->clock, bare.target, bare.time);
+  if (!ended) return change->has_successor && bare.target == change->account.address;
+  const store::AccountId unknown;
+  return ended->account != unknown && change->account.id != unknown && ended->account != change->account.id;
+}
+
 }  // namespace
 
 std::optional<AuditEntry> WithoutPersonalDetails(const AuditEntry& entry, const std::vector<std::string>& addresses) {
@@ -60,8 +69,8 @@ async::Task<base::Result<>> EraseFromAuditLog(const Site* site, const AccountCha
     std::vector<store::ValueChange> changes;
     for (const auto& [key, entry] : entries) {
       if (entry.time > change->erased_at) continue;
-      if (const auto bare = WithoutPersonalDetails(entry, change->erased_addresses))
-        changes.push_back(PutRow(key, *bare));
+      const std::optional<AuditEntry> bare = WithoutPersonalDetails(entry, change->erased_addresses);
+      if (bare && !IsOfOtherOwner(site, change, *bare)) changes.push_back(PutRow(key, *bare));
     }
     CO_RETURN_IF_ERROR(co_await ChangeInBatches(site->mail, store::kAuditLogAccount, std::move(changes)));
   }

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "accounts/domain_identity.h"
-#include "accounts/legal_hold.h"
 #include "accounts/lifecycle/detached.h"
 #include "accounts/login_state.h"
 #include "accounts/tenure.h"
@@ -149,8 +148,6 @@ Task<Result<>> DeleteAccount(const Site* site, AccountChange* change) {
   if (mail::IsRemovedAddress(address)) co_return co_await PurgeAccount(site, change->account.id, change);
   CO_RETURN_IF_ERROR(co_await site->events->Check(Event::kPurge, change));
   CO_RETURN_IF_ERROR(co_await EndTenureIfPossible(site, change->account));
-  // An erasure gets here some time after its check.
-  CO_RETURN_IF_ERROR(co_await CheckNotHeld(site->mail, change->account));
   // Not SetLockOf(), whose log entry a cluster with an older node refuses.
   ASSIGN_OR_CO_RETURN(store::Credentials credentials, co_await site->mail->FindCredentials(address));
   LoginState state = LoginState::Of(credentials.password_hash);

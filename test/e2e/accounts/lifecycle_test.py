@@ -3,6 +3,7 @@
 
 import json
 import os
+import smtplib
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -23,6 +24,12 @@ class LifecycleCase(OrganisationCase):
 
     def remove(self, address: str, *options: str) -> None:
         self.posthorn("user", "remove", address, "--yes", *options)
+
+    def is_rejected(self, address: str) -> bool:
+        with smtplib.SMTP(self.node.ip, self.node.ports["smtp"], "client.test", 60) as client:
+            client.ehlo()
+            client.mail("you@example.org")
+            return client.rcpt(address)[0] == 550
 
     def readers_of(self, owner: str) -> set[str]:
         return {grant["user"] for grant in self.rows("acl", "list", owner)[0]["grants"]}
@@ -62,7 +69,7 @@ class UndeleteTest(LifecycleCase):
         before = self.state()
         self.remove(CAROL)
         self.assertIn(OWN, self.warnings)
-        self.assertEqual([self.deliver("late", address) for address in (CAROL, MAIDEN, OWN)], [550] * 3)
+        wait_until(lambda: all(map(self.is_rejected, (CAROL, MAIDEN, OWN))), "that its addresses are rejected")
         reserved = f"{before['account'][0]}@removed.posthorn.invalid"
         self.assertEqual([self.logs_in(CAROL), self.logs_in(reserved)], [False, False])
         self.fails("is removed", "user", "unlock", reserved)
@@ -91,7 +98,12 @@ class UndeleteTest(LifecycleCase):
         self.remove(CAROL)
         self.fails("give the id", "user", "undelete", CAROL)
         self.after_removal()
-        self.posthorn("user", "undelete", before["account"][0], "--to", "back@example.test")
+
+        def is_back() -> bool:
+            """After a failover the command may have to be repeated."""
+            done = self.node.run("user", "undelete", before["account"][0], "--to", "back@example.test", check=False)
+            return done.returncode == 0 or "no removed account" in done.stderr
+        wait_until(is_back, "the undelete", PATIENCE)
         self.await_subjects("back@example.test", "private", "again")
         self.assertEqual(self.addresses()[PAYROLL], {"targets": ["back@example.test", BOB]})
         self.assertEqual(self.readers_of(INFO), {"back@example.test"})
@@ -192,7 +204,7 @@ class RemovalTest(LifecycleCase):
             self.fails(why, "team", "add", address)
             self.fails(why, "migrate", "add", address)
             api.call("POST", "/accounts", {"address": address, "no_password": True}, status=400)
-            scim.call("POST", "/Users", {"userName": address}, status=400)
+            scim.call("POST", "/Users", {"userName": address}, status=409)
 
         # Aliases that were prepared for an account keep working, and are named.
         self.posthorn("alias", "add", OWN, OWN, BOB)
@@ -245,12 +257,12 @@ class RemovalTest(LifecycleCase):
         self.node.call("rules.set", address=CAROL, forward={"to": [private[1]]})
         self.node.call("senders.put", sender=private[2], opinion="bad", user=CAROL)
         self.posthorn("acl", "grant", CAROL, BOB)
-        self.posthorn("user", "set", BOB, "--name", "Bob Stays")
         self.remove(CAROL)
+        self.posthorn("user", "add", CAROL, "--no-password", "--name", "Next Owner")
         self.posthorn("user", "erase", CAROL, "--yes", "--removed")
         log = json.dumps(self.rows("audit"))
-        self.assertEqual([text for text in (*private, "Bob Stays", "senders.put", f"{CAROL} {BOB}") if text in log],
-                         ["Bob Stays", "senders.put", f"{CAROL} {BOB}"])
+        self.assertEqual([text for text in (*private, "Next Owner", "senders.put", f"{CAROL} {BOB}") if text in log],
+                         ["Next Owner", "senders.put", f"{CAROL} {BOB}"])
         self.assertEqual(self.files_with(private) + self.rows("user", "removed"), [])
 
     def test_a_new_account_cannot_import_the_uidvalidity_of_the_removed_one(self) -> None:

@@ -38,10 +38,10 @@ class RemovedTest(ConsoleCase):
         self.press("Dismiss")
         self.visit("removed", "Address in use")
         self.judge_sizes("removed-list")
-        self.fill_dialog("Bring back", {}, None, within=f'tr:has-text("{CAROL}")')
+        self.fill_dialog("Bring back", {}, None, within=CAROL)
         self.judge_sizes("removed-dialog")
         self.browser.do("key", name="Escape")
-        self.do_dialog("Delete for good", {}, "Delete for good", within=f'tr:has-text("{CAROL}")')
+        self.do_dialog("Delete for good", {}, "Delete for good", within=CAROL)
         self.see_no_more(CAROL)
 
         self.do_dialog("Bring back", {}, "Bring back")

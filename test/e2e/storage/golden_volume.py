@@ -212,7 +212,7 @@ def keep_accounts(node):
         send(node, message(f"letter {number}"), recipients=(DORA,))
     wait_until(lambda: len(mails(node, "INBOX", DORA)) == 9, "the warning of a full mailbox")
     node.run("user", "add", "dave@example.test", "--password-stdin", stdin="posthorn\n")
-    node.run("user", "remove", "--yes", "dave@example.test")
+    node.run("user", "remove", "--yes", "--purge", "dave@example.test")
     submit(node, "friend@far.test", "friend@remote.test")
 
 
@@ -224,7 +224,7 @@ def keep_values(node):
                            ("secret/token", "throwaway")):
             node.run("user", "values", account, "--set", name, stdin=text)
         node.run("user", "values", account, "--remove", "site/gone")
-    node.run("user", "remove", "--yes", "erin@example.test")
+    node.run("user", "remove", "--yes", "--purge", "erin@example.test")
 
 
 def share_and_undelete(node):
@@ -361,7 +361,7 @@ def organise(node):
     node.run("user", "lock", LOCKED)
     node.run("list", "add", "staff@managed.test", RENAMED, BOB, "--members-only", "--owner", BOB)
     (token,) = rows(node, "token", "add", "provisioning", "domain-admin", "--domain", "managed.test")
-    node.run("user", "remove", "--yes", HALF_ERASED)
+    node.run("user", "remove", "--yes", "--purge", HALF_ERASED)
     return {"app_password": app_password["password"], "token": token["token"]}
 
 

@@ -70,10 +70,10 @@ export function RemovedPage() {
           empty={t("removed.none")}
           columns={[
             [t("removed.account"), (account) => <Identity account={account} />],
-            [t("common.mails"), ({ mails }) => formatNumber(mails), "number"],
-            [t("common.size"), ({ bytes }) => formatBytes(bytes), "number"],
             [t("removed.since"), ({ removed }) => formatTime(removed), "short"],
             [t("removed.until"), ({ expires }) => (expires ? formatTime(expires) : t("removed.no_expiry")), "short"],
+            [t("common.mails"), ({ mails }) => formatNumber(mails), "number"],
+            [t("common.size"), ({ bytes }) => formatBytes(bytes), "number"],
           ]}
           actions={(account) => (
             <>

@@ -4,9 +4,9 @@ from typing import Any
 
 from life.clients import PASSWORD
 from life.driver import Site
-from life.model import Account, require
+from life.model import Account, Removal, require
 from life.plan import Call, Life, operation
-from life.topics.accounts import PEOPLE_MAX
+from life.topics.accounts import PEOPLE_MAX, remove
 
 
 @operation()
@@ -27,7 +27,7 @@ def reuse_address(life: Life) -> None:
 
 @operation(weight=3)
 def undelete_account(life: Life) -> None:
-    removal = life.one_of(life.model.removals.values())
+    removal = one_removal(life)
     account = removal.account
     require(not any(other.is_team for other in life.model.accounts.values()) if account.is_team else len(life.model.people()) < PEOPLE_MAX)
     # The target of its script may be gone, and the model has no bounces. An erasure may have taken its quarantined mail.
@@ -41,8 +41,16 @@ def undelete_account(life: Life) -> None:
 
 @operation()
 def purge(life: Life) -> None:
-    account = life.model.removals.pop(life.one_of(life.model.removals)).account
+    account = life.model.removals.pop(one_removal(life).account.id).account
     life.step(Call(command_on_removed, "user.purge", account.address, account.id))
+
+
+def one_removal(life: Life) -> Removal:
+    """A tour has each operation once, so an earlier removal may be used up."""
+    if not life.model.removals:
+        remove(life)
+    removal: Removal = life.one_of(life.model.removals.values())
+    return removal
 
 
 def command_on_removed(site: Site, command: str, address: str, model_id: str, **arguments: Any) -> None:
