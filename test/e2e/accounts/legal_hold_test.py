@@ -109,7 +109,7 @@ class HoldTest(HoldCase):
         self.assertEqual([(row["address"], row["is_of_removed_account"]) for row in self.rows("compliance", "search")],
                          [("ann@b.test", False), (ART, True)])
 
-        self.fails("legal hold", "queue", "remove", quarantined["id"])
+        self.fails("legal hold", "queue", "remove", quarantined["id"], "--yes")
         self.posthorn("queue", "remove", "--all", "--yes")
         self.assertIn("legal hold is not removed", self.warnings)
         self.fails("legal hold", "user", "erase", "ann@b.test", "--yes")
@@ -121,7 +121,7 @@ class HoldTest(HoldCase):
         self.fails("legal hold", "domain", "remove", "a.test")
 
         self.lift("a.test")
-        self.posthorn("queue", "remove", quarantined["id"])
+        self.posthorn("queue", "remove", quarantined["id"], "--yes")
         self.edit(self.node, "keep_days = 0", "keep_days = 14")
         self.posthorn("reload")
         self.expire_deleted_mail()
@@ -231,7 +231,7 @@ class SearchTest(HoldCase):
             other.call("POST", SEARCH, {}, status=403)
         for query in ({"domains": ["b.test"]}, {"accounts": [OTTO]}):
             counsel.call("POST", SEARCH, query, status=403)
-        self.posthorn("domain", "rename", "a.test", "c.test")
+        self.posthorn("domain", "rename", "a.test", "c.test", "--yes")
         first = counsel.call("POST", SEARCH, {"subject": "m"})
         self.assertEqual((first["accounts"], self.audited("compliance.search")[0]["details"]), (2, '{"subject":"m"}'))
         # Only the first page is audited, so a later one must not serve another query or an export.

@@ -1,7 +1,7 @@
 // The search across mailboxes, and the download of what it finds.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { api, ApiError, type ArgumentsOf } from "../core/api";
-import type { SearchHit, SearchProgress } from "../core/api_types";
+import type { ExportPage, SearchHit, SearchHits } from "../core/api_types";
 import { saveFile } from "../core/download";
 import { formatTime } from "../core/format";
 import { useGet } from "../core/loading";
@@ -41,7 +41,7 @@ function queryOf(values: Values): Query {
 }
 
 /** The pages of a search or an export. It ends early once `isWanted` says no. */
-async function* pagesOf<Page extends SearchProgress>(
+async function* pagesOf<Page extends SearchHits | ExportPage>(
   fetchPage: (after?: string) => Promise<Page>,
   { after, progress, isWanted }: { after?: string; progress: Progress; isWanted: () => boolean },
 ): AsyncGenerator<Page> {
