@@ -684,6 +684,7 @@ export interface ListedPerson {
   bytes_max: number;
   role?: "user" | "helpdesk" | "domain-admin" | "admin";
   second_factor?: boolean;
+  protects_mail?: boolean;
   last_login?: string;
 }
 
