@@ -152,6 +152,7 @@ REQUESTS = [
     Request("GET", "/queue/{id}", ADMIN),
     Request("GET", "/queue/{id}/content", ADMIN),
     Request("POST", "/quarantine/{id}/release", USER, {"address": "{address}"}),
+    Request("DELETE", "/quarantine/{id}", USER, {"address": "{address}"}, role_for_others=DOMAIN_ADMIN),
     Request("POST", "/queue/hold", ADMIN, {"sender": "nobody@example.org"}),
     Request("POST", "/queue/release", ADMIN, {"sender": "nobody@example.org"}),
     Request("POST", "/queue/requeue", ADMIN, {"sender": "nobody@example.org"}),

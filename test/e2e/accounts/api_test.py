@@ -77,7 +77,7 @@ class DocumentTest(ApiCase):
         values = NAMES | {"node": str(other.number), "domain": "a.test", "address": ANN, "user": ART, "group": "staff@example.test"}
         answers = []
         for request in REQUESTS:
-            if request.route == "/quarantine":
+            if request.route == "/quarantine" or (request.method, request.route) == ("DELETE", "/quarantine/{id}"):
                 values["id"] = self.quarantine("offer", ANN)
             if (request.method, request.route) == ("PUT", FACTOR + "/totp"):
                 values["code"] = totp(answers[-1]["body"]["secret"])

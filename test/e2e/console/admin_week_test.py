@@ -203,7 +203,7 @@ class AdminWeekTest(ConsoleCase):
         self.go("Audit log")
         self.enter({"Search": "user.rename"})
         wait_until(lambda: self.browser.count("tbody tr") == 1, "the search")
-        self.assertRegex(self.browser.text("tbody"), rf"(?s)user.rename {EVE}.*{ALICE}")
+        self.assertRegex(self.browser.text("tbody"), rf"(?s)Rename an account {EVE}.*{ALICE}")
 
     def hand_a_domain_to_its_own_administrator(self):
         self.open_account(ANN)
@@ -215,7 +215,7 @@ class AdminWeekTest(ConsoleCase):
         self.assertNotIn("Cluster", self.browser.text("#menu"))
         for page, own in (("Overview", "shop.test"), ("Accounts", EVE_MARRIED), ("Domains", "shop.test"), ("Aliases", EVE),
                           ("Mailing lists", STAFF), ("Queue", "Offer of the shop"), ("Quarantine", "is empty"), ("Trace", "To all"),
-                          ("Spam filter", "held_mail"), ("DMARC and TLS reports", "192.0.2.10"), ("Audit log", "user.rename")):
+                          ("Spam filter", "held_mail"), ("DMARC and TLS reports", "192.0.2.10"), ("Audit log", "Rename an account")):
             with self.subTest(page=page):
                 self.go(page)
                 self.see(own, "main")

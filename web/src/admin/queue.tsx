@@ -10,8 +10,10 @@ import { askToRemove } from "../ui/dialog";
 import { SearchBox, Select } from "../ui/form";
 import { Badge, Card, Lines, Page } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
+import { Subject } from "../ui/subject";
 import { PagedTable, Pager, Table } from "../ui/table";
 import { Warnings } from "../ui/warnings";
+import { heldState } from "../user/quarantined";
 import { DomainChoice, useDomainNames } from "./domain_choice";
 import { Timelines } from "./timeline";
 
@@ -50,7 +52,7 @@ function Destinations() {
 
 function MailActions({ mail }: { mail: QueuedMail }) {
   const change = (verb: "hold" | "release" | "requeue" | "remove") => () => api.post(`/queue/${verb}`, { id: mail.id });
-  const remove = () => askToRemove(mail.subject ?? mail.id, t("queue.remove_text"), change("remove"));
+  const remove = () => askToRemove(mail.subject?.slice(0, 80) ?? mail.id, t("queue.remove_text"), change("remove"));
   return (
     <>
       {mail.waiting > 0 && <ActionButton run={change("requeue")}>{t("queue.retry")}</ActionButton>}
@@ -67,7 +69,7 @@ function MailActions({ mail }: { mail: QueuedMail }) {
 }
 
 function stateOf(mail: QueuedMail): string {
-  if (mail.held > 0) return mail.class === "held" ? "quarantined" : "held";
+  if (mail.held > 0) return heldState(mail.class, mail.verdict);
   return mail.waiting > 0 ? "waiting" : "claimed";
 }
 
@@ -91,10 +93,14 @@ function Mails({ account }: { account: string }) {
     account,
     sender: patternOf(sender),
     recipient: patternOf(recipient),
-    state: STATES.find((name) => name === state),
+    state: state === "quarantined" ? "held" : STATES.find((name) => name === state),
+    class: state === "quarantined" ? "held" : undefined,
     subjects: true,
+    oldest_first: true,
   });
-  const states = STATES.map((name) => [name, word("state", name)] as const);
+  const states = [...STATES, "quarantined"].map(
+    (name) => [name, word("queue.state", name, word("state", name))] as const,
+  );
   return (
     <Card title={account ? t("queue.mails_of", { account }) : t("queue.mails")}>
       <div class="filters">
@@ -116,7 +122,11 @@ function Mails({ account }: { account: string }) {
             t("common.mail"),
             (mail) => (
               <Lines
-                first={<a href={`#/trace/${mail.id}`}>{mail.subject ?? t("common.no_subject")}</a>}
+                first={
+                  <a href={`#/trace/${mail.id}`}>
+                    <Subject text={mail.subject} />
+                  </a>
+                }
                 second={`${mail.sender || "<>"} → ${recipientsText(mail)}`}
               />
             ),
@@ -125,7 +135,7 @@ function Mails({ account }: { account: string }) {
             t("common.state"),
             (mail) => (
               <Lines
-                first={<Badge tone={mail.held > 0 ? "bad" : "warning"} text={word("state", stateOf(mail))} />}
+                first={<Badge tone={mail.held > 0 ? "warning" : "plain"} text={word("state", stateOf(mail))} />}
                 second={mail.next_attempt && t("queue.next", { time: formatTime(mail.next_attempt) })}
               />
             ),

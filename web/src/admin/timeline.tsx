@@ -4,7 +4,8 @@ import type { Attempt, TracedMail, TracedRecipient, Verdict } from "../core/api_
 import { formatBytes, formatClock, formatNumber, formatTime } from "../core/format";
 import { t, word } from "../core/texts";
 import { Badge, Lines, type Tone } from "../ui/layout";
-import { reasonText } from "../user/quarantined";
+import { Subject } from "../ui/subject";
+import { heldState, reasonText } from "../user/quarantined";
 
 /** An attempt has `state`, and the mail itself `now`. */
 type Recipient = Pick<TracedRecipient, "address" | "now"> & Partial<Attempt>;
@@ -14,13 +15,20 @@ const TONES: Record<string, Tone> = {
   waiting: "warning",
   claimed: "warning",
   held: "warning",
+  quarantined: "warning",
   junk: "warning",
   bounced: "bad",
   removed: "bad",
 };
 const RECIPIENTS_SHOWN_MAX = 50;
 
-const stateOf = (one: Recipient) => (one.answer?.endsWith("for junk") ? "junk" : (one.state ?? one.now ?? "unknown"));
+function stateOf(one: Recipient, mail: TracedMail): string {
+  if (one.answer?.endsWith("for junk")) return "junk";
+  if (one.now !== "held") return one.state ?? one.now ?? "unknown";
+  const judged = mail.events.filter((event) => event.class).pop();
+  return heldState(judged?.class ?? mail.class, judged?.verdict ?? mail.verdict);
+}
+
 const StateBadge = ({ state }: { state: string }) => (
   <Badge tone={TONES[state] ?? "plain"} text={word("state", state)} />
 );
@@ -55,7 +63,7 @@ function VerdictLines({ verdict }: { verdict: Verdict }) {
   );
 }
 
-function RecipientLines({ recipients }: { recipients: Recipient[] }) {
+function RecipientLines({ recipients, mail }: { recipients: Recipient[]; mail: TracedMail }) {
   const detailsOf = (one: Recipient) => [
     one.relay,
     one.answer,
@@ -69,7 +77,7 @@ function RecipientLines({ recipients }: { recipients: Recipient[] }) {
           key={index}
           first={
             <>
-              <StateBadge state={stateOf(one)} /> {one.address}
+              <StateBadge state={stateOf(one, mail)} /> {one.address}
             </>
           }
           second={detailsOf(one).filter(Boolean).join(" · ")}
@@ -105,11 +113,11 @@ function Timeline({ mail }: { mail: TracedMail }) {
         <Step key={index} time={event.time} title={word("event", event.event)}>
           {event.reason && <div lang="en">{event.reason}</div>}
           {event.verdict && <VerdictLines verdict={event.verdict} />}
-          {event.recipients && <RecipientLines recipients={event.recipients} />}
+          {event.recipients && <RecipientLines recipients={event.recipients} mail={mail} />}
         </Step>
       ))}
       <Step title={t("trace.now")}>
-        <RecipientLines recipients={mail.recipients} />
+        <RecipientLines recipients={mail.recipients} mail={mail} />
       </Step>
     </ol>
   );
@@ -128,11 +136,15 @@ export function Timelines({ mails }: { mails: TracedMail[] }) {
           <details key={`${mail.mail_id} ${mail.queue_id} ${mail.time}`} open={mails.length === 1}>
             <summary>
               <Lines
-                first={<strong>{mail.subject ?? t("common.no_subject")}</strong>}
+                first={
+                  <strong>
+                    <Subject text={mail.subject} />
+                  </strong>
+                }
                 second={`${mail.header_from ?? (mail.sender || "<>")} → ${to}`}
               />
               <span class="actions">
-                {[...new Set(mail.recipients.map(stateOf))].map((state) => (
+                {[...new Set(mail.recipients.map((one) => stateOf(one, mail)))].map((state) => (
                   <StateBadge key={state} state={state} />
                 ))}
                 <span class="muted small">{mail.time && formatTime(mail.time)}</span>

@@ -6,9 +6,10 @@ import { formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
-import { SearchBox } from "../ui/form";
+import { SearchBox, Select } from "../ui/form";
 import { Badge, Card, Lines, Notice, type Tone } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
+import { Subject } from "../ui/subject";
 import { folderName } from "./folders";
 import { QuarantineActions, reasonsText } from "./quarantined";
 import { TeamChoice } from "./team_choice";
@@ -32,36 +33,45 @@ function explain(mail: FoundMail): string {
 
 function MailActions({ mail, address }: { mail: FoundMail; address: string }) {
   if (mail.queue_id)
-    return <QuarantineActions id={mail.queue_id} address={address} mayRelease={mail.may_release ?? false} />;
+    return (
+      <QuarantineActions
+        id={mail.queue_id}
+        address={address}
+        mayRelease={mail.may_release ?? false}
+        reasons={mail.reasons ?? []}
+      />
+    );
   const { folder = "", uid = 0, deleted_id } = mail;
   const restored = () => t("where.restored");
   if (deleted_id) {
     const undelete = () =>
       api.post("/accounts/{address}/undelete", { address, ids: [deleted_id], into: "INBOX" }).then(restored);
-    return (
-      <ActionButton kind="primary" run={undelete}>
-        {t("where.undelete")}
-      </ActionButton>
-    );
+    return <ActionButton run={undelete}>{t("where.undelete")}</ActionButton>;
   }
   if (mail.state !== "junk" && mail.state !== "trash") return null;
   const move = () => api.post("/accounts/{address}/mail/move-to-inbox", { address, folder, uid }).then(restored);
-  return (
-    <ActionButton kind="primary" run={move}>
-      {mail.state === "junk" ? t("where.not_spam") : t("where.undelete")}
-    </ActionButton>
-  );
+  return <ActionButton run={move}>{mail.state === "junk" ? t("where.not_spam") : t("where.undelete")}</ActionButton>;
 }
+
+const GROUPS = ["delivered", "junk", "quarantined", "deleted", "refused", "sent"] as const;
 
 /** The members of a team only search here. They move its mail in their mail clients. */
 function MailSearch({ address, isOfTeam }: { address: string; isOfTeam?: boolean }) {
   const [text, setText] = useState("");
-  const found = useGet("/accounts/{address}/mail", { address, text });
-  const nothing = text ? t("where.no_match") : t("where.empty");
+  const [state, setState] = useState("");
+  const found = useGet("/accounts/{address}/mail", { address, text, state: GROUPS.find((name) => name === state) });
+  const unfiltered = text ? t("where.no_match") : t("where.empty");
+  const nothing = state ? t("where.none_in_state") : unfiltered;
   return (
     <Card>
       <div class="filters">
         <SearchBox label={t("where.search")} onSearch={setText} />
+        <Select
+          name="state"
+          label={t("common.state")}
+          options={[["", t("common.all")], ...GROUPS.map((name) => [name, word("state", name)] as const)]}
+          onChoice={setState}
+        />
       </div>
       <Loaded from={found}>
         {({ mails, more, incomplete }) => (
@@ -72,7 +82,11 @@ function MailSearch({ address, isOfTeam }: { address: string; isOfTeam?: boolean
               {mails.map((mail, index) => (
                 <li key={index}>
                   <Lines
-                    first={<strong>{mail.subject || t("common.no_subject")}</strong>}
+                    first={
+                      <strong>
+                        <Subject text={mail.subject} />
+                      </strong>
+                    }
                     second={`${mail.to ? t("where.to", { to: mail.to }) : mail.from} · ${formatTime(mail.time)}`}
                   />
                   <div>

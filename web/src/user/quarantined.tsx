@@ -1,10 +1,11 @@
-// A quarantined mail: why it is there, what it says, and its release.
+// A quarantined mail: why it is there, what it says, its release and its deletion.
 import { api } from "../core/api";
+import type { Verdict } from "../core/api_types";
 import { useGet } from "../core/loading";
 import { hasRole, myAddress } from "../core/session";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
-import { closeDialog, showDialog } from "../ui/dialog";
+import { ask, closeDialog, showDialog } from "../ui/dialog";
 import { Facts, Notice } from "../ui/layout";
 import { Loaded } from "../ui/states";
 
@@ -40,24 +41,63 @@ function PreviewText({ id, address }: { id: string; address: string }) {
   );
 }
 
-export function QuarantineActions({ id, address, mayRelease }: { id: string; address: string; mayRelease: boolean }) {
-  const release = mayRelease && (
-    <ActionButton
-      kind="primary"
-      run={async () => {
-        await api.post("/quarantine/{id}/release", { id, address });
-        closeDialog();
-        return t("quarantine.released");
-      }}
-    >
-      {t("quarantine.release")}
-    </ActionButton>
-  );
-  const show = () => showDialog(t("preview.title"), <PreviewText id={id} address={address} />, release);
+/** The filter also holds what a stolen account sends. That waits for an administrator, and is in nobody's quarantine. */
+export const heldState = (mailClass?: string, verdict?: Verdict) =>
+  mailClass === "held" && !verdict?.reasons.some(({ name }) => name === "account_sends_spam") ? "quarantined" : "held";
+
+const DANGER = /^(program_|script_|macros_|onenote_|disk_image_|password_form|own_domain|name_)/;
+
+/** It may do harm if it is opened or believed, whereas plain spam only annoys. */
+export const isDangerous = (reasons: string[]) => reasons.some((name) => DANGER.test(name));
+
+interface Quarantined {
+  id: string;
+  address: string;
+  mayRelease: boolean;
+  reasons: string[];
+}
+
+function ReleaseButton({ id, address, reasons }: Quarantined) {
+  const release = async () => {
+    await api.post("/quarantine/{id}/release", { id, address });
+    closeDialog();
+    return t("quarantine.released");
+  };
+  if (!isDangerous(reasons)) return <ActionButton run={release}>{t("quarantine.release")}</ActionButton>;
+  const confirm = () =>
+    ask({
+      title: t("quarantine.release_title"),
+      text: `${reasonsText(reasons)} ${t("quarantine.release_text")}`,
+      submit: t("quarantine.release"),
+      isDangerous: true,
+      run: release,
+    });
+  return <button onClick={confirm}>{t("quarantine.release")}</button>;
+}
+
+export function QuarantineActions(mail: Quarantined) {
+  const { id, address } = mail;
+  const isOwn = address === myAddress();
+  const release = mail.mayRelease && <ReleaseButton {...mail} />;
+  const show = () =>
+    showDialog(
+      t("preview.title"),
+      <PreviewText id={id} address={address} />,
+      release || <span class="muted small">{t("quarantine.not_releasable")}</span>,
+    );
+  const remove = () =>
+    ask({
+      title: t("quarantine.delete_title"),
+      text: t("quarantine.delete_text", { address }),
+      submit: t("quarantine.delete"),
+      isDangerous: true,
+      run: () => api.delete("/quarantine/{id}", { id, address }).then(() => t("quarantine.deleted")),
+    });
   return (
     <>
-      {(address === myAddress() || hasRole("admin")) && <button onClick={show}>{t("common.show")}</button>}
-      {release || <span class="muted small">{t("quarantine.not_releasable")}</span>}
+      {(isOwn || hasRole("admin")) && <button onClick={show}>{t("common.show")}</button>}
+      {release}
+      {(isOwn || hasRole("domain-admin")) && <button onClick={remove}>{t("quarantine.delete")}</button>}
     </>
   );
 }
