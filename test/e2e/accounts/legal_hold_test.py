@@ -177,7 +177,8 @@ class SearchTest(HoldCase):
     def test_each_criterion_finds_stored_and_deleted_mail_and_the_export_is_exact(self) -> None:
         self.start_site(days=14)
         large = b"From: Pat <pat@partner.test>\r\nCc: carol@far.test\r\n\r\n" + LINE * 8000 + b"project heron\r\n"
-        encoded = b"Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\n\r\n" + base64.b64encode("Grüße".encode())
+        encoded = b"Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\n\r\n"
+        encoded += base64.b64encode("Grüße".encode())
         for account, is_deleted in ((ANN, False), (OTTO, True)):
             self.put(account, "=large", large, is_deleted=is_deleted, date='"01-Mar-2020 23:59:00 +0000"')
             self.put(account, "encoded", encoded, is_deleted=is_deleted)
