@@ -108,7 +108,7 @@ foreach(name access history legal_hold lifecycle people people_list addresses er
 endforeach()
 posthorn_e2e(account_forwarding accounts/forwarding_test.py)
 posthorn_e2e(reference operations/reference_test.py)
-foreach(name access_pages user_day admin_week mail_pages removed teams safety domains pages people policy)
+foreach(name access_pages site_pages user_day admin_week mail_pages removed teams safety domains pages people policy)
   posthorn_e2e(console_${name} console/${name}_test.py)
 endforeach()
 # The longest begin first, also in the first run: else they run alone at the end.

@@ -19,6 +19,7 @@ class Request:
     role: str  # USER: for the own account, and HELPDESK for others.
     arguments: Json = dataclasses.field(default_factory=dict)
     role_for_others: str = HELPDESK
+    is_for_tokens: bool = True  # False: only a person with a right of its own may send it.
 
     def filled(self, **values: str) -> tuple[str, str, Json]:
         text = json.dumps(self.arguments)
@@ -60,6 +61,7 @@ REQUESTS = [
 
     Request("POST", "/migrations", DOMAIN_ADMIN, {"address": "{address}"}),
     Request("GET", "/migrations", HELPDESK, {"domains": ["{domain}"]}),
+    Request("GET", "/migrations/{address}/left-out", HELPDESK),
     Request("POST", "/migrations/{address}/finish", DOMAIN_ADMIN),
     Request("DELETE", ACCOUNT, DOMAIN_ADMIN),
     Request("GET", "/removed-accounts", DOMAIN_ADMIN, {"domains": ["{domain}"]}),
@@ -136,6 +138,16 @@ REQUESTS = [
     Request("PUT", ACCOUNT + "/role", ADMIN, {"role": HELPDESK}),
     Request("GET", "/roles", ADMIN),
 
+    Request("POST", "/holds", ADMIN, {"name": "{address}", "reason": "Case 17"}),
+    Request("GET", "/holds", ADMIN),
+    Request("POST", "/holds/{name}/lift", ADMIN, {"reason": "Case closed"}),
+    Request("POST", ACCOUNT + "/search-right", ADMIN, {"domains": ["{domain}"]}),
+    Request("GET", ACCOUNT + "/search-right", USER, role_for_others=ADMIN),
+    Request("GET", "/search-rights", ADMIN),
+    Request("POST", ACCOUNT + "/compliance/search", USER, role_for_others=ADMIN, is_for_tokens=False),
+    Request("POST", ACCOUNT + "/compliance/export", USER, role_for_others=ADMIN, is_for_tokens=False),
+    Request("DELETE", ACCOUNT + "/search-right", ADMIN),
+
     Request("POST", "/teams", DOMAIN_ADMIN, {"address": "{address}", "convert": True}),
     Request("PUT", ACCOUNT + "/acl/{user}", USER, {"rights": "lrs"}, role_for_others=DOMAIN_ADMIN),
     Request("PUT", ACCOUNT + "/group-acl/{group}", DOMAIN_ADMIN, {"rights": "lrs"}),
@@ -183,6 +195,8 @@ REQUESTS = [
     Request("DELETE", "/tokens/{name}", ADMIN),
     Request("GET", "/audit", DOMAIN_ADMIN, {"domains": ["{domain}"]}),
     Request("GET", "/status", ADMIN),
+    Request("GET", "/settings", ADMIN),
+    Request("GET", "/storage", ADMIN),
     Request("POST", "/reload", ADMIN),
     Request("GET", "/cluster", ADMIN),
     Request("GET", "/cluster/map", ADMIN),

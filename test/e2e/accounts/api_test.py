@@ -88,7 +88,8 @@ class DocumentTest(ApiCase):
             if (request.method, request.route) == ("DELETE", "/domains/{domain}"):
                 wait_until(lambda: not self.rows("user", "erasures"), "the erasure")
                 self.posthorn("alias", "remove", ART)
-            response = api.send(*request.filled(**values))
+            response = api.send(*request.filled(**values | ({"name": ANN} if request.route.endswith("/lift") else {})))
+            succeeds = request.is_for_tokens and request.route != "/cluster/force"  # No node is lost.
             with self.subTest(request=request):
                 self.assertEqual(response.status == 200, not request.route.endswith(REFUSED), response.body)
             answers.append({"route": request.route, "method": request.method.lower(), "status": response.status, "body": response.body})

@@ -117,8 +117,9 @@ class HoldTest(HoldCase):
         self.fails("legal hold", "user", "purge", ART, "--yes")
         self.posthorn("user", "undelete", ART, "--to", "art@b.test")
         self.fails("legal hold", "user", "erase", "art@b.test", "--yes")
-        self.posthorn("alias", "remove", ANN)
-        self.fails("legal hold", "domain", "remove", "a.test")
+        self.posthorn("domain", "add", "c.test")
+        self.hold("c.test")
+        self.fails("legal hold", "domain", "remove", "c.test")
 
         self.lift("a.test")
         self.posthorn("queue", "remove", quarantined["id"], "--yes")
