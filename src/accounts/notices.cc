@@ -25,7 +25,7 @@ namespace {
 
 constexpr std::size_t kChangesListedMax = 50;
 constexpr std::size_t kNoticeWindowsMax = 100'000;
-constexpr std::chrono::seconds kLastNoticesTakeMax{2};
+constexpr std::chrono::seconds kLastNoticesTakeMax{10};
 
 std::string DescribeChange(const ReportedChange& change, base::WallTime now) {
   const std::string by = change.by.starts_with("uid ") ? "an administrator on the server, " + change.by : change.by;

@@ -351,8 +351,17 @@ admin::Answer AccountService::RecheckSessions(admin::op::NodeRecheckSessions req
   const bool has_all = co_await parts_->authenticator->RecheckSessions([&request](const std::string& account) {
     return request.address.text().empty() || account == request.address.text();
   });
-  if (!has_all) co_return base::Error(base::Errc::kBusy, "the account cannot be read now");
-  co_return json::object();
+  if (has_all) co_return json::object();
+  if (!std::exchange(is_recheck_due_, true)) tasks_.Spawn(RecheckAllSessionsLater());
+  co_return base::Error(base::Errc::kBusy, "the account cannot be read now");
+}
+
+// A session must not outlive its permission because its account could not be read at that moment.
+Task<void> AccountService::RecheckAllSessionsLater() {
+  co_await async::Sleep(std::chrono::seconds(5));
+  is_recheck_due_ = false;
+  const bool has_all = co_await parts_->authenticator->RecheckSessions();
+  if (!has_all && !std::exchange(is_recheck_due_, true)) tasks_.Spawn(RecheckAllSessionsLater());
 }
 
 Task<void> AccountService::FollowDomains() {

@@ -75,6 +75,7 @@ class AccountService {
   async::Task<void> Spread(std::uint64_t revision);
   admin::Answer AwaitTable(admin::op::NodeAwaitTable request);
   admin::Answer RecheckSessions(admin::op::NodeRecheckSessions request);
+  async::Task<void> RecheckAllSessionsLater();
   async::Task<void> FollowDomains();
   async::Task<void> FollowDirectories();
   async::Task<void> WatchAdministratorSessions();
@@ -103,6 +104,7 @@ class AccountService {
   std::optional<admin::DomainUpkeep> domain_upkeep_;
   std::optional<Erasure> erasure_;
   std::optional<admin::api::ApiServer> api_;
+  bool is_recheck_due_ = false;
   async::TaskGroup tasks_;
 };
 

@@ -299,7 +299,7 @@ class ClusterTest(PolicyCase):
         self.assertEqual(sorted(statuses), [200, 404, 404])
         self.posthorn("policy", "set", "--second-factor", "inherit")
         self.passwd(BOB, PASSWORD)
-        self.assertEqual(self.subjects_of(BOB).count("The password was changed"), 2)
+        wait_until(lambda: self.subjects_of(BOB).count("The password was changed") == 2, "the notices", 60)
 
 
 if __name__ == "__main__":

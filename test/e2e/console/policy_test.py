@@ -73,10 +73,10 @@ class PolicyTest(ConsoleCase):
         self.press("Save")
         self.see("Loses a protocol", "dialog")
         self.press("Apply the policy")
-        self.see("Saved.")
+        self.see_no_more("Apply the policy", "dialog")
         self.judge_sizes("console-policy-account")
         self.browser.open(f"{self.url}#/accounts/{BOB}")
-        self.see("Messages an hour")
+        self.see("These settings are its own")
         self.judge_sizes("console-policy-person")
         effective = self.rows("policy", "show", "--account", BOB)[0]["effective"]
         self.assertEqual([effective[name] for name in ("mails_per_hour", "pop3", "forwarding")], [20, "forbidden", "forbidden"])

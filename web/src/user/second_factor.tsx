@@ -4,7 +4,7 @@ import type { NewFactor, SecondFactor } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { canUsePasskeys, createPasskey } from "../core/passkeys";
-import { myAddress } from "../core/session";
+import { loadSession, myAddress } from "../core/session";
 import { t } from "../core/texts";
 import { Copyable } from "../ui/action";
 import { ask, askToRemove, showDialog } from "../ui/dialog";
@@ -133,7 +133,8 @@ function Factors({ factor, isOwn }: { factor: SecondFactor; isOwn: boolean }) {
         askToRemove(
           title,
           t("factor.remove_text"),
-          (values) => api.post(`${ROUTE}/remove`, { ...credentials(values), name }),
+          // Without its last factor, the session may be able to do nothing but add one.
+          (values) => api.post(`${ROUTE}/remove`, { ...credentials(values), name }).then(loadSession),
           <CurrentPassword />,
         )
       }

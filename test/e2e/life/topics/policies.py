@@ -54,7 +54,7 @@ def inherit_policy(life: Life) -> None:
 
 
 def set_policy(site: Site, command: str, **arguments: str) -> None:
-    """It is repeated, as its warning advises, until every node has checked its sessions."""
+    """It is repeated until every node has checked its sessions."""
     def attempt() -> None:
         if site.command(command, **arguments)["silent_nodes"]:
             raise NotYet("a node has not checked its sessions")
