@@ -44,7 +44,10 @@ const liftHold = ({ id, name }: Hold) =>
 const holdColumns = (): Column<Hold>[] => [
   [t("holds.name"), (hold) => <Lines first={hold.name} second={word("hold", hold.kind)} />],
   [t("holds.reason"), (hold) => hold.reason],
-  [t("holds.since"), (hold) => <Lines first={formatTime(hold.placed_at)} second={hold.placed_by} />],
+  [
+    t("holds.since"),
+    (hold) => <Lines first={formatTime(hold.placed_at)} second={t("holds.by", { name: hold.placed_by })} />,
+  ],
 ];
 
 function HoldsCard() {
@@ -96,7 +99,15 @@ function RightsCard() {
         columns={[
           [t("common.address"), (right) => right.address],
           [t("page.domains"), (right) => right.domains.join(", ") || t("common.all")],
-          [t("holds.since"), (right) => <Lines first={formatTime(right.granted_at ?? "")} second={right.granted_by} />],
+          [
+            t("holds.since"),
+            (right) => (
+              <Lines
+                first={formatTime(right.granted_at ?? "")}
+                second={t("holds.by", { name: right.granted_by ?? "" })}
+              />
+            ),
+          ],
         ]}
         actions={(right) => <ActionButton run={() => revoke(right)}>{t("searchers.revoke")}</ActionButton>}
       />

@@ -116,8 +116,8 @@ export function MigrationPage() {
               ),
             ],
             [t("common.state"), (row) => <State row={row} />],
-            [t("migration.fetched"), (row) => formatNumber(row.mails), "number"],
             [t("migration.last_round"), ({ last_round }) => last_round && formatTime(last_round), "short"],
+            [t("migration.fetched"), (row) => formatNumber(row.mails), "number"],
           ]}
           actions={(row) => <Actions row={row} />}
         />

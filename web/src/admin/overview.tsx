@@ -77,9 +77,10 @@ function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
   return (
     <section class={`card health ${HEALTH_TONES[overall] ?? ""}`}>
       <h2>{word("health", lacksBackup && overall === "warning" ? "no_backup" : overall)}</h2>
-      {status && overall === health && !status.summary.endsWith("see the warnings.") && (
-        <p lang="en">{status.summary}</p>
-      )}
+      {status &&
+        (storage || health !== "ok") &&
+        overall === health &&
+        !status.summary.endsWith("see the warnings.") && <p lang="en">{status.summary}</p>}
       {backups?.isRecent && (
         <p>
           <a href="#/backups">{backups.text}</a>

@@ -101,7 +101,7 @@ export function SettingsPage() {
                 ...rowsOf(all, ["filter.enabled", "filter.suspect_at", "filter.held_at", "filter.digest"], onOrOff),
               ]}
             />
-            <SettingsCard title={t("settings.ports")} rows={rowsOf(all, PORT_KEYS)} />
+            <SettingsCard title={t("settings.ports")} text={t("settings.ports_text")} rows={rowsOf(all, PORT_KEYS)} />
           </>
         )}
       </Loaded>
