@@ -346,7 +346,7 @@ class FrontTest(ClusterCase):
                        "that it is missed", PATIENCE)
             self.assertIn("1 of the cluster's nodes did not answer", other.run("user", "remove", ALICE, "--yes").stderr)
             other.call("user.add", address=ALICE, password=PASSWORD)
-        self.assertEqual(rest_of(reader.file), "* BYE the password was changed\r\n")
+        self.assertEqual(rest_of(reader.file), "* BYE the account was removed\r\n")
 
     def test_a_certificate_that_is_renewed_at_one_node_is_shown_by_the_other(self):
         certificate, key = (pathlib.Path(self.folder, name) for name in ("cert.pem", "key.pem"))

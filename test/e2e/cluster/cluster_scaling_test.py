@@ -332,7 +332,7 @@ class SpreadTest(ClusterCase):
         self.assertEqual(refused.returncode, 1)
         for holder in holders:
             self.assertRegex(refused.stderr, rf"backup of node {lacking.number}, .* use a backup of .*node {holder.number} \(")
-        nodes[2].run("user", "remove", user, "--yes")
+        nodes[2].run("user", "remove", user, "--yes", "--purge")
         self.assertIn("restored 1 mails", ask(holders[0], user).stdout)
         self.assertEqual(self.inbox(nodes[2], user), {"before all backups": known[user]})
         self.assertIn("nothing to restore", ask(holders[1], user).stdout)

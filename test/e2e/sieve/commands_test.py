@@ -99,7 +99,7 @@ class Commands(SieveCase):
         self.settle()
         backups = os.path.join(self.node.folder, "backups")
         self.node.run("backup", backups)
-        self.node.run("user", "remove", ALICE, "--yes")
+        self.node.run("user", "remove", ALICE, "--yes", "--purge")
         self.node.run("restore", backups, "--account", ALICE)
         self.send("after")
         self.settle()
