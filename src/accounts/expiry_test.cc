@@ -3,6 +3,7 @@
 
 #include "accounts/api_tokens.h"
 #include "accounts/audit_log.h"
+#include "accounts/legal_hold.h"
 #include "base/checked_clock.h"
 #include "store/testing.h"
 
@@ -31,6 +32,21 @@ TEST_F(AccountExpiry, AJumpOfTheClockRemovesOnlyAuditEntriesThatAreReallyOld) {
   node_.Run(audit.Stop());
   ASSERT_EQ(left.size(), 1u);
   EXPECT_EQ(left[0].second.action, "new");
+}
+
+TEST_F(AccountExpiry, AuditEntriesAboutAHeldAccountStay) {
+  const store::AccountId alice = node_.AddAccount("alice@example.test").id;
+  node_.Do(mail_.ChangeValues(store::kSiteTableAccount, {PutRow(KeyOf(alice), LegalHold())}));
+  AuditLog audit({.executor = node_.executor(), .mail = &mail_, .clock = &clock_, .may_write = [] { return true; }});
+  audit.Start();
+  for (const char* const target : {"alice@example.test", "bob@example.test", "example.test", ""})
+    EXPECT_TRUE(node_.Run(audit.Add({.target = target}, std::chrono::minutes(1))));
+  node_.clock().Advance(days(40));
+  node_.Do(audit.RemoveOlderThan(days(30)));
+  const auto left = node_.Do(audit.List("", 10));
+  node_.Run(audit.Stop());
+  ASSERT_EQ(left.size(), 1u);
+  EXPECT_EQ(left[0].second.target, "alice@example.test");
 }
 
 TEST_F(AccountExpiry, ATokenWorksAgainWhenTheClockHasReturned) {

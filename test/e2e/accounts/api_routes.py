@@ -19,7 +19,6 @@ class Request:
     role: str  # USER: for the own account, and HELPDESK for others.
     arguments: Json = dataclasses.field(default_factory=dict)
     role_for_others: str = HELPDESK
-    is_for_tokens: bool = True  # False: only a person with a right of its own may send it.
 
     def filled(self, **values: str) -> tuple[str, str, Json]:
         text = json.dumps(self.arguments)
@@ -144,8 +143,8 @@ REQUESTS = [
     Request("POST", ACCOUNT + "/search-right", ADMIN, {"domains": ["{domain}"]}),
     Request("GET", ACCOUNT + "/search-right", USER, role_for_others=ADMIN),
     Request("GET", "/search-rights", ADMIN),
-    Request("POST", ACCOUNT + "/compliance/search", USER, role_for_others=ADMIN, is_for_tokens=False),
-    Request("POST", ACCOUNT + "/compliance/export", USER, role_for_others=ADMIN, is_for_tokens=False),
+    Request("POST", ACCOUNT + "/compliance/search", USER, role_for_others=ADMIN),
+    Request("POST", ACCOUNT + "/compliance/export", USER, role_for_others=ADMIN),
     Request("DELETE", ACCOUNT + "/search-right", ADMIN),
 
     Request("POST", "/teams", DOMAIN_ADMIN, {"address": "{address}", "convert": True}),

@@ -28,7 +28,8 @@ held_at = 8
 [migration]
 server = "imaps://localhost:1"
 """
-REFUSED = "/cluster/force", "/same-person", "/new-person"  # No node is lost, and no account waits.
+# No node is lost, no account waits, and no token has the right to search.
+REFUSED = "/cluster/force", "/same-person", "/new-person", "/compliance/search", "/compliance/export"
 NAMES = {"account": "ann@a.test", "selector": "s1", "name": "phone", "id": "0000000000000001", "node": "1"}
 ANN, ART, OTTO = "ann@a.test", "art@a.test", "otto@b.test"
 
@@ -89,7 +90,6 @@ class DocumentTest(ApiCase):
                 wait_until(lambda: not self.rows("user", "erasures"), "the erasure")
                 self.posthorn("alias", "remove", ART)
             response = api.send(*request.filled(**values | ({"name": ANN} if request.route.endswith("/lift") else {})))
-            succeeds = request.is_for_tokens and request.route != "/cluster/force"  # No node is lost.
             with self.subTest(request=request):
                 self.assertEqual(response.status == 200, not request.route.endswith(REFUSED), response.body)
             answers.append({"route": request.route, "method": request.method.lower(), "status": response.status, "body": response.body})

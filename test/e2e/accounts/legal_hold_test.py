@@ -267,8 +267,13 @@ class ClusterTest(HoldCase):
         others = self.without(self.nodes, coordinator)
         self.kill(coordinator, others)
         wait_until(lambda: self.node.run("hold", "add", OTTO, "--reason", "Case 18", check=False).returncode == 0, "the failover", 120)
+        # An erasure waits for the node that is down, and then for the hold.
+        self.posthorn("user", "erase", BOB, "--yes", "--no-wait")
+        self.hold("example.test")
         coordinator.start()
         settle(self.nodes)
+        wait_until(lambda: "legal hold" in coordinator.call("node.erasure")["trouble"], "the erasure to stop", 60)
+        self.assertIn(coordinator.number, self.node.call("user.erasures")["erasures"][0]["waits_for"])
 
         pages = [first]
         while "next" in pages[-1]:
