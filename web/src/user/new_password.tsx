@@ -3,6 +3,9 @@ import { useGet } from "../core/loading";
 import { t } from "../core/texts";
 import { Input, type Values } from "../ui/form";
 
+/** Where the server requires no length, the console still asks for this one. */
+const LENGTH_WITHOUT_POLICY = 8;
+
 export const NewPassword = ({ length = 0 }: { length?: number }) => (
   <>
     <Input
@@ -11,6 +14,7 @@ export const NewPassword = ({ length = 0 }: { length?: number }) => (
       hint={length > 0 ? t("security.new_hint_length", { count: length }) : t("security.new_hint")}
       type="password"
       autocomplete="new-password"
+      minLength={length > 0 ? undefined : LENGTH_WITHOUT_POLICY}
       required
     />
     <Input name="again" label={t("security.again")} type="password" autocomplete="new-password" required />
