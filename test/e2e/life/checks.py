@@ -3,13 +3,13 @@
 import collections
 import contextlib
 
-from life.clients import STRANGER, TEMPORARY, Imap, NotYet, Refused, expect_positive, smtp_session
+from life.clients import LOGIN_NOTICE, STRANGER, TEMPORARY, Imap, NotYet, Refused, call_api, expect_positive, smtp_session
 from life.model import FOLDERS, kind_of
 
 
 def check_all(site):
     for check in (queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, deleted_mail, forbidden_folders, ended_access,
-                  rules_and_delegates, recipients):
+                  tokens, logins_as_users, rules_and_delegates, recipients):
         site.persist(lambda: check(site, site.expected))
     site.in_transit.clear()
     site.assert_no_crash()
@@ -17,6 +17,7 @@ def check_all(site):
 
 def compare(site, what, found, expected):
     """Both are lists of tuples that begin with a mail."""
+    found = [row for row in found if row[0] != LOGIN_NOTICE]
     missing = sorted(set(expected) - set(found))
     unexpected = sorted(set(found) - set(expected))
     excused = site.resent | site.expected.discarded_twice
@@ -128,6 +129,32 @@ def ended_access(site, model):
         if address.startswith("user") and (address, site.node.process) not in site.refused_logins:
             assert is_refused(lambda: Imap(site.node, address).close()), f"{address} can log in"
             site.refused_logins.add((address, site.node.process))
+
+
+def tokens(site, model):
+    """Exactly those work whose creators have been administrators ever since."""
+    found = {row["name"]: row.get("creator") for row in site.command("token.list")["tokens"]}
+    expected = {name: model.accounts[creator].address for name, creator in model.tokens.items()}
+    assert found == expected, f"the tokens and their creators are {found}, and should be {expected}"
+    site.refused_tokens -= model.tokens.keys()
+    for name in site.tokens.keys() - site.refused_tokens:  # The throttle slows repeated refusals down.
+        has_ended = is_refused(lambda: call_api(site.node, site.tokens[name], "GET", "/me"))
+        assert has_ended == (name not in model.tokens), f"{name} {'has ended' if has_ended else 'still works'}"
+        if has_ended:
+            site.refused_tokens.add(name)
+
+
+def logins_as_users(site, model):
+    """A new second factor ends such a session only at the node's next recheck."""
+    for login, node in list(site.sessions):
+        user, _, administrator = login.partition("*")
+        if administrator and node is site.node and not model.may_log_in_as(administrator, user):
+            try:
+                site.sessions[login, node].read("INBOX")
+            except (Refused, *TEMPORARY):
+                site.sessions.pop((login, node)).close()
+            else:
+                raise NotYet(f"the session {login} still reads")
 
 
 def rules_and_delegates(site, model):

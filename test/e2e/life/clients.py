@@ -3,7 +3,9 @@
 import base64
 import contextlib
 import functools
+import http.client
 import imaplib
+import json
 import random
 import re
 import smtplib
@@ -17,6 +19,8 @@ PATIENCE = 240  # Seconds. Only a site that hangs should reach this, however bus
 PASSWORD = "posthorn"
 STRANGER = "stranger@remote.test"
 PORTS = {"smtp": 2525, "submission": 2587, "lmtp": 2024, "imap": 2143, "pop3": 2110, "http": 2080, "cluster": 7770}
+HTTPS_PORT = 2443
+LOGIN_NOTICE = "An administrator has logged in to your account"  # The model leaves these mails out.
 
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE  # The nodes' certificates are self-signed.
@@ -63,7 +67,7 @@ def identify(text):
     """Returns which mail this is, and checks that it is intact."""
     header, _, body = text.partition(b"\r\n\r\n")
     mail = re.search(rb"^Subject: ([^\r]*)", header, re.MULTILINE)[1].decode()
-    assert body == body_of(mail), f"{mail!r} is damaged, or nobody has sent it: {body[:600]}"
+    assert mail == LOGIN_NOTICE or body == body_of(mail), f"{mail!r} is damaged, or nobody has sent it: {body[:600]}"
     return mail
 
 
@@ -90,6 +94,17 @@ def smtp_session(node, protocol, sender=STRANGER):
         yield client
 
 
+def call_api(node, token, method, path, **arguments):
+    with contextlib.closing(http.client.HTTPSConnection(node.ip, HTTPS_PORT, timeout=PATIENCE, context=TLS)) as connection:
+        headers = {"Authorization": f"Bearer {token}"} if token else {}
+        connection.request(method, f"/api/v1{path}", json.dumps(arguments) if arguments else None, headers)
+        response = connection.getresponse()
+        body = response.read()
+    if response.status != 200:
+        raise (NotYet if response.status >= 500 or response.status == 429 else Refused)(f"{method} {path} got {response.status} {body}")
+    return json.loads(body)
+
+
 class Imap:
     """A session that is logged in."""
 
@@ -99,7 +114,7 @@ class Imap:
         try:
             self.client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             self.client.starttls(TLS)
-            self.do("login", address, PASSWORD)
+            self.do("login", f'"{address}"', PASSWORD)
         except Exception:
             self.close()
             raise

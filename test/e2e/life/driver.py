@@ -6,7 +6,7 @@ import pathlib
 import subprocess
 
 from fixtures.posthorn_node import POSTHORN, SESSION_THREADS
-from life.clients import PATIENCE, PORTS, TEMPORARY, Imap, NotYet, persist
+from life.clients import HTTPS_PORT, PATIENCE, PORTS, TEMPORARY, Imap, NotYet, persist
 from life.model import DOMAIN, Model
 
 # tools/ is on the path by posthorn_node.
@@ -23,6 +23,8 @@ control_socket = "{node.folder}/control.sock"
 session_threads = {threads}
 volume.size = "96MiB"
 mail.domains = ["{domain}"]
+public.listen_tls = ["{node.ip}:{https_port}"]
+console.enabled = false
 lmtp.networks = ["{network}.0/24"]
 auth.shared_networks = ["{network}.0/24"]
 limits.by_load = false
@@ -48,7 +50,7 @@ class SiteNode(WiredNode):
         super().__init__(number, folder, PORTS, network=NETWORK)
         self.data = os.path.join(folder, "data")
         listeners = [f'{name}.listen = ["{self.ip}:{port}"]\n' for name, port in PORTS.items() if is_clustered or name != "cluster"]
-        keys = CONFIG.format(node=self, domain=DOMAIN, network=NETWORK, threads=SESSION_THREADS)
+        keys = CONFIG.format(node=self, domain=DOMAIN, network=NETWORK, threads=SESSION_THREADS, https_port=HTTPS_PORT)
         pathlib.Path(self.config).write_text(keys + "".join(listeners))
         pathlib.Path(folder, "rules").write_text("spam 100 Subject: ^spam-\n")
 
@@ -81,6 +83,8 @@ class Site(contextlib.ExitStack):
         self.in_transit = set()  # Mail that was accepted in this step, and may still be in the queue.
         self.sessions = {}  # By address and node. They stay open, as those of mail programs do.
         self.refused_logins = set()
+        self.tokens = {}  # The text of each that was ever created, by its name.
+        self.refused_tokens = set()
 
     def __enter__(self):
         self.enter_context(bridge())

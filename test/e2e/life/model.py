@@ -103,6 +103,7 @@ class Model:
     outgoing: list[str] = field(default_factory=list)  # Mail for OUTSIDER.
     discarded_twice: set[str] = field(default_factory=set)
     second_factors_protect_mail: bool = False
+    tokens: dict[str, str] = field(default_factory=dict)  # The id of the creator, by the token's name.
 
     def people(self):
         return [account for account in self.accounts.values() if not account.is_team]
@@ -113,6 +114,19 @@ class Model:
 
     def needs_app_password(self, account):
         return account.must_have_second_factor or (account.has_second_factor and self.second_factors_protect_mail)
+
+    def administrators(self):
+        return [person for person in self.people() if person.role == "admin" and not person.is_locked]
+
+    def end_lapsed_tokens(self):
+        creators = {person.id for person in self.administrators()}
+        self.tokens = {name: creator for name, creator in self.tokens.items() if creator in creators}
+
+    def may_log_in_as(self, administrator, user):
+        """With the password alone. Both are addresses."""
+        return (administrator != user
+                and any(one.address == administrator and one in self.users() and not one.has_second_factor for one in self.administrators())
+                and any(one.address == user and not self.needs_app_password(one) for one in self.people()))
 
     def resolve(self, address, sender=None):
         """The accounts that get mail for this address from `sender`, who is None for a stranger. Empty: it is rejected."""

@@ -98,5 +98,6 @@ class Life:
 
     def step(self, *calls):
         """Adds a step, after which the site must match the model as it is now."""
+        self.model.end_lapsed_tokens()
         healthy = [node for node in self.nodes if node != self.impaired]
         self.steps.append(Step(self.draws, calls, self.one_of(healthy), self.one_of(healthy), copy.deepcopy(self.model)))

@@ -50,7 +50,7 @@ def back_up_and_prove(site, run):
     scope = ["--cluster"] if site.is_cluster else []
     site.runs[run] = json.loads(site.posthorn("backup", folder_of(site), *scope, "--keep", str(RUNS_KEPT), "--json"))["name"]
     with Site(os.path.join(site.folder, "drill"), len(site.nodes)) as drill:
-        drill.expected, drill.resent = site.expected, site.resent
+        drill.expected, drill.resent, drill.tokens = site.expected, site.resent, site.tokens
         try:
             restore(drill, folder_of(site), site.runs[run])
             check_all(drill)
