@@ -1,11 +1,13 @@
 """Access ends with its holder's own: logins as another user, console logins and tokens. And the two guided steps."""
 
+import base64
 import contextlib
 import imaplib
 import json
 import os
 import poplib
 import smtplib
+import socket
 import sys
 from collections.abc import Iterator
 
@@ -29,7 +31,9 @@ class AccessCase(OrganisationCase):
 
     def setUp(self) -> None:
         super().setUp()
-        self.start(more=f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]\n')
+        self.sieve_port = free_port()
+        sieve = f'[managesieve]\nlisten = ["127.0.0.1:{self.sieve_port}"]\n' if self.node_count == 1 else ""
+        self.start(more=f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]\n{sieve}')
         self.add(CAROL, DAVE)
         self.posthorn("role", "set", ALICE, "admin")
 
@@ -80,17 +84,22 @@ class LoginAsUserTest(AccessCase):
     def test_it_is_listed_for_both_accounts_in_each_protocol(self) -> None:
         login = f"{CAROL}*{ALICE}"
         with (self.imap(login) as imap, contextlib.closing(poplib.POP3(self.node.ip, self.node.ports["pop3"], 60)) as pop3,
-              contextlib.closing(smtplib.SMTP(self.node.ip, self.node.ports["submission"], "client.test", 60)) as smtp):
+              contextlib.closing(smtplib.SMTP(self.node.ip, self.node.ports["submission"], "client.test", 60)) as smtp,
+              socket.create_connection(("127.0.0.1", self.sieve_port), 60) as connection, connection.makefile("rb") as sieve):
+            connection.sendall(b'AUTHENTICATE "PLAIN" "%s"\r\n' % base64.b64encode(f"{CAROL}\0{ALICE}\0{PASSWORD}".encode()))
+            replies = (line[:2] for line in sieve if line.startswith((b"OK", b"NO")))
+            self.assertEqual([next(replies), next(replies)], [b"OK", b"OK"])  # The greeting, and the login.
             pop3.user(login)
             pop3.pass_(PASSWORD)
             smtp.login(login, PASSWORD)
             for account in ([], [ALICE], [CAROL]):
                 listed = [(row["address"], row["administrator"]) for row in self.rows("user", "sessions", *account)]
-                self.assertEqual(listed, [(CAROL, ALICE)] * 3)
+                self.assertEqual(listed, [(CAROL, ALICE)] * 4)
             self.assertIn(ALICE, self.posthorn("user", "sessions", CAROL))
-            self.assertEqual(self.rows("user", "kick", ALICE)[0]["sessions_ended"], 3)
+            self.assertEqual(self.rows("user", "kick", ALICE)[0]["sessions_ended"], 4)
             self.assertIn("BYE", rest_of(imap.file))
             self.assertEqual((rest_of(pop3.file), smtp.getreply()[0]), ("", 421))
+            self.assertNotIn("OK", rest_of(sieve))
 
     def test_a_password_alone_does_not_get_past_a_second_factor(self) -> None:
         def assert_needs_app_password(user: str) -> None:
