@@ -96,7 +96,7 @@ class DomainTest(DomainCase):
         self.posthorn("list", "add", "partners@a.test", "info@example.test")
         self.posthorn("role", "set", ALICE, "domain-admin", "--domain", "example.test")
         desk = client_with_role(self, "helpdesk", "--domain", "example.test")
-        self.deliver("before", ALICE)
+        self.deliver("before", ALICE, BOB)
         self.await_subjects(ALICE, "before")
         first = self.domain("example.test")["id"]
 
@@ -116,7 +116,7 @@ class DomainTest(DomainCase):
         self.assertEqual({row["address"]: (row["members"], row["owner"]) for row in self.rows("list", "list")},
                          {"partners@a.test": (["info@new.test"], ""), "staff@new.test": (["@new.test"], alice)})
         self.assertEqual(self.rows("alias", "show", bob)[0]["targets"], [bob, ANN])
-        self.assertEqual(len(desk.call("GET", "/trace", {"address": ALICE})["mails"]), 1)
+        self.assertEqual(len(desk.call("GET", "/trace", {"address": BOB})["mails"]), 1)
         recipients = [ALICE, alice, "info@example.test", "info@new.test", "anybody@example.test", "postmaster@example.test"]
         self.assertEqual({self.deliver(recipient, recipient) for recipient in recipients}, {250})
         self.assertEqual(self.submit("from an old client", BOB, "staff@example.test"), 250)

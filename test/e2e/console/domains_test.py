@@ -54,7 +54,7 @@ class DomainsTest(ConsoleCase):
         self.see("Waiting for a decision")
         self.judge_sizes("waiting-accounts")
         for address, answer in ((ANN, "Same person"), (BEN, "New person")):
-            self.fill_dialog(answer, {}, None, within=address)
+            self.browser.do("click", selector=f"tr:has-text('{address}') button:text-is('{answer}')")
             self.browser.do("click", selector="dialog button.primary")
             wait_until(lambda: not self.browser.count("dialog[open]"), "the end of the dialog")
         self.see_no_more("Waiting for a decision")
