@@ -181,6 +181,10 @@ function AccountFacts({ person }: { person: Person }) {
           <button onClick={() => edit(person)}>{t("common.edit")}</button>
           <button onClick={() => rename(person)}>{t("account.rename")}</button>
           {hasRole("admin") && <button onClick={() => setRole(person)}>{t("account.set_role")}</button>}
+          <button onClick={() => handOver(person)}>{t("account.hand_over")}</button>
+          <button class="danger" onClick={() => remove(person)}>
+            {t("common.remove")}
+          </button>
         </div>
       )}
     </Card>
@@ -191,7 +195,7 @@ function Steps({ person }: { person: Person }) {
   const isTeam = useGet("/accounts/{address}/acl", { address: person.address }).data?.team;
   const isOtherPerson = !isTeam && person.address !== myAddress();
   const steps = PERSON_STEPS.filter(({ role }) => isOtherPerson && hasRole(role));
-  if (steps.length === 0 && !hasRole("domain-admin")) return null;
+  if (steps.length === 0) return null;
   return (
     <Card title={t("account.changes")}>
       <div class="choices">
@@ -203,16 +207,6 @@ function Steps({ person }: { person: Person }) {
             <p>{word("step", `${name}_text`)}</p>
           </Fragment>
         ))}
-        {hasRole("domain-admin") && (
-          <>
-            <button onClick={() => handOver(person)}>{t("account.hand_over")}</button>
-            <p>{t("account.hand_over_text")}</p>
-            <button class="danger" onClick={() => remove(person)}>
-              {t("common.remove")}
-            </button>
-            <p>{t("account.remove_text")}</p>
-          </>
-        )}
       </div>
     </Card>
   );

@@ -6,8 +6,9 @@ import { goTo, route } from "../core/route";
 import { hasRole } from "../core/session";
 import { useStore } from "../core/store";
 import { t } from "../core/texts";
+import { ColleagueInput } from "../ui/colleagues";
 import { ask, askToRemove } from "../ui/dialog";
-import { AddressInput, Input } from "../ui/form";
+import { Input } from "../ui/form";
 import { Card, Facts, Page } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { DnsCard, KeysCard } from "./domain_dns";
@@ -45,7 +46,7 @@ const edit = (domain: Domain) =>
             initial={domain.aliases_max || ""}
           />
         </div>
-        <AddressInput
+        <ColleagueInput
           name="archive"
           label={t("domain.archive")}
           hint={t("domain.archive_hint")}

@@ -20,7 +20,8 @@ const itemList = (items: Item[]) => (
   <ul class="items">
     {items.map(({ text, href, note }, index) => (
       <li key={index}>
-        {href ? <a href={href}>{text}</a> : text} {note && <span class="muted small">{note}</span>}
+        {href ? <a href={href}>{text}</a> : text}
+        {note && <div class="muted small">{note}</div>}
       </li>
     ))}
   </ul>
@@ -70,7 +71,7 @@ export function Rights({ overview: { address, reaches, grants, groups } }: { ove
       .filter(({ team }) => team === isTeam)
       .map(({ owner, rights, folder }) => ({
         text: owner,
-        href: path`#/accounts/${owner}/folders`,
+        href: isTeam ? path`#/teams/${owner}` : path`#/accounts/${owner}/folders`,
         note: grantNote(rights, folder),
       }));
   const href = path`#/accounts/${address}/folders`;
@@ -97,7 +98,8 @@ export function Devices({ overview }: { overview: Overview }) {
     text: word("protocol", protocol),
     note: [client, administrator && t("logins.by", { name: administrator })].filter(Boolean).join(" · "),
   }));
-  if (overview.console_logins > 0) sessions.unshift({ text: t("protocol.web"), note: `× ${overview.console_logins}` });
+  if (overview.console_logins > 0)
+    sessions.unshift({ text: t("protocol.web"), note: t("person.logins", { count: overview.console_logins }) });
   const tokens = (rows: Overview["tokens"]) =>
     rows.map(({ name, role, last_used }) => ({ text: name, note: `${word("role", role)} · ${lastUse(last_used)}` }));
   return (

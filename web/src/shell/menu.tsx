@@ -1,6 +1,8 @@
 // The links of the navigation, in groups that can be folded. The browser remembers which ones are.
+import { useEffect, useRef } from "preact/hooks";
 import { formatNumber } from "../core/format";
 import { useLoading } from "../core/loading";
+import { hasRole } from "../core/session";
 import { word } from "../core/texts";
 import { Icon } from "../ui/icon";
 import { USER_PAGES } from "../user/pages";
@@ -8,11 +10,19 @@ import { type AdminPage, GROUPS, permittedPages } from "./pages";
 
 type Link = Pick<AdminPage, "name" | "icon" | "count">;
 
+/** So that the menu fits a laptop's screen. */
+const FOLDED_AT_FIRST = ["security", "server", "mine"];
+
 function MenuLink({ link: { name, icon, count }, current }: { link: Link; current: string }) {
   const { data = 0 } = useLoading(count && name, async () => count?.());
+  const isCurrent = name === current;
+  const element = useRef<HTMLLIElement>(null);
+  useEffect(() => {
+    if (isCurrent) element.current?.scrollIntoView({ block: "nearest" });
+  }, [isCurrent]);
   return (
-    <li>
-      <a href={`#/${name}`} aria-current={name === current ? "page" : undefined}>
+    <li ref={element}>
+      <a href={`#/${name}`} aria-current={isCurrent ? "page" : undefined}>
         <Icon name={icon} />
         {word("page", name)}
       </a>
@@ -30,14 +40,15 @@ function Group({ name, links, current }: { name: string; links: Link[]; current:
       ))}
     </ul>
   );
-  if (name === "start") return list;
+  if (name === "start" || !hasRole("helpdesk")) return list;
   const key = `folded.${name}`;
+  const isFolded = (localStorage.getItem(key) ?? String(FOLDED_AT_FIRST.includes(name))) === "true";
+  const remember = (summary: HTMLElement) => localStorage.setItem(key, String(summary.closest("details")?.open));
   return (
-    <details
-      open={localStorage.getItem(key) !== "true" || links.some((link) => link.name === current)}
-      onToggle={(event) => localStorage.setItem(key, String(!event.currentTarget.open))}
-    >
-      <summary class="small">{word("group", name)}</summary>
+    <details open={!isFolded || links.some((link) => link.name === current)}>
+      <summary class="small" onClick={(event) => remember(event.currentTarget)}>
+        {word("group", name)}
+      </summary>
       {list}
     </details>
   );

@@ -60,6 +60,7 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "migration", group: "people", icon: "import", role: "helpdesk", page: MigrationPage },
   { name: "removed", group: "people", icon: "trash", role: "domain-admin", page: RemovedPage },
 
+  { name: "domains", group: "mail", icon: "globe", role: "helpdesk", page: DomainsPage, detail: DomainDetail },
   { name: "queue", group: "mail", icon: "queue", role: "helpdesk", page: QueuePage, count: countWaiting },
   { name: "quarantine", group: "mail", icon: "quarantine", role: "helpdesk", page: QuarantinePage, count: countQuarantined },
   { name: "trace", group: "mail", icon: "route", role: "helpdesk", page: TracePage },
@@ -72,7 +73,6 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "tokens", group: "security", icon: "key", role: "admin", page: TokensPage },
   { name: "audit", group: "security", icon: "document", role: "domain-admin", page: AuditPage },
 
-  { name: "domains", group: "server", icon: "globe", role: "helpdesk", page: DomainsPage, detail: DomainDetail },
   { name: "cluster", group: "server", icon: "server", role: "admin", page: ClusterPage },
   { name: "backups", group: "server", icon: "backup", role: "admin", page: BackupsPage },
   { name: "settings", group: "server", icon: "settings", role: "admin", page: SettingsPage },

@@ -1,6 +1,6 @@
 // The list of suggestions below a text field, with the keys of the ARIA pattern "combobox".
 import type { ComponentChildren } from "preact";
-import { useEffect, useId, useState } from "preact/hooks";
+import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../core/texts";
 import { Icon, type IconName } from "./icon";
 import { Lines } from "./layout";
@@ -38,6 +38,15 @@ interface Source {
   noMatch?: string;
 }
 
+/** A dialog would cut the list off, so there it is placed in the window: below its field, or else above it. */
+function escapeDialog(list: HTMLElement | null): void {
+  if (!list?.parentElement || !list.closest("dialog")) return;
+  const { top, bottom, left, width } = list.parentElement.getBoundingClientRect();
+  Object.assign(list.style, { position: "fixed", left: `${left}px`, width: `${width}px` });
+  const height = list.offsetHeight + 8;
+  list.style.top = `${bottom + height > innerHeight && top > height ? top - height : bottom}px`;
+}
+
 export function useSuggestions({ find, choose, noMatch }: Source): Suggesting {
   const id = useId();
   const [text, setText] = useState("");
@@ -61,6 +70,9 @@ export function useSuggestions({ find, choose, noMatch }: Source): Suggesting {
       clearTimeout(timer);
     };
   }, [text, find, noMatch]);
+
+  const element = useRef<HTMLUListElement>(null);
+  useLayoutEffect(() => escapeDialog(element.current));
 
   const rows = text === "" ? [] : (found?.rows ?? []);
   const isOpen = rows.length > 0;
@@ -103,6 +115,7 @@ export function useSuggestions({ find, choose, noMatch }: Source): Suggesting {
     // A press on the list must not take the focus from the field, which would close the list before the click.
     list: isOpen ? (
       <ul
+        ref={element}
         id={id}
         class="suggestions"
         role="listbox"

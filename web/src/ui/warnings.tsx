@@ -5,17 +5,26 @@ import { t } from "../core/texts";
 import { type Warning, warnings, warningText } from "../core/warnings";
 import { Icon } from "./icon";
 
+interface Props {
+  list?: Warning[];
+  title?: string;
+  children?: ComponentChildren;
+}
+
 /** For the warnings of something that is read or previewed. Those of a change appear by themselves. */
-export function Warnings({ list = [], children }: { list?: Warning[]; children?: ComponentChildren }) {
+export function Warnings({ list = [], title, children }: Props) {
   if (list.length === 0) return null;
   return (
     <div class="notice warning warnings">
       <Icon name="warning" />
-      <ul lang="en">
-        {list.map(warningText).map((text) => (
-          <li key={text}>{text}</li>
-        ))}
-      </ul>
+      <div>
+        {title && <strong>{title}</strong>}
+        <ul lang="en">
+          {list.map(warningText).map((text) => (
+            <li key={text}>{text}</li>
+          ))}
+        </ul>
+      </div>
       {children}
     </div>
   );
@@ -32,7 +41,7 @@ export function RecentWarnings() {
   useEffect(() => () => warnings.set([]), []);
   return (
     <div ref={element} id="warnings" role="status">
-      <Warnings list={list}>
+      <Warnings list={list} title={t("common.done_but")}>
         <button onClick={() => warnings.set([])}>{t("common.dismiss")}</button>
       </Warnings>
     </div>
