@@ -79,8 +79,8 @@ class AdminWeekTest(ConsoleCase):
         self.assertTrue(self.logs_in("new@shop.test", "first day"))
 
     def make_team_list_and_alias(self):
-        self.go("Accounts")
-        self.do_dialog("Add a team mailbox", {"Email address": TEAM, "Members": f"{ANN}\n{ART}"}, "Create")
+        self.go("Teams")
+        self.do_dialog("Add a team", {"Address": TEAM, "Members": f"{ANN}\n{ART}"}, "Create")
         self.see(ART, "table")
         self.go("Mailing lists")
         self.do_dialog("Add a mailing list", {"Address": STAFF, "Members": f'"Lee, Ann" <{ANN}>; {EVE}'})
@@ -212,7 +212,7 @@ class AdminWeekTest(ConsoleCase):
         self.log_in(ANN)
         self.see("The last 24 hours of shop.test")
         self.assertRegex(self.browser.text("main"), r"\b6 in, 2 out")
-        self.assertNotIn("Cluster", self.browser.text("#menu"))
+        self.assertEqual(self.browser.count("#menu a[href='#/cluster']"), 0)
         for page, own in (("Overview", "shop.test"), ("Accounts", EVE_MARRIED), ("Domains", "shop.test"), ("Aliases", EVE),
                           ("Mailing lists", STAFF), ("Queue", "Offer of the shop"), ("Quarantine", "is empty"), ("Trace", "To all"),
                           ("Spam filter", "held_mail"), ("DMARC and TLS reports", "192.0.2.10"), ("Audit log", "Rename an account")):

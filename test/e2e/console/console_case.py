@@ -119,7 +119,10 @@ class ConsoleCase(SiteCase):
 
     def go(self, *links):
         """Through the menu, and then through links of the page."""
-        self.browser.do("click", selector=f'#menu a:text-is("{links[0]}")')
+        link = f'a:text-is("{links[0]}")'
+        if self.browser.count(folded := f"#menu details:not([open]):has({link}) > summary"):
+            self.browser.do("click", selector=folded)
+        self.browser.do("click", selector=f"#menu {link}")
         self.see(links[0], "h1")
         for name in links[1:]:
             self.browser.do("click", selector=f'main a:text-is("{name}")')

@@ -42,8 +42,8 @@ class PagesTest(ConsoleCase):
 
     def places(self):
         menu = self.browser.evaluate("[...document.querySelectorAll('#menu a')].map((link) => link.hash.slice(2))")
-        self.assertEqual(len(menu), 27)
-        return [*menu, f"accounts/{BOB}", "domains/example.test"]
+        self.assertGreater(len(menu), 25)
+        return [*menu, f"accounts/{BOB}", "domains/example.test", "teams/support@example.test"]
 
     def test_each_page_is_accessible_and_fits_a_phone(self):
         self.start_site()

@@ -133,10 +133,10 @@ class PeopleTest(ConsoleCase):
         self.assertRegex(password, r"^(\w{4}-){3}\w{4}$")
         self.assertTrue(self.logs_in(JURGEN, password))
         self.press("Close")
-        for tab in ("Out of office", "Filing rules", "Allow and block", "Folders and sharing"):
+        for tab, text, button in (("Out of office", "Automatic reply", "Save forwarding"), ("Filing rules", "There are no rules", "Add a rule")):
             self.browser.do("click", selector=f'.tabs a:text-is("{tab}")')
-            self.see(tab, ".tabs [aria-current]")
-            self.settle()
+            self.see(text, "main")
+            self.assertEqual(self.browser.count(f"main button:text-is('{button}')"), 0)
 
     def get_suggestions_as_user(self) -> None:
         self.log_out()

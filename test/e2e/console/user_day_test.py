@@ -25,7 +25,7 @@ class UserDayTest(ConsoleCase):
         self.add(CAROL)
         self.posthorn("user", "quota", BOB, "--bytes", "200KiB")
         self.log_in(BOB)
-        self.assertNotIn("Administration", self.browser.text("#menu"))
+        self.assertNotIn("Accounts", self.browser.text("#menu"))
         for step in (self.set_up_a_client, self.file_by_rules, self.look_for_mail, self.get_mail_back, self.block_a_sender,
                      self.share_a_folder, self.go_away, self.change_the_password, self.add_an_authenticator_app, self.add_a_passkey,
                      self.look_at_logins):
