@@ -9,7 +9,7 @@ from life.model import FOLDERS, kind_of
 
 def check_all(site):
     for check in (queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, deleted_mail, forbidden_folders, ended_access,
-                  tokens, logins_as_users, rules_and_delegates, recipients):
+                  tokens, logins_as_users, rules_and_delegates, holds, recipients):
         site.persist(lambda: check(site, site.expected))
     site.in_transit.clear()
     site.assert_no_crash()
@@ -99,6 +99,20 @@ def deleted_mail(site, model):
         rows = site.rows("undelete.list", "items", address=account.address)
         found = [(row["subject"], row["folder"]) for row in rows]
         compare(site, f"the deleted mail of {account.address}", found, [(mail, copy.folder) for mail, copy in account.deleted.items()])
+
+
+def holds(site, model):
+    """A search across mailboxes finds all that a held account has, or has deleted."""
+    held = [account for account in model.accounts.values() if account.is_held]
+    expected = [(account.address, "account") for account in held]
+    expected += [(removal.account.address, "removed_account") for removal in model.removals.values() if removal.account.is_held]
+    found = [(row["name"], row["kind"]) for row in site.rows("hold.list", "holds")]
+    assert sorted(found) == sorted(expected), f"the holds are {found}, and should be {expected}"
+    for account in held:
+        rows = site.rows("compliance.search", "mails", accounts=[account.address])
+        found = [(row["subject"], row["is_deleted"]) for row in rows if not row["is_of_removed_account"]]
+        compare(site, f"the search in {account.address}", found,
+                [(mail, False) for mail in account.mails] + [(mail, True) for mail in account.deleted])
 
 
 def is_refused(attempt):

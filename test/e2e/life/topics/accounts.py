@@ -52,6 +52,7 @@ def remove(life):
 def erase(life):
     ensure_health(life)  # An erasure waits for every node.
     account = take_leaver(life)
+    require(not account.is_held)
     del life.model.removals[account.id]
     others = [*life.model.accounts.values(), *(removal.account for removal in life.model.removals.values())]
     kept = {mail for other in others for mail in other.mails | other.deleted} | set(life.model.outgoing)

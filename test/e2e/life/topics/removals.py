@@ -42,6 +42,7 @@ def undelete_account(life: Life) -> None:
 @operation()
 def purge(life: Life) -> None:
     account = life.model.removals.pop(one_removal(life).account.id).account
+    require(not account.is_held)
     life.step(Call(command_on_removed, "user.purge", account.address, account.id))
 
 
