@@ -78,7 +78,7 @@ class LoginAsUserTest(AccessCase):
                 with self.subTest(name), self.ending(f"{CAROL}*{administrator}"):
                     (result,) = self.rows(*(word.format(administrator) for word in words)) if name != "reset" else [
                         self.node.call("user.passwd", address=administrator, password=NEW_PASSWORD)]
-                    self.assertEqual(result.get("sessions_ended", 1), 1)
+                    self.assertEqual(result["sessions_ended"], 1)
             self.assertEqual(own.noop()[0], "OK")
 
     def test_it_is_listed_for_both_accounts_in_each_protocol(self) -> None:
@@ -139,6 +139,9 @@ class LoginAsUserInClusterTest(AccessCase):
 
 
 class TokenTest(AccessCase):
+    def created_by(self, creator: str) -> list[Json]:
+        return self.rows("token", "list", "--creator", creator)
+
     def test_a_token_ends_with_its_creators_access(self) -> None:
         independent = ApiClient(self, self.posthorn("token", "add", "independent", "admin").strip())
         self.token_by(independent, "rotated")
@@ -150,10 +153,12 @@ class TokenTest(AccessCase):
             self.posthorn("role", "set", creator, "admin")
             first = self.token_by(self.log_in(creator), "first")
             tokens = [first, self.token_by(first, "second"), self.token_by(first, "third", role="user", address=BOB)]
-            self.assertEqual([self.works(token) for token in tokens], [True] * 3)
-            listed = self.rows("token", "list", "--creator", creator)
-            self.assertEqual([(row["name"], row["creator"], row.get("parent"), "last_used" in row) for row in listed],
-                             [("first", creator, None, True), ("second", creator, "first", True), ("third", creator, "first", True)])
+            # A slow node leaves a use unrecorded.
+            wait_until(lambda: all(map(self.works, tokens)) and all("last_used" in row for row in self.created_by(creator)),
+                       "the last use")
+            listed = self.created_by(creator)
+            self.assertEqual([(row["name"], row["creator"], row.get("parent")) for row in listed],
+                             [("first", creator, None), ("second", creator, "first"), ("third", creator, "first")])
             self.posthorn(*(word.format(creator) for word in commands[0]))
             self.assertIn("first, second, third", self.warnings)
             for words in commands[1:]:

@@ -284,7 +284,7 @@ export function AccountPage({ subject: address }: { subject: string }) {
     <Page
       title={person?.name || address}
       subtitle={subtitle}
-      actions={person && isTeam === false && <MainActions person={person} />}
+      actions={person && isTeam === false && Step === Manage && <MainActions person={person} />}
     >
       <Tabs address={address} current={tab} />
       <Loaded from={loading}>{(its) => (UserPage ? <UserPage address={its.address} /> : <Step person={its} />)}</Loaded>

@@ -98,7 +98,7 @@ export function GuidedStep<Report extends StepReport>(props: Props<Report>) {
       </div>
       {shown?.report.dry_run && (
         <div class="form">
-          <h3>{t("step.will_do")}</h3>
+          <h3 class="step-title">{t("step.will_do")}</h3>
           <Actions report={shown.report} />
           <Warnings list={shown.report.warnings} />
           {state.isBusy && progress}
@@ -111,7 +111,11 @@ export function GuidedStep<Report extends StepReport>(props: Props<Report>) {
       )}
       {shown && !shown.report.dry_run && (
         <div class="form" role="status">
-          {shown.report.failed ? <Notice tone="bad">{t("step.failed")}</Notice> : <h3>{t("step.done")}</h3>}
+          {shown.report.failed ? (
+            <Notice tone="bad">{t("step.failed")}</Notice>
+          ) : (
+            <h3 class="step-title">{t("step.done")}</h3>
+          )}
           {outcome?.(shown.report)}
           <Actions report={shown.report} />
           {state.error !== undefined && <Failure error={state.error} />}

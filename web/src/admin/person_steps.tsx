@@ -50,12 +50,11 @@ export function OffboardStep({ person: { address } }: { person: Person }) {
         ]}
         onChoice={(choice) => setKept(choice === "keep")}
       />
-      <ColleagueInput name="hand_over_to" label={t("step.hand_over_to")} hint={t("step.optional")} required={false} />
-      {isKept && (
-        <ColleagueInput name="share_with" label={t("step.share_with")} hint={t("step.optional")} required={false} />
-      )}
-      <ColleagueInput name="forward_to" label={t("step.forward_to")} hint={t("step.optional")} required={false} />
-      {isKept && <TextArea name="reply" label={t("step.reply")} hint={t("step.optional")} />}
+      <p class="muted">{t("step.optional")}</p>
+      <ColleagueInput name="hand_over_to" label={t("step.hand_over_to")} required={false} />
+      {isKept && <ColleagueInput name="share_with" label={t("step.share_with")} required={false} />}
+      <ColleagueInput name="forward_to" label={t("step.forward_to")} required={false} />
+      {isKept && <TextArea name="reply" label={t("step.reply")} />}
     </GuidedStep>
   );
 }
