@@ -114,13 +114,12 @@ class RoundTripTest(OrganisationCase):
         self.api.call("PUT", self.account + "/quota", shown | {"bytes_max": 2 << 20}, status=422)
         self.assertEqual(self.api.call("GET", self.account), shown)
 
-    def test_a_role_for_a_removed_domain_can_be_sent_back(self) -> None:
+    def test_a_role_for_a_removed_domain_does_not_come_back(self) -> None:
         self.posthorn("domain", "add", "former.test")
         role = self.api.call("PUT", self.account + "/role", {"role": "helpdesk", "domains": ["former.test"]})
         self.posthorn("domain", "remove", "former.test")
-        self.assertIn(role, self.api.call("GET", "/roles")["roles"])
-        self.api.call("PUT", self.account + "/role", role)
-        self.api.call("PUT", self.account + "/role", role | {"role": "domain-admin"}, status=404)
+        self.assertNotIn(role, self.api.call("GET", "/roles")["roles"])
+        self.api.call("PUT", self.account + "/role", role, status=404)
 
     def test_a_removed_archive_can_be_sent_back(self) -> None:
         route = "/domains/example.test"

@@ -7,7 +7,7 @@ import { useGet, useRefreshEvery } from "../core/loading";
 import { t } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { Form, Input } from "../ui/form";
-import { Card, Figures, Notice, Page } from "../ui/layout";
+import { Card, Facts, Notice, Page } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Warnings } from "../ui/warnings";
 
@@ -46,8 +46,8 @@ function Preview({ plan, cancel }: { plan: DomainRename; cancel: () => void }) {
     <>
       <Card title={t("domain_rename.preview", names)}>
         <div class="form">
-          <Figures
-            figures={[
+          <Facts
+            facts={[
               [t("page.accounts"), formatNumber(plan.accounts)],
               [t("page.aliases"), formatNumber(plan.aliases ?? 0)],
               [t("page.lists"), formatNumber(plan.lists ?? 0)],

@@ -11,6 +11,7 @@ const SUGGESTIONS_MAX = 6;
 const LAST_ENTRY = /[^\s,;，；、][^\n,;，；、]*$/;
 
 async function findColleagues(text: string): Promise<Suggestion[]> {
+  if (text.startsWith("@")) return []; // It stands for a whole domain.
   const people = hasRole("helpdesk")
     ? (await api.get("/people", { search: text, sort: "match", limit: SUGGESTIONS_MAX })).accounts
     : (await api.get("/accounts/{address}/colleagues", { address: myAddress(), search: text })).colleagues;
