@@ -122,7 +122,8 @@ class OwnerTest(HistoryCase):
         self.give_ann_a_past()
         self.posthorn("user", "remove", ANN, "--yes", "--purge")
         self.add(ANN)
-        self.node.change_config("[deliver]\n", '[queue]\nlifetime = "1s"\n[deliver]\n')
+        with open(self.node.config, "a") as config:
+            config.write("[queue]\nlifetime = 1\n")
         self.posthorn("reload")
         wait_until(lambda: any("My claim" in mail.as_string() for mail in self.mails(ALICE).values()), "the bounce", 60)
         self.await_subjects(ANN)
@@ -181,7 +182,7 @@ class OwnerTest(HistoryCase):
         self.assertEqual(subjects_in(self.node.call("mail.find", address=ANN, state="delivered")), {"Urgent order"})
 
         self.receive("Urgent evidence", ANN)
-        self.node.call("hold.add", name=ANN)
+        self.node.call("hold.add", name=ANN, reason="A dispute")
         refusal = self.log_in(ANN).send("DELETE", f"/quarantine/{self.queued('Urgent evidence')['id']}", {"address": ANN})
         self.assertEqual((refusal.status, "hold" in json.dumps(refusal.body)), (403, False))
 

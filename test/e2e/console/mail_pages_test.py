@@ -18,11 +18,6 @@ class MailPagesTest(ConsoleCase):
     def await_rows(self, selector: str, count: int) -> None:
         wait_until(lambda: not self.browser.count(".loading") and self.browser.count(selector) == count, f"{count} of {selector}", 60)
 
-    def take_pictures(self, name: str) -> None:
-        for width in (390, 1366):
-            self.browser.do("resize", scheme="light", width=width, height=768)
-            self.browser.picture(f"mail-pages-{name}-{width}", whole=True)
-
     def fill_mailbox(self) -> None:
         for subject in ("Minutes of Monday", "You won the lottery", "Urgent: delivery date", LONG_SUBJECT):
             self.receive(subject, BOB)
@@ -38,7 +33,7 @@ class MailPagesTest(ConsoleCase):
         self.assertEqual(self.browser.count("main .badge"), 1)
         self.assertEqual(self.browser.count("main .primary"), 0)
         self.assertLess(self.browser.evaluate("Math.max(...[...document.querySelectorAll('.subject')].map((s) => s.offsetHeight))"), 60)
-        self.take_pictures("quarantine")
+        self.judge_sizes("mail-pages-quarantine")
         self.fill_dialog("Release", {}, "Cancel", within="invoice")
         self.do_dialog("Delete", {}, "Delete", within="invoice")
         self.await_rows("tbody tr", 2)
@@ -49,7 +44,7 @@ class MailPagesTest(ConsoleCase):
 
     def filter_by_state(self) -> None:
         self.go("Where is my mail?")
-        self.take_pictures("where")
+        self.judge_sizes("mail-pages-where")
         for state, subject in (("In Junk", "lottery"), ("Quarantined", "chosen"), ("Deleted", "invoice"), ("Sent", "Our offer")):
             self.enter({"State": state})
             self.await_rows(".mails > li", 1)
@@ -58,7 +53,7 @@ class MailPagesTest(ConsoleCase):
     def see_one_name_for_the_state(self) -> None:
         self.go("Queue")
         self.see("Quarantined", "tr:has-text('chosen')")
-        self.take_pictures("queue")
+        self.judge_sizes("mail-pages-queue")
         self.browser.do("click", selector="tr:has-text('chosen') a")
         self.see("Quarantined", ".timeline")
         self.assertNotIn("On hold", self.browser.text("main"))
@@ -70,7 +65,7 @@ class MailPagesTest(ConsoleCase):
         self.browser.do("click", selector="summary:has-text('Change a quota')")
         self.see("Storage limit", "details[open]")
         self.assertNotIn("{", self.browser.text("tbody"))
-        self.take_pictures("audit")
+        self.judge_sizes("mail-pages-audit")
         today = datetime.date.today()
         self.enter({"Last day": str(today - datetime.timedelta(days=3))})
         self.see("Nothing matches")

@@ -155,6 +155,18 @@ class UndeleteTest(Comparison):
         with MailboxUser(self.node, ALICE) as alice:
             self.assertEqual((alice.subjects("INBOX"), alice.subjects("Trash")), (["kept", "old news"], []))
 
+    def test_no_retention_rule_applies_to_the_junk_of_an_archive(self):
+        alice = self.start(top="retention.trash_days = 30\nretention.junk_days = 30")
+        self.node.run("domain", "set", "example.test", "--archive", ALICE)
+        for folder in ("Junk", "Trash"):
+            alice.add(folder, "old news")
+        self.node.change_config("trash_days = 30", "trash_days = 20")
+        self.node.run("reload")
+        # A round takes the folders in the order of their names, and notes each that it will expire.
+        wait_until(lambda: "retention/" in self.node.run("user", "values", ALICE).stdout, "that a rule has seen a message")
+        noted = re.findall(r"retention/(\d+)", self.node.run("user", "values", ALICE).stdout)
+        self.assertEqual(noted, re.findall(r"UIDVALIDITY (\d+)", str(alice.imap.status("Trash", "(UIDVALIDITY)"))))
+
 
 if __name__ == "__main__":
     run_tests()

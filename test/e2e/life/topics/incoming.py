@@ -41,6 +41,20 @@ def release_from_quarantine(life):
     life.step(Call(release, account.address, mail))
 
 
+@operation()
+def delete_from_quarantine(life):
+    account, mail = life.one_of((account, mail) for account in life.model.accounts.values() for mail in account.quarantine
+                                if not account.is_held)
+    account.quarantine.remove(mail)
+    life.step(Call(decide_on_quarantined, "quarantine.delete", account.address, mail))
+
+
+@operation()
+def look_for_inherited_mail(life):
+    account = life.one_of(account for account in life.model.accounts.values() if "@" not in account.id)
+    life.step(Call(expect_no_older_history, account.address, account.id))
+
+
 @operation(weight=2)
 def sieve(life):
     account = life.one_of(life.model.accounts.values())
@@ -92,9 +106,21 @@ def send(site, protocol, mail, recipients, sender=STRANGER):
 
 def release(site, address, mail):
     site.in_transit.add(mail)
+    decide_on_quarantined(site, "quarantine.release", address, mail)
+
+
+def decide_on_quarantined(site, command, address, mail):
     for row in site.persist(lambda: list_quarantine(site, address, [mail])):
         if row["subject"] == mail:
-            site.command("quarantine.release", id=row["id"], address=address)
+            site.command(command, id=row["id"], address=address)
+
+
+def expect_no_older_history(site, address, account):
+    """Of an account at a reused address. Names are numbered in the order in which mails and accounts are made."""
+    for row in site.command("mail.find", address=address)["mails"]:
+        kind, _, number = row["subject"].partition("-")
+        if kind in GOOD_KINDS and "folder" not in row:
+            assert int(number) > int(account.rpartition("-")[2]), f"{address} sees a predecessor's mail: {row}"
 
 
 def put_script(site, address, action):
