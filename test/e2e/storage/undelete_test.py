@@ -165,7 +165,7 @@ class UndeleteTest(Comparison):
         # A round takes the folders in the order of their names, and notes each that it will expire.
         wait_until(lambda: "retention/" in self.node.run("user", "values", ALICE).stdout, "that a rule has seen a message")
         noted = re.findall(r"retention/(\d+)", self.node.run("user", "values", ALICE).stdout)
-        self.assertEqual(noted, re.findall(r"UIDVALIDITY (\d+)", str(alice.imap.status("Trash", "(UIDVALIDITY)"))))
+        self.assertEqual(noted, re.findall(r"UIDVALIDITY (\d+)", str(alice.do("STATUS Trash (UIDVALIDITY)"))))
 
 
 if __name__ == "__main__":

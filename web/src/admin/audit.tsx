@@ -41,7 +41,7 @@ function Change({ entry }: { entry: AuditEntry }) {
   return (
     <details>
       <summary>
-        {actionText(entry)} <strong>{entry.target}</strong>{" "}
+        {actionText(entry)} <span class="muted">{entry.target}</span>{" "}
         {entry.error && <Badge tone="bad" text={t("audit.failed")} />}
       </summary>
       <div class="small">
