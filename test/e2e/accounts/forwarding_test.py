@@ -244,7 +244,7 @@ class ForwardingInClusterTest(ForwardingCase):
             self.assertIn("OK", client.do('SETACTIVE "mine"'))
             wait_until(lambda: "detour@example.test" in self.text_of_inbox(BOB), "the user's notice")
             wait_until(lambda: f"{BOB} forwards mail to the outside" in self.text_of_inbox(ALICE), "the administrator's notice")
-            wait_until(lambda: any(row["action"] == "forwarding.outside" and row["actor"] == BOB for row in self.rows("audit")), "the entry")
+            wait_until(lambda: ("forwarding.outside", BOB) in [(row["action"], row["actor"]) for row in self.rows("audit")], "the entry")
 
             self.posthorn("policy", "set", "--forwarding", "forbidden")
             self.assertRegex(client.do('PUTSCRIPT "mine"', script + 'redirect "new@home.test";'), "(?s)^NO.*policy forbids.*new@home.test")

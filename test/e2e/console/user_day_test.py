@@ -49,7 +49,7 @@ class UserDayTest(ConsoleCase):
     def file_by_rules(self):
         self.posthorn("sieve", "put", BOB, "mine", "-", "--activate", stdin=HAND_WRITTEN)
         self.go("Filing rules")
-        self.see("The console never changes it")
+        self.see("neither changes the other")
         self.do_dialog("Add a rule", {"Name of the rule": "News", "Text": "news@", "Folder": "新闻/Shop"})
         self.see("News", "table")  # The dialog takes the rules that the page has when it opens.
         self.press("Add a rule")
