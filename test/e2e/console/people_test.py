@@ -112,8 +112,8 @@ class PeopleTest(ConsoleCase):
         self.see(JURGEN, "table")
         self.posthorn("list", "add", "all@example.test", JURGEN, BOB)
         self.posthorn("team", "add", TEAM)
-        self.posthorn("acl", "grant", TEAM, JURGEN, "write")
-        self.posthorn("acl", "grant", WEI, JURGEN, "read")
+        self.posthorn("acl", "grant", TEAM, JURGEN)
+        self.posthorn("acl", "grant", WEI, JURGEN, "--rights", "read")
         self.posthorn("app-password", "add", JURGEN, "Old phone")
         self.search_everything("müller", "Jürgen Müller")
         for text in ("sales@example.test", "all@example.test", TEAM, WEI, "Old phone"):
