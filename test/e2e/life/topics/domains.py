@@ -9,7 +9,8 @@ from life.topics.faults import ensure_health
 
 @operation()
 def list_everybody(life: Life) -> None:
-    life.step(Call(resolve_everybody, life.new_address("everybody"), sorted(user.address for user in life.model.users())))
+    expected = sorted(person.address for person in life.model.people() if not person.is_locked)
+    life.step(Call(resolve_everybody, life.new_address("everybody"), expected))
 
 
 @operation()
