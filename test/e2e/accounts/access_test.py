@@ -222,8 +222,8 @@ class GuidedStepTest(AccessCase):
         command = ("user", "offboard", CAROL, "--share-with", BOB, "--forward-to", BOB, "--reply", "Please write to Bob.")
         preview = self.actions_of(self.rows(*command, "--dry-run")[0])
         self.assertEqual(preview, {
-            "lock": [], "console_logins": [], "app_passwords": ["phone"], "tokens": ["own"], "created_tokens": ["created"], "role": ["admin"],
-            "forwarding": ["private@far.test"], "lists": ["staff@example.test"], "aliases": ["hr@example.test"],
+            "lock": [], "console_logins": [], "app_passwords": ["phone"], "tokens": ["own"], "created_tokens": ["created"],
+            "role": ["admin"], "forwarding": ["private@far.test"], "lists": ["staff@example.test"], "aliases": ["hr@example.test"],
             "rights_held": ["desk@example.test", "info@example.test"], "send_as": [BOB], "share": [BOB], "forward": [BOB], "reply": []})
         self.assertEqual(self.overview(CAROL), before)
         self.assertEqual(self.actions_of(self.rows(*command, "--yes")[0]), preview)
@@ -269,7 +269,8 @@ class GuidedStepTest(AccessCase):
     def test_an_account_was_stolen(self) -> None:
         self.give_carol_everything()
         self.node.call("rules.set", address=CAROL, rules=[
-            {"name": "hide", "match": "all", "conditions": [{"field": "subject", "test": "contains", "value": "invoice"}], "action": "discard"}])
+            {"name": "hide", "match": "all", "conditions": [{"field": "subject", "test": "contains", "value": "invoice"}],
+             "action": "discard"}])
         self.add_totp(CAROL)
         self.deliver("offer", "victim@far.test", sender="c@example.test", login=CAROL)
         self.submit("innocent", BOB, "friend@far.test")
