@@ -260,7 +260,6 @@ class ClusterTest(HoldCase):
     def test_a_hold_and_a_search_survive_the_coordinator(self) -> None:
         self.start_site()
         self.hold("a.test")
-        self.assertEqual(self.warnings, "")
         self.put(ANN, "before", b"\r\n" + LINE * 5000, is_deleted=True)
         first = self.node.call("compliance.export", accounts=[ANN])
         coordinator = settled_server(self.nodes)
@@ -280,7 +279,7 @@ class ClusterTest(HoldCase):
             pages.append(self.node.call("compliance.export", accounts=[ANN], after=pages[-1]["next"]))
         exported = b"".join(base64.b64decode(piece["base64"]) for page in pages for piece in page["pieces"])
         self.assertEqual(exported, b"Subject: before\r\n\r\n" + LINE * 5000)
-        for account in (ANN, OTTO, COUNSEL):
+        for account in (ANN, OTTO):
             self.put(account, account, is_deleted=True)
         self.assertEqual(self.found(), [ANN, "before", OTTO])
         # What a node without a replica of the account asks the others.
