@@ -211,7 +211,9 @@ Task<Result<>> Directories::Provision(std::string address, directory::User user)
   if (quota.bytes && account.own_quota.bytes != quota.bytes)
     CO_RETURN_IF_ERROR(co_await mail_->SetQuota(address, {.bytes = quota.bytes, .mails = account.own_quota.mails}));
   if (standing.is_team) co_return Result<>();
-  CO_RETURN_IF_ERROR(co_await Bind(mail_, account.id, standing.binding, std::move(user.id)));
+  // A later lookup binds it. Users have to log in to delete mail from a full volume.
+  const Result<> bound = co_await Bind(mail_, account.id, standing.binding, std::move(user.id));
+  if (!bound && bound.error().code() != base::Errc::kNoSpace) co_return bound;
   CO_RETURN_IF_ERROR(co_await ClearDoubt(mail_, address));
   co_return co_await TakeOver(std::move(address));
 }

@@ -128,7 +128,7 @@ class Settlement {
   std::deque<std::string> next_;
 };
 
-// Whoever renames an account says that the user at the new address is its own.
+// The account keeps its directory id. That its old address was gone says nothing about the new one.
 Task<Result<>> KeepBindingOnRename(const Site* site, AccountChange* change) {
   CO_RETURN_IF_ERROR(co_await ClearDoubt(site->mail, change->old_address));
   ASSIGN_OR_CO_RETURN(const Binding binding, co_await ReadBinding(site->mail, change->account));
@@ -175,6 +175,11 @@ Task<Result<>> ReplaceAccount(const Site* site, AccountChange* change) {
   // An operator would only be warned. But the next person with an archive's address would get everybody's mail.
   AccountChange strict{.account = change->account, .actor = kDirectoryActor};
   CO_RETURN_IF_ERROR(co_await CheckIsNoArchive(site, &strict));
+  // It would stay, and send the next person's mail to those who have got the leaver's.
+  const store::SiteTable& table = site->mail->site_table();
+  const std::optional<Alias> alias = FindRow<Alias>(table, AliasKey(address));
+  if ((alias && alias->use == Alias::Use::kPlain) || table.Find(MailingList::kName, AliasKey(address)))
+    co_return base::Error(Errc::kExists, "an alias or a list forwards the mail for " + address + "; remove it first");
   CO_RETURN_IF_ERROR(co_await SetAccountAside(site, change));
   base::LogWarning("account_replaced", {{"account", address},
                                         {"id", KeyOf(change->account.id)},

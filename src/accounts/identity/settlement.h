@@ -25,7 +25,7 @@ struct IdentityParts {
 async::Task<base::Result<>> SettleAddress(IdentityParts parts, std::string address);
 
 // Sets `change->account` aside for good, because its address belongs to another person now.
-// Errors: kInvalid (an archive setting names it).
+// Errors: kInvalid (an archive setting names it), kExists (an alias or a list has its address).
 async::Task<base::Result<>> ReplaceAccount(const Site* site, AccountChange* change);
 // Removes the alias that a rename has left at this address, if there is one.
 async::Task<base::Result<>> DropFormerAddress(const Site* site, std::string address);

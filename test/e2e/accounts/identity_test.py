@@ -138,7 +138,12 @@ class LdapTest(LdapCase):
         self.pass_on("kim")
         self.assertEqual([log_in(self.node, KIM, PASSWORD), rcpt(self.node, KIM)], [LATER, 451])
         self.assertEqual(self.waiting(), {KIM: "blocked"})
+        # Nor does the newcomer's mail go where the leaver's was forwarded.
+        self.posthorn("alias", "add", KIM, KIM, "bob@example.test")
         self.posthorn("domain", "set", "example.test", "--archive", "none")
+        wait_until(lambda: log_in(self.node, KIM, PASSWORD) == LATER and "an alias" in self.rows("user", "waiting")[0]["detail"],
+                   "that the alias is in the way")
+        self.posthorn("alias", "remove", KIM)
         self.await_login(KIM)
         self.assertEqual((self.waiting(), self.subjects_of(KIM)), ({}, []))
 
