@@ -162,6 +162,7 @@ Task<void> DomainUpkeep::FollowRenames() {
     co_await begun_.WaitFor(kRenameRetriedEvery);
     if (!world_.may_work()) continue;
     if (table.MayHave(accounts::AccountMove::kName)) {
+      const auto from_leaders = site_->mail->ReadFromLeaders();
       const async::TaskLock::Held held = co_await site_->changes->Take();
       base::Ignore(co_await accounts::ResumeMoves(site_));  // The next round tries again.
     }

@@ -26,6 +26,8 @@ Task<void> RemovalExpiry::Run() {
   constexpr int kSecondsBetweenExpiries = 60;
   int seconds_short = 0;
   int seconds_to_expiry = 0;
+  // It grows, because just after a failover the partition of an interrupted removal may have no leader yet.
+  int seconds_between = 1;
   for (std::uint64_t keep_days = 0;; co_await async::Sleep(std::chrono::seconds(1))) {
     if (!site_->mail->site_table().MayHave(Removal::kName)) continue;
     const std::uint64_t bytes = node_->store->deleted()->BytesToFree();
@@ -38,9 +40,11 @@ Task<void> RemovalExpiry::Run() {
     keep_days = node_->config.undelete_keep_days;
     if (!node_->accounts->IsCoordinator()) {
       seconds_to_expiry = 0;
+      seconds_between = 1;
     } else if (--seconds_to_expiry < 0 || is_reloaded) {
       co_await Expire();
-      seconds_to_expiry = kSecondsBetweenExpiries;
+      seconds_to_expiry = seconds_between;
+      seconds_between = std::min(2 * seconds_between, kSecondsBetweenExpiries);
     }
   }
 }
@@ -49,6 +53,7 @@ Task<void> RemovalExpiry::Expire() {
   for (const auto& [key, row] : co_await ListRemovals()) {
     Result<> done;
     if (row.step != Removal::Step::kRemoved) {
+      const auto from_leaders = site_->mail->ReadFromLeaders();
       const async::TaskLock::Held held = co_await site_->changes->Take();
       done = co_await accounts::ResumeRemoval(site_, accounts::AccountOfKey(key));
     } else if (MayExpire(key, row) &&
