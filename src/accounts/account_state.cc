@@ -57,8 +57,8 @@ constexpr StateRow kStateRows[] = {
      .removal = Handled(kEnded), .restore = kLost, .note = "The right to search across mailboxes."},
 
     // ---- Addresses and rights ----
-    {.name = "address", .records = {"placement/", "move/", "removed/", "erasure/"}, .rename = kFollows, .removal = kDetached,
-     .undelete = kRestored, .note = "A removal frees it at once."},
+    {.name = "address", .records = {"placement/", "move/", "removed/", "uid-validities/", "erasure/"},
+     .rename = kFollows, .removal = kDetached, .undelete = kRestored, .note = "A removal frees it at once."},
     {.name = "directory id", .records = {"directory-id", "bound/", "doubt/"}, .rename = Handled(kKept),
      .removal = Handled(kKept), .undelete = Handled(kFollows), .purge = Handled(kRemoved),
      .note = "An undelete binds it to the user that the directory has at its address."},

@@ -115,7 +115,12 @@ Task<Result<>> DetachFromAliases(const Site* site, AccountChange* change) {
     return detachment;
   }));
   CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, std::move(plan.detached)));
-  CO_RETURN_IF_ERROR(co_await Commit(site, std::move(plan.changes)));
+  const Result<> committed = co_await Commit(site, std::move(plan.changes));
+  if (!committed && committed.error().code() == base::Errc::kNoSpace && !change->is_undoable) {
+    change->Warn("the volume is full, so it stays in aliases and lists; take it out before its address is used again");
+    co_return Result<>();
+  }
+  CO_RETURN_IF_ERROR(committed);
   if (!plan.emptied.empty())
     change->Warn(fmt::format("these aliases led only to it, and are removed too: {}", NameSome(plan.emptied)));
   co_return Result<>();

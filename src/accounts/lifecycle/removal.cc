@@ -10,6 +10,7 @@
 
 #include "accounts/domain_identity.h"
 #include "accounts/lifecycle/detached.h"
+#include "accounts/lifecycle/uid_validities.h"
 #include "accounts/login_state.h"
 #include "accounts/tenure.h"
 #include "base/log.h"
@@ -58,6 +59,7 @@ Task<Result<>> FinishRemoval(const Site* site, Removal row, AccountChange* chang
     CO_RETURN_IF_ERROR(co_await EndTenure(site, account.id, row.address));
     CO_RETURN_IF_ERROR(
         co_await site->events->RunAfter(co_await SetLockOf(site, account.address, true), Event::kRemoval, change));
+    CO_RETURN_IF_ERROR(co_await RecordUidValidities(site, account));
     CO_RETURN_IF_ERROR(co_await site->mail->RenameAccount(account, reserved));
   }
   CO_RETURN_IF_ERROR(co_await EndTenure(site, account.id, row.address));
@@ -153,10 +155,17 @@ Task<Result<>> DeleteAccount(const Site* site, AccountChange* change) {
   LoginState state = LoginState::Of(credentials.password_hash);
   state.is_locked = true;
   credentials.password_hash = state.ToStored();
-  CO_RETURN_IF_ERROR(co_await site->events->RunAfter(co_await site->mail->SetCredentials(address, credentials),
-                                                     Event::kRemoval, change));
+  const Result<> locked = co_await site->mail->SetCredentials(address, credentials);
+  const bool is_full = !locked && locked.error().code() == Errc::kNoSpace;
+  change->is_undoable = false;
+  CO_RETURN_IF_ERROR(co_await site->events->RunAfter(is_full ? Result<>() : locked, Event::kRemoval, change));
   CO_RETURN_IF_ERROR(co_await site->events->Run(Event::kPurge, change));
   CO_RETURN_IF_ERROR(co_await site->mail->RemoveAccount(address));
+  if (is_full) {
+    // Without the lock a session may have begun meanwhile. The handlers that need the account fail.
+    AccountChange late{.account = change->account};
+    base::Ignore(co_await site->events->Run(Event::kRemoval, &late));
+  }
   CO_RETURN_IF_ERROR(co_await EndTenureIfPossible(site, change->account));
   co_return co_await RemoveRowsOfRemoval(site, change->account.id);
 }

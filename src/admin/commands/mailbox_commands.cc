@@ -6,14 +6,13 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
-#include "accounts/tenure.h"
+#include "accounts/lifecycle/uid_validities.h"
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
 #include "base/base64.h"
 #include "gateway/sharing.h"
 #include "mail/address.h"
-#include "mail/removed_address.h"
 #include "mailboxes/ensure_folder.h"
 
 namespace admin {
@@ -28,23 +27,6 @@ namespace {
 constexpr std::uint32_t kReadBytesMax = 256u << 10;
 constexpr std::size_t kOriginsMax = 2000;
 constexpr std::size_t kUidsMax = 256;  // Their mails are in memory together.
-
-// Clients remember UIDs by address and UIDVALIDITY. The store refuses one that the address has had, but a removed
-// account takes that record along to its reserved address.
-async::Task<Result<>> CheckIsNotOfRemovedAccount(gateway::Client* mail, store::AccountId id,
-                                                 std::uint32_t uid_validity) {
-  if (uid_validity == 0 || !mail->site_table().MayHave(accounts::Tenures::kName)) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail->FindAccount(id));
-  const auto tenures = accounts::FindRow<accounts::Tenures>(mail->site_table(), account.address);
-  if (!tenures || tenures->ended.empty() || tenures->ended.back().account == store::AccountId()) co_return Result<>();
-  const Result<store::Account> earlier = co_await mail->FindAccount(tenures->ended.back().account);
-  if (!accounts::IsNotFound(earlier)) CO_RETURN_IF_ERROR(earlier);
-  if (!earlier || !mail::IsRemovedAddress(earlier->address)) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> mailboxes, co_await mail->ListMailboxes(earlier->id));
-  if (std::ranges::count(mailboxes, uid_validity, &store::Mailbox::uid_validity) == 0) co_return Result<>();
-  co_return Error(Errc::kExists,
-                  fmt::format("the removed account of this address has used UIDVALIDITY {}", uid_validity));
-}
 
 }  // namespace
 
@@ -100,8 +82,8 @@ Answer MailboxCommands::Prepare(op::MailboxPrepare request) {
   Result<> set;
   if (request.uid_validity != 0 || request.uid_next != 0) {
     const auto uid_validity = static_cast<std::uint32_t>(request.uid_validity);
-    if (uid_validity != mailbox->uid_validity)
-      set = co_await CheckIsNotOfRemovedAccount(parts_.mail, account, uid_validity);
+    if (uid_validity != mailbox->uid_validity && !request.skips_lost_uids)
+      set = co_await accounts::CheckUidValidityIsUnused(parts_.mail, account, uid_validity);
     if (set)
       set = co_await parts_.mail->SetUids(mailbox->id, uid_validity, static_cast<std::uint32_t>(request.uid_next));
     const bool is_refused = !set && (set.error().code() == Errc::kExists || set.error().code() == Errc::kInvalid);

@@ -269,7 +269,7 @@ Answer UserCommands::Remove(op::UserRemove request) {
   accounts::AccountChange change{.actor = request.caller().actor};
   ASSIGN_OR_CO_RETURN(change.account, co_await FindNamedAccount(request.address));
   const std::string address = change.account.address;
-  const std::chrono::days kept =
+  std::chrono::days kept =
       request.purge || !parts_.site->may_write_rows() ? std::chrono::days(0) : parts_.site->keep_removed();
   // Not under the lock, since it may wait for a directory.
   CO_RETURN_IF_ERROR(co_await parts_.site->events->Check(accounts::Event::kRemoval, &change));
@@ -278,8 +278,14 @@ Answer UserCommands::Remove(op::UserRemove request) {
     purges = false;
     change.Warn("it is under a legal hold, so it is kept with its mail until that is lifted");
   }
-  if (const Result<> removed = co_await RemoveUnderLock(purges, &change); !removed)
-    co_return OfAccount(removed.error(), address);
+  Result<> removed = co_await RemoveUnderLock(purges, &change);
+  // The expiry would purge it for its space within seconds anyway.
+  if (!removed && removed.error().code() == Errc::kNoSpace && !purges) {
+    kept = std::chrono::days(0);
+    change.Warn("the volume is full, so it is purged at once and cannot be undeleted");
+    removed = co_await RemoveUnderLock(/*purges=*/true, &change);
+  }
+  if (!removed) co_return OfAccount(removed.error(), address);
   change.account.address = address;
   json::object answer = ResultOf(change);
   answer["id"] = accounts::KeyOf(change.account.id);

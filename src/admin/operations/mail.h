@@ -86,6 +86,8 @@ struct MailboxPrepare : OfFolder {
   std::uint64_t uid_validity = Number("uid_validity", UINT32_MAX);
   std::uint64_t uid_next = Number("uid_next", UINT32_MAX);
   std::optional<bool> subscribed = IfGiven(Flag("subscribed"));
+  bool skips_lost_uids = Flag({"skips_lost_uids",
+      "The source is a backup or an export, so it may have the UIDVALIDITY of a removed account"});
 };
 
 struct MailboxRename : OfFolder {

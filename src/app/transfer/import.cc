@@ -156,12 +156,23 @@ Result<> ImportRun::KeepChosen(std::vector<SourceFolder>* folders) const {
   return {};
 }
 
+bool ImportRun::SkipsLostUids() const {
+  return options_.skips_lost_uids || (!source_->ExportId().empty() && !restores_ && !options_.more_follows);
+}
+
 Result<ImportRun::Target> ImportRun::Prepare(const SourceFolder& folder) {
   json::object request{{"address", options_.address}, {"mailbox", folder.mailbox}};
   if (folder.uid_validity != 0) request["uid_validity"] = folder.uid_validity;
   if (folder.subscribed) request["subscribed"] = true;
   auto answer = node_->Call("mailbox.prepare", request);
   if (!answer) return std::move(answer).error().In(folder.mailbox);
+  // In a second call, because a coordinator of an older release does not know this argument.
+  if (folder.uid_validity != 0 && !FlagOf(*answer, "uids_kept") && SkipsLostUids()) {
+    request["skips_lost_uids"] = true;
+    auto again = node_->Call("mailbox.prepare", request);
+    if (again || again.error().code() != Errc::kInvalid) answer = std::move(again);
+    if (!answer) return std::move(answer).error().In(folder.mailbox);
+  }
   Target target{.id = TextOf(*answer, "id"),
                 .uid_validity = static_cast<std::uint32_t>(NumberOf(*answer, "uid_validity")),
                 .uid_next = static_cast<std::uint32_t>(NumberOf(*answer, "uid_next")),
@@ -215,9 +226,7 @@ Result<> ImportRun::ImportFolder(const SourceFolder& folder, Target* target) {
   if (!target->keeps_uids || folder.uid_next == 0) return {};
   // UIDs of mail that is gone there must not be given to other mail here: neither of what was deleted, nor of what came
   // after a backup was made and was lost with the node. Once: not when a later run finds them left out.
-  const bool is_backup =
-      options_.skips_lost_uids || (!source_->ExportId().empty() && !restores_ && !options_.more_follows);
-  const std::uint32_t lost = is_backup && target->uid_next <= folder.uid_next ? kLostUids : 0;
+  const std::uint32_t lost = SkipsLostUids() && target->uid_next <= folder.uid_next ? kLostUids : 0;
   auto raised = node_->Call("mailbox.prepare", {{"address", options_.address},
                                                 {"mailbox", folder.mailbox},
                                                 {"uid_validity", folder.uid_validity},

@@ -81,6 +81,7 @@ class ImportRun {
   void FollowRenames(const AccountListing& account, std::vector<transfer::SourceFolder>* folders);
   base::Result<std::vector<std::pair<transfer::SourceFolder, Target>>> PrepareAll(
       std::vector<transfer::SourceFolder> folders, std::uint32_t used);
+  bool SkipsLostUids() const;
   base::Result<Target> Prepare(const transfer::SourceFolder& folder);
   base::Result<> ImportFolder(const transfer::SourceFolder& folder, Target* target);
   base::Result<> BringFlags(const Target& target, const std::vector<const transfer::SourceMail*>& mails);

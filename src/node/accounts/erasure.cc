@@ -14,6 +14,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/legal_hold.h"
+#include "accounts/lifecycle/uid_validities.h"
 #include "accounts/profile.h"
 #include "admin/accounts/removal_commands.h"
 #include "admin/control/json_values.h"
@@ -266,7 +267,10 @@ Task<Result<>> Erasure::Remove(std::string id, ErasureRow row) {
                                  .erased_at = row.since};
   CO_RETURN_IF_ERROR(co_await parts_->site->events->Run(accounts::Event::kErasure, &change));
   std::vector<store::ValueChange> changes;
-  if (!successor) changes.push_back(accounts::RemoveRow<store::Placement>(address));
+  if (!successor) {
+    changes.push_back(accounts::RemoveRow<store::Placement>(address));
+    changes.push_back(accounts::RemoveRow<accounts::UsedUidValidities>(address));
+  }
   row.barrier = BarrierOf(co_await parts_->every_node->Run("node.erasure", {}));
   row.removed = parts_->site->clock->WallNow();
   changes.push_back(accounts::PutRow(id, row));

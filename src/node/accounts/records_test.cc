@@ -14,6 +14,7 @@
 #include "accounts/identity/move.h"
 #include "accounts/legal_hold.h"
 #include "accounts/lifecycle/removal.h"
+#include "accounts/lifecycle/uid_validities.h"
 #include "accounts/migration_row.h"
 #include "accounts/profile.h"
 #include "accounts/role.h"
@@ -63,6 +64,7 @@ TEST_F(GoldenRecords, OfTheSiteTable) {
   EXPECT_TRUE(IsSiteRow(role_));
   EXPECT_TRUE(IsSiteRow(accounts::Removal{"bob@a.test", "d1", first_, true, accounts::Removal::Step::kUndeleting,
                                           "rob@a.test", role_, true, 5, 6}));
+  EXPECT_TRUE(IsSiteRow(accounts::UsedUidValidities{{1000}}));
   EXPECT_TRUE(IsSiteRow(accounts::Tenures{{{id_, second_, 300, true, first_}}}));
   EXPECT_TRUE(IsSiteRow(accounts::LegalHold{"bob@a.test", "Case 17", "uid 0", first_}));
   EXPECT_TRUE(IsSiteRow(accounts::HoldOrigins{{"@01"}}));

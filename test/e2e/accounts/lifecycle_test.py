@@ -1,10 +1,13 @@
 #!/usr/bin/env python3
 """Removing, undeleting, purging and restoring an account, and what the next owner of its address gets."""
 
+import contextlib
 import json
 import os
 import smtplib
 import sys
+import threading
+from collections.abc import Callable
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.api_client import ApiClient, client_with_role
@@ -13,7 +16,8 @@ from fixtures.cluster_case import PATIENCE, run_cluster_tests
 from fixtures.organisation import ALICE, BOB, CAROL, Json, OrganisationCase
 from fixtures.posthorn_node import wait_until
 
-from cluster_nodes import PASSWORD, settled_server
+from cluster_nodes import PASSWORD, ClusterNode, settle, settled_server
+from node_process import CommandFailed
 
 MAIDEN, HR, INFO, STAFF, PAYROLL, OWN = (f"{name}@example.test" for name in ("maiden", "hr", "info", "staff", "payroll", "own"))
 
@@ -124,6 +128,60 @@ class UndeleteInClusterTest(UndeleteTest):
         self.kill(coordinator, others)
         self.node = others[-1]
         wait_until(lambda: self.node.run("user", "removed", check=False).returncode == 0, "a new coordinator", PATIENCE)
+
+
+class InterruptionTest(LifecycleCase):
+    """The coordinator is killed as soon as a command's first effect shows. Nobody repeats the command afterwards."""
+
+    def interrupt(self, has_begun: Callable[[ClusterNode], bool], command: str, **arguments: object) -> None:
+        coordinator = settle(self.nodes) if self.node_count > 1 else self.node
+        killed = threading.Event()
+
+        def ask() -> None:
+            """A partition's leader may still be moving after the previous kill."""
+            while not killed.wait(0.01):
+                with contextlib.suppress(CommandFailed, OSError, ValueError):
+                    coordinator.call(command, **arguments)
+                    return
+
+        def shows() -> bool:
+            with contextlib.suppress(CommandFailed):
+                return any(has_begun(coordinator) for _ in range(500))
+            return False
+        asker = threading.Thread(target=ask)
+        asker.start()
+        try:
+            wait_until(shows, f"the start of {command}", PATIENCE)
+            self.kill(coordinator, self.without(self.nodes, coordinator))
+        finally:
+            killed.set()
+            asker.join()
+        coordinator.start()
+
+    def await_completion(self, is_complete: Callable[[], bool]) -> None:
+        def holds() -> bool:
+            with contextlib.suppress(AssertionError):
+                return is_complete()
+            return False
+        wait_until(holds, "that the coordinator completes it", PATIENCE)
+
+    def test_a_removal_and_an_undelete_complete_by_themselves(self) -> None:
+        def is_listed(node: ClusterNode) -> bool:
+            return any(row["address"] == CAROL for row in node.call("user.list")["accounts"])
+        self.start()
+        self.give_carol_everything()
+        before = self.state()
+        self.interrupt(lambda node: bool(node.call("user.removed")["accounts"]), "user.remove", address=CAROL)
+        self.await_completion(lambda: not is_listed(self.node) and "carol" not in json.dumps(self.addresses())
+                              and [self.readers_of(HR), self.readers_of(INFO)] == [{BOB}, set()])
+        self.interrupt(is_listed, "user.undelete", account=CAROL)
+        # Rights that come from a group follow within a minute. Any change of a list brings them at once.
+        self.await_completion(lambda: not self.rows("user", "removed") and bool(self.posthorn("list", "add", STAFF, BOB))
+                              and self.state() == before)
+
+
+class InterruptionInClusterTest(InterruptionTest):
+    node_count = 3
 
 
 class RemovalTest(LifecycleCase):
@@ -267,10 +325,22 @@ class RemovalTest(LifecycleCase):
 
     def test_a_new_account_cannot_import_the_uidvalidity_of_the_removed_one(self) -> None:
         self.start()
-        for is_kept in (True, False):
+        for is_kept in (True, False, False):
             self.assertEqual(self.node.call("mailbox.prepare", address=BOB, mailbox="Old", uid_validity=1000)["uids_kept"], is_kept)
             self.remove(BOB)
+            self.posthorn("user", "purge", BOB, "--yes")
             self.add(BOB)
+
+    def test_a_new_account_can_import_an_export_of_the_removed_one(self) -> None:
+        self.start()
+        self.submit("kept", ALICE, BOB)
+        self.await_subjects(BOB, "kept")
+        uids, export = list(self.mails(BOB)), os.path.join(self.folder, "export")
+        self.posthorn("export", "maildir", BOB, export)
+        self.remove(BOB)
+        self.add(BOB)
+        self.posthorn("import", "maildir", BOB, export)
+        self.assertEqual(list(self.mails(BOB)), uids)
 
 
 class RestoreTest(LifecycleCase):
