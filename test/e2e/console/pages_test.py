@@ -89,7 +89,7 @@ class UseTest(ConsoleCase):
         self.await_login_form()
         self.enter({"邮箱地址": ALICE, "密码": PASSWORD})
         self.press("登录")
-        self.see("垃圾邮件占比")
+        self.see("垃圾邮件率")
         self.settle()
         sent = self.browser.evaluate("performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)")
         print(f"login and overview, with Chinese: {sent} bytes")
