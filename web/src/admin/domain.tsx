@@ -106,7 +106,11 @@ function Settings({ domain }: { domain: DomainDetails }) {
 }
 
 export function DomainPage({ domain }: { domain: string }) {
-  if (useStore(route)[2] === "rename" && hasRole("admin")) return <DomainRenamePage domain={domain} />;
+  const isRename = useStore(route)[2] === "rename" && hasRole("admin");
+  return isRename ? <DomainRenamePage domain={domain} /> : <DomainOverview domain={domain} />;
+}
+
+function DomainOverview({ domain }: { domain: string }) {
   return (
     <Page
       title={domain}
