@@ -78,8 +78,11 @@ class DocumentTest(ApiCase):
         values = NAMES | {"node": str(other.number), "domain": "a.test", "address": ANN, "user": ART, "group": "staff@example.test"}
         answers = []
         for request in REQUESTS:
-            if request.route == "/quarantine" or (request.method, request.route) == ("DELETE", "/quarantine/{id}"):
-                values["id"] = self.quarantine("offer", ANN)
+            if request.route == "/quarantine":
+                # Both now, because a release teaches the filter that such mail is good.
+                values["id"], values["unwanted"] = self.quarantine("offer", ANN), self.quarantine("another offer", ANN)
+            if (request.method, request.route) == ("DELETE", "/quarantine/{id}"):
+                values["id"] = values["unwanted"]
             if (request.method, request.route) == ("PUT", FACTOR + "/totp"):
                 values["code"] = totp(answers[-1]["body"]["secret"])
             if request.route.endswith("/deleted"):
