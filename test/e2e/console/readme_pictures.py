@@ -48,6 +48,7 @@ class ReadmePictures(ConsoleCase):
         self.start_site('[mta_sts]\nmode = "off"\n')
         self.pass_a_day()
         fill_site(self)
+        self.posthorn("backup", os.path.join(self.folder, "backup"))
         self.browser.window(width=1200, height=860)
         self.log_in(ALICE)
         for page, name in (("Overview", "console-overview"), ("Where is my mail?", "console-mail")):
