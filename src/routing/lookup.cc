@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <memory>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -37,6 +39,16 @@ async::Task<void> AskOneByOne(Questions* questions) {
   }
 }
 
+async::Task<base::Result<>> AskForKeys(Questions* questions, std::vector<std::string> keys) {
+  questions->left = std::move(keys);
+  std::vector<async::Task<void>> askers;
+  for (std::size_t i = 0; i < std::min(kQuestionsAtOnce, questions->left.size()); ++i) {
+    askers.push_back(AskOneByOne(questions));
+  }
+  co_await async::SideBySide(std::move(askers));
+  co_return questions->result;
+}
+
 }  // namespace
 
 // Each round learns at least one more key and forgets none, and a walk has limits of depth and size. So it ends.
@@ -47,13 +59,29 @@ async::Task<base::Result<Expansion>> LookUp(std::shared_ptr<const AddressBook> b
     Walk walk(book.get(), &questions.answers);
     Expansion expansion = kind == LookupOf::kRecipient ? walk.Resolve(address) : walk.ResolveUnknown(address);
     if (expansion.outcome != Outcome::kPending) co_return expansion;
-    questions.left = std::move(expansion.unasked);
-    std::vector<async::Task<void>> askers;
-    for (std::size_t i = 0; i < std::min(kQuestionsAtOnce, questions.left.size()); ++i) {
-      askers.push_back(AskOneByOne(&questions));
+    CO_RETURN_IF_ERROR(co_await AskForKeys(&questions, std::move(expansion.unasked)));
+  }
+}
+
+// A round also follows when the test has picked a key, and it gets each key once.
+async::Task<base::Result<Expansion>> LookUpWithout(std::shared_ptr<const AddressBook> book, mail::Address address,
+                                                   EntryTest is_skipped) {
+  Questions questions{.live = book->live()};
+  std::set<std::string> tested;
+  std::set<std::string> skipped;
+  for (;;) {
+    Walk walk(book.get(), &questions.answers);
+    for (const std::string& key : skipped) walk.Skip(key);
+    Expansion expansion = walk.Resolve(address);
+    const std::size_t skipped_before = skipped.size();
+    for (const std::string_view key : walk.followed()) {
+      if (!tested.emplace(key).second) continue;
+      ASSIGN_OR_CO_RETURN(const bool skips, co_await is_skipped(std::string(key)));
+      if (skips) skipped.emplace(key);
     }
-    co_await async::SideBySide(std::move(askers));
-    CO_RETURN_IF_ERROR(questions.result);
+    if (skipped.size() > skipped_before) continue;
+    if (expansion.outcome != Outcome::kPending) co_return expansion;
+    CO_RETURN_IF_ERROR(co_await AskForKeys(&questions, std::move(expansion.unasked)));
   }
 }
 

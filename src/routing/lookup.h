@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <string>
 
 #include "async/asio.h"
 #include "base/result.h"
@@ -18,5 +20,11 @@ enum class LookupOf : std::uint8_t {
 // The outcome is never kPending. Thread: any. Errors: those of LiveEntries::AskDirectory, which are temporary.
 async::Task<base::Result<Expansion>> LookUp(std::shared_ptr<const AddressBook> book, mail::Address address,
                                             LookupOf kind = LookupOf::kRecipient);
+
+using EntryTest = std::function<async::Task<base::Result<bool>>(std::string key)>;
+
+// The same for a recipient, but without following the aliases that `is_skipped` picks. Errors: also those of the test.
+async::Task<base::Result<Expansion>> LookUpWithout(std::shared_ptr<const AddressBook> book, mail::Address address,
+                                                   EntryTest is_skipped);
 
 }  // namespace routing

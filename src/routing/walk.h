@@ -29,6 +29,11 @@ class Walk {
   Expansion Resolve(const mail::Address& recipient);
   Expansion ResolveUnknown(const mail::Address& recipient);
 
+  // Before resolving: the entry of this key then leads nowhere. Borrows the key.
+  void Skip(std::string_view key) { followed_.insert(key); }
+  // Afterwards. The keys include the skipped ones, and live as long as this.
+  const std::set<std::string_view>& followed() const { return followed_; }
+
  private:
   struct Found {
     FlatTable::Entry entry;

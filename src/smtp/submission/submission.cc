@@ -1,5 +1,6 @@
 #include "smtp/submission/submission.h"
 
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -16,6 +17,15 @@
 namespace smtp {
 
 using async::Task;
+
+namespace {
+
+Task<base::Result<bool>> IsColleagueOf(gateway::Client* mail, std::string user, std::string address) {
+  if (address == user) co_return false;
+  co_return co_await gateway::IsPersonalAccount(mail, std::move(address));
+}
+
+}  // namespace
 
 accounts::Policy ConfiguredPolicyOf(const SubmissionSettings& settings) {
   accounts::Policy policy;
@@ -87,10 +97,12 @@ Task<base::Result<bool>> Submission::MayUseAddress(const mail::Address* address)
   ASSIGN_OR_CO_RETURN(const accounts::Policy policy, co_await accounts::FindPolicy(mail, user));
   if (!policy.IsOn(accounts::Setting::kFromCheck)) co_return true;
   for (const std::string& owner : owners) {
-    ASSIGN_OR_CO_RETURN(const bool is_person, co_await gateway::IsPersonalAccount(mail, owner));
-    if (is_person && owner != user) co_return false;
+    ASSIGN_OR_CO_RETURN(const bool is_colleague, co_await IsColleagueOf(mail, user, owner));
+    if (is_colleague) co_return false;
   }
-  co_return true;
+  ASSIGN_OR_CO_RETURN(const routing::Expansion direct,
+                      co_await routing::LookUpWithout(book, *address, std::bind_front(IsColleagueOf, mail, user)));
+  co_return book->MaySendAs(user, *address, direct);
 }
 
 std::optional<Refusal> Submission::CheckSize() const {

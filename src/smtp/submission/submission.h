@@ -61,7 +61,7 @@ class Submission {
 
   Decision DecideSender(bool needs_right);
   // By a granted right, an alias or a sender login file. Under the policy's From check, getting copies of a colleague's
-  // mail gives no right to that colleague's address.
+  // mail gives no right to that colleague's address or aliases.
   async::Task<base::Result<bool>> MayUseAddress(const mail::Address* address) const;
   // Sets `checks_authors_`, and counts the mail.
   async::Task<std::optional<Refusal>> ApplyPolicy();
