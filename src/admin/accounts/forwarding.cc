@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <memory>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -45,18 +46,49 @@ Forward::State StateOfOutsideForward(ForwardingRule rule, bool is_locked, bool i
   return is_locked && !is_by_administrator ? Forward::State::kLocked : Forward::State::kActive;
 }
 
-// Scripts name addresses, and a newcomer must not get the mail that was meant for the former owner of one.
-Task<Result<bool>> IsReassigned(const accounts::Site* site, std::string target, std::uint64_t script_revision) {
+// Empty: its mail goes elsewhere.
+std::string AccountOfTarget(const accounts::Site* site, std::string_view target) {
   const auto address = mail::Address::Parse(target, mail::kStoredAddress);
-  if (!address || !site->mail->site_table().MayHave(accounts::Tenures::kName)) co_return false;
-  const std::string account = site->addresses()->AccountOf(*address);
+  return address ? site->addresses()->AccountOf(*address) : std::string();
+}
+
+// Whom scripts of this revision mean by `target`. Nothing: nobody has given that address up since they named it.
+std::optional<store::AccountId> FindFormerOwner(const accounts::Site* site, const std::string& target,
+                                                const std::vector<sieve::FormerOwner>& known, std::uint64_t revision) {
+  const auto stored = std::ranges::find(known, target, &sieve::FormerOwner::target);
+  if (stored != known.end()) return stored->account;
+  if (!site->mail->site_table().MayHave(accounts::Tenures::kName)) return std::nullopt;
   // A revision is the time of its change (docs/format/account-values.md).
-  const base::WallTime saved{std::chrono::microseconds(script_revision)};
-  const auto tenure = accounts::FindEndedTenure(site->mail->site_table(), *site->clock, account, saved);
-  if (!tenure) co_return false;
-  const Result<store::Recipient> present = co_await site->mail->FindRecipient(account);
+  const base::WallTime saved{std::chrono::microseconds(revision)};
+  const auto tenure =
+      accounts::FindEndedTenure(site->mail->site_table(), *site->clock, AccountOfTarget(site, target), saved);
+  return tenure ? std::optional(tenure->account) : std::nullopt;
+}
+
+// Of the targets that a change keeps. Its new revision would hide that their addresses were given up before.
+std::vector<sieve::FormerOwner> FormerOwnersOfKept(const accounts::Site* site, const sieve::ScriptListing& before,
+                                                   const std::vector<Forward>& kept) {
+  std::vector<sieve::FormerOwner> owners;
+  for (const Forward& forward : kept) {
+    const auto owner = FindFormerOwner(site, forward.to, before.former_owners, before.revision);
+    if (owner) owners.push_back({forward.to, *owner});
+  }
+  return owners;
+}
+
+// Scripts name addresses, and a newcomer must not get the mail that was meant for the former owner of one.
+Task<Result<bool>> IsReassigned(const accounts::Site* site, std::string target, const sieve::CompiledScripts* scripts,
+                                std::uint64_t revision) {
+  const std::optional<store::AccountId> meant = FindFormerOwner(site, target, scripts->former_owners, revision);
+  if (!meant) co_return false;
+  const std::string account = AccountOfTarget(site, target);
+  if (account.empty()) co_return false;
+  Result<store::Recipient> present = co_await site->mail->FindRecipient(account);
+  // The newcomer may have been renamed in turn, and then the address is its alias.
+  if (accounts::IsNotFound(present))
+    present = co_await site->mail->FindRecipient(accounts::CurrentAddress(site->mail->site_table(), account));
   if (!accounts::IsNotFound(present)) CO_RETURN_IF_ERROR(present);
-  co_return present && present->id != tenure->account;
+  co_return present && present->id != *meant;
 }
 
 // For a sentence. Empty: none matches.
@@ -128,13 +160,14 @@ Task<Result<std::vector<Forward>>> Forwarding::List(store::Account account) cons
 Task<Result<std::vector<Forward>>> Forwarding::List(store::ListedAccount listed) const {
   const store::Account& account = listed.account;
   std::vector<Forward> forwards;
+  std::shared_ptr<const sieve::CompiledScripts> scripts;
   if (account.script_revision != 0) {
-    ASSIGN_OR_CO_RETURN(const auto scripts, co_await world_.runner->ActiveScriptsOf(store::RecipientOf(account)));
+    ASSIGN_OR_CO_RETURN(scripts, co_await world_.runner->ActiveScriptsOf(store::RecipientOf(account)));
     ASSIGN_OR_CO_RETURN(forwards, co_await FindScriptForwards(world_.site, world_.runner, scripts.get()));
   }
   for (Forward& forward : forwards) {
     ASSIGN_OR_CO_RETURN(const bool is_reassigned,
-                        co_await IsReassigned(world_.site, forward.to, account.script_revision));
+                        co_await IsReassigned(world_.site, forward.to, scripts.get(), account.script_revision));
     if (is_reassigned) forward.state = Forward::State::kReassigned;
     if (is_reassigned || !forward.is_outside) continue;
     forward.state =
@@ -201,7 +234,9 @@ Task<Result<>> Forwarding::Guard(store::Account account, Caller caller, sieve::S
   const std::vector<Forward> added = ForwardsNotIn(after, before);
   const std::vector<Forward> removed = ForwardsNotIn(before, after);
   for (const Forward& forward : added) CO_RETURN_IF_ERROR(co_await CheckNew(&account, &forward));
+  change.after->former_owners = FormerOwnersOfKept(world_.site, *change.before, ForwardsNotIn(after, added));
   CO_RETURN_IF_ERROR(co_await change.commit());
+  paused_at_.erase(account.address);
   std::vector<std::string> sentences;
   if (!added.empty()) sentences.push_back("Your mail is now forwarded to " + ListOfTargets(added));
   if (!removed.empty()) sentences.push_back("Your mail is no longer forwarded to " + ListOfTargets(removed));
@@ -281,10 +316,9 @@ Task<void> Forwarding::ReportAlias(std::string address, Caller caller) const {
   co_await world_.site->notices->Report(address, {std::move(what), NameOf(caller), caller.client_ip});
 }
 
-Task<Result<std::string>> Forwarding::WhyNotForwarded(const sieve::Job* job, std::string target,
-                                                      bool leads_outside) const {
+Task<Result<std::string>> Forwarding::WhyNotForwarded(const sieve::Job* job, std::string target, bool leads_outside) {
   ASSIGN_OR_CO_RETURN(const bool is_reassigned,
-                      co_await IsReassigned(world_.site, target, job->account.script_revision));
+                      co_await IsReassigned(world_.site, target, job->scripts.get(), job->account.script_revision));
   if (is_reassigned) co_return "the address has a new owner";
   if (!leads_outside) co_return "";
   ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await world_.site->mail->FindCredentials(job->address));
@@ -293,7 +327,26 @@ Task<Result<std::string>> Forwarding::WhyNotForwarded(const sieve::Job* job, std
                             accounts::LoginState::Of(credentials.password_hash).is_locked,
                             std::ranges::count(job->scripts->administrator_targets, target) > 0);
   if (state == Forward::State::kForbidden) co_return "the policy forbids forwarding to the outside";
-  co_return state == Forward::State::kLocked ? "the account is locked" : "";
+  if (state != Forward::State::kLocked) co_return "";
+  if (job->scripts->has_legacy_rules) {
+    paused_at_[job->address] = world_.site->clock->SteadyNow();
+    if (paused_at_.size() > kPausedNamedMax)
+      paused_at_.erase(std::ranges::min_element(paused_at_, {}, [](const auto& entry) { return entry.second; }));
+  }
+  co_return "the account is locked";
+}
+
+std::optional<std::string> Forwarding::WarningOfPausedRules() const {
+  const base::SteadyTime now = world_.site->clock->SteadyNow();
+  std::vector<std::string_view> addresses;
+  for (const auto& [address, time] : paused_at_) {
+    if (now - time < kPausedWarningLasts) addresses.push_back(address);
+  }
+  if (addresses.empty()) return std::nullopt;
+  return fmt::format(
+      "mail of locked accounts was kept and not forwarded to the outside, as it was before the upgrade: {}; "
+      "`posthorn forwarding set` resumes that, and `posthorn forwarding stop` removes it",
+      fmt::join(addresses, ", "));
 }
 
 }  // namespace admin

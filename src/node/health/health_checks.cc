@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/accounts/forwarding.h"
 #include "async/deadline.h"
 #include "node/accounts/account_service.h"
 #include "node/clock_watch.h"
@@ -61,6 +62,8 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
   std::ranges::move(archives_.Drops(), std::back_inserter(warnings));
   if (auto jump = parts_->clock_watch->Warning()) warnings.push_back({.key = "clock", .text = *std::move(jump)});
   if (auto why = WhyQuarantineGrows()) warnings.push_back({.key = "filter.held_days", .text = *std::move(why)});
+  if (auto paused = parts_->account_forwarding->WarningOfPausedRules())
+    warnings.push_back({.key = "forwarding", .text = *std::move(paused)});
   return warnings;
 }
 

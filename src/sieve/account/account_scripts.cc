@@ -96,9 +96,8 @@ Task<Result<>> AccountScripts::Change(std::function<Result<>(ScriptListing&)> ed
     ASSIGN_OR_CO_RETURN(const ScriptListing before, DecodeListing(stored));
     ScriptListing after = before;
     CO_RETURN_IF_ERROR(edit(after));
-    const std::vector<store::ValueChange> changes = ChangesToStore(stored, after);
-    if (changes.empty()) co_return Result<>();
-    const ScriptChange change{&before, &after, [this, &changes] { return Commit(changes); }};
+    if (ChangesToStore(stored, after).empty()) co_return Result<>();
+    const ScriptChange change{&before, &after, [&] { return Commit(ChangesToStore(stored, after)); }};
     Result<> changed = co_await (guard_ ? guard_(change) : change.commit());
     if (changed || changed.error().code() != Errc::kExists) co_return changed;
   }

@@ -22,7 +22,7 @@ inline constexpr std::size_t kScriptBytesPerAccountMax = 2u << 20;
 // A change that is about to be stored. It borrows the listings.
 struct ScriptChange {
   const ScriptListing* before = nullptr;
-  const ScriptListing* after = nullptr;
+  ScriptListing* after = nullptr;  // The guard sets its `former_owners`.
   std::function<async::Task<base::Result<>>()> commit;
 };
 // Either refuses the change, or commits it and returns the outcome.

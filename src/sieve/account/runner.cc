@@ -18,7 +18,9 @@ SharedScripts CompileListing(const ScriptListing& listing, bool wants_all) {
   }
   CompiledScripts compiled{.scripts = {listing.texts, std::move(names)},
                            .active = listing.active,
-                           .administrator_targets = listing.rules.administrator_targets};
+                           .administrator_targets = listing.rules.administrator_targets,
+                           .former_owners = listing.former_owners,
+                           .has_legacy_rules = listing.has_legacy_rules};
   if (!listing.rules.script.empty())
     compiled.rules = ScriptSet({{kConsoleScript, listing.rules.script}}, {kConsoleScript});
   return std::make_shared<const CompiledScripts>(std::move(compiled));

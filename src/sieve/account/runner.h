@@ -38,6 +38,8 @@ struct CompiledScripts {
   std::string active;                                // Empty: none is.
   ScriptSet rules{};                                 // The console's, as kConsoleScript. Empty if they do nothing.
   std::vector<std::string> administrator_targets{};  // As in ConsoleRules.
+  std::vector<FormerOwner> former_owners{};          // As in ScriptListing.
+  bool has_legacy_rules = false;                     // The same.
 };
 
 // The console's rules and the active script with those that it includes, or all scripts. It can take long.

@@ -35,7 +35,8 @@ std::map<std::string, std::string> ValuesOfListing(const ScriptListing& listing)
     values.emplace(std::string(StoredScript::kName) + name, base::EncodeRecord(StoredScript{text}));
   if (!listing.rules.settings.empty()) values.emplace(StoredRules::kName, base::EncodeRecord(StoredRulesOf(listing)));
   const std::string active = listing.rules.script.empty() ? listing.active : std::string(kStoredRulesKey);
-  if (!active.empty()) values.emplace(ActiveScript::kName, base::EncodeRecord(ActiveScript{active, true}));
+  if (!active.empty())
+    values.emplace(ActiveScript::kName, base::EncodeRecord(ActiveScript{active, true, listing.former_owners}));
   return values;
 }
 
@@ -48,6 +49,7 @@ void AdoptLegacyRules(ScriptListing* listing) {
   listing->texts.erase(script);
   listing->rules = std::move(legacy->rules);
   listing->active = std::move(legacy->included);
+  listing->has_legacy_rules = true;
 }
 
 }  // namespace
@@ -60,6 +62,7 @@ base::Result<ScriptListing> DecodeListing(const store::ValueListing& values) {
     if (value.name == ActiveScript::kName) {
       ASSIGN_OR_RETURN(auto decoded, store::DecodeValue<ActiveScript>(value));
       active = std::move(decoded.record);
+      listing.revision = value.revision;
     } else if (value.name == StoredRules::kName) {
       ASSIGN_OR_RETURN(auto decoded, store::DecodeValue<StoredRules>(value));
       rules = std::move(decoded.record);
@@ -70,6 +73,7 @@ base::Result<ScriptListing> DecodeListing(const store::ValueListing& values) {
   }
   listing.rules = {std::move(rules.settings), rules.text.substr(0, rules.script_bytes),
                    std::move(rules.administrator_targets)};
+  listing.former_owners = std::move(active.former_owners);
   listing.active = active.name == kStoredRulesKey ? rules.client_script : active.name;
   if (!active.is_migrated && active.name != kStoredRulesKey) AdoptLegacyRules(&listing);
   // An older release lets a client remove a script that is only included.

@@ -13,6 +13,7 @@
 #include "base/result.h"
 #include "sieve/script_set.h"
 #include "store/account_value.h"
+#include "store/types.h"
 
 namespace sieve {
 
@@ -28,10 +29,21 @@ struct ConsoleRules {
   friend bool operator==(const ConsoleRules&, const ConsoleRules&) = default;
 };
 
+// The account that had the address of a forwarding target when the scripts first named it, and has given it up since.
+struct FormerOwner {
+  std::string target;
+  store::AccountId account{};  // 0: it is not known.
+  friend auto Fields(base::Of<FormerOwner> auto& v) { return std::tie(v.target, v.account); }
+};
+
 struct ScriptListing {
   ScriptTexts texts;
   std::string active;  // Empty: none is.
   ConsoleRules rules{};
+  std::vector<FormerOwner> former_owners{};
+  // These describe what was read, and are not stored.
+  std::uint64_t revision = 0;     // That of the last change, if anything is active.
+  bool has_legacy_rules = false;  // They are still in the script of an older release.
 };
 
 struct StoredScript {
@@ -47,7 +59,8 @@ struct ActiveScript {
   static constexpr std::uint8_t kRecordVersion = 1;
   std::string name;
   bool is_migrated = false;  // False: it may name a script in which an older release has stored the console's rules.
-  friend auto Fields(base::Of<ActiveScript> auto& v) { return std::tie(v.name, v.is_migrated); }
+  std::vector<FormerOwner> former_owners{};
+  friend auto Fields(base::Of<ActiveScript> auto& v) { return std::tie(v.name, v.is_migrated, v.former_owners); }
 };
 
 // An older release takes this record for a StoredScript, and runs `text`. No client can use its name, which has a '/'.

@@ -126,7 +126,20 @@ class ForwardingTest(ForwardingCase):
         self.add(ALICE)
         self.leaves_to("second")
         self.assertEqual((self.subjects_of(ALICE), self.subjects_of(BOB)), ([], ["second"]))
+        self.posthorn("out-of-office", "set", BOB, "Away.")
+        self.posthorn("user", "rename", ALICE, "alicia@example.test")
         self.assertEqual(self.forwarding(BOB, "state"), [(ALICE, "reassigned")])
+        self.posthorn("forwarding", "stop", BOB)
+        self.posthorn("forwarding", "set", BOB, ALICE)
+        self.assertEqual(self.forwarding(BOB, "state"), [(ALICE, "active")])
+
+        # An edit between the removal and the newcomer's arrival does not hide it either.
+        self.put(BOB, 'redirect :copy "caro@example.test";')
+        self.posthorn("user", "remove", "caro@example.test", "--yes")
+        self.put(BOB, 'redirect :copy "caro@example.test"; keep;')
+        self.add("caro@example.test")
+        self.leaves_to("third")
+        self.assertEqual((self.subjects_of("caro@example.test"), self.subjects_of("alicia@example.test")), ([], ["third"]))
 
     def test_the_rules_run_before_a_clients_script_and_only_one_reply_is_sent(self) -> None:
         self.start_site()
@@ -170,6 +183,18 @@ class ForwardingTest(ForwardingCase):
             self.put(BOB, f'fileinto :create "Mine"; # {subject}')
         self.assertEqual((self.subjects_of(BOB, "Mine"), self.subjects_of(BOB)), (["suspended", "before", "after"], []))
         self.assertNotIn("sieve/scripts/console", self.posthorn("user", "values", BOB))
+
+        # Such rules of a leaver pause, and the operator learns of it.
+        self.posthorn("sieve", "put", CAROL, "console", self.file("legacy", text))
+        self.posthorn("user", "values", CAROL, "--set", "sieve/active", stdin="\x01\x07console")
+        self.posthorn("user", "lock", CAROL)
+        self.assertEqual(self.leaves_to("kept", CAROL), [])
+        self.assertIn(f"upgrade: {CAROL}", json.dumps(self.node.call("status")))
+        self.posthorn("forwarding", "set", CAROL, HOME, "--no-copy")
+        self.assertNotIn(f"upgrade: {CAROL}", json.dumps(self.node.call("status")))
+        self.assertEqual(self.leaves_to("resumed", CAROL), [HOME])
+        self.posthorn("user", "unlock", CAROL)
+        self.assertEqual(self.subjects_of(CAROL), ["kept"])
 
     def test_rights_from_a_group_are_named_and_do_not_come_back(self) -> None:
         self.start_site()
@@ -264,7 +289,12 @@ class ForwardingInClusterTest(ForwardingCase):
         self.posthorn("policy", "set", "--from-check", "on", "--notices", "on")
         self.assertEqual([self.sends_as(CAROL, ALICE), self.sends_as(CAROL, CAROL, ALICE), self.sends_as(CAROL, "sales@example.test")],
                          [False, False, True])
-        self.posthorn("alias", "remove", ALICE)
+        self.posthorn("alias", "add", "a.smith@example.test", ALICE)
+        self.posthorn("alias", "add", "sales@example.test", ALICE)
+        self.assertEqual([self.sends_as(user, f"{alias}@example.test") for user in (ALICE, CAROL) for alias in ("a.smith", "sales")],
+                         [True, True, False, True])
+        for alias in ("a.smith@example.test", "sales@example.test", ALICE):
+            self.posthorn("alias", "remove", alias)
 
         self.posthorn("send-as", "grant", ALICE, BOB)
         self.assertEqual([self.sends_as(BOB, ALICE), self.sends_as(BOB, BOB, ALICE), self.sends_as(ALICE, BOB)], [True, True, False])
