@@ -132,7 +132,7 @@ class OidcTest(ConsoleCase):
         self.start_site(table("[oidc]", {"issuer": provider.issuer, "ca_file": provider.ca_file})
                         + table("[console]", {"oidc_client_id": "console", "oidc_client_secret_file": secret}))
         self.log_in_at_provider("Alice@example.test")
-        self.see("Administration")
+        self.see("Accounts", "#menu")
         returned = next(url for url in self.browser.do("requests") if url.startswith(callback))
 
         # Somebody else's browser cannot be logged in with a link, whether or not it has begun a login of its own.
@@ -181,7 +181,7 @@ class WithoutBrowserTest(SiteCase):
         ApiClient(self, prefix="").call("GET", "/console/", status=404)
         ApiClient(self).call("GET", "/session", status=404)
         self.assertTrue(self.logs_in(BOB))
-        self.assertEqual(client_with_role(self, "admin").call("GET", f"/accounts/{BOB}/logins"), {"logins": []})
+        self.assertEqual(client_with_role(self, "admin").call("GET", f"/accounts/{BOB}/logins"), {"logins": [], "failed_logins": []})
         self.edit(self.node, "enabled = false", "enabled = true")
         self.posthorn("reload")
         self.assertIn("only the console", ApiClient(self).call("GET", "/session", status=403)["detail"])
