@@ -11,6 +11,15 @@ namespace accounts {
 using async::Task;
 using base::Result;
 
+Task<Result<std::optional<StoredToken>>> FindSiteToken(gateway::Client* mail, std::string name) {
+  ASSIGN_OR_CO_RETURN(const auto tokens, co_await gateway::ListRecords<ApiToken>(mail, store::kSiteTableAccount));
+  for (const auto& [id, token] : tokens) {
+    if (token.name == name)
+      co_return StoredToken{.name = {.owner = store::kSiteTableAccount, .id = id}, .token = token};
+  }
+  co_return std::nullopt;
+}
+
 Task<Result<>> NoteTokenOwner(gateway::Client* mail, store::AccountId creator, store::AccountId owner) {
   if (owner == creator || owner == store::kSiteTableAccount) co_return Result<>();
   const auto create = [](std::optional<TokenOwner>& record) {

@@ -30,6 +30,9 @@ struct StoredToken {
   ApiToken token;
 };
 
+// Nothing: the site has no token with this name.
+async::Task<base::Result<std::optional<StoredToken>>> FindSiteToken(gateway::Client* mail, std::string name);
+
 // Errors: kLimit.
 async::Task<base::Result<>> NoteTokenOwner(gateway::Client* mail, store::AccountId creator, store::AccountId owner);
 

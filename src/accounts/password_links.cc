@@ -34,12 +34,6 @@ bool IsOutsideSite(const Site* site, std::string_view address) {
   return !site->addresses()->IsOwnDomain(DomainOf(address));
 }
 
-// Empty: there is none, or its domain has become one of the site's.
-async::Task<base::Result<std::string>> FindRecipientOfLinks(const Site* site, store::AccountId account) {
-  ASSIGN_OR_CO_RETURN(const std::string address, co_await ReadRecoveryAddress(site->mail, account));
-  co_return address.empty() || !IsOutsideSite(site, address) ? std::string() : address;
-}
-
 // Fills in the link's digests, stores it, and returns its URL.
 async::Task<base::Result<std::string>> StoreLink(const Site* site, store::Account account, std::string purpose,
                                                  PasswordLink link) {
@@ -60,13 +54,33 @@ async::Task<base::Result<std::string>> StoreLink(const Site* site, store::Accoun
   co_return fmt::format("{}#/password/{}", site->console_url(), token);
 }
 
-async::Task<base::Result<bool>> MayStillInvite(const Site* site, store::AccountId inviter, store::Account account) {
-  const base::Result<store::Account> found = co_await site->mail->FindAccount(inviter);
-  if (IsNotFound(found)) co_return false;
+// The role `user` for an account that is locked or gone.
+async::Task<base::Result<Role>> RoleOfGrantingAccount(gateway::Client* mail, store::AccountId id) {
+  const base::Result<store::Account> found = co_await mail->FindAccount(id);
+  if (IsNotFound(found)) co_return Role();
   CO_RETURN_IF_ERROR(found);
-  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await site->mail->FindCredentials(found->address));
-  if (LoginState::Of(credentials.password_hash).is_locked) co_return false;
-  ASSIGN_OR_CO_RETURN(Role role, co_await ReadRole(site->mail, inviter));
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await mail->FindCredentials(found->address));
+  if (LoginState::Of(credentials.password_hash).is_locked) co_return Role();
+  co_return co_await ReadRole(mail, id);
+}
+
+// The same for a token that lets nobody in.
+async::Task<base::Result<Role>> RoleOfGrantingToken(const Site* site, std::string id) {
+  ASSIGN_OR_CO_RETURN(const std::optional<ApiToken> token, co_await ReadRow<ApiToken>(site->mail, std::move(id)));
+  if (!token || token->IsExpired(site->clock->WallNow())) co_return Role();
+  if (!token->creator) co_return token->role;
+  ASSIGN_OR_CO_RETURN(const Role creator, co_await RoleOfGrantingAccount(site->mail, *token->creator));
+  co_return ApiToken::MayBeCreatedBy(creator) ? token->role : Role();
+}
+
+async::Task<base::Result<bool>> MayStillGrant(const Site* site, Grantor grantor, store::Account account) {
+  if (grantor == Grantor()) co_return true;
+  Role role;
+  if (grantor.token.empty()) {
+    ASSIGN_OR_CO_RETURN(role, co_await RoleOfGrantingAccount(site->mail, grantor.account));
+  } else {
+    ASSIGN_OR_CO_RETURN(role, co_await RoleOfGrantingToken(site, grantor.token));
+  }
   co_return co_await MayManage(site, std::move(role), std::move(account));
 }
 
@@ -77,8 +91,7 @@ async::Task<base::Result<bool>> IsLinkValid(const Site* site, store::Account acc
     co_return false;
   const Policy policy = PolicyOf(site->mail->site_table(), account.address, account.id);
   if (purpose == PasswordLink::kReset && policy.IsOn(Setting::kPasswordReset)) co_return false;
-  if (link.inviter == store::AccountId()) co_return true;
-  co_return co_await MayStillInvite(site, link.inviter, std::move(account));
+  co_return co_await MayStillGrant(site, link.inviter, std::move(account));
 }
 
 }  // namespace
@@ -88,13 +101,21 @@ async::Task<base::Result<std::string>> ReadRecoveryAddress(gateway::Client* mail
   co_return stored.value_or(RecoveryAddress()).address;
 }
 
-async::Task<base::Result<>> SetRecoveryAddress(const Site* site, store::AccountId account, std::string address) {
+async::Task<base::Result<RecoveryAddress>> FindRecipientOfLinks(const Site* site, store::Account account) {
+  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<RecoveryAddress>(site->mail, account.id));
+  if (!stored || !IsOutsideSite(site, stored->address)) co_return RecoveryAddress();
+  ASSIGN_OR_CO_RETURN(const bool counts, co_await MayStillGrant(site, stored->setter, std::move(account)));
+  co_return counts ? *stored : RecoveryAddress();
+}
+
+async::Task<base::Result<>> SetRecoveryAddress(const Site* site, store::AccountId account, RecoveryAddress recovery) {
+  const std::string& address = recovery.address;
   if (!address.empty() && !IsOutsideSite(site, address)) {
     co_return base::Error(base::Errc::kInvalid,
                           fmt::format("{} is an address of this site; give one at another provider", address));
   }
   std::vector<store::ValueChange> changes = RemovalsOfLinks();
-  changes.push_back(address.empty() ? RemoveRow<RecoveryAddress>({}) : PutRow({}, RecoveryAddress{address}));
+  changes.push_back(address.empty() ? RemoveRow<RecoveryAddress>({}) : PutRow({}, recovery));
   CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(account, std::move(changes)));
   co_return base::Result<>();
 }
@@ -118,12 +139,12 @@ async::Task<base::Result<>> CheckMayGetLink(const Site* site, store::Account acc
   co_return list.is_team ? refuse("it is a team") : base::Result<>();
 }
 
-async::Task<base::Result<SentLink>> Invite(const Site* site, store::Account account, store::AccountId inviter,
+async::Task<base::Result<SentLink>> Invite(const Site* site, store::Account account, Grantor inviter,
                                            std::chrono::days lasts) {
   CO_RETURN_IF_ERROR(co_await CheckMayGetLink(site, account));
   const base::WallTime now = site->clock->WallNow();
-  SentLink sent{.url = {}, .expires = now + lasts, .sent_to = {}};
-  ASSIGN_OR_CO_RETURN(sent.sent_to, co_await FindRecipientOfLinks(site, account.id));
+  ASSIGN_OR_CO_RETURN(const RecoveryAddress to, co_await FindRecipientOfLinks(site, account));
+  SentLink sent{.url = {}, .expires = now + lasts, .sent_to = to.address};
   ASSIGN_OR_CO_RETURN(sent.url, co_await StoreLink(site, account, std::string(PasswordLink::kInvitation),
                                                    {.created = now, .expires = sent.expires, .inviter = inviter}));
   if (sent.sent_to.empty()) co_return sent;
@@ -137,19 +158,20 @@ async::Task<base::Result<SentLink>> Invite(const Site* site, store::Account acco
 }
 
 async::Task<base::Result<>> SendResetLink(const Site* site, store::Account account) {
-  ASSIGN_OR_CO_RETURN(const std::string to, co_await FindRecipientOfLinks(site, account.id));
+  ASSIGN_OR_CO_RETURN(const RecoveryAddress to, co_await FindRecipientOfLinks(site, account));
   ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await site->mail->FindCredentials(account.address));
   // An account without a password was meant to have none, or waits for its invitation or its migration.
-  if (to.empty() || !LoginState::Of(credentials.password_hash).has_password() ||
+  if (to.address.empty() || !LoginState::Of(credentials.password_hash).has_password() ||
       PolicyOf(site->mail->site_table(), account.address, account.id).IsOn(Setting::kPasswordReset)) {
     co_return base::Error(base::Errc::kInvalid, "it has no recovery address or no password, or its policy forbids it");
   }
   CO_RETURN_IF_ERROR(co_await CheckMayGetLink(site, account));
   const base::WallTime now = site->clock->WallNow();
-  ASSIGN_OR_CO_RETURN(const std::string url, co_await StoreLink(site, account, std::string(PasswordLink::kReset),
-                                                                {.created = now, .expires = now + kResetLinkLasts}));
+  ASSIGN_OR_CO_RETURN(const std::string url,
+                      co_await StoreLink(site, account, std::string(PasswordLink::kReset),
+                                         {.created = now, .expires = now + kResetLinkLasts, .inviter = to.setter}));
   co_return co_await site->notices->Send(
-      to, "Reset the password of " + account.address,
+      to.address, "Reset the password of " + account.address,
       fmt::format(
           "Somebody has asked to reset the password of your mail account\r\n{}. If it was you, choose a new "
           "one here:\r\n\r\n{}\r\n\r\nThe link works once, for an hour. If it was not you, ignore this mail:\r\n"

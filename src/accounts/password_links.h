@@ -14,15 +14,26 @@
 
 namespace accounts {
 
+// Whose access an invitation or a recovery address depends on. The default is the operator or the account's own user.
+struct Grantor {
+  store::AccountId account{};
+  std::string token{};  // Instead of an account: the id of an API token of the site.
+
+  friend bool operator==(const Grantor&, const Grantor&) = default;
+};
+
 // An account record: an address outside the site at which its user can be reached without the account.
 struct RecoveryAddress {
   static constexpr std::string_view kName = "recovery-address";
   static constexpr std::uint8_t kRecordVersion = 1;
 
   std::string address{};
+  Grantor setter{};  // The address gets links only while this one may manage the account.
 
   friend bool operator==(const RecoveryAddress&, const RecoveryAddress&) = default;
-  friend auto Fields(base::Of<RecoveryAddress> auto& v) { return std::tie(v.address); }
+  friend auto Fields(base::Of<RecoveryAddress> auto& v) {
+    return std::tie(v.address, v.setter.account, v.setter.token);
+  }
 };
 
 // An account record, whose key is its purpose. So a stranger who asks for a reset does not end an invitation.
@@ -36,11 +47,11 @@ struct PasswordLink {
   std::string login_digest{};  // SHA-256 of the account's stored password hash. The link ends when that changes.
   base::WallTime created{};
   base::WallTime expires{};
-  store::AccountId inviter{};  // The link ends when this account may no longer manage its own. 0: no account made it.
+  Grantor inviter{};  // The link works only while this one may manage the account.
 
   friend bool operator==(const PasswordLink&, const PasswordLink&) = default;
   friend auto Fields(base::Of<PasswordLink> auto& v) {
-    return std::tie(v.digest, v.login_digest, v.created, v.expires, v.inviter);
+    return std::tie(v.digest, v.login_digest, v.created, v.expires, v.inviter.account, v.inviter.token);
   }
 };
 
@@ -52,8 +63,10 @@ inline constexpr std::chrono::minutes kResetLinkPause{15};
 
 // Empty: the account has none.
 async::Task<base::Result<std::string>> ReadRecoveryAddress(gateway::Client* mail, store::AccountId account);
+// The same, but the default one if links may not go there: its setter's access has ended, or the site has its domain.
+async::Task<base::Result<RecoveryAddress>> FindRecipientOfLinks(const Site* site, store::Account account);
 // Ends the account's links too. An empty address removes it. Errors: kInvalid (it is one of the site's).
-async::Task<base::Result<>> SetRecoveryAddress(const Site* site, store::AccountId account, std::string address);
+async::Task<base::Result<>> SetRecoveryAddress(const Site* site, store::AccountId account, RecoveryAddress recovery);
 async::Task<base::Result<>> EndPasswordLinks(gateway::Client* mail, store::AccountId account);
 
 // Errors: kInvalid, with the reason why the account can get no link.
@@ -65,7 +78,7 @@ struct SentLink {
   std::string sent_to;  // Empty: the account has no recovery address.
 };
 // Replaces the account's invitation, and mails it to the recovery address. Errors: as CheckMayGetLink().
-async::Task<base::Result<SentLink>> Invite(const Site* site, store::Account account, store::AccountId inviter,
+async::Task<base::Result<SentLink>> Invite(const Site* site, store::Account account, Grantor inviter,
                                            std::chrono::days lasts);
 // Errors: kInvalid (the account cannot reset its password), kLimit (it has got a link a moment ago).
 async::Task<base::Result<>> SendResetLink(const Site* site, store::Account account);

@@ -68,9 +68,10 @@ Result<std::uint8_t> ServicesOfScope(const std::vector<std::string>& names) {
 }
 
 async::Task<Result<>> CheckMayOpenOtherAccounts(const AccountParts* parts, store::Account account, Caller caller) {
-  // A token with the role user would otherwise get at the role of its account.
-  if (caller.is_token())
-    co_return Error(Errc::kDenied, "a token cannot create an app password that opens other accounts");
+  // A token with the role user would otherwise get at the role of its account, and an administrator would keep a
+  // colleague's role after losing the own one.
+  if (!caller.actor.empty() && caller.actor != account.address)
+    co_return Error(Errc::kDenied, "an app password that opens other accounts needs a login of its own user");
   ASSIGN_OR_CO_RETURN(const Role role, co_await accounts::ReadRole(parts->mail(), account.id));
   if (role.level >= accounts::Level::kDomainAdministrator) co_return Result<>();
   co_return Error(Errc::kInvalid, account.address + " is no administrator, and cannot log in as other users");

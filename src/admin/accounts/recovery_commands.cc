@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "accounts/account_events.h"
+#include "accounts/created_tokens.h"
 #include "accounts/notices.h"
 #include "accounts/password_links.h"
 #include "admin/accounts/policy_commands.h"
@@ -20,13 +21,29 @@ using base::Result;
 
 Answer ShowRecovery(const AccountParts* parts, op::OfAccount request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  ASSIGN_OR_CO_RETURN(const std::string address, co_await accounts::ReadRecoveryAddress(parts->mail(), account.id));
+  ASSIGN_OR_CO_RETURN(const accounts::RecoveryAddress recovery,
+                      co_await accounts::FindRecipientOfLinks(parts->site, account));
   ASSIGN_OR_CO_RETURN(const auto invitation, co_await gateway::ReadRecord<PasswordLink>(
                                                  parts->mail(), account.id, std::string(PasswordLink::kInvitation)));
-  json::object answer{{"address", JsonText(account.address)}, {"recovery_address", JsonText(address)}};
+  json::object answer{{"address", JsonText(account.address)}, {"recovery_address", JsonText(recovery.address)}};
   if (invitation && invitation->expires > parts->site->clock->WallNow())
     answer["invitation_expires"] = JsonTime(invitation->expires);
   co_return answer;
+}
+
+// `address` is that of the account which the caller changes.
+async::Task<Result<accounts::Grantor>> FindGrantor(gateway::Client* mail, Caller caller, std::string address) {
+  if (caller.actor.empty() || caller.actor == address) co_return accounts::Grantor();
+  if (!caller.is_token()) {
+    ASSIGN_OR_CO_RETURN(const store::Account own, co_await mail->FindAccount(caller.actor));
+    co_return accounts::Grantor{.account = own.id};
+  }
+  ASSIGN_OR_CO_RETURN(const auto token,
+                      co_await accounts::FindSiteToken(mail, caller.actor.substr(Caller::kTokenPrefix.size())));
+  if (token) co_return accounts::Grantor{.token = token->name.id};
+  // A token with the role user, whose caller has given the account's password.
+  if (caller.actor.ends_with(" of " + address)) co_return accounts::Grantor();
+  co_return base::Error(base::Errc::kDenied, "the caller's own access has ended meanwhile");
 }
 
 async::Task<Result<>> ChangeRecovery(const accounts::Site* site, store::Account account, std::string typed,
@@ -35,15 +52,18 @@ async::Task<Result<>> ChangeRecovery(const accounts::Site* site, store::Account 
   if (!typed.empty()) {
     ASSIGN_OR_CO_RETURN(address, CanonicalAddress(typed));
   }
-  ASSIGN_OR_CO_RETURN(std::string former, co_await accounts::ReadRecoveryAddress(site->mail, account.id));
-  CO_RETURN_IF_ERROR(co_await accounts::SetRecoveryAddress(site, account.id, address));
-  if (address == former) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(accounts::RecoveryAddress former, co_await accounts::FindRecipientOfLinks(site, account));
+  ASSIGN_OR_CO_RETURN(accounts::Grantor setter, co_await FindGrantor(site->mail, caller, account.address));
+  // The user's own address does not come to depend on a help desk that sends it back.
+  if (address == former.address && former.setter == accounts::Grantor()) setter = {};
+  CO_RETURN_IF_ERROR(co_await accounts::SetRecoveryAddress(site, account.id, {address, std::move(setter)}));
+  if (address == former.address) co_return Result<>();
   // The copy goes to the former address, which is the owner's if a thief has made the change.
   co_await site->notices->Report(account.address, {.what = address.empty() ? "The recovery address was removed"
                                                                            : "The recovery address is now " + address,
                                                    .by = NameOf(caller),
                                                    .client_ip = caller.client_ip,
-                                                   .copy_to = std::move(former)});
+                                                   .copy_to = std::move(former.address)});
   co_return Result<>();
 }
 
@@ -54,18 +74,11 @@ Answer SetRecovery(const AccountParts* parts, op::UserSetRecovery request) {
   co_return co_await ShowRecovery(parts, request);
 }
 
-// 0: the caller is the operator or a token.
-async::Task<Result<store::AccountId>> FindInviter(gateway::Client* mail, Caller caller) {
-  const Result<store::Account> account = co_await mail->FindAccount(caller.actor);
-  if (accounts::IsNotFound(account)) co_return store::AccountId();
-  CO_RETURN_IF_ERROR(account);
-  co_return account->id;
-}
-
 Answer InviteUser(const AccountParts* parts, op::UserInvite request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   CO_RETURN_IF_ERROR(co_await accounts::CheckMayGetLink(parts->site, account));
-  ASSIGN_OR_CO_RETURN(const store::AccountId inviter, co_await FindInviter(parts->mail(), request.caller()));
+  ASSIGN_OR_CO_RETURN(const accounts::Grantor inviter,
+                      co_await FindGrantor(parts->mail(), request.caller(), account.address));
   if (!request.to.empty())
     CO_RETURN_IF_ERROR(co_await ChangeRecovery(parts->site, account, request.to, request.caller()));
   ASSIGN_OR_CO_RETURN(const accounts::SentLink link,

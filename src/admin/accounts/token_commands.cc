@@ -79,14 +79,12 @@ async::Task<Result<>> SetTokenOrigin(const AccountParts* parts, Caller caller, A
   if (caller.actor.empty()) {
     token->is_from_command_line = true;
   } else if (caller.is_token()) {
-    ASSIGN_OR_CO_RETURN(const auto tokens,
-                        co_await gateway::ListRecords<ApiToken>(parts->mail(), store::kSiteTableAccount));
     const std::string name = caller.actor.substr(Caller::kTokenPrefix.size());
-    const auto parent = std::ranges::find_if(tokens, [&name](const auto& row) { return row.second.name == name; });
-    if (parent == tokens.end()) co_return Error(ended);
+    ASSIGN_OR_CO_RETURN(const auto parent, co_await accounts::FindSiteToken(parts->mail(), name));
+    if (!parent) co_return Error(ended);
     token->parent = name;
-    token->creator = parent->second.creator;
-    token->is_from_command_line = parent->second.is_from_command_line;
+    token->creator = parent->token.creator;
+    token->is_from_command_line = parent->token.is_from_command_line;
   } else {
     ASSIGN_OR_CO_RETURN(const store::Account creator, co_await parts->users->FindAccount(caller.actor));
     ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await parts->mail()->FindCredentials(caller.actor));

@@ -276,6 +276,9 @@ Task<Result<>> Access::Permit(const Actor* actor, const op::Operation* operation
     ASSIGN_OR_CO_RETURN(const bool is_member, co_await IsPermittedAsMember(mail(), actor, route, team));
     if (is_member) co_return Result<>();
   }
+  // Only a program passes on a password that its user has chosen.
+  if (actor->login && arguments->contains("chosen_by_user"))
+    co_return NotPermitted(*actor, "the argument \"chosen_by_user\" without an API token");
   const bool is_own_only = actor->role.level < route->level;
   if (is_own_only && ((route->own_account & op::kOrOwn) == 0 || actor->address.empty()))
     co_return NotPermitted(*actor, operation->name);

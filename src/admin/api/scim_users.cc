@@ -134,9 +134,9 @@ class ScimUsers final : public ScimResources {
       CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.set", std::move(profile)));
     }
     if (const std::string password = TextAttribute(wanted, "password"); !password.empty()) {
-      CO_RETURN_IF_ERROR(co_await access_->Run(
-          actor_, "user.passwd",
-          {{"address", address}, {"password", password}, {"keep_app_passwords", true}, {"chosen_by_user", true}}));
+      json::object change{{"address", address}, {"password", password}, {"keep_app_passwords", true}};
+      if (!actor_->login) change["chosen_by_user"] = true;
+      CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.passwd", std::move(change)));
     }
     if (!was_active && is_active)
       CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.unlock", {{"address", address}}));

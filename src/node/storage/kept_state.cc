@@ -1,5 +1,7 @@
 #include "node/storage/kept_state.h"
 
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "accounts/password_rules.h"
@@ -15,16 +17,29 @@
 namespace node {
 namespace {
 
-async::Task<base::Result<>> CreateWithPassword(Node::Parts* parts, std::string address, std::string password) {
+// The first account's password hash until it has its role and the site its policy. No password fits it.
+constexpr std::string_view kUnfinishedFirstAccount = "!first-account";
+
+async::Task<base::Result<store::Credentials>> CredentialsOfPassword(Node::Parts* parts, std::string password) {
   auto made = co_await parts->file_worker.Run(
       [authenticator = parts->authenticator.get(), &password] { return authenticator->MakeCredentials(password); });
   CO_RETURN_IF_ERROR(made);
   CO_RETURN_IF_ERROR(*made);
-  auto created = co_await parts->mail->CreateAccount(
-      address, {.password_hash = std::move((*made)->password_hash), .scram_keys = std::move((*made)->scram_keys)});
-  CO_RETURN_IF_ERROR(created);
+  co_return store::Credentials{.password_hash = std::move((*made)->password_hash),
+                               .scram_keys = std::move((*made)->scram_keys)};
+}
+
+async::Task<base::Result<>> CreateAtStart(Node::Parts* parts, std::string address, store::Credentials credentials) {
+  CO_RETURN_IF_ERROR(co_await parts->mail->CreateAccount(address, std::move(credentials)));
   base::LogInfo("account_created", {{"account", address}});
   co_return base::Result<>();
+}
+
+async::Task<bool> IsFirstAccountUnfinished(Node::Parts* parts) {
+  const base::Result<std::string> address = FirstAddressOf(parts->config);
+  if (!address) co_return false;
+  const base::Result<store::Credentials> stored = co_await parts->mail->FindCredentials(*address);
+  co_return stored && stored->password_hash == kUnfinishedFirstAccount;
 }
 
 }  // namespace
@@ -37,9 +52,13 @@ async::Task<base::Result<bool>> HasAnyAccount(const Node::Parts* parts) {
 async::Task<base::Result<>> MakeFirstAccount(Node::Parts* parts) {
   if (parts->config.first_account_address.empty()) co_return base::Result<>();
   ASSIGN_OR_CO_RETURN(const bool has_account, co_await HasAnyAccount(parts));
-  if (has_account) co_return base::Result<>();
+  if (has_account && !co_await IsFirstAccountUnfinished(parts)) co_return base::Result<>();
   ASSIGN_OR_CO_RETURN(FirstAccount first, ReadFirstAccount(parts->config));
-  CO_RETURN_IF_ERROR(co_await CreateWithPassword(parts, first.address, first.password));
+  ASSIGN_OR_CO_RETURN(store::Credentials credentials, co_await CredentialsOfPassword(parts, first.password));
+  if (!has_account) {
+    CO_RETURN_IF_ERROR(co_await CreateAtStart(
+        parts, first.address, {.password_hash = std::string(kUnfinishedFirstAccount), .scram_keys = {}}));
+  }
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->mail->FindAccount(first.address));
   const store::SiteTable& table = parts->mail->site_table();
   std::vector<store::ValueChange> rows{
@@ -47,6 +66,7 @@ async::Task<base::Result<>> MakeFirstAccount(Node::Parts* parts) {
   if (!accounts::FindRow<accounts::PolicyRow>(table, accounts::PolicyRow::kSiteKey))
     rows.push_back(accounts::PutRow(accounts::PolicyRow::kSiteKey, accounts::PolicyOfNewSite()));
   CO_RETURN_IF_ERROR(co_await parts->mail->ChangeValues(store::kSiteTableAccount, std::move(rows)));
+  CO_RETURN_IF_ERROR(co_await parts->mail->SetCredentials(first.address, std::move(credentials)));
   // It is not refused, because a container that does not start tells its operator less than this line.
   if (const base::Result<> checked =
           co_await accounts::CheckPasswordOfAccount(parts->mail.get(), account, first.password);
@@ -67,7 +87,8 @@ async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {
     // In a cluster the node that has it may be missing: the others are served all the same.
     if (!found && found.error().code() == base::Errc::kBusy) continue;
     if (accounts::IsNotFound(found)) {
-      CO_RETURN_IF_ERROR(co_await CreateWithPassword(parts, key, account.password));
+      ASSIGN_OR_CO_RETURN(store::Credentials credentials, co_await CredentialsOfPassword(parts, account.password));
+      CO_RETURN_IF_ERROR(co_await CreateAtStart(parts, key, std::move(credentials)));
       found = co_await parts->mail->FindAccount(key);
     }
     CO_RETURN_IF_ERROR(found);

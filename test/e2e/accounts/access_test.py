@@ -120,6 +120,9 @@ class LoginAsUserTest(AccessCase):
         limited = ApiClient(self, self.posthorn("token", "add", "script", "user", "--account", ALICE).strip())
         limited.call("POST", f"/accounts/{ALICE}/app-passwords", {"name": "wider", "other_accounts": True}, status=403)
         limited.call("POST", f"/accounts/{ALICE}/app-passwords", {"name": "plain"})
+        self.posthorn("role", "set", CAROL, "admin")
+        colleague = ApiClient(self, ApiClient(self).call("POST", "/login", {"address": CAROL, "password": PASSWORD})["token"])
+        colleague.call("POST", f"/accounts/{ALICE}/app-passwords", {"name": "wider", "other_accounts": True}, status=403)
 
 
 class LoginAsUserInClusterTest(AccessCase):

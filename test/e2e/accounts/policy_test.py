@@ -119,6 +119,8 @@ class LoginsTest(PolicyCase):
         route = f"/accounts/{BOB}/password"
         desk = client_with_role(self, "helpdesk")
         desk.call("PUT", route, {"password": GOOD, "chosen_by_user": True}, 403)
+        self.posthorn("role", "set", ALICE, "domain-admin", "--domain", "example.test")
+        self.log_in(ALICE).call("PUT", route, {"password": GOOD, "chosen_by_user": True}, 403)
         desk.call("PUT", route, {"password": GOOD, "temporary": False})
         self.posthorn("user", "lock", BOB)
         self.posthorn("user", "unlock", BOB)
@@ -244,6 +246,18 @@ class LinksTest(PolicyCase):
         self.assertTrue(self.is_valid(token))
         self.posthorn("role", "set", ALICE, "user")
         self.assertFalse(self.is_valid(token))
+
+        desk, carol, recovery = client_with_role(self, "helpdesk"), self.log_in(CAROL), f"/accounts/{CAROL}/recovery"
+        carol.call("PUT", recovery, {"recovery_address": HOME, "current_password": PASSWORD})
+        desk.call("PUT", recovery, {"recovery_address": HOME})
+        token = self.token_in(desk.call("POST", f"/accounts/{ALICE}/invitation", {"to": "desk@home.test"})["link"])
+        self.assertTrue(self.is_valid(token))
+        self.posthorn("token", "revoke", "helpdesk")
+        self.assertFalse(self.is_valid(token))
+        self.forget(ALICE)
+        self.assertNotIn("result=sent", self.node.log())
+        self.assertEqual(carol.call("GET", recovery)["recovery_address"], HOME, "the user's own address stays")
+
         for events in ([("lock", CAROL), ("unlock", CAROL)], [("passwd", CAROL, "--password-stdin")], [("set-recovery", CAROL, "")],
                        [("remove", CAROL, "--yes"), ("undelete", CAROL)]):
             token = self.invite(CAROL)

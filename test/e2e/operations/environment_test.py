@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import smtplib
+import socket
 import subprocess
 import sys
 import tempfile
@@ -86,6 +87,21 @@ class WithoutAFile(unittest.TestCase):
         self.stop(node)
         self.start()
         self.assertRegex(self.command("policy", "show").stdout, "password-length +none")
+
+    def test_a_start_that_ended_after_creating_the_first_account_is_finished_by_the_next(self):
+        complete = self.variables
+        self.variables = {name: value for name, value in complete.items() if "FIRST_ACCOUNT" not in name}
+        node = self.start()
+        with socket.socket(socket.AF_UNIX) as control, control.makefile() as answers:
+            control.connect(str(self.folder / "data/control.sock"))
+            control.sendall(json.dumps({"command": "user.restore", "address": ALICE, "password_hash": "!first-account"}).encode() + b"\n")
+            self.assertTrue(json.loads(answers.readline())["ok"])
+        self.stop(node)
+        self.variables = complete
+        self.start()
+        self.assertEqual(self.count_mails("first password"), 0)
+        self.assertRegex(self.command("role", "list").stdout, f"{ALICE} +admin")
+        self.assertRegex(self.command("policy", "show").stdout, "password-length +10 +site")
 
     def test_a_backup_has_the_keys_but_not_the_password(self):
         del self.variables["POSTHORN_FIRST_ACCOUNT__PASSWORD_FILE"]
