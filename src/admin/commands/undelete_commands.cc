@@ -15,6 +15,7 @@
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
+#include "base/checked_clock.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
 #include "mail/text.h"
@@ -57,7 +58,7 @@ Result<store::DeletedQuery> DeletedSince(const std::string& folder, std::uint64_
 base::WallTime EarliestUndeletable(const NodeParts* parts, const store::Account& account) {
   if (!accounts::IsHeld(parts->mail->site_table(), account)) return {};
   const std::chrono::days keep(*parts->undelete_keep_days);
-  return keep.count() == 0 ? base::WallTime::max() : parts->clock->WallNow() - keep;
+  return keep.count() == 0 ? base::WallTime::max() : base::EarliestPossibleNow(*parts->clock) - keep;
 }
 
 async::Task<Result<store::Usage>> CountDeletedSince(gateway::Client* mail, store::AccountId account,

@@ -95,6 +95,8 @@ class ClockTest(ClusterCase):
             self.node.kill()
         self.node.start()
         self.assert_only_old_mail_expires(self.node)
+        self.node.run("hold", "add", ALICE, "--reason", "Case 17")
+        self.assertIn("mail-new", self.node.run("undelete", "list", ALICE).stdout)
         self.assert_reported(400, "or the node was stopped")
         set_clock(self.node, 0)
         self.assert_still_retried(self.node)
