@@ -13,6 +13,7 @@
 
 #include "accounts/audit_log.h"
 #include "accounts/csv.h"
+#include "accounts/role.h"
 #include "accounts/search_right.h"
 #include "admin/compliance/commands.h"
 #include "admin/compliance/mail_query.h"
@@ -73,6 +74,7 @@ class SearchPage {
       CO_RETURN_IF_ERROR(permitted);
       CO_RETURN_IF_ERROR(ReadCursor());
     }
+    is_confined_ = scope.is_confined;
     walk_ = std::make_unique<MailWalk>(&parts_->reader, std::move(scope), std::move(query), cursor_.position);
     ends_at_ = site_->clock->SteadyNow() + kSearchPageTime;
     co_return Result<>();
@@ -82,7 +84,9 @@ class SearchPage {
   Task<Result<std::optional<WalkHit>>> NextHit() {
     while (!walk_->is_done() && site_->clock->SteadyNow() < ends_at_) {
       if (walk_->position().hit) co_return walk_->position().hit;
+      const bool begins_account = walk_->position().account == store::AccountId();
       CO_RETURN_IF_ERROR(co_await walk_->Step());
+      if (is_confined_ && begins_account && !walk_->is_done()) CO_RETURN_IF_ERROR(co_await SkipIfArchive());
     }
     co_return std::nullopt;
   }
@@ -120,6 +124,15 @@ class SearchPage {
       co_return Error(Errc::kDenied, fmt::format("{} may search only these domains: {}", actor, fmt::join(own, ", ")));
     if (asked.empty()) scope->domains = own;
     scope->is_confined = true;
+    co_return Result<>();
+  }
+
+  // An archive's address says nothing about whose mail it has.
+  Task<Result<>> SkipIfArchive() {
+    const WalkPosition& at = walk_->position();
+    const Result<bool> is_archive = co_await accounts::IsOrWasArchive(site_, {.id = at.account, .address = at.address});
+    if (!accounts::IsNotFound(is_archive)) CO_RETURN_IF_ERROR(is_archive);
+    if (is_archive.value_or(false)) walk_->SkipAccount("is an archive, and needs the right for all domains");
     co_return Result<>();
   }
 
@@ -166,6 +179,7 @@ class SearchPage {
   const accounts::Site* site_;
   const std::string action_;
   const op::MailQuery* request_;
+  bool is_confined_ = false;
   SearchCursor cursor_;
   std::unique_ptr<MailWalk> walk_;
   base::SteadyTime ends_at_;

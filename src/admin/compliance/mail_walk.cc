@@ -34,9 +34,13 @@ Task<Result<>> MailWalk::Step() {
   if (!at_.matches.empty()) co_return co_await TakeMatch();
   Result<> searched = co_await (at_.is_in_deleted ? SearchDeleted() : SearchFolders());
   if (!accounts::IsNotFound(searched)) co_return searched;
-  warnings_.push_back(at_.address + " was removed for good during the search");
-  EndAccount();
+  SkipAccount("was removed for good during the search");
   co_return Result<>();
+}
+
+void MailWalk::SkipAccount(std::string_view why) {
+  warnings_.push_back(fmt::format("{} {}", at_.address, why));
+  EndAccount();
 }
 
 Task<Result<std::optional<std::string>>> MailWalk::Read(std::uint64_t offset) {

@@ -6,6 +6,7 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -61,6 +62,8 @@ class MailWalk {
   // A piece of the hit. Nothing: it is damaged or gone, which warnings() then says.
   async::Task<base::Result<std::optional<std::string>>> Read(std::uint64_t offset);
   void DropHit() { at_.hit.reset(); }
+  // Leaves out the rest of the current account. The warning is its address and `why`.
+  void SkipAccount(std::string_view why);
 
   bool is_done() const { return is_done_; }
   const WalkPosition& position() const { return at_; }

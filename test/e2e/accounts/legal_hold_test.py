@@ -240,6 +240,10 @@ class SearchTest(HoldCase):
         counsel.call("POST", SEARCH, {"subject": "other", "after": first["next"]}, status=400)
         counsel.call("POST", SEARCH.replace("search", "export"), {"subject": "m", "after": first["next"]}, status=400)
         counsel.call("POST", SEARCH, {"subject": "m", "after": first["next"]})
+        self.posthorn("domain", "set", "b.test", "--archive", "ann@c.test")
+        of_archive = counsel.call("POST", SEARCH, {"accounts": ["ann@c.test"]})
+        self.assertEqual(of_archive["mails"], [])
+        self.assertIn("is an archive", of_archive["warnings"][0])
         self.posthorn("role", "set", COUNSEL, "user")
         counsel.call("POST", SEARCH, {"subject": "m", "after": first["next"]}, status=403)
 
