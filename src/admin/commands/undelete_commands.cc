@@ -54,22 +54,32 @@ Result<store::DeletedQuery> DeletedSince(const std::string& folder, std::uint64_
   return query;
 }
 
-// What only a legal hold has kept is hidden, or undelete would tell a user of the hold.
-base::WallTime EarliestUndeletable(const NodeParts* parts, const store::Account& account) {
-  if (!accounts::IsHeld(parts->mail->site_table(), account)) return {};
-  const std::chrono::days keep(*parts->undelete_keep_days);
-  return keep.count() == 0 ? base::WallTime::max() : base::EarliestPossibleNow(*parts->clock) - keep;
-}
+// What undelete shows of an account's deleted mail.
+struct Undeletable {
+  base::WallTime since{};
+  std::optional<store::Usage> total{};  // Nothing: all that is kept.
+};
 
-async::Task<Result<store::Usage>> CountDeletedSince(gateway::Client* mail, store::AccountId account,
-                                                    base::WallTime since) {
+// What only a legal hold has kept is hidden, or undelete would tell a user of the hold. As in the expiry, an item's
+// age follows base::AgeOf().
+async::Task<Result<Undeletable>> FindUndeletable(const NodeParts* parts, store::Account account) {
+  if (!accounts::IsHeld(parts->mail->site_table(), account)) co_return Undeletable();
+  const std::chrono::days keep(*parts->undelete_keep_days);
+  base::WallTime since = base::WallTime::max();
   store::Usage total;
-  for (store::DeletedQuery query{.since = since}; query.below != 0;) {
-    ASSIGN_OR_CO_RETURN(const store::DeletedPage page, co_await mail->ListDeleted(account, query));
-    for (const store::DeletedItem& item : page.items) total += {item.size_bytes, IsMessage(item.kind) ? 1u : 0u};
+  for (store::DeletedQuery query{.with_moves = true}; query.below != 0 && keep.count() > 0;) {
+    ASSIGN_OR_CO_RETURN(const store::DeletedPage page, co_await parts->mail->ListDeleted(account.id, query));
     query.below = page.next;
+    for (const store::DeletedItem& item : page.items) {
+      if (base::AgeOf(*parts->clock, item.deleted_at) >= keep) {
+        query.below = 0;  // Later pages have older items.
+        continue;
+      }
+      since = std::min(since, item.deleted_at);
+      total += {item.size_bytes, IsMessage(item.kind) ? 1u : 0u};
+    }
   }
-  co_return total;
+  co_return Undeletable{since, total};
 }
 
 Result<std::set<std::uint32_t>> DeletedIdsIn(const json::value& ids) {
@@ -135,12 +145,10 @@ Answer ListDeleted(const NodeParts* parts, op::UndeleteList request) {
     co_return Error(Errc::kInvalid, R"("after" must be the "next" of the page before)");
   }
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  const base::WallTime earliest = EarliestUndeletable(parts, account);
-  query.since = std::max(query.since, earliest);
+  ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
+  query.since = std::max(query.since, shown.since);
   ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await parts->mail->ListDeleted(account.id, std::move(query)));
-  if (earliest != base::WallTime()) {
-    ASSIGN_OR_CO_RETURN(page.total, co_await CountDeletedSince(parts->mail, account.id, earliest));
-  }
+  page.total = shown.total.value_or(page.total);
   if (request.only_folders)
     std::erase_if(page.items, [](const store::DeletedItem& item) { return item.kind != store::DeletedKind::kMailbox; });
   std::vector<std::uint32_t> numbers;
@@ -171,10 +179,11 @@ Answer RestoreMail(const NodeParts* parts, op::UndeleteMail request) {
   retention::Undeleter undeleter(parts->mail, account.id,
                                  {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
   retention::DeletedItems items;
-  const base::WallTime earliest = EarliestUndeletable(parts, account);
+  ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
   for (const std::uint32_t number : numbers) {
-    ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await parts->mail->ListDeleted(
-                                                     account.id, {.below = number + 1, .since = earliest, .limit = 1}));
+    ASSIGN_OR_CO_RETURN(
+        store::DeletedPage page,
+        co_await parts->mail->ListDeleted(account.id, {.below = number + 1, .since = shown.since, .limit = 1}));
     if (page.items.empty() || page.items.front().number != number || !IsMessage(page.items.front().kind)) {
       co_return Error(Errc::kNotFound,
                       fmt::format("{0} has no deleted message {1}; `posthorn undelete list {0}` shows those it has",
@@ -194,7 +203,8 @@ Answer RestoreFolder(const NodeParts* parts, op::UndeleteFolder request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   retention::Undeleter undeleter(parts->mail, account.id,
                                  {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
-  query.since = std::max(query.since, EarliestUndeletable(parts, account));
+  ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
+  query.since = std::max(query.since, shown.since);
   ASSIGN_OR_CO_RETURN(retention::DeletedItems items, co_await undeleter.List(std::move(query)));
   const std::size_t item_count = items.size();
   const auto make_plan = [&] { return retention::PlanFolder(std::exchange(items, {}), choice); };
@@ -220,7 +230,8 @@ Answer RestoreAccount(const NodeParts* parts, op::UndeleteAccount request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   retention::Undeleter undeleter(parts->mail, account.id,
                                  {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
-  const base::WallTime since = std::max(time, EarliestUndeletable(parts, account));
+  ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
+  const base::WallTime since = std::max(time, shown.since);
   ASSIGN_OR_CO_RETURN(retention::DeletedItems items, co_await undeleter.List({.since = since, .with_moves = true}));
   const auto make_plan = [&] { return retention::PlanPointInTime(std::exchange(items, {}), time); };
   ASSIGN_OR_CO_RETURN(retention::UndeletePlan plan, co_await parts->site->worker->Run(make_plan));
