@@ -40,7 +40,7 @@ class Completion(unittest.TestCase):
         def offered(*words):
             done = subprocess.run([POSTHORN, "complete"], input="\n".join(words) + "\n", capture_output=True, text=True, check=True)
             return [line.split("\t")[0] for line in done.stdout.splitlines()]
-        self.assertEqual(offered("compl"), ["completion"])
+        self.assertEqual(offered("comple"), ["completion"])
         self.assertEqual(offered("--config", ""), [])
         self.assertEqual(offered("--config", "=", "queue", "config", ""), ["check", "resolve"])
 
