@@ -3,6 +3,7 @@
 
 import math
 import os
+import pathlib
 import random
 import shutil
 import sys
@@ -41,6 +42,8 @@ class ReadmePictures(ConsoleCase):
                 self.send(letter(f"Reply {quarter}-{number}", BOB, BOB), login=BOB)
             self.node.call("statistics.day")
         self.node.stop()
+        for history in pathlib.Path(self.node.folder).rglob("clock-history"):  # Or the Overview would warn of the jumps.
+            history.unlink()
         self.node.program = [POSTHORN]
         self.node.start()
 
