@@ -184,6 +184,7 @@ Answer RemoveDomain(const AccountParts* parts, op::DomainRemove request) {
   ASSIGN_OR_CO_RETURN(const std::string use, co_await accounts::FindUseOfDomain(parts->site, name));
   if (!use.empty()) co_return Error(Errc::kExists, fmt::format("{} still has {}; remove that first", name, use));
   CO_RETURN_IF_ERROR(co_await CheckNoMailNeedsFormerName(parts, name));
+  const bool is_former = accounts::IsFormerDomain(parts->mail()->site_table(), name);
   ASSIGN_OR_CO_RETURN(const accounts::ScopeChanges ended, co_await accounts::EndDomain(parts->site, name));
   base::Ignore(co_await ForgetDomainStatistics(parts, name));  // They expire, and domain.add does it again.
   json::array warnings;
@@ -191,6 +192,11 @@ Answer RemoveDomain(const AccountParts* parts, op::DomainRemove request) {
     warnings.push_back(JsonText(
         fmt::format("{} was taken out of roles ({}) and tokens ({}); those that had no other domain are removed", name,
                     ended.roles, ended.tokens)));
+  }
+  if (is_former) {
+    warnings.push_back(JsonText(fmt::format(
+        "rules that still forward to {} keep the mail instead; `posthorn forwarding list` shows them as reassigned",
+        name)));
   }
   co_return json::object{{"domain", name}, {"warnings", std::move(warnings)}};
 }

@@ -13,6 +13,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/audit_log.h"
+#include "accounts/domain_identity.h"
 #include "accounts/login_state.h"
 #include "accounts/notices.h"
 #include "accounts/policy.h"
@@ -52,43 +53,70 @@ std::string AccountOfTarget(const accounts::Site* site, std::string_view target)
   return address ? site->addresses()->AccountOf(*address) : std::string();
 }
 
-// Whom scripts of this revision mean by `target`. Nothing: nobody has given that address up since they named it.
+// When the site has given up the domain of `target`. Nothing: it has that domain, or has never had it.
+std::optional<base::WallTime> FindEndOfDomain(const accounts::Site* site, std::string_view target) {
+  const auto row = accounts::FindRow<accounts::DomainIdentity>(site->mail->site_table(), accounts::DomainOf(target));
+  const bool has_ended = row && row->is_vacant && AccountOfTarget(site, target).empty();
+  return has_ended ? std::optional(row->since) : std::nullopt;
+}
+
+// The account that has `target` as its address or as a former one.
+Task<Result<std::optional<store::AccountId>>> FindPresentOwner(const accounts::Site* site, std::string target) {
+  const std::string account = AccountOfTarget(site, target);
+  if (account.empty()) co_return std::nullopt;
+  Result<store::Recipient> present = co_await site->mail->FindRecipient(account);
+  if (accounts::IsNotFound(present))
+    present = co_await site->mail->FindRecipient(accounts::CurrentAddress(site->mail->site_table(), account));
+  if (accounts::IsNotFound(present)) co_return std::nullopt;
+  CO_RETURN_IF_ERROR(present);
+  co_return present->id;
+}
+
+// Whom scripts of this revision mean by `target`; 0 is somebody unknown in a domain that the site has given up.
+// Nothing: they have not recorded it, and nobody has given that address up since they named it.
 std::optional<store::AccountId> FindFormerOwner(const accounts::Site* site, const std::string& target,
                                                 const std::vector<sieve::FormerOwner>& known, std::uint64_t revision) {
   const auto stored = std::ranges::find(known, target, &sieve::FormerOwner::target);
   if (stored != known.end()) return stored->account;
-  if (!site->mail->site_table().MayHave(accounts::Tenures::kName)) return std::nullopt;
   // A revision is the time of its change (docs/format/account-values.md).
   const base::WallTime saved{std::chrono::microseconds(revision)};
+  if (const auto end = FindEndOfDomain(site, target); end && *end >= saved) return store::AccountId();
+  if (!site->mail->site_table().MayHave(accounts::Tenures::kName)) return std::nullopt;
   const auto tenure =
       accounts::FindEndedTenure(site->mail->site_table(), *site->clock, AccountOfTarget(site, target), saved);
   return tenure ? std::optional(tenure->account) : std::nullopt;
 }
 
-// Of the targets that a change keeps. Its new revision would hide that their addresses were given up before.
-std::vector<sieve::FormerOwner> FormerOwnersOfKept(const accounts::Site* site, const sieve::ScriptListing& before,
-                                                   const std::vector<Forward>& kept) {
+// They are stored with the scripts, because the revision does not tell them: an edit or a restore renews it, and the
+// tenure of a former address has ended before it.
+Task<Result<std::vector<sieve::FormerOwner>>> FindMeantOwners(const accounts::Site* site,
+                                                              const sieve::ScriptListing* before,
+                                                              std::vector<Forward> kept, std::vector<Forward> added) {
   std::vector<sieve::FormerOwner> owners;
-  for (const Forward& forward : kept) {
-    const auto owner = FindFormerOwner(site, forward.to, before.former_owners, before.revision);
-    if (owner) owners.push_back({forward.to, *owner});
+  std::set<std::string> seen;
+  for (const std::vector<Forward>* const forwards : {&kept, &added}) {
+    for (const Forward& forward : *forwards) {
+      if (forward.is_computed || !seen.insert(forward.to).second) continue;
+      std::optional<store::AccountId> owner;
+      if (forwards == &kept) owner = FindFormerOwner(site, forward.to, before->former_owners, before->revision);
+      if (!owner) {
+        ASSIGN_OR_CO_RETURN(owner, co_await FindPresentOwner(site, forward.to));
+      }
+      if (owner) owners.push_back({forward.to, *owner});
+    }
   }
-  return owners;
+  co_return owners;
 }
 
-// Scripts name addresses, and a newcomer must not get the mail that was meant for the former owner of one.
+// Scripts name addresses. Mail that was meant for the former owner of one must not reach a newcomer, nor whoever has
+// the domain after this site.
 Task<Result<bool>> IsReassigned(const accounts::Site* site, std::string target, const sieve::CompiledScripts* scripts,
                                 std::uint64_t revision) {
   const std::optional<store::AccountId> meant = FindFormerOwner(site, target, scripts->former_owners, revision);
   if (!meant) co_return false;
-  const std::string account = AccountOfTarget(site, target);
-  if (account.empty()) co_return false;
-  Result<store::Recipient> present = co_await site->mail->FindRecipient(account);
-  // The newcomer may have been renamed in turn, and then the address is its alias.
-  if (accounts::IsNotFound(present))
-    present = co_await site->mail->FindRecipient(accounts::CurrentAddress(site->mail->site_table(), account));
-  if (!accounts::IsNotFound(present)) CO_RETURN_IF_ERROR(present);
-  co_return present && present->id != *meant;
+  if (FindEndOfDomain(site, target)) co_return true;
+  ASSIGN_OR_CO_RETURN(const std::optional<store::AccountId> present, co_await FindPresentOwner(site, target));
+  co_return present&& present != meant;
 }
 
 // For a sentence. Empty: none matches.
@@ -234,7 +262,8 @@ Task<Result<>> Forwarding::Guard(store::Account account, Caller caller, sieve::S
   const std::vector<Forward> added = ForwardsNotIn(after, before);
   const std::vector<Forward> removed = ForwardsNotIn(before, after);
   for (const Forward& forward : added) CO_RETURN_IF_ERROR(co_await CheckNew(&account, &forward));
-  change.after->former_owners = FormerOwnersOfKept(world_.site, *change.before, ForwardsNotIn(after, added));
+  ASSIGN_OR_CO_RETURN(change.after->former_owners,
+                      co_await FindMeantOwners(world_.site, change.before, ForwardsNotIn(after, added), added));
   CO_RETURN_IF_ERROR(co_await change.commit());
   paused_at_.erase(account.address);
   std::vector<std::string> sentences;

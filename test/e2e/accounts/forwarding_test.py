@@ -141,6 +141,36 @@ class ForwardingTest(ForwardingCase):
         self.leaves_to("third")
         self.assertEqual((self.subjects_of("caro@example.test"), self.subjects_of("alicia@example.test")), ([], ["third"]))
 
+        # The target was a former address already when the rule named it, and a restore renews the scripts' revision.
+        self.posthorn("forwarding", "stop", BOB)
+        self.posthorn("forwarding", "set", BOB, ALICE)
+        self.posthorn("backup", os.path.join(self.folder, "backup"))
+        self.posthorn("user", "remove", "alicia@example.test", "--yes")
+        self.add(ALICE)
+        self.assertEqual(self.forwarding(BOB, "state"), [(ALICE, "reassigned")])
+        self.posthorn("user", "remove", BOB, "--yes")
+        self.posthorn("user", "purge", BOB, "--yes")
+        self.posthorn("restore", os.path.join(self.folder, "backup"), "--account", BOB)
+        self.leaves_to("fourth")
+        self.assertEqual((self.forwarding(BOB, "state"), self.subjects_of(ALICE)), ([(ALICE, "reassigned")], []))
+
+    def test_forwarding_does_not_follow_a_domains_former_name_to_the_outside(self) -> None:
+        self.start_site()
+        self.posthorn("domain", "add", "b.test")
+        self.add("una@b.test")
+        self.posthorn("alias", "add", "info@b.test", CAROL)
+        self.posthorn("forwarding", "set", BOB, "una@b.test", "info@b.test", "--no-copy")
+        self.posthorn("domain", "rename", "b.test", "c.test", "--yes")
+        self.assertEqual(self.forwarding(BOB, "state"), [("info@b.test", "active"), ("una@b.test", "active")])
+        self.posthorn("domain", "remove", "b.test")
+        self.assertIn("forwarding list", self.warnings)
+        self.posthorn("out-of-office", "set", BOB, "Away.")
+        self.assertEqual(self.forwarding(BOB, "state"), [("info@b.test", "reassigned"), ("una@b.test", "reassigned")])
+        self.assertEqual((set(self.leaves_to("kept")) - {ANN}, self.subjects_of(BOB)), (set(), ["kept"]))
+        self.posthorn("domain", "add", "b.test")
+        self.add("una@b.test")
+        self.assertIn(("una@b.test", "reassigned"), self.forwarding(BOB, "state"))
+
     def test_the_rules_run_before_a_clients_script_and_only_one_reply_is_sent(self) -> None:
         self.start_site()
         bob, route = self.log_in(BOB), f"/accounts/{BOB}/rules"
