@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/domain_identity.h"
 #include "accounts/domain_members.h"
 #include "gateway/sharing.h"
 #include "store/sharing/access_list.h"
@@ -123,6 +124,7 @@ Task<Result<std::set<std::string>>> MembersOf(const Site* site, std::string grou
   if (top == nullptr || (top->kind != Kind::kList && top->kind != Kind::kAlias)) {
     co_return base::Error(base::Errc::kNotFound, group + " is neither a list nor a group of a directory");
   }
+  const std::vector<std::string> own_domain = NamesOfDomain(site->mail->site_table(), DomainOf(group));
   std::set<std::string> members;
   std::set<std::string> seen{std::move(group)};
   ASSIGN_OR_CO_RETURN(std::vector<std::string> left, co_await TargetsOfGroup(book->live(), top));
@@ -131,7 +133,11 @@ Task<Result<std::set<std::string>>> MembersOf(const Site* site, std::string grou
     left.pop_back();
     if (!book->IsLocalDomain(DomainOf(address)) || address.starts_with('@') || !seen.insert(address).second) continue;
     ASSIGN_OR_CO_RETURN(const routing::SharedEntry entry, co_await FindGroupEntry(book->live(), address));
-    if (entry != nullptr && entry->kind == Kind::kList) {
+    const bool is_list = entry != nullptr && entry->kind == Kind::kList;
+    if (is_list && std::ranges::count(own_domain, DomainOf(address)) == 0) {
+      // Its "@domain" stays unexpanded: a domain's administrator may name any list, and would see all those accounts.
+      left.insert(left.end(), entry->targets.begin(), entry->targets.end());
+    } else if (is_list) {
       ASSIGN_OR_CO_RETURN(const std::vector<std::string> more, co_await TargetsOfGroup(book->live(), entry));
       left.insert(left.end(), more.begin(), more.end());
     } else if (entry == nullptr || entry->kind != Kind::kGone) {
