@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -16,6 +17,8 @@
 #include <fmt/ranges.h>
 
 #include "accounts/domains.h"
+#include "accounts/profile.h"
+#include "mail/address.h"
 
 namespace accounts {
 namespace {
@@ -83,6 +86,19 @@ std::map<std::string, std::set<std::string>> FindMentions(const store::SiteTable
   return mentions;
 }
 
+template <class Row>
+void AddMemberships(const store::SiteTable& table, const routing::AddressBook& book,
+                    const std::vector<std::string>& addresses, Memberships* found) {
+  table.ForEach(Row::kName, [&](std::string_view key, std::string_view bytes) {
+    if (!MayNameOneOf(addresses, bytes)) return;
+    const auto decoded = base::DecodeRecord<Row>(bytes);
+    if (!decoded) return;
+    for (const std::string& target : decoded->record.targets) {
+      if (NamesOneOf(book, addresses, target)) found->targets[AddressOfAliasKey(key)].push_back(target);
+    }
+  });
+}
+
 }  // namespace
 
 std::string AliasKey(std::string_view address) {
@@ -147,6 +163,43 @@ async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(const Site* si
     ForEachNaming<MailingList>(*table, account, add);
     std::ranges::sort(addresses);
     return addresses;
+  });
+}
+
+async::Task<base::Result<std::vector<std::string>>> FindAddressesOf(const Site* site, store::Account account) {
+  ASSIGN_OR_CO_RETURN(const Profile profile, co_await ReadProfile(site->mail, account));
+  std::vector<std::string> addresses{account.address};
+  std::ranges::copy_if(profile.former_addresses, std::back_inserter(addresses), [&](const std::string& former) {
+    return CurrentAddress(site->mail->site_table(), former) == account.address;
+  });
+  co_return addresses;
+}
+
+bool NamesOneOf(const routing::AddressBook& book, const std::vector<std::string>& addresses,
+                const std::string& target) {
+  if (std::ranges::count(addresses, target) > 0) return true;
+  const auto parsed = mail::Address::Parse(target, mail::kStoredAddress);
+  return parsed && std::ranges::count(addresses, book.AccountOf(*parsed)) > 0;
+}
+
+bool MayNameOneOf(const std::vector<std::string>& addresses, std::string_view bytes) {
+  return std::ranges::any_of(
+      addresses, [bytes](std::string_view address) { return bytes.contains(address.substr(0, address.rfind('@'))); });
+}
+
+async::Task<base::Result<Memberships>> FindMemberships(const Site* site, store::Account account) {
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> addresses, co_await FindAddressesOf(site, account));
+  const auto book = site->addresses();
+  const std::string everybody = fmt::format("@{}", DomainOf(account.address));
+  co_return co_await site->worker->Run([&] {
+    const store::SiteTable& table = site->mail->site_table();
+    Memberships found;
+    AddMemberships<Alias>(table, *book, addresses, &found);
+    AddMemberships<MailingList>(table, *book, addresses, &found);
+    ForEachNaming<MailingList>(table, everybody, [&](std::string_view key, const MailingList& list) {
+      if (std::ranges::count(list.targets, everybody) > 0) found.lists_of_domain.push_back(AddressOfAliasKey(key));
+    });
+    return found;
   });
 }
 

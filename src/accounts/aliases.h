@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -73,6 +74,20 @@ async::Task<base::Result<>> CheckRoomForAliases(gateway::Client* mail, std::stri
 
 // The aliases and lists that name the account themselves, in order. It reads the whole table, on the worker.
 async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(const Site* site, std::string account);
+// The account's address, and the former ones that still lead to it.
+async::Task<base::Result<std::vector<std::string>>> FindAddressesOf(const Site* site, store::Account account);
+// Whether a target is one of these addresses, also as a sub-address or under an alias domain. Thread: any.
+bool NamesOneOf(const routing::AddressBook& book, const std::vector<std::string>& addresses, const std::string& target);
+// False: an encoded row has no such target.
+bool MayNameOneOf(const std::vector<std::string>& addresses, std::string_view bytes);
+
+struct Memberships {
+  // By the address of an alias or a list: its targets that name the account, in whatever way.
+  std::map<std::string, std::vector<std::string>> targets{};
+  std::vector<std::string> lists_of_domain{};  // They have the member "@domain" for the account's domain.
+};
+// It reads the whole table, on the worker.
+async::Task<base::Result<Memberships>> FindMemberships(const Site* site, store::Account account);
 // For new accounts: a warning for each one that aliases or lists name already, as a target, an owner or a sender.
 async::Task<std::vector<std::string>> WarnOfEarlierMentions(const Site* site, std::set<std::string> accounts);
 // Puts `to` in the place of `from` in all of them. Without `to` it is taken out, and an alias that is left without a

@@ -15,7 +15,6 @@
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/handlers.h"
 #include "accounts/lifecycle/removal.h"
-#include "accounts/profile.h"
 #include "mail/address.h"
 
 namespace accounts {
@@ -44,17 +43,8 @@ class AliasDetachment {
   std::vector<std::string> emptied;  // Aliases that had no other target.
 
  private:
-  bool MayName(std::string_view bytes) const {
-    return std::ranges::any_of(addresses_, [bytes](std::string_view address) {
-      return bytes.contains(address.substr(0, address.rfind('@')));
-    });
-  }
-
-  bool Names(const std::string& target) const {
-    if (std::ranges::count(addresses_, target) > 0) return true;
-    const auto parsed = mail::Address::Parse(target, mail::kStoredAddress);
-    return parsed && std::ranges::count(addresses_, book_->AccountOf(*parsed)) > 0;
-  }
+  bool MayName(std::string_view bytes) const { return MayNameOneOf(addresses_, bytes); }
+  bool Names(const std::string& target) const { return NamesOneOf(*book_, addresses_, target); }
 
   // Returns the targets that it has taken out.
   std::vector<std::string> Take(std::vector<std::string>* targets) const {
@@ -103,11 +93,7 @@ class AliasDetachment {
 Task<Result<>> DetachFromAliases(const Site* site, AccountChange* change) {
   const store::SiteTable& table = site->mail->site_table();
   if (!table.MayHave(Alias::kName) && !table.MayHave(MailingList::kName)) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const Profile profile, co_await ReadProfile(site->mail, change->account));
-  std::vector<std::string> addresses{change->account.address};
-  std::ranges::copy_if(profile.former_addresses, std::back_inserter(addresses), [&](const std::string& former) {
-    return CurrentAddress(table, former) == change->account.address;
-  });
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> addresses, co_await FindAddressesOf(site, change->account));
   const std::shared_ptr<const routing::AddressBook> book = site->addresses();
   ASSIGN_OR_CO_RETURN(AliasDetachment plan, co_await site->worker->Run([&] {
     AliasDetachment detachment(book, addresses);

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "accounts/account_events.h"
+#include "accounts/aliases.h"
 #include "admin/accounts/guided_step.h"
 #include "admin/control/json_values.h"
 
@@ -66,18 +67,26 @@ Task<void> StopLeaversForwarding(GuidedStep* step, const json::object* overview)
   co_await step->Do({"forwarding", std::move(targets)}, step->CallOf("forwarding.stop"));
 }
 
-Task<void> EndMemberships(GuidedStep* step, const json::object* overview) {
-  const json::value leaver = JsonTexts({step->account().address});
-  const std::vector<std::string> lists = NamesIn(*overview, "lists");
+// A list's "@domain" needs no change, since it leaves locked accounts out.
+Task<Result<>> EndMemberships(const AccountParts* parts, GuidedStep* step, const json::object* overview) {
+  ASSIGN_OR_CO_RETURN(const accounts::Memberships found,
+                      co_await accounts::FindMemberships(parts->site, step->account()));
+  const auto lacks_leaver = [&found](const std::string& address) { return !found.targets.contains(address); };
+  std::vector<std::string> lists = NamesIn(*overview, "lists");
+  std::erase_if(lists, lacks_leaver);
   std::vector<GuidedStep::Call> calls;
-  for (const std::string& list : lists) calls.push_back({"list.remove", {{"address", list}, {"members", leaver}}});
+  for (const std::string& list : lists)
+    calls.push_back({"list.remove", {{"address", list}, {"members", JsonTexts(found.targets.at(list))}}});
   co_await step->TakeAway({"lists", lists}, std::exchange(calls, {}));
-  const std::vector<std::string> aliases = NamesIn(*overview, "shared_aliases");
-  for (const std::string& alias : aliases) calls.push_back({"alias.remove", {{"address", alias}, {"targets", leaver}}});
+  std::vector<std::string> aliases = NamesIn(*overview, "shared_aliases");
+  std::erase_if(aliases, lacks_leaver);
+  for (const std::string& alias : aliases)
+    calls.push_back({"alias.remove", {{"address", alias}, {"targets", JsonTexts(found.targets.at(alias))}}});
   co_await step->TakeAway({"aliases", aliases}, std::move(calls));
   if (const std::vector<std::string> in_files = NamesIn(*overview, "configured_aliases"); !in_files.empty())
     step->Warn(
         fmt::format("alias files lead to this account, and no command changes them: {}", fmt::join(in_files, ", ")));
+  co_return Result<>();
 }
 
 // Rights that come from a list have ended with the membership. Those from any other group cannot be taken away here.
@@ -118,7 +127,7 @@ Task<void> PassMailOn(GuidedStep* step, const Succession* succession) {
 }
 
 // The lock comes first: everything after it is safe to leave half done.
-Task<Result<>> EndLeaversAccess(GuidedStep* step) {
+Task<Result<>> EndLeaversAccess(const AccountParts* parts, GuidedStep* step) {
   ASSIGN_OR_CO_RETURN(const json::object before, co_await step->ReadOverview());
   if (!step->is_dry_run()) CO_RETURN_IF_ERROR(co_await step->Ask(step->CallOf("user.lock")));
   step->Report({"lock"});
@@ -127,7 +136,7 @@ Task<Result<>> EndLeaversAccess(GuidedStep* step) {
   if (const std::string role = StringIn(now, "role"); role != "user")
     co_await step->Do({"role", {role}}, step->CallOf("role.set", {{"role", "user"}}));
   co_await StopLeaversForwarding(step, &now);
-  co_await EndMemberships(step, &now);
+  CO_RETURN_IF_ERROR(co_await EndMemberships(parts, step, &now));
   ASSIGN_OR_CO_RETURN(now, co_await step->ReadOverviewAgain(&before));
   co_await EndRightsHeld(step, &before, &now);
   co_return Result<>();
@@ -167,7 +176,7 @@ Answer Offboard(const AccountParts* parts, const CommandTable* table, op::UserOf
   ASSIGN_OR_CO_RETURN(const Succession succession, co_await ReadSuccession(parts, &step, request));
   if (request.after.empty()) {
     CO_RETURN_IF_ERROR(co_await CheckMayLeave(parts, &step, succession.removes));
-    CO_RETURN_IF_ERROR(co_await EndLeaversAccess(&step));
+    CO_RETURN_IF_ERROR(co_await EndLeaversAccess(parts, &step));
     co_await PassMailOn(&step, &succession);
   }
   json::object batch;

@@ -1,4 +1,5 @@
 // user.overview. It collects the results of other operations, so that each thing is described in one place.
+#include <algorithm>
 #include <initializer_list>
 #include <string>
 #include <string_view>
@@ -6,6 +7,7 @@
 #include <vector>
 
 #include "accounts/aliases.h"
+#include "accounts/domain_members.h"
 #include "accounts/send_as.h"
 #include "admin/accounts/forwarding.h"
 #include "admin/accounts/parts.h"
@@ -18,6 +20,16 @@ namespace {
 
 namespace json = boost::json;
 using base::Result;
+
+// Whether "@domain" in a list stands for the account too. It reaches nobody if the domain is too large.
+async::Task<Result<bool>> IsMemberOfDomain(const accounts::Site* site, std::string address) {
+  const auto book = site->addresses();
+  std::vector<std::string> everybody{"@" + std::string(accounts::DomainOf(address))};
+  const auto members = co_await accounts::ExpandDomainMembers(book->live(), std::move(everybody));
+  if (!members && members.error().code() == base::Errc::kLimit) co_return false;
+  CO_RETURN_IF_ERROR(members);
+  co_return std::ranges::count(*members, address) > 0;
+}
 
 // Collects the overview of one account. Borrows its parts and the table.
 class OverviewReader {
@@ -87,15 +99,19 @@ async::Task<Result<>> OverviewReader::ReadTokens() {
 }
 
 async::Task<Result<>> OverviewReader::ReadAliases() {
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> managed,
-                      co_await accounts::FindAliasesOf(parts_->site, account_.address));
+  ASSIGN_OR_CO_RETURN(accounts::Memberships found, co_await accounts::FindMemberships(parts_->site, account_));
+  if (!found.lists_of_domain.empty()) {
+    ASSIGN_OR_CO_RETURN(const bool is_member, co_await IsMemberOfDomain(parts_->site, account_.address));
+    if (!is_member) found.lists_of_domain.clear();
+  }
+  for (const std::string& list : found.lists_of_domain) found.targets.try_emplace(list);
   for (const char* const kind : {"aliases", "shared_aliases", "lists"}) overview_[kind].emplace_array();
-  for (const std::string& address : managed) {
+  for (const auto& [address, targets] : found.targets) {
     // An alias of the account's own address forwards its mail, and keeps a copy.
     if (address == account_.address) continue;
     const auto alias = accounts::FindRow<accounts::Alias>(parts_->mail()->site_table(), accounts::AliasKey(address));
     const char* kind = "lists";
-    if (alias) kind = alias->targets.size() == 1 ? "aliases" : "shared_aliases";
+    if (alias) kind = alias->targets.size() == targets.size() ? "aliases" : "shared_aliases";
     overview_[kind].as_array().push_back(JsonText(address));
   }
   ASSIGN_OR_CO_RETURN(

@@ -152,12 +152,30 @@ class DomainTest(DomainCase):
         self.assertEqual({row["address"] for row in self.rows("user", "list", "--domain", "a.test") if row["mails"]}, {ANN, ART})
         own.call("PUT", "/accounts/info@a.test/group-acl/all@a.test", {"rights": "lrs"})
         self.assertEqual({row["user"] for row in own.call("GET", "/accounts/info@a.test/acl")["grants"]}, {ANN, ART})
+        # Another domain's list does not show that domain's accounts.
+        self.posthorn("list", "add", "all@example.test", "@example.test")
+        own.call("POST", "/lists", {"address": "nested@a.test", "members": ["all@example.test", "all@a.test"]})
+        self.assertEqual(own.call("PUT", "/accounts/info@a.test/group-acl/nested@a.test", {"rights": "lrs"})["members"], 2)
+        self.assertEqual({row["user"] for row in own.call("GET", "/accounts/info@a.test/acl")["grants"]}, {ANN, ART})
+        self.check_a_leavers_memberships()
 
         self.add(*(f"user{number}@a.test" for number in range(998)))
         self.assertEqual(self.submit("to a thousand", ANN, "all@a.test"), 250)
         self.add("one-more@a.test")
         self.assertEqual(self.submit("to more", ANN, "all@a.test"), 451)
         self.fails("more than 1000 accounts", "list", "add", "everybody@a.test", "@a.test")
+
+    def check_a_leavers_memberships(self) -> None:
+        self.posthorn("domain", "add", "alias.test", "--alias-of", "example.test")
+        self.posthorn("user", "rename", BOB, "rob@example.test")
+        self.posthorn("list", "add", "some@example.test", "rob+x@example.test", "rob@alias.test", BOB, ALICE)
+        self.posthorn("alias", "add", "both@example.test", "rob@alias.test", ALICE)
+        (overview,) = self.rows("user", "overview", "rob@example.test")
+        self.assertEqual((overview["lists"], overview["shared_aliases"]), (["all@example.test", "some@example.test"], ["both@example.test"]))
+        self.assertFalse(self.rows("user", "offboard", "rob@example.test", "--yes")[0]["failed"])
+        self.assertEqual(self.rows("list", "show", "some@example.test")[0]["members"], [ALICE])
+        self.assertEqual(self.rows("alias", "show", "both@example.test")[0]["targets"], [ALICE])
+        self.assertEqual(self.rows("user", "overview", "rob@example.test")[0]["lists"], [])
 
     def test_googles_export_is_imported_unchanged(self) -> None:
         self.start()
