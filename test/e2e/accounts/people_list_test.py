@@ -52,7 +52,8 @@ class PeopleListCase(OrganisationCase):
 class PeopleListTest(PeopleListCase):
     def test_filters_export_and_changes_of_many(self) -> None:
         self.start_with_people()
-        for step in (self.filter, self.export, self.hide_what_a_role_may_not_see, self.suggest, self.change_many, self.check_follows_changes):
+        for step in (self.filter, self.export, self.hide_what_a_role_may_not_see, self.suggest, self.change_many,
+                     self.check_follows_changes):
             step()
 
     def filter(self) -> None:
@@ -121,7 +122,8 @@ class LargeSiteInClusterTest(PeopleListCase):
         self.assertEqual(len(set(self.found("--long"))), 1106)
         self.check_follows_changes()
         settle(self.nodes).kill()
-        wait_until(lambda: "jurgen@b.test" in self.node.run("user", "list", "--search", "müller", check=False).stdout, "the new coordinator", 120)
+        wait_until(lambda: "jurgen@b.test" in self.node.run("user", "list", "--search", "müller", check=False).stdout,
+                   "the new coordinator", 120)
 
 
 if __name__ == "__main__":

@@ -133,7 +133,8 @@ class PeopleTest(ConsoleCase):
         self.assertRegex(password, r"^(\w{4}-){3}\w{4}$")
         self.assertTrue(self.logs_in(JURGEN, password))
         self.press("Close")
-        for tab, text, button in (("Out of office", "Automatic reply", "Save forwarding"), ("Filing rules", "There are no rules", "Add a rule")):
+        for tab, text, button in (("Out of office", "Automatic reply", "Save forwarding"),
+                                  ("Filing rules", "There are no rules", "Add a rule")):
             self.browser.do("click", selector=f'.tabs a:text-is("{tab}")')
             self.see(text, "main")
             self.assertEqual(self.browser.count(f"main button:text-is('{button}')"), 0)
