@@ -248,7 +248,12 @@ Task<Result<>> Directories::TakeOver(std::string address) {
 }
 
 Task<Result<std::optional<std::string>>> Directories::TraceFormerUser(std::string address) {
+  const store::SiteTable& table = mail_->site_table();
+  const bool has_waiting_alias =
+      table.Find(IdentityDoubt::kName, address) && table.Find(Alias::kName, AliasKey(address));
   CO_RETURN_IF_ERROR(co_await ClearDoubt(mail_, address));
+  // The lookup has skipped that alias, and its mail would bounce.
+  if (has_waiting_alias) co_return base::Error(base::Errc::kBusy, "the alias " + address + " applies again; try again");
   const Result<store::Account> account = co_await mail_->FindAccount(address);
   if (IsNotFound(account)) co_return std::nullopt;
   CO_RETURN_IF_ERROR(account);

@@ -23,8 +23,10 @@ bool HasHoldRow(const store::SiteTable& table, std::string_view key) {
   return table.Find(LegalHold::kName, key).has_value();
 }
 
+constexpr std::string_view kHeldRefusal = " is under a legal hold; see `posthorn hold list`";
+
 base::Error HeldError(const std::string& name) {
-  return {base::Errc::kDenied, name + " is under a legal hold; see `posthorn hold list`"};
+  return {base::Errc::kDenied, name + std::string(kHeldRefusal)};
 }
 
 Task<Result<>> CheckOwnerNotHeld(const Site* site, std::string address, base::WallTime time) {
@@ -61,6 +63,10 @@ std::vector<std::string> FindHoldKeys(const store::SiteTable& table, const store
 
 bool IsHeld(const store::SiteTable& table, const store::Account& account) {
   return !FindHoldKeys(table, account).empty();
+}
+
+bool IsRefusalForHold(const base::Error& error) {
+  return error.code() == base::Errc::kDenied && error.message().contains(kHeldRefusal);
 }
 
 Task<Result<>> CheckNotHeld(gateway::Client* mail, store::Account account) {

@@ -54,6 +54,8 @@ async::Task<base::Result<>> CheckDomainNotHeld(gateway::Client* mail, std::strin
 // The same for the account that has this canonical address or was renamed from it. If there is none: for the address's
 // former owners and its domain.
 async::Task<base::Result<>> CheckAddressNotHeld(gateway::Client* mail, std::string address);
+// Whether the error is the refusal of one of these checks, whose reason only administrators may learn.
+bool IsRefusalForHold(const base::Error& error);
 // The same for each account that still waits for this mail, which is to be removed from the queue or the quarantine.
 async::Task<base::Result<>> CheckRecipientsNotHeld(const Site* site, queue::QueuedMail mail);
 

@@ -8,6 +8,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/domains.h"
+#include "accounts/identity/binding.h"
 #include "routing/members_key.h"
 
 namespace accounts {
@@ -26,9 +27,11 @@ routing::SharedEntry LiveAddresses::FindManaged(std::string_view key) const {
   if (!table_->MayHave(Alias::kName) && !table_->MayHave(MailingList::kName)) return nullptr;
   const std::string row_key = AliasKey(key);
   if (std::optional<Alias> alias = FindRow<Alias>(*table_, row_key)) {
-    // A directory may have given a former address to somebody else, so it is asked first.
-    const bool yields = alias->use == Alias::Use::kRenaming ||
-                        (alias->use == Alias::Use::kFormerAddress && directories_->Has(DomainOf(key)));
+    // A directory may have given a former address to somebody else, so it is asked first. It is also asked while a
+    // newcomer waits for the address, whose mail must not go where the leaver's went.
+    const bool asks_directory = directories_->Has(DomainOf(key)) &&
+                                (alias->use == Alias::Use::kFormerAddress || table_->Find(IdentityDoubt::kName, key));
+    const bool yields = alias->use == Alias::Use::kRenaming || asks_directory;
     const Kind kind = yields ? Kind::kFallback : Kind::kAlias;
     return std::make_shared<const routing::LiveEntry>(
         routing::LiveEntry{.kind = kind,

@@ -13,8 +13,10 @@
 
 #include "accounts/aliases.h"
 #include "accounts/domain/row_scan.h"
+#include "accounts/domain_identity.h"
 #include "accounts/domains.h"
 #include "accounts/group_rights.h"
+#include "accounts/lifecycle/removal.h"
 
 namespace accounts {
 namespace {
@@ -85,6 +87,13 @@ void PlanReferences(const store::SiteTable& table, const DomainChange& names, Ro
   });
   ForEachRow<GroupRights>(table, names.from, [&](std::string_view key, GroupRights row) {
     for (auto& [group, rights] : row.groups) group = names.Apply(group);
+    plan->Set(PutRow(key, row));
+  });
+  // A removed account keeps the address that it had, under which its history is.
+  const std::string id = DomainIdOf(table, names.to);
+  ForEachRow<Removal>(table, id, [&](std::string_view key, Removal row) {
+    if (row.domain_id != id || row.step == Removal::Step::kUndeleting) return;
+    row.new_address = row.address.substr(0, row.address.rfind('@') + 1) + names.to;
     plan->Set(PutRow(key, row));
   });
   ForEachRow<Domain>(table, names.from, [&](std::string_view key, Domain row) {

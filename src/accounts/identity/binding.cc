@@ -11,6 +11,7 @@
 #include "accounts/domain_identity.h"
 #include "accounts/domains.h"
 #include "accounts/lifecycle/removal.h"
+#include "accounts/tenure.h"
 #include "base/hex.h"
 #include "base/log.h"
 #include "gateway/sharing.h"
@@ -77,6 +78,13 @@ void JudgeHolder(const directory::UserId& id, Standing* standing) {
   }
 }
 
+// An alias that was prepared for a user has the address among its targets, or is at one that no account has had.
+bool HasAliasOfLeaver(const store::SiteTable& table, const std::string& address) {
+  const std::optional<Alias> alias = FindRow<Alias>(table, AliasKey(address));
+  return alias && alias->use == Alias::Use::kPlain && std::ranges::count(alias->targets, address) == 0 &&
+         table.Find(Tenures::kName, address);
+}
+
 Task<Result<>> ChangeSiteRows(gateway::Client* mail, std::vector<store::ValueChange> changes) {
   CO_RETURN_IF_ERROR(co_await mail->ChangeValues(store::kSiteTableAccount, std::move(changes)));
   co_return Result<>();
@@ -102,6 +110,10 @@ Task<Result<Standing>> CompareBindings(gateway::Client* mail, std::vector<std::s
     standing.binding = {.id = std::move(id)};
   } else if (holder) {
     JudgeHolder(id, &standing);
+  } else if (!standing.own && HasAliasOfLeaver(mail->site_table(), address)) {
+    standing.verdict = Standing::Verdict::kDoubt;
+    standing.doubt = {.reason = IdentityDoubt::Reason::kBlocked,
+                      .detail = "an alias forwards the mail for " + address + "; remove it first"};
   } else {
     const std::optional<Alias> alias = FindRow<Alias>(mail->site_table(), AliasKey(address));
     standing.verdict = standing.own || (alias && alias->use != Alias::Use::kPlain) ? Standing::Verdict::kChange

@@ -121,6 +121,13 @@ std::string OwnAddressOf(const store::SiteTable& table, const store::Account& ac
   return row ? row->address : account.address;
 }
 
+std::string AddressToReturnTo(const store::SiteTable& table, const Removal& row) {
+  if (row.new_address.empty()) return row.address;
+  const std::string domain(DomainOf(row.new_address));
+  if (DomainIdOf(table, domain) != row.domain_id) return row.address;
+  return row.address.substr(0, row.address.rfind('@') + 1) + domain;
+}
+
 bool IsDomainAsAtRemoval(const Site* site, store::AccountId removed, std::string_view domain) {
   const store::SiteTable& table = site->mail->site_table();
   const std::optional<Removal> row = FindRow<Removal>(table, KeyOf(removed));

@@ -30,7 +30,7 @@ struct Removal {
   base::WallTime removed_at{};
   bool is_replaced = false;  // Its address has passed to another person. Nobody has asked to delete it, so it stays.
   Step step = Step::kRemoving;
-  std::string new_address{};  // Of kUndeleting.
+  std::string new_address{};  // Of kUndeleting. Before that, a rename of its domain puts the new name here.
   Role role{};                // Only a role that covers this one may undelete or purge it.
   bool was_locked = false;
   std::optional<std::uint64_t> quota_bytes{};  // Its store::OwnQuota.
@@ -47,6 +47,8 @@ struct Removal {
 std::string RemovedAddressOf(store::AccountId account);
 // The account's own address: for a removed account, the one that it had. Thread: any.
 std::string OwnAddressOf(const store::SiteTable& table, const store::Account& account);
+// The address that it had, in its domain as that is called now. Thread: any.
+std::string AddressToReturnTo(const store::SiteTable& table, const Removal& row);
 
 // Whether the site has the domain, and it is still the one that had this name when the account was removed.
 bool IsDomainAsAtRemoval(const Site* site, store::AccountId removed, std::string_view domain);

@@ -189,6 +189,11 @@ Task<Result<>> ReturnRights(const Site* site, std::string_view side, const Accou
 }
 
 Task<Result<>> DetachGroupRights(const Site* site, AccountChange* change) {
+  // Their handlers may have failed, and only the rows that go below tell a group's grants from personal ones.
+  if (change->is_undoable && site->mail->site_table().MayHave(GroupRights::kName)) {
+    CO_RETURN_IF_ERROR(co_await DetachHeldRights(site, change));
+    CO_RETURN_IF_ERROR(co_await DetachGivenRights(site, change));
+  }
   if (auto row = FindRow<GroupRights>(site->mail->site_table(), KeyOf(change->account.id))) {
     row->members.clear();
     CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, {PutDetached("own", *row)}));

@@ -17,13 +17,14 @@ namespace json = boost::json;
 using async::Task;
 using base::Result;
 
-// Without an `owner`, each row names its own, or is of the site.
+// Without an `owner`, each row names its own, or is of the site. The calls are quiet, because the tokens that a
+// revoked one has created are revoked too.
 std::vector<GuidedStep::Call> RevocationsOf(const char* operation, const json::array& secrets,
                                             const std::string& owner = {}) {
   std::vector<GuidedStep::Call> calls;
   for (const json::value& row : secrets) {
     const json::object& secret = row.as_object();
-    calls.push_back({operation, {{"name", secret.at("name")}}});
+    calls.push_back({operation, {{"name", secret.at("name")}}, /*is_quiet=*/true});
     const std::string address = owner.empty() ? StringIn(secret, "account") : owner;
     if (!address.empty()) calls.back().arguments["address"] = address;
   }
@@ -72,9 +73,10 @@ Task<void> GuidedStep::TakeAway(Action action, std::vector<Call> calls) {
   if (is_dry_run_) co_return Report(action);
   Result<> outcome;
   for (Call& call : calls) {
+    const bool is_quiet = call.is_quiet;
     Result<json::object> result = co_await Ask(std::move(call));
     if (result) {
-      AddWarningsOf(*result);
+      if (!is_quiet) AddWarningsOf(*result);
     } else if (outcome && !accounts::IsNotFound(result)) {
       outcome = std::move(result).error();
     }

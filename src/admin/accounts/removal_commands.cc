@@ -31,13 +31,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-// The address that it had, in its domain as that is called now.
-std::string AddressToReturnTo(const AccountParts* parts, const Removal& row) {
-  const std::string domain = parts->site->addresses()->TargetOf(accounts::DomainOf(row.address));
-  if (accounts::DomainIdOf(parts->mail()->site_table(), domain) != row.domain_id) return row.address;
-  return row.address.substr(0, row.address.rfind('@') + 1) + domain;
-}
-
 // The API gives a domain administrator's domains, and none for an administrator.
 accounts::Role RoleOverDomains(const std::vector<std::string>& domains) {
   return {.level = domains.empty() ? accounts::Level::kAdministrator : accounts::Level::kDomainAdministrator,
@@ -46,7 +39,7 @@ accounts::Role RoleOverDomains(const std::vector<std::string>& domains) {
 
 // A later domain of the same name may be another tenant's.
 bool MayManageRemoved(const AccountParts* parts, const std::vector<std::string>& domains, const Removal& row) {
-  const std::string address = AddressToReturnTo(parts, row);
+  const std::string address = accounts::AddressToReturnTo(parts->mail()->site_table(), row);
   return domains.empty() ||
          (accounts::DomainIdOf(parts->mail()->site_table(), accounts::DomainOf(address)) == row.domain_id &&
           RoleOverDomains(domains).Covers(address, row.role));
@@ -54,7 +47,7 @@ bool MayManageRemoved(const AccountParts* parts, const std::vector<std::string>&
 
 Answer DescribeRemoved(const AccountParts* parts, store::Account account, Removal row) {
   ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(parts->mail(), account));
-  const std::string address = AddressToReturnTo(parts, row);
+  const std::string address = accounts::AddressToReturnTo(parts->mail()->site_table(), row);
   const Result<store::Account> holder = co_await parts->mail()->FindAccount(address);
   if (!accounts::IsNotFound(holder)) CO_RETURN_IF_ERROR(holder);
   json::object out{{"address", JsonText(address)},   {"id", accounts::KeyOf(account.id)},
@@ -126,7 +119,7 @@ Answer UndeleteRemoved(const AccountParts* parts, op::UserUndelete request) {
   const auto from_leaders = parts->mail()->ReadFromLeaders();
   ASSIGN_OR_CO_RETURN(const RemovedAccount removed,
                       co_await FindRemovedAccount(parts, request.account, request.domains));
-  std::string to = AddressToReturnTo(parts, removed.row);
+  std::string to = accounts::AddressToReturnTo(parts->mail()->site_table(), removed.row);
   if (request.to) {
     ASSIGN_OR_CO_RETURN(to, parts->users->NewAddress(*request.to));
   } else if (!parts->site->addresses()->IsLocalDomain(accounts::DomainOf(to))) {
@@ -185,7 +178,8 @@ Task<Result<RemovedAccount>> FindRemovedAccount(const AccountParts* parts, std::
   ASSIGN_OR_CO_RETURN(auto rows, co_await accounts::ListRows<Removal>(parts->mail(), query));
   std::erase_if(rows, [&](const auto& one) {
     const auto& [key, row] = one;
-    const bool is_meant = key == wanted || row.address == wanted || AddressToReturnTo(parts, row) == wanted;
+    const bool is_meant = key == wanted || row.address == wanted ||
+                          accounts::AddressToReturnTo(parts->mail()->site_table(), row) == wanted;
     return !is_meant || !MayManageRemoved(parts, domains, row);
   });
   if (rows.size() == 1) co_return RemovedAccount{accounts::AccountOfKey(rows.front().first), rows.front().second};
@@ -198,8 +192,8 @@ Task<Result<RemovedAccount>> FindRemovedAccount(const AccountParts* parts, std::
                               rows.size(), wanted));
 }
 
-bool IsOrdinaryRemoval(const AccountParts* parts, const Removal& row) {
-  return MayManageRemoved(parts, {std::string(accounts::DomainOf(row.address))}, row);
+bool IsOrdinaryRemoval(const AccountParts* parts, const Removal& row, std::string_view domain) {
+  return MayManageRemoved(parts, {std::string(domain)}, row);
 }
 
 void AddRemovalCommands(const AccountParts* parts, CommandTable* table) {

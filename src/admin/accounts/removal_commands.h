@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,8 +21,8 @@ struct RemovedAccount {
 async::Task<base::Result<RemovedAccount>> FindRemovedAccount(const AccountParts* parts, std::string address_or_id,
                                                              std::vector<std::string> domains);
 
-// Whether each administrator of the domain in its address may manage it.
-bool IsOrdinaryRemoval(const AccountParts* parts, const accounts::Removal& row);
+// Whether each administrator of this domain may manage it.
+bool IsOrdinaryRemoval(const AccountParts* parts, const accounts::Removal& row, std::string_view domain);
 
 void AddRemovalCommands(const AccountParts* parts, CommandTable* table);
 

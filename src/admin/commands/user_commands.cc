@@ -146,7 +146,8 @@ Answer UserCommands::Add(op::UserAdd request) {
   co_return answer;
 }
 
-// Only a domain with a limit needs the lock. Without it, accounts that are created at the same time share a flush.
+// The lock is needed for a domain's limit, and wherever an undelete could take the address and hide the new account.
+// Without it, accounts that are created at the same time share a flush.
 async::Task<Result<store::Account>> UserCommands::Create(std::string address, store::Credentials credentials) const {
   const Result<> is_free = accounts::CheckIsNotDiverted(parts_.mail->site_table(), address);
   if (!is_free && !co_await parts_.mail->FindAccount(address)) co_return Error(is_free.error());
@@ -158,6 +159,8 @@ async::Task<Result<store::Account>> UserCommands::Create(std::string address, st
     held = co_await parts_.site->changes->Take();
     if (!co_await parts_.mail->FindAccount(address))
       CO_RETURN_IF_ERROR(co_await accounts::CheckRoomForAccounts(parts_.mail, domain, 1));
+  } else if (parts_.mail->site_table().MayHave(accounts::Removal::kName)) {
+    held = co_await parts_.site->changes->Take();
   }
   co_return co_await accounts::CreateAccount(parts_.mail, std::move(address), std::move(credentials));
 }
@@ -190,6 +193,7 @@ Answer UserCommands::Restore(op::UserRestore request) {
   std::string scram_keys = request.scram_keys;
   ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(request.address));
   ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> rows, RowsToRestore(request.rows));
+  const async::TaskLock::Held held = co_await parts_.site->changes->Take();
   const auto account = co_await parts_.mail->CreateAccount(
       address, {.password_hash = request.password_hash, .scram_keys = std::move(scram_keys)});
   const bool existed = !account && account.error().code() == Errc::kExists;
@@ -276,7 +280,9 @@ Answer UserCommands::Remove(op::UserRemove request) {
   bool purges = kept.count() == 0;
   if (!request.purge && accounts::IsHeld(parts_.mail->site_table(), change.account)) {
     purges = false;
-    change.Warn("it is under a legal hold, so it is kept with its mail until that is lifted");
+    // Through the API the caller may be a domain administrator, who is not told of holds.
+    change.Warn(change.actor.empty() ? "it is under a legal hold, so it is kept with its mail until that is lifted"
+                                     : "it is kept with its mail, and does not expire for now");
   }
   Result<> removed = co_await RemoveUnderLock(purges, &change);
   // The expiry would purge it for its space within seconds anyway.

@@ -51,8 +51,11 @@ bool IsRemovalInScope(const store::SiteTable& table, const SearchScope& scope, c
   };
   if (scope.addresses.empty() && scope.domains.empty()) return true;
   if (std::ranges::any_of(scope.domains, is_its_domain)) return true;
-  return std::ranges::count(scope.addresses, removal.address) > 0 &&
-         (!scope.is_confined || is_its_domain(accounts::DomainOf(removal.address)));
+  const std::string current = accounts::AddressToReturnTo(table, removal);
+  return std::ranges::any_of(scope.addresses, [&](const std::string& address) {
+    return (address == current || address == removal.address) &&
+           (!scope.is_confined || is_its_domain(accounts::DomainOf(address)));
+  });
 }
 
 Task<Result<SearchedAccounts>> ListRemovedAccounts(gateway::Client* mail, const SearchScope* scope, std::string after) {
@@ -61,8 +64,9 @@ Task<Result<SearchedAccounts>> ListRemovedAccounts(gateway::Client* mail, const 
     ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<accounts::Removal>(mail, query));
     if (rows.empty()) break;
     for (const auto& [key, removal] : rows) {
-      if (IsRemovalInScope(mail->site_table(), *scope, removal))
-        found.push_back({accounts::AccountOfKey(key), removal.address, true, kOrderOfRemoved + key});
+      if (!IsRemovalInScope(mail->site_table(), *scope, removal)) continue;
+      found.push_back({accounts::AccountOfKey(key), accounts::AddressToReturnTo(mail->site_table(), removal), true,
+                       kOrderOfRemoved + key});
     }
     query.after = rows.back().first;
   }

@@ -11,6 +11,7 @@
 #include "accounts/account_state.h"
 #include "accounts/aliases.h"
 #include "accounts/lifecycle/detached.h"
+#include "accounts/login_state.h"
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
 #include "app/cli/pages.h"
@@ -18,6 +19,7 @@
 #include "base/base64.h"
 #include "filter/known/sender_lists.h"
 #include "gateway/sharing.h"
+#include "mail/shared_names.h"
 #include "store/account_record.h"
 #include "store/names.h"
 #include "store/sharing/access_list.h"
@@ -143,6 +145,7 @@ Result<RestoreReport> AccountRestore::Run(bool may_merge) {
   // Before the mail: a value may restrict who can log in and read it.
   if (report_.account_created || (source_->selects_all() && relation != Relation::kSame)) {
     RETURN_IF_ERROR(RestoreValues());
+    TellRevivedAccess();
   }
   for (const store::Mailbox& mailbox : saved().mailboxes) {
     if (mailbox.use == store::SpecialUse::kNone || !IsSelected(mailbox.name)) continue;
@@ -190,6 +193,24 @@ Result<> AccountRestore::CheckMerge(bool may_merge) {
   if (!may_merge) return Error(Errc::kExists, fact + "; if it is the same person's, add --force");
   tell_(Printable(fact + "; it gets the earlier one's mail and rules"));
   return {};
+}
+
+// The account may have been purged because its user has left, which the backup does not know.
+void AccountRestore::TellRevivedAccess() {
+  const accounts::LoginState login = accounts::LoginState::Of(saved().credentials.password_hash);
+  if (report_.account_created && !login.is_locked && login.has_password()) {
+    tell_(Printable(fmt::format(
+        "{0} is not locked, and its password of the backup's time works again; `posthorn user lock {0}` stops that",
+        address())));
+  }
+  if (report_.values == 0) return;
+  const Result<json::object> shown = node_->Call("forwarding.show", {{"address", address()}});
+  if (!shown) return tell_(Printable("its forwarding cannot be checked now: " + shown.error().message()));
+  std::vector<std::string> targets;
+  for (const json::object& row : RowsOf(*shown, "forwarding")) targets.push_back(TextOf(row, "to"));
+  if (targets.empty()) return;
+  tell_(Printable(fmt::format("{0} has forwarding to {1}; `posthorn forwarding stop {0}` removes it", address(),
+                              accounts::NameSome(targets))));
 }
 
 void AccountRestore::TellWhatIsLost() {
@@ -297,6 +318,10 @@ Result<> AccountRestore::RestoreSubscriptions() {
   }
   for (const store::Mailbox& mailbox : saved().mailboxes) {
     if (mailbox.subscribed == account.subscriptions.contains(mailbox.name)) continue;
+    // These follow rights, which a restore does not bring back, and their owners' addresses may have changed.
+    if (!mailbox.exists &&
+        (mailbox.name.starts_with(mail::kOtherUsersPrefix) || mailbox.name.starts_with(mail::kTeamsPrefix)))
+      continue;
     const bool is_parent = parents.contains(mailbox.name) && MailboxNamed(account, mailbox.name) != nullptr;
     const bool is_bare_name = !mailbox.exists && source_->selects_all();
     if (mailbox.subscribed ? is_parent || is_bare_name : report_.account_created) {

@@ -63,6 +63,8 @@ class AccountRestore {
   // True: it existed, with another password hash than the backup's.
   base::Result<bool> CreateAccount();
   base::Result<> CheckMerge(bool may_merge);
+  // Names the login and the forwarding that work again.
+  void TellRevivedAccess();
   // Of a new account: names the state that the backup has and a restore does not bring back.
   void TellWhatIsLost();
   bool IsSelected(const std::string& mailbox) const;

@@ -62,6 +62,11 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
   return {};
 }
 
+constexpr const char* kAccessIsAsInBackup =
+    "accounts, passwords, tokens, roles, locks, forwarding and legal holds are those of the backup's time; repeat every "
+    "later revocation, removal, erasure and hold, and check `posthorn token list`, `role list`, `forwarding list` and "
+    "`hold list`";
+
 Result<> MarkRestored(const node::NodeConfig& config, const salvage::BackupRun& run, bool is_with_cluster) {
   RETURN_IF_ERROR(node::MarkRestoredVolume(config, run.new_volume_mark));
   return node::MarkRestoredWithCluster(config, is_with_cluster);
@@ -405,7 +410,11 @@ Result<int> BackupSubcommands::RestoreVolume() {
   RETURN_IF_ERROR(GiveToNode(config, files));
   const int exit_code = is_intact ? kExitOk : kExitFailed;
   if (invocation_->is_json()) {
-    invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files.size()}, {"kept", aside}});
+    invocation_->PrintJson({{"name", name},
+                            {"volume", path},
+                            {"files", files.size()},
+                            {"kept", aside},
+                            {"warnings", boost::json::array{kAccessIsAsInBackup}}});
     return exit_code;
   }
   invocation_->Print(fmt::format("restored {} to {}; start the node: it will rebuild its index first\n", name, path));
@@ -419,6 +428,7 @@ Result<int> BackupSubcommands::RestoreVolume() {
         "and start them too, then run `posthorn cluster force`\n");
   }
   if (!aside.empty()) invocation_->Print(fmt::format("the previous volume was renamed to {}\n", aside));
+  invocation_->Print(fmt::format("{}\n", kAccessIsAsInBackup));
   return exit_code;
 }
 

@@ -124,7 +124,7 @@ admin::Answer Erasure::Begin(admin::op::UserErase request) {
   accounts::AccountChange change{.account = account.value_or(store::Account{.address = address}),
                                  .actor = request.caller().actor};
   CO_RETURN_IF_ERROR(co_await Choose(&request, &change));
-  ErasureRow row{.addresses = {address},
+  ErasureRow row{.addresses = {change.account.address},
                  .account = change.account.id,
                  .partition = mail->PartitionOf(address),
                  .since = parts_->site->clock->WallNow()};
@@ -154,13 +154,16 @@ Task<Result<>> Erasure::Choose(const admin::op::UserErase* request, accounts::Ac
   if (!accounts::IsNotFound(removed) || !request->id.empty()) CO_RETURN_IF_ERROR(removed);
   if (!removed && exists)
     co_return Error(Errc::kExists, fmt::format("there is an account {}; leave out --removed to erase it", address));
-  if (removed && removed->row.address != address)
+  if (removed && removed->row.address != address &&
+      accounts::AddressToReturnTo(parts_->mail()->site_table(), removed->row) != address)
     co_return Error(Errc::kNotFound, "that removed account had another address than " + address);
   // The API has checked the caller's role only against the account that has the address now.
-  if (removed && !change->actor.empty() && !admin::IsOrdinaryRemoval(parts_, removed->row))
+  if (removed && !change->actor.empty() && !admin::IsOrdinaryRemoval(parts_, removed->row, accounts::DomainOf(address)))
     co_return Error(Errc::kDenied,
                     "this removed account had a role, or is an archive's or another domain's; purge it first");
-  change->account = {.id = removed ? removed->id : store::AccountId(), .address = address};
+  // Its traces are under the address that it had, also if its domain has been renamed since.
+  change->account =
+      removed ? store::Account{.id = removed->id, .address = removed->row.address} : store::Account{.address = address};
   co_return co_await parts_->site->events->Check(accounts::Event::kPurge, change);
 }
 

@@ -236,6 +236,15 @@ async::Task<base::Result<>> MailStore::Engine::RaiseIdsPutBack() {
         "new mail gets ids that nobody has seen; clients keep the mail that is still "
         "here, and read its flags again"}});
   for (const replog::PartitionId partition : partitions) CO_RETURN_IF_ERROR(co_await RaiseIds(partition));
+  // A partition that is empty in the copy has no log to tell by, but may have got accounts since.
+  for (std::uint32_t number = 0; number < log_->mailbox_partition_count(); ++number) {
+    const replog::PartitionId partition(number);
+    const base::Result<PartitionRow> state = co_await Read(partition, [partition](const ReadView& view) {
+      return view.GetRow<PartitionRow>(RowKey(partition, RowKind::kPartition));
+    });
+    if (!state && state.error().code() != base::Errc::kNotFound) co_return base::Error(state.error());
+    if (!state) CO_RETURN_IF_ERROR(co_await RaiseIds(partition));
+  }
   co_return base::Result<>();
 }
 

@@ -136,7 +136,10 @@ class LoginAsUserInClusterTest(AccessCase):
         self.assertEqual(self.rows("token", "list")[0]["creator"], CAROL)
         self.submit("offer", CAROL, "victim@far.test")
         with self.ending(f"{DAVE}*{CAROL}"):
-            self.assertFalse(self.rows("user", "secure", CAROL, "--yes")[0]["failed"])
+            self.token_by(created, "child")
+            (report,) = self.rows("user", "secure", CAROL, "--yes")
+        self.assertFalse(report["failed"])
+        self.assertNotIn("still work", str(report["warnings"]))
         self.assertFalse(self.works(created))
         wait_until(lambda: len(self.rows("queue", "list", "--account", CAROL, "--state", "held")) == 1, "the hold")
 

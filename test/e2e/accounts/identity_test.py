@@ -147,6 +147,15 @@ class LdapTest(LdapCase):
         self.await_login(KIM)
         self.assertEqual((self.waiting(), self.subjects_of(KIM)), ({}, []))
 
+        # The same holds if the leaver's account is gone, and only an alias is left.
+        self.ldap.remove("kim")
+        self.posthorn("alias", "add", KIM, "bob@example.test")
+        self.posthorn("user", "remove", KIM, "--purge", "--yes")
+        self.hire("kim")
+        wait_until(lambda: log_in(self.node, KIM, PASSWORD) == LATER and rcpt(self.node, KIM) == 451, "that the address waits")
+        self.posthorn("alias", "remove", KIM)
+        self.await_login(KIM)
+
     def check_a_rebuilt_directory(self) -> None:
         self.posthorn("domain", "forget-ids", "corp.test")
         self.ldap.remove("ben")

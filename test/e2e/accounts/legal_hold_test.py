@@ -87,6 +87,7 @@ class HoldTest(HoldCase):
         deputy.call("POST", f"/holds/{ANN}/lift", {"reason": "mine"}, status=403)
         self.assertEqual([row for row in deputy.call("GET", "/audit")["entries"] if row["action"].startswith(("hold.", "compliance."))], [])
 
+        self.assertNotIn("hold", deputy.call("POST", f"/accounts/{ANN}/erase", {}, status=403)["detail"])
         self.fails("legal hold", "user", "erase", ANN, "--yes")
         self.fails("legal hold", "user", "remove", ANN, "--purge", "--yes")
         self.fails("under a hold already", "hold", "add", ANN, "--reason", "Another case")

@@ -248,6 +248,23 @@ class RemovalTest(LifecycleCase):
         api.call("POST", f"/removed-accounts/{ann}/undelete", {"to": CAROL}, status=403)
         api.call("POST", f"/removed-accounts/{ann}/undelete", {})
 
+    def test_it_follows_its_domain_when_the_old_name_goes_to_another(self) -> None:
+        self.start(volume_size="64MiB")
+        self.posthorn("domain", "add", "a.test")
+        for address in ("ann@a.test", "art@a.test"):
+            self.add(address)
+            self.remove(address)
+        self.posthorn("domain", "rename", "a.test", "b.test", "--yes")
+        self.posthorn("domain", "remove", "a.test")
+        self.posthorn("domain", "add", "a.test")
+        self.add("ann@a.test")
+        api = client_with_role(self, "domain-admin", "--domain", "b.test")
+        self.assertEqual({row["address"] for row in api.call("GET", "/removed-accounts")["accounts"]}, {"ann@b.test", "art@b.test"})
+        self.posthorn("compliance", "search", "--account", "ann@b.test")
+        self.assertEqual(api.call("POST", "/removed-accounts/ann@b.test/undelete", {})["address"], "ann@b.test")
+        self.posthorn("user", "erase", "art@b.test", "--removed", "--yes")
+        self.assertEqual(self.rows("user", "removed"), [])
+
     def test_an_address_that_leads_to_others_gets_no_account(self) -> None:
         self.start(more='[migration]\nserver = "imaps://localhost:1"')
         self.add(MAIDEN)
@@ -352,6 +369,7 @@ class RestoreTest(LifecycleCase):
         self.node.call("second_factor.set", address=CAROL, app_passwords_only=True)
         phone = self.posthorn("app-password", "add", CAROL, "phone").strip()
         token = self.posthorn("token", "add", "script", "user", "--account", CAROL).strip()
+        self.node.call("rules.set", address=CAROL, forward={"to": ["home@far.test"]})
         backup = os.path.join(self.folder, "backup")
         self.posthorn("backup", backup)
         self.posthorn("app-password", "revoke", CAROL, "phone")
@@ -372,6 +390,8 @@ class RestoreTest(LifecycleCase):
         self.assertIn("created the account", self.posthorn(*restore))
         for lost in ("its role", "its app passwords", "its tokens", PAYROLL, STAFF, INFO, f"rights of {BOB}"):
             self.assertIn(lost, self.warnings)
+        self.assertRegex(self.warnings, r"(?s)password of the backup's time works again.*forwarding to home@far\.test")
+        self.assertNotIn(INFO, json.dumps(self.node.call("mailbox.list", address=CAROL)))
         factor = self.node.call("second_factor.show", address=CAROL)
         self.assertEqual((factor["totp"], factor["app_passwords_only"]), (True, True))
         self.assertEqual([self.logs_in(CAROL, password) for password in (PASSWORD, phone)], [False, False])
@@ -380,9 +400,13 @@ class RestoreTest(LifecycleCase):
 
         # The site goes back to before this account was created. Its id is not given again.
         given = {before["account"][0], self.shown(CAROL)["id"]}
+        self.add(OWN)  # Its partition is empty in the backup.
+        undone = self.shown(OWN)["id"]
         self.node.stop()
-        self.posthorn("restore", backup)
+        self.assertIn("repeat every later revocation", self.posthorn("restore", backup))
         self.node.start()
+        self.add(OWN)
+        self.assertGreater(self.shown(OWN)["id"], undone)
         self.remove(CAROL, "--purge")
         for _ in range(2):
             self.add(CAROL)
