@@ -246,7 +246,7 @@ struct NodeConfig {
   std::uint64_t api_requests_per_second = 100;
   bool console_enabled = true;
   std::chrono::seconds console_idle_timeout{3600};
-  bool console_suggest_colleagues = true;
+  bool console_suggest_colleagues = false;
   std::string console_oidc_client_id;  // Empty: users log in with their passwords only.
   std::string console_oidc_client_secret_file;
   std::vector<std::string> console_report_addresses;  // Beside the postmaster of each domain.

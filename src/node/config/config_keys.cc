@@ -696,8 +696,8 @@ std::vector<ConfigKey> AccountKeys() {
       {"console.report_addresses", &C::console_report_addresses,
        "Addresses whose mailboxes are read for DMARC and TLS reports, beside the postmaster of each domain.", kReload},
       {"console.suggest_colleagues", &C::console_suggest_colleagues,
-       "Address fields suggest to users the names and addresses of their own domain. Turn it off if strangers share a "
-       "domain.",
+       "Address fields suggest to users the names and addresses of their own domain. Leave it off at a public mail "
+       "provider.",
        kReload},
       {"audit.keep_days", &C::audit_keep_days, "How long entries stay in the audit log.", kReload},
   };

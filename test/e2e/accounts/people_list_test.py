@@ -88,12 +88,12 @@ class PeopleListTest(PeopleListCase):
     def suggest(self) -> None:
         user = client_with_role(self, "user", "--account", BOB)
         route = f"/accounts/{BOB}/colleagues"
+        self.assertEqual(user.call("GET", route, {"search": "mul"})["colleagues"], [])
+        with open(self.node.config, "a", encoding="utf-8") as config:
+            config.write("\n[console]\nsuggest_colleagues = true\n")
+        self.posthorn("reload")
         self.assertEqual(user.call("GET", route, {"search": "mul"})["colleagues"], [{"address": JURGEN, "name": NAMES[JURGEN]}])
         user.call("GET", f"/accounts/{OTTO}/colleagues", {"search": "mul"}, status=403)
-        with open(self.node.config, "a", encoding="utf-8") as config:
-            config.write("\n[console]\nsuggest_colleagues = false\n")
-        self.posthorn("reload")
-        self.assertEqual(user.call("GET", route, {"search": "mul"})["colleagues"], [])
 
     def change_many(self) -> None:
         staff = [f"staff{number:02}@b.test" for number in range(50)]

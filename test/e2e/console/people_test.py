@@ -140,6 +140,9 @@ class PeopleTest(ConsoleCase):
             self.assertEqual(self.browser.count(f"main button:text-is('{button}')"), 0)
 
     def get_suggestions_as_user(self) -> None:
+        with open(self.node.config, "a", encoding="utf-8") as config:
+            config.write("\n[console]\nsuggest_colleagues = true\n")
+        self.posthorn("reload")
         self.log_out()
         self.log_in(BOB)
         self.go("Folders and sharing")
