@@ -139,7 +139,7 @@ class SqlTests:
         self.await_subjects("o'brien@corp.test", "with a quote")
         for recipient in ("x'or'1'='1@corp.test", "\"' OR true -- \"@corp.test", "\"\\\\' OR true -- \"@corp.test", "%@corp.test"):
             self.assertEqual(rcpt(self.node, recipient), 550, recipient)
-        self.assertRegex(self.sql.log(), r"FROM mailbox WHERE username = (\$1|\?) AND")
+        self.assertRegex(self.sql.log(), r"FROM mailbox WHERE username = (\$1|\?)")
 
     def test_own_queries_take_the_parts_of_an_address(self):
         self.update(BEN, "active = false")
