@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/logins.h"
+
 namespace accounts {
 
 using async::Task;
@@ -18,6 +20,23 @@ Task<Result<std::optional<StoredToken>>> FindSiteToken(gateway::Client* mail, st
       co_return StoredToken{.name = {.owner = store::kSiteTableAccount, .id = id}, .token = token};
   }
   co_return std::nullopt;
+}
+
+Task<Result<Role>> ReadRoleInForce(const Site* site, store::AccountId id) {
+  ASSIGN_OR_CO_RETURN(Role role, co_await ReadRole(site->mail, id));
+  if (role.level == Level::kUser) co_return role;
+  const Result<store::Account> account = co_await site->mail->FindAccount(id);
+  if (IsNotFound(account)) co_return Role();
+  CO_RETURN_IF_ERROR(account);
+  ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await site->logins->Find(account->address));
+  // That lookup may have found another person at the address.
+  if (credentials.is_locked || credentials.account_id != id.value()) co_return Role();
+  co_return role;
+}
+
+Task<Result<bool>> CreatorHasAccess(const Site* site, store::AccountId creator) {
+  ASSIGN_OR_CO_RETURN(const Role role, co_await ReadRoleInForce(site, creator));
+  co_return ApiToken::MayBeCreatedBy(role);
 }
 
 Task<Result<>> NoteTokenOwner(gateway::Client* mail, store::AccountId creator, store::AccountId owner) {

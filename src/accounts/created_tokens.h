@@ -33,6 +33,12 @@ struct StoredToken {
 // Nothing: the site has no token with this name.
 async::Task<base::Result<std::optional<StoredToken>>> FindSiteToken(gateway::Client* mail, std::string name);
 
+// The role `user` for an account that is gone, locked, or disabled by its directory. Thread: the engine's.
+async::Task<base::Result<Role>> ReadRoleInForce(const Site* site, store::AccountId id);
+// A command that ends an administrator's access also revokes the tokens. This check covers a crash in between, and a
+// directory that has disabled the administrator. Thread: the engine's.
+async::Task<base::Result<bool>> CreatorHasAccess(const Site* site, store::AccountId creator);
+
 // Errors: kLimit.
 async::Task<base::Result<>> NoteTokenOwner(gateway::Client* mail, store::AccountId creator, store::AccountId owner);
 

@@ -42,6 +42,12 @@ void LogFailedNotice(std::string_view account, const base::Error& error) {
                                      {"do", "tell the user of the change yourself; see `posthorn audit`"}});
 }
 
+async::Task<base::Result<std::string>> FindRecipientOfCopies(const Site* site, store::AccountId id) {
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await site->mail->FindAccount(id));
+  ASSIGN_OR_CO_RETURN(RecoveryAddress recovery, co_await FindRecipientOfLinks(site, std::move(account)));
+  co_return std::move(recovery.address);
+}
+
 }  // namespace
 
 async::Task<void> Notices::Stop() {
@@ -63,7 +69,11 @@ async::Task<void> Notices::ReportHere(std::string address, ReportedChange change
   const base::Result<store::Recipient> account = co_await world_.mail->FindRecipient(address);
   if (!account && !IsNotFound(account)) LogFailedNotice(address, account.error());
   if (!account || !PolicyOf(world_.mail->site_table(), address, account->id).IsOn(Setting::kNotices)) co_return;
-  if (change.is_about_logins) change.copy_to = (co_await ReadRecoveryAddress(world_.mail, account->id)).value_or("");
+  if (change.is_about_logins) {
+    const base::Result<std::string> copy_to = co_await FindRecipientOfCopies(world_.site, account->id);
+    if (!copy_to && !IsNotFound(copy_to)) LogFailedNotice(address, copy_to.error());
+    change.copy_to = copy_to.value_or("");
+  }
   std::string paragraph = DescribeChange(change, world_.clock->WallNow());
   if (windows_.size() < kNoticeWindowsMax || windows_.contains(account->id)) {
     Window& window = windows_.try_emplace(account->id, Window{.opened = world_.clock->SteadyNow()}).first->second;

@@ -18,6 +18,8 @@
 
 namespace accounts {
 
+struct Site;
+
 struct ReportedChange {
   std::string what;         // A sentence without its full stop: "The app password \"phone\" was created".
   std::string by;           // An account's address, "token NAME", or "uid 0".
@@ -36,6 +38,7 @@ class Notices {
   };
   struct World {
     async::Executor executor;
+    const Site* site = nullptr;
     gateway::Client* mail = nullptr;
     const base::Clock* clock = nullptr;
     std::function<Sender()> sender;  // Called on the engine's thread.

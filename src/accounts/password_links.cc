@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "accounts/api_tokens.h"
+#include "accounts/created_tokens.h"
 #include "accounts/login_state.h"
 #include "accounts/notices.h"
 #include "accounts/policy.h"
@@ -54,14 +55,13 @@ async::Task<base::Result<std::string>> StoreLink(const Site* site, store::Accoun
   co_return fmt::format("{}#/password/{}", site->console_url(), token);
 }
 
-// The role `user` for an account that is locked or gone.
-async::Task<base::Result<Role>> RoleOfGrantingAccount(gateway::Client* mail, store::AccountId id) {
-  const base::Result<store::Account> found = co_await mail->FindAccount(id);
-  if (IsNotFound(found)) co_return Role();
-  CO_RETURN_IF_ERROR(found);
-  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await mail->FindCredentials(found->address));
-  if (LoginState::Of(credentials.password_hash).is_locked) co_return Role();
-  co_return co_await ReadRole(mail, id);
+// The role `user` if the account has no access now, or its grants have been ended since.
+async::Task<base::Result<Role>> RoleOfGrantingAccount(const Site* site, Grantor grantor) {
+  const base::Result<Grantor> current = co_await GrantorOfAccount(site->mail, grantor.account);
+  if (IsNotFound(current)) co_return Role();
+  CO_RETURN_IF_ERROR(current);
+  if (*current != grantor) co_return Role();
+  co_return co_await ReadRoleInForce(site, grantor.account);
 }
 
 // The same for a token that lets nobody in.
@@ -69,15 +69,15 @@ async::Task<base::Result<Role>> RoleOfGrantingToken(const Site* site, std::strin
   ASSIGN_OR_CO_RETURN(const std::optional<ApiToken> token, co_await ReadRow<ApiToken>(site->mail, std::move(id)));
   if (!token || token->IsExpired(site->clock->WallNow())) co_return Role();
   if (!token->creator) co_return token->role;
-  ASSIGN_OR_CO_RETURN(const Role creator, co_await RoleOfGrantingAccount(site->mail, *token->creator));
-  co_return ApiToken::MayBeCreatedBy(creator) ? token->role : Role();
+  ASSIGN_OR_CO_RETURN(const bool has_access, co_await CreatorHasAccess(site, *token->creator));
+  co_return has_access ? token->role : Role();
 }
 
 async::Task<base::Result<bool>> MayStillGrant(const Site* site, Grantor grantor, store::Account account) {
   if (grantor == Grantor()) co_return true;
   Role role;
   if (grantor.token.empty()) {
-    ASSIGN_OR_CO_RETURN(role, co_await RoleOfGrantingAccount(site->mail, grantor.account));
+    ASSIGN_OR_CO_RETURN(role, co_await RoleOfGrantingAccount(site, grantor));
   } else {
     ASSIGN_OR_CO_RETURN(role, co_await RoleOfGrantingToken(site, grantor.token));
   }
@@ -95,6 +95,19 @@ async::Task<base::Result<bool>> IsLinkValid(const Site* site, store::Account acc
 }
 
 }  // namespace
+
+async::Task<base::Result<Grantor>> GrantorOfAccount(gateway::Client* mail, store::AccountId account) {
+  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<GrantGeneration>(mail, account));
+  co_return Grantor{.account = account, .generation = stored.value_or(GrantGeneration()).number};
+}
+
+async::Task<base::Result<>> EndGrantsOf(gateway::Client* mail, store::AccountId account) {
+  const auto raise = [](std::optional<GrantGeneration>& stored) {
+    stored = GrantGeneration{.number = stored.value_or(GrantGeneration()).number + 1};
+    return base::Result<>();
+  };
+  co_return co_await gateway::UpdateRecord<GrantGeneration>(mail, account, {}, raise);
+}
 
 async::Task<base::Result<std::string>> ReadRecoveryAddress(gateway::Client* mail, store::AccountId account) {
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<RecoveryAddress>(mail, account));

@@ -17,9 +17,21 @@ namespace accounts {
 // Whose access an invitation or a recovery address depends on. The default is the operator or the account's own user.
 struct Grantor {
   store::AccountId account{};
-  std::string token{};  // Instead of an account: the id of an API token of the site.
+  std::string token{};           // Instead of an account: the id of an API token of the site.
+  std::uint64_t generation = 0;  // The account's GrantGeneration at that time.
 
   friend bool operator==(const Grantor&, const Grantor&) = default;
+};
+
+// An account record. Raising it ends all invitations and recovery addresses that the account has set for others.
+struct GrantGeneration {
+  static constexpr std::string_view kName = "grant-generation";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  std::uint64_t number = 0;
+
+  friend bool operator==(const GrantGeneration&, const GrantGeneration&) = default;
+  friend auto Fields(base::Of<GrantGeneration> auto& v) { return std::tie(v.number); }
 };
 
 // An account record: an address outside the site at which its user can be reached without the account.
@@ -32,7 +44,7 @@ struct RecoveryAddress {
 
   friend bool operator==(const RecoveryAddress&, const RecoveryAddress&) = default;
   friend auto Fields(base::Of<RecoveryAddress> auto& v) {
-    return std::tie(v.address, v.setter.account, v.setter.token);
+    return std::tie(v.address, v.setter.account, v.setter.token, v.setter.generation);
   }
 };
 
@@ -51,7 +63,8 @@ struct PasswordLink {
 
   friend bool operator==(const PasswordLink&, const PasswordLink&) = default;
   friend auto Fields(base::Of<PasswordLink> auto& v) {
-    return std::tie(v.digest, v.login_digest, v.created, v.expires, v.inviter.account, v.inviter.token);
+    return std::tie(v.digest, v.login_digest, v.created, v.expires, v.inviter.account, v.inviter.token,
+                    v.inviter.generation);
   }
 };
 
@@ -60,6 +73,10 @@ inline constexpr std::chrono::hours kResetLinkLasts{1};
 inline constexpr std::chrono::minutes kResetLinkPause{15};
 
 // Thread, of all below: the engine's.
+
+async::Task<base::Result<Grantor>> GrantorOfAccount(gateway::Client* mail, store::AccountId account);
+// Ends for good the invitations and recovery addresses that the account has set for others.
+async::Task<base::Result<>> EndGrantsOf(gateway::Client* mail, store::AccountId account);
 
 // Empty: the account has none.
 async::Task<base::Result<std::string>> ReadRecoveryAddress(gateway::Client* mail, store::AccountId account);

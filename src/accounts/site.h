@@ -26,6 +26,7 @@
 namespace accounts {
 
 class AccountEvents;
+class Logins;
 class Notices;
 
 // All borrowed. Thread: the engine's.
@@ -41,6 +42,7 @@ struct Site {
   async::TaskLock* changes = nullptr;
   async::TaskLock* group_sync = nullptr;
   Notices* notices = nullptr;
+  Logins* logins = nullptr;
   // How far the fastest clock of another node is ahead of this one's. May be empty.
   std::function<std::chrono::milliseconds()> clock_lead{};
   // By the configuration, and never by a request. Empty: the console is not served.

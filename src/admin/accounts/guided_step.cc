@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/password_links.h"
 #include "admin/control/json_values.h"
 
 namespace admin {
@@ -42,7 +43,7 @@ Task<Result<GuidedStep>> GuidedStep::Begin(const AccountParts* parts, const Comm
         base::Errc::kInvalid,
         "this cannot be done to your own account; ask another administrator, or use the command line");
   }
-  co_return GuidedStep(table, std::move(account), request);
+  co_return GuidedStep(parts->site, table, std::move(account), request);
 }
 
 GuidedStep::Call GuidedStep::CallOf(const char* operation, json::object arguments) const {
@@ -112,9 +113,27 @@ Task<void> GuidedStep::EndAccess(const json::object* before, const json::object*
                     RevocationsOf("token.revoke", ListIn(*now, "tokens")));
   co_await TakeAway({"created_tokens", NamesIn(*before, "created_tokens", "name")},
                     RevocationsOf("token.revoke", ListIn(*now, "created_tokens")));
+  co_await RemoveRecoveryAddress();
+  co_await EndGrants(StringIn(*now, "role") != "user");
   if (const std::uint64_t silent = CountIn(*now, "silent_nodes"); silent > 0)
     Warn(fmt::format("nodes that did not answer: {}; they end their sessions when they can read the account again",
                      silent));
+}
+
+// With the address, the thief or the leaver could ask for a link and set a password again.
+Task<void> GuidedStep::RemoveRecoveryAddress() {
+  const Result<std::string> address = co_await accounts::ReadRecoveryAddress(site_->mail, account_.id);
+  Result<> removed;
+  if (!is_dry_run_) removed = co_await accounts::SetRecoveryAddress(site_, account_.id, {});
+  const std::string shown = address.value_or("");
+  if (!shown.empty() || !removed) Report({"recovery_address", {shown}}, removed);
+}
+
+// Also without a role, since the grants from an earlier one would come back with the next.
+Task<void> GuidedStep::EndGrants(bool has_role) {
+  Result<> ended;
+  if (!is_dry_run_) ended = co_await accounts::EndGrantsOf(site_->mail, account_.id);
+  if (has_role || !ended) Report({"invitations"}, ended);
 }
 
 json::object GuidedStep::Finish() {

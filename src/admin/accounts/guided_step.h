@@ -20,7 +20,7 @@ namespace admin {
 // Each operation runs in the name of the step's caller, so it has its own checks, events and audit entry. Their roles
 // are not checked again: the step's route decides who may run it.
 //
-// Thread: the node's shard. Borrows the table.
+// Thread: the node's shard. Borrows the site and the table.
 class GuidedStep {
  public:
   struct Call {
@@ -60,7 +60,8 @@ class GuidedStep {
   void Report(const Action& action, const base::Result<>& outcome = {});
   void Warn(std::string_view sentence);
 
-  // Reports the sessions, and revokes the app passwords and the tokens. `before` is the overview from before the
+  // Reports the sessions, revokes the app passwords and the tokens, removes the recovery address, and ends the
+  // invitations and recovery addresses that the account has set for others. `before` is the overview from before the
   // account was locked or got a new password, which has ended some of these. `now` is that from after it.
   async::Task<void> EndAccess(const boost::json::object* before, const boost::json::object* now);
 
@@ -68,11 +69,19 @@ class GuidedStep {
   boost::json::object Finish();
 
  private:
-  GuidedStep(const CommandTable* table, store::Account account, const op::GuidedStepRequest& request)
-      : table_(table), account_(std::move(account)), caller_(request.caller()), is_dry_run_(request.dry_run) {}
+  GuidedStep(const accounts::Site* site, const CommandTable* table, store::Account account,
+             const op::GuidedStepRequest& request)
+      : site_(site),
+        table_(table),
+        account_(std::move(account)),
+        caller_(request.caller()),
+        is_dry_run_(request.dry_run) {}
 
   void AddWarningsOf(const boost::json::object& result);
+  async::Task<void> RemoveRecoveryAddress();
+  async::Task<void> EndGrants(bool has_role);
 
+  const accounts::Site* site_;
   const CommandTable* table_;
   store::Account account_;
   Caller caller_;

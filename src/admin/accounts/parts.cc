@@ -58,6 +58,11 @@ base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed) {
   return "@" + domain;
 }
 
+// A token of the account acts as "token NAME of ADDRESS".
+bool IsUserOf(const Caller& caller, const std::string& address) {
+  return caller.actor == address || (caller.is_token() && caller.actor.ends_with(" of " + address));
+}
+
 base::Result<std::string> SecretName(const std::string& text) {
   const std::string_view name = mail::Trim(text);
   if (name.empty() || base::ReplaceUnprintable(name, "") != name)

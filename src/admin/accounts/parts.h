@@ -58,6 +58,9 @@ async::Task<base::Result<store::Account>> FindPerson(const AccountParts* parts, 
 // Errors: kNotFound (the site lacks one of them).
 base::Result<> CheckDomainsOfRole(const AccountParts* parts, const accounts::Role& role);
 
+// Whether the caller is the account's own user, by a login or by one of the account's tokens.
+bool IsUserOf(const Caller& caller, const std::string& address);
+
 // With the actor and the source.
 accounts::AuditEntry AuditEntryOf(const Caller& caller);
 

@@ -36,13 +36,13 @@ async::Task<Result<accounts::Grantor>> FindGrantor(gateway::Client* mail, Caller
   if (caller.actor.empty() || caller.actor == address) co_return accounts::Grantor();
   if (!caller.is_token()) {
     ASSIGN_OR_CO_RETURN(const store::Account own, co_await mail->FindAccount(caller.actor));
-    co_return accounts::Grantor{.account = own.id};
+    co_return co_await accounts::GrantorOfAccount(mail, own.id);
   }
   ASSIGN_OR_CO_RETURN(const auto token,
                       co_await accounts::FindSiteToken(mail, caller.actor.substr(Caller::kTokenPrefix.size())));
   if (token) co_return accounts::Grantor{.token = token->name.id};
   // A token with the role user, whose caller has given the account's password.
-  if (caller.actor.ends_with(" of " + address)) co_return accounts::Grantor();
+  if (IsUserOf(caller, address)) co_return accounts::Grantor();
   co_return base::Error(base::Errc::kDenied, "the caller's own access has ended meanwhile");
 }
 

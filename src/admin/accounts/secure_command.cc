@@ -13,7 +13,6 @@
 #include <fmt/ranges.h>
 
 #include "accounts/aliases.h"
-#include "accounts/password_links.h"
 #include "accounts/policy.h"
 #include "admin/accounts/forwarding.h"
 #include "admin/accounts/guided_step.h"
@@ -133,15 +132,6 @@ Task<Result<>> RemoveRecentFactors(const AccountParts* parts, GuidedStep* step, 
   co_return Result<>();
 }
 
-// With the address, the thief could ask for a link and set a password again.
-Task<void> RemoveRecoveryAddress(const AccountParts* parts, GuidedStep* step) {
-  const Result<std::string> address = co_await accounts::ReadRecoveryAddress(parts->mail(), step->account().id);
-  Result<> removed;
-  if (!step->is_dry_run()) removed = co_await accounts::SetRecoveryAddress(parts->site, step->account().id, {});
-  const std::string shown = address.value_or("");
-  if (!shown.empty() || !removed) step->Report({"recovery_address", {shown}}, removed);
-}
-
 // The console's rules become an inactive script. `kept` gets the names of the scripts that were in force.
 Result<> SuspendRules(const std::string& day, std::vector<std::string>* kept, sieve::ScriptListing& listing) {
   kept->clear();
@@ -218,7 +208,6 @@ Answer Secure(const AccountParts* parts, const CommandTable* table, op::UserSecu
   // The thief may have set up more until that moment.
   ASSIGN_OR_CO_RETURN(const json::object now, co_await step.ReadOverviewAgain(&before));
   co_await step.EndAccess(&before, &now);
-  co_await RemoveRecoveryAddress(parts, &step);
   co_await HoldSubmittedMail(parts, &step, NamesIn(person, "former_addresses"));
   co_await StopThiefsForwarding(parts, &step, &now);
   if (!request.keep_sharing) co_await RevokeRightsGiven(&step, &now);

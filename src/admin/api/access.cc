@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/created_tokens.h"
 #include "accounts/domain/rename.h"
 #include "accounts/legal_hold.h"
 #include "accounts/login_state.h"
@@ -194,7 +195,7 @@ Task<Result<std::optional<Actor>>> Access::FindActor(std::string token, std::str
 
 Task<Result<std::optional<Actor>>> Access::ActorOfToken(accounts::TokenName name, accounts::ApiToken token) const {
   if (token.creator && token.creator != name.owner) {
-    ASSIGN_OR_CO_RETURN(const bool has_access, co_await CreatorHasAccess(*token.creator));
+    ASSIGN_OR_CO_RETURN(const bool has_access, co_await accounts::CreatorHasAccess(site(), *token.creator));
     if (!has_access) co_return std::nullopt;
   }
   Actor actor{
@@ -220,18 +221,6 @@ Task<Result<std::optional<Actor>>> Access::ActorOfToken(accounts::TokenName name
   if (actor.required_step != RequiredStep::kNone) co_return actor;
   ASSIGN_OR_CO_RETURN(actor.role, co_await accounts::ReadRole(mail(), account.id));
   co_return actor;
-}
-
-// A command that ends an administrator's access also revokes the tokens. This check covers a crash in between, and a
-// directory that has disabled the administrator.
-Task<Result<bool>> Access::CreatorHasAccess(store::AccountId creator) const {
-  ASSIGN_OR_CO_RETURN(const accounts::Role role, co_await accounts::ReadRole(mail(), creator));
-  if (!accounts::ApiToken::MayBeCreatedBy(role)) co_return false;
-  const Result<store::Account> account = co_await mail()->FindAccount(creator);
-  if (accounts::IsNotFound(account)) co_return false;
-  CO_RETURN_IF_ERROR(account);
-  ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(account->address));
-  co_return !credentials.is_locked && credentials.account_id == creator.value();
 }
 
 Answer Access::Run(const Actor* actor, const op::Operation* operation, const op::Route* route,

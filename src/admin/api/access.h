@@ -77,7 +77,6 @@ class Access {
                                              std::optional<Actor>* actor) const;
   async::Task<base::Result<std::optional<Actor>>> ActorOfToken(accounts::TokenName name,
                                                                accounts::ApiToken token) const;
-  async::Task<base::Result<bool>> CreatorHasAccess(store::AccountId creator) const;
   // These may change the arguments: to their canonical form, and to narrow a list down.
   async::Task<base::Result<>> Permit(const Actor* actor, const op::Operation* operation, const op::Route* route,
                                      boost::json::object* arguments) const;

@@ -23,6 +23,7 @@
 #include "accounts/profile.h"
 #include "accounts/role.h"
 #include "admin/accounts/forwarding.h"
+#include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
 #include "admin/operations/accounts.h"
@@ -77,7 +78,7 @@ Result<std::vector<store::ValueChange>> RowsToRestore(const std::vector<std::str
 }
 
 bool IsTemporary(const store::SiteTable& table, const store::Account& account, const op::UserPasswd& request) {
-  const bool is_users_own = request.chosen_by_user || request.caller().actor == account.address;
+  const bool is_users_own = request.chosen_by_user || IsUserOf(request.caller(), account.address);
   return request.temporary ||
          (!is_users_own &&
           accounts::PolicyOf(table, account.address, account.id).IsOn(accounts::Setting::kTemporaryPasswords));

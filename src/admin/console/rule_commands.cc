@@ -118,9 +118,7 @@ Result<> ApplyRuleChange(const RuleChange& change, sieve::ScriptListing& listing
 
 async::Task<Result<>> ChangeRules(const AccountParts* parts, op::OfAccount request, RuleChange change) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  // A token of the account acts as "token NAME of ADDRESS".
-  const std::string& actor = request.caller().actor;
-  change.is_by_administrator = actor != account.address && !actor.ends_with(" of " + account.address);
+  change.is_by_administrator = !IsUserOf(request.caller(), account.address);
   const sieve::AccountScripts scripts = parts->forwarding->ScriptsOf(account, request.caller());
   co_return co_await scripts.Change(std::bind_front(ApplyRuleChange, std::move(change)));
 }

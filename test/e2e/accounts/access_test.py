@@ -229,7 +229,7 @@ class GuidedStepTest(AccessCase):
         preview = self.actions_of(self.rows(*command, "--dry-run")[0])
         self.assertEqual(preview, {
             "lock": [], "console_logins": [], "app_passwords": ["phone"], "tokens": ["own"], "created_tokens": ["created"],
-            "role": ["admin"], "forwarding": ["private@far.test"], "lists": ["staff@example.test"], "aliases": ["hr@example.test"],
+            "invitations": [], "role": ["admin"], "forwarding": ["private@far.test"], "lists": ["staff@example.test"], "aliases": ["hr@example.test"],
             "rights_held": ["desk@example.test", "info@example.test"], "send_as": [BOB], "share": [BOB], "forward": [BOB], "reply": []})
         self.assertEqual(self.overview(CAROL), before)
         self.assertEqual(self.actions_of(self.rows(*command, "--yes")[0]), preview)
@@ -287,8 +287,8 @@ class GuidedStepTest(AccessCase):
             self.assertEqual(self.overview(stolen), before)
             (report,) = self.rows("user", "secure", stolen, "--yes")
         self.assertEqual(list(self.actions_of(report)), list(preview))
-        self.assertEqual(list(preview), ["password", "sessions", "console_logins", "app_passwords", "tokens", "created_tokens", "queue",
-                                         "rules", "forwarding", "rights_given", "second_factors", "recovery_codes"])
+        self.assertEqual(list(preview), ["password", "sessions", "console_logins", "app_passwords", "tokens", "created_tokens",
+                                         "invitations", "queue", "rules", "forwarding", "rights_given", "second_factors", "recovery_codes"])
         after = self.overview(stolen)
         for name in ("second_factor", "app_passwords", "sessions", "console_logins", "tokens", "created_tokens", "forwarding", "grants"):
             self.assertFalse(after[name], name)

@@ -13,6 +13,8 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.api_client import ApiClient, client_with_role
 from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
+from fixtures.directory_case import ANN, PASSWORD as DIRECTORY_PASSWORD, table
+from fixtures.ldap_server import LdapServer, person
 from fixtures.organisation import ALICE, BOB, CAROL, Json, OrganisationCase
 from fixtures.posthorn_node import await_log, wait_until, with_clock
 from fixtures.remote_server import RemoteServer
@@ -31,9 +33,13 @@ class PolicyCase(OrganisationCase):
     def setUp(self) -> None:
         super().setUp()
         self.home = self.enterContext(RemoteServer())
-        self.start(more=f'hostname = "{HOST}"\nports = ["https=8443"]\n[deliver]\nroutes = ["home.test smtp:127.0.0.1:{self.home.port}"]')
+        self.start(more=f'hostname = "{HOST}"\nports = ["https=8443"]\n[deliver]\nroutes = ["home.test smtp:127.0.0.1:{self.home.port}"]\n'
+                   + self.more_tables())
         self.add(CAROL)
         self.stranger = ApiClient(self)
+
+    def more_tables(self) -> str:
+        return ""
 
     def log_in(self, account: str, password: str = PASSWORD, **more: str) -> ApiClient:
         return ApiClient(self, self.stranger.call("POST", "/login", {"address": account, "password": password} | more)["token"])
@@ -132,6 +138,9 @@ class LoginsTest(PolicyCase):
             bob.call("PUT", route, {"password": refused, "current_password": GOOD}, 400)
         bob.call("PUT", route, {"password": BETTER, "current_password": GOOD})
         self.assertTrue(self.logs_in(BOB, BETTER))
+        script = ApiClient(self, self.posthorn("token", "add", "script", "user", "--account", BOB).strip())
+        script.call("PUT", route, {"password": GOOD, "current_password": BETTER})
+        self.assertTrue(self.logs_in(BOB, GOOD), "the user's own token sets no temporary password")
 
     def test_an_accounts_protocols_and_limits_follow_it_and_are_not_inherited(self) -> None:
         with self.imap(BOB) as session:
@@ -211,6 +220,15 @@ class NoticesTest(PolicyCase):
         (summary,) = list(self.mails(BOB).values())[5:]
         self.assertRegex(str(summary.get_payload()), rf'(?s){ALICE} was given rights.*"phone" was created')
 
+        client_with_role(self, "domain-admin", "--domain", "example.test").call(
+            "PUT", f"/accounts/{CAROL}/recovery", {"recovery_address": "former@home.test"})
+        self.posthorn("token", "revoke", "domain-admin")
+        self.passwd(CAROL, GOOD)
+        self.assertIn("The password was changed", [mail["Subject"] for mail in self.mails(CAROL).values()])
+        # In this order, because a copy leaves the queue only after it has arrived.
+        self.assertEqual(self.rows("queue", "list", "--recipient", "former@home.test"), [])
+        self.assertEqual(self.home.accepted("former@home.test"), 0)
+
 
 class LinksTest(PolicyCase):
     def use(self, token: str, password: str, status: int = 200, **more: str) -> Json:
@@ -266,6 +284,20 @@ class LinksTest(PolicyCase):
                 self.posthorn("user", *event, stdin=GOOD + "\n")
             self.assertFalse(self.is_valid(token), events)
 
+    def test_the_guided_steps_end_recovery_addresses_and_invitations_for_good(self) -> None:
+        for step in ("secure", "offboard"):
+            self.posthorn("role", "set", ALICE, "helpdesk")
+            self.posthorn("user", "set-recovery", ALICE, "alice@home.test")
+            token = self.token_in(self.log_in(ALICE).call("POST", f"/accounts/{BOB}/invitation", {"to": HOME})["link"])
+            self.posthorn("user", step, ALICE, "--dry-run")
+            self.assertEqual((self.is_valid(token), self.rows("user", "recovery", BOB)[0]["recovery_address"]), (True, HOME), step)
+            self.assertRegex(self.posthorn("user", step, ALICE, "--yes"), "(?s)alice@home.test.*set for others")
+            self.posthorn("user", "unlock", ALICE)
+            self.passwd(ALICE, PASSWORD)
+            self.posthorn("role", "set", ALICE, "helpdesk")
+            self.assertFalse(self.is_valid(token), step)
+            self.assertEqual([self.rows("user", "recovery", account)[0]["recovery_address"] for account in (ALICE, BOB)], ["", ""], step)
+
     def test_a_reset_tells_nothing_needs_the_second_factor_and_expires(self) -> None:
         bob = self.log_in(BOB)
         bob.call("PUT", f"/accounts/{BOB}/recovery", {"recovery_address": HOME}, 403)
@@ -294,6 +326,24 @@ class LinksTest(PolicyCase):
         self.node.start()
         self.stranger = ApiClient(self)
         self.assertEqual((self.is_valid(token), self.is_valid(invitation)), (False, True))
+
+
+class DirectoryTest(PolicyCase):
+    def more_tables(self) -> str:
+        self.ldap = self.enterContext(LdapServer())
+        self.ldap.add(person("ann"))
+        return table("[[directory]]", self.ldap.settings() | {"cache_ttl": 1})
+
+    def test_what_a_user_of_a_directory_has_granted_pauses_while_disabled_there(self) -> None:
+        ann = self.log_in(ANN, DIRECTORY_PASSWORD)
+        self.posthorn("role", "set", ANN, "helpdesk")
+        token = self.token_in(ann.call("POST", f"/accounts/{CAROL}/invitation")["link"])
+        ann.call("PUT", f"/accounts/{BOB}/recovery", {"recovery_address": HOME})
+        self.ldap.replace("ann", nsAccountLock="TRUE")
+        wait_until(lambda: not self.is_valid(token), "the pause of the invitation")
+        self.assertEqual(self.rows("user", "recovery", BOB)[0]["recovery_address"], "")
+        self.ldap.replace("ann", nsAccountLock=[])
+        wait_until(lambda: self.is_valid(token), "the return of the invitation")
 
 
 class ClusterTest(PolicyCase):

@@ -38,6 +38,7 @@ constexpr auto kActionTexts = std::to_array<std::pair<std::string_view, std::str
     {"second_factors", "remove the second factors that were added lately: {0}"},
     {"recovery_codes", "revoke the recovery codes"},
     {"recovery_address", "remove the recovery address and the open password links: {0}"},
+    {"invitations", "end any invitations and recovery addresses that it has set for others"},
     {"rules", "deactivate its rules; `posthorn sieve get` shows them as the scripts {0}"},
     {"forwarding", "stop the forwarding to {0}"},
     {"lists", "take it off the lists {0}"},
