@@ -53,15 +53,22 @@ def values_of(node, account):
     return {row["name"]: rows(node, "user", "values", account, "--get", row["name"])[0] for row in rows(node, "user", "values", account)}
 
 
+def without(found, *members):
+    return [{name: value for name, value in row.items() if name not in members} for row in found]
+
+
 def organisation_of(node):
-    """What the site table and the audit log have. A backup lacks the audit entry of its own end."""
+    """What the site table and the audit log have, without the members that a program derives from that.
+
+    A backup lacks the audit entry of its own end.
+    """
     audit = [entry for entry in rows(node, "audit") if entry["target"] != HALF_ERASED and entry["action"] != "volume.backup_done"]
-    return {"domains": [domain for domain in rows(node, "domain", "list") if domain["source"] == "command"],
+    return {"domains": [domain for domain in without(rows(node, "domain", "list"), "id") if domain["source"] == "command"],
             "aliases": rows(node, "alias", "list"),
             "lists": rows(node, "list", "list"),
             "roles": rows(node, "role", "list"),
-            "tokens": rows(node, "token", "list"),
-            "audit": audit}
+            "tokens": without(rows(node, "token", "list"), "origin"),
+            "audit": without(audit, "summary", "time_us")}
 
 
 # Mailboxes

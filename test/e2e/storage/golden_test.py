@@ -152,6 +152,7 @@ class GoldenAccounts(unittest.TestCase):
                 start(node)
                 self.check_logins(node, secrets_of(name)["app_password"])
                 self.assertEqual(self.accounts_by_api(https, secrets_of(name)["token"]), [RENAMED, LOCKED])
+                self.assertEqual([token["origin"] for token in rows(node, "token", "list")], ["unknown"])
                 self.check_addresses(node)
                 wait_until(lambda node=node: not rows(node, "user", "erasures"), "the end of the erasure", seconds=60)
                 ends = [entry["target"] for entry in rows(node, "audit", "user.erase.done")]
