@@ -1544,7 +1544,8 @@ export interface StepAction {
     | "forward"
     | "reply"
     | "handover"
-    | "remove";
+    | "remove"
+    | "invitations";
   items: string[];
   count?: number;
   error?: string;
