@@ -229,7 +229,8 @@ class GuidedStepTest(AccessCase):
         preview = self.actions_of(self.rows(*command, "--dry-run")[0])
         self.assertEqual(preview, {
             "lock": [], "console_logins": [], "app_passwords": ["phone"], "tokens": ["own"], "created_tokens": ["created"],
-            "invitations": [], "role": ["admin"], "forwarding": ["private@far.test"], "lists": ["staff@example.test"], "aliases": ["hr@example.test"],
+            "invitations": [], "role": ["admin"], "forwarding": ["private@far.test"], "lists": ["staff@example.test"],
+            "aliases": ["hr@example.test"],
             "rights_held": ["desk@example.test", "info@example.test"], "send_as": [BOB], "share": [BOB], "forward": [BOB], "reply": []})
         self.assertEqual(self.overview(CAROL), before)
         self.assertEqual(self.actions_of(self.rows(*command, "--yes")[0]), preview)

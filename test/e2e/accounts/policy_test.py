@@ -223,7 +223,7 @@ class NoticesTest(PolicyCase):
         client_with_role(self, "domain-admin", "--domain", "example.test").call(
             "PUT", f"/accounts/{CAROL}/recovery", {"recovery_address": "former@home.test"})
         self.posthorn("token", "revoke", "domain-admin")
-        self.passwd(CAROL, GOOD)
+        self.passwd(CAROL, PASSWORD)
         self.assertIn("The password was changed", [mail["Subject"] for mail in self.mails(CAROL).values()])
         # In this order, because a copy leaves the queue only after it has arrived.
         self.assertEqual(self.rows("queue", "list", "--recipient", "former@home.test"), [])
