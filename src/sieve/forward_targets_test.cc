@@ -16,8 +16,8 @@ TEST(ForwardTargets, AreFoundInEveryBranchAndInIncludedScripts) {
                            {"main"});
   const ScriptSet global({{"shared", R"(redirect "d@a.test"; redirect "ann@a.test";)"}}, {"shared"});
   const std::vector<ForwardTarget> expected{{"ann@a.test", false, "main", "Boss"},
-                                            {"b@a.test", false, "main", ""},
-                                            {"c@a.test", false, "main", ""},
+                                            {"b@a.test", false, "main", "Boss"},
+                                            {"c@a.test", false, "main", "Boss"},
                                             {"d@a.test", false, "shared", ""},
                                             {"${x}@a.test", true, "more", ""}};
   EXPECT_EQ(FindForwardTargets(personal, "main", global), expected);
