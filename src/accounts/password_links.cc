@@ -91,6 +91,11 @@ async::Task<base::Result<bool>> IsLinkValid(const Site* site, store::Account acc
     co_return false;
   const Policy policy = PolicyOf(site->mail->site_table(), account.address, account.id);
   if (purpose == PasswordLink::kReset && policy.IsOn(Setting::kPasswordReset)) co_return false;
+  // The link was mailed to this address, because a change of the address ends all links.
+  ASSIGN_OR_CO_RETURN(const auto recovery, co_await gateway::ReadRecord<RecoveryAddress>(site->mail, account.id));
+  ASSIGN_OR_CO_RETURN(const bool has_valid_recipient,
+                      co_await MayStillGrant(site, recovery.value_or(RecoveryAddress()).setter, account));
+  if (!has_valid_recipient) co_return false;
   co_return co_await MayStillGrant(site, link.inviter, std::move(account));
 }
 
@@ -157,6 +162,8 @@ async::Task<base::Result<SentLink>> Invite(const Site* site, store::Account acco
   CO_RETURN_IF_ERROR(co_await CheckMayGetLink(site, account));
   const base::WallTime now = site->clock->WallNow();
   ASSIGN_OR_CO_RETURN(const RecoveryAddress to, co_await FindRecipientOfLinks(site, account));
+  // An address that no longer counts would make the new link invalid.
+  if (to.address.empty()) CO_RETURN_IF_ERROR(co_await SetRecoveryAddress(site, account.id, {}));
   SentLink sent{.url = {}, .expires = now + lasts, .sent_to = to.address};
   ASSIGN_OR_CO_RETURN(sent.url, co_await StoreLink(site, account, std::string(PasswordLink::kInvitation),
                                                    {.created = now, .expires = sent.expires, .inviter = inviter}));

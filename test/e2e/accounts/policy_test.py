@@ -298,6 +298,15 @@ class LinksTest(PolicyCase):
             self.assertFalse(self.is_valid(token), step)
             self.assertEqual([self.rows("user", "recovery", account)[0]["recovery_address"] for account in (ALICE, BOB)], ["", ""], step)
 
+    def test_an_invitation_ends_with_the_access_of_whoever_has_set_its_recipient(self) -> None:
+        self.posthorn("role", "set", ALICE, "helpdesk")
+        self.log_in(ALICE).call("PUT", f"/accounts/{BOB}/recovery", {"recovery_address": HOME})
+        token = self.token_in(self.rows("user", "invite", BOB)[0]["link"])
+        self.assertTrue(self.is_valid(token))
+        self.posthorn("user", "secure", ALICE, "--yes")
+        self.assertFalse(self.is_valid(token))
+        self.assertTrue(self.is_valid(self.token_in(self.rows("user", "invite", BOB)[0]["link"])))
+
     def test_a_reset_tells_nothing_needs_the_second_factor_and_expires(self) -> None:
         bob = self.log_in(BOB)
         bob.call("PUT", f"/accounts/{BOB}/recovery", {"recovery_address": HOME}, 403)
