@@ -400,13 +400,13 @@ class RestoreTest(LifecycleCase):
 
         # The site goes back to before this account was created. Its id is not given again.
         given = {before["account"][0], self.shown(CAROL)["id"]}
-        self.add(OWN)  # Its partition is empty in the backup.
-        undone = self.shown(OWN)["id"]
+        self.add("zoe@example.test")  # Its partition is empty in the backup.
+        undone = self.shown("zoe@example.test")["id"]
         self.node.stop()
         self.assertIn("repeat every later revocation", self.posthorn("restore", backup))
         self.node.start()
-        self.add(OWN)
-        self.assertGreater(self.shown(OWN)["id"], undone)
+        self.add("zoe@example.test")
+        self.assertGreater(self.shown("zoe@example.test")["id"], undone)
         self.remove(CAROL, "--purge")
         for _ in range(2):
             self.add(CAROL)
