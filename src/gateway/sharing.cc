@@ -82,13 +82,6 @@ async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner,
       });
 }
 
-async::Task<base::Result<>> RevokeRightsEverywhere(Client* client, std::string user) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await client->FindAccount(user));
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> owners, co_await ListSharingAccounts(client, account.id));
-  for (const store::Account& owner : owners) CO_RETURN_IF_ERROR(co_await RevokeRights(client, owner.id, user));
-  co_return base::Result<>();
-}
-
 async::Task<base::Result<>> RestrictRecreated(Client* client, store::AccountId owner, std::uint32_t uid_validity) {
   return UpdateRecord<store::AccessList>(client, owner, {}, [uid_validity](std::optional<store::AccessList>& list) {
     return list.has_value() ? list->Inherit(store::kDeletedMailboxes, uid_validity) : base::Result<>();

@@ -51,8 +51,6 @@ async::Task<base::Result<store::AccessList>> ReadAccessList(Client* client, stor
 
 // Takes all rights on the owner's mailboxes away from the user.
 async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner, std::string user);
-// The same on all accounts. A later account with the same address would have these rights otherwise.
-async::Task<base::Result<>> RevokeRightsEverywhere(Client* client, std::string user);
 
 // For a mailbox that an administrator's command has just made, before it gets mail: see store::kDeletedMailboxes.
 async::Task<base::Result<>> RestrictRecreated(Client* client, store::AccountId owner, std::uint32_t uid_validity);
