@@ -72,6 +72,7 @@ class CommandsTest : public testing::Test {
     site_ = {.mail = &*mail_,
              .clock = &clock_,
              .worker = &workers_,
+             .addresses = [book = routing::AddressBook::Load({.domains = domains_}).value()] { return book; },
              .changes = &changes_,
              .events = &events_,
              .may_write_rows = [] { return false; }};

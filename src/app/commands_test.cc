@@ -48,7 +48,9 @@ TEST(CommandLine, NamesAnUnknownSubcommandOfEachCommand) {
   EXPECT_EQ(
       RunPosthorn({"user", "--config", "x.toml", "move", "a", "b"}).err,
       "posthorn: `posthorn user` has no subcommand \"move\"; it has: add, passwd, remove, quota, list, "
-      "values, sessions, kick, show, set, import, check-passwords, lock, unlock, reset-second-factor, rename, handover, erase, erasures\n");
+      "change-many, values, sessions, kick, show, set, import, check-passwords, lock, unlock, reset-second-factor, "
+      "rename, waiting, same-person, new-person, handover, removed, undelete, purge, erase, erasures, overview, "
+      "offboard, secure, invite, recovery, set-recovery\n");
   for (const char* group : {"cluster", "config", "dkim", "export", "filter", "import", "mffs", "queue"}) {
     const Ran ran = RunPosthorn({"--json", group, "lock"});
     EXPECT_EQ(ran.exit_code, 2) << group;
