@@ -12,8 +12,8 @@ PasswordOwner OwnerInRulesTest() {
 TEST(PasswordRules, FindWhatAGuesserTriesFirst) {
   for (const char* const password :
        {"Password2027!", "P@ssw0rd1234", "1234567890", "0987654321", "qwertyuiop", "1q2w3e4r5t", "aaaaaaaaaaaa",
-        "xk7xk7xk7xk7", "passwordpassword", "a.meier@northwind.test", "AnnikaMeier85", "Northwind-2027",
-        "Summer2027!!", "iloveyou123", "letmein!!!!!"}) {
+        "xk7xk7xk7xk7", "passwordpassword", "a.meier@northwind.test", "AnnikaMeier85", "Northwind-2027", "Summer2027!!",
+        "iloveyou123", "letmein!!!!!"}) {
     EXPECT_TRUE(IsGuessable(password, OwnerInRulesTest())) << password;
   }
 }

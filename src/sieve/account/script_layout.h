@@ -29,7 +29,7 @@ struct ConsoleRules {
   friend bool operator==(const ConsoleRules&, const ConsoleRules&) = default;
 };
 
-// The account that had the address of a forwarding target when the scripts first named it, and has given it up since.
+// The account that had the address of a forwarding target when the scripts first named it.
 struct FormerOwner {
   std::string target;
   store::AccountId account{};  // 0: it is not known.

@@ -44,7 +44,8 @@ Task<Result<json::object>> AddUser(Arguments arguments) {
   if (password != "secret word") co_return Error(Errc::kInvalid, "the password came as " + password);
   json::object answer;
   answer["address"] = address;
-  if (address.starts_with("team@")) answer["warnings"] = boost::json::array{"it gets no mail: an alias sends that elsewhere"};
+  if (address.starts_with("team@"))
+    answer["warnings"] = boost::json::array{"it gets no mail: an alias sends that elsewhere"};
   co_return answer;
 }
 
