@@ -71,6 +71,7 @@ std::string Footer(const std::string& footer, bool is_first = false) {
     const std::size_t end = std::min(footer.find('\n', at), footer.size());
     const std::string_view line = std::string_view(footer).substr(at, end - at);
     at = end + 1;
+    if (line.empty()) continue;  // Each line is a paragraph already.
     const bool literal = line.starts_with("  ");
     const bool behind_heading = is_first && out.empty();
     if (is_literal && !literal) out += ".RE\n.fi\n";
