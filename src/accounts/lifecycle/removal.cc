@@ -8,10 +8,12 @@
 
 #include <fmt/format.h>
 
+#include "accounts/aliases.h"
 #include "accounts/domain_identity.h"
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/uid_validities.h"
 #include "accounts/login_state.h"
+#include "accounts/profile.h"
 #include "accounts/tenure.h"
 #include "base/log.h"
 #include "mail/removed_address.h"
@@ -48,6 +50,18 @@ Task<Result<Removal>> PlanRemoval(const Site* site, const AccountChange* change)
   co_return row;
 }
 
+// A former address has led to the account since the rename, and a removal frees it too.
+Task<Result<>> EndAllTenures(const Site* site, store::Account account) {
+  const Result<Profile> stored = co_await ReadProfile(site->mail, account);
+  if (!IsNotFound(stored)) CO_RETURN_IF_ERROR(stored);
+  const Profile profile = stored.value_or(Profile());
+  for (const std::string& former : profile.former_addresses) {
+    if (CurrentAddress(site->mail->site_table(), former) == account.address)
+      CO_RETURN_IF_ERROR(co_await EndTenure(site, account.id, former));
+  }
+  co_return co_await EndTenure(site, account.id, account.address);
+}
+
 // The address is freed last, so that its next owner finds nothing to inherit.
 Task<Result<>> FinishRemoval(const Site* site, Removal row, AccountChange* change) {
   const store::Account account = change->account;
@@ -56,7 +70,7 @@ Task<Result<>> FinishRemoval(const Site* site, Removal row, AccountChange* chang
   change->is_replaced = row.is_replaced;
   if (account.address != reserved) {
     row.address = account.address;
-    CO_RETURN_IF_ERROR(co_await EndTenure(site, account.id, row.address));
+    CO_RETURN_IF_ERROR(co_await EndAllTenures(site, account));
     CO_RETURN_IF_ERROR(
         co_await site->events->RunAfter(co_await SetLockOf(site, account.address, true), Event::kRemoval, change));
     CO_RETURN_IF_ERROR(co_await RecordUidValidities(site, account));
@@ -99,7 +113,7 @@ Task<Result<>> RemoveRowsOfRemoval(const Site* site, store::AccountId id) {
 // Deleting an account must work in a full volume, and in a cluster with an older node.
 Task<Result<>> EndTenureIfPossible(const Site* site, store::Account account) {
   if (!site->may_write_rows()) co_return Result<>();
-  Result<> ended = co_await EndTenure(site, account.id, std::move(account.address));
+  Result<> ended = co_await EndAllTenures(site, std::move(account));
   co_return !ended && ended.error().code() == Errc::kNoSpace ? Result<>() : ended;
 }
 

@@ -154,6 +154,17 @@ class ForwardingTest(ForwardingCase):
         self.leaves_to("fourth")
         self.assertEqual((self.forwarding(BOB, "state"), self.subjects_of(ALICE)), ([(ALICE, "reassigned")], []))
 
+    def test_a_target_without_a_recorded_owner_does_not_pass_on_with_a_former_address(self) -> None:
+        self.start_site()
+        self.posthorn("user", "rename", CAROL, "caro@example.test")
+        self.put(BOB, f'require "variables"; set "to" "{CAROL}"; redirect "${{to}}";')
+        self.leaves_to("first")
+        self.assertEqual(self.subjects_of("caro@example.test"), ["first"])
+        self.posthorn("user", "remove", "caro@example.test", "--yes")
+        self.add(CAROL)
+        self.leaves_to("second")
+        self.assertEqual((self.subjects_of(CAROL), self.subjects_of(BOB)), ([], ["second"]))
+
     def test_forwarding_does_not_follow_a_domains_former_name_to_the_outside(self) -> None:
         self.start_site()
         self.posthorn("domain", "add", "b.test")
