@@ -97,7 +97,11 @@ export function QuarantineActions(mail: Quarantined) {
     <>
       {(isOwn || hasRole("admin")) && <button onClick={show}>{t("common.show")}</button>}
       {release}
-      {(isOwn || hasRole("domain-admin")) && <button onClick={remove}>{t("quarantine.delete")}</button>}
+      {(isOwn || hasRole("domain-admin")) && (
+        <button class="danger" onClick={remove}>
+          {t("quarantine.delete")}
+        </button>
+      )}
     </>
   );
 }
