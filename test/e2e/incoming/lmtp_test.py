@@ -1,6 +1,7 @@
 """Posthorn in Dovecot's place: mail comes in by LMTP, from a real Postfix and from a client that the test controls."""
 
 import contextlib
+import functools
 import email
 import imaplib
 import json
@@ -225,14 +226,23 @@ class LmtpClusterTest(ClusterCase):
         await_fronts([front, proxy])
         coordinator.ask("drain", str(proxy.number))
         wait_until(lambda: not proxy.is_front(), "that a node proxies its clients", PATIENCE)
-        for number, path in enumerate(paths):
-            mail = message(f"mail {number}", "x" * 2000 + "\r\n")
-            deliver_and_lose_replies(paths[number - 1], [ALICE, CAROL], mail)
+        subjects = []
+
+        def retry_is_refused_for_carol(first_path, path):
+            subjects.append(f"mail {len(subjects)}")
+            mail = message(subjects[-1], "x" * 2000 + "\r\n")
+            deliver_and_lose_replies(first_path, [ALICE, CAROL], mail)
             wait_until(lambda: not any(self.metric(node, 'posthorn_sessions{protocol="lmtp"}') for node in nodes), "the session's end")
-            self.assertEqual(deliver(path, [CAROL, ALICE, BOB], mail), [552, 250, 250])
+            codes = deliver(path, [CAROL, ALICE, BOB], mail)
+            # While the drain moves her partition's leader, her quota is not known, and her copy is queued.
+            self.assertIn(codes, ([552, 250, 250], [250, 250, 250]))
+            return codes[0] == 552
+
+        for number, path in enumerate(paths):
+            wait_until(functools.partial(retry_is_refused_for_carol, paths[number - 1], path), "the refusal of a full mailbox", PATIENCE)
         for account in ALICE, BOB:
             self.await_queue(nodes[0], account)
-            self.assertEqual(sorted(self.subjects(nodes[0], account)), ["mail 0", "mail 1", "mail 2"])
+            self.assertEqual(sorted(self.subjects(nodes[0], account)), sorted(subjects))
 
 
 if __name__ == "__main__":
