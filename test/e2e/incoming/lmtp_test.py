@@ -1,8 +1,8 @@
 """Posthorn in Dovecot's place: mail comes in by LMTP, from a real Postfix and from a client that the test controls."""
 
 import contextlib
-import functools
 import email
+import functools
 import imaplib
 import json
 import os
