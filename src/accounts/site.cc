@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "accounts/used_address.h"
+
 namespace accounts {
 
 std::string KeyOf(store::AccountId account) {
@@ -37,6 +39,9 @@ async::Task<base::Result<std::uint64_t>> ChangeInBatches(gateway::Client* mail, 
 }
 
 async::Task<base::Result<>> Commit(const Site* site, std::vector<store::ValueChange> changes) {
+  // Aliases are removed in many ways, and all of them pass here.
+  std::vector<store::ValueChange> used = co_await PlanUsedAliases(site->mail, &changes);
+  CO_RETURN_IF_ERROR(co_await ChangeInBatches(site->mail, store::kSiteTableAccount, std::move(used)));
   ASSIGN_OR_CO_RETURN(const std::uint64_t revision,
                       co_await ChangeInBatches(site->mail, store::kSiteTableAccount, std::move(changes)));
   if (revision != store::kNoRevision) co_await site->spread(revision);

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "accounts/lifecycle/tenure_upkeep.h"
+#include "accounts/used_address.h"
 #include "base/checked_clock.h"
 #include "store/testing.h"
 
@@ -158,6 +159,7 @@ TEST_F(TenureTest, OnlyOldTenuresExpireAndTheLastOneOnlyAfterAnErasure) {
   EXPECT_EQ(count_after(days(20)), 1u);
   node_.Do(Commit(&site_, PlanErasureOfTenures(mail_.site_table(), {ann_})));
   EXPECT_EQ(count_after(days(0)), 0u);
+  EXPECT_EQ(node_.Do(ListUsedAddresses(&mail_, ann_)), std::vector{std::pair(ann_, UsedAddress())});
 }
 
 TEST(Tenures, TheOldestOfTooManyBelongToNobody) {

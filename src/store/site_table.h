@@ -32,6 +32,7 @@ inline constexpr std::uint64_t kSiteRowBytesMax = 1u << 30;
 // they may use the room that a full volume reserves for removals.
 inline constexpr std::string_view kTenureRows = "tenure/";
 inline constexpr std::string_view kFilterNameRows = "filter-name/";
+inline constexpr std::string_view kUsedAddressRows = "used-address/";
 
 // A row of the table. Its key is the address that an account got by a rename. The account stays in the partition that
 // its first address was hashed to.

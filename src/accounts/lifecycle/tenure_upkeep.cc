@@ -10,6 +10,7 @@
 
 #include "accounts/lifecycle/filter_name.h"
 #include "accounts/tenure.h"
+#include "accounts/used_address.h"
 #include "base/checked_clock.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
@@ -94,6 +95,7 @@ Task<Result<>> ExpireTenures(const Site* site, base::WallTime::duration age) {
   ASSIGN_OR_CO_RETURN(const auto rows, co_await ListAllRows<Tenures>(site->mail));
   for (const auto& [address, listed] : rows) {
     if (expire(listed) == listed) continue;
+    CO_RETURN_IF_ERROR(co_await Commit(site, {PutUsedAddress(address, {})}));
     CO_RETURN_IF_ERROR(co_await UpdateRow<Tenures>(site, address, [&expire](std::optional<Tenures>& row) {
       if (row) row = expire(*row);
       if (row && row->ended.empty()) row.reset();

@@ -11,7 +11,8 @@ namespace accounts {
 async::Task<base::Result<>> RecoverTenures(const Site* site, AuditLog* audit);
 
 // Forgets the tenures that ended more than `age` ago, except for the last one of an address that was not erased.
-// Scripts, backups and aliases may be older than that, and must not take the next owner for the former one.
+// Scripts, backups and aliases may be older than that, and must not take the next owner for the former one. A
+// UsedAddress stays of what is forgotten.
 async::Task<base::Result<>> ExpireTenures(const Site* site, base::WallTime::duration age);
 
 }  // namespace accounts

@@ -13,6 +13,7 @@
 #include "accounts/import/migration_row.h"
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/tenure.h"
+#include "accounts/used_address.h"
 #include "mail/ascii.h"
 
 namespace admin {
@@ -30,6 +31,14 @@ std::string LatestNameOfDomain(const store::SiteTable& table, std::string domain
   return domain;
 }
 
+// `other` has the same local part.
+bool HasSameLogin(const MigrateParts& parts, std::string_view address, std::string_view other) {
+  const auto domain_of = [&table = parts.mail()->site_table()](std::string_view one) {
+    return LatestNameOfDomain(table, std::string(accounts::DomainOf(one)));
+  };
+  return parts.settings().logs_in_with_local_part || domain_of(other) == domain_of(address);
+}
+
 // A restored account is the same person under a new id.
 OtherOwner FindEarlierOwnerOfLogin(const MigrateParts* parts, std::string address) {
   const Result<store::Account> own = co_await parts->mail()->FindAccount(address);
@@ -37,15 +46,22 @@ OtherOwner FindEarlierOwnerOfLogin(const MigrateParts* parts, std::string addres
   const store::ValueQuery query{.prefix = address.substr(0, address.rfind('@') + 1), .limit = store::kSiteRowsMax};
   ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<accounts::Tenures>(parts->mail(), query));
   const store::SiteTable& table = parts->mail()->site_table();
-  const auto domain_of = [&table](std::string_view one) {
-    return LatestNameOfDomain(table, std::string(accounts::DomainOf(one)));
-  };
   const auto is_of_another = [&](const accounts::Tenure& tenure) {
     return !own || accounts::LatestIdOf(table, tenure.account) != own->id;
   };
   for (const auto& [former, tenures] : rows) {
-    const bool has_login = parts->settings().logs_in_with_local_part || domain_of(former) == domain_of(address);
-    if (has_login && std::ranges::any_of(tenures.ended, is_of_another)) co_return "an earlier owner of " + former;
+    if (HasSameLogin(*parts, address, former) && std::ranges::any_of(tenures.ended, is_of_another))
+      co_return "an earlier owner of " + former;
+  }
+  co_return std::string();
+}
+
+// Many servers accept an alias as the login of the mailbox that it leads to.
+OtherOwner FindForgottenOwnerOfLogin(const MigrateParts* parts, std::string address) {
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListUsedAddresses(parts->mail(), address));
+  for (const auto& [former, row] : rows) {
+    if (HasSameLogin(*parts, address, former))
+      co_return (row.was_alias ? "the account that had the alias " : "an earlier owner of ") + former;
   }
   co_return std::string();
 }
@@ -86,7 +102,8 @@ std::string UsualLogin(const MigrateParts& parts, const std::string& address) {
 }
 
 async::Task<Result<>> CheckUsualLoginIsOwn(const MigrateParts* parts, std::string address) {
-  for (const auto find : {FindEarlierOwnerOfLogin, FindOwnerOfLocalPart, FindAccountListedWithLogin}) {
+  for (const auto find :
+       {FindEarlierOwnerOfLogin, FindForgottenOwnerOfLogin, FindOwnerOfLocalPart, FindAccountListedWithLogin}) {
     ASSIGN_OR_CO_RETURN(const std::string other, co_await find(parts, address));
     if (other.empty()) continue;
     co_return base::Error(base::Errc::kExists,

@@ -31,7 +31,7 @@ std::uint32_t ItemsForgottenBy(std::string_view meta) {
 bool OnlyDetachesAddresses(const ChangeValuesEntry& entry) {
   return entry.account == 0 && std::ranges::all_of(entry.changes, [](const ChangeValuesEntry::Change& change) {
            return !change.bytes || change.name.starts_with(kTenureRows) || change.name.starts_with(kFilterNameRows) ||
-                  change.name.starts_with(kTombstoneRows);
+                  change.name.starts_with(kTombstoneRows) || change.name.starts_with(kUsedAddressRows);
          });
 }
 

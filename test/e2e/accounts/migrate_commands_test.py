@@ -205,15 +205,16 @@ class AloneTest(MigrateCase):
         self.assertEqual(len(self.subjects_of(ERIN)), 3)
 
     def give_a_later_owner_nothing(self) -> None:
-        heirs = [f"{name}@d.test" for name in ("erased", "lent", "moved", "purged", "removed", "renamed", "team")]
-        erased, lent, moved, purged, removed, renamed, team = heirs
+        heirs = [f"{name}@d.test" for name in ("erased", "lent", "moved", "purged", "removed", "renamed", "team", "nick", "pet")]
+        erased, lent, moved, purged, removed, renamed, team, leavers_alias, removed_alias = heirs
         self.posthorn("domain", "add", "c.test")
         self.add("moved@c.test")
         self.posthorn("user", "remove", "moved@c.test", "--yes")
         self.posthorn("domain", "rename", "c.test", "d.test", "--yes")
         self.add(erased, purged, removed, renamed)
         self.posthorn("team", "add", team)
-        for words in (("user", "erase", erased, "--yes"), ("user", "remove", purged, "--purge", "--yes"),
+        for words in (("alias", "add", leavers_alias, purged), ("alias", "add", removed_alias, BOB), ("alias", "remove", removed_alias),
+                      ("user", "erase", erased, "--yes"), ("user", "remove", purged, "--purge", "--yes"),
                       ("user", "remove", removed, "--yes"), ("user", "remove", team, "--yes"),
                       ("user", "rename", renamed, "robert@d.test"), ("alias", "remove", renamed),
                       ("migrate", "add", "robert@d.test", "--login", lent.upper())):
