@@ -178,8 +178,11 @@ class RunningImage(unittest.TestCase):
         backups = self.folder / "backups"
         backups.mkdir()
         os.chown(backups, int(self.image.user), int(self.image.group))
-        node = self.run_service(SINGLE, "posthorn", {"/backup": backups}, POSTHORN_BACKUP__TARGET="/backup")
+        node = self.run_service(SINGLE, "posthorn", {"/backup": backups}, POSTHORN_BACKUP__TARGET="/backup",
+                                POSTHORN_BACKUP__SCHEDULE="03:30")
         ports = published(SINGLE["services"]["posthorn"])
+        wait_until(lambda: "last_drill" in node.exec("posthorn", "backup", "status", "--json").stdout,
+                   "the schedule's first backup and drill", PATIENCE)
         self.exchange_mail(node.address, ports, "saved")
         node.exec("posthorn", "backup", "start", "--wait")
         node.exec("rclone", "version")
