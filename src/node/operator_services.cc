@@ -47,6 +47,7 @@
 #include "node/sieve/sieve_service.h"
 #include "node/storage/backup_commands.h"
 #include "node/storage/conversion.h"
+#include "node/storage/new_volume.h"
 #include "node/storage/search_index.h"
 #include "node/storage/space_meter.h"
 #include "node/storage/volume_growth.h"
@@ -114,6 +115,8 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
     warnings.push_back({.key = reason == JoinGate::Reason::kNotInCluster ? "cluster.listen" : "data_folder",
                         .text = parts->join_gate->why(),
                         .is_critical = reason == JoinGate::Reason::kNoAccount});
+  } else if (ClusterLacksAccounts(*parts)) {
+    warnings.push_back({"cluster", std::string(kWhyClusterDefers)});
   }
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
   for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});

@@ -24,6 +24,7 @@
 #include "accounts/rights/search_right.h"
 #include "accounts/role.h"
 #include "accounts/tenure.h"
+#include "accounts/used_address.h"
 #include "console/activity.h"
 #include "console/reports.h"
 #include "console/second_factor.h"
@@ -34,6 +35,7 @@
 #include "migration/folder_progress.h"
 #include "migration/migrator.h"
 #include "node/accounts/erasure.h"
+#include "node/storage/new_volume.h"
 #include "store/site_table.h"
 
 namespace node {
@@ -84,6 +86,8 @@ TEST_F(GoldenRecords, OfTheSiteTable) {
   EXPECT_TRUE(IsSiteRow(accounts::UsedUidValidities{{1000}}));
   EXPECT_TRUE(IsSiteRow(accounts::Tenures{{{id_, second_, 300, true, first_}}, true}));
   EXPECT_TRUE(IsSiteRow(accounts::FilterName{"bob@a.test", id_}));
+  EXPECT_TRUE(IsSiteRow(accounts::UsedAddress{true}));
+  EXPECT_TRUE(IsSiteRow(MissingAccounts{first_}));
   EXPECT_TRUE(IsSiteRow(accounts::LegalHold{"bob@a.test", "Case 17", "uid 0", first_}));
   EXPECT_TRUE(IsSiteRow(accounts::HoldOrigins{{"@01"}}));
   EXPECT_TRUE(IsSiteRow(accounts::SearchRight{{{"01", "a.test"}}, "uid 0", first_}));

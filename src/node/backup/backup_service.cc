@@ -22,6 +22,7 @@
 #include "node/backup/backup_notices.h"
 #include "node/node_parts.h"
 #include "node/storage/kept_state.h"
+#include "node/storage/new_volume.h"
 
 namespace node {
 namespace {
@@ -131,7 +132,7 @@ BackupRules BackupService::RulesFor(BackupRecord record) const {
                     .target = ConfiguredTarget(),
                     .folder_node = FolderNode(),
                     .unrecorded_run = unrecorded_run_,
-                    .may_lack_data = parts_->join_gate->WasClosed()};
+                    .may_lack_data = parts_->join_gate->WasClosed() || ClusterLacksAccounts(*parts_)};
   if (restored_) NoteRestore(*restored_, rules.target, &rules.record);
   if (rules.folder_node)
     rules.has_folder_node = std::ranges::count(MembersOf(*parts_->cluster->member()), *rules.folder_node) > 0;

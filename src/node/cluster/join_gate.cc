@@ -18,6 +18,7 @@ JoinGate::JoinGate(World world)
     : executor_(std::move(world.executor)),
       may_join_(std::move(world.may_join)),
       is_confirmed_(std::move(world.is_confirmed)),
+      share_(std::move(world.share)),
       reason_(world.reason),
       why_(std::move(world.why)),
       was_closed_(reason() != Reason::kNotInCluster || may_join_()),
@@ -45,13 +46,17 @@ void JoinGate::Change(Reason reason, std::string why) {
 async::Task<void> JoinGate::Watch() {
   for (bool is_logged = false;;) {
     const bool is_closed = co_await Refresh();
-    if (!Applies()) co_return;
     const bool is_news = !std::exchange(is_logged, is_closed) && is_closed;
     if (is_news && reason() == Reason::kNotInCluster) {
       base::LogWarning("cluster_awaits_join", {{"why", why()}});
     } else if (is_news) {
       base::LogWarning("volume_empty", {{"why", why()}});
     }
+    // A session may open the gate while the cluster is being told that it is closed.
+    const bool is_open = !Applies();
+    base::Result<> shared;
+    if (share_) shared = co_await share_();
+    if (is_open && shared) co_return;
     co_await async::Sleep(kJoinGateInterval);
   }
 }

@@ -35,6 +35,8 @@ class JoinGate {
     std::function<bool()> may_join;
     // Whether the gate may open.
     std::function<async::Task<base::Result<bool>>()> is_confirmed;
+    // Tells the cluster what `is_confirmed` has found. It may wait for a quorum, and may be empty.
+    std::function<async::Task<base::Result<>>()> share{};
     // Tells the operator what is deferred, and how to end that.
     std::string why;
   };
@@ -68,6 +70,7 @@ class JoinGate {
   const async::Executor executor_;
   const std::function<bool()> may_join_;
   const std::function<async::Task<base::Result<bool>>()> is_confirmed_;
+  const std::function<async::Task<base::Result<>>()> share_;
   std::atomic<Reason> reason_;
   mutable base::Guarded<std::string> why_;
   std::atomic<bool> was_closed_;

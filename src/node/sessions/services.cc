@@ -30,6 +30,7 @@
 #include "node/sessions/session_metrics.h"
 #include "node/sessions/session_starts.h"
 #include "node/sieve/sieve_service.h"
+#include "node/storage/new_volume.h"
 #include "node/storage/search_index.h"
 #include "node/tls/acme_service.h"
 
@@ -59,8 +60,9 @@ void SearchLostDomains(Node::Parts* parts) {
   parts->lost_domains->Search(parts->config.domains);
 }
 
-smtp::Gate SmtpGateOf(const JoinGate& gate) {
-  if (!gate.MayBeClosed()) return smtp::Gate::kOpen;
+smtp::Gate SmtpGateOf(const Node::Parts& parts) {
+  const JoinGate& gate = *parts.join_gate;
+  if (!gate.MayBeClosed()) return ClusterLacksAccounts(parts) ? smtp::Gate::kDefersUnknown : smtp::Gate::kOpen;
   return gate.reason() == JoinGate::Reason::kNotInCluster ? smtp::Gate::kDefersAll : smtp::Gate::kDefersUnknown;
 }
 
@@ -76,7 +78,7 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
   services.answers = parts->open_answers.get();
   services.notice_recipients = NoticeRecipientsOf(parts);
   services.is_lost_domain = [parts](const std::string& domain) { return parts->lost_domains->Contains(domain); };
-  services.gate = [parts] { return SmtpGateOf(*parts->join_gate); };
+  services.gate = [parts] { return SmtpGateOf(*parts); };
   services.refresh_gate = [parts] { return parts->join_gate->IsClosed(); };
   services.authenticator = parts->authenticator.get();
   services.submission_limit = &parts->submission_limit;

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "accounts/site.h"
 #include "base/checked_clock.h"
 #include "base/replace_file.h"
 #include "mail/spam_trap.h"
@@ -25,6 +26,7 @@ namespace {
 constexpr std::chrono::days kUsualQueueLifetime{5};
 // Otherwise the mark is empty.
 constexpr std::string_view kHasRestoredAccounts = "Single accounts were restored. Others may be missing.\n";
+constexpr std::string_view kKeyOfMissingAccounts = "restore";
 
 // What a node can do on an empty volume. That decides which stored accounts show that its site is new.
 enum class SiteKind : std::uint8_t {
@@ -102,6 +104,23 @@ async::Task<base::Result<bool>> UnmarkIfConfirmed(Node::Parts* parts, SiteKind k
   co_return true;
 }
 
+// If one of several marks is deleted, the other nodes put the row back.
+async::Task<base::Result<>> ShareMarkWithCluster(Node::Parts* parts) {
+  if (parts->cluster->member() == nullptr) co_return base::Result<>();
+  const std::string path = PathOfMark(parts->config);
+  ASSIGN_OR_CO_RETURN(const base::Result<Mark> mark,
+                      co_await parts->file_worker.Run([path] { return ReadMark(path); }));
+  if (!accounts::IsNotFound(mark)) CO_RETURN_IF_ERROR(mark);
+  const auto row = accounts::FindRow<MissingAccounts>(parts->mail->site_table(), kKeyOfMissingAccounts);
+  std::vector<store::ValueChange> changes;
+  if (!mark && row) changes.push_back(accounts::RemoveRow<MissingAccounts>(kKeyOfMissingAccounts));
+  if (mark && mark->has_restored_accounts && (!row || row->restored_at < mark->written_at))
+    changes.push_back(accounts::PutRow(kKeyOfMissingAccounts, MissingAccounts{.restored_at = mark->written_at}));
+  CO_RETURN_IF_ERROR(
+      co_await accounts::ChangeInBatches(parts->mail.get(), store::kSiteTableAccount, std::move(changes)));
+  co_return base::Result<>();
+}
+
 }  // namespace
 
 base::Result<> MarkNewVolume(const NodeConfig& config) {
@@ -143,7 +162,15 @@ std::optional<JoinGate::World> GateOfNewVolume(Node::Parts* parts) {
       .executor = parts->executor(),
       .reason = kind == SiteKind::kStoredAccounts ? JoinGate::Reason::kNoAccount : JoinGate::Reason::kUnconfirmedSite,
       .is_confirmed = std::bind_front(UnmarkIfConfirmed, parts, kind),
+      .share = std::bind_front(ShareMarkWithCluster, parts),
       .why = WhyNewVolumeDefers(kind, mark)};
+}
+
+bool ClusterLacksAccounts(const Node::Parts& parts) {
+  const store::SiteTable& table = parts.mail->site_table();
+  if (!table.MayHave(MissingAccounts::kName)) return false;
+  const auto row = accounts::FindRow<MissingAccounts>(table, kKeyOfMissingAccounts);
+  return row && base::AgeOf(*parts.world.clock, row->restored_at) < kUsualQueueLifetime;
 }
 
 }  // namespace node

@@ -2,9 +2,14 @@
 // docs/reference/recovery.md, "Missing data"
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <tuple>
 
+#include "base/clock.h"
+#include "base/fields.h"
 #include "base/result.h"
 #include "node/cluster/join_gate.h"
 #include "node/config/config.h"
@@ -23,5 +28,23 @@ base::Result<> KeepMarkDespiteAccounts(const NodeConfig& config);
 
 // The gate of a node with the mark, which removes the mark when it opens. Nothing for any other node.
 std::optional<JoinGate::World> GateOfNewVolume(Node::Parts* parts);
+
+// A row of the site table, through which the mark of a restore that lacks accounts also holds on the nodes that join
+// later. The marked nodes of a cluster keep it. docs/format/accounts.md
+struct MissingAccounts {
+  static constexpr std::string_view kName = "missing-accounts/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  base::WallTime restored_at{};
+
+  friend bool operator==(const MissingAccounts&, const MissingAccounts&) = default;
+  friend auto Fields(base::Of<MissingAccounts> auto& v) { return std::tie(v.restored_at); }
+};
+
+// Whether that row is in force. From any thread.
+bool ClusterLacksAccounts(const Node::Parts& parts);
+inline constexpr std::string_view kWhyClusterDefers =
+    "a restore has left accounts of this cluster missing, so mail for unknown recipients is deferred: restore them "
+    "with `restore --account`, then delete the file new-volume on the restored nodes, or wait five days";
 
 }  // namespace node

@@ -16,7 +16,7 @@ from storage.volume_text import flip
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import ClusterNode, settle
+from cluster_nodes import ClusterNode, await_fronts, settle
 
 SIZE = "96MiB"
 
@@ -171,11 +171,21 @@ class ClusterRestoreTest(ClusterCase):
         for node in nodes:
             self.restore(node, "--cluster", "--allow-damage", code=1)
         settle(nodes)
-        for node in nodes:
+        joined = self.make_node(5, volume_size=SIZE, is_empty=True)
+        joined.join(nodes[0])
+        settle([*nodes, joined])
+        await_fronts([joined])
+
+        def reply_at(node: ClusterNode) -> int:
             with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test") as client:
                 client.ehlo()
                 client.mail("you@example.org")
-                self.assertEqual(client.rcpt(ALICE)[0], 451, node.number)
+                return client.rcpt(ALICE)[0]
+        self.assertEqual([reply_at(node) for node in (*nodes, joined)], [451] * 5)
+        self.assertIn("left accounts of this cluster missing", joined.run("status", check=False).stdout)
+        for node in nodes:
+            next(pathlib.Path(node.folder).rglob("new-volume")).unlink()
+        wait_until(lambda: reply_at(joined) == 550, "the node that has joined rejects unknown recipients", PATIENCE)
 
 
 if __name__ == "__main__":
