@@ -24,9 +24,6 @@ function(posthorn_module folder)
     file(GLOB more CONFIGURE_DEPENDS ${dir}/${subfolder}/*.cc)
     list(APPEND sources ${more})
   endforeach()
-  if(NOT sources)
-    return()  # Only folders that have code are built.
-  endif()
   # Files are grouped into pieces in this order, and the profile knows local functions by their piece (cmake/profile.cmake).
   # Sorted by name, a file stays in its piece when it moves to another sub-folder.
   list(SORT sources COMPARE FILE_BASENAME)

@@ -25,16 +25,16 @@ LEVELS = [
     ["mffs", "net", "mail", "raft", "backup/repository"],
     ["replog", "net/http", "smtp/proto", "imap/proto", "pop3/proto", "managesieve/proto", "sieve", "cluster/map", "cluster/peer"],
     ["queue", "store", "replog/index", "cluster/replica", "acme", "oauth", "imap/sort"],
-    ["filter/sender", "filter/learn", "filter/rules", "filter/external", "filter/dnsbl", "filter/known"],
-    ["filter/signals", "filter/decoder"],
+    ["filter/sender", "filter/learn", "filter/rules", "filter/external", "filter/dnsbl", "filter/known", "jmap/proto"],
+    ["filter/signals", "filter/decoder", "jmap/mime"],
     ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/quarantine",
      "cluster/member", "search", "directory", "oidc", "transfer"],
     ["mailboxes"],
-    ["smtp/intake", "sieve/account", "accounts"],
-    ["smtp/submission"],
+    ["smtp/intake", "sieve/account", "accounts", "jmap/api"],
+    ["smtp/submission", "jmap/mailbox", "jmap/email"],
     ["smtp/server", "imap/server", "pop3/server", "managesieve/server", "deliver", "campaign", "retention", "discovery", "salvage",
-     "migration", "console"],
-    ["backup"],
+     "migration", "console", "jmap/query", "jmap/submission", "jmap/push"],
+    ["backup", "jmap/server"],
     ["admin", "front"],
     ["node"],
     ["app"],
@@ -43,7 +43,7 @@ LEVEL_OF = {folder: level for level, folders in enumerate(LEVELS) for folder in 
 
 # Folders of pure functions and state machines: bytes in, values out.
 PURE = ["base", "mail", "raft", "cluster/map", "smtp/proto", "imap/proto", "imap/sort", "pop3/proto", "managesieve/proto",
-        "sieve"]
+        "sieve", "jmap/proto", "jmap/mime"]
 IMPURE = [folder for folder in LEVEL_OF if folder not in PURE]
 
 # What is included -> the folders (or single files) that may. A test may use what its folder may.
@@ -86,7 +86,8 @@ AROUND_MAILBOXES = (r'\b(gateway|filter)(::|/)|\bmail\.(client|labels)\b', "mail
 AROUND_RULES = (r'\b(Create(Special)?Mailbox|DeleteMailbox|MailboxAccess|MaySendAs(Team)?|MayPost|LabelledMails)\b',
                 "mailboxes::Mailboxes, mailboxes::EnsureFolder or smtp::Submission")
 BYPASSES = {
-    **dict.fromkeys(["sieve/account", "managesieve/server", "deliver", "console", "admin", "migration"], AROUND_RULES),
+    **dict.fromkeys(["sieve/account", "managesieve/server", "deliver", "console", "admin", "migration", "jmap/api", "jmap/mailbox",
+                     "jmap/email", "jmap/query", "jmap/submission", "jmap/push", "jmap/server"], AROUND_RULES),
     "imap/server": AROUND_MAILBOXES,
     "pop3/server": AROUND_MAILBOXES,
     "smtp/server": (r'\bgateway(::|/)|routing/lookup|\bsubmission_limit->|\bIntakeContext\b|>Accept\(|\b(MaySendAs|MayPost|ArchivesOf)\b',

@@ -1,0 +1,129 @@
+// Context and Call: what a method knows of its request. docs/design/jmap.md
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "async/asio.h"
+#include "async/turn.h"
+#include "auth/session_registry.h"
+#include "base/clock.h"
+#include "jmap/api/limits.h"
+#include "jmap/proto/failure.h"
+#include "jmap/proto/object_reader.h"
+#include "jmap/proto/request.h"
+#include "mailboxes/mailboxes.h"
+
+namespace mailboxes {
+class AccountView;
+}
+
+namespace jmap {
+
+class Api;
+
+// Who is at the other end of a connection. It lives as long as the connection, which the server closes as soon as the
+// login no longer holds: a new password, a revoked app password, a lock, a removal or a new policy.
+struct Login {
+  mailboxes::Actor user;
+  // Names the password, app password or token that was used, for ApiServices::check_credentials. It may be stored.
+  std::string credentials{};
+  std::optional<base::WallTime> expires{};  // Of a token. A response that streams must end by then.
+  net::PeerAddress peer{};
+  bool is_tls = false;
+  std::string origin{};                        // Where the client reaches this server: "https://mail.example.org".
+  const auth::UserSession* session = nullptr;  // Null in work that the server does for a user by itself.
+
+  // Once true, nothing more may be done in the user's name.
+  bool is_ended() const { return session != nullptr && session->is_ended(); }
+};
+
+// RFC 8620 §1.6.2.
+struct Account {
+  std::string id;
+  store::AccountId store_id;
+  std::string address;
+  bool is_personal = false;
+  bool is_read_only = false;
+};
+
+// One request. Thread: the connection's. Borrows the API and the login.
+class Context {
+ public:
+  Context(const Api* api, const Login* login);
+  ~Context();
+  Context(const Context&) = delete;
+  Context& operator=(const Context&) = delete;
+
+  const Api& api() const { return *api_; }
+  const Login& login() const { return *login_; }
+  const mailboxes::Actor& user() const { return login_->user; }
+  const Limits& limits() const { return limits_; }
+  const base::Clock& clock() const;
+  mailboxes::Mailboxes& mailboxes() { return mailboxes_; }
+  // For account records. Mail is reached through mailboxes() and View().
+  gateway::Client* client() const;
+
+  // ---- Accounts. The pointers are good as long as the context. ----
+  const Account& own_account() const { return own_account_; }
+  // The user's own comes first.
+  async::Task<Outcome<std::vector<const Account*>>> ListAccounts();
+  // Errors: accountNotFound.
+  async::Task<Outcome<const Account*>> FindAccount(std::string id);
+  // Brought up to date when it is first asked for in this request.
+  async::Task<Outcome<mailboxes::AccountView*>> View(const Account* account);
+
+  // Whether the request has opted in to a capability (RFC 8620 §1.8).
+  bool Uses(std::string_view capability) const;
+
+  // ---- Creation ids (RFC 8620 §5.3) ----
+  // What "#name" stands for; nothing if no record was created under that name. Any other id stands for itself.
+  std::optional<std::string> ResolveId(std::string_view id) const;
+  void NoteCreated(std::string creation_id, std::string id);
+
+  // ---- Costs ----
+  // In a loop whose length the client chooses: `if (turn.IsOver()) co_await turn.Pass();`
+  async::Turn& turn() { return turn_; }
+  // How much the responses may still grow. A method that builds large objects stops with requestTooLarge before that.
+  std::uint64_t response_bytes_left() const { return response_bytes_left_; }
+
+ private:
+  friend class RequestRun;
+
+  const Api* api_;
+  const Login* login_;
+  const Limits limits_;
+  mailboxes::Mailboxes mailboxes_;
+  const Account own_account_;
+  std::optional<std::vector<Account>> other_accounts_;
+  std::map<std::string, std::shared_ptr<mailboxes::AccountView>> views_;  // By account id.
+  std::vector<std::string> capabilities_;
+  CreatedIds created_ids_;
+  async::Turn turn_;
+  std::uint64_t response_bytes_left_;
+};
+
+// One method call. Its result references are resolved, and "accountId" is read and checked.
+struct Call {
+  Context* context;
+  std::string_view name;
+  const Account* account;  // Null for a method without an account.
+  ObjectReader arguments;
+  // Once set, an error of the method is reported as serverPartialFail. SetResponse sets it.
+  bool has_changed_something = false;
+  // Methods that run after this one has succeeded, before the client's next call (RFC 8620 §5.4). Their responses
+  // follow its own, with the same call id.
+  std::vector<Invocation> implicit_calls{};
+
+  async::Task<Outcome<mailboxes::AccountView*>> View() const { return context->View(account); }
+};
+
+// The arguments of a method's response.
+using Reply = Outcome<json::object>;
+
+}  // namespace jmap
