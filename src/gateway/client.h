@@ -275,8 +275,10 @@ class Client {
   async::Task<base::Result<std::uint64_t>> WaitForAccountChange(store::AccountId account, std::uint64_t digest);
 
  private:
-  // These make the calls of store::SharedMail.
+  // These make the calls of the store's other parts.
   friend class AccountAccess;
+  friend class BlobAccess;
+  friend class EmailLog;
   friend class MailboxAccess;
 
   static constexpr std::chrono::milliseconds kToldEvery{100};

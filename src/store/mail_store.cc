@@ -5,6 +5,7 @@
 
 #include "mail/shared_names.h"
 #include "store/account_admin.h"
+#include "store/blobs/blobs.h"
 #include "store/deleted/deleted_mail.h"
 #include "store/engine/engine.h"
 #include "store/flags.h"
@@ -37,7 +38,8 @@ MailStore::MailStore(std::unique_ptr<Engine> engine)
     : engine_(std::move(engine)),
       deleted_(std::make_unique<DeletedMail>(engine_.get())),
       shared_(std::make_unique<SharedMail>(this, engine_.get())),
-      admin_(std::make_unique<AccountAdmin>(engine_.get())) {}
+      admin_(std::make_unique<AccountAdmin>(engine_.get())),
+      blobs_(std::make_unique<Blobs>(engine_.get())) {}
 MailStore::~MailStore() = default;
 
 void MailStore::BeginStop() {

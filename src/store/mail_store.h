@@ -27,7 +27,9 @@
 namespace store {
 
 class AccountAdmin;
+class Blobs;
 class DeletedMail;
+class EmailIndex;
 class KnownMailboxes;
 class SharedMail;
 class SiteTable;
@@ -204,11 +206,13 @@ class MailStore final : public replog::StateMachine {
   // Ends background work (purging deleted mailboxes). Before destruction, and before Log::Stop().
   async::Task<void> Stop();
 
-  // The parts of the store for undelete, for the mailboxes of other users, and for administrators. They live as long
-  // as the store.
+  // The parts of the store for undelete, for the mailboxes of other users, for administrators, and for JMAP. They live
+  // as long as the store.
   DeletedMail* deleted() { return deleted_.get(); }
   SharedMail* shared() { return shared_.get(); }
   AccountAdmin* admin() { return admin_.get(); }
+  Blobs* blobs() { return blobs_.get(); }
+  EmailIndex* emails();
   const SiteTable& site_table() const;
 
   // ---- Accounts. Addresses are canonical. ----
@@ -440,6 +444,7 @@ class MailStore final : public replog::StateMachine {
   std::unique_ptr<DeletedMail> deleted_;
   std::unique_ptr<SharedMail> shared_;
   std::unique_ptr<AccountAdmin> admin_;
+  std::unique_ptr<Blobs> blobs_;
 };
 
 }  // namespace store

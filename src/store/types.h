@@ -80,8 +80,16 @@ inline Recipient RecipientOf(const Account& account) {
 }
 
 // What a mailbox is for (RFC 6154). In the log and the index: never renumber.
-enum class SpecialUse : std::uint8_t { kNone = 0, kDrafts = 1, kSent = 2, kJunk = 3, kTrash = 4, kArchive = 5 };
-inline constexpr SpecialUse kLastSpecialUse = SpecialUse::kArchive;
+enum class SpecialUse : std::uint8_t {
+  kNone = 0,
+  kDrafts = 1,
+  kSent = 2,
+  kJunk = 3,
+  kTrash = 4,
+  kArchive = 5,
+  kSnoozed = 6
+};
+inline constexpr SpecialUse kLastSpecialUse = SpecialUse::kSnoozed;
 
 // Flags of a message. System flags are the bits of mail::SystemFlag.
 struct Flags {

@@ -19,5 +19,7 @@ inline constexpr std::uint32_t kVersionWithSiteLogin = 5;
 inline constexpr std::uint32_t kVersionWithPasslibHashes = 5;
 // They run the Sieve extensions of sieve::Extensions::HasRecent().
 inline constexpr std::uint32_t kVersionWithSieveMime = 5;
+// They know the entries, rows and calls of JMAP.
+inline constexpr std::uint32_t kVersionWithJmap = 5;
 
 }  // namespace gateway

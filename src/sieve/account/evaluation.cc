@@ -27,7 +27,7 @@ constexpr int kOrdinaryRunsMax = 3;
 
 // In the order of store::SpecialUse.
 constexpr auto kUseAttributes =
-    std::to_array<std::string_view>({"", "\\Drafts", "\\Sent", "\\Junk", "\\Trash", "\\Archive"});
+    std::to_array<std::string_view>({"", "\\Drafts", "\\Sent", "\\Junk", "\\Trash", "\\Archive", "\\Snoozed"});
 static_assert(kUseAttributes.size() == static_cast<std::size_t>(store::kLastSpecialUse) + 1);
 
 std::vector<Stage> StagesOf(const SiteScripts& site, const CompiledScripts& own) {
