@@ -70,6 +70,15 @@ async::Task<base::Result<>> AccountAdmin::ForgetAddress(std::string address) {
   co_return base::Result<>();
 }
 
+async::Task<base::Result<std::vector<AccountId>>> AccountAdmin::FindAccountsWithDueWork(replog::PartitionId partition) {
+  return engine_->Scan(partition,
+                       [partition](const ReadView& view) { return QueryAccountsWithDueWork(view, partition); });
+}
+
+void AccountAdmin::WatchDueWork(std::function<void(AccountId)> watcher) {
+  engine_->WatchDueWork(std::move(watcher));
+}
+
 async::Task<base::Result<>> AccountAdmin::CompactIndex(replog::PartitionId partition) {
   return engine_->CompactIndex(partition);
 }

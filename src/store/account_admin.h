@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -58,6 +59,12 @@ class AccountAdmin {
   // Removes the last row that names an address whose account is gone. Errors: kBusy (the partition still has mail of
   // removed accounts or mailboxes to purge).
   async::Task<base::Result<>> ForgetAddress(std::string address);
+
+  // The accounts that have a value below kDuePrefix. It takes one seek for each account that has any values.
+  async::Task<base::Result<std::vector<AccountId>>> FindAccountsWithDueWork(replog::PartitionId partition);
+  // `watcher` hears of each account in which such a value has changed, and of the account 0 of a partition whose rows
+  // were all replaced. Null: nobody does.
+  void WatchDueWork(std::function<void(AccountId)> watcher);
 
   // Rewrites the files of this node's index, so that none of them has a deleted row of the partition.
   async::Task<base::Result<>> CompactIndex(replog::PartitionId partition);

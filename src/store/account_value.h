@@ -55,6 +55,8 @@ struct ValueBatch {
 // script: MailStore::Deliver refuses it, and MailStore::File takes it.
 inline constexpr std::string_view kScriptPrefix = "sieve/";
 inline constexpr std::string_view kActiveScript = "sieve/active";
+// Work that is due at a time (gateway::DueWork). The store tells AccountAdmin's watcher when such a value changes.
+inline constexpr std::string_view kDuePrefix = "due/";
 // The value that holds the account's AccessList (sharing/access_list.h).
 inline constexpr std::string_view kAccessListName = "acl";
 

@@ -89,6 +89,7 @@ void MailStore::Engine::Visible(const Effects& effects) {
     waiters_.Changed(id);
     if (text_index_ != nullptr) text_index_->Changed(id);
   }
+  if (due_watcher_) std::ranges::for_each(effects.due_changed, due_watcher_);
   // A session that idles in a shared mailbox finds out at once that it may no longer.
   for (const replog::PartitionId partition : effects.rights_changed) waiters_.AllChanged(partition);
   for (const Effects::MailboxName& mailbox : effects.garbage) {

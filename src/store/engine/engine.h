@@ -75,6 +75,7 @@ class MailStore::Engine {
   ChangeWaiters& waiters() { return waiters_; }
   // For any change of an account's mailboxes or values, by WatchKeyOf().
   ChangeWaiters& account_waiters() { return account_waiters_; }
+  void WatchDueWork(std::function<void(AccountId)> watcher) { due_watcher_ = std::move(watcher); }
   std::uint64_t accounts_without_scram_keys() const { return without_scram_keys_.load(std::memory_order_relaxed); }
   ApplyQueue& queue() { return queue_; }
   Index& index() { return *index_; }
@@ -243,6 +244,7 @@ class MailStore::Engine {
   mutable base::Guarded<mffs::Turnover> turnover_;  // Sessions ask it too.
   ChangeWaiters waiters_;
   ChangeWaiters account_waiters_;
+  std::function<void(AccountId)> due_watcher_;  // May be null.
   MailboxMemory memory_;
   RecentMails recent_mails_;
   MailboxNames names_;

@@ -171,6 +171,7 @@ void MailStore::Engine::ClearMemoryOf(replog::PartitionId partition) {
   names_.Clear();
   memory_.Clear();
   if (text_index_ != nullptr) text_index_->Reset(partition);
+  if (due_watcher_) due_watcher_(MakeId<AccountId>(partition, 0));
 }
 
 void MailStore::Engine::CheckReplayed(const replog::EntryView& entry) {

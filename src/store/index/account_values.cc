@@ -74,6 +74,8 @@ void NoteRevision(Changeset& changes, replog::PartitionId partition, const Chang
       quota.script_revision = revision;
     } else if (change.name == kAccessListName) {
       changes.effects().rights_changed.push_back(partition);
+    } else if (change.name.starts_with(kDuePrefix)) {
+      changes.effects().due_changed.push_back(MakeId<AccountId>(partition, entry.account));
     }
   }
 }
@@ -223,6 +225,22 @@ base::Result<ValueListing> QueryValuePage(const ReadView& view, AccountId accoun
     return page.values.size() < query.limit && bytes < kBatchBytesMax;
   }));
   return page;
+}
+
+base::Result<std::vector<AccountId>> QueryAccountsWithDueWork(const ReadView& view, replog::PartitionId partition) {
+  std::vector<AccountId> accounts;
+  const RowKey all(partition, RowKind::kAccountValue);
+  const auto rows = view.Iterate();
+  for (std::uint32_t account = 1; account != 0;) {
+    const RowKey due = ValuesKey(partition, account).Text(kDuePrefix);
+    rows->Seek(due.text());
+    if (!rows->Valid() || !rows->key().starts_with(all.text())) break;
+    if (rows->key().size() < kValueNameOffset) return ReadView::UnreadableRow();
+    if (rows->key().starts_with(due.text())) accounts.push_back(MakeId<AccountId>(partition, account));
+    account = std::max(account + 1, KeyU32(rows->key().ToStringView(), kFieldsOffset));
+  }
+  if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  return accounts;
 }
 
 base::Result<> LoadSiteTable(const ReadView& view, SiteTable* table) {

@@ -56,6 +56,7 @@ base::Result<std::optional<AccountValue>> QueryValue(const ReadView& view, Accou
 base::Result<ValueListing> QueryValues(const ReadView& view, AccountId account, std::string_view prefix);
 
 base::Result<ValueListing> QueryValuePage(const ReadView& view, AccountId account, const ValueQuery& query);
+base::Result<std::vector<AccountId>> QueryAccountsWithDueWork(const ReadView& view, replog::PartitionId partition);
 // Replaces all rows of `table`.
 base::Result<> LoadSiteTable(const ReadView& view, SiteTable* table);
 

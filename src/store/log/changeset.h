@@ -77,6 +77,7 @@ struct Effects {
   std::vector<MailboxName> changed;                 // Mailboxes with a new MODSEQ, or gone.
   std::vector<MailboxName> garbage;                 // Deleted mailboxes whose messages are to be purged.
   std::vector<replog::PartitionId> rights_changed;  // An account there has another AccessList.
+  std::vector<AccountId> due_changed;               // A value below kDuePrefix was set or removed.
   MailboxNews news;                                 // For those who have mailboxes in memory.
 };
 
