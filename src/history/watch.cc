@@ -4,6 +4,14 @@
 #include "queue/entry.h"
 
 namespace history {
+namespace {
+
+bool IsRefusedMail(const queue::MailQueue& queue, const replog::EntryView& entry) {
+  if (static_cast<queue::EntryType>(entry.type) != queue::EntryType::kEnqueue) return false;
+  return !queue.TakesMail(entry.partition, queue::EnqueueEntry::TicketMarkIn(entry.meta));
+}
+
+}  // namespace
 
 async::Task<base::Result<replog::Index>> Watch::WriteSnapshot(replog::PartitionId partition,
                                                               replog::SnapshotWriter* writer) {
@@ -26,7 +34,7 @@ void MailboxWatch::Apply(const replog::EntryView& entry, std::function<void(base
 }
 
 void QueueWatch::Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) {
-  if (!history_->Wants(entry.partition, entry.index)) {
+  if (!history_->Wants(entry.partition, entry.index) || IsRefusedMail(*queue_, entry)) {
     machine_->Apply(entry, std::move(done));
     return;
   }

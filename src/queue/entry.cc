@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/bytes.h"
+#include "queue/ticket.h"
 
 namespace queue {
 namespace {
@@ -11,6 +12,8 @@ namespace {
 constexpr std::uint8_t kVersion = 1;
 // Of enqueue entries that leave an open answer.
 constexpr std::uint8_t kVersionWithMark = 2;
+// Of those whose mark names a ticket, which an older program would ignore.
+constexpr std::uint8_t kVersionWithTicket = 3;
 // Of control entries that name recipients.
 constexpr std::uint8_t kVersionWithRecipients = 2;
 // Of control entries that bring a verdict.
@@ -92,7 +95,8 @@ bool ReadRecipient(base::Decoder& in, std::uint8_t version, SavedMail::Recipient
 std::string EnqueueEntry::Encode() const {
   std::string out;
   base::Encoder e(out);
-  e.U8(mark.empty() ? kVersion : kVersionWithMark);
+  const std::uint8_t marked = TicketMark::Decode(mark) ? kVersionWithTicket : kVersionWithMark;
+  e.U8(mark.empty() ? kVersion : marked);
   e.I64(base::MicrosOf(queued_at));
   if (!mark.empty()) e.Text(mark);
   mail::Encode(envelope, out);
@@ -101,13 +105,20 @@ std::string EnqueueEntry::Encode() const {
 
 base::Result<EnqueueEntry> EnqueueEntry::Decode(std::string_view in) {
   base::Decoder d(in);
-  ASSIGN_OR_RETURN(const std::uint8_t version, ReadVersion(d, "entry", kVersionWithMark));
+  ASSIGN_OR_RETURN(const std::uint8_t version, ReadVersion(d, "entry", kVersionWithTicket));
   EnqueueEntry entry;
   entry.queued_at = base::WallTimeOf(d.I64());
-  if (version == kVersionWithMark) entry.mark = d.Text();
+  if (version >= kVersionWithMark) entry.mark = d.Text();
   if (!d.ok()) return Damaged("entry");
   ASSIGN_OR_RETURN(entry.envelope, mail::DecodeEnvelope(d.Rest()));
   return entry;
+}
+
+std::string EnqueueEntry::TicketMarkIn(std::string_view in) {
+  base::Decoder d(in);
+  if (d.U8() != kVersionWithTicket) return {};
+  d.I64();
+  return std::string(d.Text());
 }
 
 std::string OutcomeEntry::Encode() const {

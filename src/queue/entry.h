@@ -42,6 +42,8 @@ struct EnqueueEntry {
   std::string mark{};  // See replog::OpenAnswer. Empty, as of our own mail: it leaves none.
   std::string Encode() const;
   static base::Result<EnqueueEntry> Decode(std::string_view in);
+  // The mark of an encoded entry, if it names a ticket (ticket.h). Otherwise it is empty.
+  static std::string TicketMarkIn(std::string_view in);
 };
 
 struct OutcomeEntry {

@@ -12,6 +12,7 @@
 #include "queue/decision.h"
 #include "queue/delivery_log.h"
 #include "queue/mail_queue_state.h"
+#include "queue/ticket.h"
 
 namespace queue {
 namespace {
@@ -59,7 +60,8 @@ MailQueue::~MailQueue() = default;
 
 async::Task<base::Result<QueueId>> MailQueue::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
                                                       std::optional<base::WallTime> date) {
-  const replog::PartitionId partition = state_->PartitionFor(envelope.cls);
+  const replog::PartitionId partition =
+      TicketMark::Decode(mark) ? kTicketPartition : state_->PartitionFor(envelope.cls);
   return EnqueueInto(partition, std::move(envelope), std::move(body), std::move(mark), date);
 }
 

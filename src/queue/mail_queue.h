@@ -300,6 +300,8 @@ class MailQueue final : public replog::StateMachine {
   bool Contains(QueueId id) const;
   // Whether the notice that comes with these outcomes would be queued, if they were applied now.
   bool TakesNotice(replog::PartitionId partition, const OutcomeEntry& outcome) const;
+  // Whether the mail of an enqueue entry with this mark would be queued, if it were applied now (ticket.h).
+  bool TakesMail(replog::PartitionId partition, const std::string& mark) const;
   // With the partitions that run here.
   QueueStatus Status() const;
   // Of the same partitions: how long ago the oldest mail was queued that has a recipient in this state, kWaiting (the

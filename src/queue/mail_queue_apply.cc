@@ -70,7 +70,11 @@ base::Result<> MailQueue::ApplyEntry(const replog::EntryView& entry, QueuePartit
   switch (static_cast<EntryType>(entry.type)) {
     case EntryType::kEnqueue: {
       ASSIGN_OR_RETURN(const EnqueueEntry enqueue, EnqueueEntry::Decode(entry.meta));
-      ApplyEnqueue(entry, partition, enqueue);
+      if (TakesMail(entry.partition, enqueue.mark)) {
+        ApplyEnqueue(entry, partition, enqueue);
+      } else {
+        state_->log->ReleaseBody(entry.partition, entry.body);
+      }
       return {};
     }
     case EntryType::kOutcome: {

@@ -86,6 +86,10 @@ bool MailQueue::Contains(QueueId id) const {
   return state_->FindMail(id) != nullptr;
 }
 
+bool MailQueue::TakesMail(replog::PartitionId partition, const std::string& mark) const {
+  return state_->Of(partition).state->CheckTicket(mark) == QueuePartition::Ticket::kAdmits;
+}
+
 bool MailQueue::TakesNotice(replog::PartitionId partition, const OutcomeEntry& outcome) const {
   return state_->Of(partition).state->TakesNotice(outcome);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "queue/ticket.h"
 
 namespace queue {
 namespace {
@@ -209,6 +210,16 @@ std::string QueuePartition::NextPinnedPiece(RunningSnapshot* pinned, std::size_t
 }
 
 // ---- Open answers ----
+
+QueuePartition::Ticket QueuePartition::CheckTicket(const std::string& mark) const {
+  const std::optional<TicketMark> named = TicketMark::Decode(mark);
+  if (!named) return Ticket::kAdmits;
+  const auto ticket = answers_.find(named->TicketIndex());
+  if (ticket == answers_.end()) return Ticket::kUnknown;
+  const bool is_open = ticket->second.mark == TicketMark{.ticket = named->ticket, .mail = named->mail}.Encode();
+  const auto is_this_mail = [&mark](const auto& answer) { return answer.second.mark == mark; };
+  return is_open && std::ranges::none_of(answers_, is_this_mail) ? Ticket::kAdmits : Ticket::kRefuses;
+}
 
 void QueuePartition::LeaveAnswerOpen(replog::Index index, const EnqueueEntry& entry) {
   if (!entry.mark.empty()) answers_.insert_or_assign(index, Accepted{.time = entry.queued_at, .mark = entry.mark});

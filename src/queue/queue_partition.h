@@ -53,6 +53,9 @@ class QueuePartition {
   bool TakesFollowUp(const FollowUpEntry& entry) const;
   void UseSlot(const FollowUpEntry& entry);
   // ---- Open answers ----
+  // What its ticket (ticket.h) says to a mail with this mark. A mail that names none is admitted.
+  enum class Ticket : std::uint8_t { kAdmits, kRefuses, kUnknown };
+  Ticket CheckTicket(const std::string& mark) const;
   void LeaveAnswerOpen(replog::Index index, const EnqueueEntry& entry);
   void CloseAnswers(const CloseAnswersEntry& entry);
   base::Result<> LoadAnswers(std::string_view piece);

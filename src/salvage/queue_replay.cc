@@ -22,6 +22,8 @@ QueueReplay::Partition& QueueReplay::PartitionOf(replog::PartitionId partition) 
 }
 
 base::Result<> QueueReplay::LoadPiece(replog::PartitionId id, std::string_view piece) {
+  // Without its open answers the partition only knows fewer tickets.
+  if (queue::IsAnswersPiece(piece) && PartitionOf(id).state.LoadAnswers(piece)) return {};
   ASSIGN_OR_RETURN(const std::vector<queue::SavedMail> mails, queue::DecodePiece(piece));
   Partition& partition = PartitionOf(id);
   for (const queue::SavedMail& mail : mails) {
@@ -37,6 +39,9 @@ base::Result<> QueueReplay::Apply(const replog::EntryView& entry) {
   switch (static_cast<queue::EntryType>(entry.type)) {
     case queue::EntryType::kEnqueue: {
       ASSIGN_OR_RETURN(const queue::EnqueueEntry enqueue, queue::EnqueueEntry::Decode(entry.meta));
+      // An unknown ticket may be among what the log has lost.
+      if (partition.state.CheckTicket(enqueue.mark) == queue::QueuePartition::Ticket::kRefuses) return {};
+      partition.state.LeaveAnswerOpen(entry.index, enqueue);
       return Enqueue(entry, &partition, enqueue);
     }
     case queue::EntryType::kOutcome: {
@@ -74,7 +79,8 @@ base::Result<> QueueReplay::Apply(const replog::EntryView& entry) {
       return {};
     }
     case queue::EntryType::kCloseAnswers:
-      return {};  // No mail hangs on it.
+      if (const auto closed = queue::CloseAnswersEntry::Decode(entry.meta)) partition.state.CloseAnswers(*closed);
+      return {};
   }
   return base::Error(base::Errc::kUnsupported,
                      "an entry of type " + std::to_string(entry.type) + " was written by a newer version");

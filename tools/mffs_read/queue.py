@@ -7,8 +7,10 @@ from mffs_read.wire import Cursor, Damaged
 
 ENQUEUE, OUTCOME, CONTROL, OUTCOME_WITH_NOTICE, CLOSE_ANSWERS, DIGEST, FOLLOW_UP = range(1, 8)
 NEWEST_TYPE = FOLLOW_UP
-NEWEST_VERSIONS = {ENQUEUE: 2, OUTCOME: 3, CONTROL: 3}
+NEWEST_VERSIONS = {ENQUEUE: 3, OUTCOME: 3, CONTROL: 3}
 OPEN_ANSWERS = 4        # The version of a snapshot's pieces that have no mails.
+WITH_TICKET = 3         # The version of enqueue entries whose mark names a ticket.
+OPEN_TICKET = b"\x01"
 WITH_FOLLOW_UPS = 5     # The version of those whose recipients may have follow-ups.
 WAITING, DELIVERED, HELD, BOUNCED = 0, 2, 3, 4
 STATES = {WAITING: "waiting", DELIVERED: "delivered", HELD: "held", BOUNCED: "bounced"}
@@ -94,11 +96,14 @@ class QueueState:
     def __init__(self, partition):
         self.partition = partition
         self.mails = {}
+        self.marks: dict[int, bytes] = {}       # Of the open answers, by their index.
 
     def load(self, piece):
         cursor = Cursor(piece, "a piece of the queue's snapshot")
         version = cursor.version(1, WITH_FOLLOW_UPS)
         if version == OPEN_ANSWERS:
+            while cursor.left():
+                self._read_answer(cursor)
             return
         while cursor.left():
             index, queued, mail_class = cursor.varint(), cursor.i64(), cursor.u8()
@@ -121,8 +126,6 @@ class QueueState:
         if entry.type == 0:
             return
         cursor = Cursor(entry.meta(), f"entry {entry.index} of queue partition {self.partition:08x}")
-        if entry.type == CLOSE_ANSWERS:
-            return
         if entry.type > NEWEST_TYPE:
             raise Damaged(f"{cursor.what} has type {entry.type}, which a newer program wrote")
         version = cursor.version(1, NEWEST_VERSIONS.get(entry.type, 1))
@@ -132,6 +135,8 @@ class QueueState:
             self._outcome(cursor, version)
         elif entry.type == OUTCOME_WITH_NOTICE:
             self._outcome_with_notice(entry, cursor)
+        elif entry.type == CLOSE_ANSWERS:
+            self._close_answers(cursor)
         elif entry.type == DIGEST:
             self._digest(entry, cursor)
         elif entry.type == FOLLOW_UP:
@@ -139,10 +144,29 @@ class QueueState:
         else:
             self._control(cursor, version)
 
+    def _read_answer(self, cursor: Cursor) -> None:
+        index, _ = cursor.varint(), cursor.i64()
+        self.marks[index] = bytes(cursor.text())
+
+    def _close_answers(self, cursor: Cursor) -> None:
+        index = 0
+        for _ in range(cursor.varint()):
+            index += cursor.varint()
+            self.marks.pop(index, None)
+        for _ in range(cursor.varint()):
+            self._read_answer(cursor)
+
+    def _is_admitted(self, mark: bytes) -> bool:
+        """Its ticket is open, and the same mail has not used it before."""
+        return OPEN_TICKET + mark[1:17] in self.marks.values() and mark not in self.marks.values()
+
     def _enqueue(self, entry, cursor, version):
         queued = cursor.i64()
         if version >= 2:
-            cursor.text()       # The mark: only the sessions ask for it.
+            mark = bytes(cursor.text())
+            if version == WITH_TICKET and not self._is_admitted(mark):
+                return
+            self.marks[entry.index] = mark
         envelope = read_envelope(cursor.take(cursor.left()))
         recipients = [Recipient(one["address"], next_attempt=queued) for one in envelope["recipients"]]
         mail_class = entry.mail_class

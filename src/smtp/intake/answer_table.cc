@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/checked_clock.h"
+#include "queue/ticket.h"
 
 namespace smtp {
 
@@ -342,7 +343,9 @@ void AnswerTable::Restore(std::span<const replog::OpenAnswer> answers, const Dig
   for (const replog::OpenAnswer& answer : answers) {
     std::optional<MailMark> mark = MailMark::Decode(answer.mark);
     if (!mark.has_value()) {
-      news_[answer.partition].closed.push_back(answer.index);
+      const bool may_be_needed =
+          queue::TicketMark::Decode(answer.mark) && base::AgeOf(*clock_, answer.accepted) < queue::kTicketsKept;
+      if (!may_be_needed) news_[answer.partition].closed.push_back(answer.index);
     } else if (is_wanted(mark->digest) && !Knows(mark->digest, answer)) {
       RestoreOne(answer, *std::move(mark));
     }

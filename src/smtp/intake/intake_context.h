@@ -56,6 +56,8 @@ struct ClientFacts {
   std::string protocol;     // As the Received field names it (RFC 3848).
   std::uint32_t era = 0;    // gateway::Client::era() when the client connected.
   bool marks_spam = false;  // Its own filter marks spam in the header. That counts if ours does not look at the mail.
+  // The server itself sends the mail, under a ticket (queue/ticket.h). Only the site's queue honours those.
+  bool has_ticket = false;
 };
 
 // The pointers are borrowed and never null. A reload may change settings and services between two steps.

@@ -36,7 +36,7 @@ async::Task<base::Result<Disposition>> MailCommit::Run(Route route, replog::Body
   CO_RETURN_IF_ERROR(CheckEra());
   // A release request goes to the site's queue, because the coordinator checks release addresses.
   const replog::PartitionId queue =
-      transaction_.is_release()
+      transaction_.is_release() || client_.has_ticket
           ? replog::kFirstQueuePartition
           : mail_->ChooseQueue(transaction_.cls(), body, transaction_.recipients().front().account);
   base::Result<queue::QueueId> queued =

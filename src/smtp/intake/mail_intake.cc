@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -276,6 +277,11 @@ MailIntake::Step MailIntake::Store() {
   // Admission control counts the mail as being stored until this step ends.
   const std::optional<Admission::Storing> admitted = std::exchange(admitted_, std::nullopt);
   if (auto refusal = source_->CheckPermission()) co_return refusal;
+  if (context_.client.has_ticket) {
+    std::set<std::uint32_t> parts;
+    for (const Accepted& accepted : transaction_.recipients()) parts.insert(accepted.part);
+    if (auto refusal = co_await source_->CommitTo(static_cast<std::uint32_t>(parts.size()))) co_return refusal;
+  }
   const std::uint64_t size_bytes = body_->stored_bytes();
   const bool needs_notice = !transaction_.expanded().empty();
   std::string header = needs_notice ? body_->CopyHead() : std::string();

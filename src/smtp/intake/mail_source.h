@@ -25,6 +25,8 @@ class MailSource {
   virtual async::Task<std::optional<Refusal>> AddRecipient(mail::Address address) = 0;
   // Asked immediately before the mail is stored: the client's login may have been revoked while the mail waited.
   virtual std::optional<Refusal> CheckPermission() = 0;
+  // Asked after that if the client has a ticket. The mail is stored in this many entries, unless this refuses it.
+  virtual async::Task<std::optional<Refusal>> CommitTo(std::uint32_t /*entries*/) { co_return std::nullopt; }
 };
 
 }  // namespace smtp

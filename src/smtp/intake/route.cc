@@ -39,7 +39,8 @@ bool RequiresQueue(const Transaction& transaction, const IntakeSettings& setting
 Route ChooseRoute(const IntakeContext& context, std::optional<BodyFacts> body) {
   const Transaction& transaction = *context.transaction;
   const gateway::Client& mailboxes = *context.services->mail;
-  if (context.settings->path == Path::kQueue || RequiresQueue(transaction, *context.settings))
+  if (context.settings->path == Path::kQueue || context.client.has_ticket ||
+      RequiresQueue(transaction, *context.settings))
     return {Route::Kind::kQueueRequired};
   if (mailboxes.IsHeldUp(*transaction.CommonPartition())) return {Route::Kind::kQueueFallback};
   if (!body.has_value()) return {Route::Kind::kDirect};
