@@ -5,11 +5,12 @@
 #include <string>
 #include <string_view>
 
+#include "net/public_address.h"
+
 namespace filter {
 
-// The whole Internet can reach it: it is no loopback, private, shared or link-local address. Only of such clients do
-// the DNS and the senders' domains know anything. False for what is no address.
-bool IsPublicAddress(std::string_view ip);
+// Only of such clients do the DNS and the senders' domains know anything.
+using net::IsPublicAddress;
 
 // "7.2.0.192" for "192.0.2.7"; of IPv6 its 32 digits, likewise with a dot between each two: what stands before the zone
 // in which the DNS tells of an address (RFC 1035 §3.5, RFC 3596 §2.5, RFC 5782 §2). Nothing: it is no address.

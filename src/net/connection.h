@@ -66,6 +66,9 @@ class Connection {
   // no write tells. Costs a system call. A connection that cannot tell says that the peer is there and has not got all.
   virtual Receipt ReceiptOfWritten() { return {}; }
 
+  // Gives back its place in the listener's ConnectionLimit: for a long session that has a limit of its own.
+  virtual void LeaveLimit() {}
+
   // From now on operations fail when they are not done within `from_now`.
   virtual void SetDeadline(std::chrono::seconds from_now) = 0;
 

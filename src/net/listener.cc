@@ -205,7 +205,8 @@ void Listener::Begin(Admitted client, const PassOn& pass_on) {
   std::optional<TcpSocket> socket = MakeSocket(descriptor);
   if (!socket) return;
   auto connection = std::make_unique<TcpConnection>(*std::move(socket), std::move(client.peer), sweep_);
-  sessions_.Spawn(RunSession(std::move(connection), std::move(client.slot)));
+  connection->EnterLimit(std::move(client.slot));
+  sessions_.Spawn(RunSession(std::move(connection)));
 }
 
 std::optional<TcpSocket> Listener::MakeSocket(int descriptor) {
@@ -237,7 +238,7 @@ void Listener::CloseSessions() {
   for (TcpConnection* const connection : connections_) connection->HangUp();
 }
 
-Task<void> Listener::RunSession(std::unique_ptr<TcpConnection> connection, ConnectionLimit::Slot slot) {
+Task<void> Listener::RunSession(std::unique_ptr<TcpConnection> connection) {
   // It is here until the session has ended, which destroys it without letting others run in between.
   struct Listed {
     std::set<TcpConnection*>* all;

@@ -102,7 +102,7 @@ class Listener {
   std::optional<TcpSocket> MakeSocket(int descriptor);
   void Refuse(int descriptor, const PeerAddress& peer, Refusal refusal);
   void SendAndClose(int descriptor, const PeerAddress& peer, std::string_view line, std::string_view reason) const;
-  async::Task<void> RunSession(std::unique_ptr<TcpConnection> connection, ConnectionLimit::Slot slot);
+  async::Task<void> RunSession(std::unique_ptr<TcpConnection> connection);
 
   using Acceptor = asio::basic_socket_acceptor<asio::ip::tcp, async::Executor>;
 

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include <boost/asio/ip/tcp.hpp>
 
 #include "async/worker_pool.h"
 #include "net/connection.h"
+#include "net/connection_limit.h"
 #include "net/deadline_sweep.h"
 #include "net/tls_session.h"
 
@@ -31,6 +33,9 @@ class TcpConnection final : public Connection, private DeadlineSweep::Entry {
   async::Task<base::Result<>> StartTls(TlsContext* context) override;
   void AcknowledgeAtOnce() override;
   Receipt ReceiptOfWritten() override;
+  // It keeps that place until it is destroyed, or until LeaveLimit().
+  void EnterLimit(ConnectionLimit::Slot slot) { slot_.emplace(std::move(slot)); }
+  void LeaveLimit() override { slot_.reset(); }
   void SetDeadline(std::chrono::seconds from_now) override { Arm(from_now); }
   // The peer reads the end of the stream, and may go on. Of a plain connection.
   void EndWriting();
@@ -57,6 +62,7 @@ class TcpConnection final : public Connection, private DeadlineSweep::Entry {
   async::Task<base::Result<>> Handshake(async::WorkerPool* workers);
   async::Task<void> DrainUntilClosed();
 
+  std::optional<ConnectionLimit::Slot> slot_;
   TcpSocket socket_;
   PeerAddress peer_;
   std::unique_ptr<TlsSession> tls_;

@@ -50,6 +50,15 @@ std::size_t Headers::Count(std::string_view name) const {
   return static_cast<std::size_t>(std::ranges::count_if(fields_, IsNamed(name)));
 }
 
+std::vector<std::string_view> Headers::Tokens(std::string_view name) const {
+  std::vector<std::string_view> tokens;
+  for (const Field& field : fields_) {
+    if (!IsNamed(name)(field)) continue;
+    for (std::string_view rest = field.value; !rest.empty();) tokens.push_back(mail::Trim(base::TakeUntil(&rest, ',')));
+  }
+  return tokens;
+}
+
 std::string_view FindCookie(std::string_view field, std::string_view name) {
   while (!field.empty()) {
     const std::string_view pair = mail::Trim(base::TakeUntil(&field, ';'));

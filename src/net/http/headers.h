@@ -29,6 +29,8 @@ class Headers {
   // The value of the first field of that name; empty if there is none.
   std::string_view Get(std::string_view name) const;
   std::size_t Count(std::string_view name) const;
+  // The elements of all fields of that name, whose values are lists of tokens (RFC 9110 §5.6.1).
+  std::vector<std::string_view> Tokens(std::string_view name) const;
 
   auto begin() const { return fields_.begin(); }
   auto end() const { return fields_.end(); }

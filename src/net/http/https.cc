@@ -9,6 +9,8 @@
 
 #include "async/deadline.h"
 #include "net/dns_rdata.h"
+#include "net/interface_addresses.h"
+#include "net/public_address.h"
 #include "net/tls_context.h"
 #include "net/tls_proof.h"
 
@@ -19,19 +21,6 @@ bool IsOfThisMachine(const std::string& ip) {
   boost::system::error_code not_an_address;
   const auto address = asio::ip::make_address(ip, not_an_address);
   return address.is_loopback() || address.is_unspecified();
-}
-
-async::Task<std::vector<std::string>> FindAddresses(const HttpsTransport* transport, std::string host) {
-  std::vector<std::string> ips;
-  for (const DnsType type : {DnsType::kA, DnsType::kAaaa}) {
-    const base::Result<DnsAnswer> answer = co_await transport->resolver->LookUp(host, type);
-    if (!answer.has_value()) continue;
-    for (const std::string& rdata : answer->records) {
-      auto ip = ParseIp(type, rdata);
-      if (ip.has_value() && !(transport->refuses_loopback && IsOfThisMachine(*ip))) ips.push_back(*std::move(ip));
-    }
-  }
-  co_return ips;
 }
 
 async::Task<base::Result<std::unique_ptr<Connection>>> ConnectToAny(const HttpsTransport* transport, Failover* failover,
@@ -56,6 +45,23 @@ async::Task<base::Result<>> VerifyServer(Connection* connection, TlsContext* con
 }
 
 }  // namespace
+
+async::Task<std::vector<std::string>> FindAddresses(const HttpsTransport* transport, std::string host) {
+  std::vector<std::string> ips;
+  for (const DnsType type : {DnsType::kA, DnsType::kAaaa}) {
+    const base::Result<DnsAnswer> answer = co_await transport->resolver->LookUp(host, type);
+    if (!answer.has_value()) continue;
+    for (const std::string& rdata : answer->records) {
+      auto ip = ParseIp(type, rdata);
+      if (ip.has_value() && !(transport->refuses_loopback && IsOfThisMachine(*ip))) ips.push_back(*std::move(ip));
+    }
+  }
+  if (transport->is_public_only) {
+    const base::Result<std::vector<std::string>> own = InterfaceAddresses();
+    std::erase_if(ips, [&own](const std::string& ip) { return !own || !IsSafeDestination(ip, *own); });
+  }
+  co_return ips;
+}
 
 async::Task<base::Result<Response>> SendHttps(const HttpsTransport* transport, std::string host, Request request,
                                               HttpsOptions options) {

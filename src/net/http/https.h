@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "async/asio.h"
 #include "base/result.h"
@@ -27,6 +28,8 @@ struct HttpsTransport {
   Connector connect;
   // Another party's DNS must not lead us to a service on this machine. Off only where other servers do listen there.
   bool refuses_loopback = true;
+  // For a URL that a user or a message has chosen: only addresses that pass IsSafeDestination() are connected to.
+  bool is_public_only = false;
   // Owners: the copies of this transport.
   std::shared_ptr<AddressMemory> answering = std::make_shared<AddressMemory>();
 };
@@ -40,6 +43,9 @@ struct HttpsOptions {
   ClientOptions client{};
   TlsAuthorities authorities{};  // If they are loaded already; `ca_file` is not read then.
 };
+
+// The addresses of `host` that the transport may connect to. `transport` outlives the task.
+async::Task<std::vector<std::string>> FindAddresses(const HttpsTransport* transport, std::string host);
 
 // As Send(), on a new connection to `host`, whose certificate must be valid for that name. It adds Host and User-Agent.
 // `transport` outlives the task.

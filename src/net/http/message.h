@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -42,7 +43,15 @@ struct Request {
   PeerAddress peer{};
   bool is_tls = false;
   std::map<std::string, std::string> path_parameters{};  // Decoded, by their names in the route's pattern.
+  // These two are borrowed, and only for the connection's thread. A handler may leave something in `connection_state`
+  // for the next request. It is destroyed after the last response, and before the connection.
+  Connection* connection = nullptr;
+  std::shared_ptr<void>* connection_state = nullptr;
 };
+
+// Goes on with a connection after the head of a response. `unread` has arrived behind the request. The server ends the
+// connection when the task has ended.
+using TakeOver = std::move_only_function<async::Task<void>(Connection* connection, std::string unread)>;
 
 // What Request says about `headers` holds here too.
 struct Response {
@@ -51,6 +60,8 @@ struct Response {
   Headers headers{};
   std::string body{};
   std::unique_ptr<BodyStream> body_stream{};  // If it is not null, it is the body. The client never sets it.
+  // With status 101 it speaks another protocol. Otherwise it writes the body, which ends with the connection.
+  TakeOver take_over{};
 };
 
 inline Response TextResponse(unsigned status, std::string text) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "async/asio.h"
 #include "base/result.h"
@@ -32,6 +33,8 @@ class Reader {
   // The next piece; an empty one at the end. Errors: kLimit, kInvalid, those of the connection.
   async::Task<base::Result<std::string>> ReadBodyPiece();
   async::Task<base::Result<std::string>> ReadWholeBody();
+  // What has arrived behind the message, for a caller that reads no further one.
+  std::string TakeUnread() { return std::exchange(input_, {}); }
 
  private:
   async::Task<base::Result<>> Receive();

@@ -21,8 +21,8 @@ class Server::Transaction final : public BodyStream {
  public:
   enum class Next : std::uint8_t { kKeepAlive, kShutDown, kDrop };
 
-  Transaction(const Server* server, Connection* connection, Reader* reader, bool is_last)
-      : server_(server), connection_(connection), reader_(reader), must_close_(is_last) {}
+  Transaction(const Server* server, Connection* connection, Reader* reader, std::shared_ptr<void>* state, bool is_last)
+      : server_(server), connection_(connection), reader_(reader), connection_state_(state), must_close_(is_last) {}
 
   async::Task<Next> Run();
 
@@ -42,6 +42,7 @@ class Server::Transaction final : public BodyStream {
   const Server* server_;
   Connection* connection_;
   Reader* reader_;
+  std::shared_ptr<void>* connection_state_;
   Head request_head_;  // Empty if it could not be read.
   bool must_close_;
   bool awaits_continue_ = false;
@@ -50,9 +51,10 @@ class Server::Transaction final : public BodyStream {
 
 async::Task<void> Server::Serve(std::unique_ptr<Connection> connection) const {
   Reader reader(connection.get(), options_.head_bytes_max);
+  std::shared_ptr<void> state;
   Transaction::Next next = Transaction::Next::kKeepAlive;
   for (std::uint32_t count = 1; next == Transaction::Next::kKeepAlive; ++count) {
-    Transaction transaction(this, connection.get(), &reader, count >= options_.requests_per_connection_max);
+    Transaction transaction(this, connection.get(), &reader, &state, count >= options_.requests_per_connection_max);
     next = co_await transaction.Run();
   }
   if (next == Transaction::Next::kShutDown) co_await connection->Shutdown();
@@ -78,7 +80,9 @@ async::Task<std::optional<Response>> Server::Transaction::Handle() {
                   .is_http_1_0 = request_head_.is_http_1_0,
                   .headers = request_head_.headers,
                   .peer = connection_->peer(),
-                  .is_tls = connection_->is_tls()};
+                  .is_tls = connection_->is_tls(),
+                  .connection = connection_,
+                  .connection_state = connection_state_};
   const std::size_t hosts = request.headers.Count("Host");
   if (hosts > 1 || (hosts == 0 && !request.is_http_1_0)) {
     co_return Refuse({base::Errc::kInvalid, "a request needs one Host field"}, 400);  // RFC 9112 §3.2.
@@ -152,8 +156,8 @@ async::Task<Server::Transaction::Next> Server::Transaction::Respond(Response res
   // The response's stream may read the request's, and no interim response may follow the final one.
   awaits_continue_ = false;
   // The rest of an unread body would be taken for the next request.
-  must_close_ = must_close_ || !reader_->message().is_done() || !reader_->message().keeps_alive();
-  const bool has_content = response.status != 204 && response.status != 304;  // RFC 9110 §6.4.1.
+  must_close_ = must_close_ || !reader_->message().is_done() || !reader_->message().keeps_alive() || response.take_over;
+  const bool has_content = response.status != 204 && response.status != 304 && !response.take_over;  // RFC 9110 §6.4.1.
   OutgoingBody body;
   if (has_content && request_head_.method != "HEAD") body = {response.body, response.body_stream.get()};
   const auto outcome =
@@ -165,6 +169,9 @@ async::Task<Server::Transaction::Next> Server::Transaction::Respond(Response res
                                               {"do", "the client got no complete response and must ask again"}});
   }
   if (!outcome || *outcome != WriteOutcome::kComplete) co_return Next::kDrop;
+  if (response.take_over && request_head_.method != "HEAD") {
+    co_await response.take_over(connection_, reader_->TakeUnread());
+  }
   co_return must_close_ ? Next::kShutDown : Next::kKeepAlive;
 }
 
@@ -182,6 +189,7 @@ Head Server::Transaction::HeadOf(const Response& response, bool has_content) {
   if (head.headers.Count("Cache-Control") == 0) head.headers.Add("Cache-Control", "no-store");
   head.headers.Set("X-Content-Type-Options", "nosniff");
   head.headers.Set("Connection", must_close_ ? "close" : "keep-alive");
+  if (response.status == 101) head.headers.Set("Connection", "Upgrade");
   return head;
 }
 

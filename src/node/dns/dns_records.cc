@@ -12,11 +12,11 @@
 #include "mail/ascii.h"
 #include "net/certificate_facts.h"
 #include "net/dns_rdata.h"
+#include "net/public_address.h"
 #include "net/tlsa_record.h"
 #include "node/public/public_site.h"
 #include "node/sessions/listeners.h"
 #include "node/tls/certificate_files.h"
-#include "routing/networks.h"
 
 namespace node {
 
@@ -237,16 +237,10 @@ bool HasUseForKey(const NodeConfig& config, const std::string& domain) {
 }
 
 std::vector<std::string> PublicAddresses(const NodeConfig& config, const std::vector<std::string>& of_machine) {
-  // RFC 6890.
-  constexpr const char* kPrivate[] = {"0.0.0.0/8",      "10.0.0.0/8",    "100.64.0.0/10",  "127.0.0.0/8",
-                                      "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16", "::1",
-                                      "fc00::/7",       "fe80::/10"};
-  routing::Networks networks;
-  for (const char* network : kPrivate) base::Ignore(networks.Add(network));  // All of them are networks.
   std::vector<std::string> addresses;
   for (const std::string& ip : config.source_addresses.empty() ? of_machine : config.source_addresses) {
     const bool is_used = config.ip_versions == "any" || (config.ip_versions == "ipv6") == IsV6(ip);
-    if (is_used && !networks.Contains(ip)) addresses.push_back(ip);
+    if (is_used && net::IsPublicAddress(ip)) addresses.push_back(ip);
   }
   return addresses;
 }
