@@ -9,7 +9,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.directory_case import table
 from fixtures.ldap_server import DOMAIN, PASSWORD, LdapServer, person
-from fixtures.oidc_provider import OidcProvider
+from fixtures.providers.oidc_provider import OidcProvider
 from fixtures.organisation import ALICE, BOB, OrganisationCase
 
 

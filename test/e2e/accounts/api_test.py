@@ -14,7 +14,7 @@ from fixtures.api_client import ApiClient, client_with_role
 from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.dns_server import DnsServer
-from fixtures.oidc_provider import MODULES
+from fixtures.providers.oidc_provider import MODULES
 from fixtures.organisation import ALICE, BOB, OrganisationCase
 from fixtures.posthorn_node import await_log, wait_until
 from fixtures.run_tests import long_test

@@ -17,7 +17,7 @@ from fixtures import mail_clients
 from fixtures.authority import openssl
 from fixtures.directory_case import ACCEPTED, ALICE, ANN, BOB, LATER, SECONDS, WRONG, DirectoryCase, log_in, outcome_of, send, table
 from fixtures.ldap_server import LdapServer, person
-from fixtures.oidc_provider import MODULES, OidcProvider
+from fixtures.providers.oidc_provider import MODULES, OidcProvider
 from fixtures.peer_server import unrelated_ca_file
 from fixtures.posthorn_node import await_log, message, wait_until
 from fixtures.run_tests import run_tests

@@ -18,7 +18,7 @@ from fixtures.api_client import ApiClient, client_with_role
 from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.directory_case import table
-from fixtures.oidc_provider import OidcProvider
+from fixtures.providers.oidc_provider import OidcProvider
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import await_log, wait_until
 
