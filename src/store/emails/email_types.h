@@ -134,13 +134,16 @@ constexpr auto LastOf(LogDetail /*any*/) {
 
 // Takes new numbers although no message or mailbox changes.
 struct LogAdvance {
-  static constexpr std::size_t kEmailsMax = 1000;
+  static constexpr std::size_t kObjectsMax = 1000;  // In each list.
 
   std::optional<LogState> expected{};  // Compare-and-advance, for ifInState: only if the log is still at this state.
   std::vector<FolderId> folders{};     // They get a new `last_change`.
-  std::vector<EmailId> emails{};       // They count as changed, in all their mailboxes. Unknown ones are passed over.
+  std::vector<FolderId> renumbered_folders{};  // They get a new `changed`.
+  std::vector<EmailId> emails{};  // They count as changed, in all their mailboxes. Unknown ones are passed over.
 
-  friend auto Fields(base::Of<LogAdvance> auto& v) { return std::tie(v.expected, v.folders, v.emails); }
+  friend auto Fields(base::Of<LogAdvance> auto& v) {
+    return std::tie(v.expected, v.folders, v.renumbered_folders, v.emails);
+  }
 };
 
 // The ids of one message of a mailbox.

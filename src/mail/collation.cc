@@ -1,4 +1,4 @@
-#include "imap/sort/collation.h"
+#include "mail/collation.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -11,7 +11,7 @@
 #include "base/check.h"
 #include "base/text.h"
 
-namespace imap {
+namespace mail {
 namespace {
 
 std::string WithSingleSpaces(std::string text) {
@@ -119,4 +119,4 @@ BaseSubject BaseSubjectOf(std::string_view subject) {
   }
 }
 
-}  // namespace imap
+}  // namespace mail

@@ -1,10 +1,10 @@
-#include "imap/sort/collation.h"
+#include "mail/collation.h"
 
 #include <tuple>
 
 #include <gtest/gtest.h>
 
-namespace imap {
+namespace mail {
 namespace {
 
 TEST(CollationKey, IgnoresCaseAndHowACharacterIsComposed) {
@@ -38,4 +38,4 @@ TEST(BaseSubject, IsWithoutTheMarksOfRepliesForwardsAndLists) {
 }
 
 }  // namespace
-}  // namespace imap
+}  // namespace mail

@@ -1,10 +1,10 @@
-// How SORT and THREAD compare text. Pure functions of untrusted bytes, in linear time.
+// How text is compared for sorting and for threads. Pure functions of untrusted bytes, in linear time.
 #pragma once
 
 #include <string>
 #include <string_view>
 
-namespace imap {
+namespace mail {
 
 // Maps valid UTF-8 so that comparing the bytes is the collation i;unicode-casemap (RFC 5051).
 std::string CollationKey(std::string_view text);
@@ -17,4 +17,4 @@ struct BaseSubject {
 // The subject without "Re:", "Fwd:" and the tags of mailing lists (RFC 5256 §2.1). `subject` is decoded, valid UTF-8.
 BaseSubject BaseSubjectOf(std::string_view subject);
 
-}  // namespace imap
+}  // namespace mail
