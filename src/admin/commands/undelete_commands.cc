@@ -23,6 +23,7 @@
 #include "mail/header.h"
 #include "mail/text.h"
 #include "retention/undeleter.h"
+#include "store/deleted/replaced_drafts.h"
 #include "store/names.h"
 #include "store/withdrawn_folder.h"
 
@@ -164,6 +165,29 @@ async::Task<Result<json::object>> CarryOut(retention::Undeleter* undeleter, rete
   co_return answer;
 }
 
+// Autosaved versions of drafts do not count for the limit, so that they cannot fill a page.
+async::Task<Result<store::DeletedPage>> ListWithoutReplacedDrafts(gateway::Client* mail, store::AccountId account,
+                                                                  store::DeletedQuery query) {
+  const std::uint32_t limit = std::exchange(query.limit, kDeletedPerPageMax);
+  ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await mail->ListDeleted(account, std::move(query)));
+  store::ReplacedDrafts drafts;
+  for (store::DeletedItem& item : std::exchange(page.items, {})) {
+    if (drafts.IsReplaced(item)) continue;
+    if (page.items.size() == limit) {
+      page.next = item.number + 1;
+      break;
+    }
+    page.items.push_back(std::move(item));
+  }
+  co_return page;
+}
+
+// Some clients expunge the old versions of a draft together, long after they saved them. `seen` gathers Message-IDs.
+bool IsOlderVersion(const store::DeletedItem& item, std::string_view fields, std::set<std::string>* seen) {
+  std::string id = store::IsDeletedDraft(item) ? DecodedField(fields, "Message-ID") : std::string();
+  return !id.empty() && !seen->insert(std::move(id)).second;
+}
+
 // A page has the matches among `limit` items, so it may be empty although more follow.
 Answer ListDeleted(const NodeParts* parts, op::UndeleteList request) {
   ASSIGN_OR_CO_RETURN(store::DeletedQuery query, DeletedSince(request.folder, request.since));
@@ -175,7 +199,11 @@ Answer ListDeleted(const NodeParts* parts, op::UndeleteList request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
   query.since = std::max(query.since, shown.since);
-  ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await parts->mail->ListDeleted(account.id, std::move(query)));
+  // Who names a folder, or searches, gets every version of a draft.
+  const bool lists_all = !(request.folder + request.from + request.subject + request.text).empty();
+  ASSIGN_OR_CO_RETURN(store::DeletedPage page,
+                      co_await (lists_all ? parts->mail->ListDeleted(account.id, query)
+                                          : ListWithoutReplacedDrafts(parts->mail, account.id, query)));
   page.total = shown.total.value_or(page.total);
   shown.RemoveHidden(&page.items);
   if (request.only_folders)
@@ -188,7 +216,9 @@ Answer ListDeleted(const NodeParts* parts, op::UndeleteList request) {
   const mail::TextSearch sought_subject(request.subject);
   const mail::TextSearch sought_text(request.text);
   json::array rows;
+  std::set<std::string> draft_ids;
   for (std::size_t i = 0; i < page.items.size(); ++i) {
+    if (!lists_all && IsOlderVersion(page.items[i], fields.at(i), &draft_ids)) continue;
     const auto has = [&](const mail::TextSearch& sought, std::string_view name) {
       return sought.size_bytes() == 0 || sought.Matches(DecodedField(fields.at(i), name));
     };
