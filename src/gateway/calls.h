@@ -14,6 +14,7 @@
 #include "async/given.h"
 #include "gateway/host.h"
 #include "store/account_admin.h"
+#include "store/blobs/blobs.h"
 #include "store/deleted/deleted_mail.h"
 #include "store/mail_store.h"
 #include "store/sharing/shared_mail.h"
@@ -92,6 +93,8 @@ struct Call<method, nature, cache, version, repeat> {
       return MakeAt(store->deleted(), arguments, is_repeat);
     } else if constexpr (std::is_same_v<Part, store::AccountAdmin>) {
       return MakeAt(store->admin(), arguments, is_repeat);
+    } else if constexpr (std::is_same_v<Part, store::Blobs>) {
+      return MakeAt(store->blobs(), arguments, is_repeat);
     } else if constexpr (std::is_same_v<Part, store::SharedMail>) {
       return MakeAt(store->shared(), arguments, is_repeat);
     } else {
@@ -250,7 +253,13 @@ struct Commit : Call<&SharedMail::Commit, kChangesAgain, kInvalidates, 4> {};
 struct WaitForChange : Call<&SharedMail::WaitForChange, kWaits, kKeeps, 5> {
   static async::Task<Answer> Fallback(Router* router, Arguments arguments);
 };
+struct ExpungeCopies : Call<&SharedMail::ExpungeCopies, kChangesAgain, kInvalidates, 5> {};
 }  // namespace shared
+
+struct PutBlob : Call<&store::Blobs::Put, kChanges, kKeeps, 5> {};
+struct SizeOfBlob : Call<&store::Blobs::SizeOf, kReads, kKeeps, 5> {};
+struct ReadBlob : Call<&store::Blobs::Read, kReads, kKeeps, 5> {};
+struct RemoveBlob : Call<&store::Blobs::Remove, kChanges, kKeeps, 5> {};
 
 struct Enqueue : Call<&QueueHost::Enqueue, kChangesAgain, kKeeps, 3> {
   static constexpr bool kNeedsSiteQueue = true;
@@ -275,21 +284,20 @@ struct CloseSiteAnswers : Call<&QueueHost::CloseSiteAnswers, kChanges, kKeeps, 4
 struct ChangeQuarantined : Call<&QueueHost::ChangeQuarantined, kChanges, kKeeps, 4> {};
 
 // A call's number is its place here, from 1: never put one between others.
-using All =
-    std::tuple<FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys,
-               SetQuota, RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox,
-               FindMailboxWithUids, MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox,
-               MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
-               Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
-               ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
-               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient, GetValue,
-               ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates, ListDeleted, ReadDeletedFields,
-               RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create, shared::Delete,
-               shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
-               shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
-               shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts,
-               ListValuePage, SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers,
-               ChangeQuarantined, shared::WaitForChange>;
+using All = std::tuple<
+    FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys, SetQuota,
+    RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox, FindMailboxWithUids,
+    MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox, MakeSpecialMailboxes, Subscribe,
+    ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage, Append, StoreFlags, StoreFlagsIf, Expunge,
+    Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import, ImportFlags, SetUids, FindOrigins, Enqueue, Sift,
+    EnqueueInto, OpenQueueAnswers, CloseQueueAnswers, ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued,
+    EndPause, FindRecipient, GetValue, ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates,
+    ListDeleted, ReadDeletedFields, RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create,
+    shared::Delete, shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
+    shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
+    shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts, ListValuePage,
+    SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined,
+    shared::WaitForChange, PutBlob, SizeOfBlob, ReadBlob, RemoveBlob, shared::ExpungeCopies>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

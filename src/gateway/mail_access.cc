@@ -158,6 +158,10 @@ Task<Result<MailboxAccess::Uids>> MailboxAccess::Expunge(Uids uids, bool only_de
   return client()->Ask<call::shared::Expunge>(id_, user(), std::move(uids), only_deleted);
 }
 
+Task<Result<MailboxAccess::Uids>> MailboxAccess::ExpungeCopies(Uids uids, store::KeptCopies kept) const {
+  return client()->Ask<call::shared::ExpungeCopies>(id_, user(), std::move(uids), std::move(kept));
+}
+
 Task<Result<std::uint32_t>> MailboxAccess::Stage(store::StagedMessage message, replog::Body body) const {
   return client()->Ask<call::shared::Stage>(id_, user(), std::move(message), std::move(body));
 }

@@ -77,6 +77,7 @@ class MailboxAccess {
                                                                  std::shared_ptr<const mail::TextFilter> texts) const;
   async::Task<base::Result<store::FlagsStored>> StoreFlags(Uids uids, store::FlagsUpdate update) const;
   async::Task<base::Result<Uids>> Expunge(Uids uids, bool only_deleted) const;
+  async::Task<base::Result<Uids>> ExpungeCopies(Uids uids, store::KeptCopies kept) const;
   async::Task<base::Result<std::uint32_t>> Stage(store::StagedMessage message, replog::Body body) const;
   async::Task<base::Result<store::Copied>> Commit(Uids numbers) const;
   // Into any mailbox of the same user. `uids` ascend. Between accounts see CopyBetweenAccounts.

@@ -18,6 +18,15 @@ Task<Result<Destination>> Destination::Open(Mailboxes* user, std::string name) {
   co_return Destination(user, std::move(found));
 }
 
+Result<Destination> Destination::Into(Folder folder) {
+  RETURN_IF_ERROR(folder.Require(store::right::kInsert));
+  FoundFolder found{std::move(folder), {}};
+  found.listing.mailbox.id = found.folder.id();
+  found.listing.mailbox.name = found.folder.name_;
+  Mailboxes* const user = found.folder.user_;
+  return Destination(user, std::move(found));
+}
+
 Task<bool> Destination::FindAgain() {
   if (!user_->fence_.TakeWrongGuess()) co_return false;
   Result<FoundFolder> found = co_await user_->Find(folder().name_, store::MailboxDetail::kName);
@@ -32,10 +41,7 @@ Result<> Destination::Admit(std::uint64_t size_bytes) const {
   const gateway::Client& client = user_->client_;
   if (staged_.size() == kUploadsMax)
     return Error(Errc::kLimit, fmt::format("at most {} messages can be added at once", kUploadsMax));
-  const Result<> admitted = client.Admit(mffs::Stream::kMailbox, size_bytes);
-  // During a failover a node takes no mail, but the folder's next leader will, and the upload waits for it.
-  const bool leader_decides = !admitted && admitted.error().code() == Errc::kReadOnly && client.MayBeInCluster();
-  if (!admitted && !leader_decides) return admitted;
+  RETURN_IF_ERROR(user_->AdmitUpload(mffs::Stream::kMailbox, size_bytes));
   if (!client.HasRoom(folder().owner(), usage_.bytes + size_bytes))
     return Error(Errc::kDenied, "no space for the message");
   return {};

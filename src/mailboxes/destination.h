@@ -22,6 +22,8 @@ class Destination {
  public:
   // Errors: kNotFound, kDenied (the user lacks the right to insert).
   static async::Task<base::Result<Destination>> Open(Mailboxes* user, std::string name);
+  // For a folder that has been found already. Errors: kDenied.
+  static base::Result<Destination> Into(Folder folder);
 
   const Folder& folder() const { return found_.folder; }
 

@@ -59,6 +59,7 @@ class Folder : private gateway::MailboxAccess {
   // What the owner marks as junk, answers or reads trains the spam filter.
   async::Task<base::Result<store::FlagsStored>> StoreFlags(Uids uids, store::FlagsUpdate update) const;
   using MailboxAccess::Expunge;
+  using MailboxAccess::ExpungeCopies;
 
   // ---- In a cluster ----
   // No other node can have changed it.

@@ -207,6 +207,13 @@ Task<Result<Quota>> Mailboxes::ReadQuota() {
   co_return Quota{account.usage, store::LimitsOf(account.own_quota, client_.quota_rule().limits)};
 }
 
+Result<> Mailboxes::AdmitUpload(mffs::Stream stream, std::uint64_t size_bytes) const {
+  const Result<> admitted = client_.Admit(stream, size_bytes);
+  // During a failover a node takes no mail, but the partition's next leader will, and the upload waits for it.
+  const bool leader_decides = !admitted && admitted.error().code() == Errc::kReadOnly && client_.MayBeInCluster();
+  return leader_decides ? Result<>() : admitted;
+}
+
 Task<Result<std::optional<MailboxMetadata>>> Mailboxes::ReadMetadata(std::uint32_t uid_validity) {
   return gateway::ReadRecord<MailboxMetadata>(&client_, actor_.account, std::to_string(uid_validity));
 }

@@ -86,6 +86,7 @@ class Mailboxes {
  private:
   friend class Destination;
   friend class Folder;
+  friend class Uploads;
 
   // What a name stands for. The folder need not exist.
   struct Location {
@@ -103,6 +104,8 @@ class Mailboxes {
   async::Task<base::Result<FoundFolder>> FindToChange(std::string name);
   async::Task<std::optional<store::Mailbox>> GuessOwn(std::string name);
   async::Task<base::Result<store::MailboxId>> DeleteOnce(std::string name);
+  // Whether the volume has space for bytes that the user is about to send.
+  base::Result<> AdmitUpload(mffs::Stream stream, std::uint64_t size_bytes) const;
   async::Task<void> RenameReservedTree(std::string root, const std::vector<store::Mailbox>* own);
 
   const Services* services_;

@@ -17,6 +17,8 @@ constexpr std::chrono::minutes kExpireEvery{10};
 constexpr std::chrono::seconds kRoomEvery{1};
 // The time since the oldest deletion is given up in so many steps, each through all partitions.
 constexpr int kRoomSteps = 16;
+// Looking for replaced drafts reads every deleted item.
+constexpr std::uint64_t kRoundsBetweenThinning = 60;
 
 }  // namespace
 
@@ -41,6 +43,7 @@ async::Task<void> DeletedExpiry::Run() {
 
 async::Task<void> DeletedExpiry::Tend() {
   if (const std::uint64_t bytes = world_.deleted->BytesToFree(); bytes > 0 && world_.clock->SteadyNow() >= next_room_) {
+    if (rounds_short_ % kRoundsBetweenThinning == 0) co_await RemoveDispensable();
     // What earlier removals left in shared chunks may be room enough. If the sweep fails, new mail still goes first.
     base::Ignore(co_await world_.log->chunks().SweepNow());
     co_await MakeRoom(world_.deleted->BytesToFree());
@@ -69,6 +72,22 @@ async::Task<void> DeletedExpiry::ExpireOld() {
     const base::Result<store::Usage> removed = co_await world_.deleted->Forget(partition, before, UINT64_MAX);
     if (removed) kept_ -= *removed;
   }
+  if (blob_bytes_ == 0) co_return;
+  for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
+    // What fails now is due again in the next round.
+    if (world_.log->Leads(partition))
+      base::Ignore(co_await world_.blobs->ExpireUploads(partition, store::kUploadsKept));
+  }
+}
+
+// What fails here is only left to MakeRoom().
+async::Task<void> DeletedExpiry::RemoveDispensable() {
+  for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
+    if (!world_.log->Leads(partition)) continue;
+    base::Ignore(co_await world_.blobs->ExpireUploads(partition, store::kUploadsKeptAtLeast));
+    base::Ignore(co_await world_.deleted->ForgetReplacedDrafts(partition));
+  }
+  world_.log->WantRoom();
 }
 
 async::Task<void> DeletedExpiry::MakeRoom(std::uint64_t bytes) {
@@ -107,17 +126,20 @@ async::Task<DeletedExpiry::Surveys> DeletedExpiry::Survey() {
     surveys.emplace(partition, *survey);
   }
   kept_ = kept;
-  co_await CountHeld();
+  co_await CountHeldAndBlobs();
   co_return surveys;
 }
 
-async::Task<void> DeletedExpiry::CountHeld() {
+async::Task<void> DeletedExpiry::CountHeldAndBlobs() {
   store::Usage held;
+  std::uint64_t blob_bytes = 0;
   for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
     if (!world_.has_replica(partition)) continue;
     held += (co_await world_.deleted->SurveyHeld(partition)).value_or(store::DeletedSurvey()).total;
+    blob_bytes += (co_await world_.blobs->CountBytes(partition)).value_or(0);
   }
   held_ = held;
+  blob_bytes_ = blob_bytes;
 }
 
 async::Task<store::Usage> DeletedExpiry::Forget(replog::PartitionId partition, base::WallTime before,

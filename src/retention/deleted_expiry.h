@@ -1,4 +1,4 @@
-// DeletedExpiry: removes deleted mail for good when its time is over, or when the volume needs its space.
+// DeletedExpiry: removes deleted mail and uploads when their time is over, or when the volume needs their space.
 // docs/design/storage.md, "Undelete"
 #pragma once
 
@@ -11,6 +11,7 @@
 #include "async/task_group.h"
 #include "base/clock.h"
 #include "gateway/client.h"
+#include "store/blobs/blobs.h"
 #include "store/deleted/deleted_mail.h"
 
 namespace retention {
@@ -27,6 +28,7 @@ class DeletedExpiry {
     replog::Log* log = nullptr;
     store::DeletedMail* deleted = nullptr;
     gateway::Client* mail = nullptr;
+    store::Blobs* blobs = nullptr;
     std::function<bool(replog::PartitionId)> has_replica;
   };
 
@@ -43,7 +45,8 @@ class DeletedExpiry {
   // In this node's replicas, as of the last round: what may expire, and what holds keep.
   const store::Usage& kept() const { return kept_; }
   const store::Usage& held() const { return held_; }
-  // Brings both up to date.
+  std::uint64_t blob_bytes() const { return blob_bytes_; }
+  // Brings them up to date.
   async::Task<void> Count() { co_await Survey(); }
   // Whether the volume is short of space, and only holds keep deleted mail from making room.
   bool AreHoldsInTheWay() const { return rounds_short_ > 1 && held_.bytes > 0; }
@@ -55,12 +58,14 @@ class DeletedExpiry {
 
   async::Task<void> Run();
   async::Task<void> ExpireOld();
+  // What goes before any other deleted mail does.
+  async::Task<void> RemoveDispensable();
   async::Task<void> MakeRoom(std::uint64_t bytes);
   // Warns once if making room does not end the shortage.
   void TellIfShort();
   // Of the replicas that have deleted items which are not held.
   async::Task<Surveys> Survey();
-  async::Task<void> CountHeld();
+  async::Task<void> CountHeldAndBlobs();
   async::Task<store::Usage> Forget(replog::PartitionId partition, base::WallTime before, std::uint64_t bytes_max);
 
   World world_;
@@ -70,6 +75,7 @@ class DeletedExpiry {
   std::uint64_t rounds_short_ = 0;
   store::Usage kept_;
   store::Usage held_;
+  std::uint64_t blob_bytes_ = 0;
   std::uint64_t removed_for_space_ = 0;
   async::TaskGroup tasks_;
 };

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "gateway/blob_access.h"
 #include "retention/deleted_expiry.h"
 #include "retention/folder_expiry.h"
 #include "store/testing.h"
@@ -45,7 +46,7 @@ class Expiry : public testing::Test {
   FolderExpiry folders_{{node_.executor(), &node_.clock(), &node_.log(), &node_.store(), &mail_,
                          [this](history::Arrival arrival) { removed_.push_back(std::move(arrival)); }}};
   DeletedExpiry deleted_{{node_.executor(), &node_.clock(), &node_.log(), node_.store().deleted(), &mail_,
-                          [](replog::PartitionId) { return true; }}};
+                          node_.store().blobs(), [](replog::PartitionId) { return true; }}};
 };
 
 TEST_F(Expiry, MailGoesAfterItsDaysInTheFolderAndCanBeUndeletedForAWhile) {
@@ -90,6 +91,38 @@ TEST_F(Expiry, TheOldestDeletedMailYieldsToNewMail) {
   const store::DeletedPage left = Deleted();
   EXPECT_THAT(left.total.mails, testing::AllOf(testing::Ge(12u), testing::Lt(16u)));
   EXPECT_EQ(left.items.back().number, deleted_.removed_for_space() + 1);
+}
+
+TEST_F(Expiry, ReplacedDraftsYieldBeforeOlderDeletedMail) {
+  const std::string large(1u << 20, 'x');
+  node_.Do(node_.store().Expunge(Find("INBOX"), {Append("INBOX", large)}, false));
+  for (std::uint32_t version = 1; version <= 16; ++version) {
+    node_.clock().Advance(std::chrono::seconds(5));
+    node_.Do(node_.store().Append(Find("Drafts"), {}, node_.clock().WallNow(), node_.MakeBody(large)));
+    if (version > 1) node_.Do(node_.store().Expunge(Find("Drafts"), {version - 1}, false));
+  }
+  Pass(hours(6));
+  ASSERT_EQ(Deleted().total.mails, 16u);
+  while (node_.store().deleted()->BytesToFree() == 0) Append("INBOX", large);
+  Pass(hours(6));
+  const auto place = [](std::string folder, std::uint32_t uid) {
+    return testing::AllOf(testing::Field(&store::DeletedItem::mailbox_name, std::move(folder)),
+                          testing::Field(&store::DeletedItem::uid, uid));
+  };
+  EXPECT_THAT(Deleted().items, ElementsAre(place("Drafts", 15), place("INBOX", 1)));
+}
+
+TEST_F(Expiry, AnUploadGoesAfterADayAndOutgoingMailStays) {
+  const gateway::BlobAccess uploads(&mail_, alice_, store::BlobUse::kUpload);
+  const gateway::BlobAccess outgoing(&mail_, alice_, store::BlobUse::kOutgoing);
+  node_.Do(uploads.Put(1, node_.MakeBody("upload")));
+  node_.Do(outgoing.Put(1, node_.MakeBody("mail")));
+  Pass(hours(24));
+  EXPECT_EQ(node_.Do(uploads.Read(1, 2, 100)), "load");
+  EXPECT_EQ(deleted_.blob_bytes(), 10u);
+  Pass(hours(6));
+  EXPECT_EQ(node_.Run(uploads.SizeOf(1)).error().code(), base::Errc::kNotFound);
+  EXPECT_EQ(node_.Do(outgoing.SizeOf(1)), 4u);
 }
 
 }  // namespace

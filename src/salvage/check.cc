@@ -84,19 +84,22 @@ void CheckBody(CheckJob* job, const BodySource& source, const BodyName& name, co
   job->findings->Add(std::move(finding));
 }
 
-base::Result<> CheckDeletedMail(CheckJob* job, const BodySource& source) {
-  return job->state->mailboxes().VisitDeletedBodies([&](replog::PartitionId partition, const replog::BodyRef& body) {
+// Deleted mail and blobs.
+base::Result<> CheckKeptBodies(CheckJob* job, const BodySource& source) {
+  const auto check = [&](std::string_view what, replog::PartitionId partition, const replog::BodyRef& body) {
     CheckBody(job, source, {.partition = partition, .body = body.id, .size_bytes = body.size_bytes, .places = body},
-              {partition, fmt::format("deleted mail that is kept for undelete (body {:x} of {})", body.id.value(),
-                                      NameOf(partition))});
-  });
+              {partition, fmt::format("{} (body {:x} of {})", what, body.id.value(), NameOf(partition))});
+  };
+  const store::SalvagedIndex& index = job->state->mailboxes();
+  RETURN_IF_ERROR(index.VisitDeletedBodies(std::bind_front(check, "deleted mail that is kept for undelete")));
+  return index.VisitBlobBodies(std::bind_front(check, "an upload, or mail that waits to be sent"));
 }
 
 base::Result<> CheckMailboxes(CheckJob* job, const BodySource& source) {
   job->state->mailboxes().Rewind();
   for (;;) {
     ASSIGN_OR_RETURN(const auto message, job->state->mailboxes().Next());
-    if (!message.has_value()) return CheckDeletedMail(job, source);
+    if (!message.has_value()) return CheckKeptBodies(job, source);
     if (++job->result.mails_in_mailboxes % kMailsBetweenProgress == 0) {
       job->Progress("mails", job->result.mails_in_mailboxes, 0);
     }

@@ -81,8 +81,9 @@ base::Result<std::vector<mffs::OwnedRecord>> MendPlaces(const LogRecords& record
     if (!message.has_value()) break;
     mender.Look(message->partition, message->body_ref);
   }
-  RETURN_IF_ERROR(state->mailboxes().VisitDeletedBodies(
-      [&mender](replog::PartitionId of, const replog::BodyRef& body) { mender.Look(of, body); }));
+  const auto look = [&mender](replog::PartitionId of, const replog::BodyRef& body) { mender.Look(of, body); };
+  RETURN_IF_ERROR(state->mailboxes().VisitDeletedBodies(look));
+  RETURN_IF_ERROR(state->mailboxes().VisitBlobBodies(look));
   replog::PartitionId partition;
   replog::Index after;
   while (const auto next = state->queues().Next(partition, after)) {

@@ -19,6 +19,7 @@
 #include "salvage/mail_json.h"
 #include "salvage/mail_state.h"
 #include "salvage/rescue_folder.h"
+#include "store/log/entries.h"
 
 namespace salvage {
 
@@ -74,6 +75,9 @@ class RescueJob {
     CO_RETURN_IF_ERROR(co_await WriteQueues(&source));
     CO_RETURN_IF_ERROR(WriteSiteValues());
     CO_RETURN_IF_ERROR(WriteAccountValues());
+    // Blobs are no mail.
+    CO_RETURN_IF_ERROR(state_->mailboxes().VisitBlobBodies(
+        [this](replog::PartitionId of, const replog::BodyRef& body) { placed_.push_back(KeyOfBody(of, body.id)); }));
     std::ranges::sort(placed_);
     CO_RETURN_IF_ERROR(co_await WriteOtherEntries(&reader, &source));
     CO_RETURN_IF_ERROR(co_await WriteOtherParts(&source));
@@ -287,7 +291,8 @@ class RescueJob {
     for (const EntryPlace& entry : records_.entries()) {
       const auto fate = state_->FateOf(entry.partition, entry.body);
       const bool lacks_nobody = fate != store::BodyFate::kUndelivered && IsPlaced(entry.partition, entry.body);
-      if (!entry.has_mail || lacks_nobody) continue;
+      const bool is_blob = !IsQueue(entry.partition) && entry.type == std::to_underlying(store::EntryType::kPutBlob);
+      if (!entry.has_mail || is_blob || lacks_nobody) continue;
       // Other places and other epochs of the same entry.
       if (last != nullptr && last->partition == entry.partition && last->index == entry.index) continue;
       last = &entry;

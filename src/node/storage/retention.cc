@@ -45,6 +45,7 @@ Retention::Retention(Node::Parts* parts)
                 .log = parts->log.get(),
                 .deleted = parts->store->deleted(),
                 .mail = parts->mail.get(),
+                .blobs = parts->store->blobs(),
                 .has_replica =
                     [parts](replog::PartitionId partition) {
                       return parts->replicas == nullptr || parts->router->leaders().HasCopy(partition);
@@ -58,6 +59,10 @@ Retention::Retention(Node::Parts* parts)
   parts->metrics.AddCallback("posthorn_legal_hold_bytes",
                              "The part of posthorn_deleted_mail_bytes that legal holds keep from expiring.",
                              [this] { return static_cast<double>(deleted_.held().bytes); });
+  parts->metrics.AddCallback(
+      "posthorn_blob_bytes",
+      "Size of the JMAP uploads and scheduled messages that this node keeps, counted every ten minutes.",
+      [this] { return static_cast<double>(deleted_.blob_bytes()); });
   parts->metrics.AddCounterCallback("posthorn_deleted_mails_removed_early",
                                     "Deleted messages that were removed before their time, for their space.",
                                     [this] { return static_cast<double>(deleted_.removed_for_space()); });

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "base/fields.h"
+#include "mffs/types.h"
 
 namespace store {
 
@@ -26,6 +27,9 @@ inline constexpr std::uint64_t kOutgoingBytesMax = 1u << 30;
 inline constexpr std::chrono::hours kUploadsKept{24};
 // While the volume is short of space (RFC 8620 §6).
 inline constexpr std::chrono::hours kUploadsKeptAtLeast{1};
+
+// Most blobs are removed soon, so they lie apart from long-lived mail.
+inline constexpr mffs::Stream kBlobStream = mffs::Stream::kBrief;
 
 struct NewBlob {
   std::uint64_t id = 0;  // Random, so that a restored account never gives an old id to other bytes.

@@ -29,6 +29,8 @@ class Blobs {
   // Succeeds if there is no such blob, too.
   async::Task<base::Result<>> Remove(AccountId account, BlobUse use, std::uint64_t id);
 
+  // Of all blobs in this node's replica.
+  async::Task<base::Result<std::uint64_t>> CountBytes(replog::PartitionId partition);
   // Removes the partition's uploads that are older than this, by base::AgeOf.
   async::Task<base::Result<>> ExpireUploads(replog::PartitionId partition, std::chrono::hours age);
 

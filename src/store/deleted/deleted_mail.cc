@@ -13,7 +13,6 @@ namespace {
 
 // Enough for the header of nearly every message.
 constexpr std::uint64_t kHeaderReadBytes = 32u << 10;
-constexpr std::uint64_t kDeletedReadBytesMax = 1u << 20;
 // The command that staged a message may still be running, so the message is never dropped sooner than this.
 constexpr std::chrono::minutes kStagedKeptAtLeast{30};
 
@@ -39,7 +38,7 @@ async::Task<base::Result<DeletedPage>> DeletedMail::List(AccountId account, Dele
 
 async::Task<base::Result<std::vector<std::string>>> DeletedMail::ReadListFields(AccountId account,
                                                                                 std::vector<std::uint32_t> numbers) {
-  ASSIGN_OR_CO_RETURN(const std::vector<DeletedBytes> messages,
+  ASSIGN_OR_CO_RETURN(const std::vector<StoredBytes> messages,
                       co_await engine_->Read(PartitionOf(account), [account, numbers](const ReadView& view) {
                         return QueryDeletedBytes(view, account, numbers);
                       }));
@@ -67,22 +66,8 @@ async::Task<base::Result<std::vector<std::string>>> DeletedMail::ReadListFields(
 
 async::Task<base::Result<std::string>> DeletedMail::ReadMessage(AccountId account, std::uint32_t number,
                                                                 std::uint64_t offset, std::uint64_t size) {
-  size = std::min(size, kDeletedReadBytesMax);
-  for (mffs::Location tried;;) {
-    ASSIGN_OR_CO_RETURN(const DeletedBytes message,
-                        co_await engine_->Read(PartitionOf(account), [account, number](const ReadView& view) {
-                          return QueryDeletedMessage(view, account, number);
-                        }));
-    const std::string text = offset < message.prefix.size() ? message.prefix.substr(offset, size) : std::string();
-    const std::uint64_t body_offset = std::max<std::uint64_t>(offset, message.prefix.size()) - message.prefix.size();
-    if (text.size() == size || body_offset >= message.body.size_bytes) co_return text;
-    auto body =
-        co_await engine_->log().ReadOrMendBody(PartitionOf(account), message.body, body_offset, size - text.size());
-    if (body.has_value()) co_return text + *body;
-    // Cleaning may have moved the body since the index was read.
-    if (body.error().code() != base::Errc::kNotFound || message.body.extents.front() == tried) co_return body;
-    tried = message.body.extents.front();
-  }
+  const auto find = [account, number](const ReadView& view) { return QueryDeletedMessage(view, account, number); };
+  return ReadStoredBytes(engine_, PartitionOf(account), find, offset, size);
 }
 
 async::Task<base::Result<Copied>> DeletedMail::Restore(MailboxId mailbox, std::vector<std::uint32_t> numbers) {
@@ -127,6 +112,18 @@ async::Task<base::Result<Usage>> DeletedMail::Forget(replog::PartitionId partiti
     walk = step.second;
   }
   co_return walk.taken;
+}
+
+async::Task<base::Result<>> DeletedMail::ForgetReplacedDrafts(replog::PartitionId partition) {
+  for (const Holds* const holds = engine_->holds();;) {
+    if (holds != nullptr) CO_RETURN_IF_ERROR(co_await holds->AwaitCurrent());
+    ASSIGN_OR_CO_RETURN(const ForgetEntry entry,
+                        co_await engine_->Scan(partition, [partition, holds](const ReadView& view) {
+                          return QueryReplacedDrafts(view, partition, holds);
+                        }));
+    if (entry.items.empty()) co_return base::Result<>();
+    CO_RETURN_IF_ERROR(co_await engine_->Propose(partition, EntryType::kForget, entry));
+  }
 }
 
 async::Task<base::Result<std::vector<std::uint32_t>>> DeletedMail::Expire(MailboxId mailbox,

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/checked_clock.h"
+#include "store/deleted/replaced_drafts.h"
 #include "store/index/account_rows.h"
 #include "store/index/index.h"
 #include "store/names.h"
@@ -87,10 +88,10 @@ base::Result<DeletedPage> QueryDeleted(const ReadView& view, AccountId account, 
   return page;
 }
 
-base::Result<std::vector<DeletedBytes>> QueryDeletedBytes(const ReadView& view, AccountId account,
-                                                          const std::vector<std::uint32_t>& numbers) {
+base::Result<std::vector<StoredBytes>> QueryDeletedBytes(const ReadView& view, AccountId account,
+                                                         const std::vector<std::uint32_t>& numbers) {
   const replog::PartitionId partition = PartitionOf(account);
-  std::vector<DeletedBytes> found;
+  std::vector<StoredBytes> found;
   for (const std::uint32_t number : numbers) {
     ASSIGN_OR_RETURN(auto row, RowOrDefault<DeletedRow>(view, DeletedKey(partition, NumberOf(account)).U32(number)));
     ASSIGN_OR_RETURN(auto body, RowOrDefault<BodyRow>(view, RowKey(partition, RowKind::kBody).U64(row.body)));
@@ -99,9 +100,9 @@ base::Result<std::vector<DeletedBytes>> QueryDeletedBytes(const ReadView& view, 
   return found;
 }
 
-base::Result<DeletedBytes> QueryDeletedMessage(const ReadView& view, AccountId account, std::uint32_t number) {
+base::Result<StoredBytes> QueryDeletedMessage(const ReadView& view, AccountId account, std::uint32_t number) {
   RETURN_IF_ERROR(view.GetRow<DeletedRow>(DeletedKey(PartitionOf(account), NumberOf(account)).U32(number)));
-  ASSIGN_OR_RETURN(std::vector<DeletedBytes> found, QueryDeletedBytes(view, account, {number}));
+  ASSIGN_OR_RETURN(std::vector<StoredBytes> found, QueryDeletedBytes(view, account, {number}));
   return std::move(found.front());
 }
 
@@ -184,6 +185,35 @@ base::Result<ForgetEntry> QueryForgettable(const ReadView& view, replog::Partiti
   }
   RETURN_IF_ERROR(StatusOf(*rows));
   walk->account = 0;
+  return entry;
+}
+
+base::Result<ForgetEntry> QueryReplacedDrafts(const ReadView& view, replog::PartitionId partition, const Holds* holds) {
+  const RowKey prefix(partition, RowKind::kDeleted);
+  const auto rows = view.Iterate();
+  ForgetEntry entry;
+  ReplacedDrafts drafts;
+  DeletedRow row;
+  std::uint32_t account = 0;
+  std::uint32_t taken = 0;
+  bool may_forget = false;
+  rows->SeekForPrev(EndOfPrefix(prefix.text()));
+  for (; rows->Valid() && rows->key().starts_with(prefix.text()) && taken < kPurgeStep; rows->Prev()) {
+    if (const std::uint32_t next = KeyU32(rows->key().ToStringView(), kFieldsOffset); next != account) {
+      account = next;
+      ASSIGN_OR_RETURN(may_forget, HoldFilter{.holds = holds}.Selects(view, MakeId<AccountId>(partition, account)));
+      drafts = {};
+    }
+    if (!may_forget || rows->key().size() == kDeletedNumberOffset) continue;
+    if (!row.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
+    if (!drafts.IsReplaced(row.item)) continue;
+    if (entry.items.empty() || entry.items.back().account != account) entry.items.push_back({account, {}});
+    entry.items.back().numbers.push_back(row.item.number);
+    taken += 1;
+  }
+  RETURN_IF_ERROR(StatusOf(*rows));
+  std::ranges::reverse(entry.items);
+  for (ForgetEntry::Item& item : entry.items) std::ranges::reverse(item.numbers);
   return entry;
 }
 

@@ -8,6 +8,7 @@
 #include "base/result.h"
 #include "store/deleted/deleted_rows.h"
 #include "store/deleted/holds.h"
+#include "store/engine/stored_bytes.h"
 #include "store/index/queries.h"
 #include "store/log/entries.h"
 
@@ -16,16 +17,12 @@ namespace store {
 // Without staged messages. Errors: kNotFound (there is no such account).
 base::Result<DeletedPage> QueryDeleted(const ReadView& view, AccountId account, const DeletedQuery& query);
 
-struct DeletedBytes {
-  std::string prefix;
-  replog::BodyRef body;
-};
 // In the order of `numbers`. Empty for a number that is no message.
-base::Result<std::vector<DeletedBytes>> QueryDeletedBytes(const ReadView& view, AccountId account,
-                                                          const std::vector<std::uint32_t>& numbers);
+base::Result<std::vector<StoredBytes>> QueryDeletedBytes(const ReadView& view, AccountId account,
+                                                         const std::vector<std::uint32_t>& numbers);
 
 // Errors: kNotFound.
-base::Result<DeletedBytes> QueryDeletedMessage(const ReadView& view, AccountId account, std::uint32_t number);
+base::Result<StoredBytes> QueryDeletedMessage(const ReadView& view, AccountId account, std::uint32_t number);
 
 // Selects the accounts that are held, or all others.
 struct HoldFilter {
@@ -57,5 +54,7 @@ struct ForgetWalk {
 // The next items to be forgotten, as many as fit into an entry.
 base::Result<ForgetEntry> QueryForgettable(const ReadView& view, replog::PartitionId partition,
                                            const ForgetLimits& limits, ForgetWalk* walk);
+// The replaced drafts (replaced_drafts.h) of accounts that are not held, as many as fit into an entry.
+base::Result<ForgetEntry> QueryReplacedDrafts(const ReadView& view, replog::PartitionId partition, const Holds* holds);
 
 }  // namespace store

@@ -74,6 +74,8 @@ std::uint32_t MailStore::RowsOf(std::uint8_t type, std::string_view meta) const 
       return MessagesIn<StoreFlagsEntry>(meta);
     case EntryType::kExpunge:
       return 2 * MessagesIn<ExpungeEntry>(meta);
+    case EntryType::kExpungeCopies:
+      return 2 * MessagesIn<ExpungeCopiesEntry>(meta);
     case EntryType::kStoreSharedFlags: {
       StoreSharedFlagsEntry entry;
       return DecodeEntry(meta, entry) ? static_cast<std::uint32_t>(entry.store.change.uids.size()) : 0;
@@ -101,6 +103,8 @@ bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
     case EntryType::kPurge:
     case EntryType::kForget:
     case EntryType::kForgetAddress:
+    case EntryType::kRemoveBlobs:
+    case EntryType::kExpungeCopies:
     case EntryType::kRaiseIds:  // A restored volume does not start without it.
       return true;
     case EntryType::kStoreFlags: {

@@ -150,6 +150,7 @@ bool GoesWithItsAccount(RowKind kind) {
     case RowKind::kMailbox:
     case RowKind::kWarning:
     case RowKind::kAccountValue:
+    case RowKind::kBlob:
       return true;
     case RowKind::kUidValidity:  // It keeps a later account of this address from reusing one.
     case RowKind::kGarbage:

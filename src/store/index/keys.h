@@ -17,6 +17,7 @@ enum class RowKind : char {
   kAddress = 'a',          // address -> account
   kBody = 'B',             // body -> BodyRow
   kDeleted = 'E',          // account, number -> DeletedRow; without a number, DeletedSummaryRow (deleted_rows.h)
+  kBlob = 'F',             // account, use, id -> BlobRow (blobs/blob_rows.h)
   kGarbage = 'G',          // mailbox -> nothing, or KeptMailboxRow: deleted, its messages not yet all purged
   kUidValidity = 'I',      // address -> UidValidityRow; stays when the account is removed
   kSitePiece = 'D',        // put, number -> bytes of a site value (site_values.h)

@@ -6,6 +6,7 @@
 
 #include <rocksdb/db.h>
 
+#include "store/blobs/blob_rows.h"
 #include "store/deleted/deleted_rows.h"
 #include "store/flags.h"
 #include "store/index/account_values.h"
@@ -133,6 +134,8 @@ bool SalvagedIndex::IsSound(std::string_view key, std::string_view value) {
       return key.size() == 9 && Decodes<BodyRow>(value);
     case RowKind::kDeleted:
       return IsDeletedRow(key, value);
+    case RowKind::kBlob:
+      return IsBlobRow(key, value);
     case RowKind::kGarbage:
       return key.size() == 5;
     case RowKind::kUidValidity:
@@ -301,8 +304,7 @@ base::Result<std::optional<SalvagedMessage>> SalvagedIndex::Next() {
   return std::nullopt;
 }
 
-base::Result<> SalvagedIndex::VisitDeletedBodies(
-    const std::function<void(replog::PartitionId, const replog::BodyRef&)>& visit) const {
+base::Result<> SalvagedIndex::VisitDeletedBodies(const BodyVisitor& visit) const {
   const ReadView view(&parts_->index->db());
   ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
   const auto rows = view.Iterate();
@@ -315,6 +317,19 @@ base::Result<> SalvagedIndex::VisitDeletedBodies(
         visit(partition, body->body);
     }
     if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  }
+  return {};
+}
+
+base::Result<> SalvagedIndex::VisitBlobBodies(const BodyVisitor& visit) const {
+  const ReadView view(&parts_->index->db());
+  ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
+  for (const replog::PartitionId partition : partitions) {
+    ASSIGN_OR_RETURN(const auto blobs, ListBlobs(view.Iterate().get(), RowKey(partition, RowKind::kBlob)));
+    for (const ListedBlob& blob : blobs) {
+      if (const auto body = view.GetRow<BodyRow>(RowKey(partition, RowKind::kBody).U64(blob.row.body)))
+        visit(partition, body->body);
+    }
   }
   return {};
 }

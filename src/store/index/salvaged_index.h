@@ -106,9 +106,10 @@ class SalvagedIndex {
   // All messages, mailbox by mailbox, in the order of their UIDs; nothing at the end. Rewind() begins anew.
   void Rewind();
   base::Result<std::optional<SalvagedMessage>> Next();
-  // The bodies of the messages that are kept for undelete, which Next() leaves out.
-  base::Result<> VisitDeletedBodies(
-      const std::function<void(replog::PartitionId, const replog::BodyRef&)>& visit) const;
+  // What Next() leaves out: the bodies of the messages that are kept for undelete, and those of blobs.
+  using BodyVisitor = std::function<void(replog::PartitionId, const replog::BodyRef&)>;
+  base::Result<> VisitDeletedBodies(const BodyVisitor& visit) const;
+  base::Result<> VisitBlobBodies(const BodyVisitor& visit) const;
 
  private:
   struct Parts;

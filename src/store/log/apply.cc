@@ -1,5 +1,6 @@
 #include "store/log/apply.h"
 
+#include "store/blobs/blob_rows.h"
 #include "store/flags.h"
 #include "store/index/account_values.h"
 #include "store/index/message_rows.h"
@@ -131,6 +132,12 @@ base::Result<std::string> Dispatch(Changeset& changes, const replog::EntryView& 
       return DecodeAndApply<SwapCredentialsEntry>(changes, view);
     case EntryType::kRenameAccount:
       return DecodeAndApply<RenameAccountEntry>(changes, view);
+    case EntryType::kPutBlob:
+      return DecodeAndApplyWithBody<PutBlobEntry>(changes, view);
+    case EntryType::kRemoveBlobs:
+      return DecodeAndApply<RemoveBlobsEntry>(changes, view);
+    case EntryType::kExpungeCopies:
+      return DecodeAndApply<ExpungeCopiesEntry>(changes, view);
     case EntryType::kForgetAddress:
       return DecodeAndApply<ForgetAddressEntry>(changes, view);
   }

@@ -51,6 +51,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const StoreSharedFlagsEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RestoreEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ForgetEntry& entry);
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ExpungeCopiesEntry& entry);
 // These take the body over.
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const FileEntry& entry,
                                 const replog::BodyRef& body);

@@ -288,6 +288,18 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   return EncodeUidsResult(gone);
 }
 
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ExpungeCopiesEntry& entry) {
+  const OpenMailbox kept{partition, entry.kept_mailbox, changes.FindMailbox(partition, entry.kept_mailbox)};
+  if (kept.row == nullptr) return NoMailbox();
+  ExpungeEntry expunge{.mailbox = entry.mailbox, .uids = {}, .keep = entry.keep};
+  ReadMessageRow copy;
+  for (std::size_t i = 0; i < entry.uids.size(); ++i) {
+    if (ReadMessage(changes, kept, entry.kept_uids[i], copy) && (copy.row.system & Flags::kDeleted) == 0)
+      expunge.uids.push_back(entry.uids[i]);
+  }
+  return Apply(changes, partition, expunge);
+}
+
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const PurgeEntry& entry) {
   const RowKey garbage = RowKey(partition, RowKind::kGarbage).U32(entry.mailbox);
   const std::optional<std::string> value = changes.Get(garbage);

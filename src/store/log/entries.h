@@ -54,8 +54,11 @@ enum class EntryType : std::uint8_t {
   kSwapCredentials = 32,
   kRenameAccount = 33,
   kForgetAddress = 34,
+  kPutBlob = 35,
+  kRemoveBlobs = 36,
+  kExpungeCopies = 37,
 };
-inline constexpr EntryType kNewestEntryType = EntryType::kForgetAddress;
+inline constexpr EntryType kNewestEntryType = EntryType::kExpungeCopies;
 // The newest. A new version is this and 1, whichever entry it is of: a program stops at what is above its own newest
 // one, and leaves out what it cannot read below that.
 inline constexpr std::uint8_t kEntryVersion = 9;
@@ -353,6 +356,17 @@ struct ExpungeEntry {
   std::uint32_t mailbox = 0;
   bool only_deleted = false;
   std::vector<std::uint32_t> uids;
+  std::optional<EntryKeep> keep{};
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// Expunges each message only if the copy that is to stay is there, and is not marked \Deleted.
+struct ExpungeCopiesEntry {
+  std::uint32_t mailbox = 0;
+  std::vector<std::uint32_t> uids;
+  std::uint32_t kept_mailbox = 0;        // Another one.
+  std::vector<std::uint32_t> kept_uids;  // One for each of `uids`.
   std::optional<EntryKeep> keep{};
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);

@@ -84,6 +84,20 @@ bool RestoreEntry::Read(base::Decoder& in) {
   return std::ranges::adjacent_find(sorted) == sorted.end();
 }
 
+void ExpungeCopiesEntry::Write(base::Encoder& out) const {
+  out.Varint(mailbox);
+  EncodeUids(uids, out);
+  out.Varint(kept_mailbox);
+  for (const std::uint32_t uid : kept_uids) out.Varint(uid);
+}
+
+bool ExpungeCopiesEntry::Read(base::Decoder& in) {
+  if (!ReadU32(in, mailbox) || !DecodeUids(in, kUidsPerEntryMax, uids) || !ReadU32(in, kept_mailbox)) return false;
+  kept_uids.resize(uids.size());
+  return kept_mailbox != mailbox &&
+         std::ranges::all_of(kept_uids, [&in](std::uint32_t& uid) { return ReadU32(in, uid); });
+}
+
 void ForgetEntry::Write(base::Encoder& out) const {
   out.Varint(items.size());
   for (const Item& item : items) {

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/check.h"
+#include "store/blobs/blob_rows.h"
 #include "store/deleted/deleted_rows.h"
 #include "store/index/account_values.h"
 #include "store/index/rows.h"
@@ -48,7 +49,7 @@ void TryWatermark(std::string_view text) {
 }
 
 // The first byte of an input says which: new ones go last, so that the corpus keeps its meaning.
-constexpr std::array<void (*)(std::string_view), 50> kTries = {TryEntry<store::CreateAccountEntry>,
+constexpr std::array<void (*)(std::string_view), 54> kTries = {TryEntry<store::CreateAccountEntry>,
                                                                TryEntry<store::SetPasswordEntry>,
                                                                TryEntry<store::RemoveAccountEntry>,
                                                                TryEntry<store::DeliverEntry>,
@@ -97,7 +98,11 @@ constexpr std::array<void (*)(std::string_view), 50> kTries = {TryEntry<store::C
                                                                TryRow<store::KeptMailboxRow>,
                                                                TryEntry<store::SwapCredentialsEntry>,
                                                                TryEntry<store::RenameAccountEntry>,
-                                                               TryEntry<store::ForgetAddressEntry>};
+                                                               TryEntry<store::ForgetAddressEntry>,
+                                                               TryEntry<store::PutBlobEntry>,
+                                                               TryEntry<store::RemoveBlobsEntry>,
+                                                               TryRow<store::BlobRow>,
+                                                               TryEntry<store::ExpungeCopiesEntry>};
 
 }  // namespace
 

@@ -67,6 +67,10 @@ bool GapReplay::ApplyKnown(Changeset& changes, const replog::EntryView& view) {
       return ApplyAs<StoreSharedFlagsEntry>(changes, view);
     case EntryType::kStage:
       return ApplyAs<StageEntry>(changes, view);
+    // Blobs are no mail, and a lost entry may have removed the copies that were to stay.
+    case EntryType::kPutBlob:
+    case EntryType::kRemoveBlobs:
+    case EntryType::kExpungeCopies:
     // These name deleted mail by numbers, which the lost entries may have given to other mail.
     case EntryType::kRestore:
     case EntryType::kForget:

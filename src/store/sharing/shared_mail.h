@@ -49,6 +49,13 @@ struct FlagsUpdate {
   friend auto Fields(base::Of<FlagsUpdate> auto& v) { return std::tie(v.change, v.flags, v.unchanged_since); }
 };
 
+// For each of some messages, the UID of a copy in another mailbox of the account.
+struct KeptCopies {
+  MailboxId mailbox;
+  std::vector<std::uint32_t> uids;
+  friend auto Fields(base::Of<KeptCopies> auto& v) { return std::tie(v.mailbox, v.uids); }
+};
+
 struct RightsUpdate {
   std::string user;  // A canonical address, or kAnyone.
   FlagsChange change = FlagsChange::kReplace;
@@ -100,6 +107,9 @@ class SharedMail {
   // Changes the flags that the user may change, and is refused only if there is none among them (RFC 4314 §4).
   Answer<FlagsStored> StoreFlags(MailboxId mailbox, std::string user, Uids uids, FlagsUpdate update);
   Answer<Uids> Expunge(MailboxId mailbox, std::string user, Uids uids, bool only_deleted);
+  // Expunges those of `uids`, which ascend, whose kept copy is there without \Deleted when the entry is applied. So it
+  // never removes the last copy of a message. It also serves the owner.
+  Answer<Uids> ExpungeCopies(MailboxId mailbox, std::string user, Uids uids, KeptCopies kept);
   // Within one account. The copies keep all flags, so the user needs the rights to set them all.
   Answer<Copied> Copy(MailboxId from, std::string user, Uids uids, MailboxId to, bool is_move);
 

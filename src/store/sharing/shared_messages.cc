@@ -125,6 +125,27 @@ SharedMail::Answer<SharedMail::Uids> SharedMail::Expunge(MailboxId mailbox, std:
   co_return co_await store_->Expunge(mailbox, std::move(uids), only_deleted);
 }
 
+SharedMail::Answer<SharedMail::Uids> SharedMail::ExpungeCopies(MailboxId mailbox, std::string user, Uids uids,
+                                                               KeptCopies kept) {
+  const replog::PartitionId partition = PartitionOf(mailbox);
+  if (PartitionOf(kept.mailbox) != partition || kept.uids.size() != uids.size() || SortedOnce(uids) != uids)
+    co_return base::Error(base::Errc::kInvalid, "the copies do not match the messages");
+  CO_RETURN_IF_ERROR(co_await Require(kept.mailbox, user, right::kRead));
+  CO_RETURN_IF_ERROR(co_await Require(mailbox, user, right::kRead | right::kExpunge | right::kDeleteMessage));
+  std::optional<EntryKeep> keep = engine_->KeepOfNow(partition);
+  if (!keep.has_value()) keep = co_await engine_->KeepIfHeld(mailbox);
+  Uids gone;
+  for (std::size_t at = 0; at < uids.size(); at += kChangedAtOnce) {
+    const ExpungeCopiesEntry entry{NumberOf(mailbox), OneEntry(uids, at), NumberOf(kept.mailbox),
+                                   OneEntry(kept.uids, at), keep};
+    ASSIGN_OR_CO_RETURN(const std::string applied,
+                        co_await engine_->Propose(partition, EntryType::kExpungeCopies, entry));
+    ASSIGN_OR_CO_RETURN(const Uids part, DecodeUidsResult(applied));
+    gone.insert(gone.end(), part.begin(), part.end());
+  }
+  co_return gone;
+}
+
 SharedMail::Answer<Copied> SharedMail::Copy(MailboxId from, std::string user, Uids uids, MailboxId to, bool is_move) {
   if (PartitionOf(from) != PartitionOf(to))
     co_return base::Error(base::Errc::kInvalid, "the mailboxes lie in two partitions");

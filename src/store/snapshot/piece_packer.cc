@@ -16,7 +16,7 @@ bool PiecePacker::Add(std::string_view key, std::string_view value) {
     return false;
   }
   if (key.starts_with(static_cast<char>(RowKind::kAccountValue)) ||
-      key.starts_with(static_cast<char>(RowKind::kDeleted))) {
+      key.starts_with(static_cast<char>(RowKind::kDeleted)) || key.starts_with(static_cast<char>(RowKind::kBlob))) {
     piece_.front() = kSnapshotVersionWithValues;
   }
   out.Text(key);
