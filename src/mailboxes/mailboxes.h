@@ -86,6 +86,7 @@ class Mailboxes {
  private:
   friend class Destination;
   friend class Folder;
+  friend class Snoozes;
   friend class Uploads;
 
   // What a name stands for. The folder need not exist.
