@@ -18,6 +18,18 @@ namespace {
 
 // By PolicyLevel, from kSite on.
 constexpr std::array kRowsOfChain{&PolicyChain::site, &PolicyChain::domain, &PolicyChain::account};
+// In the order of auth::kMailServices.
+constexpr std::array kSettingsOfServices{Setting::kImap, Setting::kPop3, Setting::kSmtp, Setting::kSieve,
+                                         Setting::kJmap};
+
+// JMAP both reads and sends mail, so a row that forbids either and does not mention JMAP forbids it too.
+const PolicyEntry* FindWithImplied(const PolicyRow& row, Setting setting) {
+  static constexpr PolicyEntry kNoJmap{.setting = std::to_underlying(Setting::kJmap), .value = 1};
+  const PolicyEntry* const own = row.Find(setting);
+  if (own != nullptr || setting != Setting::kJmap) return own;
+  const auto forbids = [&row](Setting other) { return row.Find(other) != nullptr && row.Find(other)->value != 0; };
+  return forbids(Setting::kImap) || forbids(Setting::kSmtp) ? &kNoJmap : nullptr;
+}
 
 }  // namespace
 
@@ -30,7 +42,7 @@ std::array<Setting, kSettingCount> AllSettings() {
 std::uint8_t Policy::AllowedServices() const {
   std::uint8_t services = 0;
   for (std::size_t i = 0; i < auth::kMailServices.size(); ++i) {
-    if (values.at(std::to_underlying(Setting::kImap) + i) == 0) services |= auth::BitOf(static_cast<auth::Service>(i));
+    if (!IsOn(kSettingsOfServices.at(i))) services |= auth::BitOf(auth::kMailServices.at(i));
   }
   return services;
 }
@@ -61,7 +73,7 @@ PolicyChain::Resolved PolicyChain::Resolve(Setting setting, PolicyLevel level) c
   Resolved resolved{.value = configured[setting], .loosest = configured[setting]};
   PolicyLevel source_of_loosest = PolicyLevel::kConfiguration;
   for (const PolicyLevel at : {PolicyLevel::kSite, PolicyLevel::kDomain, PolicyLevel::kAccount}) {
-    const PolicyEntry* const entry = at <= level ? RowOf(at).Find(setting) : nullptr;
+    const PolicyEntry* const entry = at <= level ? FindWithImplied(RowOf(at), setting) : nullptr;
     if (entry == nullptr) continue;
     const bool counts = entry->is_exception || !IsLooser(setting, entry->value, resolved.loosest);
     resolved.value = counts ? entry->value : resolved.loosest;

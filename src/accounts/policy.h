@@ -27,14 +27,15 @@ enum class Setting : std::uint8_t {
   kNotices = 5,
   kForwarding = 6,
   kFromCheck = 7,
-  kImap = 8,  // These four are in the order of auth::Service.
+  kImap = 8,
   kPop3 = 9,
   kSmtp = 10,
   kSieve = 11,
   kMailsPerHour = 12,
   kRecipientsPerHour = 13,
+  kJmap = 14,
 };
-inline constexpr std::size_t kSettingCount = 14;
+inline constexpr std::size_t kSettingCount = 15;
 std::array<Setting, kSettingCount> AllSettings();
 
 // Whose mail clients need app passwords. From kAdministrators on, those accounts must also have a second factor.

@@ -33,7 +33,8 @@ std::string WithChecksum(std::string letters) {
 }  // namespace
 
 std::string_view ToString(Service service) {
-  return service == Service::kApi ? "api" : kMailServices.at(static_cast<std::size_t>(service));
+  constexpr std::array<std::string_view, 6> kNames{"imap", "pop3", "smtp", "sieve", "api", "jmap"};
+  return kNames.at(std::to_underlying(service));
 }
 
 std::string AppPassword::SessionKey() const {

@@ -15,15 +15,20 @@
 namespace auth {
 
 // What a client logs in to. On disk as a bit of AppPassword::services: never renumber.
-enum class Service : std::uint8_t { kImap = 0, kPop3 = 1, kSmtp = 2, kSieve = 3, kApi = 4 };
-// By Service. No app password opens the API, where it could make itself another one.
-inline constexpr std::array<std::string_view, 4> kMailServices = {"imap", "pop3", "smtp", "sieve"};
-inline constexpr std::uint8_t kAllMailServices = (1u << kMailServices.size()) - 1;
+enum class Service : std::uint8_t { kImap = 0, kPop3 = 1, kSmtp = 2, kSieve = 3, kApi = 4, kJmap = 5 };
+// No app password opens the API, where it could make itself another one.
+inline constexpr std::array kMailServices{Service::kImap, Service::kPop3, Service::kSmtp, Service::kSieve,
+                                          Service::kJmap};
 
 std::string_view ToString(Service service);
 constexpr std::uint8_t BitOf(Service service) {
   return static_cast<std::uint8_t>(1u << static_cast<unsigned>(service));
 }
+inline constexpr std::uint8_t kAllMailServices = [] {
+  std::uint8_t all = 0;
+  for (const Service service : kMailServices) all |= BitOf(service);
+  return all;
+}();
 
 struct AppPassword {
   // A bit of `services`: an administrator may log in as another user with it.

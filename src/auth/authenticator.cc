@@ -549,7 +549,7 @@ Task<Result<std::string>> Authenticator::State::AccountOfToken(std::string claim
   ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await FindForLogin(account, &client));
   if (!credentials || credentials->is_locked)
     co_return refuse(credentials ? "the account is locked" : "there is no such account");
-  if (client.session != nullptr) client.session->SetIsByToken();
+  if (client.session != nullptr) client.session->SetIsByToken(user.expires);
   CO_RETURN_IF_ERROR(Admit(account, *credentials, client, Proof::kToken));
   co_return account;
 }

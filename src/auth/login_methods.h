@@ -1,11 +1,13 @@
 // LoginMethods: the ways to log in beside an account's own password. docs/design/accounts.md, "Logins"
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "async/asio.h"
 #include "auth/app_password.h"
+#include "base/clock.h"
 #include "base/result.h"
 
 namespace auth {
@@ -32,6 +34,7 @@ struct TokenUser {
   std::string account;
   std::string claim{};  // The one that names the user, and its value.
   std::string name{};
+  std::optional<base::WallTime> expires{};
 };
 
 // Addresses are canonical. Thread: any shard. Each call may be slow. Errors that are not named are temporary failures.

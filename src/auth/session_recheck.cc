@@ -10,6 +10,8 @@
 
 #include "async/deadline.h"
 #include "async/side_by_side.h"
+#include "auth/scram_keys.h"
+#include "base/base64.h"
 
 namespace auth {
 namespace {
@@ -82,6 +84,33 @@ async::Task<bool> EndStaleSessions(RecheckParts parts, std::function<bool(const 
     co_await async::SideBySide(std::move(batch));
   }
   co_return has_all;
+}
+
+std::string FingerprintOf(const SessionLogin& login) {
+  if (login.administrator) return "administrator";
+  return (login.is_by_token ? "token:" : "password:") +
+         base::EncodeBase64(View(ScramDigest(login.user.credentials.password_hash)));
+}
+
+async::Task<base::Result<>> CheckFingerprint(RecheckParts parts, std::string account, std::uint64_t account_id,
+                                             Service service, std::string fingerprint) {
+  const base::Error gone(base::Errc::kDenied, "the credentials are no longer valid");
+  const base::Result<Credentials> found = co_await parts.directory->Find(account);
+  if (!found) co_return base::Error(found.error().code() == base::Errc::kNotFound ? gone : found.error());
+  SessionLogin login{.user = {{account, found->password_hash}, account_id},
+                     .service = service,
+                     .is_by_token = fingerprint.starts_with("token:")};
+  if (FingerprintOf(login) != fingerprint && parts.methods != nullptr) {
+    ASSIGN_OR_CO_RETURN(const auto passwords, co_await parts.methods->ListAppPasswords(account));
+    for (const AppPassword& password : passwords) {
+      login.user.credentials.password_hash = password.SessionKey();
+      if (FingerprintOf(login) == fingerprint) break;
+    }
+  }
+  if (found->is_locked || FingerprintOf(login) != fingerprint) co_return base::Error(gone);
+  ASSIGN_OR_CO_RETURN(const std::optional<EndReason> reason, co_await JudgeLogin(&parts, std::move(login)));
+  if (reason) co_return base::Error(gone);
+  co_return base::Result<>();
 }
 
 }  // namespace auth

@@ -2,7 +2,9 @@
 // docs/design/mail-flow.md, "Ending sessions"
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <string>
 
 #include "async/asio.h"
 #include "auth/authenticator.h"
@@ -21,5 +23,12 @@ struct RecheckParts {
 // password or may not use that service, or the administrator may no longer be in it. Returns false if some accounts
 // could not be read; their sessions stay. Thread: the engine's.
 async::Task<bool> EndStaleSessions(RecheckParts parts, std::function<bool(const SessionLogin&)> is_chosen);
+
+// For something that outlives a session but must end with its login. It reveals no password hash, so it may be stored.
+std::string FingerprintOf(const SessionLogin& login);
+// Whether a session with that login would be allowed to stay. An administrator's login as another user never is.
+// Errors: kDenied, and temporary ones. Thread: any.
+async::Task<base::Result<>> CheckFingerprint(RecheckParts parts, std::string account, std::uint64_t account_id,
+                                             Service service, std::string fingerprint);
 
 }  // namespace auth

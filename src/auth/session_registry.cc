@@ -175,7 +175,8 @@ void UserSession::SetAppPassword(const AppPassword& used) {
       [&](SessionRegistry::Table&) { entry_->login.user.credentials.password_hash = std::move(key); });
 }
 
-void UserSession::SetIsByToken() {
+void UserSession::SetIsByToken(std::optional<base::WallTime> expires) {
+  token_expires_ = expires;
   registry_->table_.With([this](SessionRegistry::Table&) { entry_->login.is_by_token = true; });
 }
 
@@ -224,6 +225,11 @@ std::string_view UserSession::reason() const {
   return ToString(entry_->reason);
 }
 
+SessionLogin UserSession::login() const {
+  CHECK(is_open_);
+  return registry_->table_.With([this](const SessionRegistry::Table&) { return entry_->login; });
+}
+
 void UserSession::Leave() {
   if (entry_ == nullptr) return;
   registry_->table_.With([this](SessionRegistry::Table& table) {
@@ -233,6 +239,7 @@ void UserSession::Leave() {
   entry_->disconnect = nullptr;
   entry_ = nullptr;
   is_open_ = false;
+  token_expires_.reset();
 }
 
 }  // namespace auth

@@ -132,7 +132,7 @@ class UserSession {
   void SetCredentials(std::uint64_t account_id, std::string password_hash);
   // If the client has not used the account's own password.
   void SetAppPassword(const AppPassword& used);
-  void SetIsByToken();
+  void SetIsByToken(std::optional<base::WallTime> expires);
   // The account so far is an administrator, who goes on as `user`. SetCredentials() follows for that one.
   void ContinueAs(const std::string& user);
 
@@ -144,6 +144,9 @@ class UserSession {
   bool is_ended() const;
   // Why, if is_ended().
   std::string_view reason() const;
+  // Of a session that is open.
+  SessionLogin login() const;
+  std::optional<base::WallTime> token_expires() const { return token_expires_; }
 
   // The session is no longer logged in.
   void Leave();
@@ -152,6 +155,7 @@ class UserSession {
   SessionRegistry* registry_ = nullptr;
   std::shared_ptr<SessionRegistry::Entry> entry_;  // Shared with the registry, and with a disconnect that is posted.
   bool is_open_ = false;
+  std::optional<base::WallTime> token_expires_;
 };
 
 // The registries of the other nodes of a cluster. Thread: the engine's.

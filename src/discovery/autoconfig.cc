@@ -21,6 +21,14 @@ constexpr std::string_view kAutoconfigServer = R"(    <{element} type="{type}">
     </{element}>
 )";
 
+// draft-ietf-mailmaint-autoconfig gives protocols over HTTP a URL, and their authentication the name of HTTP's scheme.
+constexpr std::string_view kAutoconfigJmap = R"(    <incomingServer type="jmap">
+      <url>{url}</url>
+      <authentication>basic</authentication>
+      <username>{login}</username>
+    </incomingServer>
+)";
+
 constexpr std::string_view kAutoconfigDocument = R"(<?xml version="1.0" encoding="UTF-8"?>
 <clientConfig version="1.1">
   <emailProvider id="{domain}">
@@ -47,6 +55,10 @@ std::string AutoconfigXml(const Site& site, const std::string& domain) {
         fmt::arg("host", base::EscapeMarkup(site.host)), fmt::arg("port", endpoint.port),
         fmt::arg("socket", endpoint.has_implicit_tls ? "SSL" : "STARTTLS"),
         fmt::arg("login", base::EscapeMarkup(login)));
+  }
+  if (site.has_jmap) {
+    servers += fmt::format(kAutoconfigJmap, fmt::arg("url", base::EscapeMarkup(site.JmapUrl())),
+                           fmt::arg("login", base::EscapeMarkup(login)));
   }
   return fmt::format(kAutoconfigDocument, fmt::arg("domain", base::EscapeMarkup(domain)), fmt::arg("servers", servers));
 }

@@ -84,6 +84,9 @@ std::string PortRows(const Site& site) {
     rows += fmt::format("<tr><th scope=\"row\">{}</th><td>{}</td></tr>\n",
                         kTitles.at(static_cast<std::size_t>(protocol)), ports);
   }
+  if (site.has_jmap)
+    rows +=
+        fmt::format("<tr><th scope=\"row\">JMAP clients</th><td>{}</td></tr>\n", base::EscapeMarkup(site.JmapUrl()));
   return rows;
 }
 

@@ -46,6 +46,7 @@ struct Site {
   std::optional<deliver::tls_policy::StsPolicy> sts_policy{};  // One for all domains.
   const ManagedDomains* managed = nullptr;                     // Borrowed; may be null.
   bool has_console = false;
+  bool has_jmap = false;
 
   // The best endpoint of a protocol, or the best for reading mail.
   std::optional<Endpoint> Best(Protocol protocol) const;
@@ -59,6 +60,8 @@ struct Site {
   std::optional<std::string> LoginOf(const mail::Address& address) const;
   // `path` begins with a slash.
   std::string HttpsUrl(std::string_view path) const;
+  // RFC 8620 §2.2.
+  std::string JmapUrl() const { return HttpsUrl("/.well-known/jmap"); }
 
   friend bool operator==(const Site&, const Site&) = default;
 };

@@ -61,6 +61,12 @@ std::optional<double> SecondsIn(const json::object& claims, std::string_view nam
   return value != nullptr && value->is_number() ? std::optional(value->to_number<double>()) : std::nullopt;
 }
 
+std::optional<base::WallTime> TimeIn(const json::object& claims, std::string_view name) {
+  const std::optional<double> seconds = SecondsIn(claims, name);
+  if (!seconds || *seconds < 0 || *seconds > UINT32_MAX) return std::nullopt;
+  return base::WallTime(std::chrono::seconds(static_cast<std::int64_t>(*seconds)));
+}
+
 Result<> CheckAudience(const json::object& claims, ClaimSource source, const ClaimRules& rules) {
   // A token without an audience is for the client that it was issued to.
   const bool is_of_client = source == ClaimSource::kIntrospection && !claims.contains("aud");
@@ -141,9 +147,9 @@ Result<VerifiedUser> UserOf(const json::object& claims, const ClaimRules& rules)
   VerifiedUser user{.claim = rules.user_claim, .name = std::string(TextIn(claims, rules.user_claim))};
   if (user.name.empty()) return Refusal(claims, user.claim, "so it names no user; see oidc.user_claim");
   if (!rules.trusts_unverified_email) RETURN_IF_ERROR(CheckIsVerified(claims, user.claim));
-  if (const std::optional<double> seconds = SecondsIn(claims, "iat");
-      seconds && *seconds >= 0 && *seconds <= UINT32_MAX)
-    user.issued = base::WallTime(std::chrono::seconds(static_cast<std::int64_t>(*seconds)));
+  user.issued = TimeIn(claims, "iat");
+  user.expires = TimeIn(claims, "exp");
+  if (user.expires) *user.expires += std::chrono::seconds(static_cast<int>(kClockSkewSeconds));
   return user;
 }
 

@@ -36,6 +36,7 @@ struct VerifiedUser {
   std::string claim;  // The one that has the name.
   std::string name;
   std::optional<base::WallTime> issued{};
+  std::optional<base::WallTime> expires{};  // When CheckValidity() begins to refuse the token.
 
   // Whether the claim is one that has the user's login name at the provider. Any other claim has an address.
   bool IsUserName() const;

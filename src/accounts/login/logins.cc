@@ -207,7 +207,7 @@ Task<Result<auth::TokenUser>> Logins::VerifyTokenHere(std::string token) {
   if (!address) co_return logged(address.error());
   if (const Result<> checked = co_await CheckIsNotOfFormerOwner(*user, *address); !checked)
     co_return logged(checked.error());
-  co_return auth::TokenUser{.account = *address, .claim = user->claim, .name = user->name};
+  co_return auth::TokenUser{.account = *address, .claim = user->claim, .name = user->name, .expires = user->expires};
 }
 
 Task<Result<std::string>> Logins::FindAddressOf(oidc::VerifiedUser user) {

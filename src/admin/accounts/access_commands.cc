@@ -41,8 +41,8 @@ using base::Result;
 
 json::object AppPasswordJson(const auth::AppPassword& password) {
   json::array scope;
-  for (std::size_t i = 0; i < auth::kMailServices.size(); ++i) {
-    if (password.Allows(static_cast<auth::Service>(i))) scope.emplace_back(auth::kMailServices.at(i));
+  for (const auth::Service service : auth::kMailServices) {
+    if (password.Allows(service)) scope.emplace_back(ToString(service));
   }
   json::object out{{"name", JsonText(password.name)},
                    {"scope", std::move(scope)},
@@ -58,11 +58,12 @@ json::object AppPasswordJson(const auth::AppPassword& password) {
 Result<std::uint8_t> ServicesOfScope(const std::vector<std::string>& names) {
   unsigned services = names.empty() ? auth::kAllMailServices : 0;
   for (const std::string& name : names) {
-    const auto* const found = std::ranges::find(auth::kMailServices, mail::LowerAscii(mail::Trim(name)));
-    if (found == auth::kMailServices.end()) {
-      return Error(Errc::kInvalid, fmt::format("a scope is some of {}", fmt::join(auth::kMailServices, ", ")));
-    }
-    services |= 1u << static_cast<unsigned>(found - auth::kMailServices.begin());
+    const auto* const found = std::ranges::find_if(auth::kMailServices, [&name](auth::Service service) {
+      return mail::EqualsIgnoreCase(ToString(service), mail::Trim(name));
+    });
+    if (found == auth::kMailServices.end())
+      return Error(Errc::kInvalid, "a scope is some of imap, pop3, smtp, sieve, jmap");
+    services |= auth::BitOf(*found);
   }
   return static_cast<std::uint8_t>(services);
 }

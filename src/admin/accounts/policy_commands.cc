@@ -122,8 +122,9 @@ bool ConcernsLogins(const PolicyEdit& edit) {
     const accounts::PolicyEntry* const after = edit.after.Find(setting);
     return before == nullptr || after == nullptr ? before != after : *before != *after;
   };
-  return std::ranges::any_of(
-      std::array{Setting::kSecondFactor, Setting::kImap, Setting::kPop3, Setting::kSmtp, Setting::kSieve}, differs);
+  return std::ranges::any_of(std::array{Setting::kSecondFactor, Setting::kImap, Setting::kPop3, Setting::kSmtp,
+                                        Setting::kSieve, Setting::kJmap},
+                             differs);
 }
 
 // What the account's user would notice.

@@ -41,6 +41,13 @@ std::vector<std::string_view> WordsOfSetting(Setting setting) {
   return words;
 }
 
+// Not always the value of the level above: JMAP also follows other settings of this one.
+std::uint64_t ValueIfInherited(accounts::PolicyChain chain, Setting setting, PolicyLevel level) {
+  std::erase_if(chain.RowOf(level).entries,
+                [setting](const auto& entry) { return entry.setting == std::to_underlying(setting); });
+  return chain.Resolve(setting, level).value;
+}
+
 }  // namespace
 
 std::string_view NameOf(Setting setting) {
@@ -82,7 +89,7 @@ json::object PolicyJson(const accounts::PolicyChain& chain, PolicyLevel level) {
     effective[NameOf(setting)] = SettingJson(setting, here.value);
     settings.push_back(json::object{{"name", NameOf(setting)},
                                     {"source", kPolicyLevelNames.at(std::to_underlying(here.source))},
-                                    {"inherited", SettingJson(setting, inherited.value)},
+                                    {"inherited", SettingJson(setting, ValueIfInherited(chain, setting, level))},
                                     {"loosest", SettingJson(setting, inherited.loosest)},
                                     {"exception", own != nullptr && own->is_exception}});
   }

@@ -18,7 +18,8 @@ inline constexpr Shape kFoundMail{"FoundMail", {{kWhereabouts, {"state"}}, {kTex
 inline constexpr Shape kFoundMails{"FoundMails", {{List(kFoundMail), {"mails"}}, {kBool, {"more", "incomplete"}}}};
 inline constexpr Shape kClientPort{"ClientPort", {{OneOf("imap|pop3|smtp"), {"protocol"}}, {kInteger, {"port"}},
     {kBool, {"implicit_tls"}}}};
-inline constexpr Shape kClientSettings{"ClientSettings", {{kText, {"host", "login"}}, {List(kClientPort), {"ports"}}}};
+inline constexpr Shape kClientSettings{"ClientSettings", {{kText, {"host", "login"}}, {List(kClientPort), {"ports"}},
+    {Optional(kText), {"jmap_url"}, "Of the session resource. Absent: JMAP is off"}}};
 
 struct MailFind : OfAccount {
   static constexpr Declaration kDeclaration{"mail.find", kReads, "Find mail by sender or subject, wherever it is",

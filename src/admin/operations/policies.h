@@ -13,7 +13,7 @@ inline constexpr Type kNumberOrWord{Type::Kind::kLimit};
 inline constexpr Shape kPolicyValues{"PolicyValues", {
     {OneOf("nobody|enrolled|administrators|everybody"), {"second_factor"}},
     {OneOf("allowed|reported|forbidden"), {"forwarding"}},
-    {OneOf("allowed|forbidden"), {"guessable_passwords", "password_reset", "imap", "pop3", "smtp", "sieve"}},
+    {OneOf("allowed|forbidden"), {"guessable_passwords", "password_reset", "imap", "pop3", "smtp", "sieve", "jmap"}},
     {OneOf("off|on"), {"temporary_passwords", "notices", "from_check"}},
     {kInteger, {"password_length", "mails_per_hour", "recipients_per_hour"}, "0: no limit"}}};
 inline constexpr Shape kPolicySetting{"PolicySetting", {{kText, {"name"}},
@@ -22,7 +22,7 @@ inline constexpr Shape kPolicySetting{"PolicySetting", {{kText, {"name"}},
     {kNumberOrWord, {"loosest"}, "A looser value needs an exception"}, {kBool, {"exception"}}}};
 inline constexpr Shape kPolicy{"Policy", {
     {kText, {"second_factor", "guessable_passwords", "temporary_passwords", "password_reset", "notices", "forwarding",
-             "from_check", "imap", "pop3", "smtp", "sieve"}, "What is set here, or `inherit`"},
+             "from_check", "imap", "pop3", "smtp", "sieve", "jmap"}, "What is set here, or `inherit`"},
     {kNumberOrWord, {"password_length", "mails_per_hour", "recipients_per_hour"}, "What is set here, or `inherit`"},
     {kPolicyValues, {"effective"}}, {List(kPolicySetting), {"settings"}}}};
 inline constexpr Shape kAffected{"Affected", {
@@ -55,7 +55,9 @@ struct PolicyChange : Request {
       Word({"smtp", "Logins for sending mail: allowed or forbidden", "--smtp WORD"}, "inherit|allowed|forbidden"),
       Word({"sieve", "Logins by ManageSieve: allowed or forbidden", "--sieve WORD"}, "inherit|allowed|forbidden"),
       Limit({"mails_per_hour", "The mails that an account may send in an hour, or `none`", "--mails-per-hour NUMBER"}),
-      Limit({"recipients_per_hour", "The same for their recipients", "--recipients-per-hour NUMBER"})};
+      Limit({"recipients_per_hour", "The same for their recipients", "--recipients-per-hour NUMBER"}),
+      Word({"jmap", "Logins by JMAP: allowed or forbidden. With inherit, forbidding IMAP or sending here forbids it too",
+          "--jmap WORD"}, "inherit|allowed|forbidden")};
   bool exception = Flag(Needs(kAdmin, {"exception",
       "Allow values that are looser than the site's or the configuration's; only for the role admin", "--exception"}));
   bool dry_run = DryRun({"dry_run", "Change nothing, and list the accounts whose logins would change", "--dry-run"});

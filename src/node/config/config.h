@@ -298,6 +298,9 @@ struct NodeConfig {
   bool api_enabled = true;
   std::uint64_t api_requests_per_second = 100;
   bool api_okta_password_sync = false;
+  bool jmap_enabled = true;
+  std::uint64_t jmap_cache_size = 256u << 20;
+  bool jmap_web_push = true;
   bool console_enabled = true;
   std::chrono::seconds console_idle_timeout{3600};
   bool console_suggest_colleagues = false;

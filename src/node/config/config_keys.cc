@@ -480,6 +480,16 @@ std::vector<ConfigKey> ListenKeys() {
   };
 }
 
+std::vector<ConfigKey> JmapKeys() {
+  return {
+      {"jmap.enabled", &C::jmap_enabled, "Serves JMAP on `public.listen_tls`.", kReload},
+      Size({"jmap.cache_size", &C::jmap_cache_size,
+            "Memory for the ids, threads and flags of the accounts that JMAP clients are using at this node."}),
+      {"jmap.web_push", &C::jmap_web_push,
+       "Lets JMAP clients register a URL of a push service, which the server then calls when their mail changes."},
+  };
+}
+
 // What the public listener tells mail clients and other servers.
 std::vector<ConfigKey> SiteKeys() {
   return {
@@ -850,10 +860,10 @@ const std::vector<ConfigKey>& ConfigKeys() {
   static const std::vector<ConfigKey> keys = [] {
     std::vector<ConfigKey> all;
     for (auto part :
-         {StorageKeys(),       ResourceKeys(),   MailKeys(),         QuotaKeys(),   AddressKeys(),   FilterTableKeys(),
-          FilterDecoderKeys(), FilterListKeys(), FilterPolicyKeys(), ListenKeys(),  LmtpKeys(),      SieveKeys(),
-          SiteKeys(),          SubmissionKeys(), ServiceKeys(),      AccountKeys(), MigrationKeys(), AcmeKeys(),
-          OutgoingKeys(),      ForwardKeys(),    ClusterKeys(),      BackupKeys()}) {
+         {StorageKeys(),       ResourceKeys(),   MailKeys(),         QuotaKeys(),   AddressKeys(), FilterTableKeys(),
+          FilterDecoderKeys(), FilterListKeys(), FilterPolicyKeys(), ListenKeys(),  LmtpKeys(),    SieveKeys(),
+          SiteKeys(),          JmapKeys(),       SubmissionKeys(),   ServiceKeys(), AccountKeys(), MigrationKeys(),
+          AcmeKeys(),          OutgoingKeys(),   ForwardKeys(),      ClusterKeys(), BackupKeys()}) {
       std::ranges::move(part, std::back_inserter(all));
     }
     return all;

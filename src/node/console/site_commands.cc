@@ -90,7 +90,9 @@ Answer ShowClientSettings(Node::Parts* parts, admin::op::ClientSettingsShow requ
                                  {"port", endpoint.port},
                                  {"implicit_tls", endpoint.has_implicit_tls}});
   }
-  co_return json::object{{"host", site.host}, {"login", admin::JsonText(account.address)}, {"ports", std::move(ports)}};
+  json::object settings{{"host", site.host}, {"login", admin::JsonText(account.address)}, {"ports", std::move(ports)}};
+  if (site.has_jmap) settings["jmap_url"] = site.JmapUrl();
+  co_return settings;
 }
 
 }  // namespace

@@ -184,6 +184,10 @@ std::vector<DnsRecord> PublicDnsRecords(const NodeConfig& config) {
       add(Purpose::kMailProgram, "_autodiscover._tcp." + domain, DnsType::kSrv,
           fmt::format("0 1 {} {}.", site.https_port, site.host));
     }
+    if (site.has_jmap) {
+      add(Purpose::kMailProgram, "_jmap._tcp." + domain, DnsType::kSrv,
+          fmt::format("0 1 {} {}.", site.https_port, site.host));
+    }
     if (site.sts_policy) add_name(discovery::kStsPrefix, domain);
     add(Purpose::kSts, "_mta-sts." + domain, DnsType::kTxt,
         site.sts_policy ? "v=STSv1; id=" + discovery::StsPolicyId(*site.sts_policy) : "");

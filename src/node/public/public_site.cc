@@ -84,7 +84,8 @@ discovery::Site SiteOf(const NodeConfig& config) {
   discovery::Site site{
       .host = mail::LowerAscii(config.public_hostname.empty() ? config.HostName() : config.public_hostname),
       .sts_policy = StsPolicyOf(config),
-      .has_console = ServesConsole(config)};
+      .has_console = ServesConsole(config),
+      .has_jmap = ServesJmap(config)};
   const PortsByName ports = config.public_ports.empty() ? PortsOfListeners(config)
                                                         : ParsePublicPorts(config.public_ports).value_or(PortsByName());
   if (const auto https = ports.find(kHttpsService); https != ports.end()) site.https_port = https->second;

@@ -20,6 +20,10 @@ inline bool ServesSite(const NodeConfig& config) {
   return !config.public_listen_tls.empty();
 }
 
+inline bool ServesJmap(const NodeConfig& config) {
+  return ServesSite(config) && config.jmap_enabled;
+}
+
 inline bool ServesConsole(const NodeConfig& config) {
   return ServesSite(config) && config.console_enabled && config.api_enabled;
 }
