@@ -208,6 +208,7 @@ struct File : Call<&MailStore::File, kChanges, kInvalidates, 4> {
 struct FindCandidates : Call<&MailStore::FindCandidates, kReads, kKeeps, 4> {
   static async::Task<Answer> Fallback(Router* router, Arguments arguments);
 };
+struct FindCandidatesInAccount : Call<&MailStore::FindCandidatesInAccount, kReads, kKeeps, 5> {};
 
 struct ListDeleted : Call<&DeletedMail::List, kReads, kKeeps, 4> {};
 struct ReadDeletedFields : Call<&DeletedMail::ReadListFields, kReads, kKeeps, 4> {};
@@ -297,7 +298,7 @@ using All = std::tuple<
     shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
     shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts, ListValuePage,
     SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined,
-    shared::WaitForChange, PutBlob, SizeOfBlob, ReadBlob, RemoveBlob, shared::ExpungeCopies>;
+    shared::WaitForChange, PutBlob, SizeOfBlob, ReadBlob, RemoveBlob, shared::ExpungeCopies, FindCandidatesInAccount>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

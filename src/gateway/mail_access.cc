@@ -56,6 +56,11 @@ Task<Result<>> AccountAccess::ChangeRights(std::string name, store::RightsUpdate
   return client_->Ask<call::shared::ChangeRights>(account_, user_, std::move(name), std::move(update));
 }
 
+Task<Result<std::vector<store::MailboxCandidates>>> AccountAccess::FindCandidates(
+    std::vector<mail::TextFilter::Text> texts) const {
+  return client_->Ask<call::FindCandidatesInAccount>(account_, std::move(texts));
+}
+
 // ---- MailboxAccess ----
 
 Task<Result<>> MailboxAccess::RefreshRights() {

@@ -37,6 +37,9 @@ class AccountAccess {
   async::Task<base::Result<>> Rename(std::string from, std::string to) const;
   async::Task<base::Result<std::vector<store::Grant>>> ListGrants(std::string name) const;
   async::Task<base::Result<>> ChangeRights(std::string name, store::RightsUpdate update) const;
+  // It checks no rights: the caller uses only what it says of mailboxes that the user may read.
+  async::Task<base::Result<std::vector<store::MailboxCandidates>>> FindCandidates(
+      std::vector<mail::TextFilter::Text> texts) const;
 
  private:
   async::Task<base::Result<store::SharedMailbox>> FindOwn(std::string name, store::MailboxDetail detail) const;

@@ -48,6 +48,11 @@ Task<Result<store::Candidates>> Folder::FindCandidates(std::vector<mail::TextFil
   co_return (co_await user_->client_.FindCandidates(id(), std::move(texts))).value_or(store::Candidates());
 }
 
+Task<std::vector<store::MailboxCandidates>> Folder::FindCandidatesInAccount(
+    std::vector<mail::TextFilter::Text> texts) const {
+  co_return (co_await account().FindCandidates(std::move(texts))).value_or(std::vector<store::MailboxCandidates>());
+}
+
 Task<void> Folder::WaitForChange(std::uint64_t modseq, std::chrono::milliseconds timeout) const {
   return user_->services_->client->WaitForChange(id(), modseq, timeout);
 }

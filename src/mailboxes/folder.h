@@ -48,6 +48,9 @@ class Folder : private gateway::MailboxAccess {
   using MailboxAccess::Sift;
   // What the search index knows. If it does not answer, it rules nothing out.
   async::Task<base::Result<store::Candidates>> FindCandidates(std::vector<mail::TextFilter::Text> texts) const;
+  // The same for all folders of its account. Some of them may be hidden from the user.
+  async::Task<std::vector<store::MailboxCandidates>> FindCandidatesInAccount(
+      std::vector<mail::TextFilter::Text> texts) const;
   async::Task<void> WaitForChange(std::uint64_t modseq, std::chrono::milliseconds timeout) const;
   // These three are for the owner only.
   async::Task<base::Result<std::vector<store::Message>>> ListMessages(std::uint32_t first, std::uint32_t limit) const;

@@ -7,6 +7,7 @@ namespace search {
 
 void Batch::Add(std::uint32_t uid, std::optional<std::string_view> message) {
   messages_.push_back({.uid = uid, .terms = {}});
+  size_bytes_ += message.value_or("").size();
   const std::optional<std::string> text = message.and_then(FoldedTextOf);
   if (!text.has_value()) return AddTerm(kUnknownText);
   WordReader reader(*text);

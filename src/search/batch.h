@@ -28,10 +28,13 @@ class Batch {
   Batch(const Batch&) = delete;
   Batch& operator=(const Batch&) = delete;
 
-  // UIDs ascend. Without `message` it gets the term kUnknownText.
+  // The UIDs of a mailbox ascend. Without `message` it gets the term kUnknownText.
   void Add(std::uint32_t uid, std::optional<std::string_view> message);
-  // Whether it should be written before more is added, to bound its memory.
-  bool IsFull() const { return term_count_ >= kTermsMax || words_.size() >= kWordsMax; }
+  // Whether it should be written before more is added, to bound its memory and its time.
+  bool IsFull() const {
+    return term_count_ >= kTermsMax || words_.size() >= kWordsMax || messages_.size() >= kMessagesMax ||
+           size_bytes_ >= kBytesMax;
+  }
 
   std::span<const Message> messages() const { return messages_; }
   const std::deque<std::string>& words() const { return words_; }
@@ -41,11 +44,14 @@ class Batch {
  private:
   static constexpr std::size_t kTermsMax = 1'500'000;
   static constexpr std::size_t kWordsMax = 150'000;
+  static constexpr std::size_t kMessagesMax = 20'000;
+  static constexpr std::size_t kBytesMax = 64u << 20;
 
   void AddWord(std::string_view word);
   void AddTerm(Term term);
 
   std::vector<Message> messages_;
+  std::size_t size_bytes_ = 0;
   std::size_t term_count_ = 0;
   std::deque<std::string> words_;
   boost::unordered_flat_map<std::string_view, std::uint32_t, std::hash<std::string_view>> positions_;  // Into words_.

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/random.h"
+#include "base/text.h"
 
 namespace search {
 namespace {
@@ -20,18 +21,22 @@ namespace fs = std::filesystem;
 // At the lowest priority a busy machine would leave the thread too little time to release the lock of a file.
 constexpr int kWriterNiceness = 10;
 
+constexpr std::string_view kAccountFilePrefix = "account-";
+
 // A name is never used again. Otherwise a search that still has a removed file open would take the journal of the new
 // file for its own.
-std::string NewFileName(store::MailboxId mailbox) {
-  return fmt::format("{:016x}-{}.sqlite", mailbox.value(), base::RandomHex(8));
+std::string NewFileName(Scope scope) {
+  return fmt::format("{}{:016x}-{}.sqlite", std::holds_alternative<store::AccountId>(scope) ? kAccountFilePrefix : "",
+                     std::visit([](auto id) { return id.value(); }, scope), base::RandomHex(8));
 }
 
-std::optional<store::MailboxId> MailboxOfFileName(std::string_view name) {
+std::optional<Scope> ScopeOfFileName(std::string_view name) {
   constexpr std::size_t kIdDigits = 16;
+  const bool is_of_account = base::TakePrefix(&name, kAccountFilePrefix);
   std::uint64_t id = 0;
   const char* const end = std::from_chars(name.data(), name.data() + name.size(), id, 16).ptr;
   if (end - name.data() != kIdDigits || !name.ends_with(".sqlite")) return std::nullopt;
-  return store::MailboxId(id);
+  return is_of_account ? Scope(store::AccountId(id)) : Scope(store::MailboxId(id));
 }
 
 base::Result<> RemoveIndexFile(const std::string& path) {
@@ -47,14 +52,14 @@ std::uint64_t SizeOfIndexFile(const std::string& path) {
   return error ? 0 : size;
 }
 
-base::Result<> ListIndexFiles(const std::string& folder, std::map<store::MailboxId, Catalog::Entry>* entries) {
+base::Result<> ListIndexFiles(const std::string& folder, std::map<Scope, Catalog::Entry>* entries) {
   std::error_code error;
   for (fs::directory_iterator file(folder, error); !error && file != fs::directory_iterator(); file.increment(error)) {
-    const auto mailbox = MailboxOfFileName(file->path().filename().string());
-    if (!mailbox.has_value()) continue;
+    const auto scope = ScopeOfFileName(file->path().filename().string());
+    if (!scope.has_value()) continue;
     const Catalog::Entry entry{.path = file->path().string(), .size_bytes = SizeOfIndexFile(file->path().string())};
     // A power cut may bring back a file that was removed.
-    if (!entries->emplace(*mailbox, entry).second) RETURN_IF_ERROR(RemoveIndexFile(entry.path));
+    if (!entries->emplace(*scope, entry).second) RETURN_IF_ERROR(RemoveIndexFile(entry.path));
   }
   if (error && error.value() != ENOENT) return base::ErrnoError("list " + folder, error.value());
   return {};
@@ -69,25 +74,25 @@ Catalog::Catalog(std::string folder, std::uint64_t free_bytes_min)
 }
 
 async::Task<base::Result<>> Catalog::Load() {
-  std::map<store::MailboxId, Entry> listed;
+  std::map<Scope, Entry> listed;
   base::Result<> result;
   co_await Run([&] { result = ListIndexFiles(folder_, &listed); });
   CO_RETURN_IF_ERROR(result);
-  for (auto& [mailbox, entry] : listed) {
-    const Entry* const known = Find(mailbox);
+  for (auto& [scope, entry] : listed) {
+    const Entry* const known = Find(scope);
     entry.is_discarded = known != nullptr && known->is_discarded;
   }
   entries_ = std::move(listed);
   co_return base::Result<>();
 }
 
-Catalog::Entry* Catalog::Find(store::MailboxId mailbox) {
-  const auto found = entries_.find(mailbox);
+Catalog::Entry* Catalog::Find(Scope scope) {
+  const auto found = entries_.find(scope);
   return found == entries_.end() ? nullptr : &found->second;
 }
 
-async::Task<base::Result<Coverage>> Catalog::ReadCoverage(store::MailboxId mailbox) {
-  Entry* const entry = Find(mailbox);
+async::Task<base::Result<Coverage>> Catalog::ReadCoverage(Scope scope) {
+  Entry* const entry = Find(scope);
   if (entry->coverage.has_value()) co_return *entry->coverage;
   base::Result<Coverage> coverage;
   co_await Run([&] {
@@ -98,13 +103,21 @@ async::Task<base::Result<Coverage>> Catalog::ReadCoverage(store::MailboxId mailb
   co_return coverage;
 }
 
-async::Task<base::Result<>> Catalog::Append(store::MailboxId mailbox, const Batch* batch, Coverage coverage) {
-  return Write(mailbox, [batch, coverage](IndexFile* file) { return file->Append(*batch, coverage); });
+async::Task<base::Result<MailboxCoverages>> Catalog::ReadMailboxes(store::AccountId account) {
+  const Entry* const entry = Find(account);
+  base::Result<MailboxCoverages> mailboxes;
+  co_await Run([&] {
+    auto file = IndexFile::Open(entry->path, &stop_);
+    mailboxes = file.has_value() ? file->ReadMailboxes() : std::unexpected(file.error());
+  });
+  co_return mailboxes;
 }
 
-async::Task<base::Result<>> Catalog::Merge(store::MailboxId mailbox) {
+async::Task<base::Result<>> Catalog::MergeIfGrown(Scope scope) {
+  ASSIGN_OR_CO_RETURN(const Coverage coverage, co_await ReadCoverage(scope));
+  if (coverage.messages - coverage.merged_messages <= coverage.merged_messages / 4) co_return base::Result<>();
   for (bool has_more = true; has_more;) {
-    CO_RETURN_IF_ERROR(co_await Write(mailbox, [&has_more](IndexFile* file) -> base::Result<> {
+    CO_RETURN_IF_ERROR(co_await Write(scope, [&has_more](IndexFile* file) -> base::Result<> {
       ASSIGN_OR_RETURN(has_more, file->MergeSome());
       return {};
     }));
@@ -112,8 +125,8 @@ async::Task<base::Result<>> Catalog::Merge(store::MailboxId mailbox) {
   co_return base::Result<>();
 }
 
-async::Task<base::Result<>> Catalog::Create(store::MailboxId mailbox) {
-  const std::string path = folder_ + "/" + NewFileName(mailbox);
+async::Task<base::Result<>> Catalog::Create(Scope scope) {
+  const std::string path = folder_ + "/" + NewFileName(scope);
   const auto create = [&]() -> base::Result<> {
     std::error_code error;
     fs::create_directories(folder_, error);
@@ -126,17 +139,17 @@ async::Task<base::Result<>> Catalog::Create(store::MailboxId mailbox) {
   };
   base::Result<> result;
   co_await Run([&] { result = create(); });
-  if (result.has_value()) entries_[mailbox] = {.path = path, .coverage = Coverage()};
+  if (result.has_value()) entries_[scope] = {.path = path, .coverage = Coverage()};
   co_return result;
 }
 
-async::Task<base::Result<>> Catalog::Remove(store::MailboxId mailbox) {
-  Entry* const entry = Find(mailbox);
+async::Task<base::Result<>> Catalog::Remove(Scope scope) {
+  Entry* const entry = Find(scope);
   if (entry == nullptr) co_return base::Result<>();
   entry->is_discarded = true;
   base::Result<> result;
   co_await Run([&] { result = RemoveIndexFile(entry->path); });
-  if (result.has_value()) entries_.erase(mailbox);
+  if (result.has_value()) entries_.erase(scope);
   co_return result;
 }
 
@@ -148,8 +161,8 @@ base::Result<> Catalog::CheckFreeSpace() const {
                      fmt::format("the disk of {} has less than {} MiB free", folder_, free_bytes_min_ >> 20));
 }
 
-async::Task<base::Result<>> Catalog::Write(store::MailboxId mailbox, std::function<base::Result<>(IndexFile*)> write) {
-  Entry* const entry = Find(mailbox);
+async::Task<base::Result<>> Catalog::Write(Scope scope, std::function<base::Result<>(IndexFile*)> write) {
+  Entry* const entry = Find(scope);
   std::uint64_t size_bytes = 0;
   const auto open_and_write = [&]() -> base::Result<Coverage> {
     RETURN_IF_ERROR(CheckFreeSpace());

@@ -1,4 +1,4 @@
-// Catalog: the index files in the search folder, one for each large mailbox, and the thread that writes them.
+// Catalog: the index files in the search folder, and the thread that writes them.
 #pragma once
 
 #include <atomic>
@@ -6,8 +6,11 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <utility>
+#include <variant>
+#include <vector>
 
 #include "async/asio.h"
 #include "async/worker_pool.h"
@@ -16,6 +19,9 @@
 #include "store/types.h"
 
 namespace search {
+
+// Whose messages a file has.
+using Scope = std::variant<store::MailboxId, store::AccountId>;
 
 // Thread: the store's shard. Only one task may call the methods that return a task. Files are open only during a call.
 // Errors: those of IndexFile.
@@ -26,6 +32,10 @@ class Catalog {
     std::uint64_t size_bytes = 0;
     std::optional<Coverage> coverage{};  // Nothing: it has not been read yet.
     bool is_discarded = false;           // It must not be used any more, and waits for Remove().
+
+    // Of an account's file, since the catalog was loaded.
+    std::vector<store::MailboxId> mailboxes{};  // Ascending. Empty until the file was found to belong to them.
+    bool has_caught_up = false;                 // Searches use it from then on.
   };
 
   // Nothing is written unless `free_bytes_min` are free, because the mailbox index needs the same disk.
@@ -34,19 +44,27 @@ class Catalog {
   // Lists the folder, which need not exist.
   async::Task<base::Result<>> Load();
 
-  std::map<store::MailboxId, Entry>& entries() { return entries_; }
-  const std::map<store::MailboxId, Entry>& entries() const { return entries_; }
-  // Null: the mailbox has no file.
-  Entry* Find(store::MailboxId mailbox);
+  std::map<Scope, Entry>& entries() { return entries_; }
+  const std::map<Scope, Entry>& entries() const { return entries_; }
+  // The entries of a partition's mailboxes, or of its accounts.
+  template <class Id>
+  auto EntriesIn(replog::PartitionId partition) {
+    return std::ranges::subrange(entries_.lower_bound(store::MakeId<Id>(partition, 0)),
+                                 entries_.upper_bound(store::MakeId<Id>(partition, UINT32_MAX)));
+  }
+  // Null: there is no such file.
+  Entry* Find(Scope scope);
 
-  // These three are for a mailbox that has a file.
-  async::Task<base::Result<Coverage>> ReadCoverage(store::MailboxId mailbox);
-  async::Task<base::Result<>> Append(store::MailboxId mailbox, const Batch* batch, Coverage coverage);
-  async::Task<base::Result<>> Merge(store::MailboxId mailbox);
+  // These are for a file that exists.
+  async::Task<base::Result<Coverage>> ReadCoverage(Scope scope);
+  async::Task<base::Result<MailboxCoverages>> ReadMailboxes(store::AccountId account);
+  async::Task<base::Result<>> Write(Scope scope, std::function<base::Result<>(IndexFile*)> write);
+  // A merge rewrites the whole file, so it waits until that has grown by a quarter.
+  async::Task<base::Result<>> MergeIfGrown(Scope scope);
 
-  // For a mailbox that has none.
-  async::Task<base::Result<>> Create(store::MailboxId mailbox);
-  async::Task<base::Result<>> Remove(store::MailboxId mailbox);
+  // For one that does not.
+  async::Task<base::Result<>> Create(Scope scope);
+  async::Task<base::Result<>> Remove(Scope scope);
 
   // Runs a job on the writing thread, whose priority is low.
   template <class F>
@@ -60,11 +78,10 @@ class Catalog {
 
  private:
   base::Result<> CheckFreeSpace() const;
-  async::Task<base::Result<>> Write(store::MailboxId mailbox, std::function<base::Result<>(IndexFile*)> write);
 
   std::string folder_;
   std::uint64_t free_bytes_min_;
-  std::map<store::MailboxId, Entry> entries_;
+  std::map<Scope, Entry> entries_;
   std::atomic<bool> stop_{false};
   async::WorkerPool writer_{{.name = "search-index"}};
 };

@@ -1,6 +1,7 @@
 #include "search/index_file.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <string_view>
 
@@ -15,7 +16,7 @@ namespace search {
 namespace {
 
 // Raise it with any change to the tables, the words, the terms, or the way a message is decoded.
-constexpr std::uint32_t kIndexFormatVersion = 2;
+constexpr std::uint32_t kIndexFormatVersion = 3;
 
 constexpr std::size_t kTextsLookedUpMax = 16;
 // Of one text. Once all texts together have so many, no more is looked up.
@@ -27,6 +28,8 @@ constexpr const char* kSchema = R"(
   PRAGMA auto_vacuum = FULL;
   BEGIN;
   CREATE TABLE coverage (format, last_uid, last_message, uid_validity, highest_modseq, messages, merged_messages);
+  CREATE TABLE mailboxes (id INTEGER PRIMARY KEY, last_uid, last_message, uid_validity, highest_modseq, messages);
+  CREATE TABLE places (number INTEGER PRIMARY KEY, mailbox, uid);
   CREATE TABLE vocabulary (first_term INTEGER PRIMARY KEY, words);
   CREATE VIRTUAL TABLE terms USING fts5(text, content = '', detail = none, columnsize = 0, tokenize = ascii);
   INSERT INTO terms (terms, rank) VALUES ('pgsz', 4000), ('hashsize', 33554432), ('automerge', 8);
@@ -61,6 +64,30 @@ std::string TermsText(const Batch& batch, const Batch::Message& message,
   return text;
 }
 
+Coverage CoverageIn(const SqlRow& row) {
+  return {.last_uid = static_cast<std::uint32_t>(row.Number(1)),
+          .last_message = static_cast<std::uint64_t>(row.Number(2)),
+          .uid_validity = static_cast<std::uint32_t>(row.Number(3)),
+          .highest_modseq = static_cast<std::uint64_t>(row.Number(4)),
+          .messages = static_cast<std::uint32_t>(row.Number(5))};
+}
+
+// Adds the UIDs of the messages with these numbers to the candidates of their mailboxes for one text.
+base::Result<> AddPlaces(Database* database, std::span<const std::uint32_t> numbers, std::size_t text,
+                         std::vector<store::MailboxCandidates>* mailboxes) {
+  for (store::MailboxCandidates& mailbox : *mailboxes) mailbox.candidates.uids[text].emplace();
+  const std::function<bool(const SqlRow&)> add = [&](const SqlRow& row) {
+    const store::MailboxId id(static_cast<std::uint64_t>(row.Number(0)));
+    const auto mailbox = std::ranges::lower_bound(*mailboxes, id, {}, &store::MailboxCandidates::mailbox);
+    if (mailbox != mailboxes->end() && mailbox->mailbox == id)
+      mailbox->candidates.uids[text]->push_back(static_cast<std::uint32_t>(row.Number(1)));
+    return false;
+  };
+  for (const std::uint32_t number : numbers)
+    RETURN_IF_ERROR(database->Run("SELECT mailbox, uid FROM places WHERE number = ?", {number}, add));
+  return {};
+}
+
 }  // namespace
 
 base::Result<IndexFile> IndexFile::Create(const std::string& path, const std::atomic<bool>* stop) {
@@ -85,12 +112,8 @@ base::Result<IndexFile> IndexFile::Open(const std::string& path, const std::atom
 base::Result<Coverage> IndexFile::ReadCoverage() {
   Coverage coverage;
   RETURN_IF_ERROR(database_.Run("SELECT * FROM coverage", {}, [&coverage](const SqlRow& row) {
-    coverage = {.last_uid = static_cast<std::uint32_t>(row.Number(1)),
-                .last_message = static_cast<std::uint64_t>(row.Number(2)),
-                .uid_validity = static_cast<std::uint32_t>(row.Number(3)),
-                .highest_modseq = static_cast<std::uint64_t>(row.Number(4)),
-                .messages = static_cast<std::uint32_t>(row.Number(5)),
-                .merged_messages = static_cast<std::uint32_t>(row.Number(6))};
+    coverage = CoverageIn(row);
+    coverage.merged_messages = static_cast<std::uint32_t>(row.Number(6));
     return false;
   }));
   return coverage;
@@ -98,6 +121,12 @@ base::Result<Coverage> IndexFile::ReadCoverage() {
 
 base::Result<IndexFile::Found> IndexFile::Find(std::span<const std::string> texts) {
   RETURN_IF_ERROR(database_.Execute("BEGIN"));
+  ASSIGN_OR_RETURN(Found found, LookUpTexts(texts));
+  RETURN_IF_ERROR(database_.Execute("COMMIT"));
+  return found;
+}
+
+base::Result<IndexFile::Found> IndexFile::LookUpTexts(std::span<const std::string> texts) {
   Found found{.coverage = {}, .uids = std::vector<UidsOrAll>(texts.size())};
   ASSIGN_OR_RETURN(found.coverage, ReadCoverage());
   // Listing most of a mailbox takes longer than it saves.
@@ -108,17 +137,12 @@ base::Result<IndexFile::Found> IndexFile::Find(std::span<const std::string> text
     ASSIGN_OR_RETURN(found.uids[i], LookUp(&database_, texts[i], uids_max));
     if (found.uids[i].has_value()) candidates += found.uids[i]->size();
   }
-  RETURN_IF_ERROR(database_.Execute("COMMIT"));
   return found;
 }
 
 base::Result<> IndexFile::Append(const Batch& batch, const Coverage& coverage, std::size_t vocabulary_bytes_max) {
   RETURN_IF_ERROR(BeginWriting());
-  ASSIGN_OR_RETURN(const auto word_terms, AddToVocabulary(&database_, batch, vocabulary_bytes_max));
-  for (const Batch::Message& message : batch.messages()) {
-    const std::string text = TermsText(batch, message, word_terms);
-    RETURN_IF_ERROR(database_.Run("INSERT INTO terms (rowid, text) VALUES (?, ?)", {message.uid, text}));
-  }
+  RETURN_IF_ERROR(InsertTerms(batch, std::nullopt, vocabulary_bytes_max));
   RETURN_IF_ERROR(database_.Run(
       "UPDATE coverage SET last_uid = ?, last_message = ?, uid_validity = ?, highest_modseq = ?, messages = ?",
       {coverage.last_uid, static_cast<std::int64_t>(coverage.last_message), coverage.uid_validity,
@@ -135,6 +159,60 @@ base::Result<bool> IndexFile::MergeSome() {
   if (!has_merged) RETURN_IF_ERROR(database_.Execute("UPDATE coverage SET merged_messages = messages"));
   RETURN_IF_ERROR(database_.Execute("COMMIT"));
   return has_merged;
+}
+
+base::Result<MailboxCoverages> IndexFile::ReadMailboxes() {
+  MailboxCoverages mailboxes;
+  RETURN_IF_ERROR(database_.Run("SELECT * FROM mailboxes", {}, [&mailboxes](const SqlRow& row) {
+    mailboxes.emplace_hint(mailboxes.end(), static_cast<std::uint64_t>(row.Number(0)), CoverageIn(row));
+    return true;
+  }));
+  return mailboxes;
+}
+
+base::Result<std::vector<store::MailboxCandidates>> IndexFile::FindInMailboxes(std::span<const std::string> texts) {
+  RETURN_IF_ERROR(database_.Execute("BEGIN"));
+  ASSIGN_OR_RETURN(const Found found, LookUpTexts(texts));
+  ASSIGN_OR_RETURN(const MailboxCoverages coverages, ReadMailboxes());
+  std::vector<store::MailboxCandidates> mailboxes;
+  for (const auto& [mailbox, coverage] : coverages) {
+    mailboxes.push_back(
+        {mailbox, {.indexed_below = coverage.last_uid + 1, .uids = std::vector<UidsOrAll>(texts.size())}});
+  }
+  for (std::size_t text = 0; text < texts.size(); ++text) {
+    if (const UidsOrAll& numbers = found.uids[text]) RETURN_IF_ERROR(AddPlaces(&database_, *numbers, text, &mailboxes));
+  }
+  RETURN_IF_ERROR(database_.Execute("COMMIT"));
+  return mailboxes;
+}
+
+base::Result<> IndexFile::AppendParts(const Batch& batch, std::span<const BatchPart> parts) {
+  RETURN_IF_ERROR(BeginWriting());
+  ASSIGN_OR_RETURN(const Coverage before, ReadCoverage());
+  std::uint32_t number = before.messages;
+  RETURN_IF_ERROR(InsertTerms(batch, number + 1, kVocabularyBytesMax));
+  for (const auto& [mailbox, count, coverage] : parts) {
+    const auto id = static_cast<std::int64_t>(mailbox.value());
+    for (const Batch::Message& message : batch.messages().subspan(number - before.messages, count))
+      RETURN_IF_ERROR(database_.Run("INSERT INTO places VALUES (?, ?, ?)", {++number, id, message.uid}));
+    RETURN_IF_ERROR(
+        database_.Run("REPLACE INTO mailboxes VALUES (?, ?, ?, ?, ?, ?)",
+                      {id, coverage.last_uid, static_cast<std::int64_t>(coverage.last_message), coverage.uid_validity,
+                       static_cast<std::int64_t>(coverage.highest_modseq), coverage.messages}));
+  }
+  RETURN_IF_ERROR(database_.Run("UPDATE coverage SET messages = ?", {number}));
+  return database_.Execute("COMMIT");
+}
+
+base::Result<> IndexFile::InsertTerms(const Batch& batch, std::optional<std::uint32_t> first_row,
+                                      std::size_t vocabulary_bytes_max) {
+  ASSIGN_OR_RETURN(const auto word_terms, AddToVocabulary(&database_, batch, vocabulary_bytes_max));
+  for (const Batch::Message& message : batch.messages()) {
+    const std::uint32_t row = first_row.has_value() ? (*first_row)++ : message.uid;
+    const std::string text = TermsText(batch, message, word_terms);
+    RETURN_IF_ERROR(database_.Run("INSERT INTO terms (rowid, text) VALUES (?, ?)", {row, text}));
+  }
+  return {};
 }
 
 // Searches are locked out from the first page that is written, so up to 16 MiB stay in memory until the commit.

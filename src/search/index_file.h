@@ -1,9 +1,11 @@
-// IndexFile: the search index of one mailbox, a SQLite database. docs/format/search-index.md
+// IndexFile: the search index of one mailbox or account, a SQLite database. docs/format/search-index.md
 #pragma once
 
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -13,6 +15,7 @@
 #include "search/batch.h"
 #include "search/database.h"
 #include "search/lookup.h"
+#include "store/text_index.h"
 
 namespace search {
 
@@ -24,6 +27,16 @@ struct Coverage {
   std::uint64_t highest_modseq = 0;
   std::uint32_t messages = 0;         // Including those that were expunged later.
   std::uint32_t merged_messages = 0;  // How many there were at the last complete merge.
+};
+
+// An account's file numbers its messages by itself, so its own coverage only counts them. Each mailbox has one too.
+using MailboxCoverages = std::map<store::MailboxId, Coverage>;
+
+// Consecutive messages of a batch that lie in one mailbox.
+struct BatchPart {
+  store::MailboxId mailbox;
+  std::size_t count = 0;
+  Coverage coverage;  // Includes them.
 };
 
 // Thread: one at a time. Every call blocks. Several objects may have one file open, but only one of them may write.
@@ -53,10 +66,19 @@ class IndexFile {
   // Does a bounded part of merging all batches into one, which saves space. False: the merge is complete.
   base::Result<bool> MergeSome();
 
+  // ---- For the file of an account ----
+  base::Result<MailboxCoverages> ReadMailboxes();
+  base::Result<std::vector<store::MailboxCandidates>> FindInMailboxes(std::span<const std::string> texts);
+  base::Result<> AppendParts(const Batch& batch, std::span<const BatchPart> parts);
+
  private:
   explicit IndexFile(Database database) : database_(std::move(database)) {}
 
+  base::Result<Found> LookUpTexts(std::span<const std::string> texts);
   base::Result<> BeginWriting();
+  // Each message's row has its UID, or with `first_row` the next number from that one on.
+  base::Result<> InsertTerms(const Batch& batch, std::optional<std::uint32_t> first_row,
+                             std::size_t vocabulary_bytes_max);
 
   Database database_;
 };

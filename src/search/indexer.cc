@@ -1,15 +1,26 @@
 #include "search/indexer.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "async/deadline.h"
 #include "base/log.h"
-#include "search/mailbox_update.h"
+#include "search/file_update.h"
+#include "search/mailbox_tail.h"
 
 namespace search {
+namespace {
 
 using base::Errc;
 using base::Result;
+
+std::vector<std::string> SoughtOf(const std::vector<mail::TextFilter::Text>& texts) {
+  std::vector<std::string> sought(texts.size());
+  std::ranges::transform(texts, sought.begin(), &mail::TextFilter::Text::text);
+  return sought;
+}
+
+}  // namespace
 
 Indexer::Indexer(async::Executor executor, store::MailStore* store, IndexerOptions options)
     : store_(store),
@@ -36,7 +47,7 @@ void Indexer::SetSettings(const IndexSettings& settings) {
 }
 
 void Indexer::Rebuild() {
-  for (auto& [mailbox, entry] : catalog_.entries()) entry.is_discarded = true;
+  for (auto& [scope, entry] : catalog_.entries()) entry.is_discarded = true;
   must_mark_all_ = true;
   Wake();
 }
@@ -46,53 +57,60 @@ IndexStatus Indexer::Status() const {
       must_load_ || must_mark_all_ || !reset_partitions_.empty() || !changed_.empty() || !backlog_.empty();
   IndexStatus status{.mode = options_.settings.mode,
                      .is_current = !has_work && !is_in_round_,
-                     .mailboxes = catalog_.entries().size(),
                      .failure = failure_,
                      .indexed_messages = indexed_messages_,
                      .searches = searches_};
-  for (const auto& [mailbox, entry] : catalog_.entries()) {
+  for (const auto& [scope, entry] : catalog_.entries()) {
+    status.mailboxes += std::holds_alternative<store::MailboxId>(scope) ? 1 : 0;
     status.size_bytes += entry.size_bytes;
     if (entry.coverage.has_value() && !entry.is_discarded) status.messages += entry.coverage->messages;
   }
-  for (const auto& [mailbox, messages] : backlog_) status.waiting_messages += messages;
+  for (const auto& [scope, messages] : backlog_) status.waiting_messages += messages;
   return status;
 }
 
 async::Task<Result<store::Candidates>> Indexer::Find(store::MailboxId mailbox,
                                                      std::vector<mail::TextFilter::Text> texts) {
-  const Catalog::Entry* entry = catalog_.Find(mailbox);
-  if (entry == nullptr || entry->is_discarded || options_.settings.mode == IndexMode::kOff)
-    co_return store::Candidates();
-  const std::string path = entry->path;
-  std::vector<std::string> sought;
-  for (mail::TextFilter::Text& text : texts) sought.push_back(std::move(text.text));
-  auto candidates = co_await FindInFile(mailbox, path, std::move(sought));
-  entry = catalog_.Find(mailbox);
-  if (entry == nullptr || entry->is_discarded || entry->path != path) co_return store::Candidates();
-  if (candidates.has_value()) {
-    ++searches_;
-    co_return candidates;
-  }
-  if (DiscardAfter(candidates.error(), mailbox)) Wake();
+  const std::optional<std::string> path = PathToSearch(mailbox);
+  if (!path.has_value()) co_return store::Candidates();
+  auto found = co_await FindInFile(mailbox, *path, SoughtOf(texts));
+  if (EndLookup(mailbox, *path, found.has_value() ? nullptr : &found.error())) co_return found;
   co_return store::Candidates();
 }
 
+async::Task<Result<std::vector<store::MailboxCandidates>>> Indexer::FindInAccount(
+    store::AccountId account, std::vector<mail::TextFilter::Text> texts) {
+  if (const std::optional<std::string> path = PathToSearch(account); path.has_value()) {
+    const auto find = [&]() -> Result<std::vector<store::MailboxCandidates>> {
+      ASSIGN_OR_RETURN(IndexFile file, IndexFile::Open(*path, catalog_.stop()));
+      return file.FindInMailboxes(SoughtOf(texts));
+    };
+    ASSIGN_OR_CO_RETURN(auto found, co_await readers_.Run(find));
+    if (EndLookup(account, *path, found.has_value() ? nullptr : &found.error())) {
+      searched_.insert(account);
+      changed_.insert(account);
+      co_return found;
+    }
+  }
+  co_return co_await FindInFilesOfMailboxes(account, std::move(texts));
+}
+
 void Indexer::Changed(store::MailboxId mailbox) {
-  // While indexing is paused, the file of a deleted mailbox must still go.
-  if (options_.settings.mode == IndexMode::kOn || catalog_.Find(mailbox) != nullptr) changed_.insert(mailbox);
+  // While indexing is paused, the file of a deleted mailbox or account must still go.
+  if (options_.settings.mode == IndexMode::kOn || catalog_.Find(mailbox) != nullptr ||
+      !catalog_.EntriesIn<store::AccountId>(store::PartitionOf(mailbox)).empty())
+    changed_.insert(mailbox);
 }
 
 void Indexer::Reset(replog::PartitionId partition) {
-  auto entry = catalog_.entries().lower_bound(store::MakeId<store::MailboxId>(partition, 0));
-  for (; entry != catalog_.entries().end() && store::PartitionOf(entry->first) == partition; ++entry) {
-    entry->second.is_discarded = true;
-  }
+  for (auto& [mailbox, entry] : catalog_.EntriesIn<store::MailboxId>(partition)) entry.is_discarded = true;
+  for (auto& [account, entry] : catalog_.EntriesIn<store::AccountId>(partition)) entry.is_discarded = true;
   reset_partitions_.insert(partition);
 }
 
 // The round that is under way may have missed the removal. The next one finds it, and the third deletes the file.
 async::Task<Result<>> Indexer::AwaitRemovals() {
-  for (const auto& [mailbox, entry] : catalog_.entries()) changed_.insert(mailbox);
+  for (const auto& [scope, entry] : catalog_.entries()) changed_.insert(scope);
   for (const std::uint64_t end = rounds_ + 3; rounds_ < end;) {
     Wake();
     co_await async::Sleep(std::chrono::milliseconds(10));
@@ -141,18 +159,18 @@ async::Task<Result<>> Indexer::LoadCatalog() {
   CO_RETURN_IF_ERROR(co_await catalog_.Load());
   must_load_ = false;
   must_mark_all_ = true;
-  for (const auto& [mailbox, entry] : catalog_.entries()) changed_.insert(mailbox);
+  for (const auto& [scope, entry] : catalog_.entries()) changed_.insert(scope);
   co_return Result<>();
 }
 
 async::Task<Result<>> Indexer::RemoveDiscarded() {
-  std::vector<store::MailboxId> discarded;
-  for (const auto& [mailbox, entry] : catalog_.entries()) {
-    if (entry.is_discarded || options_.settings.mode == IndexMode::kOff) discarded.push_back(mailbox);
+  std::vector<Scope> discarded;
+  for (const auto& [scope, entry] : catalog_.entries()) {
+    if (entry.is_discarded || options_.settings.mode == IndexMode::kOff) discarded.push_back(scope);
   }
-  for (const store::MailboxId mailbox : discarded) {
-    CO_RETURN_IF_ERROR(co_await catalog_.Remove(mailbox));
-    Changed(mailbox);
+  for (const Scope scope : discarded) {
+    CO_RETURN_IF_ERROR(co_await catalog_.Remove(scope));
+    if (options_.settings.mode == IndexMode::kOn) changed_.insert(scope);
   }
   co_return Result<>();
 }
@@ -182,16 +200,26 @@ async::Task<Result<>> Indexer::MarkLargeMailboxes() {
 
 // A mailbox that fails is checked again in the next round, and does not hold up the others.
 async::Task<Result<>> Indexer::CheckChanged() {
-  const std::unordered_set<store::MailboxId> mailboxes = std::exchange(changed_, {});
   Result<> result;
-  for (const store::MailboxId mailbox : mailboxes) {
-    Result<> checked = co_await Update(mailbox, false);
-    if (!checked.has_value()) result = std::move(checked);
+  std::unordered_set<Scope> accounts;
+  for (const Scope scope : std::exchange(changed_, {})) {
+    const auto* const mailbox = std::get_if<store::MailboxId>(&scope);
+    if (mailbox == nullptr) {
+      accounts.insert(scope);
+      continue;
+    }
+    for (const auto& [account, entry] : catalog_.EntriesIn<store::AccountId>(store::PartitionOf(*mailbox))) {
+      if (std::ranges::binary_search(entry.mailboxes, *mailbox)) accounts.insert(account);
+    }
+    if (Result<> checked = co_await Update(scope, false); !checked.has_value()) result = std::move(checked);
+  }
+  for (const Scope account : accounts) {
+    if (Result<> checked = co_await Update(account, false); !checked.has_value()) result = std::move(checked);
   }
   co_return result;
 }
 
-// One batch of each mailbox in turn, until it is time to look at the changed ones again.
+// One batch of each file in turn, until it is time to look at the changed ones again.
 async::Task<Result<>> Indexer::IndexBacklog() {
   const auto end = std::chrono::steady_clock::now() + options_.interval;
   while (!backlog_.empty() && !is_woken_) {
@@ -203,24 +231,23 @@ async::Task<Result<>> Indexer::IndexBacklog() {
   co_return Result<>();
 }
 
-async::Task<Result<>> Indexer::Update(store::MailboxId mailbox, bool may_index) {
-  MailboxUpdate update(store_, &catalog_, mailbox, options_.settings.mailbox_bytes_min);
+async::Task<Result<>> Indexer::Update(Scope scope, bool may_index) {
+  FileUpdate update(store_, &catalog_, scope, searched_.contains(scope) ? 0 : options_.settings.mailbox_bytes_min);
   Result<std::uint32_t> due = co_await update.Check();
+  if (may_index || due.value_or(0) == 0) searched_.erase(scope);
   if (may_index && due.value_or(0) > 0) {
-    const Result<std::uint32_t> indexed = co_await update.IndexBatch();
-    indexed_messages_ += indexed.value_or(0);
-    due = indexed;
-    if (indexed.has_value()) due = co_await update.Check();
+    due = co_await update.IndexBatch();
+    indexed_messages_ += update.indexed();
   }
   if (due.value_or(0) > 0 && options_.settings.mode == IndexMode::kOn) {
-    backlog_[mailbox] = *due;
+    backlog_[scope] = *due;
   } else if (due.has_value()) {
-    backlog_.erase(mailbox);
+    backlog_.erase(scope);
   }
   if (due.has_value()) co_return Result<>();
-  changed_.insert(mailbox);
-  if (!DiscardAfter(due.error(), mailbox)) co_return std::move(due).error();
-  backlog_.erase(mailbox);
+  changed_.insert(scope);
+  if (!DiscardAfter(due.error(), scope)) co_return std::move(due).error();
+  backlog_.erase(scope);
   co_return Result<>();
 }
 
@@ -238,8 +265,39 @@ async::Task<Result<store::Candidates>> Indexer::FindInFile(store::MailboxId mail
   co_return store::Candidates{.indexed_below = found->coverage.last_uid + 1, .uids = std::move(found->uids)};
 }
 
-bool Indexer::DiscardAfter(const base::Error& error, store::MailboxId mailbox) {
-  Catalog::Entry* const entry = catalog_.Find(mailbox);
+async::Task<Result<std::vector<store::MailboxCandidates>>> Indexer::FindInFilesOfMailboxes(
+    store::AccountId account, std::vector<mail::TextFilter::Text> texts) {
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> mailboxes, co_await store_->ListMailboxes(account));
+  std::vector<store::MailboxCandidates> found;
+  std::uint64_t size_bytes = 0;
+  for (const store::Mailbox& mailbox : mailboxes) {
+    size_bytes += mailbox.bytes;
+    if (catalog_.Find(mailbox.id) == nullptr) continue;
+    ASSIGN_OR_CO_RETURN(store::Candidates candidates, co_await Find(mailbox.id, texts));
+    found.push_back({mailbox.id, std::move(candidates)});
+  }
+  const bool needs_file = options_.settings.mode == IndexMode::kOn && size_bytes >= options_.settings.mailbox_bytes_min;
+  if (needs_file && catalog_.Find(account) == nullptr && changed_.insert(account).second && !failure_.has_value())
+    Wake();
+  co_return found;
+}
+
+std::optional<std::string> Indexer::PathToSearch(Scope scope) {
+  const Catalog::Entry* const entry = catalog_.Find(scope);
+  if (entry == nullptr || entry->is_discarded || options_.settings.mode == IndexMode::kOff) return std::nullopt;
+  if (std::holds_alternative<store::AccountId>(scope) && !entry->has_caught_up) return std::nullopt;
+  return entry->path;
+}
+
+bool Indexer::EndLookup(Scope scope, const std::string& path, const base::Error* error) {
+  if (PathToSearch(scope) != path) return false;
+  if (error == nullptr) ++searches_;
+  if (error != nullptr && DiscardAfter(*error, scope)) Wake();
+  return error == nullptr;
+}
+
+bool Indexer::DiscardAfter(const base::Error& error, Scope scope) {
+  Catalog::Entry* const entry = catalog_.Find(scope);
   const Errc code = error.code();
   if (entry == nullptr || (code != Errc::kCorrupt && code != Errc::kNotFound && code != Errc::kUnsupported))
     return false;
@@ -248,7 +306,7 @@ bool Indexer::DiscardAfter(const base::Error& error, store::MailboxId mailbox) {
                      {{"file", entry->path}, {"reason", error.message()}, {"note", "it is rebuilt"}});
   }
   entry->is_discarded = true;
-  changed_.insert(mailbox);
+  changed_.insert(scope);
   must_load_ |= code == Errc::kNotFound;  // The whole folder may have been deleted.
   return true;
 }

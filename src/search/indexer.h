@@ -1,5 +1,6 @@
 // Indexer: the full-text index of a node. It keeps a file for each large mailbox of which the node has a replica, and
-// tells searches which messages they need not read. docs/design/storage.md, "The search index"
+// for each large account that was searched as a whole here. It tells searches which messages they need not read.
+// docs/design/storage.md, "The search index"
 #pragma once
 
 #include <chrono>
@@ -30,7 +31,7 @@ enum class IndexMode : std::uint8_t {
 
 struct IndexSettings {
   IndexMode mode = IndexMode::kOn;
-  std::uint64_t mailbox_bytes_min = 0;  // See MailboxUpdate.
+  std::uint64_t mailbox_bytes_min = 0;  // See FileUpdate.
   friend bool operator==(const IndexSettings&, const IndexSettings&) = default;
 };
 
@@ -74,6 +75,9 @@ class Indexer final : public store::TextIndex {
   // Never fails: without a usable file it says that nothing is indexed.
   async::Task<base::Result<store::Candidates>> Find(store::MailboxId mailbox,
                                                     std::vector<mail::TextFilter::Text> texts) override;
+  // The first call has the account's file made. Until that is ready, the files of its mailboxes answer.
+  async::Task<base::Result<std::vector<store::MailboxCandidates>>> FindInAccount(
+      store::AccountId account, std::vector<mail::TextFilter::Text> texts) override;
   void Changed(store::MailboxId mailbox) override;
   void Reset(replog::PartitionId partition) override;
 
@@ -85,11 +89,17 @@ class Indexer final : public store::TextIndex {
   async::Task<base::Result<>> MarkLargeMailboxes();
   async::Task<base::Result<>> CheckChanged();
   async::Task<base::Result<>> IndexBacklog();
-  async::Task<base::Result<>> Update(store::MailboxId mailbox, bool may_index);
+  async::Task<base::Result<>> Update(Scope scope, bool may_index);
   async::Task<base::Result<store::Candidates>> FindInFile(store::MailboxId mailbox, std::string path,
                                                           std::vector<std::string> texts);
-  // False: the error does not show that the mailbox's file is useless.
-  bool DiscardAfter(const base::Error& error, store::MailboxId mailbox);
+  async::Task<base::Result<std::vector<store::MailboxCandidates>>> FindInFilesOfMailboxes(
+      store::AccountId account, std::vector<mail::TextFilter::Text> texts);
+  // Nothing: searches have no file to use.
+  std::optional<std::string> PathToSearch(Scope scope);
+  // Whether what a lookup has found in that file can be used.
+  bool EndLookup(Scope scope, const std::string& path, const base::Error* error);
+  // False: the error does not show that the file is useless.
+  bool DiscardAfter(const base::Error& error, Scope scope);
   void Wake();
 
   store::MailStore* store_;
@@ -100,9 +110,10 @@ class Indexer final : public store::TextIndex {
   bool must_load_ = true;                           // The folder may differ from the catalog.
   bool must_mark_all_ = true;                       // Any mailbox may lack its file.
   std::set<replog::PartitionId> reset_partitions_;  // Those of these partitions may.
-  std::unordered_set<store::MailboxId> changed_;
-  std::map<store::MailboxId, std::uint32_t> backlog_;  // How many messages of each are due.
-  store::MailboxId last_indexed_;                      // The backlog is served in turns.
+  std::unordered_set<Scope> changed_;
+  std::set<Scope> searched_;  // Accounts whose new mail is due however little it is, since more searches may follow.
+  std::map<Scope, std::uint32_t> backlog_;  // How many messages of each are due.
+  Scope last_indexed_;                      // The backlog is served in turns.
   bool is_woken_ = false;
   bool is_in_round_ = false;
   std::uint64_t rounds_ = 0;

@@ -1,6 +1,7 @@
 #include "search/indexer.h"
 
 #include <filesystem>
+#include <map>
 #include <optional>
 
 #include <gmock/gmock.h>
@@ -184,6 +185,107 @@ TEST_F(IndexerTest, RemovesItsFilesWhenSwitchedOff) {
   Deliver("alpha");
   Start();
   SetMode(IndexMode::kOff);
+  Settle();
+  EXPECT_EQ(Files().size(), 0u);
+}
+
+// An account with "alpha" in the INBOX and in Old, which are each too small for a file.
+class AccountIndexTest : public IndexerTest {
+ protected:
+  using Uids = std::vector<std::uint32_t>;
+  using Found = std::map<store::MailboxId, Uids>;
+
+  AccountIndexTest() {
+    options_.settings.mailbox_bytes_min = 4000;
+    Deliver("bravo");
+    Deliver("alpha" + std::string(3000, ' '));
+    node_.Do(node_.store().CreateMailbox(account_, "Old"));
+    old_ = node_.Do(node_.store().FindMailbox(account_, "Old")).id;
+    node_.Do(node_.store().Copy(inbox_, {2}, old_));
+  }
+
+  Found Search(std::string text) {
+    Found found;
+    for (auto& [mailbox, candidates] : node_.Do(indexer().FindInAccount(account_, {{.text = std::move(text)}})))
+      found[mailbox] = candidates.uids.at(0).value_or(Uids());
+    return found;
+  }
+  void StartWithFile() {
+    Start();
+    Search("alpha");
+    Settle();
+    ASSERT_EQ(Files().size(), 1u);
+  }
+
+  store::MailboxId old_;
+};
+
+TEST_F(AccountIndexTest, IsMadeOnlyAfterASearchOfTheAccount) {
+  Start();
+  EXPECT_EQ(Files().size(), 0u);
+  EXPECT_EQ(Search("alpha"), Found());
+  Settle();
+  EXPECT_EQ(Search("alpha"), (Found{{inbox_, {2}}, {old_, {1}}}));
+  EXPECT_EQ(Search("bravo"), (Found{{inbox_, {1}}, {old_, {}}}));
+}
+
+TEST_F(AccountIndexTest, TheFilesOfMailboxesAnswerUntilItIsReady) {
+  Deliver(std::string(1000, ' '));
+  Start();
+  EXPECT_EQ(Search("alpha"), (Found{{inbox_, {2}}}));
+}
+
+TEST_F(AccountIndexTest, TakesMuchNewMailByItselfAndALittleAfterASearch) {
+  StartWithFile();
+  Deliver("alpha");
+  Settle();
+  EXPECT_EQ(Search("alpha").at(inbox_), Uids({2}));
+  Settle();
+  EXPECT_EQ(Search("alpha").at(inbox_), Uids({2, 3}));
+  Settle();
+  node_.Do(node_.store().Copy(inbox_, {2}, old_));
+  Settle();
+  EXPECT_EQ(Search("alpha").at(old_), Uids({1, 2}));
+}
+
+TEST_F(AccountIndexTest, IsKeptOverARestartAndRebuiltWhenDamaged) {
+  StartWithFile();
+  running_.reset();
+  EXPECT_EQ(Start().indexed_messages, 0u);
+  EXPECT_EQ(Search("alpha").size(), 2u);
+  Settle();
+  std::filesystem::resize_file(Files().at(0), 5000);
+  EXPECT_EQ(Search("alpha"), Found());
+  Settle();
+  EXPECT_EQ(Search("alpha").size(), 2u);
+}
+
+TEST_F(AccountIndexTest, NoticesThatABackupWasRestored) {
+  node_.Restart();
+  mffs::SimImage backup(node_.device().Snapshot());
+  Deliver("charlie");
+  StartWithFile();
+  running_.reset();
+  node_.RestartOn(std::move(backup));
+  Deliver("delta, with the same UID");
+  Start();
+  Search("delta");
+  Settle();
+  EXPECT_EQ(Search("delta").at(inbox_), Uids({3}));
+}
+
+TEST_F(AccountIndexTest, GoesOnceAThirdIsDeleted) {
+  StartWithFile();
+  node_.Do(node_.store().DeleteMailbox(account_, "Old"));
+  Settle();
+  EXPECT_EQ(Files().size(), 0u);
+}
+
+TEST_F(AccountIndexTest, GoesWithItsAccountEvenWhilePaused) {
+  StartWithFile();
+  indexer().SetSettings({.mode = IndexMode::kPaused, .mailbox_bytes_min = 4000});
+  Settle();
+  node_.Do(node_.store().RemoveAccount(kOwner));
   Settle();
   EXPECT_EQ(Files().size(), 0u);
 }

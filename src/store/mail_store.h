@@ -332,6 +332,8 @@ class MailStore final : public replog::StateMachine {
                                                           std::shared_ptr<const mail::TextFilter> text_filter);
   // Which messages a search has to look at, by the full-text index.
   async::Task<base::Result<Candidates>> FindCandidates(MailboxId mailbox, std::vector<mail::TextFilter::Text> texts);
+  async::Task<base::Result<std::vector<MailboxCandidates>>> FindCandidatesInAccount(
+      AccountId account, std::vector<mail::TextFilter::Text> texts);
   // Borrowed until the next call. Null: there is none.
   void SetTextIndex(TextIndex* index);
   // kNotFound: no such mailbox. kDenied (over quota). A body for APPEND comes from a replog::BodyWriter.

@@ -25,12 +25,22 @@ struct Candidates {
   friend auto Fields(base::Of<Candidates> auto& v) { return std::tie(v.indexed_below, v.uids); }
 };
 
+// A mailbox of an account that is not among these has nothing indexed.
+struct MailboxCandidates {
+  MailboxId mailbox{};
+  Candidates candidates{};
+
+  friend auto Fields(base::Of<MailboxCandidates> auto& v) { return std::tie(v.mailbox, v.candidates); }
+};
+
 // Thread: the store's shard.
 class TextIndex {
  public:
   virtual ~TextIndex() = default;
 
   virtual async::Task<base::Result<Candidates>> Find(MailboxId mailbox, std::vector<mail::TextFilter::Text> texts) = 0;
+  virtual async::Task<base::Result<std::vector<MailboxCandidates>>> FindInAccount(
+      AccountId account, std::vector<mail::TextFilter::Text> texts) = 0;
 
   // An applied entry has changed or deleted the mailbox, on a leader or on a follower. Must be quick.
   virtual void Changed(MailboxId mailbox) = 0;

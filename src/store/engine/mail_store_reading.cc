@@ -44,7 +44,7 @@ base::Result<> QueryListFields(const ReadView& view, MailboxId mailbox, const st
   return {};
 }
 
-// Bodies of neighbours have rows near each other, and a seek takes as long as ten steps.
+// Neighbours and their bodies have rows near each other, and a seek takes as long as ten steps.
 void MoveTo(rocksdb::Iterator* rows, const std::string& key) {
   constexpr int kStepsMax = 4;
   for (int step = 0; step < kStepsMax && rows->Valid() && rows->key().compare(key) < 0; ++step) rows->Next();
@@ -61,17 +61,17 @@ base::Result<std::vector<StoredMail>> QueryStoredMails(const ReadView& view, Mai
     if (std::ranges::all_of(mails, [](const StoredMail& mail) { return mail.fields.has_value(); })) return mails;
   }
   std::vector<std::uint64_t> bodies(uids.size());
-  RETURN_IF_ERROR(ForEachMessage(view, mailbox, uids.front(), [&](std::uint32_t uid, const MessageRow& row) {
-    const auto asked = std::ranges::lower_bound(uids, uid);
-    if (asked == uids.end()) return false;
-    if (*asked != uid) return true;
-    const auto at = static_cast<std::size_t>(asked - uids.begin());
-    if (mails[at].fields.has_value()) return true;
-    mails[at].prefix = row.prefix;
-    bodies[at] = row.body;
-    return true;
-  }));
   const auto rows = view.Iterate();
+  MessageRow message;
+  for (std::size_t i = 0; i < uids.size(); ++i) {
+    if (mails[i].fields.has_value()) continue;
+    const RowKey key = MailboxKey(PartitionOf(mailbox), NumberOf(mailbox), MailboxRowKind::kMessage).U32(uids[i]);
+    MoveTo(rows.get(), key.text());
+    if (!rows->Valid() || rows->key() != key.text()) continue;
+    if (!message.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
+    mails[i].prefix = message.prefix;
+    bodies[i] = message.body;
+  }
   for (std::size_t i = 0; i < uids.size(); ++i) {
     if (bodies[i] == 0) continue;
     const RowKey key = RowKey(PartitionOf(mailbox), RowKind::kBody).U64(bodies[i]);
@@ -167,6 +167,12 @@ async::Task<base::Result<Candidates>> MailStore::FindCandidates(MailboxId mailbo
                                                                 std::vector<mail::TextFilter::Text> texts) {
   if (engine_->text_index() == nullptr) co_return Candidates();
   co_return co_await engine_->text_index()->Find(mailbox, std::move(texts));
+}
+
+async::Task<base::Result<std::vector<MailboxCandidates>>> MailStore::FindCandidatesInAccount(
+    AccountId account, std::vector<mail::TextFilter::Text> texts) {
+  if (engine_->text_index() == nullptr) co_return std::vector<MailboxCandidates>();
+  co_return co_await engine_->text_index()->FindInAccount(account, std::move(texts));
 }
 
 void MailStore::SetTextIndex(TextIndex* index) {
