@@ -25,7 +25,7 @@ namespace {
 // Sorting the accents of one letter takes quadratic time. No language has more (UAX #15, "Stream-Safe Text Format").
 constexpr int kAccentsPerLetterMax = 30;
 constexpr UChar32 kTabulatedCharacters = 0x10000;
-constexpr std::size_t kHeldLinksBytesMax = 256u << 10;
+constexpr std::size_t kHeldAttributesBytesMax = 256u << 10;
 
 const icu::Normalizer2& NfcRules() {
   UErrorCode error = U_ZERO_ERROR;
@@ -157,26 +157,29 @@ std::string ComposeAccents(std::string_view text) {
   return U_SUCCESS(error) ? composed : std::string(text);
 }
 
-// Hidden text counts: clients differ in what they hide, and show some of it in their lists. So do the targets of links,
-// by which administrators find phishing. They come last, where they divide no phrase.
+// Hidden text counts: clients differ in what they hide, and show some of it in their lists. So do the descriptions of
+// images (RFC 8621 §4.4.1), and the targets of links, by which administrators find phishing. They come last, where they
+// divide no phrase.
 class ShownText final : public HtmlVisitor {
  public:
   void OnStart(const HtmlElement& element) override {
-    if (element.name != "a" && element.name != "area") return;
-    const auto target = std::ranges::find(element.attributes, "href", &HtmlAttribute::name);
-    if (target != element.attributes.end()) links_.append(" ").append(target->value);
-    if (links_.size() > kHeldLinksBytesMax) text_ += std::exchange(links_, {}) + " ";
+    const bool is_link = element.name == "a" || element.name == "area";
+    for (const HtmlAttribute& attribute : element.attributes) {
+      if (attribute.name == "alt" || attribute.name == "title" || (is_link && attribute.name == "href"))
+        attributes_.append(" ").append(attribute.value);
+    }
+    if (attributes_.size() > kHeldAttributesBytesMax) text_ += std::exchange(attributes_, {}) + " ";
   }
   void OnEnd(std::string_view /*name*/) override {}
   void OnText(std::string_view text, bool /*is_visible*/) override {
     if (text != " " || !text_.ends_with(' ')) text_ += text;
   }
   std::string Take() { return std::exchange(text_, {}); }
-  std::string Finish() { return Take() + links_; }
+  std::string Finish() { return Take() + attributes_; }
 
  private:
   std::string text_;
-  std::string links_;
+  std::string attributes_;
 };
 
 }  // namespace

@@ -34,7 +34,7 @@ class SearchFolder {
 // Whether a search looks into the body of this part.
 bool HasSearchText(const MimePart& part);
 
-// The folded text of such a part, whose body comes in pieces. Of HTML that is its text and its link targets.
+// The folded text of such a part, whose body comes in pieces. Of HTML that is its text, link targets and descriptions.
 class PartSearchText {
  public:
   explicit PartSearchText(const MimePart& part);

@@ -50,10 +50,12 @@ TEST(DecodeFieldText, HasTheNamesOfFiles) {
 
 TEST(FoldPartText, OfHtmlIsTheTextWithoutMarkup) {
   const MimePart part{.type = "text", .subtype = "html"};
-  EXPECT_EQ(FoldPartText(part, "<style>p {}</style><table><td>Gr&uuml;&#223;<b>e</b><td title=x>cafe&#769;</table>"),
+  EXPECT_EQ(FoldPartText(part, "<style>p {}</style><table><td>Gr&uuml;&#223;<b>e</b><td class=x>cafe&#769;</table>"),
             " gr\u00fcsse caf\u00e9 ");
   EXPECT_EQ(FoldPartText(part, "Pay <a href='https://Bank.test/?a&amp;b'>your</a> bill"),
             " pay your bill https://bank.test/?a&b");
+  EXPECT_EQ(FoldPartText(part, "Our <img src=a.png alt=Logo>new <b title='Very new'>shop</b>"),
+            " our new shop logo very new");
 }
 
 TEST(WordProbe, KnowsEveryCharacterThatFoldsToAscii) {
