@@ -24,6 +24,14 @@ constexpr auto kIsAsciiLetterOrDigit = [] {
 // A byte that begins no valid character is a separator.
 Character CharacterAt(std::string_view text, std::size_t position);
 
+bool IsWithinWord(std::string_view text, std::size_t position) {
+  if (position == 0 || position == text.size()) return false;
+  std::size_t before = position - 1;
+  while (before > 0 && position - before < 4 && (static_cast<unsigned char>(text[before]) & 0xC0) == 0x80) --before;
+  return CharacterAt(text, before).kind == CharacterClass::kLetter &&
+         CharacterAt(text, position).kind == CharacterClass::kLetter;
+}
+
 }  // namespace
 
 std::optional<Word> WordReader::Next() {
@@ -58,6 +66,13 @@ Word WordReader::TakePair(std::size_t first_size) {
   // Pairs overlap, but the last character of a run needs no word of its own.
   position_ += paired_size_at(position_ + size) > 0 ? first_size : size;
   return word;
+}
+
+std::size_t FindWholeWords(std::string_view folded, std::string_view needle, std::size_t from) {
+  std::size_t at = folded.find(needle, from);
+  while (at != std::string_view::npos && (IsWithinWord(folded, at) || IsWithinWord(folded, at + needle.size())))
+    at = folded.find(needle, at + 1);
+  return at;
 }
 
 bool IsIrregular(std::string_view word) {

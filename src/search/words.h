@@ -35,6 +35,10 @@ class WordReader {
   std::size_t position_ = 0;
 };
 
+// The first place from `from` on where `needle` neither begins nor ends within a run of letters and digits, or npos.
+// Both are folded. Time: at worst the product of their sizes.
+std::size_t FindWholeWords(std::string_view folded, std::string_view needle, std::size_t from = 0);
+
 // Whether a word is unlikely to occur again, like an id or a piece of base64. Such words stay out of the vocabulary.
 // The answer affects the size and the selectivity of the index, but never a result.
 bool IsIrregular(std::string_view word);

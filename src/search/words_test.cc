@@ -45,5 +45,13 @@ TEST(IsIrregular, TellsIdsFromWords) {
   }
 }
 
+TEST(FindWholeWords, SkipsPlacesWithinAWord) {
+  EXPECT_EQ(FindWholeWords("business omnibus bus, stop", "bus"), 17u);
+  EXPECT_EQ(FindWholeWords("bus", "bus"), 0u);
+  EXPECT_EQ(FindWholeWords("caf\u00e9s \u00e9s", "s"), std::string_view::npos);
+  EXPECT_EQ(FindWholeWords("a@b.test", "@b"), 1u);
+  EXPECT_EQ(FindWholeWords("\u6771\u4eac\u90fd", "\u4eac"), 3u);
+}
+
 }  // namespace
 }  // namespace search

@@ -59,7 +59,7 @@ Match MatchesContent(const SearchKey& key, const MessageFacts& message) {
 void CollectTexts(const SearchKey& key, std::vector<ContentText>& texts) {
   if (key.kind == Kind::kBody || key.kind == Kind::kText) {
     texts.resize(std::max(texts.size(), key.text_index + 1));
-    texts[key.text_index] = {key.text, key.kind == Kind::kText};
+    texts[key.text_index] = {key.text, key.kind == Kind::kText, key.is_whole_words, key.of_shown_fields};
   }
   for (const SearchKey& child : key.children) CollectTexts(child, texts);
 }
@@ -67,7 +67,7 @@ void CollectTexts(const SearchKey& key, std::vector<ContentText>& texts) {
 void CollectHeaders(const SearchKey& key, std::vector<HeaderText>& headers) {
   if (key.kind == Kind::kHeader) {
     headers.resize(std::max(headers.size(), key.text_index + 1));
-    headers[key.text_index] = {key.field, key.text, key.of_addresses};
+    headers[key.text_index] = {key.field, key.text, key.of_addresses, key.is_whole_words};
   }
   for (const SearchKey& child : key.children) CollectHeaders(child, headers);
 }

@@ -58,6 +58,8 @@ bool AsksModseq(const SearchKey& key);
 struct ContentText {
   std::string_view text;   // Borrowed from the key.
   bool in_header = false;  // TEXT looks into the header too.
+  bool is_whole_words = false;
+  bool of_shown_fields = false;
 };
 std::vector<ContentText> ContentTexts(const SearchKey& key);
 
@@ -66,6 +68,7 @@ struct HeaderText {
   std::string_view field;  // Borrowed from the key, as the text.
   std::string_view text;
   bool of_addresses = false;
+  bool is_whole_words = false;
 };
 std::vector<HeaderText> HeaderTexts(const SearchKey& key);
 

@@ -52,6 +52,9 @@ struct SearchKey {
   std::string text{};  // UTF-8.
   bool of_addresses =
       false;  // FROM, TO, CC, BCC: looked for in the addresses as ENVELOPE tells them, not in the field.
+  // IMAP has no syntax for these two.
+  bool is_whole_words = false;   // kHeader, kBody, kText: the text does not begin or end within a word.
+  bool of_shown_fields = false;  // kText: of the header, only the bodies of From, To, Cc, Bcc and Subject count.
   // kBody, kText: which of the command's texts this is, from 0 in the order of the command. kHeader: likewise of its
   // header keys.
   std::size_t text_index = 0;

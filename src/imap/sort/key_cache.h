@@ -24,6 +24,7 @@ class KeyCache {
     std::uint64_t mailbox = 0;
     std::uint32_t uid_validity = 0;
     KeyKind kind;
+    std::uint16_t variant = 0;  // Other than 0 for keys that JMAP defines.
     friend auto operator<=>(const Name&, const Name&) = default;
   };
 

@@ -147,6 +147,15 @@ class FolderSearch {
     co_return std::move(found_);
   }
 
+  async::Task<Result<>> SearchMessages(std::span<const store::MessageState> messages, SearchResult* matches) {
+    while (!messages.empty() && GoesOn()) {
+      Batch batch = TakeBatch(&messages);
+      CO_RETURN_IF_ERROR(co_await ReadAhead(&batch));
+      CO_RETURN_IF_ERROR(co_await SearchBatch(&batch, matches));
+    }
+    co_return Result<>();
+  }
+
  private:
   static constexpr std::size_t kSearchersMax = 8;
   static constexpr std::uint32_t kBatchMails = 512;
@@ -163,12 +172,7 @@ class FolderSearch {
 
   async::Task<Result<>> SearchNext(SearchResult* matches) {
     ASSIGN_OR_CO_RETURN(const std::vector<store::MessageState> messages, co_await batches_.Next());
-    for (std::span<const store::MessageState> left = messages; !left.empty() && GoesOn();) {
-      Batch batch = TakeBatch(&left);
-      CO_RETURN_IF_ERROR(co_await ReadAhead(&batch));
-      CO_RETURN_IF_ERROR(co_await SearchBatch(&batch, matches));
-    }
-    co_return Result<>();
+    co_return co_await SearchMessages(messages, matches);
   }
 
   Batch TakeBatch(std::span<const store::MessageState>* left) const {
@@ -288,6 +292,21 @@ async::Task<Result<SearchResult>> Search(Snapshot snapshot, const imap::SearchKe
   found.examined = examined;
   found.is_cut_short = is_cut_short;
   co_return found;
+}
+
+async::Task<Result<std::vector<std::uint32_t>>> SearchAmong(const Folder* folder, const imap::SearchKey* query,
+                                                            std::vector<store::MessageState> messages,
+                                                            async::Turn* turn) {
+  store::UidList uids;
+  for (const store::MessageState& message : messages) uids.Put(message.uid);
+  const Snapshot snapshot{.folder = folder, .uids = &uids, .turn = turn};
+  const SearchOptions options;
+  const SearchCandidates all(query, false);
+  FolderSearch search(snapshot, query, &options, &all, {});
+  SearchResult found;
+  CO_RETURN_IF_ERROR(co_await search.SearchMessages(messages, &found));
+  for (std::uint32_t& number : found.numbers) number = snapshot.uid(number);
+  co_return std::move(found.numbers);
 }
 
 async::Task<Result<bool>> MatchesText(const imap::SearchKey* query, std::string message, base::WallTime internal_date,

@@ -40,6 +40,12 @@ struct SearchResult {
 // batches, headers where a key asks for them, bodies last and one part at a time. Errors: those of the folder.
 async::Task<base::Result<SearchResult>> Search(Snapshot snapshot, const imap::SearchKey* query, SearchOptions options);
 
+// The same among some messages of a folder, which ascend. Their states are taken as given, and neither they nor the
+// search index are read. Returns the UIDs of those that match. `folder`, `query` and `turn` outlive the task.
+async::Task<base::Result<std::vector<std::uint32_t>>> SearchAmong(const Folder* folder, const imap::SearchKey* query,
+                                                                  std::vector<store::MessageState> messages,
+                                                                  async::Turn* turn);
+
 // The same for one whole message that is in no folder, such as a deleted one. It has no flags. `query` and `turn`
 // outlive the task.
 async::Task<base::Result<bool>> MatchesText(const imap::SearchKey* query, std::string message,

@@ -1,6 +1,7 @@
 // MessageSearch: looks for the texts of a SEARCH in one message after the other.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,18 +31,31 @@ class MessageSearch {
   async::Task<base::Result<std::vector<bool>>> Content(MessageReader* reader) const;
 
  private:
+  // Folded text, which may be a piece of a longer one.
+  struct Window {
+    std::string_view folded;
+    bool has_start = true;
+    bool has_end = true;
+  };
+  enum class Place : std::uint8_t { kBody, kField, kShownFieldBody };
+
   struct Sought {
+    bool IsSoughtIn(Place place) const;
+    bool IsIn(const Window& window) const;
+
     mail::TextSearch text;
+    std::string whole_words;    // Folded. Empty unless SearchKey::is_whole_words.
     std::string field;          // Of a header key.
     bool of_addresses = false;  // Likewise: SearchKey::of_addresses.
     bool in_header = false;     // Of a content key: TEXT looks into the header of the message too.
+    bool of_shown_fields = false;
   };
 
   async::Task<base::Result<>> ContentOfHeader(const mail::MimePart* part, bool is_root, MessageReader* reader,
                                               std::vector<bool>* found) const;
   async::Task<base::Result<>> ContentOfBody(const mail::MimePart* part, MessageReader* reader,
                                             std::vector<bool>* found) const;
-  async::Task<void> Look(std::string_view folded, bool in_header, std::vector<bool>* found) const;
+  async::Task<void> Look(Window window, Place place, std::vector<bool>* found) const;
 
   async::Turn* turn_;
   std::string (*normalize_field_)(std::string_view);

@@ -39,13 +39,17 @@ SearchCandidates::SearchCandidates(const imap::SearchKey* key, bool ignores_spac
     header_texts_.push_back(add(ignores_spacing ? LongestWordOf(text.text) : text.text, true));
 }
 
-std::vector<std::uint32_t> SearchCandidates::Numbers(const Snapshot& snapshot) const {
+std::optional<std::vector<std::uint32_t>> SearchCandidates::IndexedUids() const {
   std::size_t listed = 0;
   for (const auto* positions : {&content_texts_, &header_texts_}) {
     for (const std::size_t position : *positions)
       listed += UidsOfText(position) == nullptr ? 0 : UidsOfText(position)->size();
   }
-  const std::optional<Uids> uids = listed <= kCombinedUidsMax ? UidsOfKey(*key_) : std::nullopt;
+  return listed <= kCombinedUidsMax ? UidsOfKey(*key_) : std::nullopt;
+}
+
+std::vector<std::uint32_t> SearchCandidates::Numbers(const Snapshot& snapshot) const {
+  const std::optional<Uids> uids = IndexedUids();
   std::vector<std::uint32_t> numbers;
   std::uint32_t ruled_on = 0;  // The index has decided about so many messages.
   if (uids.has_value()) {

@@ -30,6 +30,10 @@ class SearchCandidates {
   // The ascending sequence numbers of the messages that may match. Takes no time for the others.
   std::vector<std::uint32_t> Numbers(const Snapshot& snapshot) const;
 
+  // Of the messages below indexed_below(), those that may match, ascending. Nothing: any of them may.
+  std::optional<std::vector<std::uint32_t>> IndexedUids() const;
+  std::uint32_t indexed_below() const { return candidates_.indexed_below; }
+
   // Whether the message has none of the texts of the BODY and TEXT keys, or none of those of the header keys.
   bool LacksContentTexts(std::uint32_t uid) const { return LacksAll(content_texts_, uid); }
   bool LacksHeaderTexts(std::uint32_t uid) const { return LacksAll(header_texts_, uid); }
