@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <utility>
 
@@ -131,9 +132,13 @@ std::string Utf8Converter::Convert(std::string_view bytes, bool at_end) {
     std::string text;
     // The rest may still be read as if nothing had been said of it.
     if (!icu_->Convert(bytes, at_end, text)) source_ = Source::kPerhapsUtf8;
+    // ICU substitutes U+FFFD, and in some charsets U+001A.
+    has_found_malformed_ = has_found_malformed_ || source_ != Source::kIcu || text.contains('\x1a') ||
+                           memmem(text.data(), text.size(), "\xef\xbf\xbd", 3) != nullptr;
     return IsValidUtf8(text) ? text : RepairUtf8(text);
   }
   if (source_ != Source::kLatin1 && IsValidUtf8(bytes)) return std::string(bytes);
+  has_found_malformed_ = true;
   if (source_ == Source::kUtf8) return RepairUtf8(bytes);
   source_ = Source::kLatin1;
   return Latin1ToUtf8(bytes);

@@ -34,6 +34,8 @@ class Utf8Converter {
   std::string Add(std::string_view bytes);
   // What was held back at the end of the text. Once.
   std::string Finish();
+  // Some bytes so far were not valid in the charset: they were replaced, or read as Latin-1.
+  bool has_found_malformed() const { return has_found_malformed_; }
 
  private:
   struct Icu;
@@ -42,6 +44,7 @@ class Utf8Converter {
   std::string Convert(std::string_view bytes, bool at_end);
 
   Source source_;
+  bool has_found_malformed_ = false;
   std::string held_;          // The beginning of a character (UTF-8).
   std::unique_ptr<Icu> icu_;  // kIcu.
 };

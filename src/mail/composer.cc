@@ -32,18 +32,6 @@ using Unref = decltype([](void* object) { g_object_unref(object); });
 template <class Object>
 using Owned = std::unique_ptr<Object, Unref>;
 
-// RFC 2047 §2: a word has 75 characters at most, and whole characters of the text, which is valid UTF-8.
-std::string EncodedWords(std::string_view text) {
-  constexpr std::size_t kEncodedBytesMax = 45;
-  std::string words;
-  while (!text.empty()) {
-    const std::size_t size = base::CutText(text, kEncodedBytesMax).size();
-    words += (words.empty() ? "=?UTF-8?B?" : "\r\n =?UTF-8?B?") + base::EncodeBase64(text.substr(0, size)) + "?=";
-    text.remove_prefix(size);
-  }
-  return words;
-}
-
 bool IsPlainText(std::string_view text) {
   return text.size() <= kUnbrokenBytesMax && std::ranges::all_of(text, [](char c) { return c >= ' ' && c < 0x7f; });
 }
@@ -171,14 +159,29 @@ std::string FormatTextField(std::string_view name, std::string_view text) {
   return FormatField(name, fits || IsPlainText(line) ? line : EncodedWords(line));
 }
 
+// RFC 2047 §2: a word has 75 characters at most, and whole characters of the text.
+std::string EncodedWords(std::string_view text) {
+  constexpr std::size_t kEncodedBytesMax = 45;
+  std::string words;
+  while (!text.empty()) {
+    const std::size_t size = base::CutText(text, kEncodedBytesMax).size();
+    words += (words.empty() ? "=?UTF-8?B?" : "\r\n =?UTF-8?B?") + base::EncodeBase64(text.substr(0, size)) + "?=";
+    text.remove_prefix(size);
+  }
+  return words;
+}
+
+std::string FormatPhrase(std::string_view name) {
+  const bool is_atoms = std::ranges::all_of(name, [](char c) { return c == ' ' || c == '-' || IsAsciiAlnum(c); });
+  return is_atoms ? std::string(name) : IsPlainText(name) ? QuotedString(name) : EncodedWords(name);
+}
+
 // Names from the user database and from older scripts may be in Latin-1.
 std::string FormatAddress(const NamedAddress& mailbox) {
   constexpr std::size_t kNameBytesMax = 300;
   const std::string name = ToUtf8(Trim(mailbox.name), {});
   if (name.empty() || name.size() > kNameBytesMax) return "<" + mailbox.address + ">";
-  const bool is_atoms = std::ranges::all_of(name, [](char c) { return c == ' ' || c == '-' || IsAsciiAlnum(c); });
-  const std::string phrase = is_atoms ? name : IsPlainText(name) ? QuotedString(name) : EncodedWords(name);
-  return phrase + " <" + mailbox.address + ">";
+  return FormatPhrase(name) + " <" + mailbox.address + ">";
 }
 
 std::vector<std::string> MessageIdsIn(std::string_view body) {

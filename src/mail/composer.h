@@ -55,6 +55,10 @@ MessageHeader NoticeHeader(const std::string& account, std::string subject, std:
 std::string FormatField(std::string_view name, std::string_view value);
 // The same for any text in UTF-8, which is encoded (RFC 2047) only if it cannot be written as it is.
 std::string FormatTextField(std::string_view name, std::string_view text);
+// Valid UTF-8 as encoded words (RFC 2047), folded between them.
+std::string EncodedWords(std::string_view text);
+// A display name in valid UTF-8, quoted or encoded as it needs.
+std::string FormatPhrase(std::string_view name);
 // "Name <address>", with the name quoted or encoded as it needs. A name that is too long is left out.
 std::string FormatAddress(const NamedAddress& mailbox);
 // The well-formed message ids in the body of a field, with their angle brackets.

@@ -18,6 +18,10 @@ constexpr auto kValueOfBase64 = [] {
 
 }  // namespace
 
+bool IsKnownTransferEncoding(std::string_view name) {
+  return name == "7bit" || name == "8bit" || name == "binary" || name == "base64" || name == "quoted-printable";
+}
+
 TransferDecoder::TransferDecoder(std::string_view transfer_encoding, AtPadding at_padding)
     : is_base64_(transfer_encoding == "base64"),
       is_quoted_printable_(transfer_encoding == "quoted-printable"),

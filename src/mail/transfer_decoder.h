@@ -9,6 +9,9 @@
 
 namespace mail {
 
+// The name is in lower case.
+bool IsKnownTransferEncoding(std::string_view name);
+
 // A value: a copy continues from the same place. An unknown encoding is left as it is. Base64 may lack its padding, and
 // characters outside its alphabet are skipped.
 class TransferDecoder {

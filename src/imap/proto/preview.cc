@@ -31,6 +31,8 @@ class PreviewText {
     }
   }
 
+  bool is_full() const { return characters_ == kCharactersMax; }
+
   std::string Take() {
     if (text_.ends_with(' ')) text_.pop_back();
     return std::move(text_);
@@ -58,12 +60,35 @@ class UnquotedHtml final : public mail::HtmlVisitor {
   int quotes_ = 0;
 };
 
-void AddUnquotedLines(std::string_view text, PreviewText* preview) {
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
-    if (!line.starts_with('>')) preview->Add(line);
-    text.remove_prefix(line.size());
+class UnquotedLines {
+ public:
+  explicit UnquotedLines(PreviewText* preview) : preview_(preview) {}
+
+  void Add(std::string_view text) {
+    while (!text.empty()) {
+      const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
+      if (at_line_start_) is_quoted_ = line.starts_with('>');
+      if (!is_quoted_) preview_->Add(line);
+      at_line_start_ = line.ends_with('\n');
+      text.remove_prefix(line.size());
+    }
   }
+
+ private:
+  PreviewText* preview_;
+  bool at_line_start_ = true;
+  bool is_quoted_ = false;
+};
+
+// Most of a long text is neither decoded nor parsed.
+template <class Reader>
+void ReadUntilFull(const mail::MimePart& part, std::string_view body, const PreviewText& preview, Reader* reader) {
+  constexpr std::size_t kStepBytes = 2048;
+  mail::PartTextDecoder decoder(part);
+  for (std::size_t at = 0; at < body.size() && !preview.is_full(); at += kStepBytes) {
+    reader->Add(decoder.Add(body.substr(at, kStepBytes)));
+  }
+  if (body.size() == part.body.size) reader->Add(decoder.Finish());
 }
 
 }  // namespace
@@ -79,15 +104,15 @@ const mail::MimePart* PartForPreview(const mail::MimePart& root) {
 }
 
 std::string PreviewOf(const mail::MimePart& part, std::string_view body) {
-  mail::PartTextDecoder decoder(part);
-  std::string text = decoder.Add(body);
-  if (body.size() == part.body.size) text += decoder.Finish();
   PreviewText preview;
   if (part.subtype == "html") {
     UnquotedHtml visitor(&preview);
-    mail::ReadHtml(text, &visitor);
+    mail::HtmlReader reader(&visitor);
+    ReadUntilFull(part, body, preview, &reader);
+    reader.Finish();
   } else {
-    AddUnquotedLines(text, &preview);
+    UnquotedLines reader(&preview);
+    ReadUntilFull(part, body, preview, &reader);
   }
   return preview.Take();
 }

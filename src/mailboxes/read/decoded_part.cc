@@ -1,7 +1,6 @@
 #include "mailboxes/read/decoded_part.h"
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 #include <utility>
 
@@ -47,8 +46,7 @@ async::Task<Result<std::optional<DecodedPart>>> DecodedPart::Find(MessageReader*
   const mail::MimePart* const part = mail::FindPart(*root, *path);
   if (part == nullptr) co_return std::optional<DecodedPart>();
   if (!part->children.empty()) co_return DecodedPart(part->body, "binary");
-  constexpr std::array<std::string_view, 5> kKnown = {"7bit", "8bit", "binary", "base64", "quoted-printable"};
-  if (std::ranges::find(kKnown, part->transfer_encoding) == kKnown.end()) {
+  if (!mail::IsKnownTransferEncoding(part->transfer_encoding)) {
     co_return base::Error(base::Errc::kUnsupported,
                           "the transfer encoding of this part is not known; fetch it with BODY");
   }

@@ -129,7 +129,7 @@ async::Task<Result<std::string>> MessageReader::ReadPart(std::uint64_t offset, s
   const bool follows = offset >= last_end_ && offset - last_end_ < kWholeBytesMax;
   last_end_ = offset + size;
   // Each read from another node costs a round trip, so there the reads of a large part grow too.
-  const bool is_remote = folder_->IsReadRemotely();
+  const bool is_remote = folder_ == nullptr ? source_.is_remote : folder_->IsReadRemotely();
   if (!follows || (size >= kPieceBytes && !is_remote)) co_return co_await Read(offset, size);
   const std::uint64_t wanted = is_remote && !ahead_.empty() ? kRemoteBytesMax : kWholeBytesMax;
   auto piece = co_await Read(offset, std::min(wanted, size_bytes_ - offset));
@@ -145,7 +145,7 @@ async::Task<Result<std::string>> MessageReader::Piece(std::uint64_t offset, std:
 }
 
 async::Task<Result<std::string>> MessageReader::Read(std::uint64_t offset, std::uint64_t size) {
-  return folder_->ReadMessage(uid_, offset, size);
+  return folder_ == nullptr ? source_.read(offset, size) : folder_->ReadMessage(uid_, offset, size);
 }
 
 async::Task<Result<>> MessageReader::ReadHead(std::uint64_t size) {

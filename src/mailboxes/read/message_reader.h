@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "async/asio.h"
 #include "async/turn.h"
@@ -32,6 +34,14 @@ class MessageReader {
  public:
   MessageReader(const Folder* folder, async::Turn* turn, std::uint32_t uid, std::uint64_t size_bytes)
       : folder_(folder), turn_(turn), uid_(uid), size_bytes_(size_bytes) {}
+  // For bytes from elsewhere, such as an upload or a decoded part.
+  struct Source {
+    // It is asked only for bytes that exist, at most 1 MiB at a time. Its errors are passed on.
+    std::function<async::Task<base::Result<std::string>>(std::uint64_t offset, std::uint64_t size)> read{};
+    bool is_remote = false;  // Each read is a round trip to another node.
+  };
+  MessageReader(Source source, async::Turn* turn, std::uint64_t size_bytes)
+      : source_(std::move(source)), turn_(turn), size_bytes_(size_bytes) {}
 
   // What was read already, with that of other messages. kListFields and kHeader: Header() gives it then, so these are
   // for who asks for no other field, or for nothing behind the header.
@@ -66,9 +76,10 @@ class MessageReader {
   async::Task<base::Result<>> ScanLarge();
   async::Task<base::Result<>> ReadHead(std::uint64_t size);
 
-  const Folder* folder_;
+  const Folder* folder_ = nullptr;  // Null: the bytes come from source_.
+  Source source_;
   async::Turn* turn_;
-  std::uint32_t uid_;
+  std::uint32_t uid_ = 0;
   std::uint64_t size_bytes_;
   std::optional<std::string> provided_header_;
   std::string head_;   // The first bytes of the message; all of a small one after Structure().

@@ -1,0 +1,47 @@
+// EmailContent: those properties of an Email that come from its message (RFC 8621 §4.1.2 to §4.1.4).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "async/asio.h"
+#include "jmap/api/context.h"
+#include "jmap/mime/email_shape.h"
+#include "jmap/mime/summary.h"
+#include "mailboxes/read/message_reader.h"
+
+namespace jmap {
+
+// For the Emails of one method call, which together must fit into the response.
+//
+// Thread: the context's, in its turns. Borrows the context and the shape.
+class EmailContent {
+ public:
+  EmailContent(Context* context, const EmailShape* shape);
+
+  bool has_summary() const { return has_summary_; }
+  // What must be read of a message. Nothing: none of it.
+  std::optional<store::MailPart> NeededPart(bool is_summary_known) const;
+
+  // Adds them to `email`. `summary` is used if it is set, and else is set if the shape needs it. Errors:
+  // requestTooLarge, and those of the reader.
+  async::Task<Outcome<>> AddTo(json::object* email, mailboxes::MessageReader* reader, std::string blob_id,
+                               std::optional<BodySummary>* summary);
+  // Counts other bytes of the response. Errors: requestTooLarge.
+  Outcome<> Spend(std::uint64_t bytes);
+
+ private:
+  async::Task<Outcome<>> AddHeaderProperties(json::object* email, mailboxes::MessageReader* reader);
+  async::Task<Outcome<>> AddBodyProperties(json::object* email, mailboxes::MessageReader* reader, std::string blob_id);
+  async::Task<base::Result<BodySummary>> ReadSummary(mailboxes::MessageReader* reader) const;
+
+  async::Turn* turn_;
+  const EmailShape* shape_;
+  std::uint64_t bytes_left_;
+  std::optional<store::MailPart> header_part_;
+  bool has_summary_ = false;
+  bool has_body_ = false;
+};
+
+}  // namespace jmap

@@ -1,0 +1,39 @@
+// The parts of a message as flat lists: textBody, htmlBody and attachments (RFC 8621 §4.1.4). Pure functions.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "mail/mime.h"
+#include "mail/transfer_decoder.h"
+
+namespace jmap {
+
+// A part that is no multipart. An enclosed message is one part.
+struct LeafPart {
+  const mail::MimePart* part = nullptr;
+  const mail::MimePart* parent = nullptr;  // Null for the root.
+  bool is_in_text_body = false;
+  bool is_in_html_body = false;
+
+  bool IsInAttachments() const;
+  // Whether a client should offer it as a file: not a signature, nor a picture that is shown within the text.
+  bool IsDownloadable() const;
+};
+
+// Depth first. A part's partId is its position here, counted from 1. They borrow `root`.
+std::vector<LeafPart> LeafPartsOf(const mail::MimePart& root);
+
+bool HasAttachment(const mail::MimePart& root);
+
+// Gives the bytes of the part's blob.
+inline mail::TransferDecoder DecoderOf(const mail::MimePart& part) {
+  return mail::TransferDecoder(part.transfer_encoding, mail::TransferDecoder::AtPadding::kContinue);
+}
+
+// Empty if there is none.
+std::string_view FindParameter(const mail::Parameters& parameters, std::string_view name);
+// The file name, in which encoded words are not yet decoded.
+std::string_view EncodedNameOf(const mail::MimePart& part);
+
+}  // namespace jmap

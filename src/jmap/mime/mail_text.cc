@@ -1,0 +1,135 @@
+#include "jmap/mime/mail_text.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+
+#include "base/hex.h"
+#include "base/text.h"
+#include "base/utf8.h"
+#include "mail/ascii.h"
+#include "mail/charset.h"
+#include "mail/composed_text.h"
+#include "mail/eight_bytes.h"
+#include "mail/transfer_decoder.h"
+
+namespace jmap {
+namespace {
+
+struct EncodedWord {
+  std::string_view charset;
+  std::string bytes;
+};
+
+// Nothing unless all of `word` is one encoded word (RFC 2047 §2) in a known charset.
+std::optional<EncodedWord> ReadEncodedWord(std::string_view word) {
+  if (!base::TakePrefix(&word, "=?") || !word.ends_with("?=")) return std::nullopt;
+  word.remove_suffix(2);
+  if (std::ranges::count(word, '?') != 2) return std::nullopt;
+  std::string_view charset = base::TakeUntil(&word, '?');
+  charset = charset.substr(0, charset.find('*'));  // RFC 2231 §5: a language may follow.
+  const std::string_view encoding = base::TakeUntil(&word, '?');
+  if (!IsReadableCharset(charset)) return std::nullopt;
+  if (mail::EqualsIgnoreCase(encoding, "b")) return EncodedWord{charset, mail::TransferDecoder("base64").Add(word)};
+  if (!mail::EqualsIgnoreCase(encoding, "q")) return std::nullopt;
+  std::string escaped(word);
+  std::ranges::replace(escaped, '_', ' ');
+  return EncodedWord{charset, base::UnescapeHex(escaped, '=')};
+}
+
+void AppendDecodedWord(const EncodedWord& word, std::string* out) {
+  const std::string text = mail::ToUtf8(word.bytes, WidestCharset(word.charset));
+  for (std::string_view rest = text; !rest.empty();) {
+    const base::Utf8Character character = base::DecodeUtf8(rest);
+    const bool is_control = character.code < 0x20 || (character.code >= 0x7f && character.code < 0xa0);
+    if (!is_control) out->append(rest.substr(0, character.size_bytes));
+    rest.remove_prefix(character.size_bytes);
+  }
+}
+
+// Many programs split a character between two words, so neighbours are converted together. But each word in ISO 2022
+// ends with an escape sequence, and two of those in a row are malformed.
+bool ContinuesWord(const EncodedWord& first, const EncodedWord& second) {
+  return mail::EqualsIgnoreCase(first.charset, second.charset) && !second.bytes.starts_with('\x1b');
+}
+
+std::string DecodeWords(std::string_view line) {
+  std::string text;
+  std::optional<EncodedWord> pending;
+  while (!line.empty()) {
+    const std::string_view blanks = line.substr(0, line.find_first_not_of(" \t"));
+    line.remove_prefix(blanks.size());
+    const std::string_view word = line.substr(0, line.find_first_of(" \t"));
+    line.remove_prefix(word.size());
+    std::optional<EncodedWord> encoded = ReadEncodedWord(word);
+    if (pending && encoded && ContinuesWord(*pending, *encoded)) {
+      pending->bytes += encoded->bytes;
+      continue;
+    }
+    if (pending) AppendDecodedWord(*pending, &text);
+    if (!pending || !encoded) text += blanks;  // RFC 2047 §6.2.
+    if (!encoded) text += word;
+    pending = std::move(encoded);
+  }
+  if (pending) AppendDecodedWord(*pending, &text);
+  return text;
+}
+
+}  // namespace
+
+std::string WithoutNoncharacters(std::string text) {
+  std::string clean;
+  std::size_t copied = 0;
+  for (std::size_t at = mail::FindHighByte(text); at < text.size();) {
+    if (static_cast<unsigned char>(text[at]) < 0xef) {
+      at = mail::IsHighByte(text[at]) ? at + 1 : mail::FindHighByte(text, at);
+      continue;
+    }
+    const base::Utf8Character character = base::DecodeUtf8(std::string_view(text).substr(at));
+    if ((character.code >= 0xfdd0 && character.code <= 0xfdef) || (character.code & 0xfffe) == 0xfffe) {
+      clean.append(text, copied, at - copied).append("\ufffd");
+      copied = at + character.size_bytes;
+    }
+    at += character.size_bytes;
+  }
+  if (copied == 0) return text;
+  return clean.append(text, copied);
+}
+
+std::string HeaderRaw(std::string_view body) {
+  std::string text = mail::ToUtf8(body, "utf-8");
+  std::erase(text, '\0');
+  return WithoutNoncharacters(std::move(text));
+}
+
+std::string HeaderText(std::string_view body) {
+  std::string line = HeaderRaw(body);
+  std::erase_if(line, [](char c) { return c == '\r' || c == '\n'; });
+  line.erase(0, line.find_first_not_of(" \t"));
+  if (line.contains("=?")) line = WithoutNoncharacters(DecodeWords(line));
+  return mail::Composed(std::move(line));
+}
+
+std::string_view WidestCharset(std::string_view charset) {
+  // As browsers read these labels (WHATWG Encoding §4.2).
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kSupersets = {{
+      {"iso-8859-1", "windows-1252"},
+      {"iso-8859-9", "windows-1254"},
+      {"iso-8859-8-i", "iso-8859-8"},
+      {"gb2312", "gb18030"},
+      {"gbk", "gb18030"},
+      {"euc-kr", "windows-949"},
+      {"tis-620", "windows-874"},
+  }};
+  for (const auto& [label, superset] : kSupersets) {
+    if (mail::EqualsIgnoreCase(charset, label)) return superset;
+  }
+  return charset;
+}
+
+bool IsReadableCharset(std::string_view charset) {
+  return mail::EqualsIgnoreCase(charset, "us-ascii") || mail::IsKnownCharset(WidestCharset(charset));
+}
+
+}  // namespace jmap
