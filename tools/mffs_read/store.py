@@ -13,8 +13,8 @@ from mffs_read.wire import Cursor, Damaged
 (CREATE_ACCOUNT, SET_PASSWORD, REMOVE_ACCOUNT, DELIVER, CREATE_MAILBOX, DELETE_MAILBOX, RENAME_MAILBOX, SUBSCRIBE, APPEND, STORE_FLAGS, COPY,
  EXPUNGE, PURGE, IMPORT, SET_UIDS, IMPORT_FLAGS, STORE_FLAGS_IF, SPECIAL_MAILBOXES, SET_QUOTA, QUOTA_WARNING, CREDENTIALS, DELIVER_DIRECT, RAISE_IDS,
  CLOSE_ANSWERS, SITE_VALUE, CHANGE_VALUES, FILE, STORE_SHARED_FLAGS, STAGE, RESTORE, FORGET, SWAP_CREDENTIALS, RENAME_ACCOUNT,
- FORGET_ADDRESS) = range(1, 35)
-NEWEST_TYPE = FORGET_ADDRESS
+ FORGET_ADDRESS, PUT_BLOB, REMOVE_BLOBS, EXPUNGE_COPIES) = range(1, 38)
+NEWEST_TYPE = EXPUNGE_COPIES
 MAKES_ACCOUNT, ADDS_KEYS = 0, 2
 SYSTEM_FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Deleted", "\\Draft")
 DELETED = 8
@@ -43,7 +43,7 @@ BATCHES_REMEMBERED = 32
 PURGED_AT_ONCE = 1000
 WITH_KEEP = 9       # The version of an entry that keeps what it removes.
 NEWEST_VERSIONS = {CREATE_MAILBOX: 4, DELIVER_DIRECT: 7, COPY: WITH_KEEP, DELETE_MAILBOX: WITH_KEEP, EXPUNGE: WITH_KEEP, RENAME_MAILBOX: 3,
-                   DELIVER: 6, APPEND: 2, CREDENTIALS: 8, FILE: 2, STAGE: 2, RESTORE: 2}
+                   DELIVER: 6, APPEND: 2, CREDENTIALS: 8, FILE: 2, STAGE: 2, RESTORE: 2, EXPUNGE_COPIES: WITH_KEEP}
 
 
 @dataclasses.dataclass
@@ -827,7 +827,19 @@ class StoreState:
             self.deleted[source.account].add(deleted.Item(deleted.MOVE if move else deleted.COPY))
 
     def _expunge(self, cursor, _):
-        number, only_deleted, uids = cursor.varint(), cursor.u8(), read_uids(cursor)
+        self._expunge_uids(cursor.varint(), bool(cursor.u8()), read_uids(cursor))
+
+    def _expunge_copies(self, cursor: Cursor, _: object) -> None:
+        number, ranges, kept = cursor.varint(), read_uids(cursor), self.mailboxes.get(cursor.varint())
+        uids = [uid for first, last in ranges for uid in range(first, last + 1)]
+        if kept is not None:
+            copies = [kept.messages.get(cursor.varint()) for _ in uids]
+            self._expunge_uids(number, False, [(uid, uid) for uid, copy in zip(uids, copies) if copy and not copy.system & DELETED])
+
+    def _change_blobs(self, _cursor: Cursor, _: object) -> None:
+        """Blobs are no mail, and change nothing else."""
+
+    def _expunge_uids(self, number: int, only_deleted: bool, uids: list[tuple[int, int]]) -> None:
         mailbox = self.mailboxes.get(number)
         if mailbox is None:
             return
@@ -932,4 +944,5 @@ class StoreState:
                  SPECIAL_MAILBOXES: _special_mailboxes, SET_QUOTA: _set_quota, QUOTA_WARNING: _quota_warning,
                  CREDENTIALS: _credentials, RAISE_IDS: _raise_ids, CLOSE_ANSWERS: _close_answers, SITE_VALUE: _site_value,
                  CHANGE_VALUES: _change_values, FILE: _file, STORE_SHARED_FLAGS: _store_flags, STAGE: _stage, RESTORE: _restore,
-                 FORGET: _forget, SWAP_CREDENTIALS: _swap_credentials, RENAME_ACCOUNT: _rename_account, FORGET_ADDRESS: _forget_address}
+                 FORGET: _forget, SWAP_CREDENTIALS: _swap_credentials, RENAME_ACCOUNT: _rename_account, FORGET_ADDRESS: _forget_address,
+                 PUT_BLOB: _change_blobs, REMOVE_BLOBS: _change_blobs, EXPUNGE_COPIES: _expunge_copies}

@@ -18,6 +18,8 @@ boost::json::object DamagedMessageToJson(const DamagedMessage& message) {
   boost::json::object out;
   if (message.place == DamagedMessage::Place::kQueue) {
     out = {{"place", "queue"}, {"queue_id", message.queue_id}, {"recipients", admin::JsonTexts(message.recipients)}};
+  } else if (message.place == DamagedMessage::Place::kBlob) {
+    out = {{"place", "blob"}, {"account", admin::JsonText(message.account)}};
   } else {
     out = {{"place", message.place == DamagedMessage::Place::kDeleted ? "deleted" : "mailbox"},
            {"account", admin::JsonText(message.account)},

@@ -16,7 +16,9 @@
 #include "mail/ascii.h"
 #include "mail/header.h"
 #include "mail/trace.h"
+#include "store/blobs/blob_rows.h"
 #include "store/deleted/deleted_rows.h"
+#include "store/site_table.h"
 #include "store/index/rows.h"
 
 namespace backup {
@@ -76,6 +78,13 @@ Result<std::optional<DamagedMessage>> DamagedMessageIn(Repository* repository, c
     RETURN_IF_ERROR(DescribeByHeader(repository, kept.prefix, bodies.at(kept.body), &message));
     return std::optional(std::move(message));
   }
+  if (store::BlobRow blob;
+      KindOfRow(row) == RowKind::kBlob && blob.DecodeFrom(row.value) && bodies.contains(blob.body)) {
+    return std::optional(DamagedMessage{.place = DamagedMessage::Place::kBlob,
+                                        .date = blob.created,
+                                        .size_bytes = blob.size_bytes,
+                                        .account = names->accounts[NumberOfRow(row)]});
+  }
   if (KindOfRow(row) != RowKind::kDeleted || row.key.size() <= kRowNumberEnd) return std::optional<DamagedMessage>();
   store::DeletedRow deleted;
   if (!deleted.DecodeFrom(row.value) || !bodies.contains(deleted.body)) return std::optional<DamagedMessage>();
@@ -128,6 +137,7 @@ std::string DamagedMessage::ToString() const {
                          ? fmt::format("queued message {} to {}", queue_id, fmt::join(recipients, ", "))
                          : fmt::format("{}, {}, UID {}{}", account.empty() ? "a removed account" : account, mailbox,
                                        uid, place == Place::kDeleted ? " (deleted)" : "");
+  if (place == Place::kBlob) text = "an upload or a scheduled message of " + account;
   text += fmt::format(": {} bytes, received {}", size_bytes,
                       base::FormatUtc(std::chrono::floor<std::chrono::seconds>(date)));
   for (const auto& [label, value] :

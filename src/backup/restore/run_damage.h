@@ -20,7 +20,7 @@ namespace backup {
 
 // Texts are empty where nothing is known. They are a stranger's, and may be any bytes.
 struct DamagedMessage {
-  enum class Place : std::uint8_t { kMailbox, kDeleted, kQueue };
+  enum class Place : std::uint8_t { kMailbox, kDeleted, kQueue, kBlob };
 
   Place place = Place::kMailbox;
   base::WallTime date{};  // When it arrived.
