@@ -48,7 +48,7 @@ posthorn_module(cluster/member DEPS posthorn_cluster_map posthorn_cluster_peer p
 posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway SUBFOLDERS mixed_versions DEPS posthorn_queue posthorn_store posthorn_cluster_map)
 posthorn_module(search DEPS posthorn_store PkgConfig::SQLITE)
-posthorn_module(mailboxes SUBFOLDERS read search DEPS posthorn_gateway posthorn_search posthorn_filter posthorn_imap_proto)
+posthorn_module(mailboxes SUBFOLDERS emails read search DEPS posthorn_gateway posthorn_search posthorn_filter posthorn_imap_proto)
 posthorn_module(deliver/tls_policy COLD DEPS posthorn_net_http posthorn_mail Boost::json)
 posthorn_module(deliver/quarantine COLD DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
 posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_filter)

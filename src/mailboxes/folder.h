@@ -76,6 +76,7 @@ class Folder : private gateway::MailboxAccess {
   void PrefetchRecent(bool claims) const;
 
  private:
+  friend class AccountView;
   friend class Destination;
   friend class Mailboxes;
 

@@ -9,6 +9,7 @@
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
 #include "mail/shared_names.h"
+#include "mailboxes/reach.h"
 #include "store/names.h"
 
 namespace mailboxes {
@@ -178,13 +179,7 @@ Task<Result<store::MailboxId>> Mailboxes::DeleteOnce(std::string name) {
   }
   const Folder& folder = found->folder;
   CO_RETURN_IF_ERROR(co_await folder.account().Delete(folder.name_));
-  // If this fails, the metadata only takes space: no folder gets that UIDVALIDITY again.
-  base::Ignore(co_await gateway::UpdateRecord<MailboxMetadata>(&client_, folder.account().id(),
-                                                               std::to_string(found->listing.mailbox.uid_validity),
-                                                               [](std::optional<MailboxMetadata>& record) {
-                                                                 record.reset();
-                                                                 return Result<>();
-                                                               }));
+  co_await DropMetadata(folder.account(), found->listing.mailbox.uid_validity);
   co_return folder.id();
 }
 

@@ -88,6 +88,7 @@ class Mailboxes {
   friend class Folder;
   friend class Snoozes;
   friend class Uploads;
+  friend gateway::AccountAccess Reach(Mailboxes* user, store::AccountId account);
 
   // What a name stands for. The folder need not exist.
   struct Location {

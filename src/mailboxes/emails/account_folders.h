@@ -3,7 +3,7 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +11,7 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "mailboxes/mailboxes.h"
+#include "store/emails/email_ids.h"
 #include "store/sharing/rights.h"
 #include "store/types.h"
 
@@ -24,22 +25,23 @@ struct ReachedAccount {
   std::string address;
   Kind kind = Kind::kOwn;
   bool is_read_only = false;  // No folder gives the user a right to change anything.
+  bool may_create_at_top = true;
 };
 
 // The user's own account first. It enables none of them. Errors: those of the store.
 async::Task<base::Result<std::vector<ReachedAccount>>> ListReachedAccounts(Mailboxes* user);
 
 struct ViewedFolder {
-  store::MailboxId id;
-  store::MailboxId parent{};  // 0: at the top.
-  std::string path;           // Within its account: "Bills/2026".
+  store::MailboxId id;  // 0 in a placeholder.
+  store::FolderId object_id;
+  std::optional<store::FolderId> parent{};
+  std::string path;  // Within its account: "Bills/2026".
   store::SpecialUse use = store::SpecialUse::kNone;
   store::Rights rights = 0;
   std::uint32_t uid_validity = 0;
   std::uint32_t sort_order = 0;
   bool is_subscribed = false;  // By this user.
-  // It stands for a parent that is only a name (\Noselect) or that is hidden from the user. It has no rights and no
-  // mail, and its id is derived from its path.
+  // It stands for a parent that is only a name (\Noselect) or that is hidden from the user. It has no mail.
   bool is_placeholder = false;
 
   // The last level of the path.
@@ -48,12 +50,23 @@ struct ViewedFolder {
   bool is_readable() const { return store::HasAll(rights, store::right::kLookup | store::right::kRead); }
 };
 
+// RFC 8621 §2.
+struct FolderCounts {
+  std::uint32_t emails = 0;
+  std::uint32_t unread_emails = 0;
+  std::uint32_t threads = 0;
+  std::uint32_t unread_threads = 0;
+  friend bool operator==(const FolderCounts&, const FolderCounts&) = default;
+};
+
 // The same at every node. A change in a folder that the user cannot read moves none of them.
 struct AccountStates {
   std::string mailbox;
+  std::string mailbox_list;  // Without the counts.
   std::string thread;
   std::string email;
   std::string email_delivery;  // Moves only when a new Email arrives (RFC 8621 §1.5).
+  friend bool operator==(const AccountStates&, const AccountStates&) = default;
 };
 
 // What AccountView::states() would be, without the account's cache. Errors: as of AccountView::Open().

@@ -15,57 +15,31 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "mailboxes/emails/account_folders.h"
+#include "mailboxes/emails/changes.h"
 #include "mailboxes/emails/email.h"
 #include "mailboxes/mailboxes.h"
 
 namespace mailboxes {
 
 class EmailCache;
-struct EmailOrder;
-
-// RFC 8621 §2.
-struct FolderCounts {
-  std::uint32_t emails = 0;
-  std::uint32_t unread_emails = 0;
-  std::uint32_t threads = 0;
-  std::uint32_t unread_threads = 0;
-  friend bool operator==(const FolderCounts&, const FolderCounts&) = default;
-};
+class EmailOrder;
 
 // Emails of one folder, oldest first. Valid as long as an Email is. Each call takes logarithmic time.
 class DateOrder {
  public:
-  DateOrder(const EmailOrder* order, const Viewer* viewer) : order_(order), viewer_(viewer) {}
+  DateOrder() = default;
+  DateOrder(const EmailOrder* order, store::MailboxId mailbox, const Viewer* viewer);
 
-  std::size_t size() const;
+  std::size_t size() const { return size_; }
   Email At(std::size_t index) const;
   std::optional<std::size_t> IndexOf(const Email& email) const;
 
  private:
-  const EmailOrder* order_;  // Null: empty.
-  const Viewer* viewer_;
-};
-
-// RFC 8620 §5.2. Each id is named once. What was created and destroyed in between is not named.
-template <class Id>
-struct ObjectChanges {
-  std::vector<Id> created{};
-  std::vector<Id> updated{};
-  std::vector<Id> destroyed{};
-  std::string new_state{};
-  bool has_more = false;
-};
-
-struct FolderChanges : ObjectChanges<store::MailboxId> {
-  bool has_only_counts = false;  // No other property of the updated folders has changed.
-};
-
-// An Email that the user could see at an earlier state or can see now, and whose flags or folders may have changed.
-struct ChangedEmail {
-  store::EmailId id;
-  store::ThreadId thread;
-  std::vector<store::MailboxId> mailboxes_before;  // Empty: the user did not have it.
-  std::optional<Email> now;                        // Nothing: it is gone.
+  const EmailOrder* order_ = nullptr;  // Of all folders.
+  store::MailboxId mailbox_;
+  const Viewer* viewer_ = nullptr;
+  std::size_t first_ = 0;
+  std::size_t size_ = 0;
 };
 
 // A value that is cheap to copy. Only Refresh() changes it, so it can be read across co_await. It answers from memory,
@@ -90,6 +64,7 @@ class AccountView {
   std::span<const ViewedFolder> folders() const;
   // Null: the user knows of none.
   const ViewedFolder* FindFolder(store::MailboxId id) const;
+  const ViewedFolder* FindFolder(const store::FolderId& id) const;
   const ViewedFolder* FindFolder(store::SpecialUse use) const;
   // All 0 unless the folder is readable.
   FolderCounts CountsOf(store::MailboxId id) const;
@@ -101,6 +76,8 @@ class AccountView {
   // ---- Emails and threads ----
   std::optional<Email> Find(const store::EmailId& id) const;
   std::optional<Email> Find(store::MailboxId mailbox, std::uint32_t uid) const;
+  // Of the copies from that UID on, by UID.
+  std::vector<Email> EmailsFrom(store::MailboxId mailbox, std::uint32_t first_uid, std::size_t count_max) const;
   // Oldest first. Empty: the user knows of no such thread.
   std::vector<Email> EmailsOf(store::ThreadId thread) const;
   std::size_t email_count() const;
@@ -124,6 +101,8 @@ class AccountView {
   async::Task<std::optional<ObjectChanges<store::ThreadId>>> ThreadChanges(std::string since,
                                                                            std::size_t changes_max) const;
   async::Task<std::optional<FolderChanges>> MailboxChanges(std::string since, std::size_t changes_max) const;
+  // All of them since an earlier states().mailbox_list.
+  std::optional<FolderChanges> MailboxListChanges(std::string_view since) const;
   // All of them since an earlier states().email, in time proportional to their number.
   async::Task<std::optional<std::vector<ChangedEmail>>> ChangedEmails(std::string since) const;
 
@@ -137,6 +116,8 @@ class AccountView {
 
   AccountView(EmailCache* cache, Mailboxes* user, store::AccountId account)
       : cache_(cache), user_(user), account_(account) {}
+
+  const Moment& now() const { return *moments_.back(); }
 
   EmailCache* cache_;
   Mailboxes* user_;

@@ -6,13 +6,13 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "store/emails/email_types.h"
+#include "store/emails/email_ids.h"
 #include "store/types.h"
 
 namespace mailboxes {
 
 struct CachedEmail;
-class Viewer;
+struct Viewer;
 
 // One message row of an Email.
 struct EmailCopy {
@@ -43,8 +43,6 @@ class Email {
   std::vector<EmailCopy> copies() const;            // Never empty.
 
  private:
-  friend class DateOrder;
-
   const CachedEmail* email_;
   const Viewer* viewer_;
 };

@@ -5,12 +5,30 @@
 #include "mail/address_domain.h"
 #include "store/account_record.h"
 #include "store/index/account_values.h"
+#include "store/index/queries.h"
 
 namespace store {
+namespace {
+
+bool AreColleagues(std::string_view owner, std::string_view user) {
+  return mail::DomainOf(owner) == mail::DomainOf(user);
+}
+
+}  // namespace
 
 Rights UserAccess::On(std::uint32_t uid_validity) const {
   if (user.empty()) return right::kAll;
   return is_colleague ? list.RightsOfColleague(user, uid_validity) : list.RightsOf(user, uid_validity);
+}
+
+UserAccess AccessOfUser(const AccessList& list, std::string_view owner, std::string user) {
+  UserAccess access{.list = {.is_team = list.is_team}, .user = std::move(user)};
+  access.is_colleague = list.HasGrantToAnyone() && AreColleagues(owner, access.user);
+  for (const Grant& grant : list.grants) {
+    if (grant.user == access.user || grant.user == kAnyone || grant.user.starts_with('@'))
+      access.list.grants.push_back(grant);
+  }
+  return access;
 }
 
 base::Result<UserAccess> QueryAccess(const ReadView& view, AccountId account, std::string user) {
@@ -21,7 +39,7 @@ base::Result<UserAccess> QueryAccess(const ReadView& view, AccountId account, st
   access.list = std::move(decoded.record);
   if (access.user.empty() || !access.list.HasGrantToAnyone()) return access;
   ASSIGN_OR_RETURN(const Account owner, QueryAccountById(view, account));
-  access.is_colleague = mail::DomainOf(owner.address) == mail::DomainOf(access.user);
+  access.is_colleague = AreColleagues(owner.address, access.user);
   return access;
 }
 

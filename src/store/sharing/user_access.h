@@ -3,12 +3,15 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "base/result.h"
-#include "store/index/queries.h"
 #include "store/sharing/access_list.h"
+#include "store/types.h"
 
 namespace store {
+
+class ReadView;
 
 // A value.
 struct UserAccess {
@@ -18,6 +21,9 @@ struct UserAccess {
 
   Rights On(std::uint32_t uid_validity) const;
 };
+
+// With only those grants of the list that can concern the user, which makes On() fast.
+UserAccess AccessOfUser(const AccessList& list, std::string_view owner, std::string user);
 
 // The owner's address comes from the same view as the list, so kAnyone is never the domain that an account has left.
 base::Result<UserAccess> QueryAccess(const ReadView& view, AccountId account, std::string user);
