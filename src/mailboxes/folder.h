@@ -12,6 +12,10 @@
 #include "filter/training/learn_labels.h"
 #include "gateway/mail_access.h"
 
+namespace store {
+struct MessageIds;
+}
+
 namespace mailboxes {
 
 class Mailboxes;
@@ -52,6 +56,8 @@ class Folder : private gateway::MailboxAccess {
   async::Task<std::vector<store::MailboxCandidates>> FindCandidatesInAccount(
       std::vector<mail::TextFilter::Text> texts) const;
   async::Task<void> WaitForChange(std::uint64_t modseq, std::chrono::milliseconds timeout) const;
+  // As gateway::EmailLog::FindIds.
+  async::Task<base::Result<std::vector<store::MessageIds>>> FindIds(Uids uids, bool wants_threads) const;
   // These three are for the owner only.
   async::Task<base::Result<std::vector<store::Message>>> ListMessages(std::uint32_t first, std::uint32_t limit) const;
   async::Task<base::Result<std::uint32_t>> CountFrom(std::uint32_t first) const;
