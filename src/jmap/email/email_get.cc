@@ -14,6 +14,7 @@
 #include "jmap/email/email_bytes.h"
 #include "jmap/email/email_content.h"
 #include "jmap/email/email_parse.h"
+#include "jmap/email/email_properties.h"
 #include "jmap/email/keywords.h"
 #include "jmap/proto/request.h"
 #include "jmap/proto/values.h"
@@ -42,7 +43,7 @@ struct ListedEmail {
 // One call of Email/get.
 class EmailGetter {
  public:
-  EmailGetter(Call* call, const AccountView* view, const EmailShape* shape, SummaryCache* cache)
+  EmailGetter(Call* call, AccountView* view, const EmailShape* shape, SummaryCache* cache)
       : call_(call), view_(view), shape_(shape), cache_(cache), content_(call->context, shape) {}
 
   async::Task<Reply> Run(std::vector<std::string> ids);
@@ -56,10 +57,11 @@ class EmailGetter {
   std::string CacheKeyOf(const ListedEmail& listed) const { return call_->account->id + listed.id; }
 
   Call* call_;
-  const AccountView* view_;
+  AccountView* view_;
   const EmailShape* shape_;
   SummaryCache* cache_;
   EmailContent content_;
+  std::optional<mailboxes::Snoozes> snoozes_;  // If the shape asks for them.
 };
 
 std::size_t SizeOfFirstBatch(std::span<ListedEmail* const> emails) {
@@ -77,6 +79,11 @@ std::size_t SizeOfFirstBatch(std::span<ListedEmail* const> emails) {
 }
 
 async::Task<Reply> EmailGetter::Run(std::vector<std::string> ids) {
+  if (shape_->Has(EmailField::kSnoozed)) {
+    if (!call_->context->Uses(kSnoozeCapability))
+      co_return InvalidArguments("snoozed needs its capability in \"using\"");
+    ASSIGN_OR_CO_RETURN(snoozes_, co_await mailboxes::Snoozes::Read(view_));
+  }
   std::vector<ListedEmail> emails;
   std::vector<std::string> not_found;
   for (std::string& text : ids) {
@@ -186,6 +193,8 @@ json::value EmailGetter::MetadataOf(const ListedEmail& listed, EmailField field)
       return email.size_bytes();
     case EmailField::kReceivedAt:
       return json::value(FormatUtcDate(std::chrono::floor<std::chrono::seconds>(email.received_at())));
+    case EmailField::kSnoozed:
+      return SnoozedValue(snoozes_->Of(email.id()));
     default:
       return json::value(listed.id);  // The id of the message's blob too.
   }
@@ -195,7 +204,7 @@ async::Task<Reply> GetEmails(std::shared_ptr<SummaryCache> cache, Call* call) {
   EmailShape shape = ReadBodyArguments(&call->arguments);
   ASSIGN_OR_CO_RETURN(GetRequest request, ReadGet(call));
   ASSIGN_OR_CO_RETURN(shape.properties, ParseEmailProperties(request.properties, DefaultProperties::kOfGet));
-  ASSIGN_OR_CO_RETURN(const AccountView* const view, co_await call->View());
+  ASSIGN_OR_CO_RETURN(AccountView* const view, co_await call->View());
   if (!request.ids.has_value()) {
     CO_RETURN_IF_ERROR(CheckGetSize(*call, view->email_count()));
     std::vector<std::string>* const ids = &request.ids.emplace();

@@ -15,12 +15,12 @@ namespace {
 
 // In the order of the enumerators. kHeader has no name of its own.
 constexpr auto kEmailFieldNames = std::to_array<std::string_view>(
-    {"id", "blobId", "threadId", "mailboxIds", "keywords", "size", "receivedAt", "", "headers", "hasAttachment",
-     "preview", "bodyStructure", "textBody", "htmlBody", "attachments", "bodyValues"});
+    {"id", "blobId", "threadId", "mailboxIds", "keywords", "size", "receivedAt", "snoozed", "", "headers",
+     "hasAttachment", "preview", "bodyStructure", "textBody", "htmlBody", "attachments", "bodyValues"});
 constexpr auto kPartFieldNames =
     std::to_array<std::string_view>({"partId", "blobId", "size", "name", "type", "charset", "disposition", "cid",
                                      "language", "location", "subParts", "", "headers"});
-constexpr std::size_t kMetadataFieldCount = std::to_underlying(EmailField::kHeader);
+constexpr std::size_t kMetadataFieldCount = std::to_underlying(EmailField::kSnoozed);
 constexpr std::size_t kDefaultPartFieldCount = std::to_underlying(PartField::kSubParts);
 
 constexpr auto kDefaultsOfParse = std::to_array<std::string_view>(

@@ -24,6 +24,7 @@ enum class EmailField : std::uint8_t {
   kKeywords,
   kSize,
   kReceivedAt,
+  kSnoozed,
   kHeader,
   kHeaders,
   kHasAttachment,
