@@ -16,6 +16,7 @@
 #include "store/account_admin.h"
 #include "store/blobs/blobs.h"
 #include "store/deleted/deleted_mail.h"
+#include "store/emails/email_index.h"
 #include "store/mail_store.h"
 #include "store/sharing/shared_mail.h"
 
@@ -93,6 +94,8 @@ struct Call<method, nature, cache, version, repeat> {
       return MakeAt(store->deleted(), arguments, is_repeat);
     } else if constexpr (std::is_same_v<Part, store::AccountAdmin>) {
       return MakeAt(store->admin(), arguments, is_repeat);
+    } else if constexpr (std::is_same_v<Part, store::EmailIndex>) {
+      return MakeAt(store->emails(), arguments, is_repeat);
     } else if constexpr (std::is_same_v<Part, store::Blobs>) {
       return MakeAt(store->blobs(), arguments, is_repeat);
     } else if constexpr (std::is_same_v<Part, store::SharedMail>) {
@@ -257,6 +260,13 @@ struct WaitForChange : Call<&SharedMail::WaitForChange, kWaits, kKeeps, 5> {
 struct ExpungeCopies : Call<&SharedMail::ExpungeCopies, kChangesAgain, kInvalidates, 5> {};
 }  // namespace shared
 
+struct ReadEmailLog : Call<&store::EmailIndex::Read, kReads, kKeeps, 5> {};
+struct CatchUpEmailLog : Call<&store::EmailIndex::CatchUp, kChanges, kKeeps, 5> {};
+struct OpenEmailLog : Call<&store::EmailIndex::Open, kChanges, kKeeps, 5> {};
+struct AdvanceEmailLog : Call<&store::EmailIndex::Advance, kChanges, kKeeps, 5> {};
+struct EndEmailEra : Call<&store::EmailIndex::EndEra, kChanges, kKeeps, 5> {};
+struct FindEmailIds : Call<&store::EmailIndex::FindIds, kReads, kKeeps, 5> {};
+
 struct PutBlob : Call<&store::Blobs::Put, kChanges, kKeeps, 5> {};
 struct SizeOfBlob : Call<&store::Blobs::SizeOf, kReads, kKeeps, 5> {};
 struct ReadBlob : Call<&store::Blobs::Read, kReads, kKeeps, 5> {};
@@ -298,7 +308,8 @@ using All = std::tuple<
     shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
     shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts, ListValuePage,
     SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined,
-    shared::WaitForChange, PutBlob, SizeOfBlob, ReadBlob, RemoveBlob, shared::ExpungeCopies, FindCandidatesInAccount>;
+    shared::WaitForChange, PutBlob, SizeOfBlob, ReadBlob, RemoveBlob, shared::ExpungeCopies, FindCandidatesInAccount,
+    ReadEmailLog, CatchUpEmailLog, OpenEmailLog, AdvanceEmailLog, EndEmailEra, FindEmailIds>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

@@ -1,6 +1,7 @@
 // EmailLog: the change log of one account, from any node. docs/design/storage.md, "Emails and the change log"
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -28,6 +29,9 @@ class EmailLog {
   // Enables the account, but does not wait for its mail to be indexed. Every restore changes the era.
   async::Task<base::Result<std::uint64_t>> Era() const;
 
+  // For a restore of this account alone. Does nothing if it is not enabled.
+  async::Task<base::Result<>> EndEra() const;
+
   // Takes effect once, also across a failover. Errors: also kExists (the log is not at the expected state: read again
   // and compare).
   async::Task<base::Result<>> Advance(store::LogAdvance advance) const;
@@ -39,7 +43,8 @@ class EmailLog {
                                                                     bool wants_threads) const;
 
  private:
-  async::Task<base::Result<>> CatchUp() const;
+  // Errors: also kBusy, once `end` has passed.
+  async::Task<base::Result<>> CatchUp(std::chrono::steady_clock::time_point end) const;
 
   Client* client_;
   store::AccountId account_;

@@ -7,6 +7,7 @@
 #include "store/account_admin.h"
 #include "store/blobs/blobs.h"
 #include "store/deleted/deleted_mail.h"
+#include "store/emails/email_index.h"
 #include "store/engine/engine.h"
 #include "store/flags.h"
 #include "store/log/results.h"
@@ -39,7 +40,8 @@ MailStore::MailStore(std::unique_ptr<Engine> engine)
       deleted_(std::make_unique<DeletedMail>(engine_.get())),
       shared_(std::make_unique<SharedMail>(this, engine_.get())),
       admin_(std::make_unique<AccountAdmin>(engine_.get())),
-      blobs_(std::make_unique<Blobs>(engine_.get())) {}
+      blobs_(std::make_unique<Blobs>(engine_.get())),
+      emails_(std::make_unique<EmailIndex>(engine_->executor(), this, engine_.get())) {}
 MailStore::~MailStore() = default;
 
 void MailStore::BeginStop() {

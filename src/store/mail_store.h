@@ -212,7 +212,7 @@ class MailStore final : public replog::StateMachine {
   SharedMail* shared() { return shared_.get(); }
   AccountAdmin* admin() { return admin_.get(); }
   Blobs* blobs() { return blobs_.get(); }
-  EmailIndex* emails();
+  EmailIndex* emails() { return emails_.get(); }
   const SiteTable& site_table() const;
 
   // ---- Accounts. Addresses are canonical. ----
@@ -447,6 +447,7 @@ class MailStore final : public replog::StateMachine {
   std::unique_ptr<SharedMail> shared_;
   std::unique_ptr<AccountAdmin> admin_;
   std::unique_ptr<Blobs> blobs_;
+  std::unique_ptr<EmailIndex> emails_;
 };
 
 }  // namespace store

@@ -83,6 +83,8 @@ Result<> MailboxState::CopyRow(const Row& row) {
     return state.DecodeFrom(row.value) ? PutPartitionRow(state) : UnreadableRow();
   }
   if (row.key.size() < kRowNumberEnd) return Put(row.key, row.value);
+  // They repeat the flags of messages, which are changed here. The accounts are indexed again at their next use.
+  if (kind == RowKind::kEmails && !damaged_mailboxes_.empty()) return {};
   if (kind == RowKind::kQueuedId || kind == RowKind::kWatermark) return CopyDeliveryRow(row);
   if (kind == RowKind::kMailbox && damaged_mailboxes_.contains(NumberOfRow(row))) return CopyRowOfDamagedMailbox(row);
   if (kind == RowKind::kAccountValue && token_count_ > 0 && NumberOfRow(row) == 0) return CopyValueWithoutTokens(row);

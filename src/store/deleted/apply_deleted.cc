@@ -122,7 +122,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   Copied restored{.uid_validity = to.row->uid_validity, .uids = {}};
   for (const DeletedRow& row : rows) {
     MessageRow message = MessageRowOf(row, &keywords);
-    restored.uids.emplace_back(row.item.number, AddMessage(changes, to, message));
+    restored.uids.emplace_back(row.item.number, AddCopy(changes, to, message));
     deleted.Take(row);
   }
   for (const DeletedRow& row : mailboxes) deleted.Take(row);

@@ -40,7 +40,8 @@ std::vector<AccountId> WatchedAccountsIn(const Effects& effects, const ChangeWai
 
 MailStore::Engine::Engine(async::Executor executor, replog::Log* log, const base::Clock* clock,
                           MailStoreOptions options, std::unique_ptr<Index> index)
-    : log_(log),
+    : executor_(executor),
+      log_(log),
       clock_(clock),
       options_(std::move(options)),
       index_(std::move(index)),

@@ -60,6 +60,7 @@ class MailStore::Engine {
   Engine(const Engine&) = delete;
   Engine& operator=(const Engine&) = delete;
 
+  const async::Executor& executor() const { return executor_; }
   replog::Log& log() { return *log_; }
   const base::Clock& clock() const { return *clock_; }
   const MailStoreOptions& options() const { return options_; }
@@ -80,6 +81,8 @@ class MailStore::Engine {
   ApplyQueue& queue() { return queue_; }
   Index& index() { return *index_; }
   async::TaskGroup& background() { return background_; }
+  // For work of a few milliseconds.
+  async::WorkerPool& readers() { return readers_; }
   const SiteTable& site_table() const { return site_table_; }
   replog::PartitionId PartitionOfAddress(std::string_view address) const;
   async::Task<base::Result<>> CompactIndex(replog::PartitionId partition);
@@ -231,6 +234,7 @@ class MailStore::Engine {
   async::Task<void> PurgeAll();
   async::Task<base::Result<>> Purge(MailboxId mailbox);
 
+  async::Executor executor_;
   replog::Log* log_;
   const base::Clock* clock_;
   MailStoreOptions options_;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "store/emails/email_entries.h"
 #include "store/engine/engine.h"
 #include "store/log/apply.h"
 #include "store/log/entries.h"
@@ -25,6 +26,14 @@ std::uint32_t ItemsForgottenBy(std::string_view meta) {
   if (!DecodeEntry(meta, entry)) return 0;
   std::size_t count = 0;
   for (const ForgetEntry::Item& item : entry.items) count += item.numbers.size();
+  return static_cast<std::uint32_t>(count);
+}
+
+std::uint32_t MessagesIndexedBy(std::string_view meta) {
+  IndexEmailsEntry entry;
+  if (!DecodeEntry(meta, entry)) return 0;
+  std::size_t count = entry.orphans.size();
+  for (const IndexEmailsEntry::Range& range : entry.ranges) count += range.messages.size();
   return static_cast<std::uint32_t>(count);
 }
 
@@ -84,6 +93,8 @@ std::uint32_t MailStore::RowsOf(std::uint8_t type, std::string_view meta) const 
       RestoreEntry entry;
       return DecodeEntry(meta, entry) ? static_cast<std::uint32_t>(2 * entry.numbers.size()) : 0;
     }
+    case EntryType::kIndexEmails:
+      return 3 * MessagesIndexedBy(meta);
     case EntryType::kForget:
       return 2 * ItemsForgottenBy(meta);
     case EntryType::kChangeValues: {
@@ -105,6 +116,10 @@ bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
     case EntryType::kForgetAddress:
     case EntryType::kRemoveBlobs:
     case EntryType::kExpungeCopies:
+    // A JMAP client cannot delete mail without these.
+    case EntryType::kIndexEmails:
+    case EntryType::kExpireEmails:
+    case EntryType::kAdvanceLog:
     case EntryType::kRaiseIds:  // A restored volume does not start without it.
       return true;
     case EntryType::kStoreFlags: {

@@ -166,6 +166,9 @@ void NameTree::DropBareParents(std::string_view gone, std::string_view moved_to)
 
 void NameTree::Write() {
   changes_->PutRow(RowKey(partition_, RowKind::kAccount).U32(number_), account_);
+  if (changes_->Quota(partition_, number_).emails.is_enabled) {
+    changes_->ChangeQuota(partition_, number_).emails.has_names = true;
+  }
   changes_->effects().news.names.push_back(MakeId<AccountId>(partition_, number_));
 }
 

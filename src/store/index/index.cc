@@ -146,8 +146,8 @@ rocksdb::Status Index::OpenDatabase(const std::string& folder) {
   if (status.ok()) {
     if (version == std::to_string(kFormatVersion)) return status;
     if (version == std::to_string(kFormatWithoutQuotas)) return Upgrade();
-    if (version == std::to_string(kFormatWithoutListFields) || version == std::to_string(kFormatWithoutAccountValues)) {
-      return PutVersion();
+    for (const std::uint32_t older : {kFormatWithoutListFields, kFormatWithoutAccountValues, kFormatWithoutJmap}) {
+      if (version == std::to_string(older)) return PutVersion();
     }
     return rocksdb::Status::NotSupported("index format version " + version + ", this program reads " +
                                          std::to_string(kFormatVersion));

@@ -34,6 +34,7 @@ void ExpectToGoOnFrom(std::uint32_t older) {
 TEST(Index, OfAnOlderVersionGoesOnWithItsRows) {
   ExpectToGoOnFrom(Index::kFormatWithoutListFields);
   ExpectToGoOnFrom(Index::kFormatWithoutAccountValues);
+  ExpectToGoOnFrom(Index::kFormatWithoutJmap);
 }
 
 }  // namespace

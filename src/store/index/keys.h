@@ -20,6 +20,7 @@ enum class RowKind : char {
   kBlob = 'F',             // account, use, id -> BlobRow (blobs/blob_rows.h)
   kGarbage = 'G',          // mailbox -> nothing, or KeptMailboxRow: deleted, its messages not yet all purged
   kUidValidity = 'I',      // address -> UidValidityRow; stays when the account is removed
+  kEmails = 'J',           // account -> LogRow; with more fields, by EmailRowKind (emails/email_rows.h)
   kSitePiece = 'D',        // put, number -> bytes of a site value (site_values.h)
   kMailbox = 'M',          // mailbox -> MailboxRow; with more fields, a row of the mailbox (MailboxRowKind)
   kName = 'N',             // account, name -> NameRow

@@ -1,6 +1,7 @@
 #include "store/index/message_rows.h"
 
 #include "base/check.h"
+#include "store/emails/email_changes.h"
 
 namespace store {
 
@@ -17,9 +18,7 @@ void Tell(Changeset& changes, const OpenMailbox& mailbox, std::uint32_t uid, con
                                                   .size_bytes = row.size_bytes});
 }
 
-}  // namespace
-
-std::uint32_t AddMessage(Changeset& changes, const OpenMailbox& mailbox, MessageRow& row) {
+std::uint32_t InsertMessage(Changeset& changes, const OpenMailbox& mailbox, MessageRow& row) {
   MailboxRow& state = *mailbox.row;
   CHECK(state.uid_next != UINT32_MAX);
   const std::uint32_t uid = state.uid_next++;
@@ -36,6 +35,25 @@ std::uint32_t AddMessage(Changeset& changes, const OpenMailbox& mailbox, Message
   return uid;
 }
 
+void NoteUnindexedMail(Changeset& changes, const OpenMailbox& mailbox) {
+  EmailBacklog& backlog = changes.ChangeQuota(mailbox.partition, mailbox.row->account).emails;
+  backlog.has_mail = backlog.is_enabled;
+}
+
+}  // namespace
+
+std::uint32_t AddMessage(Changeset& changes, const OpenMailbox& mailbox, MessageRow& row) {
+  NoteUnindexedMail(changes, mailbox);
+  return InsertMessage(changes, mailbox, row);
+}
+
+std::uint32_t AddCopy(Changeset& changes, const OpenMailbox& mailbox, MessageRow& row) {
+  const std::uint32_t uid = InsertMessage(changes, mailbox, row);
+  EmailChanges* const emails = changes.Emails(mailbox.partition, mailbox.row->account);
+  if (emails == nullptr || !emails->Join(mailbox, uid, row)) NoteUnindexedMail(changes, mailbox);
+  return uid;
+}
+
 void PutFlags(Changeset& changes, const OpenMailbox& mailbox, std::uint32_t uid, MessageRow& row, ResolvedFlags flags) {
   const RowKey prefix = MailboxKey(mailbox.partition, mailbox.id, MailboxRowKind::kChange);
   if (row.modseq > row.created_modseq) changes.Delete(RowKey(prefix).U64(row.modseq).U32(uid));
@@ -49,6 +67,9 @@ void PutFlags(Changeset& changes, const OpenMailbox& mailbox, std::uint32_t uid,
   changes.Put(RowKey(prefix).U64(row.modseq).U32(uid), "");
   changes.PutRow(MailboxKey(mailbox.partition, mailbox.id, MailboxRowKind::kMessage).U32(uid), row);
   Tell(changes, mailbox, uid, row);
+  if (EmailChanges* const emails = changes.Emails(mailbox.partition, mailbox.row->account)) {
+    emails->SetFlags(mailbox.id, uid, row);
+  }
 }
 
 void RemoveMessage(Changeset& changes, const OpenMailbox& mailbox, std::uint32_t uid, const MessageRow& row) {
@@ -62,6 +83,8 @@ void RemoveMessage(Changeset& changes, const OpenMailbox& mailbox, std::uint32_t
   if (row.modseq > row.created_modseq) {
     changes.Delete(MailboxKey(mailbox.partition, mailbox.id, MailboxRowKind::kChange).U64(row.modseq).U32(uid));
   }
+  if (EmailChanges* const emails = changes.Emails(mailbox.partition, state.account))
+    emails->Remove(mailbox.id, uid, row);
 }
 
 void MarkExpunged(Changeset& changes, const OpenMailbox& mailbox, const std::vector<std::uint32_t>& uids) {

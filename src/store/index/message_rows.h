@@ -13,7 +13,7 @@
 
 namespace store {
 
-// The account's usage goes with the counters of its mailboxes.
+// The account's usage goes with the counters of its mailboxes, and so do its Emails (emails/email_changes.h).
 //
 // A mailbox that exists, during the apply of one entry.
 struct OpenMailbox {
@@ -27,6 +27,9 @@ struct OpenMailbox {
 // Gives the message the next UID and a new MODSEQ (`row` tells all else, and keeps the MODSEQ) and returns the UID.
 // The caller has checked that there is a UID left, and adds the reference to the body.
 std::uint32_t AddMessage(Changeset& changes, const OpenMailbox& mailbox, MessageRow& row);
+// The same for a message that the account has or had already, in an entry that has flushed the changeset. It stays the
+// same Email without a gap, which AddMessage() would leave until the next catch-up.
+std::uint32_t AddCopy(Changeset& changes, const OpenMailbox& mailbox, MessageRow& row);
 
 // Gives a message new flags, at the mailbox's highest MODSEQ, which the caller has raised for this entry.
 void PutFlags(Changeset& changes, const OpenMailbox& mailbox, std::uint32_t uid, MessageRow& row, ResolvedFlags flags);

@@ -9,6 +9,8 @@ constexpr std::uint8_t kSubscribed = 2;
 constexpr std::uint8_t kUseShift = 2;  // Three bits.
 constexpr std::uint8_t kHasSpecialMailboxes = 1;
 constexpr std::uint8_t kHasScramKeys = 2;
+constexpr std::uint8_t kHasUnindexedMail = 1;
+constexpr std::uint8_t kHasUnloggedNames = 2;
 constexpr std::uint64_t kKeywordsMax = 4096;  // Of a hostile row; the store itself stops at kKeywordsAndMarksMax.
 
 }  // namespace
@@ -81,8 +83,12 @@ void QuotaRow::EncodeTo(std::string& text) const {
   out.Varint(usage.mails);
   own.Write(out);
   out.U8(warned);
-  if (values_revision != 0) out.Varint(values_revision);
-  if (script_revision != 0) out.Varint(script_revision);
+  if (values_revision != 0 || emails.is_enabled) out.Varint(values_revision);
+  if (script_revision != 0 || emails.is_enabled) out.Varint(script_revision);
+  if (emails.is_enabled) {
+    out.U8(static_cast<std::uint8_t>((emails.has_mail ? kHasUnindexedMail : 0) |
+                                     (emails.has_names ? kHasUnloggedNames : 0)));
+  }
 }
 
 bool QuotaRow::DecodeFrom(std::string_view text) {
@@ -93,6 +99,10 @@ bool QuotaRow::DecodeFrom(std::string_view text) {
   warned = in.U8();
   values_revision = in.remaining() > 0 ? in.Varint() : 0;
   script_revision = in.remaining() > 0 ? in.Varint() : 0;
+  emails.is_enabled = in.remaining() > 0;
+  const std::uint8_t backlog = emails.is_enabled ? in.U8() : std::uint8_t{0};
+  emails.has_mail = (backlog & kHasUnindexedMail) != 0;
+  emails.has_names = (backlog & kHasUnloggedNames) != 0;
   return in.AtEnd();
 }
 
@@ -128,6 +138,7 @@ void NameRow::EncodeTo(std::string& text) const {
   out.U8(static_cast<std::uint8_t>((no_select ? kNoSelect : 0) | (subscribed ? kSubscribed : 0) |
                                    static_cast<std::uint8_t>(use) << kUseShift));
   out.Varint(mailbox);
+  if (sort_order != 0) out.Varint(sort_order);
 }
 
 bool NameRow::DecodeFrom(std::string_view text) {
@@ -138,6 +149,7 @@ bool NameRow::DecodeFrom(std::string_view text) {
   const auto known_use = static_cast<SpecialUse>(bits >> kUseShift);
   use = known_use <= kLastSpecialUse ? known_use : SpecialUse::kNone;
   mailbox = static_cast<std::uint32_t>(in.Varint());
+  sort_order = in.remaining() > 0 ? static_cast<std::uint32_t>(in.Varint()) : 0;
   return in.AtEnd();
 }
 

@@ -49,6 +49,13 @@ struct UidValidityRow {
   bool DecodeFrom(std::string_view in);
 };
 
+// What an account's change log lacks (emails/email_indexer.h). All false until the account is enabled.
+struct EmailBacklog {
+  bool is_enabled = false;
+  bool has_mail = false;   // A mailbox may have messages that are not indexed.
+  bool has_names = false;  // The names may differ from the folders of the log.
+};
+
 // What an account has and may have. No row: nothing, and no limits of its own.
 struct QuotaRow {
   Usage usage;
@@ -57,6 +64,7 @@ struct QuotaRow {
   // A copy of ValueSummaryRow::revision(), because this is the row that is kept in memory for RCPT.
   std::uint64_t values_revision = 0;
   std::uint64_t script_revision = 0;  // See Recipient.
+  EmailBacklog emails{};              // Here, because a delivery writes this row anyway.
 
   void EncodeTo(std::string& out) const;
   bool DecodeFrom(std::string_view in);
@@ -83,6 +91,7 @@ struct NameRow {
   bool no_select = false;
   bool subscribed = false;
   SpecialUse use = SpecialUse::kNone;  // Goes where the mailbox goes.
+  std::uint32_t sort_order = 0;        // The same. Of JMAP (RFC 8621 §2).
 
   bool in_tree() const { return mailbox != 0 || no_select; }
   void EncodeTo(std::string& out) const;

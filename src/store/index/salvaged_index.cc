@@ -8,6 +8,7 @@
 
 #include "store/blobs/blob_rows.h"
 #include "store/deleted/deleted_rows.h"
+#include "store/emails/email_rows.h"
 #include "store/flags.h"
 #include "store/index/account_values.h"
 #include "store/index/index.h"
@@ -136,6 +137,8 @@ bool SalvagedIndex::IsSound(std::string_view key, std::string_view value) {
       return IsDeletedRow(key, value);
     case RowKind::kBlob:
       return IsBlobRow(key, value);
+    case RowKind::kEmails:
+      return IsEmailRow(key, value);
     case RowKind::kGarbage:
       return key.size() == 5;
     case RowKind::kUidValidity:

@@ -28,8 +28,9 @@ base::Result<> CheckVersion(rocksdb::DB* db, const std::string& folder) {
   const auto version = view.Get(IndexVersionKey());
   if (version.has_value()) {
     // An older one has no rows of quotas, which are counted when a snapshot is loaded.
-    for (const std::uint32_t known : {Index::kFormatVersion, Index::kFormatWithoutAccountValues,
-                                      Index::kFormatWithoutListFields, Index::kFormatWithoutQuotas}) {
+    for (const std::uint32_t known :
+         {Index::kFormatVersion, Index::kFormatWithoutJmap, Index::kFormatWithoutAccountValues,
+          Index::kFormatWithoutListFields, Index::kFormatWithoutQuotas}) {
       if (*version == std::to_string(known)) return {};
     }
     return base::Error(base::Errc::kUnsupported,

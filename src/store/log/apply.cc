@@ -1,6 +1,7 @@
 #include "store/log/apply.h"
 
 #include "store/blobs/blob_rows.h"
+#include "store/emails/email_entries.h"
 #include "store/flags.h"
 #include "store/index/account_values.h"
 #include "store/index/message_rows.h"
@@ -132,6 +133,12 @@ base::Result<std::string> Dispatch(Changeset& changes, const replog::EntryView& 
       return DecodeAndApply<SwapCredentialsEntry>(changes, view);
     case EntryType::kRenameAccount:
       return DecodeAndApply<RenameAccountEntry>(changes, view);
+    case EntryType::kIndexEmails:
+      return DecodeAndApply<IndexEmailsEntry>(changes, view);
+    case EntryType::kExpireEmails:
+      return DecodeAndApply<ExpireEmailsEntry>(changes, view);
+    case EntryType::kAdvanceLog:
+      return DecodeAndApply<AdvanceLogEntry>(changes, view);
     case EntryType::kPutBlob:
       return DecodeAndApplyWithBody<PutBlobEntry>(changes, view);
     case EntryType::kRemoveBlobs:

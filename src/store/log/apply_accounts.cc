@@ -5,6 +5,7 @@
 #include <rocksdb/db.h>
 
 #include "store/blobs/blob_rows.h"
+#include "store/emails/email_rows.h"
 #include "store/index/account_rows.h"
 #include "store/index/account_values.h"
 #include "store/index/quota_rows.h"
@@ -149,6 +150,8 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   changes.DeletePrefix(RowKey(partition, RowKind::kName).U32(*number));
   changes.DeletePrefix(ValuesKey(partition, *number));
   DropBlobs(changes, partition, *number);
+  if (changes.Quota(partition, *number).emails.is_enabled)
+    changes.DeletePrefix(LogKey(MakeId<AccountId>(partition, *number)));
   changes.Delete(RowKey(partition, RowKind::kAccount).U32(*number));
   changes.Delete(RowKey(partition, RowKind::kAddress).Text(entry.address));
   changes.Delete(WarningKey(partition, *number));

@@ -44,6 +44,7 @@ void MoveName(Changeset& changes, replog::PartitionId partition, NameTree& tree,
   moved.mailbox = from.second.mailbox;
   moved.no_select = from.second.no_select;
   moved.use = from.second.use;
+  moved.sort_order = from.second.sort_order;
   tree.Put(to, before, moved);
   if (moved.mailbox == 0) return;
   if (MailboxRow* mailbox = changes.FindMailbox(partition, moved.mailbox); mailbox != nullptr) {
@@ -99,6 +100,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   left.mailbox = 0;
   left.no_select = has_children;
   left.use = SpecialUse::kNone;
+  left.sort_order = 0;
   tree->Put(entry.name, row, left);
   if (entry.drops_bare_parents && !has_children) tree->DropBareParents(entry.name, {});
   const MailboxRow* const mailbox = row->mailbox == 0 ? nullptr : changes.FindMailbox(partition, row->mailbox);

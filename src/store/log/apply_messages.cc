@@ -252,7 +252,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
     for (std::uint16_t& keyword : row.keywords) keyword = keywords->at(keyword);
     std::ranges::sort(row.keywords);
     uids.push_back(source.uid);
-    copied.uids.emplace_back(source.uid, AddMessage(changes, to, row));
+    copied.uids.emplace_back(source.uid, AddCopy(changes, to, row));
   }
   watch.Added(entry.quota);
   if (entry.move && !uids.empty()) MarkExpunged(changes, from, uids);

@@ -3,6 +3,7 @@
 
 #include <rocksdb/db.h>
 
+#include "store/emails/email_changes.h"
 #include "store/engine/fresh_ids.h"
 #include "store/log/apply.h"
 #include "store/log/results.h"
@@ -23,6 +24,7 @@ void RaiseAccount(Changeset& changes, replog::PartitionId partition, std::uint32
   if (!account.has_value()) return;
   account->uid_validity_next = Raised(account->uid_validity_next, uid_validity);
   changes.PutRow(key, *account);
+  if (EmailChanges* const emails = changes.Emails(partition, number)) emails->log().row().state.era = 0;
   // Mailboxes that nobody knows any more may have had any.
   const RowKey used_key = RowKey(partition, RowKind::kUidValidity).Text(account->address);
   auto used = changes.GetRow<UidValidityRow>(used_key);

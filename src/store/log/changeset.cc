@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "store/emails/email_changes.h"
 #include "store/index/index.h"
 
 namespace store {
@@ -37,6 +38,11 @@ std::optional<std::uint64_t> MailOfIdAt(const rocksdb::Iterator& rows) {
 }
 
 }  // namespace
+
+Changeset::Changeset(Index* index, std::size_t cached_mailboxes_max)
+    : index_(index), db_(&index->db()), cached_mailboxes_max_(cached_mailboxes_max) {}
+
+Changeset::~Changeset() = default;
 
 void Changeset::Fail(base::Error error) {
   if (!error_.has_value()) error_ = std::move(error);
@@ -216,6 +222,24 @@ void Changeset::DropQuota(replog::PartitionId partition, std::uint32_t account) 
   loaded.is_gone = true;
 }
 
+// ---- Emails ----
+
+EmailChanges* Changeset::Emails(replog::PartitionId partition, std::uint32_t account) {
+  if (!Quota(partition, account).emails.is_enabled) return nullptr;
+  const auto id = MakeId<AccountId>(partition, account);
+  if (const auto found = emails_.find(id); found != emails_.end()) return found->second.get();
+  std::optional<LogRow> row = GetRow<LogRow>(LogKey(id));
+  if (!row.has_value()) return nullptr;
+  return (emails_[id] = std::make_unique<EmailChanges>(this, id, *std::move(row))).get();
+}
+
+EmailChanges* Changeset::EnableEmails(replog::PartitionId partition, std::uint32_t account) {
+  if (EmailChanges* const enabled = Emails(partition, account)) return enabled;
+  ChangeQuota(partition, account).emails = {.is_enabled = true, .has_mail = true, .has_names = true};
+  const auto id = MakeId<AccountId>(partition, account);
+  return (emails_[id] = std::make_unique<EmailChanges>(this, id, LogRow())).get();
+}
+
 // ---- Delivery ids ----
 
 void Changeset::AdvanceTime(replog::PartitionId partition, std::int64_t date_us, std::uint32_t ids_kept_hours) {
@@ -382,6 +406,8 @@ void Changeset::EndBodies(replog::PartitionId partition) {
 }
 
 void Changeset::EndEntry(replog::PartitionId partition, std::uint64_t epoch, std::uint64_t index) {
+  for (const auto& [account, emails] : emails_) emails->Write();
+  emails_.clear();
   if (!bodies_.empty()) EndBodies(partition);
   if (!released_.empty()) {
     std::string journal;

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -23,6 +25,7 @@
 
 namespace store {
 
+class EmailChanges;
 class SiteTable;
 
 // What applied entries ask of the shard, once they are visible.
@@ -90,8 +93,8 @@ struct Effects {
 // more is written.
 class Changeset {
  public:
-  Changeset(Index* index, std::size_t cached_mailboxes_max)
-      : index_(index), db_(&index->db()), cached_mailboxes_max_(cached_mailboxes_max) {}
+  Changeset(Index* index, std::size_t cached_mailboxes_max);
+  ~Changeset();
 
   // Asked when a batch cannot be written; without it that is an error at once.
   void SetRetry(SortedBatch::Retry retry) { retry_ = std::move(retry); }
@@ -142,7 +145,13 @@ class Changeset {
   bool IsLastReference(replog::PartitionId partition, std::uint64_t body);
   BodyRow* FindBody(replog::PartitionId partition, std::uint64_t body);  // Null: none. Changes are written by EndEntry.
 
-  // Ends an entry: writes its bodies, keeps what it released in the release journal, and records it as applied.
+  // ---- Emails of the entry at work, which has called Flush() ----
+  // Null: the account is not enabled. Changes are written by EndEntry.
+  EmailChanges* Emails(replog::PartitionId partition, std::uint32_t account);
+  EmailChanges* EnableEmails(replog::PartitionId partition, std::uint32_t account);
+
+  // Ends an entry: writes its Emails and bodies, keeps what it released in the release journal, and records it as
+  // applied.
   void EndEntry(replog::PartitionId partition, std::uint64_t epoch, std::uint64_t index);
   // The same for work that is no entry (moves): the applied index stays.
   void EndBodies(replog::PartitionId partition);
@@ -228,9 +237,10 @@ class Changeset {
   std::vector<std::uint64_t> changed_quotas_;
   base::HashVictim mailbox_victim_;
   base::HashVictim quota_victim_;
-  std::unordered_map<std::string, std::int64_t> new_ids_;  // Keys of delivery ids in the batch, with their times.
-  std::unordered_map<std::uint64_t, LoadedBody> bodies_;   // Of the entry at work.
-  std::vector<replog::BodyRef> released_;                  // By the entry at work.
+  std::unordered_map<std::string, std::int64_t> new_ids_;      // Keys of delivery ids in the batch, with their times.
+  std::unordered_map<std::uint64_t, LoadedBody> bodies_;       // Of the entry at work.
+  std::map<AccountId, std::unique_ptr<EmailChanges>> emails_;  // Of the entry at work.
+  std::vector<replog::BodyRef> released_;                      // By the entry at work.
 };
 
 }  // namespace store

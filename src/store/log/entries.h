@@ -57,8 +57,11 @@ enum class EntryType : std::uint8_t {
   kPutBlob = 35,
   kRemoveBlobs = 36,
   kExpungeCopies = 37,
+  kIndexEmails = 38,
+  kExpireEmails = 39,
+  kAdvanceLog = 40,
 };
-inline constexpr EntryType kNewestEntryType = EntryType::kExpungeCopies;
+inline constexpr EntryType kNewestEntryType = EntryType::kAdvanceLog;
 // The newest. A new version is this and 1, whichever entry it is of: a program stops at what is above its own newest
 // one, and leaves out what it cannot read below that.
 inline constexpr std::uint8_t kEntryVersion = 9;

@@ -7,6 +7,8 @@
 #include "base/check.h"
 #include "store/blobs/blob_rows.h"
 #include "store/deleted/deleted_rows.h"
+#include "store/emails/email_entries.h"
+#include "store/emails/email_rows.h"
 #include "store/index/account_values.h"
 #include "store/index/rows.h"
 #include "store/index/site_values.h"
@@ -102,7 +104,14 @@ constexpr std::array<void (*)(std::string_view), 54> kTries = {TryEntry<store::C
                                                                TryEntry<store::PutBlobEntry>,
                                                                TryEntry<store::RemoveBlobsEntry>,
                                                                TryRow<store::BlobRow>,
-                                                               TryEntry<store::ExpungeCopiesEntry>};
+                                                               TryEntry<store::ExpungeCopiesEntry>,
+                                                               TryEntry<store::IndexEmailsEntry>,
+                                                               TryEntry<store::ExpireEmailsEntry>,
+                                                               TryEntry<store::AdvanceLogEntry>,
+                                                               TryRow<store::LogRow>,
+                                                               TryRow<store::ChangeRow>,
+                                                               TryRow<store::FolderRow>,
+                                                               TryRow<store::ThreadRow>};
 
 }  // namespace
 

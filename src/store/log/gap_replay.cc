@@ -67,6 +67,11 @@ bool GapReplay::ApplyKnown(Changeset& changes, const replog::EntryView& view) {
       return ApplyAs<StoreSharedFlagsEntry>(changes, view);
     case EntryType::kStage:
       return ApplyAs<StageEntry>(changes, view);
+    // They only derive rows from the messages, so nothing is lost without them.
+    case EntryType::kIndexEmails:
+    case EntryType::kExpireEmails:
+    case EntryType::kAdvanceLog:
+      return true;
     // Blobs are no mail, and a lost entry may have removed the copies that were to stay.
     case EntryType::kPutBlob:
     case EntryType::kRemoveBlobs:

@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "store/account_record.h"
+#include "store/emails/email_queries.h"
 #include "store/engine/engine.h"
 #include "store/index/message_rows.h"
 #include "store/index/query_rows.h"
@@ -85,10 +86,17 @@ base::Result<> ApplyRightsUpdate(const RightsUpdate& update, std::uint32_t uid_v
 base::Result<std::uint64_t> QueryDigest(const ReadView& view, AccountId account) {
   ASSIGN_OR_RETURN(const Account owner, QueryAccountById(view, account));
   ASSIGN_OR_RETURN(const std::vector<Mailbox> mailboxes, QueryMailboxes(view, account));
+  ASSIGN_OR_RETURN(const LogRow log, QueryLogRow(view, account));
+  // A new special use or sort order shows in nothing else until it is logged.
+  const bool has_new_names =
+      view.GetRow<QuotaRow>(QuotaKey(PartitionOf(account), NumberOf(account))).value_or(QuotaRow()).emails.has_names;
   std::string state;
   base::Encoder out(state);
   out.Text(owner.address);
   out.U64(owner.values_revision);
+  out.U64(log.state.era);
+  out.Varint(log.state.number);
+  out.U8(has_new_names ? 1 : 0);
   for (const Mailbox& mailbox : mailboxes) {
     out.Text(mailbox.name);
     out.U8(mailbox.subscribed ? 1 : 0);

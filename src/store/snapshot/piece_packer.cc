@@ -1,11 +1,21 @@
 #include "store/snapshot/piece_packer.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/bytes.h"
 #include "store/index/keys.h"
 
 namespace store {
+namespace {
+
+std::uint8_t SnapshotVersionOfRow(std::string_view key) {
+  const auto is_of = [key](RowKind kind) { return key.starts_with(static_cast<char>(kind)); };
+  if (is_of(RowKind::kEmails) || is_of(RowKind::kBlob)) return kSnapshotVersionWithJmap;
+  return is_of(RowKind::kAccountValue) || is_of(RowKind::kDeleted) ? kSnapshotVersionWithValues : kSnapshotVersion;
+}
+
+}  // namespace
 
 bool PiecePacker::Add(std::string_view key, std::string_view value) {
   constexpr std::size_t kLengthsMax = 8;  // Of key and value.
@@ -15,10 +25,7 @@ bool PiecePacker::Add(std::string_view key, std::string_view value) {
   } else if (piece_.size() + key.size() + value.size() + kLengthsMax > bytes_max_) {
     return false;
   }
-  if (key.starts_with(static_cast<char>(RowKind::kAccountValue)) ||
-      key.starts_with(static_cast<char>(RowKind::kDeleted)) || key.starts_with(static_cast<char>(RowKind::kBlob))) {
-    piece_.front() = kSnapshotVersionWithValues;
-  }
+  piece_.front() = static_cast<char>(std::max(static_cast<std::uint8_t>(piece_.front()), SnapshotVersionOfRow(key)));
   out.Text(key);
   out.Text(value);
   return true;

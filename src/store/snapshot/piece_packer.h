@@ -12,9 +12,11 @@ inline constexpr std::size_t kSnapshotPieceBytes = 256u << 10;
 inline constexpr std::uint8_t kSnapshotVersion = 1;
 // Of a piece with account values or deleted mail. An older program must refuse it, since it would ignore them.
 inline constexpr std::uint8_t kSnapshotVersionWithValues = 2;
+// The same of one with Emails or blobs.
+inline constexpr std::uint8_t kSnapshotVersionWithJmap = 3;
 
 inline bool IsKnownSnapshotVersion(std::uint8_t version) {
-  return version == kSnapshotVersion || version == kSnapshotVersionWithValues;
+  return version >= kSnapshotVersion && version <= kSnapshotVersionWithJmap;
 }
 
 // Thread: one. A value.
