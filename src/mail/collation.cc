@@ -10,6 +10,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
+#include "mail/ascii.h"
 
 namespace mail {
 namespace {
@@ -74,6 +75,18 @@ bool RemoveLeaders(std::string_view* subject) {
   }
 }
 
+// Steps 2 to 6, on a subject in upper case. Returns whether it was marked as a reply or a forward.
+bool RemoveArtifacts(std::string_view* subject) {
+  bool is_reply = false;
+  for (;;) {
+    is_reply = RemoveTrailers(subject) || is_reply;
+    is_reply = RemoveLeaders(subject) || is_reply;
+    if (!subject->ends_with(']') || !base::TakePrefix(subject, "[FWD:")) return is_reply;
+    subject->remove_suffix(1);
+    is_reply = true;
+  }
+}
+
 std::string CollationKeyOfUnicode(std::string_view text) {
   UErrorCode status = U_ZERO_ERROR;
   const icu::Normalizer2* const nfkd = icu::Normalizer2::getNFKDInstance(status);
@@ -108,15 +121,17 @@ std::string CollationKey(std::string_view text) {
 BaseSubject BaseSubjectOf(std::string_view subject) {
   const std::string mapped = WithSingleSpaces(CollationKey(subject));
   std::string_view rest = mapped;
-  bool is_reply = false;
-  for (;;) {
-    is_reply = RemoveTrailers(&rest) || is_reply;
-    is_reply = RemoveLeaders(&rest) || is_reply;
-    if (!rest.ends_with(']') || !base::TakePrefix(&rest, "[FWD:"))
-      return {.key = std::string(rest), .is_reply = is_reply};
-    rest.remove_suffix(1);
-    is_reply = true;
-  }
+  const bool is_reply = RemoveArtifacts(&rest);
+  return {.key = std::string(rest), .is_reply = is_reply};
+}
+
+std::string BaseSubjectTextOf(std::string_view subject) {
+  const std::string text = WithSingleSpaces(std::string(subject));
+  std::string upper = text;
+  for (char& c : upper) c = UpperAscii(c);
+  std::string_view rest = upper;
+  RemoveArtifacts(&rest);
+  return text.substr(static_cast<std::size_t>(rest.data() - upper.data()), rest.size());
 }
 
 }  // namespace mail

@@ -16,5 +16,7 @@ struct BaseSubject {
 
 // The subject without "Re:", "Fwd:" and the tags of mailing lists (RFC 5256 §2.1). `subject` is decoded, valid UTF-8.
 BaseSubject BaseSubjectOf(std::string_view subject);
+// The same as it is written, for other collations.
+std::string BaseSubjectTextOf(std::string_view subject);
 
 }  // namespace mail
