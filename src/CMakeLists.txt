@@ -67,15 +67,15 @@ posthorn_module(imap/server TIMED_TESTS long_work_test.cc
   DEPS posthorn_mailboxes posthorn_imap_sort posthorn_net posthorn_auth ZLIB::ZLIB)
 posthorn_module(pop3/server DEPS posthorn_mailboxes posthorn_pop3_proto posthorn_net posthorn_auth)
 posthorn_module(managesieve/server COLD DEPS posthorn_managesieve_proto posthorn_sieve_account posthorn_auth)
-posthorn_module(jmap/proto DEPS posthorn_imap_sort Boost::json)
-posthorn_module(jmap/mime DEPS posthorn_jmap_proto)
+posthorn_module(jmap/proto DEPS posthorn_mail Boost::json)
+posthorn_module(jmap/mime DEPS posthorn_jmap_proto posthorn_imap_proto)
 posthorn_module(jmap/api DEPS posthorn_jmap_proto posthorn_mailboxes posthorn_auth posthorn_net_http)
 posthorn_module(jmap/mailbox DEPS posthorn_jmap_api)
 posthorn_module(jmap/email DEPS posthorn_jmap_api posthorn_jmap_mime)
 posthorn_module(jmap/query DEPS posthorn_jmap_email)
 posthorn_module(jmap/submission COLD DEPS posthorn_jmap_email posthorn_smtp_submission posthorn_sieve_account posthorn_history)
 posthorn_module(jmap/push DEPS posthorn_jmap_api)
-posthorn_module(jmap/server DEPS posthorn_jmap_mailbox posthorn_jmap_query posthorn_jmap_submission posthorn_jmap_push)
+posthorn_module(jmap/server DEPS posthorn_jmap_api)
 posthorn_module(campaign COLD DEPS posthorn_accounts posthorn_history)
 posthorn_module(retention COLD DEPS posthorn_mailboxes posthorn_history)
 posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy)
@@ -99,10 +99,11 @@ file(READ admin/pages/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/pages/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/pages/page_assets.cc.in admin/pages/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/pages/page_assets.cc)
-posthorn_module(node COLD SUBFOLDERS config accounts backup console addresses dns sessions filter health outgoing public tls storage sieve cluster cluster/shared_config
+posthorn_module(node COLD SUBFOLDERS config accounts backup console addresses dns sessions filter health jmap outgoing public tls storage sieve cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage posthorn_backup
-  posthorn_replog_index posthorn_campaign posthorn_discovery posthorn_acme posthorn_managesieve_server posthorn_jmap_server
+  posthorn_replog_index posthorn_campaign posthorn_discovery posthorn_acme posthorn_managesieve_server
+  posthorn_jmap_server posthorn_jmap_mailbox posthorn_jmap_query posthorn_jmap_submission posthorn_jmap_push
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD SUBFOLDERS cli cli/setup cli/accounts cli/dns cli/queue cli/filter cli/mail cli/node backup backup/account backup/maintenance backup/segments backup/site mffs transfer sendmail
   DEPS posthorn_node posthorn_transfer CLI11::CLI11)

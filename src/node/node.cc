@@ -34,6 +34,7 @@
 #include "node/filter/mail_filter.h"
 #include "node/filter/recipient_checks.h"
 #include "node/health/health_checks.h"
+#include "node/jmap/jmap_service.h"
 #include "node/node_parts.h"
 #include "node/outgoing/queue_runner.h"
 #include "node/sessions/lmtp_service.h"

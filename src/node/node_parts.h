@@ -92,6 +92,7 @@ class Campaigns;
 class ClockWatch;
 class ConsoleService;
 class HealthChecks;
+class JmapService;
 class CorrespondentRecords;
 class QueueRunner;
 class RecipientChecks;
@@ -213,6 +214,7 @@ struct Node::Parts : SessionWorld {
   net::http::Router http_routes;
   std::unique_ptr<net::http::Server> http;
   discovery::Pages site_pages{world.clock, {}};
+  std::unique_ptr<JmapService> jmap;
   net::http::Router public_routes;
   std::unique_ptr<net::http::Server> public_http;
   std::unique_ptr<AcmeService> acme;

@@ -15,9 +15,14 @@
 #include "async/asio.h"
 #include "base/clock.h"
 #include "base/guarded.h"
+#include "base/metrics.h"
 #include "jmap/api/context.h"
 #include "jmap/api/limits.h"
 #include "net/http/message.h"
+
+namespace mailboxes {
+class EmailCache;
+}
 
 namespace jmap {
 
@@ -61,7 +66,7 @@ struct DataType {
 enum class Activity : std::uint8_t { kRequest, kUpload, kDownload, kPush };
 
 // An HTTP resource. The server checks the login, counts the activity until the response has been sent, and adds the
-// CORS fields. The body is not read yet: it is Request::body_stream, or there is none.
+// CORS fields. The body is not read yet: it is Request::body_stream. A Content-Length is within the limit.
 struct Endpoint {
   std::string_view method;
   std::string_view pattern;  // As in net::http::Route.
@@ -73,13 +78,16 @@ struct Endpoint {
 // All are borrowed, and outlive the API.
 struct ApiServices {
   const mailboxes::Services* mail = nullptr;
+  mailboxes::EmailCache* emails = nullptr;
   const base::Clock* clock = nullptr;
   // Whether a login with these Login::credentials would still succeed. It works at any node. Errors: kDenied (it would
   // not); others are temporary.
   std::function<async::Task<base::Result<>>(mailboxes::Actor user, std::string credentials)> check_credentials{};
+  base::Counter* calls = nullptr;  // These two may be null.
+  base::Counter* failed_calls = nullptr;
 };
 
-// Thread: any, once everything has been added. Names are string literals.
+// Thread: any, once everything has been added. All names but those of methods must outlive it.
 class Api {
  public:
   // Holds one place of an activity until its last copy is gone.
@@ -115,7 +123,7 @@ class Api {
  private:
   const ApiServices services_;
   std::vector<Capability> capabilities_;
-  std::map<std::string_view, Method> methods_;
+  std::map<std::string, Method, std::less<>> methods_;
   std::vector<DataType> types_;
   std::vector<Endpoint> endpoints_;
   mutable base::Guarded<Limits> limits_;
@@ -123,7 +131,7 @@ class Api {
 };
 
 // ---- For endpoints ----
-net::http::Response JsonResponse(unsigned status, const json::value& body);
+net::http::Response JsonResponse(unsigned status, json::value body);
 net::http::Response ProblemResponse(const Problem& problem);
 // 404 for accountNotFound, notFound and kNotFound, 403 for forbidden, 400 for invalid input, 413 for a quota, and 503
 // with one log line for an internal error.

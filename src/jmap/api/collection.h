@@ -32,7 +32,8 @@ struct Collection {
   std::function<Outcome<bool>(const Context&, const json::object& condition, const json::object& record)> matches =
       nullptr;
   // The names that a comparator may have, each with the property that it compares: a number, a date or a string.
-  std::vector<std::pair<std::string_view, std::string_view>> sorts{};
+  using Sort = std::pair<std::string_view, std::string_view>;
+  std::vector<Sort> sorts{};
 };
 
 // Adds the methods that read, and the data type. The module adds /set itself.

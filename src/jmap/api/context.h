@@ -39,9 +39,19 @@ struct Login {
   std::string origin{};                        // Where the client reaches this server: "https://mail.example.org".
   const auth::UserSession* session = nullptr;  // Null in work that the server does for a user by itself.
 
+  // The state of the Session object as this connection has last seen it.
+  struct SessionState {
+    std::string state{};
+    std::optional<base::SteadyTime> read{};
+  };
+  mutable SessionState session_state{};
+
   // Once true, nothing more may be done in the user's name.
   bool is_ended() const { return session != nullptr && session->is_ended(); }
 };
+
+// The one log line for an internal error.
+void LogFailure(const Login& login, std::string_view method, const base::Error& error);
 
 // RFC 8620 §1.6.2.
 struct Account {
@@ -78,7 +88,7 @@ class Context {
   // Brought up to date when it is first asked for in this request.
   async::Task<Outcome<mailboxes::AccountView*>> View(const Account* account);
 
-  // Whether the request has opted in to a capability (RFC 8620 §1.8).
+  // Whether the request has opted in to a capability (RFC 8620 §1.8). Outside of a request, all count.
   bool Uses(std::string_view capability) const;
 
   // ---- Creation ids (RFC 8620 §5.3) ----
@@ -92,6 +102,9 @@ class Context {
   // How much the responses may still grow. A method that builds large objects stops with requestTooLarge before that.
   std::uint64_t response_bytes_left() const { return response_bytes_left_; }
 
+  // Logs the first internal error of the request.
+  void LogOnce(std::string_view method, const Failure& failure);
+
  private:
   friend class RequestRun;
 
@@ -102,10 +115,11 @@ class Context {
   const Account own_account_;
   std::optional<std::vector<Account>> other_accounts_;
   std::map<std::string, std::shared_ptr<mailboxes::AccountView>> views_;  // By account id.
-  std::vector<std::string> capabilities_;
+  std::optional<std::vector<std::string_view>> capabilities_;
   CreatedIds created_ids_;
   async::Turn turn_;
   std::uint64_t response_bytes_left_;
+  bool has_logged_ = false;
 };
 
 // One method call. Its result references are resolved, and "accountId" is read and checked.

@@ -19,7 +19,7 @@ struct Limits {
   std::uint32_t push_connections_max = 64;
   std::uint32_t query_ids_max = 10'000;  // The greatest "limit" of a /query.
   std::uint32_t changes_max = 10'000;    // The greatest "maxChanges".
-  // All responses to one request, together with what its result references copy.
+  // All responses to one request, by SerializedSize().
   std::uint64_t response_bytes_max = 64u << 20;
 };
 

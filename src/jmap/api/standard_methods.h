@@ -117,7 +117,6 @@ class SetResponse {
   json::object not_created_;
   json::object not_updated_;
   json::object not_destroyed_;
-  bool has_logged_ = false;
 };
 
 // ---- /query and /queryChanges ----

@@ -29,10 +29,12 @@ class [[nodiscard]] Failure {
   std::string_view type() const { return type_; }
   const std::string& description() const { return description_; }
   const std::optional<base::Error>& cause() const { return cause_; }
+  // Whether a lower layer has failed, and not the request.
+  bool is_internal() const;
 
   // The cause of an internal error belongs in the log, and is left out.
   json::object ToMethodError() const;
-  // Here kNotFound is notFound, kDenied forbidden, kInvalid and kExists invalidProperties, and a quota or kLimit
+  // Here kNotFound is notFound, kDenied forbidden, kInvalid and kExists invalidProperties, and kLimit
   // overQuota. An internal error that may have come after the change is serverPartialFail.
   json::object ToSetError() const;
 

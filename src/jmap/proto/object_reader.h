@@ -55,6 +55,7 @@ class ObjectReader {
   Outcome<> FinishRecord();
 
  private:
+  const json::value* ValueOfKind(std::string_view name, json::kind kind, std::string_view why);
   void RejectUnread();
 
   const json::object* object_;

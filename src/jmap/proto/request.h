@@ -35,8 +35,9 @@ inline constexpr std::size_t kJsonValuesMax = 200'000;
 std::expected<json::value, Problem> ParseJson(std::string_view text);
 // I-JSON too: whatever a string has that I-JSON forbids becomes U+FFFD.
 std::string Serialize(const json::value& value);
-// About the size of that text, without making it.
+// For limits: its strings and names, and for each value what one takes in memory. Escapes aside, its text is shorter.
 std::size_t SerializedSize(const json::value& value);
+std::size_t SerializedSize(const json::object& object);
 
 struct Invocation {
   std::string name;

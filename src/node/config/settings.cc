@@ -15,6 +15,7 @@
 #include "node/filter/implicit_labels.h"
 #include "node/filter/mail_filter.h"
 #include "node/filter/recipient_checks.h"
+#include "node/jmap/jmap_service.h"
 #include "node/public/public_site.h"
 #include "node/sieve/sieve_service.h"
 #include "node/storage/retention.h"
@@ -129,6 +130,7 @@ constexpr std::tuple kOfParts{
               parts->site_pages.SetSite(std::move(site));
             }},
     Setting{ApiSettingsOf, [](Node::Parts* parts, const auto& settings) { parts->accounts->api()->Set(settings); }},
+    Setting{JmapSettingsOf, [](Node::Parts* parts, const auto& settings) { parts->jmap->Set(settings); }},
     Setting{ServesConsole, [](Node::Parts* parts, bool is_on) { parts->console->SetIsOn(is_on); }},
     Setting{RetentionKeysOf, [](Node::Parts* parts, const auto& keys) { parts->retention->Set(keys); }},
     Setting{KeepingOf, [](Node::Parts* parts, const auto& limits) { parts->history->SetKeeping(limits); }},

@@ -7,6 +7,7 @@
 #include "node/accounts/account_service.h"
 #include "node/console/console_service.h"
 #include "node/dns/dns_records.h"
+#include "node/jmap/jmap_service.h"
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
 
@@ -15,6 +16,7 @@ namespace node {
 base::Result<> OpenPublicListener(Node::Parts* parts) {
   // All routes are added here, before the server is made.
   if (ServesSite(parts->config)) {
+    parts->jmap->AddTo(&parts->public_routes);
     parts->site_pages.AddTo(&parts->public_routes);
     parts->accounts->api()->AddTo(&parts->public_routes);
     admin::AddConsolePages([parts] { return parts->console->is_on(); }, &parts->public_routes);

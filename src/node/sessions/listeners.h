@@ -92,6 +92,8 @@ class Listeners {
   void SetProxies(const std::vector<std::string>& networks);
   async::Task<void> Stop();
 
+  // That of `limits.connections`, for any thread.
+  net::ConnectionLimit* session_limit() { return &limit_; }
   // Open ones that count for `limits.connections`.
   std::uint32_t connections() { return limit_.connections(); }
   // "smtp 127.0.0.1:2525", in the order of opening; with the port that the kernel chose where 0 was asked for.

@@ -21,6 +21,7 @@
 #include "node/filter/known_senders.h"
 #include "node/filter/mail_filter.h"
 #include "node/health/health_checks.h"
+#include "node/jmap/jmap_service.h"
 #include "node/operator_services.h"
 #include "node/outgoing/outgoing_metrics.h"
 #include "node/outgoing/outgoing_services.h"
@@ -185,6 +186,7 @@ base::Result<> OpenServices(Node::Parts* parts) {
   MakeHeldMail(parts);
   MakeDmarcReports(parts, NoticeRecipientsOf(parts));
   MakeFronts(parts);
+  parts->jmap = std::make_unique<JmapService>(parts);
   RegisterReadings(parts);
   ASSIGN_OR_RETURN(parts->acme, AcmeService::Make(parts));
   RETURN_IF_ERROR(OpenCluster(parts));

@@ -9,11 +9,6 @@
 namespace node {
 namespace {
 
-base::Counter* AddLogins(base::MetricsRegistry* registry, std::string_view protocol, std::string_view result) {
-  return &registry->AddCounter("posthorn_logins", "Login attempts, by protocol and result.",
-                               fmt::format("protocol=\"{}\",result=\"{}\"", protocol, result));
-}
-
 store::RefusalCounters AddRefusals(base::MetricsRegistry* registry, std::string_view protocol) {
   const auto count = [registry, protocol](std::string_view reason) {
     return &registry->AddCounter("posthorn_store_refusals", "Messages refused because they could not be stored.",
@@ -27,6 +22,11 @@ store::RefusalCounters AddRefusals(base::MetricsRegistry* registry, std::string_
 }
 
 }  // namespace
+
+base::Counter* AddLogins(base::MetricsRegistry* registry, std::string_view protocol, std::string_view result) {
+  return &registry->AddCounter("posthorn_logins", "Login attempts, by protocol and result.",
+                               fmt::format("protocol=\"{}\",result=\"{}\"", protocol, result));
+}
 
 smtp::SessionMetrics AddSmtpMetrics(base::MetricsRegistry* registry) {
   const auto accepted = [registry](std::string_view path) {

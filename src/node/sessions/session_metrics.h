@@ -9,6 +9,7 @@
 
 namespace node {
 
+base::Counter* AddLogins(base::MetricsRegistry* registry, std::string_view protocol, std::string_view result);
 smtp::SessionMetrics AddSmtpMetrics(base::MetricsRegistry* registry);
 // LMTP shares the metrics of SMTP, except for those that have the label `protocol`.
 smtp::SessionMetrics AddLmtpMetrics(base::MetricsRegistry* registry, smtp::SessionMetrics of_smtp);

@@ -1,0 +1,96 @@
+#include "jmap/server/connection_login.h"
+
+#include <chrono>
+#include <utility>
+
+#include "auth/login_gate.h"
+#include "auth/session_recheck.h"
+#include "base/base64.h"
+#include "base/text.h"
+#include "mail/ascii.h"
+#include "mail/digest.h"
+
+namespace jmap {
+namespace {
+
+// Only the provider knows that it has revoked a token.
+constexpr std::chrono::seconds kTokenVerifiedFor{60};
+
+}  // namespace
+
+async::Task<std::expected<Login*, Problem>> ConnectionLogin::Check(std::string authorization) {
+  const auto digest = mail::DigestOf(authorization);
+  if (digest == authorization_digest_ && IsStillValid()) co_return &*login_;
+  login_.reset();
+  token_verified_.reset();
+  if (auto outcome = co_await LogIn(std::move(authorization)); !outcome) {
+    session_.Leave();
+    co_return std::unexpected(std::move(outcome).error());
+  }
+  authorization_digest_ = digest;
+  co_return &*login_;
+}
+
+bool ConnectionLogin::IsStillValid() const {
+  if (!login_ || login_->is_ended()) return false;
+  const base::Clock& clock = *services_->api->clock;
+  if (login_->expires && clock.WallNow() >= *login_->expires) return false;
+  return !token_verified_ || clock.SteadyNow() - *token_verified_ < kTokenVerifiedFor;
+}
+
+async::Task<std::expected<void, Problem>> ConnectionLogin::LogIn(std::string authorization) {
+  std::string_view value = authorization;
+  const std::string_view scheme = base::TakeUntil(&value, ' ');
+  value = mail::Trim(value);
+  const auth::LoginClient client{connection_->peer().ip, auth::Service::kJmap, &session_};
+  std::string name;
+  base::Result<std::string> address;
+  if (mail::EqualsIgnoreCase(scheme, "Bearer") && !value.empty()) {
+    token_verified_ = services_->api->clock->SteadyNow();
+    address = co_await services_->authenticator->VerifyToken({}, std::string(value), client);
+  } else if (const std::string pair = base::DecodeBase64(value).value_or("");
+             mail::EqualsIgnoreCase(scheme, "Basic") && pair.contains(':')) {
+    std::string_view password = pair;  // RFC 7617 §2.
+    name = base::TakeUntil(&password, ':');
+    address = co_await services_->authenticator->Verify(name, std::string(password), client);
+  } else {
+    co_return std::unexpected(Problem{.status = 401, .detail = "Log in with Basic or Bearer authentication."});
+  }
+  if (!address) co_return std::unexpected(Refuse(name, address.error()));
+  if (const base::Result<> opened = co_await Open(*address); !opened)
+    co_return std::unexpected(Refuse(*address, opened.error()));
+  co_return std::expected<void, Problem>();
+}
+
+async::Task<base::Result<>> ConnectionLogin::Open(std::string address) {
+  if (!place_) {
+    auto place = services_->sessions->Admit(connection_->peer());
+    if (!place) co_return base::Error(base::Errc::kBusy, "there are too many connections; see limits.connections");
+    place_.emplace(*std::move(place));
+    connection_->LeaveLimit();
+  }
+  ASSIGN_OR_CO_RETURN(mailboxes::Actor user, co_await mailboxes::FindActor(services_->api->mail, std::move(address)));
+  CO_RETURN_IF_ERROR(
+      session_.Open(co_await asio::this_coro::executor, "jmap", *connection_, [this] { connection_->Close(); }));
+  services_->logins->Add();
+  auth::LogLogin("jmap", user.address, *connection_);
+  login_ = Login{.user = std::move(user),
+                 .credentials = auth::FingerprintOf(session_.login()),
+                 .expires = session_.token_expires(),
+                 .peer = connection_->peer(),
+                 .is_tls = connection_->is_tls(),
+                 .session = &session_};
+  co_return base::Result<>();
+}
+
+// A store or directory that fails is no wrong password: the client must not throw its password away.
+Problem ConnectionLogin::Refuse(std::string_view name, const base::Error& error) {
+  const auth::LoginRefusal refusal = auth::LogRefusal("jmap", name, *connection_, error);
+  if (refusal == auth::LoginRefusal::kForbidden) return {.status = 403, .detail = error.message()};
+  if (refusal == auth::LoginRefusal::kNotNow)
+    return {.status = 503, .detail = "Logging in is not possible at the moment; try again later."};
+  services_->login_failures->Add();
+  return {.status = 401, .detail = "The credentials are wrong."};
+}
+
+}  // namespace jmap

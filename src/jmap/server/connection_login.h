@@ -1,0 +1,55 @@
+// ConnectionLogin: who is logged in on one HTTP connection. docs/design/jmap.md, "Logins"
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "async/asio.h"
+#include "auth/authenticator.h"
+#include "auth/session_registry.h"
+#include "base/metrics.h"
+#include "jmap/api/api.h"
+#include "net/connection_limit.h"
+
+namespace jmap {
+
+// All are borrowed, and outlive the connections.
+struct LoginServices {
+  const ApiServices* api = nullptr;
+  auth::Authenticator* authenticator = nullptr;
+  net::ConnectionLimit* sessions = nullptr;  // The limit of the mail protocols, which a connection joins at its login.
+  base::Counter* logins = nullptr;
+  base::Counter* login_failures = nullptr;
+};
+
+// Every request has credentials, but only the first one on a connection is a login. From then on the connection is a
+// session like one of IMAP: it is listed, and it is closed when its credentials end. Further requests only have to
+// repeat the same Authorization field.
+//
+// Owner and thread: the connection's. Borrows the services and the connection.
+class ConnectionLogin {
+ public:
+  ConnectionLogin(const LoginServices* services, net::Connection* connection)
+      : services_(services), connection_(connection) {}
+
+  // The login is good until the next call. Errors: 401, 403 and 503.
+  async::Task<std::expected<Login*, Problem>> Check(std::string authorization);
+
+ private:
+  bool IsStillValid() const;
+  async::Task<std::expected<void, Problem>> LogIn(std::string authorization);
+  async::Task<base::Result<>> Open(std::string address);
+  Problem Refuse(std::string_view name, const base::Error& error);
+
+  const LoginServices* services_;
+  net::Connection* connection_;
+  std::optional<net::ConnectionLimit::Slot> place_;
+  auth::UserSession session_;
+  std::optional<Login> login_;
+  std::array<std::uint8_t, 16> authorization_digest_{};
+  std::optional<base::SteadyTime> token_verified_;
+};
+
+}  // namespace jmap

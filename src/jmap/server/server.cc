@@ -1,0 +1,194 @@
+#include "jmap/server/server.h"
+
+#include <algorithm>
+#include <chrono>
+#include <limits>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "auth/login_gate.h"
+#include "base/text.h"
+#include "gateway/email_log.h"
+#include "jmap/api/session.h"
+#include "jmap/proto/json_text.h"
+#include "mail/ascii.h"
+
+namespace jmap {
+namespace {
+
+namespace http = net::http;
+using async::Task;
+
+constexpr std::string_view kSessionPath = "/.well-known/jmap";  // RFC 8620 §2.2.
+
+// Keeps an activity counted while its response is being sent.
+class CountedBody final : public http::BodyStream {
+ public:
+  CountedBody(std::unique_ptr<http::BodyStream> body, Api::Permit permit)
+      : permit_(std::move(permit)), body_(std::move(body)) {}
+
+  std::optional<std::uint64_t> size_bytes() const override { return body_->size_bytes(); }
+  Task<base::Result<std::string>> Read() override { return body_->Read(); }
+
+ private:
+  Api::Permit permit_;
+  std::unique_ptr<http::BodyStream> body_;
+};
+
+void HoldUntilSent(Api::Permit permit, http::Response* response) {
+  if (response->body_stream) {
+    response->body_stream = std::make_unique<CountedBody>(std::move(response->body_stream), std::move(permit));
+  } else if (response->take_over) {
+    response->take_over = [permit = std::move(permit), go_on = std::move(response->take_over)](
+                              net::Connection* connection, std::string unread) mutable {
+      return go_on(connection, std::move(unread));
+    };
+  }
+}
+
+// The URLs of the session lead to where the client has found the server, under whatever name and port. A client that
+// lies about that misleads only itself. Nothing: the request names no host.
+std::optional<std::string> OriginOfRequest(const http::Request& request) {
+  const std::vector<std::string_view> forwarded = request.headers.Tokens("X-Forwarded-Host");
+  const std::string_view host = forwarded.empty() ? request.headers.Get("Host") : forwarded.front();
+  const auto is_of_host = [](char c) { return IsId({&c, 1}) || std::string_view(".:[]").contains(c); };
+  if (host.empty() || host.size() > 260 || !std::ranges::all_of(host, is_of_host)) return std::nullopt;
+  const bool is_https = request.is_tls || request.headers.Get("X-Forwarded-Proto") == "https";
+  return fmt::format("{}://{}", is_https ? "https" : "http", host);
+}
+
+std::optional<Problem> CheckDeclaredSize(const Limits& limits, Activity activity, const http::Request& request) {
+  const std::uint64_t size = request.body_stream->size_bytes().value_or(0);
+  if (activity == Activity::kUpload)
+    return size > limits.upload_bytes_max ? std::optional(LimitProblem("maxSizeUpload", 413)) : std::nullopt;
+  return size > limits.request_bytes_max ? std::optional(LimitProblem("maxSizeRequest")) : std::nullopt;
+}
+
+Task<std::expected<json::value, Problem>> ReadJsonBody(http::BodyStream* body, std::uint64_t bytes_left) {
+  JsonParser parser;
+  async::Turn turn;
+  while (true) {
+    if (turn.IsOver()) co_await turn.Pass();
+    const base::Result<std::string> piece = co_await body->Read();
+    if (!piece) co_return std::unexpected(RequestProblem("notJSON", "The request is incomplete."));
+    if (piece->empty()) co_return parser.Finish();
+    if (piece->size() > bytes_left) co_return std::unexpected(LimitProblem("maxSizeRequest"));
+    bytes_left -= piece->size();
+    if (auto fed = parser.Feed(*piece); !fed) co_return std::unexpected(std::move(fed).error());
+  }
+}
+
+// A browser that is asked for Basic credentials keeps them, and then sends them with the requests of any site.
+void AddChallenges(bool is_browser, bool takes_tokens, http::Headers* headers) {
+  if (!is_browser) headers->Add("WWW-Authenticate", R"(Basic realm="JMAP", charset="UTF-8")");
+  if (is_browser || takes_tokens) headers->Add("WWW-Authenticate", R"(Bearer realm="JMAP")");
+}
+
+http::Response JmapIsOff() {
+  return http::TextResponse(404, "There is no such page.\n");
+}
+
+}  // namespace
+
+Server::Server(Api* api, LoginServices logins, base::Histogram* request_seconds)
+    : api_(api), logins_(logins), request_seconds_(request_seconds) {
+  api->Add(Endpoint{"GET", kSessionPath, Activity::kRequest, std::bind_front(&Server::ServeSession, this)});
+  api->Add(Endpoint{"POST", kApiPath, Activity::kRequest, std::bind_front(&Server::ServeApi, this)});
+}
+
+void Server::AddTo(http::Router* router) {
+  std::set<std::string_view> patterns;
+  for (const Endpoint& endpoint : api_->endpoints()) {
+    // The limits of size can change, and are reported in JMAP's own form.
+    router->Add({.method = std::string(endpoint.method),
+                 .pattern = std::string(endpoint.pattern),
+                 .handler = std::bind_front(&Server::Serve, this, &endpoint),
+                 .body_bytes_max = std::numeric_limits<std::int64_t>::max(),
+                 .streams_body = true});
+    if (!patterns.insert(endpoint.pattern).second) continue;
+    router->Add({.method = "OPTIONS",
+                 .pattern = std::string(endpoint.pattern),
+                 .handler = http::Immediate([this](const http::Request&) { return ServePreflight(); })});
+  }
+}
+
+void Server::Set(const ServerSettings& settings) {
+  settings_.With([&settings](ServerSettings& now) { now = settings; });
+  if (settings.is_on) return;
+  auth::SessionRegistry* const sessions = logins_.authenticator->sessions();
+  for (const auth::SessionLogin& login : sessions->LoginsInUse()) {
+    if (login.service == auth::Service::kJmap) sessions->End(login, auth::EndReason::kKicked);
+  }
+}
+
+ServerSettings Server::settings() {
+  return settings_.With([](const ServerSettings& now) { return now; });
+}
+
+Task<http::Response> Server::Serve(const Endpoint* endpoint, http::Request request) {
+  if (!settings().is_on) co_return JmapIsOff();
+  const bool is_browser = request.headers.Count("Origin") + request.headers.Count("Sec-Fetch-Mode") > 0;
+  std::expected<http::Response, Problem> outcome = co_await Admit(endpoint, std::move(request));
+  http::Response response = outcome ? *std::move(outcome) : ProblemResponse(outcome.error());
+  if (response.status == 401) AddChallenges(is_browser, logins_.authenticator->TakesTokens(), &response.headers);
+  // Any page may be a client, but "*" lets none of them use credentials that the browser adds by itself.
+  response.headers.Add("Access-Control-Allow-Origin", "*");
+  if (is_browser) response.headers.Add("Access-Control-Expose-Headers", "*");
+  co_return response;
+}
+
+Task<std::expected<http::Response, Problem>> Server::Admit(const Endpoint* endpoint, http::Request request) {
+  if (!auth::MayLogIn(*request.connection, settings().plaintext_on_loopback))
+    co_return std::unexpected(Problem{.status = 403, .detail = "JMAP needs HTTPS."});
+  std::optional<std::string> origin = OriginOfRequest(request);
+  if (!origin || request.headers.Count("Authorization") > 1)
+    co_return std::unexpected(Problem{.detail = "The request needs a valid Host and one Authorization field."});
+  if (*request.connection_state == nullptr)
+    *request.connection_state = std::make_shared<ConnectionLogin>(&logins_, request.connection);
+  const std::expected<Login*, Problem> checked = co_await static_cast<ConnectionLogin*>(request.connection_state->get())
+                                                     ->Check(std::string(request.headers.Get("Authorization")));
+  if (!checked) co_return std::unexpected(checked.error());
+  Login* const login = *checked;
+  login->origin = *std::move(origin);
+  if (base::Result<> ready = gateway::CheckAllNodesHaveJmap(*api_->services().mail->client); !ready)
+    co_return std::unexpected(ProblemOf(*login, Failure(std::move(ready).error())));
+  if (auto problem = CheckDeclaredSize(api_->limits(), endpoint->activity, request))
+    co_return std::unexpected(*std::move(problem));
+  std::expected<Api::Permit, Problem> permit = api_->Begin(login->user.account, endpoint->activity);
+  if (!permit) co_return std::unexpected(std::move(permit).error());
+  http::Response response = co_await endpoint->serve(login, std::move(request));
+  HoldUntilSent(*std::move(permit), &response);
+  co_return std::move(response);
+}
+
+Task<http::Response> Server::ServeSession(const Login* login, http::Request /*request*/) {
+  Context context(api_, login);
+  Outcome<json::object> session = co_await ReadSession(&context);
+  co_return session ? JsonResponse(200, *std::move(session)) : ProblemResponse(ProblemOf(*login, session.error()));
+}
+
+Task<http::Response> Server::ServeApi(const Login* login, http::Request request) {
+  if (!http::HasMediaType(request.headers.Get("Content-Type"), "application/json"))
+    co_return ProblemResponse(RequestProblem("notJSON", "The content type must be application/json."));
+  auto body = co_await ReadJsonBody(request.body_stream, api_->limits().request_bytes_max);
+  if (!body) co_return ProblemResponse(body.error());
+  const base::Clock& clock = *api_->services().clock;
+  const base::SteadyTime began = clock.SteadyNow();
+  auto response = co_await api_->Run(login, *std::move(body));
+  request_seconds_->Observe(std::chrono::duration<double>(clock.SteadyNow() - began).count());
+  co_return response ? JsonResponse(200, *std::move(response)) : ProblemResponse(response.error());
+}
+
+http::Response Server::ServePreflight() {
+  if (!settings().is_on) return JmapIsOff();
+  return {.status = 204,
+          .headers = {{"Access-Control-Allow-Origin", "*"},
+                      {"Access-Control-Allow-Methods", "GET, POST"},
+                      {"Access-Control-Allow-Headers", "Authorization, *"},
+                      {"Access-Control-Max-Age", "86400"}}};
+}
+
+}  // namespace jmap

@@ -1,0 +1,36 @@
+// JmapService: the node's JMAP server, with all its methods. docs/design/jmap.md
+#pragma once
+
+#include <cstdint>
+
+#include "jmap/api/api.h"
+#include "jmap/server/server.h"
+#include "mailboxes/emails/email_cache.h"
+#include "node/config/config.h"
+#include "node/node.h"
+
+namespace node {
+
+// What a reload can change.
+struct JmapSettings {
+  jmap::ServerSettings server;
+  std::uint64_t upload_bytes_max = 0;
+  friend bool operator==(const JmapSettings&, const JmapSettings&) = default;
+};
+JmapSettings JmapSettingsOf(const NodeConfig& config);
+
+// Thread: the engine's; requests run on the threads of their connections. Borrows the parts, and outlives the sessions.
+class JmapService {
+ public:
+  explicit JmapService(Node::Parts* parts);
+
+  void AddTo(net::http::Router* router) { server_.AddTo(router); }
+  void Set(const JmapSettings& settings);
+
+ private:
+  mailboxes::EmailCache emails_;
+  jmap::Api api_;
+  jmap::Server server_;
+};
+
+}  // namespace node
