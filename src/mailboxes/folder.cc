@@ -5,6 +5,7 @@
 
 #include "async/hop.h"
 #include "base/check.h"
+#include "gateway/email_log.h"
 #include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sharing.h"
 #include "mailboxes/mailboxes.h"
@@ -55,6 +56,11 @@ Task<std::vector<store::MailboxCandidates>> Folder::FindCandidatesInAccount(
 
 Task<void> Folder::WaitForChange(std::uint64_t modseq, std::chrono::milliseconds timeout) const {
   return user_->services_->client->WaitForChange(id(), modseq, timeout);
+}
+
+Task<Result<std::vector<store::MessageIds>>> Folder::FindIds(Uids uids, bool wants_threads) const {
+  const gateway::EmailLog log(&user_->client_, account().id());
+  co_return co_await log.FindIds(id(), account().user(), std::move(uids), wants_threads);
 }
 
 Task<Result<std::vector<store::Message>>> Folder::ListMessages(std::uint32_t first, std::uint32_t limit) const {

@@ -23,7 +23,7 @@ struct FieldName {
   std::string_view name;
   FetchField field;
 };
-constexpr std::array<FieldName, 8> kFields = {{
+constexpr std::array<FieldName, 10> kFields = {{
     {"BODY", FetchField::kBody},
     {"BODYSTRUCTURE", FetchField::kBodyStructure},
     {"ENVELOPE", FetchField::kEnvelope},
@@ -32,6 +32,8 @@ constexpr std::array<FieldName, 8> kFields = {{
     {"RFC822.SIZE", FetchField::kRfc822Size},
     {"UID", FetchField::kUid},
     {"MODSEQ", FetchField::kModseq},
+    {"EMAILID", FetchField::kEmailId},
+    {"THREADID", FetchField::kThreadId},
 }};
 
 struct KindName {

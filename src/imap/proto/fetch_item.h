@@ -11,7 +11,19 @@
 
 namespace imap {
 
-enum class FetchField { kBody, kBodyStructure, kEnvelope, kFlags, kInternalDate, kRfc822Size, kUid, kModseq, kPreview };
+enum class FetchField {
+  kBody,
+  kBodyStructure,
+  kEnvelope,
+  kFlags,
+  kInternalDate,
+  kRfc822Size,
+  kUid,
+  kModseq,
+  kPreview,
+  kEmailId,
+  kThreadId,
+};
 
 // BODY[...], BODY.PEEK[...], the three old names that mean the same, and BINARY[...] (RFC 3516).
 struct FetchSection {

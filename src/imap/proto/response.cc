@@ -86,6 +86,10 @@ std::string CodeUidNext(std::uint32_t uid_next) {
   return fmt::format("UIDNEXT {}", uid_next);
 }
 
+std::string CodeMailboxId(std::string_view id) {
+  return fmt::format("MAILBOXID ({})", id);
+}
+
 std::string CodeHighestModseq(std::uint64_t modseq) {
   return fmt::format("HIGHESTMODSEQ {}", modseq);
 }
@@ -166,7 +170,12 @@ std::string MailboxStatusLine(std::string_view mailbox, std::span<const StatusIt
   out.append(" (");
   for (const StatusItem item : items) {
     const StatusItemRow& row = kStatusItems[static_cast<std::size_t>(item)];
-    base::AppendFormat(&out, "{}{} {}", out.ends_with('(') ? "" : " ", row.name, counts.*row.count);
+    if (!out.ends_with('(')) out.push_back(' ');
+    if (item == StatusItem::kMailboxId) {
+      out.append(CodeMailboxId(counts.mailbox_id));
+    } else {
+      base::AppendFormat(&out, "{} {}", row.name, counts.*row.count);
+    }
   }
   out.append(")\r\n");
   return out;
@@ -230,6 +239,11 @@ void FetchLine::Flags(const FlagSet& flags, bool recent) {
 void FetchLine::Modseq(std::uint64_t modseq) {
   Name("MODSEQ");
   base::AppendFormat(&out_, "({})", modseq);
+}
+
+void FetchLine::ObjectId(std::string_view name, std::string_view id) {
+  Name(name);
+  out_.append(id.empty() ? "NIL" : fmt::format("({})", id));
 }
 
 void FetchLine::InternalDate(std::chrono::sys_seconds date) {

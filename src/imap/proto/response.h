@@ -49,6 +49,7 @@ inline constexpr std::string_view kCodeUnknownCte = "UNKNOWN-CTE";
 inline constexpr std::string_view kCodeUseAttribute = "USEATTR";
 std::string CodeUidValidity(std::uint32_t uid_validity);
 std::string CodeUidNext(std::uint32_t uid_next);
+std::string CodeMailboxId(std::string_view id);
 std::string CodeHighestModseq(std::uint64_t modseq);
 // What a conditional STORE left as it is: numbers or UIDs, as the command had them.
 std::string CodeModified(std::span<const std::uint32_t> numbers);
@@ -102,6 +103,8 @@ class FetchLine {
   void Uid(std::uint32_t uid);
   void Flags(const FlagSet& flags, bool recent);
   void Modseq(std::uint64_t modseq);
+  // EMAILID or THREADID. An empty id is NIL.
+  void ObjectId(std::string_view name, std::string_view id);
   void InternalDate(std::chrono::sys_seconds date);
   void Size(std::uint64_t size_bytes);
   // The item's name and a space; the caller appends the value to the buffer ("ENVELOPE", "BODY[TEXT]").

@@ -99,6 +99,8 @@ Match Matches(const SearchKey& key, const MessageFacts& message) {
     case Kind::kSequence:
       return YesIf(Contains(key.ranges, message.sequence));
     case Kind::kUid:
+    case Kind::kEmailId:
+    case Kind::kThreadId:
       return YesIf(Contains(key.ranges, message.uid));
     case Kind::kSaved:
       return YesIf(Contains(key.saved_uids, message.uid));

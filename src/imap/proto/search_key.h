@@ -30,13 +30,15 @@ struct SearchKey {
     kSentBefore,  // date: the Date field. Likewise the next two.
     kSentOn,
     kSentSince,
-    kLarger,   // number.
-    kSmaller,  // number.
-    kHeader,   // field, text, of_addresses: the field holds the text; any field of that name when the text is empty.
-    kBody,     // text.
-    kText,     // text: in the header or the body.
-    kModseq,   // modseq: changed since then, or at it (RFC 7162 §3.1.5).
-    kSaved,    // saved_uids: "$" (RFC 5182).
+    kLarger,    // number.
+    kSmaller,   // number.
+    kHeader,    // field, text, of_addresses: the field holds the text; any field of that name when the text is empty.
+    kBody,      // text.
+    kText,      // text: in the header or the body.
+    kModseq,    // modseq: changed since then, or at it (RFC 7162 §3.1.5).
+    kSaved,     // saved_uids: "$" (RFC 5182).
+    kEmailId,   // text (RFC 8474 §6). mailboxes::ResolveObjectIds() fills `ranges` with UIDs.
+    kThreadId,  // Likewise.
   };
   Kind kind = Kind::kAnd;
   std::vector<SearchKey> children{};

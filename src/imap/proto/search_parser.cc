@@ -8,6 +8,7 @@
 
 #include "imap/proto/argument_parsers.h"
 #include "imap/proto/date_time.h"
+#include "mail/ascii.h"
 #include "mail/charset.h"
 
 namespace imap {
@@ -86,6 +87,7 @@ class SearchParser {
   Result<SearchKey> Header();
   Result<SearchKey> Date(Kind kind);
   Result<SearchKey> Modseq();
+  Result<SearchKey> ObjectId(Kind kind);
 
   Lexer& in_;
   const ParseLimits& limits_;
@@ -161,6 +163,8 @@ Result<SearchKey> SearchParser::WithArgument(const std::string& name) {
   if (name == "KEYWORD" || name == "UNKEYWORD") return Keyword(name == "KEYWORD");
   if (name == "HEADER") return Header();
   if (name == "MODSEQ") return Modseq();
+  if (name == "EMAILID") return ObjectId(Kind::kEmailId);
+  if (name == "THREADID") return ObjectId(Kind::kThreadId);
   if (const auto kind = FindKind(kDateKeys, name)) return Date(*kind);
   SearchKey key;
   if (name == "UID") {
@@ -243,6 +247,18 @@ Result<SearchKey> SearchParser::Modseq() {
   }
   ASSIGN_OR_RETURN(key.modseq, in_.ModSequence());
   return key;
+}
+
+// RFC 8474 §7.
+Result<SearchKey> SearchParser::ObjectId(Kind kind) {
+  constexpr std::size_t kObjectIdBytesMax = 255;
+  RETURN_IF_ERROR(in_.Space());
+  ASSIGN_OR_RETURN(const std::string_view id, in_.Atom());
+  const auto is_allowed = [](char c) { return mail::IsAsciiAlnum(c) || c == '_' || c == '-'; };
+  if (id.size() > kObjectIdBytesMax || !std::ranges::all_of(id, is_allowed)) {
+    return Error(Errc::kInvalid, "an object id has at most 255 letters, digits, hyphens and underscores");
+  }
+  return SearchKey{.kind = kind, .text = std::string(id)};
 }
 
 SearchCharset CharsetOf(std::string_view name) {

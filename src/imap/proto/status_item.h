@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace imap {
@@ -19,6 +20,7 @@ enum class StatusItem {
   kDeleted,
   kDeletedStorage,
   kAppendLimit,
+  kMailboxId,
 };
 
 struct MailboxCounts {
@@ -32,14 +34,15 @@ struct MailboxCounts {
   std::uint64_t deleted = 0;
   std::uint64_t deleted_bytes = 0;
   std::uint64_t append_bytes_max = 0;
+  std::string mailbox_id{};
 };
 
 struct StatusItemRow {
   StatusItem item;
   std::string_view name;
-  std::uint64_t MailboxCounts::* count;
+  std::uint64_t MailboxCounts::* count;  // Null: the item is no number.
 };
-// RFC 3501 §6.3.10, RFC 8438, RFC 7162, RFC 9051, RFC 9208 and RFC 7889.
+// RFC 3501 §6.3.10, RFC 8438, RFC 7162, RFC 9051, RFC 9208, RFC 7889 and RFC 8474.
 inline constexpr std::array kStatusItems{
     StatusItemRow{StatusItem::kMessages, "MESSAGES", &MailboxCounts::messages},
     StatusItemRow{StatusItem::kRecent, "RECENT", &MailboxCounts::recent},
@@ -51,6 +54,7 @@ inline constexpr std::array kStatusItems{
     StatusItemRow{StatusItem::kDeleted, "DELETED", &MailboxCounts::deleted},
     StatusItemRow{StatusItem::kDeletedStorage, "DELETED-STORAGE", &MailboxCounts::deleted_bytes},
     StatusItemRow{StatusItem::kAppendLimit, "APPENDLIMIT", &MailboxCounts::append_bytes_max},
+    StatusItemRow{StatusItem::kMailboxId, "MAILBOXID", nullptr},
 };
 // A row is found by its item's number.
 static_assert([] {

@@ -13,6 +13,7 @@
 #include "mail/envelope_fields.h"
 #include "mailboxes/read/message_batches.h"
 #include "mailboxes/read/message_reader.h"
+#include "store/emails/email_types.h"
 
 namespace imap {
 namespace {
@@ -56,6 +57,7 @@ class Fetcher {
                              std::optional<std::string> part);
   async::Task<Result<>> SendField(FetchField field, const store::MessageState* message, MessageReader* reader,
                                   FetchLine* line);
+  Result<> SendId(FetchField field, std::uint32_t uid, FetchLine* line) const;
   async::Task<std::string> EnvelopeOf(std::string_view header);
   async::Task<Result<>> SendStructure(bool extended, MessageReader* reader, FetchLine* line);
   async::Task<Result<>> SendSection(const FetchSection* item, MessageReader* reader, FetchLine* line);
@@ -73,6 +75,7 @@ class Fetcher {
   std::size_t missing_ = 0;
   std::optional<Error> unreadable_;
   std::vector<std::uint32_t> newly_seen_;  // Ascending UIDs: their flags are told although nobody asked.
+  std::vector<store::MessageIds> ids_;     // Of the batch, if they are asked for.
   bool line_has_left_ = false;             // A part of the line that is being built has been sent.
 };
 
@@ -90,6 +93,12 @@ std::vector<std::uint32_t> UnseenOf(const std::vector<store::MessageState>& mess
   return uids;
 }
 
+std::vector<std::uint32_t> UidsOfFetched(const std::vector<store::MessageState>& messages) {
+  std::vector<std::uint32_t> uids;
+  for (const store::MessageState& message : messages) uids.push_back(message.uid);
+  return uids;
+}
+
 void Fetcher::SendUidOnly(std::uint32_t sequence) {
   FetchLine line(c_->out.buffer(), sequence);
   line.Uid(c_->selected->view.uid(sequence));
@@ -97,6 +106,9 @@ void Fetcher::SendUidOnly(std::uint32_t sequence) {
 }
 
 async::Task<Result<>> Fetcher::SendBatch(std::vector<store::MessageState> messages) {
+  if (needs_.ids) {
+    ASSIGN_OR_CO_RETURN(ids_, co_await c_->selected->mail.FindIds(UidsOfFetched(messages), needs_.threads));
+  }
   if (needs_.seen) co_await MarkSeen(&messages);
   ASSIGN_OR_CO_RETURN(auto parts, co_await ReadParts(&messages));
   for (std::size_t i = 0; i < messages.size(); ++i) {
@@ -162,9 +174,7 @@ async::Task<Result<std::vector<std::optional<std::string>>>> Fetcher::ReadParts(
     const std::vector<store::MessageState>* messages) {
   const bool pays_off = messages->size() > 1 || needs_.part != store::MailPart::kWhole;
   if (!needs_.content || !pays_off) co_return std::vector<std::optional<std::string>>(messages->size());
-  std::vector<std::uint32_t> uids;
-  for (const store::MessageState& message : *messages) uids.push_back(message.uid);
-  co_return co_await c_->selected->mail.ReadMany(std::move(uids), needs_.part);
+  co_return co_await c_->selected->mail.ReadMany(UidsOfFetched(*messages), needs_.part);
 }
 
 async::Task<Result<>> Fetcher::Send(const store::MessageState* message, std::uint32_t sequence,
@@ -242,8 +252,22 @@ async::Task<Result<>> Fetcher::SendField(FetchField field, const store::MessageS
       co_return co_await SendStructure(true, reader, line);
     case FetchField::kPreview:
       co_return co_await SendPreview(reader, line);
+    case FetchField::kEmailId:
+    case FetchField::kThreadId:
+      co_return SendId(field, message->uid, line);
   }
   co_return Result<>();
+}
+
+Result<> Fetcher::SendId(FetchField field, std::uint32_t uid, FetchLine* line) const {
+  const auto found = std::ranges::lower_bound(ids_, uid, {}, &store::MessageIds::uid);
+  if (found == ids_.end() || found->uid != uid) return Error(base::Errc::kNotFound, "the message was expunged");
+  if (field == FetchField::kEmailId) {
+    line->ObjectId("EMAILID", FormatId(found->email));
+  } else {
+    line->ObjectId("THREADID", found->thread ? store::FormatId(*found->thread) : "");
+  }
+  return {};
 }
 
 // Between two steps of a response. Errors: the client is gone.

@@ -37,6 +37,8 @@ NeedsOfMail NeedsOf(const std::vector<FetchItem>& items) {
     needs.uid = needs.uid || field == FetchField::kUid;
     needs.flags = needs.flags || field == FetchField::kFlags;
     needs.modseq = needs.modseq || field == FetchField::kModseq;
+    needs.threads = needs.threads || field == FetchField::kThreadId;
+    needs.ids = needs.ids || needs.threads || field == FetchField::kEmailId;
     const bool needs_structure =
         field == FetchField::kBody || field == FetchField::kBodyStructure || field == FetchField::kPreview;
     if (needs_structure) needs.part = store::MailPart::kWhole;

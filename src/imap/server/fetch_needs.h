@@ -17,6 +17,8 @@ struct NeedsOfMail {
   bool flags = false;                                   // FLAGS was asked for.
   bool modseq = false;                                  // MODSEQ was asked for.
   bool uid = false;                                     // UID was asked for.
+  bool ids = false;                                     // EMAILID or THREADID was asked for.
+  bool threads = false;                                 // THREADID was.
   bool decodes_among_sections = false;                  // There are several sections, and one is BINARY.
   bool seen = false;                                    // \Seen is to be set.
 };

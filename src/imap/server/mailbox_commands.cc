@@ -8,6 +8,7 @@
 #include "imap/proto/response.h"
 #include "imap/server/fetch_command.h"
 #include "imap/server/special_use_names.h"
+#include "mailboxes/object_ids.h"
 
 namespace imap {
 namespace {
@@ -64,6 +65,7 @@ void TellState(Conversation* c, const Selected* selected, const store::Mailbox* 
   tell(CodeUidNext(state->uid_next), "next UID");
   tell(CodeUidValidity(state->uid_validity), "UIDs are valid");
   tell(CodeHighestModseq(selected->view.modseq()), "highest");
+  tell(CodeMailboxId(mailboxes::ObjectIdOf(*state)), "id of the mailbox");
 }
 
 async::Task<base::Result<std::uint32_t>> CountRecent(Conversation* c, const mailboxes::Folder* mailbox,
@@ -145,8 +147,13 @@ async::Task<Reply> Run(Conversation* c, Create create) {
   if (!use.has_value()) {
     co_return No(kCodeUseAttribute, R"(a mailbox can have one of \Drafts, \Sent, \Junk, \Trash and \Archive)");
   }
-  const auto made = co_await c->mail->Create(std::move(create.mailbox), *use);
-  if (made.has_value()) co_return Ok("CREATE completed");
+  const auto made = co_await c->mail->Create(create.mailbox, *use);
+  if (made.has_value()) {
+    // The mailbox has been created, even if it cannot be found now.
+    const auto found = co_await c->mail->Find(std::move(create.mailbox), store::MailboxDetail::kName);
+    co_return Reply{.code = found ? CodeMailboxId(mailboxes::ObjectIdOf(found->listing.mailbox)) : "",
+                    .text = "CREATE completed"};
+  }
   const bool is_about_use = !create.uses.empty() && made.error().code() == base::Errc::kUnsupported;
   co_return is_about_use ? No(kCodeUseAttribute, made.error().message()) : ReplyTo(made.error());
 }
@@ -200,6 +207,7 @@ async::Task<Result<>> TellStatus(Conversation* c, const mailboxes::Folder* mailb
                        .size_bytes = state->bytes,
                        .highest_modseq = state->highest_modseq,
                        .append_bytes_max = c->settings->message_bytes_max};
+  if (asks(StatusItem::kMailboxId)) counts.mailbox_id = mailboxes::ObjectIdOf(*state);
   if (asks(StatusItem::kHighestModseq)) EnableCondstore(c);
   if (AsksForRecent(*items)) {
     ASSIGN_OR_CO_RETURN(counts.recent, co_await CountRecent(c, mailbox, state));

@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "imap/proto/search_evaluation.h"
+#include "mailboxes/object_ids.h"
 
 namespace imap {
 
@@ -15,6 +16,9 @@ async::Task<std::expected<Found, Reply>> FindMessages(Conversation* c, Search* s
   const MailboxView& view = c->selected->view;
   ResolveSets(search->key, view.size(), view.last_uid(), view.saved_uids());
   ResolveIntervals(search->key, std::chrono::floor<std::chrono::seconds>(c->services->clock->WallNow()));
+  if (const auto resolved = co_await mailboxes::ResolveObjectIds(c->snapshot(), &search->key); !resolved) {
+    co_return std::unexpected(ReplyTo(resolved.error()));
+  }
   if (AsksModseq(search->key)) EnableCondstore(c);
   auto found =
       co_await mailboxes::Search(c->snapshot(), &search->key,
