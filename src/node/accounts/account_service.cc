@@ -15,6 +15,7 @@
 #include "accounts/lifecycle/audit_erasure.h"
 #include "accounts/lifecycle/filter_name.h"
 #include "accounts/lifecycle/handlers.h"
+#include "accounts/outbox.h"
 #include "accounts/rights/group_rights.h"
 #include "admin/accounts/forwarding_commands.h"
 #include "admin/accounts/guided_step.h"
@@ -186,6 +187,7 @@ void AccountService::AddStateHandlers() {
   accounts::AddRightsHandlers(&site_);
   accounts::AddRoleHandlers(&site_);
   accounts::AddSettingHandlers(&site_);
+  accounts::AddOutboxHandlers(&site_);
   accounts::AddTokenHandlers(&site_);
   colleague_names_.AddHandlers();
   events_.On("withdrawn mail", kErasure, std::bind_front(campaign::EraseFromWithdrawals, &site_));

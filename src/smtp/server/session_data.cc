@@ -230,27 +230,11 @@ ClientFacts Session::DescribeClient() const {
 }
 
 std::string Session::TraceHeader() const {
-  mail::Trace trace;
-  trace.helo = helo_;
-  trace.client_ip = connection_->peer().ip;
-  trace.by = settings_->hostname;
-  trace.protocol = protocol();
-  trace.id = transaction().id();
-  const std::string_view forwarder = transaction().forwarded_from();
-  const auto& recipients = transaction().recipients();
-  if (!forwarder.empty()) {
-    trace.recipient = forwarder;
-  } else if (recipients.size() == 1) {
-    trace.recipient = recipients.front().recipient.address;
-  }
-  trace.tls_version = connection_->tls().version;
-  trace.tls_cipher = connection_->tls().cipher;
-  trace.time = services_->clock->WallNow();
-  std::string header;
-  // By this field it is known again when the next server sends it back.
-  if (!forwarder.empty()) header = fmt::format("{}: {}\r\n", kDeliveredTo, forwarder);
-  header += mail::MakeReceived(trace);
-  return header;
+  return submission_->TraceFields({.helo = helo_,
+                                   .client_ip = connection_->peer().ip,
+                                   .protocol = protocol(),
+                                   .tls_version = connection_->tls().version,
+                                   .tls_cipher = connection_->tls().cipher});
 }
 
 // RFC 3848, RFC 6531 §4.3.

@@ -50,6 +50,12 @@ Submission::Submission(SubmissionContext context, MailFrom from)
       transaction_(std::move(from), fmt::format("{:016x}", context.services->random->Next())),
       recipients_(&context_, &transaction_) {}
 
+Submission::Submission(SubmissionContext context, MailFrom from, KeptMail kept)
+    : context_(context),
+      kept_(std::move(kept)),
+      transaction_(std::move(from), kept_.id),
+      recipients_(&context_, &transaction_) {}
+
 // Everybody may use the null sender, which receipts need (RFC 8098 §3).
 bool Submission::NeedsSenderCheck() const {
   const MailFrom& from = transaction_.from();
@@ -143,11 +149,20 @@ std::optional<Refusal> Submission::CheckSize() const {
   return admitted ? std::nullopt : std::optional(RefusalOf(admitted.error()));
 }
 
+Task<std::optional<Refusal>> Submission::CheckAuthorsAhead(std::string header) {
+  if (auto refusal = co_await ApplyPolicy(/*counts=*/false)) co_return refusal;
+  if (!checks_authors_) co_return std::nullopt;
+  SubmissionHeader read({.date = {}, .message_id = {}, .domain = context_.settings->domain_of_names});
+  read.Add(header);
+  read.Mend();
+  co_return co_await CheckAuthors(&read);
+}
+
 Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSource* source) {
   std::optional<Refusal> refusal;
-  if (!context_.account.empty()) refusal = co_await ApplyPolicy();
+  if (!context_.account.empty()) refusal = co_await ApplyPolicy(/*counts=*/!kept_.is_counted);
   // The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
-  if (!team_.empty()) {
+  if (!team_.empty() && team_ != kept_.filed_in) {
     transaction_.Add(
         {.recipient = {.address = team_, .notify = mail::kNotifyNever, .original = std::string(gateway::kSentCopy)},
          .account = team_,
@@ -157,13 +172,13 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
   co_return refusal ? refusal : intake_->CheckSpace();
 }
 
-Task<std::optional<Refusal>> Submission::ApplyPolicy() {
+Task<std::optional<Refusal>> Submission::ApplyPolicy(bool counts) {
   using accounts::Setting;
   const base::Result<accounts::Policy> policy = co_await accounts::FindPolicy(
       context_.services->mail, std::string(context_.account), ConfiguredPolicyOf(*context_.settings));
   if (!policy) co_return Refusal{451, std::string(kNotLookedUp)};
   checks_authors_ = policy->IsOn(Setting::kFromCheck);
-  if (context_.services->submission_limit == nullptr) co_return std::nullopt;
+  if (!counts || context_.services->submission_limit == nullptr) co_return std::nullopt;
   co_return co_await TakeFromRateLimit({.mails_per_hour = (*policy)[Setting::kMailsPerHour],
                                         .recipients_per_hour = (*policy)[Setting::kRecipientsPerHour]});
 }
@@ -209,6 +224,20 @@ std::optional<MissingFields> Submission::FieldsToAdd() const {
       .author = !author.empty() ? author : "postmaster@" + settings.domain_of_names,
       .domain = settings.domain_of_names,
       .reads_authors = checks_authors_};
+}
+
+std::string Submission::TraceFields(mail::Trace trace) const {
+  trace.by = context_.settings->hostname;
+  trace.id = transaction_.id();
+  trace.time = context_.services->clock->WallNow();
+  const std::string_view forwarder = transaction_.forwarded_from();
+  if (!forwarder.empty()) {
+    trace.recipient = forwarder;
+    // By this field it is known again when the next server sends it back.
+    return fmt::format("{}: {}\r\n{}", kDeliveredTo, forwarder, mail::MakeReceived(trace));
+  }
+  if (transaction_.recipients().size() == 1) trace.recipient = transaction_.recipients().front().recipient.address;
+  return mail::MakeReceived(trace);
 }
 
 Task<IntakeOutcome> Submission::Send(ReceivedMail received, const SubmissionHeader* header) {

@@ -7,6 +7,7 @@
 
 #include "async/asio.h"
 #include "base/result.h"
+#include "mail/trace.h"
 #include "smtp/intake/mail_intake.h"
 #include "smtp/submission/recipients.h"
 #include "smtp/submission/submission_context.h"
@@ -21,6 +22,13 @@ namespace smtp {
 // What the policies of the site, its domains and its accounts start from.
 accounts::Policy ConfiguredPolicyOf(const SubmissionSettings& settings);
 
+// Of a mail that the server has kept for a user, and now submits.
+struct KeptMail {
+  std::string id{};         // That it has had from the start.
+  bool is_counted = false;  // CountAhead() has counted it.
+  std::string filed_in{};   // A team whose Sent folder gets the mail from the user's client. Empty: none does.
+};
+
 // The steps, in order: CheckSender(), recipients(), BeginMessage(), writing the mail to intake()->NewBody(), Send(). It
 // may be dropped before Send(). Mail from other servers takes the same steps without an acting user.
 //
@@ -29,6 +37,7 @@ accounts::Policy ConfiguredPolicyOf(const SubmissionSettings& settings);
 class Submission {
  public:
   Submission(SubmissionContext context, MailFrom from);
+  Submission(SubmissionContext context, MailFrom from, KeptMail kept);
   Submission(const Submission&) = delete;
   Submission& operator=(const Submission&) = delete;
 
@@ -45,12 +54,19 @@ class Submission {
 
   Recipients* recipients() { return &recipients_; }
 
+  // For a mail that is to be kept and sent later, these two take the place of the remaining steps. They refuse its
+  // authors as Send() would, and count it against the rate limit.
+  async::Task<std::optional<Refusal>> CheckAuthorsAhead(std::string header);
+  async::Task<std::optional<Refusal>> CountAhead() { return ApplyPolicy(/*counts=*/true); }
+
   // Once there is a recipient. Counts the mail against the user's rate limit, adds a team's Sent copy, and checks for
   // space. There is an intake() afterwards, also after a refusal.
   async::Task<std::optional<Refusal>> BeginMessage(ClientFacts client, MailSource* source);
   MailIntake* intake() { return intake_ ? &*intake_ : nullptr; }
   // What the header gets where it has none (RFC 6409 §8.2, §8.3). Nothing: the mail is unauthenticated.
   std::optional<MissingFields> FieldsToAdd() const;
+  // What stands before the mail. The caller gives what `trace` says of the client.
+  std::string TraceFields(mail::Trace trace) const;
 
   // Checks the authors in `header`, which is null for unauthenticated mail, adds the archives' copies, and stores the
   // mail.
@@ -66,13 +82,14 @@ class Submission {
   // The first team that an alias leads to, of those that the user may send as; empty: none. A list gives no such right,
   // and neither does a colleague's forwarding.
   async::Task<base::Result<std::string>> FindTeamOfAlias(const mail::Address* address) const;
-  // Sets `checks_authors_`, and counts the mail.
-  async::Task<std::optional<Refusal>> ApplyPolicy();
+  // Sets `checks_authors_`.
+  async::Task<std::optional<Refusal>> ApplyPolicy(bool counts);
   async::Task<std::optional<Refusal>> TakeFromRateLimit(SubmissionLimit::Rates rates);
   async::Task<std::optional<Refusal>> CheckAuthors(const SubmissionHeader* header);
   Decision DecideAuthor(const mail::Address* author);
 
   const SubmissionContext context_;
+  const KeptMail kept_{};
   Transaction transaction_;
   Recipients recipients_;
   std::string team_;  // That the user sends this mail as; empty: none.

@@ -1,0 +1,305 @@
+#include "accounts/outbox.h"
+
+#include <algorithm>
+#include <charconv>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "accounts/lifecycle/handlers.h"
+#include "accounts/login/login_state.h"
+#include "base/log.h"
+#include "base/random.h"
+#include "gateway/blob_access.h"
+#include "gateway/email_log.h"
+#include "mail/removed_address.h"
+
+namespace accounts {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+using MailState = SubmittedMail::State;
+using RecipientStatus = SubmittedRecipient::Status;
+
+constexpr base::WallTime::duration kAtOnce{0};
+// After this time, bytes that have got no record are removed.
+constexpr std::chrono::hours kAddingTakesMax{1};
+
+std::string NameOfSubmission(std::string_view id) {
+  return fmt::format("{}{}", SubmittedMail::kName, id);
+}
+
+Result<OutboxEntry> DecodeOutboxEntry(const store::AccountValue& value) {
+  ASSIGN_OR_RETURN(auto decoded, store::DecodeValue<SubmittedMail>(value));
+  return OutboxEntry{.id = value.name.substr(SubmittedMail::kName.size()),
+                     .mail = std::move(decoded.record),
+                     .revision = value.revision,
+                     .unknown_fields = std::move(decoded.unknown_fields)};
+}
+
+std::vector<store::ValueChange> RemovalsOfSubmission(std::string_view id) {
+  return {{.name = NameOfSubmission(id)},
+          gateway::CancelDue(Outbox::kSendWork, id),
+          gateway::CancelDue(Outbox::kForgetWork, id)};
+}
+
+// `entries` has the oldest first.
+std::vector<store::ValueChange> EvictionsFor(const SubmittedMail& added, const std::vector<OutboxEntry>& entries) {
+  std::size_t count = entries.size() + 1;
+  std::size_t bytes = base::EncodeRecord(added).size();
+  for (const OutboxEntry& entry : entries) bytes += base::EncodeRecord(entry.mail).size();
+  std::vector<store::ValueChange> removals;
+  for (const OutboxEntry& entry : entries) {
+    if (count <= Outbox::kRecordsMax && bytes <= Outbox::kRecordsBytesMax) break;
+    if (entry.mail.has_blob) continue;
+    std::ranges::move(RemovalsOfSubmission(entry.id), std::back_inserter(removals));
+    count -= 1;
+    bytes -= base::EncodeRecord(entry.mail).size();
+  }
+  return removals;
+}
+
+Task<Result<>> HoldMailOfAccount(const Site* site, HoldReason reason, AccountChange* change) {
+  const Outbox outbox(site->mail, site->clock, change->account.id);
+  ASSIGN_OR_CO_RETURN(const std::uint64_t held, co_await outbox.HoldAll(reason));
+  if (held > 0) {
+    change->Warn(fmt::format("scheduled mails of {} that are now held: {}; see `posthorn scheduled list`",
+                             change->account.address, held));
+  }
+  co_return Result<>();
+}
+
+}  // namespace
+
+bool SubmittedMail::IsFinished() const {
+  const bool is_followed = state == State::kQueued &&
+                           std::ranges::count(recipients, RecipientStatus::kQueued, &SubmittedRecipient::status) > 0;
+  return !has_blob && !is_followed;
+}
+
+std::string SubmittedMail::DescribeHold() const {
+  switch (hold) {
+    case HoldReason::kNone:
+      break;
+    case HoldReason::kLocked:
+      return "the account was locked";
+    case HoldReason::kRemoved:
+      return "the account was removed";
+    case HoldReason::kSender:
+      return "the account has lost the right to send it (" + refusal + ")";
+    case HoldReason::kRestored:
+      return "it was restored from a backup, and may have been sent or canceled after that backup";
+    case HoldReason::kRefused:
+      return "it was refused (" + refusal + ")";
+    case HoldReason::kAdministrator:
+      return "an administrator has stopped it";
+    case HoldReason::kUncertain:
+      return "sending it was interrupted long ago, and it may have been sent";
+  }
+  return {};
+}
+
+std::uint64_t OutboxEntry::number() const {
+  std::uint64_t number = 0;
+  std::from_chars(id.data(), id.data() + id.size(), number, 16);
+  return number;
+}
+
+Task<Result<std::vector<OutboxEntry>>> Outbox::List() const {
+  ASSIGN_OR_CO_RETURN(const store::ValueListing listing, co_await client_->ListValues(account_, NameOfSubmission("")));
+  std::vector<OutboxEntry> entries;
+  for (const store::AccountValue& value : listing.values) {
+    ASSIGN_OR_CO_RETURN(entries.emplace_back(), DecodeOutboxEntry(value));
+  }
+  std::ranges::stable_sort(entries, {}, [](const OutboxEntry& entry) { return entry.mail.created; });
+  co_return entries;
+}
+
+Task<Result<std::optional<OutboxEntry>>> Outbox::Find(std::string id) const {
+  ASSIGN_OR_CO_RETURN(const auto value, co_await client_->GetValue(account_, NameOfSubmission(id)));
+  if (!value) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(OutboxEntry entry, DecodeOutboxEntry(*value));
+  co_return entry;
+}
+
+Task<Result<>> Outbox::CheckRoom() const {
+  ASSIGN_OR_CO_RETURN(std::vector<OutboxEntry> entries, co_await List());
+  std::erase_if(entries, [](const OutboxEntry& entry) { return !entry.mail.has_blob; });
+  std::size_t bytes = 0;
+  for (const OutboxEntry& entry : entries) bytes += base::EncodeRecord(entry.mail).size();
+  if (entries.size() < kUnsentMax && bytes < kRecordsBytesMax) co_return Result<>();
+  co_return Error(Errc::kLimit, "too many mails of this account are waiting to be sent");
+}
+
+Task<Result<std::string>> Outbox::Add(SubmittedMail mail, replog::Body bytes) const {
+  OutboxEntry entry{.id = fmt::format("{:016x}", base::SecureRandom64()), .mail = std::move(mail)};
+  ASSIGN_OR_CO_RETURN(entry.mail.era, co_await gateway::EmailLog(client_, account_).Era());
+  // The due time comes first, so that no crash leaves bytes that nothing would ever remove.
+  const base::WallTime now = clock_->WallNow();
+  std::vector reminder{gateway::ScheduleDue(kSendWork, entry.id, now + kAddingTakesMax, now)};
+  ASSIGN_OR_CO_RETURN(const std::uint64_t revision, co_await client_->ChangeValues(account_, std::move(reminder)));
+  const gateway::BlobAccess blobs(client_, account_, store::BlobUse::kOutgoing);
+  CO_RETURN_IF_ERROR(co_await blobs.Put(entry.number(), std::move(bytes)));
+  ASSIGN_OR_CO_RETURN(const std::vector<OutboxEntry> others, co_await List());
+  std::vector<store::ValueChange> changes = EvictionsFor(entry.mail, others);
+  changes.push_back(gateway::ScheduleDue(kSendWork, entry.id, entry.mail.send_at, entry.mail.created));
+  changes.back().expected_revision = revision;
+  CO_RETURN_IF_ERROR(co_await Write(&entry, std::move(changes)));
+  co_return std::move(entry.id);
+}
+
+Task<Result<>> Outbox::Cancel(std::string id, bool may_be_partly_queued) const {
+  return Edit(std::move(id), std::bind_front(&Outbox::CancelEntry, this, may_be_partly_queued));
+}
+
+Task<Result<>> Outbox::CancelEntry(bool may_be_partly_queued, OutboxEntry* entry) const {
+  SubmittedMail& mail = entry->mail;
+  if (!mail.entries.empty() && !may_be_partly_queued) co_return Error(Errc::kExists, "the mail has been sent");
+  if (mail.state == MailState::kCanceled) co_return Result<>();
+  if (!mail.is_waiting()) co_return Error(Errc::kExists, "the mail is being sent, or has been");
+  mail.state = MailState::kCanceled;
+  mail.changed = clock_->WallNow();
+  co_return co_await Put(entry, kAtOnce);
+}
+
+Task<Result<>> Outbox::Release(std::string id) const {
+  return Edit(std::move(id), std::bind_front(&Outbox::ReleaseEntry, this));
+}
+
+Task<Result<>> Outbox::ReleaseEntry(OutboxEntry* entry) const {
+  SubmittedMail& mail = entry->mail;
+  if (mail.state != MailState::kHeld) co_return Error(Errc::kInvalid, "the mail is not held");
+  ASSIGN_OR_CO_RETURN(mail.era, co_await gateway::EmailLog(client_, account_).Era());
+  // Recipients that were refused are left out from now on, unless there are no others.
+  const auto has_failed = [](const SubmittedRecipient& one) { return one.status == RecipientStatus::kFailed; };
+  if (std::ranges::all_of(mail.recipients, has_failed)) {
+    for (SubmittedRecipient& recipient : mail.recipients) recipient = {.address = recipient.address};
+  }
+  mail.state = MailState::kPending;
+  mail.hold = HoldReason::kNone;
+  mail.refusal.clear();
+  mail.is_counted = false;
+  mail.changed = clock_->WallNow();
+  co_return co_await Put(entry, mail.send_at - mail.changed);
+}
+
+Task<Result<>> Outbox::Destroy(std::string id) const {
+  return Edit(std::move(id), std::bind_front(&Outbox::DestroyEntry, this));
+}
+
+Task<Result<>> Outbox::DestroyEntry(OutboxEntry* entry) const {
+  if (!entry->mail.is_final()) co_return Error(Errc::kDenied, "the mail has not been sent yet; cancel it first");
+  entry->mail.is_destroyed = true;
+  co_return co_await Put(entry, kAtOnce);
+}
+
+Task<Result<std::uint64_t>> Outbox::HoldAll(HoldReason reason) const {
+  ASSIGN_OR_CO_RETURN(const std::vector<OutboxEntry> entries, co_await List());
+  std::uint64_t held = 0;
+  for (const OutboxEntry& entry : entries) {
+    if (entry.mail.is_final() || entry.mail.hold != HoldReason::kNone) continue;
+    const Result<> changed = co_await Edit(entry.id, std::bind_front(&Outbox::HoldEntry, this, reason));
+    if (IsNotFound(changed)) continue;
+    CO_RETURN_IF_ERROR(changed);
+    held += 1;
+  }
+  if (held > 0) CO_RETURN_IF_ERROR(co_await UpdateHeldRow());
+  co_return held;
+}
+
+Task<Result<>> Outbox::HoldEntry(HoldReason reason, OutboxEntry* entry) const {
+  if (entry->mail.state == MailState::kPending) co_return co_await Hold(entry, reason);
+  if (entry->mail.state != MailState::kHandingOver) co_return Result<>();
+  entry->mail.hold = reason;
+  co_return co_await Put(entry, std::nullopt);
+}
+
+Task<Result<>> Outbox::Hold(OutboxEntry* entry, HoldReason reason) const {
+  entry->mail.state = MailState::kHeld;
+  entry->mail.hold = reason;
+  entry->mail.holds += 1;
+  CO_RETURN_IF_ERROR(co_await Put(entry, kAtOnce));
+  base::LogWarning("scheduled_mail_held", {{"id", entry->id},
+                                           {"from", entry->mail.sender.email},
+                                           {"reason", entry->mail.DescribeHold()},
+                                           {"do", "see `posthorn scheduled list`"}});
+  co_return Result<>();
+}
+
+Task<Result<>> Outbox::Edit(std::string id, std::function<Task<Result<>>(OutboxEntry*)> change) const {
+  for (int attempt = 0; attempt < gateway::kRecordUpdateAttemptsMax; ++attempt) {
+    ASSIGN_OR_CO_RETURN(std::optional<OutboxEntry> entry, co_await Find(id));
+    if (!entry || entry->mail.is_destroyed) co_return Error(Errc::kNotFound, "there is no such scheduled mail");
+    const SubmittedMail before = entry->mail;
+    Result<> changed = co_await change(&*entry);
+    const bool is_conflict = !changed && changed.error().code() == Errc::kExists && entry->mail != before;
+    if (!is_conflict) co_return changed;
+  }
+  co_return Error(Errc::kBusy, "the scheduled mail keeps changing; try again");
+}
+
+Task<Result<>> Outbox::Put(OutboxEntry* entry, std::optional<base::WallTime::duration> wait) const {
+  const base::WallTime now = clock_->WallNow();
+  std::vector<store::ValueChange> changes;
+  if (entry->mail.IsFinished() || (entry->mail.is_destroyed && !entry->mail.has_blob)) {
+    const base::WallTime end = entry->mail.is_destroyed ? now : now + kFinishedKept;
+    changes = {gateway::CancelDue(kSendWork, entry->id), gateway::ScheduleDue(kForgetWork, entry->id, end, now)};
+  } else if (wait) {
+    changes.push_back(gateway::ScheduleDue(kSendWork, entry->id, now + *wait, now));
+  }
+  return Write(entry, std::move(changes));
+}
+
+Task<Result<>> Outbox::Write(OutboxEntry* entry, std::vector<store::ValueChange> more) const {
+  more.push_back({.name = NameOfSubmission(entry->id),
+                  .bytes = base::EncodeRecord(entry->mail, entry->unknown_fields),
+                  .expected_revision = entry->revision});
+  ASSIGN_OR_CO_RETURN(entry->revision,
+                      co_await (writer_ ? writer_(std::move(more)) : client_->ChangeValues(account_, std::move(more))));
+  co_return Result<>();
+}
+
+Task<Result<>> Outbox::Forget(std::string id) const {
+  CO_RETURN_IF_ERROR(co_await client_->ChangeValues(account_, RemovalsOfSubmission(id)));
+  co_return Result<>();
+}
+
+Task<Result<>> Outbox::UpdateHeldRow() const {
+  ASSIGN_OR_CO_RETURN(const std::vector<OutboxEntry> entries, co_await List());
+  const bool has_held =
+      std::ranges::any_of(entries, [](const OutboxEntry& entry) { return entry.mail.state == MailState::kHeld; });
+  const std::string key = KeyOf(account_);
+  ASSIGN_OR_CO_RETURN(const auto row, co_await ReadRow<HeldMailRow>(client_, key));
+  if (row.has_value() == has_held) co_return Result<>();
+  std::vector changes{has_held ? PutRow(key, HeldMailRow()) : RemoveRow<HeldMailRow>(key)};
+  CO_RETURN_IF_ERROR(co_await client_->ChangeValues(store::kSiteTableAccount, std::move(changes)));
+  co_return Result<>();
+}
+
+Task<Result<std::vector<store::AccountId>>> ListAccountsWithHeldMail(gateway::Client* client) {
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await ListAllRows<HeldMailRow>(client));
+  std::vector<store::AccountId> accounts;
+  accounts.reserve(rows.size());
+  for (const auto& [key, row] : rows) accounts.push_back(AccountOfKey(key));
+  co_return accounts;
+}
+
+Task<Result<HoldReason>> FindHoldOfAccount(gateway::Client* client, store::Account account) {
+  if (mail::IsRemovedAddress(account.address)) co_return HoldReason::kRemoved;
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await client->FindCredentials(account.address));
+  co_return LoginState::Of(credentials.password_hash).is_locked ? HoldReason::kLocked : HoldReason::kNone;
+}
+
+// The sender checks the account too, but would miss a lock that is lifted before the mail is due.
+void AddOutboxHandlers(const Site* site) {
+  site->events->On("scheduled mail", Event::kLock, std::bind_front(HoldMailOfAccount, site, HoldReason::kLocked));
+  site->events->On("scheduled mail", Event::kRemoval, std::bind_front(HoldMailOfAccount, site, HoldReason::kRemoved));
+  site->events->On("list of held mail", Event::kPurge, std::bind_front(RemoveRowOfAccount<HeldMailRow>, site));
+}
+
+}  // namespace accounts
