@@ -116,7 +116,7 @@ Task<Result<std::vector<OutboxEntry>>> Outbox::List() const {
   for (const store::AccountValue& value : listing.values) {
     ASSIGN_OR_CO_RETURN(entries.emplace_back(), DecodeOutboxEntry(value));
   }
-  std::ranges::stable_sort(entries, {}, [](const OutboxEntry& entry) { return entry.mail.created; });
+  std::ranges::sort(entries, {}, [](const OutboxEntry& entry) { return entry.mail.created; });
   co_return entries;
 }
 
