@@ -264,7 +264,6 @@ struct ReadEmailLog : Call<&store::EmailIndex::Read, kReads, kKeeps, 5> {};
 struct CatchUpEmailLog : Call<&store::EmailIndex::CatchUp, kChanges, kKeeps, 5> {};
 struct OpenEmailLog : Call<&store::EmailIndex::Open, kChanges, kKeeps, 5> {};
 struct AdvanceEmailLog : Call<&store::EmailIndex::Advance, kChanges, kKeeps, 5> {};
-struct EndEmailEra : Call<&store::EmailIndex::EndEra, kChanges, kKeeps, 5> {};
 struct FindEmailIds : Call<&store::EmailIndex::FindIds, kReads, kKeeps, 5> {};
 
 struct PutBlob : Call<&store::Blobs::Put, kChanges, kKeeps, 5> {};
@@ -309,7 +308,7 @@ using All = std::tuple<
     shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts, ListValuePage,
     SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined,
     shared::WaitForChange, PutBlob, SizeOfBlob, ReadBlob, RemoveBlob, shared::ExpungeCopies, FindCandidatesInAccount,
-    ReadEmailLog, CatchUpEmailLog, OpenEmailLog, AdvanceEmailLog, EndEmailEra, FindEmailIds>;
+    ReadEmailLog, CatchUpEmailLog, OpenEmailLog, AdvanceEmailLog, FindEmailIds>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

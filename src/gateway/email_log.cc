@@ -32,12 +32,6 @@ async::Task<base::Result<std::uint64_t>> EmailLog::Era() const {
   co_return co_await client_->Ask<call::OpenEmailLog>(account_);
 }
 
-async::Task<base::Result<>> EmailLog::EndEra() const {
-  // No account is enabled before all nodes have JMAP.
-  if (!client_->AllNodesHaveVersion(kVersionWithJmap)) co_return base::Result<>();
-  co_return co_await client_->Ask<call::EndEmailEra>(account_);
-}
-
 async::Task<base::Result<>> EmailLog::Advance(store::LogAdvance advance) const {
   CO_RETURN_IF_ERROR(CheckAllNodesHaveJmap(*client_));
   co_return co_await client_->Ask<call::AdvanceEmailLog>(account_, std::move(advance), base::SecureRandom64());

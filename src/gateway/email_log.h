@@ -26,11 +26,9 @@ class EmailLog {
   // Client::WaitForAccountChange tells when to read again.
   async::Task<base::Result<store::LogPage>> Read(store::LogCursor cursor, store::LogDetail detail) const;
 
-  // Enables the account, but does not wait for its mail to be indexed. Every restore changes the era.
+  // Enables the account, but does not wait for its mail to be indexed. A full restore starts a new era, and an account
+  // that a restore creates has one of its own.
   async::Task<base::Result<std::uint64_t>> Era() const;
-
-  // For a restore of this account alone. Does nothing if it is not enabled.
-  async::Task<base::Result<>> EndEra() const;
 
   // Takes effect once, also across a failover. Errors: also kExists (the log is not at the expected state: read again
   // and compare).

@@ -1,6 +1,7 @@
 // The store on a volume that mail and changes have filled.
 #include <gtest/gtest.h>
 
+#include "store/emails/emails_testing.h"
 #include "store/site_table.h"
 #include "store/testing.h"
 
@@ -47,6 +48,16 @@ TEST(FullVolume, TakesEveryWayOfRemovingMailAndNoOtherChange) {
   EXPECT_FALSE(takes_row(kSiteTableAccount, "alias/"));
   EXPECT_FALSE(takes_row(alice, kTenureRows));
   EXPECT_TRUE(node.Run(store.RemoveAccount("alice@example.test")).has_value());
+}
+
+TEST(FullVolume, StillIndexesAnAccountSoThatItsMailCanBeFoundAndRemoved) {
+  TestNode node({.device_bytes = 18u << 20});
+  const AccountId alice = node.AddAccount("alice@example.test").id;
+  node.Deliver("alice@example.test", "Subject: one\r\n\r\nhello\r\n");
+  ASSERT_NO_FATAL_FAILURE(FillReserves(node));
+  LogReader reader;
+  EXPECT_EQ(reader.Refresh(node, alice), 1u);
+  EXPECT_TRUE(node.Run(node.store().emails()->Advance(alice, {.expected = reader.cursor.state}, 1)).has_value());
 }
 
 }  // namespace

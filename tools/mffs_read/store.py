@@ -13,8 +13,8 @@ from mffs_read.wire import Cursor, Damaged
 (CREATE_ACCOUNT, SET_PASSWORD, REMOVE_ACCOUNT, DELIVER, CREATE_MAILBOX, DELETE_MAILBOX, RENAME_MAILBOX, SUBSCRIBE, APPEND, STORE_FLAGS, COPY,
  EXPUNGE, PURGE, IMPORT, SET_UIDS, IMPORT_FLAGS, STORE_FLAGS_IF, SPECIAL_MAILBOXES, SET_QUOTA, QUOTA_WARNING, CREDENTIALS, DELIVER_DIRECT, RAISE_IDS,
  CLOSE_ANSWERS, SITE_VALUE, CHANGE_VALUES, FILE, STORE_SHARED_FLAGS, STAGE, RESTORE, FORGET, SWAP_CREDENTIALS, RENAME_ACCOUNT,
- FORGET_ADDRESS, PUT_BLOB, REMOVE_BLOBS, EXPUNGE_COPIES) = range(1, 38)
-NEWEST_TYPE = EXPUNGE_COPIES
+ FORGET_ADDRESS, PUT_BLOB, REMOVE_BLOBS, EXPUNGE_COPIES, INDEX_EMAILS, EXPIRE_EMAILS, ADVANCE_LOG) = range(1, 41)
+NEWEST_TYPE = ADVANCE_LOG
 MAKES_ACCOUNT, ADDS_KEYS = 0, 2
 SYSTEM_FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Deleted", "\\Draft")
 DELETED = 8
@@ -254,7 +254,7 @@ class StoreState:
 
     def load(self, piece):
         cursor = Cursor(piece, "a piece of the store's snapshot")
-        cursor.version(1, 2)
+        cursor.version(1, 3)
         while cursor.left():
             self._load_row(cursor.text(), Cursor(cursor.text(), "a row of the store's snapshot"))
         self._join_rows()
@@ -839,6 +839,11 @@ class StoreState:
     def _change_blobs(self, _cursor: Cursor, _: object) -> None:
         """Blobs are no mail, and change nothing else."""
 
+    def _change_emails(self, cursor: Cursor, _: object) -> None:
+        """Emails are derived from messages and names, and change neither."""
+        cursor.text()
+        cursor.end()
+
     def _expunge_uids(self, number: int, only_deleted: bool, uids: list[tuple[int, int]]) -> None:
         mailbox = self.mailboxes.get(number)
         if mailbox is None:
@@ -945,4 +950,5 @@ class StoreState:
                  CREDENTIALS: _credentials, RAISE_IDS: _raise_ids, CLOSE_ANSWERS: _close_answers, SITE_VALUE: _site_value,
                  CHANGE_VALUES: _change_values, FILE: _file, STORE_SHARED_FLAGS: _store_flags, STAGE: _stage, RESTORE: _restore,
                  FORGET: _forget, SWAP_CREDENTIALS: _swap_credentials, RENAME_ACCOUNT: _rename_account, FORGET_ADDRESS: _forget_address,
-                 PUT_BLOB: _change_blobs, REMOVE_BLOBS: _change_blobs, EXPUNGE_COPIES: _expunge_copies}
+                 PUT_BLOB: _change_blobs, REMOVE_BLOBS: _change_blobs, EXPUNGE_COPIES: _expunge_copies,
+                 INDEX_EMAILS: _change_emails, EXPIRE_EMAILS: _change_emails, ADVANCE_LOG: _change_emails}

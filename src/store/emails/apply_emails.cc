@@ -115,7 +115,6 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   }
   for (const FolderId& id : advance.renumbered_folders) log.Renumber(id);
   for (const EmailId& id : advance.emails) emails->Touch(id);
-  if (entry.ends_era) log.row().state.era = 0;
   // Those who wait for a change of the account are woken by its quota row.
   changes.ChangeQuota(partition, entry.account);
   return std::string();

@@ -60,11 +60,10 @@ struct AdvanceLogEntry {
   std::uint32_t account = 0;
   std::uint64_t id = 0;  // Random; the same in a retry.
   LogAdvance advance{};
-  bool ends_era = false;
 
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
-  friend auto Fields(base::Of<AdvanceLogEntry> auto& v) { return std::tie(v.account, v.id, v.advance, v.ends_era); }
+  friend auto Fields(base::Of<AdvanceLogEntry> auto& v) { return std::tie(v.account, v.id, v.advance); }
 };
 
 bool IsWithinLimits(const LogAdvance& advance);

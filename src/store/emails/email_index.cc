@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "base/random.h"
 #include "store/emails/email_indexer.h"
 #include "store/emails/email_queries.h"
 #include "store/engine/engine.h"
@@ -40,16 +39,6 @@ EmailIndex::Answer<std::uint64_t> EmailIndex::Open(AccountId account) {
 EmailIndex::Answer<> EmailIndex::Advance(AccountId account, LogAdvance advance, std::uint64_t id) {
   if (!IsWithinLimits(advance)) co_return base::Error(base::Errc::kInvalid, "too many objects for one change");
   const AdvanceLogEntry entry{.account = NumberOf(account), .id = id, .advance = std::move(advance)};
-  CO_RETURN_IF_ERROR(co_await engine_->Propose(PartitionOf(account), EntryType::kAdvanceLog, entry));
-  co_return base::Result<>();
-}
-
-EmailIndex::Answer<> EmailIndex::EndEra(AccountId account) {
-  ASSIGN_OR_CO_RETURN(const LogRow log, co_await engine_->Read(PartitionOf(account), [account](const ReadView& view) {
-    return QueryLogRow(view, account);
-  }));
-  if (log.state.era == 0) co_return base::Result<>();
-  const AdvanceLogEntry entry{.account = NumberOf(account), .id = base::SecureRandom64(), .ends_era = true};
   CO_RETURN_IF_ERROR(co_await engine_->Propose(PartitionOf(account), EntryType::kAdvanceLog, entry));
   co_return base::Result<>();
 }

@@ -38,8 +38,6 @@ class EmailIndex {
   // Has no effect if one of the account's last calls had the same `id`. Errors: kExists (the log is not at the expected
   // state), kInvalid (too many objects).
   Answer<> Advance(AccountId account, LogAdvance advance, std::uint64_t id);
-  // The next reader starts another era. Does nothing to an account that is not enabled.
-  Answer<> EndEra(AccountId account);
 
   // At most kIdsAtOnce. A thread is missing until its message is indexed. Errors: those of SharedMail.
   static constexpr std::size_t kIdsAtOnce = 2000;

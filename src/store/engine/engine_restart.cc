@@ -21,6 +21,9 @@ FreshIds AboveEarlierRaises(FreshIds ids, const PartitionRow& state) {
   constexpr std::uint32_t kRaisesCountedMax = 1000;  // The result must stay within the limits of the entry.
   const std::uint32_t raises = std::min(state.id_next / kStep, kRaisesCountedMax);
   ids.uid_next += raises * kStep;
+  // UIDVALIDITYs begin at the clock, so for twelve days even the first step is ahead of it.
+  ids.uid_validity = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(std::uint64_t{ids.uid_validity} + (raises + 1) * kStep, kImportedUidValidityMax));
   return ids;
 }
 
