@@ -14,11 +14,10 @@ namespace {
 using Folders = std::vector<SourceFolder>;
 using NamedUse = std::pair<store::SpecialUse, std::string_view>;
 
-constexpr NamedUse kNamedUses[] = {{store::SpecialUse::kDrafts, "\\drafts"},
-                                   {store::SpecialUse::kSent, "\\sent"},
-                                   {store::SpecialUse::kJunk, "\\junk"},
-                                   {store::SpecialUse::kTrash, "\\trash"},
-                                   {store::SpecialUse::kArchive, "\\archive"}};
+constexpr NamedUse kNamedUses[] = {
+    {store::SpecialUse::kDrafts, "\\drafts"},   {store::SpecialUse::kSent, "\\sent"},
+    {store::SpecialUse::kJunk, "\\junk"},       {store::SpecialUse::kTrash, "\\trash"},
+    {store::SpecialUse::kArchive, "\\archive"}, {store::SpecialUse::kSnoozed, "\\snoozed"}};
 
 // What the source says its use is; where it says nothing, what programs call such folders.
 const SourceFolder* FindOfUse(const Folders& folders, std::string_view use, std::string_view usual_name) {

@@ -18,6 +18,7 @@ inline constexpr auto kSpecialUseNames = std::to_array<SpecialUseName>({
     {store::SpecialUse::kJunk, "\\Junk"},
     {store::SpecialUse::kTrash, "\\Trash"},
     {store::SpecialUse::kArchive, "\\Archive"},
+    {store::SpecialUse::kSnoozed, "\\Snoozed"},  // RFC 9979.
 });
 
 // Empty for none.

@@ -199,7 +199,7 @@ Task<std::vector<Result<>>> EmailWriting::Edit(std::vector<mailboxes::EmailEdit>
                                                const mailboxes::Snoozes* snoozes, mailboxes::Snoozes::Changes changes) {
   for (const mailboxes::EmailEdit& edit : edits) touched_.insert(edit.id);
   if (changes.empty()) return mailboxes::EditEmails(view_, std::move(edits));
-  return snoozes->Edit(std::move(edits), std::move(changes), context()->clock().WallNow());
+  return snoozes->Edit(view_, std::move(edits), std::move(changes), context()->clock().WallNow());
 }
 
 Task<Outcome<json::object>> EmailWriting::ReadProperties(store::EmailId id, std::vector<std::string> properties) const {

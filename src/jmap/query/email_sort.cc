@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "imap/sort/sort_order.h"
+#include "jmap/email/email_properties.h"
 
 namespace jmap {
 namespace {
@@ -72,6 +73,11 @@ async::Task<Result<std::vector<Email>>> EmailSort::Sort(std::vector<Email> email
 }
 
 Outcome<> EmailSort::Add(const Comparator& comparator) {
+  if (comparator.property == "snoozedUntil" && !comparator.keyword && scope_.context->Uses(kSnoozeCapability)) {
+    criteria_.push_back({.by = SnoozeTime(), .is_ascending = comparator.is_ascending});
+    is_mutable_ = true;
+    return {};
+  }
   const auto* const known = std::ranges::find(kSortProperties, comparator.property, &SortProperty::name);
   if (known == kSortProperties.end()) return Failure("unsupportedSort", "Emails cannot be sorted by this property");
   const auto* const keyword_scope = std::get_if<KeywordCheck::Scope>(&known->by);
@@ -94,12 +100,25 @@ Outcome<> EmailSort::Add(const Comparator& comparator) {
 
 async::Task<Result<MessageKeys>> EmailSort::KeysOf(Criterion* criterion, std::span<const Email> emails) {
   if (const auto* const key = std::get_if<MessageKey>(&criterion->by)) return LoadMessageKeys(scope_, *key, emails);
+  if (std::holds_alternative<SnoozeTime>(criterion->by)) return SnoozeKeysOf(emails);
   return scope_.services.workers->Run([criterion, emails] {
     if (auto* const check = std::get_if<KeywordCheck>(&criterion->by))
       return ComputedKeys(emails, [check](const Email& email) { return check->HoldsFor(email) ? "1" : ""; });
     return ComputedKeys(emails, [field = std::get<imap::SortField>(criterion->by)](const Email& email) {
       return imap::KeyOf(field, {.arrival = std::chrono::floor<std::chrono::seconds>(email.received_at()),
                                  .size_bytes = email.size_bytes()});
+    });
+  });
+}
+
+// Other Emails go by receivedAt, so one that has returned stands among the mail that arrived at that time.
+async::Task<Result<MessageKeys>> EmailSort::SnoozeKeysOf(std::span<const Email> emails) const {
+  ASSIGN_OR_CO_RETURN(const mailboxes::Snoozes snoozes, co_await mailboxes::Snoozes::Read(scope_.view));
+  co_return co_await scope_.services.workers->Run([&] {
+    return ComputedKeys(emails, [&snoozes](const Email& email) {
+      const mailboxes::SnoozeDetails* const snooze = snoozes.Of(email.id());
+      const base::WallTime time = snooze != nullptr ? snooze->until : email.received_at();
+      return imap::KeyOf(imap::SortField::kArrival, {.arrival = std::chrono::floor<std::chrono::seconds>(time)});
     });
   });
 }

@@ -29,14 +29,16 @@ class EmailSort {
   async::Task<base::Result<std::vector<mailboxes::Email>>> Sort(std::vector<mailboxes::Email> emails);
 
  private:
+  struct SnoozeTime {};
   struct Criterion {
-    std::variant<imap::SortField, KeywordCheck, MessageKey> by;
+    std::variant<imap::SortField, KeywordCheck, MessageKey, SnoozeTime> by;
     bool is_ascending = true;
   };
 
   explicit EmailSort(QueryScope scope) : scope_(scope) {}
   Outcome<> Add(const Comparator& comparator);
   async::Task<base::Result<MessageKeys>> KeysOf(Criterion* criterion, std::span<const mailboxes::Email> emails);
+  async::Task<base::Result<MessageKeys>> SnoozeKeysOf(std::span<const mailboxes::Email> emails) const;
 
   QueryScope scope_;
   std::vector<Criterion> criteria_;  // Never empty.

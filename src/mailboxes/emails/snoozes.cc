@@ -171,7 +171,7 @@ Task<Result<>> RunSnoozeReturn(Snoozes::World world, store::AccountId account, s
 
 }  // namespace
 
-Task<Result<Snoozes>> Snoozes::Read(AccountView* view) {
+Task<Result<Snoozes>> Snoozes::Read(const AccountView* view) {
   Snoozes snoozes(view);
   if (view->account().kind != ReachedAccount::Kind::kOwn) co_return snoozes;
   ASSIGN_OR_CO_RETURN(auto records, co_await gateway::ListRecords<Snooze>(snoozes.client(), view->account().id));
@@ -193,7 +193,8 @@ const SnoozeDetails* Snoozes::Of(const store::EmailId& email) const {
 }
 
 // The records are written before the Emails move, so that no failure leaves one in the folder without its return.
-Task<std::vector<Result<>>> Snoozes::Edit(std::vector<EmailEdit> edits, Changes changes, base::WallTime now) const {
+Task<std::vector<Result<>>> Snoozes::Edit(AccountView* view, std::vector<EmailEdit> edits, Changes changes,
+                                          base::WallTime now) const {
   const store::AccountId account = view_->account().id;
   ValueChanges values;
   store::LogAdvance advance;
@@ -207,10 +208,10 @@ Task<std::vector<Result<>>> Snoozes::Edit(std::vector<EmailEdit> edits, Changes 
   }
   Result<> written = co_await WriteSnoozeValues(client(), account, std::exchange(values, {}));
   std::vector<Result<>> outcomes(edits.size(), written);
-  if (written) outcomes = co_await EditEmails(view_, edits);
+  if (written) outcomes = co_await EditEmails(view, edits);
   if (changes.empty()) co_return outcomes;
 
-  written = co_await view_->Refresh();
+  written = co_await view->Refresh();
   for (std::size_t i = 0; i < edits.size(); ++i) {
     if (const auto change = changes.find(edits[i].id); change != changes.end())
       Settle(change->first, change->second, outcomes[i].has_value(), now, &values);

@@ -29,7 +29,7 @@ class Snoozes {
   static constexpr std::chrono::days kKeptAfterReturn{30};
 
   // In the account of somebody else there are none.
-  static async::Task<base::Result<Snoozes>> Read(AccountView* view);
+  static async::Task<base::Result<Snoozes>> Read(const AccountView* view);
 
   // Null: it has none.
   const SnoozeDetails* Of(const store::EmailId& email) const;
@@ -37,9 +37,10 @@ class Snoozes {
   std::size_t room() const { return kSnoozesMax - std::min(kSnoozesMax, record_count_); }
 
   // EditEmails(), which also gives some of these Emails new details, or none. An Email with new details must be in the
-  // folder for snoozed mail after its edit. This is out of date afterwards.
+  // folder for snoozed mail after its edit. `view` is the one that this was read from, and this is out of date
+  // afterwards.
   using Changes = std::map<store::EmailId, std::optional<SnoozeDetails>>;
-  async::Task<std::vector<base::Result<>>> Edit(std::vector<EmailEdit> edits, Changes changes,
+  async::Task<std::vector<base::Result<>>> Edit(AccountView* view, std::vector<EmailEdit> edits, Changes changes,
                                                 base::WallTime now) const;
 
   // Lets `work` bring Emails back. It borrows the others, which outlive its Stop().
@@ -56,7 +57,7 @@ class Snoozes {
     Snooze record;
   };
 
-  explicit Snoozes(AccountView* view) : view_(view) {}
+  explicit Snoozes(const AccountView* view) : view_(view) {}
 
   gateway::Client* client() const { return &view_->user()->client_; }
   // Of the Email as the view has it. Nothing: it is gone, or there is no folder for snoozed mail.
@@ -64,7 +65,7 @@ class Snoozes {
   void Settle(const store::EmailId& id, const std::optional<SnoozeDetails>& details, bool is_edited, base::WallTime now,
               std::vector<store::ValueChange>* values) const;
 
-  AccountView* view_;
+  const AccountView* view_;
   std::map<store::EmailId, Held> held_;
   std::size_t record_count_ = 0;
 };

@@ -266,7 +266,9 @@ Result<> AccountRestore::RestoreMigrationProgress(const AccountListing& account)
 
 Result<> AccountRestore::RestoreContents(const AccountListing& before, Relation relation) {
   for (const store::Mailbox& mailbox : saved().mailboxes) {
-    if (mailbox.use == store::SpecialUse::kNone || !source_->IsSelected(mailbox.name)) continue;
+    // No name gives a mailbox the use for snoozed mail. That mail finds its folder by its name instead.
+    const bool has_default_name = mailbox.use != store::SpecialUse::kNone && mailbox.use != store::SpecialUse::kSnoozed;
+    if (!has_default_name || !source_->IsSelected(mailbox.name)) continue;
     RETURN_IF_ERROR(Tolerate("the special use of " + mailbox.name, RestoreSpecialUse(mailbox, relation)));
   }
   if (!report_.account_created) {
