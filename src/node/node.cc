@@ -81,7 +81,9 @@ Node::Parts::Parts(NodeConfig node_config, NodeWorld node_world)
     : config(std::move(node_config)), world(std::move(node_world)) {
   world.clock = &checked_clock;
 }
-Node::Parts::~Parts() = default;
+Node::Parts::~Parts() {
+  jmap = nullptr;  // It has timers on a session thread.
+}
 
 Node::Node(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 Node::~Node() = default;
@@ -127,6 +129,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   if (parts->peers) parts->peers->Start();
   parts->acme->Start();
   parts->backups->Start();
+  parts->jmap->Start();
   LogStart(*parts, times);
   co_return std::unique_ptr<Node>(new Node(std::move(parts)));
 }
@@ -369,6 +372,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->backups) co_await parts->backups->Stop();
+  if (parts->jmap) co_await parts->jmap->Stop();
   if (parts->console) co_await parts->console->Stop();
   if (parts->recipient_checks) co_await parts->recipient_checks->Stop();
   if (parts->correspondents) co_await parts->correspondents->Stop();

@@ -42,6 +42,8 @@ struct Capability {
   // Its entry in an account's "accountCapabilities", or nothing if the account does not support its methods.
   // Null: it is listed for no account, and its methods work in all.
   std::function<std::optional<json::object>(const Context&, const Account&)> describe_account = nullptr;
+  // Whether the session lists it now. Null: always.
+  std::function<async::Task<bool>()> is_offered = nullptr;
 };
 
 struct Method {

@@ -24,14 +24,15 @@ json::object DescribeAccount(const Context& context, const Account& account) {
           {"accountCapabilities", std::move(capabilities)}};
 }
 
-json::object DescribeSession(const Context& context, const std::vector<const Account*>& reached) {
+json::object DescribeSession(const Context& context, const std::vector<const Account*>& reached,
+                             const std::vector<const Capability*>& offered) {
   json::object capabilities;
   json::object primary;
-  for (const Capability& capability : context.api().capabilities()) {
-    capabilities[capability.uri] = capability.describe ? capability.describe(context) : json::object();
-    const bool is_of_accounts = capability.describe_account && capability.uri != kCoreCapability;
-    if (is_of_accounts && capability.describe_account(context, context.own_account()))
-      primary[capability.uri] = context.own_account().id;
+  for (const Capability* capability : offered) {
+    capabilities[capability->uri] = capability->describe ? capability->describe(context) : json::object();
+    const bool is_of_accounts = capability->describe_account && capability->uri != kCoreCapability;
+    if (is_of_accounts && capability->describe_account(context, context.own_account()))
+      primary[capability->uri] = context.own_account().id;
   }
   json::object accounts;
   for (const Account* account : reached) accounts[account->id] = DescribeAccount(context, *account);
@@ -51,7 +52,11 @@ json::object DescribeSession(const Context& context, const std::vector<const Acc
 
 async::Task<Outcome<json::object>> ReadSession(Context* context) {
   ASSIGN_OR_CO_RETURN(const std::vector<const Account*> reached, co_await context->ListAccounts());
-  json::value session = DescribeSession(*context, reached);
+  std::vector<const Capability*> offered;
+  for (const Capability& capability : context->api().capabilities()) {
+    if (!capability.is_offered || co_await capability.is_offered()) offered.push_back(&capability);
+  }
+  json::value session = DescribeSession(*context, reached, offered);
   std::string state = mail::HexDigestOf(Serialize(session)).substr(0, 16);
   session.get_object()["state"] = state;
   context->login().session_state = {std::move(state), context->clock().SteadyNow()};

@@ -139,6 +139,8 @@ Task<Outcome<json::object>> CreateSubscription(const WebPush* web_push, const Co
                                                const json::object* object) {
   if (!web_push->is_on()) co_return Failure("forbidden", "The operator has turned Web Push off.");
   ASSIGN_OR_CO_RETURN(PushSubscription subscription, ReadNewSubscription(*context, object));
+  // This refuses an administrator who has logged in as the user.
+  CO_RETURN_IF_ERROR(co_await context->api().services().check_credentials(context->user(), subscription.credentials));
   CO_RETURN_IF_ERROR(co_await CountCreation(context));
   // The same answer for a private address and for none, or it would tell which names the local network has.
   if (!co_await web_push->client().IsReachable(ParsePushUrl(subscription.url).value().host)) {
@@ -243,10 +245,18 @@ Task<Reply> SetSubscriptions(const WebPush* web_push, Call* call) {
     const Outcome<> destroyed = co_await DestroySubscription(call->context, id);
     destroyed ? response.Destroyed(id) : response.NotDestroyed(id, destroyed.error());
   }
-  json::object result = std::move(response).Finish(std::nullopt, "");
-  result.erase("oldState");
-  result.erase("newState");
-  co_return result;
+  co_return std::move(response).Finish(std::nullopt, "");
+}
+
+// If the key cannot be stored, as on a full volume, the rest of the session is still of use.
+Task<bool> OffersVapid(const WebPush* web_push) {
+  if (!web_push->is_on()) co_return false;
+  base::Ignore(co_await web_push->vapid().EnsureKey());
+  co_return web_push->vapid().PublicKey().has_value();
+}
+
+json::object DescribeVapid(const WebPush* web_push, const Context& /*context*/) {
+  return {{"applicationServerKey", web_push->vapid().PublicKey().value_or("")}};
 }
 
 }  // namespace
@@ -255,9 +265,9 @@ void AddPushSubscriptions(Api* api, const WebPush* web_push) {
   api->Add(Method{"PushSubscription/get", kCoreCapability, Method::Access::kNoAccount, GetSubscriptions});
   api->Add(Method{"PushSubscription/set", kCoreCapability, Method::Access::kNoAccount,
                   std::bind_front(SetSubscriptions, web_push)});
-  api->Add(Capability{.uri = kVapidCapability, .describe = [web_push](const Context&) {
-                        return json::object{{"applicationServerKey", web_push->vapid().PublicKey().value_or("")}};
-                      }});
+  api->Add(Capability{.uri = kVapidCapability,
+                      .describe = std::bind_front(DescribeVapid, web_push),
+                      .is_offered = std::bind_front(OffersVapid, web_push)});
 }
 
 }  // namespace jmap

@@ -10,6 +10,8 @@
 
 #include "async/first_to_end.h"
 #include "async/task_lock.h"
+#include "async/turn.h"
+#include "jmap/proto/json_text.h"
 #include "jmap/push/state_watch.h"
 #include "mail/ascii.h"
 #include "net/http/websocket.h"
@@ -25,13 +27,24 @@ constexpr std::string_view kWebSocketPath = "/jmap/ws";
 // A longer message counts for maxConcurrentRequests while it arrives, like the body of an HTTP request.
 constexpr std::uint64_t kUncountedMessageBytesMax = 64u << 10;
 
+Task<std::expected<json::value, Problem>> ParseInTurns(std::string text) {
+  JsonParser parser;
+  async::Turn turn;
+  for (std::size_t at = 0; at < text.size(); at += kUncountedMessageBytesMax) {
+    if (turn.IsOver()) co_await turn.Pass();
+    auto fed = parser.Feed(std::string_view(text).substr(at, kUncountedMessageBytesMax));
+    if (!fed) co_return std::unexpected(std::move(fed).error());
+  }
+  co_return parser.Finish();
+}
+
 // Answers one message after the other, so a client may send any number of requests without waiting.
 //
 // Thread: the connection's. Borrows the API, the login and the socket.
 class WebSocketSession {
  public:
   WebSocketSession(const async::Executor& executor, const Api* api, const Login* login, net::http::WebSocket* socket)
-      : api_(api), login_(login), socket_(socket), pushing_(executor) {}
+      : api_(api), login_(login), socket_(socket), sending_(executor) {}
 
   Task<void> Run();
 
@@ -47,14 +60,15 @@ class WebSocketSession {
   Task<Result<>> ChangePush(json::object message, json::value id);
   Task<Result<>> Refuse(Problem problem, json::value id = nullptr);
   Task<void> PushChanges(StateWatch* watch);
+  Task<Result<>> Send(json::value message);
 
   const Api* api_;
   const Login* login_;
   net::http::WebSocket* socket_;
   std::optional<Push> push_;
   std::optional<Push> next_push_;
-  // Held while a StateChange is written, and while `next_push_` waits. Cancelling a write would break the connection.
-  async::TaskLock pushing_;
+  // Held while a message is written, and while `next_push_` waits. Cancelling a write would break the connection.
+  async::TaskLock sending_;
   async::TaskLock::Held changing_push_;
 };
 
@@ -92,7 +106,7 @@ Task<Result<>> WebSocketSession::AnswerNext() {
     co_return co_await Refuse(permit ? LimitProblem("maxSizeRequest") : std::move(permit).error());
   }
   if (login_->is_ended()) co_return base::Error(base::Errc::kClosed, "the login has ended");
-  std::expected<json::value, Problem> message = ParseJson(std::exchange(text, {}));
+  std::expected<json::value, Problem> message = co_await ParseInTurns(std::move(text));
   if (!message) co_return co_await Refuse(std::move(message).error());
   co_return co_await Answer(*std::move(message), *std::move(permit));
 }
@@ -119,8 +133,7 @@ Task<Result<>> WebSocketSession::Answer(json::value message, Api::Permit permit)
   if (!response) co_return co_await Refuse(std::move(response).error(), id);
   (*response)["@type"] = "Response";
   if (!id.is_null()) (*response)["requestId"] = id;
-  std::string text = Serialize(*std::move(response));
-  co_return co_await socket_->Send(std::move(text));
+  co_return co_await Send(*std::move(response));
 }
 
 Task<Result<>> WebSocketSession::ChangePush(json::object message, json::value id) {
@@ -136,7 +149,7 @@ Task<Result<>> WebSocketSession::ChangePush(json::object message, json::value id
   }
   // This comes before the next request, so that the client hears of what that one changes.
   if (next && next->known.push_state().empty()) next->known.Learn(co_await ReadStates(api_, login_, &next->types));
-  changing_push_ = co_await pushing_.Take();
+  changing_push_ = co_await sending_.Take();
   next_push_ = std::move(next);
   co_return Result<>();
 }
@@ -145,7 +158,7 @@ Task<Result<>> WebSocketSession::Refuse(Problem problem, json::value id) {
   json::object error = problem.ToJson();
   error["@type"] = "RequestError";
   error["requestId"] = std::move(id);
-  co_return co_await socket_->Send(Serialize(error));
+  co_return co_await Send(std::move(error));
 }
 
 Task<void> WebSocketSession::PushChanges(StateWatch* watch) {
@@ -157,10 +170,20 @@ Task<void> WebSocketSession::PushChanges(StateWatch* watch) {
     if (changed.empty()) continue;
     json::object change = StateChangeOf(changed);
     change["pushState"] = push.known.push_state();
-    const async::TaskLock::Held held = co_await pushing_.Take();
-    if (login_->is_ended()) co_return;
-    if (const Result<> sent = co_await socket_->Send(Serialize(change)); !sent) co_return;
+    if (const Result<> sent = co_await Send(std::move(change)); !sent) co_return;
   }
+}
+
+Task<Result<>> WebSocketSession::Send(json::value message) {
+  const async::TaskLock::Held held = co_await sending_.Take();
+  async::Turn turn;
+  for (JsonWriter writer(&message); !writer.done();) {
+    if (turn.IsOver()) co_await turn.Pass();
+    if (login_->is_ended()) co_return base::Error(base::Errc::kClosed, "the login has ended");
+    std::string piece = writer.Next();
+    CO_RETURN_IF_ERROR(co_await socket_->Send(std::move(piece), writer.done()));
+  }
+  co_return Result<>();
 }
 
 // It has no effect if the connection has been closed for another reason.

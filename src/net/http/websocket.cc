@@ -78,6 +78,12 @@ async::Task<base::Result<>> WebSocket::Skip() {
   co_return base::Result<>();
 }
 
+async::Task<base::Result<>> WebSocket::Send(std::string text, bool is_last) {
+  connection_->SetDeadline(kWebSocketSilenceMax);
+  const Opcode opcode = std::exchange(next_opcode_, is_last ? Opcode::kText : Opcode::kContinuation);
+  co_return co_await SendFrame(opcode, std::move(text), is_last);
+}
+
 async::Task<void> WebSocket::KeepAlive() {
   for (;;) {
     co_await async::Sleep(kPingEvery);
@@ -116,10 +122,10 @@ async::Task<base::Result<FramePiece>> WebSocket::ReadPiece() {
   }
 }
 
-async::Task<base::Result<>> WebSocket::SendFrame(Opcode opcode, std::string payload) {
+async::Task<base::Result<>> WebSocket::SendFrame(Opcode opcode, std::string payload, bool is_final) {
   const async::TaskLock::Held held = co_await sending_.Take();
   if (!std::exchange(can_send_, false)) co_return base::Error(base::Errc::kClosed, "the WebSocket is closed");
-  payload = SerializeFrame(opcode, payload);
+  payload = SerializeFrame(opcode, payload, is_final);
   CO_RETURN_IF_ERROR(co_await connection_->Write(payload));
   can_send_ = opcode != Opcode::kClose;
   co_return base::Result<>();

@@ -20,7 +20,7 @@ namespace net::http {
 // Response::take_over. The caller also checks credentials and Origin.
 Response AnswerWebSocketHandshake(const Request& request, std::string_view subprotocol);
 
-// One task may read while any number send.
+// One task may read while another sends messages and a third keeps it alive.
 //
 // Thread: that of the connection, which it borrows and whose deadline it sets. Errors: those of the connection, and
 // kClosed once a Close frame has been sent. After an error it is of no more use.
@@ -39,7 +39,8 @@ class WebSocket {
   // Discards what has not been read of the message that has begun.
   async::Task<base::Result<>> Skip();
 
-  async::Task<base::Result<>> Send(std::string text) { return SendFrame(Opcode::kText, std::move(text)); }
+  // A message, or its next piece.
+  async::Task<base::Result<>> Send(std::string text, bool is_last = true);
   // Sends pings until that fails. Read() times out if the client sends nothing during two of them.
   async::Task<void> KeepAlive();
   // Sends a Close frame, if that is still possible.
@@ -48,13 +49,14 @@ class WebSocket {
  private:
   async::Task<base::Result<FramePiece>> ReadTextPiece();
   async::Task<base::Result<FramePiece>> ReadPiece();
-  async::Task<base::Result<>> SendFrame(Opcode opcode, std::string payload);
+  async::Task<base::Result<>> SendFrame(Opcode opcode, std::string payload, bool is_final = true);
   async::Task<base::Error> Fail(CloseCode code, std::string reason);
 
   Connection* connection_;
   std::string input_;  // Received, and not yet parsed.
   FrameParser parser_;
   bool is_within_message_ = false;
+  Opcode next_opcode_ = Opcode::kText;
   async::TaskLock sending_;
   bool can_send_ = true;  // Not after a Close frame, nor after a write that has stopped within a frame.
 };

@@ -106,8 +106,8 @@ base::Result<std::optional<FrameParser::Header>> FrameParser::TakeHeader(std::st
   return header;
 }
 
-std::string SerializeFrame(Opcode opcode, std::string_view payload) {
-  std::string frame(1, static_cast<char>(kFinalBit | static_cast<unsigned>(opcode)));
+std::string SerializeFrame(Opcode opcode, std::string_view payload, bool is_final) {
+  std::string frame(1, static_cast<char>((is_final ? kFinalBit : 0) | static_cast<unsigned>(opcode)));
   const std::size_t length_size = ExtendedLengthSize(payload.size());
   if (length_size > 0) frame += static_cast<char>(length_size == 2 ? kLengthInTwoBytes : kLengthInEightBytes);
   AppendBigEndian(payload.size(), std::max<std::size_t>(length_size, 1), &frame);

@@ -52,8 +52,7 @@ class FrameParser {
   std::optional<Opcode> message_;  // Of the one that has begun and not ended.
 };
 
-// One final frame.
-std::string SerializeFrame(Opcode opcode, std::string_view payload);
+std::string SerializeFrame(Opcode opcode, std::string_view payload, bool is_final = true);
 // The payload of a Close frame. A reason that does not fit is cut.
 std::string ClosePayload(CloseCode code, std::string_view reason);
 // The code with which a Close frame that has this payload is answered.

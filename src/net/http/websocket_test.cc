@@ -23,9 +23,8 @@ using testing::ElementsAre;
 // As a client sends it.
 std::string MaskedFrame(Opcode opcode, std::string payload, bool is_final = true) {
   const std::string mask = "\x37\xfa\x21\x3d";
-  std::string header = SerializeFrame(opcode, payload);
+  std::string header = SerializeFrame(opcode, payload, is_final);
   header.resize(header.size() - payload.size());
-  if (!is_final) header[0] = static_cast<char>(opcode);
   header[1] = static_cast<char>(header[1] | 0x80);
   for (std::size_t i = 0; i < payload.size(); ++i) payload[i] = static_cast<char>(payload[i] ^ mask[i % 4]);
   return header + mask + payload;

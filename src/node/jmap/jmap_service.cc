@@ -7,6 +7,9 @@
 #include "jmap/email/blob_transfer.h"
 #include "jmap/email/email_get.h"
 #include "jmap/email/email_set.h"
+#include "jmap/push/event_source.h"
+#include "jmap/push/subscription_methods.h"
+#include "jmap/push/websocket_session.h"
 #include "jmap/server/core_methods.h"
 #include "node/accounts/account_service.h"
 #include "node/node_parts.h"
@@ -46,11 +49,30 @@ jmap::LoginServices LoginServicesOf(Node::Parts* parts, const jmap::Api& api) {
           .login_failures = AddLogins(&parts->metrics, "jmap", "wrong")};
 }
 
+jmap::WebPush::World WebPushWorldOf(Node::Parts* parts, const jmap::Api* api, gateway::DueWork* due_work,
+                                    const std::atomic<bool>* is_on) {
+  const std::vector<async::Executor> sessions = parts->session_threads.executors();
+  const auto counter = [parts](std::string_view labels) {
+    return &parts->metrics.AddCounter("posthorn_jmap_web_pushes", "Messages that were posted to push services.",
+                                      labels);
+  };
+  return {.executor = sessions.empty() ? parts->executor() : sessions.back(),
+          .api = api,
+          .due_work = due_work,
+          .resolver = parts->outgoing->resolver(),
+          .file_worker = &parts->file_worker,
+          .contact = "mailto:postmaster@" + parts->config.hostname,
+          .is_on = [is_on] { return is_on->load(); },
+          .accepted = counter(R"(result="accepted")"),
+          .failed = counter(R"(result="failed")")};
+}
+
 }  // namespace
 
 JmapSettings JmapSettingsOf(const NodeConfig& config) {
   return {.server = {.is_on = ServesJmap(config), .plaintext_on_loopback = config.auth_plaintext_on_loopback},
-          .upload_bytes_max = config.mail_size_max};
+          .upload_bytes_max = config.mail_size_max,
+          .has_web_push = ServesJmap(config) && config.jmap_web_push};
 }
 
 JmapService::JmapService(Node::Parts* parts)
@@ -58,17 +80,35 @@ JmapService::JmapService(Node::Parts* parts)
       api_(ApiServicesOf(parts, &emails_), {}),
       server_(&api_, LoginServicesOf(parts, api_),
               &parts->metrics.AddHistogram("posthorn_jmap_request_seconds", "Time to run the calls of a JMAP request.",
-                                           {0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1, 5})) {
+                                           {0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1, 5})),
+      due_work_({parts->executor(), parts->world.clock, parts->log.get(), parts->store.get()}),
+      web_push_(WebPushWorldOf(parts, &api_, &due_work_, &has_web_push_)) {
   jmap::AddCoreMethods(&api_);
   jmap::AddEmailReading(&api_);
   jmap::AddEmailWriting(&api_);
   jmap::AddBlobTransfer(&api_);
   jmap::AddQuotaMethods(&api_);
+  jmap::AddEventSource(&api_);
+  jmap::AddWebSocket(&api_);
+  jmap::AddPushSubscriptions(&api_, &web_push_);
 }
 
 void JmapService::Set(const JmapSettings& settings) {
   api_.SetLimits({.upload_bytes_max = settings.upload_bytes_max});
   server_.Set(settings.server);
+  if (has_web_push_.exchange(settings.has_web_push) != settings.has_web_push) due_work_.ReviewAll();
+}
+
+void JmapService::Start() {
+  has_started_ = true;
+  web_push_.Start();
+  due_work_.Start();
+}
+
+async::Task<void> JmapService::Stop() {
+  if (!has_started_) co_return;
+  co_await due_work_.Stop();
+  co_await web_push_.Stop();
 }
 
 }  // namespace node

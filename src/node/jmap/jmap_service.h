@@ -1,9 +1,12 @@
 // JmapService: the node's JMAP server, with all its methods. docs/design/jmap.md
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 
+#include "gateway/due_work.h"
 #include "jmap/api/api.h"
+#include "jmap/push/web_push.h"
 #include "jmap/server/server.h"
 #include "mailboxes/emails/email_cache.h"
 #include "node/config/config.h"
@@ -15,6 +18,7 @@ namespace node {
 struct JmapSettings {
   jmap::ServerSettings server;
   std::uint64_t upload_bytes_max = 0;
+  bool has_web_push = false;
   friend bool operator==(const JmapSettings&, const JmapSettings&) = default;
 };
 JmapSettings JmapSettingsOf(const NodeConfig& config);
@@ -27,10 +31,18 @@ class JmapService {
   void AddTo(net::http::Router* router) { server_.AddTo(router); }
   void Set(const JmapSettings& settings);
 
+  // Of the work that needs no client. Start() when the session threads run, and Stop() before they end.
+  void Start();
+  async::Task<void> Stop();
+
  private:
   mailboxes::EmailCache emails_;
   jmap::Api api_;
   jmap::Server server_;
+  gateway::DueWork due_work_;
+  std::atomic<bool> has_web_push_{false};
+  jmap::WebPush web_push_;
+  bool has_started_ = false;
 };
 
 }  // namespace node
