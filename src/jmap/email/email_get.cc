@@ -1,10 +1,8 @@
 #include "jmap/email/email_get.h"
 
-#include <algorithm>
 #include <functional>
 #include <memory>
 #include <span>
-#include <tuple>
 #include <utility>
 
 #include "base/bounded_table.h"
@@ -18,11 +16,13 @@
 #include "jmap/email/keywords.h"
 #include "jmap/proto/request.h"
 #include "jmap/proto/values.h"
+#include "mailboxes/read/email_messages.h"
 
 namespace jmap {
 namespace {
 
 using mailboxes::AccountView;
+using mailboxes::MessageReader;
 
 // A summary never changes, and costs a read of the whole message. With them a page of a list needs only the list
 // fields, which the store has in memory. An entry has about 500 bytes, and at most 1,100.
@@ -34,9 +34,6 @@ struct ListedEmail {
   mailboxes::Email email;
   std::string id;
   std::optional<BodySummary> summary{};
-  std::optional<store::MailPart> needed{};
-  store::MailboxId mailbox{};  // With the UID, the copy that is read.
-  std::uint32_t uid = 0;
   std::optional<json::object> object{};  // Nothing: it could not be read.
 };
 
@@ -49,10 +46,13 @@ class EmailGetter {
   async::Task<Reply> Run(std::vector<std::string> ids);
 
  private:
-  void Plan(ListedEmail* listed) const;
-  // They are in one mailbox, ascend by UID, and need the same part.
-  async::Task<Outcome<>> ReadBatch(std::span<ListedEmail* const> batch);
-  async::Task<Outcome<>> Describe(ListedEmail* listed, std::optional<std::string> text);
+  std::optional<BodySummary> FindSummary(const ListedEmail& listed) const;
+  // Describes those that need this much of their messages, as far as the view's first copy of each can be read.
+  async::Task<Outcome<>> DescribeTogether(std::span<ListedEmail> emails, store::MailPart part);
+  async::Task<base::Result<>> Visit(const std::vector<ListedEmail*>* emails, std::size_t position,
+                                    MessageReader* reader);
+  async::Task<Outcome<>> DescribeAlone(ListedEmail* listed);
+  async::Task<Outcome<>> Describe(ListedEmail* listed, MessageReader* reader);
   json::value MetadataOf(const ListedEmail& listed, EmailField field) const;
   std::string CacheKeyOf(const ListedEmail& listed) const { return call_->account->id + listed.id; }
 
@@ -61,22 +61,9 @@ class EmailGetter {
   const EmailShape* shape_;
   SummaryCache* cache_;
   EmailContent content_;
+  std::optional<Failure> failure_;             // Of Visit(), which can only return the errors of the store.
   std::optional<mailboxes::Snoozes> snoozes_;  // If the shape asks for them.
 };
-
-std::size_t SizeOfFirstBatch(std::span<ListedEmail* const> emails) {
-  constexpr std::size_t kBatchEmailsMax = 64;
-  constexpr std::uint64_t kBatchBytesMax = 4u << 20;
-  const ListedEmail& first = *emails.front();
-  std::uint64_t bytes = 0;
-  std::size_t count = 0;
-  for (const ListedEmail* const listed : emails.first(std::min(emails.size(), kBatchEmailsMax))) {
-    if (listed->needed != first.needed || listed->mailbox != first.mailbox || bytes > kBatchBytesMax) break;
-    if (first.needed == store::MailPart::kWhole) bytes += listed->email.size_bytes();
-    ++count;
-  }
-  return count;
-}
 
 async::Task<Reply> EmailGetter::Run(std::vector<std::string> ids) {
   if (shape_->Has(EmailField::kSnoozed)) {
@@ -89,23 +76,19 @@ async::Task<Reply> EmailGetter::Run(std::vector<std::string> ids) {
   for (std::string& text : ids) {
     const std::optional<store::EmailId> id = store::ParseEmailId(text);
     if (const auto email = id.has_value() ? view_->Find(*id) : std::nullopt) {
-      Plan(&emails.emplace_back(ListedEmail{.email = *email, .id = std::move(text)}));
+      emails.push_back({.email = *email, .id = std::move(text)});
+      emails.back().summary = FindSummary(emails.back());
     } else {
       not_found.push_back(std::move(text));
     }
   }
-  std::vector<ListedEmail*> by_place;
-  by_place.reserve(emails.size());
-  for (ListedEmail& listed : emails) by_place.push_back(&listed);
-  std::ranges::sort(by_place, {}, [](const ListedEmail* e) { return std::tuple(e->needed, e->mailbox, e->uid); });
-  for (std::span<ListedEmail* const> rest = by_place; !rest.empty();) {
-    const std::size_t count = SizeOfFirstBatch(rest);
-    CO_RETURN_IF_ERROR(co_await ReadBatch(rest.first(count)));
-    rest = rest.subspan(count);
+  for (const store::MailPart part : {store::MailPart::kListFields, store::MailPart::kHeader, store::MailPart::kWhole}) {
+    CO_RETURN_IF_ERROR(co_await DescribeTogether(emails, part));
   }
   json::array list;
   list.reserve(emails.size());
   for (ListedEmail& listed : emails) {
+    if (!listed.object.has_value()) CO_RETURN_IF_ERROR(co_await DescribeAlone(&listed));
     if (listed.object.has_value()) {
       list.emplace_back(*std::move(listed.object));
     } else {
@@ -115,58 +98,61 @@ async::Task<Reply> EmailGetter::Run(std::vector<std::string> ids) {
   co_return GetResponse(*call_, view_->states().email, std::move(list), not_found);
 }
 
-void EmailGetter::Plan(ListedEmail* listed) const {
-  if (content_.has_summary()) {
-    const std::string key = CacheKeyOf(*listed);
-    cache_->With([&](base::BoundedTable<BodySummary>& table) {
-      if (table.Find(key) != nullptr) listed->summary = table.Touch(key);
-    });
-  }
-  listed->needed = content_.NeededPart(listed->summary.has_value());
-  if (!listed->needed.has_value()) return;
-  const mailboxes::EmailCopy copy = listed->email.copies().front();
-  listed->mailbox = copy.mailbox;
-  listed->uid = copy.uid;
+std::optional<BodySummary> EmailGetter::FindSummary(const ListedEmail& listed) const {
+  if (!content_.has_summary()) return std::nullopt;
+  const std::string key = CacheKeyOf(listed);
+  return cache_->With([&](base::BoundedTable<BodySummary>& table) {
+    return table.Find(key) == nullptr ? std::nullopt : std::optional(table.Touch(key));
+  });
 }
 
-async::Task<Outcome<>> EmailGetter::ReadBatch(std::span<ListedEmail* const> batch) {
-  std::vector<std::optional<std::string>> texts(batch.size());
-  const ListedEmail& first = *batch.front();
-  if (first.needed.has_value() && (batch.size() > 1 || first.needed != store::MailPart::kWhole)) {
-    std::vector<std::uint32_t> uids;
-    for (const ListedEmail* const listed : batch) uids.push_back(listed->uid);
-    const mailboxes::Folder folder = view_->OpenFolder(*view_->FindFolder(first.mailbox));
-    auto read = co_await folder.ReadMany(std::move(uids), *first.needed);
-    // After an error each is read by itself, which looks for other copies and reports what still fails.
-    if (read.has_value()) texts = *std::move(read);
+async::Task<Outcome<>> EmailGetter::DescribeTogether(std::span<ListedEmail> emails, store::MailPart part) {
+  std::vector<ListedEmail*> chosen;
+  std::vector<mailboxes::Email> handles;
+  for (ListedEmail& listed : emails) {
+    if (listed.object.has_value() || content_.NeededPart(listed.summary.has_value()) != part) continue;
+    chosen.push_back(&listed);
+    handles.push_back(listed.email);
   }
+  const base::Result<> read = co_await mailboxes::ReadEach(view_, handles, part, &call_->context->turn(),
+                                                           std::bind_front(&EmailGetter::Visit, this, &chosen));
+  if (failure_.has_value()) co_return *failure_;
+  CO_RETURN_IF_ERROR(read);
+  co_return Outcome<>();
+}
+
+async::Task<base::Result<>> EmailGetter::Visit(const std::vector<ListedEmail*>* emails, std::size_t position,
+                                               MessageReader* reader) {
+  const Outcome<> described = co_await Describe((*emails)[position], reader);
+  if (described.has_value()) co_return base::Result<>();
+  if (!described.error().cause().has_value()) failure_ = described.error();
+  co_return described.error().cause().value_or(base::Error(base::Errc::kLimit, described.error().description()));
+}
+
+// For one that needs nothing of its message, or was moved meanwhile.
+async::Task<Outcome<>> EmailGetter::DescribeAlone(ListedEmail* listed) {
   async::Turn& turn = call_->context->turn();
-  for (std::size_t i = 0; i < batch.size(); ++i) {
-    const Outcome<> described = co_await Describe(batch[i], std::move(texts[i]));
-    if (turn.IsOver()) co_await turn.Pass();
-    if (described.has_value()) continue;
-    const std::optional<base::Error>& cause = described.error().cause();
-    if (cause.has_value() && cause->code() == base::Errc::kCorrupt) {
-      // JMAP has no error for one record of a /get, and a damaged message must not hide the others of its page.
-      base::LogError("jmap_corrupt", {{"account", call_->account->address}, {"reason", cause->message()}});
-    } else if (!cause.has_value() || cause->code() != base::Errc::kNotFound) {
-      co_return described;
-    }
+  if (turn.IsOver()) co_await turn.Pass();
+  EmailBytes bytes(view_, listed->email);
+  MessageReader reader = bytes.NewReader(&turn);
+  const Outcome<> described = co_await Describe(listed, &reader);
+  const std::optional<base::Error> cause = described.has_value() ? std::nullopt : described.error().cause();
+  if (!cause.has_value() || !mailboxes::IsUnreadable(*cause)) co_return described;
+  // JMAP has no error for one record of a /get, and a damaged message must not hide the others of its page.
+  if (cause->code() == base::Errc::kCorrupt) {
+    base::LogError("jmap_corrupt", {{"account", call_->account->address}, {"reason", cause->message()}});
   }
   co_return Outcome<>();
 }
 
-async::Task<Outcome<>> EmailGetter::Describe(ListedEmail* listed, std::optional<std::string> text) {
+async::Task<Outcome<>> EmailGetter::Describe(ListedEmail* listed, MessageReader* reader) {
   json::object object(shape_->properties.size());
   for (const Property<EmailField>& property : shape_->properties) {
     if (property.field >= EmailField::kHeader) continue;
     CO_RETURN_IF_ERROR(content_.Spend(SerializedSize(object[property.name] = MetadataOf(*listed, property.field))));
   }
-  EmailBytes bytes(view_, listed->email);
-  mailboxes::MessageReader reader = bytes.NewReader(&call_->context->turn());
-  if (text.has_value()) reader.Provide(*std::move(text), *listed->needed);
   const bool was_cached = listed->summary.has_value();
-  CO_RETURN_IF_ERROR(co_await content_.AddTo(&object, &reader, listed->id, &listed->summary));
+  CO_RETURN_IF_ERROR(co_await content_.AddTo(&object, reader, listed->id, &listed->summary));
   if (!was_cached && listed->summary.has_value()) {
     const std::string key = CacheKeyOf(*listed);
     cache_->With([&](base::BoundedTable<BodySummary>& table) { table.Touch(key) = *std::move(listed->summary); });
@@ -183,7 +169,7 @@ json::value EmailGetter::MetadataOf(const ListedEmail& listed, EmailField field)
     case EmailField::kMailboxIds: {
       json::object ids;
       for (const store::MailboxId id : email.mailboxes()) {
-        ids[store::FormatId(store::FolderId{id, view_->FindFolder(id)->uid_validity})] = true;
+        ids[store::FormatId(view_->FindFolder(id)->object_id)] = true;
       }
       return ids;
     }

@@ -48,11 +48,11 @@ BodyValue::BodyValue(const mail::MimePart& part, std::uint64_t bytes_max)
       converter_(WidestCharset(FindParameter(part.parameters, "charset"))) {}
 
 void BodyValue::Add(std::string_view bytes) {
-  if (!is_full()) Append(WithoutNoncharacters(converter_.Add(bytes)));
+  if (!is_full()) Append(converter_.Add(bytes));
 }
 
 json::object BodyValue::Finish() {
-  if (!is_full()) Append(WithoutNoncharacters(converter_.Finish()));
+  if (!is_full()) Append(converter_.Finish());
   std::string_view value = text_;
   const bool is_truncated = bytes_max_ != 0 && value.size() > bytes_max_;
   if (is_truncated) value = base::CutText(value, bytes_max_);
@@ -67,7 +67,8 @@ json::object BodyValue::Finish() {
 void BodyValue::Append(std::string_view text) {
   for (std::size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
     text_ += text.substr(0, end);
-    if (text_.ends_with('\r')) text_.pop_back();
+    // Some programs encode the CR of each line, and then end the line with CRLF again.
+    while (text_.ends_with('\r')) text_.pop_back();
     text_ += '\n';
     text.remove_prefix(end + 1);
   }

@@ -76,6 +76,9 @@ std::string DisplayNameOf(const std::optional<std::string>& phrase) {
 
 EmailAddress ToEmailAddress(const mail::ListedAddress& listed) {
   std::string email = listed.mailbox == mail::kMissingMailbox ? "" : listed.mailbox.value_or("");
+  // Spam encodes a whole mailbox. Decoded as the address, it would show a sender whom nobody has checked.
+  if (listed.host == mail::kMissingHost && email.starts_with("=?") && !listed.name)
+    return {.name = DisplayNameOf(email)};
   if (listed.host != mail::kMissingHost) email = QuotedLocalPart(email) + "@" + listed.host.value_or("");
   return {.name = DisplayNameOf(listed.name), .email = HeaderRaw(email)};
 }

@@ -1,6 +1,6 @@
 // Header fields as properties of an Email or of a body part (RFC 8621 §4.1.2, §4.1.3).
 //
-// Pure functions of untrusted bytes, linear. Every string that they give is valid in I-JSON.
+// Pure functions of untrusted bytes, linear. Every string that they give is valid UTF-8.
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,6 @@
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/composed_text.h"
-#include "mail/eight_bytes.h"
 #include "mail/transfer_decoder.h"
 
 namespace jmap {
@@ -78,36 +77,17 @@ std::string DecodeWords(std::string_view line) {
 
 }  // namespace
 
-std::string WithoutNoncharacters(std::string text) {
-  std::string clean;
-  std::size_t copied = 0;
-  for (std::size_t at = mail::FindHighByte(text); at < text.size();) {
-    if (static_cast<unsigned char>(text[at]) < 0xef) {
-      at = mail::IsHighByte(text[at]) ? at + 1 : mail::FindHighByte(text, at);
-      continue;
-    }
-    const base::Utf8Character character = base::DecodeUtf8(std::string_view(text).substr(at));
-    if ((character.code >= 0xfdd0 && character.code <= 0xfdef) || (character.code & 0xfffe) == 0xfffe) {
-      clean.append(text, copied, at - copied).append("\ufffd");
-      copied = at + character.size_bytes;
-    }
-    at += character.size_bytes;
-  }
-  if (copied == 0) return text;
-  return clean.append(text, copied);
-}
-
 std::string HeaderRaw(std::string_view body) {
   std::string text = mail::ToUtf8(body, "utf-8");
   std::erase(text, '\0');
-  return WithoutNoncharacters(std::move(text));
+  return text;
 }
 
 std::string HeaderText(std::string_view body) {
   std::string line = HeaderRaw(body);
   std::erase_if(line, [](char c) { return c == '\r' || c == '\n'; });
   line.erase(0, line.find_first_not_of(" \t"));
-  if (line.contains("=?")) line = WithoutNoncharacters(DecodeWords(line));
+  if (line.contains("=?")) line = DecodeWords(line);
   return mail::Composed(std::move(line));
 }
 

@@ -6,10 +6,7 @@
 
 namespace jmap {
 
-// Valid UTF-8 with U+FFFD in place of each noncharacter, which I-JSON forbids (RFC 7493 §2.1).
-std::string WithoutNoncharacters(std::string text);
-
-// The Raw form of a field body (RFC 8621 §4.1.2.1): without NUL, and with U+FFFD for what I-JSON cannot carry.
+// The Raw form of a field body (RFC 8621 §4.1.2.1): without NUL, and with U+FFFD for what is not UTF-8.
 std::string HeaderRaw(std::string_view body);
 
 // The Text form (RFC 8621 §4.1.2.2). Unlike mail::DecodeHeaderText, which finds as much as it can for searches and the

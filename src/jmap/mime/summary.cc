@@ -22,7 +22,7 @@ BodySummary SummaryOf(const mail::MimePart& root, std::string_view preview_bytes
     const std::string charset(WidestCharset(FindParameter(part->parameters, "charset")));
     mail::MimePart text = *part;
     text.parameters = {{"charset", charset}};
-    summary.preview = WithoutNoncharacters(imap::PreviewOf(text, preview_bytes));
+    summary.preview = imap::PreviewOf(text, preview_bytes);
   }
   return summary;
 }
