@@ -61,7 +61,7 @@ class NodeProcess:
         """Learns the ports from what the node prints when it is ready."""
         self.ports = {}
         for line in iter(self.process.stdout.readline, b""):
-            match = re.match(rb"  (\w+)\s+[\d.]+:(\d+)$", line.rstrip())
+            match = re.match(rb"  ([\w-]+)\s+[\d.]+:(\d+)$", line.rstrip())
             if match:
                 self.ports[match.group(1).decode()] = int(match.group(2))
             if match and match.group(1) == b"http":  # The last of them; with some configurations a welcome follows.

@@ -35,7 +35,7 @@ const SECTIONS: Record<string, Partial<Record<Name, string[]>>> = {
     mails_per_hour: [],
     recipients_per_hour: [],
   },
-  protocols: { imap: PERMISSION, pop3: PERMISSION, smtp: PERMISSION, sieve: PERMISSION },
+  protocols: { imap: PERMISSION, pop3: PERMISSION, smtp: PERMISSION, sieve: PERMISSION, jmap: PERMISSION },
 };
 
 /** The keys of the configuration file that the site's policy inherits from. */

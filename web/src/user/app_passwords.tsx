@@ -14,7 +14,7 @@ import { Table } from "../ui/table";
 import { LastUse } from "./tokens";
 
 const ROUTE = "/accounts/{address}/app-passwords";
-const SERVICES = ["imap", "pop3", "smtp", "sieve"] as const;
+const SERVICES = ["imap", "pop3", "smtp", "sieve", "jmap"] as const;
 
 function add({ address, role, password: kind }: Person): void {
   const isOwn = address === myAddress();

@@ -13,7 +13,7 @@ export function ClientsPage({ address }: { address: string }) {
   );
   return (
     <Loaded from={useGet("/accounts/{address}/client-settings", { address })}>
-      {({ host, login, ports }) => (
+      {({ host, login, ports, jmap_url }) => (
         <>
           <div class="columns">
             {["apple", "thunderbird", "outlook", "android"].map((client) => (
@@ -29,6 +29,7 @@ export function ClientsPage({ address }: { address: string }) {
                 [t("clients.server"), <code key="host">{host}</code>],
                 [t("clients.login"), <code key="login">{login}</code>],
                 [t("common.password"), t("clients.password")],
+                [t("clients.jmap"), jmap_url && <code key="jmap">{jmap_url}</code>],
               ]}
             />
             <Table
