@@ -85,9 +85,12 @@ AROUND_MAILBOXES = (r'\b(gateway|filter)(::|/)|\bmail\.(client|labels)\b', "mail
 # These need the client for account values and deliveries, so only the calls that the service has rules for are forbidden.
 AROUND_RULES = (r'\b(Create(Special)?Mailbox|DeleteMailbox|MailboxAccess|MaySendAs(Team)?|MayPost|LabelledMails)\b',
                 "mailboxes::Mailboxes, mailboxes::EnsureFolder or smtp::Submission")
+AROUND_RULES_AND_MESSAGES = (AROUND_RULES[0] + r'|\bclient(_|\(\))?->(Append|Copy|Move|Expunge|StoreFlags(If)?|ReadMessage|ReadMany|Import)\(',
+                             AROUND_RULES[1])
 BYPASSES = {
-    **dict.fromkeys(["sieve/account", "managesieve/server", "deliver", "console", "admin", "migration", "jmap/api", "jmap/mailbox",
-                     "jmap/email", "jmap/query", "jmap/submission", "jmap/push", "jmap/server"], AROUND_RULES),
+    **dict.fromkeys(["sieve/account", "managesieve/server", "deliver", "console", "admin", "migration"], AROUND_RULES),
+    **dict.fromkeys(["jmap/api", "jmap/submission", "jmap/push", "jmap/server"], AROUND_RULES_AND_MESSAGES),
+    **dict.fromkeys(["jmap/mailbox", "jmap/email", "jmap/query"], (AROUND_MAILBOXES[0] + r"|\bclient\(\)", AROUND_MAILBOXES[1])),
     "imap/server": AROUND_MAILBOXES,
     "pop3/server": AROUND_MAILBOXES,
     "smtp/server": (r'\bgateway(::|/)|routing/lookup|\bsubmission_limit->|\bIntakeContext\b|>Accept\(|\b(MaySendAs|MayPost|ArchivesOf)\b',
