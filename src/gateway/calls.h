@@ -258,6 +258,7 @@ struct WaitForChange : Call<&SharedMail::WaitForChange, kWaits, kKeeps, 5> {
   static async::Task<Answer> Fallback(Router* router, Arguments arguments);
 };
 struct ExpungeCopies : Call<&SharedMail::ExpungeCopies, kChangesAgain, kInvalidates, 5> {};
+struct Change : Call<&SharedMail::Change, kChangesAgain, kInvalidates, 5> {};
 }  // namespace shared
 
 struct ReadEmailLog : Call<&store::EmailIndex::Read, kReads, kKeeps, 5> {};
@@ -308,7 +309,7 @@ using All = std::tuple<
     shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts, ListValuePage,
     SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined,
     shared::WaitForChange, PutBlob, SizeOfBlob, ReadBlob, RemoveBlob, shared::ExpungeCopies, FindCandidatesInAccount,
-    ReadEmailLog, CatchUpEmailLog, OpenEmailLog, AdvanceEmailLog, FindEmailIds>;
+    ReadEmailLog, CatchUpEmailLog, OpenEmailLog, AdvanceEmailLog, FindEmailIds, shared::Change>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

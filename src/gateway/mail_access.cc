@@ -4,6 +4,7 @@
 
 #include "gateway/client_ask.h"
 #include "gateway/copy_between_accounts.h"
+#include "gateway/email_log.h"
 #include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sifting.h"
 
@@ -46,6 +47,11 @@ Task<Result<>> AccountAccess::Delete(std::string name) const {
 Task<Result<>> AccountAccess::Rename(std::string from, std::string to) const {
   if (is_owner()) return client_->RenameMailbox(account_, std::move(from), std::move(to));
   return client_->Ask<call::shared::Rename>(account_, user_, std::move(from), std::move(to));
+}
+
+Task<Result<>> AccountAccess::Change(store::MailboxChange change) const {
+  CO_RETURN_IF_ERROR(CheckAllNodesHaveJmap(*client_));
+  co_return co_await client_->Ask<call::shared::Change>(account_, user_, std::move(change));
 }
 
 Task<Result<std::vector<store::Grant>>> AccountAccess::ListGrants(std::string name) const {

@@ -35,6 +35,7 @@ class AccountAccess {
   async::Task<base::Result<>> Create(std::string name) const;
   async::Task<base::Result<>> Delete(std::string name) const;
   async::Task<base::Result<>> Rename(std::string from, std::string to) const;
+  async::Task<base::Result<>> Change(store::MailboxChange change) const;
   async::Task<base::Result<std::vector<store::Grant>>> ListGrants(std::string name) const;
   async::Task<base::Result<>> ChangeRights(std::string name, store::RightsUpdate update) const;
   // It checks no rights: the caller uses only what it says of mailboxes that the user may read.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "mail/shared_names.h"
 #include "store/account_admin.h"
 #include "store/blobs/blobs.h"
 #include "store/deleted/deleted_mail.h"
@@ -12,20 +11,12 @@
 #include "store/flags.h"
 #include "store/log/results.h"
 #include "store/names.h"
+#include "store/sharing/reserved_names.h"
 #include "store/sharing/shared_mail.h"
 #include "store/special_use.h"
 #include "store/withdrawn_folder.h"
 
 namespace store {
-namespace {
-
-base::Result<> CheckIsNotReserved(const std::string& name) {
-  if (IsWithdrawnFolder(name)) return base::Error(base::Errc::kInvalid, "the name " + name + " is reserved");
-  if (!mail::LooksShared(name)) return {};
-  return base::Error(base::Errc::kInvalid, "the name " + name + " is reserved for shared mailboxes");
-}
-
-}  // namespace
 
 base::Result<std::unique_ptr<MailStore>> MailStore::Open(async::Executor executor, replog::Log* log,
                                                          const base::Clock* clock, MailStoreOptions options) {
@@ -272,15 +263,7 @@ async::Task<base::Result<>> MailStore::RenameMailbox(AccountId account, std::str
     ASSIGN_OR_CO_RETURN(const Mailbox target, co_await FindMailbox(account, new_name));
     co_return co_await engine_->MoveAll(inbox.id, target.id);
   }
-  if (IsWithdrawnFolder(old_name)) co_return base::Error(base::Errc::kNotFound, "there is no such mailbox");
-  CO_RETURN_IF_ERROR(CheckIsNotReserved(new_name));
-  if (std::ranges::count(mail::kSharedPrefixes, new_name + '/') > 0) {
-    ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> mailboxes, co_await ListMailboxes(account));
-    for (const Mailbox& child : mailboxes) {
-      if (child.exists && IsBelow(child.name, old_name))
-        CO_RETURN_IF_ERROR(CheckIsNotReserved(new_name + child.name.substr(old_name.size())));
-    }
-  }
+  CO_RETURN_IF_ERROR(co_await CheckRenameIsNotReserved(this, account, old_name, new_name));
   const RenameMailboxEntry entry{.account = NumberOf(account),
                                  .from = old_name,
                                  .to = new_name,

@@ -49,7 +49,8 @@ async::Task<Outcome<std::vector<const Account*>>> Context::ListAccounts() {
       other_accounts_->push_back({.id = IdOfAccount(account.id),
                                   .store_id = account.id,
                                   .address = account.address,
-                                  .is_read_only = account.is_read_only});
+                                  .is_read_only = account.is_read_only,
+                                  .may_create_at_top = account.may_create_at_top});
     }
   }
   std::vector<const Account*> all{&own_account_};

@@ -60,6 +60,7 @@ struct Account {
   std::string address;
   bool is_personal = false;
   bool is_read_only = false;
+  bool may_create_at_top = true;  // A mailbox without a parent.
 };
 
 // One request. Thread: the connection's. Borrows the API and the login.

@@ -19,7 +19,8 @@ std::optional<std::string> ReadMailboxName(ObjectReader* reader) {
   if (!given) return std::nullopt;
   std::string name = mail::Composed(*given);
   if (name.contains('/') || !store::CanonicalMailboxName(name, kMailboxNameBytesMax))
-    reader->Reject("name", fmt::format("must have 1 to {} bytes, and no slash or control character", kMailboxNameBytesMax));
+    reader->Reject("name",
+                   fmt::format("must have 1 to {} bytes, and no slash or control character", kMailboxNameBytesMax));
   return name;
 }
 
@@ -61,7 +62,9 @@ Outcome<MailboxEdit> ReadMailboxPatch(const json::object& before, const json::ob
     if (after != nullptr && *after == value) changed.erase(property);
   }
   ObjectReader reader(&changed);
-  const auto is_changed = [&](std::string_view property) { return reset.erase(property) > 0 || changed.contains(property); };
+  const auto is_changed = [&](std::string_view property) {
+    return reset.erase(property) > 0 || changed.contains(property);
+  };
   MailboxEdit edit;
   if (is_changed("name")) edit.name = ReadMailboxName(&reader);
   if (is_changed("parentId")) edit.parent_id = reader.Id("parentId").value_or("");

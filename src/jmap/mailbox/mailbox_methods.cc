@@ -26,8 +26,16 @@ std::optional<json::object> DescribeMailAccount(const Context& context, const Ac
   mail["maxMailboxDepth"] = store::kMailboxDepthMax;
   mail["maxSizeMailboxName"] = kMailboxNameBytesMax;
   mail["maxSizeAttachmentsPerEmail"] = context.limits().upload_bytes_max;
-  mail["emailQuerySortOptions"] = {"receivedAt", "size", "from", "to", "subject", "sentAt", "hasKeyword",
-                                   "allInThreadHaveKeyword", "someInThreadHaveKeyword", "snoozedUntil"};
+  mail["emailQuerySortOptions"] = {"receivedAt",
+                                   "size",
+                                   "from",
+                                   "to",
+                                   "subject",
+                                   "sentAt",
+                                   "hasKeyword",
+                                   "allInThreadHaveKeyword",
+                                   "someInThreadHaveKeyword",
+                                   "snoozedUntil"};
   mail["mayCreateTopLevelMailbox"] = account.may_create_at_top;
   return mail;
 }

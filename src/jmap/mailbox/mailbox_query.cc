@@ -81,7 +81,8 @@ bool MailboxMatches(const MailboxCondition& condition, const ViewedFolder& folde
 }
 
 // Ties go by id, which never changes, so that a folder moves in the results only if it has changed itself.
-void RankMailboxes(std::span<const ViewedFolder> folders, const MailboxQuery& query, std::vector<ListedMailbox>* listed) {
+void RankMailboxes(std::span<const ViewedFolder> folders, const MailboxQuery& query,
+                   std::vector<ListedMailbox>* listed) {
   std::vector<std::size_t> order(folders.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::sort(order, [&](std::size_t a, std::size_t b) {

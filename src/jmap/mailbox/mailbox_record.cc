@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "jmap/mime/mail_text.h"
 #include "mail/composed_text.h"
 
 namespace jmap {
@@ -55,7 +54,7 @@ std::string NameOfMailbox(const AccountView& view, const ViewedFolder& folder) {
   if (std::ranges::all_of(name, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) return name;
   const std::string composed = mail::Composed(name);
   const bool is_taken = view.FindPath(folder.path.substr(0, folder.path.size() - name.size()) + composed) != nullptr;
-  return WithoutNoncharacters(is_taken ? name : composed);
+  return is_taken ? name : composed;
 }
 
 std::string_view RoleOfMailbox(const ViewedFolder& folder) {
@@ -92,7 +91,8 @@ json::object MailboxRecord(const AccountView& view, const ViewedFolder& folder, 
   return record;
 }
 
-// "ids": null is not held to maxObjectsInGet. Most clients know no other way to list folders, and the store limits them.
+// "ids": null is not held to maxObjectsInGet. Most clients know no other way to list folders, and the store limits
+// them.
 async::Task<Reply> GetMailboxes(Call* call) {
   ASSIGN_OR_CO_RETURN(const GetRequest request, ReadGet(call, kMailboxProperties));
   ASSIGN_OR_CO_RETURN(const AccountView* const view, co_await call->View());

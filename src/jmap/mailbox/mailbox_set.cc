@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <list>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -23,15 +24,21 @@ using Action = store::MailboxChange::Action;
 // One creation, update or destruction.
 struct MailboxStep {
   Action action;
-  std::string id;                        // As the client wrote it.
-  const json::object* object = nullptr;  // The record or the patch.
+  std::string id;                            // As the client wrote it.
+  const json::object* object = nullptr;      // The record or the patch.
   std::optional<store::FolderId> updated{};  // The folder of an update, once it is found.
-  std::optional<MailboxEdit> edit{};     // Read when the step is first tried.
+  std::optional<MailboxEdit> edit{};         // Read when the step is first tried.
   // Why it cannot be taken yet, and the folder that has the name or the role which it wants.
   std::optional<Failure> obstacle{};
   std::optional<store::FolderId> holder{};
   std::optional<MailboxEdit> way_back{};  // While its folder has stepped aside.
 };
+
+Failure RefusalOf(Action action, const base::Error& error) {
+  const bool exists = error.code() == base::Errc::kExists;
+  if (exists && action == Action::kDestroy) return Failure("mailboxHasEmail");
+  return exists || error.code() == base::Errc::kInvalid ? InvalidProperties({"name"}, error.message()) : Failure(error);
+}
 
 // The final state of a /set must be valid, not those on the way (RFC 8620 §5.3). So a step that cannot be taken is
 // tried again after the others, until a round changes nothing. Where updates wait for each other, as when two folders
@@ -48,15 +55,16 @@ class MailboxSet {
   // True: it has succeeded or failed for good.
   Task<Outcome<bool>> Try(MailboxStep* step);
   Task<Outcome<bool>> StepAside();
-  // The inner outcome is that of the change.
-  Task<Outcome<Outcome<>>> Make(MailboxChange change);
+  // Returns why the change was refused, if it was.
+  Task<Outcome<std::optional<Failure>>> Make(MailboxChange change);
 
   Outcome<> ReadEdit(MailboxStep* step) const;
   Outcome<MailboxChange> Plan(MailboxStep* step) const;
   Outcome<std::string> PlanPath(const ViewedFolder* folder, MailboxStep* step) const;
   const ViewedFolder* FindSibling(const std::string& path) const;
   const ViewedFolder* Find(std::string_view id) const;
-  bool WaitsForItself(const MailboxStep& step) const;
+  // Null: no updates wait for each other.
+  MailboxStep* FindStepInCycle();
 
   void ReportSuccess(const MailboxStep& step, const MailboxChange& change);
   void ReportFailure(const MailboxStep& step, const Failure& failure);
@@ -65,7 +73,7 @@ class MailboxSet {
   AccountView* view_;
   SetResponse response_;
   std::list<MailboxStep> steps_;
-  std::set<std::string, std::less<>> uncreated_;  // The references to this call's creations that are still to come.
+  std::set<std::string, std::less<>> uncreated_;     // The references to this call's creations that are still to come.
   std::set<std::string, std::less<>> placeholders_;  // Their ids, at the start.
 };
 
@@ -78,7 +86,8 @@ Task<Reply> MailboxSet::Run(const SetRequest* request, bool removes_emails) {
   for (const SetRequest::Entry& entry : request->update) steps_.push_back({Action::kUpdate, entry.id, entry.object});
   for (const std::string& id : request->destroy) {
     steps_.push_back({removes_emails ? Action::kDestroyWithMail : Action::kDestroy, id});
-    if (const ViewedFolder* const folder = Find(id); folder != nullptr && folder->is_placeholder) placeholders_.insert(id);
+    if (const ViewedFolder* const folder = Find(id); folder != nullptr && folder->is_placeholder)
+      placeholders_.insert(id);
   }
   for (bool goes_on = true; goes_on;) {
     CO_RETURN_IF_ERROR(co_await TakeStepsInRounds());
@@ -118,21 +127,19 @@ Task<Outcome<bool>> MailboxSet::Try(MailboxStep* step) {
     step->obstacle = change.error();
     co_return false;
   }
-  ASSIGN_OR_CO_RETURN(const Outcome<> made, co_await Make(*change));
-  if (made) {
-    ReportSuccess(*step, *change);
-  } else if (step->way_back) {
-    step->obstacle = made.error();
-    co_return false;
+  ASSIGN_OR_CO_RETURN(step->obstacle, co_await Make(*change));
+  if (step->obstacle && step->way_back) co_return false;
+  if (step->obstacle) {
+    ReportFailure(*step, *step->obstacle);
   } else {
-    ReportFailure(*step, made.error());
+    ReportSuccess(*step, *change);
   }
   co_return true;
 }
 
 Task<Outcome<bool>> MailboxSet::StepAside() {
-  const auto step = std::ranges::find_if(steps_, [this](const MailboxStep& s) { return !s.way_back && WaitsForItself(s); });
-  if (step == steps_.end()) co_return false;
+  MailboxStep* const step = FindStepInCycle();
+  if (step == nullptr) co_return false;
   const ViewedFolder& folder = *Find(step->id);
   MailboxEdit& edit = *step->edit;
   MailboxChange aside{.action = Action::kUpdate, .name = folder.path, .mailbox = folder.id};
@@ -150,19 +157,12 @@ Task<Outcome<bool>> MailboxSet::StepAside() {
   co_return true;
 }
 
-Task<Outcome<Outcome<>>> MailboxSet::Make(MailboxChange change) {
-  const base::Result<> made = co_await mailboxes::ChangeFolder(view_, std::move(change));
-  call_->has_changed_something |= made.has_value();
+Task<Outcome<std::optional<Failure>>> MailboxSet::Make(MailboxChange change) {
+  const base::Result<> made = co_await mailboxes::ChangeFolder(view_, change);
+  if (made) call_->has_changed_something = true;
   CO_RETURN_IF_ERROR(co_await view_->Refresh());
   view_->ForgetEarlierMoments();
-  Outcome<> outcome;
-  if (!made) {
-    const base::Error& error = made.error();
-    const bool is_name = error.code() == base::Errc::kInvalid || error.code() == base::Errc::kExists;
-    outcome = is_name ? InvalidProperties({"name"}, error.message()) : Failure(error);
-    if (error.code() == store::kMailboxHasMail) outcome = Failure("mailboxHasEmail");
-  }
-  co_return Outcome<Outcome<>>(std::in_place, std::move(outcome));
+  co_return made ? std::nullopt : std::optional(RefusalOf(change.action, made.error()));
 }
 
 // ---- From a step to a change ----
@@ -187,7 +187,8 @@ Outcome<MailboxChange> MailboxSet::Plan(MailboxStep* step) const {
   }
   if (step->object == nullptr) {
     if (folder->is_inbox()) return Failure("forbidden", "the inbox cannot be destroyed");
-    if (std::ranges::count(view_->folders(), folder->object_id, &ViewedFolder::parent) > 0) return Failure("mailboxHasChild");
+    if (std::ranges::count(view_->folders(), folder->object_id, &ViewedFolder::parent) > 0)
+      return Failure("mailboxHasChild");
     return change;
   }
   RETURN_IF_ERROR(ReadEdit(step));
@@ -199,7 +200,8 @@ Outcome<MailboxChange> MailboxSet::Plan(MailboxStep* step) const {
     if (path != change.name) (folder == nullptr ? change.name : change.new_name) = std::move(path);
   }
   if (edit.use && *edit.use != store::SpecialUse::kNone) {
-    if (folder != nullptr && folder->is_placeholder) return InvalidProperties({"role"}, "this mailbox cannot hold mail");
+    if (folder != nullptr && folder->is_placeholder)
+      return InvalidProperties({"role"}, "this mailbox cannot hold mail");
     if (const ViewedFolder* const holder = view_->FindFolder(*edit.use); holder != nullptr && holder != folder) {
       step->holder = holder->object_id;
       return InvalidProperties({"role"}, "another mailbox has this role");
@@ -259,15 +261,19 @@ const ViewedFolder* MailboxSet::Find(std::string_view id) const {
   return resolved ? FindMailboxById(*view_, *resolved) : nullptr;
 }
 
-bool MailboxSet::WaitsForItself(const MailboxStep& step) const {
-  const MailboxStep* waiting = &step;
-  for (std::size_t length = 0; length < steps_.size() && waiting->holder; ++length) {
-    const auto next = std::ranges::find(steps_, waiting->holder, &MailboxStep::updated);
-    if (next == steps_.end()) return false;
-    if (&*next == &step) return true;
-    waiting = &*next;
+MailboxStep* MailboxSet::FindStepInCycle() {
+  std::map<store::FolderId, MailboxStep*> waiting;
+  for (MailboxStep& step : steps_) {
+    if (step.updated && step.holder && !step.way_back) waiting.emplace(*step.updated, &step);
   }
-  return false;
+  while (!waiting.empty()) {
+    std::set<store::FolderId> chain;
+    for (auto link = waiting.begin(); link != waiting.end(); link = waiting.find(*link->second->holder)) {
+      if (!chain.insert(link->first).second) return link->second;
+    }
+    for (const store::FolderId& folder : chain) waiting.erase(folder);
+  }
+  return nullptr;
 }
 
 // ---- The response ----

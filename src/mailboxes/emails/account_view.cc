@@ -139,6 +139,10 @@ const ViewedFolder* AccountView::FindFolder(store::SpecialUse use) const {
   return found == folders().end() ? nullptr : &*found;
 }
 
+const ViewedFolder* AccountView::FindPath(std::string_view path) const {
+  return now().folders.Find(path);
+}
+
 FolderCounts AccountView::CountsOf(store::MailboxId id) const {
   return now().tally->CountsOf(id);
 }

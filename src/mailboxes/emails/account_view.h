@@ -54,6 +54,8 @@ class AccountView {
   static async::Task<base::Result<AccountView>> Open(EmailCache* cache, Mailboxes* user, store::AccountId account);
   // After a change. What earlier calls have returned stays valid, and shows the earlier moment.
   async::Task<base::Result<>> Refresh();
+  // Ends that, and frees the memory. For a caller that refreshes many times.
+  void ForgetEarlierMoments() { moments_.erase(moments_.begin(), moments_.end() - 1); }
 
   Mailboxes* user() const { return user_; }
   const ReachedAccount& account() const;
@@ -66,6 +68,7 @@ class AccountView {
   const ViewedFolder* FindFolder(store::MailboxId id) const;
   const ViewedFolder* FindFolder(const store::FolderId& id) const;
   const ViewedFolder* FindFolder(store::SpecialUse use) const;
+  const ViewedFolder* FindPath(std::string_view path) const;
   // All 0 unless the folder is readable.
   FolderCounts CountsOf(store::MailboxId id) const;
   // The name that Mailboxes and Destination::Open() take: "Shared/info@example.org/Bills".

@@ -134,6 +134,10 @@ bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
       StoreSharedFlagsEntry entry;
       return DecodeEntry(meta, entry) && SetsDeletedFlag(entry.store.change);
     }
+    case EntryType::kChangeMailbox: {
+      ChangeMailboxEntry entry;
+      return DecodeEntry(meta, entry) && entry.destroys();
+    }
     case EntryType::kCopy: {
       // Most mail clients delete by a move to Trash.
       CopyEntry entry;

@@ -76,7 +76,7 @@ void NameTree::Put(std::string_view name, const std::optional<NameRow>& before, 
   if (!is_kept && before.has_value()) account_.names -= 1;
 }
 
-void NameTree::AddMailbox(std::string_view name, std::uint32_t number, SpecialUse use) {
+NameRow NameTree::AddMailbox(std::string_view name, std::uint32_t number, SpecialUse use) {
   const auto before = number == 0 ? Find(name) : std::nullopt;
   if (number == 0) number = changes_->ChangePartition(partition_).id_next++;
   NameRow row = before.value_or(NameRow());
@@ -85,6 +85,7 @@ void NameTree::AddMailbox(std::string_view name, std::uint32_t number, SpecialUs
   if (use != SpecialUse::kNone) row.use = use;
   Put(name, before, row);
   MakeMailbox(name, number);
+  return row;
 }
 
 void NameTree::AddSpecial(std::string_view name, SpecialUse use) {

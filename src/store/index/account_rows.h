@@ -40,7 +40,7 @@ class NameTree {
   // Writes the row, or deletes it when nothing is left of it. `before` is what Find gave.
   void Put(std::string_view name, const std::optional<NameRow>& before, const NameRow& row);
   // A mailbox of a new number, or of `number` when not 0; the name becomes it.
-  void AddMailbox(std::string_view name, std::uint32_t number = 0, SpecialUse use = SpecialUse::kNone);
+  NameRow AddMailbox(std::string_view name, std::uint32_t number = 0, SpecialUse use = SpecialUse::kNone);
   // The same for a mailbox of special use, which is subscribed to. One that is there only gets the use.
   void AddSpecial(std::string_view name, SpecialUse use);
   void MarkSpecial() { account_.has_special_mailboxes = true; }

@@ -83,6 +83,8 @@ base::Result<std::string> Dispatch(Changeset& changes, const replog::EntryView& 
       return DecodeAndApply<CreateMailboxEntry>(changes, view);
     case EntryType::kDeleteMailbox:
       return DecodeAndApply<DeleteMailboxEntry>(changes, view);
+    case EntryType::kChangeMailbox:
+      return DecodeAndApply<ChangeMailboxEntry>(changes, view);
     case EntryType::kRenameMailbox:
       return DecodeAndApply<RenameMailboxEntry>(changes, view);
     case EntryType::kSubscribe:

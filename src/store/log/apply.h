@@ -38,6 +38,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const CreateMailboxEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const DeleteMailboxEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RenameMailboxEntry& entry);
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ChangeMailboxEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const SubscribeEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const SpecialMailboxesEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const StoreFlagsEntry& entry);

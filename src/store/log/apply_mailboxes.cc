@@ -33,23 +33,35 @@ SpecialUse IfFree(SpecialUse use, NameTree& tree) {
   return is_taken ? SpecialUse::kNone : use;
 }
 
-// Moves one name; subscriptions belong to names and stay (RFC 3501 §6.3.6: the server does not change them by itself).
-void MoveName(Changeset& changes, replog::PartitionId partition, NameTree& tree, const NameTree::NamedRow& from,
-              const std::string& to) {
+NameRow Amended(NameRow row, const ChangeMailboxEntry& change) {
+  row.use = change.use.value_or(row.use);
+  row.sort_order = change.sort_order.value_or(row.sort_order);
+  row.subscribed = change.subscribed.value_or(row.subscribed);
+  return row;
+}
+
+struct NameMover {
+  void Move(const NameTree::NamedRow& from, const std::string& to) const;
+
+  Changeset* changes;
+  replog::PartitionId partition;
+  NameTree* tree;
+  // In JMAP a subscription belongs to the mailbox. In IMAP it belongs to the name, and stays (RFC 3501 §6.3.6).
+  bool moves_subscriptions;
+};
+
+void NameMover::Move(const NameTree::NamedRow& from, const std::string& to) const {
   NameRow left;
-  left.subscribed = from.second.subscribed;
-  tree.Put(from.first, from.second, left);
-  const auto before = tree.Find(to);
-  NameRow moved = before.value_or(NameRow());
-  moved.mailbox = from.second.mailbox;
-  moved.no_select = from.second.no_select;
-  moved.use = from.second.use;
-  moved.sort_order = from.second.sort_order;
-  tree.Put(to, before, moved);
+  left.subscribed = from.second.subscribed && !moves_subscriptions;
+  tree->Put(from.first, from.second, left);
+  const auto before = tree->Find(to);
+  NameRow moved = from.second;
+  if (!moves_subscriptions) moved.subscribed = before.has_value() && before->subscribed;
+  tree->Put(to, before, moved);
   if (moved.mailbox == 0) return;
-  if (MailboxRow* mailbox = changes.FindMailbox(partition, moved.mailbox); mailbox != nullptr) {
+  if (MailboxRow* mailbox = changes->FindMailbox(partition, moved.mailbox); mailbox != nullptr) {
     mailbox->name = to;
-    changes.MailboxChanged(partition, moved.mailbox);
+    changes->MailboxChanged(partition, moved.mailbox);
   }
 }
 
@@ -70,9 +82,9 @@ std::string KeepMailbox(Changeset& changes, replog::PartitionId partition, const
   return garbage;
 }
 
-}  // namespace
-
-base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const CreateMailboxEntry& entry) {
+// In these three, `change` is null for an entry of IMAP's.
+base::Result<std::string> CreateName(Changeset& changes, replog::PartitionId partition, const CreateMailboxEntry& entry,
+                                     const ChangeMailboxEntry* change) {
   auto tree = NameTree::Open(&changes, partition, entry.account);
   if (!tree.has_value()) return base::Error(base::Errc::kNotFound, "no such account");
   const auto row = tree->Find(entry.name);
@@ -81,12 +93,14 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   }
   if (!HasRoomFor(*tree, entry.name, entry.names_max)) return TooManyNames(entry.names_max);
   tree->AddParents(entry.name);
-  tree->AddMailbox(entry.name, 0, IfFree(entry.use, *tree));
+  const NameRow made = tree->AddMailbox(entry.name, 0, IfFree(entry.use, *tree));
+  if (change != nullptr) tree->Put(entry.name, made, Amended(made, *change));
   tree->Write();
   return std::string();
 }
 
-base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const DeleteMailboxEntry& entry) {
+base::Result<std::string> DeleteName(Changeset& changes, replog::PartitionId partition, const DeleteMailboxEntry& entry,
+                                     const ChangeMailboxEntry* change) {
   auto tree = NameTree::Open(&changes, partition, entry.account);
   if (!tree.has_value()) return base::Error(base::Errc::kNotFound, "no such account");
   if (entry.name == kInbox) return base::Error(base::Errc::kDenied, "INBOX cannot be deleted");
@@ -101,6 +115,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   left.no_select = has_children;
   left.use = SpecialUse::kNone;
   left.sort_order = 0;
+  if (change != nullptr) left.subscribed = false;
   tree->Put(entry.name, row, left);
   if (entry.drops_bare_parents && !has_children) tree->DropBareParents(entry.name, {});
   const MailboxRow* const mailbox = row->mailbox == 0 ? nullptr : changes.FindMailbox(partition, row->mailbox);
@@ -111,7 +126,8 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   return std::string();
 }
 
-base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RenameMailboxEntry& entry) {
+base::Result<std::string> RenameName(Changeset& changes, replog::PartitionId partition, const RenameMailboxEntry& entry,
+                                     const ChangeMailboxEntry* change) {
   auto tree = NameTree::Open(&changes, partition, entry.account);
   if (!tree.has_value()) return base::Error(base::Errc::kNotFound, "no such account");
   // INBOX is renamed by moving its messages, which is other entries.
@@ -132,12 +148,58 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   });
   if (!fits) return base::Error(base::Errc::kInvalid, "the name of a mailbox below would be too long");
   tree->AddParents(entry.to);
-  MoveName(changes, partition, *tree, {std::string(entry.from), *from}, std::string(entry.to));
+  const NameMover mover{&changes, partition, &*tree, change != nullptr};
+  mover.Move({std::string(entry.from), change == nullptr ? *from : Amended(*from, *change)}, std::string(entry.to));
   for (const NameTree::NamedRow& child : below) {
     if (!child.second.in_tree()) continue;
-    MoveName(changes, partition, *tree, child, std::string(entry.to) + child.first.substr(entry.from.size()));
+    mover.Move(child, std::string(entry.to) + child.first.substr(entry.from.size()));
   }
   if (entry.drops_bare_parents) tree->DropBareParents(entry.from, entry.to);
+  tree->Write();
+  return std::string();
+}
+
+}  // namespace
+
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const CreateMailboxEntry& entry) {
+  return CreateName(changes, partition, entry, nullptr);
+}
+
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const DeleteMailboxEntry& entry) {
+  return DeleteName(changes, partition, entry, nullptr);
+}
+
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RenameMailboxEntry& entry) {
+  return RenameName(changes, partition, entry, nullptr);
+}
+
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ChangeMailboxEntry& entry) {
+  auto tree = NameTree::Open(&changes, partition, entry.account);
+  if (!tree.has_value()) return base::Error(base::Errc::kNotFound, "no such account");
+  const NameRow row = tree->Find(entry.name).value_or(NameRow());
+  const SpecialUse use = entry.use.value_or(SpecialUse::kNone);
+  if (use != row.use && IfFree(use, *tree) != use)
+    return base::Error(base::Errc::kDenied, "another mailbox has this special use");
+  if (entry.action == MailboxChange::Action::kCreate)
+    return CreateName(changes, partition, {.account = entry.account, .name = entry.name, .names_max = entry.names_max},
+                      &entry);
+  if (!row.in_tree() || row.mailbox != entry.mailbox) return NoName(entry.name);
+  if (entry.destroys()) {
+    const MailboxRow* const mailbox = row.mailbox == 0 ? nullptr : changes.FindMailbox(partition, row.mailbox);
+    if (entry.action == MailboxChange::Action::kDestroy && mailbox != nullptr &&
+        mailbox->highest_modseq != entry.modseq)
+      return MailboxHasMail();
+    return DeleteName(changes, partition, {.account = entry.account, .name = entry.name, .keep = entry.keep}, &entry);
+  }
+  if (use != SpecialUse::kNone && (row.no_select || entry.name == kInbox))
+    return base::Error(base::Errc::kDenied, "this mailbox cannot have a special use");
+  if (!entry.new_name.empty()) {
+    // The old name leaves.
+    const RenameMailboxEntry rename{entry.account, entry.name, entry.new_name, entry.names_max + 1,
+                                    entry.name_bytes_max};
+    return RenameName(changes, partition, rename, &entry);
+  }
+  tree->Put(entry.name, row, Amended(row, entry));
   tree->Write();
   return std::string();
 }

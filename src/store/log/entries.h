@@ -14,6 +14,7 @@
 #include "mail/delivery_id.h"
 #include "replog/open_answer.h"
 #include "store/log/watermark.h"
+#include "store/sharing/mailbox_change.h"
 #include "store/types.h"
 
 namespace store {
@@ -60,8 +61,9 @@ enum class EntryType : std::uint8_t {
   kIndexEmails = 38,
   kExpireEmails = 39,
   kAdvanceLog = 40,
+  kChangeMailbox = 41,
 };
-inline constexpr EntryType kNewestEntryType = EntryType::kAdvanceLog;
+inline constexpr EntryType kNewestEntryType = EntryType::kChangeMailbox;
 // The newest. A new version is this and 1, whichever entry it is of: a program stops at what is above its own newest
 // one, and leaves out what it cannot read below that.
 inline constexpr std::uint8_t kEntryVersion = 9;
@@ -223,6 +225,25 @@ struct RenameMailboxEntry {
   std::uint32_t names_max = 0;
   std::uint32_t name_bytes_max = 0;  // For the children, whose names grow with their parent's.
   bool drops_bare_parents = true;    // As with DeleteMailboxEntry.
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// A MailboxChange.
+struct ChangeMailboxEntry {
+  std::uint32_t account = 0;
+  MailboxChange::Action action = MailboxChange::Action::kUpdate;
+  std::string_view name;
+  std::uint32_t mailbox = 0;
+  std::string_view new_name;
+  std::optional<SpecialUse> use{};
+  std::optional<std::uint32_t> sort_order{};
+  std::optional<bool> subscribed{};
+  std::uint32_t names_max = 0;
+  std::uint32_t name_bytes_max = 0;
+  std::uint64_t modseq = 0;  // Of kDestroy: the mailbox must not have changed since.
+  std::optional<EntryKeep> keep{};
+  bool destroys() const { return action >= MailboxChange::Action::kDestroy; }
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };

@@ -51,7 +51,7 @@ void TryWatermark(std::string_view text) {
 }
 
 // The first byte of an input says which: new ones go last, so that the corpus keeps its meaning.
-constexpr std::array<void (*)(std::string_view), 54> kTries = {TryEntry<store::CreateAccountEntry>,
+constexpr std::array<void (*)(std::string_view), 55> kTries = {TryEntry<store::CreateAccountEntry>,
                                                                TryEntry<store::SetPasswordEntry>,
                                                                TryEntry<store::RemoveAccountEntry>,
                                                                TryEntry<store::DeliverEntry>,
@@ -111,7 +111,8 @@ constexpr std::array<void (*)(std::string_view), 54> kTries = {TryEntry<store::C
                                                                TryRow<store::LogRow>,
                                                                TryRow<store::ChangeRow>,
                                                                TryRow<store::FolderRow>,
-                                                               TryRow<store::ThreadRow>};
+                                                               TryRow<store::ThreadRow>,
+                                                               TryEntry<store::ChangeMailboxEntry>};
 
 }  // namespace
 

@@ -90,6 +90,7 @@ bool GapReplay::ApplyKnown(Changeset& changes, const replog::EntryView& view) {
     case EntryType::kCreateMailbox:
     case EntryType::kDeleteMailbox:
     case EntryType::kRenameMailbox:
+    case EntryType::kChangeMailbox:
     case EntryType::kSubscribe:
     case EntryType::kSpecialMailboxes:
     // Whether a warning is due depends on a usage that is not known.

@@ -14,6 +14,7 @@
 #include "store/deleted/deleted_item.h"
 #include "store/mail_store.h"
 #include "store/sharing/access_list.h"
+#include "store/sharing/mailbox_change.h"
 
 namespace store {
 
@@ -88,6 +89,10 @@ class SharedMail {
   Answer<> Delete(AccountId account, std::string user, std::string name);
   Answer<std::vector<Grant>> ListGrants(AccountId account, std::string user, std::string name);
   Answer<> ChangeRights(AccountId account, std::string user, std::string name, RightsUpdate update);
+  // Also for the owner (mailbox_change.cc). Others need the rights of the calls above, and "x" for the sort order.
+  // Errors: also kExists (the name is taken; of kDestroy: the mailbox has a message without \Deleted), kDenied (another
+  // mailbox has that use).
+  Answer<> Change(AccountId account, std::string user, MailboxChange change);
 
   // Returns a digest of the state of the account's mailboxes and values: at once if that is not `digest`, else after a
   // change or half a minute. It checks no rights, so it only tells when to read again.
@@ -125,6 +130,12 @@ class SharedMail {
 
   // Returns all rights that the user has.
   Answer<Rights> Require(MailboxId mailbox, std::string user, Rights needed);
+  Answer<> RequireOnName(AccountId account, std::string user, std::string name, Rights needed);
+  // These three check the rights, run `act`, and keep the access list in step.
+  Answer<> CreateBy(Answer<> act, AccountId account, std::string user, std::string name);
+  Answer<> DeleteBy(Answer<> act, AccountId account, std::string user, std::string name);
+  Answer<> RenameBy(Answer<> act, AccountId account, std::string user, std::string from, std::string to);
+  Answer<> ProposeChange(AccountId account, MailboxChange change);
   Answer<UserAccess> ReadAccess(AccountId account, std::string user);
   Answer<> EditAccessList(AccountId account, AccessListEdit edit);
   // For the mailboxes at and above `name` that are not among those `before`.

@@ -180,12 +180,17 @@ SharedMail::Answer<> SharedMail::CountUnseen(std::string user, MailboxListing* l
 }
 
 SharedMail::Answer<> SharedMail::Create(AccountId account, std::string user, std::string name) {
+  Answer<> act = store_->CreateMailbox(account, name);
+  return CreateBy(std::move(act), account, std::move(user), std::move(name));
+}
+
+SharedMail::Answer<> SharedMail::CreateBy(Answer<> act, AccountId account, std::string user, std::string name) {
   ASSIGN_OR_CO_RETURN(const UserAccess access, co_await ReadAccess(account, user));
-  if (user.empty() && access.list.grants.empty()) co_return co_await store_->CreateMailbox(account, std::move(name));
+  if (user.empty() && access.list.grants.empty()) co_return co_await std::move(act);
   ASSIGN_OR_CO_RETURN(name, CanonicalMailboxName(name, engine_->options().mailbox_name_bytes_max));
   ASSIGN_OR_CO_RETURN(std::vector<Mailbox> before, co_await store_->ListMailboxes(account));
   CO_RETURN_IF_ERROR(CheckMayCreate(access, ParentOf(before, name)));
-  CO_RETURN_IF_ERROR(co_await store_->CreateMailbox(account, name));
+  CO_RETURN_IF_ERROR(co_await std::move(act));
   co_return co_await InheritGrants(account, std::move(name), std::move(before));
 }
 
@@ -204,19 +209,24 @@ SharedMail::Answer<> SharedMail::InheritGrants(AccountId account, std::string na
 }
 
 SharedMail::Answer<> SharedMail::Delete(AccountId account, std::string user, std::string name) {
+  Answer<> act = store_->DeleteMailbox(account, name);
+  return DeleteBy(std::move(act), account, std::move(user), std::move(name));
+}
+
+SharedMail::Answer<> SharedMail::DeleteBy(Answer<> act, AccountId account, std::string user, std::string name) {
   ASSIGN_OR_CO_RETURN(const UserAccess access, co_await ReadAccess(account, user));
-  if (user.empty() && access.list.grants.empty()) co_return co_await store_->DeleteMailbox(account, std::move(name));
+  if (user.empty() && access.list.grants.empty()) co_return co_await std::move(act);
   const base::Result<Mailbox> doomed = co_await store_->FindMailbox(account, name);
   if (!doomed.has_value() && doomed.error().code() != base::Errc::kNotFound) co_return base::Error(doomed.error());
   const bool exists = doomed.has_value() && doomed->exists;
   if (!user.empty()) {
     CO_RETURN_IF_ERROR(CheckRights(exists ? access.On(doomed->uid_validity) : 0, right::kDeleteMailbox));
   }
-  if (!exists) co_return co_await store_->DeleteMailbox(account, std::move(name));
+  if (!exists) co_return co_await std::move(act);
   const std::uint32_t gone = doomed->uid_validity;
   CO_RETURN_IF_ERROR(
       co_await EditAccessList(account, [gone](AccessList& edited) { return edited.KeepRestrictions(gone); }));
-  CO_RETURN_IF_ERROR(co_await store_->DeleteMailbox(account, std::move(name)));
+  CO_RETURN_IF_ERROR(co_await std::move(act));
   // Grants that are left behind do no harm: no other mailbox gets this UIDVALIDITY.
   base::Ignore(co_await EditAccessList(account, [gone](AccessList& edited) {
     std::erase_if(edited.grants, [gone](const Grant& grant) { return grant.uid_validity == gone; });
@@ -226,6 +236,12 @@ SharedMail::Answer<> SharedMail::Delete(AccountId account, std::string user, std
 }
 
 SharedMail::Answer<> SharedMail::Rename(AccountId account, std::string user, std::string from, std::string to) {
+  Answer<> act = store_->RenameMailbox(account, from, to);
+  return RenameBy(std::move(act), account, std::move(user), std::move(from), std::move(to));
+}
+
+SharedMail::Answer<> SharedMail::RenameBy(Answer<> act, AccountId account, std::string user, std::string from,
+                                          std::string to) {
   ASSIGN_OR_CO_RETURN(from, CanonicalMailboxName(from, engine_->options().mailbox_name_bytes_max));
   ASSIGN_OR_CO_RETURN(to, CanonicalMailboxName(to, engine_->options().mailbox_name_bytes_max));
   ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> mailboxes, co_await store_->ListMailboxes(account));
@@ -240,7 +256,7 @@ SharedMail::Answer<> SharedMail::Rename(AccountId account, std::string user, std
   // To rename the INBOX would move all its mail.
   if (takes_others_along || from == kInbox)
     co_return base::Error(base::Errc::kDenied, "only its owner can rename this mailbox");
-  CO_RETURN_IF_ERROR(co_await store_->RenameMailbox(account, std::move(from), to));
+  CO_RETURN_IF_ERROR(co_await std::move(act));
   co_return co_await InheritGrants(account, std::move(to), mailboxes);
 }
 
