@@ -211,6 +211,7 @@ peers:
 	@scripts/unpack-roundcube.sh
 	@scripts/install-npm-packages.sh test/e2e/clients/npm build/peers/npm
 	@scripts/unpack-thunderbird.sh
+	@scripts/unpack-from-debian-13.sh build/peers/aerc-root aerc
 test-lanes:
 	@echo '{"version": {"major": 1, "minor": 0}, "local": [{"busy": $(call lane,0), "waiting": $(call lane,1), "spare": $(call lane,0)}]}' \
 	  > build/test-lanes.json

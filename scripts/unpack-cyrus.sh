@@ -1,37 +1,7 @@
 #!/usr/bin/env bash
 # Unpacks Cyrus 3.12, the JMAP server that tests and benchmarks compare with, into build/peers/cyrus-root (or $CYRUS_ROOT).
-# It comes from Debian 13's backports with every library that it needs, so it also runs on Debian 12. Nothing is installed.
-# About 70 MB to fetch. Idempotent: does nothing when it is there.
+# About 70 MB to fetch.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-root=${CYRUS_ROOT:-$PWD/build/peers/cyrus-root}
-packages=(cyrus-{common,imapd,caldav}/trixie-backports libsasl2-modules sasl2-bin)
-
-stamp=$(sha256sum scripts/unpack-cyrus.sh | cut -c1-16)
-[ "$(cat "$root/unpacked" 2>/dev/null)" != "$stamp" ] || exit 0
-
-mirror=$(apt-get indextargets --format "\$(REPO_URI)" 'Label: Debian' | head -1)
-[ -n "$mirror" ] || { echo "unpack-cyrus.sh: apt knows no Debian mirror; run apt-get update" >&2; exit 1; }
-
-# With an empty list of installed packages, apt downloads all dependencies down to the C library.
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-mkdir -p "$work/lists/partial" "$work/archives/partial" "$work/no-sources"
-touch "$work/installed"
-for suite in trixie trixie-backports; do
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main"
-done >"$work/sources.list"
-cat >"$work/apt.conf" <<END
-Dir::Cache "$work";
-Dir::State { Lists "$work/lists"; status "$work/installed"; };
-Dir::Etc { SourceList "$work/sources.list"; SourceParts "$work/no-sources"; };
-APT { Install-Recommends "false"; Sandbox::User "$(id -un)"; };
-END
-
-echo "Unpacking Cyrus into $root (not installed)"
-apt-get -qq -c "$work/apt.conf" update
-apt-get -qq -c "$work/apt.conf" install --download-only "${packages[@]}"
-rm -rf "${root:?}"/{etc,usr,var,unpacked}
-mkdir -p "$root"
-find "$work/archives" -name '*.deb' -exec dpkg -x {} "$root" \;
-echo "$stamp" >"$root/unpacked"
+exec scripts/unpack-from-debian-13.sh "${CYRUS_ROOT:-$PWD/build/peers/cyrus-root}" \
+  cyrus-{common,imapd,caldav}/trixie-backports libsasl2-modules sasl2-bin
