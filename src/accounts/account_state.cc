@@ -29,7 +29,7 @@ constexpr StateRow kStateRows[] = {
     // ---- Access. It comes first, so that it ends even if a later handler takes long. ----
     {.name = "sessions", .lock = Handled(kEnded), .new_password = Handled(kEnded), .demotion = Handled(kEnded),
      .rename = Handled(kEnded), .removal = Handled(kEnded), .restore = kLost,
-     .note = "IMAP, POP3, SMTP and ManageSieve, including those that it has open as another user."},
+     .note = "IMAP, JMAP, POP3, SMTP and ManageSieve, including those that it has open as another user."},
     {.name = "console logins", .lock = Handled(kEnded), .new_password = kEnded, .removal = Handled(kEnded),
      .undelete = Handled(kEnded), .restore = kLost, .note = "Also those to the API. They have its current role."},
     {.name = "tokens created", .records = {"token-owners/"}, .lock = Handled(kEnded), .demotion = Handled(kEnded),
@@ -101,6 +101,8 @@ constexpr StateRow kStateRows[] = {
     {.name = "list of held mail", .records = {"held-mail/"}, .purge = Handled(kRemoved), .restore = kFollows,
      .note = "The entry by which `posthorn scheduled list` finds it."},
     {.name = "due work", .records = {"due/"}, .note = "The times of its scheduled and snoozed mail."},
+    {.name = "JMAP states", .records = {"jmap/states/"}, .restore = kLost,
+     .note = "A cache. Without it, JMAP clients read their identities, submissions and quotas again."},
     {.name = "identities", .records = {"jmap/identities/", "jmap/writes/"},
      .note = "Its names and signatures in JMAP clients."},
     {.name = "queued mail", .purge = kKept, .erasure = kKept, .restore = kKept,
