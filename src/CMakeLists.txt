@@ -73,7 +73,7 @@ posthorn_module(jmap/api DEPS posthorn_jmap_proto posthorn_mailboxes posthorn_au
 posthorn_module(jmap/mailbox DEPS posthorn_jmap_api)
 posthorn_module(jmap/email DEPS posthorn_jmap_api posthorn_jmap_mime)
 posthorn_module(jmap/query DEPS posthorn_jmap_email)
-posthorn_module(jmap/submission COLD DEPS posthorn_jmap_email posthorn_smtp_submission posthorn_sieve_account posthorn_history)
+posthorn_module(jmap/submission COLD DEPS posthorn_jmap_email posthorn_smtp_submission posthorn_accounts)
 posthorn_module(jmap/push COLD DEPS posthorn_jmap_api posthorn_acme OpenSSL::Crypto)
 posthorn_module(jmap/server DEPS posthorn_jmap_api)
 posthorn_module(campaign COLD DEPS posthorn_accounts posthorn_history)

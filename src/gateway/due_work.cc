@@ -64,8 +64,9 @@ bool DueWork::Leads(AccountId account) const {
   return world_.log->Leads(store::PartitionOf(account));
 }
 
-void DueWork::ReviewAll() {
+void DueWork::ReviewAll(std::string_view kind) {
   for (auto& [id, account] : accounts_) {
+    if (!account.kinds.contains(kind)) continue;
     account.review_at = {};
     NoteChange(id);
   }
@@ -188,6 +189,7 @@ Task<Result<DueWork::Wait>> DueWork::RunItem(AccountId account, store::AccountVa
   const auto handler = handlers_.find(name.substr(0, slash));
   // A newer program may have kinds of its own.
   if (slash == std::string_view::npos || handler == handlers_.end()) co_return Wait();
+  accounts_[account].kinds.insert(handler->first);
   const std::string key(name.substr(slash + 1));
   ASSIGN_OR_CO_RETURN(const auto due, store::DecodeValue<DueTime>(value));
   if (const auto left = due.record.TimeLeft(*world_.clock); left.count() > 0) {

@@ -81,14 +81,16 @@ class DueWork {
   async::Task<void> Stop();
 
   bool Leads(store::AccountId account) const;
-  void ReviewAll();
+  // In the accounts that have work of this kind.
+  void ReviewAll(std::string_view kind);
 
  private:
   struct Account {
     std::optional<base::SteadyTime> visit_at{};  // As in `visits_`.
     base::SteadyTime review_at{};
     std::uint64_t reviewed_revision = 0;
-    std::uint32_t failures = 0;  // Visits in a row.
+    std::uint32_t failures = 0;          // Visits in a row.
+    std::set<std::string_view> kinds{};  // Of the work that it has had. They are keys of `handlers_`.
     bool is_visited = false;
     bool has_changed = false;  // Since the visit began.
   };
