@@ -202,7 +202,7 @@ Task<Result<std::uint64_t>> Outbox::HoldAll(HoldReason reason) const {
   ASSIGN_OR_CO_RETURN(const std::vector<OutboxEntry> entries, co_await List());
   std::uint64_t held = 0;
   for (const OutboxEntry& entry : entries) {
-    if (entry.mail.is_final() || entry.mail.hold != HoldReason::kNone) continue;
+    if (!entry.mail.may_be_held()) continue;
     const Result<> changed = co_await Edit(entry.id, std::bind_front(&Outbox::HoldEntry, this, reason));
     if (IsNotFound(changed)) continue;
     CO_RETURN_IF_ERROR(changed);

@@ -106,6 +106,7 @@ struct SubmittedMail {
 
   bool is_waiting() const { return state == State::kPending || state == State::kHeld; }
   bool is_final() const { return state == State::kQueued || state == State::kCanceled; }
+  bool may_be_held() const { return !is_final() && hold == HoldReason::kNone; }
   // Nothing is left to do but to forget it.
   bool IsFinished() const;
   // A sentence without its full stop.

@@ -2,6 +2,7 @@
 
 #include "accounts/legal_hold.h"
 #include "admin/operations/node.h"
+#include "admin/queue/scheduled_commands.h"
 
 namespace admin {
 namespace {
@@ -70,6 +71,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
        {AddValueCommands, AddSharingCommands, AddUndeleteCommands, AddQueueCommands, AddScrubCommands, AddTraceCommand})
     add(&parts_, &table_);
   if (parts.http_addresses) AddQueuePageCommand(&parts_, &table_);
+  AddScheduledCommands(&parts_, &table_);
   if (parts.signing_keys != nullptr) AddDkimCommands(&parts_, &table_);
   if (parts.teacher != nullptr) AddLearnCommands(&parts_, &table_);
   if (parts.sieve_runner != nullptr) AddSieveCommands(&parts_, &table_);

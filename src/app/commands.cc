@@ -76,7 +76,7 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
         PolicySubcommand,     TokenSubcommand,       MigrateSubcommand,     QuarantineSubcommand,  AuditSubcommand,
         ForwardingSubcommand, OutOfOfficeSubcommand, SendAsSubcommand,      TeamSubcommand,        AclSubcommand,
         UndeleteSubcommand,   HoldSubcommand,        ComplianceSubcommand,  SieveSubcommand,       QueueSubcommand,
-        TraceSubcommand,      WithdrawSubcommand,    FilterSubcommand,      ClusterSubcommand}) {
+        ScheduledSubcommand,  TraceSubcommand,       WithdrawSubcommand,    FilterSubcommand,      ClusterSubcommand}) {
     AddSubcommand(&root, &invocation, make());
   }
   AddSendmail(&root, &invocation);

@@ -11,8 +11,10 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+#include <fmt/format.h>
 
 #include "accounts/aliases.h"
+#include "accounts/outbox.h"
 #include "admin/control/forwarded_commands.h"
 #include "admin/control/json_values.h"
 #include "admin/node_metrics.h"
@@ -97,17 +99,6 @@ bool IsBypassed(const Node::Parts* parts, const std::string& account) {
          std::ranges::count(expansion.destinations, account, &routing::Destination::account) == 0;
 }
 
-// On a worker: the tables may have a million entries.
-async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* parts, std::string account) {
-  ASSIGN_OR_CO_RETURN(std::vector<std::string> aliases,
-                      co_await parts->file_worker.Run(
-                          [book = parts->smtp_services.addresses, &account] { return book->AliasesOf(account); }));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> managed,
-                      co_await accounts::FindAliasesOf(parts->accounts->site(), account));
-  aliases.insert(aliases.end(), managed.begin(), managed.end());
-  co_return aliases;
-}
-
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
   if (co_await parts->join_gate->IsClosed()) {
@@ -123,6 +114,10 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
   for (std::string& text : parts->acme->Warnings()) warnings.push_back({"acme", std::move(text)});
   if (const auto failure = parts->search_index->Status().failure) {
     warnings.push_back({"search.index", "mail is not being indexed, so searches get slower: " + failure->message()});
+  }
+  if (const auto held = co_await accounts::ListAccountsWithHeldMail(parts->mail.get()); held && !held->empty()) {
+    warnings.push_back({"jmap", fmt::format("accounts whose scheduled mail is held: {}; see `posthorn scheduled list`",
+                                            held->size())});
   }
   std::vector<routing::Problem> found = parts->accounts->Warnings();
   std::ranges::move(co_await FindWarnings(parts), std::back_inserter(found));
@@ -185,6 +180,17 @@ void MakeBackupService(Node::Parts* parts) {
 }
 
 }  // namespace
+
+// On a worker: the tables may have a million entries.
+async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* parts, std::string account) {
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> aliases,
+                      co_await parts->file_worker.Run(
+                          [book = parts->smtp_services.addresses, &account] { return book->AliasesOf(account); }));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> managed,
+                      co_await accounts::FindAliasesOf(parts->accounts->site(), account));
+  aliases.insert(aliases.end(), managed.begin(), managed.end());
+  co_return aliases;
+}
 
 void RegisterReadings(Node::Parts* parts) {
   admin::NodeReadings readings;

@@ -95,6 +95,15 @@ Task<void> HoldSubmittedMail(const AccountParts* parts, GuidedStep* step, std::v
   if (held > 0 || !outcome) step->Report({"queue", std::move(with_mail), held}, outcome);
 }
 
+// A new password does not stop what the thief has scheduled.
+Task<void> HoldScheduledMail(GuidedStep* step) {
+  const std::string address = step->account().address;
+  const Result<json::object> held =
+      co_await step->Ask({"scheduled.hold", {{"address", address}, {"dry_run", step->is_dry_run()}}});
+  const std::uint64_t count = held ? CountIn(*held, "held") : 0;
+  if (count > 0 || !held) step->Report({"scheduled", {address}, count}, held ? Result<>() : base::Error(held.error()));
+}
+
 // Somebody who was logged in may have renewed the recovery codes, so they go even if all factors are old.
 Result<> ClearRecoveryCodes(std::optional<SecondFactor>& factor) {
   if (!factor) return {};
@@ -208,6 +217,7 @@ Answer Secure(const AccountParts* parts, const CommandTable* table, op::UserSecu
   // The thief may have set up more until that moment.
   ASSIGN_OR_CO_RETURN(const json::object now, co_await step.ReadOverviewAgain(&before));
   co_await step.EndAccess(&before, &now);
+  co_await HoldScheduledMail(&step);
   co_await HoldSubmittedMail(parts, &step, NamesIn(person, "former_addresses"));
   co_await StopThiefsForwarding(parts, &step, &now);
   if (!request.keep_sharing) co_await RevokeRightsGiven(&step, &now);

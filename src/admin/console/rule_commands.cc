@@ -12,6 +12,7 @@
 #include "admin/accounts/forwarding_commands.h"
 #include "admin/accounts/parts.h"
 #include "admin/console/rule_script.h"
+#include "admin/console/vacation_settings.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/forwarding.h"
 #include "admin/operations/mail.h"
@@ -139,12 +140,17 @@ Answer SetForwarding(const AccountParts* parts, op::ForwardingSet request) {
   co_return co_await ShowForwarding(parts, request);
 }
 
-Answer ShowVacation(const AccountParts* parts, op::OfAccount request) {
-  ASSIGN_OR_CO_RETURN(const json::object rules, co_await ShowRules(parts, request));
+json::object VacationIn(const sieve::ScriptListing& listing) {
+  const json::object rules = FindSavedRules(listing).settings;
   json::object vacation =
       rules.contains("vacation") ? rules.at("vacation").as_object() : json::object{{"enabled", false}};
   for (const char* const name : {"subject", "text", "first_day", "last_day", "zone"}) vacation.emplace(name, "");
-  co_return vacation;
+  return vacation;
+}
+
+Answer ShowVacation(const AccountParts* parts, op::OfAccount request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  co_return co_await ReadVacationSettings({parts->mail(), account.id});
 }
 
 Answer SetVacation(const AccountParts* parts, op::VacationSet request) {
@@ -152,6 +158,9 @@ Answer SetVacation(const AccountParts* parts, op::VacationSet request) {
   vacation["enabled"] = request.enabled.value_or(true);
   // A new absence does not inherit the days of the last one.
   if (request.text) vacation = {{"enabled", vacation["enabled"]}};
+  // An exact time would hide the new day.
+  if (request.given().members().contains("first_day")) vacation.erase("starts");
+  if (request.given().members().contains("last_day")) vacation.erase("ends");
   for (const auto& [name, value] : request.given().members()) {
     if (name != "enabled") vacation[name] = value;
   }
@@ -161,6 +170,20 @@ Answer SetVacation(const AccountParts* parts, op::VacationSet request) {
 }
 
 }  // namespace
+
+Answer ReadVacationSettings(sieve::AccountScripts scripts) {
+  ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
+  co_return VacationIn(listing);
+}
+
+async::Task<Result<>> ChangeVacationSettings(sieve::AccountScripts scripts,
+                                             std::function<Result<>(json::object*)> edit) {
+  co_return co_await scripts.Change([&edit](sieve::ScriptListing& listing) -> Result<> {
+    json::object vacation = VacationIn(listing);
+    RETURN_IF_ERROR(edit(&vacation));
+    return ApplyRuleChange({.given = {{"vacation", std::move(vacation)}}}, listing);
+  });
+}
 
 void AddRuleCommands(const AccountParts* parts, CommandTable* table) {
   table->Add<op::RulesShow>(ShowRules, parts);

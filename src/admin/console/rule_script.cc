@@ -1,11 +1,13 @@
 #include "admin/console/rule_script.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <map>
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -16,6 +18,8 @@
 #include "admin/control/json_values.h"
 #include "base/printable.h"
 #include "mail/ascii.h"
+#include "mail/composer.h"
+#include "mail/html.h"
 #include "oidc/jwt.h"
 #include "sieve/lexer.h"
 #include "store/names.h"
@@ -34,6 +38,7 @@ constexpr std::size_t kConditionsMax = 10;
 constexpr std::size_t kForwardTargetsMax = 4;  // Sieve's limit of redirects.
 constexpr std::size_t kRuleTextBytesMax = 500;
 constexpr std::size_t kVacationTextBytesMax = 8000;
+constexpr std::size_t kVacationHtmlBytesMax = 16'000;
 
 // Reads an object of the settings, and copies what it has read, so that nothing unchecked is stored or shown.
 class SettingsReader {
@@ -75,26 +80,78 @@ class SettingsReader {
   json::object read_;
 };
 
+class VacationTextOfHtml final : public mail::HtmlVisitor {
+ public:
+  explicit VacationTextOfHtml(std::string_view html) {
+    mail::HtmlReader reader(this);
+    reader.Add(html);
+    reader.Finish();
+  }
+  std::string text() const { return std::string(mail::Trim(text_)); }
+
+ private:
+  void OnStart(const mail::HtmlElement& element) override {
+    constexpr std::array<std::string_view, 5> kLineStarts{"br", "p", "div", "li", "tr"};
+    if (!text_.empty() && std::ranges::count(kLineStarts, element.name) > 0) text_ = text() + '\n';
+  }
+  void OnEnd(std::string_view /*name*/) override {}
+  void OnText(std::string_view text, bool is_visible) override {
+    if (text.starts_with(' ') && text_.ends_with('\n')) text.remove_prefix(1);
+    if (is_visible) text_ += text;
+  }
+
+  std::string text_;
+};
+
+// The last arguments of "vacation".
+std::string VacationReason(const std::string& text, const std::string& html) {
+  if (html.empty()) return StringLiteral(text);
+  constexpr mail::PartEncoding kEncoding = mail::PartEncoding::kQuotedPrintable;
+  const mail::BodyPart both{
+      .type = "multipart/alternative",
+      .parts = {{.content = text.empty() ? VacationTextOfHtml(html).text() : text, .encoding = kEncoding},
+                {.type = "text/html; charset=utf-8", .content = html, .encoding = kEncoding}}};
+  return ":mime " + StringLiteral(mail::ComposeMessage({}, both).substr(mail::ComposeHeader({}).size()));
+}
+
+// The tests for the start and the end of the absence.
+Result<std::vector<std::string>> VacationTests(SettingsReader* vacation, bool is_on) {
+  constexpr std::string_view kTimeForm = "9999-99-99T99:99:99Z";
+  ASSIGN_OR_RETURN(const std::string first, vacation->Digits("first_day", "9999-99-99"));
+  ASSIGN_OR_RETURN(const std::string last, vacation->Digits("last_day", "9999-99-99"));
+  ASSIGN_OR_RETURN(const std::string zone, vacation->Digits("zone", "+9999"));
+  ASSIGN_OR_RETURN(const std::string starts, vacation->Digits("starts", kTimeForm));
+  ASSIGN_OR_RETURN(const std::string ends, vacation->Digits("ends", kTimeForm));
+  if (is_on && ((!last.empty() && last < first) || (!ends.empty() && ends <= starts)))
+    return Error(Errc::kInvalid, "the last day of the out-of-office reply is before its first day");
+  std::vector<std::string> tests{"true"};
+  for (const auto& [relation, day, exact_relation, time] :
+       {std::tuple("ge", first, "ge", starts), std::tuple("le", last, "lt", ends)}) {
+    if (!time.empty()) {
+      tests.push_back(fmt::format(R"(currentdate :zone "+0000" :value "{}" "iso8601" "{}")", exact_relation, time));
+    } else if (!day.empty()) {
+      tests.push_back(fmt::format(R"(currentdate {}:value "{}" "date" "{}")",
+                                  zone.empty() ? "" : ":zone " + StringLiteral(zone) + ' ', relation, day));
+    }
+  }
+  return tests;
+}
+
 Result<std::string> VacationCommand(SettingsReader* vacation) {
   ASSIGN_OR_RETURN(const bool is_on, vacation->Flag("enabled"));
   ASSIGN_OR_RETURN(const std::string subject, vacation->Text("subject"));
   ASSIGN_OR_RETURN(const std::string text, vacation->Text("text", kVacationTextBytesMax, "\n\t"));
-  ASSIGN_OR_RETURN(const std::string first, vacation->Digits("first_day", "9999-99-99"));
-  ASSIGN_OR_RETURN(const std::string last, vacation->Digits("last_day", "9999-99-99"));
-  ASSIGN_OR_RETURN(const std::string zone, vacation->Digits("zone", "+9999"));
-  if (!is_on) return "";
-  if (text.empty()) return Error(Errc::kInvalid, "the out-of-office reply needs a text");
-  if (!last.empty() && last < first)
-    return Error(Errc::kInvalid, "the last day of the out-of-office reply is before its first day");
-  std::vector<std::string> tests{"true"};
-  for (const auto& [relation, day] : {std::pair("ge", first), std::pair("le", last)}) {
-    if (day.empty()) continue;
-    tests.push_back(fmt::format(R"(currentdate {}:value "{}" "date" "{}")",
-                                zone.empty() ? "" : ":zone " + StringLiteral(zone) + ' ', relation, day));
+  ASSIGN_OR_RETURN(const std::string html, vacation->Text("html", kVacationHtmlBytesMax, "\n\t"));
+  if (is_on && text.empty() && html.empty()) return Error(Errc::kInvalid, "the out-of-office reply needs a text");
+  ASSIGN_OR_RETURN(const std::vector<std::string> tests, VacationTests(vacation, is_on));
+  // Settings without them stay as older releases have stored them.
+  for (const std::string_view name : {"html", "starts", "ends"}) {
+    if (vacation->read().at(name) == "") vacation->read().stable_erase(name);
   }
+  if (!is_on) return "";
   return fmt::format("  # rule:[out of office]\r\n  if allof ({}) {{\r\n    vacation {}{};\r\n  }}\r\n",
                      fmt::join(tests, ", "), subject.empty() ? "" : ":subject " + StringLiteral(subject) + ' ',
-                     StringLiteral(text));
+                     VacationReason(text, html));
 }
 
 Result<std::string> ForwardCommands(SettingsReader* forward) {

@@ -290,9 +290,10 @@ struct AclRevokeGroup : OfGroupGrant {
 
 inline constexpr std::size_t kScriptNameBytesMax = 1000;
 inline constexpr Shape kVacationSettings{"VacationSettings", {{Optional(kBool), {"enabled"}},
-    {Optional(kText), {"subject", "text", "first_day", "last_day", "zone"}}}};
+    {Optional(kText), {"subject", "text", "first_day", "last_day", "zone", "html", "starts", "ends"}}}};
 inline constexpr Shape kVacation{"Vacation", {{kBool, {"enabled"}},
-    {kText, {"subject", "text", "first_day", "last_day", "zone"}}}};
+    {kText, {"subject", "text", "first_day", "last_day", "zone"}}, {Optional(kText), {"html"}},
+    {Optional(kText), {"starts", "ends"}, "Exact times, which take the place of the days"}}};
 inline constexpr Shape kForwardSettings{"ForwardSettings", {{Optional(kTexts), {"to"}}, {Optional(kBool), {"keep"}}}};
 inline constexpr Shape kForward{"Forward", {{kTexts, {"to"}}, {kBool, {"keep"}}}};
 inline constexpr Shape kCondition{"Condition", {{OneOf("from|to|subject|list|body"), {"field"}},

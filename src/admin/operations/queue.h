@@ -3,6 +3,7 @@
 
 #include "admin/operations/common.h"
 #include "admin/operations/filter_model.h"
+#include "admin/operations/scheduled.h"
 #include "console/day_rows.h"
 
 // clang-format off
@@ -193,6 +194,7 @@ inline constexpr Shape kTracedMail{"TracedMail", {
     {Optional(kVerdict), {"verdict"}}, {List(kTracedRecipient), {"recipients"}}, {List(kTracedEvent), {"events"}},
     {Optional(kBool), {"more_events"}}}};
 inline constexpr Shape kTrace{"Trace", {{List(kTracedMail), {"mails"}}, {kBool, {"more"}}, kNext,
+    {Optional(List(kScheduledMail)), {"scheduled"}, "Not in the queue yet; found by `id` or `address`"},
     {Optional(List(kInteger)), {"silent_nodes"}, "Nodes that did not answer"}}};
 
 struct TraceFind : Request {

@@ -27,6 +27,7 @@ Subcommand MigrateSubcommand();
 Subcommand OutOfOfficeSubcommand();
 Subcommand PolicySubcommand();
 Subcommand QuarantineSubcommand();
+Subcommand ScheduledSubcommand();
 Subcommand QueueSubcommand();
 Subcommand ReloadSubcommand();
 Subcommand RoleSubcommand();

@@ -53,6 +53,10 @@ class AccountReader {
   virtual base::Result<> ReadAhead(Messages /*messages*/, std::uint64_t /*bytes_max*/) { return {}; }
   // At least the first `bytes_max` bytes.
   virtual base::Result<std::string> Read(const Message& message, std::uint64_t bytes_max) = 0;
+  // The bytes of a mail that waits to be sent (accounts::SubmittedMail). Errors: also kNotFound.
+  virtual base::Result<std::string> ReadOutgoing(std::uint64_t /*blob*/) {
+    return base::Error(base::Errc::kNotFound, "this kind of backup does not have it");
+  }
 
   // A sentence for each loss in the account's metadata that was met so far; taken once.
   virtual std::vector<std::string> TakeDamage() = 0;

@@ -7,6 +7,7 @@
 
 #include "backup/message_reader.h"
 #include "salvage/account_settings.h"
+#include "store/blobs/blob_rows.h"
 #include "store/flags.h"
 #include "store/index/account_values.h"
 #include "store/withdrawn_folder.h"
@@ -223,6 +224,21 @@ Result<std::string> RunAccountReader::Read(const Message& message, std::uint64_t
   std::string bytes = message.prefix + *body->second;
   if (bytes_max == kWhole && bytes.size() != message.size_bytes) return damaged("it has the wrong size");
   return bytes;
+}
+
+Result<std::string> RunAccountReader::ReadOutgoing(std::uint64_t blob) {
+  const store::BlobName name{.account = store::NumberOf(account_.id), .use = store::BlobUse::kOutgoing, .id = blob};
+  const std::string key = store::BlobKey(store::PartitionOf(account_.id), name).text().substr(store::kKindOffset);
+  ASSIGN_OR_RETURN(const auto rows, partition_.FindOtherRows({key}));
+  store::BlobRow row;
+  if (rows.empty() || !row.DecodeFrom(rows.begin()->second))
+    return Error(Errc::kNotFound, "the backup lacks its content");
+  Message message;
+  message.partition = store::PartitionOf(account_.id);
+  message.mailbox_name = "the outbox";
+  message.size_bytes = row.size_bytes;
+  message.body = row.body;
+  return Read(message, kWhole);
 }
 
 }  // namespace backup

@@ -30,6 +30,7 @@ class RunAccountReader final : public AccountReader {
   base::Result<> Locate(Messages messages) override;
   base::Result<> ReadAhead(Messages messages, std::uint64_t bytes_max) override;
   base::Result<std::string> Read(const Message& message, std::uint64_t bytes_max) override;
+  base::Result<std::string> ReadOutgoing(std::uint64_t blob) override;
   std::vector<std::string> TakeDamage() override { return std::exchange(damage_, {}); }
 
  private:

@@ -9,6 +9,7 @@
 #include "jmap/email/email_set.h"
 #include "jmap/push/event_source.h"
 #include "jmap/push/subscription_methods.h"
+#include "jmap/push/subscriptions.h"
 #include "jmap/push/websocket_session.h"
 #include "jmap/server/core_methods.h"
 #include "node/accounts/account_service.h"
@@ -82,7 +83,8 @@ JmapService::JmapService(Node::Parts* parts)
               &parts->metrics.AddHistogram("posthorn_jmap_request_seconds", "Time to run the calls of a JMAP request.",
                                            {0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1, 5})),
       due_work_({parts->executor(), parts->world.clock, parts->log.get(), parts->store.get()}),
-      web_push_(WebPushWorldOf(parts, &api_, &due_work_, &has_web_push_)) {
+      web_push_(WebPushWorldOf(parts, &api_, &due_work_, &has_web_push_)),
+      sending_(parts, &api_, &due_work_) {
   jmap::AddCoreMethods(&api_);
   jmap::AddEmailReading(&api_);
   jmap::AddEmailWriting(&api_);
@@ -96,17 +98,19 @@ JmapService::JmapService(Node::Parts* parts)
 void JmapService::Set(const JmapSettings& settings) {
   api_.SetLimits({.upload_bytes_max = settings.upload_bytes_max});
   server_.Set(settings.server);
-  if (has_web_push_.exchange(settings.has_web_push) != settings.has_web_push) due_work_.ReviewAll();
+  if (has_web_push_.exchange(settings.has_web_push) != settings.has_web_push) due_work_.ReviewAll(jmap::kPushWork);
 }
 
 void JmapService::Start() {
   has_started_ = true;
   web_push_.Start();
+  sending_.Start();
   due_work_.Start();
 }
 
 async::Task<void> JmapService::Stop() {
   if (!has_started_) co_return;
+  co_await sending_.Stop();
   co_await due_work_.Stop();
   co_await web_push_.Stop();
 }

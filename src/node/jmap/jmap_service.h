@@ -10,6 +10,7 @@
 #include "jmap/server/server.h"
 #include "mailboxes/emails/email_cache.h"
 #include "node/config/config.h"
+#include "node/jmap/sending_service.h"
 #include "node/node.h"
 
 namespace node {
@@ -42,6 +43,7 @@ class JmapService {
   gateway::DueWork due_work_;
   std::atomic<bool> has_web_push_{false};
   jmap::WebPush web_push_;
+  SendingService sending_;
   bool has_started_ = false;
 };
 

@@ -11,6 +11,7 @@
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/login/login_state.h"
+#include "accounts/outbox.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/restores.h"
 #include "app/backup/account/damage_repair.h"
@@ -223,8 +224,14 @@ Result<> AccountRestore::RestoreBinding(const RestoredAccess& access) {
 }
 
 Result<> AccountRestore::RestoreValues(const RestoredAccess& access) {
-  for (const store::AccountValue& value : access.values()) {
-    if (IsRestoredValue(value.name)) RETURN_IF_ERROR(Tolerate("the value " + value.name, RestoreValue(value)));
+  // Due work may begin at once, so it comes after the state that it belongs to.
+  for (const bool is_due_work : {false, true}) {
+    for (const store::AccountValue& value : access.values()) {
+      if (!IsRestoredValue(value.name) || value.name.starts_with(store::kDuePrefix) != is_due_work) continue;
+      if (value.name.starts_with(accounts::SubmittedMail::kName))
+        RETURN_IF_ERROR(Tolerate("the scheduled mail " + value.name, RestoreScheduledMail(value)));
+      RETURN_IF_ERROR(Tolerate("the value " + value.name, RestoreValue(value)));
+    }
   }
   for (const std::string& name : saved().values.withheld) {
     RETURN_IF_ERROR(
@@ -232,6 +239,16 @@ Result<> AccountRestore::RestoreValues(const RestoredAccess& access) {
                  Error(Errc::kCorrupt,
                        "the backup's log is damaged, and a lost entry may have revoked this secret; set it again")));
   }
+  return {};
+}
+
+Result<> AccountRestore::RestoreScheduledMail(const store::AccountValue& value) {
+  ASSIGN_OR_RETURN(const auto decoded, store::DecodeValue<accounts::SubmittedMail>(value));
+  if (decoded.record.is_final()) return {};
+  const accounts::OutboxEntry entry{.id = value.name.substr(accounts::SubmittedMail::kName.size())};
+  ASSIGN_OR_RETURN(const std::string bytes, source_->reader().ReadOutgoing(entry.number()));
+  RETURN_IF_ERROR(node_->CallWithBody("scheduled.restore", {{"address", address()}, {"id", entry.id}}, {bytes}));
+  tell_(fmt::format("the scheduled mail {} is held; see `posthorn scheduled list`", entry.id));
   return {};
 }
 

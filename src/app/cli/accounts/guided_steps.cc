@@ -35,6 +35,7 @@ constexpr auto kActionTexts = std::to_array<std::pair<std::string_view, std::str
     {"created_tokens", "revoke the tokens that it has created: {0}"},
     {"role", "take the role {0} away"},
     {"queue", "put its mail in the queue on hold: {1}; see `posthorn queue list --account {0}`"},
+    {"scheduled", "hold its scheduled mail: {1}; see `posthorn scheduled list {0}`"},
     {"second_factors", "remove the second factors that were added lately: {0}"},
     {"recovery_codes", "revoke the recovery codes"},
     {"recovery_address", "remove the recovery address and the open password links: {0}"},

@@ -42,6 +42,15 @@ std::optional<base::WallTime> ReadTime(const std::string& text, const char* form
   return base::WallTime(std::chrono::seconds(seconds));
 }
 
+std::string ScheduledMailText(const json::object& mail) {
+  const std::string reason = TextOf(mail, "reason");
+  return fmt::format(
+      "{}  from <{}>\n  Subject: {}\n  {}  submitted with JMAP by {}, due at {}\n  now: {}, and not in the queue yet{}\n",
+      TextOf(mail, "id"), Printable(TextOf(mail, "sender")), Printable(TextOf(mail, "subject")),
+      TimeCell(mail, "created"), Printable(TextOf(mail, "account")), TimeCell(mail, "send_at"), TextOf(mail, "state"),
+      reason.empty() ? "" : ": " + Printable(reason));
+}
+
 void PrintTraces(const CommandCall& call, const json::object& answer) {
   const Invocation& invocation = call.invocation;
   std::size_t count = 0;
@@ -50,6 +59,9 @@ void PrintTraces(const CommandCall& call, const json::object& answer) {
     if (!call.PrintsJson(mail)) invocation.Print((count > 1 ? "\n" : "") + TracedMailText(mail));
   }
   std::ostream& notes = invocation.is_json() ? *invocation.terminal().err : invocation.out();
+  for (const json::object& mail : RowsOf(answer, "scheduled")) {
+    notes << (++count > 1 ? "\n" : "") << ScheduledMailText(mail);
+  }
   if (count == 0 && !invocation.is_json()) {
     notes << "the history has no such mail: it may be older than history.keep_days, or was never accepted\n"
              "refused mail is in the log of the node that refused it, by envelope sender and recipient:\n"
@@ -57,7 +69,7 @@ void PrintTraces(const CommandCall& call, const json::object& answer) {
   }
   if (FlagOf(answer, "more")) {
     notes << fmt::format("\nthese are the newest {}, and there are more: give --limit, --until or narrower criteria\n",
-                         count);
+                         RowsOf(answer, "mails").size());
   }
   if (const json::value* const silent = answer.if_contains("silent_nodes")) {
     notes << fmt::format("\nthe nodes {} did not answer, so their part of the history is missing\n",

@@ -1,0 +1,115 @@
+#include "node/jmap/sending_service.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "accounts/notices.h"
+#include "admin/accounts/forwarding.h"
+#include "admin/console/vacation_settings.h"
+#include "async/deadline.h"
+#include "async/hop.h"
+#include "gateway/send_as.h"
+#include "jmap/submission/submission_methods.h"
+#include "jmap/submission/vacation.h"
+#include "node/accounts/account_service.h"
+#include "node/node_parts.h"
+#include "node/operator_services.h"
+
+namespace node {
+namespace {
+
+using async::Task;
+using base::Result;
+
+constexpr std::chrono::seconds kSiteChangesReviewedEvery{2};
+constexpr std::size_t kOtherAddressesMax = 100;
+
+Task<Result<>> ChangeVacationAs(Node::Parts* parts, const jmap::Login* login, jmap::VacationSettings::Edit edit) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->mail->FindAccount(login->user.account));
+  admin::Caller caller{.actor = account.address, .client_ip = login->peer.ip};
+  co_return co_await admin::ChangeVacationSettings(parts->account_forwarding->ScriptsOf(account, std::move(caller)),
+                                                   std::move(edit));
+}
+
+// On a worker, since it goes through the whole table.
+std::vector<store::AccountId> OwnersWhoLetSend(const store::SiteTable* table, store::AccountId user) {
+  std::vector<store::AccountId> owners;
+  if (!table->MayHave(gateway::SendAsRight::kName)) return owners;
+  table->ForEach(gateway::SendAsRight::kName, [&](std::string_view /*key*/, std::string_view bytes) {
+    const auto right = base::DecodeRecord<gateway::SendAsRight>(bytes);
+    if (right && right->record.user == user) owners.push_back(right->record.owner);
+  });
+  std::ranges::sort(owners);
+  owners.resize(std::min(owners.size(), kOtherAddressesMax));
+  return owners;
+}
+
+}  // namespace
+
+SendingService::SendingService(Node::Parts* parts, jmap::Api* api, gateway::DueWork* due_work)
+    : parts_(parts), due_work_(due_work), world_(MakeWorld()), tasks_(parts->executor(), "scheduled mail") {
+  sender_.AddTo(due_work);
+  jmap::AddSubmissionMethods(api, &world_);
+  const auto read = [parts](store::AccountId account) {
+    return admin::ReadVacationSettings({parts->mail.get(), account});
+  };
+  jmap::AddVacationMethods(api, {.read = read, .change = std::bind_front(ChangeVacationAs, parts)});
+}
+
+jmap::SendingWorld SendingService::MakeWorld() {
+  Node::Parts* const parts = parts_;
+  jmap::SendingWorld world;
+  world.mail = parts->mail.get();
+  world.clock = parts->world.clock;
+  world.submission = [parts] {
+    const SessionWorld& here = parts->session_threads.Here();
+    return smtp::SubmissionContext{&here.submission_settings, &here.smtp_services, {}, {}};
+  };
+  world.other_addresses = [this](store::Account account) {
+    return async::RunOn(parts_->executor(),
+                        [this, account = std::move(account)] { return FindOtherAddresses(account); });
+  };
+  world.session_thread = [parts] {
+    const std::vector<async::Executor> threads = parts->session_threads.executors();
+    return threads.empty() ? parts->executor() : threads[parts->random.Next() % threads.size()];
+  };
+  world.notify = std::bind_front(&accounts::Notices::PutOnce, parts->accounts->site()->notices);
+  world.trace = [parts](const std::string& id) {
+    return parts->commands->table()->Run("trace.find", {{"id", id}}, {});
+  };
+  world.on_accepted = [parts](std::string_view account, const std::vector<smtp::Accepted>& recipients) {
+    if (const auto& tell = parts->session_threads.Here().smtp_services.on_accepted) tell(account, recipients);
+  };
+  return world;
+}
+
+Task<Result<std::vector<std::string>>> SendingService::FindOtherAddresses(store::Account account) {
+  const store::SiteTable* const table = &parts_->mail->site_table();
+  ASSIGN_OR_CO_RETURN(const std::uint64_t revision, co_await parts_->mail->AwaitSiteRevision());
+  const auto book = parts_->smtp_services.addresses;
+  const OtherAddresses* const known = other_addresses_.Find(account.address);
+  if (known != nullptr && known->site_revision == revision && known->book.lock() == book) co_return known->addresses;
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> addresses, co_await FindAliasesOf(parts_, account.address));
+  ASSIGN_OR_CO_RETURN(const std::vector<store::AccountId> owners,
+                      co_await parts_->file_worker.Run(std::bind_front(OwnersWhoLetSend, table, account.id)));
+  addresses.resize(std::min(addresses.size(), kOtherAddressesMax));
+  for (const store::AccountId id : owners) {
+    Result<store::Account> owner = co_await parts_->mail->FindAccount(id);
+    if (accounts::IsNotFound(owner)) continue;
+    CO_RETURN_IF_ERROR(owner);
+    addresses.push_back(std::move(owner->address));
+  }
+  other_addresses_.Touch(account.address) = {.site_revision = revision, .book = book, .addresses = addresses};
+  co_return addresses;
+}
+
+// A lost alias or send-as right then shows long before the mail is due.
+Task<void> SendingService::ReviewAfterSiteChanges() {
+  for (std::uint64_t reviewed = parts_->mail->site_table().revision();;) {
+    co_await async::Sleep(kSiteChangesReviewedEvery);
+    const std::uint64_t revision = parts_->mail->site_table().revision();
+    if (std::exchange(reviewed, revision) != revision) due_work_->ReviewAll(accounts::Outbox::kSendWork);
+  }
+}
+
+}  // namespace node
