@@ -7,6 +7,7 @@
 #include "jmap/email/blob_transfer.h"
 #include "jmap/email/email_get.h"
 #include "jmap/email/email_set.h"
+#include "jmap/mailbox/mailbox_methods.h"
 #include "jmap/push/event_source.h"
 #include "jmap/push/subscription_methods.h"
 #include "jmap/push/subscriptions.h"
@@ -86,6 +87,7 @@ JmapService::JmapService(Node::Parts* parts)
       web_push_(WebPushWorldOf(parts, &api_, &due_work_, &has_web_push_)),
       sending_(parts, &api_, &due_work_) {
   jmap::AddCoreMethods(&api_);
+  jmap::AddMailboxMethods(&api_);
   jmap::AddEmailReading(&api_);
   jmap::AddEmailWriting(&api_);
   jmap::AddBlobTransfer(&api_);
