@@ -105,6 +105,8 @@ constexpr StateRow kStateRows[] = {
      .note = "A cache. Without it, JMAP clients read their identities, submissions and quotas again."},
     {.name = "identities", .records = {"jmap/identities/", "jmap/writes/"},
      .note = "Its names and signatures in JMAP clients."},
+    {.name = "snoozes", .records = {"snooze/"}, .note = "A snoozed Email also returns while the account is locked."},
+    {.name = "uploads", .restore = kLost, .note = "Those of JMAP clients, which expire after a day."},
     {.name = "queued mail", .purge = kKept, .erasure = kKept, .restore = kKept,
      .note = "What it has sent is still delivered. Mail for a removed account bounces."},
     {.name = "quarantine", .rename = kFollows, .removal = kSuspended, .undelete = kRestored, .purge = kKept,

@@ -13,6 +13,7 @@
 #include "jmap/push/subscriptions.h"
 #include "jmap/push/websocket_session.h"
 #include "jmap/server/core_methods.h"
+#include "mailboxes/emails/snoozes.h"
 #include "node/accounts/account_service.h"
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
@@ -90,6 +91,7 @@ JmapService::JmapService(Node::Parts* parts)
   jmap::AddMailboxMethods(&api_);
   jmap::AddEmailReading(&api_);
   jmap::AddEmailWriting(&api_);
+  mailboxes::Snoozes::ReturnWhenDue(&due_work_, {parts->mail.get(), &emails_, parts->world.clock});
   jmap::AddBlobTransfer(&api_);
   jmap::AddQuotaMethods(&api_);
   jmap::AddEventSource(&api_);
