@@ -17,7 +17,6 @@ namespace jmap {
 // Of a whole filter. Each text condition may read all messages.
 inline constexpr std::size_t kTextConditionsMax = 16;
 inline constexpr std::size_t kSearchTermsMax = 32;
-inline constexpr std::size_t kSearchTextBytesMax = 512;  // Of one condition.
 
 // Which members count is said beside the kind.
 struct FilterNode {

@@ -1,11 +1,14 @@
 // The words and phrases of a text condition (RFC 8621 §4.4.1). A pure function.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace jmap {
+
+inline constexpr std::size_t kSearchTextBytesMax = 512;
 
 struct SearchTerm {
   std::string text;        // Folded (mail::FoldForSearch), and not empty.
