@@ -12,6 +12,7 @@
 #include "jmap/push/subscription_methods.h"
 #include "jmap/push/subscriptions.h"
 #include "jmap/push/websocket_session.h"
+#include "jmap/query/email_query.h"
 #include "jmap/server/core_methods.h"
 #include "mailboxes/emails/snoozes.h"
 #include "node/accounts/account_service.h"
@@ -91,6 +92,7 @@ JmapService::JmapService(Node::Parts* parts)
   jmap::AddMailboxMethods(&api_);
   jmap::AddEmailReading(&api_);
   jmap::AddEmailWriting(&api_);
+  jmap::AddEmailQueries(&api_, {.keys = &parts->sort_keys, .workers = &parts->sort_workers});
   mailboxes::Snoozes::ReturnWhenDue(&due_work_, {parts->mail.get(), &emails_, parts->world.clock});
   jmap::AddBlobTransfer(&api_);
   jmap::AddQuotaMethods(&api_);
