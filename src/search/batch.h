@@ -24,7 +24,10 @@ class Batch {
     std::vector<Term> terms;
   };
 
-  Batch() = default;
+  // With kShown, a message has the term of a word only if ShownText::text has that word.
+  enum class Text : std::uint8_t { kAll, kShown };
+
+  explicit Batch(Text text = Text::kAll) : text_(text) {}
   Batch(const Batch&) = delete;
   Batch& operator=(const Batch&) = delete;
 
@@ -47,9 +50,13 @@ class Batch {
   static constexpr std::size_t kMessagesMax = 20'000;
   static constexpr std::size_t kBytesMax = 64u << 20;
 
+  void AddShown(std::string_view message);
+  void AddWords(std::string_view text);
   void AddWord(std::string_view word);
+  void AddTrigrams(std::string_view word);
   void AddTerm(Term term);
 
+  Text text_;
   std::vector<Message> messages_;
   std::size_t size_bytes_ = 0;
   std::size_t term_count_ = 0;

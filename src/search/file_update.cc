@@ -32,7 +32,7 @@ async::Task<Result<std::uint32_t>> FileUpdate::Check() {
 
 async::Task<Result<std::uint32_t>> FileUpdate::IndexBatch() {
   if (catalog_->Find(scope_) == nullptr) CO_RETURN_IF_ERROR(co_await catalog_->Create(scope_));
-  auto batch = std::make_unique<Batch>();
+  auto batch = std::make_unique<Batch>(account() != nullptr ? Batch::Text::kShown : Batch::Text::kAll);
   ASSIGN_OR_CO_RETURN(const std::vector<BatchPart> parts, co_await Fill(batch.get()));
   if (parts.empty()) co_return co_await Check();
   CO_RETURN_IF_ERROR(co_await catalog_->Write(scope_, [&](IndexFile* file) {

@@ -72,19 +72,28 @@ Coverage CoverageIn(const SqlRow& row) {
           .messages = static_cast<std::uint32_t>(row.Number(5))};
 }
 
-// Adds the UIDs of the messages with these numbers to the candidates of their mailboxes for one text.
-base::Result<> AddPlaces(Database* database, std::span<const std::uint32_t> numbers, std::size_t text,
+// Turns the numbers that were found for one text into the UIDs of their mailboxes.
+base::Result<> AddPlaces(Database* database, const IndexFile::Found& found, std::size_t text,
                          std::vector<store::MailboxCandidates>* mailboxes) {
-  for (store::MailboxCandidates& mailbox : *mailboxes) mailbox.candidates.uids[text].emplace();
+  const UidsOrAll& numbers = found.uids[text];
+  if (!numbers.has_value()) return {};
+  const std::size_t certain = found.uids.size() + text;
+  for (store::MailboxCandidates& mailbox : *mailboxes) {
+    mailbox.candidates.uids[text].emplace();
+    mailbox.candidates.uids[certain].emplace();
+  }
   const std::function<bool(const SqlRow&)> add = [&](const SqlRow& row) {
-    const store::MailboxId id(static_cast<std::uint64_t>(row.Number(0)));
+    const store::MailboxId id(static_cast<std::uint64_t>(row.Number(1)));
     const auto mailbox = std::ranges::lower_bound(*mailboxes, id, {}, &store::MailboxCandidates::mailbox);
-    if (mailbox != mailboxes->end() && mailbox->mailbox == id)
-      mailbox->candidates.uids[text]->push_back(static_cast<std::uint32_t>(row.Number(1)));
+    if (mailbox == mailboxes->end() || mailbox->mailbox != id) return false;
+    const auto uid = static_cast<std::uint32_t>(row.Number(2));
+    mailbox->candidates.uids[text]->push_back(uid);
+    if (std::ranges::binary_search(found.certain[text], row.Number(0)))
+      mailbox->candidates.uids[certain]->push_back(uid);
     return false;
   };
-  for (const std::uint32_t number : numbers)
-    RETURN_IF_ERROR(database->Run("SELECT mailbox, uid FROM places WHERE number = ?", {number}, add));
+  for (const std::uint32_t number : *numbers)
+    RETURN_IF_ERROR(database->Run("SELECT * FROM places WHERE number = ?", {number}, add));
   return {};
 }
 
@@ -127,14 +136,18 @@ base::Result<IndexFile::Found> IndexFile::Find(std::span<const std::string> text
 }
 
 base::Result<IndexFile::Found> IndexFile::LookUpTexts(std::span<const std::string> texts) {
-  Found found{.coverage = {}, .uids = std::vector<UidsOrAll>(texts.size())};
+  Found found{.coverage = {},
+              .uids = std::vector<UidsOrAll>(texts.size()),
+              .certain = std::vector<std::vector<std::uint32_t>>(texts.size())};
   ASSIGN_OR_RETURN(found.coverage, ReadCoverage());
   // Listing most of a mailbox takes longer than it saves.
   const auto uids_max =
       std::clamp<std::size_t>(found.coverage.messages - found.coverage.messages / 4, 1000, kCandidatesMax);
   std::size_t candidates = 0;
   for (std::size_t i = 0; i < texts.size() && i < kTextsLookedUpMax && candidates < kCandidatesMax; ++i) {
-    ASSIGN_OR_RETURN(found.uids[i], LookUp(&database_, texts[i], uids_max));
+    ASSIGN_OR_RETURN(LookedUp one, LookUp(&database_, texts[i], uids_max));
+    found.uids[i] = std::move(one.candidates);
+    found.certain[i] = std::move(one.certain);
     if (found.uids[i].has_value()) candidates += found.uids[i]->size();
   }
   return found;
@@ -177,11 +190,10 @@ base::Result<std::vector<store::MailboxCandidates>> IndexFile::FindInMailboxes(s
   std::vector<store::MailboxCandidates> mailboxes;
   for (const auto& [mailbox, coverage] : coverages) {
     mailboxes.push_back(
-        {mailbox, {.indexed_below = coverage.last_uid + 1, .uids = std::vector<UidsOrAll>(texts.size())}});
+        {mailbox, {.indexed_below = coverage.last_uid + 1, .uids = std::vector<UidsOrAll>(2 * texts.size())}});
   }
-  for (std::size_t text = 0; text < texts.size(); ++text) {
-    if (const UidsOrAll& numbers = found.uids[text]) RETURN_IF_ERROR(AddPlaces(&database_, *numbers, text, &mailboxes));
-  }
+  for (std::size_t text = 0; text < texts.size(); ++text)
+    RETURN_IF_ERROR(AddPlaces(&database_, found, text, &mailboxes));
   RETURN_IF_ERROR(database_.Execute("COMMIT"));
   return mailboxes;
 }

@@ -55,7 +55,8 @@ class IndexFile {
 
   struct Found {
     Coverage coverage;
-    std::vector<UidsOrAll> uids;  // For each text.
+    std::vector<UidsOrAll> uids;                      // For each text.
+    std::vector<std::vector<std::uint32_t>> certain;  // Likewise: see LookedUp.
   };
   // Texts beyond the limits of one search are not looked up, so all messages are their candidates.
   base::Result<Found> Find(std::span<const std::string> texts);
@@ -68,6 +69,7 @@ class IndexFile {
 
   // ---- For the file of an account ----
   base::Result<MailboxCoverages> ReadMailboxes();
+  // Candidates::uids has two elements for each text: first the candidates of all, and then their certain ones.
   base::Result<std::vector<store::MailboxCandidates>> FindInMailboxes(std::span<const std::string> texts);
   base::Result<> AppendParts(const Batch& batch, std::span<const BatchPart> parts);
 

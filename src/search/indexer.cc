@@ -80,7 +80,8 @@ async::Task<Result<store::Candidates>> Indexer::Find(store::MailboxId mailbox,
 
 async::Task<Result<std::vector<store::MailboxCandidates>>> Indexer::FindInAccount(
     store::AccountId account, std::vector<mail::TextFilter::Text> texts) {
-  if (const std::optional<std::string> path = PathToSearch(account); path.has_value()) {
+  const std::optional<std::string> path = PathToSearch(account);
+  if (path.has_value() && std::ranges::none_of(texts, &mail::TextFilter::Text::in_header)) {
     const auto find = [&]() -> Result<std::vector<store::MailboxCandidates>> {
       ASSIGN_OR_RETURN(IndexFile file, IndexFile::Open(*path, catalog_.stop()));
       return file.FindInMailboxes(SoughtOf(texts));

@@ -75,7 +75,8 @@ class Indexer final : public store::TextIndex {
   // Never fails: without a usable file it says that nothing is indexed.
   async::Task<base::Result<store::Candidates>> Find(store::MailboxId mailbox,
                                                     std::vector<mail::TextFilter::Text> texts) override;
-  // The first call has the account's file made. Until that is ready, the files of its mailboxes answer.
+  // The first call has the account's file made, which answers as IndexFile::FindInMailboxes(). That has only the
+  // ShownText of each message. So for a text that is `in_header`, and until it is ready, the mailboxes' files answer.
   async::Task<base::Result<std::vector<store::MailboxCandidates>>> FindInAccount(
       store::AccountId account, std::vector<mail::TextFilter::Text> texts) override;
   void Changed(store::MailboxId mailbox) override;

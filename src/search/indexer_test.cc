@@ -229,6 +229,20 @@ TEST_F(AccountIndexTest, IsMadeOnlyAfterASearchOfTheAccount) {
   EXPECT_EQ(Search("bravo"), (Found{{inbox_, {1}}, {old_, {}}}));
 }
 
+TEST_F(AccountIndexTest, IsCertainOnlyOfAWordOfTheShownText) {
+  node_.Deliver(kOwner, "From: ann@example.test\r\nX-Other: charlie\r\n\r\nalpha bravo id4711\r\n");
+  StartWithFile();
+  const auto certain = [this](std::string text) {
+    return node_.Do(indexer().FindInAccount(account_, {{.text = std::move(text)}})).at(0).candidates.uids.at(1);
+  };
+  EXPECT_EQ(certain("LPH"), Uids({2, 3}));
+  EXPECT_EQ(certain("alpha bravo"), Uids());
+  EXPECT_EQ(certain("id4711"), Uids());
+  EXPECT_EQ(Search("id4711").at(inbox_), Uids({3}));
+  EXPECT_EQ(Search("charlie").at(inbox_), Uids());
+  EXPECT_TRUE(node_.Do(indexer().FindInAccount(account_, {{.text = "charlie", .in_header = true}})).empty());
+}
+
 TEST_F(AccountIndexTest, TheFilesOfMailboxesAnswerUntilItIsReady) {
   Deliver(std::string(1000, ' '));
   Start();

@@ -1,6 +1,7 @@
 #include "search/lookup.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 
@@ -45,24 +46,33 @@ base::Result<UidsOrAll> MatchAny(Database* database, const std::vector<std::stri
   return uids;
 }
 
-base::Result<UidsOrAll> LookUpWord(Database* database, const Word& word, std::size_t uids_max) {
+base::Result<LookedUp> LookUpWord(Database* database, const Word& word, std::size_t uids_max) {
   ASSIGN_OR_RETURN(auto terms, FindInVocabulary(database, word, kContainingWordsMax));
-  if (!terms.has_value()) return UidsOrAll();
-  terms->push_back(kUnknownText);
-  std::vector<std::string> queries = TrigramQueries(word);
+  if (!terms.has_value()) return LookedUp();
+  std::vector<std::string> queries;
   for (const Term term : *terms) AppendTerm(term, &queries.emplace_back());
-  return MatchAny(database, queries, uids_max);
+  ASSIGN_OR_RETURN(UidsOrAll certain, MatchAny(database, queries, uids_max));
+  if (!certain.has_value()) return LookedUp();
+  queries = TrigramQueries(word);
+  AppendTerm(kUnknownText, &queries.emplace_back());
+  ASSIGN_OR_RETURN(const UidsOrAll possible, MatchAny(database, queries, uids_max - certain->size()));
+  if (!possible.has_value()) return LookedUp();
+  std::vector<std::uint32_t> candidates;
+  std::ranges::set_union(*certain, *possible, std::back_inserter(candidates));
+  return LookedUp{.candidates = std::move(candidates), .certain = *std::move(certain)};
 }
 
 }  // namespace
 
-base::Result<UidsOrAll> LookUp(Database* database, std::string_view text, std::size_t uids_max) {
+base::Result<LookedUp> LookUp(Database* database, std::string_view text, std::size_t uids_max) {
   const std::string folded = mail::FoldForSearch(text);
   // The scan compares bytes, so it would find a piece of a character too.
-  if (!mail::IsValidUtf8(folded)) return UidsOrAll();
+  if (!mail::IsValidUtf8(folded)) return LookedUp();
   UidsOrAll candidates;
   for (const Word& word : WordsToLookUp(folded)) {
-    ASSIGN_OR_RETURN(UidsOrAll uids, LookUpWord(database, word, uids_max));
+    ASSIGN_OR_RETURN(LookedUp found, LookUpWord(database, word, uids_max));
+    if (word.text == folded) return found;
+    UidsOrAll& uids = found.candidates;
     if (!uids.has_value()) continue;
     if (candidates.has_value()) {
       std::erase_if(*uids, [&](std::uint32_t uid) { return !std::ranges::binary_search(*candidates, uid); });
@@ -70,7 +80,7 @@ base::Result<UidsOrAll> LookUp(Database* database, std::string_view text, std::s
     candidates = std::move(uids);
     if (candidates->size() <= kFewCandidates) break;
   }
-  return candidates;
+  return LookedUp{.candidates = std::move(candidates)};
 }
 
 }  // namespace search

@@ -15,8 +15,13 @@ namespace search {
 // Ascending UIDs. Nothing stands for all messages: the text is too short or too common for the index to help.
 using UidsOrAll = std::optional<std::vector<std::uint32_t>>;
 
-// Every indexed message that contains `text` in any case is among them. A word that more than about `uids_max` messages
-// have is not used. Errors: those of Database.
-base::Result<UidsOrAll> LookUp(Database* database, std::string_view text, std::size_t uids_max);
+struct LookedUp {
+  UidsOrAll candidates{};  // Every indexed message that contains the text in any case is among them.
+  // Those of them that contain it for certain, because it lies within one of their words.
+  std::vector<std::uint32_t> certain{};
+};
+
+// A word that more than about `uids_max` messages have is not used. Errors: those of Database.
+base::Result<LookedUp> LookUp(Database* database, std::string_view text, std::size_t uids_max);
 
 }  // namespace search

@@ -14,7 +14,7 @@
 namespace search {
 namespace {
 
-mail::MimePart StructureOf(std::string_view message) {
+mail::MimePart ScanAsSearchDoes(std::string_view message) {
   if (message.size() <= kWholeMessageBytesMax) return mail::ScanMime(message);
   mail::StructureScanner scanner;
   scanner.Add(message);
@@ -24,19 +24,35 @@ mail::MimePart StructureOf(std::string_view message) {
   return scanner.Take();
 }
 
-void AppendAddressFields(std::string_view header, std::string* text) {
+// Nothing: the header is longer than the MIME parser's limit. Header keys would see fields that the structure lacks.
+std::optional<mail::MimePart> StructureOf(std::string_view message) {
+  mail::MimePart root = ScanAsSearchDoes(message);
+  if (root.header.size != mail::HeaderSize(message)) return std::nullopt;
+  return root;
+}
+
+bool IsAddressField(std::string_view name) {
   constexpr std::array<std::string_view, 4> kNames = {"from", "to", "cc", "bcc"};
+  return std::ranges::any_of(kNames, [name](std::string_view one) { return mail::EqualsIgnoreCase(name, one); });
+}
+
+void AppendAddressFields(std::string_view header, std::string* text) {
   mail::HeaderReader fields(header);
   while (const auto field = fields.Next()) {
-    const auto is_name = [&field](std::string_view name) { return mail::EqualsIgnoreCase(field->name, name); };
-    if (std::ranges::any_of(kNames, is_name)) text->append(mail::FoldForSearch(DecodeAddressText(field->body))) += '\n';
+    if (IsAddressField(field->name)) text->append(mail::FoldForSearch(DecodeAddressText(field->body))) += '\n';
   }
 }
+
+void AppendContent(std::string_view message, const mail::MimePart& part, std::string* text);
 
 void AppendPart(std::string_view message, const mail::MimePart& part, std::string* text) {
   if (text->size() > kMessageTextBytesMax) return;
   mail::HeaderReader fields(message.substr(part.header.offset, part.header.size));
   while (const auto field = fields.Next()) text->append(mail::FoldForSearch(mail::DecodeFieldText(*field))) += '\n';
+  AppendContent(message, part, text);
+}
+
+void AppendContent(std::string_view message, const mail::MimePart& part, std::string* text) {
   for (const mail::MimePart& child : part.children) AppendPart(message, child, text);
   if (!mail::HasSearchText(part)) return;
   const std::string_view body = message.substr(part.body.offset, part.body.size);
@@ -50,14 +66,32 @@ void AppendPart(std::string_view message, const mail::MimePart& part, std::strin
 }  // namespace
 
 std::optional<std::string> FoldedTextOf(std::string_view message) {
-  const mail::MimePart root = StructureOf(message);
-  // The header is longer than the MIME parser's limit. Header keys would see fields that the structure lacks.
-  if (root.header.size != mail::HeaderSize(message)) return std::nullopt;
+  const std::optional<mail::MimePart> root = StructureOf(message);
+  if (!root.has_value()) return std::nullopt;
   std::string text;
-  AppendAddressFields(message.substr(0, root.header.size), &text);
-  AppendPart(message, root, &text);
+  AppendAddressFields(message.substr(0, root->header.size), &text);
+  AppendPart(message, *root, &text);
   if (text.size() > kMessageTextBytesMax) return std::nullopt;
   return text;
+}
+
+bool IsShownField(std::string_view name) {
+  return IsAddressField(name) || mail::EqualsIgnoreCase(name, "subject");
+}
+
+std::optional<ShownText> ShownTextOf(std::string_view message) {
+  const std::optional<mail::MimePart> root = StructureOf(message);
+  if (!root.has_value()) return std::nullopt;
+  const std::string_view header = message.substr(0, root->header.size);
+  ShownText shown;
+  AppendAddressFields(header, &shown.addresses);
+  mail::HeaderReader fields(header);
+  while (const auto field = fields.Next()) {
+    if (IsShownField(field->name)) shown.text.append(mail::FoldForSearch(mail::DecodeHeaderText(field->body))) += '\n';
+  }
+  AppendContent(message, *root, &shown.text);
+  if (shown.text.size() > kMessageTextBytesMax) return std::nullopt;
+  return shown;
 }
 
 std::string DecodeAddressText(std::string_view field_body) {

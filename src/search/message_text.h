@@ -19,6 +19,16 @@ inline constexpr std::size_t kMessageTextBytesMax = 8u << 20;
 // than kMessageTextBytesMax. Pure.
 std::optional<std::string> FoldedTextOf(std::string_view message);
 
+// From, To, Cc, Bcc and Subject, in any case.
+bool IsShownField(std::string_view name);
+
+struct ShownText {
+  std::string text;       // What a TEXT key with imap::SearchKey::of_shown_fields looks into.
+  std::string addresses;  // What FROM, TO, CC and BCC look into. It rarely has a word that `text` lacks.
+};
+// As FoldedTextOf(), but without the other fields of the message's own header.
+std::optional<ShownText> ShownTextOf(std::string_view message);
+
 // What FROM, TO, CC and BCC look into: "Ann <ann@x.test>, team: <bob@x.test>, ;". That is the field as the ENVELOPE
 // shows it (RFC 3501 §6.4.4), so that neither a comment nor a space within an address hides the address.
 std::string DecodeAddressText(std::string_view field_body);

@@ -19,7 +19,8 @@ TEST(MarkSubject, EscapesTheTextAndMarksWhatASearchFinds) {
       {"a<b", "<", "a<mark>&lt;</mark>b"},
       {"a & b", "amp mark", std::nullopt},
       {"abcd", "abc bcd", "<mark>abcd</mark>"},
-      {"Gro\u00dfe Stra\u00dfe, Cafe\u0301!", "STRASSE caf\u00e9", "Gro\u00dfe <mark>Stra\u00dfe</mark>, <mark>Cafe\u0301</mark>!"},
+      {"Gro\u00dfe Stra\u00dfe, Cafe\u0301!", "STRASSE caf\u00e9",
+       "Gro\u00dfe <mark>Stra\u00dfe</mark>, <mark>Cafe\u0301</mark>!"},
       {"\u6771\u4eac\u90fd", "\u4eac", "\u6771<mark>\u4eac</mark>\u90fd"},
   };
   for (const auto& row : rows) EXPECT_EQ(MarkSubject(row.subject, SearchTermsOf(row.search)), row.html) << row.search;
@@ -35,7 +36,8 @@ TEST(MarkPreview, ShowsTheSectionAroundTheFirstMatchOnOneLine) {
 }
 
 TEST(MarkPreview, IsShortWellFormedAndHasAMarkForAnyText) {
-  constexpr std::string_view kPieces[] = {"a", "B", " ", "\n", "&", "<", ">", "\u00e9", "\u6771", "\U0001f600", "word "};
+  constexpr std::string_view kPieces[] = {"a", "B",      " ",      "\n",         "&",    "<",
+                                          ">", "\u00e9", "\u6771", "\U0001f600", "word "};
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     base::Random random(seed);
     std::string text;

@@ -6,11 +6,31 @@
 #include "mailboxes/read/email_messages.h"
 #include "mailboxes/search/folder_search.h"
 #include "mailboxes/search/search_candidates.h"
+#include "search/message_text.h"
 
 namespace mailboxes {
 namespace {
 
 using base::Result;
+
+bool LooksIntoOtherFields(const imap::SearchKey& key) {
+  if (key.kind == imap::SearchKey::Kind::kHeader) return !search::IsShownField(key.field);
+  return key.kind == imap::SearchKey::Kind::kText && !key.of_shown_fields;
+}
+
+// The index of an account knows neither where in that text a word stands, nor whether it was found as a whole.
+bool LooksIntoAllShownText(const imap::SearchKey& key) {
+  return key.kind == imap::SearchKey::Kind::kText && key.of_shown_fields && !key.is_whole_words;
+}
+
+// The messages that have all texts for certain. See search::IndexFile::FindInMailboxes().
+std::vector<std::uint32_t> TakeCertainUids(std::size_t text_count, store::Candidates* candidates) {
+  if (text_count == 0 || candidates->uids.size() != 2 * text_count) return {};
+  std::vector<std::uint32_t> certain = std::move(candidates->uids.back()).value_or(std::vector<std::uint32_t>());
+  for (const auto& uids : std::span(candidates->uids).subspan(text_count, text_count - 1))
+    std::erase_if(certain, [&uids](std::uint32_t uid) { return !uids || !std::ranges::binary_search(*uids, uid); });
+  return certain;
+}
 
 // A few searchers each take the next group, so that index, disk and processor all have work.
 struct GroupSearch {
@@ -53,10 +73,17 @@ async::Task<void> EmailSearch::AskIndex() {
   if (readable == view_->folders().end()) co_return;
   const Folder folder = view_->OpenFolder(*readable);
   SearchCandidates candidates(&key_, false);
-  std::vector<store::MailboxCandidates> found = co_await folder.FindCandidatesInAccount(candidates.texts());
+  std::vector<mail::TextFilter::Text> texts = candidates.texts();
+  const bool looks_into_other_fields = std::ranges::any_of(key_.children, LooksIntoOtherFields);
+  for (mail::TextFilter::Text& text : texts) text.in_header = looks_into_other_fields;
+  const bool is_of_shown_text = std::ranges::all_of(key_.children, LooksIntoAllShownText);
+  std::vector<store::MailboxCandidates> found = co_await folder.FindCandidatesInAccount(texts);
   for (store::MailboxCandidates& one : found) {
+    std::vector<std::uint32_t> certain;
+    if (is_of_shown_text) certain = TakeCertainUids(texts.size(), &one.candidates);
     candidates.Set(std::move(one.candidates));
-    if (auto uids = candidates.IndexedUids()) indexed_[one.mailbox] = {candidates.indexed_below(), *std::move(uids)};
+    if (auto uids = candidates.IndexedUids())
+      indexed_[one.mailbox] = {candidates.indexed_below(), *std::move(uids), std::move(certain)};
     if (turn_->IsOver()) co_await turn_->Pass();
   }
 }
@@ -85,6 +112,10 @@ async::Task<Result<std::vector<bool>>> EmailSearch::Match(std::span<const Email>
     FolderGroup wanted{.folder = group.folder};
     for (std::size_t i = 0; i < group.uids.size(); ++i) {
       if (group.uids[i] < indexed.below && !std::ranges::binary_search(indexed.uids, group.uids[i])) continue;
+      if (std::ranges::binary_search(indexed.certain, group.uids[i])) {
+        search.matches[group.positions[i]] = true;
+        continue;
+      }
       wanted.uids.push_back(group.uids[i]);
       wanted.positions.push_back(group.positions[i]);
     }

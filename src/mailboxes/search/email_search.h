@@ -22,7 +22,7 @@ namespace mailboxes {
 // Thread: the view's, in turns. Borrows the view and the turn.
 class EmailSearch {
  public:
-  // `key` asks only for texts, and has no NOT.
+  // `key` is an AND of header, body and text keys.
   EmailSearch(const AccountView* view, async::Turn* turn, imap::SearchKey key)
       : view_(view), turn_(turn), key_(std::move(key)) {}
 
@@ -39,7 +39,8 @@ class EmailSearch {
  private:
   struct Indexed {
     std::uint32_t below = 0;
-    std::vector<std::uint32_t> uids{};  // No other message below `below` matches.
+    std::vector<std::uint32_t> uids{};     // No other message below `below` matches.
+    std::vector<std::uint32_t> certain{};  // Those of them that need not be read.
   };
 
   const Indexed& IndexedIn(store::MailboxId mailbox) const;

@@ -1,7 +1,6 @@
 #include "mailboxes/search/message_search.h"
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <optional>
 #include <utility>
@@ -18,11 +17,6 @@ namespace {
 using base::Result;
 
 constexpr std::size_t kCharacterBytesMax = 4;
-
-bool IsShownField(std::string_view name) {
-  constexpr std::array<std::string_view, 5> kNames = {"from", "to", "cc", "bcc", "subject"};
-  return std::ranges::any_of(kNames, [name](std::string_view shown) { return mail::EqualsIgnoreCase(name, shown); });
-}
 
 void CollectParts(const mail::MimePart& part, std::vector<const mail::MimePart*>& out) {
   out.push_back(&part);
@@ -114,7 +108,7 @@ async::Task<Result<>> MessageSearch::ContentOfHeader(const mail::MimePart* part,
   mail::HeaderReader fields(header);
   while (const auto field = fields.Next()) {
     if (needs_fields) co_await Look({mail::FoldForSearch(mail::DecodeFieldText(*field))}, place, found);
-    if (needs_shown_fields && IsShownField(field->name))
+    if (needs_shown_fields && search::IsShownField(field->name))
       co_await Look({mail::FoldForSearch(mail::DecodeHeaderText(field->body))}, Place::kShownFieldBody, found);
     if (turn_->IsOver()) co_await turn_->Pass();
   }
