@@ -84,7 +84,11 @@ std::string_view EntryName(replog::PartitionId partition, std::uint8_t type) {
                                          "forget address",
                                          "put blob",
                                          "remove blobs",
-                                         "expunge copies"};
+                                         "expunge copies",
+                                         "index emails",
+                                         "expire emails",
+                                         "advance log",
+                                         "change mailbox"};
   static_assert(std::size(kNames) == static_cast<std::size_t>(store::kNewestEntryType), "each entry type needs a name");
   return type <= std::size(kNames) ? kNames[type - 1] : "of a type that is not known";
 }

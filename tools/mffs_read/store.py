@@ -13,9 +13,10 @@ from mffs_read.wire import Cursor, Damaged
 (CREATE_ACCOUNT, SET_PASSWORD, REMOVE_ACCOUNT, DELIVER, CREATE_MAILBOX, DELETE_MAILBOX, RENAME_MAILBOX, SUBSCRIBE, APPEND, STORE_FLAGS, COPY,
  EXPUNGE, PURGE, IMPORT, SET_UIDS, IMPORT_FLAGS, STORE_FLAGS_IF, SPECIAL_MAILBOXES, SET_QUOTA, QUOTA_WARNING, CREDENTIALS, DELIVER_DIRECT, RAISE_IDS,
  CLOSE_ANSWERS, SITE_VALUE, CHANGE_VALUES, FILE, STORE_SHARED_FLAGS, STAGE, RESTORE, FORGET, SWAP_CREDENTIALS, RENAME_ACCOUNT,
- FORGET_ADDRESS, PUT_BLOB, REMOVE_BLOBS, EXPUNGE_COPIES, INDEX_EMAILS, EXPIRE_EMAILS, ADVANCE_LOG) = range(1, 41)
-NEWEST_TYPE = ADVANCE_LOG
+ FORGET_ADDRESS, PUT_BLOB, REMOVE_BLOBS, EXPUNGE_COPIES, INDEX_EMAILS, EXPIRE_EMAILS, ADVANCE_LOG, CHANGE_MAILBOX) = range(1, 42)
+NEWEST_TYPE = CHANGE_MAILBOX
 MAKES_ACCOUNT, ADDS_KEYS = 0, 2
+CREATES, UPDATES, DESTROYS_WITH_MAIL = 0, 1, 3
 SYSTEM_FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Deleted", "\\Draft")
 DELETED = 8
 PIECE, LAST_PIECE, REMOVE_VALUE = 0, 1, 2
@@ -43,7 +44,7 @@ BATCHES_REMEMBERED = 32
 PURGED_AT_ONCE = 1000
 WITH_KEEP = 9       # The version of an entry that keeps what it removes.
 NEWEST_VERSIONS = {CREATE_MAILBOX: 4, DELIVER_DIRECT: 7, COPY: WITH_KEEP, DELETE_MAILBOX: WITH_KEEP, EXPUNGE: WITH_KEEP, RENAME_MAILBOX: 3,
-                   DELIVER: 6, APPEND: 2, CREDENTIALS: 8, FILE: 2, STAGE: 2, RESTORE: 2, EXPUNGE_COPIES: WITH_KEEP}
+                   DELIVER: 6, APPEND: 2, CREDENTIALS: 8, FILE: 2, STAGE: 2, RESTORE: 2, EXPUNGE_COPIES: WITH_KEEP, CHANGE_MAILBOX: WITH_KEEP}
 
 
 @dataclasses.dataclass
@@ -628,7 +629,9 @@ class StoreState:
             owner.names[name].use = use
 
     def _delete_mailbox(self, cursor, _):
-        owner, name = self.accounts.get(cursor.varint()), cursor.string()
+        self._delete_name(self.accounts.get(cursor.varint()), cursor.string(), self._version >= 3)
+
+    def _delete_name(self, owner: Account | None, name: str, drops_parents: bool) -> None:
         if owner is None or name == "INBOX" or not owner.in_tree(name):
             return
         has_children = any(owner.in_tree(other) for other in owner.below(name))
@@ -643,12 +646,12 @@ class StoreState:
             used[2] = max(used[2], gone.uid_validity)
         row.mailbox, row.no_select, row.use = 0, has_children, 0
         owner.tidy(name)
-        if not has_children:
+        if drops_parents and not has_children:
             self._drop_bare_parents(owner, name)
 
     def _drop_bare_parents(self, owner, gone):
         """Those of a name that has left the tree; before version 3 they stayed."""
-        for parent in reversed(parents_of(gone) if self._version >= 3 else []):
+        for parent in reversed(parents_of(gone)):
             if not owner.in_tree(parent) or not owner.names[parent].no_select or any(owner.in_tree(name) for name in owner.below(parent)):
                 return
             owner.names[parent].no_select = False
@@ -656,18 +659,55 @@ class StoreState:
 
     def _rename_mailbox(self, cursor, _):
         account, source, target = cursor.varint(), cursor.string(), cursor.string()
-        names_max, name_bytes_max = cursor.varint(), cursor.varint()
-        owner = self.accounts.get(account)
+        if self._rename(account, source, target, (cursor.varint(), cursor.varint())) and self._version >= 3:
+            self._drop_bare_parents(self.accounts[account], source)
+
+    def _rename(self, account: int, source: str, target: str, limits: tuple[int, int]) -> list[str]:
+        """Returns the names that have moved."""
+        (names_max, name_bytes_max), owner = limits, self.accounts.get(account)
         if owner is None or "INBOX" in (source, target) or not owner.in_tree(source) or owner.in_tree(target):
-            return
+            return []
         below = owner.below(source)
         longest = max((len((target + name[len(source):]).encode("utf-8", "surrogateescape")) for name in below), default=0)
         if target.startswith(source + "/") or not owner.has_room_for(target, names_max) or longest > name_bytes_max:
-            return
+            return []
         self._add_parents(account, target)
-        for name in [source] + [name for name in below if owner.in_tree(name)]:
+        moved = [source] + [name for name in below if owner.in_tree(name)]
+        for name in moved:
             self._move_name(owner, name, target + name[len(source):])
-        self._drop_bare_parents(owner, source)
+        return moved
+
+    def _change_mailbox(self, cursor: Cursor, _: object) -> None:
+        account, action, name, number, target = cursor.varint(), cursor.u8(), cursor.string(), cursor.varint(), cursor.string()
+        use, _sort_order, subscribed, names_max, name_bytes_max, modseq = (cursor.varint() for _ in range(6))
+        owner = self.accounts.get(account)
+        row = owner.names.get(name, Name()) if owner else Name()
+        if owner is None or (use > 1 and any(other.use == use - 1 and other is not row for other in owner.names.values())):
+            return
+        if action == CREATES:
+            if row.mailbox or not owner.has_room_for(name, names_max):
+                return
+            self._add_parents(account, name)
+            self._add_mailbox(account, name)
+        elif not row.in_tree() or row.mailbox != number or (use > 1 and (row.no_select or name == "INBOX")):
+            return
+        elif action != UPDATES:
+            if action == DESTROYS_WITH_MAIL or not number or self.mailboxes[number].highest_modseq == modseq:
+                self._delete_name(owner, name, True)
+                if name in owner.names and not row.mailbox and (number or not row.no_select):
+                    row.subscribed = False
+                    owner.tidy(name)
+            return
+        elif target:
+            moved = self._rename(account, name, target, (names_max + 1, name_bytes_max))
+            if not moved:
+                return
+            for old in moved:
+                left = owner.names.pop(old, Name())
+                owner.names[target + old[len(name):]].subscribed = left.subscribed
+            self._drop_bare_parents(owner, name)
+        row = owner.names[target if action == UPDATES and target else name]
+        row.use, row.subscribed = use - 1 if use else row.use, subscribed == 2 if subscribed else row.subscribed
 
     def _move_name(self, owner, source, target):
         """Subscriptions belong to names and stay."""
@@ -951,4 +991,4 @@ class StoreState:
                  CHANGE_VALUES: _change_values, FILE: _file, STORE_SHARED_FLAGS: _store_flags, STAGE: _stage, RESTORE: _restore,
                  FORGET: _forget, SWAP_CREDENTIALS: _swap_credentials, RENAME_ACCOUNT: _rename_account, FORGET_ADDRESS: _forget_address,
                  PUT_BLOB: _change_blobs, REMOVE_BLOBS: _change_blobs, EXPUNGE_COPIES: _expunge_copies,
-                 INDEX_EMAILS: _change_emails, EXPIRE_EMAILS: _change_emails, ADVANCE_LOG: _change_emails}
+                 INDEX_EMAILS: _change_emails, EXPIRE_EMAILS: _change_emails, ADVANCE_LOG: _change_emails, CHANGE_MAILBOX: _change_mailbox}
