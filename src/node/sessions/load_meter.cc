@@ -39,7 +39,7 @@ cluster::member::Load LoadMeter::Read() {
   load_.overload = parts_->load_watch->LastingWarning().value_or("");
   load_.connections = 0;
   for (const char* const protocol :
-       {"smtp", "submission", "submissions", "lmtp", "pop3", "pop3s", "imap", "imaps", "managesieve"}) {
+       {"smtp", "submission", "submissions", "lmtp", "pop3", "pop3s", "imap", "imaps", "managesieve", "public-https"}) {
     load_.connections += parts_->listeners->sessions(protocol);
   }
   return load_;

@@ -68,7 +68,7 @@ std::string AcmeLines(const SetupAnswers& answers) {
                             : fmt::format("[\"0.0.0.0:{}\"]", port);
   };
   return fmt::format(
-      "\n[public]\n# For ACME challenges, the settings of mail clients and the MTA-STS policy.\nlisten = {}\n"
+      "\n[public]\n# For ACME challenges, JMAP, the settings of mail clients and the MTA-STS policy.\nlisten = {}\n"
       "listen_tls = {}\n\n[acme]\n# The node obtains and renews its certificates: posthorn acme status\n"
       "directory = {}\nagree_to_terms = true\n",
       addresses(80), addresses(443), Quoted(answers.acme_directory));

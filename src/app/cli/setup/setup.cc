@@ -469,6 +469,7 @@ void SetupSubcommand::TellWhatIsLeft(const node::NodeConfig& config) const {
                      << DkimInstructions(AskForDkimRecords(*invocation_)) << "\nIn a mail client:\n  login            "
                      << account_ << "\n  IMAP server      " << host << ", " << PortText(imap) << "\n  outgoing server  "
                      << host << ", " << PortText(submission) << '\n';
+  if (node::ServesJmap(config)) invocation_->out() << "  or JMAP          " << node::SiteOf(config).JmapUrl() << '\n';
   TellOfConsole(config);
   TellOfCertificate(config);
 }
@@ -477,7 +478,8 @@ void SetupSubcommand::TellOfConsole(const node::NodeConfig& config) const {
   invocation_->out() << '\n';
   const std::string url = node::ConsoleUrlOf(config);
   if (url.empty())
-    return Say("The web console needs HTTPS: `posthorn setup --acme` turns it on, and so does public.listen_tls.");
+    return Say(
+        "The web console and JMAP need HTTPS: `posthorn setup --acme` turns it on, and so does public.listen_tls.");
   Say("The web console is at " + url +
       ". Add a second factor there, and then require one with `posthorn policy set "
       "--second-factor administrators`.");
