@@ -1,0 +1,311 @@
+"""Push subscriptions (RFC 8620 §7.2, §8.6) with a push service of the test's own.
+
+It runs in a network namespace that has only a loopback interface. That gets public and private addresses, and the push service
+listens at all of them.
+"""
+
+import contextlib
+import datetime
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from typing import Any
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.authority import Authority
+from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase
+from fixtures.dns_server import DnsServer
+from fixtures.jmap_client import JmapClient, JmapNode, Json
+from fixtures.posthorn_node import await_log, free_port, wait_until
+from fixtures.run_tests import long_test, run_tests, skip
+from jmap.push_clients import EventSource, NpmPeer, SharedNodeCase, deliver
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import PASSWORD, await_fronts, form
+
+VAPID = "urn:ietf:params:jmap:webpush-vapid"
+# The whole network of an address on the loopback interface is local, but only that address is the machine's own.
+OWN, PUBLIC, PRIVATE, LINK_LOCAL = "11.0.0.1", "11.0.0.2", "10.0.0.2", "169.254.7.2"
+INTERFACE_ADDRESSES = f"{OWN}/24", "10.0.0.1/24", "169.254.7.1/24"
+FORBIDDEN = {"own": OWN, "private": PRIVATE, "link-local": LINK_LOCAL, "loopback": "127.0.0.2", "any": "0.0.0.0", "loopback6": "::1",
+             "mapped": f"::ffff:{PRIVATE}"}
+SUBSCRIPTIONS_MAX, CREATIONS_MAX = 20, 30
+
+
+class PushService(NpmPeer):
+    def __init__(self, certificate_folder: str) -> None:
+        super().__init__("push_service.cjs", certificate_folder)
+        started = self.take()
+        self.port: int = started["port"]
+        self.keys: Json = started["keys"]
+
+    def answer_next(self, path: str, status: int, headers: dict[str, str] | None = None) -> None:
+        self.tell(path, status, headers or {})
+        self.take(lambda event: event.get("set") == path)
+
+    def next_request(self, path: str) -> Json:
+        return self.take(lambda event: event.get("path") == path)
+
+    def has_request(self, path: str) -> bool:
+        return any(event.get("path") == path for event in self.events)
+
+
+service: PushService
+dns: DnsServer
+
+
+def setUpModule() -> None:
+    global service, dns  # pylint: disable=global-statement
+    assert "IN_OWN_NETWORK" in os.environ, "run this file as a program"
+    stack = unittest.enterModuleContext(contextlib.ExitStack())
+    authority = Authority(stack.enter_context(tempfile.TemporaryDirectory()))
+    os.environ["SSL_CERT_FILE"] = authority.file
+    service = stack.enter_context(PushService(authority.issue("*.push.test")))
+    dns = stack.enter_context(DnsServer(ttl=0))
+    for name, ip in (FORBIDDEN | {"public": PUBLIC, "moving": PUBLIC, "two.levels": PUBLIC}).items():
+        dns.add(f"{name}.push.test", "AAAA" if ":" in ip else "A", ip)
+
+
+def utc_date(seconds_from_now: float) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + seconds_from_now))
+
+
+def create(client: JmapClient, path: str = "/unused", host: str = "public", **properties: Any) -> Json:
+    """What the server has set, or the SetError."""
+    record = {"deviceClientId": "device", "url": f"https://{host}.push.test:{service.port}{path}"} | properties
+    answer = client.call("PushSubscription/set", create={"new": record})
+    assert not answer.keys() & {"accountId", "oldState", "newState"}, answer
+    return dict((answer["created"] or answer["notCreated"])["new"])
+
+
+def update(client: JmapClient, subscription: str, **patch: Any) -> Json | None:
+    answer = client.call("PushSubscription/set", update={subscription: patch})
+    outcome: Json | None = (answer["updated"] or answer["notUpdated"])[subscription]
+    return outcome
+
+
+def subscribe(client: JmapClient, host: str = "public", **properties: Any) -> tuple[str, str]:
+    """The id and the path of a verified subscription."""
+    path = f"/{os.urandom(8).hex()}"
+    subscription = create(client, path, host, **{"types": ["EmailDelivery"]} | properties)["id"]
+    assert update(client, subscription, verificationCode=service.next_request(path)["json"]["verificationCode"]) is None
+    return subscription, path
+
+
+def subscriptions(client: JmapClient) -> list[str]:
+    return [one["id"] for one in client.call("PushSubscription/get", ids=None)["list"]]
+
+
+def small_node() -> JmapNode:
+    return JmapNode(f'dns.servers = ["{dns.server}"]', volume_size="256MiB", segment_size="4MiB")
+
+
+class WebPushTest(SharedNodeCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.node = cls.enterClassContext(small_node())
+
+    def assert_invalid(self, error: Json | None, name: str) -> None:
+        assert error is not None
+        self.assertEqual((error.get("type"), error.get("properties")), ("invalidProperties", [name]), error)
+
+    def test_only_the_code_is_sent_until_the_client_has_given_it_back(self) -> None:
+        created = create(self.client, "/first?device=1", keys=service.keys, types=["Email"])
+        self.assertIsNone(created["verificationCode"])
+        lifetime = datetime.datetime.fromisoformat(created["expires"]).timestamp() - time.time()
+        self.assertAlmostEqual(lifetime, 7 * 86400, delta=3600)
+        request = service.next_request("/first?device=1")
+        code = request["json"].pop("verificationCode")
+        self.assertEqual(request["json"], {"@type": "PushVerification", "pushSubscriptionId": created["id"]})
+        self.assertEqual([request["headers"][name] for name in ("content-type", "content-encoding", "ttl")],
+                         ["application/json", "aes128gcm", "86400"])
+        self.assertTrue(0 < request["vapid"].pop("exp") - time.time() <= 86400)
+        self.assertEqual(request["vapid"], {"k": self.client.session["capabilities"][VAPID]["applicationServerKey"], "typ": "JWT", "alg": "ES256",
+                                            "aud": f"https://public.push.test:{service.port}", "sub": "mailto:postmaster@mx.example.test"})
+
+        _, verified = subscribe(self.client)
+        self.deliver()
+        self.assertNotIn("content-encoding", service.next_request(verified)["headers"])
+        self.assert_invalid(update(self.client, created["id"], verificationCode="guessed"), "verificationCode")
+        self.assertFalse(service.has_request("/first?device=1"))
+        self.assertIsNone(update(self.client, created["id"], verificationCode=code))
+        self.deliver()
+        self.assertEqual(service.next_request("/first?device=1")["json"],
+                         {"@type": "StateChange", "changed": {self.client.account: {"Email": self.state("Email")}}})
+
+    def test_get_and_set_show_nothing_of_other_credentials_and_never_the_url(self) -> None:
+        created, phone = create(self.client), self.app_client("phone")
+        subscription = created["id"]
+        self.assertEqual(self.client.call("PushSubscription/get", ids=[subscription, "other"]), {"notFound": ["other"], "list": [
+            {"id": subscription, "deviceClientId": "device", "verificationCode": None, "expires": created["expires"], "types": None}]})
+        for name in ("url", "keys"):
+            self.assertEqual(self.client.error("PushSubscription/get", properties=[name]), "forbidden")
+        self.assertEqual(self.client.error("PushSubscription/set", ifInState="1"), "invalidArguments")
+        self.assertEqual(subscriptions(phone), [])
+        refused = phone.call("PushSubscription/set", update={subscription: {"types": []}}, destroy=[subscription])
+        self.assertEqual([refused[name][subscription]["type"] for name in ("notUpdated", "notDestroyed")], ["notFound"] * 2)
+
+        for name, value in {"url": "https://public.push.test/", "keys": None, "deviceClientId": "other", "id": "other",
+                            "expires": utc_date(-60), "types": ["no name"], "colour": "red"}.items():
+            self.assert_invalid(update(self.client, subscription, **{name: value}), name)
+        self.assertIsNone(update(self.client, subscription, expires=utc_date(3600), types=["Mailbox"]))
+        self.assertLess((update(self.client, subscription, expires="9999-01-01T00:00:00Z") or {})["expires"], utc_date(8 * 86400))
+        self.assertEqual(self.client.call("PushSubscription/set", destroy=[subscription])["destroyed"], [subscription])
+        self.assertEqual(subscriptions(self.client), [])
+
+    def test_a_wrong_subscription_is_refused(self) -> None:
+        off_the_curve = service.keys["p256dh"][:-8] + "A" * 8
+        for name, value in (("deviceClientId", None), ("verificationCode", "mine"), ("id", "mine"), ("keys", service.keys | {"auth": "c2hvcnQ"}),
+                            ("keys", service.keys | {"p256dh": off_the_curve}), ("keys", {}), ("url", None),
+                            *(("url", f"{start}:{service.port}/") for start in ("http://public.push.test", "https://user@public.push.test",
+                                                                                f"https://{PUBLIC}", "https://[::1]")),
+                            ("url", f"https://public.push.test:{service.port}/a\r\nb")):
+            self.assert_invalid(create(self.client, **{name: value}), name)
+
+    def test_no_private_address_is_reached(self) -> None:
+        for host in (*FORBIDDEN, "missing"):
+            self.assert_invalid(create(self.client, host=host), "url")
+        _, moving = subscribe(self.client, "moving")
+        _, redirecting = subscribe(self.client)
+        dns.remove("moving.push.test")
+        dns.add("moving.push.test", "A", PRIVATE)
+        wait_until(lambda: "type" in create(self.enterContext(self.node.client(self.add_user())), host="moving"), "the new address")
+        service.answer_next(redirecting, 307, {"Location": f"https://private.push.test:{service.port}/inside"})
+        self.deliver()
+        await_log(self.node, r"web_push_failed .*moving.push.test has no address")
+        await_log(self.node, r"web_push_failed .*status 307")
+        self.assertFalse(service.has_request(moving) or service.has_request("/inside"))
+        self.assertEqual({event["connection"].removeprefix("::ffff:") for event in service.events if "connection" in event}, {PUBLIC})
+        self.assertNotIn(moving, self.node.log())
+
+    def test_a_certificate_for_another_name_is_refused(self) -> None:
+        create(self.client, "/unverified", "two.levels")
+        await_log(self.node, r"web_push_failed .*two.levels.push.test")
+        self.assertFalse(service.has_request("/unverified"))
+
+    def test_429_slows_it_down_and_410_destroys_it(self) -> None:
+        _, path = subscribe(self.client)
+        service.answer_next(path, 429)
+        self.deliver()
+        refused = service.next_request(path)
+        service.answer_next(path, 410)
+        repeated = service.next_request(path)
+        self.assertEqual(repeated["json"], refused["json"])
+        self.assertGreaterEqual(repeated["time"] - refused["time"], 1.9)
+        wait_until(lambda: not subscriptions(self.client), "its destruction")
+
+    def test_it_ends_with_its_credentials(self) -> None:
+        _, revoked = subscribe(self.app_client("phone"))
+        _, kept = subscribe(self.client)
+        self.node.run("app-password", "revoke", self.user, "phone")
+        self.deliver()
+        service.next_request(kept)
+        self.node.run("user", "lock", self.user)
+        self.node.run("user", "unlock", self.user)
+        self.assertEqual(subscriptions(self.client), [])
+
+        _, outdated = subscribe(self.client)
+        self.node.run("user", "passwd", self.user, "--password-stdin", stdin="another long password\n")
+        with self.node.client(self.user, "another long password") as client:
+            self.assertEqual(subscriptions(client), [])
+            _, newest = subscribe(client)
+        self.deliver()
+        service.next_request(newest)
+        self.assertFalse(any(map(service.has_request, (revoked, kept, outdated))))
+
+    def test_subscriptions_and_their_creations_are_limited(self) -> None:
+        outcomes = [create(self.client, host="public" if number <= SUBSCRIPTIONS_MAX else "missing").get("type") for number in range(CREATIONS_MAX + 1)]
+        self.assertEqual(outcomes, [None] * SUBSCRIPTIONS_MAX + ["overQuota"] + ["invalidProperties"] * 9 + ["rateLimit"])
+
+    @long_test
+    def test_it_ends_when_it_expires(self) -> None:
+        expiring, path = subscribe(self.client)
+        _, lasting = subscribe(self.client)
+        self.assertIsNone(update(self.client, expiring, expires=utc_date(5)))
+        wait_until(lambda: expiring not in subscriptions(self.client), "its expiry")
+        self.deliver()
+        service.next_request(lasting)
+        self.assertFalse(service.has_request(path))
+
+
+class OwnNodeTest(unittest.TestCase):
+    def test_it_survives_a_restart_but_neither_the_switch_nor_a_restore(self) -> None:
+        node, backups = self.enterContext(small_node()), self.enterContext(tempfile.TemporaryDirectory())
+        with node.client() as client:
+            key = client.session["capabilities"][VAPID]
+            _, path = subscribe(client)
+        node.kill()
+        node.start()
+        deliver("127.0.0.1", node.ports["smtp"], ALICE)
+        self.assertEqual(service.next_request(path)["vapid"]["k"], key["applicationServerKey"])
+
+        node.run("backup", backups)
+        node.stop()
+        for entry in pathlib.Path(node.folder).iterdir():
+            if str(entry) != node.config:
+                shutil.rmtree(entry) if entry.is_dir() else entry.unlink()  # pylint: disable=expression-not-assigned
+        node.run("restore", backups)
+        node.start()
+        with node.client() as client:
+            self.assertEqual((subscriptions(client), client.session["capabilities"][VAPID]), ([], key))
+            _, newest = subscribe(client)
+            deliver("127.0.0.1", node.ports["smtp"], ALICE)
+            service.next_request(newest)
+            self.assertFalse(service.has_request(path))
+
+            node.change_config("dev = true", "dev = true\njmap.web_push = false")
+            node.run("reload")
+            self.assertNotIn(VAPID, client.read_session()["capabilities"])
+            self.assertEqual(create(client)["type"], "forbidden")
+
+
+class ClusterTest(ClusterCase):
+    @long_test
+    def test_one_node_pushes_also_after_a_failover_and_streams_at_the_others_go_on(self) -> None:
+        port = free_port()
+        nodes = [self.make_node(number, "256MiB", is_empty=True,
+                                more=f'[public]\nlisten_tls = ["{self.network}.{number}:{port}"]\n[dns]\nservers = ["{dns.server}"]')
+                 for number in (1, 2, 3)]
+        nodes[0].ask("init", "--partitions", "16")
+        coordinator = form(nodes)
+        await_fronts(self.without(nodes, coordinator))
+        accounts = [f"user{number}@example.test" for number in range(8)]
+        coordinator.add_accounts(accounts)
+        victim, front = self.without(nodes, coordinator)
+        clients = [self.enterContext(JmapClient(front.ip, port, account, PASSWORD)) for account in accounts]
+        paths = [subscribe(client)[1] for client in clients]
+        streams = [self.enterContext(EventSource(client, "EmailDelivery")) for client in clients]
+
+        def deliver_and_await_pushes() -> None:
+            for account in accounts:
+                self.send(coordinator, account, os.urandom(8).hex())
+            for path, stream in zip(paths, streams):
+                changed = stream.next_change()
+                while service.next_request(path)["json"]["changed"] != changed:
+                    self.assertIsNone(victim.process, "a message is repeated without a failover")
+
+        deliver_and_await_pushes()
+        deliver_and_await_pushes()
+        self.assertGreater(self.metric(victim, 'posthorn_jmap_web_pushes_total{result="accepted"}'), 0)
+        self.kill(victim, [coordinator, front])
+        deliver_and_await_pushes()
+
+        victim.start()
+        wait_until(lambda: coordinator.run("cluster", "drain", str(front.number), check=False).returncode == 0, "the drain", PATIENCE)
+        for stream in streams:
+            stream.await_end()
+
+
+if __name__ == "__main__":
+    if "IN_OWN_NETWORK" not in os.environ:
+        ADDRESSES = "".join(f"ip address add {address} dev lo; " for address in INTERFACE_ADDRESSES)
+        UNSHARE = ["unshare", "--net", "sh", "-ec", f'ip link set lo up; {ADDRESSES}exec "$@"', "sh"]
+        if subprocess.run([*UNSHARE, "true"], capture_output=True, check=False).returncode != 0:
+            skip("it cannot have a network of its own")
+        os.execvpe("unshare", [*UNSHARE, sys.executable, *sys.argv], os.environ | {"IN_OWN_NETWORK": "yes"})
+    run_tests()
