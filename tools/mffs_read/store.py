@@ -692,7 +692,7 @@ class StoreState:
         elif not row.in_tree() or row.mailbox != number or (use > 1 and (row.no_select or name == "INBOX")):
             return
         elif action != UPDATES:
-            if action == DESTROYS_WITH_MAIL or not number or self.mailboxes[number].highest_modseq == modseq:
+            if action == DESTROYS_WITH_MAIL or not number or self.mailboxes[number].modseq == modseq:
                 self._delete_name(owner, name, True)
                 if name in owner.names and not row.mailbox and (number or not row.no_select):
                     row.subscribed = False
