@@ -1,5 +1,5 @@
-// Random changes of mail, folders and rights. A view must equal what IMAP shows the same user, and a client that applies
-// its changes must arrive at a fresh read.
+// Random changes of mail, folders and rights. A view must equal what IMAP shows the same user, and a client that
+// applies its changes must arrive at a fresh read.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -25,7 +25,8 @@ struct PicturedEmail {
 };
 
 struct PicturedFolder {
-  std::tuple<std::string, std::optional<store::FolderId>, store::SpecialUse, store::Rights, std::uint32_t, bool> properties;
+  std::tuple<std::string, std::optional<store::FolderId>, store::SpecialUse, store::Rights, std::uint32_t, bool>
+      properties;
   FolderCounts counts;
   friend bool operator==(const PicturedFolder&, const PicturedFolder&) = default;
 };
@@ -132,14 +133,17 @@ class ViewModel : public ViewFixture {
     std::vector<std::uint32_t> uids = node_.Do(node_.store().ListUids(mailbox.id));
     std::erase_if(uids, [this](std::uint32_t) { return Below(3) != 0; });
     const std::uint64_t choice = uids.empty() ? 0 : Below(12);
-    const std::array<Flags, 5> flags{{{Flags::kSeen, {}}, {Flags::kSeen, {}}, {Flags::kDraft, {}}, {Flags::kDeleted, {}}, {0, {"work"}}}};
-    const store::FlagsUpdate update{Below(3) == 0 ? store::FlagsChange::kRemove : store::FlagsChange::kAdd, OneOf(flags)};
+    const std::array<Flags, 5> flags{
+        {{Flags::kSeen, {}}, {Flags::kSeen, {}}, {Flags::kDraft, {}}, {Flags::kDeleted, {}}, {0, {"work"}}}};
+    const store::FlagsUpdate update{Below(3) == 0 ? store::FlagsChange::kRemove : store::FlagsChange::kAdd,
+                                    OneOf(flags)};
     if (choice < 2) {
       Append(mailbox.id, Below(6));
     } else if (choice < 5) {
       node_.Do(ann_.OpenOwn(mailbox).StoreFlags(uids, update));
     } else if (choice < 7) {
-      const auto found = node_.Run(bob_.Find("Other Users/ann@example.test/" + mailbox.name, store::MailboxDetail::kName));
+      const auto found =
+          node_.Run(bob_.Find("Other Users/ann@example.test/" + mailbox.name, store::MailboxDetail::kName));
       if (found) base::Ignore(node_.Run(found->folder.StoreFlags(uids, update)));
     } else if (choice < 11) {
       node_.Do(choice == 7 ? node_.store().Copy(mailbox.id, uids, other) : node_.store().Move(mailbox.id, uids, other));
@@ -153,7 +157,8 @@ class ViewModel : public ViewFixture {
   // Many of these are refused.
   void ChangeFolders() {
     const store::Mailbox mailbox = AnyMailbox();
-    const std::array<store::Rights, 6> rights{0, right::kLookup, right::kRead, right::kLookup | right::kRead, right::kAll, right::kAll};
+    const std::array<store::Rights, 6> rights{0,           right::kLookup, right::kRead, right::kLookup | right::kRead,
+                                              right::kAll, right::kAll};
     const std::uint64_t choice = Below(12);
     if (choice < 3) return base::Ignore(node_.Run(ann_.Create(AnyName())));
     if (choice < 4) return base::Ignore(node_.Run(ann_.Delete(mailbox.name)));
@@ -161,12 +166,13 @@ class ViewModel : public ViewFixture {
     if (choice < 6) return node_.Do(bob_.Subscribe("Other Users/ann@example.test/" + mailbox.name, Below(2) == 0));
     if (choice < 9) return Grant(mailbox.name, OneOf(rights), Below(4) == 0 ? "anyone" : bob_.actor().address);
     const AccountView view = Open(&ann_);
-    base::Ignore(node_.Run(ChangeFolder(&view, {.name = mailbox.name,
-                                                .mailbox = mailbox.id,
-                                                .new_name = Below(3) == 0 ? AnyName() : "",
-                                                .use = Below(3) == 0 ? store::SpecialUse::kNone : store::SpecialUse::kTrash,
-                                                .sort_order = static_cast<std::uint32_t>(Below(2)),
-                                                .is_subscribed = Below(2) == 0})));
+    base::Ignore(
+        node_.Run(ChangeFolder(&view, {.name = mailbox.name,
+                                       .mailbox = mailbox.id,
+                                       .new_name = Below(3) == 0 ? AnyName() : "",
+                                       .use = Below(3) == 0 ? store::SpecialUse::kNone : store::SpecialUse::kTrash,
+                                       .sort_order = static_cast<std::uint32_t>(Below(2)),
+                                       .is_subscribed = Below(2) == 0})));
   }
 
   // ---- Checks ----
@@ -180,7 +186,8 @@ class ViewModel : public ViewFixture {
       return true;
     }));
     for (const ViewedFolder& folder : view.folders()) {
-      picture.folders[folder.object_id] = {{std::string(folder.name()), folder.parent, folder.use, folder.rights, folder.sort_order, folder.is_subscribed},
+      picture.folders[folder.object_id] = {{std::string(folder.name()), folder.parent, folder.use, folder.rights,
+                                            folder.sort_order, folder.is_subscribed},
                                            view.CountsOf(folder.id)};
       if (folder.is_readable()) picture.readable.insert(folder.id);
       EXPECT_TRUE(!folder.parent || view.FindFolder(*folder.parent) != nullptr);
@@ -226,11 +233,14 @@ class ViewModel : public ViewFixture {
   // By the words of RFC 8621 §2.
   static void CheckCountsAndOrders(const AccountView& view, const Picture& picture, MailboxId mailbox) {
     const ViewedFolder* const trash = view.FindFolder(store::SpecialUse::kTrash);
-    const auto is_unread = [](const PicturedEmail& email) { return (email.flags.system & (Flags::kSeen | Flags::kDraft)) == 0; };
+    const auto is_unread = [](const PicturedEmail& email) {
+      return (email.flags.system & (Flags::kSeen | Flags::kDraft)) == 0;
+    };
     const auto makes_thread_unread = [&](const store::EmailId& id) {
       const PicturedEmail& email = picture.emails.at(id);
       if (trash == nullptr) return is_unread(email);
-      return is_unread(email) && (trash->id == mailbox ? email.mailboxes.contains(mailbox) : email.mailboxes != std::set{trash->id});
+      return is_unread(email) &&
+             (trash->id == mailbox ? email.mailboxes.contains(mailbox) : email.mailboxes != std::set{trash->id});
     };
     FolderCounts counts;
     std::map<store::ThreadId, store::EmailId> newest;
@@ -254,16 +264,20 @@ class ViewModel : public ViewFixture {
 
   void CheckChangesSince(const Picture& before, const AccountView& view, const Picture& now) {
     const std::size_t most = 1 + Below(5);
-    const bool has_emails = CheckChanges(before.emails, now.emails, before.states.email,
-                                         [&](const std::string& since) { return node_.Run(view.EmailChanges(since, most)); });
-    const bool has_threads = CheckChanges(before.threads, now.threads, before.states.thread,
-                                          [&](const std::string& since) { return node_.Run(view.ThreadChanges(since, most)); });
-    const bool has_folders = CheckChanges(before.folders, now.folders, before.states.mailbox, [&](const std::string& since) {
-      std::optional<FolderChanges> changes = node_.Run(view.MailboxChanges(since, most));
-      if (!changes || !changes->has_only_counts) return changes;
-      for (const store::FolderId& id : changes->updated) EXPECT_TRUE(before.folders.at(id).properties == now.folders.at(id).properties);
-      return changes;
+    const bool has_emails = CheckChanges(before.emails, now.emails, before.states.email, [&](const std::string& since) {
+      return node_.Run(view.EmailChanges(since, most));
     });
+    const bool has_threads =
+        CheckChanges(before.threads, now.threads, before.states.thread,
+                     [&](const std::string& since) { return node_.Run(view.ThreadChanges(since, most)); });
+    const bool has_folders =
+        CheckChanges(before.folders, now.folders, before.states.mailbox, [&](const std::string& since) {
+          std::optional<FolderChanges> changes = node_.Run(view.MailboxChanges(since, most));
+          if (!changes || !changes->has_only_counts) return changes;
+          for (const store::FolderId& id : changes->updated)
+            EXPECT_TRUE(before.folders.at(id).properties == now.folders.at(id).properties);
+          return changes;
+        });
     const bool is_owner = view.user() == &ann_;
     EXPECT_TRUE(has_folders || !is_owner);
     EXPECT_TRUE((has_emails && has_threads) || (!is_owner && before.readable != now.readable));
@@ -290,8 +304,10 @@ class ViewModel : public ViewFixture {
       CheckChangesSince(client->earlier.back(), *view, now);
       CheckChangesSince(OneOf(client->earlier), *view, now);
     }
-    client->emails.Apply(node_.Run(view->EmailChanges(client->emails.state, 1 + Below(8))), now.emails, now.states.email);
-    client->threads.Apply(node_.Run(view->ThreadChanges(client->threads.state, 1 + Below(3))), now.threads, now.states.thread);
+    client->emails.Apply(node_.Run(view->EmailChanges(client->emails.state, 1 + Below(8))), now.emails,
+                         now.states.email);
+    client->threads.Apply(node_.Run(view->ThreadChanges(client->threads.state, 1 + Below(3))), now.threads,
+                          now.states.thread);
     client->earlier.push_back(now);
   }
 
