@@ -76,6 +76,11 @@ async::Task<Result<std::optional<Backlog>>> FileUpdate::MeasureFile() {
   if (entry == nullptr || entry->is_discarded) co_return std::nullopt;
   ASSIGN_OR_CO_RETURN(const Coverage whole, co_await catalog_->ReadCoverage(scope_));
   CO_RETURN_IF_ERROR(co_await ReadCoverages());
+  // The words of a deleted mailbox must go soon, and only a new file is without them.
+  const auto is_deleted = [this](const auto& covered) {
+    return !std::ranges::binary_search(mailboxes_, covered.first, {}, &store::Mailbox::id);
+  };
+  if (std::ranges::any_of(coverages_, is_deleted)) co_return std::nullopt;
   Backlog backlog;
   for (const store::Mailbox& mailbox : mailboxes_) {
     const Coverage coverage = coverages_[mailbox.id];
@@ -85,9 +90,8 @@ async::Task<Result<std::optional<Backlog>>> FileUpdate::MeasureFile() {
       if (!belongs) co_return std::nullopt;
     }
     MailboxTail tail(store_, mailbox, coverage);
-    const Result<Backlog> part = co_await tail.Measure();
-    if (!part.has_value() && part.error().code() != base::Errc::kNotFound) co_return base::Error(part.error());
-    backlog.Add(part.value_or(Backlog()));
+    ASSIGN_OR_CO_RETURN(const Backlog part, co_await tail.Measure());
+    backlog.Add(part);
   }
   if (backlog.NeedsNewFile(whole.messages)) co_return std::nullopt;
   if (account() != nullptr) {
@@ -103,9 +107,7 @@ async::Task<Result<std::vector<BatchPart>>> FileUpdate::Fill(Batch* batch) {
     const Coverage before = coverages_[mailbox.id];
     if (mailbox.messages == 0 || mailbox.uid_next <= before.last_uid + 1) continue;
     MailboxTail tail(store_, mailbox, before);
-    const Result<> added = co_await tail.AddTo(batch, catalog_);
-    // One deleted mailbox must not cost an account its file.
-    if (!added.has_value() && added.error().code() != base::Errc::kNotFound) co_return base::Error(added.error());
+    CO_RETURN_IF_ERROR(co_await tail.AddTo(batch, catalog_));
     const std::uint32_t count = tail.coverage().messages - before.messages;
     if (count > 0) parts.push_back({.mailbox = mailbox.id, .count = count, .coverage = tail.coverage()});
   }

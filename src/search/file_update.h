@@ -21,7 +21,7 @@ class FileUpdate {
   FileUpdate(store::MailStore* store, Catalog* catalog, Scope scope, std::uint64_t size_min_bytes)
       : store_(store), catalog_(catalog), scope_(scope), size_min_bytes_(size_min_bytes) {}
 
-  // Removes the file if its mailbox or account is gone, if it was made from another one, or if a third of its messages
+  // Removes the file if one of its mailboxes is gone, if it was made from other ones, or if a third of its messages
   // are expunged. Then returns about how many messages are due to be indexed.
   async::Task<base::Result<std::uint32_t>> Check();
 

@@ -288,11 +288,14 @@ TEST_F(AccountIndexTest, NoticesThatABackupWasRestored) {
   EXPECT_EQ(Search("delta").at(inbox_), Uids({3}));
 }
 
-TEST_F(AccountIndexTest, GoesOnceAThirdIsDeleted) {
+TEST_F(AccountIndexTest, IsRebuiltWithoutADeletedMailbox) {
+  for (int i = 0; i < 3; ++i) Deliver("charlie");
+  node_.Do(node_.store().CreateMailbox(account_, "Small"));
+  node_.Do(node_.store().Move(inbox_, {3}, node_.Do(node_.store().FindMailbox(account_, "Small")).id));
   StartWithFile();
-  node_.Do(node_.store().DeleteMailbox(account_, "Old"));
-  Settle();
-  EXPECT_EQ(Files().size(), 0u);
+  node_.Do(node_.store().DeleteMailbox(account_, "Small"));
+  EXPECT_EQ(Settle().messages, 5u);
+  EXPECT_EQ(Search("charlie"), (Found{{inbox_, {4, 5}}, {old_, {}}}));
 }
 
 TEST_F(AccountIndexTest, GoesWithItsAccountEvenWhilePaused) {

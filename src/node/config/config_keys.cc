@@ -117,12 +117,12 @@ std::vector<ConfigKey> ResourceKeys() {
             "that clients list."}),
       OneOf({"on", "paused", "off"},
             {"search.index", &C::search_index,
-             "The full-text index for IMAP searches, in `search` in `data_folder`. `paused` uses it but adds nothing, "
+             "The full-text index for searches, in `search` in `data_folder`. `paused` uses it but adds nothing, "
              "for example during a migration. `off` removes it. Searches find the same mail in each case.",
              kReload, kPerNode}),
       Size({"search.mailbox_size_min", &C::search_mailbox_size_min,
-            "Smallest mailbox that gets a full-text index. New mail is indexed whenever a quarter of this size, or "
-            "512 messages, have arrived.",
+            "Smallest mailbox, or account that is searched through JMAP, that gets a full-text index. New mail is "
+            "indexed whenever a quarter of this size, or 512 messages, have arrived.",
             kReload, kPerNode}),
       NumberOrWord({"session_threads", &C::session_threads,
                     "Number of threads for SMTP, IMAP and POP3 sessions, in addition to the engine thread that runs "

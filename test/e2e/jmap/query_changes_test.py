@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Random queries under random changes, by an account's owner and by a colleague who may read only some of its folders.
 
 Email/query must equal a model of RFC 8621, and applying Email/queryChanges must equal Email/query. SEED replays a run, and ROUNDS prolongs it.
@@ -15,6 +14,7 @@ from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.jmap_client import JmapClient, JmapNode, Json
+from fixtures.run_tests import run_tests
 
 SEED = int(os.environ.get("SEED", "1"))
 ROUNDS = int(os.environ.get("ROUNDS", "25"))
@@ -188,4 +188,4 @@ class QueryChangesTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    run_tests()

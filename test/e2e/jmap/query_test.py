@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Email/query and SearchSnippet/get on known mail, with and without the search index."""
 
 import imaplib
@@ -12,6 +11,7 @@ from typing import Any
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.jmap_client import JmapClient, JmapNode
 from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
 
 FILE = ('Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\nThe figures.\r\n--b\r\nContent-Type: application/pdf\r\n'
         'Content-Disposition: attachment; filename="budget.pdf"\r\n\r\n%PDF\r\n--b--')
@@ -197,4 +197,4 @@ class QueryTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    run_tests()
