@@ -21,8 +21,9 @@ base::Result<> OpenPublicListener(Node::Parts* parts) {
     parts->accounts->api()->AddTo(&parts->public_routes);
     admin::AddConsolePages([parts] { return parts->console->is_on(); }, &parts->public_routes);
   }
-  parts->public_http =
-      std::make_unique<net::http::Server>(&parts->public_routes, parts->world.clock, net::http::ServerOptions{});
+  // Enough for the largest access token that the other protocols take.
+  const net::http::ServerOptions options{.head_bytes_max = 32u << 10};
+  parts->public_http = std::make_unique<net::http::Server>(&parts->public_routes, parts->world.clock, options);
   Service service{
       .protocol = "public-http",
       .addresses = parts->config.public_listen,
