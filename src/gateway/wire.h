@@ -12,6 +12,7 @@
 #include "mail/envelope.h"
 #include "mail/text_filter.h"
 #include "queue/mail_queue.h"
+#include "store/emails/email_types.h"
 #include "store/mail_store.h"
 
 namespace mffs {
@@ -169,9 +170,6 @@ auto Fields(base::Of<ValueChange> auto& v) {
 }
 auto Fields(base::Of<ValueBatch> auto& v) {
   return std::tie(v.id, v.created, v.changes);
-}
-constexpr auto LastOf(SpecialUse /*any*/) {
-  return kLastSpecialUse;
 }
 constexpr auto LastOf(FlagsChange /*any*/) {
   return FlagsChange::kRemove;

@@ -24,6 +24,10 @@ inline constexpr std::size_t kCopiesPerEmailMax = 100;
 // A further reply starts another thread.
 inline constexpr std::size_t kEmailsPerThreadMax = 100;
 
+constexpr auto LastOf(SpecialUse /*any*/) {
+  return kLastSpecialUse;
+}
+
 // Numbers can be compared only within an era. A restore or a repair starts another one.
 struct LogState {
   std::uint64_t era = 0;  // Random, and never 0 in a state that was read.

@@ -9,8 +9,8 @@ namespace store {
 async::Task<base::Result<std::string>> ReadStoredBytes(MailStore::Engine* engine, replog::PartitionId partition,
                                                        StoredBytesQuery find, std::uint64_t offset,
                                                        std::uint64_t size) {
-  constexpr std::uint64_t kReadBytesMax = 1u << 20;
-  size = std::min(size, kReadBytesMax);
+  constexpr std::uint64_t kStoredReadBytesMax = 1u << 20;
+  size = std::min(size, kStoredReadBytesMax);
   for (mffs::Location tried;;) {
     ASSIGN_OR_CO_RETURN(const StoredBytes stored, co_await engine->Read(partition, find));
     const std::string text = offset < stored.prefix.size() ? stored.prefix.substr(offset, size) : std::string();

@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "store/emails/email_entries.h"
 #include "store/index/quota_rows.h"
 #include "store/log/apply_testing.h"
 #include "store/log/gap_replay.h"
@@ -151,6 +152,7 @@ bool GoesWithItsAccount(RowKind kind) {
     case RowKind::kWarning:
     case RowKind::kAccountValue:
     case RowKind::kBlob:
+    case RowKind::kEmails:
       return true;
     case RowKind::kUidValidity:  // It keeps a later account of this address from reusing one.
     case RowKind::kGarbage:
@@ -172,6 +174,7 @@ bool GoesWithItsAccount(RowKind kind) {
 TEST_F(ValueEntries, NoRowOfARemovedAccountStays) {
   ASSERT_TRUE(Change({{"a", "1"}}));
   rig_.changes().Put(WarningKey(IndexRig::kPartition, NumberOf(alice_)), "P");
+  ASSERT_TRUE(rig_.Propose(EntryType::kIndexEmails, IndexEmailsEntry{.account = NumberOf(alice_), .era = 1}));
   ASSERT_TRUE(rig_.Propose(EntryType::kRemoveAccount, RemoveAccountEntry{.address = "alice@x"}));
   rig_.Flush();
   const ReadView view(&rig_.index().db());
