@@ -25,6 +25,7 @@ struct ScheduledList : Request {
       {{"GET", "/scheduled", kAdmin}}};
   ScopedAddress address = OptionalAddress({"address", "All unsent mail of this account", "[ADDRESS]"}, kAccount);
   std::string after = OptionalText(kAfter);
+  std::uint32_t limit = Count({"limit", "A page ends with the account that reaches it"}, 100, 1000);
 };
 
 struct ScheduledHold : OfAccount {

@@ -25,7 +25,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-constexpr std::size_t kScheduledPageMails = 100;
 constexpr std::size_t kScheduledRecipientsShown = 3;
 
 json::object JsonOfScheduled(const store::Account& account, const OutboxEntry& entry) {
@@ -73,7 +72,7 @@ Answer ListScheduled(const NodeParts* parts, op::ScheduledList request) {
       if (accounts::IsNotFound(account)) continue;
       CO_RETURN_IF_ERROR(account);
       CO_RETURN_IF_ERROR(co_await AppendScheduled(parts, *account, /*only_held=*/true, &rows));
-      if (rows.size() < kScheduledPageMails || id == ids.back()) continue;
+      if (rows.size() < request.limit || id == ids.back()) continue;
       answer["next"] = accounts::KeyOf(id);
       break;
     }

@@ -1,0 +1,233 @@
+// The way from the outbox to the queue, on a real store and queue whose disk is simulated.
+#include "jmap/submission/sender.h"
+
+#include <gtest/gtest.h>
+
+#include "gateway/blob_access.h"
+#include "jmap/submission/hand_over.h"
+#include "queue/testing.h"
+#include "store/blobs/blobs.h"
+#include "store/testing.h"
+
+namespace jmap {
+namespace {
+
+using accounts::HoldReason;
+using accounts::Outbox;
+using accounts::OutboxEntry;
+using async::Task;
+using base::Result;
+using State = accounts::SubmittedMail::State;
+
+constexpr std::string_view kDraft = "From: ann@a.test\r\nBcc: secret@b.test\r\nSubject: s\r\n\r\nhello\r\n";
+
+// Nobody serves its queue, so what is queued stays.
+class SendingNode {
+ public:
+  SendingNode()
+      : node_({.device_bytes = 32u << 20, .mailbox_partitions = 1, .make_queue = queue::MakeQueueInto(&queue_)}) {
+    account_ = node_.AddAccount("ann@a.test").id;
+    services_.addresses = *routing::AddressBook::Load({.domains = {"a.test"}, .limits = {}});
+    services_.judge = &judge_;
+    services_.log_limit = &log_limit_;
+    services_.clock = &node_.clock();
+    services_.random = &random_;
+    world_.clock = &node_.clock();
+    world_.submission = [this] { return smtp::SubmissionContext{&settings_, &services_, {}, {}}; };
+    world_.session_thread = [this] { return node_.executor(); };
+    world_.notify = [](store::AccountId, auto...) { return Succeed(); };
+    Connect();
+  }
+
+  store::TestNode* operator->() { return &node_; }
+  gateway::Client* client() { return &*client_; }
+  queue::MailQueue* queue() { return queue_; }
+  Outbox outbox() { return {client(), &node_.clock(), account_}; }
+  std::size_t CountQueued() { return queue_->List({}, 100).size(); }
+  std::uint64_t CountBlobBytes() { return node_.Do(node_.store().blobs()->CountBytes(store::PartitionOf(account_))); }
+
+  Task<Result<std::string>> Add(std::chrono::seconds delay = {}) {
+    const base::WallTime now = node_.clock().WallNow();
+    replog::BodyWriter writer = gateway::BlobAccess(client(), account_, store::BlobUse::kOutgoing).NewBody();
+    CO_RETURN_IF_ERROR(co_await writer.Write(kDraft));
+    ASSIGN_OR_CO_RETURN(replog::Body bytes, co_await writer.Finish());
+    const accounts::SubmittedMail mail{.author = "ann@a.test",
+                                       .sender = {"ann@a.test"},
+                                       .recipients = {{{"bea@b.test"}}},
+                                       .size_bytes = kDraft.size(),
+                                       .created = now,
+                                       .send_at = now + delay};
+    const Outbox box = outbox();
+    co_return co_await box.Add(mail, std::move(bytes));
+  }
+
+  // What a leader does, for as many steps as any mail needs. Errors end it, as the death of a leader would.
+  Task<Result<>> Lead() {
+    for (int step = 0; step < 6; ++step) {
+      ASSIGN_OR_CO_RETURN(const auto due, co_await client()->ListValues(account_, "due/send/"));
+      for (const store::AccountValue& value : due.values) {
+        if (store::DecodeValue<gateway::DueTime>(value)->record.TimeLeft(node_.clock()).count() > 0) continue;
+        CO_RETURN_IF_ERROR(co_await sender_.Step(account_, value.name.substr(value.name.rfind('/') + 1)));
+      }
+    }
+    co_return Result<>();
+  }
+  void LeadLater() {
+    for (int round = 0; round < 2; ++round) {
+      node_.clock().Advance(std::chrono::hours(2));
+      node_.Do(Lead());
+    }
+  }
+
+  // Starts the task, and returns after so many handlers, at a power cut, or when it has ended. True: it has.
+  bool Begin(Task<Result<>> task, std::size_t handlers = SIZE_MAX) {
+    tasks_.Spawn(Ignore(std::move(task)));
+    node_.context().restart();
+    for (std::size_t done = 0; done < handlers && tasks_.size() > 0 && !node_.device().PowerWasCut();)
+      done += node_.context().run_one_for(std::chrono::milliseconds(1));
+    return tasks_.size() == 0;
+  }
+  void Join() { node_.Run(tasks_.Join()); }
+  void Crash(std::uint64_t seed) {
+    node_.device().CutPowerNow();
+    node_.device().FailWhatWasCut();
+    Join();
+    node_.Crash(seed, store::TestIndex::kDeleted);
+    Connect();
+  }
+
+ private:
+  static Task<Result<>> Succeed() { co_return Result<>(); }
+  static Task<void> Ignore(Task<Result<>> task) { base::Ignore(co_await std::move(task)); }
+  void Connect() {
+    client_.emplace(gateway::Client::Engine{node_.executor(), &node_.log(), &node_.store(), queue_});
+    services_.mail = world_.mail = client();
+  }
+
+  queue::MailQueue* queue_ = nullptr;
+  store::TestNode node_;
+  store::AccountId account_;
+  std::optional<gateway::Client> client_;
+  filter::ImpartialJudge judge_;
+  smtp::LogLimit log_limit_;
+  base::Random random_{1};
+  smtp::SubmissionSettings settings_;
+  smtp::SubmissionServices services_;
+  SendingWorld world_;
+  Sender sender_{&world_};
+  async::TaskGroup tasks_{node_.executor(), "leaders"};
+};
+
+Task<Result<>> AddAndSend(SendingNode* node, bool* is_acknowledged) {
+  CO_RETURN_IF_ERROR(co_await node->Add());
+  *is_acknowledged = true;
+  co_return co_await node->Lead();
+}
+
+TEST(Sender, QueuesAMailOnceWhereverThePowerIsCut) {
+  SendingNode node;
+  bool has_finished = false;
+  for (std::uint64_t cut = 0; !has_finished; ++cut) {
+    SCOPED_TRACE(testing::Message() << "cut at operation " << cut);
+    const std::size_t before = node.CountQueued();
+    bool is_acknowledged = false;
+    node->device().CutPowerAfter(cut);
+    has_finished = node.Begin(AddAndSend(&node, &is_acknowledged));
+    node.Crash(cut);
+    node.LeadLater();
+    const Outbox outbox = node.outbox();
+    const std::vector<OutboxEntry> entries = node->Do(outbox.List());
+    const auto sent =
+        std::ranges::count(entries, State::kQueued, [](const OutboxEntry& one) { return one.mail.state; });
+    ASSERT_EQ(node.CountQueued(), static_cast<std::size_t>(sent));
+    ASSERT_LE(node.CountQueued(), before + 1);
+    ASSERT_GE(node.CountQueued(), before + (is_acknowledged ? 1 : 0));
+    ASSERT_EQ(node.CountBlobBytes(), 0u);
+  }
+  EXPECT_GT(node.CountQueued(), 8u);
+}
+
+TEST(Sender, ACancelAtAnyMomentEitherFailsOrIsFinal) {
+  SendingNode node;
+  const Outbox outbox = node.outbox();
+  std::size_t expected = 0;
+  std::size_t canceled = 0;
+  for (std::size_t moment = 0; expected < 3; moment += 3) {
+    const std::string id = node->Do(node.Add());
+    node.Begin(node.Lead(), moment);
+    const Result<> cancel = node->Run(outbox.Cancel(id, false));
+    (cancel ? canceled : expected) += 1;
+    node.Join();
+    node.LeadLater();
+    ASSERT_EQ(node.CountQueued(), expected) << "at handler " << moment;
+  }
+  EXPECT_GT(canceled, 3u);
+}
+
+TEST(Sender, TwoLeadersAtOnceQueueAMailOnce) {
+  SendingNode node;
+  for (std::size_t mails = 1; mails <= 25; ++mails) {
+    node->Do(node.Add());
+    node.Begin(node.Lead(), mails * 7);
+    node.Begin(node.Lead());
+    node.LeadLater();
+    ASSERT_EQ(node.CountQueued(), mails);
+  }
+}
+
+TEST(Sender, AHoldAtAnyMomentKeepsTheMailUntilItIsReleased) {
+  SendingNode node;
+  const Outbox outbox = node.outbox();
+  for (std::size_t mails = 1; mails <= 12; ++mails) {
+    const std::string id = node->Do(node.Add());
+    node.Begin(node.Lead(), mails * 10);
+    node->Do(outbox.HoldAll(HoldReason::kLocked));
+    node.Join();
+    node.LeadLater();
+    if (node->Do(outbox.Find(id))->mail.state == State::kHeld) {
+      ASSERT_EQ(node.CountQueued(), mails - 1);
+      node->Do(outbox.Release(id));
+      node.LeadLater();
+    }
+    ASSERT_EQ(node.CountQueued(), mails);
+  }
+}
+
+TEST(Sender, WaitsForItsTimeRemovesBccAndLeavesNoTicket) {
+  SendingNode node;
+  const std::string id = node->Do(node.Add(std::chrono::hours(5)));
+  node.LeadLater();
+  EXPECT_EQ(node.CountQueued(), 0u);
+  node.LeadLater();
+  const queue::QueuedMail queued = node.queue()->List({}, 2).at(0);
+  EXPECT_EQ(queued.envelope.id, id);
+  EXPECT_EQ(queued.envelope.auth_account, "ann@a.test");
+  EXPECT_FALSE(node->Do(node.queue()->ReadBody(queued.id, 0, queued.size_bytes)).contains("secret"));
+  EXPECT_TRUE(node.queue()->OpenAnswers().empty());
+}
+
+TEST(Ticket, AdmitsAMailOnceAndOnlyWhileItIsOpen) {
+  using queue::TicketMark;
+  SendingNode node;
+  const auto change = [&node](TicketMark::Kind kind) {
+    const TicketMark ticket{.kind = kind, .ticket = 77, .mail = 5};
+    node->Do(node.client()->CloseAnswers(queue::kTicketPartition, ticket.ToChange(node->clock().WallNow())));
+  };
+  const auto enqueue = [&node](std::uint32_t recipient) {
+    const TicketMark mark{.kind = TicketMark::Kind::kMail, .ticket = 77, .mail = 5, .recipients = {recipient}};
+    node->Do(
+        node.client()->Enqueue({.recipients = {{.address = "bea@b.test"}}}, node->MakeBody("a\r\n"), mark.Encode()));
+    return node.CountQueued();
+  };
+  EXPECT_EQ(enqueue(1), 0u);
+  change(TicketMark::Kind::kOpen);
+  EXPECT_EQ(enqueue(1), 1u);
+  node.Crash(1);
+  EXPECT_EQ(enqueue(1), 1u);
+  EXPECT_EQ(enqueue(2), 2u) << "another part of a large list";
+  change(TicketMark::Kind::kVoid);
+  EXPECT_EQ(enqueue(3), 2u);
+}
+
+}  // namespace
+}  // namespace jmap
