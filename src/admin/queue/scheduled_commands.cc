@@ -1,6 +1,7 @@
 #include "admin/queue/scheduled_commands.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -25,6 +26,8 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
+constexpr std::array<std::string_view, 8> kHoldReasonNames{"",         "locked",  "removed",       "sender",
+                                                           "restored", "refused", "administrator", "uncertain"};
 constexpr std::size_t kScheduledRecipientsShown = 3;
 
 json::object JsonOfScheduled(const store::Account& account, const OutboxEntry& entry) {
@@ -35,17 +38,19 @@ json::object JsonOfScheduled(const store::Account& account, const OutboxEntry& e
     if (first.size() < kScheduledRecipientsShown) first.push_back(JsonText(recipient.address.email));
   }
   const std::string_view unheld = mail.is_waiting() ? "scheduled" : "sending";
-  return {{"id", entry.id},
-          {"account", JsonText(account.address)},
-          {"sender", JsonText(mail.sender.email)},
-          {"subject", JsonText(mail.subject)},
-          {"created", JsonTime(mail.created)},
-          {"send_at", JsonTime(mail.send_at)},
-          {"state", is_held ? "held" : unheld},
-          {"reason", JsonText(is_held ? mail.DescribeHold() : mail.refusal)},
-          {"first_recipients", std::move(first)},
-          {"recipients", mail.recipients.size()},
-          {"bytes", mail.size_bytes}};
+  json::object row{{"id", entry.id},
+                   {"account", JsonText(account.address)},
+                   {"sender", JsonText(mail.sender.email)},
+                   {"subject", JsonText(mail.subject)},
+                   {"created", JsonTime(mail.created)},
+                   {"send_at", JsonTime(mail.send_at)},
+                   {"state", is_held ? "held" : unheld},
+                   {"reason", JsonText(is_held ? mail.DescribeHold() : mail.refusal)},
+                   {"first_recipients", std::move(first)},
+                   {"recipients", mail.recipients.size()},
+                   {"bytes", mail.size_bytes}};
+  if (is_held) row["hold"] = kHoldReasonNames.at(std::to_underlying(mail.hold));
+  return row;
 }
 
 Task<Result<>> AppendScheduled(const NodeParts* parts, store::Account account, bool only_held, json::array* rows) {

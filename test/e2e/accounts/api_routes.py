@@ -163,6 +163,10 @@ REQUESTS = [
     Request("DELETE", ACCOUNT + "/acl/{user}", USER, role_for_others=DOMAIN_ADMIN),
     Request("DELETE", ACCOUNT + "/group-acl/{group}", DOMAIN_ADMIN),
 
+    Request("GET", "/scheduled", ADMIN),
+    Request("POST", ACCOUNT + "/scheduled/hold", ADMIN, {"dry_run": True}),
+    Request("POST", "/scheduled/{id}/release", ADMIN),
+    Request("POST", "/scheduled/{id}/cancel", ADMIN),
     Request("GET", "/quarantine", USER, {"address": "{address}"}),
     Request("GET", "/quarantine/{id}", USER, {"address": "{address}"}, role_for_others=ADMIN),
     Request("GET", ACCOUNT + "/mail", USER),

@@ -18,6 +18,7 @@ from fixtures.providers.oidc_provider import MODULES
 from fixtures.organisation import ALICE, BOB, OrganisationCase
 from fixtures.posthorn_node import await_log, wait_until
 from fixtures.run_tests import long_test
+from jmap.writer import add_held_mail
 
 from cluster_nodes import PASSWORD, settled_server
 
@@ -83,6 +84,8 @@ class DocumentTest(ApiCase):
                 values["id"], values["unwanted"] = self.quarantine("offer", ANN), self.quarantine("another offer", ANN)
             if (request.method, request.route) == ("DELETE", "/quarantine/{id}"):
                 values["id"] = values["unwanted"]
+            if request.route.startswith("/scheduled/"):
+                values["id"] = add_held_mail(self, BOB, "later")
             if request.route == "/withdrawal-preview":
                 mail = values["id"] = self.rows("trace", "--to", ANN, "--subject", "offer")[-1]["mail_id"]
             if (request.method, request.route) == ("GET", "/withdrawals"):

@@ -5,6 +5,7 @@ from console.report_mails import dmarc_mail, tls_mail
 from fixtures.api_client import client_with_role
 from fixtures.organisation import ALICE, BOB, CAROL
 from fixtures.posthorn_node import wait_until
+from jmap.writer import add_held_mail
 
 RULE = {"name": "Newsletters", "match": "all", "conditions": [{"field": "from", "test": "contains", "value": "news@"}],
         "action": "move", "target": "News"}
@@ -36,6 +37,7 @@ def fill_people(case, api):
     api.call("POST", "/teams", {"address": "support@example.test"})
     api.call("PUT", f"/accounts/support@example.test/acl/{BOB}", {"rights": "write"})
     api.call("POST", f"/accounts/{BOB}/app-passwords", {"name": "Laptop"})
+    add_held_mail(case, CAROL, "Our offer for next year")
     case.posthorn("forwarding", "set", BOB, "bob@partner.test")
 
 

@@ -1,82 +1,27 @@
+#!/usr/bin/env python3
 """Identity, EmailSubmission and VacationResponse (RFC 8621 §6 to §8), and mail that waits on the server."""
 
 import datetime
 import email
 import os
-from typing import Any
+import sys
 
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import run_cluster_tests
-from fixtures.jmap_client import JmapClient, Json
+from fixtures.jmap_client import Json
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.posthorn_node import wait_until
 from fixtures.remote_server import RemoteServer
+from jmap.writer import HOUR, Writer, envelope
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import PASSWORD, ClusterNode, await_fronts, settle
+from cluster_nodes import ClusterNode, await_fronts, settle
 
 DAVE, TEAM, ALIAS = "dave@example.test", "info@example.test", "al@example.test"
-HOUR = 3600
 
 
 def utc_in(seconds: float) -> str:
     return (datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)).strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
-def envelope(sender: str, *recipients: str, **parameters: object) -> Json:
-    return {"mailFrom": {"email": sender, "parameters": {name: str(value) for name, value in parameters.items()} or None},
-            "rcptTo": [{"email": recipient, "parameters": None} for recipient in recipients]}
-
-
-class Writer(JmapClient):
-    """A user who sends from one account, at first their own."""
-
-    def __init__(self, node: ClusterNode, port: int, user: str) -> None:
-        super().__init__(node.ip, port, user, PASSWORD)
-        self.user, self.home = user, self.account
-
-    def ask(self, method: str, /, **arguments: Any) -> Json:
-        return self.call(method, accountId=self.home, **arguments)
-
-    def identities(self) -> dict[str, Json]:
-        return {identity["email"]: identity for identity in self.ask("Identity/get")["list"]}
-
-    def draft(self, header: str, body: str = "Hello.\r\n") -> str:
-        blob = self.upload(f"{header}\r\n\r\n{body}".encode(), "message/rfc822", self.home).json()["blobId"]
-        imported = self.ask("Email/import", emails={"m": {"blobId": blob, "mailboxIds": {self.mailboxes(self.home)["Drafts"]: True}}})
-        return str(imported["created"]["m"]["id"])
-
-    def record(self, subject: str, *recipients: str, sender: str = "", delay: int = 0) -> Json:
-        sender = sender or self.user
-        return {"identityId": self.identities()[sender]["id"], "envelope": envelope(sender, *recipients, **({"HOLDFOR": delay} if delay else {})),
-                "emailId": self.draft(f"From: {sender}\r\nSubject: {subject}")}
-
-    def create(self, record: Json, **arguments: Any) -> Json:
-        """The new submission, or the SetError."""
-        answer = self.ask("EmailSubmission/set", create={"s": record}, **arguments)
-        return dict((answer["created"] or answer["notCreated"])["s"])
-
-    def send(self, subject: str, *recipients: str, sender: str = "", delay: int = 0) -> str:
-        created = self.create(self.record(subject, *recipients, sender=sender, delay=delay))
-        assert "id" in created, created
-        return str(created["id"])
-
-    def set_undo_status(self, submission: str, status: str) -> str:
-        """The type of the SetError, or nothing."""
-        answer = self.ask("EmailSubmission/set", update={submission: {"undoStatus": status}})
-        return str(answer["notUpdated"][submission]["type"]) if answer["notUpdated"] else ""
-
-    def submission(self, submission: str) -> Json:
-        return dict(self.ask("EmailSubmission/get", ids=[submission])["list"][0])
-
-    def statuses(self, submission: str, name: str = "delivered") -> dict[str, str]:
-        return {address: status[name] for address, status in self.submission(submission)["deliveryStatus"].items()}
-
-    def await_end(self, submission: str) -> dict[str, str]:
-        wait_until(lambda: "queued" not in self.statuses(submission).values(), "the end of each delivery", 60)
-        return self.statuses(submission)
-
-    def await_hold(self, submission: str, why: str) -> None:
-        wait_until(lambda: any("Held" in reply and why in reply for reply in self.statuses(submission, "smtpReply").values()), f"a hold: {why}")
 
 
 class SendingCase(OrganisationCase):

@@ -32,7 +32,7 @@ function Action({ of: { action, items, count, error }, isDone }: { of: StepActio
         {word("step.action", action)}
         {count !== undefined && ` (${formatNumber(count)})`}
       </div>
-      {action === "queue" && isDone && hasRole("admin") ? (
+      {(action === "queue" || action === "scheduled") && isDone && hasRole("admin") ? (
         <a class="small" href={path`#/queue/${items[0] ?? ""}`}>
           {t("step.see_queue")}
         </a>

@@ -15,6 +15,7 @@ import { PagedTable, Pager, Table } from "../ui/table";
 import { Warnings } from "../ui/warnings";
 import { heldState } from "../user/quarantined";
 import { DomainChoice, useDomainNames } from "./domain_choice";
+import { recipientsText, ScheduledCard } from "./scheduled";
 import { Timelines } from "./timeline";
 
 async function retryAll(destination: string): Promise<string> {
@@ -77,12 +78,11 @@ const STATES = ["waiting", "claimed", "held"] as const;
 
 const patternOf = (text: string) => text && `*${text}*`;
 
-function recipientsText({ first_recipients, recipients }: QueuedMail): string {
-  const some = first_recipients.map((one) => one.address).join(", ");
-  return recipients > first_recipients.length
-    ? t("common.and_more", { some, count: recipients - first_recipients.length })
-    : some;
-}
+const recipientsOf = ({ first_recipients, recipients }: QueuedMail) =>
+  recipientsText(
+    first_recipients.map((one) => one.address),
+    recipients,
+  );
 
 /** `account` may be empty: then it shows the mail of all. */
 function Mails({ account }: { account: string }) {
@@ -127,7 +127,7 @@ function Mails({ account }: { account: string }) {
                     <Subject text={mail.subject} />
                   </a>
                 }
-                second={`${mail.sender || "<>"} → ${recipientsText(mail)}`}
+                second={`${mail.sender || "<>"} → ${recipientsOf(mail)}`}
               />
             ),
           ],
@@ -174,6 +174,7 @@ export function QueuePage({ subject: account }: { subject: string }) {
     <Page title={t("page.queue")} text={t("queue.text")}>
       {hasRole("admin") ? (
         <>
+          <ScheduledCard account={account} />
           {!account && <Destinations />}
           <Mails account={account} />
         </>

@@ -6,6 +6,7 @@ import { SearchBox } from "../ui/form";
 import { Card, Notice, Page } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { Pager } from "../ui/table";
+import { ScheduledTable } from "./scheduled";
 import { Timelines } from "./timeline";
 
 const MAILS_PER_PAGE = 50;
@@ -45,10 +46,11 @@ export function TracePage({ subject: queueId }: { subject: string }) {
           <SearchBox label={t("trace.id")} initial={queueId} onSearch={search("id")} />
         </div>
         <Loaded from={traced}>
-          {({ mails, silent_nodes }) => (
+          {({ mails, scheduled, silent_nodes }) => (
             <>
               {silent_nodes?.length ? <Notice tone="warning">{t("trace.silent")}</Notice> : null}
-              {mails.length > 0 ? <Timelines mails={mails} /> : <Empty text={t("trace.empty")} />}
+              {scheduled && <ScheduledTable mails={scheduled} />}
+              {mails.length > 0 ? <Timelines mails={mails} /> : !scheduled && <Empty text={t("trace.empty")} />}
             </>
           )}
         </Loaded>

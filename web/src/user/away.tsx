@@ -1,5 +1,5 @@
 import { api } from "../core/api";
-import type { Rules } from "../core/api_types";
+import type { Rules, Vacation } from "../core/api_types";
 import { useGet } from "../core/loading";
 import { t } from "../core/texts";
 import { ColleaguesInput } from "../ui/colleagues";
@@ -25,23 +25,27 @@ function VacationState({ vacation }: Pick<Rules, "vacation">) {
   return <Badge tone="good" text={t("common.on")} />;
 }
 
-const vacationOf = (values: Values) => ({
+/** A JMAP client may have set HTML and exact times. They stay unless the user changes what stands for them here. */
+const vacationOf = (values: Values, old: Vacation) => ({
   enabled: values.flag("enabled"),
   subject: values.text("subject"),
   text: values.text("text"),
   first_day: values.text("first_day"),
   last_day: values.text("last_day"),
   zone: ownZone(),
+  html: values.text("text") === old.text ? old.html : undefined,
+  starts: values.text("first_day") === old.first_day ? old.starts : undefined,
+  ends: values.text("last_day") === old.last_day ? old.ends : undefined,
 });
 
 export function VacationCard({ address }: { address: string }) {
-  const save = (values: Values) =>
-    api.put("/accounts/{address}/vacation", { address, ...vacationOf(values) }).then(() => t("common.saved"));
+  const save = (values: Values, old: Vacation) =>
+    api.put("/accounts/{address}/vacation", { address, ...vacationOf(values, old) }).then(() => t("common.saved"));
   return (
     <Loaded from={useGet("/accounts/{address}/vacation", { address })}>
       {(vacation) => (
         <Card title={t("away.reply")} text={t("away.reply_text")} actions={<VacationState vacation={vacation} />}>
-          <Form submit={t("away.save_reply")} run={save}>
+          <Form submit={t("away.save_reply")} run={(values) => save(values, vacation)}>
             <Checkbox name="enabled" label={t("away.enabled")} initial={vacation.enabled} />
             <div class="side-by-side">
               <Input name="first_day" type="date" label={t("away.first_day")} initial={vacation.first_day} />
