@@ -126,9 +126,10 @@ Task<void> DueWork::Dispatch() {
 }
 
 Task<void> DueWork::Visit(AccountId account) {
-  Result<Wait> wait = Wait();
+  Wait wait;
+  Result<> outcome;
   if (Leads(account)) {
-    wait = co_await RunItems(account);
+    outcome = co_await RunItems(account, &wait);
   } else {
     scanned_.erase(store::PartitionOf(account));
   }
@@ -136,28 +137,28 @@ Task<void> DueWork::Visit(AccountId account) {
   changed_.NotifyAll();
   Account& known = accounts_[account];
   known.is_visited = false;
-  known.failures = wait ? 0 : known.failures + 1;
+  known.failures = outcome ? 0 : known.failures + 1;
+  if (known.failures == kDueFailuresToWarn) {
+    base::LogWarning("due_work_failed", {{"account_id", account.value()},
+                                         {"error", outcome.error().message()},
+                                         {"note", "it is retried every minute"}});
+  }
   const base::SteadyTime now = world_.clock->SteadyNow();
-  if (!wait) {
-    if (known.failures == kDueFailuresToWarn) {
-      base::LogWarning(
-          "due_work_failed",
-          {{"account_id", account.value()}, {"error", wait.error().message()}, {"note", "it is retried every minute"}});
-    }
-    PlanVisit(account, now + kFirstDueRetry * (1u << std::min(known.failures, kDueFailuresToWarn)));
-  } else if (known.has_changed) {
-    PlanVisit(account, now);
-  } else if (wait->has_value()) {
-    const auto left = std::clamp<base::WallTime::duration>(**wait, std::chrono::milliseconds(1), kReviewEvery);
-    PlanVisit(account, std::min<base::SteadyTime>(now + left, known.review_at));
-  } else {
+  base::SteadyTime next =
+      outcome ? known.review_at : now + kFirstDueRetry * (1u << std::min(known.failures, kDueFailuresToWarn));
+  if (wait) next = std::min<base::SteadyTime>(next, now + std::min<base::WallTime::duration>(*wait, kReviewEvery));
+  // The work that fails may be what makes the changes.
+  if (known.has_changed) next = outcome ? now : now + kFirstDueRetry;
+  if (outcome && !wait && !known.has_changed) {
     accounts_.erase(account);
+  } else {
+    PlanVisit(account, next);
   }
 }
 
-Task<Result<DueWork::Wait>> DueWork::RunItems(AccountId account) {
+Task<Result<>> DueWork::RunItems(AccountId account, Wait* earliest) {
   auto listing = co_await world_.store->ListValues(account, std::string(DueTime::kName));
-  if (!listing && listing.error().code() == base::Errc::kNotFound) co_return Wait();
+  if (!listing && listing.error().code() == base::Errc::kNotFound) co_return Result<>();
   if (!listing) co_return std::move(listing).error();
   const base::SteadyTime now = world_.clock->SteadyNow();
   Account& known = accounts_[account];
@@ -166,21 +167,18 @@ Task<Result<DueWork::Wait>> DueWork::RunItems(AccountId account) {
     reviewed = store::kNoRevision;
     known.review_at = now + kReviewEvery;
   }
-  // An item that fails does not keep the others waiting.
-  Wait earliest;
-  std::optional<base::Error> failure;
+  Result<> outcome;
   for (store::AccountValue& value : listing->values) {
     const bool needs_review = value.revision > reviewed;
     Result<Wait> wait = co_await RunItem(account, std::move(value), needs_review);
     if (!wait) {
-      failure = std::move(wait).error();
+      outcome = std::move(wait).error();
+      accounts_[account].reviewed_revision = reviewed;
     } else if (wait->has_value()) {
-      earliest = std::min(earliest.value_or(**wait), **wait);
+      *earliest = std::min(earliest->value_or(**wait), **wait);
     }
   }
-  if (!failure) co_return earliest;
-  accounts_[account].reviewed_revision = reviewed;
-  co_return *std::move(failure);
+  co_return outcome;
 }
 
 Task<Result<DueWork::Wait>> DueWork::RunItem(AccountId account, store::AccountValue value, bool needs_review) {

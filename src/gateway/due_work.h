@@ -101,8 +101,8 @@ class DueWork {
   void NoteChange(store::AccountId account);
   void PlanVisit(store::AccountId account, base::SteadyTime at);
   async::Task<void> Visit(store::AccountId account);
-  // How long it is until the next item is due. Nothing: the account has no work.
-  async::Task<base::Result<Wait>> RunItems(store::AccountId account);
+  // `earliest` becomes the time until the next item is due, if there is one. An item that fails keeps no other waiting.
+  async::Task<base::Result<>> RunItems(store::AccountId account, Wait* earliest);
   async::Task<base::Result<Wait>> RunItem(store::AccountId account, store::AccountValue value, bool needs_review);
 
   World world_;

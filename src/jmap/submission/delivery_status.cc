@@ -20,7 +20,7 @@ namespace {
 using DeliveryState = SubmittedRecipient::Status;
 
 // A record must fit into an account value, whatever other servers answer.
-constexpr std::size_t kAllRepliesBytesMax = 40u << 10;
+constexpr std::size_t kAllRepliesBytesMax = 24u << 10;
 constexpr std::size_t kOneReplyBytesMax = 500;
 
 std::string TextOfTrace(const json::value& row, std::string_view name) {

@@ -142,6 +142,9 @@ Task<Result<>> HandOver::Commit(std::uint32_t entries) {
   const base::WallTime now = world_->clock->WallNow();
   CO_RETURN_IF_ERROR(co_await world_->mail->CloseAnswers(queue::kTicketPartition, ticket_.ToChange(now)));
   SubmittedMail& mail = entry_.mail;
+  // A restored member of a cluster leads for a moment before it begins the new era.
+  ASSIGN_OR_CO_RETURN(const std::uint64_t era, co_await gateway::EmailLog(world_->mail, outbox_->account()).Era());
+  if (era != mail.era) co_return Error(Errc::kBusy, "the account has been restored");
   mail.state = SubmittedMail::State::kHandingOver;
   mail.changed = now;
   mail.is_counted = true;

@@ -174,6 +174,12 @@ class SendingTest(SendingCase):
                 self.assertEqual(dave.set_undo_status(partly, "final"), "")
                 self.assertEqual(dave.await_end(partly), {CAROL: "yes", ALIAS: "no"})
 
+        with self.subTest("a rename"):
+            self.add("erin@example.test")
+            renamed = self.writer("erin@example.test").send("renamed", CAROL, delay=2)
+            self.posthorn("user", "rename", "erin@example.test", "erin.new@example.test")
+            self.assertEqual(self.writer("erin.new@example.test").await_end(renamed), {CAROL: "yes"})
+
     def test_identities_teams_and_vacation(self) -> None:
         carol, dave = self.begin(), self.writer(DAVE)
         before = carol.ask("Identity/get")["state"]
