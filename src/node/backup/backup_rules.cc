@@ -165,6 +165,10 @@ std::vector<BackupFinding> BackupRules::Findings() const {
     add(kPaused, fmt::format("scheduled backups are paused, because this site was restored from backup {}; unless "
                              "this is a rehearsal, run `posthorn backup start --resume`",
                              record.restored_run));
+  } else if (may_lack_data && !runs.is_empty()) {
+    add(kPaused,
+        "scheduled backups wait, because this site may lack its data; if it is new or complete, delete the file "
+        "new-volume in data_folder");
   }
   add(kRunFailed, DescribeFailure(*this, WorkKind::kRun, "backup"));
   if (std::optional<BackupFinding> missing = FindMissingRun(*this)) findings.push_back(*std::move(missing));

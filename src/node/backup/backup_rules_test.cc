@@ -69,6 +69,12 @@ TEST_F(BackupRulesTest, StartsAtOnceAndThenKeepsTheSchedule) {
   EXPECT_EQ(Warnings(), Problems());
 }
 
+TEST_F(BackupRulesTest, WarnsThatTheScheduleWaitsWhileDataMayBeMissing) {
+  rules_.may_lack_data = true;
+  EXPECT_EQ(CountJobs(kRun, 1min), 0);
+  EXPECT_EQ(Warnings(), Problems{BackupProblem::kPaused});
+}
+
 TEST_F(BackupRulesTest, WarnsOfMissedJobsAndMakesThemUpOnce) {
   CountJobs(kRun, 2min);
   Wait(25h);
