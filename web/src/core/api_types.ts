@@ -76,7 +76,7 @@ export interface Aliases {
 
 export interface AppPassword {
   name: string;
-  scope: ("imap" | "pop3" | "smtp" | "sieve")[];
+  scope: ("imap" | "pop3" | "smtp" | "sieve" | "jmap")[];
   created: string;
   other_accounts: boolean;
   last_used?: string;
@@ -287,6 +287,7 @@ export interface ChangedPolicy {
   pop3: string;
   smtp: string;
   sieve: string;
+  jmap: string;
   password_length: number | string;
   mails_per_hour: number | string;
   recipients_per_hour: number | string;
@@ -308,6 +309,7 @@ export interface ClientSettings {
   host: string;
   login: string;
   ports: ClientPort[];
+  jmap_url?: string;
 }
 
 export interface Cluster {
@@ -1045,7 +1047,7 @@ export interface NewAccount {
 
 export interface NewAppPassword {
   name: string;
-  scope: ("imap" | "pop3" | "smtp" | "sieve")[];
+  scope: ("imap" | "pop3" | "smtp" | "sieve" | "jmap")[];
   created: string;
   other_accounts: boolean;
   last_used?: string;
@@ -1254,6 +1256,7 @@ export interface Policy {
   pop3: string;
   smtp: string;
   sieve: string;
+  jmap: string;
   password_length: number | string;
   mails_per_hour: number | string;
   recipients_per_hour: number | string;
@@ -1278,6 +1281,7 @@ export interface PolicyValues {
   pop3: "allowed" | "forbidden";
   smtp: "allowed" | "forbidden";
   sieve: "allowed" | "forbidden";
+  jmap: "allowed" | "forbidden";
   temporary_passwords: "off" | "on";
   notices: "off" | "on";
   from_check: "off" | "on";
@@ -1658,6 +1662,36 @@ export interface Rules {
   own_script_replies?: boolean;
 }
 
+export interface ScheduledChange {
+  id: string;
+  account: string;
+}
+
+export interface ScheduledHold {
+  address: string;
+  held: number;
+}
+
+export interface ScheduledMail {
+  id: string;
+  account: string;
+  sender: string;
+  subject: string;
+  created: string;
+  send_at: string;
+  state: "scheduled" | "sending" | "held";
+  hold?: "locked" | "removed" | "sender" | "restored" | "refused" | "administrator" | "uncertain";
+  reason: string;
+  first_recipients: string[];
+  recipients: number;
+  bytes: number;
+}
+
+export interface ScheduledMails {
+  mails: ScheduledMail[];
+  next?: string;
+}
+
 export interface SearchHit {
   address: string;
   folder: string;
@@ -1851,7 +1885,8 @@ export interface StepAction {
     | "reply"
     | "handover"
     | "remove"
-    | "invitations";
+    | "invitations"
+    | "scheduled";
   items: string[];
   count?: number;
   error?: string;
@@ -1920,6 +1955,7 @@ export interface Trace {
   mails: TracedMail[];
   more: boolean;
   next?: string;
+  scheduled?: ScheduledMail[];
   silent_nodes?: number[];
   warnings?: string[];
 }
@@ -2034,6 +2070,9 @@ export interface Vacation {
   first_day: string;
   last_day: string;
   zone: string;
+  html?: string;
+  starts?: string;
+  ends?: string;
 }
 
 export interface VacationSettings {
@@ -2043,6 +2082,9 @@ export interface VacationSettings {
   first_day?: string;
   last_day?: string;
   zone?: string;
+  html?: string;
+  starts?: string;
+  ends?: string;
 }
 
 export interface Verdict {
@@ -2601,6 +2643,14 @@ export interface Routes {
       };
       result: Roles;
     };
+    "/scheduled": {
+      arguments: {
+        address?: string;
+        after?: string;
+        limit?: number;
+      };
+      result: ScheduledMails;
+    };
     "/search-rights": {
       arguments: {
         after?: string;
@@ -2779,7 +2829,7 @@ export interface Routes {
         address: string;
         other_accounts?: boolean;
         name: string;
-        scope?: ("imap" | "pop3" | "smtp" | "sieve")[];
+        scope?: ("imap" | "pop3" | "smtp" | "sieve" | "jmap")[];
         current_password?: string;
       };
       result: NewAppPassword;
@@ -2896,6 +2946,13 @@ export interface Routes {
         address: string;
       };
       result: PersonDecided;
+    };
+    "/accounts/{address}/scheduled/hold": {
+      arguments: {
+        address: string;
+        dry_run?: boolean;
+      };
+      result: ScheduledHold;
     };
     "/accounts/{address}/search-right": {
       arguments: {
@@ -3245,6 +3302,20 @@ export interface Routes {
       };
       result: ReturnedAccount;
     };
+    "/scheduled/{id}/cancel": {
+      arguments: {
+        id: string;
+        address?: string;
+      };
+      result: ScheduledChange;
+    };
+    "/scheduled/{id}/release": {
+      arguments: {
+        id: string;
+        address?: string;
+      };
+      result: ScheduledChange;
+    };
     "/teams": {
       arguments: {
         address: string;
@@ -3370,12 +3441,15 @@ export interface Routes {
     "/accounts/{address}/vacation": {
       arguments: {
         address: string;
-        zone?: string;
+        ends?: string;
         enabled?: boolean;
         text?: string;
         subject?: string;
         first_day?: string;
         last_day?: string;
+        zone?: string;
+        html?: string;
+        starts?: string;
       };
       result: Vacation;
     };
@@ -3426,6 +3500,7 @@ export interface Routes {
         sieve?: "inherit" | "allowed" | "forbidden";
         mails_per_hour?: number | string;
         recipients_per_hour?: number | string;
+        jmap?: "inherit" | "allowed" | "forbidden";
         exception?: boolean;
         dry_run?: boolean;
         after?: string;
@@ -3480,6 +3555,7 @@ export interface Routes {
         sieve?: "inherit" | "allowed" | "forbidden";
         mails_per_hour?: number | string;
         recipients_per_hour?: number | string;
+        jmap?: "inherit" | "allowed" | "forbidden";
         exception?: boolean;
         dry_run?: boolean;
         after?: string;
@@ -3502,6 +3578,7 @@ export interface Routes {
         sieve?: "inherit" | "allowed" | "forbidden";
         mails_per_hour?: number | string;
         recipients_per_hour?: number | string;
+        jmap?: "inherit" | "allowed" | "forbidden";
         exception?: boolean;
         dry_run?: boolean;
         after?: string;
