@@ -57,14 +57,14 @@ class NodeProcess:
         self.await_welcome(seconds)
         return time.monotonic() - began
 
-    def await_welcome(self, seconds=30):
-        """Learns the ports from what the node prints when it is ready."""
+    def await_welcome(self, seconds=30, last="http"):
+        """Learns the ports from what the node prints when it is ready, up to that of the protocol `last`."""
         self.ports = {}
         for line in iter(self.process.stdout.readline, b""):
             match = re.match(rb"  ([\w-]+)\s+[\d.]+:(\d+)$", line.rstrip())
             if match:
                 self.ports[match.group(1).decode()] = int(match.group(2))
-            if match and match.group(1) == b"http":  # The last of them; with some configurations a welcome follows.
+            if match and match.group(1).decode() == last:  # With some configurations a welcome follows.
                 break
         if not self.ports:
             self.process.wait(seconds)
