@@ -26,7 +26,7 @@ struct MailboxStep {
   Action action;
   std::string id;                            // As the client wrote it.
   const json::object* object = nullptr;      // The record or the patch.
-  std::optional<store::FolderId> updated{};  // The folder of an update, once it is found.
+  std::optional<store::FolderId> folder{};  // Once it is found.
   std::optional<MailboxEdit> edit{};         // Read when the step is first tried.
   // Why it cannot be taken yet, and the folder that has the name or the role which it wants.
   std::optional<Failure> obstacle{};
@@ -66,6 +66,7 @@ class MailboxSet {
   // Null: no updates wait for each other.
   MailboxStep* FindStepInCycle();
 
+  bool AreAllOwn(const mailboxes::FolderChanges& changes) const;
   void ReportSuccess(const MailboxStep& step, const MailboxChange& change);
   void ReportFailure(const MailboxStep& step, const Failure& failure);
 
@@ -73,12 +74,13 @@ class MailboxSet {
   AccountView* view_;
   SetResponse response_;
   std::list<MailboxStep> steps_;
+  std::set<store::FolderId> touched_;
   std::set<std::string, std::less<>> uncreated_;     // The references to this call's creations that are still to come.
   std::set<std::string, std::less<>> placeholders_;  // Their ids, at the start.
 };
 
 Task<Reply> MailboxSet::Run(const SetRequest* request, bool removes_emails) {
-  std::string old_state = request->if_in_state.value_or(view_->states().mailbox);
+  const std::string first_state = view_->states().mailbox;
   for (const SetRequest::Entry& entry : request->create) {
     steps_.push_back({Action::kCreate, entry.id, entry.object});
     uncreated_.insert("#" + entry.id);
@@ -99,7 +101,24 @@ Task<Reply> MailboxSet::Run(const SetRequest* request, bool removes_emails) {
     step.edit = std::move(step.way_back);
     if (Outcome<MailboxChange> back = Plan(&step)) CO_RETURN_IF_ERROR(co_await Make(*std::move(back)));
   }
+  // A client whose state is oldState takes newState for its own, and would never ask for the other changes.
+  std::optional<std::string> old_state = request->if_in_state.value_or(first_state);
+  const std::optional<mailboxes::FolderChanges> changes = co_await view_->MailboxChanges(first_state, SIZE_MAX);
+  if (!changes || !AreAllOwn(*changes)) old_state.reset();
   co_return std::move(response_).Finish(std::move(old_state), view_->states().mailbox);
+}
+
+// The folders below a renamed one are logged as changed, but stay as they were for a client.
+bool MailboxSet::AreAllOwn(const mailboxes::FolderChanges& changes) const {
+  const auto is_own = [this](std::optional<store::FolderId> id) {
+    while (id && !touched_.contains(*id)) {
+      const ViewedFolder* const folder = view_->FindFolder(*id);
+      id = folder == nullptr ? std::nullopt : folder->parent;
+    }
+    return id.has_value();
+  };
+  return std::ranges::all_of(changes.created, is_own) && std::ranges::all_of(changes.updated, is_own) &&
+         std::ranges::all_of(changes.destroyed, is_own);
 }
 
 Task<Outcome<>> MailboxSet::TakeStepsInRounds() {
@@ -119,7 +138,7 @@ Task<Outcome<>> MailboxSet::TakeStepsInRounds() {
 Task<Outcome<bool>> MailboxSet::Try(MailboxStep* step) {
   // A placeholder goes with its last child.
   if (step->object == nullptr && placeholders_.contains(step->id) && Find(step->id) == nullptr) {
-    response_.Destroyed(step->id);
+    ReportSuccess(*step, {});
     co_return true;
   }
   const Outcome<MailboxChange> change = Plan(step);
@@ -183,7 +202,7 @@ Outcome<MailboxChange> MailboxSet::Plan(MailboxStep* step) const {
     if (folder == nullptr) return Failure("notFound");
     change.name = folder->path;
     change.mailbox = folder->id;
-    if (step->action == Action::kUpdate) step->updated = folder->object_id;
+    step->folder = folder->object_id;
   }
   if (step->object == nullptr) {
     if (folder->is_inbox()) return Failure("forbidden", "the inbox cannot be destroyed");
@@ -264,7 +283,7 @@ const ViewedFolder* MailboxSet::Find(std::string_view id) const {
 MailboxStep* MailboxSet::FindStepInCycle() {
   std::map<store::FolderId, MailboxStep*> waiting;
   for (MailboxStep& step : steps_) {
-    if (step.updated && step.holder && !step.way_back) waiting.emplace(*step.updated, &step);
+    if (step.folder && step.holder && !step.way_back) waiting.emplace(*step.folder, &step);
   }
   while (!waiting.empty()) {
     std::set<store::FolderId> chain;
@@ -279,6 +298,7 @@ MailboxStep* MailboxSet::FindStepInCycle() {
 // ---- The response ----
 
 void MailboxSet::ReportSuccess(const MailboxStep& step, const MailboxChange& change) {
+  if (step.folder) touched_.insert(*step.folder);
   if (step.object == nullptr) return response_.Destroyed(step.id);
   const bool creates = step.action == Action::kCreate;
   const ViewedFolder* const folder = creates ? view_->FindPath(change.name) : Find(step.id);
@@ -286,6 +306,7 @@ void MailboxSet::ReportSuccess(const MailboxStep& step, const MailboxChange& cha
     if (!creates) return response_.Updated(step.id);
     return response_.NotCreated(step.id, Failure("serverPartialFail", "the new mailbox is no longer visible"));
   }
+  touched_.insert(folder->object_id);
   json::object unexpected;
   for (const auto& [property, value] : MailboxRecord(*view_, *folder)) {
     const json::value* const sent = step.object->if_contains(property);

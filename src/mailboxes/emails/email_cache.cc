@@ -36,9 +36,10 @@ Task<Result<EmailCache::Snapshot>> EmailCache::ReadPage(Mailboxes* user, store::
   Result<store::LogPage> page = co_await log.Read(cursor, store::LogDetail::kEmails);
   if (!page && page.error().code() == base::Errc::kNotFound) Drop(account);
   CO_RETURN_IF_ERROR(page);
-  if (page->is_reset) table_.With([](Table& table) { table.loads += 1; });
+  const bool is_load = page->is_reset;
   const Snapshot after = co_await WithPage(before, *std::move(page));
   CO_RETURN_IF_ERROR(after->summary.CheckIsReachedBy(user->actor()));
+  if (is_load) table_.With([](Table& table) { table.loads += 1; });
   if (after != before) Keep(after);
   if (!after->is_complete && after->summary.cursor == cursor)
     co_return base::Error(base::Errc::kBusy, "a deleted folder is still being emptied; try again");

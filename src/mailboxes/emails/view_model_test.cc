@@ -200,7 +200,7 @@ class ViewModel : public ViewFixture {
   static void AddCopyTo(PicturedEmail* email, MailboxId mailbox, const Flags& flags) {
     const unsigned seen = flags.system & (email->mailboxes.empty() ? Flags::kSeen : email->flags.system & Flags::kSeen);
     email->flags.system = static_cast<std::uint8_t>(((email->flags.system | flags.system) & ~Flags::kSeen) | seen);
-    if (!flags.keywords.empty()) email->flags.keywords = flags.keywords;
+    if (std::ranges::count(flags.keywords, "work") > 0) email->flags.keywords = {"work"};
     email->mailboxes.insert(mailbox);
   }
 

@@ -172,7 +172,11 @@ class OwnMailboxes(WritingCase):
         parent, child = self.create("Parent", "Parent/Child")
         alone, twice = self.user.add("alone", "Child"), self.user.add("twice", "Child", "Archive")
         before = states(self.user)
-        self.assertEqual(refusals(self.user, destroy=[parent, child], onDestroyRemoveEmails=True, ifInState=before["Mailbox"]), {})
+        answer = self.user.call("Mailbox/set", update={parent: {"name": "Parent2"}}, ifInState=before["Mailbox"])
+        self.assertEqual(answer["oldState"], before["Mailbox"])
+        answer = self.user.call("Mailbox/set", destroy=[parent, child], onDestroyRemoveEmails=True, ifInState=answer["newState"])
+        # The counts of Archive may have changed too, so the client has to ask.
+        self.assertEqual((answer["destroyed"], answer["oldState"]), ([child, parent], None))
         self.assertEqual(changes(self.user, "Email", before), (set(), {twice}, {alone}))
         self.assertEqual(imap(self.user, 'LIST "" Parent*'), [])
 
