@@ -4,12 +4,14 @@ import collections
 import contextlib
 
 from life.clients import LOGIN_NOTICE, STRANGER, TEMPORARY, Imap, NotYet, Refused, call_api, expect_positive, smtp_session
+from life.jmap_model import Jmap, synchronise, with_jmap
 from life.model import FOLDERS, kind_of
 
 
 def check_all(site):
-    for check in (queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, deleted_mail, forbidden_folders, ended_access,
-                  tokens, logins_as_users, rules_and_delegates, holds, filter_model, migrations, recipients):
+    for check in (queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, jmap_clients, deleted_mail,
+                  forbidden_folders, ended_access, tokens, logins_as_users, rules_and_delegates, holds, filter_model, migrations,
+                  recipients):
         site.persist(lambda: check(site, site.expected))
     site.in_transit.clear()
     site.assert_no_crash()
@@ -98,6 +100,19 @@ def mailboxes(site, model):
         compare(site, f"the folders of {user.address}", found, model.visible_to(user))
 
 
+def jmap_clients(site, model):
+    """A user begins with JMAP once there is mail to see, so that an account's first use finds some."""
+    for user in filter(model.visible_to, model.users()):
+        def read(client, accounts):
+            owners = {owner.address: owner for owner in model.accounts.values() if owner is user or user.id in owner.grants}
+            assert accounts.keys() == owners.keys(), f"{user.address} has the JMAP accounts {accounts}, and should have {list(owners)}"
+            for forbidden in sorted({account for _, account in site.jmap_copies} - set(accounts.values()))[:3]:
+                assert is_refused(lambda: client.call("Email/get", forbidden)), f"{user.address} reads the JMAP account {forbidden}"
+            return [(mail, owner.path_for(user, folder), is_flagged) for address, owner in owners.items()
+                    for mail, folder, is_flagged in synchronise(site, client, accounts[address]).rows()]
+        compare(site, f"JMAP of {user.address}", with_jmap(site, user.address, read), model.visible_to(user))
+
+
 def deleted_mail(site, model):
     for account in model.accounts.values():
         rows = site.rows("undelete.list", "items", address=account.address)
@@ -152,6 +167,8 @@ def ended_access(site, model):
         # A refusal costs a password hash, so each process is asked once.
         if address.startswith("user") and (address, site.node.process) not in site.refused_logins:
             assert is_refused(lambda: Imap(site.node, address).close()), f"{address} can log in"
+            with contextlib.closing(Jmap(site.node, address)) as client:
+                assert is_refused(client.read_session), f"{address} can log in to JMAP"
             site.refused_logins.add((address, site.node.process))
 
 

@@ -63,8 +63,15 @@ def body_of(mail):
     return base64.encodebytes(random.Random(mail).randbytes(size)).replace(b"\n", b"\r\n")
 
 
+def message_id_of(mail):
+    """A mail such as "[19]note-17" is a reply to "note-17", and has the same base subject."""
+    return f"<{mail.replace('[', '').replace(']', '.')}@remote.test>"
+
+
 def text_of(mail, sender=STRANGER):
-    header = f"From: {sender}\r\nDate: Mon, 01 Jan 2024 00:00:00 +0000\r\nMessage-ID: <{mail}@remote.test>\r\nSubject: {mail}\r\n"
+    header = f"From: {sender}\r\nDate: Mon, 01 Jan 2024 00:00:00 +0000\r\nMessage-ID: {message_id_of(mail)}\r\nSubject: {mail}\r\n"
+    if original := mail.partition("]")[2]:
+        header += f"In-Reply-To: {message_id_of(original)}\r\n"
     return f"{header}{MULTIPART if kind_of(mail) in ATTACHMENT_BYTES else ''}\r\n".encode() + body_of(mail)
 
 
@@ -153,4 +160,4 @@ class Imap:
     def select_mail(self, path, mail):
         """Selects the folder, and returns the UIDs of that mail as a sequence set."""
         self.do("select", f'"{path}"')
-        return self.do("uid", "SEARCH", "HEADER", "Message-ID", f'"<{mail}@"')[0].decode().replace(" ", ",")
+        return self.do("uid", "SEARCH", "HEADER", "Message-ID", f'"{message_id_of(mail)}"')[0].decode().replace(" ", ",")

@@ -86,6 +86,9 @@ class Site(contextlib.ExitStack):
         self.refused_logins = set()
         self.tokens = {}  # The text of each that was ever created, by its name.
         self.refused_tokens = set()
+        self.jmap_copies = {}  # By the JMAP ids of the user's own account and of the one that is copied.
+        self.restores = 0  # Only a restore, or a clock that has jumped, may make a JMAP client begin afresh.
+        self.has_clock_jumped = False
 
     def __enter__(self):
         self.enter_context(bridge())

@@ -82,6 +82,7 @@ def scope_of(site, origin):
 
 def restore(site, origin, run):
     """Onto the nodes of `site`, from a backup of `origin`."""
+    site.restores += 1
     for node in site.nodes:
         node.posthorn("restore", *target_of(origin), *scope_of(site, origin), "--run", origin.runs[run])
         for replaced in pathlib.Path(node.data).glob("*.before-*"):
@@ -92,4 +93,5 @@ def restore(site, origin, run):
 
 
 def restore_missing_mail(site, run, address):
+    site.restores += 1
     site.posthorn("restore", *target_of(site), "--run", site.runs[run], "--account", address)

@@ -110,6 +110,7 @@ def recover(site):
 
 def set_clocks(site, numbers, offset):
     """A node's first jump comes with a restart, which loads libfaketime. Later ones hit the running process."""
+    site.has_clock_jumped = True
     for node in (site.nodes[number - 1] for number in numbers):
         draft = pathlib.Path(node.folder, "clock.new")
         draft.write_text(offset + "\n")
