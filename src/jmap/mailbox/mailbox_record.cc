@@ -40,7 +40,7 @@ json::object MailboxRightsOf(const ViewedFolder& folder) {
   rights["maySetSeen"] = has(right::kSeen);
   rights["maySetKeywords"] = has(right::kWrite);
   rights["mayCreateChild"] = has(right::kCreate);
-  rights["mayRename"] = may_delete;
+  rights["mayRename"] = may_delete && !folder.is_placeholder;
   rights["mayDelete"] = may_delete;
   rights["maySubmit"] = has(right::kPost);
   return rights;

@@ -24,10 +24,10 @@ using Action = store::MailboxChange::Action;
 // One creation, update or destruction.
 struct MailboxStep {
   Action action;
-  std::string id;                            // As the client wrote it.
-  const json::object* object = nullptr;      // The record or the patch.
+  std::string id;                           // As the client wrote it.
+  const json::object* object = nullptr;     // The record or the patch.
   std::optional<store::FolderId> folder{};  // Once it is found.
-  std::optional<MailboxEdit> edit{};         // Read when the step is first tried.
+  std::optional<MailboxEdit> edit{};        // Read when the step is first tried.
   // Why it cannot be taken yet, and the folder that has the name or the role which it wants.
   std::optional<Failure> obstacle{};
   std::optional<store::FolderId> holder{};
@@ -214,6 +214,9 @@ Outcome<MailboxChange> MailboxSet::Plan(MailboxStep* step) const {
   const MailboxEdit& edit = *step->edit;
   if (folder != nullptr && folder->is_inbox() && (edit.name || edit.parent_id || edit.use))
     return Failure("forbidden", "the name, the parent and the role of the inbox cannot be changed");
+  // Its id is derived from its path.
+  if (folder != nullptr && folder->is_placeholder && (edit.name || edit.parent_id))
+    return Failure("forbidden", "this mailbox only stands for the parent of others, and cannot be renamed");
   if (edit.name || edit.parent_id) {
     ASSIGN_OR_RETURN(std::string path, PlanPath(folder, step));
     if (path != change.name) (folder == nullptr ? change.name : change.new_name) = std::move(path);

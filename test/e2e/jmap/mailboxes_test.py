@@ -184,12 +184,11 @@ class OwnMailboxes(WritingCase):
         (child,) = self.create("Bare/Child")
         imap(self.user, "DELETE Bare")
         bare = by_path(self.user)["Bare"]
-        self.assertEqual([right for right, has in bare["myRights"].items() if has], ["mayCreateChild", "mayRename", "mayDelete"])
+        self.assertEqual([right for right, has in bare["myRights"].items() if has], ["mayCreateChild", "mayDelete"])
         self.assertEqual(refusals(self.user, update={bare["id"]: {"role": "snoozed"}}), {bare["id"]: "role"})
-        self.assertEqual(refusals(self.user, update={bare["id"]: {"name": "Naked"}}), {})
-        self.assertEqual([by_path(self.user)[path]["id"] for path in ("Naked", "Naked/Child")], [bare["id"], child])
+        self.assertEqual(refusals(self.user, update={bare["id"]: {"name": "Other"}}), {bare["id"]: "forbidden"})
         self.assertEqual(refusals(self.user, destroy=[bare["id"], child]), {})
-        self.assertNotIn("Naked", by_path(self.user))
+        self.assertNotIn("Bare", by_path(self.user))
 
     def test_queries_and_their_changes(self) -> None:
         b, _, _, a = self.create("b", "b/Match", "b/Match/Match2", "a")
