@@ -15,6 +15,9 @@ namespace jmap {
 namespace {
 
 constexpr std::size_t kCharacterBytesMax = 4;
+// Boost.JSON 1.81 overflows its buffer for strings by a few bytes, if it resumes within a character or an escape and
+// then gets enough input to fill that buffer.
+constexpr std::size_t kParserInputBytesMax = BOOST_JSON_STACK_BUFFER_SIZE - kCharacterBytesMax;
 
 std::size_t AsciiPrefixSize(std::string_view text) {
   std::size_t size = 0;
@@ -85,9 +88,11 @@ std::expected<void, Problem> JsonParser::Feed(std::string_view piece) {
   if (values_ > kJsonValuesMax)
     return std::unexpected(
         TooComplex("maxValuesInRequest", fmt::format("The JSON has more than {} values.", kJsonValuesMax)));
-  json::error_code error;
-  parser_.write(piece.data(), piece.size(), error);
-  if (error) return ProblemOfParser(error);
+  for (std::size_t at = 0; at < piece.size(); at += kParserInputBytesMax) {
+    json::error_code error;
+    parser_.write(piece.data() + at, std::min(piece.size() - at, kParserInputBytesMax), error);
+    if (error) return ProblemOfParser(error);
+  }
   return {};
 }
 

@@ -106,6 +106,18 @@ TEST(JmapJson, ReadsWhatItWritesInAnyPieces) {
   }
 }
 
+TEST(JsonText, ALongStringMayBeCutWithinACharacterOrAnEscape) {
+  const std::string rest(20'000, 'x');
+  for (const std::string_view face : {"\xf0\x9f\x98\x80", "\\ud83d\\ude00"}) {
+    const std::string text = "\"\\n" + std::string(face) + rest + '"';
+    for (std::size_t cut = 1; cut < 20; ++cut) {
+      JsonParser parser;
+      ASSERT_TRUE(parser.Feed(text.substr(0, cut)) && parser.Feed(text.substr(cut)));
+      EXPECT_TRUE(parser.Finish().value().as_string() == "\n\xf0\x9f\x98\x80" + rest) << cut;
+    }
+  }
+}
+
 TEST(JmapJson, WritesOnlyIJsonAndKeepsCharactersAcrossPieces) {
   EXPECT_EQ(Serialize("a\xff\xef\xbf\xbe\xe6\x9d"), "\"a\uFFFD\uFFFD\uFFFD\uFFFD\"");
   for (std::size_t shift = 0; shift < 4; ++shift) {
