@@ -486,7 +486,8 @@ std::vector<ConfigKey> JmapKeys() {
       Size({"jmap.cache_size", &C::jmap_cache_size,
             "Memory for the ids, threads and flags of the accounts that JMAP clients are using at this node."}),
       {"jmap.web_push", &C::jmap_web_push,
-       "Lets JMAP clients register a URL of a push service, which the server then calls when their mail changes."},
+       "Lets JMAP clients register a URL of a push service, which the server then calls when their mail changes.",
+       kReload},
   };
 }
 
