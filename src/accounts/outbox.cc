@@ -282,7 +282,7 @@ Task<Result<>> Outbox::UpdateHeldRow() const {
 }
 
 Task<Result<std::vector<store::AccountId>>> ListAccountsWithHeldMail(gateway::Client* client) {
-  ASSIGN_OR_CO_RETURN(const auto rows, co_await ListAllRows<HeldMailRow>(client));
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await ListRows<HeldMailRow>(client, {.limit = store::kSiteRowsMax}));
   std::vector<store::AccountId> accounts;
   accounts.reserve(rows.size());
   for (const auto& [key, row] : rows) accounts.push_back(AccountOfKey(key));

@@ -207,7 +207,7 @@ class Outbox {
   Writer writer_;  // May be null.
 };
 
-// The accounts that have a HeldMailRow.
+// The accounts that have a HeldMailRow, by the leader of the site table.
 async::Task<base::Result<std::vector<store::AccountId>>> ListAccountsWithHeldMail(gateway::Client* client);
 // kNone, kLocked or kRemoved.
 async::Task<base::Result<HoldReason>> FindHoldOfAccount(gateway::Client* client, store::Account account);

@@ -19,6 +19,7 @@
 #include "admin/control/json_values.h"
 #include "admin/node_metrics.h"
 #include "admin/pages/http_pages.h"
+#include "async/deadline.h"
 #include "front/home.h"
 #include "mail/address.h"
 #include "node/accounts/account_service.h"
@@ -99,6 +100,14 @@ bool IsBypassed(const Node::Parts* parts, const std::string& account) {
          std::ranges::count(expansion.destinations, account, &routing::Destination::account) == 0;
 }
 
+// The other warnings matter more when the site table has no leader, so they do not wait for one.
+async::Task<std::size_t> CountAccountsWithHeldMail(gateway::Client* mail) {
+  if (!mail->site_table().MayHave(accounts::HeldMailRow::kName)) co_return 0;
+  const auto held =
+      co_await async::WithDeadline(accounts::ListAccountsWithHeldMail(mail), std::chrono::milliseconds(500));
+  co_return held && *held ? (*held)->size() : 0;
+}
+
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
   if (co_await parts->join_gate->IsClosed()) {
@@ -115,9 +124,9 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
   if (const auto failure = parts->search_index->Status().failure) {
     warnings.push_back({"search.index", "mail is not being indexed, so searches get slower: " + failure->message()});
   }
-  if (const auto held = co_await accounts::ListAccountsWithHeldMail(parts->mail.get()); held && !held->empty()) {
-    warnings.push_back({"jmap", fmt::format("accounts whose scheduled mail is held: {}; see `posthorn scheduled list`",
-                                            held->size())});
+  if (const std::size_t held = co_await CountAccountsWithHeldMail(parts->mail.get()); held > 0) {
+    warnings.push_back(
+        {"jmap", fmt::format("accounts whose scheduled mail is held: {}; see `posthorn scheduled list`", held)});
   }
   std::vector<routing::Problem> found = parts->accounts->Warnings();
   std::ranges::move(co_await FindWarnings(parts), std::back_inserter(found));

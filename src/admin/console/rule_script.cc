@@ -111,7 +111,9 @@ std::string VacationReason(const std::string& text, const std::string& html) {
       .type = "multipart/alternative",
       .parts = {{.content = text.empty() ? VacationTextOfHtml(html).text() : text, .encoding = kEncoding},
                 {.type = "text/html; charset=utf-8", .content = html, .encoding = kEncoding}}};
-  return ":mime " + StringLiteral(mail::ComposeMessage({}, both).substr(mail::ComposeHeader({}).size()));
+  std::string entity = mail::ComposeMessage({}, both).substr(mail::ComposeHeader({}).size());
+  std::erase(entity, '\r');
+  return ":mime " + StringLiteral(entity);
 }
 
 // The tests for the start and the end of the absence.

@@ -25,7 +25,12 @@ json::object SettingsWith(const std::string& text, std::string_view field = "sub
                           {"action", action},
                           {"target", action == "forward" ? "ann@a.test" : "Lists"}};
   return {{"vacation",
-           {{"enabled", true}, {"subject", text}, {"text", text}, {"last_day", "2027-01-31"}, {"zone", "-0330"}}},
+           {{"enabled", true},
+            {"subject", text},
+            {"text", text},
+            {"html", field == "body" ? text : ""},
+            {"last_day", "2027-01-31"},
+            {"zone", "-0330"}}},
           {"rules", json::array{rule}}};
 }
 

@@ -152,7 +152,7 @@ TEST(Sender, ACancelAtAnyMomentEitherFailsOrIsFinal) {
   const Outbox outbox = node.outbox();
   std::size_t expected = 0;
   std::size_t canceled = 0;
-  for (std::size_t moment = 0; expected < 3; moment += 3) {
+  for (std::size_t moment = 0; expected < 3; ++moment) {
     const std::string id = node->Do(node.Add());
     node.Begin(node.Lead(), moment);
     const Result<> cancel = node->Run(outbox.Cancel(id, false));
@@ -166,9 +166,10 @@ TEST(Sender, ACancelAtAnyMomentEitherFailsOrIsFinal) {
 
 TEST(Sender, TwoLeadersAtOnceQueueAMailOnce) {
   SendingNode node;
-  for (std::size_t mails = 1; mails <= 25; ++mails) {
+  bool has_finished = false;
+  for (std::size_t mails = 1; !has_finished; ++mails) {
     node->Do(node.Add());
-    node.Begin(node.Lead(), mails * 7);
+    has_finished = node.Begin(node.Lead(), mails);
     node.Begin(node.Lead());
     node.LeadLater();
     ASSERT_EQ(node.CountQueued(), mails);
@@ -178,9 +179,9 @@ TEST(Sender, TwoLeadersAtOnceQueueAMailOnce) {
 TEST(Sender, AHoldAtAnyMomentKeepsTheMailUntilItIsReleased) {
   SendingNode node;
   const Outbox outbox = node.outbox();
-  for (std::size_t mails = 1; mails <= 12; ++mails) {
+  for (std::size_t mails = 1, too_late = 0; too_late < 3; ++mails) {
     const std::string id = node->Do(node.Add());
-    node.Begin(node.Lead(), mails * 10);
+    node.Begin(node.Lead(), mails);
     node->Do(outbox.HoldAll(HoldReason::kLocked));
     node.Join();
     node.LeadLater();
@@ -188,6 +189,8 @@ TEST(Sender, AHoldAtAnyMomentKeepsTheMailUntilItIsReleased) {
       ASSERT_EQ(node.CountQueued(), mails - 1);
       node->Do(outbox.Release(id));
       node.LeadLater();
+    } else {
+      too_late += 1;
     }
     ASSERT_EQ(node.CountQueued(), mails);
   }

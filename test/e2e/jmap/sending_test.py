@@ -43,7 +43,7 @@ class SendingCase(OrganisationCase):
         self.posthorn("user", "lock", CAROL)
         self.assertIn("posthorn scheduled list", self.warnings)
         self.assertEqual(self.held(), {locked: "the account was locked"})
-        self.assertIn("scheduled mail is held", self.node.run("status", check=False).stdout)
+        wait_until(lambda: "scheduled mail is held" in self.node.run("status", check=False).stdout, "the warning")
         self.assertIn("now: held", self.posthorn("trace", locked[1:]))
         self.fails("unlock it first", "scheduled", "release", locked[1:])
         self.posthorn("user", "unlock", CAROL)
@@ -54,21 +54,24 @@ class SendingCase(OrganisationCase):
         self.posthorn("scheduled", "cancel", locked[1:], CAROL, "--yes")
         self.assertEqual(carol.submission(locked)["undoStatus"], "canceled")
 
-        lost = carol.send("lost right", DAVE, sender=ALIAS, delay=2)
-        self.posthorn("scheduled", "hold", CAROL)
-        if carol.submission(lost)["undoStatus"] == "final":
-            self.skipTest("the machine stood still, and the mail has gone")
+        # Its time must come soon, but on a busy machine it may go before it is held.
+        for delay in (1, 4, 16, 64):
+            subject = f"lost right {delay}"
+            lost = carol.send(subject, DAVE, sender=ALIAS, delay=delay)
+            self.posthorn("scheduled", "hold", CAROL)
+            if lost in self.held():
+                break
         self.posthorn("alias", "remove", ALIAS)
         self.assertNotIn(ALIAS, carol.identities())
         self.posthorn("scheduled", "release", lost[1:])
         carol.await_hold(lost, "lost the right")
         self.posthorn("alias", "add", ALIAS, CAROL)
         wait_until(lambda: list(self.held()) == [lost], "the list of held mail")
-        wait_until(lambda: "Not sent: lost right" in self.subjects_of(CAROL), "the notice")
-        self.assertNotIn("lost right", self.subjects_of(DAVE))
+        wait_until(lambda: f"Not sent: {subject}" in self.subjects_of(CAROL), "the notice")
+        self.assertNotIn(subject, self.subjects_of(DAVE))
         self.posthorn("scheduled", "release", lost[1:])
         self.assertEqual(carol.await_end(lost), {DAVE: "yes"})
-        self.assertEqual([self.subjects_of(DAVE).count(subject) for subject in ("locked", "lost right")], [0, 1])
+        self.assertEqual([self.subjects_of(DAVE).count(one) for one in ("locked", subject)], [0, 1])
         wait_until(lambda: "scheduled mail is held" not in self.node.run("status", check=False).stdout, "the end of the warning")
 
     def check_restore_of_an_account(self, carol: Writer) -> None:
@@ -79,7 +82,7 @@ class SendingCase(OrganisationCase):
         self.assertEqual(self.held(), {waiting: "the account was removed"})
         self.posthorn("user", "purge", CAROL, "--yes")
         self.assertEqual(self.held(), {})
-        self.assertIn(f"the scheduled mail {waiting[1:]} is held", "".join(self.node.run("restore", backups, "--account", CAROL).stderr))
+        self.assertIn(f"the scheduled mail {waiting[1:]} is held", self.posthorn("restore", backups, "--account", CAROL) + self.warnings)
         self.writer(CAROL).await_hold(waiting, "restored")
         wait_until(lambda: list(self.held()) == [waiting], "the list of held mail")
 
@@ -87,9 +90,11 @@ class SendingCase(OrganisationCase):
 class SendingTest(SendingCase):
     def test_sending_and_its_status(self) -> None:
         remote = self.enterContext(RemoteServer())
-        carol = self.begin(f'[deliver]\nrelayhost = "127.0.0.1:{remote.port}"\n')
+        carol = self.begin(f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{remote.port}"]\n')
         self.posthorn("list", "add", "all@example.test", BOB, "member@far.test")
         self.posthorn("alias", "add", "away@example.test", "no-target@far.test")
+        self.posthorn("dkim", "add", "example.test", "--now")
+        self.posthorn("domain", "set", "example.test", "--archive", ALICE)
         limits = carol.session["accounts"][carol.account]["accountCapabilities"]["urn:ietf:params:jmap:submission"]
         self.assertEqual(limits["submissionExtensions"]["FUTURERELEASE"][0], str(limits["maxDelayedSend"]))
         before = carol.ask("EmailSubmission/get")["state"]
@@ -111,6 +116,8 @@ class SendingTest(SendingCase):
         self.assertEqual(carol.set_undo_status(first["id"], "canceled"), "cannotUnsend")
         relayed = email.message_from_bytes(next(mail.text for mail in remote.mails if "x@far.test" in mail.recipients))
         self.assertEqual((relayed["Bcc"], remote.taken("x@far.test"), self.subjects_of(DAVE)), (None, 1, ["first"]))
+        self.assertIn("d=example.test", relayed["DKIM-Signature"])
+        wait_until(lambda: "first" in self.subjects_of(ALICE), "the archive's copy")
         self.assertIn(first["id"][1:], relayed["Message-ID"])
         self.assertIn(f"with JMAP, logged in as {CAROL}", self.posthorn("trace", first["id"][1:]).replace(" for all@example.test, away@example.test", ""))
 
@@ -132,6 +139,14 @@ class SendingTest(SendingCase):
             self.assertEqual(carol.await_end(scheduled), {DAVE: "yes"})
             self.assertEqual(self.subjects_of(DAVE), ["first", "scheduled"])
 
+        with self.subTest("lists that need several queue entries"):
+            for name in "ab":
+                self.posthorn("list", "add", f"{name}@example.test", *(f"{name}{i}@far.test" for i in range(550)))
+            self.assertEqual(carol.await_end(carol.send("to many", "a@example.test", "b@example.test", DAVE))[DAVE], "yes")
+            self.await_queue(self.node, DAVE)
+            members = [one for mail in remote.mails if b"to many" in mail.text for one in mail.recipients]
+            self.assertEqual((len(members), len(set(members))), (1100, 1100))
+
         with self.subTest("a deferral"):
             remote.behaviour = "tempfail"
             remote.hang_up()
@@ -141,7 +156,8 @@ class SendingTest(SendingCase):
             self.assertEqual(carol.await_end(deferred), {"y@far.test": "no"})
 
     def test_refusals(self) -> None:
-        carol = self.begin("[submission]\nmails_per_hour = 1\n")
+        carol = self.begin()
+        self.posthorn("policy", "set", "--account", CAROL, "--mails-per-hour", "1")
         good = carol.record("good", DAVE)
 
         def with_header(header: str) -> Json:
@@ -173,6 +189,11 @@ class SendingTest(SendingCase):
                 self.assertIn(f"No such user here: {ALIAS}", self.held()[partly])
                 self.assertEqual(dave.set_undo_status(partly, "final"), "")
                 self.assertEqual(dave.await_end(partly), {CAROL: "yes", ALIAS: "no"})
+
+        with self.subTest("a stolen account"):
+            stolen = self.writer(DAVE).send("stolen", CAROL, delay=HOUR)
+            self.assertIn("hold its scheduled mail: 1", self.posthorn("user", "secure", DAVE, "--yes"))
+            self.assertEqual(self.held(), {stolen: "an administrator has stopped it"})
 
         with self.subTest("a rename"):
             self.add("erin@example.test")
@@ -211,19 +232,20 @@ class SendingTest(SendingCase):
             self.assertEqual(self.subjects_of(DAVE, f"Shared/{TEAM}/Sent"), ["from home", "filed"])
             private = carol.send("private", BOB, sender=TEAM, delay=HOUR)
             self.assertEqual((dave.ask("EmailSubmission/get")["list"], dave.set_undo_status(private, "canceled")), ([], "notFound"))
-            self.posthorn("team", "leave", TEAM, CAROL)
+            self.posthorn("acl", "revoke", TEAM, CAROL)
             carol.home, dave.home = carol.account, dave.account
             self.assertEqual(carol.set_undo_status(private, "canceled"), "")
 
         with self.subTest("the vacation response is the console's"):
-            self.posthorn("sieve", "put", CAROL, "mine", "--activate", stdin='require "fileinto"; fileinto "Archive";')
+            self.posthorn("sieve", "put", CAROL, "mine", "-", "--activate", stdin='require "fileinto"; fileinto "Archive";')
             self.node.call("vacation.set", address=CAROL, text="Away.", first_day="2099-01-01", zone="+0100")
             self.assertEqual(carol.ask("VacationResponse/get")["list"], [{"id": "singleton", "isEnabled": True, "fromDate": "2098-12-31T23:00:00Z",
                                                                            "toDate": None, "subject": None, "textBody": "Away.", "htmlBody": None}])
             self.assertEqual(carol.ask("VacationResponse/set", destroy=["singleton"])["notDestroyed"]["singleton"]["type"], "singleton")
             for sender, since, until in ((BOB, -2 * HOUR, -60), (DAVE, -60, HOUR)):
                 patch = {"fromDate": utc_in(since), "toDate": utc_in(until), "subject": "Away", "textBody": None, "htmlBody": "<p>Back <b>soon</b></p><p>C.</p>"}
-                self.assertEqual(carol.ask("VacationResponse/set", update={"singleton": patch})["updated"], {"singleton": None})
+                answer = carol.ask("VacationResponse/set", update={"singleton": patch})
+                self.assertEqual(answer["updated"], {"singleton": None}, answer)
                 self.deliver("", CAROL, sender=sender, login=sender, text=f"From: {sender}\r\nTo: {CAROL}\r\nSubject: hello\r\n\r\n.")
                 self.await_queue(self.node, CAROL)
             self.assertEqual(self.node.call("vacation.show", address=CAROL)["subject"], "Away")
