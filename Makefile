@@ -34,7 +34,7 @@ TOGETHER := --no-print-directory -j2 IS_PARALLEL=1
 ifndef IS_PARALLEL
 .NOTPARALLEL:
 endif
-.PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak life-test mutants crash-matrix upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
+.PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak life-test mutants crash-matrix cyrus-test upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
         install-build install-cluster install-test install-lint install-bench install-systems peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan \
         configure-fuzzers build-tests run-tests build-parsers release-check packaged-test sanitizers
 
@@ -148,6 +148,11 @@ packaged-test: install-test deb peers test-lanes ## run the end-to-end tests and
 	test/released/in_own_network.sh test/released/check.sh $(POSTHORN)
 
 sanitizers: asan tsan ## run make asan and make tsan
+
+cyrus-test: install-test configure-release ## compare JMAP's answers with those of Cyrus, with DATA=FOLDER also on real mail (needs root)
+	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
+	scripts/unpack-cyrus.sh
+	DATA="$(DATA)" test/released/in_own_network.sh /usr/bin/python3 test/e2e/jmap/cyrus_differential_test.py
 
 upgrade-test: install-test configure-release ## build the commit FROM=fc27dab5, and upgrade clusters of it node by node while clients go on
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine

@@ -1,0 +1,178 @@
+"""Email/get, Email/parse and the blobs of parts, with messages that come by IMAP, by upload and from Email/set."""
+
+import base64
+import email
+import email.policy
+import imaplib
+import os
+import random
+import sys
+import unittest
+from email.message import EmailMessage
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.jmap_client import JmapClient, JmapNode, Json
+from fixtures.run_tests import run_tests
+
+PICTURE = random.Random(1).randbytes(700_000)  # Its message is too large to be read at once.
+
+
+def with_attachment(subject: str, content: bytes, media_type: str) -> bytes:
+    """The attachment is in base64, even if it is a message."""
+    return (f"From: =?utf-8?q?J=C3=B6rg?= <j@example.test>\r\nSubject: {subject}\r\nX-Note: one\r\nX-Note: two\r\n"
+            "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n"
+            f"Grüße\r\nfrom {subject}\r\n--b\r\nContent-Type: {media_type}; name=file\r\nContent-Transfer-Encoding: base64\r\n\r\n"
+            ).encode() + base64.encodebytes(content).replace(b"\n", b"\r\n") + b"--b--\r\n"
+
+
+class EmailGetTest(unittest.TestCase):
+    node: JmapNode
+    jmap: JmapClient
+    imap: imaplib.IMAP4
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.node = cls.enterClassContext(JmapNode())
+        cls.jmap = cls.enterClassContext(cls.node.client())
+        cls.imap = cls.enterClassContext(imaplib.IMAP4("127.0.0.1", cls.node.ports["imap"]))
+        cls.imap.login("alice@example.test", "posthorn")
+
+    def append(self, message: bytes, flags: str = "") -> str:
+        state = self.jmap.call("Email/get", ids=[])["state"]
+        self.assertEqual(self.imap.append("INBOX", flags, '"02-Jan-2020 03:04:05 +0100"', message)[0], "OK")
+        return str(self.jmap.call("Email/changes", sinceState=state)["created"][0])
+
+    def get(self, email_id: str, *properties: str, **arguments: object) -> Json:
+        found: Json = self.jmap.call("Email/get", ids=[email_id], properties=list(properties) or None, **arguments)["list"][0]
+        return found
+
+    def parse(self, blob_id: str, **arguments: object) -> Json:
+        parsed: Json = self.jmap.call("Email/parse", blobIds=[blob_id], **arguments)["parsed"][blob_id]
+        return parsed
+
+    def test_the_default_properties(self) -> None:
+        message = with_attachment("defaults", b"abc", "application/pdf")
+        email_id = self.append(message, r"(\Seen Work)")
+        found = self.get(email_id)
+        part = {"disposition": None, "cid": None, "language": None, "location": None}
+        text = part | {"partId": "1", "blobId": email_id + "-1", "size": 22, "name": None, "type": "text/plain", "charset": "utf-8"}
+        self.assertEqual(found, dict.fromkeys(["messageId", "inReplyTo", "references", "sender", "to", "cc", "bcc", "replyTo", "sentAt"]) | {
+            "id": email_id, "blobId": email_id, "threadId": found["threadId"], "mailboxIds": {self.jmap.mailboxes()["Inbox"]: True},
+            "keywords": {"$seen": True, "work": True}, "size": len(message), "receivedAt": "2020-01-02T02:04:05Z",
+            "from": [{"name": "Jörg", "email": "j@example.test"}], "subject": "defaults", "hasAttachment": True,
+            "preview": "Grüße from defaults", "bodyValues": {}, "textBody": [text], "htmlBody": [text],
+            "attachments": [part | {"partId": "2", "blobId": email_id + "-2", "size": 3, "name": "file", "type": "application/pdf",
+                                    "charset": None}]})
+        self.assertEqual(self.jmap.download(found["blobId"]).body, message)
+
+    def test_a_property_is_the_same_whatever_else_is_asked_for(self) -> None:
+        ids = [self.append(with_attachment(f"size {size}", PICTURE[:size], "image/png;\r\n x=y")) for size in (10, 100_000, 700_000)]
+        ids.append(self.append(b"Subject: long\r\n\r\n" + b"A long text.\r\n" * 30_000))
+        names = ["preview", "hasAttachment", "subject", "header:x-NOTE:asText:all", "headers", "size", "bodyStructure", "bodyValues"]
+        arguments = {"ids": ids, "fetchAllBodyValues": True, "maxBodyValueBytes": 4}
+        alone = {name: self.jmap.call("Email/get", properties=[name], **arguments)["list"] for name in names}
+        for properties in (names, ["subject", "preview"]):
+            for i, found in enumerate(self.jmap.call("Email/get", properties=properties, **arguments)["list"]):
+                self.assertEqual(found, {"id": ids[i]} | {name: alone[name][i][name] for name in properties})
+        self.assertEqual(self.parse(ids[2], properties=["preview", "attachments"])["preview"], alone["preview"][2]["preview"])
+        self.assertEqual(alone["header:x-NOTE:asText:all"][2]["header:x-NOTE:asText:all"], ["one", "two"])
+        self.assertEqual(alone["bodyValues"][2]["bodyValues"], {"1": {"value": "Grü", "isEncodingProblem": False, "isTruncated": True}})
+        self.assertEqual(alone["bodyStructure"][2]["bodyStructure"]["subParts"][1]["size"], 700_000)
+
+    def test_arguments_that_are_not_understood(self) -> None:
+        for method, required in (("Email/get", {"ids": []}), ("Email/parse", {"blobIds": []})):
+            for arguments in ({"properties": ["header:From:asDate"]}, {"properties": ["Subject"]}, {"bodyProperties": ["subject"]},
+                              {"bodyProperties": [f"header:X-{i}" for i in range(257)]}, {"maxBodyValueBytes": -1},
+                              {"fetchAllBodyValues": 1}, {"other": True}):
+                with self.subTest(method=method, arguments=str(arguments)[:60]):
+                    self.assertEqual(self.jmap.error(method, **required, **arguments), "invalidArguments")
+        self.assertEqual(self.jmap.error("Email/parse"), "invalidArguments")
+        self.assertEqual(self.jmap.error("Email/parse", blobIds=[f"B{i}" for i in range(1001)]), "requestTooLarge")
+
+    def test_a_response_that_would_be_too_large_is_refused(self) -> None:
+        email_id = self.append(b"X-Repeated: " + b" ".join([b"a" * 900 + b"\r\n"] * 800) + b"\r\n")
+        spellings = ["".join(c.upper() if i >> k & 1 else c for k, c in enumerate("repeated")) for i in range(100)]
+        self.assertEqual(self.jmap.error("Email/get", ids=[email_id], properties=[f"header:X-{s}" for s in spellings]), "requestTooLarge")
+
+    def test_enclosed_messages_are_parsed_and_their_parts_downloaded(self) -> None:
+        inner = with_attachment("inner", PICTURE, "application/pdf")
+        middle = b"Subject: middle\r\nContent-Type: message/rfc822\r\n\r\n" + inner
+        outer = with_attachment("outer", middle, "message/rfc822")
+        for root in (self.append(outer), self.jmap.upload(outer).json()["blobId"]):
+            blob_id = root
+            for subject, content, media_type in (("outer", middle, "message/rfc822"), ("middle", inner, "message/rfc822"),
+                                                 ("inner", PICTURE, "application/pdf")):
+                parsed = self.parse(blob_id)
+                [part] = parsed["attachments"]
+                self.assertEqual((parsed["subject"], part["type"], part["size"]), (subject, media_type, len(content)))
+                blob_id = part["blobId"]
+                self.assertTrue(self.jmap.download(blob_id).body == content, subject)
+            missing = [root + "-0", root + "-02", root + "-3", root + "-", root + "x", "U" + "0" * 16]
+            answer = self.jmap.call("Email/parse", blobIds=[blob_id, *missing])
+            self.assertEqual((answer["parsed"], answer["notParsable"], sorted(answer["notFound"])), (None, [blob_id], sorted(missing)))
+        metadata = dict.fromkeys(["id", "threadId", "mailboxIds", "keywords", "receivedAt"]) | {"blobId": root, "size": len(outer)}
+        self.assertEqual(self.parse(root, properties=list(metadata)), metadata)
+
+    def test_nesting_has_a_limit(self) -> None:
+        blob_id = self.jmap.upload(b"Content-Type: message/rfc822\r\n\r\n" * 12).json()["blobId"]
+        for _ in range(8):
+            blob_id = self.parse(blob_id)["attachments"][0]["blobId"]
+        self.assertEqual(self.jmap.download(blob_id).status, 200)
+        self.assertEqual(self.jmap.call("Email/parse", blobIds=[blob_id])["notParsable"], [blob_id])
+
+    def test_a_draft_takes_its_attachments_from_other_blobs(self) -> None:
+        forwarded = with_attachment("forwarded", PICTURE, "image/png")
+        email_id = self.append(forwarded)
+        draft = {"mailboxIds": {self.jmap.mailboxes()["Inbox"]: True}, "subject": "Fwd: 東京", "to": [{"name": "B, ö", "email": "b@x.test"}],
+                 "textBody": [{"partId": "t"}], "bodyValues": {"t": {"value": "Grüße\n" * 20_000}},
+                 "attachments": [{"blobId": email_id + "-2", "type": "image/png", "name": "Bild ä.png"},
+                                 {"blobId": email_id, "type": "message/rfc822"}]}
+        lost = draft | {"attachments": [{"blobId": email_id + "-9"}, {"blobId": email_id}, {"blobId": "other"}]}
+        huge = draft | {"attachments": [{"blobId": email_id}] * 100}
+        answer = self.jmap.call("Email/set", create={"draft": draft, "lost": lost, "huge": huge})
+        self.assertEqual(answer["notCreated"]["lost"]["notFound"], [email_id + "-9", "other"])
+        self.assertEqual(answer["notCreated"]["huge"]["type"], "tooLarge")
+        written = self.jmap.download(answer["created"]["draft"]["blobId"]).body
+        self.assertEqual(len(written), answer["created"]["draft"]["size"])
+        message = email.message_from_bytes(written, EmailMessage, policy=email.policy.default)
+        text, picture, enclosed = message.iter_parts()
+        self.assertEqual((message["Subject"], message["To"], picture.get_filename()), ("Fwd: 東京", '"B, ö" <b@x.test>', "Bild ä.png"))
+        self.assertTrue(text.get_content() == "Grüße\r\n" * 20_000 and picture.get_content() == PICTURE and forwarded in written)
+        self.assertEqual(enclosed.get_content_type(), "message/rfc822")
+
+    def test_a_download_follows_an_email_that_is_moved(self) -> None:
+        content = PICTURE * 20  # More than the sockets hold.
+        email_id = self.append(with_attachment("moved", content, "application/pdf"))
+        self.imap.create("Moved")
+        with self.node.client() as reader:
+            reader.connection.request("GET", f"/jmap/download/{reader.account}/{email_id}-2/file?type=application/pdf",
+                                      headers={"Authorization": reader.authorization})
+            response = reader.connection.getresponse()
+            self.jmap.call("Email/set", update={email_id: {"mailboxIds": {self.jmap.mailboxes()["Moved"]: True}}})
+            self.assertTrue(response.read() == content)
+
+    def test_a_blob_needs_the_right_to_read_its_folder(self) -> None:
+        email_id = self.append(with_attachment("private", b"abc", "application/pdf"))
+        self.get(email_id, "preview")  # Now the node has it in memory.
+        upload = self.jmap.upload(b"Subject: private\r\n\r\n").json()["blobId"]
+        self.imap.create("Open")
+        self.assertEqual(self.imap.setacl("Open", "bob@example.test", "lr")[0], "OK")
+        with self.node.client("bob@example.test") as bob:
+            account = bob.account_of("alice@example.test")
+
+            def check_reach(is_readable: bool) -> None:
+                self.assertEqual(len(bob.call("Email/get", accountId=account, ids=[email_id], properties=["preview"])["list"]), is_readable)
+                parsed = bob.call("Email/parse", accountId=account, blobIds=[email_id, upload])["parsed"]
+                self.assertEqual(list(parsed or {}), [email_id] * is_readable)
+                self.assertEqual(bob.download(email_id + "-2", account=account).status, 200 if is_readable else 404)
+                self.assertEqual(bob.download(email_id + "-2").status, 404)
+
+            check_reach(False)
+            self.jmap.call("Email/set", update={email_id: {"mailboxIds/" + self.jmap.mailboxes()["Open"]: True}})
+            check_reach(True)
+            self.imap.setacl("Open", "bob@example.test", "l")
+            check_reach(False)
+
+
+if __name__ == "__main__":
+    run_tests()
