@@ -79,7 +79,8 @@ Task<Outcome<json::object>> ReceiveUpload(Context* context, net::http::Request* 
 Task<Response> ServeUpload(const Api* api, const Login* login, net::http::Request request) {
   Context context(api, login);
   const Outcome<json::object> upload = co_await ReceiveUpload(&context, &request);
-  if (upload) co_return JsonResponse(201, *upload);
+  // RFC 8620 §6.1 names no status, and aerc takes 201 for an error.
+  if (upload) co_return JsonResponse(200, *upload);
   const bool is_too_large = upload.error().type() == "tooLarge";
   co_return ProblemResponse(is_too_large ? LimitProblem("maxSizeUpload", 413) : ProblemOf(*login, upload.error()));
 }
