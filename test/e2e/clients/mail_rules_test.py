@@ -1,6 +1,7 @@
 """The rules for a user's mail, each tried at every entrance that it applies to (docs/design/mail-service.md)."""
 
 import collections
+import contextlib
 import email.utils
 import itertools
 import os
@@ -9,8 +10,9 @@ import smtplib
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.jmap_client import JmapClient, MethodError
 from fixtures.monitoring import read_metric
-from fixtures.posthorn_node import await_log, wait_until
+from fixtures.posthorn_node import await_log, free_port, wait_until
 from fixtures.run_tests import run_tests
 from fixtures.sieve_node import ALICE, BOB, SieveCase, mail_text
 
@@ -49,6 +51,18 @@ SENDER_RULES = {"her alias": ("al@example.test", True), "her team": (TEAM, True)
 
 
 class RulesCase(SieveCase):
+    def start(self, top="", **more):
+        self.https_port = free_port()
+        super().start(top=f'public.listen_tls = ["127.0.0.1:{self.https_port}"]\n{top}', **more)
+
+    def jmap(self, account=ALICE):
+        return JmapClient("127.0.0.1", self.https_port, account)
+
+    def ids_of(self, account, folder):
+        """Of the account and of the folder, whether Alice may know them or not."""
+        with self.jmap(account) as client:
+            return client.account, client.mailboxes()[folder]
+
     def each(self, rules, entrances):
         """Yields a new subject with each pair."""
         for number, ((rule, row), entrance) in enumerate(itertools.product(rules.items(), entrances)):
@@ -90,17 +104,37 @@ class Folders(RulesCase):
     def fileinto(self, subject, folder):
         self.by_script(subject, f'fileinto :flags "\\\\Flagged" "{folder}";')
 
+    def add_by_jmap(self, subject, folder, method, record, **arguments):
+        """`record` gets the client, and the id of a copy in Alice's INBOX."""
+        self.append(subject, "INBOX")
+        account, mailbox = self.ids_of(BOB, folder.removeprefix(BOBS))
+        with self.jmap() as client, contextlib.suppress(MethodError):
+            (email,) = client.call("Email/query", filter={"subject": subject}, limit=1)["ids"]
+            records = {"new": record(client, email) | {"mailboxIds": {mailbox: True}, "keywords": {"$flagged": True}}}
+            client.call(method, accountId=account, **{"emails" if method == "Email/import" else "create": records}, **arguments)
+
+    def jmap_create(self, subject, folder):
+        self.add_by_jmap(subject, folder, "Email/set", lambda *_: {"subject": subject})
+
+    def jmap_import(self, subject, folder):
+        self.add_by_jmap(subject, folder, "Email/import", lambda client, _: {"blobId": client.upload(mail_text(subject).encode()).json()["blobId"]})
+
+    def jmap_move(self, subject, folder):
+        self.add_by_jmap(subject, folder, "Email/copy", lambda _, email: {"id": email},
+                         fromAccountId=self.ids_of(ALICE, "Archive")[0], onSuccessDestroyOriginal=True)
+
     def test_adding_a_message(self):
         self.start()
         self.send("his own", to=BOB)
-        for case, subject, (rights, quota, flags), entrance in self.each(ADDING_RULES, (self.append, self.copy, self.move, self.fileinto)):
+        entrances = (self.append, self.copy, self.move, self.fileinto, self.jmap_create, self.jmap_import, self.jmap_move)
+        for case, subject, (rights, quota, flags), entrance in self.each(ADDING_RULES, entrances):
             with case:
                 self.grant(rights)
                 self.node.run("user", "quota", BOB, "--mails", quota)
                 entrance(subject, BOBS + "Archive")
                 copies = [mail.flags for mail in self.mails("Archive", BOB) if mail["Subject"] == subject]
                 self.assertEqual(copies, [] if flags is None else [flags])
-                if entrance in (self.move, self.fileinto):
+                if entrance in (self.move, self.fileinto, self.jmap_move):
                     self.assertEqual(self.subjects().count(subject), 1 if flags is None else 0)
 
     def create(self, _subject, folder):
@@ -111,9 +145,14 @@ class Folders(RulesCase):
         self.by_script(subject, f'fileinto :create "{folder}";')
         self.assertEqual(sum(self.subjects(f'"{name}"').count(subject) for name in self.folders(ALICE) if name.endswith(subject)), 1)
 
+    def jmap_create_folder(self, subject, folder):
+        account = self.ids_of(BOB, "Archive")[0] if folder.startswith(BOBS) else "nobody"
+        with self.jmap() as client, contextlib.suppress(MethodError):
+            client.call("Mailbox/set", accountId=account, create={"new": {"name": subject}})
+
     def test_creating_a_folder(self):
         self.start()
-        for case, subject, (rights, prefix, is_created), entrance in self.each(CREATING_RULES, (self.create, self.fileinto_create)):
+        for case, subject, (rights, prefix, is_created), entrance in self.each(CREATING_RULES, (self.create, self.fileinto_create, self.jmap_create_folder)):
             with case:
                 self.grant(rights)
                 entrance(subject, prefix + subject)
@@ -157,10 +196,16 @@ class OwnMail(RulesCase):
     def console_move(self, folder, uid):
         self.node.call("mail.move_to_inbox", address=ALICE, folder=folder, uid=uid)
 
+    def jmap_move(self, folder, _uid):
+        with self.jmap() as client:
+            folders = client.mailboxes()
+            (email,) = client.call("Email/query", filter={"inMailbox": folders[folder]})["ids"]
+            client.call("Email/set", update={email: {"mailboxIds": {folders["Inbox"]: True}}})
+
     def test_a_move_trains_the_filter(self):
         self.start()
         uids, expected = collections.Counter(), 0
-        for case, subject, (folder, learned), entrance in self.each(TRAINING_RULES, (self.move, self.console_move)):
+        for case, subject, (folder, learned), entrance in self.each(TRAINING_RULES, (self.move, self.console_move, self.jmap_move)):
             with case:
                 self.by_script(subject, f'fileinto "{folder}";')
                 uids[folder] += 1
@@ -168,6 +213,31 @@ class OwnMail(RulesCase):
                 entrance(folder, uids[folder])
                 self.assertIn(subject, self.subjects())
                 wait_until(lambda: read_metric(self.node, 'posthorn_filter_learned_mails_total{label="good"}') == expected, "the training")
+
+    def mark_junk(self):
+        with self.imap() as client:
+            client.select()
+            client.store("*", "+FLAGS", "$Junk")
+
+    def update_newest(self, patch):
+        with self.jmap() as client:
+            client.call("Email/set", update={client.call("Email/query")["ids"][0]: patch})
+
+    def jmap_mark_junk(self):
+        self.update_newest({"keywords/$junk": True})
+
+    def jmap_move_to_junk(self):
+        self.update_newest({"mailboxIds": {self.ids_of(ALICE, "Junk")[1]: True}})
+
+    def test_a_report_trains_the_filter(self):
+        self.start()
+        entrances = (self.mark_junk, self.jmap_mark_junk, self.jmap_move_to_junk)
+        for count, (case, subject, _, entrance) in enumerate(self.each({"report": None}, entrances), 1):
+            with case:
+                self.send(subject)
+                self.settle()
+                entrance()
+                wait_until(lambda: read_metric(self.node, 'posthorn_filter_learned_mails_total{label="spam"}') == count, "the training")
 
     def search(self, text):
         with self.imap() as client:
@@ -178,12 +248,16 @@ class OwnMail(RulesCase):
     def console_search(self, text):
         return self.node.call("mail.find", address=ALICE, text=text)["mails"]
 
+    def jmap_search(self, text):
+        with self.jmap() as client:
+            return client.call("Email/query", filter={"subject": text})["ids"]
+
     def test_searching(self):
         self.start()
         with self.imap() as client:
             client.append("INBOX", None, None, mail_text("Invoice =?utf-8?q?M=C3=A4rz?=").encode())
         self.send("salary", to=BOB)
-        for case, _, (text, count), entrance in self.each(SEARCH_RULES, (self.search, self.console_search)):
+        for case, _, (text, count), entrance in self.each(SEARCH_RULES, (self.search, self.console_search, self.jmap_search)):
             with case:
                 self.assertEqual(len(entrance(text)), count)
 
@@ -200,9 +274,24 @@ class OwnMail(RulesCase):
         client.dele(1)
         client.quit()
 
+    def jmap_destroy(self):
+        with self.jmap() as client:
+            client.call("Email/set", destroy=client.call("Email/query")["ids"])
+
+    def test_a_legal_hold_keeps_what_is_removed(self):
+        self.start(top="undelete.keep_days = 0")
+        self.node.run("hold", "add", ALICE, "--reason", "A case")
+        for case, subject, _, entrance in self.each({"hold": None}, (self.expunge, self.dele, self.jmap_destroy)):
+            with case:
+                before = self.node.call("storage.show", count=True)["nodes"][0]["held_bytes"]
+                self.send(subject)
+                self.settle()
+                entrance()
+                self.assertGreater(self.node.call("storage.show", count=True)["nodes"][0]["held_bytes"], before)
+
     def test_a_removal_frees_the_quota_and_can_be_undone(self):
         self.start()
-        for case, subject, _, entrance in self.each({"removal": None}, (self.expunge, self.dele)):
+        for case, subject, _, entrance in self.each({"removal": None}, (self.expunge, self.dele, self.jmap_destroy)):
             with case:
                 self.send(subject)
                 self.settle()
@@ -236,6 +325,16 @@ class Sending(RulesCase):
             return client.getreply()
         return self.submit(subject, sender, to, send_chunk)
 
+    def jmap_submit(self, subject, sender, to):
+        """Returns the type of the SetError, or None. Without an identity for the sender, it tries her own."""
+        with self.jmap() as client:
+            identities = {one["email"]: one["id"] for one in client.call("Identity/get")["list"]}
+            email = {"blobId": client.upload(mail_text(subject, sender, to).encode()).json()["blobId"], "mailboxIds": {client.mailboxes()["Drafts"]: True}}
+            submission = {"emailId": "#email", "identityId": identities.get(sender, identities[ALICE])}
+            answer = client.request(("Email/import", {"emails": {"email": email}}), ("EmailSubmission/set", {"create": {"new": submission}}))[1][1]
+        self.settle()
+        return answer["notCreated"] and answer["notCreated"]["new"]["type"]
+
     def redirect(self, subject, _sender, to):
         self.by_script(subject, f'redirect "{to}";')
 
@@ -253,7 +352,7 @@ class Sending(RulesCase):
         self.node.run("list", "add", "staff@example.test", "al@example.test", FAR, "--members-only", "--sender", ALICE)
         self.node.run("list", "add", "board@example.test", BOB, FAR, "--members-only")
         self.node.run("list", "add", "all@example.test", *(f"member{number}@far.test" for number in range(150)))
-        for case, subject, (to, count), entrance in self.each(RECIPIENT_RULES, (self.data, self.bdat, self.redirect, self.notify)):
+        for case, subject, (to, count), entrance in self.each(RECIPIENT_RULES, (self.data, self.bdat, self.redirect, self.notify, self.jmap_submit)):
             with case:
                 entrance(subject, ALICE, to)
                 self.assertEqual(sum(len(mail.recipients) for mail in self.sent(subject)), count)
@@ -264,18 +363,19 @@ class Sending(RulesCase):
         self.start()
         self.node.run("alias", "add", "al@example.test", ALICE)
         self.node.run("team", "add", TEAM, ALICE)
-        for case, subject, (sender, may), entrance in self.each(SENDER_RULES, (self.data, self.bdat, self.vacation, self.notify)):
+        for case, subject, (sender, may), entrance in self.each(SENDER_RULES, (self.data, self.bdat, self.vacation, self.notify, self.jmap_submit)):
             with case:
                 entrance(subject, sender, FAR)
                 authors = [email.utils.parseaddr(email.message_from_bytes(mail.text)["From"])[1] for mail in self.sent(subject)]
                 self.assertEqual(sender in authors, may)
-        self.assertEqual(self.subjects(f"Shared/{TEAM}/Sent"), ["mail4", "mail5"])
+        self.assertEqual(self.subjects(f"Shared/{TEAM}/Sent"), ["mail5", "mail6", "mail9"])
 
     def test_a_submission_over_the_rate_limit_is_deferred(self):
         self.start()
         self.node.change_config("[submission]", "[submission]\nrecipients_per_hour = 2")
         self.node.run("reload")
         self.assertEqual([entrance("limited", ALICE, FAR) for entrance in (self.data, self.bdat) * 2], [250, 250, 450, 450])
+        self.assertEqual(self.jmap_submit("limited", ALICE, FAR), "rateLimit")
 
     def test_what_scripts_send_over_their_limit_waits_and_the_users_copy_does_not(self):
         self.start(top="sieve.recipients_per_hour = 3")

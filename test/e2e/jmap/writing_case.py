@@ -44,6 +44,10 @@ class Writer(JmapClient):
             lines: list[Any] = client.uid("FETCH", "1:*", "FLAGS")[1]
         return [{flag.decode() for flag in imaplib.ParseFlags(line)} - {"\\Recent"} for line in lines if line]
 
+    def mailboxes(self, account: str = "") -> dict[str, str]:
+        """By the names of IMAP."""
+        return {"INBOX" if name == "Inbox" else name: folder for name, folder in super().mailboxes(account).items()}
+
     def ids(self, *names: str) -> dict[str, bool]:
         known = self.mailboxes()
         return {known[name]: True for name in names}

@@ -11,9 +11,12 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from backup.backup_case import ALICE, BackupCase
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import OrganisationCase
-from fixtures.posthorn_node import FAKETIME, with_clock
+from fixtures.posthorn_node import FAKETIME, free_port, with_clock
 from jmap.writing_case import Writer
 from storage.volume_text import contains
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import CHEAP_HASH
 
 LEAVER = "leaver@example.test"
 SMALL, LARGE = (random.Random(size).randbytes(size) for size in (200, 600_000))
@@ -25,7 +28,8 @@ class OneNode(BackupCase):
     def setUp(self) -> None:
         super().setUp()
         config = pathlib.Path(self.node.config)
-        config.write_text('public.listen_tls = ["127.0.0.1:0"]\n' + config.read_text())
+        self.https_port = free_port()
+        config.write_text(f'public.listen_tls = ["127.0.0.1:{self.https_port}"]\n' + config.read_text())
         self.volume = os.path.join(self.node.folder, "volume.mffs")
 
     def start(self, address: str = ALICE) -> Writer:
@@ -33,25 +37,23 @@ class OneNode(BackupCase):
         return self.connect(address)
 
     def connect(self, address: str) -> Writer:
-        return self.enterContext(Writer("127.0.0.1", (self.node.ports["public-https"], self.node.ports["imap"]), address))
+        return self.enterContext(Writer("127.0.0.1", (self.https_port, self.node.ports["imap"]), address))
 
     @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
     def test_restores(self) -> None:
         user = self.start()
         blob, email = user.upload(LARGE).json()["blobId"], user.add("snoozed", keywords={"$seen": True})
         user.snooze(email, 3600, moveToMailboxId=user.mailboxes()["Archive"], setKeywords={"$seen": False})
-        self.node.run("user", "add", LEAVER, stdin="posthorn\n")
+        self.node.run("user", "import", "-", stdin=f"{LEAVER}:{CHEAP_HASH}\n")
         leaver = self.connect(LEAVER)
         leaver.snooze(leaver.add("snoozed"), 3600, moveToMailboxId=leaver.mailboxes()["Archive"])
         self.posthorn("backup", self.backups)
-        key = pathlib.Path(self.folder, "key")
-        key.write_text(self.node.run("backup", "key", "-").stdout)
         self.lose_the_machine()
-        self.posthorn("restore", self.backups, "--key-file", str(key))
+        self.posthorn("restore", self.backups)
         user = self.start()
         self.assertEqual(user.download(blob).body, LARGE)
         self.node.run("user", "remove", LEAVER, "--purge", "--yes")
-        self.posthorn("restore", self.backups, "--account", LEAVER, "--key-file", str(key))
+        self.posthorn("restore", self.backups, "--account", LEAVER)
         with user.imap() as client:
             client.delete("Archive")
         self.node.stop()
@@ -63,7 +65,7 @@ class OneNode(BackupCase):
 
     def test_a_rescue_takes_no_upload_for_mail_and_an_erasure_leaves_none(self) -> None:
         self.node.start()
-        self.node.run("user", "add", LEAVER, stdin="posthorn\n")
+        self.node.run("user", "import", "-", stdin=f"{LEAVER}:{CHEAP_HASH}\n")
         user = self.connect(LEAVER)
         for content in (SMALL, LARGE):
             user.upload(content)

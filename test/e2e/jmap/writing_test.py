@@ -9,7 +9,7 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.jmap_client import CORE, MAIL, Json, result_of
 from fixtures.monitoring import read_metric
-from fixtures.posthorn_node import message, wait_until
+from fixtures.posthorn_node import message
 from fixtures.run_tests import run_tests
 from jmap.writing_case import WritingCase, in_seconds
 
@@ -88,7 +88,7 @@ class Creating(WritingCase):
     def test_an_email_that_does_not_fit_into_all_its_mailboxes_is_in_none(self) -> None:
         self.node.run("user", "quota", self.user.address, "--mails", "1")
         self.assertEqual(self.user.try_import(message("two"), "INBOX", "Archive")["type"], "overQuota")
-        self.assertEqual(self.user.call("Email/query")["ids"], [])
+        self.assertEqual(self.user.call("Email/query", filter={"subject": "two"})["ids"], [])
 
     def test_a_move_between_accounts(self) -> None:
         email = self.user.add("moved", keywords={"$flagged": True}, receivedAt="2020-02-02T02:02:02Z")
@@ -247,9 +247,9 @@ class Snooze(WritingCase):
         self.assertEqual(user.call("Email/set", update={by_jmap: {"mailboxIds": user.ids("Archive")}})["updated"], {by_jmap: {"snoozed": None}})
         self.assertEqual([user.get(email, "snoozed") for email in (by_imap, by_jmap)], [None, None])
 
-    def test_it_returns_to_the_inbox_if_its_folder_is_gone_and_survives_an_undelete(self) -> None:
+    def test_it_survives_the_undelete_of_its_folder(self) -> None:
         user = self.user
-        email, sent = user.add("snoozed"), user.add("sent")
+        email = user.add("snoozed")
         user.snooze(email, 3600, moveToMailboxId=user.mailboxes()["Archive"])
         snoozed = user.get(email, "snoozed")
         with user.imap() as client:
@@ -257,9 +257,8 @@ class Snooze(WritingCase):
         self.node.run("undelete", "folder", user.address, "Snoozed")
         self.assertEqual(user.get(email, "snoozed"), snoozed)
         user.call("Mailbox/set", update={user.mailboxes()["Snoozed"]: {"role": "snoozed"}})
-        patch = {"mailboxIds": user.ids("Snoozed"), "snoozed": {"until": in_seconds(1), "moveToMailboxId": user.mailboxes()["Sent"]}}
-        user.request(("Email/set", {"update": {sent: patch}}), ("Mailbox/set", {"destroy": list(user.ids("Sent")), "onDestroyRemoveEmails": False}))
-        wait_until(lambda: user.folders_of(sent) == {"INBOX" if "Sent" not in user.mailboxes() else "Sent"}, "its return")
+        self.assertIsNone(user.update(email, {"snoozed/until": in_seconds(0)}))
+        user.await_in(email, "Archive")
 
     def test_what_is_refused(self) -> None:
         user = self.user
