@@ -42,21 +42,37 @@ class BlobStream : public net::http::BodyStream {
 
 // ---- Uploads ----
 
-// Returns its "blobId" and "size". A null stream is empty. Errors: tooLarge, and those of the stream and the store.
+// A client that breaks off is no failure of the server. Borrows the stream.
+class ClientStream final : public net::http::BodyStream {
+ public:
+  explicit ClientStream(net::http::BodyStream* body) : body_(body) {}
+
+  std::optional<std::uint64_t> size_bytes() const override { return body_ != nullptr ? body_->size_bytes() : 0; }
+  Task<base::Result<std::string>> Read() override {
+    if (body_ == nullptr) co_return std::string();
+    base::Result<std::string> piece = co_await body_->Read();
+    if (!piece) co_return base::Error(base::Errc::kInvalid, piece.error().message());
+    co_return piece;
+  }
+
+ private:
+  net::http::BodyStream* body_;  // Null: the request has no body.
+};
+
+// Returns its "blobId" and "size". Errors: tooLarge, and those of the stream and the store.
 Task<Outcome<json::object>> StoreUpload(Context* context, net::http::BodyStream* stream) {
   const std::uint64_t bytes_max = std::min(context->limits().upload_bytes_max, store::kUploadBytesMax);
-  const std::uint64_t announced = stream != nullptr ? stream->size_bytes().value_or(0) : 0;
+  const std::uint64_t announced = stream->size_bytes().value_or(0);
   if (announced > bytes_max) co_return Failure("tooLarge");
   const mailboxes::Uploads uploads(&context->mailboxes());
   CO_RETURN_IF_ERROR(uploads.Admit(announced));
   replog::BodyWriter writer = uploads.NewBody();
   writer.Expect(announced);
-  while (stream != nullptr) {
-    const base::Result<std::string> piece = co_await stream->Read();
-    if (!piece) co_return base::Error(piece.error());
-    if (piece->empty()) break;
-    if (writer.size_bytes() + piece->size() > bytes_max) co_return Failure("tooLarge");
-    CO_RETURN_IF_ERROR(co_await writer.Write(*piece));
+  for (;;) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await stream->Read());
+    if (piece.empty()) break;
+    if (writer.size_bytes() + piece.size() > bytes_max) co_return Failure("tooLarge");
+    CO_RETURN_IF_ERROR(co_await writer.Write(piece));
   }
   const std::uint64_t size_bytes = writer.size_bytes();
   ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
@@ -70,7 +86,8 @@ Task<Outcome<json::object>> ReceiveUpload(Context* context, net::http::Request* 
   std::string type(request->headers.Get("Content-Type"));
   if (type.empty()) type = kDefaultBlobType;
   if (!IsMediaType(type)) co_return InvalidArguments("Content-Type is no media type");
-  ASSIGN_OR_CO_RETURN(json::object upload, co_await StoreUpload(context, request->body_stream));
+  ClientStream body(request->body_stream);
+  ASSIGN_OR_CO_RETURN(json::object upload, co_await StoreUpload(context, &body));
   upload["accountId"] = account->id;
   upload["type"] = type;
   co_return upload;

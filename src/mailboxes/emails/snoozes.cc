@@ -207,6 +207,8 @@ Task<std::vector<Result<>>> Snoozes::Edit(AccountView* view, std::vector<EmailEd
     AddSnoozeValues(SnoozeValues(store::FormatId(id), &*record, due, now), &values);
   }
   Result<> written = co_await WriteSnoozeValues(client(), account, std::exchange(values, {}));
+  // The values of an account have a quota of their own.
+  if (!written && written.error().code() == Errc::kLimit) written = Error(Errc::kDenied, written.error().message());
   std::vector<Result<>> outcomes(edits.size(), written);
   if (written) outcomes = co_await EditEmails(view, edits);
   if (changes.empty()) co_return outcomes;

@@ -36,6 +36,11 @@ class Blobs(WritingCase):
             self.assertEqual((refusal.status, refusal.json()["limit"]), (413, "maxSizeUpload"))
         self.assertEqual(self.user.http("POST", url, iter([b"in ", b"chunks"])).json()["size"], 9)
 
+    def test_an_upload_that_breaks_off_is_the_clients_error(self) -> None:
+        url = self.user.session["uploadUrl"].format(accountId=self.user.account)
+        self.assertEqual(self.user.http("POST", url, b"2\r\nab\r\nno size\r\n", {"Transfer-Encoding": "chunked"}).status, 400)
+        self.assertNotIn("jmap_failed", self.node.log())
+
     def test_a_download_is_never_a_page_or_a_script(self) -> None:
         blob = self.user.upload(b"<script>alert(1)</script>").json()["blobId"]
         headers = self.user.download(blob, "a b.html", "text/html").headers
