@@ -154,6 +154,14 @@ std::uint64_t PositionOf(const VisibleFolders::History& folder) {
   return (std::uint64_t{store::NumberOf(folder.id.mailbox)} << 32 | folder.id.uid_validity) + 1;
 }
 
+// A placeholder that comes back has the same id, and the log knows only of its last life. So a client may still have
+// one that looks new: it hears of its end, and a query drops it before it is added.
+Presence PresenceOf(const VisibleFolders::History& folder, const ChangeRange& range, StateKind kind) {
+  const bool exists = folder.ExistedAt(range.to);
+  const bool may_be_back = !folder.id.is_selectable() && range.Has(folder.created);
+  return {folder.ExistedAt(range.from) || (may_be_back && (!exists || kind == StateKind::kMailboxList)), exists};
+}
+
 struct FolderQuestion {
   StateKind kind;
   State since;
@@ -172,7 +180,7 @@ FolderChanges FindFolderChanges(const VisibleFolders& folders, const FolderQuest
   bool has_only_counts = true;
   for (const VisibleFolders::History& history : histories) {
     if (PositionOf(history) <= range.position) continue;
-    const Presence presence{history.ExistedAt(range.from), history.ExistedAt(range.to)};
+    const Presence presence = PresenceOf(history, range, question.kind);
     const bool is_changed = presence.before != presence.after || updates_all || range.Has(history.changed);
     const bool is_recounted = history.id.is_selectable() && folders.viewer().Reads(history.id.mailbox) &&
                               (!question.recounted || question.recounted->contains(history.id.mailbox));

@@ -101,6 +101,12 @@ bool CheckChanges(const std::map<Id, Record>& before, const std::map<Id, Record>
   for (const auto& [id, record] : after) {
     if (!before.contains(id)) expected[id] = 'c';
   }
+  if constexpr (std::is_same_v<Id, store::FolderId>) {
+    // A placeholder may be reported as new or gone although that is no news.
+    for (const auto& [id, how] : told) {
+      if (!id.is_selectable() && how == (after.contains(id) ? 'c' : 'd')) expected[id] = how;
+    }
+  }
   EXPECT_TRUE(told == expected);
   return true;
 }

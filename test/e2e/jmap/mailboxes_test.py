@@ -183,12 +183,16 @@ class OwnMailboxes(WritingCase):
     def test_a_name_that_is_only_a_parent_is_a_mailbox_without_mail(self) -> None:
         (child,) = self.create("Bare/Child")
         imap(self.user, "DELETE Bare")
-        bare = by_path(self.user)["Bare"]
+        bare, before = by_path(self.user)["Bare"], states(self.user)
         self.assertEqual([right for right, has in bare["myRights"].items() if has], ["mayCreateChild", "mayDelete"])
         self.assertEqual(refusals(self.user, update={bare["id"]: {"role": "snoozed"}}), {bare["id"]: "role"})
         self.assertEqual(refusals(self.user, update={bare["id"]: {"name": "Other"}}), {bare["id"]: "forbidden"})
         self.assertEqual(refusals(self.user, destroy=[bare["id"], child]), {})
         self.assertNotIn("Bare", by_path(self.user))
+        for command in ("CREATE Bare/Child", "DELETE Bare", "DELETE Bare/Child"):
+            imap(self.user, command)
+            states(self.user)
+        self.assertEqual(changes(self.user, "Mailbox", before)[2], {bare["id"], child})
 
     def test_queries_and_their_changes(self) -> None:
         b, _, _, a = self.create("b", "b/Match", "b/Match/Match2", "a")
