@@ -82,17 +82,28 @@ Presence PresenceOf(const CachedEmail& email, const ChangeRange& range, const Vi
   return {viewer.SawAt(email, range.from), viewer.SawAt(email, range.to)};
 }
 
-// Nothing, unless this is the first event in the range that has changed the Emails of its thread.
+// Of the first time in the range that the Email appeared or vanished for the user. UINT64_MAX: none.
+std::uint64_t FirstAppearanceOrLossIn(const ChangeRange& range, const CachedEmail& email, const Viewer& viewer) {
+  std::uint64_t first = UINT64_MAX;
+  for (const store::Stay& stay : email.stays) {
+    for (const std::uint64_t number : {stay.entered, stay.left}) {
+      if (range.Has(number) && number < first && viewer.SawAt(email, number - 1) != viewer.SawAt(email, number))
+        first = number;
+    }
+  }
+  return first;
+}
+
+// Nothing, unless this is the first event in the range that has changed the Emails of its thread. A change that was
+// undone counts too, because the client may have fetched the thread in between.
 Presence PresenceOfThreadAt(const EmailEvent& event, const ChangeRange& range, const CachedEmails& emails,
                             const Viewer& viewer) {
-  const auto first_change = [&](const CachedEmail& email, Presence presence) {
-    return presence.before == presence.after ? UINT64_MAX : FirstMoveIn(range, email, viewer);
-  };
-  if (first_change(*event.email, PresenceOf(*event.email, range, viewer)) != event.number) return {};
+  if (FirstAppearanceOrLossIn(range, *event.email, viewer) != event.number) return {};
+  const ChangeRange earlier{range.from, event.number - 1};
   Presence of_thread;
   for (const CachedEmail* const email : emails.EmailsOf(event.email->thread)) {
+    if (FirstAppearanceOrLossIn(earlier, *email, viewer) != UINT64_MAX) return {};
     const Presence presence = PresenceOf(*email, range, viewer);
-    if (first_change(*email, presence) < event.number) return {};
     of_thread = {of_thread.before || presence.before, of_thread.after || presence.after};
   }
   return of_thread;

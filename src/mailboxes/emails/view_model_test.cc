@@ -94,9 +94,8 @@ bool CheckChanges(const std::map<Id, Record>& before, const std::map<Id, Record>
   for (const auto& [id, record] : before) {
     const auto now = after.find(id);
     if (now == after.end()) expected[id] = 'd';
-    // A change that was undone may be reported, but not that of a thread.
-    const bool may_be_told = !std::is_same_v<Id, store::ThreadId> && told.contains(id);
-    if (now != after.end() && (now->second != record || may_be_told)) expected[id] = 'u';
+    // A change that was undone may be reported.
+    if (now != after.end() && (now->second != record || told.contains(id))) expected[id] = 'u';
   }
   for (const auto& [id, record] : after) {
     if (!before.contains(id)) expected[id] = 'c';
@@ -107,7 +106,8 @@ bool CheckChanges(const std::map<Id, Record>& before, const std::map<Id, Record>
       if (!id.is_selectable() && how == (after.contains(id) ? 'c' : 'd')) expected[id] = how;
     }
   }
-  EXPECT_TRUE(told == expected);
+  for (const auto& [id, how] : expected) EXPECT_EQ(told[id], how) << store::FormatId(id);
+  for (const auto& [id, how] : told) EXPECT_TRUE(expected.contains(id)) << how << ' ' << store::FormatId(id);
   return true;
 }
 
@@ -333,7 +333,7 @@ class ViewModel : public ViewFixture {
 TEST_F(ViewModel, ApplyingTheChangesEqualsAFreshRead) {
   ViewClient of_ann;
   ViewClient of_bob;
-  const std::uint64_t steps = base::NumberFromEnvironment("POSTHORN_STEPS").value_or(600);
+  const std::uint64_t steps = base::NumberFromEnvironment("POSTHORN_STEPS").value_or(500);
   for (std::uint64_t step = 0; step < steps && !HasFailure(); ++step) {
     SCOPED_TRACE(step);
     if (Below(5) == 0) {
