@@ -53,6 +53,8 @@ PLANTED = {
     "a folder from an import": ("migration/x.cc", "auto made = mail->CreateMailbox(account, name);\n", "goes around"),
     "send-as from a script": ("deliver/local/x.cc", "bool may = addresses->MaySendAs(account, from);\n", "goes around"),
     "training from the console": ("admin/console/x.cc", "filter::LabelledMails mails;\n", "goes around"),
+    "the store from JMAP": ("jmap/email/x.cc", "auto value = context->client()->GetValue(id, name);\n", "goes around"),
+    "a move from JMAP's sending": ("jmap/submission/x.cc", "auto moved = client_->Move(from, uids, to);\n", "goes around"),
     "no pragma once": ("base/x.h", "#include <string>\n", "lacks #pragma once"),
     "own header second": ("mail/address.cc", '#include <string>\n#include "mail/address.h"\n', "first"),
     "own header missing": ("mail/address.cc", "int x;\n", "first"),

@@ -117,7 +117,8 @@ class Folders(RulesCase):
         self.add_by_jmap(subject, folder, "Email/set", lambda *_: {"subject": subject})
 
     def jmap_import(self, subject, folder):
-        self.add_by_jmap(subject, folder, "Email/import", lambda client, _: {"blobId": client.upload(mail_text(subject).encode()).json()["blobId"]})
+        self.add_by_jmap(subject, folder, "Email/import", lambda client,
+                         _: {"blobId": client.upload(mail_text(subject).encode()).json()["blobId"]})
 
     def jmap_move(self, subject, folder):
         self.add_by_jmap(subject, folder, "Email/copy", lambda _, email: {"id": email},
@@ -152,7 +153,8 @@ class Folders(RulesCase):
 
     def test_creating_a_folder(self):
         self.start()
-        for case, subject, (rights, prefix, is_created), entrance in self.each(CREATING_RULES, (self.create, self.fileinto_create, self.jmap_create_folder)):
+        for case, subject, (rights, prefix, is_created), entrance in self.each(CREATING_RULES, (self.create, self.fileinto_create,
+                                                                                                self.jmap_create_folder)):
             with case:
                 self.grant(rights)
                 entrance(subject, prefix + subject)
@@ -329,9 +331,11 @@ class Sending(RulesCase):
         """Returns the type of the SetError, or None. Without an identity for the sender, it tries her own."""
         with self.jmap() as client:
             identities = {one["email"]: one["id"] for one in client.call("Identity/get")["list"]}
-            email = {"blobId": client.upload(mail_text(subject, sender, to).encode()).json()["blobId"], "mailboxIds": {client.mailboxes()["Drafts"]: True}}
+            email = {"blobId": client.upload(mail_text(subject, sender, to).encode()).json()["blobId"],
+                     "mailboxIds": {client.mailboxes()["Drafts"]: True}}
             submission = {"emailId": "#email", "identityId": identities.get(sender, identities[ALICE])}
-            answer = client.request(("Email/import", {"emails": {"email": email}}), ("EmailSubmission/set", {"create": {"new": submission}}))[1][1]
+            answer = client.request(("Email/import", {"emails": {"email": email}}),
+                                    ("EmailSubmission/set", {"create": {"new": submission}}))[1][1]
         self.settle()
         return answer["notCreated"] and answer["notCreated"]["new"]["type"]
 
@@ -352,7 +356,8 @@ class Sending(RulesCase):
         self.node.run("list", "add", "staff@example.test", "al@example.test", FAR, "--members-only", "--sender", ALICE)
         self.node.run("list", "add", "board@example.test", BOB, FAR, "--members-only")
         self.node.run("list", "add", "all@example.test", *(f"member{number}@far.test" for number in range(150)))
-        for case, subject, (to, count), entrance in self.each(RECIPIENT_RULES, (self.data, self.bdat, self.redirect, self.notify, self.jmap_submit)):
+        for case, subject, (to, count), entrance in self.each(RECIPIENT_RULES,
+                                                              (self.data, self.bdat, self.redirect, self.notify, self.jmap_submit)):
             with case:
                 entrance(subject, ALICE, to)
                 self.assertEqual(sum(len(mail.recipients) for mail in self.sent(subject)), count)
@@ -363,7 +368,8 @@ class Sending(RulesCase):
         self.start()
         self.node.run("alias", "add", "al@example.test", ALICE)
         self.node.run("team", "add", TEAM, ALICE)
-        for case, subject, (sender, may), entrance in self.each(SENDER_RULES, (self.data, self.bdat, self.vacation, self.notify, self.jmap_submit)):
+        for case, subject, (sender, may), entrance in self.each(SENDER_RULES,
+                                                                (self.data, self.bdat, self.vacation, self.notify, self.jmap_submit)):
             with case:
                 entrance(subject, sender, FAR)
                 authors = [email.utils.parseaddr(email.message_from_bytes(mail.text)["From"])[1] for mail in self.sent(subject)]

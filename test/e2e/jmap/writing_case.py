@@ -79,8 +79,9 @@ class Writer(JmapClient):
 
     def snooze(self, email: str, seconds: int, **details: Any) -> str | None:
         folders = self.call("Mailbox/query", filter={"role": "snoozed"})["ids"]
-        folder = folders[0] if folders else self.call("Mailbox/set", create={"s": {"name": "Snoozed", "role": "snoozed"}})["created"]["s"]["id"]
-        return self.update(email, {"mailboxIds": {folder: True}, "snoozed": {"until": in_seconds(seconds), **details}})
+        if not folders:
+            folders = [self.call("Mailbox/set", create={"s": {"name": "Snoozed", "role": "snoozed"}})["created"]["s"]["id"]]
+        return self.update(email, {"mailboxIds": {folders[0]: True}, "snoozed": {"until": in_seconds(seconds), **details}})
 
     def await_in(self, email: str, *folders: str) -> None:
         wait_until(lambda: self.folders_of(email) == set(folders), f"the Email in {folders}", 60)

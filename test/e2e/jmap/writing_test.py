@@ -44,9 +44,11 @@ class Blobs(WritingCase):
     def test_a_download_is_never_a_page_or_a_script(self) -> None:
         blob = self.user.upload(b"<script>alert(1)</script>").json()["blobId"]
         headers = self.user.download(blob, "a b.html", "text/html").headers
-        self.assertEqual([headers[name] for name in ("Content-Type", "Content-Disposition", "Content-Security-Policy", "X-Content-Type-Options")],
+        self.assertEqual([headers[name]
+                          for name in ("Content-Type", "Content-Disposition", "Content-Security-Policy", "X-Content-Type-Options")],
                          ["text/html", 'attachment; filename="a b.html"', "sandbox; default-src 'none'", "nosniff"])
-        self.assertEqual(self.user.download(blob, 'ä"/\r\nX: y').headers["Content-Disposition"], "attachment; filename*=UTF-8''%C3%A4%22%2F%0D%0AX%3A%20y")
+        self.assertEqual(self.user.download(blob, 'ä"/\r\nX: y').headers["Content-Disposition"],
+                         "attachment; filename*=UTF-8''%C3%A4%22%2F%0D%0AX%3A%20y")
         self.assertEqual([self.user.download(blob, "a", kind).status for kind in ("text/html\r\nX: y", "html", "")], [400, 400, 200])
         path = f"/jmap/download/{self.user.account}/{blob}/a?type=text/javascript"
         self.assertEqual(self.user.http("GET", path, headers={"Sec-Fetch-Dest": "script"}).status, 403)
@@ -78,10 +80,12 @@ class Creating(WritingCase):
 
     def test_invalid_properties_are_all_named(self) -> None:
         refusal = self.user.create(DRAFT | {"mailboxIds": {}, "keywords": {"a b": True}, "receivedAt": "today", "id": "x"})
-        self.assertEqual((refusal["type"], sorted(refusal["properties"])), ("invalidProperties", ["id", "keywords", "mailboxIds", "receivedAt"]))
+        self.assertEqual((refusal["type"], sorted(refusal["properties"])),
+                         ("invalidProperties", ["id", "keywords", "mailboxIds", "receivedAt"]))
 
     def test_import(self) -> None:
-        user, text = self.user, "Received: by a; Tue, 14 Nov 2023 22:13:20 +0100\nReceived: by b; 1 Jan 2020 00:00 GMT\nSubject: Grüße\n\nHi\n"
+        user = self.user
+        text = "Received: by a; Tue, 14 Nov 2023 22:13:20 +0100\nReceived: by b; 1 Jan 2020 00:00 GMT\nSubject: Grüße\n\nHi\n"
         one = user.try_import(text, "INBOX", "Archive", keywords={"$Seen": True, "$forwarded": True})
         self.assertEqual(user.download(one["blobId"]).body, text.replace("\n", "\r\n").encode())
         self.assertEqual([user.get(one["id"], name) for name in ("receivedAt", "subject")], ["2023-11-14T21:13:20Z", "Grüße"])
@@ -128,18 +132,21 @@ class Updating(WritingCase):
         self.assertIsNone(user.update(email, {"mailboxIds": user.ids("Trash"), "keywords": {"$seen": True}}))
         self.assertEqual([user.flags_in(name) for name in ("INBOX", "Archive", "Trash")], [[], [], [{"\\Seen"}]])
         answer = user.call("Email/set", update={email: {}, "none": {}}, destroy=[email, "nothing"])
-        self.assertEqual([error["type"] for error in (answer["notUpdated"][email], answer["notUpdated"]["none"], answer["notDestroyed"]["nothing"])],
+        self.assertEqual([error["type"]
+                          for error in (answer["notUpdated"][email], answer["notUpdated"]["none"], answer["notDestroyed"]["nothing"])],
                          ["willDestroy", "notFound", "notFound"])
 
     def test_too_many_mailboxes(self) -> None:
         made = self.user.call("Mailbox/set", create={f"f{n}": {"name": f"f{n}"} for n in range(50)})["created"]
-        self.assertEqual(self.user.update(self.user.add("labelled"), {f"mailboxIds/{one['id']}": True for one in made.values()}), "tooManyMailboxes")
+        self.assertEqual(self.user.update(self.user.add("labelled"), {f"mailboxIds/{one['id']}": True for one in made.values()}),
+                         "tooManyMailboxes")
 
     def test_of_two_writers_with_one_state_one_wins(self) -> None:
         email = self.user.add("raced")
         state, clients = self.user.call("Email/get", ids=[])["state"], [self.connect(self.user.address) for _ in range(4)]
+        calls = [("Email/set", {"ifInState": state, "update": {email: {f"keywords/k{n}": True}}}) for n in range(4)]
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            answers = list(pool.map(lambda n: clients[n].request(("Email/set", {"ifInState": state, "update": {email: {f"keywords/k{n}": True}}}))[0][1], range(4)))
+            answers = list(pool.map(lambda client, call: client.request(call)[0][1], clients, calls))
         (winner,) = [answer for answer in answers if answer.get("type") != "stateMismatch"]
         self.assertEqual((winner["oldState"], winner["newState"]), (state, self.user.call("Email/get", ids=[])["state"]))
         self.assertEqual(len(self.user.get(email, "keywords")), 1)
@@ -210,14 +217,17 @@ class Updating(WritingCase):
         user = self.user
         old, drafts = user.add("real"), user.ids("Drafts")
         for version in range(6):
-            old = user.call("Email/set", create={"d": DRAFT | {"subject": f"v{version}", "mailboxIds": drafts}}, destroy=[old])["created"]["d"]["id"]
+            old = user.call("Email/set", create={"d": DRAFT | {"subject": f"v{version}", "mailboxIds": drafts}},
+                            destroy=[old])["created"]["d"]["id"]
         with user.imap("Drafts") as client:
             for version in range(3):
-                client.append("Drafts", "(\\Deleted)", "\"01-Jan-2020 00:00:00 +0000\"", message(f"imap{version}", headers="Message-ID: <d@x>\r\n").encode())
+                client.append("Drafts", "(\\Deleted)", "\"01-Jan-2020 00:00:00 +0000\"",
+                              message(f"imap{version}", headers="Message-ID: <d@x>\r\n").encode())
             client.expunge()
 
         def listed(*options: str) -> list[str]:
-            return [json.loads(line)["subject"] for line in self.node.run("undelete", "list", user.address, "--json", *options).stdout.splitlines()]
+            return [json.loads(line)["subject"]
+                    for line in self.node.run("undelete", "list", user.address, "--json", *options).stdout.splitlines()]
         self.assertEqual(listed(), ["imap2", "v4", "real"])
         self.assertEqual(len(listed("--folder", "Drafts")), 8)
 
@@ -249,7 +259,8 @@ class Snooze(WritingCase):
             client.uid("MOVE", "1", "Archive")
             client.select("Archive")
             client.uid("MOVE", "1", "Snoozed")
-        self.assertEqual(user.call("Email/set", update={by_jmap: {"mailboxIds": user.ids("Archive")}})["updated"], {by_jmap: {"snoozed": None}})
+        self.assertEqual(user.call("Email/set", update={by_jmap: {"mailboxIds": user.ids("Archive")}})["updated"],
+                         {by_jmap: {"snoozed": None}})
         self.assertEqual([user.get(email, "snoozed") for email in (by_imap, by_jmap)], [None, None])
 
     def test_it_survives_the_undelete_of_its_folder(self) -> None:
