@@ -145,7 +145,7 @@ constexpr StateRow kStateRows[] = {
     {.name = "activity", .records = {"activity"}, .note = "Recent logins and refused mail."},
     {.name = "known clients", .purge = kKept, .restore = kKept,
      .note = "Networks that the brute-force throttle trusts. They grant no access."},
-    {.name = "history", .records = {"tenure/"}, .rename = kFollows, .purge = kKept, .restore = kLost,
+    {.name = "history", .records = {"tenure/", "used-address/"}, .rename = kFollows, .purge = kKept, .restore = kLost,
      .note = "What `posthorn trace` shows. The next owner of its address sees none of it."},
     {.name = "audit entries", .records = {"audit/"}, .purge = kKept, .erasure = Handled(kRemoved), .restore = kKept,
      .note = "An erasure removes names, rules and senders from them. Time, actor, action and address stay."},
