@@ -24,6 +24,11 @@ UPGRADE = ("GET /jmap/ws HTTP/1.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r
            "Sec-WebSocket-Protocol: jmap\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n")
 
 
+class PushNode(BenchNode):
+    def await_welcome(self, seconds: float = 30, last: str = "public-https") -> None:
+        super().await_welcome(seconds, last)
+
+
 def text_frame(text: bytes) -> bytes:
     """A short one, with a mask of zeroes."""
     return bytes([0x81, 0x80 | len(text), 0, 0, 0, 0]) + text
@@ -66,7 +71,7 @@ def measure_push(results: Results, count: int = CLIENTS) -> None:
     volume = written_volume(os.path.join(WORK, "jmap-push.mffs"), 1 << 30)
     with contextlib.ExitStack() as stack:
         stack.callback(os.remove, volume)
-        node = stack.enter_context(BenchNode(top='public.listen_tls = ["127.0.0.1:0"]', volume=volume, volume_size="1GiB"))
+        node = stack.enter_context(PushNode(top='public.listen_tls = ["127.0.0.1:0"]', volume=volume, volume_size="1GiB"))
         node.run("user", "import", "-", stdin="".join(f"{account}:{CHEAP_HASH}\n" for account in accounts))
         await_zeroes([node.pid])
         empty = memory_bytes(node.pid)

@@ -105,7 +105,8 @@ class UpgradeTest(ClusterCase):
                 for command in ("SELECT INBOX", *commands):
                     raw.do(command)
             node.kill()
-            return "index emails" in node.run("mffs", "dump", os.path.join(node.folder, "volume.mffs")).stdout
+            dump = ("mffs", "dump", os.path.join(node.folder, "volume.mffs"), "--limit", "10000", "--segment")
+            return any("index emails" in node.run(*dump, str(number), check=False).stdout for number in range(8))
 
         self.send(node, ALICE, "one")
         self.await_queue(node, ALICE)
