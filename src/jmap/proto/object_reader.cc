@@ -80,14 +80,6 @@ std::optional<std::vector<std::string>> ObjectReader::Ids(std::string_view name)
   return std::nullopt;
 }
 
-std::optional<Date> ObjectReader::LocalDate(std::string_view name) {
-  const std::optional<std::string> text = String(name);
-  if (!text) return std::nullopt;
-  const std::optional<Date> date = ParseDate(*text);
-  if (!date) Reject(name, "must be a date such as 2026-10-30T14:12:00+08:00");
-  return date;
-}
-
 std::optional<std::chrono::sys_seconds> ObjectReader::UtcDate(std::string_view name) {
   const std::optional<std::string> text = String(name);
   if (!text) return std::nullopt;

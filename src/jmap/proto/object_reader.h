@@ -36,7 +36,6 @@ class ObjectReader {
   // These two also accept "#" and a creation id, for Context::ResolveId().
   std::optional<std::string> Id(std::string_view name);
   std::optional<std::vector<std::string>> Ids(std::string_view name);
-  std::optional<Date> LocalDate(std::string_view name);
   std::optional<std::chrono::sys_seconds> UtcDate(std::string_view name);
   const json::object* Object(std::string_view name);
   const json::array* Array(std::string_view name);

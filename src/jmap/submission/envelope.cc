@@ -100,9 +100,11 @@ std::optional<base::WallTime> TimeOfHoldParameter(const EnvelopeAddress::Paramet
 
 Outcome<Envelope> ReadEnvelope(const json::object& envelope) {
   ObjectReader reader(&envelope);
-  reader.Require("mailFrom");
+  // aerc 0.20 writes this name in lower case.
+  const std::string_view sender_name = envelope.contains("mailfrom") ? "mailfrom" : "mailFrom";
+  reader.Require(sender_name);
   reader.Require("rcptTo");
-  const json::value* const sender = reader.Value("mailFrom");
+  const json::value* const sender = reader.Value(sender_name);
   const json::array* const recipients = reader.Array("rcptTo");
   if (const Outcome<> read = reader.Finish(); !read) return BadEnvelope(read.error().description());
   Envelope read;
