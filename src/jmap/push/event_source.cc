@@ -14,7 +14,6 @@
 
 #include "async/first_to_end.h"
 #include "base/text.h"
-#include "jmap/push/state_watch.h"
 #include "net/http/target.h"
 
 namespace jmap {
@@ -56,10 +55,11 @@ std::expected<EventOptions, std::string_view> ParseEventOptions(std::string_view
   return options;
 }
 
-// Thread: the connection's. Borrows the API and the login.
+// Thread: the connection's. Borrows the first three.
 struct EventStream {
   const Api* api;
   const Login* login;
+  const DrainCount* drains;
   EventOptions options;
   KnownStates known;
 };
@@ -104,14 +104,16 @@ Task<void> RunEventStream(EventStream stream, net::Connection* connection) {
   std::vector<Task<void>> tasks;
   tasks.push_back(WriteEvents(&stream, &watch, connection));
   tasks.push_back(AwaitHangUp(connection));
-  tasks.push_back(AwaitExpiry(stream.api, stream.login));
+  tasks.push_back(AwaitExpiryOrDrain(stream.api, stream.login, stream.drains));
   co_await async::Finally(async::FirstToEnd(std::move(tasks)), watch.Stop());
 }
 
-Task<net::http::Response> ServeEventSource(const Api* api, const Login* login, net::http::Request request) {
+Task<net::http::Response> ServeEventSource(const Api* api, const DrainCount* drains, const Login* login,
+                                           net::http::Request request) {
   auto options = ParseEventOptions(request.target);
   if (!options) co_return ProblemResponse({.detail = std::string(options.error())});
-  EventStream stream{api, login, *std::move(options), KnownStates(std::string(request.headers.Get("Last-Event-ID")))};
+  EventStream stream{api, login, drains, *std::move(options),
+                     KnownStates(std::string(request.headers.Get("Last-Event-ID")))};
   // This comes before the head, so that a client hears of every change that it makes once it has seen the head.
   if (stream.known.push_state().empty()) stream.known.Learn(co_await ReadStates(api, login, &stream.options.types));
   // The second field keeps nginx from holding events back.
@@ -124,11 +126,11 @@ Task<net::http::Response> ServeEventSource(const Api* api, const Login* login, n
 
 }  // namespace
 
-void AddEventSource(Api* api) {
+void AddEventSource(Api* api, const DrainCount* drains) {
   api->Add(Endpoint{.method = "GET",
                     .pattern = kEventSourcePath,
                     .activity = Activity::kPush,
-                    .serve = std::bind_front(ServeEventSource, api)});
+                    .serve = std::bind_front(ServeEventSource, api, drains)});
 }
 
 }  // namespace jmap

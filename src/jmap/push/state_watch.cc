@@ -108,12 +108,13 @@ void StateWatch::PlanPoll(const UserStates& states) {
   poll_at_ = now + poll_interval_;
 }
 
-Task<void> AwaitExpiry(const Api* api, const Login* login) {
-  // In steps, because the wall clock may be set meanwhile.
-  constexpr base::WallTime::duration kStep = std::chrono::minutes(10);
+Task<void> AwaitExpiryOrDrain(const Api* api, const Login* login, const DrainCount* drains) {
+  // The steps also spread the clients' return to the other nodes.
+  constexpr base::WallTime::duration kStep = std::chrono::seconds(5);
+  const std::uint32_t drains_before = *drains;
   const base::WallTime expires = login->expires.value_or(base::WallTime::max());
   const base::Clock* const clock = api->services().clock;
-  for (base::WallTime now = clock->WallNow(); now < expires; now = clock->WallNow()) {
+  for (base::WallTime now = clock->WallNow(); now < expires && *drains == drains_before; now = clock->WallNow()) {
     co_await async::Sleep(std::min(expires - now, kStep));
   }
 }

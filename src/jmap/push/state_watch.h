@@ -1,7 +1,10 @@
 // StateWatch: the one source of a user's state changes, for all kinds of push. docs/design/jmap.md, "Push"
 #pragma once
 
+#include <atomic>
 #include <chrono>
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "async/asio.h"
@@ -47,7 +50,10 @@ class StateWatch {
   std::optional<std::string> submission_states_;
 };
 
-// Ends when the credentials expire, or never. Both outlive the task.
-async::Task<void> AwaitExpiry(const Api* api, const Login* login);
+// How often this node has been drained. A push connection never ends by itself, so it would stay at such a node.
+using DrainCount = std::atomic<std::uint32_t>;
+
+// Ends when the credentials expire or the node is drained. All three outlive the task.
+async::Task<void> AwaitExpiryOrDrain(const Api* api, const Login* login, const DrainCount* drains);
 
 }  // namespace jmap

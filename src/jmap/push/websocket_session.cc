@@ -12,7 +12,6 @@
 #include "async/task_lock.h"
 #include "async/turn.h"
 #include "jmap/proto/json_text.h"
-#include "jmap/push/state_watch.h"
 #include "mail/ascii.h"
 #include "net/http/websocket.h"
 
@@ -196,14 +195,15 @@ Task<void> CloseWebSocket(const Api* api, const Login* login, net::http::WebSock
   }
 }
 
-Task<void> RunWebSocket(const Api* api, const Login* login, net::Connection* connection, std::string unread) {
+Task<void> RunWebSocket(const Api* api, const DrainCount* drains, const Login* login, net::Connection* connection,
+                        std::string unread) {
   const async::Executor executor = co_await asio::this_coro::executor;
   net::http::WebSocket socket(executor, connection, std::move(unread));
   WebSocketSession session(executor, api, login, &socket);
   std::vector<Task<void>> tasks;
   tasks.push_back(session.Run());
   tasks.push_back(socket.KeepAlive());
-  tasks.push_back(AwaitExpiry(api, login));
+  tasks.push_back(AwaitExpiryOrDrain(api, login, drains));
   co_await async::Finally(async::FirstToEnd(std::move(tasks)), CloseWebSocket(api, login, &socket));
 }
 
@@ -214,12 +214,13 @@ bool MayBeForgedByPage(const Login& login, const net::http::Headers& headers) {
   return !mail::EqualsIgnoreCase(headers.Get("Origin"), login.origin);
 }
 
-Task<net::http::Response> ServeWebSocket(const Api* api, const Login* login, net::http::Request request) {
+Task<net::http::Response> ServeWebSocket(const Api* api, const DrainCount* drains, const Login* login,
+                                         net::http::Request request) {
   if (MayBeForgedByPage(*login, request.headers)) {
     co_return ProblemResponse({.status = 403, .detail = "A page of another origin may not open this WebSocket."});
   }
   net::http::Response response = net::http::AnswerWebSocketHandshake(request, "jmap");
-  if (response.status == 101) response.take_over = std::bind_front(RunWebSocket, api, login);
+  if (response.status == 101) response.take_over = std::bind_front(RunWebSocket, api, drains, login);
   co_return response;
 }
 
@@ -230,12 +231,12 @@ json::object DescribeWebSocket(const Context& context) {
 
 }  // namespace
 
-void AddWebSocket(Api* api) {
+void AddWebSocket(Api* api, const DrainCount* drains) {
   api->Add(Capability{.uri = kWebSocketCapability, .describe = DescribeWebSocket});
   api->Add(Endpoint{.method = "GET",
                     .pattern = kWebSocketPath,
                     .activity = Activity::kPush,
-                    .serve = std::bind_front(ServeWebSocket, api)});
+                    .serve = std::bind_front(ServeWebSocket, api, drains)});
 }
 
 }  // namespace jmap

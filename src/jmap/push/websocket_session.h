@@ -2,9 +2,11 @@
 #pragma once
 
 #include "jmap/api/api.h"
+#include "jmap/push/state_watch.h"
 
 namespace jmap {
 
-void AddWebSocket(Api* api);
+// `drains` outlives the connections.
+void AddWebSocket(Api* api, const DrainCount* drains);
 
 }  // namespace jmap

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "async/deadline.h"
 #include "auth/session_recheck.h"
 #include "jmap/email/blob_transfer.h"
 #include "jmap/email/email_get.h"
@@ -16,6 +17,7 @@
 #include "jmap/server/core_methods.h"
 #include "mailboxes/emails/snoozes.h"
 #include "node/accounts/account_service.h"
+#include "node/cluster/cluster.h"
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
 #include "node/sessions/session_metrics.h"
@@ -71,6 +73,23 @@ jmap::WebPush::World WebPushWorldOf(Node::Parts* parts, const jmap::Api* api, ga
           .failed = counter(R"(result="failed")")};
 }
 
+bool IsDrained(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  if (member == nullptr) return false;
+  const auto& nodes = member->map().map().nodes;
+  const auto own = nodes.find(member->self());
+  return own != nodes.end() && own->second.state != cluster::map::Node::State::kActive;
+}
+
+async::Task<void> CountDrains(const Node::Parts* parts, jmap::DrainCount* drains) {
+  for (bool was_drained = false;;) {
+    co_await async::Sleep(std::chrono::seconds(1));
+    const bool is_drained = IsDrained(*parts);
+    if (is_drained && !was_drained) *drains += 1;
+    was_drained = is_drained;
+  }
+}
+
 }  // namespace
 
 JmapSettings JmapSettingsOf(const NodeConfig& config) {
@@ -80,14 +99,16 @@ JmapSettings JmapSettingsOf(const NodeConfig& config) {
 }
 
 JmapService::JmapService(Node::Parts* parts)
-    : emails_(parts->executor(), parts->config.jmap_cache_size),
+    : parts_(parts),
+      emails_(parts->executor(), parts->config.jmap_cache_size),
       api_(ApiServicesOf(parts, &emails_), {}),
       server_(&api_, LoginServicesOf(parts, api_),
               &parts->metrics.AddHistogram("posthorn_jmap_request_seconds", "Time to run the calls of a JMAP request.",
                                            {0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1, 5})),
       due_work_({parts->executor(), parts->world.clock, parts->log.get(), parts->store.get()}),
       web_push_(WebPushWorldOf(parts, &api_, &due_work_, &has_web_push_)),
-      sending_(parts, &api_, &due_work_) {
+      sending_(parts, &api_, &due_work_),
+      drain_watch_(parts->executor(), "jmap drains") {
   jmap::AddCoreMethods(&api_);
   jmap::AddMailboxMethods(&api_);
   jmap::AddEmailReading(&api_);
@@ -96,8 +117,8 @@ JmapService::JmapService(Node::Parts* parts)
   mailboxes::Snoozes::ReturnWhenDue(&due_work_, {parts->mail.get(), &emails_, parts->world.clock});
   jmap::AddBlobTransfer(&api_);
   jmap::AddQuotaMethods(&api_);
-  jmap::AddEventSource(&api_);
-  jmap::AddWebSocket(&api_);
+  jmap::AddEventSource(&api_, &drains_);
+  jmap::AddWebSocket(&api_, &drains_);
   jmap::AddPushSubscriptions(&api_, &web_push_);
 }
 
@@ -109,6 +130,7 @@ void JmapService::Set(const JmapSettings& settings) {
 
 void JmapService::Start() {
   has_started_ = true;
+  drain_watch_.Spawn(CountDrains(parts_, &drains_));
   web_push_.Start();
   sending_.Start();
   due_work_.Start();
@@ -116,6 +138,7 @@ void JmapService::Start() {
 
 async::Task<void> JmapService::Stop() {
   if (!has_started_) co_return;
+  co_await drain_watch_.Stop();
   co_await sending_.Stop();
   co_await due_work_.Stop();
   co_await web_push_.Stop();

@@ -4,8 +4,10 @@
 #include <atomic>
 #include <cstdint>
 
+#include "async/task_group.h"
 #include "gateway/due_work.h"
 #include "jmap/api/api.h"
+#include "jmap/push/state_watch.h"
 #include "jmap/push/web_push.h"
 #include "jmap/server/server.h"
 #include "mailboxes/emails/email_cache.h"
@@ -37,6 +39,7 @@ class JmapService {
   async::Task<void> Stop();
 
  private:
+  const Node::Parts* parts_;
   mailboxes::EmailCache emails_;
   jmap::Api api_;
   jmap::Server server_;
@@ -44,6 +47,8 @@ class JmapService {
   std::atomic<bool> has_web_push_{false};
   jmap::WebPush web_push_;
   SendingService sending_;
+  jmap::DrainCount drains_{0};
+  async::TaskGroup drain_watch_;
   bool has_started_ = false;
 };
 
