@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterator
 
 from bench_lib import ROOT, WORK, Results, await_zeroes, cpu_seconds, median
 from jmap_mail import Message, fill_account, made_messages
+from jmap_push import measure_push
 from jmap_requests import CASES, JmapServer, Workload
 from node import BenchNode, written_volume
 
@@ -137,6 +138,7 @@ def main() -> None:
             growth = milliseconds / smaller
             results.add(f"{count}-messages", "list, growth", milliseconds, "CPU ms", "a tenth of it", smaller, growth, GROWTH_BAR,
                         growth <= GROWTH_BAR, ROUNDS)
+    measure_push(results)
 
 
 if __name__ == "__main__":

@@ -106,7 +106,7 @@ TEST(JmapJson, ReadsWhatItWritesInAnyPieces) {
   }
 }
 
-TEST(JsonText, ALongStringMayBeCutWithinACharacterOrAnEscape) {
+TEST(JmapJson, ALongStringMayBeCutWithinACharacterOrAnEscape) {
   const std::string rest(20'000, 'x');
   for (const std::string_view face : {"\xf0\x9f\x98\x80", "\\ud83d\\ude00"}) {
     const std::string text = "\"\\n" + std::string(face) + rest + '"';
