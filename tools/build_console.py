@@ -1,73 +1,162 @@
 #!/usr/bin/env python3
-"""Bundles the web console (web/) with esbuild, and writes FOLDER/console_files.cc, which has all its files.
+"""Bundles the web console and the webmail (web/) with esbuild, and writes FOLDER/console_files.cc, which has all their files.
 
 Usage: build_console.py FOLDER
+       build_console.py --webmail FOLDER   writes only the webmail, as plain files, with the packages in web/node_modules
 """
 
+import gzip
 import json
 import os
 import pathlib
+import re
+import shutil
 import subprocess
 import sys
+import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 WEB = ROOT / "web"
 BUILT_IN_LANGUAGE = "en"  # Its texts are in the script. Those of others are fetched when they are chosen.
+WEBMAIL_ENTRY, WEBMAIL_WORKER = "src/mail/main.tsx", "src/mail/worker.ts"
+
+Files = dict[str, bytes]
+Texts = dict[str, dict[str, str]]  # By language.
 
 
-def read_texts() -> dict[str, dict[str, str]]:
-    """By language."""
-    texts = {}
-    for path in sorted((WEB / "texts").glob("*.json")):
+def read_texts(folder: pathlib.Path) -> Texts:
+    """Of the files LANGUAGE.json and PART.LANGUAGE.json."""
+    texts: Texts = {}
+    for path in sorted(folder.glob("*.json")):
         try:
-            texts[path.stem] = json.loads(path.read_bytes())
+            texts.setdefault(path.stem.rpartition(".")[2], {}).update(json.loads(path.read_bytes()))
         except ValueError as error:
             sys.exit(f"{path.relative_to(ROOT)} is not valid JSON: {error}")
     return texts
 
 
-def bundle(entry: str, modules: pathlib.Path, *options: str) -> bytes:
-    command = ["esbuild", entry, "--bundle", "--minify", "--charset=utf8", "--log-level=warning", *options]
-    return subprocess.run(command, cwd=WEB, env=os.environ | {"NODE_PATH": str(modules)}, stdout=subprocess.PIPE, check=True).stdout
+def language_files(texts: Texts) -> Files:
+    return {f"{language}.json": json.dumps(texts[language], ensure_ascii=False, separators=(",", ":")).encode()
+            for language in sorted(texts.keys() - {BUILT_IN_LANGUAGE})}
 
 
-def licences(modules: pathlib.Path) -> bytes:
-    """A comment with those of the bundled packages, which ask to be in each copy."""
-    names = json.loads((WEB / "package.json").read_bytes())["dependencies"]
-    return b"".join(b"/*! %s\n%s*/\n" % (name.encode(), (modules / name / "LICENSE").read_bytes()) for name in names)
+def static_files(folder: pathlib.Path) -> Files:
+    return {path.name: path.read_bytes() for path in sorted(folder.iterdir()) if path.is_file()}
 
 
-def make_files(modules: pathlib.Path) -> dict[str, bytes]:
-    texts = read_texts()
-    languages = json.dumps({language: its.get("language.name", language) for language, its in texts.items()})
-    files = {path.name: path.read_bytes() for path in sorted((WEB / "static").iterdir())}
-    script = bundle("src/main.tsx", modules, "--format=esm", "--target=es2020", f"--define:LANGUAGES={languages}")
-    files["app.js"] = licences(modules) + script
-    files["app.css"] = bundle("src/styles/app.css", modules)
-    for language in sorted(texts.keys() - {BUILT_IN_LANGUAGE}):
-        files[f"{language}.json"] = json.dumps(texts[language], ensure_ascii=False, separators=(",", ":")).encode()
+class Bundler:
+    """Works on a copy of the sources, so that a bundle can get texts of its own."""
+
+    def __init__(self, modules: pathlib.Path, folder: pathlib.Path) -> None:
+        self.modules, self.folder = modules, folder
+        self.texts = read_texts(WEB / "texts")
+        shutil.copytree(WEB, folder, ignore=shutil.ignore_patterns("node_modules"), dirs_exist_ok=True)
+        (folder / "node_modules").symlink_to(modules)
+        self.inputs: list[str] = []  # These two describe the last bundle.
+        self.outputs: dict[str, dict] = {}
+
+    def bundle(self, entry: str, *options: str) -> Files:
+        out = self.folder / "out"
+        shutil.rmtree(out, ignore_errors=True)
+        languages = json.dumps({language: its.get("language.name", language) for language, its in self.texts.items()})
+        subprocess.run(["esbuild", entry, "--bundle", "--minify", "--charset=utf8", "--log-level=warning", "--preserve-symlinks",
+                        "--legal-comments=none", "--outdir=out", "--metafile=meta.json", f"--define:LANGUAGES={languages}", *options],
+                       cwd=self.folder, check=True)
+        meta = json.loads((self.folder / "meta.json").read_bytes())
+        self.inputs, self.outputs = list(meta["inputs"]), {os.path.basename(path): facts for path, facts in meta["outputs"].items()}
+        return static_files(out)
+
+    def script(self, entry: str, *options: str) -> Files:
+        return self.bundle(entry, "--format=esm", "--target=es2020", *options)
+
+    def licences(self) -> bytes:
+        """Of the packages in the last bundle, which ask to be in each copy."""
+        names = sorted({path.split("/")[1] for path in self.inputs if path.startswith("node_modules/")})
+        return b"".join(b"%s\n%s\n" % (name.encode(), (self.modules / name / "LICENSE").read_bytes()) for name in names)
+
+    def texts_in_use(self) -> Texts:
+        """Those that the last bundle's sources name: by their key, or by the first part of it, as in word("state", ...)."""
+        source = "".join((self.folder / path).read_text() for path in self.inputs if path.startswith("src/"))
+        keys = set(re.findall(r'"([\w.-]+)"', source))
+        kinds = tuple(f"{kind}." for kind in re.findall(r'\bword\(\s*"([\w.]+)"', source) + re.findall(r"`([\w.]+)\.\w*\$\{", source))
+        return {language: {key: text for key, text in its.items() if key in keys or key.startswith(kinds)}
+                for language, its in self.texts.items()}
+
+    def imported_at_once(self, name: str) -> set[str]:
+        """The chunks without which that one does not run."""
+        direct = {os.path.basename(one["path"]) for one in self.outputs[name]["imports"] if one["kind"] == "import-statement"}
+        return direct.union(*map(self.imported_at_once, direct))
+
+
+def console_files(bundler: Bundler) -> Files:
+    files = static_files(WEB / "static") | language_files(bundler.texts)
+    script = bundler.script("src/main.tsx")["main.js"]
+    files["app.js"] = b"/*!\n%s*/\n%s" % (bundler.licences(), script)
+    return files | bundler.bundle("src/styles/app.css")
+
+
+def webmail_files(bundler: Bundler) -> Files:
+    """The names of those in assets/ have a hash of their content."""
+    if not (WEB / WEBMAIL_ENTRY).exists():
+        return static_files(WEB / "static/mail")
+    options = "--splitting", "--entry-names=[name]-[hash]", "--chunk-names=[name]-[hash]"
+    bundler.script(WEBMAIL_ENTRY, *options)
+    own = read_texts(WEB / "texts/mail")
+    texts = {language: its | own.get(language, {}) for language, its in bundler.texts_in_use().items()}
+    (bundler.folder / f"texts/{BUILT_IN_LANGUAGE}.json").write_text(json.dumps(texts[BUILT_IN_LANGUAGE]))
+    assets = bundler.script(WEBMAIL_ENTRY, *options)
+    main = next(name for name, facts in bundler.outputs.items() if facts.get("entryPoint") == WEBMAIL_ENTRY)
+    # The entry's style sheet has those of all chunks too.
+    assets = {name: content for name, content in assets.items() if name.endswith(".js") or name.startswith("main-")}
+    links = [f'<link rel="stylesheet" href="assets/{name}" />' for name in assets if name.endswith(".css")]
+    links += [f'<script type="module" src="assets/{main}"></script>']
+    links += [f'<link rel="modulepreload" href="assets/{name}" />' for name in sorted(bundler.imported_at_once(main))]
+    assets = {f"assets/{name}": content for name, content in assets.items()}
+    files = static_files(WEB / "static/mail") | language_files(texts) | assets
+    files["index.html"] = files["index.html"].replace(b"<!-- bundle -->", "".join(links).encode())
+    files["icon.svg"] = (WEB / "static/icon.svg").read_bytes()
+    files["licences.txt"] = bundler.licences()
+    if (WEB / WEBMAIL_WORKER).exists():
+        files |= bundler.bundle(WEBMAIL_WORKER, "--target=es2020", f"--define:ASSETS={json.dumps(list(assets))}")
     return files
 
 
-def source_of(files: dict[str, bytes]) -> str:
-    lines = ['#include "admin/console/console_files.h"', "", "std::span<const admin::ConsoleFile> admin::ConsoleFiles() {"]
-    rows = []
-    for number, (name, content) in enumerate(files.items()):
-        lines.append(f"  static const unsigned char file{number}[] = {{{','.join(map(str, content))}}};")
-        rows.append(f'{{"{name}", {{reinterpret_cast<const char*>(file{number}), sizeof file{number}}}}}')
-    return "\n".join([*lines, f"  static const ConsoleFile all[] = {{{', '.join(rows)}}};", "  return all;", "}", ""])
+def literal_of(content: bytes) -> str:
+    escaped = "".join(f"\\{byte:03o}" for byte in content)
+    return f'{{"{escaped}", {len(content)}}}'
+
+
+def source_of(lists: dict[str, Files]) -> str:
+    lines = ['#include "admin/console/console_files.h"', '#pragma GCC diagnostic ignored "-Woverlength-strings"']
+    for function, files in lists.items():
+        lines += [f"std::span<const admin::ConsoleFile> admin::{function}() {{", "  static constexpr ConsoleFile all[] = {"]
+        lines += [f'    {{"{name}", {literal_of(content)}, {literal_of(gzip.compress(content, mtime=0))}}},' for name, content in files.items()]
+        lines += ["  };", "  return all;", "}"]
+    return "\n".join([*lines, ""])
+
+
+def write_source(folder: pathlib.Path, scratch: pathlib.Path) -> None:
+    subprocess.run([str(ROOT / "scripts/install-npm-packages.sh"), "web", str(folder / "npm"), "--omit=dev"], check=True)
+    bundler = Bundler(folder / "npm" / "node_modules", scratch)
+    (folder / "console_files.cc").write_text(source_of({"ConsoleFiles": console_files(bundler), "WebmailFiles": webmail_files(bundler)}))
+
+
+def write_webmail(folder: pathlib.Path, scratch: pathlib.Path) -> None:
+    for name, content in webmail_files(Bundler((WEB / "node_modules").resolve(), scratch)).items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content)
+        print(f"{len(gzip.compress(content)):8} bytes with gzip  {name}")
 
 
 def main() -> None:
-    folder = pathlib.Path(sys.argv[1]).resolve()
+    write = write_webmail if sys.argv[1] == "--webmail" else write_source
     try:
-        subprocess.run([str(ROOT / "scripts/install-npm-packages.sh"), "web", str(folder / "npm"), "--omit=dev"], check=True)
-        files = make_files(folder / "npm" / "node_modules")
+        with tempfile.TemporaryDirectory() as scratch:
+            write(pathlib.Path(sys.argv[-1]).resolve(), pathlib.Path(scratch))
     except FileNotFoundError as error:
         sys.exit(f"{error.filename} is missing; run 'scripts/install-dependencies.sh build'")
     except subprocess.CalledProcessError:
         sys.exit("the web console cannot be built; the reason is above")
-    (folder / "console_files.cc").write_text(source_of(files))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
-// The files of the web console. The build makes them from web/, and defines this function (cmake/console.cmake).
+// The files of the web console and of the webmail. The build makes them from web/, and defines these functions
+// (cmake/console.cmake).
 #pragma once
 
 #include <span>
@@ -9,8 +10,10 @@ namespace admin {
 struct ConsoleFile {
   std::string_view name;
   std::string_view content;
+  std::string_view packed;  // With gzip.
 };
 
 std::span<const ConsoleFile> ConsoleFiles();
+std::span<const ConsoleFile> WebmailFiles();
 
 }  // namespace admin

@@ -41,7 +41,7 @@ class PagesTest(ConsoleCase):
         self.settle()
 
     def places(self):
-        menu = self.browser.evaluate("[...document.querySelectorAll('#menu a')].map((link) => link.hash.slice(2))")
+        menu = self.browser.evaluate("[...document.querySelectorAll('#menu a[href^=\"#\"]')].map((link) => link.hash.slice(2))")
         self.assertGreater(len(menu), 25)
         return [*menu, f"accounts/{BOB}", "domains/example.test", "teams/support@example.test"]
 
@@ -164,10 +164,10 @@ class TextsTest(unittest.TestCase):
     def test_each_language_has_each_text_with_the_same_placeholders(self):
         def placeholders(path):
             return {key: set(re.findall(r"\{\w+\}", text)) for key, text in json.loads(path.read_text()).items()}
-        paths = sorted((WEB / "texts").iterdir())
+        paths = sorted((WEB / "texts").rglob("*.json"))
         self.assertGreater(len(paths), 1)
         for path in paths:
-            self.assertEqual(placeholders(path), placeholders(WEB / "texts/en.json"), path.name)
+            self.assertEqual(placeholders(path), placeholders(path.with_name(re.sub(r"[\w-]+\.json$", "en.json", path.name))), path.name)
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ export type RequiredStep = "change_password" | "add_second_factor";
 interface Session {
   oidc: boolean;
   idle_seconds: number;
+  webmail?: boolean;
   me?: { address: string; role: RoleName; domains: string[]; required_step?: RequiredStep };
   /** The user has the right to search across mailboxes. */
   may_search?: boolean;

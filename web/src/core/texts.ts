@@ -1,19 +1,24 @@
-// The texts of the console, in the chosen language. Each file in texts/ is one language.
+// The texts in the chosen language. Each file in texts/ is one language of the console. For the webmail, the build
+// keeps only those that it uses, and adds the ones in texts/mail/.
 import english from "../../texts/en.json";
+import type reading from "../../texts/mail/read.en.json";
+import type mailbox from "../../texts/mail/shell.en.json";
+import type writing from "../../texts/mail/write.en.json";
 import { Store } from "./store";
 
 /** The name of each language by its code. The build defines it. */
 declare const LANGUAGES: Record<string, string>;
 
-export type TextKey = keyof typeof english;
+export type TextKey = keyof (typeof english & typeof mailbox & typeof reading & typeof writing);
 
 export const languages = LANGUAGES;
 export const language = new Store("en");
-let texts: Record<string, string> = english;
+const builtIn: Record<string, string> = english;
+let texts = builtIn;
 
 /** The text with each {name} replaced by its value. */
 export function t(key: TextKey, values: Record<string, string | number> = {}): string {
-  return (texts[key] ?? english[key]).replace(/\{(\w+)\}/g, (_, name: string) => {
+  return (texts[key] ?? builtIn[key] ?? key).replace(/\{(\w+)\}/g, (_, name: string) => {
     const value = values[name] ?? "";
     return typeof value === "number" ? value.toLocaleString(language.value) : value;
   });

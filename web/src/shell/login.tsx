@@ -43,7 +43,7 @@ export function LoginPage() {
             submit={t("login.submit")}
             extra={
               oidc && (
-                <a class="button" href="/api/v1/session/oidc">
+                <a class="button" href={`/api/v1/session/oidc${location.pathname === "/mail/" ? "?to=mail" : ""}`}>
                   {t("login.sso")}
                 </a>
               )

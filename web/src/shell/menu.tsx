@@ -2,8 +2,8 @@
 import { useEffect, useRef } from "preact/hooks";
 import { formatNumber } from "../core/format";
 import { useLoading } from "../core/loading";
-import { hasRole } from "../core/session";
-import { word } from "../core/texts";
+import { hasRole, session } from "../core/session";
+import { t, word } from "../core/texts";
 import { Icon } from "../ui/icon";
 import { USER_PAGES } from "../user/pages";
 import { type AdminPage, GROUPS, permittedPages } from "./pages";
@@ -57,6 +57,16 @@ function Group({ name, links, current }: { name: string; links: Link[]; current:
 export function MenuLinks({ current }: { current: string }) {
   return (
     <>
+      {session.value.webmail && (
+        <ul>
+          <li>
+            <a href="/mail/">
+              <Icon name="mail" />
+              {t("shell.webmail")}
+            </a>
+          </li>
+        </ul>
+      )}
       {GROUPS.map((name) => (
         <Group
           key={name}
