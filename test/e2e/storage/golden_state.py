@@ -23,6 +23,8 @@ REPORTS = "reports@outside.test"  # Gets reports from the node when their time h
 HALF_ERASED = "hugo@example.test"  # A volume has the erasure of this account under way, and the node that opens it goes on.
 # The programs that wrote the older volumes did not report these members.
 USUAL_LOGIN = {"locked": False, "password": "own"}
+# A node rewrites these as it is used and as time passes.
+CHANGING_VALUES = ("activity", "correspondents", "due/", "filter/contacts", "habits", "jmap/")
 
 
 def state_of(node):
@@ -50,7 +52,8 @@ def rows(node, *arguments):
 
 
 def values_of(node, account):
-    return {row["name"]: rows(node, "user", "values", account, "--get", row["name"])[0] for row in rows(node, "user", "values", account)}
+    names = [row["name"] for row in rows(node, "user", "values", account) if not row["name"].startswith(CHANGING_VALUES)]
+    return {name: rows(node, "user", "values", account, "--get", name)[0] for name in names}
 
 
 def without(found, *members):

@@ -24,8 +24,8 @@ from fixtures.cluster_case import require_raft_engine
 from filtering.filter_learning_test import User, parcel
 from filtering.filter_test import ALICE, GOOD, mails, send
 from storage.golden_state import HALF_ERASED, REPORTS, formats_of, rows, state_of
-from storage.golden_volume import (ERASED, FORMER_ADDRESS, GOLDEN, LOCKED, RENAMED, expected_of, golden_node, is_backup, release_address,
-                                   secrets_of, start, unpack)
+from storage.golden_volume import (ERASED, FORMER_ADDRESS, GOLDEN, LOCKED, RENAMED, expected_of, golden_node, is_backup, jmap_state_of,
+                                   release_address, secrets_of, serve_jmap, start, unpack)
 from filtering.quarantine_test import BOB, write
 from fixtures.posthorn_node import ROOT, free_port, message, wait_until
 from fixtures.run_tests import IS_LONG_RUN, run_tests
@@ -151,6 +151,19 @@ class GoldenPackedMail(Comparison):
                 boxes = [box for account in expected_of(name)["mailboxes"].values() for box in account.values()]
                 self.assertCountEqual([mail["sha256"] for mail in self.compare(volume)[2]["mails"]],
                                       [mail["sha256"] for box in boxes for mail in box["mails"].values()])
+
+
+class GoldenJmap(unittest.TestCase):
+    def test_clients_keep_their_ids_and_their_state(self):
+        names = [name for name in VOLUMES if name.endswith("-jmap")]
+        self.assertTrue(names)
+        for name in names:
+            with self.subTest(volume=name), golden_node() as node, open(os.path.join(GOLDEN, name, "jmap.json")) as expected:
+                serve_jmap(node)
+                unpack(name, node)
+                shutil.rmtree(os.path.join(node.folder, "index"))
+                start(node)
+                self.assertEqual(jmap_state_of(node), json.load(expected))
 
 
 class GoldenAccounts(unittest.TestCase):

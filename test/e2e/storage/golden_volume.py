@@ -8,6 +8,7 @@ For a new format version first add here what makes a node write it: then the vol
 import contextlib
 import datetime
 import email
+import functools
 import imaplib
 import json
 import os
@@ -23,6 +24,7 @@ from filtering.filter_test import ALICE, GOOD, mails, send, spam
 from outgoing.forwarding_test import ANN, TEXT, say
 from storage.golden_state import HALF_ERASED, REPORTS, rows, state_of
 from filtering.quarantine_test import BOB, write
+from fixtures.jmap_client import JmapClient
 from fixtures.mailbox_user import MailboxUser
 from fixtures.posthorn_node import ROOT, Node, message, wait_until
 from fixtures.remote_server import RemoteServer
@@ -420,6 +422,67 @@ def write_packed(name):
         write_volume(name, node)
 
 
+def serve_jmap(node):
+    """From the next start on."""
+    node.change_config("dev = true", 'dev = true\npublic.listen_tls = ["127.0.0.1:0"]')
+    node.await_welcome = functools.partial(node.await_welcome, last="public-https")
+
+
+def jmap_client(node):
+    return JmapClient("127.0.0.1", node.ports["public-https"])
+
+
+def jmap_state_of(node):
+    """The ids and states that a client of alice's has."""
+    with jmap_client(node) as alice:
+        emails = alice.call("Email/get", ids=alice.call("Email/query")["ids"], properties=["subject", "threadId", "mailboxIds", "keywords"])
+        folders = alice.call("Mailbox/get", properties=["name", "parentId", "sortOrder"])
+        submissions = alice.call("EmailSubmission/get", properties=["emailId", "undoStatus"])
+    return {"emails": emails["list"], "state": emails["state"], "folders": folders["list"], "submissions": submissions["list"]}
+
+
+def submit_by_jmap(alice, subject, parameters):
+    blob = alice.upload(f"From: {ALICE}\r\nTo: {BOB}\r\nSubject: {subject}\r\n\r\nBy JMAP.\r\n".encode()).json()["blobId"]
+    draft = alice.call("Email/import", emails={"new": {"blobId": blob, "mailboxIds": {alice.mailboxes()["Drafts"]: True}}})["created"]["new"]
+    envelope = {"mailFrom": {"email": ALICE, "parameters": parameters}, "rcptTo": [{"email": BOB}]}
+    identity = alice.call("Identity/get")["list"][0]["id"]
+    made = alice.call("EmailSubmission/set", create={"new": {"identityId": identity, "emailId": draft["id"], "envelope": envelope}})
+    return made["created"]["new"]["id"]
+
+
+def use_jmap(node):
+    """The erasure in the middle turns all that came before into snapshots. Nothing is left that time would change."""
+    serve_jmap(node)
+    node.start()
+    send(node, message("plan", headers="Message-ID: <plan@remote.test>\r\n"))
+    send(node, message("Re: plan", headers="References: <plan@remote.test>\r\n"))
+    with jmap_client(node) as alice:
+        alice.call("Email/query")
+        submit_by_jmap(alice, "held", {"HOLDFOR": "86400"})
+        node.run("scheduled", "hold", ALICE)
+        node.run("user", "add", ERASED, "--password-stdin", stdin="posthorn\n")
+        node.run("user", "erase", ERASED, "--yes")
+        folder = alice.call("Mailbox/set", create={"new": {"name": "Plans"}})["created"]["new"]["id"]
+        alice.call("Mailbox/set", update={folder: {"name": "Old plans", "sortOrder": 7}}, destroy=[alice.mailboxes()["Junk"]])
+        (reply,) = alice.call("Email/query", filter={"subject": "Re:"})["ids"]
+        for patch in ({f"mailboxIds/{folder}": True, "keywords/$flagged": True}, {"mailboxIds": {folder: True}}):
+            alice.call("Email/set", ifInState=alice.call("Email/get", ids=[])["state"], update={reply: patch})
+        sent = submit_by_jmap(alice, "sent", None)
+        wait_until(lambda: "sent" in mails(node, "INBOX", BOB), "the submitted mail")
+        wait_until(lambda: alice.call("EmailSubmission/set", destroy=[sent]).get("destroyed"), "the end of its submission")
+    with JmapClient("127.0.0.1", node.ports["public-https"], BOB) as bob:
+        bob.call("Email/query")
+
+
+def write_jmap(name):
+    with golden_node() as node:
+        use_jmap(node)
+        seen = jmap_state_of(node)
+        write_volume(name, node)
+    with open(os.path.join(GOLDEN, name, "jmap.json"), "w") as file:
+        print(json.dumps(seen, indent=1), file=file)
+
+
 def secrets_of(name):
     with open(os.path.join(GOLDEN, name, "secrets.json")) as file:
         return json.load(file)
@@ -468,7 +531,11 @@ def main():
     if name.endswith("-packed"):
         write_packed(name)
         return
+    if name.endswith("-jmap"):
+        write_jmap(name)
+        return
     write_accounts(f"{name}-accounts")
+    write_jmap(f"{name}-jmap")
     write_packed(f"{name}-packed")
     with golden_node() as node:
         live(node)

@@ -1,0 +1,225 @@
+"""What JMAP keeps in the store survives crashes, backups, repairs and upgrades, and goes with its account."""
+
+import glob
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from backup.full_restore_test import damage_bytes
+from fixtures.cluster_case import OLDER, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.full_volume import noise
+from fixtures.jmap_client import CORE, MAIL, JmapClient, JmapNode, Json
+from fixtures.mailbox_user import MailboxUser
+from fixtures.posthorn_node import POSTHORN, ROOT, free_port, message, wait_until
+from fixtures.run_tests import long_test
+from storage.volume_text import contains, lose_first_sector
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import ClusterNode, form, settle
+
+ALICE = "alice@example.test"
+READER = os.path.join(ROOT, "tools/mffs_reader.py")
+
+
+def emails_of(client: JmapClient) -> dict[str, Json]:
+    """By subject."""
+    found = client.call("Email/get", ids=client.call("Email/query")["ids"], properties=["subject", "threadId", "mailboxIds", "keywords"])
+    return {email["subject"]: email for email in found["list"]}
+
+
+def state_of(client: JmapClient) -> str:
+    return str(client.call("Email/get", ids=[])["state"])
+
+
+class StorageTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.node = JmapNode(volume_size="64MiB", segment_size="1MiB")
+        self.addCleanup(self.node.__exit__)
+        self.volume, self.index, self.backups = (os.path.join(self.node.folder, name) for name in ("volume.mffs", "index", "backups"))
+        self.node.start()
+        self.noise = noise(6_000)
+        self.send(message("plan", headers="Message-ID: <plan@x.test>\r\n").encode() + self.noise)
+        self.send(message("Re: plan", headers="References: <plan@x.test>\r\n").encode() + noise(6_000))
+        self.read()
+        with MailboxUser(self.node, ALICE) as alice:
+            alice.do("CREATE Secret-Plans")
+            alice.act("INBOX", "Re: plan", "MOVE", "Secret-Plans")
+        self.emails, self.state = self.read()
+        self.assertEqual(self.emails["plan"]["threadId"], self.emails["Re: plan"]["threadId"])
+
+    def send(self, mail: bytes) -> None:
+        """By IMAP: after SMTP the node would still write an entry when it stops."""
+        with MailboxUser(self.node, ALICE) as alice:
+            alice.append(mail)
+
+    def read(self) -> tuple[dict[str, Json], str]:
+        with self.node.client() as client:
+            return emails_of(client), state_of(client)
+
+    def expect_new_era(self, state: str) -> None:
+        with self.node.client() as client:
+            self.assertEqual(client.error("Email/changes", sinceState=state), "cannotCalculateChanges")
+
+    def restore(self, code: int = 0) -> None:
+        os.remove(self.volume)
+        done = self.node.run("restore", self.backups, check=False)
+        self.assertEqual(done.returncode, code, done.stderr)
+        self.node.start()
+
+    def test_a_rebuilt_index_has_the_same_state_and_each_restore_starts_a_new_era(self) -> None:
+        self.node.run("backup", self.backups)
+        self.node.kill()
+        self.node.run("mffs", "check", self.volume)
+        subprocess.run([sys.executable, READER, self.volume], check=True, capture_output=True)
+        shutil.rmtree(self.index)
+        self.node.start()
+        self.assertEqual(self.read(), (self.emails, self.state))
+
+        self.node.kill()
+        self.restore()
+        emails, state = self.read()
+        self.assertEqual(emails, self.emails)
+        self.expect_new_era(self.state)
+        # The restored volume has the rows in a snapshot.
+        self.node.kill()
+        self.assertNotIn("cannot be read", self.node.run("mffs", "check", self.volume).stdout)
+        subprocess.run([sys.executable, READER, self.volume], check=True, capture_output=True)
+
+        damage_bytes(self.backups, self.noise[2_000:2_020])
+        self.restore(code=3)
+        by_id = {email["id"]: email for email in self.read()[0].values()}
+        self.assertEqual(by_id[self.emails["plan"]["id"]]["keywords"], {"$damaged": True})
+        self.assertEqual(by_id[self.emails["Re: plan"]["id"]], self.emails["Re: plan"])
+        self.expect_new_era(state)
+
+    def test_an_account_is_exported_restored_alone_and_erased(self) -> None:
+        self.node.run("backup", self.backups)
+        exported = os.path.join(self.node.folder, "exported")
+        self.node.run("export", "maildir", ALICE, exported)
+        self.assertEqual(len(glob.glob(f"{exported}/**/cur/*", recursive=True, include_hidden=True)), 2)
+        with MailboxUser(self.node, ALICE) as alice:
+            alice.expunge("INBOX", "plan")
+        self.node.run("restore", self.backups, "--account", ALICE)
+        restored = self.read()[0]["plan"]
+        self.assertEqual(restored["threadId"], self.emails["plan"]["threadId"])
+        with self.node.client() as client:
+            changes = client.call("Email/changes", sinceState=self.state)
+        self.assertEqual((changes["created"], changes["destroyed"]), ([restored["id"]], [self.emails["plan"]["id"]]))
+
+        carol = "carol@example.test"
+        self.node.run("user", "add", carol, "--password-stdin", stdin="posthorn\n")
+        with self.node.client(carol) as client:
+            client.call("Mailbox/set", create={"new": {"name": "Erased-Folder"}})
+            self.assertIn("Erased-Folder", client.mailboxes())
+        self.node.run("user", "erase", carol, "--yes")
+        self.node.stop()
+        self.assertEqual([path for path in [self.volume, *glob.glob(f"{self.index}/*")] if contains(path, b"Erased-Folder")], [])
+
+    def test_a_log_with_a_gap_is_rescued_and_is_repaired_from_the_index(self) -> None:
+        # As after a crash, the volume has no summary that tells what the lost sector held. Only a stop writes the index.
+        crashed = shutil.copy(self.volume, self.volume + ".crashed")
+        self.node.stop()
+        os.replace(crashed, self.volume)
+        saved = shutil.move(self.index, self.index + ".saved")
+        lose_first_sector(self.volume, b"Subject: plan\r\n")
+        rescued = pathlib.Path(self.node.folder, "rescued")
+        self.node.run("mffs", "rescue", self.volume, str(rescued), check=False)
+        self.assertTrue(any(b"Subject: Re: plan" in path.read_bytes() for path in rescued.rglob("*.eml")))
+        done = self.node.run("mffs", "repair", self.volume, "--index", saved, "--write", check=False)
+        self.assertIn("the index has what they did", done.stdout)
+        self.node.start()
+        with self.node.client() as client:
+            reply = self.emails["Re: plan"]
+            self.assertEqual(client.call("Email/get", ids=[reply["id"]], properties=list(reply))["list"], [reply])
+            (thread,) = client.call("Thread/get", ids=[reply["threadId"]])["list"]
+            self.assertCountEqual(thread["emailIds"], [self.emails["plan"]["id"], reply["id"]])
+
+    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+    def test_an_older_program_refuses_the_volume_and_harms_nothing(self) -> None:
+        self.node.kill()
+        self.node.program = [OLDER]
+        with self.assertRaisesRegex(AssertionError, "newer version wrote|which this program does not know"):
+            self.node.start()
+        self.node.process.stdout.close()
+        self.node.program = [POSTHORN]
+        self.node.start()
+        self.assertEqual(self.read()[0], self.emails)
+
+
+class ClusterStorageTest(ClusterCase):
+    def start(self, program: str) -> list[ClusterNode]:
+        self.https_port = free_port()
+        nodes = [self.make_node(number, "128MiB", program=[program], is_empty=True,
+                                more=f'[public]\nlisten_tls = ["{self.network}.{number}:{self.https_port}"]\n') for number in (1, 2, 3)]
+        nodes[0].ask("init", "--partitions", "16")
+        form(nodes).add_accounts([ALICE])
+        return nodes
+
+    def client(self, node: ClusterNode) -> JmapClient:
+        client = JmapClient(node.ip, self.https_port)
+        self.addCleanup(client.close)
+        return client
+
+    def await_emails(self, node: ClusterNode, count: int) -> dict[str, Json]:
+        found: dict[str, Json] = {}
+
+        def has_all() -> bool:
+            try:
+                found.update(emails_of(self.client(node)))
+            except (AssertionError, OSError):
+                return False
+            return len(found) == count
+        wait_until(has_all, f"{count} Emails at node {node.number}", PATIENCE)
+        return found
+
+    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+    def test_nothing_is_stored_for_jmap_until_all_nodes_are_upgraded(self) -> None:
+        def restart(node: ClusterNode, program: str) -> None:
+            node.stop()
+            node.program = [program]
+            node.start()
+            settle(nodes)
+
+        assert OLDER
+        nodes = self.start(OLDER)
+        self.send(nodes[0], ALICE, "before")
+        for node in nodes[:2]:
+            restart(node, POSTHORN)
+        for node in nodes[:2]:
+            node.call("cluster.weight", node=node.number, weight=1000)
+        settle(nodes)
+        request = {"using": [CORE, MAIL], "methodCalls": [["Mailbox/get", {"accountId": "any"}, "0"]]}
+        answers = [self.client(node).post(request) for node in nodes[:2]]
+        self.assertIn(503, [answer.status for answer in answers])
+        self.assertNotIn(200, [answer.status for answer in answers])
+        # It could not go back if it had stored anything new.
+        restart(nodes[0], OLDER)
+        self.send(nodes[0], ALICE, "between")
+        for node in (nodes[0], nodes[2]):
+            restart(node, POSTHORN)
+        self.assertEqual(self.await_emails(nodes[2], 2).keys(), {"before", "between"})
+
+    @long_test
+    def test_the_next_leader_has_the_same_ids_and_goes_on_from_the_same_state(self) -> None:
+        nodes = self.start(POSTHORN)
+        leader = nodes[0]
+        for node in nodes:
+            leader.call("cluster.weight", node=node.number, weight=1000 if node is leader else 1)
+        wait_until(lambda: leader.call("cluster.status")["nodes"][0].get("leads", 0) >= 16, "the leaders", PATIENCE)
+        self.send(nodes[0], ALICE, "first")
+        before = self.await_emails(nodes[0], 1)
+        state = state_of(self.client(nodes[0]))
+        self.send(nodes[0], ALICE, "not indexed")
+        others = self.without(nodes, leader)
+        self.kill(leader, others)
+        after = self.await_emails(others[0], 2)
+        self.assertEqual(after["first"], before["first"])
+        self.assertEqual(self.client(others[0]).call("Email/changes", sinceState=state)["created"], [after["not indexed"]["id"]])
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
