@@ -5,7 +5,7 @@ Three servers get the same load in turns: a node; Postfix with Rspamd and Doveco
 nothing. The load shares the cores with them, so the measure is the server's own CPU time a mail. Handshakes are full ones; resumed
 ones have a row of their own. The mail comes from the folder DATA (real_messages.py), the senders are in real_site.py. It takes root.
 
-Usage: DATA=FOLDER real.py [--seconds 5] [--rounds 3] [--certificates ecdsa,rsa] [--no-peer] [--groups P-384]
+Usage: DATA=FOLDER real.py [--seconds 5] [--rounds 3] [--certificates ecdsa,rsa] [--no-peer] [--groups P-384] [--jmap]
 """
 
 import argparse
@@ -23,10 +23,13 @@ from bench_lib import ROOT, Results, cpu_seconds, median, settle_disk, spread
 from filter import DNS_LISTS, step_times
 from filtering_peer import filtering_postfix
 from peers import Postfix
-from real_site import DOMAIN_LIST, KEY_OPTIONS, KNOWN, Server, Site, certificate, cpu_seconds_when_packed, run_in_own_network, stored_mails
+from real_site import (DOMAIN_LIST, KEY_OPTIONS, KNOWN, NodeWithJmap, Server, Site, certificate, cpu_seconds_when_packed,
+                       run_in_own_network, stored_mails)
 
 TLS_SINK = os.path.join(ROOT, "build/release/bench/load/tls_sink")
 NODE, RESUMED, SINK, PEER = "Posthorn", "Posthorn, resumed", "TLS sink", "Postfix + Rspamd"
+JMAP = "Posthorn, JMAP"
+JMAP_BAR = 1.1  # Times the CPU time a mail before the accounts have used JMAP.
 PEER_BAR = 10  # Times its mails a CPU second.
 SINK_AIM = 2  # Times its CPU time a mail; no bar.
 
@@ -79,7 +82,7 @@ class Comparison:
     def measure(self, name: str, server: Server, used: Callable[[], float]) -> None:
         settle_disk()
         before = used()
-        is_headline = name in (NODE, PEER)
+        is_headline = name in (NODE, JMAP, PEER)
         sent = self.site.saturate(server, self.kind, self.seconds / (1 if is_headline else 2), *(["--resume"] if name == RESUMED else []))
         ended = time.monotonic()
         if isinstance(server, Postfix):
@@ -93,8 +96,8 @@ class Comparison:
         if handshake.endswith("resumed") != (name == RESUMED):
             sys.exit(f"the handshakes were not as they should be: {sent.handshakes}")
 
-    def run(self, peer: Postfix | None, rounds: int) -> None:
-        with self.site.node(self.kind) as node, tls_sink(self.kind) as sink:
+    def run(self, peer: Postfix | None, rounds: int, has_jmap: bool) -> None:
+        with self.site.node(self.kind, has_jmap) as node, tls_sink(self.kind) as sink:
             stored_before = stored_mails(node)
             for _ in range(rounds):
                 self.measure(NODE, node, lambda: cpu_seconds_when_packed(node))
@@ -102,7 +105,11 @@ class Comparison:
                 if peer:
                     self.measure(PEER, peer, lambda: namespace_cpu_seconds(but={os.getpid(), node.pid, sink.pid}))
             self.measure(RESUMED, node, lambda: cpu_seconds_when_packed(node))
-            accepted = sum(cost.mails for cost in self.costs[NODE] + self.costs[RESUMED])
+            if isinstance(node, NodeWithJmap):
+                node.use_jmap()
+                for _ in range(rounds):
+                    self.measure(JMAP, node, lambda: cpu_seconds_when_packed(node))
+            accepted = sum(cost.mails for name in (NODE, RESUMED, JMAP) for cost in self.costs.get(name, []))
             if (stored := stored_mails(node) - stored_before) != accepted:
                 sys.exit(f"{accepted} mails were accepted, {stored} are stored")
             print("  the filter's steps, us a mail: " + ", ".join(f"{step} {us:.0f}" for step, us in step_times(node).items()), flush=True)
@@ -116,6 +123,10 @@ class Comparison:
         results.add(self.kind, "CPU time a mail", cpu[NODE], "ms", SINK, cpu[SINK], median(ratios), runs=rounds)
         results.add(self.kind, "the same, resumed", cpu[RESUMED], "ms", "full handshake", cpu[NODE], cpu[RESUMED] / cpu[NODE])
         results.add(self.kind, "beside the load", rate[NODE], "mails/s", PEER if PEER in rate else None, rate.get(PEER), runs=rounds)
+        if JMAP in cpu:
+            ratio = cpu[JMAP] / cpu[NODE]
+            results.add(self.kind, "the same, to accounts that use JMAP", cpu[JMAP], "ms", "before", cpu[NODE], ratio, JMAP_BAR,
+                        ratio <= JMAP_BAR, rounds)
         if PEER in cpu:
             ratios = [peer.cpu_ms / ours.cpu_ms for ours, peer in zip(self.costs[NODE], self.costs[PEER])]
             print(f"  against {PEER}: ratios {spread(ratios)}")
@@ -141,6 +152,7 @@ def main() -> None:
     parser.add_argument("--certificates", type=lambda text: text.split(","), default=list(KEY_OPTIONS))
     parser.add_argument("--peer", action=argparse.BooleanOptionalAction, default=True)
     parser.add_argument("--groups", help="key exchanges that the senders offer, as OpenSSL lists them; by default X25519 first")
+    parser.add_argument("--jmap", action="store_true", help="measure again after all accounts have used JMAP")
     arguments = parser.parse_args()
     if unknown := set(arguments.certificates) - set(KEY_OPTIONS):
         parser.error(f"no certificate {', '.join(sorted(unknown))}; there are {', '.join(KEY_OPTIONS)}")
@@ -152,7 +164,7 @@ def main() -> None:
         peer = start_peer(site, stack) if arguments.peer else None
         for kind in arguments.certificates:
             comparison = Comparison(site, kind, arguments.seconds)
-            comparison.run(peer, arguments.rounds)
+            comparison.run(peer, arguments.rounds, arguments.jmap)
             comparison.report(results)
 
 

@@ -17,14 +17,16 @@ from dataclasses import dataclass
 from typing import Protocol
 
 import real_messages
-from bench_lib import ROOT, WORK, HostTheft, cpu_seconds
+from bench_lib import ACCOUNTS, ROOT, WORK, HostTheft, cpu_seconds
 from filter import DNS_LISTS, STEPS, step_times, write_rules
 from load_run import LEDGER, MAIL_LOAD, Mail, read_ledger
 from node import BenchNode
 from real_messages import FOLDER, SELECTOR, domains_of
 
 sys.path.insert(0, os.path.join(ROOT, "test/e2e"))
+from cluster_nodes import CHEAP_HASH
 from fixtures.dns_server import UDP_BYTES_MAX, DnsServer
+from fixtures.jmap_client import JmapClient
 from node_process import CommandFailed
 from storage.packing import await_packed
 
@@ -96,6 +98,24 @@ def certificate(kind: str) -> str:
     return str(path)
 
 
+class NodeWithJmap(BenchNode):
+    """Its accounts have passwords."""
+
+    ADDRESSES = [f"{number}user@bench.test" for number in range(ACCOUNTS + 1)]
+
+    def await_welcome(self, seconds: float = 30, last: str = "public-https") -> None:
+        super().await_welcome(seconds, last)
+
+    def make_accounts(self) -> None:
+        self.run("user", "import", "-", stdin="".join(f"{address}:{CHEAP_HASH}\n" for address in self.ADDRESSES))
+
+    def use_jmap(self) -> None:
+        """From the first request on, the store keeps an account's Emails and change log."""
+        for address in self.ADDRESSES:
+            with JmapClient("127.0.0.1", self.ports["public-https"], address) as client:
+                client.call("Email/get", ids=[])
+
+
 class Site:
     """Use as a context manager, inside the namespace. `groups`: the key exchanges that senders offer; None: OpenSSL's own order."""
 
@@ -161,13 +181,15 @@ class Site:
         return sent
 
     @contextlib.contextmanager
-    def node(self, kind: str) -> Iterator[BenchNode]:
+    def node(self, kind: str, has_jmap: bool = False) -> Iterator[BenchNode]:
         """With all steps of the filter, taught a little. The known servers have earned their reputation by mail of domains that were
         on the operator's allowlist then. They are not any more: what is measured is judged like any mail."""
         ALLOWLIST.write_text("\n".join(domains_of("known")) + "\n")
         tables = f'[dns]\nservers = ["{self.dns.server}"]\n[tls]\ncertificate = "{certificate(kind)}"\nkey = "{certificate(kind)}"\n'
         filter_keys = f'{write_rules()}dns_domain_lists = ["{DOMAIN_LIST} 5"]\ngood_senders = "{ALLOWLIST}"\n'
-        with BenchNode(extra=NO_ADMISSION + tables, filter_keys=filter_keys) as node:
+        if has_jmap:
+            tables += '[public]\nlisten_tls = ["127.0.0.1:0"]\n'
+        with (NodeWithJmap if has_jmap else BenchNode)(extra=NO_ADMISSION + tables, filter_keys=filter_keys) as node:
             for option, files in self.messages.lessons.items():
                 node.run("filter", "learn", option, *files)
             self.saturate(node, kind, 600, "--mails-max", KNOWN * VOUCHED_MAILS)
