@@ -90,7 +90,7 @@ class OwnMailboxes(WritingCase):
         _, (_, counted, _) = self.user.request(("Mailbox/changes", {"sinceState": before["Mailbox"]}), ("Mailbox/get", {
             "#ids": result_of(0, "Mailbox/changes", "/updated"), "#properties": result_of(0, "Mailbox/changes", "/updatedProperties")}))
         self.assertCountEqual(counted["list"], [{"id": ids[name]} | dict(zip(COUNTS, counts))
-                                                for name, counts in (("Inbox", (2, 0, 2, 0)), ("Trash", (1, 1, 1, 1)))])
+                                                for name, counts in (("INBOX", (2, 0, 2, 0)), ("Trash", (1, 1, 1, 1)))])
         self.assertEqual((changes(self.user, "Email", before), changes(self.user, "Thread", before)), ((set(), {unread}, set()), (set(), set(), set())))
         append(self.user, "INBOX", "brief", "()")
         states(self.user)
@@ -161,10 +161,10 @@ class OwnMailboxes(WritingCase):
                                    (parent, {"parentId": before["/".join("d" * 63)]["id"]}, "parentId"), (parent, {"name": None}, "name"),
                                    (parent, {"name": "New", "role": "junk"}, "role"), (parent, {"name": "Junk", "sortOrder": 1}, "name"),
                                    (parent, {"totalEmails": 5, "myRights/mayDelete": False}, "myRights totalEmails"), (parent, {"name/x": 1}, "invalidPatch"),
-                                   (ids["Inbox"], {"name": "Post"}, "forbidden"), (ids["Inbox"], {"role": None}, "forbidden")):
+                                   (ids["INBOX"], {"name": "Post"}, "forbidden"), (ids["INBOX"], {"role": None}, "forbidden")):
             self.assertEqual(refusals(self.user, update={target: patch}), {target: why}, patch)
-        self.assertEqual(refusals(self.user, destroy=[parent, child, ids["Inbox"], "nothing"]),
-                         {parent: "mailboxHasChild", child: "mailboxHasEmail", ids["Inbox"]: "forbidden", "nothing": "notFound"})
+        self.assertEqual(refusals(self.user, destroy=[parent, child, ids["INBOX"], "nothing"]),
+                         {parent: "mailboxHasChild", child: "mailboxHasEmail", ids["INBOX"]: "forbidden", "nothing": "notFound"})
         self.assertEqual(self.user.error("Mailbox/set", ifInState="old", destroy=[shared]), "stateMismatch")
         self.assertEqual(by_path(self.user), before)
 
