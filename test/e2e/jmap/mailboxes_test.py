@@ -91,12 +91,14 @@ class OwnMailboxes(WritingCase):
             "#ids": result_of(0, "Mailbox/changes", "/updated"), "#properties": result_of(0, "Mailbox/changes", "/updatedProperties")}))
         self.assertCountEqual(counted["list"], [{"id": ids[name]} | dict(zip(COUNTS, counts))
                                                 for name, counts in (("INBOX", (2, 0, 2, 0)), ("Trash", (1, 1, 1, 1)))])
-        self.assertEqual((changes(self.user, "Email", before), changes(self.user, "Thread", before)), ((set(), {unread}, set()), (set(), set(), set())))
+        self.assertEqual((changes(self.user, "Email", before), changes(self.user, "Thread", before)),
+                         ((set(), {unread}, set()), (set(), set(), set())))
         append(self.user, "INBOX", "brief", "()")
         states(self.user)
         imap(self.user, "UID STORE 1,4,5 +FLAGS (\\Deleted)", "EXPUNGE")
         self.assertEqual(changes(self.user, "Thread", before), (set(), {threads[1]["id"]}, {threads[0]["id"]}))
-        self.assertEqual(changes(self.user, "Email", before), (set(), {unread}, {*threads[0]["emailIds"], *threads[1]["emailIds"]} - {unread}))
+        self.assertEqual(changes(self.user, "Email", before),
+                         (set(), {unread}, {*threads[0]["emailIds"], *threads[1]["emailIds"]} - {unread}))
         self.assertEqual(self.user.error("Email/changes", sinceState=before["Thread"]), "cannotCalculateChanges")
 
     def test_folders_that_imap_changes_are_reported(self) -> None:
@@ -121,7 +123,8 @@ class OwnMailboxes(WritingCase):
     def test_an_update_is_what_imap_shows_and_survives_a_restart(self) -> None:
         parent, _, other = self.create("Parent", "Parent/Child", "Other")
         imap(self.user, "SUBSCRIBE Parent/Child")
-        update = {parent: {"name": "Bin", "parentId": other, "role": "trash", "sortOrder": 2**31 - 1}, self.user.mailboxes()["Trash"]: {"role": None}}
+        update = {parent: {"name": "Bin", "parentId": other, "role": "trash", "sortOrder": 2**31 - 1},
+                  self.user.mailboxes()["Trash"]: {"role": None}}
         self.assertEqual(refusals(self.user, update=update), {})
         before = by_path(self.user)
         self.assertEqual((before["Other/Bin"]["id"], before["Other/Bin/Child"]["isSubscribed"]), (parent, True))
@@ -142,7 +145,8 @@ class OwnMailboxes(WritingCase):
             ids["Sent"]: {"name": "Drafts", "role": "drafts"}, ids["Drafts"]: {"name": "Sent", "role": "sent"}}), {})
         mailboxes = by_path(self.user)
         self.assertEqual(set(mailboxes), {"Inbox", "Archive", "Junk", "Trash", "Sent", "Drafts", "Drafts/Old", "Lower", "Lower/Upper"})
-        self.assertEqual([(mailboxes[name]["id"], mailboxes[name]["role"]) for name in ("Sent", "Drafts")], [(ids["Drafts"], "sent"), (ids["Sent"], "drafts")])
+        self.assertEqual([(mailboxes[name]["id"], mailboxes[name]["role"]) for name in ("Sent", "Drafts")],
+                         [(ids["Drafts"], "sent"), (ids["Sent"], "drafts")])
 
     def test_refusals_change_nothing(self) -> None:
         parent, child, shared, deep = self.create("Parent", "Parent/Child", "Shared", "/".join("d" * 64))
@@ -151,16 +155,20 @@ class OwnMailboxes(WritingCase):
         before, ids = by_path(self.user), self.user.mailboxes()
         self.assertIn("Über", before)
         creations: list[tuple[Json, str]] = [
-            *(({"name": name}, "name") for name in ("", "a/b", "a\tb", "x" * 256, "inbox", "Parent", "Über", ".withdrawn-" + "0" * 32, None, 1)),
+            *(({"name": name}, "name")
+              for name in ("", "a/b", "a\tb", "x" * 256, "inbox", "Parent", "Über", ".withdrawn-" + "0" * 32, None, 1)),
             ({"name": "a@example.test", "parentId": shared}, "name"), ({"name": "a", "parentId": deep}, "parentId"),
-            ({"name": "a", "parentId": "nothing"}, "parentId"), *(({"name": "a", "role": role}, "role") for role in ("inbox", "trash", "Sent", "")),
+            ({"name": "a", "parentId": "nothing"}, "parentId"),
+            *(({"name": "a", "role": role}, "role") for role in ("inbox", "trash", "Sent", "")),
             ({"name": "a", "sortOrder": 2**31, "isSubscribed": 1, "id": "a", "colour": "red"}, "colour id isSubscribed sortOrder")]
         self.assertEqual(refusals(self.user, create={f"c{n}": record for n, (record, _) in enumerate(creations)}),
                          {f"c{n}": why for n, (_, why) in enumerate(creations)})
-        for target, patch, why in ((parent, {"parentId": child}, "parentId"), (parent, {"parentId": parent}, "parentId"), ("nothing", {}, "notFound"),
+        for target, patch, why in ((parent, {"parentId": child}, "parentId"), (parent, {"parentId": parent}, "parentId"),
+                                   ("nothing", {}, "notFound"),
                                    (parent, {"parentId": before["/".join("d" * 63)]["id"]}, "parentId"), (parent, {"name": None}, "name"),
                                    (parent, {"name": "New", "role": "junk"}, "role"), (parent, {"name": "Junk", "sortOrder": 1}, "name"),
-                                   (parent, {"totalEmails": 5, "myRights/mayDelete": False}, "myRights totalEmails"), (parent, {"name/x": 1}, "invalidPatch"),
+                                   (parent, {"totalEmails": 5, "myRights/mayDelete": False}, "myRights totalEmails"),
+                                   (parent, {"name/x": 1}, "invalidPatch"),
                                    (ids["INBOX"], {"name": "Post"}, "forbidden"), (ids["INBOX"], {"role": None}, "forbidden")):
             self.assertEqual(refusals(self.user, update={target: patch}), {target: why}, patch)
         self.assertEqual(refusals(self.user, destroy=[parent, child, ids["INBOX"], "nothing"]),
@@ -204,11 +212,13 @@ class OwnMailboxes(WritingCase):
         self.assertEqual(names(filter={"name": "mATCH"}), ["Match", "Match2"])
         self.assertEqual(names(filter={"name": "match"}, filterAsTree=True), [])
         self.assertEqual(names(filter={"parentId": None, "role": None}), ["a", "b"])
-        self.assertEqual(names(filter={"operator": "OR", "conditions": [{"parentId": b}, {"role": "junk", "isSubscribed": True}]}), ["Junk", "Match"])
+        self.assertEqual(names(filter={"operator": "OR", "conditions": [{"parentId": b}, {"role": "junk", "isSubscribed": True}]}),
+                         ["Junk", "Match"])
         self.assertEqual(names(position=-2), ["Sent", "Trash"])
         self.assertEqual(self.user.error("Mailbox/query", filter={"colour": "red"}), "unsupportedFilter")
         self.assertEqual(self.user.error("Mailbox/query", sort=[{"property": "role"}]), "unsupportedSort")
-        tree: Json = {"filter": {"hasAnyRole": False}, "sort": [{"property": "sortOrder"}, {"property": "name", "isAscending": False}], "sortAsTree": True}
+        tree: Json = {"filter": {"hasAnyRole": False}, "sort": [{"property": "sortOrder"}, {"property": "name", "isAscending": False}],
+                      "sortAsTree": True}
         self.assertEqual(names(**tree), ["b", "Match", "Match2", "a"])
         before = self.user.call("Mailbox/query", **tree)
         append(self.user, "a", "one")
@@ -249,10 +259,13 @@ class SharedMailboxes(WritingCase):
         ids, hidden, before = guest.mailboxes(), self.user.mailboxes()["Archive"], states(guest)
         self.assertFalse(guest.session["accounts"][guest.account]["accountCapabilities"][MAIL]["mayCreateTopLevelMailbox"])
         self.assertEqual(refusals(guest, create={"top": {"name": "Top"}, "hidden": {"name": "a", "parentId": hidden}}, destroy=[hidden],
-                                  update={ids["Read"]: {"sortOrder": 1}, ids["Open"]: {"role": "snoozed"}, ids["Child"]: {"parentId": ids["Read"]}}),
-                         {"top": "forbidden", "hidden": "parentId", hidden: "notFound"} | {ids[name]: "forbidden" for name in ("Read", "Open", "Child")})
+                                  update={ids["Read"]: {"sortOrder": 1}, ids["Open"]: {"role": "snoozed"},
+                                          ids["Child"]: {"parentId": ids["Read"]}}),
+                         {"top": "forbidden", "hidden": "parentId", hidden: "notFound"}
+                         | {ids[name]: "forbidden" for name in ("Read", "Open", "Child")})
         self.assertEqual(refusals(guest, destroy=[ids["Read"]]), {ids["Read"]: "forbidden"})
-        self.assertEqual(refusals(guest, create={"new": {"name": "New", "parentId": ids["Child"]}}, update={ids["Child"]: {"name": "Moved"}}), {})
+        self.assertEqual(refusals(guest, create={"new": {"name": "New", "parentId": ids["Child"]}},
+                                  update={ids["Child"]: {"name": "Moved"}}), {})
         mailboxes = by_path(guest)
         self.assertEqual([path for path, mailbox in mailboxes.items() if mailbox["isSubscribed"]], ["Open/Moved/New"])
         self.assertEqual(changes(guest, "Mailbox", before), ({mailboxes["Open/Moved/New"]["id"]}, {ids["Child"]}, set()))
@@ -274,7 +287,8 @@ class SharedMailboxes(WritingCase):
 class Cluster(ClusterCase):
     def test_a_node_without_a_replica_has_the_same_view_and_states(self) -> None:
         port, owner, colleague = free_port(), "owner@example.test", "colleague@example.test"
-        nodes = [self.make_node(n, "256MiB", is_empty=True, more=f'[public]\nlisten_tls = ["{self.network}.{n}:{port}"]') for n in range(1, 5)]
+        nodes = [self.make_node(n, "256MiB", is_empty=True, more=f'[public]\nlisten_tls = ["{self.network}.{n}:{port}"]')
+                 for n in range(1, 5)]
         nodes[0].ask("init", "--partitions", "16")
         server = form(nodes)
         server.add_accounts([owner, colleague])
@@ -286,7 +300,8 @@ class Cluster(ClusterCase):
         here, there, guest = (self.enterContext(Writer(node.ip, (port, node.ports["imap"]), user, owner))
                               for node, user in ((near, owner), (far, owner), (far, colleague)))
         before = states(here)
-        new = there.call("Mailbox/set", create={"new": {"name": "New", "sortOrder": 3}}, ifInState=before["Mailbox"])["created"]["new"]["id"]
+        new = there.call("Mailbox/set", create={"new": {"name": "New", "sortOrder": 3}},
+                         ifInState=before["Mailbox"])["created"]["new"]["id"]
         append(here, "New", "one")
         imap(here, f"SETACL New {colleague} lr")
         self.assertEqual((by_path(there), states(there)), (by_path(here), states(here)))
