@@ -75,6 +75,7 @@ posthorn_module(jmap/email DEPS posthorn_jmap_api posthorn_jmap_mime)
 posthorn_module(jmap/query DEPS posthorn_jmap_email posthorn_imap_sort)
 posthorn_module(jmap/submission COLD DEPS posthorn_jmap_email posthorn_smtp_submission posthorn_accounts)
 posthorn_module(jmap/push COLD DEPS posthorn_jmap_api posthorn_acme OpenSSL::Crypto)
+posthorn_module(jmap/webmail COLD DEPS posthorn_jmap_email)
 posthorn_module(jmap/server DEPS posthorn_jmap_api)
 posthorn_module(campaign COLD DEPS posthorn_accounts posthorn_history)
 posthorn_module(retention COLD DEPS posthorn_mailboxes posthorn_history)
@@ -103,7 +104,7 @@ posthorn_module(node COLD SUBFOLDERS config accounts backup console addresses dn
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage posthorn_backup
   posthorn_replog_index posthorn_campaign posthorn_discovery posthorn_acme posthorn_managesieve_server
-  posthorn_jmap_server posthorn_jmap_mailbox posthorn_jmap_query posthorn_jmap_submission posthorn_jmap_push
+  posthorn_jmap_server posthorn_jmap_mailbox posthorn_jmap_query posthorn_jmap_submission posthorn_jmap_push posthorn_jmap_webmail
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD SUBFOLDERS cli cli/setup cli/accounts cli/dns cli/queue cli/filter cli/mail cli/node backup backup/account backup/maintenance backup/segments backup/site mffs transfer sendmail
   DEPS posthorn_node posthorn_transfer CLI11::CLI11)

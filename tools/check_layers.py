@@ -33,7 +33,7 @@ LEVELS = [
     ["smtp/intake", "sieve/account", "accounts", "jmap/api"],
     ["smtp/submission", "jmap/mailbox", "jmap/email"],
     ["smtp/server", "imap/server", "pop3/server", "managesieve/server", "deliver", "campaign", "retention", "discovery", "salvage",
-     "migration", "console", "jmap/query", "jmap/submission", "jmap/push"],
+     "migration", "console", "jmap/query", "jmap/submission", "jmap/push", "jmap/webmail"],
     ["backup", "jmap/server"],
     ["admin", "front"],
     ["node"],
@@ -89,7 +89,7 @@ AROUND_RULES_AND_MESSAGES = (AROUND_RULES[0] + r'|\bclient(_|\(\))?->(Append|Cop
                              AROUND_RULES[1])
 BYPASSES = {
     **dict.fromkeys(["sieve/account", "managesieve/server", "deliver", "console", "admin", "migration"], AROUND_RULES),
-    **dict.fromkeys(["jmap/api", "jmap/submission", "jmap/push", "jmap/server"], AROUND_RULES_AND_MESSAGES),
+    **dict.fromkeys(["jmap/api", "jmap/submission", "jmap/push", "jmap/webmail", "jmap/server"], AROUND_RULES_AND_MESSAGES),
     **dict.fromkeys(["jmap/mailbox", "jmap/email", "jmap/query"], (AROUND_MAILBOXES[0] + r"|\bclient\(\)", AROUND_MAILBOXES[1])),
     "imap/server": AROUND_MAILBOXES,
     "pop3/server": AROUND_MAILBOXES,

@@ -59,11 +59,14 @@ says that the profile is not signed, and asks for your password.</p>
 <tr><th scope="row">User name</th><td>{login}</td></tr>
 <tr><th scope="row">Authentication</th><td>normal password, also for outgoing mail</td></tr>
 {ports}</table>
-{console}</main>
+{webmail}{console}</main>
 </body>
 </html>
 )";
 
+constexpr std::string_view kWebmailLink = R"(<h2>In the browser</h2>
+<p>The <a href="/mail/">webmail</a> needs no settings.</p>
+)";
 constexpr std::string_view kConsoleLink = R"(<h2>Your account</h2>
 <p>In the <a href="/console/">console</a> you can find missing mail, change your password, and set an out-of-office reply.</p>
 )";
@@ -108,6 +111,7 @@ std::string SettingsPage(const Site& site, const PageVisit& visit) {
                      fmt::arg("domain", base::EscapeMarkup(visit.domain.empty() ? "example.org" : visit.domain)),
                      fmt::arg("problem", problem), fmt::arg("host", base::EscapeMarkup(site.host)),
                      fmt::arg("login", LoginAdvice(site, visit.domain)), fmt::arg("ports", PortRows(site)),
+                     fmt::arg("webmail", site.has_webmail ? kWebmailLink : ""),
                      fmt::arg("console", site.has_console ? kConsoleLink : ""));
 }
 

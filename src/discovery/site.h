@@ -46,6 +46,7 @@ struct Site {
   std::optional<deliver::tls_policy::StsPolicy> sts_policy{};  // One for all domains.
   const ManagedDomains* managed = nullptr;                     // Borrowed; may be null.
   bool has_console = false;
+  bool has_webmail = false;
   bool has_jmap = false;
 
   // The best endpoint of a protocol, or the best for reading mail.

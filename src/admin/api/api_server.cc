@@ -57,7 +57,8 @@ Task<Response> DescribeActor(const Actor* actor, Request /*request*/) {
 ApiServer::ApiServer(const Access::World& world, std::string_view version)
     : access_(world),
       login_(world, Login::Client::kProgram),
-      browser_sessions_(world, &access_, std::bind_front(&ApiServer::ConsoleIdleTimeout, this)),
+      browser_sessions_(world, &access_, std::bind_front(&ApiServer::ConsoleIdleTimeout, this),
+                        std::bind_front(&ApiServer::HasWebmail, this)),
       password_links_(world),
       document_(json::serialize(OpenApiDocument(*world.table, version))) {
   const std::string prefix(kApiPrefix);
@@ -150,6 +151,10 @@ std::optional<Problem> ApiServer::Admit(const Request& request) {
 std::optional<std::chrono::seconds> ApiServer::ConsoleIdleTimeout() {
   const ApiSettings settings = limits_.With([](const Limits& limits) { return limits.settings; });
   return settings.has_console ? std::optional(settings.console_idle_timeout) : std::nullopt;
+}
+
+bool ApiServer::HasWebmail() {
+  return limits_.With([](const Limits& limits) { return limits.settings.has_webmail; });
 }
 
 Task<Response> ApiServer::ServeWithToken(Handler handler, Request request) const {

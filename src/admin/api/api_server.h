@@ -26,6 +26,7 @@ struct ApiSettings {
   bool is_on = true;
   std::uint32_t requests_per_second = 0;  // Of one client address, which may send twice as many at once.
   bool has_console = false;
+  bool has_webmail = false;
   std::chrono::seconds console_idle_timeout{};
   bool keeps_okta_passwords = false;
 
@@ -47,6 +48,8 @@ class ApiServer {
   void Set(const ApiSettings& settings);
   async::Task<void> Stop() { return password_links_.Stop(); }
 
+  const BrowserSessions& browser_sessions() const { return browser_sessions_; }
+
  private:
   // Answers a request whose token is right.
   using Handler = std::function<async::Task<net::http::Response>(const Actor* actor, net::http::Request request)>;
@@ -60,6 +63,7 @@ class ApiServer {
   std::optional<Problem> Admit(const net::http::Request& request);
   // Nothing: the console is off.
   std::optional<std::chrono::seconds> ConsoleIdleTimeout();
+  bool HasWebmail();
   async::Task<base::Result<Actor>> ActorOf(const net::http::Request* request) const;
   async::Task<net::http::Response> ServeWithToken(Handler handler, net::http::Request request) const;
   async::Task<net::http::Response> RunCommand(const op::Operation* operation, const op::Route* route,

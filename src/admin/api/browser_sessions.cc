@@ -38,6 +38,7 @@ using net::http::Response;
 constexpr std::string_view kSessionCookie = "__Host-posthorn";
 constexpr std::string_view kProviderCookie = "__Host-posthorn-oidc";
 constexpr std::string_view kCallbackPath = "/session/oidc/callback";
+constexpr std::string_view kSecretForWebmail = "mail.";  // How the provider's cookie begins if the login began there.
 
 std::string CookieIn(const Request& request, std::string_view name) {
   for (const auto piece : std::views::split(request.headers.Get("Cookie"), ';')) {
@@ -61,10 +62,14 @@ Response RedirectTo(const std::string& url) {
   return {.status = 303, .headers = {{"Location", url}}};
 }
 
+std::string PageOfLogin(std::string_view secret) {
+  return std::string(secret.starts_with(kSecretForWebmail) ? kWebmailPath : kConsolePath);
+}
+
 // The console has the sentences for these two words.
-Response FailedAtProvider(const Error& error, const Request& request) {
+Response FailedAtProvider(const Error& error, const Request& request, const std::string& page) {
   base::LogWarning("console_oidc_failed", {{"client", request.peer.ip}, {"why", error.message()}});
-  return RedirectTo(fmt::format("{}?oidc={}", kConsolePath, error.code() == Errc::kDenied ? "denied" : "failed"));
+  return RedirectTo(fmt::format("{}?oidc={}", page, error.code() == Errc::kDenied ? "denied" : "failed"));
 }
 
 // All its secrets follow from one, which the browser's cookie has. So any node can finish the login.
@@ -102,10 +107,22 @@ bool BrowserSessions::IsFromConsole(const Request& request) {
   return !request.headers.Get("X-Posthorn-Console").empty() && (site.empty() || site == "same-origin");
 }
 
-// A cookie that has expired is no guess, so it is neither slowed nor logged for fail2ban.
+std::string BrowserSessions::CookieOfOwnPage(const Request& request, std::string_view origin) {
+  const std::string_view site = request.headers.Get("Sec-Fetch-Site");
+  // A WebSocket's handshake has only Origin.
+  const bool is_own =
+      site.empty() ? mail::EqualsIgnoreCase(request.headers.Get("Origin"), origin) : site == "same-origin";
+  const bool counts = IsFromConsole(request) || (is_own && (request.method == "GET" || request.method == "HEAD"));
+  return counts && request.is_tls ? CookieIn(request, kSessionCookie) : std::string();
+}
+
 Task<Result<Actor>> BrowserSessions::ActorOf(const Request* request) const {
-  ASSIGN_OR_CO_RETURN(std::optional<Actor> actor,
-                      co_await access_->FindActor(CookieIn(*request, kSessionCookie), request->peer.ip));
+  return ActorOf(CookieIn(*request, kSessionCookie), request->peer.ip);
+}
+
+// A cookie that has expired is no guess, so it is neither slowed nor logged for fail2ban.
+Task<Result<Actor>> BrowserSessions::ActorOf(std::string cookie, std::string client_ip) const {
+  ASSIGN_OR_CO_RETURN(std::optional<Actor> actor, co_await access_->FindActor(std::move(cookie), std::move(client_ip)));
   if (!actor || !actor->login || !idle_timeout_())
     co_return Error(Errc::kDenied, "the session has ended; log in again");
   co_return *std::move(actor);
@@ -123,6 +140,7 @@ BrowserSessions::Answer BrowserSessions::Show(Request request, std::chrono::seco
   const Result<Actor> actor = co_await ActorOf(&request);
   if (!actor && actor.error().code() != Errc::kDenied) co_return ResponseOf(Error(actor.error()));
   json::object session{{"oidc", LoginProvider() != nullptr}, {"idle_seconds", lasts.count()}};
+  if (has_webmail_()) session["webmail"] = true;
   if (actor) session["me"] = ToJson(*actor);
   if (actor && actor->login &&
       access_->mail()->site_table().Find(accounts::SearchRight::kName, accounts::KeyOf(actor->login->owner)))
@@ -154,19 +172,21 @@ BrowserSessions::Answer BrowserSessions::LogOut(Request request, std::chrono::se
 
 BrowserSessions::Answer BrowserSessions::GoToProvider(Request request, std::chrono::seconds /*lasts*/) const {
   const std::shared_ptr<oidc::Provider> provider = LoginProvider();
-  if (provider == nullptr) co_return RedirectTo(std::string(kConsolePath));
-  const std::string secret = base::RandomHex(32);
+  const bool is_for_webmail = net::http::ParseQuery(request.target, 1) == net::http::Parameters{{"to", "mail"}};
+  const std::string secret = std::string(is_for_webmail ? kSecretForWebmail : "") + base::RandomHex(32);
+  const std::string page = PageOfLogin(secret);
+  if (provider == nullptr) co_return RedirectTo(page);
   const Result<std::string> url = co_await provider->LoginUrl(BrowserLoginOf(request, secret));
-  co_return url ? WithCookie(RedirectTo(*url), kProviderCookie, secret) : FailedAtProvider(url.error(), request);
+  co_return url ? WithCookie(RedirectTo(*url), kProviderCookie, secret) : FailedAtProvider(url.error(), request, page);
 }
 
 BrowserSessions::Answer BrowserSessions::ReturnFromProvider(Request request, std::chrono::seconds lasts) const {
+  const std::string page = PageOfLogin(CookieIn(request, kProviderCookie));
   const Result<oidc::VerifiedUser> user = co_await AskProviderForUser(&request);
-  if (!user) co_return FailedAtProvider(user.error(), request);
+  if (!user) co_return FailedAtProvider(user.error(), request, page);
   const Result<LoginResult> login = co_await login_.WithProvider(*user, request.peer.ip, lasts);
-  if (!login) co_return FailedAtProvider(login.error(), request);
-  co_return WithCookie(WithCookie(RedirectTo(std::string(kConsolePath)), kProviderCookie, ""), kSessionCookie,
-                       login->token);
+  if (!login) co_return FailedAtProvider(login.error(), request, page);
+  co_return WithCookie(WithCookie(RedirectTo(page), kProviderCookie, ""), kSessionCookie, login->token);
 }
 
 Task<Result<oidc::VerifiedUser>> BrowserSessions::AskProviderForUser(const Request* request) const {

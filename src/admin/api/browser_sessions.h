@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "admin/api/access.h"
@@ -20,19 +21,24 @@ class BrowserSessions {
  public:
   // `idle_timeout` gives nothing while the console is off.
   BrowserSessions(const Access::World& world, const Access* access,
-                  std::function<std::optional<std::chrono::seconds>()> idle_timeout)
+                  std::function<std::optional<std::chrono::seconds>()> idle_timeout, std::function<bool()> has_webmail)
       : world_(world),
         access_(access),
         login_(world, Login::Client::kConsole),
-        idle_timeout_(std::move(idle_timeout)) {}
+        idle_timeout_(std::move(idle_timeout)),
+        has_webmail_(std::move(has_webmail)) {}
 
   void AddTo(net::http::Router* router) const;
 
   // Whether a script of the console has sent it. A page of another site can make a browser send our cookie, but it
   // cannot add a header field to that request.
   static bool IsFromConsole(const net::http::Request& request);
-  // Errors: kDenied (there is no session, or it has ended); others are temporary.
+  // The session's cookie, if a page of `origin` has sent the request; else empty. An image, a link, an event source or
+  // a WebSocket cannot add that field, so for a GET it is enough that the browser says so. Thread: any.
+  static std::string CookieOfOwnPage(const net::http::Request& request, std::string_view origin);
+  // Errors of both: kDenied (there is no session, or it has ended); others are temporary.
   async::Task<base::Result<Actor>> ActorOf(const net::http::Request* request) const;
+  async::Task<base::Result<Actor>> ActorOf(std::string cookie, std::string client_ip) const;
 
  private:
   using Answer = async::Task<net::http::Response>;
@@ -53,6 +59,7 @@ class BrowserSessions {
   const Access* access_;
   const Login login_;
   const std::function<std::optional<std::chrono::seconds>()> idle_timeout_;
+  const std::function<bool()> has_webmail_;
 };
 
 }  // namespace admin::api

@@ -19,6 +19,11 @@ std::string IdOfAccount(store::AccountId id) {
 
 }  // namespace
 
+async::Task<bool> HasLoginEnded(const Login* login) {
+  if (login->check_cookie && !co_await login->check_cookie()) co_return true;
+  co_return login->is_ended();
+}
+
 Context::Context(const Api* api, const Login* login)
     : api_(api),
       login_(login),

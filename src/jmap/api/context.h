@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -39,6 +40,10 @@ struct Login {
   std::string origin{};                        // Where the client reaches this server: "https://mail.example.org".
   const auth::UserSession* session = nullptr;  // Null in work that the server does for a user by itself.
 
+  // Of a browser that has logged in with the console's cookie. The key is a secret of that session and its pages.
+  std::string page_key{};
+  std::function<async::Task<base::Result<>>()> check_cookie{};  // Errors: as LoginServices::user_of_cookie.
+
   // The state of the Session object as this connection has last seen it.
   struct SessionState {
     std::string state{};
@@ -49,6 +54,10 @@ struct Login {
   // Once true, nothing more may be done in the user's name.
   bool is_ended() const { return session != nullptr && session->is_ended(); }
 };
+
+// For a connection that stays open. A browser's session can end at any node, so unlike is_ended() this asks the store.
+// It is also true if the store does not answer.
+async::Task<bool> HasLoginEnded(const Login* login);
 
 // The one log line for an internal error.
 void LogFailure(const Login& login, std::string_view method, const base::Error& error);

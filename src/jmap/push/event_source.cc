@@ -86,7 +86,7 @@ Task<void> WriteEvents(EventStream* stream, StateWatch* watch, net::Connection* 
     // The deadline also holds for the read that waits meanwhile.
     connection->SetDeadline(kEventSilenceMax + kEventWriteTakesMax);
     const auto [text, is_state] = co_await AwaitEvent(stream, watch);
-    if (stream->login->is_ended()) co_return;
+    if (co_await HasLoginEnded(stream->login)) co_return;
     connection->SetDeadline(kEventWriteTakesMax);
     const base::Result<> written = co_await connection->Write(text);
     if (!written || (is_state && stream->options.closes_after_state)) co_return;

@@ -21,7 +21,6 @@ using base::Result;
 constexpr std::uint16_t kHttpsPort = 443;
 constexpr std::uint32_t kPostsAtOnceMax = 256;
 constexpr std::chrono::seconds kPushTimeToLive = std::chrono::days(1);
-constexpr std::chrono::minutes kPushAuthoritiesLifetime{10};
 
 Task<Result<std::unique_ptr<net::Connection>>> ConnectToPushService(net::DeadlineSweep* sweep, std::string ip,
                                                                     std::uint16_t port) {
@@ -57,7 +56,7 @@ PushClient::PushClient(const World& world)
       transport_{.resolver = world.resolver,
                  .connect = std::bind_front(ConnectToPushService, &sweep_),
                  .is_public_only = true},
-      loading_authorities_(world.executor),
+      authorities_(world.clock, world.file_worker),
       post_ended_(world.executor) {}
 
 Task<bool> PushClient::IsReachable(std::string host) const {
@@ -76,7 +75,7 @@ Task<Result<net::http::Response>> PushClient::Send(const PushSubscription* to, s
   const std::optional<net::Url> url = ParsePushUrl(to->url);
   if (!url) co_return base::Error(base::Errc::kInvalid, "the stored URL is not valid");
   net::http::HttpsOptions options{.port = url->port == 0 ? kHttpsPort : url->port};
-  ASSIGN_OR_CO_RETURN(options.authorities, co_await CurrentAuthorities());
+  ASSIGN_OR_CO_RETURN(options.authorities, co_await authorities_.Current());
   CO_RETURN_IF_ERROR(co_await world_.vapid->EnsureKey());
   net::http::Request request{
       .method = "POST",
@@ -88,16 +87,6 @@ Task<Result<net::http::Response>> PushClient::Send(const PushSubscription* to, s
     request.headers.Add("Authorization", *token);
   }
   co_return co_await net::http::SendHttps(&transport_, url->host, std::move(request), std::move(options));
-}
-
-Task<Result<net::TlsAuthorities>> PushClient::CurrentAuthorities() {
-  const async::TaskLock::Held held = co_await loading_authorities_.Take();
-  if (authorities_ != nullptr && world_.clock->SteadyNow() < authorities_expire_) co_return authorities_;
-  ASSIGN_OR_CO_RETURN(Result<net::TlsAuthorities> loaded,
-                      co_await world_.file_worker->Run([] { return net::LoadAuthorities(); }));
-  ASSIGN_OR_CO_RETURN(authorities_, std::move(loaded));
-  authorities_expire_ = world_.clock->SteadyNow() + kPushAuthoritiesLifetime;
-  co_return authorities_;
 }
 
 }  // namespace jmap

@@ -9,10 +9,10 @@
 
 #include "async/asio.h"
 #include "async/notifier.h"
-#include "async/task_lock.h"
 #include "async/worker_pool.h"
 #include "base/clock.h"
 #include "base/result.h"
+#include "jmap/api/system_authorities.h"
 #include "jmap/push/subscriptions.h"
 #include "jmap/push/vapid.h"
 #include "net/deadline_sweep.h"
@@ -60,14 +60,11 @@ class PushClient {
 
  private:
   async::Task<base::Result<net::http::Response>> Send(const PushSubscription* to, std::string text);
-  async::Task<base::Result<net::TlsAuthorities>> CurrentAuthorities();
 
   const World world_;
   net::DeadlineSweep sweep_;
   const net::http::HttpsTransport transport_;
-  net::TlsAuthorities authorities_;
-  base::SteadyTime authorities_expire_{};
-  async::TaskLock loading_authorities_;
+  SystemAuthorities authorities_;
   std::uint32_t posts_ = 0;
   async::Notifier post_ended_;
 };

@@ -104,7 +104,7 @@ Task<Result<>> WebSocketSession::AnswerNext() {
     CO_RETURN_IF_ERROR(co_await socket_->Skip());
     co_return co_await Refuse(permit ? LimitProblem("maxSizeRequest") : std::move(permit).error());
   }
-  if (login_->is_ended()) co_return base::Error(base::Errc::kClosed, "the login has ended");
+  if (co_await HasLoginEnded(login_)) co_return base::Error(base::Errc::kClosed, "the login has ended");
   std::expected<json::value, Problem> message = co_await ParseInTurns(std::move(text));
   if (!message) co_return co_await Refuse(std::move(message).error());
   co_return co_await Answer(*std::move(message), *std::move(permit));
@@ -167,6 +167,7 @@ Task<void> WebSocketSession::PushChanges(StateWatch* watch) {
     const UserStates changed = push.known.ChangesIn(reading);
     push.known.Learn(std::move(reading));
     if (changed.empty()) continue;
+    if (co_await HasLoginEnded(login_)) co_return;
     json::object change = StateChangeOf(changed);
     change["pushState"] = push.known.push_state();
     if (const Result<> sent = co_await Send(std::move(change)); !sent) co_return;

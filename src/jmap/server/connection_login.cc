@@ -16,6 +16,14 @@ namespace {
 // Only the provider knows that it has revoked a token.
 constexpr std::chrono::seconds kTokenVerifiedFor{60};
 
+async::Task<base::Result<>> CheckCookieAgain(const LoginServices* services, std::string cookie, std::string client_ip,
+                                             std::string address) {
+  ASSIGN_OR_CO_RETURN(const std::string now,
+                      co_await services->user_of_cookie(std::move(cookie), std::move(client_ip)));
+  if (now != address) co_return base::Error(base::Errc::kBusy, "the account has been renamed");
+  co_return base::Result<>();
+}
+
 }  // namespace
 
 async::Task<std::expected<Login*, Problem>> ConnectionLogin::Check(std::string authorization) {
@@ -29,6 +37,38 @@ async::Task<std::expected<Login*, Problem>> ConnectionLogin::Check(std::string a
   }
   authorization_digest_ = digest;
   co_return &*login_;
+}
+
+// A cookie that has expired is no guess, so it is not logged for fail2ban.
+async::Task<std::expected<Login*, Problem>> ConnectionLogin::CheckCookie(std::string cookie) {
+  const base::Result<> used = co_await UseCookie(std::move(cookie));
+  if (used) co_return &*login_;
+  login_.reset();
+  session_.Leave();
+  if (used.error().code() == base::Errc::kDenied)
+    co_return std::unexpected(Problem{.status = 401, .detail = "The session has ended; log in again."});
+  co_return std::unexpected(Refuse({}, used.error()));
+}
+
+async::Task<base::Result<>> ConnectionLogin::UseCookie(std::string cookie) {
+  const std::string& ip = connection_->peer().ip;
+  ASSIGN_OR_CO_RETURN(std::string address, co_await services_->user_of_cookie(cookie, ip));
+  const auto digest = mail::DigestOf('\n' + cookie);  // No Authorization field begins like that.
+  if (digest == authorization_digest_ && IsStillValid() && login_->user.address == address) co_return base::Result<>();
+  login_.reset();
+  token_verified_.reset();
+  session_.BeginLogin(services_->authenticator->sessions(), address, auth::Service::kJmap);
+  ASSIGN_OR_CO_RETURN(auth::Credentials credentials, co_await services_->directory->Find(address));
+  if (!credentials.Allows(auth::Service::kJmap))
+    co_return base::Error(base::Errc::kLimit, "this account may not use jmap; ask your administrator");
+  session_.SetCredentials(credentials.account_id, std::move(credentials.password_hash));
+  session_.SetIsByToken(std::nullopt);
+  CO_RETURN_IF_ERROR(co_await Open(std::move(address)));
+  login_->page_key = mail::HexDigestOf(cookie);
+  login_->check_cookie = std::bind_front(CheckCookieAgain, services_, std::move(cookie), ip, login_->user.address);
+  authorization_digest_ = digest;
+  // Or the login could rest on a password that was set a moment ago to lock this browser out.
+  co_return co_await login_->check_cookie();
 }
 
 bool ConnectionLogin::IsStillValid() const {

@@ -3,8 +3,10 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "async/asio.h"
 #include "auth/authenticator.h"
@@ -22,11 +24,18 @@ struct LoginServices {
   net::ConnectionLimit* sessions = nullptr;  // The limit of the mail protocols, which a connection joins at its login.
   base::Counter* logins = nullptr;
   base::Counter* login_failures = nullptr;
+
+  // For the webmail, which has the console's login. The functions are called on any thread.
+  auth::Directory* directory = nullptr;
+  // Empty: the request has none, or a page of another origin may have caused it.
+  std::function<std::string(const net::http::Request&, std::string_view origin)> cookie_of{};
+  // The address. Errors: kDenied (the session has ended), kLimit (it may not read mail yet); others are temporary.
+  std::function<async::Task<base::Result<std::string>>(std::string cookie, std::string client_ip)> user_of_cookie{};
 };
 
 // Every request has credentials, but only the first one on a connection is a login. From then on the connection is a
 // session like one of IMAP: it is listed, and it is closed when its credentials end. Further requests only have to
-// repeat the same Authorization field.
+// repeat the same Authorization field. A cookie is checked at each request.
 //
 // Owner and thread: the connection's. Borrows the services and the connection.
 class ConnectionLogin {
@@ -36,10 +45,12 @@ class ConnectionLogin {
 
   // The login is good until the next call. Errors: 401, 403 and 503.
   async::Task<std::expected<Login*, Problem>> Check(std::string authorization);
+  async::Task<std::expected<Login*, Problem>> CheckCookie(std::string cookie);
 
  private:
   bool IsStillValid() const;
   async::Task<std::expected<void, Problem>> LogIn(std::string authorization);
+  async::Task<base::Result<>> UseCookie(std::string cookie);
   async::Task<base::Result<>> Open(std::string address);
   Problem Refuse(std::string_view name, const base::Error& error);
 

@@ -15,6 +15,7 @@
 #include "jmap/api/session.h"
 #include "jmap/proto/json_text.h"
 #include "mail/ascii.h"
+#include "mail/gzip_part.h"
 
 namespace jmap {
 namespace {
@@ -87,6 +88,18 @@ void AddChallenges(bool is_browser, bool takes_tokens, http::Headers* headers) {
   if (is_browser || takes_tokens) headers->Add("WWW-Authenticate", R"(Bearer realm="JMAP")");
 }
 
+// Nothing of it is for other origins, or for the next user of that browser. Larger bodies would take too long to pack.
+void PrepareForOwnPage(bool takes_gzip, http::Response* response) {
+  constexpr std::size_t kPackedBytesMin = 1024;
+  constexpr std::size_t kPackedBytesMax = 128u << 10;
+  response->headers.Add("Cross-Origin-Resource-Policy", "same-origin");
+  response->headers.Add("Vary", "Cookie");
+  if (!takes_gzip || response->headers.Get("Content-Type") != "application/json") return;
+  if (response->body.size() < kPackedBytesMin || response->body.size() > kPackedBytesMax) return;
+  response->headers.Add("Content-Encoding", "gzip");
+  response->body = mail::Gzip(response->body);
+}
+
 http::Response JmapIsOff() {
   return http::TextResponse(404, "There is no such page.\n");
 }
@@ -131,16 +144,25 @@ ServerSettings Server::settings() {
 Task<http::Response> Server::Serve(const Endpoint* endpoint, http::Request request) {
   if (!settings().is_on) co_return JmapIsOff();
   const bool is_browser = request.headers.Count("Origin") + request.headers.Count("Sec-Fetch-Mode") > 0;
-  std::expected<http::Response, Problem> outcome = co_await Admit(endpoint, std::move(request));
+  const bool takes_gzip = request.headers.Get("Accept-Encoding").contains("gzip");
+  const std::optional<std::string> origin = OriginOfRequest(request);
+  const bool may_have_cookie = origin && request.headers.Count("Authorization") == 0;
+  const std::string cookie = may_have_cookie ? logins_.cookie_of(request, *origin) : std::string();
+  std::expected<http::Response, Problem> outcome = co_await Admit(endpoint, std::move(request), cookie);
   http::Response response = outcome ? *std::move(outcome) : ProblemResponse(outcome.error());
   if (response.status == 401) AddChallenges(is_browser, logins_.authenticator->TakesTokens(), &response.headers);
+  if (!cookie.empty()) {
+    PrepareForOwnPage(takes_gzip, &response);
+    co_return response;
+  }
   // Any page may be a client, but "*" lets none of them use credentials that the browser adds by itself.
   response.headers.Add("Access-Control-Allow-Origin", "*");
   if (is_browser) response.headers.Add("Access-Control-Expose-Headers", "*");
   co_return response;
 }
 
-Task<std::expected<http::Response, Problem>> Server::Admit(const Endpoint* endpoint, http::Request request) {
+Task<std::expected<http::Response, Problem>> Server::Admit(const Endpoint* endpoint, http::Request request,
+                                                           std::string cookie) {
   if (!auth::MayLogIn(*request.connection, settings().plaintext_on_loopback))
     co_return std::unexpected(Problem{.status = 403, .detail = "JMAP needs HTTPS."});
   std::optional<std::string> origin = OriginOfRequest(request);
@@ -148,8 +170,10 @@ Task<std::expected<http::Response, Problem>> Server::Admit(const Endpoint* endpo
     co_return std::unexpected(Problem{.detail = "The request needs a valid Host and one Authorization field."});
   if (*request.connection_state == nullptr)
     *request.connection_state = std::make_shared<ConnectionLogin>(&logins_, request.connection);
-  const std::expected<Login*, Problem> checked = co_await static_cast<ConnectionLogin*>(request.connection_state->get())
-                                                     ->Check(std::string(request.headers.Get("Authorization")));
+  auto* const logins = static_cast<ConnectionLogin*>(request.connection_state->get());
+  const std::expected<Login*, Problem> checked =
+      co_await (cookie.empty() ? logins->Check(std::string(request.headers.Get("Authorization")))
+                               : logins->CheckCookie(std::move(cookie)));
   if (!checked) co_return std::unexpected(checked.error());
   Login* const login = *checked;
   login->origin = *std::move(origin);

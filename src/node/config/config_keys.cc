@@ -488,6 +488,8 @@ std::vector<ConfigKey> JmapKeys() {
       {"jmap.web_push", &C::jmap_web_push,
        "Lets JMAP clients register a URL of a push service, which the server then calls when their mail changes.",
        kReload},
+      {"webmail.enabled", &C::webmail_enabled,
+       "Serves the webmail and its image proxy on `public.listen_tls`. It needs JMAP and the console.", kReload},
   };
 }
 

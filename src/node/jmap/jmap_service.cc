@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "async/deadline.h"
+#include "async/hop.h"
 #include "auth/session_recheck.h"
 #include "jmap/email/blob_transfer.h"
 #include "jmap/email/email_get.h"
@@ -47,12 +48,24 @@ jmap::ApiServices ApiServicesOf(Node::Parts* parts, mailboxes::EmailCache* email
               &metrics.AddCounter("posthorn_jmap_failed_calls", "JMAP method calls that failed in the server.")};
 }
 
+async::Task<base::Result<std::string>> FindWebmailUser(Node::Parts* parts, std::string cookie, std::string client_ip) {
+  if (!parts->jmap->has_webmail()) co_return base::Error(base::Errc::kDenied, "the webmail is switched off");
+  const auto find = [&] { return parts->accounts->api()->browser_sessions().ActorOf(cookie, client_ip); };
+  ASSIGN_OR_CO_RETURN(admin::api::Actor actor, co_await async::RunOn(parts->executor(), find));
+  if (actor.required_step != admin::api::RequiredStep::kNone)
+    co_return base::Error(base::Errc::kLimit, "the password must be changed or a second factor be added first");
+  co_return std::move(actor.address);
+}
+
 jmap::LoginServices LoginServicesOf(Node::Parts* parts, const jmap::Api& api) {
   return {.api = &api.services(),
           .authenticator = parts->authenticator.get(),
           .sessions = parts->listeners->session_limit(),
           .logins = AddLogins(&parts->metrics, "jmap", "ok"),
-          .login_failures = AddLogins(&parts->metrics, "jmap", "wrong")};
+          .login_failures = AddLogins(&parts->metrics, "jmap", "wrong"),
+          .directory = parts->accounts->logins(),
+          .cookie_of = admin::api::BrowserSessions::CookieOfOwnPage,
+          .user_of_cookie = std::bind_front(FindWebmailUser, parts)};
 }
 
 jmap::WebPush::World WebPushWorldOf(Node::Parts* parts, const jmap::Api* api, gateway::DueWork* due_work,
@@ -95,7 +108,8 @@ async::Task<void> CountDrains(const Node::Parts* parts, jmap::DrainCount* drains
 JmapSettings JmapSettingsOf(const NodeConfig& config) {
   return {.server = {.is_on = ServesJmap(config), .plaintext_on_loopback = config.auth_plaintext_on_loopback},
           .upload_bytes_max = config.mail_size_max,
-          .has_web_push = ServesJmap(config) && config.jmap_web_push};
+          .has_web_push = ServesJmap(config) && config.jmap_web_push,
+          .has_webmail = ServesWebmail(config)};
 }
 
 JmapService::JmapService(Node::Parts* parts)
@@ -105,6 +119,8 @@ JmapService::JmapService(Node::Parts* parts)
       server_(&api_, LoginServicesOf(parts, api_),
               &parts->metrics.AddHistogram("posthorn_jmap_request_seconds", "Time to run the calls of a JMAP request.",
                                            {0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1, 5})),
+      webmail_(&api_, {parts->world.clock, parts->outgoing->resolver(), &parts->file_worker},
+               [this] { return has_webmail(); }),
       due_work_({parts->executor(), parts->world.clock, parts->log.get(), parts->store.get()}),
       web_push_(WebPushWorldOf(parts, &api_, &due_work_, &has_web_push_)),
       sending_(parts, &api_, &due_work_),
@@ -124,6 +140,7 @@ JmapService::JmapService(Node::Parts* parts)
 
 void JmapService::Set(const JmapSettings& settings) {
   api_.SetLimits({.upload_bytes_max = settings.upload_bytes_max});
+  has_webmail_ = settings.has_webmail;
   server_.Set(settings.server);
   if (has_web_push_.exchange(settings.has_web_push) != settings.has_web_push) due_work_.ReviewAll(jmap::kPushWork);
 }

@@ -10,6 +10,7 @@
 #include "jmap/push/state_watch.h"
 #include "jmap/push/web_push.h"
 #include "jmap/server/server.h"
+#include "jmap/webmail/webmail.h"
 #include "mailboxes/emails/email_cache.h"
 #include "node/config/config.h"
 #include "node/jmap/sending_service.h"
@@ -22,6 +23,7 @@ struct JmapSettings {
   jmap::ServerSettings server;
   std::uint64_t upload_bytes_max = 0;
   bool has_web_push = false;
+  bool has_webmail = false;
   friend bool operator==(const JmapSettings&, const JmapSettings&) = default;
 };
 JmapSettings JmapSettingsOf(const NodeConfig& config);
@@ -33,6 +35,8 @@ class JmapService {
 
   void AddTo(net::http::Router* router) { server_.AddTo(router); }
   void Set(const JmapSettings& settings);
+  // Thread: any.
+  bool has_webmail() const { return has_webmail_; }
 
   // Of the work that needs no client. Start() when the session threads run, and Stop() before they end.
   void Start();
@@ -42,7 +46,9 @@ class JmapService {
   const Node::Parts* parts_;
   mailboxes::EmailCache emails_;
   jmap::Api api_;
+  std::atomic<bool> has_webmail_{false};
   jmap::Server server_;
+  jmap::Webmail webmail_;
   gateway::DueWork due_work_;
   std::atomic<bool> has_web_push_{false};
   jmap::WebPush web_push_;

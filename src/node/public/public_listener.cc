@@ -20,6 +20,7 @@ base::Result<> OpenPublicListener(Node::Parts* parts) {
     parts->site_pages.AddTo(&parts->public_routes);
     parts->accounts->api()->AddTo(&parts->public_routes);
     admin::AddConsolePages([parts] { return parts->console->is_on(); }, &parts->public_routes);
+    admin::AddWebmailPages([parts] { return parts->jmap->has_webmail(); }, &parts->public_routes);
   }
   // Enough for the largest access token that the other protocols take.
   const net::http::ServerOptions options{.head_bytes_max = 32u << 10};

@@ -85,6 +85,7 @@ discovery::Site SiteOf(const NodeConfig& config) {
       .host = mail::LowerAscii(config.public_hostname.empty() ? config.HostName() : config.public_hostname),
       .sts_policy = StsPolicyOf(config),
       .has_console = ServesConsole(config),
+      .has_webmail = ServesWebmail(config),
       .has_jmap = ServesJmap(config)};
   const PortsByName ports = config.public_ports.empty() ? PortsOfListeners(config)
                                                         : ParsePublicPorts(config.public_ports).value_or(PortsByName());

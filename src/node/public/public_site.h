@@ -27,6 +27,9 @@ inline bool ServesJmap(const NodeConfig& config) {
 inline bool ServesConsole(const NodeConfig& config) {
   return ServesSite(config) && config.console_enabled && config.api_enabled;
 }
+inline bool ServesWebmail(const NodeConfig& config) {
+  return ServesConsole(config) && ServesJmap(config) && config.webmail_enabled;
+}
 // Empty: it is not served.
 std::string ConsoleUrlOf(const NodeConfig& config);
 

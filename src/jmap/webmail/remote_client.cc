@@ -1,0 +1,89 @@
+#include "jmap/webmail/remote_client.h"
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "async/deadline.h"
+#include "base/scoped_count.h"
+#include "jmap/webmail/remote_content.h"
+#include "net/connector.h"
+#include "net/http/https.h"
+
+namespace jmap {
+namespace {
+
+using async::Task;
+using base::Result;
+using net::http::Response;
+
+constexpr std::chrono::seconds kRemoteRequestTakesMax{15};  // With all redirects.
+
+Task<Result<std::unique_ptr<net::Connection>>> ConnectToRemote(net::DeadlineSweep* sweep, std::string ip,
+                                                               std::uint16_t port) {
+  co_return co_await net::Connect({.ip = std::move(ip), .port = port}, sweep);
+}
+
+// Much mail still has its images at http URLs.
+Task<Result<Response>> SendWithoutTls(const net::http::HttpsTransport* transport, std::string host,
+                                      net::http::Request request, net::http::ClientOptions options) {
+  constexpr std::uint16_t kHttpPort = 80;
+  constexpr std::chrono::seconds kConnectingTakesMax{5};
+  request.headers.Add("Host", host);
+  request.headers.Add("User-Agent", "Posthorn");
+  for (const std::string& ip : co_await net::http::FindAddresses(transport, host)) {
+    const auto connected = co_await async::WithDeadline(transport->connect(ip, kHttpPort), kConnectingTakesMax);
+    if (connected && *connected) co_return co_await net::http::Send((*connected)->get(), request, options);
+  }
+  co_return base::Error(base::Errc::kNotFound, host + " has no address that answers");
+}
+
+}  // namespace
+
+Task<Result<Response>> RemoteClient::Send(store::AccountId user, net::Url url, net::http::Request request) {
+  const base::ScopedCount counted(&running_);
+  if (running_ > rules_.at_once_max || !TakeTurn(user))
+    co_return base::Error(base::Errc::kLimit, "there are too many such requests; try again later");
+  ASSIGN_OR_CO_RETURN(Result<Response> response,
+                      co_await async::WithDeadline(Follow(std::move(url), std::move(request)), kRemoteRequestTakesMax));
+  co_return response;
+}
+
+bool RemoteClient::TakeTurn(store::AccountId user) {
+  const base::SteadyTime now = world_.clock->SteadyNow();
+  return users_.With([&](Users& users) {
+    std::optional<base::Pace>& pace = users.paces.Touch(std::to_string(user.value()));
+    if (!pace) pace.emplace(rules_.interval, rules_.burst);
+    if (now < pace->earliest()) return false;
+    pace->Went(now);
+    return true;
+  });
+}
+
+Task<Result<Response>> RemoteClient::Follow(net::Url url, net::http::Request request) {
+  for (std::uint32_t redirects = 0;; ++redirects) {
+    ASSIGN_OR_CO_RETURN(Response response, co_await SendOnce(url, request));
+    if (response.status / 100 == 2) co_return std::move(response);
+    std::optional<net::Url> next = ResolveRemoteUrl(url, response.headers.Get("Location"));
+    if (response.status / 100 != 3 || !next || redirects == rules_.redirects_max)
+      co_return base::Error(base::Errc::kInvalid, fmt::format("{} answers with status {}", url.host, response.status));
+    url = *std::move(next);
+  }
+}
+
+Task<Result<Response>> RemoteClient::SendOnce(net::Url url, net::http::Request request) {
+  // It is never started, because Send() has one deadline for everything.
+  net::DeadlineSweep sweep(co_await asio::this_coro::executor, world_.clock);
+  const net::http::HttpsTransport transport{
+      .resolver = world_.resolver, .connect = std::bind_front(ConnectToRemote, &sweep), .is_public_only = true};
+  net::http::HttpsOptions options{.client = {.body_bytes_max = rules_.body_bytes_max}};
+  request.target = url.path;
+  if (url.scheme == "http") co_return co_await SendWithoutTls(&transport, url.host, std::move(request), options.client);
+  ASSIGN_OR_CO_RETURN(options.authorities, co_await authorities_.Current());
+  co_return co_await net::http::SendHttps(&transport, url.host, std::move(request), std::move(options));
+}
+
+}  // namespace jmap

@@ -1,0 +1,63 @@
+// RemoteClient: requests to the URLs that mail names. docs/design/webmail.md, "Requests to other servers"
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+#include "async/asio.h"
+#include "async/worker_pool.h"
+#include "base/bounded_table.h"
+#include "base/guarded.h"
+#include "base/pace.h"
+#include "jmap/api/system_authorities.h"
+#include "net/http/message.h"
+#include "net/resolver.h"
+#include "net/url.h"
+#include "store/types.h"
+
+namespace jmap {
+
+// It connects only to addresses that pass net::IsSafeDestination(), also after a redirect. It sends nothing about the
+// user.
+//
+// Thread: any. Borrows what the world names.
+class RemoteClient {
+ public:
+  struct World {
+    const base::Clock* clock = nullptr;
+    net::Resolver* resolver = nullptr;
+    async::WorkerPool* file_worker = nullptr;
+  };
+  struct Rules {
+    std::chrono::milliseconds interval{};  // For each user, after a burst.
+    std::uint32_t burst = 0;
+    std::uint32_t at_once_max = 0;  // For all users.
+    std::uint64_t body_bytes_max = 0;
+    std::uint32_t redirects_max = 0;
+  };
+  RemoteClient(const World& world, const Rules& rules)
+      : world_(world), rules_(rules), authorities_(world.clock, world.file_worker) {}
+
+  // `url` is from ParseRemoteUrl(), and replaces the request's target. The response has a status of 2xx.
+  // Errors: kLimit (the user's rate, or too many at once); all others are about the other server.
+  async::Task<base::Result<net::http::Response>> Send(store::AccountId user, net::Url url, net::http::Request request);
+
+ private:
+  struct Users {
+    base::BoundedTable<std::optional<base::Pace>> paces{100'000};
+  };
+
+  bool TakeTurn(store::AccountId user);
+  async::Task<base::Result<net::http::Response>> Follow(net::Url url, net::http::Request request);
+  async::Task<base::Result<net::http::Response>> SendOnce(net::Url url, net::http::Request request);
+
+  const World world_;
+  const Rules rules_;
+  SystemAuthorities authorities_;
+  base::Guarded<Users> users_;
+  std::atomic<std::uint32_t> running_{0};
+};
+
+}  // namespace jmap
