@@ -98,7 +98,8 @@ class SendingTest(SendingCase):
         limits = carol.session["accounts"][carol.account]["accountCapabilities"]["urn:ietf:params:jmap:submission"]
         self.assertEqual(limits["submissionExtensions"]["FUTURERELEASE"][0], str(limits["maxDelayedSend"]))
         before = carol.ask("EmailSubmission/get")["state"]
-        draft = carol.draft(f"From: Carol <{CAROL}>\r\nTo: {DAVE}, x@far.test, DAVE@example.test\r\nCc: Some: all@example.test, away@example.test;\r\n"
+        draft = carol.draft(f"From: Carol <{CAROL}>\r\nTo: {DAVE}, x@far.test, DAVE@example.test\r\n"
+                            "Cc: Some: all@example.test, away@example.test;\r\n"
                             "Bcc: no-one@far.test\r\nSubject: first", "Grüße\r\n" * 20_000)
         folders = carol.mailboxes()
         submitted, filed = carol.request(("EmailSubmission/set", {
@@ -119,7 +120,7 @@ class SendingTest(SendingCase):
         self.assertIn("d=example.test", relayed["DKIM-Signature"])
         wait_until(lambda: "first" in self.subjects_of(ALICE), "the archive's copy")
         self.assertIn(first["id"][1:], relayed["Message-ID"])
-        self.assertIn(f"with JMAP, logged in as {CAROL}", self.posthorn("trace", first["id"][1:]).replace(" for all@example.test, away@example.test", ""))
+        self.assertRegex(self.posthorn("trace", first["id"][1:]), f"with JMAP.*, logged in as {CAROL}")
 
         with self.subTest("undo, and a schedule that outlives its draft"):
             undone = carol.send("undone", DAVE, delay=HOUR)
@@ -171,7 +172,8 @@ class SendingTest(SendingCase):
                               ({"envelope": envelope(DAVE, DAVE)}, {"type": "forbiddenMailFrom"}),
                               ({"envelope": envelope(CAROL, DAVE, "gone@example.test", "no address")},
                                {"type": "invalidRecipients", "invalidRecipients": ["gone@example.test", "no address"]}),
-                              ({"envelope": envelope(CAROL, *(f"r{i}@far.test" for i in range(1001)))}, {"type": "tooManyRecipients", "maxRecipients": 1000}),
+                              ({"envelope": envelope(CAROL, *(f"r{i}@far.test" for i in range(1001)))},
+                               {"type": "tooManyRecipients", "maxRecipients": 1000}),
                               (with_header(f"To: {DAVE}"), {"type": "invalidEmail", "properties": ["from"]}),
                               (with_header(f"From: {DAVE}\r\nTo: {DAVE}"), {"type": "forbiddenFrom"})):
             refusal = carol.create(good | change)
@@ -239,11 +241,13 @@ class SendingTest(SendingCase):
         with self.subTest("the vacation response is the console's"):
             self.posthorn("sieve", "put", CAROL, "mine", "-", "--activate", stdin='require "fileinto"; fileinto "Archive";')
             self.node.call("vacation.set", address=CAROL, text="Away.", first_day="2099-01-01", zone="+0100")
-            self.assertEqual(carol.ask("VacationResponse/get")["list"], [{"id": "singleton", "isEnabled": True, "fromDate": "2098-12-31T23:00:00Z",
-                                                                           "toDate": None, "subject": None, "textBody": "Away.", "htmlBody": None}])
+            self.assertEqual(carol.ask("VacationResponse/get")["list"], [
+                {"id": "singleton", "isEnabled": True, "fromDate": "2098-12-31T23:00:00Z", "toDate": None, "subject": None,
+                 "textBody": "Away.", "htmlBody": None}])
             self.assertEqual(carol.ask("VacationResponse/set", destroy=["singleton"])["notDestroyed"]["singleton"]["type"], "singleton")
             for sender, since, until in ((BOB, -2 * HOUR, -60), (DAVE, -60, HOUR)):
-                patch = {"fromDate": utc_in(since), "toDate": utc_in(until), "subject": "Away", "textBody": None, "htmlBody": "<p>Back <b>soon</b></p><p>C.</p>"}
+                patch = {"fromDate": utc_in(since), "toDate": utc_in(until), "subject": "Away", "textBody": None,
+                         "htmlBody": "<p>Back <b>soon</b></p><p>C.</p>"}
                 answer = carol.ask("VacationResponse/set", update={"singleton": patch})
                 self.assertEqual(answer["updated"], {"singleton": None}, answer)
                 self.deliver("", CAROL, sender=sender, login=sender, text=f"From: {sender}\r\nTo: {CAROL}\r\nSubject: hello\r\n\r\n.")

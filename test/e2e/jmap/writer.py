@@ -37,7 +37,8 @@ class Writer(JmapClient):
 
     def record(self, subject: str, *recipients: str, sender: str = "", delay: int = 0) -> Json:
         sender = sender or self.user
-        return {"identityId": self.identities()[sender]["id"], "envelope": envelope(sender, *recipients, **({"HOLDFOR": delay} if delay else {})),
+        return {"identityId": self.identities()[sender]["id"],
+                "envelope": envelope(sender, *recipients, **({"HOLDFOR": delay} if delay else {})),
                 "emailId": self.draft(f"From: {sender}\r\nSubject: {subject}")}
 
     def create(self, record: Json, **arguments: Any) -> Json:
@@ -66,7 +67,8 @@ class Writer(JmapClient):
         return self.statuses(submission)
 
     def await_hold(self, submission: str, why: str) -> None:
-        wait_until(lambda: any("Held" in reply and why in reply for reply in self.statuses(submission, "smtpReply").values()), f"a hold: {why}")
+        wait_until(lambda: any("Held" in reply and why in reply for reply in self.statuses(submission, "smtpReply").values()),
+                   f"a hold: {why}")
 
 
 def add_held_mail(case: OrganisationCase, user: str, subject: str) -> str:
