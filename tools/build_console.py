@@ -14,6 +14,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 WEB = ROOT / "web"
@@ -106,15 +107,16 @@ def webmail_files(bundler: Bundler) -> Files:
     (bundler.folder / f"texts/{BUILT_IN_LANGUAGE}.json").write_text(json.dumps(texts[BUILT_IN_LANGUAGE]))
     assets = bundler.script(WEBMAIL_ENTRY, *options)
     main = next(name for name, facts in bundler.outputs.items() if facts.get("entryPoint") == WEBMAIL_ENTRY)
-    # The entry's style sheet has those of all chunks too.
-    assets = {name: content for name, content in assets.items() if name.endswith(".js") or name.startswith("main-")}
-    links = [f'<link rel="stylesheet" href="assets/{name}" />' for name in assets if name.endswith(".css")]
-    links += [f'<script type="module" src="assets/{main}"></script>']
-    links += [f'<link rel="modulepreload" href="assets/{name}" />' for name in sorted(bundler.imported_at_once(main))]
-    assets = {f"assets/{name}": content for name, content in assets.items()}
+    # The entry's style sheet has those of all chunks too. It and the icon stand in the page, which saves two requests.
+    styles = "".join(content.decode() for name, content in assets.items() if re.fullmatch(r"main-\w+\.css", name))
+    icon = (WEB / "static/icon.svg").read_bytes()
+    links = [f'<script type="module" src="assets/{main}"></script>',
+             *(f'<link rel="modulepreload" href="assets/{name}" />' for name in sorted(bundler.imported_at_once(main))),
+             f'<link rel="icon" href="data:image/svg+xml,{urllib.parse.quote(icon)}" />', f"<style>{styles}</style>"]
+    assets = {f"assets/{name}": content for name, content in assets.items() if name.endswith(".js")}
     files = static_files(WEB / "static/mail") | language_files(texts) | assets
     files["index.html"] = files["index.html"].replace(b"<!-- bundle -->", "".join(links).encode())
-    files["icon.svg"] = (WEB / "static/icon.svg").read_bytes()
+    files["icon.svg"] = icon
     files["licences.txt"] = bundler.licences()
     if (WEB / WEBMAIL_WORKER).exists():
         files |= bundler.bundle(WEBMAIL_WORKER, "--target=es2020", f"--define:ASSETS={json.dumps(list(assets))}")
