@@ -1,5 +1,5 @@
 // Line icons on a grid of 24 by 24. They only decorate: each stands beside a text that says the same.
-const circle = (x: number, y: number, radius: number) =>
+export const circle = (x: number, y: number, radius: number) =>
   `M${x - radius} ${y}a${radius} ${radius} 0 1 0 ${2 * radius} 0a${radius} ${radius} 0 1 0 ${-2 * radius} 0`;
 
 const SHIELD = "M12 3l8 3v6c0 4-3 7.5-8 9c-5-1.5-8-5-8-9V6z";

@@ -1,0 +1,56 @@
+// Line icons on a grid of 24 by 24, beside those of the console.
+import type { ButtonHTMLAttributes } from "preact";
+import { circle, Icon, type IconName } from "../../ui/icon";
+
+const PATHS = {
+  attachment: "M20 11l-8.5 8.5a5 5 0 0 1-7-7L13 4a3.3 3.3 0 0 1 4.7 4.7l-8.5 8.5a1.7 1.7 0 0 1-2.4-2.4L14.5 7",
+  back: "M20 12H4M10 6l-6 6l6 6",
+  check: "M5 12.5l4.5 4.5L19 7.5",
+  close: "M6 6l12 12M18 6L6 18",
+  down: "M6 9l6 6l6-6",
+  download: "M12 4v11M7 10l5 5l5-5M5 20h14",
+  edit: "M4 20l1-4.5L16.5 4L20 7.5L8.5 19zM14 6.5l3.5 3.5",
+  flag: "M5 21V4h14l-3 4.5l3 4.5H5",
+  inbox: "M3 13l3-8h12l3 8v6H3zM3 13h5l1.5 3h5l1.5-3h5",
+  keyboard: "M2 6h20v12H2zM6 10h.5M10 10h.5M14 10h.5M18 10h.5M8 14.5h8",
+  label: "M3 6h13l5 6l-5 6H3z",
+  logout: "M10 4H4v16h6M9 12h12M17 8l4 4l-4 4",
+  menu: "M4 6h16M4 12h16M4 18h16",
+  more: `${circle(5, 12, 0.8)}${circle(12, 12, 0.8)}${circle(19, 12, 0.8)}`,
+  move: "M3 5h6l2 3h10v11H3zM8 13.5h8M13.5 11l2.5 2.5l-2.5 2.5",
+  opened: "M3 10l9-6l9 6v10H3zM3 10l9 6l9-6",
+  plus: "M12 5v14M5 12h14",
+  print: "M7 8V3h10v5M7 17H3V8h18v9h-4M7 14h10v7H7z",
+  reply: "M9 5l-6 6l6 6M3 11h12a6 6 0 0 1 6 6v2",
+  replyAll: "M8 5l-6 6l6 6M13 5l-6 6l6 6M7 11h9a6 6 0 0 1 6 6v2",
+  right: "M9 6l6 6l-6 6",
+  send: "M21 3L3 10.5l7.5 3l3 7.5zM21 3L10.5 13.5",
+  up: "M6 15l6-6l6 6",
+};
+
+export type MailIconName = keyof typeof PATHS | IconName;
+
+const isOwn = (name: MailIconName): name is keyof typeof PATHS => name in PATHS;
+
+export const MailIcon = ({ name }: { name: MailIconName }) =>
+  isOwn(name) ? (
+    <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={PATHS[name]} />
+    </svg>
+  ) : (
+    <Icon name={name} />
+  );
+
+interface ToolProps extends Omit<ButtonHTMLAttributes<HTMLButtonElement>, "icon" | "label"> {
+  icon: MailIconName;
+  label: string;
+  /** Shows the label beside the icon. Otherwise it is a tooltip. */
+  hasText?: boolean;
+}
+
+export const ToolButton = ({ icon, label, hasText, class: more, ...rest }: ToolProps) => (
+  <button type="button" class={`tool ${(more as string) ?? ""}`} title={label} aria-label={label} {...rest}>
+    <MailIcon name={icon} />
+    {hasText && <span>{label}</span>}
+  </button>
+);
