@@ -29,6 +29,9 @@ LOGIN, PASSWORD = "alice@bench.test", "secret"
 KEYS = f"""
 [imap]
 listen = ["127.0.0.1:0"]
+[public]
+listen = ["127.0.0.1:0"]
+listen_tls = ["127.0.0.1:0"]
 [auth]
 plaintext_on_loopback = true
 [[account]]
@@ -38,6 +41,11 @@ password = "{PASSWORD}"
 ROUNDS = 3
 CYRUS_BAR = 1 / 3
 GROWTH_BAR = 2.0
+
+
+class PublicNode(BenchNode):
+    def await_welcome(self, seconds: int = 30, last: str = "public-https") -> None:
+        super().await_welcome(seconds, last)
 
 
 @contextlib.contextmanager
@@ -63,7 +71,7 @@ def filled_node(messages: list[Message]) -> Iterator[BenchNode]:
     os.makedirs(WORK, exist_ok=True)
     volume = written_volume(os.path.join(WORK, "jmap.mffs"), 1 << 30)
     try:
-        with BenchNode(extra=KEYS, volume=volume, volume_size="1GiB") as node:
+        with PublicNode(extra=KEYS, volume=volume, volume_size="1GiB") as node:
             fill_account(node.ports["imap"], LOGIN, PASSWORD, iter(messages))
             await_zeroes([node.pid])
             yield node
@@ -108,7 +116,7 @@ def compare(results: Results, count: int, data: pathlib.Path) -> float:
     work = Workload(messages)
     taken = {}
     with filled_cyrus(messages, data) as theirs, filled_node(messages) as node:
-        ours = JmapServer("the node", node.ports["http"], (LOGIN, PASSWORD), lambda: cpu_seconds(node.pid))
+        ours = JmapServer("the node", node.ports["public-http"], (LOGIN, PASSWORD), lambda: cpu_seconds(node.pid))
         measure_first_use(results, case, node, ours, work)
         theirs.read_mailboxes()
         for name, kind in CASES.items():

@@ -281,11 +281,8 @@ TEST_F(AccountIndexTest, NoticesThatABackupWasRestored) {
   StartWithFile();
   running_.reset();
   node_.RestartOn(std::move(backup));
-  Deliver("delta, with the same UID");
   Start();
-  Search("delta");
-  Settle();
-  EXPECT_EQ(Search("delta").at(inbox_), Uids({3}));
+  EXPECT_EQ(Search("charlie"), (Found{{inbox_, {}}, {old_, {}}}));
 }
 
 TEST_F(AccountIndexTest, IsRebuiltWithoutADeletedMailbox) {

@@ -129,7 +129,7 @@ class QueryTest(unittest.TestCase):
         newest = {"property": "receivedAt", "isAscending": False}
         for sort, expected in (
                 (None, "long page file reply plan"),
-                ([{"property": "size", "isAscending": False}], "long file page reply plan"),
+                ([{"property": "size"}], "plan reply file page long"),
                 ([{"property": "from"}], "long page file reply plan"),
                 ([{"property": "from", "collation": "i;ascii-casemap"}], "long page reply plan file"),
                 ([{"property": "from", "collation": "i;octet"}], "long plan page reply file"),
