@@ -13,22 +13,22 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable, Iterator
 
 from bench_lib import ROOT, WORK, Results, await_zeroes, cpu_seconds, median
-from jmap_mail import Message, fill_account, made_messages
+from jmap_mail import Message, fill_account, made_messages, write_maildir
 from jmap_push import measure_push
 from jmap_requests import CASES, JmapServer, Workload
 from node import BenchNode, written_volume
+from search_index import import_mail
 
 sys.path.insert(0, os.path.join(ROOT, "test/e2e"))
 from fixtures import cyrus_server  # pylint: disable=wrong-import-position
 
 LOGIN, PASSWORD = "alice@bench.test", "secret"
 KEYS = f"""
-[imap]
-listen = ["127.0.0.1:0"]
 [public]
 listen = ["127.0.0.1:0"]
 listen_tls = ["127.0.0.1:0"]
@@ -72,7 +72,9 @@ def filled_node(messages: list[Message]) -> Iterator[BenchNode]:
     volume = written_volume(os.path.join(WORK, "jmap.mffs"), 1 << 30)
     try:
         with PublicNode(extra=KEYS, volume=volume, volume_size="1GiB") as node:
-            fill_account(node.ports["imap"], LOGIN, PASSWORD, iter(messages))
+            with tempfile.TemporaryDirectory(dir="/dev/shm") as maildir:
+                write_maildir(maildir, messages)
+                import_mail(node, "maildir", LOGIN, maildir)
             await_zeroes([node.pid])
             yield node
     finally:
@@ -102,6 +104,7 @@ def measure_first_use(results: Results, case: str, node: BenchNode, ours: JmapSe
 
 def milliseconds_of(server: JmapServer, work: Workload, name: str, number: int) -> float:
     """The mean of one round."""
+    server.read_mailboxes()  # If the server has closed the idle connection, the new login is not measured.
     requests = CASES[name].prepare(work, server, number)
     before = server.cpu_seconds()
     for request in requests:
@@ -118,7 +121,6 @@ def compare(results: Results, count: int, data: pathlib.Path) -> float:
     with filled_cyrus(messages, data) as theirs, filled_node(messages) as node:
         ours = JmapServer("the node", node.ports["public-http"], (LOGIN, PASSWORD), lambda: cpu_seconds(node.pid))
         measure_first_use(results, case, node, ours, work)
-        theirs.read_mailboxes()
         for name, kind in CASES.items():
             # Round 0 is not counted: it brings Cyrus's files into the page cache. Each round asks for other mail.
             pairs = [[milliseconds_of(server, work, name, number) for server in (ours, theirs)] for number in range(1 + ROUNDS)][1:]

@@ -5,8 +5,10 @@ import dataclasses
 import email.utils
 import imaplib
 import itertools
+import os
+import pathlib
 import random
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from imap_client import ImapClient
 from made_texts import FOLDER, read_texts
@@ -78,6 +80,16 @@ def made_messages(count: int) -> Iterator[Message]:
         text = "\r\n\r\n".join(["\r\n".join(header), *dice.choices(paragraphs, k=dice.randint(3, 15)), " ".join(rare)]) + "\r\n"
         flags = "\\Seen" if is_own or dice.random() < 0.9 else ""
         yield Message("Sent" if is_own else thread.folder, date, flags, message_id, thread.number, rare, text.encode())
+
+
+def write_maildir(maildir: str, messages: Iterable[Message]) -> None:
+    places = {folder: pathlib.Path(maildir, "" if folder == "INBOX" else f".{folder}") for folder in FOLDERS}
+    for place, part in itertools.product(places.values(), ("cur", "new", "tmp")):
+        (place / part).mkdir(parents=True)
+    for message in messages:
+        file = places[message.folder] / "cur" / f"{message.date}.bench:2,{'S' if message.flags else ''}"
+        file.write_bytes(message.text)
+        os.utime(file, (message.date, message.date))
 
 
 def fill_account(port: int, login: str, password: str, messages: Iterator[Message]) -> None:

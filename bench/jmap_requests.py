@@ -7,6 +7,7 @@ import functools
 import http.client
 import json
 import random
+import select
 import sys
 import time
 import urllib.parse
@@ -44,6 +45,8 @@ class JmapServer:
         self.inbox = ""
 
     def request(self, method: str, path: str, body: Json | None = None) -> Json:
+        if self.connection.sock is not None and select.select([self.connection.sock], [], [], 0)[0]:
+            self.connection.close()
         self.connection.request(method, path, body and json.dumps(body).encode(), self.fields)
         response = self.connection.getresponse()
         content = response.read()
