@@ -72,7 +72,7 @@ def filled_node(messages: list[Message]) -> Iterator[BenchNode]:
     volume = written_volume(os.path.join(WORK, "jmap.mffs"), 1 << 30)
     try:
         with PublicNode(extra=KEYS, volume=volume, volume_size="1GiB") as node:
-            with tempfile.TemporaryDirectory(dir="/dev/shm") as maildir:
+            with tempfile.TemporaryDirectory(dir=WORK) as maildir:
                 write_maildir(maildir, messages)
                 import_mail(node, "maildir", LOGIN, maildir)
             await_zeroes([node.pid])

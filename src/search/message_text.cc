@@ -79,6 +79,10 @@ bool IsShownField(std::string_view name) {
   return IsAddressField(name) || mail::EqualsIgnoreCase(name, "subject");
 }
 
+bool IsInShownText(std::string_view name) {
+  return IsShownField(name) || mail::EqualsIgnoreCase(name, "message-id");
+}
+
 std::optional<ShownText> ShownTextOf(std::string_view message) {
   const std::optional<mail::MimePart> root = StructureOf(message);
   if (!root.has_value()) return std::nullopt;
@@ -87,7 +91,9 @@ std::optional<ShownText> ShownTextOf(std::string_view message) {
   AppendAddressFields(header, &shown.addresses);
   mail::HeaderReader fields(header);
   while (const auto field = fields.Next()) {
-    if (IsShownField(field->name)) shown.text.append(mail::FoldForSearch(mail::DecodeHeaderText(field->body))) += '\n';
+    if (!IsInShownText(field->name)) continue;
+    std::string& text = IsShownField(field->name) ? shown.text : shown.addresses;
+    text.append(mail::FoldForSearch(mail::DecodeHeaderText(field->body))) += '\n';
   }
   AppendContent(message, *root, &shown.text);
   if (shown.text.size() > kMessageTextBytesMax) return std::nullopt;

@@ -24,8 +24,10 @@ bool IsShownField(std::string_view name);
 
 struct ShownText {
   std::string text;       // What a TEXT key with imap::SearchKey::of_shown_fields looks into.
-  std::string addresses;  // What FROM, TO, CC and BCC look into. It rarely has a word that `text` lacks.
+  std::string addresses;  // What FROM, TO, CC and BCC look into, and the Message-ID, by which clients find a message.
 };
+// Whether a ShownText has all that a header key finds in this field.
+bool IsInShownText(std::string_view name);
 // As FoldedTextOf(), but without the other fields of the message's own header.
 std::optional<ShownText> ShownTextOf(std::string_view message);
 

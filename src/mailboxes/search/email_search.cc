@@ -14,7 +14,7 @@ namespace {
 using base::Result;
 
 bool LooksIntoOtherFields(const imap::SearchKey& key) {
-  if (key.kind == imap::SearchKey::Kind::kHeader) return !search::IsShownField(key.field);
+  if (key.kind == imap::SearchKey::Kind::kHeader) return !search::IsInShownText(key.field);
   return key.kind == imap::SearchKey::Kind::kText && !key.of_shown_fields;
 }
 
