@@ -103,6 +103,7 @@ def fill_account(port: int, login: str, password: str, messages: Iterator[Messag
     while batch := sorted(itertools.islice(messages, MESSAGES_PER_ROUND), key=lambda message: message.folder):
         for folder, group in itertools.groupby(batch, lambda message: message.folder):
             while some := list(itertools.islice(group, MESSAGES_PER_APPEND)):
-                literals = (f" ({one.flags}) {imaplib.Time2Internaldate(one.date)} {{{len(one.text)}+}}\r\n{one.text.decode()}" for one in some)
+                literals = (f" ({one.flags}) {imaplib.Time2Internaldate(one.date)} {{{len(one.text)}+}}\r\n{one.text.decode()}"
+                            for one in some)
                 client.ask(f'APPEND "{folder}"{"".join(literals)}')
     client.close()

@@ -47,7 +47,7 @@ class JmapServer:
     def request(self, method: str, path: str, body: Json | None = None) -> Json:
         if self.connection.sock is not None and select.select([self.connection.sock], [], [], 0)[0]:
             self.connection.close()
-        self.connection.request(method, path, body and json.dumps(body).encode(), self.fields)
+        self.connection.request(method, path, None if body is None else json.dumps(body).encode(), self.fields)
         response = self.connection.getresponse()
         content = response.read()
         if location := response.getheader("Location"):
@@ -58,7 +58,8 @@ class JmapServer:
 
     def run(self, *calls: tuple[str, Json]) -> list[Json]:
         body = {"using": ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"],
-                "methodCalls": [[method, {"accountId": self.account, **arguments}, str(number)] for number, (method, arguments) in enumerate(calls)]}
+                "methodCalls": [[method, {"accountId": self.account, **arguments}, str(number)]
+                                for number, (method, arguments) in enumerate(calls)]}
         while (responses := self.request("POST", self.path, body)["methodResponses"])[0][1].get("type") == "serverUnavailable":
             time.sleep(0.1)  # The node is still preparing the account for its first use.
         self.check([response[0] for response in responses] == [method for method, _ in calls], str(responses)[:500])
@@ -90,12 +91,14 @@ class Workload:
 
     def list_page(self, server: JmapServer, page: int) -> None:
         query, first, threads, emails = server.run(
-            ("Email/query", {"filter": {"inMailbox": server.inbox}, **NEWEST_FIRST, "position": page * PAGE, "limit": PAGE, "calculateTotal": True}),
+            ("Email/query", {"filter": {"inMailbox": server.inbox}, **NEWEST_FIRST, "position": page * PAGE, "limit": PAGE,
+                             "calculateTotal": True}),
             ("Email/get", {"#ids": result_of(0, "Email/query", "/ids"), "properties": ["threadId"]}),
             ("Thread/get", {"#ids": result_of(1, "Email/get", "/list/*/threadId")}),
             ("Email/get", {"#ids": result_of(2, "Thread/get", "/list/*/emailIds"), "properties": LIST_PROPERTIES}))
         expected = self.inbox[page * PAGE:(page + 1) * PAGE]
-        server.check(query["total"] == len(self.inbox) and len(first["list"]) == len(threads["list"]) == len(expected), f"page {page}: the counts")
+        server.check(query["total"] == len(self.inbox) and len(first["list"]) == len(threads["list"]) == len(expected),
+                     f"page {page}: the counts")
         server.check(len(emails["list"]) == sum(self.thread_sizes[message.thread] for message in expected), f"page {page}: the threads")
         self.check_listed(server, query["ids"], emails["list"], expected)
 
@@ -103,7 +106,8 @@ class Workload:
         word = self.words[WORD_RANKS[0] + rank]
         query: Json = {"filter": {"text": word}}
         ids = result_of(0, "Email/query", "/ids")
-        page = [("Email/get", {"#ids": ids, "properties": LIST_PROPERTIES}), ("SearchSnippet/get", {"#emailIds": ids, **query})]
+        page: list[tuple[str, Json]] = [("Email/get", {"#ids": ids, "properties": LIST_PROPERTIES}),
+                                        ("SearchSnippet/get", {"#emailIds": ids, **query})]
         found, *rest = server.run(("Email/query", {**query, **NEWEST_FIRST, "limit": PAGE, "calculateTotal": True}), *page * with_page)
         expected = collapsed(self.messages_with[word])
         server.check((found["total"], len(found["ids"])) == (len(expected), len(expected[:PAGE])), f"{word}: {found['total']} threads")
@@ -168,7 +172,8 @@ def changes(work: Workload, server: JmapServer, number: int) -> Requests:
     """Of one to ten messages."""
     def ask(state: str, expected: list[str]) -> None:
         answer = server.run(("Email/changes", {"sinceState": state}))[0]
-        server.check((sorted(answer["updated"]), answer["created"], answer["destroyed"]) == (sorted(expected), [], []), f"changes: {answer}")
+        server.check((sorted(answer["updated"]), answer["created"], answer["destroyed"]) == (sorted(expected), [], []),
+                     f"changes: {answer}")
 
     ids = some_ids(work, server, f"changes {number}")
     requests: Requests = []
@@ -180,7 +185,7 @@ def changes(work: Workload, server: JmapServer, number: int) -> Requests:
 
 def query_changes(work: Workload, server: JmapServer, number: int) -> Requests:
     """Of the INBOX's list, after messages were flagged."""
-    query = {"filter": {"inMailbox": server.inbox}, **NEWEST_FIRST}
+    query: Json = {"filter": {"inMailbox": server.inbox}, **NEWEST_FIRST}
 
     def ask(state: str) -> None:
         answer = server.run(("Email/queryChanges", {**query, "sinceQueryState": state, "calculateTotal": True}))[0]

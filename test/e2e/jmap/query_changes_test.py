@@ -1,6 +1,7 @@
 """Random queries under random changes, by an account's owner and by a colleague who may read only some of its folders.
 
-Email/query must equal a model of RFC 8621, and applying Email/queryChanges must equal Email/query. SEED replays a run, and ROUNDS prolongs it.
+Email/query must equal a model of RFC 8621, and applying Email/queryChanges must equal Email/query.
+SEED replays a run, and ROUNDS prolongs it.
 """
 
 import dataclasses
@@ -37,7 +38,8 @@ def matches(condition: Json, email: Json, emails: Emails) -> bool:
         results = [matches(one, email, emails) for one in condition["conditions"]]
         return {"AND": all(results), "OR": any(results), "NOT": not any(results)}[condition["operator"]]
     tests: dict[str, Callable[[Any], bool]] = {
-        "inMailbox": lambda value: value in email["mailboxIds"], "inMailboxOtherThan": lambda value: bool(email["mailboxIds"].keys() - value),
+        "inMailbox": lambda value: value in email["mailboxIds"],
+        "inMailboxOtherThan": lambda value: bool(email["mailboxIds"].keys() - value),
         "before": lambda value: email["receivedAt"] < value, "minSize": lambda value: email["size"] >= value,
         "text": lambda value: value in email["preview"]}
     return all(tests[name](value) if name in tests else has_keyword(name, value, email, emails) for name, value in condition.items())
@@ -88,7 +90,8 @@ class QueryChangesTest(unittest.TestCase):
 
     def append(self, folder: str) -> None:
         thread, minute = self.dice.randrange(15), self.minutes.pop()
-        text = (f"Message-ID: <{minute}@test>\r\nReferences: <thread{thread}@test>\r\nSubject: {self.dice.choice(('', 'Re: '))}topic {thread}\r\n\r\n"
+        text = (f"Message-ID: <{minute}@test>\r\nReferences: <thread{thread}@test>\r\n"
+                f"Subject: {self.dice.choice(('', 'Re: '))}topic {thread}\r\n\r\n"
                 f"{' '.join(self.dice.choices(WORDS, k=self.dice.randint(1, 4)))}\r\n")
         self.imap.append(folder, "()", imaplib.Time2Internaldate(1_577_836_800 + 60 * minute), text.encode())
 
@@ -103,17 +106,21 @@ class QueryChangesTest(unittest.TestCase):
         elif kind == 2:
             client.call("Email/set", destroy=[dice.choice(ids)])
         elif kind == 3:
-            client.call("Email/set", update={dice.choice(ids): {"mailboxIds": dict.fromkeys(dice.sample(self.folders, dice.randint(1, 2)), True)}})
+            folders = dice.sample(self.folders, dice.randint(1, 2))
+            client.call("Email/set", update={dice.choice(ids): {"mailboxIds": dict.fromkeys(folders, True)}})
         elif kind == 4:
-            client.call("Email/set", update={one: {f"keywords/{dice.choice(KEYWORDS)}": dice.choice((True, True, None))} for one in ids[::7]})
+            client.call("Email/set", update={one: {f"keywords/{dice.choice(KEYWORDS)}": dice.choice((True, True, None))}
+                                             for one in ids[::7]})
         elif self.imap.select(dice.choice(FOLDERS))[1] != [b"0"]:
             self.imap.store("1", dice.choice(("+FLAGS", "-FLAGS")), dice.choice((r"\Deleted", r"\Flagged")))
 
     def random_filter(self, depth: int = 0) -> Json:
         dice = self.dice
         if depth < 2 and dice.random() < 0.3:
-            return {"operator": dice.choice(("AND", "OR", "NOT")), "conditions": [self.random_filter(depth + 1) for _ in range(dice.randint(1, 2))]}
-        keyword_test = dice.choice(("hasKeyword", "notKeyword", "allInThreadHaveKeyword", "someInThreadHaveKeyword", "noneInThreadHaveKeyword"))
+            return {"operator": dice.choice(("AND", "OR", "NOT")),
+                    "conditions": [self.random_filter(depth + 1) for _ in range(dice.randint(1, 2))]}
+        keyword_test = dice.choice(("hasKeyword", "notKeyword", "allInThreadHaveKeyword", "someInThreadHaveKeyword",
+                                    "noneInThreadHaveKeyword"))
         conditions: list[Json] = [{}, {"inMailbox": dice.choice(self.folders)}, {"inMailbox": self.folders[0]},
                                   {"inMailboxOtherThan": dice.sample(self.folders, 1)}, {"before": "2021-01-01T00:00:00Z"}, {"minSize": 90},
                                   {"text": dice.choice(WORDS)}, {keyword_test: dice.choice(KEYWORDS)}]
@@ -132,7 +139,8 @@ class QueryChangesTest(unittest.TestCase):
         whole, page, anchored = (response[1] for response in client.request(
             ("Email/query", query | {"calculateTotal": True}), ("Email/query", query | {"position": first, "limit": 3}),
             ("Email/query", query | {"anchor": anchor, "limit": 1})))
-        self.assertEqual((whole["ids"], whole["total"], page["ids"]), (expected, len(expected), expected[first:first + 3]), f"seed {SEED}: {query}")
+        self.assertEqual((whole["ids"], whole["total"], page["ids"]), (expected, len(expected), expected[first:first + 3]),
+                         f"seed {SEED}: {query}")
         self.assertEqual(anchored["position"], expected.index(anchor) if anchor else 0, f"seed {SEED}: {query}")
         return Cached(client, query, whole["queryState"], expected, set(emails))
 
@@ -181,10 +189,12 @@ class QueryChangesTest(unittest.TestCase):
             self.append("One")
         folder = {"filter": {"inMailbox": self.folders[0]}, "collapseThreads": True}
         ids = self.alice.call("Email/query")["ids"]
-        self.assertEqual(changes_after(lambda: self.alice.call("Email/set", update={ids[0]: {"keywords/$seen": True}}), self.alice, folder), ([], []))
+        self.assertEqual(changes_after(lambda: self.alice.call("Email/set", update={ids[0]: {"keywords/$seen": True}}), self.alice, folder),
+                         ([], []))
         self.assertEqual(changes_after(lambda: self.append("Two"), self.alice, folder), ([], []))
         self.assertEqual(changes_after(lambda: self.append("Private"), self.bob, {}), ([], []))
-        self.assertEqual(changes_after(lambda: self.alice.call("Email/set", destroy=[ids[1], ids[9]]), self.alice, {}, upToId=ids[5]), ([ids[1]], []))
+        self.assertEqual(changes_after(lambda: self.alice.call("Email/set", destroy=[ids[1], ids[9]]), self.alice, {}, upToId=ids[5]),
+                         ([ids[1]], []))
 
 
 if __name__ == "__main__":

@@ -22,11 +22,14 @@ MAIL = {
     "plan": ("INBOX", r"\Seen", "From: Zoe <a@one.test>\r\nTo: bob@two.test\r\nSubject: the plan\r\nDate: 5 Jan 2020 10:00 +0000\r\n"
                                 "Received: from relay.test\r\n\r\nA red business bus."),
     "reply": ("Sent", r"\Seen \Flagged", "From: mid@two.test\r\nTo: Yan <y@one.test>\r\nCc: Carl <c@one.test>\r\nBcc: hidden@one.test\r\n"
-                                         "Subject: Re: the plan\r\nDate: 5 Jan 2020 11:00 +0200\r\nReferences: <plan@test>\r\n\r\nIt's \"fine\"."),
+                                         "Subject: Re: the plan\r\nDate: 5 Jan 2020 11:00 +0200\r\n"
+                                         "References: <plan@test>\r\n\r\nIt's \"fine\"."),
     "file": ("INBOX", "Work", f"From: =?utf-8?q?=C3=89mile?= <e@one.test>\r\nSubject: Zebra\r\nList-Id: Money <m.test>\r\n{FILE}"),
-    "page": ("Archive", "", f"From: adam <z@one.test>\r\nTo: Ann <n@one.test>\r\nSubject: [news] =?utf-8?q?Gr=C3=BC=C3=9Fe?= <all>\r\n{PAGE}"),
+    "page": ("Archive", "", "From: adam <z@one.test>\r\nTo: Ann <n@one.test>\r\n"
+                            f"Subject: [news] =?utf-8?q?Gr=C3=BC=C3=9Fe?= <all>\r\n{PAGE}"),
     # The word lies across the end of the first piece in which a text is read.
-    "long": ("INBOX", r"\Seen", "Subject: Long\r\n\r\n" + "filler\r\n" * 8191 + "xxxx busy omnibus\r\n" + "filler\r\n" * 30_000 + "terminus"),
+    "long": ("INBOX", r"\Seen", "Subject: Long\r\n\r\n" + "filler\r\n" * 8191 + "xxxx busy omnibus\r\n" + "filler\r\n" * 30_000
+             + "terminus"),
 }
 
 
@@ -48,7 +51,8 @@ class QueryTest(unittest.TestCase):
         cls.alice = cls.enterClassContext(cls.node.client())
         cls.folders = cls.alice.mailboxes()
         cls.folders["INBOX"] = cls.alice.call("Mailbox/query", filter={"role": "inbox"})["ids"][0]
-        cls.names = {one["id"]: one["messageId"][0].partition("@")[0] for one in cls.alice.call("Email/get", properties=["messageId"])["list"]}
+        cls.names = {one["id"]: one["messageId"][0].partition("@")[0]
+                     for one in cls.alice.call("Email/get", properties=["messageId"])["list"]}
         cls.ids = {name: key for key, name in cls.names.items()}
 
     def query(self, **arguments: Any) -> str:
@@ -109,7 +113,8 @@ class QueryTest(unittest.TestCase):
             ({"header": ["Received", "relay"]}, "plan"),
             ({"operator": "OR", "conditions": [{"text": "zebra"}, {"from": "adam"}]}, "file page"),
             ({"operator": "OR", "conditions": [{"text": "zebra"}, {"hasKeyword": "$flagged"}]}, "reply file"),
-            ({"operator": "AND", "conditions": [{"inMailbox": self.folders["INBOX"]}, {"operator": "NOT", "conditions": [{"text": "red"}]}]},
+            ({"operator": "AND", "conditions": [{"inMailbox": self.folders["INBOX"]},
+                                                {"operator": "NOT", "conditions": [{"text": "red"}]}]},
              "file long"))
 
     def test_texts_match_alike_without_and_with_the_index_and_new_mail_is_found_at_once(self) -> None:
@@ -139,7 +144,8 @@ class QueryTest(unittest.TestCase):
                 ([{"property": "subject", "collation": "i;octet"}], "page long file plan reply"),
                 ([{"property": "sentAt"}], "reply plan file page long"),
                 ([{"property": "hasKeyword", "keyword": "$flagged"}, newest], "long page file plan reply"),
-                ([{"property": "someInThreadHaveKeyword", "keyword": "$flagged", "isAscending": False}, newest], "reply plan long page file"),
+                ([{"property": "someInThreadHaveKeyword", "keyword": "$flagged", "isAscending": False}, newest],
+                 "reply plan long page file"),
                 ([{"property": "allInThreadHaveKeyword", "keyword": "$seen"}], "file page plan reply long")):
             with self.subTest(sort):
                 self.assertEqual(self.query(sort=sort), expected)
@@ -164,7 +170,8 @@ class QueryTest(unittest.TestCase):
             ({"filter": {"operator": "OR", "conditions": [{"from": "x"}] * 17}}, "unsupportedFilter"),
             ({"filter": {"operator": "OR", "conditions": [{}] * 300}}, "unsupportedFilter"),
             *(({"filter": condition}, "invalidArguments") for condition in (
-                {"text": None}, {"minSize": -1}, {"before": "2020-01-01"}, {"hasKeyword": "a b"}, {"header": []}, {"header": ["a", "b", "c"]},
+                {"text": None}, {"minSize": -1}, {"before": "2020-01-01"}, {"hasKeyword": "a b"}, {"header": []},
+                {"header": ["a", "b", "c"]},
                 {"header": ["a:"]}, {"hasAttachment": "yes"})),
             ({"sort": [{"property": "colour"}]}, "unsupportedSort"),
             ({"sort": [{"property": "from", "collation": "i;none"}]}, "unsupportedSort"),
