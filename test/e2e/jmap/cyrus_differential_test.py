@@ -9,7 +9,6 @@ import imaplib
 import json
 import os
 import pathlib
-import re
 import sys
 import tempfile
 import unittest
@@ -39,17 +38,12 @@ def at_cyrus() -> Iterator[tuple[Scenario, Callable[[], None]]]:
     # In memory, because Cyrus flushes many times for each message.
     with tempfile.TemporaryDirectory(dir="/dev/shm") as folder, cyrus_server.CyrusServer(folder) as cyrus, cyrus.imap() as imap:
         def upload(content: bytes) -> str:
-            return str(json.loads(cyrus.request("POST", f"/jmap/upload/{cyrus_server.LOGIN}/", content, "application/octet-stream"))["blobId"])
-        yield Scenario(cyrus.call, upload, lambda blob: cyrus.request("GET", f"/jmap/download/{cyrus_server.LOGIN}/{blob}/blob"), imap), cyrus.index
+            answer = cyrus.request("POST", f"/jmap/upload/{cyrus_server.LOGIN}/", content, "application/octet-stream")
+            return str(json.loads(answer)["blobId"])
 
-
-def real_mail(folder: pathlib.Path, per_folder: int) -> dict[str, bytes]:
-    """Each message once, since equal ones are one Email at Cyrus, and as IMAP can carry it."""
-    names: dict[bytes, str] = {}
-    for source in sorted({path.parent for path in folder.rglob("*.eml")}):
-        for path in sorted(source.glob("*.eml"))[:per_folder]:
-            names.setdefault(re.sub(rb"\r\n|\r|\n", b"\r\n", path.read_bytes().replace(b"\0", b"")), str(path.relative_to(folder)))
-    return {name: content for content, name in names.items()}
+        def download(blob: str) -> bytes:
+            return cyrus.request("GET", f"/jmap/download/{cyrus_server.LOGIN}/{blob}/blob")
+        yield Scenario(cyrus.call, upload, download, imap), cyrus.index
 
 
 @unittest.skipIf(cyrus_server.why_not(), cyrus_server.why_not() or "")
@@ -75,7 +69,7 @@ class CyrusDifferentialTest(unittest.TestCase):
 
     @unittest.skipUnless(os.environ.get("DATA"), "DATA names no folder of mail")
     def test_real_mail(self) -> None:
-        messages = real_mail(pathlib.Path(os.environ["DATA"]), int(os.environ.get("PER_FOLDER", "100")))
+        messages = cyrus_server.real_mail(pathlib.Path(os.environ["DATA"]), int(os.environ.get("PER_FOLDER", "100")))
         self.assertTrue(messages, "the folder has no *.eml files")
         with at_posthorn() as ours, at_cyrus() as (theirs, _):
             ours.read_real_mail(messages)

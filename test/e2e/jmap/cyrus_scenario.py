@@ -7,6 +7,7 @@ import datetime
 import hashlib
 import imaplib
 import json
+import socket
 from collections.abc import Callable
 from typing import Any
 
@@ -27,11 +28,13 @@ OPAQUE = {"accountId", "description", "state", "oldState", "newState", "querySta
 
 def multipart(subtype: str, *parts: str) -> str:
     boundary = hashlib.md5("".join(parts).encode()).hexdigest()
-    return f"Content-Type: multipart/{subtype}; boundary={boundary}\n" + "".join(f"\n--{boundary}\n{part}" for part in parts) + f"\n--{boundary}--\n"
+    body = "".join(f"\n--{boundary}\n{part}" for part in parts)
+    return f"Content-Type: multipart/{subtype}; boundary={boundary}\n{body}\n--{boundary}--\n"
 
 
 def leaf(media_type: str, content: bytes, *fields: str) -> str:
-    return "\n".join([f"Content-Type: {media_type}", "Content-Transfer-Encoding: base64", *fields, "", base64.encodebytes(content).decode()])
+    return "\n".join([f"Content-Type: {media_type}", "Content-Transfer-Encoding: base64", *fields, "",
+                      base64.encodebytes(content).decode()])
 
 
 def message(number: int, sender: str, subject: str, *fields: str, body: str = "\nSome text.\n") -> bytes:
@@ -52,7 +55,8 @@ MESSAGES = {
     "forms": message(
         6, "=?iso-8859-1?q?J=F6rg?= <joerg@example.test>", "=?utf-8?b?5p2x5Lqs?= =?utf-8?q?_a=CC=88?=\n folded",
         'To: "Gil \\"G\\"" <gil@example.test>, Friends: hal@example.test (Hal), "i j"@example.test;, Nobody:;', "Sender: s@example.test",
-        "Reply-To: Rëply <ü@example.test>", "X-Raw: one", "X-Raw:two\n\tlines ", "X-Text: =?utf-8?q?a?= =?utf-8?q?b?= c", "X-Text: x=?utf-8?q?a?=",
+        "Reply-To: Rëply <ü@example.test>", "X-Raw: one", "X-Raw:two\n\tlines ", "X-Text: =?utf-8?q?a?= =?utf-8?q?b?= c",
+        "X-Text: x=?utf-8?q?a?=",
         "X-Addresses: A <a@x.test>, b@x.test", "X-GroupedAddresses: a@x.test, G: b@x.test;", "X-MessageIds: <a@x> (comment) <b@x>",
         "X-Date: Thu, 30 Oct 2014 14:12 EDT", "X-Date: never", "X-URLs: <https://x.test/a> (web), <mailto:a@x.test>",
         "List-Id: The list <list.example.test>", "List-Post: NO", "List-Unsubscribe: <mailto:off@example.test>"),
@@ -90,7 +94,8 @@ def by_part_number(email: Json) -> Json:
 class Scenario:
     """At one server, whose account is empty. `call` returns the arguments of a response, which may be an error."""
 
-    def __init__(self, call: Callable[..., Json], upload: Callable[[bytes], str], download: Callable[[str], bytes], imap: imaplib.IMAP4) -> None:
+    def __init__(self, call: Callable[..., Json], upload: Callable[[bytes], str], download: Callable[[str], bytes],
+                 imap: imaplib.IMAP4) -> None:
         self.call, self.upload, self.download, self.imap = call, upload, download, imap
         self.ids: dict[str, str] = {}
         self.labels: dict[str, str] = {}
@@ -158,7 +163,8 @@ class Scenario:
         self.step("mailboxes since the rename", "Mailbox/changes", sinceState=state)
         self.step("mailboxes", "Mailbox/get", ids=[work, child, spare, self.ids["trash"], "missing"])
         for condition in ({"parentId": work}, {"role": "trash"}, {"hasAnyRole": False}, {"name": "ork"}):
-            self.step(f"mailboxes with {list(condition)}", "Mailbox/query", filter=condition, sort=[{"property": "name"}], calculateTotal=True)
+            self.step(f"mailboxes with {list(condition)}", "Mailbox/query", filter=condition, sort=[{"property": "name"}],
+                      calculateTotal=True)
         self.step("mailbox tree", "Mailbox/query", filter={"hasAnyRole": False}, sort=[{"property": "name"}], sortAsTree=True)
 
     def imports(self) -> None:
@@ -172,7 +178,8 @@ class Scenario:
             "no_blob": good | {"blobId": "missing"}, "no_mailbox": good | {"mailboxIds": {}}, "keyword": good | {"keywords": {"a b": True}},
             "date": good | {"receivedAt": "today"}, "no_message": good | {"blobId": self.upload(b"\0\1\2")}})
         emails = [self.ids[label] for label in MESSAGES]
-        self.step("metadata", "Email/get", ids=[*emails, "missing"], properties=["threadId", "mailboxIds", "keywords", "size", "receivedAt"])
+        self.step("metadata", "Email/get", ids=[*emails, "missing"],
+                  properties=["threadId", "mailboxIds", "keywords", "size", "receivedAt"])
         self.step("threads", "Thread/get", ids=[*{self.ids[f"thread of {label}"] for label in MESSAGES}, "missing"])
         self.counts("after the imports")
 
@@ -183,15 +190,16 @@ class Scenario:
         for label in MESSAGES:
             self.answers[f"content of {label}"] = self.content_of(self.call("Email/get", ids=[self.ids[label]], **EVERYTHING)["list"][0])
         [parts] = self.call("Email/get", ids=[self.ids["parts"]])["list"]
-        self.answers["default properties"] = {"of Email": sorted(parts), "of part": sorted(parts["textBody"][0]), "preview": parts["preview"]}
+        self.answers["default properties"] = {"of Email": sorted(parts), "of part": sorted(parts["textBody"][0]),
+                                              "preview": parts["preview"]}
         blobs = [part["blobId"] for part in parts["attachments"]]
         self.answers["downloads"] = [self.download(blob).hex() for blob in (parts["blobId"], *blobs)]
         self.answers["enclosed message"] = self.content_of(self.call("Email/parse", blobIds=blobs[2:], **EVERYTHING)["parsed"][blobs[2]])
         self.label("picture", blobs[0])
         self.step("parse no message", "Email/parse", blobIds=[blobs[0], "missing"], properties=["subject"])
         for limit in (3, 12, 30):
-            values = self.call("Email/get", ids=[self.ids["parts"]], fetchHTMLBodyValues=True, maxBodyValueBytes=limit)["list"][0]["bodyValues"]
-            self.answers[f"values of {limit} bytes"] = sorted(values.values(), key=lambda value: str(value["value"]))
+            [cut] = self.call("Email/get", ids=[self.ids["parts"]], fetchHTMLBodyValues=True, maxBodyValueBytes=limit)["list"]
+            self.answers[f"values of {limit} bytes"] = sorted(cut["bodyValues"].values(), key=lambda value: str(value["value"]))
         for name in ("header:From:asDate", "header:Subject:all:asText", "header:", "unknown"):
             self.step(f"get {name}", "Email/get", ids=[], properties=[name])
 
@@ -250,16 +258,19 @@ class Scenario:
         before = self.call("Email/query", **query)
         draft = {
             "mailboxIds": self.within("inbox"), "keywords": {"$draft": True}, "receivedAt": "2022-02-01T00:00:00Z", "subject": "Re: Plan ä",
-            "from": [{"name": "Ä, B", "email": "a@example.test"}], "sentAt": "2022-02-01T01:00:00+01:00", "messageId": ["draft@example.test"],
+            "from": [{"name": "Ä, B", "email": "a@example.test"}], "sentAt": "2022-02-01T01:00:00+01:00",
+            "messageId": ["draft@example.test"],
             "header:To:asGroupedAddresses": [{"name": "Team", "addresses": [{"name": None, "email": "b@example.test"}]}],
             "header:List-Post:asURLs": ["mailto:l@example.test"], "textBody": [{"partId": "t", "type": "text/plain"}],
             "htmlBody": [{"partId": "h", "type": "text/html"}], "bodyValues": {"t": {"value": "Grüße\n"}, "h": {"value": "<p>Grüße\n"}},
             "attachments": [{"blobId": self.ids["picture"], "type": "image/png", "cid": "i@x", "disposition": "inline"},
                             {"blobId": self.ids["picture"], "type": "application/pdf", "name": "ä.pdf", "disposition": "attachment"}]}
         self.step("set", "Email/set", create={"draft": draft}, destroy=[self.ids["same_subject"]], update={
-            self.ids["answer"]: {"mailboxIds": self.within("inbox"), "keywords/$flagged": None}, self.ids["forms"]: {"keywords": {"new": True}},
+            self.ids["answer"]: {"mailboxIds": self.within("inbox"), "keywords/$flagged": None},
+            self.ids["forms"]: {"keywords": {"new": True}},
             self.ids["new_topic"]: {"mailboxIds/" + self.ids["inbox"]: None, "mailboxIds/" + self.ids["trash"]: True}})
-        [written] = self.call("Email/get", ids=[self.ids["draft"]], fetchAllBodyValues=True, bodyProperties=["partId", "type", "name", "cid"],
+        [written] = self.call("Email/get", ids=[self.ids["draft"]], fetchAllBodyValues=True,
+                              bodyProperties=["partId", "type", "name", "cid"],
                               properties=[*draft, "bodyStructure"])["list"]
         self.answers["draft"] = self.labelled(by_part_number(written))
         self.imap.select("INBOX")
@@ -273,13 +284,16 @@ class Scenario:
         for added in moves["added"]:
             ids.insert(added["index"], added["id"])
         self.answers["query after its changes"] = self.labelled(ids)
-        self.step("Emails after the changes", "Email/get", ids=[self.ids[label] for label in MESSAGES], properties=["mailboxIds", "keywords"])
+        self.step("Emails after the changes", "Email/get", ids=[self.ids[label] for label in MESSAGES],
+                  properties=["mailboxIds", "keywords"])
         self.counts("after the changes")
-        self.step("destroy a mailbox and its mail", "Mailbox/set", destroy=[self.ids["child"], self.ids["trash"]], onDestroyRemoveEmails=True)
+        self.step("destroy a mailbox and its mail", "Mailbox/set", destroy=[self.ids["child"], self.ids["trash"]],
+                  onDestroyRemoveEmails=True)
         self.step("Emails at the end", "Email/get", ids=[self.ids[label] for label in MESSAGES], properties=["mailboxIds"])
 
     def read_real_mail(self, messages: dict[str, bytes]) -> None:
         """They come by IMAP, a minute apart, which tells them apart."""
+        self.imap.socket().setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # imaplib sends a literal's CRLF apart.
         labels = {}
         for i, (label, content) in enumerate(messages.items()):
             received = datetime.datetime(2020, 1, 1, tzinfo=datetime.UTC) + datetime.timedelta(minutes=i)
@@ -288,8 +302,9 @@ class Scenario:
             assert status == "OK", (label, text)
         ids = self.call("Email/query")["ids"]
         threads = collections.defaultdict(list)
+        arguments = EVERYTHING | {"properties": ["receivedAt", "threadId", *CONTENT]}
         for first in range(0, len(ids), 50):
-            for email in self.call("Email/get", ids=ids[first:first + 50], **EVERYTHING | {"properties": ["receivedAt", "threadId", *CONTENT]})["list"]:
+            for email in self.call("Email/get", ids=ids[first:first + 50], **arguments)["list"]:
                 label = labels[email["receivedAt"]]
                 self.label(label, email["id"])
                 thread = threads[email.pop("threadId")]

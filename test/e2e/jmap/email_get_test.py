@@ -56,7 +56,8 @@ class EmailGetTest(unittest.TestCase):
         found = self.get(email_id)
         part = {"disposition": None, "cid": None, "language": None, "location": None}
         text = part | {"partId": "1", "blobId": email_id + "-1", "size": 22, "name": None, "type": "text/plain", "charset": "utf-8"}
-        self.assertEqual(found, dict.fromkeys(["messageId", "inReplyTo", "references", "sender", "to", "cc", "bcc", "replyTo", "sentAt"]) | {
+        absent = dict.fromkeys(["messageId", "inReplyTo", "references", "sender", "to", "cc", "bcc", "replyTo", "sentAt"])
+        self.assertEqual(found, absent | {
             "id": email_id, "blobId": email_id, "threadId": found["threadId"], "mailboxIds": {self.jmap.mailboxes()["Inbox"]: True},
             "keywords": {"$seen": True, "work": True}, "size": len(message), "receivedAt": "2020-01-02T02:04:05Z",
             "from": [{"name": "Jörg", "email": "j@example.test"}], "subject": "defaults", "hasAttachment": True,
