@@ -1,0 +1,212 @@
+// A list of conversations. Only a window of it is in memory, around what is on the screen.
+import { type Batch, type Call, isTransient, type Reference } from "../jmap/client";
+import type { Comparator, Email, EmailQuery, EmailState, Filter, Id, Snippet } from "../jmap/types";
+import type { MailAccount } from "./account";
+import type { EmailCache, Receiver } from "./email_cache";
+import { announceChange, perRevision } from "./revision";
+
+export interface ListSpec {
+  filter: Filter;
+  sort: Comparator;
+  /** The one mailbox that all its Emails are in. */
+  mailboxId?: Id;
+  /** Emails that are only in these are neither listed nor part of a conversation. */
+  hiddenMailboxIds: Id[];
+  isSearch: boolean;
+}
+
+export interface Row {
+  threadId: Id;
+  /** The one that stands for the conversation. */
+  email: Email;
+  /** The whole conversation, oldest first. */
+  emails: Email[];
+}
+
+export interface Rows {
+  /** The position of the first in the list. */
+  start: number;
+  /** Undefined for one that is being fetched. */
+  rows: (Row | undefined)[];
+  /** Undefined until the first response. */
+  total?: number;
+}
+
+const PAGE_ROWS = 50;
+/** So many rows before and after those on the screen are fetched ahead. */
+const MARGIN_ROWS = 20;
+export const WINDOW_ROWS_MAX = 300;
+const CHANGES_MAX = 100;
+
+export class MailList {
+  private start = 0;
+  private ids: Id[] = [];
+  private total?: number;
+  private queryState?: string;
+  private visible = { first: 0, count: 25 };
+  /** The server has changes that the window lacks. */
+  isOutdated = false;
+  error?: unknown;
+  snippets = new Map<Id, Snippet>();
+
+  constructor(
+    readonly account: MailAccount,
+    private readonly cache: EmailCache,
+    readonly spec: ListSpec,
+  ) {}
+
+  get query(): EmailQuery {
+    return { accountId: this.account.id, filter: this.spec.filter, sort: [this.spec.sort], collapseThreads: true };
+  }
+
+  /** With the changes that the server has not confirmed yet. */
+  readonly view = perRevision((): Rows => {
+    const rows: (Row | undefined)[] = [];
+    for (const id of this.ids) {
+      const threadId = this.cache.get(id)?.threadId;
+      const row = threadId && this.rowOf(threadId, id);
+      if (row) rows.push(row);
+      else if (threadId ? !this.cache.thread(threadId) : !this.cache.isGone(id)) rows.push(undefined);
+    }
+    if (this.total === undefined) return { start: 0, rows };
+    if (!this.spec.isSearch) this.insertArrivals(rows);
+    const total = this.total + rows.length - this.ids.length;
+    const emailCount = this.account.mailbox(this.spec.mailboxId)?.totalEmails ?? total;
+    return {
+      start: this.start,
+      rows,
+      total: Math.max(Math.min(total, emailCount), rows.length && this.start + rows.length),
+    };
+  });
+
+  /** Tells which rows are on the screen. */
+  show(first: number, count: number): void {
+    this.visible = { first, count };
+    this.account.wake();
+  }
+
+  retry(): void {
+    this.error = undefined;
+    announceChange();
+    this.account.sync();
+  }
+
+  /** Whether the Email belongs into a conversation that is shown from this list. */
+  shows = ({ mailboxIds }: EmailState) =>
+    Object.keys(mailboxIds).some((id) => !this.spec.hiddenMailboxIds.includes(id));
+
+  /** Whether the Email is in a mailbox that the list looks at. */
+  contains = (email: EmailState) => (this.spec.mailboxId ? this.spec.mailboxId in email.mailboxIds : this.shows(email));
+
+  threadIds(): Id[] {
+    return this.ids.flatMap((id) => this.cache.get(id)?.threadId ?? []);
+  }
+
+  /** Adds the calls that bring the window up to date and to where the user is, if it needs any. */
+  addTo(batch: Batch): Receiver[] {
+    if (this.error !== undefined) return [];
+    for (const id of this.ids) this.cache.wantEmail(id);
+    const { first, count } = this.visible;
+    const from = Math.max(0, Math.min(first, (this.total ?? Infinity) - count) - MARGIN_ROWS);
+    const to = Math.min(first + count + MARGIN_ROWS, this.total ?? Infinity);
+    const end = this.start + this.ids.length;
+    const isElsewhere = from < to && (to <= this.start || from >= end);
+    if (this.total === undefined || isElsewhere) return this.addPage(batch, from, Math.max(to - from, PAGE_ROWS), true);
+    if (this.isOutdated) return this.addChanges(batch);
+    if (to > end) return this.addPage(batch, end, PAGE_ROWS, false);
+    const before = Math.min(this.start, PAGE_ROWS);
+    return from < this.start ? this.addPage(batch, this.start - before, before, false) : [];
+  }
+
+  private rowOf(threadId: Id, emailId?: Id): Row | undefined {
+    const emails = this.account.thread(threadId)?.filter(this.shows) ?? [];
+    const listed = emails.filter(this.contains);
+    const email = listed.find(({ id }) => id === emailId) ?? listed.at(-1);
+    return email && { threadId, email, emails };
+  }
+
+  /** The conversations that the user has moved here, or back here. */
+  private insertArrivals(rows: (Row | undefined)[]): void {
+    const { property, isAscending } = this.spec.sort;
+    const rank = ({ email }: Row) =>
+      Date.parse((property === "snoozedUntil" && email.snoozed?.until) || email.receivedAt) * (isAscending ? 1 : -1);
+    const listed = new Set(rows.map((row) => row?.threadId));
+    const reachesEnd = this.start + this.ids.length === this.total;
+    for (const threadId of this.account.editedThreadIds()) {
+      const row = listed.has(threadId) ? undefined : this.rowOf(threadId);
+      if (!row) continue;
+      const index = rows.findIndex((other) => other && rank(other) > rank(row));
+      if (index < 0 ? reachesEnd : index > 0 || this.start === 0) rows.splice(index < 0 ? rows.length : index, 0, row);
+    }
+  }
+
+  private addPage(batch: Batch, position: number, limit: number, replaces: boolean): Receiver[] {
+    const page = batch.add("Email/query", { ...this.query, position, limit, calculateTotal: true });
+    const receive = () => {
+      if (!this.accepts(page)) return;
+      const { ids, queryState } = page.result;
+      if (replaces) this.replaceWindow(page, position);
+      else if (queryState !== this.queryState) this.isOutdated = true;
+      else if (position < this.start) this.setWindow(position, [...ids, ...this.ids]);
+      else this.setWindow(this.start, [...this.ids, ...ids]);
+    };
+    return [...this.addDetails(batch, page.ref("/ids")), receive];
+  }
+
+  private addChanges(batch: Batch): Receiver[] {
+    const sinceQueryState = this.queryState;
+    // A removal does not tell its position, so only a window at the start of the list can follow the changes.
+    if (this.start > 0 || sinceQueryState === undefined) {
+      const limit = Math.max(this.ids.length, PAGE_ROWS);
+      const page = batch.add("Email/query", { ...this.query, position: this.start, limit, calculateTotal: true });
+      return [() => this.accepts(page) && this.replaceWindow(page, this.start)];
+    }
+    const changes = batch.add("Email/queryChanges", {
+      ...this.query,
+      sinceQueryState,
+      maxChanges: CHANGES_MAX,
+      calculateTotal: true,
+    });
+    const receive = () => {
+      if (changes.error && !isTransient(changes.error)) return void (this.queryState = undefined);
+      const { removed, added, total, newQueryState } = changes.result;
+      const ids = this.ids.filter((id) => !removed.includes(id));
+      for (const { id, index } of added) if (index <= ids.length) ids.splice(index, 0, id);
+      this.total = total;
+      this.queryState = newQueryState;
+      this.isOutdated = false;
+      this.setWindow(0, ids);
+    };
+    return [...this.addDetails(batch, changes.ref("/added/*/id")), receive];
+  }
+
+  private addDetails(batch: Batch, ids: Reference): Receiver[] {
+    const threads = this.cache.addThreadsOf(batch, ids);
+    if (!this.spec.isSearch) return [threads];
+    const { account, spec } = this;
+    const snippets = batch.add("SearchSnippet/get", { accountId: account.id, filter: spec.filter, "#emailIds": ids });
+    return [threads, () => snippets.resultIfAny?.list.forEach((one) => this.snippets.set(one.emailId, one))];
+  }
+
+  private accepts({ error }: Call<"Email/query">): boolean {
+    if (error && isTransient(error)) throw error;
+    this.error = error;
+    return !error;
+  }
+
+  private replaceWindow({ result }: Call<"Email/query">, position: number): void {
+    this.total = result.total ?? 0;
+    this.queryState = result.queryState;
+    this.isOutdated = false;
+    this.setWindow(Math.min(position, this.total), result.ids);
+  }
+
+  /** If it is too long, the end that is further from the screen is cut off. */
+  private setWindow(start: number, ids: Id[]): void {
+    const excess = Math.max(0, ids.length - WINDOW_ROWS_MAX);
+    const dropped = this.visible.first + this.visible.count / 2 - start > ids.length / 2 ? excess : 0;
+    this.start = start + dropped;
+    this.ids = ids.slice(dropped, dropped + WINDOW_ROWS_MAX);
+    this.snippets = new Map([...this.snippets].filter(([id]) => this.ids.includes(id)));
+  }
+}
