@@ -173,8 +173,9 @@ std::vector<std::string> AddressesInFields(std::string_view header, std::string_
       if (listed.IsGroupStart() || listed.IsGroupEnd()) continue;
       const std::string local = listed.mailbox == mail::kMissingMailbox ? "" : listed.mailbox.value_or("");
       const std::string domain = listed.host == mail::kMissingHost ? "" : listed.host.value_or("");
-      addresses.push_back(local.empty() || domain.empty() ? local + (domain.empty() ? "" : '@' + domain)
-                                                          : mail::Address{local, domain}.ToString());
+      addresses.push_back(local.empty() || domain.empty()
+                              ? fmt::format("{}{}{}", local, domain.empty() ? "" : "@", domain)
+                              : mail::Address{local, domain}.ToString());
     }
   }
   return addresses;

@@ -71,7 +71,7 @@ Task<Result<>> HandOver::Attempt() {
   if (has_committed_) co_return refusal ? Error(Errc::kBusy, refusal->text) : Result<>();
   // Earlier attempts have queued the mail for all who are still its recipients.
   if (!refusal) co_return co_await Commit(0);
-  co_return co_await Refuse(*std::move(refusal));
+  co_return co_await Refuse(*refusal);
 }
 
 Task<Result<std::optional<smtp::Refusal>>> HandOver::Submit() {
@@ -90,7 +90,7 @@ Task<Result<std::optional<smtp::Refusal>>> HandOver::Submit() {
       source.queued.insert(source.queued.end(), mark.recipients.begin(), mark.recipients.end());
     std::ranges::sort(source.queued);
   }
-  smtp::KeptMail kept{.id = entry_.id, .is_counted = mail.is_counted};
+  smtp::KeptMail kept{.id = entry_.id, .is_counted = true};
   if (mail.is_filed_by_client) {
     const Result<store::Account> team = co_await world_->mail->FindAccount(mail.shared_account);
     if (!accounts::IsNotFound(team)) CO_RETURN_IF_ERROR(team);
@@ -101,7 +101,10 @@ Task<Result<std::optional<smtp::Refusal>>> HandOver::Submit() {
   std::optional<smtp::Refusal> refusal = co_await submission.CheckSender(/*needs_right=*/true);
   if (!refusal) refusal = submission.CheckSize();
   if (!refusal) refusal = co_await AddRecipients(&submission);
+  if (!refusal && !mail.is_counted) refusal = co_await submission.CountAhead();
   if (refusal) co_return refusal;
+  // A deferral stores this, or our own retries would use up the user's allowance.
+  entry_.mail.is_counted = true;
   smtp::ClientFacts client{.ip = mail.client_ip,
                            .helo = {},
                            .account = user_,
@@ -147,7 +150,6 @@ Task<Result<>> HandOver::Commit(std::uint32_t entries) {
   if (era != mail.era) co_return Error(Errc::kBusy, "the account has been restored");
   mail.state = SubmittedMail::State::kHandingOver;
   mail.changed = now;
-  mail.is_counted = true;
   mail.ticket = ticket_.ticket;
   mail.entry_count = static_cast<std::uint32_t>(mail.entries.size()) + entries;
   // The work stays due, so whoever leads settles the attempt next.
@@ -156,7 +158,7 @@ Task<Result<>> HandOver::Commit(std::uint32_t entries) {
   co_return claimed;
 }
 
-Task<Result<>> HandOver::Refuse(smtp::Refusal refusal) {
+Task<Result<>> HandOver::Refuse(const smtp::Refusal& refusal) {
   SubmittedMail& mail = entry_.mail;
   if (const std::string reply = ReplyOf(refusal); std::exchange(mail.refusal, reply) != reply)
     base::LogInfo("mail_refused", {{"id", entry_.id},

@@ -39,7 +39,7 @@ class HandOver {
   async::Task<base::Result<std::optional<smtp::Refusal>>> Submit();
   async::Task<std::optional<smtp::Refusal>> AddRecipients(smtp::Submission* submission);
   async::Task<base::Result<>> Commit(std::uint32_t entries);
-  async::Task<base::Result<>> Refuse(smtp::Refusal refusal);
+  async::Task<base::Result<>> Refuse(const smtp::Refusal& refusal);
   // The queue's open answers about this mail.
   async::Task<base::Result<std::vector<std::pair<replog::Index, queue::TicketMark>>>> ListMarks() const;
   base::WallTime::duration RetryDelay() const;

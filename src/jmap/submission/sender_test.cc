@@ -21,6 +21,34 @@ using State = accounts::SubmittedMail::State;
 
 constexpr std::string_view kDraft = "From: ann@a.test\r\nBcc: secret@b.test\r\nSubject: s\r\n\r\nhello\r\n";
 
+class RefusingJudge final : public filter::Judge {
+ public:
+  // An empty text lets all mail pass.
+  void Refuse(std::string text, bool is_deferred) {
+    judgement_.verdict.cls = mail::Class::kNormal;
+    judgement_.refusal = std::move(text);
+    judgement_.is_deferred = is_deferred;
+  }
+
+  mail::Class AtEnvelope(const filter::Arrival& /*arrival*/) override { return mail::Class::kNormal; }
+  std::unique_ptr<filter::Inspection> Inspect(const filter::Arrival& /*arrival*/) override {
+    return judgement_.refusal.empty() ? nullptr : std::make_unique<Refusing>(judgement_);
+  }
+
+ private:
+  class Refusing final : public filter::Inspection {
+   public:
+    explicit Refusing(filter::Judgement judgement) : judgement_(std::move(judgement)) {}
+    void Add(std::string_view /*bytes*/) override {}
+    Task<filter::Judgement> End() override { co_return judgement_; }
+
+   private:
+    filter::Judgement judgement_;
+  };
+
+  filter::Judgement judgement_;
+};
+
 // Nobody serves its queue, so what is queued stays.
 class SendingNode {
  public:
@@ -29,6 +57,7 @@ class SendingNode {
     account_ = node_.AddAccount("ann@a.test").id;
     services_.addresses = *routing::AddressBook::Load({.domains = {"a.test"}, .limits = {}});
     services_.judge = &judge_;
+    services_.submission_limit = &submission_limit_;
     services_.log_limit = &log_limit_;
     services_.clock = &node_.clock();
     services_.random = &random_;
@@ -42,6 +71,8 @@ class SendingNode {
   store::TestNode* operator->() { return &node_; }
   gateway::Client* client() { return &*client_; }
   queue::MailQueue* queue() { return queue_; }
+  RefusingJudge* judge() { return &judge_; }
+  smtp::SubmissionSettings* settings() { return &settings_; }
   Outbox outbox() { return {client(), &node_.clock(), account_}; }
   std::size_t CountQueued() { return queue_->List({}, 100).size(); }
   std::uint64_t CountBlobBytes() { return node_.Do(node_.store().blobs()->CountBytes(store::PartitionOf(account_))); }
@@ -108,7 +139,8 @@ class SendingNode {
   store::TestNode node_;
   store::AccountId account_;
   std::optional<gateway::Client> client_;
-  filter::ImpartialJudge judge_;
+  RefusingJudge judge_;
+  smtp::SubmissionLimit submission_limit_;
   smtp::LogLimit log_limit_;
   base::Random random_{1};
   smtp::SubmissionSettings settings_;
@@ -207,6 +239,41 @@ TEST(Sender, WaitsForItsTimeRemovesBccAndLeavesNoTicket) {
   EXPECT_EQ(queued.envelope.auth_account, "ann@a.test");
   EXPECT_FALSE(node->Do(node.queue()->ReadBody(queued.id, 0, queued.size_bytes)).contains("secret"));
   EXPECT_TRUE(node.queue()->OpenAnswers().empty());
+}
+
+TEST(Sender, HoldsWhatTheFilterRefuses) {
+  SendingNode node;
+  const Outbox outbox = node.outbox();
+  node.judge()->Refuse("It has a virus", /*is_deferred=*/false);
+  const std::string id = node->Do(node.Add());
+  node.LeadLater();
+  EXPECT_EQ(node->Do(outbox.Find(id))->mail.DescribeHold(), "it was refused (550 5.7.1 It has a virus)");
+  node.judge()->Refuse("", /*is_deferred=*/false);
+  node.LeadLater();
+  EXPECT_EQ(node.CountQueued(), 0u);
+  node->Do(outbox.Release(id));
+  node.LeadLater();
+  EXPECT_EQ(node.CountQueued(), 1u);
+}
+
+TEST(Sender, ADeferredMailCountsOnceAgainstTheRateLimit) {
+  SendingNode node;
+  const Outbox outbox = node.outbox();
+  node.settings()->submission_rates.mails_per_hour = 1;
+  node.judge()->Refuse("The scanner is down", /*is_deferred=*/true);
+  const std::string id = node->Do(node.Add());
+  node->Do(node.Lead());
+  EXPECT_EQ(node->Do(outbox.Find(id))->mail.refusal, "451 4.7.1 The scanner is down");
+  node.judge()->Refuse("", /*is_deferred=*/false);
+  node->clock().Advance(std::chrono::minutes(3));
+  node->Do(node.Lead());
+  EXPECT_EQ(node.CountQueued(), 1u);
+
+  const std::string second = node->Do(node.Add());
+  node->Do(node.Lead());
+  EXPECT_TRUE(node->Do(outbox.Find(second))->mail.refusal.starts_with("450 4.7.1"));
+  node.LeadLater();
+  EXPECT_EQ(node.CountQueued(), 2u);
 }
 
 TEST(Ticket, AdmitsAMailOnceAndOnlyWhileItIsOpen) {

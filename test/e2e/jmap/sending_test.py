@@ -13,6 +13,7 @@ from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.posthorn_node import wait_until
 from fixtures.remote_server import RemoteServer
 from jmap.writer import HOUR, Writer, envelope
+from storage.volume_text import contains
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import ClusterNode, await_fronts, settle
@@ -178,6 +179,8 @@ class SendingTest(SendingCase):
                               (with_header(f"From: {DAVE}\r\nTo: {DAVE}"), {"type": "forbiddenFrom"})):
             refusal = carol.create(good | change)
             self.assertEqual(refusal, refusal | error)
+        self.posthorn("policy", "set", "--account", CAROL, "--recipients-per-hour", "1")
+        self.assertEqual(carol.create(good | {"envelope": envelope(CAROL, DAVE, BOB)})["type"], "forbiddenToSend")
         self.assertIn("id", carol.create(good))
         self.assertEqual(carol.create(good)["type"], "rateLimit")
 
@@ -197,11 +200,22 @@ class SendingTest(SendingCase):
             self.assertIn("hold its scheduled mail: 1", self.posthorn("user", "secure", DAVE, "--yes"))
             self.assertEqual(self.held(), {stolen: "an administrator has stopped it"})
 
+        with self.subTest("erasure"):
+            self.posthorn("user", "erase", DAVE, "--yes")
+            self.assertEqual(self.held(), {})
+            self.assertFalse(contains(os.path.join(self.node.folder, "volume.mffs"), b"Subject: stolen"))
+
         with self.subTest("a rename"):
             self.add("erin@example.test")
             renamed = self.writer("erin@example.test").send("renamed", CAROL, delay=2)
             self.posthorn("user", "rename", "erin@example.test", "erin.new@example.test")
             self.assertEqual(self.writer("erin.new@example.test").await_end(renamed), {CAROL: "yes"})
+
+        with self.subTest("a draft that is larger than mail may be by now"):
+            large = good | {"emailId": carol.draft(f"From: {CAROL}", "Hello.\r\n" * 150_000)}
+            self.edit(self.node, "[mail]\n", '[mail]\nsize_max = "1MiB"\n')
+            self.posthorn("reload")
+            self.assertEqual(self.writer(CAROL).create(large), {"type": "tooLarge", "maxSize": 1 << 20})
 
     def test_identities_teams_and_vacation(self) -> None:
         carol, dave = self.begin(), self.writer(DAVE)
@@ -263,7 +277,7 @@ class SendingTest(SendingCase):
         backups = os.path.join(self.folder, "backups")
         waiting = carol.send("restored", DAVE, delay=2)
         self.posthorn("backup", backups)
-        was_waiting = carol.submission(waiting)["undoStatus"] == "pending"
+        was_waiting = [row["state"] for row in self.rows("scheduled", "list", CAROL)] == ["scheduled"]
         carol.await_end(waiting)
         self.node.stop()
         self.node.run("restore", backups, "--force")
