@@ -9,7 +9,7 @@ set(POSTHORN_CORPORA_WITH_ASAN proxy_header tls_sni dns_rdata credentials scram 
   autodiscover sts_policy received_reports signals attached_links)
 # These run without it: their modules need the store, which would have to be compiled a second time.
 set(POSTHORN_CORPORA_WITHOUT_ASAN release_address search_words scim cluster_words front_words rpc parties packer packed_extent
-  backup_call backup_repository backup_run target_address jmap_email jmap_request search_snippet)
+  backup_call backup_repository backup_run target_address jmap_email jmap_request search_snippet explanation)
 
 foreach(corpus IN LISTS POSTHORN_CORPORA_WITH_ASAN POSTHORN_CORPORA_WITHOUT_ASAN)
   if(NOT IS_DIRECTORY ${CMAKE_SOURCE_DIR}/test/corpus/${corpus})

@@ -150,6 +150,7 @@ posthorn_e2e(reference operations/reference_test.py)
 foreach(name withdrawal backups access_pages site_pages user_day admin_week mail_pages removed teams safety domains pages people policy warnings)
   posthorn_e2e(console_${name} console/${name}_test.py)
 endforeach()
+posthorn_e2e(webmail_server webmail/server_test.py)
 # The longest begin first, also in the first run: else they run alone at the end.
 set_tests_properties(e2e_cluster_scaling PROPERTIES COST 400 TIMEOUT 1200)
 set_tests_properties(e2e_cluster PROPERTIES COST 300 TIMEOUT 1200)

@@ -144,6 +144,12 @@ class OidcTest(ConsoleCase):
             self.see("Continue")
         self.assertEqual(provider.log().count("POST /token"), 1)
 
+        self.browser.window()
+        self.browser.open(self.url.replace("/console/", "/api/v1/session/oidc?to=mail"))
+        self.enter({"Address": BOB})
+        self.press("Continue")
+        wait_until(lambda: "/mail/" in self.browser.do("url"), "the return to the webmail")
+
         self.posthorn("user", "lock", BOB)
         for address in (BOB, "nobody@example.test"):
             self.log_in_at_provider(address)

@@ -31,7 +31,7 @@ class EventSource:
         url = urllib.parse.urlsplit(client.session["eventSourceUrl"].format(types=urllib.parse.quote(types), closeafter=closeafter, ping=ping))
         connection = http.client.HTTPSConnection(url.netloc, timeout=PATIENCE, context=unverified_tls())
         connection.request("GET", f"{url.path}?{url.query}",
-                           headers={"Authorization": client.authorization} | ({"Last-Event-ID": last_id} if last_id else {}))
+                           headers=client.credentials() | ({"Last-Event-ID": last_id} if last_id else {}))
         self.response = connection.getresponse()
         self._connection = connection
         self.last_id = last_id

@@ -9,7 +9,6 @@ import datetime
 import os
 import pathlib
 import shutil
-import subprocess
 import sys
 import tempfile
 import time
@@ -22,18 +21,14 @@ from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase
 from fixtures.dns_server import DnsServer
 from fixtures.jmap_client import JmapClient, JmapNode, Json
 from fixtures.posthorn_node import await_log, free_port, wait_until
-from fixtures.run_tests import long_test, run_tests, skip
+from fixtures.run_tests import long_test, run_tests
+from jmap.own_network import FORBIDDEN, PRIVATE, PUBLIC, enter_own_network
 from jmap.push_clients import EventSource, NpmPeer, SharedNodeCase, deliver
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import PASSWORD, await_fronts, form
 
 VAPID = "urn:ietf:params:jmap:webpush-vapid"
-# The whole network of an address on the loopback interface is local, but only that address is the machine's own.
-OWN, PUBLIC, PRIVATE, LINK_LOCAL = "11.0.0.1", "11.0.0.2", "10.0.0.2", "169.254.7.2"
-INTERFACE_ADDRESSES = f"{OWN}/24", "10.0.0.1/24", "169.254.7.1/24"
-FORBIDDEN = {"own": OWN, "private": PRIVATE, "link-local": LINK_LOCAL, "loopback": "127.0.0.2", "any": "0.0.0.0", "loopback6": "::1",
-             "mapped": f"::ffff:{PRIVATE}"}
 SUBSCRIPTIONS_MAX, CREATIONS_MAX = 20, 30
 
 
@@ -302,10 +297,5 @@ class ClusterTest(ClusterCase):
 
 
 if __name__ == "__main__":
-    if "IN_OWN_NETWORK" not in os.environ:
-        ADDRESSES = "".join(f"ip address add {address} dev lo; " for address in INTERFACE_ADDRESSES)
-        UNSHARE = ["unshare", "--net", "sh", "-ec", f'ip link set lo up; {ADDRESSES}exec "$@"', "sh"]
-        if subprocess.run([*UNSHARE, "true"], capture_output=True, check=False).returncode != 0:
-            skip("it cannot have a network of its own")
-        os.execvpe("unshare", [*UNSHARE, sys.executable, *sys.argv], os.environ | {"IN_OWN_NETWORK": "yes"})
+    enter_own_network()
     run_tests()

@@ -1,0 +1,247 @@
+"""What a node serves for the webmail, without a browser: its files, JMAP by cookie, explanations, unsubscription and images.
+
+It runs in a network namespace of its own, where the test's web server listens at public and private addresses.
+"""
+
+import base64
+import contextlib
+import gzip
+import hashlib
+import http.server
+import json
+import os
+import re
+import ssl
+import subprocess
+import sys
+import threading
+import urllib.parse
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from console.console_case import SiteCase
+from fixtures.authority import Authority
+from fixtures.jmap_client import API_PATH, SESSION_PATH, JmapClient, Json, Response
+from fixtures.organisation import ALICE, BOB, PASSWORD
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
+from jmap.own_network import FORBIDDEN, PUBLIC, enter_own_network
+from jmap.push_clients import EventSource, NpmPeer
+
+WEBMAIL = "urn:posthorn:jmap:webmail"
+SCRIPT = {"X-Posthorn-Console": "1"}
+PNG = b"\x89PNG\r\n\x1a\n" + bytes(100)
+PAGES = {"/svg": b"<svg xmlns='http://www.w3.org/2000/svg'/>", "/html": b"<!doctype html>", "/large": PNG + bytes(8 << 20)}
+
+
+class Page(JmapClient):
+    """Logs in and sends its requests as a script of the webmail does."""
+
+    def __init__(self, case: SiteCase, user: str) -> None:
+        super().__init__(case.node.ip, case.https_port)
+        self.fields = dict(SCRIPT)
+        response = self.http("POST", "/api/v1/session", json.dumps({"address": user, "password": PASSWORD}))
+        self.cookie = {"Cookie": response.headers["Set-Cookie"].partition(";")[0]}
+        self.fields |= self.cookie
+
+    def credentials(self) -> dict[str, str]:
+        return self.fields
+
+    def with_cookie_only(self, method: str, path: str, headers: dict[str, str]) -> Response:
+        self.fields = self.cookie
+        response = self.http(method, path, b'{"using": [], "methodCalls": []}' if method == "POST" else None,
+                             {"Content-Type": "application/json"} | headers)
+        self.fields = SCRIPT | self.cookie
+        return response
+
+    def status(self) -> int:
+        self.close()  # The node may be closing it.
+        return self.http("GET", SESSION_PATH).status
+
+    def image(self, url: str) -> Response:
+        return self.http("GET", self.session["capabilities"][WEBMAIL]["imageUrl"].format(url=urllib.parse.quote(url, safe="")))
+
+
+class WebServer(http.server.BaseHTTPRequestHandler):
+    """/to?URL redirects, and /loop does so for ever. All else claims to be a PNG image."""
+
+    seen: list[tuple[str, str, dict[str, str], bytes]] = []
+
+    def do_GET(self) -> None:  # pylint: disable=invalid-name
+        self.seen.append((self.command, self.path, dict(self.headers), self.rfile.read(int(self.headers.get("Content-Length", 0)))))
+        location = "loop" if self.path == "/loop" else self.path.partition("/to?")[2]
+        self.send_response(302 if location else 200)
+        for name, value in ("Location", location), ("Content-Type", "image/png"), ("Set-Cookie", "seen=1"):
+            self.send_header(name, value)
+        self.end_headers()
+        with contextlib.suppress(OSError):
+            self.wfile.write(PAGES.get(self.path, PNG))
+
+    do_POST = do_GET
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+class ServerTest(SiteCase):
+    def serve_web(self, port: int, tls: ssl.SSLContext | None = None) -> None:
+        server = self.enterContext(http.server.ThreadingHTTPServer(("0.0.0.0", port), WebServer))
+        if tls:
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=[0.02]).start()
+        self.addCleanup(server.shutdown)
+
+    def test_server(self) -> None:
+        authority = Authority(self.folder)
+        os.environ["SSL_CERT_FILE"] = authority.file
+        self.serve_web(80)
+        self.serve_web(443, authority.certify("*.web.test"))
+        self.start_site()
+        for name, ip in (FORBIDDEN | {"public": PUBLIC, "no.certificate": PUBLIC}).items():
+            self.dns.add(f"{name}.web.test", "AAAA" if ":" in ip else "A", ip)
+        self.bob = self.page(BOB)
+        for check in (self.check_files, self.check_only_own_pages_can_use_the_cookie, self.check_logout_ends_all_access,
+                      self.check_policies, self.check_explanations, self.check_unsubscribing, self.check_images,
+                      self.check_the_key_turns_it_off):
+            with self.subTest(check.__name__):
+                check()
+
+    def page(self, user: str) -> Page:
+        return self.enterContext(Page(self, user))
+
+    def websocket(self, page: Page, origin: str) -> NpmPeer:
+        url = page.session["capabilities"]["urn:ietf:params:jmap:websocket"]["url"]
+        return self.enterContext(NpmPeer("websocket_client.cjs", url, json.dumps({"origin": origin, "headers": page.cookie})))
+
+    def check_files(self) -> None:
+        page = self.bob.http("GET", "/mail/")
+        self.assertEqual((page.status, page.headers["Cache-Control"]), (200, "no-cache"))
+        self.assertIn("trusted-types dompurify", page.headers["Content-Security-Policy"])
+        self.assertRegex(self.bob.http("GET", "/console/").headers["Content-Security-Policy"], "style-src 'self';.*trusted-types 'none'")
+        frame = self.bob.http("GET", "/mail/frame.html").headers["Content-Security-Policy"]
+        self.assertRegex(frame, "^default-src 'none';.*; sandbox ")
+        self.assertNotIn("script", frame)
+        self.assertEqual(self.bob.http("GET", "/mail").headers["Location"], "/mail/")
+        icons = [icon["src"] for icon in self.bob.http("GET", "/mail/manifest.json").json()["icons"]]
+        for name in [*re.findall(r'(?:href|src)="([\w./-]+)"', page.body.decode()), *icons, "worker.js", "zh.json"]:
+            plain, packed = (self.bob.http("GET", f"/mail/{name}", headers={"Accept-Encoding": coding}) for coding in ("identity", "gzip"))
+            self.assertEqual((plain.status, "immutable" in plain.headers["Cache-Control"]), (200, name.startswith("assets/")), name)
+            self.assertEqual(gzip.decompress(packed.body), plain.body)
+
+    def check_only_own_pages_can_use_the_cookie(self) -> None:
+        bob = self.bob
+        download = f"/jmap/download/{bob.account}/{bob.upload(b'secret').json()['blobId']}/name"
+        own, sibling = {"Sec-Fetch-Site": "same-origin"}, {"Sec-Fetch-Site": "same-site"}
+        for method, path in (("GET", SESSION_PATH), ("GET", download), ("GET", "/jmap/events"), ("GET", "/jmap/image"), ("POST", API_PATH),
+                             ("POST", f"/jmap/upload/{bob.account}")):
+            refused = [{}, sibling, sibling | SCRIPT, {"Origin": "https://other.test"}, *([own] if method == "POST" else [])]
+            self.assertEqual({bob.with_cookie_only(method, path, headers).status for headers in refused}, {401}, path)
+        response = bob.with_cookie_only("GET", download, own)
+        self.assertEqual((response.body, response.headers["Access-Control-Allow-Origin"]), (b"secret", None))
+        self.assertIn("Cookie", response.headers.get_all("Vary", []))
+        self.assertEqual(self.websocket(bob, "https://other.test").take(), {"status": 401})
+        packed = bob.http("GET", SESSION_PATH, headers={"Accept-Encoding": "gzip"})
+        self.assertEqual(json.loads(gzip.decompress(packed.body))["username"], BOB)
+        administrator = self.page(ALICE)
+        self.assertEqual(administrator.error("Mailbox/get", accountId=bob.account), "accountNotFound")
+        self.assertEqual(administrator.http("GET", download).status, 404)
+
+    def check_logout_ends_all_access(self) -> None:
+        page = self.page(BOB)
+        events = self.enterContext(EventSource(page))
+        socket = self.websocket(page, page.session["apiUrl"].removesuffix(API_PATH))
+        self.assertEqual(socket.take(), {"open": "jmap"})
+        page.http("DELETE", "/api/v1/session")
+        self.assertEqual(page.http("GET", SESSION_PATH).status, 401)
+        self.bob.call("Mailbox/set", create={"new": {"name": "After the logout"}})
+        self.assertEqual(events.next_event(), {})
+        socket.tell("send", json.dumps({"@type": "Request", "using": [], "methodCalls": []}))
+        self.assertIn("close", socket.take())
+
+    def check_policies(self) -> None:
+        self.add(account := "dan@example.test")
+        page = self.page(account)
+        events = self.enterContext(EventSource(page))
+        self.posthorn("policy", "set", "--account", account, "--jmap", "forbidden")
+        events.await_end()
+        self.assertEqual(page.status(), 403)
+        self.posthorn("policy", "set", "--account", account, "--jmap", "inherit")
+        self.assertEqual(page.status(), 200)
+        self.posthorn("policy", "set", "--account", account, "--second-factor", "everybody")
+        self.assertEqual(page.status(), 403)
+        self.posthorn("user", "lock", account)
+        self.assertEqual(page.status(), 401)
+
+    def explain(self, subject: str, fields: str, sender: str = "Pat Lee <pat@partner.test>", signed: tuple[str, ...] = ()) -> Json:
+        """Delivers a message to Bob. `signed`: the names of those of its `fields` that a DKIM signature covers."""
+        header = f"From: {sender}\r\nTo: {BOB}\r\nSubject: {subject}\r\n{fields}"
+        body = "Please have a look at this.\r\n"
+        if signed:
+            lines = {line.partition(":")[0]: line + "\r\n" for line in header.splitlines()}
+            digest = base64.b64encode(hashlib.sha256(body.encode()).digest()).decode()
+            signature = f"DKIM-Signature: v=1; a=rsa-sha256; d=partner.test; s=key; h={':'.join(signed)}; bh={digest}; b="
+            text = "".join(lines[name] for name in signed) + signature
+            header = f"{signature}{self.openssl('dgst', '-sha256', '-sign', f'{self.folder}/key.pem', text=text)}\r\n{header}"
+        self.assertEqual(self.deliver(subject, BOB, sender="pat@partner.test", text=f"{header}\r\n{body}"), 250)
+        wait_until(lambda: self.bob.call("Email/query", filter={"subject": subject})["ids"], subject)
+        return dict(self.bob.call("Explanation/get", ids=self.bob.call("Email/query", filter={"subject": subject})["ids"])["list"][0])
+
+    @staticmethod
+    def openssl(*arguments: str, text: str = "") -> str:
+        return base64.b64encode(subprocess.run(["openssl", *arguments], input=text.encode(), capture_output=True, check=True).stdout).decode()
+
+    def check_explanations(self) -> None:
+        junk = self.explain("A lottery", "X-Posthorn-Warning: impersonation; forged\r\nX-Posthorn-Verdict: known; score -9.0\r\n")
+        self.assertEqual((junk["verdict"]["class"], junk["verdict"]["reasons"][0]["name"], junk["warnings"]), ("suspect", "junk_mail", []))
+        self.posthorn("user", "set", ALICE, "--name", "Alice Archer")
+        fraud = self.explain("A favour", "", "Alice Archer <boss@partner.test>")
+        self.assertEqual([warning["name"] for warning in fraud["warnings"]], ["name_of_colleague"])
+        self.assertEqual(self.page(ALICE).call("Explanation/get", ids=[junk["id"], "none"])["notFound"], [junk["id"], "none"])
+
+    def check_unsubscribing(self) -> None:
+        self.dns.add("key._domainkey.partner.test", "TXT", "p=" + self.openssl("pkey", "-in", f"{self.folder}/key.pem", "-pubout", "-outform", "DER"))
+
+        def list_mail(subject: str, url: str, *signed: str) -> Json:
+            return self.explain(subject, f"List-Unsubscribe: <{url}>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n",
+                                signed=("From", "List-Unsubscribe", *signed))
+        news = list_mail("News", "https://public.web.test/leave?bob", "List-Unsubscribe-Post")
+        self.assertEqual((news["unsubscribeHost"], news["verifiedDomain"]), ("public.web.test", "partner.test"))
+        self.assertEqual(WebServer.seen, [])
+        self.bob.call("Email/unsubscribe", emailId=news["id"])
+        method, path, headers, body = WebServer.seen.pop()
+        self.assertEqual((method, path, body), ("POST", "/leave?bob", b"List-Unsubscribe=One-Click"))
+        self.assertEqual(headers.keys() - {"Connection"}, {"Host", "User-Agent", "Content-Type", "Content-Length"})
+        half_signed = list_mail("Half", "https://public.web.test/leave")
+        self.assertEqual(self.bob.error("Email/unsubscribe", emailId=half_signed["id"]), "cannotUnsubscribe")
+        for subject, url in ("Inside", "https://private.web.test/leave"), ("Moved", "https://public.web.test/to?/leave"):
+            self.assertEqual(self.bob.error("Email/unsubscribe", emailId=list_mail(subject, url, "List-Unsubscribe-Post")["id"]), "unsubscribeFailed")
+        self.assertEqual([request[1] for request in WebServer.seen], ["/to?/leave"])
+
+    def check_images(self) -> None:
+        image = self.bob.image("http://public.web.test/to?https://public.web.test/a.png")
+        self.assertEqual((image.status, image.headers["Content-Type"], image.headers["Set-Cookie"], image.body), (200, "image/png", None, PNG))
+        self.assertEqual(WebServer.seen[-1][2].keys() - {"Connection"}, {"Host", "User-Agent", "Accept"})
+        for path in *PAGES, "/loop":
+            self.assertEqual(self.bob.image(f"http://public.web.test{path}").status, 502, path)
+        WebServer.seen.clear()
+        for url in *(f"http://{name}.web.test/a.png" for name in FORBIDDEN), "https://private.web.test/a.png", "https://no.certificate.web.test/a.png":
+            self.assertEqual([self.bob.image(one).status for one in (url, f"http://public.web.test/to?{url}")], [502, 502], url)
+        for url in f"http://{PUBLIC}/a.png", "http://public.web.test:8080/a.png", "ftp://public.web.test/a.png":
+            self.assertEqual(self.bob.image(url).status, 400, url)
+        self.assertEqual(self.bob.http("GET", "/jmap/image?key=&url=http://public.web.test/a.png").status, 403)
+        self.assertNotIn("/a.png", [request[1] for request in WebServer.seen])
+        wait_until(lambda: any(self.bob.image("http://private.web.test/").status == 429 for _ in range(600)), "the limit of the rate")
+
+    def check_the_key_turns_it_off(self) -> None:
+        self.assertTrue(self.bob.http("GET", "/api/v1/session").json()["webmail"])
+        self.edit(self.node, "[public]", "[webmail]\nenabled = false\n[public]")
+        self.posthorn("reload")
+        self.assertEqual([self.bob.http("GET", path).status for path in ("/mail/", SESSION_PATH, "/console/")], [404, 401, 200])
+        self.assertNotIn("webmail", self.bob.http("GET", "/api/v1/session").json())
+        with JmapClient(self.node.ip, self.https_port, BOB, PASSWORD) as client:
+            self.assertNotIn(WEBMAIL, client.session["capabilities"])
+            self.assertEqual(client.http("GET", "/jmap/image?url=http://public.web.test/a.png").status, 404)
+
+
+if __name__ == "__main__":
+    enter_own_network()
+    run_tests()
