@@ -49,13 +49,15 @@ class ClientsTest(unittest.TestCase):
     def send_to_alice(self, subject: str) -> None:
         with smtplib.SMTP("127.0.0.1", self.node.ports["submission"]) as smtp:
             smtp.login(BOB, "posthorn")
-            smtp.sendmail(BOB, [ALICE], f"From: {BOB}\r\nTo: {ALICE}\r\nSubject: {subject}\r\nMessage-ID: <{subject}@example.test>\r\n\r\nHow are you?\r\n")
+            smtp.sendmail(BOB, [ALICE], f"From: {BOB}\r\nTo: {ALICE}\r\nSubject: {subject}\r\n"
+                                        f"Message-ID: <{subject}@example.test>\r\n\r\nHow are you?\r\n")
 
     def await_email(self, user: str, folder: str, **condition: Any) -> Json:
         with self.node.client(user) as client:
             def found() -> list[Json]:
                 query = {"filter": {"inMailbox": client.mailboxes()[folder], **condition}}
-                return list(client.request(("Email/query", query), ("Email/get", {"#ids": result_of(0, "Email/query", "/ids")}))[1][1]["list"])
+                responses = client.request(("Email/query", query), ("Email/get", {"#ids": result_of(0, "Email/query", "/ids")}))
+                return list(responses[1][1]["list"])
             wait_until(found, f"a mail with {condition} in {folder} of {user}")
             return found()[0]
 
@@ -73,14 +75,14 @@ class ClientsTest(unittest.TestCase):
         config = home / ".config/aerc"
         config.mkdir(parents=True)
         (config / "aerc.conf").write_text(AERC_CONF)
-        (config / "accounts.conf").write_text(f"[Mail]\nsource = jmap://{urllib.parse.quote(ALICE)}:posthorn@{self.address}\noutgoing = jmap://\n"
-                                              f"from = {ALICE}\ndefault = Inbox\n")
+        (config / "accounts.conf").write_text(f"[Mail]\nsource = jmap://{urllib.parse.quote(ALICE)}:posthorn@{self.address}\n"
+                                              f"outgoing = jmap://\nfrom = {ALICE}\ndefault = Inbox\n")
         (config / "accounts.conf").chmod(0o600)
         libraries = f"{AERC_ROOT}/usr/lib/{platform.machine()}-linux-gnu"
         loaders = glob.glob(f"{libraries}/ld-linux*")
         self.assertTrue(loaders, "aerc is missing; run `make peers`")
-        return self.enterContext(Terminal(["env", "-u", "XDG_CONFIG_HOME", f"SSL_CERT_FILE={self.certificate}", f"XDG_DATA_HOME={AERC_ROOT}/usr/share",
-                                           loaders[0], "--library-path", libraries, f"{AERC_ROOT}/usr/bin/aerc"], str(home)))
+        environment = ["env", "-u", "XDG_CONFIG_HOME", f"SSL_CERT_FILE={self.certificate}", f"XDG_DATA_HOME={AERC_ROOT}/usr/share"]
+        return self.enterContext(Terminal([*environment, loaders[0], "--library-path", libraries, f"{AERC_ROOT}/usr/bin/aerc"], str(home)))
 
     def test_aerc_reads_and_answers(self) -> None:
         self.send_to_alice("Earlier")
@@ -101,14 +103,16 @@ class ClientsTest(unittest.TestCase):
     def test_jmap_jam_reads_and_answers(self) -> None:
         self.send_to_alice("Lunch")
         self.await_email(ALICE, "Inbox")
-        done = subprocess.run(["node", os.path.join(ROOT, "test/e2e/clients/npm/jmap_jam_day.mjs"), NODE_MODULES, f"https://{self.address}", f"{ALICE}:posthorn"],
-                              env=os.environ | {"NODE_EXTRA_CA_CERTS": self.certificate}, capture_output=True, text=True, timeout=300, check=False)
+        script = os.path.join(ROOT, "test/e2e/clients/npm/jmap_jam_day.mjs")
+        done = subprocess.run(["node", script, NODE_MODULES, f"https://{self.address}", f"{ALICE}:posthorn"], capture_output=True,
+                              env=os.environ | {"NODE_EXTRA_CA_CERTS": self.certificate}, text=True, timeout=300, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         read = json.loads(done.stdout)
         self.assertEqual((read["subject"], read["text"]), ("Lunch", "How are you?\n"))
         self.assertTrue(read["source"].endswith("\r\n\r\nHow are you?\r\n"))
         text, attachment = self.expect_answer().iter_parts()
-        self.assertEqual((text.get_content().strip(), attachment.get_filename(), attachment.get_content()), ("Grüße aus 東京", "figures.csv", "1,2\n"))
+        self.assertEqual((text.get_content().strip(), attachment.get_filename(), attachment.get_content()),
+                         ("Grüße aus 東京", "figures.csv", "1,2\n"))
 
 
 if __name__ == "__main__":

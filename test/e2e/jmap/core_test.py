@@ -40,7 +40,8 @@ class CoreTest(unittest.TestCase):
 
     def begin_request(self, authorization: str, size: int) -> tuple[socket.socket, bytes]:
         """Sends only the head. The first line of the answer is "100 Continue" if the server is about to read the body."""
-        connection = self.enterContext(unverified_tls().wrap_socket(socket.create_connection(("127.0.0.1", self.node.ports["public-https"]), 60)))
+        plain = socket.create_connection(("127.0.0.1", self.node.ports["public-https"]), 60)
+        connection = self.enterContext(unverified_tls().wrap_socket(plain))
         connection.sendall(f"POST {API_PATH} HTTP/1.1\r\nHost: a\r\nAuthorization: {authorization}\r\nContent-Type: application/json\r\n"
                            f"Content-Length: {size}\r\nExpect: 100-continue\r\n\r\n".encode())
         return connection, connection.recv(65536)
@@ -54,7 +55,8 @@ class CoreTest(unittest.TestCase):
 
     def test_the_session_leads_to_where_the_client_has_found_the_server(self) -> None:
         session = self.alice.session
-        self.assertEqual((session["username"], session["apiUrl"]), (ALICE, f"https://127.0.0.1:{self.node.ports['public-https']}{API_PATH}"))
+        self.assertEqual((session["username"], session["apiUrl"]),
+                         (ALICE, f"https://127.0.0.1:{self.node.ports['public-https']}{API_PATH}"))
         own = session["accounts"][self.alice.account]
         self.assertEqual((own["name"], own["isPersonal"], own["isReadOnly"]), (ALICE, True, False))
         self.assertEqual(session["primaryAccounts"], dict.fromkeys(own["accountCapabilities"].keys() - {CORE}, self.alice.account))
@@ -99,7 +101,8 @@ class CoreTest(unittest.TestCase):
     def test_creation_ids_pass_through_a_request(self) -> None:
         def call(name: str, **arguments: Any) -> list[Any]:
             return [name, {"accountId": self.alice.account, **arguments}, "0"]
-        first = self.alice.post({"using": [MAIL], "createdIds": {"old": "X1"}, "methodCalls": [call("Mailbox/set", create={"new": {"name": "Made"}})]})
+        first = self.alice.post({"using": [MAIL], "createdIds": {"old": "X1"},
+                                 "methodCalls": [call("Mailbox/set", create={"new": {"name": "Made"}})]})
         ids = first.json()["createdIds"]
         self.assertEqual(ids, {"old": "X1", "new": self.alice.mailboxes()["Made"]})
         second = self.alice.post({"using": [MAIL], "createdIds": ids, "methodCalls": [call("Mailbox/set", destroy=["#new", "#other"])]})
@@ -122,7 +125,8 @@ class CoreTest(unittest.TestCase):
         ids = [f"M{i}" for i in range(self.limits["maxObjectsInGet"] + 1)]
         self.assertEqual(self.alice.call("Quota/get", ids=ids[1:])["notFound"], ids[1:])
         self.assertEqual(self.alice.error("Quota/get", ids=ids), "requestTooLarge")
-        self.assertEqual(self.alice.error("Email/set", destroy=ids[1:self.limits["maxObjectsInSet"] + 1], create={"a": {}}), "requestTooLarge")
+        self.assertEqual(self.alice.error("Email/set", destroy=ids[1:self.limits["maxObjectsInSet"] + 1], create={"a": {}}),
+                         "requestTooLarge")
         doubling = [("Core/echo", {f"#{name}": result_of(i, "Core/echo", "") for name in "ab"}) for i in range(8)]
         responses = self.alice.request(("Core/echo", {"text": "ä" * 100_000}), *doubling)
         self.assertEqual(responses[4][1]["a"]["b"]["a"]["b"], {"text": "ä" * 100_000})
@@ -176,7 +180,8 @@ class CoreTest(unittest.TestCase):
             autoconfig = self.alice.http("GET", f"/mail/config-v1.1.xml?emailaddress={ALICE}").body.decode()
             records = self.node.run("dns", "--json", "--address", "192.0.2.1").stdout.splitlines()
             return ["<url>https://mx.example.test:8443/.well-known/jmap</url>" in autoconfig,
-                    ("_jmap._tcp.example.test", "0 1 8443 mx.example.test.") in [(row["name"], row["value"]) for row in map(json.loads, records)]]
+                    ("_jmap._tcp.example.test", "0 1 8443 mx.example.test.")
+                    in [(row["name"], row["value"]) for row in map(json.loads, records)]]
         self.assertEqual(announced(), [True, True])
         session = self.alice.connection.sock
         self.reload_with("jmap.enabled = true", "jmap.enabled = false")
@@ -189,8 +194,8 @@ class CoreTest(unittest.TestCase):
         self.assertEqual(empty["list"], [])
         self.node.run("user", "quota", ALICE, "--bytes", "1000000", "--mails", "50")
         before = self.alice.call("Quota/get")
-        self.assertEqual(before["list"][1], {"id": "count", "resourceType": "count", "used": 0, "hardLimit": 50, "warnLimit": 40, "softLimit": None,
-                                             "scope": "account", "name": ALICE, "types": ["Email"], "description": None})
+        self.assertEqual(before["list"][1], {"id": "count", "resourceType": "count", "used": 0, "hardLimit": 50, "warnLimit": 40,
+                                             "softLimit": None, "scope": "account", "name": ALICE, "types": ["Email"], "description": None})
         self.assertEqual(self.alice.request(("Quota/get", {}), using=[QUOTA])[0][1]["list"], [])
         first = self.alice.call("Quota/changes", sinceState=empty["state"], maxChanges=1)
         second = self.alice.call("Quota/changes", sinceState=first["newState"], maxChanges=1)
@@ -200,14 +205,16 @@ class CoreTest(unittest.TestCase):
             smtp.sendmail("you@example.org", [ALICE], message("counted"))
         query = {"sort": [{"property": "used", "isAscending": False}], "filter": {"name": "ALICE", "type": "Email"}}
         self.assertEqual(self.alice.call("Quota/query", **query)["ids"], ["octets", "count"])
-        self.assertEqual(self.alice.call("Quota/query", filter={"operator": "NOT", "conditions": [{"resourceType": "octets"}]})["ids"], ["count"])
+        self.assertEqual(self.alice.call("Quota/query", filter={"operator": "NOT", "conditions": [{"resourceType": "octets"}]})["ids"],
+                         ["count"])
         self.assertEqual(self.alice.error("Quota/query", sort=[{"property": "scope"}]), "unsupportedSort")
         self.node.run("user", "quota", ALICE, "--bytes", "0")
         changes = self.alice.call("Quota/changes", sinceState=before["state"])
         self.assertEqual((changes["updated"], changes["destroyed"], changes["updatedProperties"]), (["count"], ["octets"], None))
         self.assertEqual(self.alice.call("Quota/get", ids=["count", "count"], properties=["used"])["list"], [{"id": "count", "used": 1}])
         moved = self.alice.call("Quota/queryChanges", sinceQueryState=before["state"], calculateTotal=True, **query)
-        self.assertEqual((sorted(moved["removed"]), moved["added"], moved["total"]), (["count", "octets"], [{"id": "count", "index": 0}], 1))
+        self.assertEqual((sorted(moved["removed"]), moved["added"], moved["total"]),
+                         (["count", "octets"], [{"id": "count", "index": 0}], 1))
         self.assertEqual(self.alice.error("Quota/queryChanges", sinceQueryState=before["state"], maxChanges=2), "tooManyChanges")
         self.assertEqual(self.alice.error("Quota/changes", sinceState="S1"), "cannotCalculateChanges")
 

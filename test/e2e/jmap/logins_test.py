@@ -44,7 +44,8 @@ class LoginsTest(OrganisationCase):
         """The block must end both a connection for requests and one for push."""
         self.assertEqual(self.status(authorization), 200)
         with unverified_tls().wrap_socket(socket.create_connection((self.node.ip, self.https_port), 20)) as push:
-            push.sendall(f"GET /jmap/events?types=*&closeafter=no&ping=0 HTTP/1.1\r\nHost: a\r\nAuthorization: {authorization}\r\n\r\n".encode())
+            push.sendall(f"GET /jmap/events?types=*&closeafter=no&ping=0 HTTP/1.1\r\nHost: a\r\n"
+                         f"Authorization: {authorization}\r\n\r\n".encode())
             self.assertRegex(push.recv(65536), b"^HTTP/1.1 200 ")
             yield
             for connection in push, self.client.connection.sock:
