@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The memory of a node while JMAP clients wait for push over TLS. docs/benchmarks.md, "JMAP"."""
+"""The memory of a node while JMAP clients wait for push over TLS. docs/benchmarks.md, "JMAP push"."""
 
 import argparse
 import base64
