@@ -17,7 +17,7 @@ constexpr std::chrono::minutes kExpireEvery{10};
 constexpr std::chrono::seconds kRoomEvery{1};
 // The time since the oldest deletion is given up in so many steps, each through all partitions.
 constexpr int kRoomSteps = 16;
-// Looking for replaced drafts reads every deleted item.
+// Looking for old uploads reads the row of every blob.
 constexpr std::uint64_t kRoundsBetweenThinning = 60;
 
 }  // namespace
@@ -85,7 +85,6 @@ async::Task<void> DeletedExpiry::RemoveDispensable() {
   for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
     if (!world_.log->Leads(partition)) continue;
     base::Ignore(co_await world_.blobs->ExpireUploads(partition, store::kUploadsKeptAtLeast));
-    base::Ignore(co_await world_.deleted->ForgetReplacedDrafts(partition));
   }
   world_.log->WantRoom();
 }

@@ -58,7 +58,7 @@ class DeletedExpiry {
 
   async::Task<void> Run();
   async::Task<void> ExpireOld();
-  // What goes before any other deleted mail does.
+  // Uploads go before any deleted mail does.
   async::Task<void> RemoveDispensable();
   async::Task<void> MakeRoom(std::uint64_t bytes);
   // Warns once if making room does not end the shortage.

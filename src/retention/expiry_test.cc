@@ -93,23 +93,20 @@ TEST_F(Expiry, TheOldestDeletedMailYieldsToNewMail) {
   EXPECT_EQ(left.items.back().number, deleted_.removed_for_space() + 1);
 }
 
-TEST_F(Expiry, ReplacedDraftsYieldBeforeOlderDeletedMail) {
+// The first draft may be another text than the second, discarded just before that was begun.
+TEST_F(Expiry, ADraftThatLooksReplacedYieldsOnlyInItsTurn) {
   const std::string large(1u << 20, 'x');
-  node_.Do(node_.store().Expunge(Find("INBOX"), {Append("INBOX", large)}, false));
-  for (std::uint32_t version = 1; version <= 16; ++version) {
+  for (int n = 0; n < 16; ++n) node_.Do(node_.store().Expunge(Find("INBOX"), {Append("INBOX", large)}, false));
+  for (int n = 0; n < 2; ++n) {
     node_.clock().Advance(std::chrono::seconds(5));
-    node_.Do(node_.store().Append(Find("Drafts"), {}, node_.clock().WallNow(), node_.MakeBody(large)));
-    if (version > 1) node_.Do(node_.store().Expunge(Find("Drafts"), {version - 1}, false));
+    const auto saved = node_.Do(node_.store().Append(Find("Drafts"), {}, node_.clock().WallNow(), node_.MakeBody("a")));
+    node_.Do(node_.store().Expunge(Find("Drafts"), {saved.uid}, false));
   }
-  Pass(hours(6));
-  ASSERT_EQ(Deleted().total.mails, 16u);
   while (node_.store().deleted()->BytesToFree() == 0) Append("INBOX", large);
   Pass(hours(6));
-  const auto place = [](std::string folder, std::uint32_t uid) {
-    return testing::AllOf(testing::Field(&store::DeletedItem::mailbox_name, std::move(folder)),
-                          testing::Field(&store::DeletedItem::uid, uid));
-  };
-  EXPECT_THAT(Deleted().items, ElementsAre(place("Drafts", 15), place("INBOX", 1)));
+  EXPECT_GT(deleted_.removed_for_space(), 0u);
+  const store::DeletedPage left = Deleted();
+  EXPECT_EQ(std::ranges::count(left.items, "Drafts", &store::DeletedItem::mailbox_name), 2);
 }
 
 TEST_F(Expiry, AnUploadGoesAfterADayAndOutgoingMailStays) {

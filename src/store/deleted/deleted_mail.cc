@@ -114,18 +114,6 @@ async::Task<base::Result<Usage>> DeletedMail::Forget(replog::PartitionId partiti
   co_return walk.taken;
 }
 
-async::Task<base::Result<>> DeletedMail::ForgetReplacedDrafts(replog::PartitionId partition) {
-  for (const Holds* const holds = engine_->holds();;) {
-    if (holds != nullptr) CO_RETURN_IF_ERROR(co_await holds->AwaitCurrent());
-    ASSIGN_OR_CO_RETURN(const ForgetEntry entry,
-                        co_await engine_->Scan(partition, [partition, holds](const ReadView& view) {
-                          return QueryReplacedDrafts(view, partition, holds);
-                        }));
-    if (entry.items.empty()) co_return base::Result<>();
-    CO_RETURN_IF_ERROR(co_await engine_->Propose(partition, EntryType::kForget, entry));
-  }
-}
-
 async::Task<base::Result<std::vector<std::uint32_t>>> DeletedMail::Expire(MailboxId mailbox,
                                                                           std::vector<std::uint32_t> uids) {
   ExpungeEntry all{

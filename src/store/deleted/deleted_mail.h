@@ -53,8 +53,6 @@ class DeletedMail {
   // Errors: also those of Holds::AwaitCurrent().
   async::Task<base::Result<Usage>> Forget(replog::PartitionId partition, base::WallTime before,
                                           std::uint64_t bytes_max);
-  // Removes for good the older versions of drafts (replaced_drafts.h), where other deleted mail would have to go.
-  async::Task<base::Result<>> ForgetReplacedDrafts(replog::PartitionId partition);
   // Expunges for a retention rule. Returns the UIDs that were there.
   async::Task<base::Result<std::vector<std::uint32_t>>> Expire(MailboxId mailbox, std::vector<std::uint32_t> uids);
 

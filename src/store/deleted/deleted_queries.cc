@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/checked_clock.h"
-#include "store/deleted/replaced_drafts.h"
 #include "store/index/account_rows.h"
 #include "store/index/index.h"
 #include "store/names.h"
@@ -185,35 +184,6 @@ base::Result<ForgetEntry> QueryForgettable(const ReadView& view, replog::Partiti
   }
   RETURN_IF_ERROR(StatusOf(*rows));
   walk->account = 0;
-  return entry;
-}
-
-base::Result<ForgetEntry> QueryReplacedDrafts(const ReadView& view, replog::PartitionId partition, const Holds* holds) {
-  const RowKey prefix(partition, RowKind::kDeleted);
-  const auto rows = view.Iterate();
-  ForgetEntry entry;
-  ReplacedDrafts drafts;
-  DeletedRow row;
-  std::uint32_t account = 0;
-  std::uint32_t taken = 0;
-  bool may_forget = false;
-  rows->SeekForPrev(EndOfPrefix(prefix.text()));
-  for (; rows->Valid() && rows->key().starts_with(prefix.text()) && taken < kPurgeStep; rows->Prev()) {
-    if (const std::uint32_t next = KeyU32(rows->key().ToStringView(), kFieldsOffset); next != account) {
-      account = next;
-      ASSIGN_OR_RETURN(may_forget, HoldFilter{.holds = holds}.Selects(view, MakeId<AccountId>(partition, account)));
-      drafts = {};
-    }
-    if (!may_forget || rows->key().size() == kDeletedNumberOffset) continue;
-    if (!row.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
-    if (!drafts.IsReplaced(row.item)) continue;
-    if (entry.items.empty() || entry.items.back().account != account) entry.items.push_back({account, {}});
-    entry.items.back().numbers.push_back(row.item.number);
-    taken += 1;
-  }
-  RETURN_IF_ERROR(StatusOf(*rows));
-  std::ranges::reverse(entry.items);
-  for (ForgetEntry::Item& item : entry.items) std::ranges::reverse(item.numbers);
   return entry;
 }
 

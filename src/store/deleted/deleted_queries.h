@@ -54,7 +54,5 @@ struct ForgetWalk {
 // The next items to be forgotten, as many as fit into an entry.
 base::Result<ForgetEntry> QueryForgettable(const ReadView& view, replog::PartitionId partition,
                                            const ForgetLimits& limits, ForgetWalk* walk);
-// The replaced drafts (replaced_drafts.h) of accounts that are not held, as many as fit into an entry.
-base::Result<ForgetEntry> QueryReplacedDrafts(const ReadView& view, replog::PartitionId partition, const Holds* holds);
 
 }  // namespace store

@@ -14,8 +14,8 @@ bool IsDeletedDraft(const DeletedItem& item);
 
 // A mail client saves a draft as a new message, and then expunges the version before. So a deleted draft counts as
 // replaced if another one was saved into its folder at the time of its deletion, and was deleted later. Each draft
-// replaces one other at most, and the last version never counts. This is a guess: it orders and hides mail, and
-// removes none while the volume has room.
+// replaces one other at most, and the last version never counts. This is a guess: it may shorten a list, but must
+// never remove mail.
 class ReplacedDrafts {
  public:
   // For each item of one account, the newest first.
