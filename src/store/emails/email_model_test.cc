@@ -81,10 +81,19 @@ class EmailModel : public EmailsFixture {
     }
   }
 
+  // The kept UIDs need not be those of copies, nor exist.
+  void ExpungeCopies(MailboxId mailbox) {
+    const std::vector<std::uint32_t> uids = SomeOf(mailbox);
+    KeptCopies kept{.mailbox = AnyMailbox(), .uids = {}};
+    const std::vector<std::uint32_t> others = SomeOf(kept.mailbox);
+    while (kept.uids.size() < uids.size()) kept.uids.push_back(Pick(others));
+    if (kept.mailbox != mailbox) Try(store().shared()->ExpungeCopies(mailbox, "", uids, std::move(kept)));
+  }
+
   void ChangeMail() {
     const MailboxId mailbox = AnyMailbox();
     const auto change = static_cast<FlagsChange>(random_.Below(3));
-    switch (random_.Below(8)) {
+    switch (random_.Below(9)) {
       case 0:
         return Try(store().StoreFlags(mailbox, SomeOf(mailbox), change, AnyFlags()));
       case 1:
@@ -100,6 +109,8 @@ class EmailModel : public EmailsFixture {
         return Try(store().Expunge(mailbox, SomeOf(mailbox), random_.OneIn(2)));
       case 6:
         return Try(store().deleted()->Expire(mailbox, SomeOf(mailbox)));
+      case 7:
+        return ExpungeCopies(mailbox);
       default: {
         const DeletedPage page = node_.Do(store().deleted()->List(account_, {}));
         if (!page.items.empty()) Try(store().deleted()->Restore(mailbox, {Pick(page.items).number}));
@@ -107,7 +118,19 @@ class EmailModel : public EmailsFixture {
     }
   }
 
+  void ChangeMailbox() {
+    MailboxChange change{.action = static_cast<MailboxChange::Action>(random_.Below(4)), .name = AnyName()};
+    const auto found = node_.Run(store().FindMailbox(account_, change.name));
+    if (found.has_value() && found->exists) change.mailbox = found->id;
+    if (random_.OneIn(2)) change.new_name = AnyName();
+    if (random_.OneIn(3)) change.use = Pick<SpecialUse>({SpecialUse::kNone, SpecialUse::kTrash, SpecialUse::kSnoozed});
+    if (random_.OneIn(3)) change.sort_order = static_cast<std::uint32_t>(random_.Below(3));
+    if (random_.OneIn(3)) change.is_subscribed = random_.OneIn(2);
+    Try(store().shared()->Change(account_, "", std::move(change)));
+  }
+
   void ChangeNames() {
+    if (random_.OneIn(3)) return ChangeMailbox();
     switch (random_.Below(7)) {
       case 0:
         return Try(store().DeleteMailbox(account_, AnyName()));

@@ -22,8 +22,8 @@ FreshIds AboveEarlierRaises(FreshIds ids, const PartitionRow& state) {
   const std::uint32_t raises = std::min(state.id_next / kStep, kRaisesCountedMax);
   ids.uid_next += raises * kStep;
   // UIDVALIDITYs begin at the clock, so for twelve days even the first step is ahead of it.
-  ids.uid_validity = static_cast<std::uint32_t>(
-      std::min<std::uint64_t>(std::uint64_t{ids.uid_validity} + (raises + 1) * kStep, kImportedUidValidityMax));
+  ids.uid_validity = static_cast<std::uint32_t>(std::min<std::uint64_t>(
+      std::uint64_t{ids.uid_validity} + std::uint64_t{raises + 1} * kStep, kImportedUidValidityMax));
   return ids;
 }
 

@@ -23,7 +23,7 @@ REPORTS = "reports@outside.test"  # Gets reports from the node when their time h
 HALF_ERASED = "hugo@example.test"  # A volume has the erasure of this account under way, and the node that opens it goes on.
 # The programs that wrote the older volumes did not report these members.
 USUAL_LOGIN = {"locked": False, "password": "own"}
-# A node rewrites these as it is used and as time passes.
+# A node with JMAP rewrites these as it is used and as time passes. On the other volumes all values are compared.
 CHANGING_VALUES = ("activity", "correspondents", "due/", "filter/contacts", "habits", "jmap/")
 
 
@@ -37,7 +37,7 @@ def state_of(node):
              "history": [traced(mail) for mail in rows(node, "trace", "--since", EVER, "--limit", "1000") if not still_changes(mail["recipients"])],
              "senders": rows(node, "filter", "senders"),
              "keys": [{name: key[name] for name in ("domain", "selector", "record")} for key in rows(node, "dkim", "list")]}
-    if values := {account["address"]: found for account in accounts if (found := values_of(node, account["address"]))}:
+    if values := values_of(node, [account["address"] for account in accounts]):
         state["values"] = values
     state |= {part: found for part, found in organisation_of(node).items() if found}
     if os.path.exists(os.path.join(node.folder, "cluster-memory")):
@@ -51,9 +51,14 @@ def rows(node, *arguments):
     return [json.loads(line) for line in node.run(*arguments, "--json").stdout.splitlines()]
 
 
-def values_of(node, account):
-    names = [row["name"] for row in rows(node, "user", "values", account) if not row["name"].startswith(CHANGING_VALUES)]
-    return {name: rows(node, "user", "values", account, "--get", name)[0] for name in names}
+def values_of(node, accounts):
+    names = [(account, row["name"]) for account in accounts for row in rows(node, "user", "values", account)]
+    left_out = CHANGING_VALUES if any(name.startswith("jmap/submissions/") for _, name in names) else ()
+    values = {}
+    for account, name in names:
+        if not name.startswith(left_out):
+            values.setdefault(account, {})[name] = rows(node, "user", "values", account, "--get", name)[0]
+    return values
 
 
 def without(found, *members):
