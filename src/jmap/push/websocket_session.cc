@@ -25,6 +25,8 @@ constexpr std::string_view kWebSocketCapability = "urn:ietf:params:jmap:websocke
 constexpr std::string_view kWebSocketPath = "/jmap/ws";
 // A longer message counts for maxConcurrentRequests while it arrives, like the body of an HTTP request.
 constexpr std::uint64_t kUncountedMessageBytesMax = 64u << 10;
+// Far more than one of ours has. It may be kept as long as the connection.
+constexpr std::size_t kPushStateBytesMax = 1024;
 
 Task<std::expected<json::value, Problem>> ParseInTurns(std::string text) {
   JsonParser parser;
@@ -141,6 +143,7 @@ Task<Result<>> WebSocketSession::ChangePush(json::object message, json::value id
   std::optional<Push> next;
   if (reader.String("@type") == "WebSocketPushEnable") {
     next = Push{reader.Strings("dataTypes"), KnownStates(reader.String("pushState").value_or(""))};
+    if (next->known.push_state().size() > kPushStateBytesMax) reader.Reject("pushState", "is too long");
     if (!IsValidFilter(next->types)) reader.Reject("dataTypes", "must be a short list of type names");
   }
   if (const Outcome<> read = reader.Finish(); !read) {

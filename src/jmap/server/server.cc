@@ -39,7 +39,23 @@ class CountedBody final : public http::BodyStream {
   std::unique_ptr<http::BodyStream> body_;
 };
 
+class BodyInMemory final : public http::BodyStream {
+ public:
+  explicit BodyInMemory(std::string body) : size_bytes_(body.size()), body_(std::move(body)) {}
+
+  std::optional<std::uint64_t> size_bytes() const override { return size_bytes_; }
+  Task<base::Result<std::string>> Read() override { co_return std::exchange(body_, {}); }
+
+ private:
+  const std::uint64_t size_bytes_;
+  std::string body_;
+};
+
 void HoldUntilSent(Api::Permit permit, http::Response* response) {
+  // Or a client that does not read could keep a large body in memory for each of its connections.
+  constexpr std::size_t kUncountedBodyBytesMax = 128u << 10;
+  if (response->body.size() > kUncountedBodyBytesMax)
+    response->body_stream = std::make_unique<BodyInMemory>(std::exchange(response->body, {}));
   if (response->body_stream) {
     response->body_stream = std::make_unique<CountedBody>(std::move(response->body_stream), std::move(permit));
   } else if (response->take_over) {

@@ -232,6 +232,7 @@ class PushTest(SharedNodeCase):
         self.deliver()
         missed = events.next_change()
         self.assertEqual(socket.ask(echo("quiet"))["@type"], "Response")
+        self.assertEqual(socket.ask({"@type": "WebSocketPushEnable", "pushState": "0" * 2000})["@type"], "RequestError")
         resumed = socket.ask({"@type": "WebSocketPushEnable", "dataTypes": ["Mailbox"], "pushState": change["pushState"]})
         self.assertEqual(resumed, {"@type": "StateChange", "changed": missed, "pushState": events.last_id})
 

@@ -7,6 +7,7 @@ import base64
 import contextlib
 import gzip
 import hashlib
+import http.client
 import http.server
 import json
 import os
@@ -74,7 +75,7 @@ class WebServer(http.server.BaseHTTPRequestHandler):
             self.send_header(name, value)
         self.end_headers()
         with contextlib.suppress(OSError):
-            self.wfile.write(PAGES.get(self.path, PNG))
+            self.wfile.write(PNG + bytes(8_000_000) if self.path == "/photo" else PAGES.get(self.path, PNG))
 
     do_POST = do_GET
 
@@ -101,7 +102,7 @@ class ServerTest(SiteCase):
         self.bob = self.page(BOB)
         for check in (self.check_files, self.check_only_own_pages_can_use_the_cookie, self.check_logout_ends_all_access,
                       self.check_policies, self.check_explanations, self.check_unsubscribing, self.check_images,
-                      self.check_the_key_turns_it_off):
+                      self.check_unread_images_count_as_downloads, self.check_the_key_turns_it_off):
             with self.subTest(check.__name__):
                 check()
 
@@ -230,6 +231,22 @@ class ServerTest(SiteCase):
         self.assertEqual(self.bob.http("GET", "/jmap/image?key=&url=http://public.web.test/a.png").status, 403)
         self.assertNotIn("/a.png", [request[1] for request in WebServer.seen])
         wait_until(lambda: any(self.bob.image("http://private.web.test/").status == 429 for _ in range(600)), "the limit of the rate")
+
+    def check_unread_images_count_as_downloads(self) -> None:
+        page = self.page(ALICE)
+        photo = "http://public.web.test/photo"  # More than the buffers of a socket take.
+        self.assertEqual(len(page.image(photo).body), len(PNG) + 8_000_000)
+        url = urllib.parse.urlsplit(page.session["capabilities"][WEBMAIL]["imageUrl"].format(url=photo))
+        tls = ssl.create_default_context()
+        tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
+        statuses = []
+        with contextlib.ExitStack() as unread:
+            for _ in range(33):
+                connection = http.client.HTTPSConnection(self.node.ip, self.https_port, context=tls)
+                unread.callback(connection.close)
+                connection.request("GET", f"{url.path}?{url.query}", headers=page.credentials())
+                statuses.append(unread.enter_context(connection.getresponse()).status)
+        self.assertEqual(statuses, [200] * 32 + [429])
 
     def check_the_key_turns_it_off(self) -> None:
         self.assertTrue(self.bob.http("GET", "/api/v1/session").json()["webmail"])
