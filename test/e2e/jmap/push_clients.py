@@ -28,7 +28,8 @@ class EventSource:
     """An open stream. When the constructor has returned, every further change is pushed."""
 
     def __init__(self, client: JmapClient, types: str = "*", closeafter: str = "no", ping: int = 0, last_id: str = "") -> None:
-        url = urllib.parse.urlsplit(client.session["eventSourceUrl"].format(types=urllib.parse.quote(types), closeafter=closeafter, ping=ping))
+        template = client.session["eventSourceUrl"]
+        url = urllib.parse.urlsplit(template.format(types=urllib.parse.quote(types), closeafter=closeafter, ping=ping))
         connection = http.client.HTTPSConnection(url.netloc, timeout=PATIENCE, context=unverified_tls())
         connection.request("GET", f"{url.path}?{url.query}",
                            headers=client.credentials() | ({"Last-Event-ID": last_id} if last_id else {}))

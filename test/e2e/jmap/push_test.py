@@ -177,7 +177,8 @@ class PushTest(SharedNodeCase):
         for number in range(20):
             response = socket.receive()
             self.assertTrue(response.pop("sessionState"))
-            self.assertEqual(response, {"@type": "Response", "requestId": str(number), "methodResponses": [["Core/echo", {"n": number}, "0"]]})
+            self.assertEqual(response, {"@type": "Response", "requestId": str(number),
+                                        "methodResponses": [["Core/echo", {"n": number}, "0"]]})
         large = "東京" * 200_000
         text = json.dumps(echo("large", text=large), ensure_ascii=False)
         socket.tell("send", text[:1000], {"fin": False})
@@ -201,7 +202,8 @@ class PushTest(SharedNodeCase):
                 (echo("e", text="x" * limits["maxSizeRequest"]), "limit", None, "maxSizeRequest")):
             socket.tell("send", wrong if isinstance(wrong, str) else json.dumps(wrong))
             error = socket.receive()
-            self.assertEqual((error["@type"], error["type"], error["requestId"], error.get("limit")), ("RequestError", ERROR + kind, request_id, limit))
+            self.assertEqual((error["@type"], error["type"], error["requestId"], error.get("limit")),
+                             ("RequestError", ERROR + kind, request_id, limit))
         self.assertEqual(socket.ask(echo("last"))["@type"], "Response")
         socket.tell("send", "{}", {"binary": True})
         self.assertEqual(socket.take(), {"close": 1003})

@@ -50,20 +50,22 @@ class PushService(NpmPeer):
         return any(event.get("path") == path for event in self.events)
 
 
-service: PushService
-dns: DnsServer
+class Peers:
+    """Those of all tests."""
+
+    service: PushService
+    dns: DnsServer
 
 
 def setUpModule() -> None:
-    global service, dns  # pylint: disable=global-statement
     assert "IN_OWN_NETWORK" in os.environ, "run this file as a program"
     stack = unittest.enterModuleContext(contextlib.ExitStack())
     authority = Authority(stack.enter_context(tempfile.TemporaryDirectory()))
     os.environ["SSL_CERT_FILE"] = authority.file
-    service = stack.enter_context(PushService(authority.issue("*.push.test")))
-    dns = stack.enter_context(DnsServer(ttl=0))
+    Peers.service = stack.enter_context(PushService(authority.issue("*.push.test")))
+    Peers.dns = stack.enter_context(DnsServer(ttl=0))
     for name, ip in (FORBIDDEN | {"public": PUBLIC, "moving": PUBLIC, "two.levels": PUBLIC}).items():
-        dns.add(f"{name}.push.test", "AAAA" if ":" in ip else "A", ip)
+        Peers.dns.add(f"{name}.push.test", "AAAA" if ":" in ip else "A", ip)
 
 
 def utc_date(seconds_from_now: float) -> str:
@@ -72,7 +74,7 @@ def utc_date(seconds_from_now: float) -> str:
 
 def create(client: JmapClient, path: str = "/unused", host: str = "public", **properties: Any) -> Json:
     """What the server has set, or the SetError."""
-    record = {"deviceClientId": "device", "url": f"https://{host}.push.test:{service.port}{path}"} | properties
+    record = {"deviceClientId": "device", "url": f"https://{host}.push.test:{Peers.service.port}{path}"} | properties
     answer = client.call("PushSubscription/set", create={"new": record})
     assert not answer.keys() & {"accountId", "oldState", "newState"}, answer
     return dict((answer["created"] or answer["notCreated"])["new"])
@@ -88,7 +90,7 @@ def subscribe(client: JmapClient, host: str = "public", **properties: Any) -> tu
     """The id and the path of a verified subscription."""
     path = f"/{os.urandom(8).hex()}"
     subscription = create(client, path, host, **{"types": ["EmailDelivery"]} | properties)["id"]
-    assert update(client, subscription, verificationCode=service.next_request(path)["json"]["verificationCode"]) is None
+    assert update(client, subscription, verificationCode=Peers.service.next_request(path)["json"]["verificationCode"]) is None
     return subscription, path
 
 
@@ -97,7 +99,7 @@ def subscriptions(client: JmapClient) -> list[str]:
 
 
 def small_node() -> JmapNode:
-    return JmapNode(f'dns.servers = ["{dns.server}"]', volume_size="256MiB", segment_size="4MiB")
+    return JmapNode(f'dns.servers = ["{Peers.dns.server}"]', volume_size="256MiB", segment_size="4MiB")
 
 
 class WebPushTest(SharedNodeCase):
@@ -110,27 +112,28 @@ class WebPushTest(SharedNodeCase):
         self.assertEqual((error.get("type"), error.get("properties")), ("invalidProperties", [name]), error)
 
     def test_only_the_code_is_sent_until_the_client_has_given_it_back(self) -> None:
-        created = create(self.client, "/first?device=1", keys=service.keys, types=["Email"])
+        created = create(self.client, "/first?device=1", keys=Peers.service.keys, types=["Email"])
         self.assertIsNone(created["verificationCode"])
         lifetime = datetime.datetime.fromisoformat(created["expires"]).timestamp() - time.time()
         self.assertAlmostEqual(lifetime, 7 * 86400, delta=3600)
-        request = service.next_request("/first?device=1")
+        request = Peers.service.next_request("/first?device=1")
         code = request["json"].pop("verificationCode")
         self.assertEqual(request["json"], {"@type": "PushVerification", "pushSubscriptionId": created["id"]})
         self.assertEqual([request["headers"][name] for name in ("content-type", "content-encoding", "ttl")],
                          ["application/json", "aes128gcm", "86400"])
         self.assertTrue(0 < request["vapid"].pop("exp") - time.time() <= 86400)
-        self.assertEqual(request["vapid"], {"k": self.client.session["capabilities"][VAPID]["applicationServerKey"], "typ": "JWT", "alg": "ES256",
-                                            "aud": f"https://public.push.test:{service.port}", "sub": "mailto:postmaster@mx.example.test"})
+        self.assertEqual(request["vapid"], {"k": self.client.session["capabilities"][VAPID]["applicationServerKey"], "typ": "JWT",
+                                            "alg": "ES256", "aud": f"https://public.push.test:{Peers.service.port}",
+                                            "sub": "mailto:postmaster@mx.example.test"})
 
         _, verified = subscribe(self.client)
         self.deliver()
-        self.assertNotIn("content-encoding", service.next_request(verified)["headers"])
+        self.assertNotIn("content-encoding", Peers.service.next_request(verified)["headers"])
         self.assert_invalid(update(self.client, created["id"], verificationCode="guessed"), "verificationCode")
-        self.assertFalse(service.has_request("/first?device=1"))
+        self.assertFalse(Peers.service.has_request("/first?device=1"))
         self.assertIsNone(update(self.client, created["id"], verificationCode=code))
         self.deliver()
-        self.assertEqual(service.next_request("/first?device=1")["json"],
+        self.assertEqual(Peers.service.next_request("/first?device=1")["json"],
                          {"@type": "StateChange", "changed": {self.client.account: {"Email": self.state("Email")}}})
 
     def test_get_and_set_show_nothing_of_other_credentials_and_never_the_url(self) -> None:
@@ -154,12 +157,12 @@ class WebPushTest(SharedNodeCase):
         self.assertEqual(subscriptions(self.client), [])
 
     def test_a_wrong_subscription_is_refused(self) -> None:
-        off_the_curve = service.keys["p256dh"][:-8] + "A" * 8
-        for name, value in (("deviceClientId", None), ("verificationCode", "mine"), ("id", "mine"), ("keys", service.keys | {"auth": "c2hvcnQ"}),
-                            ("keys", service.keys | {"p256dh": off_the_curve}), ("keys", {}), ("url", None),
-                            *(("url", f"{start}:{service.port}/") for start in ("http://public.push.test", "https://user@public.push.test",
-                                                                                f"https://{PUBLIC}", "https://[::1]")),
-                            ("url", f"https://public.push.test:{service.port}/a\r\nb")):
+        keys, port = Peers.service.keys, Peers.service.port
+        off_the_curve = keys["p256dh"][:-8] + "A" * 8
+        starts = "http://public.push.test", "https://user@public.push.test", f"https://{PUBLIC}", "https://[::1]"
+        for name, value in (("deviceClientId", None), ("verificationCode", "mine"), ("id", "mine"), ("keys", keys | {"auth": "c2hvcnQ"}),
+                            ("keys", keys | {"p256dh": off_the_curve}), ("keys", {}), ("url", None),
+                            *(("url", f"{start}:{port}/") for start in starts), ("url", f"https://public.push.test:{port}/a\r\nb")):
             self.assert_invalid(create(self.client, **{name: value}), name)
 
     def test_no_private_address_is_reached(self) -> None:
@@ -167,29 +170,29 @@ class WebPushTest(SharedNodeCase):
             self.assert_invalid(create(self.client, host=host), "url")
         _, moving = subscribe(self.client, "moving")
         _, redirecting = subscribe(self.client)
-        dns.remove("moving.push.test")
-        dns.add("moving.push.test", "A", PRIVATE)
+        Peers.dns.remove("moving.push.test")
+        Peers.dns.add("moving.push.test", "A", PRIVATE)
         wait_until(lambda: "type" in create(self.enterContext(self.node.client(self.add_user())), host="moving"), "the new address")
-        service.answer_next(redirecting, 307, {"Location": f"https://private.push.test:{service.port}/inside"})
+        Peers.service.answer_next(redirecting, 307, {"Location": f"https://private.push.test:{Peers.service.port}/inside"})
         self.deliver()
         await_log(self.node, r"web_push_failed .*moving.push.test has no address")
         await_log(self.node, r"web_push_failed .*status 307")
-        self.assertFalse(service.has_request(moving) or service.has_request("/inside"))
-        self.assertEqual({event["connection"].removeprefix("::ffff:") for event in service.events if "connection" in event}, {PUBLIC})
+        self.assertFalse(Peers.service.has_request(moving) or Peers.service.has_request("/inside"))
+        self.assertEqual({event["connection"].removeprefix("::ffff:") for event in Peers.service.events if "connection" in event}, {PUBLIC})
         self.assertNotIn(moving, self.node.log())
 
     def test_a_certificate_for_another_name_is_refused(self) -> None:
         create(self.client, "/unverified", "two.levels")
         await_log(self.node, r"web_push_failed .*two.levels.push.test")
-        self.assertFalse(service.has_request("/unverified"))
+        self.assertFalse(Peers.service.has_request("/unverified"))
 
     def test_429_slows_it_down_and_410_destroys_it(self) -> None:
         _, path = subscribe(self.client)
-        service.answer_next(path, 429)
+        Peers.service.answer_next(path, 429)
         self.deliver()
-        refused = service.next_request(path)
-        service.answer_next(path, 410)
-        repeated = service.next_request(path)
+        refused = Peers.service.next_request(path)
+        Peers.service.answer_next(path, 410)
+        repeated = Peers.service.next_request(path)
         self.assertEqual(repeated["json"], refused["json"])
         self.assertGreaterEqual(repeated["time"] - refused["time"], 1.9)
         wait_until(lambda: not subscriptions(self.client), "its destruction")
@@ -199,7 +202,7 @@ class WebPushTest(SharedNodeCase):
         _, kept = subscribe(self.client)
         self.node.run("app-password", "revoke", self.user, "phone")
         self.deliver()
-        service.next_request(kept)
+        Peers.service.next_request(kept)
         self.node.run("user", "lock", self.user)
         self.node.run("user", "unlock", self.user)
         self.assertEqual(subscriptions(self.client), [])
@@ -210,11 +213,12 @@ class WebPushTest(SharedNodeCase):
             self.assertEqual(subscriptions(client), [])
             _, newest = subscribe(client)
         self.deliver()
-        service.next_request(newest)
-        self.assertFalse(any(map(service.has_request, (revoked, kept, outdated))))
+        Peers.service.next_request(newest)
+        self.assertFalse(any(map(Peers.service.has_request, (revoked, kept, outdated))))
 
     def test_subscriptions_and_their_creations_are_limited(self) -> None:
-        outcomes = [create(self.client, host="public" if number <= SUBSCRIPTIONS_MAX else "missing").get("type") for number in range(CREATIONS_MAX + 1)]
+        outcomes = [create(self.client, host="public" if number <= SUBSCRIPTIONS_MAX else "missing").get("type")
+                    for number in range(CREATIONS_MAX + 1)]
         self.assertEqual(outcomes, [None] * SUBSCRIPTIONS_MAX + ["overQuota"] + ["invalidProperties"] * 9 + ["rateLimit"])
 
     @long_test
@@ -224,8 +228,8 @@ class WebPushTest(SharedNodeCase):
         self.assertIsNone(update(self.client, expiring, expires=utc_date(5)))
         wait_until(lambda: expiring not in subscriptions(self.client), "its expiry")
         self.deliver()
-        service.next_request(lasting)
-        self.assertFalse(service.has_request(path))
+        Peers.service.next_request(lasting)
+        self.assertFalse(Peers.service.has_request(path))
 
 
 class OwnNodeTest(unittest.TestCase):
@@ -237,7 +241,7 @@ class OwnNodeTest(unittest.TestCase):
         node.kill()
         node.start()
         deliver("127.0.0.1", node.ports["smtp"], ALICE)
-        self.assertEqual(service.next_request(path)["vapid"]["k"], key["applicationServerKey"])
+        self.assertEqual(Peers.service.next_request(path)["vapid"]["k"], key["applicationServerKey"])
 
         node.run("backup", backups)
         node.stop()
@@ -250,8 +254,8 @@ class OwnNodeTest(unittest.TestCase):
             self.assertEqual((subscriptions(client), client.session["capabilities"][VAPID]), ([], key))
             _, newest = subscribe(client)
             deliver("127.0.0.1", node.ports["smtp"], ALICE)
-            service.next_request(newest)
-            self.assertFalse(service.has_request(path))
+            Peers.service.next_request(newest)
+            self.assertFalse(Peers.service.has_request(path))
 
             node.change_config("dev = true", "dev = true\njmap.web_push = false")
             node.run("reload")
@@ -264,7 +268,7 @@ class ClusterTest(ClusterCase):
     def test_one_node_pushes_also_after_a_failover_and_streams_at_the_others_go_on(self) -> None:
         port = free_port()
         nodes = [self.make_node(number, "256MiB", is_empty=True,
-                                more=f'[public]\nlisten_tls = ["{self.network}.{number}:{port}"]\n[dns]\nservers = ["{dns.server}"]')
+                                more=f'[public]\nlisten_tls = ["{self.network}.{number}:{port}"]\n[dns]\nservers = ["{Peers.dns.server}"]')
                  for number in (1, 2, 3)]
         nodes[0].ask("init", "--partitions", "16")
         coordinator = form(nodes)
@@ -281,7 +285,7 @@ class ClusterTest(ClusterCase):
                 self.send(coordinator, account, os.urandom(8).hex())
             for path, stream in zip(paths, streams):
                 changed = stream.next_change()
-                while service.next_request(path)["json"]["changed"] != changed:
+                while Peers.service.next_request(path)["json"]["changed"] != changed:
                     self.assertIsNone(victim.process, "a message is repeated without a failover")
 
         deliver_and_await_pushes()
