@@ -23,6 +23,7 @@ class EmailFilter {
   bool is_empty() const { return tree_.root.operands.empty(); }
   bool uses_mailboxes() const { return tree_.uses_mailboxes; }
   bool uses_keywords() const { return !tree_.keywords.empty(); }
+  bool uses_texts() const { return !searches_.empty(); }
   bool uses_threads() const;
   // A mailbox that has all matching Emails, and whether the filter says no more than that.
   std::optional<store::MailboxId> mailbox() const;

@@ -68,7 +68,8 @@ class QueryDifference {
 
   bool Matters(const ChangedEmail& change) const {
     if (uses_flags_ || !change.now.has_value() || change.mailboxes_before.empty()) return true;
-    return results_->filter().uses_mailboxes() &&
+    // A text search misses an Email that is moved while it runs, so the client must hear of that one afterwards.
+    return (results_->filter().uses_mailboxes() || results_->filter().uses_texts()) &&
            !std::ranges::is_permutation(change.mailboxes_before, change.now->mailboxes());
   }
 

@@ -195,6 +195,10 @@ class QueryChangesTest(unittest.TestCase):
         self.assertEqual(changes_after(lambda: self.append("Private"), self.bob, {}), ([], []))
         self.assertEqual(changes_after(lambda: self.alice.call("Email/set", destroy=[ids[1], ids[9]]), self.alice, {}, upToId=ids[5]),
                          ([ids[1]], []))
+        # The search may have run while the Email was moved.
+        move = {ids[0]: {"mailboxIds": {self.folders[0]: True, self.folders[1]: True}}}
+        self.assertEqual(changes_after(lambda: self.alice.call("Email/set", update=move), self.alice, {"filter": {"subject": "topic"}}),
+                         ([ids[0]], [{"id": ids[0], "index": 0}]))
 
 
 if __name__ == "__main__":
