@@ -11,11 +11,18 @@ namespace {
 
 constexpr std::size_t kEmailsCountedAtOnce = 512;
 
-// A mailbox can be deleted just before a page is read, and its copies are removed afterwards.
+// A mailbox can be deleted just before a page is read, and its copies are removed afterwards. One that an import has
+// given another UIDVALIDITY has a tombstone too, but lives on under its new id.
 bool HasMailInDeletedFolder(const AccountSnapshot& snapshot) {
-  return std::ranges::any_of(*snapshot.summary.folders, [&snapshot](const store::LoggedFolder& folder) {
-    return folder.is_destroyed() && folder.id.is_selectable() && snapshot.emails.HasEmailsIn(folder.id.mailbox);
-  });
+  std::set<store::MailboxId> with_mail;
+  for (const store::LoggedFolder& folder : *snapshot.summary.folders) {
+    if (folder.is_destroyed() && folder.id.is_selectable() && snapshot.emails.HasEmailsIn(folder.id.mailbox))
+      with_mail.insert(folder.id.mailbox);
+  }
+  for (const store::LoggedFolder& folder : *snapshot.summary.folders) {
+    if (!folder.is_destroyed()) with_mail.erase(folder.id.mailbox);
+  }
+  return !with_mail.empty();
 }
 
 // Adds some whole threads, from that of `first` on. Returns the first Email of the rest, or null.

@@ -84,7 +84,9 @@ class SendingCase(OrganisationCase):
         self.posthorn("user", "purge", CAROL, "--yes")
         self.assertEqual(self.held(), {})
         self.assertIn(f"the scheduled mail {waiting[1:]} is held", self.posthorn("restore", backups, "--account", CAROL) + self.warnings)
-        self.writer(CAROL).await_hold(waiting, "restored")
+        restored = self.writer(CAROL)
+        restored.await_hold(waiting, "restored")
+        self.assertNotEqual(restored.call("Email/query")["ids"], [])
         wait_until(lambda: list(self.held()) == [waiting], "the list of held mail")
 
 

@@ -119,6 +119,22 @@ class StorageTest(unittest.TestCase):
         self.node.stop()
         self.assertEqual([path for path in [self.volume, *glob.glob(f"{self.index}/*")] if contains(path, b"Erased-Folder")], [])
 
+    def test_an_import_gives_a_mailbox_that_a_client_knows_another_id(self) -> None:
+        carol = "carol@example.test"
+        self.node.run("user", "add", carol, "--password-stdin", stdin="posthorn\n")
+        maildir = pathlib.Path(self.node.folder, "Maildir")
+        for name in ("cur", "new", "tmp"):
+            (maildir / name).mkdir(parents=True)
+        (maildir / "cur/1.a:2,S").write_text(message("imported"))
+        (maildir / "dovecot-uidlist").write_text("3 V1234567 N2\n1 :1.a\n")
+        with self.node.client(carol) as client:
+            before = client.call("Mailbox/get")
+            [old] = [mailbox["id"] for mailbox in before["list"] if mailbox["role"] == "inbox"]
+            self.node.run("import", "maildir", carol, str(maildir))
+            [new] = emails_of(client)["imported"]["mailboxIds"]
+            changes = client.call("Mailbox/changes", sinceState=before["state"])
+        self.assertEqual((changes["created"], changes["destroyed"]), ([new], [old]))
+
     def test_a_log_with_a_gap_is_rescued_and_is_repaired_from_the_index(self) -> None:
         # As after a crash, the volume has no summary that tells what the lost sector held. Only a stop writes the index.
         crashed = shutil.copy(self.volume, self.volume + ".crashed")
