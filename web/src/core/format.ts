@@ -2,7 +2,7 @@
 import { language } from "./texts";
 
 /** The browser's own variant of the language, such as en-GB, if it has one. */
-const locale = () => navigator.languages.find((one) => one.startsWith(language.value)) ?? language.value;
+export const locale = () => navigator.languages.find((one) => one.startsWith(language.value)) ?? language.value;
 
 export const formatNumber = (value: number) => value.toLocaleString(locale(), { maximumFractionDigits: 1 });
 
@@ -31,6 +31,9 @@ export function formatTime(time: string): string {
     .toLocaleString(locale(), { year, month: "short", day: "numeric", hour: "2-digit", minute: "2-digit" })
     .replace(/ /g, "\u00a0");
 }
+
+export const formatFullTime = (time: string) =>
+  new Date(time).toLocaleString(locale(), { dateStyle: "full", timeStyle: "short" });
 
 export const formatClock = (time: string, style: "short" | "medium" = "short") =>
   new Date(time).toLocaleTimeString(locale(), { timeStyle: style });

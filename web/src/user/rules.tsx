@@ -29,7 +29,15 @@ function ruleOf(values: Values): Rule {
   };
 }
 
-function RuleEditor({ address, rule, save }: { address: string; rule: Rule; save: (rule: Rule) => Promise<unknown> }) {
+export function RuleEditor({
+  address,
+  rule,
+  save,
+}: {
+  address: string;
+  rule: Rule;
+  save: (rule: Rule) => Promise<unknown>;
+}) {
   // A row keeps its key, and so what was typed into it, when another one is removed.
   const [rows, setRows] = useState(rule.conditions.map((condition, key) => ({ condition, key })));
   const [action, setAction] = useState<string>(rule.action);

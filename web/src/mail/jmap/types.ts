@@ -80,6 +80,7 @@ export interface BodyPart {
   disposition: string | null;
   cid: string | null;
   location: string | null;
+  "header:Content-Type"?: string | null;
 }
 
 export interface BodyValue {

@@ -22,7 +22,18 @@ const PROPERTIES: (keyof EmailBody)[] = [
   "header:List-Post:asURLs",
   "header:List-Id:asText",
 ];
-const PART_PROPERTIES = ["partId", "blobId", "size", "name", "type", "charset", "disposition", "cid", "location"];
+const PART_PROPERTIES = [
+  "partId",
+  "blobId",
+  "size",
+  "name",
+  "type",
+  "charset",
+  "disposition",
+  "cid",
+  "location",
+  "header:Content-Type",
+];
 
 const VALUE_BYTES_MAX = 2_000_000;
 /** So that a response stays below the server's limit. */
