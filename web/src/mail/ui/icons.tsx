@@ -3,6 +3,16 @@ import type { ButtonHTMLAttributes } from "preact";
 import { circle, Icon, type IconName } from "../../ui/icon";
 
 const PATHS = {
+  bold: "M7 5h6a3.5 3.5 0 0 1 0 7H7h7a3.5 3.5 0 0 1 0 7H7zM8 5v14",
+  enlarge: "M14 4h6v6M20 4l-6 6M10 20H4v-6M4 20l6-6",
+  format: "M3 19L8.5 5L14 19M5 14.5h7M21 12v7M21 15.5a2.75 3.3 0 1 0 0 .1",
+  italic: "M10 5h8M6 19h8M14 5l-4 14",
+  link: "M10 14a4 4 0 0 0 5.7 0l3.5-3.5a4 4 0 0 0-5.7-5.7L12 6.3M14 10a4 4 0 0 0-5.7 0l-3.5 3.5a4 4 0 0 0 5.7 5.7l1.5-1.5",
+  numbers: "M10 6h11M10 12h11M10 18h11M3.5 5L5 4v6M3 15c1.5-2 4.5 0 2.5 2L3 20h3.5",
+  quote: "M4 5v14M9 7h11M9 12h11M9 17h7",
+  retry: "M20 4v5h-5M19.5 9A8 8 0 1 0 20 13",
+  underline: "M7 4v7a5 5 0 0 0 10 0V4M5 20h14",
+  unformat: "M6 5h13M13 5L9 19M15 14l5 5M20 14l-5 5",
   attachment: "M20 11l-8.5 8.5a5 5 0 0 1-7-7L13 4a3.3 3.3 0 0 1 4.7 4.7l-8.5 8.5a1.7 1.7 0 0 1-2.4-2.4L14.5 7",
   back: "M20 12H4M10 6l-6 6l6 6",
   check: "M5 12.5l4.5 4.5L19 7.5",

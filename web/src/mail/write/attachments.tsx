@@ -1,0 +1,46 @@
+// The attachments of a draft, with the progress of their uploads.
+import { formatBytes } from "../../core/format";
+import { t } from "../../core/texts";
+import { downloadUrl } from "../jmap/client";
+import { MailIcon, ToolButton } from "../ui/icons";
+import { withoutBidiControls } from "../ui/people";
+import { FailureText } from "../ui/toasts";
+import type { Draft } from "./draft";
+import { usedAttachments } from "./message";
+import type { Attachment } from "./types";
+
+function Item({ draft, attachment }: { draft: Draft; attachment: Attachment }) {
+  const { key, blobId, size, type, isInline } = attachment;
+  const name = withoutBidiControls(attachment.name);
+  const upload = draft.uploads.get(key);
+  const hasFailed = upload && "error" in upload;
+  return (
+    <li class={hasFailed ? "bad" : ""}>
+      <MailIcon name={hasFailed ? "warning" : isInline ? "image" : "attachment"} />
+      {blobId ? (
+        <a href={downloadUrl(draft.record.accountId, blobId, name, type)} download={name} title={name}>
+          {name}
+        </a>
+      ) : (
+        <bdi title={name}>{name}</bdi>
+      )}
+      <span class="muted small">{hasFailed ? <FailureText error={upload.error} /> : formatBytes(size)}</span>
+      {!blobId && !hasFailed && <progress aria-label={t("write.uploading", { name })} value={upload?.share ?? 0} />}
+      {hasFailed && <ToolButton icon="retry" label={t("common.retry")} onClick={() => draft.retryUpload(key)} />}
+      <ToolButton icon="close" label={t("write.remove", { name })} onClick={() => draft.detach(key)} />
+    </li>
+  );
+}
+
+/** An image in the text is listed only until it is uploaded. */
+export function Attachments({ draft }: { draft: Draft }) {
+  const listed = usedAttachments(draft.content).filter(({ isInline, blobId }) => !isInline || !blobId);
+  if (listed.length === 0) return null;
+  return (
+    <ul class="write-attachments" aria-label={t("write.attachments")}>
+      {listed.map((attachment) => (
+        <Item key={attachment.key} draft={draft} attachment={attachment} />
+      ))}
+    </ul>
+  );
+}

@@ -1,0 +1,184 @@
+// A draft's steps as JMAP requests.
+import { sessionEvents } from "../../core/api";
+import { myAddress } from "../../core/session";
+import { type ArgumentsOf, Batch, JmapError, type MethodName, uploadUrl } from "../jmap/client";
+import type { Id, Patch } from "../jmap/types";
+import type { MailAccount } from "../store/account";
+import { findAccount } from "../store/accounts";
+import { distinct } from "./addresses";
+import { type DraftServer, Refusal, type Sending } from "./draft";
+import { emailOf, newBlobIds, recipientsOf } from "./message";
+import type { Attachment, Content } from "./types";
+
+/** A node that has died without closing its connections never answers. */
+const STALL_MILLISECONDS = 45_000;
+/** A version whose response was lost is among the newest. */
+const SEARCHED_DRAFTS_MAX = 100;
+
+function uploadError(status: number, detail?: string): JmapError {
+  if (status === 401) sessionEvents.dispatchEvent(new Event("ended"));
+  const type = { 0: "network", 401: "unauthorized", 413: "tooLarge", 429: "serverUnavailable" }[status];
+  return new JmapError(type ?? (status >= 500 ? "network" : "refused"), detail);
+}
+
+/** Not by fetch(), which tells no progress. */
+function post(url: string, file: Blob, onProgress: (share: number) => void, signal: AbortSignal): Promise<Id> {
+  return new Promise((resolve, reject) => {
+    const request = new XMLHttpRequest();
+    const abort = () => request.abort();
+    let watchdog = setTimeout(abort, STALL_MILLISECONDS);
+    signal.addEventListener("abort", abort);
+    request.upload.onprogress = ({ loaded, total }) => {
+      clearTimeout(watchdog);
+      watchdog = setTimeout(abort, STALL_MILLISECONDS);
+      onProgress(loaded / Math.max(total, 1));
+    };
+    request.onloadend = () => {
+      clearTimeout(watchdog);
+      const { blobId, detail } = (request.response ?? {}) as { blobId?: Id; detail?: string };
+      if (blobId) resolve(blobId);
+      else reject(uploadError(request.status, detail));
+    };
+    request.open("POST", url);
+    request.responseType = "json";
+    request.setRequestHeader("X-Posthorn-Console", "1");
+    request.setRequestHeader("Content-Type", "application/octet-stream");
+    request.send(file);
+  });
+}
+
+function holdOf({ at, undoSeconds }: Sending): Record<string, string> | null {
+  if (at && at > Date.now()) return { HOLDUNTIL: new Date(at).toISOString().replace(/\.\d+/, "") };
+  return undoSeconds > 0 ? { HOLDFOR: String(undoSeconds) } : null;
+}
+
+export async function filing(account: MailAccount, role: "drafts" | "sent" | "trash"): Promise<Patch> {
+  return { mailboxIds: { [await account.ensureRole(role)]: true }, "keywords/$draft": role !== "sent" || null };
+}
+
+export class JmapDraftServer implements DraftServer {
+  private readonly user = myAddress();
+  private filedId?: Id;
+
+  constructor(private readonly accountId: Id) {}
+
+  async upload(
+    { origin }: Attachment,
+    file: Blob | undefined,
+    onProgress: (share: number) => void,
+    signal: AbortSignal,
+  ): Promise<Id> {
+    const accountId = this.account.id;
+    if (file) {
+      // A file that has changed on its disk fails like a broken connection, and would be tried for ever.
+      await file
+        .slice(0, 1)
+        .arrayBuffer()
+        .catch(() => Promise.reject(new JmapError("fileUnreadable")));
+      return post(uploadUrl(accountId), file, onProgress, signal);
+    }
+    if (!origin) throw new JmapError("blobNotFound");
+    const { copied } = await this.once("Blob/copy", {
+      fromAccountId: origin.accountId,
+      accountId,
+      blobIds: [origin.blobId],
+    });
+    return copied?.[origin.blobId] ?? Promise.reject(new JmapError("blobNotFound"));
+  }
+
+  async create(content: Content, date: Date) {
+    const { account, accountId } = this;
+    const draft = emailOf(content, await account.ensureRole("drafts"), date);
+    const { created, notCreated } = await this.once("Email/set", { accountId, create: { draft } });
+    if (!created?.draft) throw new Refusal(notCreated?.draft ?? { type: "serverFail" });
+    return { id: created.draft.id, blobIds: newBlobIds(content, created.draft.attachments ?? []) };
+  }
+
+  async versionsOf(messageId: string): Promise<Id[]> {
+    const { account, accountId } = this;
+    const batch = new Batch();
+    const filter = { inMailbox: await account.ensureRole("drafts") };
+    const query = batch.add("Email/query", { accountId, filter, limit: SEARCHED_DRAFTS_MAX });
+    const get = batch.add("Email/get", { accountId, "#ids": query.ref("/ids"), properties: ["messageId"] });
+    await batch.send();
+    batch.checkAvailable();
+    return get.result.list.filter((one) => one.messageId?.[0] === messageId).map(({ id }) => id);
+  }
+
+  async destroy(ids: Id[]): Promise<void> {
+    if (ids.length === 0) return;
+    const { account, accountId } = this;
+    const drafts = await account.ensureRole("drafts");
+    const { list } = await this.once("Email/get", { accountId, ids, properties: ["keywords", "mailboxIds"] });
+    const destroy = list.filter((one) => one.keywords.$draft || one.mailboxIds[drafts]).map(({ id }) => id);
+    const { notDestroyed } = await this.once("Email/set", { accountId, destroy });
+    const refusal = Object.values(notDestroyed ?? {}).find(({ type }) => type !== "notFound");
+    if (refusal) throw new Refusal(refusal);
+  }
+
+  async trash(id: Id): Promise<void> {
+    await this.update(this.account, id, await filing(this.account, "trash"));
+  }
+
+  submissions() {
+    return this.once("EmailSubmission/get", {
+      accountId: this.accountId,
+      ids: null,
+      properties: ["emailId", "undoStatus"],
+    });
+  }
+
+  async submit(content: Content, sending: Sending, state: string): Promise<Id> {
+    const envelope = {
+      mailFrom: { email: content.from.email, parameters: holdOf(sending) },
+      rcptTo: distinct(recipientsOf(content)).map(({ email }) => ({ email })),
+    };
+    const onSuccessUpdateEmail = { "#mail": await filing(this.account, "sent") };
+    const batch = new Batch();
+    const set = batch.add("EmailSubmission/set", {
+      accountId: this.account.id,
+      ifInState: state,
+      create: { mail: { identityId: content.identityId, emailId: sending.emailId, envelope } },
+      onSuccessUpdateEmail,
+    });
+    await batch.send();
+    const { created, notCreated } = set.result;
+    if (!created?.mail) throw new Refusal(notCreated?.mail ?? { type: "serverFail" });
+    const filed = batch.responses[1]?.[1] as { updated?: object | null } | undefined;
+    this.filedId = Object.keys(filed?.updated ?? {})[0];
+    return created.mail.id;
+  }
+
+  async fileAsSent(id: Id, { answers }: Content): Promise<void> {
+    if (id !== this.filedId) await this.update(this.account, id, await filing(this.account, "sent"));
+    const source = answers && findAccount(answers.accountId);
+    if (source) await this.update(source, answers.emailId, { [`keywords/${answers.keyword}`]: true });
+  }
+
+  /** Somebody else may have logged in since the session ended, and must not save or send this draft. */
+  private checkUser(): void {
+    if (myAddress() !== this.user) throw new JmapError("unauthorized");
+  }
+
+  private get account(): MailAccount {
+    this.checkUser();
+    const account = findAccount(this.accountId);
+    if (!account) throw new JmapError("accountNotFound");
+    return account;
+  }
+
+  private async update(account: MailAccount, id: Id, patch: Patch): Promise<void> {
+    const { notUpdated } = await this.once("Email/set", { accountId: account.id, update: { [id]: patch } });
+    const refusal = notUpdated?.[id];
+    if (refusal && refusal.type !== "notFound") throw new Refusal(refusal);
+    account.sync();
+  }
+
+  private async once<Name extends MethodName>(name: Name, values: ArgumentsOf<Name>) {
+    this.checkUser();
+    const batch = new Batch();
+    const only = batch.add(name, values);
+    await batch.send();
+    return only.result;
+  }
+}

@@ -1,0 +1,80 @@
+// What a user has written, as the Email that Email/set creates.
+import type { BodyPart, Id } from "../jmap/types";
+import { withHeldImages } from "../read/sanitise";
+import { htmlToText } from "./conversion";
+import type { Attachment, Content } from "./types";
+
+export const cidOfAttachment = ({ key }: Attachment) => `${key}@posthorn`;
+
+/** Without inline images that have been deleted from the text. */
+export const usedAttachments = ({ attachments, isRich, body }: Content) =>
+  attachments.filter(({ isInline, key }) => !isInline || (isRich && body.includes(key)));
+
+export const recipientsOf = ({ to, cc, bcc }: Content) => [...to, ...cc, ...bcc];
+
+/** Base64 with its line ends. */
+const ENCODED_GROWTH = 78 / 57;
+const HEADER_BYTES = 4096;
+
+/** How many bytes of attachments fit beside the text, which is sent twice, into a message of `limit` bytes. */
+export const attachmentBytesMax = ({ body }: Content, limit: number) =>
+  Math.max(0, Math.floor((limit - HEADER_BYTES - 2 * body.length) / ENCODED_GROWTH));
+
+/** With the offset of the user's time zone, which the Date field shows to the recipient. */
+function localDate(date: Date): string {
+  const minutes = -date.getTimezoneOffset();
+  const offset = new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16);
+  return new Date(date.getTime() + minutes * 60_000).toISOString().slice(0, 19) + (minutes < 0 ? "-" : "+") + offset;
+}
+
+const storedAttachments = (content: Content) => usedAttachments(content).filter(({ blobId }) => blobId);
+
+function bodyOf(content: Content): object {
+  const { isRich, body, calendar } = content;
+  const text = { partId: "text", type: "text/plain" };
+  if (calendar) {
+    const reply = { partId: "calendar", "header:Content-Type": " text/calendar; method=REPLY" };
+    return {
+      bodyStructure: { type: "multipart/alternative", subParts: [text, reply] },
+      bodyValues: { text: { value: body }, calendar: { value: calendar } },
+    };
+  }
+  const attachments = storedAttachments(content).map((one) => ({
+    blobId: one.blobId,
+    name: one.name,
+    type: one.type,
+    charset: one.charset,
+    disposition: one.isInline ? "inline" : "attachment",
+    cid: one.isInline ? cidOfAttachment(one) : null,
+  }));
+  if (!isRich) return { textBody: [text], attachments, bodyValues: { text: { value: body } } };
+  return {
+    textBody: [text],
+    htmlBody: [{ partId: "html", type: "text/html" }],
+    attachments,
+    bodyValues: {
+      text: { value: htmlToText(body) },
+      html: { value: `<!DOCTYPE html><html><body>${withHeldImages(body)}</body></html>` },
+    },
+  };
+}
+
+export function emailOf(content: Content, mailboxId: Id, date: Date): object {
+  const { from, to, cc, bcc, replyTo, subject, messageId, inReplyTo, references } = content;
+  return {
+    mailboxIds: { [mailboxId]: true },
+    keywords: { $draft: true, $seen: true },
+    ...{ from: [from], to, cc, bcc, replyTo, messageId: [messageId], inReplyTo, references },
+    subject: subject.replace(/\p{Cc}+/gu, " ").trim(),
+    sentAt: localDate(date),
+    ...bodyOf(content),
+  };
+}
+
+/** By key, the blob ids that the attachments have in the Email that was made of `content`. */
+export function newBlobIds(content: Content, parts: Pick<BodyPart, "blobId" | "cid">[]): Map<string, Id | undefined> {
+  const files = parts.filter(({ cid }) => !cid);
+  const partOf = (one: Attachment) =>
+    one.isInline ? parts.find(({ cid }) => cid === cidOfAttachment(one)) : files.shift();
+  return new Map(storedAttachments(content).map((one) => [one.key, partOf(one)?.blobId ?? undefined]));
+}

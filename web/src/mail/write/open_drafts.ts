@@ -1,0 +1,159 @@
+// The drafts that this tab has open. Each is guarded by a Web Lock, so that only one tab works on it, and another one
+// takes over when that closes.
+import { formatTime } from "../../core/format";
+import { Store } from "../../core/store";
+import { t } from "../../core/texts";
+import { call, pauseAfter } from "../jmap/client";
+import type { Id } from "../jmap/types";
+import { isLeaving, onLogout } from "../lifecycle";
+import type { MailAccount } from "../store/account";
+import { findAccount, ownAccount } from "../store/accounts";
+import { notify, notifyFailure } from "../ui/toasts";
+import { draftContent } from "./beginnings";
+import { forgetCorrespondents } from "./correspondents";
+import { Draft, type DraftRecord, type Surroundings } from "./draft";
+import { filing, JmapDraftServer } from "./draft_server";
+import { forgetDraft, isStorageBroken, keepDraft, keptDraftKeys, readDraft } from "./draft_storage";
+import { cancelSubmission, submissions } from "./submissions";
+import type { Content } from "./types";
+
+export const openDrafts = new Store<Draft[]>([]);
+/** The one whose window is not minimised. */
+export const frontDraft = new Store<Draft | undefined>(undefined);
+
+/** The revisions that a logout has erased from the browser, by their drafts' keys. */
+const erased = new Map<string, number>();
+
+const isErased = ({ key, revision, intent }: DraftRecord) => erased.get(key) === revision && intent === "edit";
+
+export const surroundingsOf = (accountId: Id): Surroundings => ({
+  server: new JmapDraftServer(accountId),
+  keep: async (record, files) => (isErased(record) ? undefined : keepDraft(record, files)),
+  forget: forgetDraft,
+  pause: pauseAfter,
+  after: (milliseconds, run) => {
+    const timer = setTimeout(run, milliseconds);
+    return () => clearTimeout(timer);
+  },
+});
+
+export const newRecord = (accountId: Id, content: Content, emailId?: Id): DraftRecord => ({
+  ...{ key: crypto.randomUUID(), owner: ownAccount().id, accountId, content, emailId },
+  ...{ revision: 0, savedRevision: 0, obsoleteIds: [], mayHaveStrays: false, submittedIds: [], intent: "edit" },
+});
+
+const lockOf = (key: string) => `mail.draft.${key}`;
+
+/** Resolves when the draft is finished. */
+function show(draft: Draft): Promise<void> {
+  openDrafts.set([...openDrafts.value, draft]);
+  let intent = draft.record.intent;
+  return new Promise((resolve) => {
+    const stop = draft.changes.listen(() => {
+      const isBack = intent !== "edit" && draft.record.intent === "edit";
+      intent = draft.record.intent;
+      if (isBack) frontDraft.set(frontDraft.value ?? draft);
+      if (intent !== "edit" && frontDraft.value === draft) frontDraft.set(undefined);
+      if (!draft.isFinished) return;
+      stop();
+      openDrafts.set(openDrafts.value.filter((one) => one !== draft));
+      tellOutcome(draft);
+      resolve();
+    });
+  });
+}
+
+export function openComposer(accountId: Id, content: Content, emailId?: Id): void {
+  const draft = new Draft(newRecord(accountId, content, emailId), new Map(), surroundingsOf(accountId));
+  const finished = show(draft);
+  void navigator.locks.request(lockOf(draft.record.key), () => finished);
+  frontDraft.set(draft);
+}
+
+export async function openServerDraft(accountId: Id, emailId: Id): Promise<void> {
+  const open = openDrafts.value.find(({ record }) => [record.emailId, ...record.obsoleteIds].includes(emailId));
+  if (!open) openComposer(accountId, await draftContent(accountId, emailId), emailId);
+  else if (open.record.intent === "edit") frontDraft.set(open);
+}
+
+async function undoSend(account: MailAccount, submissionId: Id, { emailId = "", content }: DraftRecord): Promise<void> {
+  await cancelSubmission(account, submissionId);
+  const { answers } = content;
+  const unmark = answers && { [answers.emailId]: { [`keywords/${answers.keyword}`]: null } };
+  if (answers) await call("Email/set", { accountId: answers.accountId, update: unmark }).catch(() => undefined);
+  openComposer(account.id, { ...(await draftContent(account.id, emailId)), answers }, emailId);
+}
+
+async function undoDiscard(account: MailAccount, emailId: Id): Promise<void> {
+  await call("Email/set", { accountId: account.id, update: { [emailId]: await filing(account, "drafts") } });
+  await openServerDraft(account.id, emailId);
+}
+
+function tellOutcome({ record, submissionId }: Draft): void {
+  const { intent, sending, emailId, revision } = record;
+  const account = findAccount(record.accountId);
+  if (!account || !emailId) return;
+  account.sync();
+  const undoing = (work: () => Promise<void>) => () =>
+    void work().catch((error: unknown) => notifyFailure(t("mail.undo_failed"), error));
+  if (intent === "close" && revision > 0) notify({ text: t("write.saved_draft") });
+  if (intent === "discard") notify({ text: t("write.discarded"), undo: undoing(() => undoDiscard(account, emailId)) });
+  if (!sending || !submissionId) return;
+  submissions.refresh(account.id);
+  forgetCorrespondents();
+  const undo = undoing(() => undoSend(account, submissionId, record));
+  if (sending.at)
+    notify({ text: t("write.scheduled_for", { time: formatTime(new Date(sending.at).toISOString()) }), undo });
+  else if (sending.undoSeconds > 0) notify({ text: t("write.sent"), undo, seconds: sending.undoSeconds - 1 });
+  else notify({ text: t("write.sent") });
+}
+
+async function takeOver(owner: Id, key: string): Promise<void> {
+  const kept = await readDraft(owner, key);
+  if (!kept) return;
+  const [record, files] = kept;
+  // A draft in an account that is no longer shared is saved in the user's own.
+  const moved = findAccount(record.accountId) ? record : { ...newRecord(owner, record.content), key, revision: 1 };
+  await show(new Draft(moved, files, surroundingsOf(moved.accountId)));
+}
+
+const awaitedKeys = new Set<string>();
+
+/** Shows those that an earlier page has left, and later those of other tabs that close. */
+async function restoreDrafts(): Promise<void> {
+  const owner = ownAccount().id;
+  for (const key of await keptDraftKeys(owner)) {
+    if (awaitedKeys.has(key) || openDrafts.value.some(({ record }) => record.key === key)) continue;
+    awaitedKeys.add(key);
+    void navigator.locks.request(lockOf(key), () => takeOver(owner, key));
+  }
+}
+
+/** Gives the function that ends it. */
+export function watchDrafts(): () => void {
+  const watching = new AbortController();
+  const onVisibility = () => {
+    if (!document.hidden) void restoreDrafts();
+    else for (const draft of openDrafts.value) void draft.saveNow();
+  };
+  const onLeaving = (event: Event) => {
+    const isAtRisk = (draft: Draft) => draft.record.intent === "send" || (isStorageBroken.value && !draft.isSafe);
+    if (!isLeaving && openDrafts.value.some(isAtRisk)) event.preventDefault();
+  };
+  document.addEventListener("visibilitychange", onVisibility, watching);
+  addEventListener("beforeunload", onLeaving, watching);
+  void restoreDrafts();
+  return () => watching.abort();
+}
+
+// A draft that the server does not have stays for its user's next login, since erasing it would lose it.
+onLogout(() =>
+  Promise.all(
+    openDrafts.value.map(async (draft) => {
+      if (!draft.isSafe) await draft.saveNow();
+      if (!draft.isSafe) return;
+      erased.set(draft.record.key, draft.record.revision);
+      await forgetDraft(draft.record);
+    }),
+  ),
+);

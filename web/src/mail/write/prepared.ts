@@ -1,0 +1,37 @@
+// Sends a message that needs no composer.
+import { JmapError } from "../jmap/client";
+import type { EmailAddress } from "../jmap/types";
+import type { MailAccount } from "../store/account";
+import { ownAccount } from "../store/accounts";
+import { identityFor } from "./addresses";
+import { emptyContent } from "./beginnings";
+import { Draft } from "./draft";
+import { identities } from "./identities";
+import { newRecord, surroundingsOf } from "./open_drafts";
+
+export interface Prepared {
+  /** Where the message lies that it answers. */
+  account: MailAccount;
+  from: string;
+  to: EmailAddress[];
+  subject: string;
+  text: string;
+  /** An iCalendar object with METHOD:REPLY. */
+  calendar?: string;
+}
+
+/** Exactly once, and through outages. It fails with the server's refusal, and leaves no draft then. */
+export async function sendPrepared({ account, from, to, subject, text, calendar }: Prepared): Promise<void> {
+  const accountId = ownAccount().id;
+  const all = await identities.load(accountId);
+  if (!identityFor(all, from)) throw new JmapError("forbiddenFrom");
+  const content = { ...emptyContent(all, from), to, bcc: [], subject, isRich: false, body: text, calendar };
+  const world = { ...surroundingsOf(accountId), keep: () => Promise.resolve(), forget: () => Promise.resolve() };
+  const draft = new Draft(newRecord(accountId, content), new Map(), world);
+  draft.send(0);
+  await draft.saveNow();
+  const { failure, record } = draft;
+  if (failure && record.emailId) await world.server.destroy([record.emailId]).catch(() => undefined);
+  account.sync();
+  if (failure) throw failure.error;
+}

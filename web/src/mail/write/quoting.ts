@@ -1,0 +1,69 @@
+// The first text of a new message: its signature, and what it quotes or forwards.
+import { escapeHtml, htmlToText, QUOTE_STYLE, quoteText, textToHtml } from "./conversion";
+import type { Identity } from "./types";
+
+export const SIGNATURE_CLASS = "write-signature";
+export const QUOTE_CLASS = "write-quote";
+
+// The prefixes are never translated when written, since other programs would not know them.
+const REPLY_PREFIXES = /^(\s*(re|aw|sv|antw|回复|回覆|答复)(\[\d+\])?\s*[:：])*\s*/i;
+const FORWARD_PREFIXES = /^(\s*(fwd?|wg|转发|轉寄)\s*[:：])*\s*/i;
+
+export const replySubject = (subject: string) => `Re: ${subject.replace(REPLY_PREFIXES, "")}`;
+export const forwardSubject = (subject: string) => `Fwd: ${subject.replace(FORWARD_PREFIXES, "")}`;
+
+const REFERENCES_MAX = 20;
+
+interface Ancestry {
+  messageId: string[] | null;
+  inReplyTo: string[] | null;
+  references: string[] | null;
+}
+
+/** The server refuses to write ids that are malformed. */
+export const writableIds = (ids: string[] | null) => (ids ?? []).filter((id) => /^[!#-'*-;=?-~]{1,900}$/.test(id));
+
+/** RFC 5322 §3.6.4. A long chain keeps its first and its latest ids. */
+export function referencesAfter({ messageId, inReplyTo, references }: Ancestry): string[] {
+  const all = writableIds([...(references ?? (inReplyTo?.length === 1 ? inReplyTo : [])), ...(messageId ?? [])]);
+  return all.filter((_, at) => at === 0 || at > all.length - REFERENCES_MAX);
+}
+
+/** `body` is in the format of the new message. */
+export interface Quoted {
+  heading: string;
+  body: string;
+  isForward: boolean;
+}
+
+export function quotation({ heading, body, isForward }: Quoted, isRich: boolean): string {
+  if (!isRich) return isForward ? `${heading}\n\n${body}` : `${heading}\n${quoteText(body)}`;
+  const lines = heading.split("\n").map((line) => `<div>${escapeHtml(line)}</div>`);
+  const rest = isForward
+    ? `<div><br></div><div>${body}</div>`
+    : `<blockquote type="cite" style="${QUOTE_STYLE}">${body}</blockquote>`;
+  return `<div class="${QUOTE_CLASS}">${lines.join("")}${rest}</div>`;
+}
+
+type Signatures = Pick<Identity, "textSignature" | "htmlSignature">;
+
+/** Empty if there is none. The HTML must have been sanitised. */
+export function signatureOf({ textSignature, htmlSignature }: Signatures, isRich: boolean): string {
+  const text = (textSignature || htmlToText(htmlSignature)).replace(/^-- ?\r?\n/, "").trimEnd();
+  if (!isRich) return text && `-- \n${text}`;
+  const html = htmlSignature || (text && textToHtml(text));
+  return html && `<div class="${SIGNATURE_CLASS}">${html}</div>`;
+}
+
+/** The text comes first, then the signature, then the quotation, with empty lines between them. */
+export function firstBody(text: string, signature: string, quoted: string, isRich: boolean): string {
+  const parts = [isRich ? textToHtml(text) : text, ...[signature, quoted].filter(Boolean)];
+  return parts.join(isRich ? "<div><br></div>" : "\n\n");
+}
+
+/** A signature that the user has edited stays. */
+export function swapTextSignature(text: string, before: string, after: string): string {
+  if (before) return text.replace(`\n\n${before}`, () => after && `\n\n${after}`);
+  const quoteAt = text.search(/\n\n(.*[:：]\n>|-{5,} .* -{5,}\n)|$/);
+  return after ? `${text.slice(0, quoteAt)}\n\n${after}${text.slice(quoteAt)}` : text;
+}
