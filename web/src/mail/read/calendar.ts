@@ -1,0 +1,184 @@
+// Reads an iCalendar file (RFC 5545), and writes the answer to an invitation (RFC 5546). It is loaded when one is shown.
+import ICAL from "ical.js";
+
+export interface Person {
+  name: string | null;
+  email: string;
+  /** PARTSTAT, in lower case. */
+  status: string;
+}
+
+export interface Moment {
+  /** If `isExact` is false, its UTC fields are the wall clock's. */
+  date: Date;
+  /** False for a whole day, a floating time, and a time zone that is not known. */
+  isExact: boolean;
+  /** The UTC fields are the organiser's wall clock. */
+  clock: Date;
+}
+
+export interface Recurrence {
+  frequency: string;
+  interval: number;
+  /** BYDAY and the like. */
+  parts: Record<string, (string | number)[] | undefined>;
+  count: number | null;
+  until?: Moment;
+}
+
+export type Answer = "accepted" | "tentative" | "declined";
+
+export interface CalendarEvent {
+  /** In lower case. */
+  method: string;
+  isCancelled: boolean;
+  isUpdate: boolean;
+  /** It is about one date of a series. */
+  isOccurrence: boolean;
+  summary: string;
+  location: string;
+  description: string;
+  comment: string;
+  isAllDay: boolean;
+  start?: Moment;
+  end?: Moment;
+  zone?: string;
+  recurrence?: Recurrence;
+  /** Some dates of the series are left out, added or moved. */
+  hasExceptions: boolean;
+  otherEventCount: number;
+  organizer?: Person;
+  attendees: Person[];
+  reply: (attendee: Person, answer: Answer, now: Date) => string;
+}
+
+const DAY_MILLISECONDS = 86_400_000;
+const OBSERVANCES_MAX = 100;
+const ZONE_RULES_MAX = 24;
+const YEAR_MAX = 2200;
+
+const textOf = (component: ICAL.Component, name: string) => String(component.getFirstPropertyValue(name) ?? "").trim();
+const parameterOf = (property: ICAL.Property, name: string) => property.getFirstParameter(name) as string | undefined;
+
+/** Throws unless the browser knows the zone. */
+function instantIn(timeZone: string, clock: number): number {
+  const format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
+  const offsetAt = (time: number) => {
+    const [, sign = "+", hours = 0, minutes = 0] = /GMT([+−-])(\d+):(\d+)/.exec(format.format(time)) ?? [];
+    return (sign === "+" ? 60_000 : -60_000) * (Number(hours) * 60 + Number(minutes));
+  };
+  // RFC 5545 §3.3.5: a time that occurs twice, or not at all, has the offset from before the change.
+  const [before, after] = [offsetAt(clock - DAY_MILLISECONDS), offsetAt(clock + DAY_MILLISECONDS)];
+  return clock - (offsetAt(clock - before) !== before && offsetAt(clock - after) === after ? after : before);
+}
+
+/** ical.js expands a zone's rules without a limit, so one that changes every second would stop the page. */
+function isOrdinaryZone(zone: ICAL.Component): boolean {
+  const observances = zone.getAllSubcomponents();
+  const rules = observances
+    .flatMap((one) => one.getAllProperties("rrule"))
+    .map((one) => one.getFirstValue() as ICAL.Recur);
+  const isOnceAYear = ({ freq, parts: { BYMONTH, BYDAY, ...others } }: ICAL.Recur) =>
+    freq === "YEARLY" &&
+    BYMONTH?.length === 1 &&
+    /^[+-]?[1-4][A-Z]{2}$/.test(String(BYDAY)) &&
+    Object.keys(others).length === 0;
+  return (
+    observances.length > 0 &&
+    observances.length <= OBSERVANCES_MAX &&
+    rules.length <= ZONE_RULES_MAX &&
+    rules.every(isOnceAYear)
+  );
+}
+
+function momentOf(time: ICAL.Time, zoneName?: string): Moment {
+  const clock = new Date(Date.UTC(time.year, time.month - 1, time.day, time.hour, time.minute, time.second));
+  const exactly = (milliseconds: number) => ({ date: new Date(milliseconds), isExact: true, clock });
+  const zone = time.zone.component as ICAL.Component | null;
+  if (time.isDate) return { date: clock, isExact: false, clock };
+  if (time.zone === ICAL.Timezone.utcTimezone) return exactly(clock.getTime());
+  try {
+    if (zoneName) return exactly(instantIn(zoneName, clock.getTime()));
+  } catch {
+    // Outlook names zones as Windows does, and describes them in the file.
+    if (zone && time.year <= YEAR_MAX && isOrdinaryZone(zone)) return exactly(time.toUnixTime() * 1000);
+  }
+  return { date: clock, isExact: false, clock };
+}
+
+function momentIn(property: ICAL.Property | null, duration?: unknown): Moment | undefined {
+  const time = property?.getFirstValue();
+  if (!property || !(time instanceof ICAL.Time)) return undefined;
+  const later = time.clone();
+  if (duration instanceof ICAL.Duration) {
+    if (Math.abs(duration.toSeconds()) > (3660 * DAY_MILLISECONDS) / 1000) return undefined;
+    later.addDuration(duration);
+  }
+  return momentOf(later, parameterOf(property, "tzid"));
+}
+
+function personOf(property: ICAL.Property): Person {
+  return {
+    name: parameterOf(property, "cn") ?? null,
+    email: String(property.getFirstValue()).replace(/^mailto:/i, ""),
+    status: (parameterOf(property, "partstat") ?? "needs-action").toLowerCase(),
+  };
+}
+
+function recurrenceOf(event: ICAL.Component): Recurrence | undefined {
+  const rule = event.getFirstPropertyValue("rrule");
+  if (!(rule instanceof ICAL.Recur)) return undefined;
+  const { freq, interval, parts, count, until } = rule;
+  return { frequency: String(freq).toLowerCase(), interval, parts, count, until: until ? momentOf(until) : undefined };
+}
+
+const copyOf = (property: ICAL.Property) => new ICAL.Property(structuredClone(property.toJSON()) as unknown[]);
+
+function replyTo(calendar: ICAL.Component, event: ICAL.Component, attendee: Person, answer: Answer, now: Date): string {
+  const reply = new ICAL.Component("vevent");
+  for (const name of ["uid", "sequence", "recurrence-id", "organizer", "summary", "dtstart", "dtend", "duration"]) {
+    const property = event.getFirstProperty(name);
+    if (property) reply.addProperty(copyOf(property));
+  }
+  reply.addPropertyWithValue("dtstamp", ICAL.Time.fromJSDate(now, true));
+  const answering = reply.addPropertyWithValue("attendee", `mailto:${attendee.email}`);
+  answering.setParameter("partstat", answer.toUpperCase());
+  if (attendee.name) answering.setParameter("cn", attendee.name);
+  const zones = calendar.getAllSubcomponents("vtimezone").map((zone) => zone.toJSON() as unknown);
+  const properties = Object.entries({ version: "2.0", prodid: "-//Posthorn//Webmail//EN", method: "REPLY" });
+  const all = ["vcalendar", properties.map(([name, value]) => [name, {}, "text", value]), [...zones, reply.toJSON()]];
+  return ICAL.stringify(all);
+}
+
+/** Undefined if it has no event. Throws if it is no iCalendar file. */
+export function readEvent(text: string): CalendarEvent | undefined {
+  const parsed = ICAL.parse(text) as unknown[];
+  const calendar = new ICAL.Component(typeof parsed[0] === "string" ? parsed : (parsed[0] as unknown[]));
+  const events = calendar.getAllSubcomponents("vevent");
+  const event = events.find((one) => !one.hasProperty("recurrence-id")) ?? events[0];
+  if (!event) return undefined;
+  const method = textOf(calendar, "method").toLowerCase();
+  const [start, organizer] = [event.getFirstProperty("dtstart"), event.getFirstProperty("organizer")];
+  const duration = event.getFirstPropertyValue("duration");
+  const ofSeries = events.filter((one) => textOf(one, "uid") === textOf(event, "uid"));
+  return {
+    method,
+    isCancelled: method === "cancel" || textOf(event, "status").toUpperCase() === "CANCELLED",
+    isUpdate: Number(textOf(event, "sequence")) > 0,
+    isOccurrence: event.hasProperty("recurrence-id"),
+    summary: textOf(event, "summary"),
+    location: textOf(event, "location"),
+    description: textOf(event, "description"),
+    comment: textOf(event, "comment"),
+    isAllDay: start?.type === "date",
+    start: momentIn(start ?? event.getFirstProperty("recurrence-id")),
+    end: duration ? momentIn(start, duration) : momentIn(event.getFirstProperty("dtend")),
+    zone: start ? parameterOf(start, "tzid") : undefined,
+    recurrence: recurrenceOf(event),
+    hasExceptions: ofSeries.length > 1 || event.hasProperty("exdate") || event.hasProperty("rdate"),
+    otherEventCount: events.length - ofSeries.length,
+    organizer: organizer ? personOf(organizer) : undefined,
+    attendees: event.getAllProperties("attendee").map(personOf),
+    reply: (attendee, answer, now) => replyTo(calendar, event, attendee, answer, now),
+  };
+}

@@ -1,0 +1,168 @@
+// The messages of one thread, from all folders.
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { t } from "../../core/texts";
+import { folderName } from "../folder_names";
+import type { Email, Id } from "../jmap/types";
+import type { MailAccount } from "../store/account";
+import { useMail } from "../store/accounts";
+import { firstShown } from "../store/bodies";
+import { MailIcon, ToolButton } from "../ui/icons";
+import { useShortcuts } from "../ui/shortcuts";
+import { compose } from "../write/composer";
+import { followLink } from "./frame";
+import { subjectOf } from "./header";
+import { Message } from "./message";
+import { printMessages } from "./print";
+import "./read.css";
+
+/** Of more collapsed messages in a row, only the first and the last are listed until the user asks for all. */
+const COLLAPSED_IN_A_ROW_MAX = 4;
+/** A conversation may have thousands of unread messages. The others stay marked, and open one by one. */
+const EXPANDED_UNREAD_MAX = 20;
+
+interface Props {
+  account: MailAccount;
+  threadId: Id;
+  /** Oldest first. */
+  emails: Email[];
+}
+
+/** What is new to the user, and what is expanded. Both also take in what arrives while the conversation is open. */
+function useExpansion(emails: Email[]) {
+  const [{ seen, unread, expanded }] = useState({
+    seen: new Set<Id>(),
+    unread: new Set<Id>(),
+    expanded: new Set<Id>(),
+  });
+  const [, setChanges] = useState(0);
+  const arrived = emails.filter(({ id }) => !seen.has(id));
+  const fresh = arrived.filter(({ keywords }) => !keywords.$seen).map(({ id }) => id);
+  for (const { id } of arrived) seen.add(id);
+  for (const id of fresh) unread.add(id);
+  for (const id of [...fresh.slice(0, EXPANDED_UNREAD_MAX), ...firstShown(arrived)]) expanded.add(id);
+  const expand = (ids: Id[], isExpanded: boolean) => {
+    for (const id of ids) expanded[isExpanded ? "add" : "delete"](id);
+    setChanges((count) => count + 1);
+  };
+  return { unread, expanded, expand };
+}
+
+/** The indexes from the first up to before the last of the messages that are left out. */
+function gapIn(emails: Email[], expanded: Set<Id>): [number, number] {
+  const firstExpanded = emails.findIndex(({ id }, i) => i > 0 && expanded.has(id));
+  return firstExpanded > COLLAPSED_IN_A_ROW_MAX ? [1, firstExpanded - 1] : [0, 0];
+}
+
+function Answers({ account, email }: { account: MailAccount; email: Email }) {
+  const recipients = [...(email.to ?? []), ...(account.bodies.get(email.id)?.cc ?? [])];
+  const button = (kind: "reply" | "replyAll" | "forward", label: string) => (
+    <button onClick={() => compose({ kind, account, email })}>
+      <MailIcon name={kind} /> {label}
+    </button>
+  );
+  return (
+    <div class="read-answers actions">
+      {button("reply", t("read.reply"))}
+      {recipients.length > 1 && button("replyAll", t("read.reply_all"))}
+      {button("forward", t("read.forward"))}
+    </div>
+  );
+}
+
+export function Conversation({ account, emails }: Props) {
+  useMail();
+  const element = useRef<HTMLDivElement>(null);
+  const { unread, expanded, expand } = useExpansion(emails);
+  const [gap, setGap] = useState(() => gapIn(emails, expanded));
+  const ids = emails.map(({ id }) => id);
+  const areAllExpanded = ids.every((id) => expanded.has(id));
+  const last = emails.filter(({ keywords }) => !keywords.$draft).pop();
+  const articles = () => [...(element.current?.querySelectorAll<HTMLElement>(".read-message") ?? [])];
+  const focused = () => articles().find((one) => one.contains(document.activeElement));
+
+  const expandAll = () => {
+    setGap([0, 0]);
+    if (!areAllExpanded) account.bodies.prefetch(ids);
+    expand(areAllExpanded ? ids.slice(0, -1) : ids, !areAllExpanded);
+  };
+  const step = (by: number) => {
+    const all = articles();
+    const now = focused() ?? all.find((one) => one.matches(".read-open"));
+    const next = now && (all[all.indexOf(now) + by] ?? now);
+    if (!next) return;
+    expand([next.dataset.email ?? ""], true);
+    next.querySelector("button")?.focus({ preventScroll: true });
+    next.scrollIntoView({ block: "start" });
+  };
+  const answer = (kind: "reply" | "replyAll" | "forward") => () => {
+    const email = emails.find(({ id, keywords }) => id === focused()?.dataset.email && !keywords.$draft) ?? last;
+    if (email) compose({ kind, account, email });
+  };
+  const print = () => printMessages(account, emails);
+  useShortcuts([
+    { group: "write", keys: ["r"], label: t("read.reply"), run: answer("reply") },
+    { group: "write", keys: ["a"], label: t("read.reply_all"), run: answer("replyAll") },
+    { group: "write", keys: ["f"], label: t("read.forward"), run: answer("forward") },
+    { group: "read", keys: ["n"], label: t("read.next"), run: () => step(1) },
+    { group: "read", keys: ["p"], label: t("read.previous"), run: () => step(-1) },
+    { group: "read", keys: [";"], label: t("read.expand_all"), run: expandAll },
+    { group: "read", keys: ["P"], label: t("read.print_all"), run: print },
+  ]);
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent) => {
+      if (event.key !== "p" || !(event.ctrlKey || event.metaKey)) return;
+      event.preventDefault();
+      print();
+    };
+    addEventListener("keydown", onKeyDown);
+    return () => removeEventListener("keydown", onKeyDown);
+  });
+  useLayoutEffect(() => {
+    const first = element.current?.querySelector(".read-open");
+    if (first && first.getBoundingClientRect().top > innerHeight / 2) first.scrollIntoView({ block: "center" });
+  }, []);
+
+  const foldersOf = ({ mailboxIds }: Email) =>
+    Object.keys(mailboxIds)
+      .filter((id) => !emails.every((other) => other.mailboxIds[id]))
+      .flatMap((id) => account.mailbox(id) ?? [])
+      .filter(({ role }) => role !== "inbox")
+      .map(folderName);
+  const message = (email: Email) => (
+    <Message
+      key={email.id}
+      {...{ account, email }}
+      isExpanded={expanded.has(email.id)}
+      isNew={unread.has(email.id) && emails.length > 1}
+      folders={foldersOf(email)}
+      toggle={() => expand([email.id], !expanded.has(email.id))}
+    />
+  );
+  const [start, end] = gap[1] < emails.length ? gap : [0, 0];
+  const more = end > start && (
+    <button key="gap" class="read-gap" onClick={() => setGap([0, 0])}>
+      <span>{t("read.more_messages", { count: end - start })}</span>
+    </button>
+  );
+  return (
+    <div
+      ref={element}
+      class="read-conversation"
+      onClick={(event) => (event.target as Element).closest("a[target]") && followLink(event)}
+    >
+      <div class="read-subject">
+        <h2 dir="auto">{subjectOf(emails[0]?.subject)}</h2>
+        {emails.length > 1 && (
+          <ToolButton
+            icon={areAllExpanded ? "collapse" : "expand"}
+            label={t(areAllExpanded ? "read.collapse_all" : "read.expand_all")}
+            onClick={expandAll}
+          />
+        )}
+        <ToolButton icon="print" label={t("read.print_all")} class="only-wide" onClick={print} />
+      </div>
+      {[...emails.slice(0, start).map(message), more, ...emails.slice(end).map(message)]}
+      {last && <Answers account={account} email={last} />}
+    </div>
+  );
+}

@@ -1,0 +1,56 @@
+// Fetches parts and images. A browser has six connections to a server, and the list and push need theirs.
+import { fillUrl, JmapError, jmapSession, patiently, WEBMAIL_CAPABILITY } from "../jmap/client";
+import type { BodyPart, Id } from "../jmap/types";
+import { fileUrl } from "./parts";
+import { isSafeImageType } from "./references";
+
+const AT_ONCE = 3;
+
+let freeSlots = AT_ONCE;
+const waiting: (() => void)[] = [];
+
+async function inTurn<T>(work: () => Promise<T>): Promise<T> {
+  if (freeSlots > 0) freeSlots--;
+  else await new Promise<void>((resolve) => waiting.push(resolve));
+  try {
+    return await work();
+  } finally {
+    const next = waiting.shift();
+    if (next) next();
+    else freeSlots++;
+  }
+}
+
+async function fetchBlob(url: string, signal?: AbortSignal): Promise<Blob> {
+  const failed = (): never => {
+    signal?.throwIfAborted();
+    throw new JmapError("network");
+  };
+  const response = await fetch(url, { signal }).catch(failed);
+  if (response.ok) return response.blob().catch(failed);
+  const type = { 401: "unauthorized", 404: "notFound" }[response.status];
+  throw new JmapError(type ?? (response.status >= 429 ? "serverUnavailable" : "refused"));
+}
+
+export const fetchPart = (accountId: Id, blobId: Id | null, signal?: AbortSignal) =>
+  patiently(() => fetchBlob(fileUrl(accountId, blobId, "part"), signal), signal);
+
+/** A blob has the webmail's origin when it is opened in a tab, so its type must be one that runs nothing. */
+const asImage = (blob: Blob, type: string) => blob.slice(0, blob.size, isSafeImageType(type) ? type : "image/png");
+
+export const fetchImagePart = (accountId: Id, part: BodyPart, signal: AbortSignal) =>
+  inTurn(async () => asImage(await fetchPart(accountId, part.blobId, signal), part.type));
+
+export async function fetchRemoteImage(url: string, signal: AbortSignal): Promise<Blob> {
+  const template = jmapSession.value?.capabilities[WEBMAIL_CAPABILITY]?.imageUrl as string | undefined;
+  const blob = await inTurn(() => fetchBlob(fillUrl(template, { url }), signal));
+  return asImage(blob, blob.type);
+}
+
+/** The URL lasts until the signal. */
+export function urlOf(blob: Blob, signal: AbortSignal): string {
+  signal.throwIfAborted();
+  const url = URL.createObjectURL(blob);
+  signal.addEventListener("abort", () => URL.revokeObjectURL(url));
+  return url;
+}

@@ -1,0 +1,220 @@
+// One message of a conversation: a line while it is collapsed, and all of it when it is expanded.
+import { useEffect, useState } from "preact/hooks";
+import { formatFullTime, formatTime } from "../../core/format";
+import { myAddress } from "../../core/session";
+import { useStore } from "../../core/store";
+import { t } from "../../core/texts";
+import { Badge } from "../../ui/layout";
+import { reportJunk, setFlagged, setRead, trash } from "../actions";
+import { folderName } from "../folder_names";
+import { JmapError } from "../jmap/client";
+import type { Email, Role } from "../jmap/types";
+import { searchFor } from "../place";
+import type { MailAccount } from "../store/account";
+import { MailIcon, ToolButton } from "../ui/icons";
+import { Menu } from "../ui/menu";
+import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
+import { FailureText } from "../ui/toasts";
+import { compose } from "../write/composer";
+import { Attachments } from "./attachments";
+import { allowSender, isInJunk, verifiedSender } from "./consent";
+import { Content, useSenderConsent } from "./content";
+import { Delivery } from "./delivery";
+import { Explanation } from "./explanation";
+import { HeaderFacts, otherReplyTo } from "./header";
+import { Invitation } from "./invitation";
+import type { Opened } from "./opened";
+import { printMessages } from "./print";
+import { blockSender, canUnsubscribe, makeRule, unsubscribe, unsubscribed } from "./sender_actions";
+import { showSource } from "./source";
+
+const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
+
+function Actions(opened: Opened) {
+  const { account, email, body } = opened;
+  const verified = verifiedSender(email, body);
+  const showsImages = useSenderConsent(verified);
+  const from = email.from?.[0]?.email;
+  const isReceived = from?.toLowerCase() !== myAddress() && !isIn(account, email, "sent");
+  const rights = Object.keys(email.mailboxIds).map((id) => account.mailbox(id)?.myRights);
+  const mayMove = rights.every((its) => its?.mayRemoveItems);
+  const isFlagged = !!email.keywords.$flagged;
+  const write = (kind: "reply" | "replyAll" | "forward" | "draft") => () => compose({ kind, account, email });
+  if (email.keywords.$draft)
+    return <ToolButton icon="edit" label={t("read.edit_draft")} hasText onClick={write("draft")} />;
+  return (
+    <>
+      <ToolButton icon="reply" label={t("read.reply")} onClick={write("reply")} />
+      <Menu
+        label={t("read.more")}
+        items={[
+          { icon: "replyAll", label: t("read.reply_all"), run: write("replyAll") },
+          { icon: "forward", label: t("read.forward"), run: write("forward") },
+          rights.every((its) => its?.maySetKeywords) && {
+            icon: "flag",
+            label: t(isFlagged ? "read.unflag" : "read.flag"),
+            run: () => setFlagged(account, [email], !isFlagged),
+          },
+          { icon: "mail", label: t("read.mark_unread"), run: () => setRead(account, [email], false) },
+          mayMove &&
+            !isIn(account, email, "trash") && {
+              icon: "trash",
+              label: t("read.delete"),
+              run: () => trash(account, [email]),
+            },
+          isReceived &&
+            mayMove &&
+            !isInJunk(account, email) && {
+              icon: "warning",
+              label: t("read.report"),
+              run: () => reportJunk(account, [email]),
+            },
+          isReceived &&
+            account.isOwn &&
+            !!from && { icon: "block", label: t("read.block"), run: () => void blockSender(from) },
+          isReceived && account.isOwn && { icon: "filter", label: t("read.make_rule"), run: () => makeRule(opened) },
+          isReceived &&
+            !!from && { icon: "search", label: t("read.search_sender"), run: () => searchFor(`from:${from}`) },
+          !!verified &&
+            showsImages && {
+              icon: "image",
+              label: t("read.images.never"),
+              run: () => void allowSender(verified, false),
+            },
+          { icon: "print", label: t("read.print"), run: () => printMessages(account, [email]) },
+          { icon: "document", label: t("read.source.show"), run: () => showSource(opened) },
+        ]}
+      />
+    </>
+  );
+}
+
+/** An answer from Junk would only tell a spammer that the address is read. */
+function Unsubscribe(opened: Opened) {
+  const { account, email, body } = opened;
+  const isDone = useStore(unsubscribed).includes(email.id);
+  if (!canUnsubscribe(body) || (isInJunk(account, email) && !verifiedSender(email, body))) return null;
+  return (
+    <button class="read-link" aria-disabled={isDone} onClick={() => isDone || void unsubscribe(opened)}>
+      {t(isDone ? "read.unsubscribed" : "read.unsubscribe")}
+    </button>
+  );
+}
+
+function Recipients(opened: Opened) {
+  const { account, email, body } = opened;
+  const [isOpen, setOpen] = useState(false);
+  const all = [email.to, body.cc, body.bcc].flatMap((addresses) => addresses ?? []);
+  const names = all.map((one) => (one.email.toLowerCase() === myAddress() ? t("read.me") : nameOf(one)));
+  const replyTo = otherReplyTo(opened).map((one) => withoutBidiControls(one.email));
+  const folders = Object.keys(email.mailboxIds).flatMap((id) => account.mailbox(id) ?? []);
+  return (
+    <>
+      <div class="read-recipients">
+        <button class="read-link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          <span class="read-cut">
+            {names.length > 0 ? t("read.to", { names: names.join(", ") }) : t("read.no_recipients")}
+            {replyTo.length > 0 && ` · ${t("read.replies_to", { address: replyTo.join(", ") })}`}
+          </span>
+          <MailIcon name={isOpen ? "up" : "down"} />
+        </button>
+        <Unsubscribe {...opened} />
+      </div>
+      {isOpen && (
+        <HeaderFacts
+          {...opened}
+          more={[
+            [t("common.subject"), withoutBidiControls(email.subject ?? "")],
+            [t("read.header.list"), withoutBidiControls(body["header:List-Id:asText"] ?? "")],
+            [t("read.header.verified"), body.explanation?.verifiedDomain ?? undefined],
+            [t("common.folder"), folders.map(folderName).join(", ")],
+          ]}
+        />
+      )}
+    </>
+  );
+}
+
+function Waiting({ account, email }: { account: MailAccount; email: Email }) {
+  const [error, setError] = useState<unknown>();
+  useEffect(() => {
+    if (error !== undefined) return;
+    const check = () => account.bodies.get(email.id) ?? setError(new JmapError("notFound"));
+    account.bodies.load([email.id]).then(check, setError);
+  }, [account, email.id, error]);
+  if (error === undefined) return <p class="muted loading">{email.preview || t("common.loading")}</p>;
+  return (
+    <div class="notice bad" role="alert">
+      <p>
+        {t("read.load_failed")} <FailureText error={error} />
+      </p>
+      <button onClick={() => setError(undefined)}>{t("common.retry")}</button>
+    </div>
+  );
+}
+
+interface Props {
+  account: MailAccount;
+  email: Email;
+  isExpanded: boolean;
+  /** It was unread when the conversation was opened, or has come since. */
+  isNew: boolean;
+  /** Its folders, if they are not those of the conversation's other messages. */
+  folders: string[];
+  toggle: () => void;
+}
+
+export function Message({ account, email, isExpanded, isNew, folders, toggle }: Props) {
+  const body = isExpanded ? account.bodies.get(email.id) : undefined;
+  const opened = body && { account, email, body };
+  const [from] = email.from ?? [];
+  const name = from ? nameOf(from) : t("read.no_sender");
+  const address = withoutBidiControls(from?.email ?? "");
+  return (
+    <article class={`read-message ${isExpanded ? "read-open" : ""} ${isNew ? "read-new" : ""}`} data-email={email.id}>
+      <header>
+        <Avatar address={from} />
+        <button class="read-toggle" aria-expanded={isExpanded} onClick={toggle}>
+          <span class="read-from">
+            <bdi class="read-name">{name}</bdi>
+            {isExpanded ? (
+              address !== name && <bdi class="read-address">{address}</bdi>
+            ) : (
+              <span class="read-cut muted">{withoutBidiControls(email.preview)}</span>
+            )}
+          </span>
+          <span class="read-when">
+            {email.keywords.$draft && <Badge tone="bad" text={t("read.draft")} />}
+            {!email.keywords.$draft && folders.map((folder) => <Badge key={folder} tone="plain" text={folder} />)}
+            {email.keywords.$flagged && <MailIcon name="flag" />}
+            {!isExpanded && email.hasAttachment && <MailIcon name="attachment" />}
+            <time dateTime={email.receivedAt} title={formatFullTime(email.receivedAt)}>
+              {formatTime(email.receivedAt)}
+            </time>
+          </span>
+        </button>
+        {opened && (
+          <div class="read-actions">
+            <Actions {...opened} />
+          </div>
+        )}
+        {opened && <Recipients {...opened} />}
+      </header>
+      {isExpanded && (
+        <div class="read-body">
+          {opened ? (
+            <>
+              <Explanation {...opened} />
+              {isIn(account, email, "sent") && <Delivery {...opened} />}
+              <Invitation {...opened} />
+              <Content {...opened} />
+              <Attachments {...opened} />
+            </>
+          ) : (
+            <Waiting account={account} email={email} />
+          )}
+        </div>
+      )}
+    </article>
+  );
+}
