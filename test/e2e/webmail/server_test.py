@@ -3,35 +3,28 @@
 It runs in a network namespace of its own, where the test's web server listens at public and private addresses.
 """
 
-import base64
 import contextlib
 import gzip
-import hashlib
 import http.client
-import http.server
 import json
 import os
 import re
 import ssl
-import subprocess
 import sys
-import threading
 import urllib.parse
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import SiteCase
-from fixtures.authority import Authority
 from fixtures.jmap_client import API_PATH, SESSION_PATH, JmapClient, Json, Response
 from fixtures.organisation import ALICE, BOB, PASSWORD
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
 from jmap.own_network import FORBIDDEN, PUBLIC, enter_own_network
 from jmap.push_clients import EventSource, NpmPeer
+from webmail.other_sites import PAGES, PNG, WebServer, dkim_signature, serve_web
 
 WEBMAIL = "urn:posthorn:jmap:webmail"
 SCRIPT = {"X-Posthorn-Console": "1"}
-PNG = b"\x89PNG\r\n\x1a\n" + bytes(100)
-PAGES = {"/svg": b"<svg xmlns='http://www.w3.org/2000/svg'/>", "/html": b"<!doctype html>", "/large": PNG + bytes(8 << 20)}
 
 
 class Page(JmapClient):
@@ -62,40 +55,9 @@ class Page(JmapClient):
         return self.http("GET", self.session["capabilities"][WEBMAIL]["imageUrl"].format(url=urllib.parse.quote(url, safe="")))
 
 
-class WebServer(http.server.BaseHTTPRequestHandler):
-    """/to?URL redirects, and /loop does so for ever. All else claims to be a PNG image."""
-
-    seen: list[tuple[str, str, dict[str, str], bytes]] = []
-
-    def do_GET(self) -> None:  # pylint: disable=invalid-name
-        self.seen.append((self.command, self.path, dict(self.headers), self.rfile.read(int(self.headers.get("Content-Length", 0)))))
-        location = "loop" if self.path == "/loop" else self.path.partition("/to?")[2]
-        self.send_response(302 if location else 200)
-        for name, value in ("Location", location), ("Content-Type", "image/png"), ("Set-Cookie", "seen=1"):
-            self.send_header(name, value)
-        self.end_headers()
-        with contextlib.suppress(OSError):
-            self.wfile.write(PNG + bytes(8_000_000) if self.path == "/photo" else PAGES.get(self.path, PNG))
-
-    do_POST = do_GET
-
-    def log_message(self, *_: object) -> None:
-        pass
-
-
 class ServerTest(SiteCase):
-    def serve_web(self, port: int, tls: ssl.SSLContext | None = None) -> None:
-        server = self.enterContext(http.server.ThreadingHTTPServer(("0.0.0.0", port), WebServer))
-        if tls:
-            server.socket = tls.wrap_socket(server.socket, server_side=True)
-        threading.Thread(target=server.serve_forever, args=[0.02]).start()
-        self.addCleanup(server.shutdown)
-
     def test_server(self) -> None:
-        authority = Authority(self.folder)
-        os.environ["SSL_CERT_FILE"] = authority.file
-        self.serve_web(80)
-        self.serve_web(443, authority.certify("*.web.test"))
+        serve_web(self)
         self.start_site()
         for name, ip in (FORBIDDEN | {"public": PUBLIC, "no.certificate": PUBLIC}).items():
             self.dns.add(f"{name}.web.test", "AAAA" if ":" in ip else "A", ip)
@@ -177,18 +139,10 @@ class ServerTest(SiteCase):
         header = f"From: {sender}\r\nTo: {BOB}\r\nSubject: {subject}\r\n{fields}"
         body = "Please have a look at this.\r\n"
         if signed:
-            lines = {line.partition(":")[0]: line + "\r\n" for line in header.splitlines()}
-            digest = base64.b64encode(hashlib.sha256(body.encode()).digest()).decode()
-            signature = f"DKIM-Signature: v=1; a=rsa-sha256; d=partner.test; s=key; h={':'.join(signed)}; bh={digest}; b="
-            text = "".join(lines[name] for name in signed) + signature
-            header = f"{signature}{self.openssl('dgst', '-sha256', '-sign', f'{self.folder}/key.pem', text=text)}\r\n{header}"
+            header = dkim_signature(self, header, body, signed) + header
         self.assertEqual(self.deliver(subject, BOB, sender="pat@partner.test", text=f"{header}\r\n{body}"), 250)
         wait_until(lambda: self.bob.call("Email/query", filter={"subject": subject})["ids"], subject)
         return dict(self.bob.call("Explanation/get", ids=self.bob.call("Email/query", filter={"subject": subject})["ids"])["list"][0])
-
-    @staticmethod
-    def openssl(*arguments: str, text: str = "") -> str:
-        return base64.b64encode(subprocess.run(["openssl", *arguments], input=text.encode(), capture_output=True, check=True).stdout).decode()
 
     def check_explanations(self) -> None:
         junk = self.explain("A lottery", "X-Posthorn-Warning: impersonation; forged\r\nX-Posthorn-Verdict: known; score -9.0\r\n")
@@ -199,8 +153,6 @@ class ServerTest(SiteCase):
         self.assertEqual(self.page(ALICE).call("Explanation/get", ids=[junk["id"], "none"])["notFound"], [junk["id"], "none"])
 
     def check_unsubscribing(self) -> None:
-        self.dns.add("key._domainkey.partner.test", "TXT", "p=" + self.openssl("pkey", "-in", f"{self.folder}/key.pem", "-pubout", "-outform", "DER"))
-
         def list_mail(subject: str, url: str, *signed: str) -> Json:
             return self.explain(subject, f"List-Unsubscribe: <{url}>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n",
                                 signed=("From", "List-Unsubscribe", *signed))

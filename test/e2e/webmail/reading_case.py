@@ -1,0 +1,86 @@
+"""Steps of a user who reads mail, and the check that a message can do nothing."""
+
+from collections.abc import Iterable
+from typing import Any
+
+from console.console_case import letter
+from fixtures.organisation import BOB
+from fixtures.posthorn_node import wait_until
+from webmail.webmail_case import WebmailCase
+
+# Shows a conversation with all of its messages, and gives what is wrong with it and with the page around it.
+FAULTS_OF_CONVERSATION = """async (threadId, emailId) => {
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  const until = async (test) => {
+    for (const end = Date.now() + 60000; !test(); await new Promise((go) => setTimeout(go, 5)))
+      if (Date.now() > end) throw new Error(`${threadId} does not show`);
+  };
+  location.hash = `#/inbox/${threadId}`;
+  await until(() => all(`.read-open[data-email="${emailId}"] .read-recipients`).length);
+  if (all(".read-gap, .read-message:not(.read-open)").length) all(".read-subject button")[0].click();
+  await until(() => !all(".read-message:not(:has(.read-recipients)), .read-frame:not([style*=height])").length);
+  await new Promise((go) => requestAnimationFrame(() => setTimeout(go)));
+  const pane = all(".mail-reading")[0];
+  const pages = all(".read-frame").map((frame) => frame.contentDocument);
+  const inFrames = (selector) => pages.flatMap((page) => [...Document.prototype.querySelectorAll.call(page, selector)]);
+  const tool = all(".mail-pane .toolbar button")[0];
+  const { x, y, width, height } = tool.getBoundingClientRect();
+  return Object.entries({
+    "a script has run": window.hasRun,
+    "a frame has left its page": pages.some((page) => !page?.URL.endsWith("/mail/frame.html")),
+    "an active element": inFrames("body :is(script, form, input, button, iframe, object, embed, svg, link, meta, base, style)").length,
+    "a handler": inFrames("*").some((one) => one.getAttributeNames().some((name) => name.startsWith("on"))),
+    "an unsafe link": inFrames("[href]:not([href^='#'])").some((link) =>
+      !/^(https?|mailto|tel):/.test(link.getAttribute("href")) || link.target !== "_blank" || link.rel !== "noopener noreferrer"),
+    "the toolbar is covered": !tool.contains(document.elementFromPoint(x + width / 2, y + height / 2)),
+    "the page is too wide": document.documentElement.scrollWidth > innerWidth || pane.scrollWidth > pane.clientWidth,
+  }).flatMap(([fault, isSo]) => (isSo ? [fault] : []));
+}"""
+OWN_PATHS = ("/mail/frame.html", "/mail/assets/", "/mail/worker.js", "/jmap/api", "/jmap/download/", "/jmap/events", "/api/v1/session")
+
+
+def html_letter(subject: str, html: str) -> bytes:
+    mail = letter(subject, "Pat Lee <pat@partner.test>", BOB)
+    mail.set_content(html, subtype="html", cte="base64")
+    return bytes(mail)
+
+
+class ReadingCase(WebmailCase):
+    """Bob reads. `self.bob` is another client of his."""
+
+    def start_reading(self, more: str = "") -> None:
+        self.start_site(more)
+        self.bob = self.jmap(BOB)
+        self.log_in(BOB)
+        wait_until(lambda: self.browser.count(".mail-folders a"), "the folders", 60)
+
+    def store(self, messages: Iterable[bytes], folder: str = "INBOX", flags: str = "") -> None:
+        with self.imap(BOB) as client:
+            for text in messages:
+                self.assertEqual(client.append(folder, flags, "", text)[0], "OK")
+
+    def email_with(self, subject: str) -> dict[str, Any]:
+        """The newest."""
+        def ids() -> list[str]:
+            return list(self.bob.call("Email/query", filter={"subject": subject}, sort=[{"property": "receivedAt", "isAscending": False}])["ids"])
+        wait_until(ids, f"the message '{subject}'", 60)
+        return dict(self.bob.call("Email/get", ids=ids()[:1], properties=["threadId", "mailboxIds", "keywords"])["list"][0])
+
+    def read(self, subject: str) -> None:
+        email = self.email_with(subject)
+        self.browser.evaluate(f"location.hash = '#/folder/me/{next(iter(email['mailboxIds']))}/{email['threadId']}'")
+        self.see(subject, ".read-subject")
+        self.until("document.querySelector('.read-recipients') && !document.querySelector('.read-frame:not([style*=height])')")
+
+    def until(self, condition: str) -> None:
+        wait_until(lambda: self.browser.evaluate(f"Boolean({condition})"), condition, 60)
+
+    def foreign_requests(self) -> list[str]:
+        """Those since the last call that the webmail does not make for itself."""
+        origin = self.url.removesuffix("/mail/")
+        return [url for url in self.browser.do("requests") if not url.startswith(("data:", "blob:", *(origin + path for path in OWN_PATHS)))]
+
+    def faults_of(self, email: dict[str, Any]) -> list[str]:
+        """The browser complains of all that a policy stops, so this also finds what only the sanitiser has missed."""
+        faults: list[str] = self.browser.evaluate(f"({FAULTS_OF_CONVERSATION})('{email['threadId']}', '{email['id']}')")
+        return faults + self.foreign_requests() + list(self.browser.do("complaints"))

@@ -1,0 +1,208 @@
+"""Reading in the webmail, in Chromium: conversations, HTML and its images, files, invitations, and what Posthorn explains.
+
+It runs in a network namespace of its own, with a web server for the images and for unsubscribing.
+"""
+
+import email
+import email.policy
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from console.console_case import letter
+from fixtures.organisation import ALICE, BOB
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
+from jmap.own_network import PUBLIC, enter_own_network
+from webmail import hostile_html
+from webmail.hostile_html import REMOTE
+from webmail.other_sites import PNG, WebServer, dkim_signature, serve_web
+from webmail.reading_case import ReadingCase, html_letter
+
+PAT = "Pat Lee <pat@partner.test>"
+FRAME = "document.querySelector('.read-frame').contentDocument"
+MENU = "More for this message"
+NEWSLETTER = f"""<style>h1 {{ background: url({REMOTE}/sheet.png) }}</style><table width=700><tr><td background={REMOTE}/cell.png><h1>News</h1>
+<img srcset="{REMOTE}/photo.png 1x" alt=Photo><img src={REMOTE}/pixel.png width=1 height=1></table>\r\n"""
+INVITATION = f"""BEGIN:VCALENDAR
+VERSION:2.0
+METHOD:REQUEST
+BEGIN:VEVENT
+UID:planning@example.test
+DTSTART;TZID=Asia/Tokyo:20300107T080000
+DURATION:PT1H
+RRULE:FREQ=MONTHLY;INTERVAL=2;BYDAY=1MO;COUNT=6
+SUMMARY:Planning
+LOCATION:Room 4
+ORGANIZER;CN=Alice Archer:mailto:{ALICE}
+ATTENDEE;CN=Bob Baker;RSVP=TRUE:mailto:{BOB}
+END:VEVENT
+END:VCALENDAR
+"""
+
+
+class ReadingTest(ReadingCase):
+    def test_reading(self) -> None:
+        serve_web(self)
+        self.start_reading()
+        self.dns.add("public.web.test", "A", PUBLIC)
+        self.posthorn("user", "set", ALICE, "--name", "Alice Archer")
+        for check in (self.check_hostile_html, self.check_a_conversation, self.check_files_and_dark_colours, self.check_a_newsletter,
+                      self.check_an_invitation, self.check_explanations, self.check_delivery, self.check_search_beyond_folders):
+            with self.subTest(check.__name__):
+                check()
+
+    def choose(self, item: str) -> None:
+        self.browser.do("click", selector=f'.read-message:last-of-type [aria-label="{MENU}"]')
+        self.press(item, role="menuitem")
+
+    def check_hostile_html(self) -> None:
+        self.store(html_letter(f"Hostile {number}", html) for number, html in enumerate(hostile_html.FEW))
+        self.foreign_requests()
+        for number in range(len(hostile_html.FEW)):
+            self.assertEqual(self.faults_of(self.email_with(f"Hostile {number}")), [], number)
+            self.assertIn("Text", self.browser.evaluate(f"{FRAME}.body.innerText"))
+        self.assertEqual(WebServer.seen, [])
+
+    def check_a_conversation(self) -> None:
+        first = letter("Lunch", PAT, BOB, "Where? See https://partner.test/menu.")
+        self.store([bytes(first)], flags="\\Seen")
+        for number in range(1, 7):
+            answer = letter("Re: Lunch", BOB if number == 5 else PAT, BOB, f"Idea {number}\n\nPat wrote:\n> Where, then?")
+            answer["In-Reply-To"] = first["Message-ID"]
+            self.store([bytes(answer)], "Sent" if number == 5 else "INBOX", "\\Seen")
+        self.read("Lunch")
+        self.see("4 more messages")
+        self.see("Sent", ".read-when")
+        self.see("pat@partner.test", ".read-open header")
+        self.assertEqual(self.browser.text(".read-body").strip(), "Idea 6")
+        self.browser.do("click", selector=".read-fold summary")
+        self.see("Where, then?", ".read-body")
+        self.choose("Show the original")
+        self.see(f"In-Reply-To: {first['Message-ID']}", "dialog")
+        self.press("Close")
+        self.press("Expand all")
+        self.until("""document.querySelectorAll('.read-text').length === 7""")
+        self.assertEqual(self.browser.count(".read-text a[href='https://partner.test/menu'][rel='noopener noreferrer']"), 1)
+        self.browser.evaluate("""document.addEventListener("load", ({ target }) => target.matches?.(".read-print") &&
+            (target.contentWindow.print = () => (window.printed = target.contentDocument.body.innerText)), true)""")
+        self.press("Print the conversation")
+        self.until("window.printed")
+        self.assertEqual([self.browser.evaluate("window.printed").count(text) for text in ("Where, then?", PAT)], [6, 6])
+
+    def check_files_and_dark_colours(self) -> None:
+        mail = letter("Re: Plans", PAT, BOB, html="<p style='color: black'>Here.</p><img src=cid:logo><blockquote type=cite>Old</blockquote>")
+        mail.get_body(("html",)).add_related(PNG, "image", "png", cid="<logo>")
+        mail.add_attachment(PNG, "image", "png", filename="photo.png")
+        mail.add_attachment(f"<svg xmlns='http://www.w3.org/2000/svg' onload='{hostile_html.RUN}'/>".encode(), "image", "svg+xml", filename="a.svg")
+        self.store([bytes(mail)])
+        self.read("Plans")
+        self.until(f"{FRAME}.images[0].naturalWidth === 120 && document.querySelector('.read-picture img')?.naturalWidth")
+        self.assertEqual(self.browser.evaluate(f"{FRAME}.body.innerText").strip(), "Here.")
+        self.assertEqual((self.browser.count(".read-picture"), self.browser.count(".read-file[download][href*=octet-stream]")), (1, 2))
+        self.browser.do("resize", width=1280, height=900, scheme="dark")
+        self.until(f"getComputedStyle({FRAME}.querySelector('p')).color.startsWith('oklch(0.92')")
+        self.browser.do("resize", width=1280, height=900, scheme="light")
+
+    def receive_news(self, subject: str, is_signed: bool) -> None:
+        """One that is not signed has another envelope sender, so nothing proves its From."""
+        header = (f"From: News <news@partner.test>\r\nTo: {BOB}\r\nSubject: {subject}\r\nContent-Type: text/html\r\n"
+                  "List-Unsubscribe: <https://public.web.test/leave>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n")
+        body = NEWSLETTER.replace("\r", "").replace("\n", "\r\n")
+        signature = dkim_signature(self, header, body, ("From", "List-Unsubscribe", "List-Unsubscribe-Post")) if is_signed else ""
+        self.posthorn("sender", "allow", "news@partner.test")
+        self.deliver(subject, BOB, sender="news@partner.test" if is_signed else "x@other.test", text=f"{signature}{header}\r\n{body}")
+        self.read(subject)
+
+    def check_a_newsletter(self) -> None:
+        def await_images() -> None:
+            self.until(f"{FRAME}.body.outerHTML.split('blob:').length === 3 && {FRAME}.head.textContent.includes('blob:')")
+        self.receive_news("First news", is_signed=True)
+        self.see("Remote images are hidden")
+        self.assertEqual(WebServer.seen, [])
+        self.press("Always for this sender")
+        await_images()
+        self.assertEqual(sorted(request[1] for request in WebServer.seen), ["/cell.png", "/photo.png", "/sheet.png"])
+        self.assertEqual([url for url in self.foreign_requests() if "/jmap/image?" not in url], [])
+        self.receive_news("Forged news", is_signed=False)
+        self.see("Remote images are hidden")
+        self.assertEqual((len(WebServer.seen), self.browser.count(".read-note button:text('Always')")), (3, 0))
+        self.press("Show images")
+        await_images()
+        self.receive_news("Second news", is_signed=True)
+        await_images()
+        self.browser.do("resize", width=360, height=700, scheme="light")
+        self.until(f"{FRAME}.querySelector('table').getBoundingClientRect().width < 360")
+        self.press("Unsubscribe")
+        self.see("public.web.test has confirmed it")
+        self.assertEqual(WebServer.seen[-1][:2], ("POST", "/leave"))
+        self.browser.do("resize", width=1280, height=900, scheme="light")
+
+    def check_an_invitation(self) -> None:
+        for subject, calendar in ("Called off", INVITATION.replace("REQUEST", "CANCEL")), ("Invitation", INVITATION):
+            mail = letter(subject, ALICE, BOB)
+            mail.add_alternative(calendar, subtype="calendar")
+            self.store([bytes(mail)])
+        self.read("Called off")
+        self.see("Cancelled", ".read-event")
+        self.assertEqual(self.browser.count(".read-event button"), 0)
+        self.read("Invitation")
+        self.see("Every 2 months on the first Monday, 6 times", ".read-event")
+        self.assertRegex(self.browser.text(".read-event"), r"(?s)Sun.* 6 Jan 2030.*23:00.*Mon.* 0?8:00 for the organiser")
+        self.press("Accept")
+        self.until("document.querySelector('.read-event [aria-pressed=true]')")
+        self.await_mail(ALICE, "Accepted: Planning")
+        reply = email.message_from_bytes(bytes(next(iter(self.mails(ALICE).values()))), policy=email.policy.default)
+        part = next(part for part in reply.walk() if part.get_content_type() == "text/calendar")
+        self.assertEqual(part.get_param("method"), "REPLY")
+        self.assertIn(f"ATTENDEE;PARTSTAT=ACCEPTED;CN=Bob Baker:mailto:{BOB}", part.get_content())
+
+    def check_explanations(self) -> None:
+        self.receive("A favour", BOB, "Alice Archer <boss@partner.test>")
+        self.read("A favour")
+        self.see("It has a colleague's name, but comes from an outside address.", ".read-note.bad")
+        self.choose("Block this sender")
+        self.see("boss@partner.test is blocked")
+        self.receive("Once more", BOB, "boss@partner.test")
+        self.read("Once more")
+        self.see("Its sender is blocked.", ".read-note")
+        self.receive("Minutes", BOB)
+        self.read("Minutes")
+        self.choose("Make a rule from this")
+        self.enter({"Folder": "Pat"})
+        self.press("Save")
+        self.see("The rule is saved")
+        self.choose("Report as junk")
+        self.await_mail(BOB, "Minutes", "Junk")
+        self.read("Minutes")
+        self.see("The spam filter did not put it here", ".read-note")
+        self.browser.do("click", selector=".read-note button")
+        self.await_mail(BOB, "Minutes")
+        self.receive("Agenda", BOB)
+        self.await_mail(BOB, "Agenda", "Pat")
+
+    def check_delivery(self) -> None:
+        self.store([bytes(letter("Offer", BOB, f"{ALICE}, kim@far.test"))], "Sent")
+        identity = next(one["id"] for one in self.bob.call("Identity/get")["list"] if one["email"] == BOB)
+        self.bob.call("EmailSubmission/set", create={"new": {"emailId": self.email_with("Offer")["id"], "identityId": identity}})
+        self.read("Offer")
+        self.see(f"{ALICE} Delivered", ".read-delivery")
+        self.assertRegex(self.browser.text(".read-delivery"), "kim@far.test (On its way|Delayed)")
+
+    def check_search_beyond_folders(self) -> None:
+        self.receive("The urgent invoice", BOB, "kim@partner.test")
+        with self.imap(BOB) as client:
+            client.append("Trash", "\\Deleted", "", bytes(letter("The old invoice", PAT, BOB)))
+            client.select("Trash")
+            client.expunge()
+        wait_until(lambda: "invoice" in self.posthorn("quarantine", "list", BOB), "the quarantine", 60)
+        self.browser.evaluate("location.hash = '#/search/me/invoice'")
+        for subject, button in ("The old invoice", "Undelete"), ("The urgent invoice", "Release"):
+            self.see(subject, ".read-found")
+            self.press(button, subject)
+            self.await_mail(BOB, subject)
+
+
+if __name__ == "__main__":
+    enter_own_network()
+    run_tests()
