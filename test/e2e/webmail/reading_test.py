@@ -110,7 +110,6 @@ class ReadingTest(ReadingCase):
                   "List-Unsubscribe: <https://public.web.test/leave>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n")
         body = NEWSLETTER.replace("\r", "").replace("\n", "\r\n")
         signature = dkim_signature(self, header, body, ("From", "List-Unsubscribe", "List-Unsubscribe-Post")) if is_signed else ""
-        self.posthorn("sender", "allow", "news@partner.test")
         self.deliver(subject, BOB, sender="news@partner.test" if is_signed else "x@other.test", text=f"{signature}{header}\r\n{body}")
         self.read(subject)
 

@@ -15,7 +15,7 @@ import "./read.css";
 
 /** These two listings have no index, so they are not asked at each key. */
 const PAUSE_MILLISECONDS = 400;
-const SCANNED_ROWS = 1000;
+const SCANNED_DELETED_ROWS = 1000;
 const FIRST_ROWS = 5;
 
 interface Found {
@@ -73,8 +73,8 @@ const isMail = ({ what, flags }: DeletedItem) => what !== "folder" && what !== "
 
 function Results({ text }: { text: string }) {
   const address = myAddress();
-  const held = usePaging("/quarantine", "mails", { address, text }, SCANNED_ROWS);
-  const deleted = usePaging("/accounts/{address}/deleted", "items", { address, text }, SCANNED_ROWS);
+  const held = usePaging("/quarantine", "mails", { address, text });
+  const deleted = usePaging("/accounts/{address}/deleted", "items", { address, text }, SCANNED_DELETED_ROWS);
   const undelete = async (id: number) => {
     await api.post("/accounts/{address}/undelete", { address, ids: [id], into: "INBOX" });
     return t("where.restored");
