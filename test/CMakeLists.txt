@@ -154,6 +154,8 @@ foreach(name withdrawal backups access_pages site_pages user_day admin_week mail
   posthorn_e2e(console_${name} console/${name}_test.py)
 endforeach()
 posthorn_e2e(webmail_server webmail/server_test.py)
+posthorn_e2e(webmail_reading webmail/reading_test.py)
+posthorn_e2e(webmail_html_corpus webmail/html_corpus_test.py)
 # The longest begin first, also in the first run: else they run alone at the end.
 set_tests_properties(e2e_cluster_scaling PROPERTIES COST 400 TIMEOUT 1200)
 set_tests_properties(e2e_cluster PROPERTIES COST 300 TIMEOUT 1200)
