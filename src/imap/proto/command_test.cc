@@ -34,6 +34,10 @@ std::string Describe(const SearchKey& key) {
   switch (key.kind) {
     case Kind::kSaved:
       return "$";
+    case Kind::kEmailId:
+      return "emailid:" + key.text;
+    case Kind::kThreadId:
+      return "threadid:" + key.text;
     case Kind::kAnd:
       return "and(" + DescribeKeys(key, " ") + ")";
     case Kind::kOr:
