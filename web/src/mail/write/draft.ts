@@ -140,7 +140,8 @@ export class Draft {
 
   /** For what the user has not done, and what therefore makes no draft of an untouched composer. */
   amend(change: Partial<Content>): void {
-    const { revision } = this.record;
+    const { revision, sending } = this.record;
+    if (sending?.emailId) return;
     this.update({ content: { ...this.content, ...change }, revision: revision && revision + 1 });
   }
 
@@ -281,9 +282,10 @@ export class Draft {
         this.fail(error);
       }
       this.isWaiting = false;
-      this.announce();
     }
+    this.isWaiting = false;
     this.work = undefined;
+    this.announce();
   }
 
   private nextStep(): (() => Promise<void>) | undefined {
@@ -303,7 +305,7 @@ export class Draft {
   /** Gives the draft back to its user. */
   private fail(error: unknown): void {
     const { intent } = this.record;
-    this.failure = { of: intent === "send" || intent === "discard" ? intent : "save", error };
+    if (this.failure?.of !== "send") this.failure = { of: intent === "send" || intent === "discard" ? intent : "save", error };
     this.isSaveDue = intent === "send" && this.isUnsaved;
     this.update({ intent: "edit", sending: undefined });
   }
