@@ -154,6 +154,7 @@ foreach(name withdrawal backups access_pages site_pages user_day admin_week mail
   posthorn_e2e(console_${name} console/${name}_test.py)
 endforeach()
 posthorn_e2e(webmail_server webmail/server_test.py)
+posthorn_e2e(webmail_mailbox webmail/mailbox_test.py)
 posthorn_e2e(webmail_reading webmail/reading_test.py)
 posthorn_e2e(webmail_html_corpus webmail/html_corpus_test.py)
 # The longest begin first, also in the first run: else they run alone at the end.

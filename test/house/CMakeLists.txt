@@ -15,6 +15,8 @@ set_tests_properties(house_scripts PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
 
 posthorn_test(house_libmffs ${CMAKE_CURRENT_SOURCE_DIR}/libmffs_test.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 set_tests_properties(house_libmffs PROPERTIES LABELS house TIMEOUT 120)
+posthorn_test(webmail_units ${CMAKE_SOURCE_DIR}/scripts/test-web.sh)
+set_tests_properties(webmail_units PROPERTIES LABELS unit TIMEOUT 300)
 house_test(operations operations_test.py unit)
 house_test(pictures pictures_test.py unit)
 house_test(reference_mail reference_mail_test.py unit)

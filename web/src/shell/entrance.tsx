@@ -9,7 +9,7 @@ import { Preferences } from "./preferences";
 export const Entrance = ({ children }: { children: ComponentChildren }) => (
   <main class="login">
     <h1 class="brand">
-      <img src="icon.svg" alt="" />
+      <img src={document.querySelector<HTMLLinkElement>("link[rel=icon]")?.href} alt="" />
       {"Posthorn"}
     </h1>
     {children}

@@ -2,7 +2,7 @@
 // overtake each other. That request carries all that is due: the user's next edit, the changes since the last request,
 // and the rows that the screen needs. Counts, rows and Emails therefore change together.
 import { Batch, call, errorOf, isTransient, pauseAfter } from "../jmap/client";
-import type { Email, Id, Mailbox, Quota, Role } from "../jmap/types";
+import type { Email, EmailAddress, Id, Mailbox, Quota, Role } from "../jmap/types";
 import { Bodies } from "./bodies";
 import { Edits } from "./edits";
 import { EmailCache, type Receiver } from "./email_cache";
@@ -38,6 +38,8 @@ export class MailAccount {
   private work?: Promise<void>;
   private abandon?: AbortController;
   private readonly roleCreations = new Map<Role, Promise<Id>>();
+  /** An account that nobody has looked at causes no requests. */
+  isInUse = false;
   quotas: Quota[] = [];
   /** Why the account cannot be read. */
   error?: unknown;
@@ -124,6 +126,12 @@ export class MailAccount {
     () => new Set(this.edits.pending().flatMap(({ id }) => this.cache.get(id)?.threadId ?? [])),
   );
 
+  /** The senders and recipients of the Emails in memory. */
+  correspondents(): EmailAddress[] {
+    const all = this.cache.all().flatMap(({ from, to }) => [...(to ?? []), ...(from ?? [])]);
+    return [...new Map(all.map((one) => [one.email.toLowerCase(), one])).values()];
+  }
+
   list(spec: ListSpec): MailList {
     const key = JSON.stringify(spec);
     const list = this.lists.get(key) ?? new MailList(this, this.cache, spec);
@@ -163,6 +171,7 @@ export class MailAccount {
 
   /** Makes the requests that are due. */
   wake(): void {
+    this.isInUse = true;
     this.work ??= Promise.resolve().then(() => this.run());
   }
 

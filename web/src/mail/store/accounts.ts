@@ -54,15 +54,15 @@ export function receiveStateChange(changed: StateChange): void {
     const account = findAccount(accountId);
     // Any response tells that the session has a new account.
     if (!account) ownAccount().sync();
-    else if (account.isLoaded) account.notice(states);
+    else if (account.isInUse) account.notice(states);
     for (const { type, listener } of listeners) if (type in states) listener(accountId);
   }
 }
 
-/** After a time without push. */
-export function syncAll(): void {
-  for (const account of accounts.filter((one) => one.isLoaded)) {
+/** After a time without push. With `onlyMail`, the listeners of other types are not told. */
+export function syncAll(onlyMail: boolean): void {
+  for (const account of accounts.filter((one) => one.isInUse)) {
     account.sync();
-    for (const { listener } of listeners) listener(account.id);
+    if (!onlyMail) for (const { listener } of listeners) listener(account.id);
   }
 }

@@ -35,6 +35,10 @@ export class EmailCache {
     return this.emails.get(id);
   }
 
+  all(): Email[] {
+    return [...this.emails.values()];
+  }
+
   isGone(id: Id): boolean {
     return this.gone.has(id) && !this.emails.has(id);
   }

@@ -1,0 +1,297 @@
+"""The webmail around its messages, in Chromium: the list, actions, folders, search, teams, a phone, outages and logins."""
+
+import json
+import os
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from console.console_case import letter
+from fixtures.jmap_client import result_of
+from fixtures.organisation import ALICE, BOB
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
+from webmail.webmail_case import WebmailCase
+
+TEAM = "support@example.test"
+SEARCH = "[role=search] input"
+NOTE_COUNT = 150
+
+END_SESSION = "fetch('/api/v1/session', {method: 'DELETE', headers: {'X-Posthorn-Console': '1'}}).then(() => null)"
+# The keys are those of the example in RFC 8291.
+WITHOUT_PUSH_SERVICE = """void (PushManager.prototype.subscribe = async () => ({endpoint: 'https://push.partner.test/1', toJSON: () => ({keys: {
+  p256dh: 'BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4', auth: 'BTBZMqHH6r4Tts7J_aSIgg'}})}))"""
+SUBSCRIBED_TYPES = """fetch('/jmap/api', {method: 'POST', headers: {'X-Posthorn-Console': '1', 'Content-Type': 'application/json'},
+  body: JSON.stringify({using: ['urn:ietf:params:jmap:core'], methodCalls: [['PushSubscription/get', {}, '0']]})})
+  .then((response) => response.json()).then(({methodResponses}) => methodResponses[0][1].list.map(({types}) => types))"""
+NOTIFICATIONS = """navigator.serviceWorker.getRegistration('/mail/').then((worker) => worker.getNotifications())
+  .then((all) => all.map(({title, body}) => `${title}: ${body}`))"""
+
+
+def row(subject: str) -> str:
+    return f'.mail-row:has(.subject:text-is("{subject}"))'
+
+
+def folder(name: str) -> str:
+    return f'.mail-folders a:has(.name:text-is("{name}"))'
+
+
+class MailboxTest(WebmailCase):
+    def test_mailbox(self) -> None:
+        self.start_site()
+        self.fill_mailboxes()
+        for check in (self.check_start, self.check_keyboard, self.check_outage, self.check_selection, self.check_folders, self.check_search,
+                      self.check_snooze, self.check_team, self.check_phone, self.check_settings, self.check_notifications,
+                      self.check_logins):
+            check()
+
+    def fill_mailboxes(self) -> None:
+        self.posthorn("team", "add", TEAM, ALICE)
+        self.posthorn("user", "quota", ALICE, "--bytes", "100MiB")
+        self.receive("Printer", TEAM)
+        self.alice = self.jmap(ALICE)
+        inbox = self.alice.mailboxes()["Inbox"]
+        blobs = (self.alice.upload(letter(f"Note {number}", f"Pat {number} <pat{number}@partner.test>", ALICE,
+                                          f"The harbour has {number} boats & a <b>crane</b>.").as_bytes()) for number in range(NOTE_COUNT))
+        self.alice.call("Email/import", emails={
+            str(number): {"blobId": blob.json()["blobId"], "mailboxIds": {inbox: True},
+                          "receivedAt": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(1_700_000_000 - number * 86400))}
+            for number, blob in enumerate(blobs)})
+
+    def keys(self, *names: str) -> None:
+        for name in names:
+            self.browser.do("key", name=name)
+
+    def click(self, selector: str) -> None:
+        self.browser.do("click", selector=selector)
+
+    def check_rows(self, *subjects: str) -> None:
+        """The list begins with these."""
+        def first() -> list[str]:
+            return self.browser.text(".mail-row .subject").splitlines()[:len(subjects) or 1]
+        wait_until(lambda: first() == list(subjects), f"the rows {subjects}", 30)
+
+    def check_stored(self, name: str, count: int) -> None:
+        """The server has so many Emails in that folder."""
+        def total() -> int:
+            return sum(box["totalEmails"] for box in self.alice.call("Mailbox/get")["list"] if box["name"] == name)
+        wait_until(lambda: total() == count, f"{count} Emails in {name}", 30)
+
+    def check_accessible(self, view: str) -> None:
+        self.assertEqual(self.browser.do("audit"), [], view)
+        self.assertTrue(self.browser.evaluate("document.documentElement.scrollWidth <= innerWidth"), view)
+
+    def check_start(self) -> None:
+        self.browser.window(1366, 768)
+        self.log_in(ALICE)
+        self.check_rows("Note 0", "Note 1")
+        self.see("of 100\xa0MiB used", ".mail-side")
+        self.receive("Fresh", ALICE)
+        self.check_rows("Fresh", "Note 0")
+        wait_until(lambda: self.browser.evaluate("document.title") == f"({NOTE_COUNT + 1}) Inbox · Posthorn", "the count in the title")
+        self.browser.evaluate("document.querySelector('.mail-rows').scrollTop = 1e6")
+        self.see(f"Note {NOTE_COUNT - 1}", ".mail-rows")
+        self.assertLess(self.browser.count(".mail-row"), 30)
+        self.browser.evaluate("document.querySelector('.mail-rows').scrollTop = 0")
+        self.check_rows("Fresh")
+
+    def check_keyboard(self) -> None:
+        self.keys("j", "j", "o")
+        self.see("0 boats", ".mail-reading")
+        self.keys("e")
+        self.see("1 boats", ".mail-reading")
+        self.check_stored("Archive", 1)
+        self.check_accessible("a conversation and a toast")
+        self.keys("z")
+        self.check_rows("Fresh", "Note 0", "Note 1")
+        self.check_stored("Archive", 0)
+        self.browser.evaluate("document.body.dispatchEvent(new KeyboardEvent('keydown', {key: 'e', isComposing: true, bubbles: true}))")
+        self.keys("s", "?")
+        self.see("Report junk", "dialog")
+        self.check_accessible("the shortcuts")
+        self.keys("Escape")
+        self.assertEqual(self.browser.count(f"{row('Note 1')} [aria-pressed=true]"), 1)
+
+    def check_outage(self) -> None:
+        """The next conversation is there already, and an action waits for the server."""
+        self.browser.do("offline", is_offline=True)
+        self.keys("#")
+        self.see("2 boats", ".mail-reading")
+        self.see("your changes are saved when it is back", ".mail-connection")
+        self.browser.do("offline", is_offline=False)
+        self.check_stored("Trash", 1)
+        self.see_no_more("No connection", ".mail-connection")
+        self.keys("u")
+
+    def check_selection(self) -> None:
+        self.click(f"{row('Note 2')} input")
+        self.browser.do("click_with", selector=f"{row('Note 4')} input", key="Shift")
+        self.see("3 selected", ".mail-list")
+        self.browser.do("drag", selector=row("Note 3"), onto=folder("Archive"))
+        self.check_rows("Fresh", "Note 0", "Note 5")
+        self.check_stored("Archive", 3)
+        self.enter({"Select all": True})
+        self.see(f"{NOTE_COUNT - 3} selected", ".mail-list")
+        self.press("Archive")
+        self.see("Your inbox is empty")
+        self.check_stored("Inbox", 0)
+        self.press("Undo")
+        self.check_rows("Fresh", "Note 0", "Note 5")
+        self.check_stored("Archive", 3)
+
+    def choose(self, menu: str, item: str) -> None:
+        self.press(menu)
+        self.press(item, role="menuitem")
+
+    def check_folders(self) -> None:
+        self.do_dialog("New folder", {"Name": "Plans"}, "Create")
+        self.click(f"{row('Note 5')} input")
+        self.keys("l")
+        self.enter({"Plans": True})
+        self.check_accessible("the labels")
+        self.press("Save")
+        self.see("Plans", row("Note 5"))
+        self.click(f"{row('Note 6')} input")
+        self.keys("v")
+        self.enter({"Find a folder": "pla"})
+        self.keys("Enter")
+        self.check_stored("Plans", 2)
+        self.click(folder("Plans"))
+        self.check_rows("Note 5", "Note 6")
+        self.choose("Folder actions", "Rename or move")
+        self.enter({"Name": "Boats", "Inside": "Archive"})
+        self.press("Save")
+        self.see("Boats", "h1")
+        self.choose("Folder actions", "Delete folder")
+        self.press("Delete folder")
+        self.check_rows("Fresh", "Note 0", "Note 5", "Note 7")
+        self.click(folder("Trash"))
+        self.check_rows("Note 1")
+        self.choose("Folder actions", "Empty folder")
+        self.press("Empty folder")
+        self.see("This folder is empty")
+        self.check_stored("Trash", 0)
+
+    def check_search(self) -> None:
+        self.keys("g", "i", "/")
+        self.browser.do("type", text="from:pat14 -subject:140 before:2023-06-26 cra")
+        self.check_rows("Note 142", "Note 143")
+        self.assertEqual(self.browser.text(f"{row('Note 142')} mark"), "cra")
+        self.assertIn("& a <b>crane</b>", self.browser.text(row("Note 142")))
+        self.browser.do("fill", selector=SEARCH, text="in:arc")
+        self.see("There is no folder “arc”")
+        self.see("in:Archive", "[role=listbox]")
+        self.check_accessible("suggestions")
+        self.keys("ArrowDown", "Enter")
+        self.check_rows("Note 2", "Note 3", "Note 4")
+        self.keys("Escape")
+        self.check_rows("Fresh")
+
+    def check_snooze(self) -> None:
+        self.click(f"{row('Note 7')} input")
+        self.keys("b")
+        self.check_accessible("snooze")
+        self.click('dialog button:has-text("Tomorrow")')
+        self.check_stored("Snoozed", 1)
+        self.check_rows("Fresh", "Note 0", "Note 5", "Note 8")
+        query = {"filter": {"inMailbox": self.alice.mailboxes()["Snoozed"]}}
+        _, (_, found, _) = self.alice.request(("Email/query", query), ("Email/get", {"#ids": result_of(0, "Email/query", "/ids"), "properties": ["snoozed"]}))
+        self.assertRegex(found["list"][0]["snoozed"]["until"], "T08:00:00Z$")
+        soon = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 1))
+        self.alice.call("Email/set", update={found["list"][0]["id"]: {"snoozed/until": soon}})
+        self.check_rows("Note 7", "Fresh")
+
+    def check_team(self) -> None:
+        """A right is taken away while an action waits, so the server refuses that."""
+        self.click(f'ul[aria-label="{TEAM}"] a')
+        self.check_rows("Printer")
+        self.click(f"{row('Printer')} input")
+        self.browser.do("offline", is_offline=True)
+        self.press("Archive")
+        self.check_rows()
+        self.posthorn("acl", "grant", TEAM, ALICE, "--rights", "read")
+        self.browser.do("offline", is_offline=False)
+        self.see("That has failed, so nothing was changed. You", ".mail-toast")
+        self.check_rows("Printer")
+        self.click(".mail-toast.failure button")
+        self.click(f"{row('Printer')} input")
+        self.see("1 selected", ".mail-list")
+        wait_until(lambda: not self.browser.count(".toolbar [aria-label=Archive], .toolbar [aria-label=Delete]"), "the buttons to go")
+
+    def check_phone(self) -> None:
+        self.browser.do("resize", width=360, height=740, scheme="dark")
+        self.press("Folders")
+        self.check_accessible("the drawer")
+        self.click(folder("Inbox"))
+        self.click(f"{row('Note 0')} a")
+        self.see("0 boats", ".mail-reading")
+        self.assertEqual(self.browser.count(".mail-row:visible"), 0)
+        self.check_accessible("a conversation on a phone")
+        self.keys("j")
+        self.see("5 boats", ".mail-reading")
+        self.browser.evaluate("history.back()")
+        self.check_rows("Note 7", "Fresh")
+        self.check_accessible("the list on a phone")
+        self.browser.do("resize", width=1366, height=768, scheme="light")
+
+    def check_settings(self) -> None:
+        self.press("Settings", role="link")
+        self.see("Out of office", 'a[href="/console/#/away"]')
+        self.enter({"Language": "中文"})
+        self.see("收件箱", ".mail-folders")
+        self.check_accessible("the settings")
+        self.enter({"语言": "English"})
+        self.see("Inbox", ".mail-folders")
+        self.click(folder("Inbox"))
+        self.press("New message")
+        wait_until(lambda: self.browser.count(".write-dock [contenteditable=true]"), "the composer")
+        self.check_accessible("the composer")
+        self.keys("Escape")
+
+    def check_notifications(self) -> None:
+        """No push service can be reached here, so the test gives the browser's address, and delivers the message."""
+        self.browser.do("grant", permission="notifications")
+        self.browser.evaluate(WITHOUT_PUSH_SERVICE)
+        self.press("Settings", role="link")
+        self.press("Turn on")
+        self.see("This device tells you")
+        self.assertEqual(self.browser.evaluate(SUBSCRIBED_TYPES), [["EmailDelivery"]])
+        self.browser.open(self.url.replace("/mail/", "/console/"))
+        self.receive("While away", ALICE)
+        self.await_mail(ALICE, "While away")
+        change = {"@type": "StateChange", "changed": {self.alice.account: {"EmailDelivery": "1"}}}
+        self.browser.do("devtools", method="ServiceWorker.enable")
+        self.browser.do("devtools", method="ServiceWorker.deliverPushMessage",
+                        parameters={"origin": self.url.removesuffix("/mail/"), "registrationId": "0", "data": json.dumps(change)})
+        wait_until(lambda: "Pat Lee: While away" in self.browser.evaluate(NOTIFICATIONS), "the notification", 30)
+        self.browser.open(self.url)
+        self.check_rows("While away")
+
+    def check_logins(self) -> None:
+        self.click(f"{row('Note 8')} input")
+        self.browser.evaluate(END_SESSION)
+        self.keys("s")
+        self.await_login_form()
+        self.assertNotIn("Note", self.browser.text())
+        self.log_in(ALICE)
+        self.see("1 selected", ".mail-list")
+        wait_until(lambda: self.alice.call("Email/query", filter={"hasKeyword": "$flagged"})["ids"], "the flag")
+
+        kept = """caches.keys().then((names) => Promise.all(names.map(async (name) => (await caches.open(name)).keys())))
+                  .then((all) => all.flat().map(({url}) => new URL(url).pathname))"""
+        wait_until(lambda: "/mail/" in self.browser.evaluate(kept), "the service worker's files", 30)
+        self.choose(ALICE, "Log out")
+        self.await_login_form()
+        self.assertEqual([path for path in self.browser.evaluate(kept) if not path.startswith("/mail/assets/")], ["/mail/", "/mail/icon.svg"])
+        self.assertEqual(json.loads(self.browser.evaluate("JSON.stringify({...localStorage, ...sessionStorage})")), {"language": "en"})
+        self.assertEqual(self.browser.evaluate(NOTIFICATIONS), [])
+        self.log_in(ALICE)
+        self.assertEqual(self.browser.evaluate(SUBSCRIBED_TYPES), [])
+        self.browser.evaluate(END_SESSION)
+        self.press("Archive", role="link")
+        self.log_in(BOB)
+        self.see("Your inbox is empty")
+
+
+if __name__ == "__main__":
+    run_tests()

@@ -1,0 +1,204 @@
+// What can be done to some conversations of a list. The toolbars, their menus and the keyboard all offer these.
+import { t } from "../../core/texts";
+import { ask } from "../../ui/dialog";
+import * as actions from "../actions";
+import type { EmailState, Id, Mailbox, Rights, Role } from "../jmap/types";
+import { isUnread } from "../store/folders";
+import type { MailList } from "../store/list";
+import type { MailIconName } from "../ui/icons";
+import { askForFolder, askForLabels } from "./folder_choice";
+import { countOf, knownThreads, type Selection, targetsOf } from "./selection";
+import { askForSnoozeTime } from "./snooze";
+
+export type CommandName = "archive" | "trash" | "read" | "snooze" | "move" | "label" | "flag" | "junk";
+
+export interface Command {
+  name: CommandName;
+  icon: MailIconName;
+  label: string;
+  run: () => void;
+}
+
+type Pick = (thread: EmailState[]) => EmailState[];
+
+/** Some conversations of a list. `onDone` is told when a command has been given for them. */
+export class Conversations {
+  constructor(
+    private readonly list: MailList,
+    private readonly selection: Selection,
+    private readonly onDone: (name: CommandName) => void = () => undefined,
+  ) {}
+
+  get count(): number {
+    return countOf(this.selection, this.list);
+  }
+
+  /** Those that the user has the rights for. */
+  commands(): Command[] {
+    const all = [
+      this.archive(),
+      this.trash(),
+      this.read(),
+      this.snooze(),
+      this.move(),
+      this.label(),
+      this.flag(),
+      this.junk(),
+    ];
+    return all.filter((command) => !!command);
+  }
+
+  mayMoveTo(folder: Mailbox): boolean {
+    return this.may("mayRemoveItems") && this.takesMail(folder) && folder.id !== this.list.spec.mailboxId;
+  }
+
+  moveTo(folder: Mailbox): void {
+    actions.moveTo(this.list.account, this.targets(this.received), folder.id, this.origin);
+    this.onDone("move");
+  }
+
+  setRead(isRead: boolean): void {
+    const pick: Pick = (thread) =>
+      isRead ? thread.filter(this.list.shows).filter(isUnread) : this.listed(thread).slice(-1);
+    actions.setRead(this.list.account, this.targets(pick), isRead);
+    this.onDone("read");
+  }
+
+  private archive(): Command | false {
+    const run = () => actions.archive(this.list.account, this.targets(this.received), this.origin);
+    return (
+      this.mayMoveToRole("archive") &&
+      this.role !== "drafts" &&
+      this.command("archive", "archive", t("mail.archive"), run)
+    );
+  }
+
+  private trash(): Command | false {
+    const { account, spec } = this.list;
+    if (this.mayMoveToRole("trash"))
+      return this.command("trash", "trash", t("mail.delete"), () => actions.trash(account, this.targets(this.listed)));
+    const from = spec.mailboxId;
+    if (!from || !this.may("mayRemoveItems")) return false;
+    const label = t("mail.erase");
+    const erase = this.command("trash", "trash", label, () => actions.erase(account, this.targets(this.listed), from));
+    const question = { title: t("mail.erase_title"), text: t("mail.erase_text", { count: this.count }), submit: label };
+    return { ...erase, run: () => ask({ ...question, isDangerous: true, run: () => Promise.resolve(erase.run()) }) };
+  }
+
+  private read(): Command | false {
+    const isRead = this.known(this.shown).some(isUnread);
+    const label = t(isRead ? "mail.mark_read" : "mail.mark_unread");
+    return (
+      this.may("maySetSeen") && {
+        name: "read",
+        icon: isRead ? "opened" : "mail",
+        label,
+        run: () => this.setRead(isRead),
+      }
+    );
+  }
+
+  private snooze(): Command | false {
+    const { account } = this.list;
+    const choose = (time: Date) => {
+      actions.snooze(account, this.targets(this.received), time, this.origin);
+      this.onDone("snooze");
+    };
+    const isPossible = account.isOwn && !["drafts", "trash", "junk"].includes(this.role ?? "");
+    return (
+      isPossible && { name: "snooze", icon: "clock", label: t("mail.snooze"), run: () => askForSnoozeTime(choose) }
+    );
+  }
+
+  private move(): Command | false {
+    const { account } = this.list;
+    const folders = account.mailboxes().filter((folder) => this.mayMoveTo(folder));
+    const run = () => askForFolder(t("mail.move"), account, folders, (folder) => this.moveTo(folder));
+    return folders.length > 0 && { name: "move", icon: "move", label: t("mail.move"), run };
+  }
+
+  private label(): Command | false {
+    const { account } = this.list;
+    const folders = account.mailboxes().filter((one) => this.takesMail(one) && (!one.role || one.role === "inbox"));
+    const run = () =>
+      askForLabels(account, folders, this.known(this.listed), (labels) => {
+        actions.label(account, this.targets(this.listed), labels);
+        this.onDone("label");
+      });
+    return folders.some((one) => !one.role) && { name: "label", icon: "label", label: t("mail.label"), run };
+  }
+
+  private flag(): Command | false {
+    const hasFlag = ({ keywords }: EmailState) => keywords.$flagged === true;
+    const isFlagged = !knownThreads(this.list, this.selection).every((thread) => this.shown(thread).some(hasFlag));
+    const pick: Pick = (thread) => (isFlagged ? this.listed(thread).slice(-1) : this.shown(thread).filter(hasFlag));
+    const run = () => actions.setFlagged(this.list.account, this.targets(pick), isFlagged);
+    return this.may("maySetKeywords") && this.command("flag", "flag", t(isFlagged ? "mail.flag" : "mail.unflag"), run);
+  }
+
+  private junk(): Command | false {
+    const isJunk = this.role === "junk";
+    const run = () => (isJunk ? actions.notJunk : actions.reportJunk)(this.list.account, this.targets(this.received));
+    const isPossible = this.mayMoveToRole(isJunk ? "inbox" : "junk") && this.role !== "drafts" && this.role !== "sent";
+    return (
+      isPossible &&
+      this.command("junk", isJunk ? "inbox" : "block", t(isJunk ? "mail.not_junk" : "mail.report_junk"), run)
+    );
+  }
+
+  private command(name: CommandName, icon: MailIconName, label: string, act: () => void): Command {
+    const run = () => {
+      act();
+      this.onDone(name);
+    };
+    return { name, icon, label, run };
+  }
+
+  private get role(): Role | null | undefined {
+    return this.list.account.mailbox(this.list.spec.mailboxId)?.role;
+  }
+
+  /** The mailbox that a move takes Emails out of. */
+  private get origin(): Id | undefined {
+    return this.list.spec.mailboxId ?? this.list.account.withRole("inbox")?.id;
+  }
+
+  private readonly shown: Pick = (thread) => thread.filter(this.list.shows);
+  private readonly listed: Pick = (thread) => thread.filter(this.list.contains);
+
+  /** Filing a search result leaves the user's own replies in Sent and Drafts. */
+  private readonly received: Pick = (thread) => {
+    const { account, spec } = this.list;
+    const isOwn = (id: Id) => ["sent", "drafts"].includes(account.mailbox(id)?.role ?? "");
+    const others = spec.mailboxId
+      ? []
+      : this.listed(thread).filter((email) => !Object.keys(email.mailboxIds).every(isOwn));
+    return others.length > 0 ? others : this.listed(thread);
+  };
+
+  private known(pick: Pick): EmailState[] {
+    return knownThreads(this.list, this.selection).flatMap(pick);
+  }
+
+  private targets(pick: Pick) {
+    return targetsOf(this.list, this.selection, pick);
+  }
+
+  private may(right: keyof Rights): boolean {
+    const { account, spec } = this.list;
+    if (account.isOwn) return true;
+    const ids = spec.mailboxId
+      ? [spec.mailboxId]
+      : this.known(this.listed).flatMap((email) => Object.keys(email.mailboxIds));
+    return ids.every((id) => account.mailbox(id)?.myRights[right]);
+  }
+
+  private takesMail({ myRights, role }: Mailbox): boolean {
+    return myRights.mayAddItems && role !== "snoozed";
+  }
+
+  private mayMoveToRole(role: Role): boolean {
+    const folder = this.list.account.withRole(role);
+    return folder ? this.mayMoveTo(folder) : this.list.account.isOwn;
+  }
+}

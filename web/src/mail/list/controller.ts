@@ -1,0 +1,116 @@
+// Where the user is in a list: the open conversation, the keyboard's cursor and the selection.
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { t } from "../../core/texts";
+import type { Id } from "../jmap/types";
+import { go, goToList, place } from "../place";
+import { firstShown } from "../store/bodies";
+import type { MailList, Row } from "../store/list";
+import { notifyFailure } from "../ui/toasts";
+import { compose } from "../write/composer";
+import { type CommandName, Conversations } from "./commands";
+import { positionOf, useScrolling } from "./scrolling";
+import { countOf, isSelected, NOTHING, only, threadIdsBetween, withThreads } from "./selection";
+
+export type Controller = ReturnType<typeof useController>;
+
+export const prefetch = (list: MailList, rows: (Row | undefined)[]) =>
+  list.account.bodies.prefetch(rows.flatMap((row) => (row ? firstShown(row.emails) : [])));
+
+function rowAt(list: MailList, position: number): Row | undefined {
+  const { start, rows } = list.view();
+  return rows[position - start];
+}
+
+/** From one conversation to another it replaces the entry in the history, so that Back leads to the list. */
+const show = (threadId: Id) => go({ ...place.value, threadId }, { replace: place.value.threadId !== undefined });
+
+function useSelection(list: MailList) {
+  const [selection, setSelection] = useState(NOTHING);
+  const anchor = useRef<number>();
+  const toggle = (position: number, isRange = false) => {
+    const row = rowAt(list, position);
+    if (!row) return;
+    const ids = isRange ? threadIdsBetween(list, anchor.current ?? position, position) : [row.threadId];
+    const apply = (all: Id[]) => setSelection((now) => withThreads(now, all, !isSelected(now, row.threadId)));
+    anchor.current = position;
+    if (Array.isArray(ids)) apply(ids);
+    else ids.then(apply, (error: unknown) => notifyFailure(t("mail.failed"), error));
+  };
+  return { selection, setSelection, toggle };
+}
+
+export function useController(list: MailList, openId: Id | undefined) {
+  const scrolling = useScrolling(list);
+  const { selection, setSelection, toggle } = useSelection(list);
+  const [cursorId, setCursorId] = useState(openId);
+  const currentId = openId ?? cursorId;
+  const cursor = positionOf(list.view(), currentId);
+
+  const moveTo = (position: number) => {
+    const row = rowAt(list, position);
+    if (!row) return;
+    setCursorId(row.threadId);
+    scrolling.reveal(position);
+    if (place.value.threadId) show(row.threadId);
+  };
+  const open = ({ threadId, email, emails }: Row) => {
+    setCursorId(threadId);
+    const isOnlyDraft = emails.length === 1 && email.keywords.$draft && list.account.isOwn;
+    if (isOnlyDraft) compose({ kind: "draft", account: list.account, email });
+    else show(threadId);
+  };
+
+  // When the user's own action takes the current conversation out of the list, the next one takes its place.
+  const last = useRef<{ threadId?: Id; position?: number }>({});
+  useLayoutEffect(() => {
+    const { threadId, position } = last.current;
+    last.current = { threadId: currentId, position: cursor };
+    if (cursor !== undefined || position === undefined || !threadId || threadId !== currentId) return;
+    if (!list.account.editedThreadIds().has(threadId)) return;
+    const next = rowAt(list, position) ?? rowAt(list, position - 1);
+    setCursorId(next?.threadId);
+    if (openId && next) show(next.threadId);
+    else goToList();
+  });
+
+  const neighbours = cursor === undefined ? [] : [0, 1, 2, -1].map((step) => rowAt(list, cursor + step));
+  const neighbourIds = neighbours.map((row) => row?.emails.at(-1)?.id).join();
+  useEffect(() => {
+    // Apart, so that the open one does not wait for the others.
+    prefetch(list, neighbours.slice(0, 1));
+    prefetch(list, neighbours);
+    // eslint-disable-next-line react-hooks/exhaustive-deps -- The ids stand for the rows.
+  }, [list, neighbourIds]);
+
+  const selectedCount = countOf(selection, list);
+  const selected = new Conversations(
+    list,
+    selection,
+    (name) => ["read", "flag"].includes(name) || setSelection(NOTHING),
+  );
+  // An open conversation counts as read, so it is closed when it is marked as unread.
+  const closeIfUnread = (name: CommandName) => {
+    if (name === "read" && list.account.thread(currentId ?? "")?.some((email) => !email.keywords.$seen)) goToList();
+  };
+  const current = currentId ? new Conversations(list, only(currentId), closeIfUnread) : undefined;
+  return {
+    list,
+    scrolling,
+    selection,
+    selectedCount,
+    setSelection,
+    toggle,
+    selected,
+    current,
+    /** What a shortcut acts on. */
+    subject: selectedCount > 0 ? selected : cursor !== undefined || openId ? current : undefined,
+    openId,
+    cursor,
+    open,
+    openCursor: () => neighbours[0] && open(neighbours[0]),
+    step: (by: number) => {
+      const from = positionOf(list.view(), place.value.threadId ?? cursorId);
+      moveTo(from === undefined ? scrolling.first : from + by);
+    },
+  };
+}

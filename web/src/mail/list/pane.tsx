@@ -1,0 +1,66 @@
+// The pane beside the list, with the open conversation and what can be done to it.
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { t } from "../../core/texts";
+import { setKeyword } from "../actions";
+import type { Email, Id } from "../jmap/types";
+import { goToList } from "../place";
+import { Conversation } from "../read/conversation";
+import type { MailAccount } from "../store/account";
+import { isUnread } from "../store/folders";
+import { ToolButton } from "../ui/icons";
+import { Blank, Waiting } from "../ui/states";
+import { useIsNarrow } from "../ui/width";
+import type { Controller } from "./controller";
+import { CommandButtons } from "./toolbar";
+
+function OpenConversation({ account, threadId, emails }: { account: MailAccount; threadId: Id; emails: Email[] }) {
+  const element = useRef<HTMLDivElement>(null);
+  // So that the space bar and the arrow keys scroll it.
+  useLayoutEffect(() => {
+    if (!document.activeElement?.closest("input:not([type=checkbox]), textarea, [contenteditable], dialog"))
+      element.current?.focus({ preventScroll: true });
+  }, []);
+  useEffect(() => {
+    const maySee = (email: Email) =>
+      Object.keys(email.mailboxIds).every((id) => account.mailbox(id)?.myRights.maySetSeen);
+    const unread = emails.filter(isUnread).filter(maySee);
+    if (unread.length > 0) setKeyword(account, unread, "$seen", true);
+    // eslint-disable-next-line react-hooks/exhaustive-deps -- What arrives later, or is marked as unread, stays unread.
+  }, []);
+  return (
+    <div ref={element} class="mail-reading" tabIndex={0}>
+      <Conversation {...{ account, threadId, emails }} />
+    </div>
+  );
+}
+
+export function Pane({ controller }: { controller: Controller }) {
+  const { list, openId, current, cursor, step, selectedCount } = controller;
+  const isNarrow = useIsNarrow();
+  if (!openId) {
+    const text = selectedCount > 0 ? t("mail.selected", { count: selectedCount }) : t("mail.nothing_open");
+    return <div class="mail-pane">{list.view().total !== 0 && <Blank icon="mail" text={text} />}</div>;
+  }
+  const emails = list.account.thread(openId)?.filter(list.shows);
+  const hasNext = cursor !== undefined && cursor + 1 < (list.view().total ?? 0);
+  return (
+    <section class="mail-pane" aria-label={t("mail.conversation")}>
+      <div class="toolbar">
+        {isNarrow && <ToolButton icon="back" label={t("mail.back")} class="back" onClick={goToList} />}
+        {current && !!emails?.length && (
+          <CommandButtons commands={current.commands()} buttonCount={isNarrow ? 4 : 8} textCount={isNarrow ? 0 : 2} />
+        )}
+        {!isNarrow && (
+          <span class="steps">
+            <ToolButton icon="up" label={t("mail.previous")} disabled={!cursor} onClick={() => step(-1)} />
+            <ToolButton icon="down" label={t("mail.next")} disabled={!hasNext} onClick={() => step(1)} />
+            <ToolButton icon="close" label={t("mail.back")} onClick={goToList} />
+          </span>
+        )}
+      </div>
+      {!emails && <Waiting />}
+      {emails?.length === 0 && <Blank icon="mail" text={t("mail.conversation_gone")} />}
+      {!!emails?.length && <OpenConversation key={openId} account={list.account} threadId={openId} emails={emails} />}
+    </section>
+  );
+}

@@ -1,0 +1,139 @@
+// The frame around all views, for as long as one user is in this page.
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useStore } from "../../core/store";
+import { t } from "../../core/texts";
+import { Toast } from "../../ui/action";
+import { Dialog } from "../../ui/dialog";
+import { isOffline, retryNow } from "../jmap/client";
+import type { Role } from "../jmap/types";
+import { askForFolder } from "../list/folder_choice";
+import { ListPage } from "../list/list_page";
+import { FLAGGED_SEARCH, sourceOf } from "../list/source";
+import { go, place } from "../place";
+import { allAccounts, findAccount, ownAccount, useMail } from "../store/accounts";
+import { ToolButton } from "../ui/icons";
+import { type Shortcut, useShortcuts } from "../ui/shortcuts";
+import { Toasts, undoLast } from "../ui/toasts";
+import { compose, Composers } from "../write/composer";
+import { Outbox } from "../write/outbox";
+import { showShortcuts } from "./help";
+import { Settings } from "./settings";
+import { placeOfFolder, Sidebar } from "./sidebar";
+
+/** With so many changes waiting, it takes long enough to say so. */
+const MANY_CHANGES = 500;
+
+const composeNew = () => compose();
+
+function useGeneralShortcuts(): void {
+  const account = findAccount(place.value.accountId) ?? ownAccount();
+  const goToRole = (keys: string, role: Role): Shortcut => {
+    const folder = ownAccount().withRole(role);
+    const label = t("mail.go_to", { folder: t(`mail.role.${role}`) });
+    return { keys: [keys], label, group: "move", run: () => folder && go(placeOfFolder(ownAccount(), folder)) };
+  };
+  const chooseFolder = () =>
+    askForFolder(t("mail.go_to_folder"), account, account.mailboxes(), (folder) => go(placeOfFolder(account, folder)));
+  useShortcuts([
+    goToRole("g i", "inbox"),
+    goToRole("g a", "archive"),
+    goToRole("g d", "drafts"),
+    goToRole("g t", "sent"),
+    {
+      keys: ["g s"],
+      label: t("mail.go_to", { folder: t("mail.flagged") }),
+      group: "move",
+      run: () => go({ search: FLAGGED_SEARCH }),
+    },
+    { keys: ["g g"], label: t("mail.go_to_folder"), group: "move", run: chooseFolder },
+    { keys: ["?"], label: t("mail.shortcuts"), group: "move", run: showShortcuts },
+    { keys: ["z"], label: t("mail.undo"), group: "act", run: undoLast },
+    { keys: ["c"], label: t("mail.compose"), group: "write", run: composeNew },
+  ]);
+}
+
+function Connection() {
+  const hasNoServer = useStore(isOffline);
+  const count = allAccounts().reduce((sum, account) => sum + account.edits.pendingCount, 0);
+  return (
+    <div class="mail-connection" role="status">
+      {hasNoServer ? (
+        <p class="warning">
+          {t(count > 0 ? "mail.offline_waiting" : "mail.offline")}
+          <button onClick={retryNow}>{t("common.retry")}</button>
+        </p>
+      ) : (
+        count >= MANY_CHANGES && <p class="plain">{t("mail.saving", { count })}</p>
+      )}
+    </div>
+  );
+}
+
+/** It stays mounted while the login is shown, so that nothing on the page is lost. */
+export function App({ isHidden }: { isHidden: boolean }) {
+  useMail();
+  useGeneralShortcuts();
+  const at = useStore(place);
+  const source = sourceOf(findAccount(at.accountId), at);
+  const title = at.page ? t(at.page === "settings" ? "mail.settings" : "mail.scheduled") : source.title;
+  const unreadCount = ownAccount().withRole("inbox")?.unreadEmails ?? 0;
+  useEffect(() => {
+    if (!isHidden) document.title = `${unreadCount > 0 ? `(${unreadCount}) ` : ""}${title} · Posthorn`;
+  }, [isHidden, title, unreadCount]);
+
+  // On a narrow screen the sidebar is a drawer.
+  const [isDrawerOpen, setDrawerOpen] = useState(false);
+  const [side, main] = [useRef<HTMLElement>(null), useRef<HTMLElement>(null)];
+  useLayoutEffect(() => setDrawerOpen(false), [at]);
+  useLayoutEffect(() => {
+    if (isDrawerOpen) side.current?.querySelector<HTMLElement>(".compose")?.focus();
+    else if (side.current?.contains(document.activeElement))
+      main.current?.querySelector<HTMLElement>(".drawer")?.focus();
+  }, [isDrawerOpen, side, main]);
+  const closeDrawer = (event: Event) => {
+    const { key } = event as KeyboardEvent;
+    if (key ? key === "Escape" : (event.target as Element).closest("a, .compose, .mail-shade")) setDrawerOpen(false);
+  };
+  const menuButton = (
+    <ToolButton
+      icon="menu"
+      class="drawer"
+      label={t("mail.folders")}
+      aria-expanded={isDrawerOpen}
+      onClick={() => setDrawerOpen(true)}
+    />
+  );
+
+  return (
+    <div class={`mail-app ${isDrawerOpen ? "drawer-open" : ""}`} hidden={isHidden}>
+      <header ref={side} class="mail-side" onClick={closeDrawer} onKeyDown={closeDrawer}>
+        <button class="skip" onClick={() => main.current?.focus()}>
+          {t("shell.skip")}
+        </button>
+        <Sidebar at={at} onCompose={composeNew} />
+      </header>
+      <div class="mail-shade" onClick={closeDrawer} />
+      <main ref={main} class="mail-main" tabIndex={-1} onFocusIn={() => setDrawerOpen(false)}>
+        <Connection />
+        {at.page ? (
+          <div class="mail-page">
+            {menuButton}
+            <div class="content">{at.page === "settings" ? <Settings /> : <Outbox />}</div>
+          </div>
+        ) : (
+          <>
+            <h1 class="unseen">{title}</h1>
+            <ListPage at={at} source={source} menuButton={menuButton} />
+            {!at.threadId && (
+              <ToolButton icon="edit" class="mail-compose" label={t("mail.compose")} onClick={composeNew} />
+            )}
+          </>
+        )}
+      </main>
+      <Composers />
+      <Toasts />
+      {!isHidden && <Toast />}
+      {!isHidden && <Dialog />}
+    </div>
+  );
+}

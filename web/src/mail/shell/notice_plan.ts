@@ -1,0 +1,22 @@
+// What the page tells the service worker about notifications. It has no mail in it, and is erased at logout.
+import type { Id } from "../jmap/types";
+
+export interface NoticePlan {
+  accountId: Id;
+  inboxId: Id;
+  /** For when the session has ended, and the worker cannot look what has arrived. */
+  generalText: string;
+  /** Only mail from this time on is new, and not that with these ids. */
+  since: string;
+  toldIds: Id[];
+}
+
+export const PLAN_CACHE = "mail-notices";
+
+export async function readPlan(): Promise<NoticePlan | undefined> {
+  return (await (await caches.match("plan", { cacheName: PLAN_CACHE }))?.json()) as NoticePlan | undefined;
+}
+
+export async function writePlan(plan: NoticePlan): Promise<void> {
+  await (await caches.open(PLAN_CACHE)).put("plan", new Response(JSON.stringify(plan)));
+}

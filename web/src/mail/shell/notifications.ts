@@ -1,0 +1,115 @@
+// The service worker, and the subscription through which the server wakes it for new mail (RFC 8620 §7.2).
+import { t } from "../../core/texts";
+import { call, errorOf, jmapSession } from "../jmap/client";
+import type { Id } from "../jmap/types";
+import { onLogout } from "../lifecycle";
+import { ownAccount } from "../store/accounts";
+import { PLAN_CACHE, writePlan } from "./notice_plan";
+
+interface Subscription {
+  id: Id;
+  deviceClientId: string;
+  verificationCode: string | null;
+}
+
+declare module "../jmap/types" {
+  interface Methods {
+    "PushSubscription/get": [{ ids: null }, GetResult<Subscription>];
+    "PushSubscription/set": [Omit<SetArguments, "accountId">, SetResult<Subscription>];
+  }
+}
+
+interface ScriptPolicies {
+  createPolicy(name: string, rules: { createScriptURL: (url: string) => string }): typeof rules;
+}
+
+/** Has the subscription's deviceClientId while notifications are on. */
+const SETTING = "mail.notifications";
+const LIFETIME_MILLISECONDS = 7 * 86_400_000;
+
+let registration: Promise<ServiceWorkerRegistration> | undefined;
+
+function registerWorker(): Promise<ServiceWorkerRegistration> {
+  if (!registration) {
+    const policy = (window as { trustedTypes?: ScriptPolicies }).trustedTypes?.createPolicy("worker", {
+      createScriptURL: () => "worker.js",
+    });
+    registration = navigator.serviceWorker
+      .register(policy?.createScriptURL("") ?? "worker.js")
+      .then(() => navigator.serviceWorker.ready);
+  }
+  return registration;
+}
+
+const serverKey = () =>
+  jmapSession.value?.capabilities["urn:ietf:params:jmap:webpush-vapid"]?.applicationServerKey as string | undefined;
+
+export const canNotify = () => "PushManager" in window && "Notification" in window && serverKey() !== undefined;
+export const areNotificationsOn = () =>
+  canNotify() && Notification.permission === "granted" && localStorage.getItem(SETTING) !== null;
+
+/** It follows from the push address, so a subscription with an outdated one is not taken for this browser's. */
+async function deviceIdOf(endpoint: string): Promise<string> {
+  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(endpoint)));
+  return `webmail-${Array.from(digest.slice(0, 12), (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+}
+
+async function subscriptionsOf(deviceId: string): Promise<Subscription[]> {
+  return (await call("PushSubscription/get", { ids: null })).list.filter((one) => one.deviceClientId === deviceId);
+}
+
+/** Or extends the subscription that there is. */
+async function subscribe(): Promise<void> {
+  const { pushManager } = await registerWorker();
+  const address = await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: serverKey() });
+  const account = ownAccount();
+  const inboxId = await account.ensureRole("inbox");
+  const since = new Date().toISOString().replace(/\.\d+/, "");
+  await writePlan({ accountId: account.id, inboxId, generalText: t("mail.new_mail"), since, toldIds: [] });
+  const deviceClientId = await deviceIdOf(address.endpoint);
+  const expires = new Date(Date.now() + LIFETIME_MILLISECONDS).toISOString().replace(/\.\d+/, "");
+  const existing = await subscriptionsOf(deviceClientId);
+  const verified = existing.find((one) => one.verificationCode);
+  const values = {
+    deviceClientId,
+    url: address.endpoint,
+    keys: address.toJSON().keys,
+    types: ["EmailDelivery"],
+    expires,
+  };
+  const result = await call(
+    "PushSubscription/set",
+    verified
+      ? { update: { [verified.id]: { expires } } }
+      : { create: { new: values }, destroy: existing.map(({ id }) => id) },
+  );
+  if (result.notCreated?.new) throw errorOf(result.notCreated.new);
+  localStorage.setItem(SETTING, deviceClientId);
+}
+
+export async function turnNotificationsOn(): Promise<void> {
+  if ((await Notification.requestPermission()) !== "granted") throw new Error(t("mail.notifications_blocked"));
+  await subscribe();
+}
+
+/** The browser's side comes first: it ends them also if the server cannot be reached. */
+export async function turnNotificationsOff(): Promise<void> {
+  const deviceId = localStorage.getItem(SETTING);
+  localStorage.removeItem(SETTING);
+  await caches.delete(PLAN_CACHE);
+  if (deviceId === null) return;
+  const worker = await registerWorker();
+  for (const shown of await worker.getNotifications()) shown.close();
+  await (await worker.pushManager.getSubscription())?.unsubscribe();
+  await call("PushSubscription/set", { destroy: (await subscriptionsOf(deviceId)).map(({ id }) => id) });
+}
+
+onLogout(turnNotificationsOff);
+
+/** Not at once, so that the inbox has the connection to itself. What fails is tried again the next day. */
+export function startWorker(): void {
+  if (!("serviceWorker" in navigator)) return;
+  const renew = () => void (areNotificationsOn() ? subscribe() : registerWorker()).catch(() => undefined);
+  setTimeout(renew, 3000);
+  setInterval(renew, LIFETIME_MILLISECONDS / 7);
+}

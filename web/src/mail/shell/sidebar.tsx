@@ -1,0 +1,228 @@
+// The column with the folders of all accounts.
+import type { ComponentChildren, HTMLAttributes } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { formatBytes, formatNumber } from "../../core/format";
+import { Store, useStore } from "../../core/store";
+import { t } from "../../core/texts";
+import { Bar } from "../../ui/layout";
+import { folderIcon, folderName } from "../folder_names";
+import type { Id, Quota } from "../jmap/types";
+import { logOut, onLogout } from "../lifecycle";
+import { dragged } from "../list/drag";
+import { FLAGGED_SEARCH } from "../list/source";
+import { linkTo, type Place } from "../place";
+import type { MailAccount } from "../store/account";
+import { allAccounts, ownAccount } from "../store/accounts";
+import type { Folder } from "../store/folders";
+import { MailIcon, type MailIconName, ToolButton } from "../ui/icons";
+import { Menu } from "../ui/menu";
+import { notifyFailure } from "../ui/toasts";
+import { useOutboxCount } from "../write/outbox";
+import { askForNewFolder } from "./folder_dialogs";
+import { showShortcuts } from "./help";
+
+const FOLDED_KEY = "mail.folded";
+/** Each open account costs a request at the start. */
+const ACCOUNTS_OPEN_AT_FIRST = 4;
+
+/** The accounts and folders that the user has folded (true) or unfolded. */
+const folded = new Store(JSON.parse(localStorage.getItem(FOLDED_KEY) ?? "{}") as Record<string, boolean>);
+onLogout(() => localStorage.removeItem(FOLDED_KEY));
+
+function fold(key: string, isFolded: boolean): void {
+  folded.set({ ...folded.value, [key]: isFolded });
+  localStorage.setItem(FOLDED_KEY, JSON.stringify(folded.value));
+}
+
+export const placeOfFolder = (account: MailAccount, { id, role }: { id: Id; role: string | null }): Place =>
+  account.isOwn ? { mailboxId: role === "inbox" ? undefined : id } : { accountId: account.id, mailboxId: id };
+
+interface EntryProps extends HTMLAttributes<HTMLLIElement> {
+  to: Place;
+  at: Place;
+  icon: MailIconName;
+  name: string;
+  count?: number;
+  /** It counts unread mail, and so stands out. */
+  isNews?: boolean;
+  children?: ComponentChildren;
+}
+
+const Entry = ({ to, at, icon, name, count = 0, isNews, children, ...rest }: EntryProps) => (
+  <li {...rest}>
+    {children}
+    <a
+      href={linkTo(to)}
+      draggable={false}
+      aria-current={linkTo(to) === linkTo({ ...at, threadId: undefined }) ? "page" : undefined}
+    >
+      <MailIcon name={icon} />
+      <span class="name">{name}</span>{" "}
+      {count > 0 && (
+        <span class={`count ${isNews ? "news" : ""}`}>
+          {formatNumber(count)}
+          {isNews && <span class="unseen"> {t("mail.unread")}</span>}
+        </span>
+      )}
+    </a>
+  </li>
+);
+
+function FolderEntry({ account, folder, at }: { account: MailAccount; folder: Folder; at: Place }) {
+  const drag = useStore(dragged);
+  const [isOver, setOver] = useState(false);
+  const accepts = drag?.accountId === account.id && drag.conversations.mayMoveTo(folder);
+  const hover = (event: DragEvent) => {
+    if (accepts) event.preventDefault();
+    setOver(accepts);
+  };
+  const drop = (event: DragEvent) => {
+    event.preventDefault();
+    setOver(false);
+    if (accepts) drag.conversations.moveTo(folder);
+    dragged.set(undefined);
+  };
+  const { role, depth, hasChildren } = folder;
+  const key = `${account.id}/${folder.id}`;
+  const isFolded = folded.value[key] === true;
+  const countsAll = role === "drafts" || role === "snoozed";
+  return (
+    <Entry
+      to={placeOfFolder(account, folder)}
+      at={at}
+      icon={folderIcon(folder)}
+      name={folderName(folder)}
+      count={countsAll ? folder.totalEmails : role === "trash" || role === "sent" ? 0 : folder.unreadEmails}
+      isNews={!countsAll && role !== "junk"}
+      class={isOver && accepts ? "target" : ""}
+      style={{ "--depth": Math.min(depth, 6) }}
+      onDragEnter={hover}
+      onDragOver={hover}
+      onDragLeave={() => setOver(false)}
+      onDrop={drop}
+    >
+      {hasChildren && (
+        <ToolButton
+          icon={isFolded ? "right" : "down"}
+          label={t("mail.subfolders", { folder: folderName(folder) })}
+          aria-expanded={!isFolded}
+          onClick={() => fold(key, !isFolded)}
+        />
+      )}
+    </Entry>
+  );
+}
+
+/** Those that are not below a folded one. */
+function entriesOf(account: MailAccount, at: Place, isWanted: (top: Folder) => boolean = () => true) {
+  let hiddenBelow = Infinity;
+  return account.mailboxes().flatMap((folder) => {
+    if (folder.depth > hiddenBelow) return [];
+    const isLeftOut = folder.depth === 0 && !isWanted(folder);
+    hiddenBelow = isLeftOut || folded.value[`${account.id}/${folder.id}`] ? folder.depth : Infinity;
+    return isLeftOut ? [] : <FolderEntry key={folder.id} {...{ account, folder, at }} />;
+  });
+}
+
+function OwnFolders({ at }: { at: Place }) {
+  const account = ownAccount();
+  const outboxCount = useOutboxCount();
+  if (!account.isLoaded) return null;
+  return (
+    <>
+      <ul>
+        {entriesOf(account, at, ({ role }) => role === "inbox")}
+        <Entry to={{ search: FLAGGED_SEARCH }} at={at} icon="flag" name={t("mail.flagged")} />
+        {(outboxCount > 0 || at.page === "scheduled") && (
+          <Entry to={{ page: "scheduled" }} at={at} icon="calendar" name={t("mail.scheduled")} count={outboxCount} />
+        )}
+        {entriesOf(account, at, ({ role }) => role !== null && role !== "inbox")}
+      </ul>
+      <div class="group">
+        <span>{t("mail.folders")}</span>
+        <ToolButton icon="plus" label={t("mail.new_folder")} onClick={() => askForNewFolder(account)} />
+      </div>
+      <ul>{entriesOf(account, at, ({ role }) => role === null)}</ul>
+    </>
+  );
+}
+
+function SharedFolders({ account, at, isOpenAtFirst }: { account: MailAccount; at: Place; isOpenAtFirst: boolean }) {
+  const isOpen = !(folded.value[account.id] ?? !isOpenAtFirst);
+  const isOwnLoaded = ownAccount().isLoaded;
+  useEffect(() => {
+    if (isOpen && isOwnLoaded) account.wake();
+  }, [account, isOpen, isOwnLoaded]);
+  return (
+    <>
+      <button class="group" aria-expanded={isOpen} title={account.name} onClick={() => fold(account.id, isOpen)}>
+        <span>{account.name}</span>
+        <MailIcon name={isOpen ? "down" : "right"} />
+      </button>
+      {isOpen && <ul aria-label={account.name}>{entriesOf(account, at)}</ul>}
+    </>
+  );
+}
+
+export function QuotaBar({ quota: { used, hardLimit, resourceType } }: { quota: Quota }) {
+  const text =
+    resourceType === "octets"
+      ? t("mail.quota", { used: formatBytes(used), limit: formatBytes(hardLimit) })
+      : t("mail.quota_count", { used, limit: hardLimit });
+  return (
+    <div class="mail-quota small muted">
+      <Bar share={used / hardLimit} isLimit />
+      {text}
+    </div>
+  );
+}
+
+export function Sidebar({ at, onCompose }: { at: Place; onCompose: () => void }) {
+  useStore(folded);
+  const own = ownAccount();
+  const [fullest] = [...own.quotas].sort((a, b) => b.used / b.hardLimit - a.used / a.hardLimit);
+  const leave = () => void logOut().catch((error: unknown) => notifyFailure(t("mail.logout_failed"), error));
+  return (
+    <>
+      <button class="primary compose" onClick={onCompose}>
+        <MailIcon name="edit" />
+        {t("mail.compose")}
+      </button>
+      <nav class="mail-folders" aria-label={t("mail.folders")}>
+        <OwnFolders at={at} />
+        {allAccounts().map(
+          (account, index) =>
+            !account.isOwn && (
+              <SharedFolders
+                key={account.id}
+                account={account}
+                at={at}
+                isOpenAtFirst={index < ACCOUNTS_OPEN_AT_FIRST}
+              />
+            ),
+        )}
+      </nav>
+      {fullest && <QuotaBar quota={fullest} />}
+      <div class="mail-me">
+        <Menu
+          icon="person"
+          label={own.name}
+          hasText
+          items={[
+            { icon: "home", label: t("mail.console"), run: () => location.assign("/console/") },
+            { icon: "keyboard", label: t("mail.shortcuts"), run: showShortcuts },
+            { icon: "logout", label: t("shell.log_out"), run: leave },
+          ]}
+        />
+        <a
+          class="button tool"
+          href={linkTo({ page: "settings" })}
+          aria-label={t("mail.settings")}
+          title={t("mail.settings")}
+        >
+          <MailIcon name="settings" />
+        </a>
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,180 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { JmapError } from "../jmap/client";
+import { EVERYTHING, targetsOf, withThreads } from "../list/selection";
+import {
+  type Change,
+  erasingFrom,
+  labelling,
+  moving,
+  patchBetween,
+  reverted,
+  settingKeyword,
+  snoozing,
+} from "./changes";
+import { FakeServer, openInbox, rowsOf } from "./fake_server";
+
+async function start(emailCount = 3) {
+  const { server, account, inbox } = await openInbox(new FakeServer(emailCount));
+  const failures: string[] = [];
+  const onFailure = (error: unknown) => failures.push((error as JmapError).type);
+  const act = (change: Change, ...ids: string[]) =>
+    account.edits.add(
+      ids.flatMap((id) => account.email(id) ?? []),
+      change,
+      onFailure,
+    );
+  const counts = () =>
+    account
+      .mailboxes()
+      .map((one) => `${one.id} ${one.unreadEmails}/${one.totalEmails}`)
+      .join(", ");
+  return { server, account, inbox, failures, onFailure, act, counts };
+}
+
+const ARCHIVE = moving("archive", "inbox");
+
+test("an action shows at once, with its counts, and nothing changes when it is confirmed", async () => {
+  const { server, account, inbox, act, counts } = await start();
+  act(ARCHIVE, "m1");
+  const expected = ["m2 m0", 2, "inbox 2/2, archive 1/1, trash 0/0"];
+  assert.deepEqual([rowsOf(inbox), inbox.view().total, counts()], expected);
+  assert.equal(server.mailboxesOf("m1"), "inbox");
+  await account.synced();
+  assert.deepEqual([rowsOf(inbox), inbox.view().total, counts()], expected);
+  assert.deepEqual([server.mailboxesOf("m1"), server.requests.length], ["archive", 2]);
+});
+
+test("only the Emails that are refused are rolled back", async () => {
+  const { server, account, inbox, act, failures } = await start();
+  server.refuse = (id) => (id === "m1" ? "forbidden" : undefined);
+  act(ARCHIVE, "m1", "m2");
+  assert.equal(rowsOf(inbox), "m0");
+  await account.synced();
+  assert.deepEqual([rowsOf(inbox), failures], ["m1 m0", ["forbidden"]]);
+});
+
+test("a request that is refused rolls back its action", async () => {
+  const { server, account, inbox, act, failures } = await start();
+  server.mishaps.push(403);
+  act(ARCHIVE, "m1");
+  await account.synced();
+  assert.deepEqual([rowsOf(inbox), failures], ["m2 m1 m0", ["refused"]]);
+});
+
+test("when an action fails, later ones on the same Email still do what was meant", async () => {
+  const { server, account, act, failures, counts } = await start();
+  server.refuse = (_, patch) => (patch["mailboxIds/archive"] ? "forbidden" : undefined);
+  act(ARCHIVE, "m1");
+  act(settingKeyword("$seen", true), "m1");
+  act(moving("trash", "archive"), "m1");
+  await account.synced();
+  assert.deepEqual([server.mailboxesOf("m1"), account.email("m1")?.keywords], ["trash", { $seen: true }]);
+  assert.deepEqual([failures, counts()], [["forbidden"], "inbox 2/2, archive 0/0, trash 0/1"]);
+});
+
+test("an undo before the request sends no change", async () => {
+  const { server, account, inbox, act, onFailure } = await start();
+  account.edits.undo(act(ARCHIVE, "m1"), onFailure);
+  await account.synced();
+  assert.equal(rowsOf(inbox), "m2 m1 m0");
+  assert.ok(!server.requests.flat().includes("Email/set"));
+});
+
+test("an undo shows at once in the old place, and keeps what another client has changed", async () => {
+  const { server, account, inbox, act, onFailure } = await start();
+  const edit = act(ARCHIVE, "m1");
+  await account.synced();
+  server.update("m1", { "keywords/$flagged": true });
+  account.edits.undo(edit, onFailure);
+  assert.deepEqual([rowsOf(inbox), inbox.view().total], ["m2 m1 m0", 3]);
+  await account.synced();
+  assert.deepEqual([rowsOf(inbox), server.mailboxesOf("m1")], ["m2 m1 m0", "inbox"]);
+  assert.deepEqual(account.email("m1")?.keywords, { $flagged: true });
+});
+
+test("an undo during the request works, whether that succeeds, fails or loses its response", async () => {
+  for (const outcome of ["succeeds", "fails", "lost"]) {
+    const { server, account, inbox, act, onFailure } = await start();
+    if (outcome === "fails") server.refuse = () => "forbidden";
+    if (outcome === "lost") server.mishaps.push("lost");
+    const edit = act(ARCHIVE, "m1");
+    while (edit.sent.size === 0) await Promise.resolve();
+    account.edits.undo(edit, onFailure);
+    assert.equal(rowsOf(inbox), "m2 m1 m0", outcome);
+    await account.synced();
+    assert.deepEqual([rowsOf(inbox), server.mailboxesOf("m1")], ["m2 m1 m0", "inbox"], outcome);
+  }
+});
+
+test("an action waits through an outage, and outlasts a passing failure", async () => {
+  const { server, account, act, failures } = await start();
+  const refusals = ["serverPartialFail"];
+  server.refuse = () => refusals.pop();
+  server.mishaps.push(503, 401);
+  act(ARCHIVE, "m1");
+  await account.synced();
+  assert.deepEqual([server.mailboxesOf("m1"), failures], ["archive", []]);
+});
+
+test("an action on all that match reaches those that were never shown, and can be undone", async () => {
+  const { server, account, inbox, onFailure, counts } = await start(2500);
+  const edit = account.edits.add(
+    targetsOf(inbox, withThreads(EVERYTHING, ["t2498"], false), (all) => all),
+    ARCHIVE,
+    onFailure,
+  );
+  assert.equal(rowsOf(inbox), "m2498");
+  while (!account.edits.isEmpty) await account.synced();
+  assert.deepEqual([rowsOf(inbox), counts()], ["m2498", "inbox 1/1, archive 2499/2499, trash 0/0"]);
+  account.edits.undo(edit, onFailure);
+  assert.equal(counts(), "inbox 2500/2500, archive 0/0, trash 0/0");
+  await account.synced();
+  assert.deepEqual([inbox.view().total, server.mailboxesOf("m0")], [2500, "inbox"]);
+});
+
+test("erasing destroys only an Email that is nowhere else", async () => {
+  const { server, account, inbox, act } = await start();
+  act(labelling({ archive: true }), "m1");
+  act(erasingFrom("inbox"), "m1", "m2");
+  assert.equal(rowsOf(inbox), "m0");
+  await account.synced();
+  assert.deepEqual([rowsOf(inbox), server.mailboxesOf("m1"), server.emails.has("m2")], ["m0", "archive", false]);
+});
+
+test("leaving the mailbox of snoozed mail ends a snooze, and an undo brings it back", () => {
+  const snoozed = { until: "2999-01-01T00:00:00Z" };
+  const email = { id: "m", threadId: "t", mailboxIds: { inbox: true }, keywords: {}, snoozed: null };
+  const asleep = snoozing(snoozed, "snoozed", "inbox")(email) ?? email;
+  assert.deepEqual(patchBetween(email, asleep), { "mailboxIds/inbox": null, "mailboxIds/snoozed": true, snoozed });
+  const deleted = moving("trash")(asleep);
+  assert.equal(deleted.snoozed, null);
+  assert.deepEqual(reverted(deleted, asleep, deleted), asleep);
+});
+
+test("after random actions, failures, undos and foreign changes, the screen shows what the server has", async () => {
+  let seed = 1;
+  const below = (limit: number) => (seed = (seed * 48271) % 2147483647) % limit;
+  const { server, account, inbox, act, onFailure, counts } = await start(8);
+  server.refuse = () => (below(4) === 0 ? "forbidden" : undefined);
+  const changes = [
+    ARCHIVE,
+    moving("inbox"),
+    moving("trash"),
+    settingKeyword("$seen", true),
+    settingKeyword("$seen", false),
+  ];
+  for (let round = 0; round < 40; round++) {
+    for (let step = 0; step < 4; step++) {
+      const edit = act(changes[below(changes.length)] ?? ARCHIVE, `m${below(8)}`, `m${below(8)}`);
+      if (below(2) === 0) await new Promise((resolve) => setTimeout(resolve));
+      if (below(3) === 0) account.edits.undo(edit, onFailure);
+      if (below(5) === 0) server.deliver(`t${below(8)}`);
+    }
+    await account.synced();
+    const shown = [rowsOf(inbox), counts()];
+    const fresh = await openInbox(server);
+    const freshCounts = fresh.account.mailboxes().map((one) => `${one.id} ${one.unreadEmails}/${one.totalEmails}`);
+    assert.deepEqual(shown, [rowsOf(fresh.inbox), freshCounts.join(", ")], `round ${round}`);
+  }
+});
