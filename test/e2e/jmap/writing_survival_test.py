@@ -63,6 +63,12 @@ class OneNode(BackupCase):
         leaver.await_in(leaver.call("Email/query")["ids"][0], "Archive")
         self.assertEqual((user.flags_in("INBOX"), leaver.flags_in("Archive")), ([set()], [set()]))
 
+        # Now the snooze is overdue when it is restored.
+        self.node.run("user", "remove", LEAVER, "--purge", "--yes")
+        self.posthorn("restore", self.backups, "--account", LEAVER)
+        leaver = self.connect(LEAVER)
+        leaver.await_in(leaver.call("Email/query")["ids"][0], "Archive")
+
     def test_a_rescue_takes_no_upload_for_mail_and_an_erasure_leaves_none(self) -> None:
         self.node.start()
         self.node.run("user", "import", "-", stdin=f"{LEAVER}:{CHEAP_HASH}\n")

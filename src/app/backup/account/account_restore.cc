@@ -130,7 +130,8 @@ Result<RestoreReport> AccountRestore::Restore() {
   if (relation == Relation::kOther && is_newcomer) RETURN_IF_ERROR(CheckMerge());
   if (relation != Relation::kSame && !is_newcomer) RETURN_IF_ERROR(RestoreBinding(access));
   // Before the mail: a value may restrict who can log in and read it.
-  if (report_.account_created || (source_->selects_all() && relation != Relation::kSame)) {
+  const bool restores_values = report_.account_created || (source_->selects_all() && relation != Relation::kSame);
+  if (restores_values) {
     if (!report_.account_created) {
       ASSIGN_OR_RETURN(access, RestoredAccess::OfExistingAccount(node_, address(), saved()));
     }
@@ -138,6 +139,7 @@ Result<RestoreReport> AccountRestore::Restore() {
     for (const std::string& sentence : access.Describe(node_, address())) tell_(Printable(sentence));
   }
   RETURN_IF_ERROR(RestoreContents(before, relation));
+  if (restores_values) RETURN_IF_ERROR(RestoreDueWork(access));
   ASSIGN_OR_RETURN(const AccountListing after, ListAccount(node_, address()));
   CountChanges(before, after);
   RETURN_IF_ERROR(Tolerate("the record of migrated mail", RestoreMigrationProgress(after)));
@@ -224,20 +226,26 @@ Result<> AccountRestore::RestoreBinding(const RestoredAccess& access) {
 }
 
 Result<> AccountRestore::RestoreValues(const RestoredAccess& access) {
-  // Due work may begin at once, so it comes after the state that it belongs to.
-  for (const bool is_due_work : {false, true}) {
-    for (const store::AccountValue& value : access.values()) {
-      if (!IsRestoredValue(value.name) || value.name.starts_with(store::kDuePrefix) != is_due_work) continue;
-      if (value.name.starts_with(accounts::SubmittedMail::kName))
-        RETURN_IF_ERROR(Tolerate("the scheduled mail " + value.name, RestoreScheduledMail(value)));
-      RETURN_IF_ERROR(Tolerate("the value " + value.name, RestoreValue(value)));
-    }
+  for (const store::AccountValue& value : access.values()) {
+    if (!IsRestoredValue(value.name) || value.name.starts_with(store::kDuePrefix)) continue;
+    if (value.name.starts_with(accounts::SubmittedMail::kName))
+      RETURN_IF_ERROR(Tolerate("the scheduled mail " + value.name, RestoreScheduledMail(value)));
+    RETURN_IF_ERROR(Tolerate("the value " + value.name, RestoreValue(value)));
   }
   for (const std::string& name : saved().values.withheld) {
     RETURN_IF_ERROR(
         Tolerate("the value " + name,
                  Error(Errc::kCorrupt,
                        "the backup's log is damaged, and a lost entry may have revoked this secret; set it again")));
+  }
+  return {};
+}
+
+// It may begin at once, so it comes after the mail: a snooze would not find its Email, and a notice would take a UID.
+Result<> AccountRestore::RestoreDueWork(const RestoredAccess& access) {
+  for (const store::AccountValue& value : access.values()) {
+    if (IsRestoredValue(value.name) && value.name.starts_with(store::kDuePrefix))
+      RETURN_IF_ERROR(Tolerate("the value " + value.name, RestoreValue(value)));
   }
   return {};
 }

@@ -63,6 +63,7 @@ class AccountRestore {
   // Binds the account to the directory's user of the backup. Errors: kExists (it is bound to another one).
   base::Result<> RestoreBinding(const RestoredAccess& access);
   base::Result<> RestoreValues(const RestoredAccess& access);
+  base::Result<> RestoreDueWork(const RestoredAccess& access);
   base::Result<> RestoreScheduledMail(const store::AccountValue& value);
   base::Result<> RestoreValue(const store::AccountValue& value);
   base::Result<> RestoreMigrationProgress(const AccountListing& account);
