@@ -1,5 +1,6 @@
 // The messages of one thread, from all folders.
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { session } from "../../core/session";
 import { t } from "../../core/texts";
 import { folderName } from "../folder_names";
 import type { Email, Id } from "../jmap/types";
@@ -9,7 +10,7 @@ import { firstShown } from "../store/bodies";
 import { MailIcon, ToolButton } from "../ui/icons";
 import { useShortcuts } from "../ui/shortcuts";
 import { compose } from "../write/composer";
-import { followLink } from "./frame";
+import { followLink, isPrintKey } from "./frame";
 import { subjectOf } from "./header";
 import { Message } from "./message";
 import { printMessages } from "./print";
@@ -35,7 +36,9 @@ function useExpansion(emails: Email[]) {
     expanded: new Set<Id>(),
   });
   const [, setChanges] = useState(0);
-  const arrived = emails.filter(({ id }) => !seen.has(id));
+  // A draft arrives anew at each save, so it stays collapsed beside other messages.
+  const written = emails.filter(({ keywords }) => !keywords.$draft);
+  const arrived = (written.length > 0 ? written : emails).filter(({ id }) => !seen.has(id));
   const fresh = arrived.filter(({ keywords }) => !keywords.$seen).map(({ id }) => id);
   for (const { id } of arrived) seen.add(id);
   for (const id of fresh) unread.add(id);
@@ -110,7 +113,7 @@ export function Conversation({ account, emails }: Props) {
   ]);
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent) => {
-      if (event.key !== "p" || !(event.ctrlKey || event.metaKey)) return;
+      if (!isPrintKey(event) || !session.value.me) return;
       event.preventDefault();
       print();
     };
@@ -159,7 +162,7 @@ export function Conversation({ account, emails }: Props) {
             onClick={expandAll}
           />
         )}
-        <ToolButton icon="print" label={t("read.print_all")} class="only-wide" onClick={print} />
+        <ToolButton icon="print" label={t("read.print_all")} class="read-roomy" onClick={print} />
       </div>
       {[...emails.slice(0, start).map(message), more, ...emails.slice(end).map(message)]}
       {last && <Answers account={account} email={last} />}

@@ -4,7 +4,7 @@ import { t } from "../../core/texts";
 import { pauseAfter } from "../jmap/client";
 import { handleShortcut } from "../ui/shortcuts";
 import { compose } from "../write/composer";
-import { adaptColours, fitWidth, foldHistory, FRAME_STYLE, heightOf } from "./frame_layout";
+import { adaptColours, fitWidth, foldHistory, FRAME_STYLE, heightOf, markLongWords } from "./frame_layout";
 import type { HtmlContent } from "./html_content";
 
 export const FRAME_URL = "frame.html";
@@ -19,7 +19,7 @@ export function addStyle(parent: ParentNode, css: string): void {
   parent.append(Object.assign(document.createElement("style"), { textContent: css }));
 }
 
-/** An address opens the composer. A link to a place in the message would otherwise load the empty page again. */
+/** An address opens the composer. A link to a place in the message must scroll the page around the frame. */
 export function followLink(event: MouseEvent): void {
   const link = (event.target as Partial<Element>).closest?.("a[href]");
   const href = link?.getAttribute("href") ?? "";
@@ -30,10 +30,16 @@ export function followLink(event: MouseEvent): void {
   (link.ownerDocument.getElementById(name) ?? link.ownerDocument.getElementsByName(name)[0])?.scrollIntoView();
 }
 
+export const isPrintKey = (event: KeyboardEvent) => event.key === "p" && (event.ctrlKey || event.metaKey);
+
 /** The page around the frame has the shortcuts, and keeps the session alive while the user is active. */
 function forwardInput(page: Document): void {
   page.addEventListener("click", followLink);
-  page.addEventListener("keydown", handleShortcut);
+  page.addEventListener("keydown", (event) => {
+    if (!isPrintKey(event)) return handleShortcut(event);
+    event.preventDefault();
+    dispatchEvent(new KeyboardEvent("keydown", event));
+  });
   for (const type of ["pointerdown", "keydown"])
     page.addEventListener(type, () => dispatchEvent(new Event("pointerdown")));
 }
@@ -84,8 +90,9 @@ function fill(frame: HTMLIFrameElement, page: Document, { content, foldsQuotes }
   page.body.replaceWith(body);
   page.documentElement.lang = document.documentElement.lang;
   body.dir ||= "auto";
-  if (foldsQuotes) foldHistory(body, t("read.quoted"));
   const isAdapted = adaptColours(body, imageCount);
+  if (foldsQuotes) foldHistory(body, t("read.quoted"));
+  markLongWords(body);
   frame.classList.toggle("read-paper", !isAdapted);
   followScheme(page.documentElement, isAdapted, signal);
   followSize(frame, body, signal);

@@ -6,17 +6,16 @@ export const FRAME_STYLE = `
 html { overflow: auto hidden !important; height: auto !important; min-height: 0 !important; margin: 0 !important;
   font: 15px/1.5 system-ui, sans-serif; color: light-dark(#1b2433, #e4e8ee); text-size-adjust: none }
 body { display: flow-root !important; position: relative !important; overflow: visible !important; height: auto !important;
-  min-height: 0 !important; margin: 0 !important; overflow-wrap: break-word }
+  min-height: 0 !important; margin: 0 !important }
 :where(a:any-link) { color: light-dark(#1558c0, #8ab8ff) }
 :where(pre) { white-space: pre-wrap }
 :where(body > :first-child, body > div:first-child > :first-child) { margin-top: 0 }
 :where(blockquote[type=cite]) { margin: .5em 0; padding-left: .8em; border-left: 2px solid #8886 }
 :where(html[data-paper] body) { line-height: normal }
-:where(html[data-paper=dark]) { background: none }
-:where(html[data-paper=dark] body) { padding: 12px }
+:where(html[data-paper=dark] body) { padding: 8px }
 :where(html:not([data-paper]) img:not([src^="data:image/svg"])) { background: light-dark(transparent, #fff) }
-[data-wide][data-wide] { min-width: 0 !important; max-width: 100% !important; box-sizing: border-box !important;
-  overflow-wrap: anywhere !important }
+[data-wide][data-wide] { min-width: 0 !important; max-width: 100% !important; box-sizing: border-box !important }
+[data-long] { overflow-wrap: anywhere }
 :is(table, div, body)[data-wide][data-wide] { width: 100% !important }
 :is(td, th, col)[data-wide][data-wide] { width: auto !important }
 img[data-wide][data-wide] { height: auto !important }
@@ -78,7 +77,7 @@ const isClear = (colour: string) => channelsOf(colour)[3] === 0;
 const isTinted = (colour: string) => !isClear(colour) && channelsOf(colour).some((value, i) => i < 3 && value < 250);
 
 /** The same hue, light enough for a dark ground. Black and dark grey become the colour of other text. */
-const lightened = (colour: string) => `oklch(from ${colour} max(0.76, 0.92 - l * 0.45, l) min(c, 0.13) h)`;
+const lightened = (colour: string) => `oklch(from ${colour} max(0.76, min(0.92, 1.1 - l * 0.6), l) min(c, 0.13) h)`;
 
 const ADAPTED_ELEMENTS_MAX = 4000;
 
@@ -119,6 +118,18 @@ export function adaptColours(body: HTMLElement, imageCount: number): boolean {
 /** Below this, text cannot be read, so the frame scrolls sideways instead. */
 const ZOOM_MIN = 0.5;
 
+/** A design that is only a little too wide keeps its layout. */
+const UNNOTICED_ZOOM = 0.88;
+
+/** Only these may break in a word. If all could, a table would squeeze its columns to one letter. */
+export function markLongWords(body: HTMLElement): void {
+  const walker = document.createTreeWalker(body, NodeFilter.SHOW_TEXT);
+  while (walker.nextNode()) {
+    const { nodeValue, parentElement } = walker.currentNode;
+    if (parentElement && /[^ \t\n]{28}/.test(nodeValue ?? "")) parentElement.dataset.long = "";
+  }
+}
+
 /** First what is too wide gives up its width, and then all shrinks. */
 export function fitWidth(body: HTMLElement): void {
   const root = body.ownerDocument.documentElement;
@@ -128,7 +139,7 @@ export function fitWidth(body: HTMLElement): void {
   for (const element of root.querySelectorAll("[data-wide]")) element.removeAttribute("data-wide");
   // Twice, since the padding of what has been narrowed leaves less room for what is in it.
   for (const share of [1, 0.8]) {
-    if (!overflows()) return;
+    if (!overflows() || ("paper" in root.dataset && width / root.scrollWidth >= UNNOTICED_ZOOM)) break;
     for (const element of elementsOf(body).filter((one) => one.offsetWidth > width * share)) element.dataset.wide = "";
   }
   if (overflows()) body.style.setProperty("zoom", String(Math.max(ZOOM_MIN, width / root.scrollWidth)), "important");

@@ -15,8 +15,7 @@ function sizeOf(image: HTMLElement, name: "width" | "height"): number | undefine
 }
 
 /** It only tells its sender that the message was opened, or keeps a distance, so it is never fetched. */
-const isInvisible = (image: HTMLElement) =>
-  image.style.display === "none" || Math.min(sizeOf(image, "width") ?? 9, sizeOf(image, "height") ?? 9) <= 1;
+const isInvisible = (image: HTMLElement) => Math.min(sizeOf(image, "width") ?? 9, sizeOf(image, "height") ?? 9) <= 1;
 
 /** Keeps the image's place and shows its description, where a browser would draw a broken picture. */
 function placeholderFor(image: HTMLElement): string {

@@ -44,10 +44,11 @@ function Actions(opened: Opened) {
     return <ToolButton icon="edit" label={t("read.edit_draft")} hasText onClick={write("draft")} />;
   return (
     <>
-      <ToolButton icon="reply" label={t("read.reply")} onClick={write("reply")} />
+      <ToolButton icon="reply" label={t("read.reply")} class="read-roomy" onClick={write("reply")} />
       <Menu
         label={t("read.more")}
         items={[
+          { icon: "reply", label: t("read.reply"), run: write("reply") },
           { icon: "replyAll", label: t("read.reply_all"), run: write("replyAll") },
           { icon: "forward", label: t("read.forward"), run: write("forward") },
           rights.every((its) => its?.maySetKeywords) && {
