@@ -148,6 +148,7 @@ class ReadingTest(ReadingCase):
         self.read("Invitation")
         self.see("Every 2 months on the first Monday, 6 times", ".read-event")
         self.assertRegex(self.browser.text(".read-event"), r"(?s)Sun.* 6 Jan 2030.*23:00.*Mon.* 0?8:00 for the organiser")
+        self.assertEqual(self.browser.do("audit"), [])
         self.press("Accept")
         self.until("document.querySelector('.read-event [aria-pressed=true]')")
         self.await_mail(ALICE, "Accepted: Planning")

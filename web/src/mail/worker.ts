@@ -31,7 +31,7 @@ declare const self: {
 
 const CACHE = "mail-shell";
 const PAGE = self.registration.scope;
-const SHELL = [PAGE, `${PAGE}icon.svg`, ...ASSETS.map((name) => PAGE + name)];
+const SHELL = [PAGE, `${PAGE}icon.svg`, `${PAGE}frame.html`, ...ASSETS.map((name) => PAGE + name)];
 const NOTIFICATIONS_MAX = 3;
 
 self.addEventListener("install", (event) =>

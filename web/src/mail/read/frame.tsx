@@ -9,10 +9,12 @@ import type { HtmlContent } from "./html_content";
 
 export const FRAME_URL = "frame.html";
 
-/** Undefined if the frame has an error page instead. */
+/** Undefined if the frame has an error page instead, such as a load balancer's, which lacks the policy. */
 export function emptyPageIn(frame: HTMLIFrameElement): Document | undefined {
   const page = frame.contentDocument;
-  return page?.querySelector("meta[http-equiv]") ? page : undefined;
+  return page?.querySelector(`meta[http-equiv="Content-Security-Policy"][content^="default-src 'none'"]`)
+    ? page
+    : undefined;
 }
 
 export function addStyle(parent: ParentNode, css: string): void {
