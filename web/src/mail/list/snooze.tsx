@@ -1,4 +1,4 @@
-// The dialog in which a user chooses until when to snooze.
+// The dialog in which a user chooses until when to snooze, or when to send.
 import { t } from "../../core/texts";
 import { closeDialog, openDialog } from "../../ui/dialog";
 import { Form, Input } from "../../ui/form";
@@ -9,7 +9,7 @@ import { formatDate, snoozeChoices } from "./times";
 const localText = (time: Date) =>
   new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 
-function SnoozeChoice({ choose }: { choose: (time: Date) => void }) {
+function TimeChoice({ submit, choose }: { submit: string; choose: (time: Date) => void }) {
   const choices = snoozeChoices(new Date());
   const finish = (time: Date) => {
     closeDialog();
@@ -37,7 +37,7 @@ function SnoozeChoice({ choose }: { choose: (time: Date) => void }) {
           </button>
         ))}
       </div>
-      <Form submit={t("mail.snooze")} extra={<CancelButton />} run={(values) => finishWithTyped(values.text("time"))}>
+      <Form submit={submit} extra={<CancelButton />} run={(values) => finishWithTyped(values.text("time"))}>
         <Input
           name="time"
           type="datetime-local"
@@ -50,5 +50,8 @@ function SnoozeChoice({ choose }: { choose: (time: Date) => void }) {
   );
 }
 
+export const askForTime = (title: string, submit: string, choose: (time: Date) => void) =>
+  openDialog(title, <TimeChoice submit={submit} choose={choose} />);
+
 export const askForSnoozeTime = (choose: (time: Date) => void) =>
-  openDialog(t("mail.snooze_title"), <SnoozeChoice choose={choose} />);
+  askForTime(t("mail.snooze_title"), t("mail.snooze"), choose);

@@ -36,9 +36,10 @@ export const fetchPart = (accountId: Id, blobId: Id | null, signal?: AbortSignal
   patiently(() => fetchBlob(fileUrl(accountId, blobId, "part"), signal), signal);
 
 /** A blob has the webmail's origin when it is opened in a tab, so its type must be one that runs nothing. */
-const asImage = (blob: Blob, type: string) => blob.slice(0, blob.size, isSafeImageType(type) ? type : "image/png");
+export const asImage = (blob: Blob, type: string) =>
+  blob.slice(0, blob.size, isSafeImageType(type) ? type : "image/png");
 
-export const fetchImagePart = (accountId: Id, part: BodyPart, signal: AbortSignal) =>
+export const fetchImagePart = (accountId: Id, part: Pick<BodyPart, "blobId" | "type">, signal: AbortSignal) =>
   inTurn(async () => asImage(await fetchPart(accountId, part.blobId, signal), part.type));
 
 export async function fetchRemoteImage(url: string, signal: AbortSignal): Promise<Blob> {

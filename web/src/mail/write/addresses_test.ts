@@ -15,7 +15,10 @@ const parsed = (text: string) => parseAddresses(text).map(({ name, email }) => `
 
 test("pasted lists are split as their sources mean them", () => {
   const cases: [string, string[]][] = [
-    ["a@x.test, b@x.test;c@x.test d@x.test\r\ne@x.test", ["|a@x.test", "|b@x.test", "|c@x.test", "|d@x.test", "|e@x.test"]],
+    [
+      "a@x.test, b@x.test;c@x.test d@x.test\r\ne@x.test",
+      ["|a@x.test", "|b@x.test", "|c@x.test", "|d@x.test", "|e@x.test"],
+    ],
     ['"Lee, Pat" <pat@x.test>, Jo Ng <jo@x.test>', ["Lee, Pat|pat@x.test", "Jo Ng|jo@x.test"]],
     ["Lee, Pat <pat@x.test>; Ng, Jo <jo@x.test>", ["Lee, Pat|pat@x.test", "Ng, Jo|jo@x.test"]],
     ["Pat Lee\tpat@x.test\nJo Ng\tjo@x.test\n", ["Pat Lee|pat@x.test", "Jo Ng|jo@x.test"]],

@@ -15,7 +15,7 @@ test("plain text survives the way to HTML and back", () => {
   const texts = [
     "One\n\n\nTwo\n",
     "  indented\nwide   gaps",
-    "<b>&amp; \"x\"</b>",
+    '<b>&amp; "x"</b>',
     "Yes.\n\n> Really?\n>\n>> I think so.\n> Well.\nDone",
     "See https://x.test/a?b=1&c=2, or (https://x.test/p_(q)).",
     "Bye\n\n-- \nPat",

@@ -305,7 +305,8 @@ export class Draft {
   /** Gives the draft back to its user. */
   private fail(error: unknown): void {
     const { intent } = this.record;
-    if (this.failure?.of !== "send") this.failure = { of: intent === "send" || intent === "discard" ? intent : "save", error };
+    if (this.failure?.of !== "send")
+      this.failure = { of: intent === "send" || intent === "discard" ? intent : "save", error };
     this.isSaveDue = intent === "send" && this.isUnsaved;
     this.update({ intent: "edit", sending: undefined });
   }

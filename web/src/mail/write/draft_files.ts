@@ -1,7 +1,8 @@
 // The files of one composer: its attachments, and the images in its text, which are sent as parts with a Content-ID.
 import { formatBytes } from "../../core/format";
 import { t } from "../../core/texts";
-import { downloadUrl, jmapSession } from "../jmap/client";
+import { jmapSession } from "../jmap/client";
+import { asImage, fetchImagePart, urlOf } from "../read/downloads";
 import { cidOf, heldIn, hold, imageReference, isEmbeddedImage, isSafeImageType } from "../read/references";
 import type { Draft } from "./draft";
 import { attachmentBytesMax, cidOfAttachment, usedAttachments } from "./message";
@@ -25,6 +26,7 @@ function fileOfDataUrl(url: string): Blob | undefined {
 
 export class DraftFiles implements ImageStore {
   private readonly urls = new Map<string, string>();
+  private readonly shownFor = new AbortController();
 
   constructor(
     private readonly draft: Draft,
@@ -90,10 +92,10 @@ export class DraftFiles implements ImageStore {
     const { content, files, record } = this.draft;
     const wanted = heldIn(content.body).map(cidOf);
     const missing = content.attachments.filter((one) => wanted.includes(cidOfAttachment(one)) && !files.has(one.key));
-    const fetchOne = async ({ key, type, name, blobId, origin }: Attachment) => {
+    const fetchOne = async ({ key, type, blobId, origin }: Attachment) => {
       const place = blobId ? { accountId: record.accountId, blobId } : origin;
-      const response = place && (await fetch(downloadUrl(place.accountId, place.blobId, name, type)));
-      if (response?.ok) files.set(key, await response.blob());
+      if (place)
+        files.set(key, await fetchImagePart(place.accountId, { blobId: place.blobId, type }, this.shownFor.signal));
     };
     await Promise.allSettled(missing.map(fetchOne));
   }
@@ -106,18 +108,15 @@ export class DraftFiles implements ImageStore {
   }
 
   release(): void {
-    for (const url of this.urls.values()) {
-      shownFiles.delete(url);
-      URL.revokeObjectURL(url);
-    }
+    this.shownFor.abort();
+    for (const url of this.urls.values()) shownFiles.delete(url);
   }
 
-  /** Only for pixels, since a blob's URL has the page's origin when it is opened. */
   private shown({ key, type }: Attachment): string | undefined {
     const file = this.draft.files.get(key);
-    if (this.urls.has(key) || !file) return this.urls.get(key);
-    const image = file.slice(0, file.size, isSafeImageType(type) ? type : "application/octet-stream");
-    const url = URL.createObjectURL(image);
+    if (this.urls.has(key) || !file || this.shownFor.signal.aborted) return this.urls.get(key);
+    const image = asImage(file, type);
+    const url = urlOf(image, this.shownFor.signal);
     this.urls.set(key, url);
     shownFiles.set(url, image);
     return url;

@@ -62,7 +62,9 @@ class World {
   }
 
   summary(): string[] {
-    return [...this.emails.values()].map(({ folder, content, blobIds }) => `${folder} ${content.body} ${blobIds.length}`);
+    return [...this.emails.values()].map(
+      ({ folder, content, blobIds }) => `${folder} ${content.body} ${blobIds.length}`,
+    );
   }
 
   private async request<T>(tab: number, name: keyof DraftServer, run: () => T): Promise<T> {
@@ -111,7 +113,8 @@ class World {
         versionsOf: () => ask("versionsOf", () => [...this.emails.keys()].filter(isDraft)),
         destroy: (ids) => ask("destroy", () => ids.filter(isDraft).forEach((id) => this.emails.delete(id))),
         trash: (id) => ask("trash", () => move(id, "trash")),
-        submissions: () => ask("submissions", () => ({ state: String(this.submitted.length), list: [...this.submitted] })),
+        submissions: () =>
+          ask("submissions", () => ({ state: String(this.submitted.length), list: [...this.submitted] })),
         submit: (_, { emailId = "" }, state) => ask("submit", () => this.submit(emailId, state)),
         fileAsSent: (id) => ask("fileAsSent", () => move(id, "sent")),
       },
@@ -253,7 +256,11 @@ test("whichever two requests fail in whichever way, the mail is sent once and wh
     world.draft.edit({ body: "b" });
     world.draft.send(0);
     await settle();
-    assert.deepEqual([world.summary(), world.submitted.length, world.kept], [["sent b 1"], 1, undefined], both.join(" "));
+    assert.deepEqual(
+      [world.summary(), world.submitted.length, world.kept],
+      [["sent b 1"], 1, undefined],
+      both.join(" "),
+    );
   };
   await Promise.all(faults.flatMap((one) => faults.filter(([at]) => at > one[0]).map((other) => check(one, other))));
 });

@@ -96,8 +96,12 @@ function LinkField({ editor, close }: { editor: Squire; close: () => void }) {
 }
 
 export function chooseFiles(accept: string, take: (files: File[]) => unknown): void {
-  const input = Object.assign(document.createElement("input"), { type: "file", multiple: true, accept });
-  input.onchange = () => take([...(input.files ?? [])]);
+  const input = Object.assign(document.createElement("input"), { type: "file", multiple: true, hidden: true, accept });
+  input.onchange = input.oncancel = () => {
+    input.remove();
+    take([...(input.files ?? [])]);
+  };
+  document.body.append(input); // Safari on iOS may tell nothing of one that is in no document.
   input.click();
 }
 

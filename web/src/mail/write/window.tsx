@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
+import { askForTime } from "../list/snooze";
 import { ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
 import { FailureText } from "../ui/toasts";
@@ -131,6 +132,8 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
     ask({ title: t("write.no_subject"), submit: t("common.continue"), run: () => Promise.resolve(proceed()) });
   };
   const send = () => whenReady(() => draft.send(undoSeconds()));
+  const schedule = () =>
+    whenReady(() => askForTime(t("write.later"), t("write.schedule"), (time) => draft.send(0, time.getTime())));
   const reloadBody = () => setBodyVersion((version) => version + 1);
   const switchFormat = () => {
     const run = () => {
@@ -188,6 +191,7 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
             {t("write.send")}
           </button>
 
+          <ToolButton icon="clock" label={t("write.later")} onClick={schedule} />
           <ToolButton icon="attachment" label={t("write.attach")} onClick={() => chooseFiles("", attach)} />
           <ToolButton icon="format" label={t("write.rich")} aria-pressed={content.isRich} onClick={switchFormat} />
           <span class="status muted small">{isFront && status}</span>
