@@ -7,6 +7,6 @@ out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 mapfile -t tests < <(find web/src -name '*_test.ts' -path "*${1:-}*")
 NODE_PATH=build/web-test/node_modules esbuild "${tests[@]}" --bundle --platform=node --format=esm --log-level=warning \
-  --sourcemap=inline --loader:.css=empty --define:LANGUAGES='{"en":"English"}' --entry-names='[name]' \
+  --sourcemap=inline --loader:.css=empty --define:LANGUAGES='"{}"' --entry-names='[name]' \
   --out-extension:.js=.mjs --outdir="$out"
 TZ=UTC node --enable-source-maps --test "$out"/*.mjs

@@ -15,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import urllib.parse
+from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 WEB = ROOT / "web"
@@ -54,21 +55,20 @@ class Bundler:
         shutil.copytree(WEB, folder, ignore=shutil.ignore_patterns("node_modules"), dirs_exist_ok=True)
         (folder / "node_modules").symlink_to(modules)
         self.inputs: list[str] = []  # These two describe the last bundle.
-        self.outputs: dict[str, dict] = {}
+        self.outputs: dict[str, dict[str, Any]] = {}
 
     def bundle(self, entry: str, *options: str) -> Files:
         out = self.folder / "out"
         shutil.rmtree(out, ignore_errors=True)
-        languages = json.dumps({language: its.get("language.name", language) for language, its in self.texts.items()})
+        # As a string, because esbuild would make a chunk of its own for an object.
+        languages = json.dumps(json.dumps({language: its.get("language.name", language) for language, its in self.texts.items()}))
         subprocess.run(["esbuild", entry, "--bundle", "--minify", "--charset=utf8", "--log-level=warning", "--preserve-symlinks",
-                        "--legal-comments=none", "--outdir=out", "--metafile=meta.json", f"--define:LANGUAGES={languages}", *options],
+                        "--legal-comments=none", "--outdir=out", "--metafile=meta.json", "--format=esm", "--target=es2022",
+                        f"--define:LANGUAGES={languages}", *options],
                        cwd=self.folder, check=True)
         meta = json.loads((self.folder / "meta.json").read_bytes())
         self.inputs, self.outputs = list(meta["inputs"]), {os.path.basename(path): facts for path, facts in meta["outputs"].items()}
         return static_files(out)
-
-    def script(self, entry: str, *options: str) -> Files:
-        return self.bundle(entry, "--format=esm", "--target=es2020", *options)
 
     def licences(self) -> bytes:
         """Of the packages in the last bundle, which ask to be in each copy."""
@@ -83,44 +83,37 @@ class Bundler:
         return {language: {key: text for key, text in its.items() if key in keys or key.startswith(kinds)}
                 for language, its in self.texts.items()}
 
-    def imported_at_once(self, name: str) -> set[str]:
-        """The chunks without which that one does not run."""
-        direct = {os.path.basename(one["path"]) for one in self.outputs[name]["imports"] if one["kind"] == "import-statement"}
-        return direct.union(*map(self.imported_at_once, direct))
-
 
 def console_files(bundler: Bundler) -> Files:
     files = static_files(WEB / "static") | language_files(bundler.texts)
-    script = bundler.script("src/main.tsx")["main.js"]
+    script = bundler.bundle("src/main.tsx")["main.js"]
     files["app.js"] = b"/*!\n%s*/\n%s" % (bundler.licences(), script)
     return files | bundler.bundle("src/styles/app.css")
 
 
 def webmail_files(bundler: Bundler) -> Files:
     """The names of those in assets/ have a hash of their content."""
-    if not (WEB / WEBMAIL_ENTRY).exists():
-        return static_files(WEB / "static/mail")
     options = "--splitting", "--entry-names=[name]-[hash]", "--chunk-names=[name]-[hash]"
-    bundler.script(WEBMAIL_ENTRY, *options)
+    bundler.bundle(WEBMAIL_ENTRY, *options)
     own = read_texts(WEB / "texts/mail")
     texts = {language: its | own.get(language, {}) for language, its in bundler.texts_in_use().items()}
     (bundler.folder / f"texts/{BUILT_IN_LANGUAGE}.json").write_text(json.dumps(texts[BUILT_IN_LANGUAGE]))
-    assets = bundler.script(WEBMAIL_ENTRY, *options)
+    assets = bundler.bundle(WEBMAIL_ENTRY, *options)
     main = next(name for name, facts in bundler.outputs.items() if facts.get("entryPoint") == WEBMAIL_ENTRY)
+    # esbuild puts its own helpers into a chunk without sources, and imports that also where none is used.
+    for name in (name for name, facts in bundler.outputs.items() if not facts["inputs"]):
+        assets[main] = assets[main].replace(f'import"./{name}";'.encode(), b"")
     # The entry's style sheet has those of all chunks too. It and the icon stand in the page, which saves two requests.
     styles = "".join(content.decode() for name, content in assets.items() if re.fullmatch(r"main-\w+\.css", name))
     icon = (WEB / "static/icon.svg").read_bytes()
     links = [f'<script type="module" src="assets/{main}"></script>',
-             *(f'<link rel="modulepreload" href="assets/{name}" />' for name in sorted(bundler.imported_at_once(main))),
              f'<link rel="icon" href="data:image/svg+xml,{urllib.parse.quote(icon)}" />', f"<style>{styles}</style>"]
     assets = {f"assets/{name}": content for name, content in assets.items() if name.endswith(".js")}
     files = static_files(WEB / "static/mail") | language_files(texts) | assets
     files["index.html"] = files["index.html"].replace(b"<!-- bundle -->", "".join(links).encode())
     files["icon.svg"] = icon
     files["licences.txt"] = bundler.licences()
-    if (WEB / WEBMAIL_WORKER).exists():
-        files |= bundler.bundle(WEBMAIL_WORKER, "--target=es2020", f"--define:ASSETS={json.dumps(list(assets))}")
-    return files
+    return files | bundler.bundle(WEBMAIL_WORKER, "--format=iife", f"--define:ASSETS={json.dumps(list(assets))}")
 
 
 def literal_of(content: bytes) -> str:

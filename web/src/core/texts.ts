@@ -6,12 +6,12 @@ import type mailbox from "../../texts/mail/shell.en.json";
 import type writing from "../../texts/mail/write.en.json";
 import { Store } from "./store";
 
-/** The name of each language by its code. The build defines it. */
-declare const LANGUAGES: Record<string, string>;
+/** The name of each language by its code, as JSON. The build defines it. */
+declare const LANGUAGES: string;
 
 export type TextKey = keyof (typeof english & typeof mailbox & typeof reading & typeof writing);
 
-export const languages = LANGUAGES;
+export const languages = JSON.parse(LANGUAGES) as Record<string, string>;
 export const language = new Store("en");
 const builtIn: Record<string, string> = english;
 let texts = builtIn;
