@@ -23,7 +23,8 @@ function serve(request, response) {
     if (isLocal) {
       answer.resume();
       const policy = answer.headers["content-security-policy"] ?? "";
-      response.writeHead(200, { "Content-Type": TYPES[path.extname(file)], "Content-Security-Policy": policy });
+      response.writeHead(200, { "Content-Type": TYPES[path.extname(file)], "Content-Security-Policy": policy,
+                                "Cache-Control": answer.headers["cache-control"] });
       return response.end(fs.readFileSync(file));
     }
     response.writeHead(answer.statusCode, answer.headers).flushHeaders();

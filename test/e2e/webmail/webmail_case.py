@@ -4,17 +4,37 @@ With POSTHORN_WEBMAIL_FOLDER, the browser gets the webmail that `tools/build_con
 not the one in the program.
 """
 
+import contextlib
 import os
 import pathlib
 import subprocess
+import tempfile
+from collections.abc import Iterator
 
 from console.console_case import HOST, ConsoleCase
-from fixtures.authority import Authority
 from fixtures.jmap_client import JmapClient
 from fixtures.posthorn_node import wait_until
+from fixtures.remote_server import make_certificate
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import PASSWORD
+
+
+@contextlib.contextmanager
+def webmail_port(ip: str, port: int) -> Iterator[int]:
+    """That port, or with POSTHORN_WEBMAIL_FOLDER the one of a proxy before it."""
+    if not (folder := os.environ.get("POSTHORN_WEBMAIL_FOLDER")):
+        yield port
+        return
+    script = pathlib.Path(__file__).with_name("bundle_proxy.cjs")
+    with tempfile.TemporaryDirectory() as certificates:
+        make_certificate(certificates, HOST)
+        with subprocess.Popen(["node", str(script), folder, certificates, ip, str(port)], stdout=subprocess.PIPE) as proxy:
+            try:
+                assert proxy.stdout is not None
+                yield int(proxy.stdout.readline())
+            finally:
+                proxy.kill()
 
 
 class WebmailCase(ConsoleCase):
@@ -22,18 +42,7 @@ class WebmailCase(ConsoleCase):
 
     def start_site(self, more: str = "") -> None:
         super().start_site(more)
-        folder = os.environ.get("POSTHORN_WEBMAIL_FOLDER")
-        self.url = f"https://{HOST}:{self.start_bundle_proxy(folder) if folder else self.https_port}/mail/"
-
-    def start_bundle_proxy(self, folder: str) -> int:
-        certificates = pathlib.Path(self.folder, "proxy")
-        certificates.mkdir()
-        script = pathlib.Path(__file__).with_name("bundle_proxy.cjs")
-        command = ["node", str(script), folder, Authority(str(certificates)).issue(HOST), self.node.ip, str(self.https_port)]
-        proxy = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE))
-        self.addCleanup(proxy.kill)
-        assert proxy.stdout is not None
-        return int(proxy.stdout.readline())
+        self.url = f"https://{HOST}:{self.enterContext(webmail_port(self.node.ip, self.https_port))}/mail/"
 
     def jmap(self, account: str) -> JmapClient:
         """Another client of the same user."""
