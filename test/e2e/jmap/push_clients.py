@@ -106,6 +106,24 @@ class NpmPeer:
             self.events.append(json.loads(line))
 
 
+class PushService(NpmPeer):
+    def __init__(self, certificate_folder: str) -> None:
+        super().__init__("push_service.cjs", certificate_folder)
+        started = self.take()
+        self.port: int = started["port"]
+        self.keys: Json = started["keys"]
+
+    def answer_next(self, path: str, status: int, headers: dict[str, str] | None = None) -> None:
+        self.tell(path, status, headers or {})
+        self.take(lambda event: event.get("set") == path)
+
+    def next_request(self, path: str) -> Json:
+        return self.take(lambda event: event.get("path") == path)
+
+    def has_request(self, path: str) -> bool:
+        return any(event.get("path") == path for event in self.events)
+
+
 def deliver(ip: str, port: int, recipient: str) -> None:
     with smtplib.SMTP(ip, port, "client.test", PATIENCE) as client:
         client.sendmail("you@example.org", recipient, message(f"mail {os.urandom(8).hex()}"))

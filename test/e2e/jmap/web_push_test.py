@@ -23,31 +23,13 @@ from fixtures.jmap_client import JmapClient, JmapNode, Json
 from fixtures.posthorn_node import await_log, free_port, wait_until
 from fixtures.run_tests import long_test, run_tests
 from jmap.own_network import FORBIDDEN, PRIVATE, PUBLIC, enter_own_network
-from jmap.push_clients import EventSource, NpmPeer, SharedNodeCase, deliver
+from jmap.push_clients import EventSource, PushService, SharedNodeCase, deliver
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import PASSWORD, await_fronts, form
 
 VAPID = "urn:ietf:params:jmap:webpush-vapid"
 SUBSCRIPTIONS_MAX, CREATIONS_MAX = 20, 30
-
-
-class PushService(NpmPeer):
-    def __init__(self, certificate_folder: str) -> None:
-        super().__init__("push_service.cjs", certificate_folder)
-        started = self.take()
-        self.port: int = started["port"]
-        self.keys: Json = started["keys"]
-
-    def answer_next(self, path: str, status: int, headers: dict[str, str] | None = None) -> None:
-        self.tell(path, status, headers or {})
-        self.take(lambda event: event.get("set") == path)
-
-    def next_request(self, path: str) -> Json:
-        return self.take(lambda event: event.get("path") == path)
-
-    def has_request(self, path: str) -> bool:
-        return any(event.get("path") == path for event in self.events)
 
 
 class Peers:

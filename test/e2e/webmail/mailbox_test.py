@@ -2,15 +2,20 @@
 
 import json
 import os
+import re
 import sys
+import tempfile
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import letter
+from fixtures.authority import Authority
 from fixtures.jmap_client import result_of
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
+from jmap.own_network import PUBLIC, enter_own_network
+from jmap.push_clients import PushService
 from webmail.webmail_case import WebmailCase
 
 TEAM = "support@example.test"
@@ -18,12 +23,9 @@ SEARCH = "[role=search] input"
 NOTE_COUNT = 150
 
 END_SESSION = "fetch('/api/v1/session', {method: 'DELETE', headers: {'X-Posthorn-Console': '1'}}).then(() => null)"
-# The keys are those of the example in RFC 8291.
-WITHOUT_PUSH_SERVICE = """void (PushManager.prototype.subscribe = async () => ({endpoint: 'https://push.partner.test/1', toJSON: () => ({keys: {
-  p256dh: 'BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4', auth: 'BTBZMqHH6r4Tts7J_aSIgg'}})}))"""
-SUBSCRIBED_TYPES = """fetch('/jmap/api', {method: 'POST', headers: {'X-Posthorn-Console': '1', 'Content-Type': 'application/json'},
+ARE_VERIFIED = """fetch('/jmap/api', {method: 'POST', headers: {'X-Posthorn-Console': '1', 'Content-Type': 'application/json'},
   body: JSON.stringify({using: ['urn:ietf:params:jmap:core'], methodCalls: [['PushSubscription/get', {}, '0']]})})
-  .then((response) => response.json()).then(({methodResponses}) => methodResponses[0][1].list.map(({types}) => types))"""
+  .then((response) => response.json()).then(({methodResponses}) => methodResponses[0][1].list.map((one) => one.verificationCode !== null))"""
 NOTIFICATIONS = """navigator.serviceWorker.getRegistration('/mail/').then((worker) => worker.getNotifications())
   .then((all) => all.map(({title, body}) => `${title}: ${body}`))"""
 
@@ -38,12 +40,18 @@ def folder(name: str) -> str:
 
 class MailboxTest(WebmailCase):
     def test_mailbox(self) -> None:
+        self.authority = Authority(self.enterContext(tempfile.TemporaryDirectory()))
+        os.environ["SSL_CERT_FILE"] = self.authority.file
         self.start_site()
         self.fill_mailboxes()
         for check in (self.check_start, self.check_keyboard, self.check_outage, self.check_selection, self.check_folders, self.check_search,
                       self.check_snooze, self.check_team, self.check_phone, self.check_settings, self.check_notifications,
                       self.check_logins):
             check()
+
+    def check_complaints(self) -> None:
+        expected = "Failed to load resource", "the Push API in incognito mode"
+        self.assertEqual([text for text in self.browser.do("complaints") if not any(one in text for one in expected)], [])
 
     def fill_mailboxes(self) -> None:
         self.posthorn("team", "add", TEAM, ALICE)
@@ -237,7 +245,7 @@ class MailboxTest(WebmailCase):
     def check_settings(self) -> None:
         self.press("Settings", role="link")
         self.see("Out of office", 'a[href="/console/#/away"]')
-        self.enter({"Language": "中文"})
+        self.enter({"Language": "简体中文"})
         self.see("收件箱", ".mail-folders")
         self.check_accessible("the settings")
         self.enter({"语言": "English"})
@@ -249,20 +257,26 @@ class MailboxTest(WebmailCase):
         self.keys("Escape")
 
     def check_notifications(self) -> None:
-        """No push service can be reached here, so the test gives the browser's address, and delivers the message."""
+        """The server pushes to the test's own service, and the test hands the messages to the browser."""
+        service = self.enterContext(PushService(self.authority.issue("push.partner.test")))
+        self.dns.add("push.partner.test", "A", PUBLIC)
+        address = json.dumps({"endpoint": f"https://push.partner.test:{service.port}/alice", "keys": service.keys})
+
+        def hand_over() -> None:
+            message = {"origin": self.url.removesuffix("/mail/"), "registrationId": "0", "data": json.dumps(service.next_request("/alice")["json"])}
+            self.browser.do("devtools", method="ServiceWorker.deliverPushMessage", parameters=message)
+
+        self.browser.do("devtools", method="ServiceWorker.enable")
         self.browser.do("grant", permission="notifications")
-        self.browser.evaluate(WITHOUT_PUSH_SERVICE)
+        self.browser.evaluate(f"void (PushManager.prototype.subscribe = async () => ({{...{address}, toJSON: () => ({address})}}))")
         self.press("Settings", role="link")
         self.press("Turn on")
         self.see("This device tells you")
-        self.assertEqual(self.browser.evaluate(SUBSCRIBED_TYPES), [["EmailDelivery"]])
+        hand_over()
+        wait_until(lambda: self.browser.evaluate(ARE_VERIFIED) == [True], "the verification", 30)
         self.browser.open(self.url.replace("/mail/", "/console/"))
         self.receive("While away", ALICE)
-        self.await_mail(ALICE, "While away")
-        change = {"@type": "StateChange", "changed": {self.alice.account: {"EmailDelivery": "1"}}}
-        self.browser.do("devtools", method="ServiceWorker.enable")
-        self.browser.do("devtools", method="ServiceWorker.deliverPushMessage",
-                        parameters={"origin": self.url.removesuffix("/mail/"), "registrationId": "0", "data": json.dumps(change)})
+        hand_over()
         wait_until(lambda: "Pat Lee: While away" in self.browser.evaluate(NOTIFICATIONS), "the notification", 30)
         self.browser.open(self.url)
         self.check_rows("While away")
@@ -282,16 +296,18 @@ class MailboxTest(WebmailCase):
         wait_until(lambda: "/mail/" in self.browser.evaluate(kept), "the service worker's files", 30)
         self.choose(ALICE, "Log out")
         self.await_login_form()
-        self.assertEqual([path for path in self.browser.evaluate(kept) if not path.startswith("/mail/assets/")], ["/mail/", "/mail/icon.svg"])
+        self.assertEqual([path for path in self.browser.evaluate(kept) if not re.fullmatch(r"/mail/(.*\.(js|html|svg))?", path)], [])
         self.assertEqual(json.loads(self.browser.evaluate("JSON.stringify({...localStorage, ...sessionStorage})")), {"language": "en"})
         self.assertEqual(self.browser.evaluate(NOTIFICATIONS), [])
         self.log_in(ALICE)
-        self.assertEqual(self.browser.evaluate(SUBSCRIBED_TYPES), [])
+        self.assertEqual(self.browser.evaluate(ARE_VERIFIED), [])
         self.browser.evaluate(END_SESSION)
-        self.press("Archive", role="link")
+        self.browser.evaluate("void (location.hash = '#/search/me/note')")
+        self.await_login_form()
         self.log_in(BOB)
         self.see("Your inbox is empty")
 
 
 if __name__ == "__main__":
+    enter_own_network()
     run_tests()

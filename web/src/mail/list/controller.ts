@@ -71,7 +71,7 @@ export function useController(list: MailList, openId: Id | undefined) {
     setCursorId(next?.threadId);
     if (openId && next) show(next.threadId);
     else goToList();
-  });
+  }, [list, currentId, cursor, openId]);
 
   const neighbours = cursor === undefined ? [] : [0, 1, 2, -1].map((step) => rowAt(list, cursor + step));
   const neighbourIds = neighbours.map((row) => row?.emails.at(-1)?.id).join();
