@@ -1,15 +1,18 @@
 """The webmail around its messages, in Chromium: the list, actions, folders, search, teams, a phone, outages and logins."""
 
+import contextlib
 import json
 import os
 import re
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import letter
 from fixtures.authority import Authority
+from fixtures.browser import BrowserError
 from fixtures.jmap_client import result_of
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import wait_until
@@ -88,6 +91,17 @@ class MailboxTest(WebmailCase):
     def check_accessible(self, view: str) -> None:
         self.assertEqual(self.browser.do("audit"), [], view)
         self.assertTrue(self.browser.evaluate("document.documentElement.scrollWidth <= innerWidth"), view)
+
+    @contextlib.contextmanager
+    def reloading(self) -> Iterator[None]:
+        """Waits until the page has replaced itself, which ends any script that runs at that moment."""
+        def is_new() -> bool:
+            with contextlib.suppress(BrowserError):
+                return not self.browser.evaluate("window.isOld")
+            return False
+        self.browser.evaluate("window.isOld = true")
+        yield
+        wait_until(is_new, "a new page", 60)
 
     def check_start(self) -> None:
         self.browser.window(1366, 768)
@@ -294,7 +308,8 @@ class MailboxTest(WebmailCase):
         kept = """caches.keys().then((names) => Promise.all(names.map(async (name) => (await caches.open(name)).keys())))
                   .then((all) => all.flat().map(({url}) => new URL(url).pathname))"""
         wait_until(lambda: "/mail/" in self.browser.evaluate(kept), "the service worker's files", 30)
-        self.choose(ALICE, "Log out")
+        with self.reloading():
+            self.choose(ALICE, "Log out")
         self.await_login_form()
         self.assertEqual([path for path in self.browser.evaluate(kept) if not re.fullmatch(r"/mail/(.*\.(js|html|svg))?", path)], [])
         self.assertEqual(json.loads(self.browser.evaluate("JSON.stringify({...localStorage, ...sessionStorage})")), {"language": "en"})
@@ -304,7 +319,8 @@ class MailboxTest(WebmailCase):
         self.browser.evaluate(END_SESSION)
         self.browser.evaluate("void (location.hash = '#/search/me/note')")
         self.await_login_form()
-        self.log_in(BOB)
+        with self.reloading():
+            self.give_password(BOB)
         self.see("Your inbox is empty")
 
 

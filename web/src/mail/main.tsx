@@ -123,6 +123,8 @@ addEventListener("keydown", handleShortcut);
 addEventListener("beforeunload", (event) => {
   if (!isLeaving && allAccounts().some((account) => !account.edits.isEmpty)) event.preventDefault();
 });
+// Back may bring this page out of the browser's memory, with its mail, after a logout in the console.
+addEventListener("pageshow", (event) => event.persisted && location.reload());
 // A notification has been clicked.
 if ("serviceWorker" in navigator) navigator.serviceWorker.onmessage = (event: MessageEvent<string>) => goTo(event.data);
 render(<Root />, document.body);
