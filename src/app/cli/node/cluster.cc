@@ -175,8 +175,16 @@ Result<> RunAndFollow(CommandCall* call, const std::function<bool(const json::ob
   return {};
 }
 
+// A node enters its host name into the map by itself, a moment after the map exists.
+bool IsCreated(const json::object& status) {
+  const auto lacks_name = [](const json::object& node) {
+    return FlagOf(node, "is_this_node") && node.contains("hostname") && TextOf(node, "hostname").empty();
+  };
+  return IsSettled(status) && std::ranges::none_of(RowsOf(status, "nodes"), lacks_name);
+}
+
 Result<> InitCluster(CommandCall* call) {
-  return RunAndFollow(call, IsSettled,
+  return RunAndFollow(call, IsCreated,
                       "This node has created a cluster, with all its mail. To add nodes: posthorn cluster token");
 }
 
