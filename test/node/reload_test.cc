@@ -34,14 +34,16 @@ struct Change {
 
 // Keys whose effect only others see: of a relay domain its clients, of the log level who reads the log, of ACME a CA,
 // of a node's own keys its cluster. test/e2e/accounts/account_reload_test.py has the archive, OpenID Connect and the
-// migration, and test/e2e/console/safety_test.py the console. The audit log's expiry and the reader of reports read
+// migration, and test/e2e/console/safety_test.py the console. JMAP and the webmail need an HTTPS listener, and their
+// end-to-end tests reload their keys. The audit log's expiry and the reader of reports read
 // their keys in each round.
 bool IsSeenElsewhere(std::string_view name) {
   return name == "log.level" || name == "mail.relay_domains" || name == "dns.from_root" || name == "dns.validate" ||
          name.starts_with("acme.") || name == "cluster.own_keys" || name.starts_with("oidc.") ||
          name.starts_with("migration.") || name == "mail.archive" || name == "audit.keep_days" ||
          name.starts_with("console.oidc") || name == "console.enabled" || name == "console.suggest_colleagues" ||
-         name == "console.report_addresses" || name.starts_with("backup.");
+         name == "console.report_addresses" || name.starts_with("backup.") || name == "jmap.enabled" ||
+         name == "jmap.web_push" || name == "webmail.enabled";
 }
 
 TEST(NodeReload, ReadsEachKeyThatItIsSaidToChange) {
