@@ -1,5 +1,6 @@
 // What a composer starts with: nothing, a mailto link, a reply, a forward, or a draft from the server.
-import { language, t } from "../../core/texts";
+import { locale } from "../../core/format";
+import { t } from "../../core/texts";
 import { Batch, JmapError } from "../jmap/client";
 import type { BodyPart, Email, EmailAddress, EmailBody, Id } from "../jmap/types";
 import { cidOf, hold } from "../read/references";
@@ -143,7 +144,7 @@ const listed = (addresses: EmailAddress[] | null) =>
 
 function headingOf(mail: Original, isForward: boolean): string {
   const date = new Date(mail.sentAt ?? mail.receivedAt);
-  const time = date.toLocaleString(language.value, { dateStyle: "medium", timeStyle: "short" });
+  const time = date.toLocaleString(locale(), { dateStyle: "medium", timeStyle: "short" });
   if (!isForward) return t("write.wrote", { time, name: listed(mail.from) });
   const fields = [
     [t("common.from"), listed(mail.from)],

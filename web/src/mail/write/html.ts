@@ -16,6 +16,7 @@ export function ownFragment(html: string, imageUrl?: ImageUrl): DocumentFragment
     block.append(...center.childNodes);
     center.replaceWith(block);
   }
+  for (const image of fragment.querySelectorAll("img:not([alt])")) image.setAttribute("alt", "");
   return fragment;
 }
 
