@@ -13,7 +13,6 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from console.console_case import letter
 from fixtures.authority import Authority
 from fixtures.browser import BrowserError
-from fixtures.jmap_client import result_of
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
@@ -28,7 +27,8 @@ NOTE_COUNT = 150
 END_SESSION = "fetch('/api/v1/session', {method: 'DELETE', headers: {'X-Posthorn-Console': '1'}}).then(() => null)"
 ARE_VERIFIED = """fetch('/jmap/api', {method: 'POST', headers: {'X-Posthorn-Console': '1', 'Content-Type': 'application/json'},
   body: JSON.stringify({using: ['urn:ietf:params:jmap:core'], methodCalls: [['PushSubscription/get', {}, '0']]})})
-  .then((response) => response.json()).then(({methodResponses}) => methodResponses[0][1].list.map((one) => one.verificationCode !== null))"""
+  .then((response) => response.json())
+  .then(({methodResponses}) => methodResponses[0][1].list.map((one) => one.verificationCode !== null))"""
 NOTIFICATIONS = """navigator.serviceWorker.getRegistration('/mail/').then((worker) => worker.getNotifications())
   .then((all) => all.map(({title, body}) => `${title}: ${body}`))"""
 
@@ -217,7 +217,7 @@ class MailboxTest(WebmailCase):
         self.check_stored("Snoozed", 1)
         self.check_rows("Fresh", "Note 0", "Note 5", "Note 8")
         query = {"filter": {"inMailbox": self.alice.mailboxes()["Snoozed"]}}
-        _, (_, found, _) = self.alice.request(("Email/query", query), ("Email/get", {"#ids": result_of(0, "Email/query", "/ids"), "properties": ["snoozed"]}))
+        found = self.alice.call("Email/get", ids=self.alice.call("Email/query", **query)["ids"], properties=["snoozed"])
         self.assertRegex(found["list"][0]["snoozed"]["until"], "T08:00:00Z$")
         soon = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 1))
         self.alice.call("Email/set", update={found["list"][0]["id"]: {"snoozed/until": soon}})
@@ -277,7 +277,8 @@ class MailboxTest(WebmailCase):
         address = json.dumps({"endpoint": f"https://push.partner.test:{service.port}/alice", "keys": service.keys})
 
         def hand_over() -> None:
-            message = {"origin": self.url.removesuffix("/mail/"), "registrationId": "0", "data": json.dumps(service.next_request("/alice")["json"])}
+            pushed = json.dumps(service.next_request("/alice")["json"])
+            message = {"origin": self.url.removesuffix("/mail/"), "registrationId": "0", "data": pushed}
             self.browser.do("devtools", method="ServiceWorker.deliverPushMessage", parameters=message)
 
         self.browser.do("devtools", method="ServiceWorker.enable")
