@@ -52,7 +52,8 @@ export interface DraftServer {
     onProgress: (share: number) => void,
     signal: AbortSignal,
   ): Promise<Id>;
-  create(content: Content, date: Date): Promise<{ id: Id; blobIds: Map<string, Id | undefined> }>;
+  /** A browser repeats a request by itself if its connection breaks. `twinIds` are what the first one has created. */
+  create(content: Content, date: Date): Promise<{ id: Id; blobIds: Map<string, Id | undefined>; twinIds: Id[] }>;
   versionsOf(messageId: string): Promise<Id[]>;
   /** Leaves those that are no longer drafts. */
   destroy(ids: Id[]): Promise<void>;
@@ -326,7 +327,7 @@ export class Draft {
       content: { ...this.content, attachments: this.withBlobIds(created.blobIds) },
       emailId: created.id,
       savedRevision: revision,
-      obsoleteIds: emailId ? [...obsoleteIds, emailId] : obsoleteIds,
+      obsoleteIds: [...obsoleteIds, ...created.twinIds, ...(emailId ? [emailId] : [])],
       mayHaveStrays,
       ...(isFinal && sending && sending === this.record.sending && { sending: { ...sending, emailId: created.id } }),
     });

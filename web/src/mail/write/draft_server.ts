@@ -14,6 +14,7 @@ import type { Attachment, Content } from "./types";
 const STALL_MILLISECONDS = 45_000;
 /** A version whose response was lost is among the newest. */
 const SEARCHED_DRAFTS_MAX = 100;
+const SEARCHED_TWINS_MAX = 10;
 
 function uploadError(status: number, detail?: string): JmapError {
   if (status === 401) sessionEvents.dispatchEvent(new Event("ended"));
@@ -88,10 +89,20 @@ export class JmapDraftServer implements DraftServer {
 
   async create(content: Content, date: Date) {
     const { account, accountId } = this;
-    const draft = emailOf(content, await account.ensureRole("drafts"), date);
-    const { created, notCreated } = await this.once("Email/set", { accountId, create: { draft } });
+    const inMailbox = await account.ensureRole("drafts");
+    this.checkUser();
+    const batch = new Batch();
+    const set = batch.add("Email/set", { accountId, create: { draft: emailOf(content, inMailbox, date) } });
+    const query = batch.add("Email/query", { accountId, filter: { inMailbox }, limit: SEARCHED_TWINS_MAX });
+    const get = batch.add("Email/get", { accountId, "#ids": query.ref("/ids"), properties: ["messageId", "sentAt"] });
+    await batch.send();
+    const { created, notCreated } = set.result;
     if (!created?.draft) throw new Refusal(notCreated?.draft ?? { type: "serverFail" });
-    return { id: created.draft.id, blobIds: newBlobIds(content, created.draft.attachments ?? []) };
+    const { id, attachments } = created.draft;
+    const versions = (get.resultIfAny?.list ?? []).filter((one) => one.messageId?.[0] === content.messageId);
+    const sentAt = versions.find((one) => one.id === id)?.sentAt;
+    const twinIds = versions.filter((one) => one.id !== id && one.sentAt === sentAt).map((one) => one.id);
+    return { id, blobIds: newBlobIds(content, attachments ?? []), twinIds };
   }
 
   async versionsOf(messageId: string): Promise<Id[]> {

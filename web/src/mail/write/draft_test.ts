@@ -88,7 +88,7 @@ class World {
     const id = `E${this.idCount++}`;
     const blobIds = new Map(stored.map(({ key }) => [key, id + key]));
     this.emails.set(id, { content, folder: "drafts", blobIds: [...blobIds.values()] });
-    return { id, blobIds };
+    return { id, blobIds, twinIds: [] };
   }
 
   private submit(emailId: Id, state: string): Id {
