@@ -1,11 +1,16 @@
-import { encode } from "uqr";
+import { useLoading } from "../core/loading";
+import { Loaded } from "./states";
 
+/** The webmail loads the library only when a code is shown. */
 export function QrCode({ text, label }: { text: string; label: string }) {
-  const { data, size } = encode(text, { border: 4, ecc: "M" });
-  const squares = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : "")));
+  const code = useLoading(text, async () => (await import("uqr")).encode(text, { border: 4, ecc: "M" }));
   return (
-    <svg class="qr-code" viewBox={`0 0 ${size} ${size}`} role="img" aria-label={label}>
-      <path d={squares.join("")} />
-    </svg>
+    <Loaded from={code}>
+      {({ data, size }) => (
+        <svg class="qr-code" viewBox={`0 0 ${size} ${size}`} role="img" aria-label={label}>
+          <path d={data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : ""))).join("")} />
+        </svg>
+      )}
+    </Loaded>
   );
 }
