@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
-"""Takes the two pictures of the README, from a node that has had a day of made mail. Needs `make peers`."""
+"""Takes the pictures of the README, from nodes with made mail. Needs `make peers`."""
 
+import email.message
+import imaplib
 import math
 import os
 import pathlib
@@ -15,8 +17,28 @@ from console.sample_site import fill_site
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import POSTHORN, ROOT, preload_faketime
+from webmail.reading_case import ReadingCase
 
 QUARTERS = 96
+# Hours ago, sender, subject and text.
+INBOX = [
+    (75, "Harbour Supplies <orders@supplier.test>", "Order 4471 has shipped", "Two pallets of rope and fittings leave our warehouse today."),
+    (52, "Marta Keller <marta@partner.test>", "Photos from the open day", "Here are the best ones. Use whichever you like for the newsletter."),
+    (30, "Chen Wei <wei@partner.test>", "下周的会议安排", "我们周二上午十点见面可以吗？"),
+    (26, "Accounts <accounts@example.test>", "Expenses for March", "Please hand in your receipts by Friday."),
+    (7, "Tom Berg <tom@partner.test>", "Lunch on Thursday?", "The new place by the ferry has opened. Shall we try it?"),
+    (0.4, "Sofia Rossi <sofia@partner.test>", "Draft of the spring catalogue", "The first twelve pages are ready for you to read."),
+    (0.1, "Pat Lee <pat@partner.test>", "Delivery window for Monday", "The carrier offers 8 to 10, or 14 to 16. Which suits you?")]
+CONVERSATION = [
+    (5, "INBOX", "Hi Bob,\n\nCould we move the launch to the 14th? The printer needs two more days for the covers.\n\nAlice"),
+    (4, "Sent", "That works for me. I will tell the shops today. Do we keep the evening at the boathouse?"),
+    (1, "INBOX", "Yes, the boathouse is booked from six. The plan so far:\n\n18:00  Doors open\n18:30  A few words from you\n"
+                 "19:00  Dinner on the pier\n\nForty people have answered already. I will send the list tomorrow.\n\nAlice")]
+
+
+def keep_picture(case: ConsoleCase, name: str) -> None:
+    case.browser.picture(name, whole=False)
+    shutil.copy(f"{ROOT}/build/e2e-pictures/{name}.png", f"{ROOT}/docs/pictures/{name}.png")
 
 
 class ReadmePictures(ConsoleCase):
@@ -56,8 +78,29 @@ class ReadmePictures(ConsoleCase):
         self.log_in(ALICE)
         for page, name in (("Overview", "console-overview"), ("Where is my mail?", "console-mail")):
             self.go(page)
-            self.browser.picture(name, whole=False)
-            shutil.copy(f"{ROOT}/build/e2e-pictures/{name}.png", f"{ROOT}/docs/pictures/{name}.png")
+            keep_picture(self, name)
+
+
+class WebmailPicture(ReadingCase):
+    def append(self, mail: email.message.EmailMessage, hours: float, folder: str = "INBOX") -> None:
+        with self.imap(BOB) as client:
+            client.append(folder, "\\Seen" if hours > 0.5 else "", imaplib.Time2Internaldate(time.time() - hours * 3600), bytes(mail))
+
+    def test_take(self) -> None:
+        self.start_site()
+        self.posthorn("team", "add", "support@example.test", BOB)
+        for hours, sender, subject, text in INBOX:
+            self.append(letter(subject, sender, BOB, text), hours)
+        for number, (hours, folder, text) in enumerate(CONVERSATION):
+            people = [f"Alice Example <{ALICE}>", f"Bob Example <{BOB}>"]
+            mail = letter(f"{'Re: ' * bool(number)}The launch", *(people if folder == "INBOX" else reversed(people)), text)
+            mail["References"] = "<launch@example.test>"
+            self.append(mail, hours, folder)
+        self.browser.window(width=1366, height=680)
+        self.log_in(BOB)
+        self.browser.do("click", selector='.mail-row a:has-text("The launch")')
+        self.see("Dinner on the pier", ".read-open")
+        keep_picture(self, "webmail")
 
 
 if __name__ == "__main__":
