@@ -154,6 +154,8 @@ foreach(name withdrawal backups access_pages site_pages user_day admin_week mail
   posthorn_e2e(console_${name} console/${name}_test.py)
 endforeach()
 posthorn_e2e(webmail_server webmail/server_test.py)
+posthorn_e2e(webmail_day webmail/day_test.py)
+set_tests_properties(e2e_webmail_day PROPERTIES LABELS long)
 posthorn_e2e(webmail_mailbox webmail/mailbox_test.py)
 posthorn_e2e(webmail_reading webmail/reading_test.py)
 posthorn_e2e(webmail_writing webmail/writing_test.py)
