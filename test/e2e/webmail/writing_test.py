@@ -7,6 +7,7 @@ import email.policy
 import json
 import os
 import sys
+import urllib.parse
 from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -50,10 +51,9 @@ class WritingTest(ReadingCase):
         self.posthorn("user", "set", ALICE, "--name", "Alice Archer")
         self.posthorn("team", "add", TEAM, BOB)
         self.bob = self.jmap(BOB)
-        self.log_in(BOB)
-        self.until("document.querySelector('.mail-folders a')")
-        for check in (self.check_a_signature, self.check_a_new_mail, self.open_a_mail_of_the_team, self.check_a_forward_in_plain_text,
-                      self.check_a_reply_and_undo, self.check_that_no_draft_is_lost, self.check_scheduled_and_held_mail):
+        for check in (self.check_a_mailto_link, self.check_a_signature, self.check_a_new_mail, self.open_a_mail_of_the_team,
+                      self.check_a_forward_in_plain_text, self.check_a_reply_and_undo, self.check_that_no_draft_is_lost,
+                      self.check_scheduled_and_held_mail):
             check()
 
     def keys(self, *names: str) -> None:
@@ -111,6 +111,34 @@ class WritingTest(ReadingCase):
 
     def judge(self, name: str) -> None:
         self.assertEqual(self.browser.do("audit"), [], name)
+
+    def check_a_mailto_link(self) -> None:
+        self.browser.open(self.url + "?mailto=" + urllib.parse.quote(f"mailto:{ALICE}?subject=Hello&body=%20there"))
+        self.await_login_form()
+        self.log_in(BOB)
+        self.until(f"document.activeElement === {EDITOR}")
+        self.keys("Control+k")
+        self.until("document.activeElement.inputMode === 'url'")
+        self.type("web.test/a")
+        self.keys("Enter")
+        self.until(f"{EDITOR}.querySelector('a[href=\"https://web.test/a\"]') && {EDITOR}.textContent.endsWith('there')")
+        self.browser.evaluate("""{
+          const clipboardData = new DataTransfer();
+          clipboardData.setData("text/plain", "Lee, Pat <pat@partner.test>; oops");
+          document.querySelector("[name=to]").dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+          HTMLInputElement.prototype.click = function () {
+            clipboardData.items.add(new File([], "empty.txt"));
+            this.files = clipboardData.files;
+            this.dispatchEvent(new Event("change"));
+          };
+        }""")
+        self.press("Attach files")
+        self.press("Send")
+        self.see("“oops” is not an email address", WINDOW)
+        self.assertEqual(self.chips()[:2], [ALICE, '"Lee, Pat" <pat@partner.test>'])
+        self.see("empty.txt", ".write-attachments a")
+        self.press("Discard draft")
+        self.until("!document.querySelector('.write-window')")
 
     def check_a_signature(self) -> None:
         self.browser.evaluate("location.hash = '#/settings'")
@@ -270,6 +298,7 @@ class WritingTest(ReadingCase):
         self.see_no_more("Held", ".write-rows")
         self.assertEqual([row["state"] for row in self.rows("scheduled", "list", BOB)], ["scheduled"])
         self.press("Cancel sending")
+        wait_until(self.drafts, "the draft", 60)
         self.see("No message is waiting")
         self.assertEqual(self.drafts(), ["Expired"])
         draft = email.message_from_bytes(bytes(next(iter(self.mails(BOB, "Drafts").values()))), policy=email.policy.default)

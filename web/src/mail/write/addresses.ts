@@ -11,6 +11,9 @@ const ADDRESS = new RegExp(String.raw`^(${ATOM}(\.${ATOM})*|"[^"\\\p{C}]+")@${LA
 
 export const isValidAddress = (address: string) => address.length <= 254 && ADDRESS.test(address);
 
+export const displayAddress = ({ name, email }: EmailAddress) => (name ? `${name} <${email}>` : email);
+
+/** In a form that parseAddresses reads. */
 export function formatAddress({ name, email }: EmailAddress): string {
   if (!name) return email;
   return `${/[",:;<>@()\\，；、]/.test(name) ? `"${name.replace(/["\\]/g, "\\$&")}"` : name} <${email}>`;

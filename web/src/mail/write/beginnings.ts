@@ -9,6 +9,7 @@ import { allAccounts, ownAccount } from "../store/accounts";
 import { withoutBidiControls } from "../ui/people";
 import {
   answeringAddress,
+  displayAddress,
   distinct,
   exactIdentity,
   identityFor,
@@ -140,7 +141,7 @@ function takeOver(mail: Original, from: Id, accountId: Id, isRich: boolean, clea
 }
 
 const listed = (addresses: EmailAddress[] | null) =>
-  withoutBidiControls((addresses ?? []).map(({ name, email }) => (name ? `${name} <${email}>` : email)).join(", "));
+  withoutBidiControls((addresses ?? []).map(displayAddress).join(", "));
 
 function headingOf(mail: Original, isForward: boolean): string {
   const date = new Date(mail.sentAt ?? mail.receivedAt);

@@ -3,7 +3,7 @@ import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type Squire from "squire-rte";
 import { t } from "../../core/texts";
 import { isComposing } from "../ui/shortcuts";
-import { isCatchAll } from "./addresses";
+import { displayAddress, isCatchAll } from "./addresses";
 import { senderChange } from "./beginnings";
 import type { Draft } from "./draft";
 import type { DraftFiles } from "./draft_files";
@@ -14,8 +14,6 @@ import type { RecipientField } from "./types";
 import { useWatched } from "./watched_list";
 
 export const BODY = ".write-editor, .write-plain";
-
-export const senderText = (name: string | null, email: string) => (name ? `${name} <${email}>` : email);
 
 /** Left out for a user who has only one address. */
 function Sender({ draft, onBodyChange }: { draft: Draft; onBodyChange: () => void }) {
@@ -34,10 +32,10 @@ function Sender({ draft, onBodyChange }: { draft: Draft; onBodyChange: () => voi
     <div class="write-row">
       <label for={id}>{t("common.from")}</label>
       <select id={id} value={chosen?.id ?? ""} onChange={(event) => choose(event.currentTarget.value)}>
-        {!chosen && <option value="">{senderText(from.name, from.email)}</option>}
+        {!chosen && <option value="">{displayAddress(from)}</option>}
         {choices.map((one) => (
           <option key={one.id} value={one.id}>
-            {senderText(one.name, one.email)}
+            {displayAddress(one)}
           </option>
         ))}
       </select>

@@ -1,5 +1,5 @@
 // What a user has written, as the Email that Email/set creates.
-import type { BodyPart, Id } from "../jmap/types";
+import type { BodyPart, EmailAddress, Id } from "../jmap/types";
 import { withHeldImages } from "../read/sanitise";
 import { htmlToText } from "./conversion";
 import type { Attachment, Content } from "./types";
@@ -59,13 +59,19 @@ function bodyOf(content: Content): object {
   };
 }
 
+/** The server refuses control characters, which the message that is answered may have had. */
+const oneLine = (text: string) => text.replace(/\p{Cc}+/gu, " ").trim();
+const written = (addresses: EmailAddress[]) =>
+  addresses.map(({ name, email }) => ({ name: name && oneLine(name), email: oneLine(email) }));
+
 export function emailOf(content: Content, mailboxId: Id, date: Date): object {
   const { from, to, cc, bcc, replyTo, subject, messageId, inReplyTo, references } = content;
   return {
     mailboxIds: { [mailboxId]: true },
     keywords: { $draft: true, $seen: true },
-    ...{ from: [from], to, cc, bcc, replyTo, messageId: [messageId], inReplyTo, references },
-    subject: subject.replace(/\p{Cc}+/gu, " ").trim(),
+    ...{ from: written([from]), to: written(to), cc: written(cc), bcc: written(bcc), replyTo: written(replyTo) },
+    ...{ messageId: [messageId], inReplyTo, references },
+    subject: oneLine(subject),
     sentAt: localDate(date),
     ...bodyOf(content),
   };

@@ -12,9 +12,8 @@ import { isSafeImageType } from "../read/references";
 import { withHeldImages } from "../read/sanitise";
 import { ownAccount } from "../store/accounts";
 import { FailureText } from "../ui/toasts";
-import { formatAddress, isValidAddress, parseAddresses } from "./addresses";
+import { displayAddress, formatAddress, isValidAddress, parseAddresses } from "./addresses";
 import { htmlToText, textToHtml } from "./conversion";
-import { senderText } from "./fields";
 import { safeSignatureOf } from "./html";
 import { identities } from "./identities";
 import { prefersRichText, setFormat, setUndoSeconds, UNDO_CHOICES, undoSeconds } from "./preferences";
@@ -96,13 +95,13 @@ function IdentityForm({ identity }: { identity?: Identity }) {
 }
 
 function IdentityRow({ identity }: { identity: Identity }) {
-  const { id, name, email, mayDelete } = identity;
+  const { id, email, mayDelete } = identity;
   const signature = safeSignatureOf(identity, false).split("\n").slice(1).filter(Boolean).join(" · ");
   const remove = () => askToRemove(email, t("write.identity_remove"), () => change({ destroy: [id] }));
   return (
     <li>
       <div>
-        <bdi>{senderText(name, email)}</bdi>
+        <bdi>{displayAddress(identity)}</bdi>
         <p class="muted small recipients">{signature || (identity.htmlSignature ? "" : t("write.no_signature"))}</p>
       </div>
       <div class="actions">

@@ -18,7 +18,8 @@ export const useSubmissions = (account: MailAccount) => useWatched(submissions, 
 /** The server's sentence, if the mail waits for its user. */
 export function holdReasonOf({ undoStatus, deliveryStatus }: EmailSubmission): string | undefined {
   const reply = Object.values(deliveryStatus ?? {}).find(({ smtpReply }) => smtpReply.startsWith("451 4.7.0 Held"));
-  return undoStatus === "pending" ? reply?.smtpReply.slice("451 4.7.0 ".length) : undefined;
+  const reason = undoStatus === "pending" ? reply?.smtpReply.replace(/^.*?because /, "") : undefined;
+  return reason && reason.charAt(0).toUpperCase() + reason.slice(1);
 }
 
 async function setUndoStatus(account: MailAccount, id: Id, undoStatus: string, onSuccess?: Record<string, unknown>) {
