@@ -34,6 +34,9 @@ LOSE_RESPONSE = """(text) => {
     throw new TypeError("lost");
   };
 }"""
+KEPT_DRAFTS = """new Promise((done) => (indexedDB.open("mail.drafts").onsuccess = ({ target }) => {
+  target.result.transaction("drafts").objectStore("drafts").count().onsuccess = (counted) => done(counted.target.result);
+}))"""
 
 
 def shape_of(mail: email.message.Message) -> list[str]:
@@ -53,7 +56,7 @@ class WritingTest(ReadingCase):
         self.bob = self.jmap(BOB)
         for check in (self.check_a_mailto_link, self.check_a_signature, self.check_a_new_mail, self.open_a_mail_of_the_team,
                       self.check_a_forward_in_plain_text, self.check_a_reply_and_undo, self.check_that_no_draft_is_lost,
-                      self.check_scheduled_and_held_mail):
+                      self.check_scheduled_and_held_mail, self.check_what_the_browser_forgets):
             check()
 
     def keys(self, *names: str) -> None:
@@ -303,6 +306,21 @@ class WritingTest(ReadingCase):
         self.assertEqual(self.drafts(), ["Expired"])
         draft = email.message_from_bytes(bytes(next(iter(self.mails(BOB, "Drafts").values()))), policy=email.policy.default)
         self.assertEqual([part.get_content() for part in draft.iter_attachments()], ["Notes"])
+
+    def check_what_the_browser_forgets(self) -> None:
+        """A draft that another client has taken, and at a logout those that the server has."""
+        self.compose(ALICE, "Elsewhere")
+        self.until("document.querySelector('.write-foot .status').textContent === 'Saved'")
+        self.browser.do("leave")
+        self.bob.call("Email/set", destroy=[self.email_with("Elsewhere")["id"]])
+        self.browser.open(self.url)
+        wait_until(lambda: self.browser.evaluate(KEPT_DRAFTS) == 0, "the browser to forget the draft", 60)
+        self.compose(ALICE, "At logout")
+        self.assertEqual(self.browser.count(".write-window"), 1)
+        self.press(BOB)
+        self.press("Log out", role="menuitem")
+        self.await_login_form()
+        self.assertEqual((self.drafts(), self.browser.evaluate(KEPT_DRAFTS)), (["Expired", "At logout"], 0))
 
 
 if __name__ == "__main__":

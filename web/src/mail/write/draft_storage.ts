@@ -18,10 +18,10 @@ function open(): Promise<IDBDatabase> {
   });
 }
 
-async function transact<T>(name: string, mode: IDBTransactionMode, use: (store: IDBObjectStore) => IDBRequest) {
+async function transact<T>(name: string, mode: IDBTransactionMode, ask: (store: IDBObjectStore) => IDBRequest) {
   try {
     const transaction = (await (database ??= open())).transaction(name, mode);
-    const request = use(transaction.objectStore(name));
+    const request = ask(transaction.objectStore(name));
     // Otherwise the commit waits for the page's next turn, which a closing tab does not have.
     transaction.commit();
     await new Promise((resolve, reject) => Object.assign(transaction, { oncomplete: resolve, onabort: reject }));

@@ -14,6 +14,7 @@ import { forgetCorrespondents } from "./correspondents";
 import { Draft, type DraftRecord, type Surroundings } from "./draft";
 import { filing, JmapDraftServer } from "./draft_server";
 import { forgetDraft, isStorageBroken, keepDraft, keptDraftKeys, readDraft } from "./draft_storage";
+import { usedAttachments } from "./message";
 import { cancelSubmission, submissions } from "./submissions";
 import type { Content } from "./types";
 
@@ -108,10 +109,27 @@ function tellOutcome({ record, submissionId }: Draft): void {
   else notify({ text: t("write.sent") });
 }
 
+/** Whether another client has sent, changed or deleted the draft that the server had all of. */
+async function isSuperseded({
+  accountId,
+  emailId,
+  intent,
+  revision,
+  savedRevision,
+  content,
+}: DraftRecord): Promise<boolean> {
+  const wasSafe =
+    intent === "edit" && revision === savedRevision && usedAttachments(content).every(({ blobId }) => blobId);
+  if (!wasSafe || !emailId) return false;
+  const found = await call("Email/get", { accountId, ids: [emailId], properties: ["keywords"] }).catch(() => undefined);
+  return found !== undefined && !found.list[0]?.keywords.$draft;
+}
+
 async function takeOver(owner: Id, key: string): Promise<void> {
   const kept = await readDraft(owner, key);
   if (!kept) return;
   const [record, files] = kept;
+  if (await isSuperseded(record)) return forgetDraft(record);
   // A draft in an account that is no longer shared is saved in the user's own.
   const moved = findAccount(record.accountId) ? record : { ...newRecord(owner, record.content), key, revision: 1 };
   await show(new Draft(moved, files, surroundingsOf(moved.accountId)));
