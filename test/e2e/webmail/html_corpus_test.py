@@ -17,7 +17,8 @@ from jmap.own_network import enter_own_network
 from webmail import hostile_html
 from webmail.reading_case import ReadingCase, html_letter
 
-BATCH = 200
+BATCH = 100  # Messages at one width.
+NOT_IN_A_QUOTE = "script, style, form, input, iframe, svg, [id], .mail-toast, [style*='position:'], [onerror], [href^=java]"
 # Without them, each message is a conversation of its own.
 THREAD_FIELDS = re.compile(rb"^(?=(Message-ID|References|In-Reply-To)\s*:)", re.IGNORECASE | re.MULTILINE)
 
@@ -44,16 +45,30 @@ class HtmlCorpusTest(ReadingCase):
         if folder := os.environ.get("DATA"):
             messages |= real_messages(folder)
         self.start_reading()
-        self.foreign_requests()
-        self.browser.do("complaints")
+        self.attempts()
         faults = {}
         for number, (name, text) in enumerate(messages.items()):
             if number % BATCH == 0:
                 self.browser.do("resize", width=360 if number // BATCH % 2 else 1366, height=768, scheme="light")
-            if found := self.faults_of(self.imported(text)):
+            found = self.faults_of(self.imported(text))
+            if number < len(hostile_html.ALL):
+                found += self.faults_of_quote()
+            if found:
                 faults[name] = found
+                print(name, found[:3], flush=True)
         print(f"opened {len(messages)} messages, {len(hostile_html.ALL)} of them the test's own", flush=True)
-        self.assertEqual(faults, {})
+        self.assertEqual(list(faults), [])
+
+    def faults_of_quote(self) -> list[str]:
+        """In a reply to the open message. The editor is part of the page, and has no frame to protect that."""
+        self.browser.do("click", selector=".read-answers button")
+        self.until("document.querySelector('.write-editor blockquote')")
+        self.await_effects()
+        faults: list[str] = self.browser.evaluate(f"[...document.querySelectorAll(`.write-editor :is({NOT_IN_A_QUOTE})`)].map((one) => one.outerHTML)")
+        self.press("Discard draft")
+        self.until("!document.querySelector('.write-editor')")
+        self.assertFalse(self.browser.evaluate("window.hasRun"))
+        return faults + self.attempts()
 
     def imported(self, text: bytes) -> dict[str, str]:
         inbox = self.bob.call("Mailbox/query", filter={"role": "inbox"})["ids"][0]

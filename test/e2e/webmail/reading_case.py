@@ -83,6 +83,9 @@ class ReadingCase(WebmailCase):
         return [url for url in self.browser.do("requests") if not url.startswith(("data:", "blob:", *(origin + path for path in OWN_PATHS)))]
 
     def faults_of(self, email: dict[str, Any]) -> list[str]:
-        """The browser complains of all that a policy stops, so this also finds what only the sanitiser has missed."""
         faults: list[str] = self.browser.evaluate(f"({FAULTS_OF_CONVERSATION})('{email['threadId']}', '{email['id']}')")
-        return faults + self.foreign_requests() + [text for text in self.browser.do("complaints") if not text.startswith(WHILE_PARSING)]
+        return faults + self.attempts()
+
+    def attempts(self) -> list[str]:
+        """The browser complains of all that a policy stops, so this also finds what only the sanitiser has missed."""
+        return self.foreign_requests() + [text for text in self.browser.do("complaints") if not text.startswith(WHILE_PARSING)]

@@ -6,7 +6,7 @@ export const FRAME_STYLE = `
 html { overflow: auto hidden !important; height: auto !important; min-height: 0 !important; margin: 0 !important;
   font: 15px/1.5 system-ui, sans-serif; color: light-dark(#1b2433, #e4e8ee); text-size-adjust: none }
 body { display: flow-root !important; position: relative !important; overflow: visible !important; height: auto !important;
-  min-height: 0 !important; margin: 0 !important }
+  min-height: 0 !important; margin: 0 !important; overflow-wrap: break-word }
 :where(a:any-link) { color: light-dark(#1558c0, #8ab8ff) }
 :where(pre) { white-space: pre-wrap }
 :where(body > :first-child, body > div:first-child > :first-child) { margin-top: 0 }
