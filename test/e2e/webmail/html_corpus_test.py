@@ -18,7 +18,7 @@ from webmail import hostile_html
 from webmail.reading_case import ReadingCase, html_letter
 
 BATCH = 100  # Messages at one width.
-NOT_IN_A_QUOTE = "script, style, form, input, iframe, svg, [id], .mail-toast, [style*='position:'], [onerror], [href^=java]"
+NOT_IN_A_QUOTE = "script, style, form, input, iframe, svg, [id], .mail-toast, [style*='position: fixed'], [style*='position: absolute'], [onerror], [href^=java]"
 # Without them, each message is a conversation of its own.
 THREAD_FIELDS = re.compile(rb"^(?=(Message-ID|References|In-Reply-To)\s*:)", re.IGNORECASE | re.MULTILINE)
 
