@@ -18,7 +18,8 @@ from webmail import hostile_html
 from webmail.reading_case import ReadingCase, html_letter
 
 BATCH = 100  # Messages at one width.
-NOT_IN_A_QUOTE = "script, style, form, input, iframe, svg, [id], .mail-toast, [style*='position: fixed'], [style*='position: absolute'], [onerror], [href^=java]"
+NOT_IN_A_QUOTE = """.write-editor :is(script, style, form, input, iframe, svg, [id], .mail-toast, [onerror], [href^=java],
+  [style*='position: fixed'], [style*='position: absolute'])"""
 # Without them, each message is a conversation of its own.
 THREAD_FIELDS = re.compile(rb"^(?=(Message-ID|References|In-Reply-To)\s*:)", re.IGNORECASE | re.MULTILINE)
 
@@ -64,7 +65,7 @@ class HtmlCorpusTest(ReadingCase):
         self.browser.do("click", selector=".read-answers button")
         self.until("document.querySelector('.write-editor blockquote')")
         self.await_effects()
-        faults: list[str] = self.browser.evaluate(f"[...document.querySelectorAll(`.write-editor :is({NOT_IN_A_QUOTE})`)].map((one) => one.outerHTML)")
+        faults: list[str] = self.browser.evaluate(f"[...document.querySelectorAll(`{NOT_IN_A_QUOTE}`)].map((one) => one.outerHTML)")
         self.press("Discard draft")
         self.until("!document.querySelector('.write-editor')")
         self.assertFalse(self.browser.evaluate("window.hasRun"))

@@ -64,7 +64,8 @@ class ReadingCase(WebmailCase):
     def email_with(self, subject: str) -> dict[str, Any]:
         """The newest."""
         def ids() -> list[str]:
-            return list(self.bob.call("Email/query", filter={"subject": subject}, sort=[{"property": "receivedAt", "isAscending": False}])["ids"])
+            newest_first = [{"property": "receivedAt", "isAscending": False}]
+            return list(self.bob.call("Email/query", filter={"subject": subject}, sort=newest_first)["ids"])
         wait_until(ids, f"the message '{subject}'", 60)
         return dict(self.bob.call("Email/get", ids=ids()[:1], properties=["threadId", "mailboxIds", "keywords"])["list"][0])
 
@@ -80,7 +81,8 @@ class ReadingCase(WebmailCase):
     def foreign_requests(self) -> list[str]:
         """Those since the last call that the webmail does not make for itself."""
         origin = self.url.removesuffix("/mail/")
-        return [url for url in self.browser.do("requests") if not url.startswith(("data:", "blob:", *(origin + path for path in OWN_PATHS)))]
+        own = ("data:", "blob:", *(origin + path for path in OWN_PATHS))
+        return [url for url in self.browser.do("requests") if not url.startswith(own)]
 
     def faults_of(self, email: dict[str, Any]) -> list[str]:
         faults: list[str] = self.browser.evaluate(f"({FAULTS_OF_CONVERSATION})('{email['threadId']}', '{email['id']}')")

@@ -22,7 +22,8 @@ from webmail.reading_case import ReadingCase, html_letter
 PAT = "Pat Lee <pat@partner.test>"
 FRAME = "document.querySelector('.read-frame').contentDocument"
 MENU = "More for this message"
-NEWSLETTER = f"""<style>h1 {{ background: url({REMOTE}/sheet.png) }}</style><table width=700><tr><td background={REMOTE}/cell.png><h1>News</h1>
+NEWSLETTER = f"""<style>h1 {{ background: url({REMOTE}/sheet.png) }}</style>
+<table width=700><tr><td background={REMOTE}/cell.png><h1>News</h1>
 <img srcset="{REMOTE}/photo.png 1x" alt=Photo><img src={REMOTE}/pixel.png width=1 height=1></table>\r\n"""
 INVITATION = f"""BEGIN:VCALENDAR
 VERSION:2.0
@@ -93,10 +94,12 @@ class ReadingTest(ReadingCase):
         self.assertEqual([self.browser.evaluate("window.printed").count(text) for text in ("Where, then?", PAT)], [6, 6])
 
     def check_files_and_dark_colours(self) -> None:
-        mail = letter("Re: Plans", PAT, BOB, html="<p style='color: black'>Here.</p><img src=cid:logo><blockquote type=cite>Old</blockquote>")
+        html = "<p style='color: black'>Here.</p><img src=cid:logo><blockquote type=cite>Old</blockquote>"
+        svg = f"<svg xmlns='http://www.w3.org/2000/svg' onload='{hostile_html.RUN}'/>"
+        mail = letter("Re: Plans", PAT, BOB, html=html)
         mail.get_body(("html",)).add_related(PNG, "image", "png", cid="<logo>")
         mail.add_attachment(PNG, "image", "png", filename="photo.png")
-        mail.add_attachment(f"<svg xmlns='http://www.w3.org/2000/svg' onload='{hostile_html.RUN}'/>".encode(), "image", "svg+xml", filename="a.svg")
+        mail.add_attachment(svg.encode(), "image", "svg+xml", filename="a.svg")
         self.store([bytes(mail)])
         self.read("Plans")
         self.until(f"{FRAME}.images[0].naturalWidth === 120 && document.querySelector('.read-picture img')?.naturalWidth")

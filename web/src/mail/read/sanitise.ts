@@ -42,7 +42,7 @@ function purify(html: string): Purified {
       ALLOW_ARIA_ATTR: false,
       WHOLE_DOCUMENT: true,
       RETURN_DOM: true,
-    }) as Element | null;
+    });
     return { ...found, body: root?.querySelector("body") ?? document.createElement("body") };
   } finally {
     DOMPurify.removeAllHooks();
