@@ -1,33 +1,23 @@
 """Roundcube's filter and vacation pages in Chromium, with a node behind them. Needs root and scripts/unpack-roundcube.sh."""
 
-import contextlib
 import datetime
 import os
-import socket
-import subprocess
+import pathlib
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures import dovecot_server
 from fixtures.browser import Browser
-from fixtures.posthorn_node import PEERS, free_port, wait_until
+from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests, skip
 from fixtures.sieve_node import ALICE, ANN, SieveCase
+from webmail.roundcube import PHP, log_in_to_roundcube, running_roundcube
 
-PHP = os.path.join(PEERS, "roundcube-php")
-CONFIG = """<?php
-$config = [
-  'db_dsnw' => 'sqlite:///{folder}/roundcube.sqlite?mode=0600',
-  'log_dir' => '{folder}',
-  'temp_dir' => '{folder}',
-  'des_key' => 'the key of a test, 24 B.',
-  'enable_spellcheck' => false,
-  'imap_host' => '127.0.0.1:{imap}',
+CONFIG = """
   'plugins' => ['managesieve'],
   'managesieve_host' => 'tls://127.0.0.1:{managesieve}',
   'managesieve_conn_options' => ['ssl' => ['verify_peer' => false, 'verify_peer_name' => false]],
   'managesieve_vacation' => 1,
-];
 """
 NEWS = {"match": "all", "conditions": [{"field": "subject", "test": "contains", "value": "news"}], "action": "move", "target": "News"}
 FORM = "iframe#filter-box >> internal:control=enter-frame >> "
@@ -35,20 +25,9 @@ FORM = "iframe#filter-box >> internal:control=enter-frame >> "
 
 class Roundcube(SieveCase):
     def start_roundcube(self):
-        config = self.write("roundcube/config.inc.php", CONFIG.format(folder=self.node.folder, **self.node.ports))
-        os.symlink("/etc/roundcube/defaults.inc.php", os.path.join(os.path.dirname(config), "defaults.inc.php"))
-        port = free_port()
-        php = subprocess.Popen([PHP, "-d", "display_errors=0", "-S", f"127.0.0.1:{port}", "-t", "/var/lib/roundcube/public_html"],
-                               env={**os.environ, "ROUNDCUBE_CONFIG_DIR": os.path.dirname(config)}, stderr=subprocess.DEVNULL)
-        self.addCleanup(php.wait)
-        self.addCleanup(php.terminate)
-
-        def listens():
-            with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
-                return True
-            return False
-        wait_until(listens, "PHP's web server")
-        return f"http://127.0.0.1:{port}/"
+        folder = pathlib.Path(self.node.folder, "roundcube")
+        server = self.enterContext(running_roundcube(folder, self.node.ports["imap"], CONFIG.format(**self.node.ports)))
+        return f"http://127.0.0.1:{server.port}/"
 
     def await_script(self, text):
         wait_until(lambda: text in self.node.run("sieve", "get", ALICE, check=False).stdout, f"{text} in the active script")
@@ -84,10 +63,7 @@ class Roundcube(SieveCase):
         url = self.start_roundcube()
         with Browser() as browser:
             browser.window(width=1400)
-            browser.open(url)
-            browser.do("fill", selector="#rcmloginuser", text=ALICE)
-            browser.do("fill", selector="#rcmloginpwd", text="posthorn")
-            browser.do("click", selector="#rcmloginsubmit")
+            log_in_to_roundcube(browser, url, ALICE, "posthorn")
             browser.do("click", selector="#taskmenu a.settings")
             self.add_filter(browser, url)
             self.set_vacation(browser, url)
