@@ -125,7 +125,8 @@ def source_of(lists: dict[str, Files]) -> str:
     lines = ['#include "admin/console/console_files.h"', '#pragma GCC diagnostic ignored "-Woverlength-strings"']
     for function, files in lists.items():
         lines += [f"std::span<const admin::ConsoleFile> admin::{function}() {{", "  static constexpr ConsoleFile all[] = {"]
-        lines += [f'    {{"{name}", {literal_of(content)}, {literal_of(gzip.compress(content, mtime=0))}}},' for name, content in files.items()]
+        lines += [f'    {{"{name}", {literal_of(content)}, {literal_of(gzip.compress(content, mtime=0))}}},'
+                  for name, content in files.items()]
         lines += ["  };", "  return all;", "}"]
     return "\n".join([*lines, ""])
 

@@ -22,8 +22,10 @@ from webmail.reading_case import ReadingCase
 QUARTERS = 96
 # Hours ago, sender, subject and text.
 INBOX = [
-    (75, "Harbour Supplies <orders@supplier.test>", "Order 4471 has shipped", "Two pallets of rope and fittings leave our warehouse today."),
-    (52, "Marta Keller <marta@partner.test>", "Photos from the open day", "Here are the best ones. Use whichever you like for the newsletter."),
+    (75, "Harbour Supplies <orders@supplier.test>", "Order 4471 has shipped",
+     "Two pallets of rope and fittings leave our warehouse today."),
+    (52, "Marta Keller <marta@partner.test>", "Photos from the open day",
+     "Here are the best ones. Use whichever you like for the newsletter."),
     (30, "Chen Wei <wei@partner.test>", "下周的会议安排", "我们周二上午十点见面可以吗？"),
     (26, "Accounts <accounts@example.test>", "Expenses for March", "Please hand in your receipts by Friday."),
     (7, "Tom Berg <tom@partner.test>", "Lunch on Thursday?", "The new place by the ferry has opened. Shall we try it?"),

@@ -94,7 +94,8 @@ class DayOnOneNode(ReadingCase):
         self.see(subject, ".mail-row .subject")
         if victim is not self.node:
             victim.start()
-            wait_until(lambda: all(one["is_linked"] for one in victim.ask("status")["nodes"] if one["node"] != victim.number), "its links", PATIENCE)
+            wait_until(lambda: all(one["is_linked"] for one in victim.ask("status")["nodes"] if one["node"] != victim.number),
+                       "its links", PATIENCE)
 
     def answers_to(self, subject: str) -> list[str]:
         try:

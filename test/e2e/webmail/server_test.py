@@ -15,6 +15,7 @@ import urllib.parse
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import SiteCase
+from fixtures.authenticator_app import totp
 from fixtures.jmap_client import API_PATH, SESSION_PATH, JmapClient, Json, Response
 from fixtures.organisation import ALICE, BOB, PASSWORD
 from fixtures.posthorn_node import wait_until
@@ -131,6 +132,10 @@ class ServerTest(SiteCase):
         self.assertEqual(page.status(), 200)
         self.posthorn("policy", "set", "--account", account, "--second-factor", "everybody")
         self.assertEqual(page.status(), 403)
+        route = f"/api/v1/accounts/{account}/second-factor/totp"
+        secret = page.http("POST", route, json.dumps({"current_password": PASSWORD})).json()["secret"]
+        page.http("PUT", route, json.dumps({"code": totp(secret)}))
+        self.assertEqual((page.status(), self.logs_in(account)), (200, False))  # Only mail clients need an app password.
         self.posthorn("user", "lock", account)
         self.assertEqual(page.status(), 401)
 
@@ -166,17 +171,20 @@ class ServerTest(SiteCase):
         half_signed = list_mail("Half", "https://public.web.test/leave")
         self.assertEqual(self.bob.error("Email/unsubscribe", emailId=half_signed["id"]), "cannotUnsubscribe")
         for subject, url in ("Inside", "https://private.web.test/leave"), ("Moved", "https://public.web.test/to?/leave"):
-            self.assertEqual(self.bob.error("Email/unsubscribe", emailId=list_mail(subject, url, "List-Unsubscribe-Post")["id"]), "unsubscribeFailed")
+            mail = list_mail(subject, url, "List-Unsubscribe-Post")
+            self.assertEqual(self.bob.error("Email/unsubscribe", emailId=mail["id"]), "unsubscribeFailed")
         self.assertEqual([request[1] for request in WebServer.seen], ["/to?/leave"])
 
     def check_images(self) -> None:
         image = self.bob.image("http://public.web.test/to?https://public.web.test/a.png")
-        self.assertEqual((image.status, image.headers["Content-Type"], image.headers["Set-Cookie"], image.body), (200, "image/png", None, PNG))
+        self.assertEqual((image.status, image.headers["Content-Type"], image.headers["Set-Cookie"], image.body),
+                         (200, "image/png", None, PNG))
         self.assertEqual(WebServer.seen[-1][2].keys() - {"Connection"}, {"Host", "User-Agent", "Accept"})
         for path in *PAGES, "/loop":
             self.assertEqual(self.bob.image(f"http://public.web.test{path}").status, 502, path)
         WebServer.seen.clear()
-        for url in *(f"http://{name}.web.test/a.png" for name in FORBIDDEN), "https://private.web.test/a.png", "https://no.certificate.web.test/a.png":
+        for host in *(f"http://{name}" for name in FORBIDDEN), "https://private", "https://no.certificate":
+            url = f"{host}.web.test/a.png"
             self.assertEqual([self.bob.image(one).status for one in (url, f"http://public.web.test/to?{url}")], [502, 502], url)
         for url in f"http://{PUBLIC}/a.png", "http://public.web.test:8080/a.png", "ftp://public.web.test/a.png":
             self.assertEqual(self.bob.image(url).status, 400, url)
