@@ -206,7 +206,7 @@ class OneNodeTest(ScheduleCase):
         os.mkdir(self.node.folder)
         config.write_text(re.sub(r"(?m)^\[\[account\]\]\n.*\n.*\n", "", text))
         self.node.start()
-        self.assertEqual(self.problems(), ["no_backup"])
+        self.assertEqual(self.problems(), ["paused", "no_backup"])
         self.assertNotIn("next_backup", self.state())
 
         self.node.stop()
