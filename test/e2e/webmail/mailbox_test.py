@@ -1,18 +1,15 @@
 """The webmail around its messages, in Chromium: the list, actions, folders, search, teams, a phone, outages and logins."""
 
-import contextlib
 import json
 import os
 import re
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import letter
 from fixtures.authority import Authority
-from fixtures.browser import BrowserError
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
@@ -91,17 +88,6 @@ class MailboxTest(WebmailCase):
     def check_accessible(self, view: str) -> None:
         self.assertEqual(self.browser.do("audit"), [], view)
         self.assertTrue(self.browser.evaluate("document.documentElement.scrollWidth <= innerWidth"), view)
-
-    @contextlib.contextmanager
-    def reloading(self) -> Iterator[None]:
-        """Waits until the page has replaced itself, which ends any script that runs at that moment."""
-        def is_new() -> bool:
-            with contextlib.suppress(BrowserError):
-                return not self.browser.evaluate("window.isOld")
-            return False
-        self.browser.evaluate("window.isOld = true")
-        yield
-        wait_until(is_new, "a new page", 60)
 
     def check_start(self) -> None:
         self.browser.window(1366, 768)

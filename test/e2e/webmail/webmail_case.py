@@ -12,6 +12,7 @@ import tempfile
 from collections.abc import Iterator
 
 from console.console_case import HOST, ConsoleCase
+from fixtures.browser import BrowserError
 from fixtures.jmap_client import JmapClient
 from fixtures.posthorn_node import wait_until
 from fixtures.remote_server import make_certificate
@@ -47,6 +48,17 @@ class WebmailCase(ConsoleCase):
     def jmap(self, account: str) -> JmapClient:
         """Another client of the same user."""
         return self.enterContext(JmapClient(self.node.ip, self.https_port, account, PASSWORD))
+
+    @contextlib.contextmanager
+    def reloading(self) -> Iterator[None]:
+        """Waits until the page has replaced itself, which ends any script that runs at that moment."""
+        def is_new() -> bool:
+            with contextlib.suppress(BrowserError):
+                return not self.browser.evaluate("window.isOld")
+            return False
+        self.browser.evaluate("window.isOld = true")
+        yield
+        wait_until(is_new, "a new page", 60)
 
     def log_in(self, account: str, password: str = PASSWORD) -> None:
         self.give_password(account, password)

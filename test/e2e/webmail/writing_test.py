@@ -1,6 +1,5 @@
 """Writing in the webmail, in Chromium: new mail, replies and forwards, drafts that survive, and mail that waits."""
 
-import base64
 import email
 import email.message
 import email.policy
@@ -92,6 +91,13 @@ class WritingTest(ReadingCase):
     def lose_session(self) -> None:
         self.browser.do("devtools", method="Network.clearBrowserCookies", parameters={})
 
+    def change_user(self, account: str) -> None:
+        self.lose_session()
+        self.browser.open(self.url)
+        self.await_login_form()
+        with self.reloading():
+            self.give_password(account)
+
     def chips(self) -> list[str]:
         return list(self.browser.evaluate(f"[...document.querySelectorAll('{WINDOW} .write-chip [title]')].map((chip) => chip.title)"))
 
@@ -173,7 +179,7 @@ class WritingTest(ReadingCase):
         self.keys("Control+b", "Enter")
         self.type("oops")
         self.keys("Control+z")
-        self.hand_over("paste", "map.png", "image/png", f"Uint8Array.from(atob('{base64.b64encode(PNG).decode()}'), (c) => c.charCodeAt(0))")
+        self.hand_over("paste", "map.png", "image/png", f"new Uint8Array({list(PNG)})")
         self.hand_over("drop", "huge.bin", "", "new Uint8Array(60_000_000)")
         self.see("huge.bin was not attached. The attachments of a message may have", WINDOW)
         self.hand_over("drop", "计划.pdf", "application/pdf", "'%PDF plan'")
@@ -245,7 +251,8 @@ class WritingTest(ReadingCase):
         self.send_now()
         mail = self.received(ALICE, "Re: Plan")
         self.assertEqual((mail["From"], mail["In-Reply-To"]), (f"The Desk <{TEAM}>", self.plan_id))
-        self.assertRegex(content_of(mail, "text/plain"), r"^Agreed\s+Yours, The Desk\s+On .*, Pat Lee <pat@partner.test> wrote:\s+> Inner cell")
+        self.assertRegex(content_of(mail, "text/plain"),
+                         r"^Agreed\s+Yours, The Desk\s+On .*, Pat Lee <pat@partner.test> wrote:\s+> Inner cell")
         self.assertIn('src="https://tracker.test/pixel.png?a=1&amp;b=2"', content_of(mail, "text/html"))
         self.assertEqual((shape_of(mail)[-1], content_of(mail, "image/png")), ("image/png", PNG))
         emails = self.bob.call("Email/get", accountId=self.bob.account_of(TEAM), properties=["subject", "keywords"])["list"]
@@ -260,13 +267,11 @@ class WritingTest(ReadingCase):
         self.type("Last words")
         self.browser.do("leave")
         self.browser.do("offline", is_offline=False)
-        self.lose_session()
-        self.log_in(CAROL)
+        self.change_user(CAROL)
         self.compose()
         self.assertEqual(self.browser.count(".write-window"), 1)
         self.browser.do("leave")
-        self.lose_session()
-        self.log_in(BOB)
+        self.change_user(BOB)
         self.browser.do("click", selector=".write-window .name:has-text('Offline')")
         self.see("Last words", WINDOW)
         self.until("document.querySelector('.write-attachments a')")
@@ -311,6 +316,7 @@ class WritingTest(ReadingCase):
         """A draft that another client has taken, and at a logout those that the server has."""
         self.compose(ALICE, "Elsewhere")
         self.until("document.querySelector('.write-foot .status').textContent === 'Saved'")
+        wait_until(lambda: self.drafts() == ["Expired", "Elsewhere"], "one version of it", 60)
         self.browser.do("leave")
         self.bob.call("Email/set", destroy=[self.email_with("Elsewhere")["id"]])
         self.browser.open(self.url)
@@ -318,7 +324,8 @@ class WritingTest(ReadingCase):
         self.compose(ALICE, "At logout")
         self.assertEqual(self.browser.count(".write-window"), 1)
         self.press(BOB)
-        self.press("Log out", role="menuitem")
+        with self.reloading():
+            self.press("Log out", role="menuitem")
         self.await_login_form()
         self.assertEqual((self.drafts(), self.browser.evaluate(KEPT_DRAFTS)), (["Expired", "At logout"], 0))
 

@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
+import { isOffline } from "../jmap/client";
 import { askForTime } from "../list/snooze";
 import { ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
@@ -19,7 +20,7 @@ import { frontDraft } from "./open_drafts";
 import { undoSeconds } from "./preferences";
 import { chooseFiles, pastedFiles } from "./rich_text";
 
-function statusOf({ record, isWaiting, isUnsaved, failure }: Draft, isKept: boolean): string {
+function statusOf({ record, isUnsaved, failure }: Draft, isWaiting: boolean, isKept: boolean): string {
   if (record.intent === "send") return t(isWaiting ? "write.sending_waits" : "write.sending");
   if (isWaiting || (failure?.of === "save" && isUnsaved)) return t(isKept ? "write.kept_here" : "write.not_kept");
   if (isUnsaved || record.intent !== "edit") return t("write.saving");
@@ -110,7 +111,9 @@ function Title({
 export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean }) {
   const [, setSeen] = useState(0);
   useLayoutEffect(() => draft.changes.listen(() => setSeen(draft.changes.value)), [draft]);
-  const status = statusOf(draft, !useStore(isStorageBroken));
+  // A step may also wait for the folders, which the store is fetching.
+  const isWaiting = (useStore(isOffline) && !draft.isSafe) || draft.isWaiting;
+  const status = statusOf(draft, isWaiting, !useStore(isStorageBroken));
   const [complaint, setComplaint] = useState<string>();
   const [isLarge, setLarge] = useState(false);
   const [bodyVersion, setBodyVersion] = useState(0);
@@ -157,7 +160,7 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
   };
 
   const isLeaving =
-    (record.intent === "close" || record.intent === "discard") && !draft.isWaiting && draft.uploads.size === 0;
+    (record.intent === "close" || record.intent === "discard") && !isWaiting && draft.uploads.size === 0;
   return (
     <div
       ref={element}
