@@ -103,7 +103,7 @@ TEST(Draft, HasLimits) {
   std::string nested = parts;
   for (std::size_t i = 0; i < kDraftPartsMax; ++i) parts += R"(,{"blobId":"B"})";
   EXPECT_EQ(RejectedIn(R"("attachments":[)" + parts + "]"), "tooLarge");
-  for (std::size_t i = 0; i < kDraftDepthMax; ++i) nested = R"({"subParts":[)" + nested + "]}";
+  for (std::size_t i = 0; i < kDraftDepthMax; ++i) nested.insert(0, R"({"subParts":[)").append("]}");
   EXPECT_EQ(RejectedIn(R"("bodyStructure":)" + nested), "accepted");
   EXPECT_NE(RejectedIn(R"("bodyStructure":{"subParts":[)" + nested + "]}"), "accepted");
 }

@@ -64,7 +64,7 @@ class SendingNode {
     world_.clock = &node_.clock();
     world_.submission = [this] { return smtp::SubmissionContext{&settings_, &services_, {}, {}}; };
     world_.session_thread = [this] { return node_.executor(); };
-    world_.notify = [](store::AccountId, auto...) { return Succeed(); };
+    world_.notify = [](store::AccountId, const auto&...) { return Succeed(); };
     Connect();
   }
 
