@@ -7,6 +7,7 @@
 
 #include "cluster/map/user_map.h"
 #include "queue/entry.h"
+#include "queue/ticket.h"
 #include "store/log/entries.h"
 
 namespace gateway {
@@ -16,7 +17,8 @@ namespace {
 TEST(EntryVersions, TheNewestVersionKnowsEachEntryOfTheQueueInItsNewestForm) {
   using queue::EntryType;
   const std::pair<EntryType, std::string> entries[] = {
-      {EntryType::kEnqueue, queue::EnqueueEntry{.queued_at = {}, .envelope = {}, .mark = "mark"}.Encode()},
+      {EntryType::kEnqueue,
+       queue::EnqueueEntry{.queued_at = {}, .envelope = {}, .mark = queue::TicketMark().Encode()}.Encode()},
       {EntryType::kOutcome, queue::OutcomeEntry().Encode()},
       {EntryType::kControl, queue::ControlEntry{.mail = {}, .operation = queue::Operation::kJudge, .now = {}}.Encode()},
       {EntryType::kOutcomeWithNotice, queue::OutcomeWithNoticeEntry().Encode()},
