@@ -18,7 +18,12 @@ function MenuLink({ link: { name, icon, count }, current }: { link: Link; curren
   const isCurrent = name === current;
   const element = useRef<HTMLLIElement>(null);
   useEffect(() => {
-    if (isCurrent) element.current?.scrollIntoView({ block: "nearest" });
+    const item = element.current;
+    if (!isCurrent || !item) return;
+    // The menu of a narrow window is hidden, and loses its scroll position.
+    const observer = new ResizeObserver(() => item.scrollIntoView({ block: "nearest" }));
+    observer.observe(item);
+    return () => observer.disconnect();
   }, [isCurrent]);
   return (
     <li ref={element}>
