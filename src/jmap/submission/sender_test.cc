@@ -164,7 +164,8 @@ TEST(Sender, QueuesAMailOnceWhereverThePowerIsCut) {
     const std::size_t before = node.CountQueued();
     bool is_acknowledged = false;
     node->device().CutPowerAfter(cut);
-    has_finished = node.Begin(AddAndSend(&node, &is_acknowledged));
+    // The cut can end the task too, with an error.
+    has_finished = node.Begin(AddAndSend(&node, &is_acknowledged)) && !node->device().PowerWasCut();
     node.Crash(cut);
     node.LeadLater();
     const Outbox outbox = node.outbox();
