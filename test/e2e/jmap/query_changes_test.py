@@ -197,8 +197,10 @@ class QueryChangesTest(unittest.TestCase):
                          ([ids[1]], []))
         # The search may have run while the Email was moved.
         move = {ids[0]: {"mailboxIds": {self.folders[0]: True, self.folders[1]: True}}}
-        self.assertEqual(changes_after(lambda: self.alice.call("Email/set", update=move), self.alice, {"filter": {"subject": "topic"}}),
-                         ([ids[0]], [{"id": ids[0], "index": 0}]))
+        search = {"filter": {"subject": "topic"}}
+        index = self.alice.call("Email/query", **search)["ids"].index(ids[0])
+        self.assertEqual(changes_after(lambda: self.alice.call("Email/set", update=move), self.alice, search),
+                         ([ids[0]], [{"id": ids[0], "index": index}]))
 
 
 if __name__ == "__main__":
