@@ -123,7 +123,7 @@ http::Response JmapIsOff() {
 }  // namespace
 
 Server::Server(Api* api, LoginServices logins, base::Histogram* request_seconds)
-    : api_(api), logins_(logins), request_seconds_(request_seconds) {
+    : api_(api), logins_(std::move(logins)), request_seconds_(request_seconds) {
   api->Add(Endpoint{"GET", kSessionPath, Activity::kRequest, std::bind_front(&Server::ServeSession, this)});
   api->Add(Endpoint{"POST", kApiPath, Activity::kRequest, std::bind_front(&Server::ServeApi, this)});
 }
