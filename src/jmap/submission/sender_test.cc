@@ -177,7 +177,8 @@ TEST(Sender, QueuesAMailOnceWhereverThePowerIsCut) {
     ASSERT_GE(node.CountQueued(), before + (is_acknowledged ? 1 : 0));
     ASSERT_EQ(node.CountBlobBytes(), 0u);
   }
-  EXPECT_GT(node.CountQueued(), 8u);
+  // One mail for a cut before each of the hand-over's five writes, and one without a cut. Other writes add to that.
+  EXPECT_GE(node.CountQueued(), 6u);
 }
 
 TEST(Sender, ACancelAtAnyMomentEitherFailsOrIsFinal) {
