@@ -162,7 +162,8 @@ class AutoconfigTest(unittest.TestCase):
         rows = [json.loads(line) for line in self.node.run("dns", "--json", *address).stdout.splitlines()]
         optional = [row for row in rows if row.get("optional")]
         self.assertEqual({row["name"].removesuffix(".example.test") for row in optional if row["name"].endswith(".example.test")},
-                         {"autoconfig", "autodiscover", "mta-sts", "_mta-sts", "_autodiscover._tcp", "_imaps._tcp", "_submissions._tcp", "_jmap._tcp"})
+                         {"autoconfig", "autodiscover", "mta-sts", "_mta-sts", "_autodiscover._tcp", "_imaps._tcp", "_submissions._tcp",
+                          "_jmap._tcp"})
         text = self.node.run("dns", *address).stdout
         for row in optional:
             self.assertIn(row["value"], text)
