@@ -40,7 +40,8 @@ class QueueReplay {
     replog::Index last;  // Added; a table takes mails in the order of their indexes only.
   };
   Partition& PartitionOf(replog::PartitionId partition);
-  base::Result<> EnqueueByTicket(const replog::EntryView& entry, Partition* partition, const queue::EnqueueEntry& enqueue);
+  base::Result<> EnqueueByTicket(const replog::EntryView& entry, Partition* partition,
+                                 const queue::EnqueueEntry& enqueue);
   base::Result<> Enqueue(const replog::EntryView& entry, Partition* partition, const queue::EnqueueEntry& enqueue);
   void Record(replog::PartitionId id, Partition* partition, const queue::OutcomeEntry& outcome);
   void Erase(replog::PartitionId id, Partition* partition, queue::MailState* mail);

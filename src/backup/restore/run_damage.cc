@@ -18,8 +18,8 @@
 #include "mail/trace.h"
 #include "store/blobs/blob_rows.h"
 #include "store/deleted/deleted_rows.h"
-#include "store/site_table.h"
 #include "store/index/rows.h"
+#include "store/site_table.h"
 
 namespace backup {
 

@@ -23,7 +23,8 @@ struct Filter {
   const json::object* condition = nullptr;  // Of kCondition. The data type checks its members.
   std::vector<Filter> operands{};
 };
-// `filter` may be null. Errors: invalidArguments, unsupportedFilter (more than kFilterNodesMax operators and conditions).
+// `filter` may be null. Errors: invalidArguments, unsupportedFilter (more than kFilterNodesMax operators and
+// conditions).
 Outcome<Filter> ParseFilter(const json::value* filter);
 // Asks about every condition, so that a wrong one is found whatever the others say. Errors: those of `matches`.
 Outcome<bool> Evaluate(const Filter& filter, const std::function<Outcome<bool>(const json::object&)>& matches);
