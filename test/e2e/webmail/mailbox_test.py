@@ -192,7 +192,7 @@ class MailboxTest(WebmailCase):
         self.check_accessible("suggestions")
         self.keys("ArrowDown", "Enter")
         self.check_rows("Note 2", "Note 3", "Note 4")
-        self.keys("Escape")
+        self.keys("Escape", "Escape")  # The first one may only close the suggestions.
         self.check_rows("Fresh")
 
     def check_snooze(self) -> None:

@@ -18,6 +18,7 @@ from webmail import hostile_html
 from webmail.hostile_html import REMOTE
 from webmail.other_sites import PNG, WebServer, dkim_signature, serve_web
 from webmail.reading_case import ReadingCase, html_letter
+from webmail.webmail_case import give_name
 
 PAT = "Pat Lee <pat@partner.test>"
 FRAME = "document.querySelector('.read-frame').contentDocument"
@@ -47,7 +48,7 @@ class ReadingTest(ReadingCase):
         serve_web(self)
         self.start_reading()
         self.dns.add("public.web.test", "A", PUBLIC)
-        self.posthorn("user", "set", ALICE, "--name", "Alice Archer")
+        give_name(self.node, ALICE, "Alice Archer", BOB)
         for check in (self.check_hostile_html, self.check_a_conversation, self.check_files_and_dark_colours, self.check_a_newsletter,
                       self.check_an_invitation, self.check_explanations, self.check_delivery, self.check_search_beyond_folders):
             with self.subTest(check.__name__):

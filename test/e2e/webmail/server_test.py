@@ -23,6 +23,7 @@ from fixtures.run_tests import run_tests
 from jmap.own_network import FORBIDDEN, PUBLIC, enter_own_network
 from jmap.push_clients import EventSource, NpmPeer
 from webmail.other_sites import PAGES, PNG, WebServer, dkim_signature, serve_web
+from webmail.webmail_case import give_name
 
 WEBMAIL = "urn:posthorn:jmap:webmail"
 SCRIPT = {"X-Posthorn-Console": "1"}
@@ -152,7 +153,7 @@ class ServerTest(SiteCase):
     def check_explanations(self) -> None:
         junk = self.explain("A lottery", "X-Posthorn-Warning: impersonation; forged\r\nX-Posthorn-Verdict: known; score -9.0\r\n")
         self.assertEqual((junk["verdict"]["class"], junk["verdict"]["reasons"][0]["name"], junk["warnings"]), ("suspect", "junk_mail", []))
-        self.posthorn("user", "set", ALICE, "--name", "Alice Archer")
+        give_name(self.node, ALICE, "Alice Archer", BOB)
         fraud = self.explain("A favour", "", "Alice Archer <boss@partner.test>")
         self.assertEqual([warning["name"] for warning in fraud["warnings"]], ["name_of_colleague"])
         self.assertEqual(self.page(ALICE).call("Explanation/get", ids=[junk["id"], "none"])["notFound"], [junk["id"], "none"])

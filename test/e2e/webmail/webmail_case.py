@@ -19,6 +19,7 @@ from fixtures.remote_server import make_certificate
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import PASSWORD
+from node_process import NodeProcess
 
 
 @contextlib.contextmanager
@@ -36,6 +37,14 @@ def webmail_port(ip: str, port: int) -> Iterator[int]:
                 yield int(proxy.stdout.readline())
             finally:
                 proxy.kill()
+
+
+def give_name(node: NodeProcess, address: str, name: str, colleague: str) -> None:
+    """Returns when the filter knows the name, which it learns a moment after the command."""
+    node.run("user", "set", address, "--name", name)
+    text = f"From: {name} <pat@far.test>\r\n\r\nHello\r\n"
+    wait_until(lambda: "name_of_colleague" in node.run("filter", "check", "--to", colleague, "-", stdin=text, check=False).stdout,
+               "the filter knows the name")
 
 
 class WebmailCase(ConsoleCase):
