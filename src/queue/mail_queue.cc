@@ -76,6 +76,12 @@ async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId pa
   if (state_->mail_count >= state_->options.mails_max) {
     co_return base::Error(base::Errc::kBusy, "the queue is full");
   }
+  // An attempt that comes too late stays out of the log, where a mail without its ticket would be held.
+  if (TicketMark::Decode(mark)) {
+    const QueuePartition::Ticket ticket = state_->Of(partition).state->CheckTicket(mark);
+    if (ticket == QueuePartition::Ticket::kVoid || ticket == QueuePartition::Ticket::kUnknown)
+      co_return base::Error(base::Errc::kBusy, "the ticket of this mail is not open");
+  }
   replog::Draft draft;
   draft.type = static_cast<std::uint8_t>(EntryType::kEnqueue);
   draft.cls = envelope.cls;

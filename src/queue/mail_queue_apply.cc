@@ -4,8 +4,10 @@
 #include <string>
 #include <utility>
 
+#include "base/log.h"
 #include "queue/mail_queue.h"
 #include "queue/mail_queue_state.h"
+#include "queue/ticket.h"
 
 namespace queue {
 namespace {
@@ -121,8 +123,13 @@ base::Result<> MailQueue::ApplyEntry(const replog::EntryView& entry, QueuePartit
 }
 
 void MailQueue::ApplyEnqueue(const replog::EntryView& entry, QueuePartition* partition, const EnqueueEntry& enqueue) {
-  partition->LeaveAnswerOpen(entry.index, enqueue);
+  if (partition->CheckTicket(enqueue.mark) == QueuePartition::Ticket::kUnknown) {
+    base::LogWarning("mail_held", {{"id", QueueId{entry.partition, entry.index}.ToString()},
+                                   {"to", enqueue.envelope.recipients.front().address},
+                                   {"reason", kNoTicket}});
+  }
   MailState* mail = partition->Enqueue(entry.index, enqueue, entry.cls, entry.body);
+  partition->LeaveAnswerOpen(entry.index, enqueue);
   state_->CountIn(entry.partition, *mail);
   state_->Schedule(entry.partition, mail, enqueue.envelope);
 }

@@ -87,7 +87,7 @@ bool MailQueue::Contains(QueueId id) const {
 }
 
 bool MailQueue::TakesMail(replog::PartitionId partition, const std::string& mark) const {
-  return state_->Of(partition).state->CheckTicket(mark) == QueuePartition::Ticket::kAdmits;
+  return state_->Of(partition).state->TakesMail(mark);
 }
 
 bool MailQueue::TakesNotice(replog::PartitionId partition, const OutcomeEntry& outcome) const {

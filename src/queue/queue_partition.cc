@@ -57,8 +57,11 @@ MailState* QueuePartition::Enqueue(replog::Index index, const EnqueueEntry& entr
                  .body = std::move(body),
                  .envelope = entry.envelope,
                  .recipients = {}};
-  const RecipientState state = cls == mail::Class::kHeld ? RecipientState::kHeld : RecipientState::kWaiting;
-  mail.recipients.resize(entry.envelope.recipients.size(), {state, 0, entry.queued_at, {}});
+  const bool lacks_ticket = CheckTicket(entry.mark) == Ticket::kUnknown;
+  const bool is_held = cls == mail::Class::kHeld || lacks_ticket;
+  mail.recipients.resize(entry.envelope.recipients.size(),
+                         {is_held ? RecipientState::kHeld : RecipientState::kWaiting, 0, entry.queued_at,
+                          std::string(lacks_ticket ? kNoTicket : "")});
   return mails_.Add(mail);
 }
 
@@ -214,11 +217,17 @@ std::string QueuePartition::NextPinnedPiece(RunningSnapshot* pinned, std::size_t
 QueuePartition::Ticket QueuePartition::CheckTicket(const std::string& mark) const {
   const std::optional<TicketMark> named = TicketMark::Decode(mark);
   if (!named) return Ticket::kAdmits;
+  const auto is_this_mail = [&mark](const auto& answer) { return answer.second.mark == mark; };
+  if (std::ranges::any_of(answers_, is_this_mail)) return Ticket::kUsed;
   const auto ticket = answers_.find(named->TicketIndex());
   if (ticket == answers_.end()) return Ticket::kUnknown;
   const bool is_open = ticket->second.mark == TicketMark{.ticket = named->ticket, .mail = named->mail}.Encode();
-  const auto is_this_mail = [&mark](const auto& answer) { return answer.second.mark == mark; };
-  return is_open && std::ranges::none_of(answers_, is_this_mail) ? Ticket::kAdmits : Ticket::kRefuses;
+  return is_open ? Ticket::kAdmits : Ticket::kVoid;
+}
+
+bool QueuePartition::TakesMail(const std::string& mark) const {
+  const Ticket ticket = CheckTicket(mark);
+  return ticket == Ticket::kAdmits || ticket == Ticket::kUnknown;
 }
 
 void QueuePartition::LeaveAnswerOpen(replog::Index index, const EnqueueEntry& entry) {

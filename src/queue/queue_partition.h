@@ -54,8 +54,10 @@ class QueuePartition {
   void UseSlot(const FollowUpEntry& entry);
   // ---- Open answers ----
   // What its ticket (ticket.h) says to a mail with this mark. A mail that names none is admitted.
-  enum class Ticket : std::uint8_t { kAdmits, kRefuses, kUnknown };
+  enum class Ticket : std::uint8_t { kAdmits, kUsed, kVoid, kUnknown };
   Ticket CheckTicket(const std::string& mark) const;
+  // If so, Enqueue holds a mail whose ticket is unknown: damage may have taken the ticket, so the mail is not dropped.
+  bool TakesMail(const std::string& mark) const;
   void LeaveAnswerOpen(replog::Index index, const EnqueueEntry& entry);
   void CloseAnswers(const CloseAnswersEntry& entry);
   base::Result<> LoadAnswers(std::string_view piece);

@@ -15,9 +15,10 @@ inline std::string RouteByDomain(const std::string& address) {
 }
 
 // For store::TestNodeOptions::make_queue: the node's queue, which `*made` points to from then on.
-inline auto MakeQueueInto(MailQueue** made, Router router = RouteByDomain) {
-  return [made, router = std::move(router)](async::Executor executor, replog::Log* log, const base::Clock* clock) {
-    auto queue = std::make_unique<MailQueue>(executor, log, clock, router, MailQueueOptions{});
+inline auto MakeQueueInto(MailQueue** made, Router router = RouteByDomain, MailQueueOptions options = {}) {
+  return [made, router = std::move(router), options](async::Executor executor, replog::Log* log,
+                                                     const base::Clock* clock) {
+    auto queue = std::make_unique<MailQueue>(executor, log, clock, router, options);
     *made = queue.get();
     return queue;
   };

@@ -17,8 +17,12 @@ namespace queue {
 
 // All tickets, and all mail that names one, go to this partition.
 inline constexpr replog::PartitionId kTicketPartition = replog::kFirstQueuePartition;
-// Whoever has opened a ticket removes its open answers. What a crash leaves behind is removed at this age.
+// Whoever has opened a ticket removes it. One that a crash leaves behind is removed at this age. The answers of its
+// mail stay until the sender removes them, because they tell it whom the mail has reached.
 inline constexpr std::chrono::days kTicketsKept{30};
+// Why a mail is held whose ticket the queue does not know.
+inline constexpr std::string_view kNoTicket =
+    "its ticket is lost; release it unless `posthorn trace` shows that it was sent";
 
 // The mark of an open answer that is a ticket, or of a mail that names one. The queue takes such a mail only while its
 // ticket is open, and only once. So after a ticket is voided, the open answers tell for good what it has let in.

@@ -287,11 +287,7 @@ void MailState::MarkGap(replog::PartitionId partition, replog::Index whole_up_to
   std::optional<replog::Index>& known = replayed_[partition].whole_up_to;
   if (known.has_value()) return;
   known = whole_up_to;
-  if (IsQueue(partition)) {
-    queues_.BeginGap(partition);
-  } else {
-    mailboxes_->BeginGap(partition);
-  }
+  if (!IsQueue(partition)) mailboxes_->BeginGap(partition);
 }
 
 // ---- What it knows ----

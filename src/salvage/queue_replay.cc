@@ -39,7 +39,10 @@ base::Result<> QueueReplay::Apply(const replog::EntryView& entry) {
   switch (static_cast<queue::EntryType>(entry.type)) {
     case queue::EntryType::kEnqueue: {
       ASSIGN_OR_RETURN(const queue::EnqueueEntry enqueue, queue::EnqueueEntry::Decode(entry.meta));
-      return EnqueueByTicket(entry, &partition, enqueue);
+      if (!partition.state.TakesMail(enqueue.mark)) return {};
+      RETURN_IF_ERROR(Enqueue(entry, &partition, enqueue));
+      partition.state.LeaveAnswerOpen(entry.index, enqueue);
+      return {};
     }
     case queue::EntryType::kOutcome: {
       ASSIGN_OR_RETURN(const queue::OutcomeEntry outcome, queue::OutcomeEntry::Decode(entry.meta));
@@ -81,19 +84,6 @@ base::Result<> QueueReplay::Apply(const replog::EntryView& entry) {
   }
   return base::Error(base::Errc::kUnsupported,
                      "an entry of type " + std::to_string(entry.type) + " was written by a newer version");
-}
-
-// In a whole log, an unknown ticket was closed before its mail came. Behind a gap it may have been lost.
-base::Result<> QueueReplay::EnqueueByTicket(const replog::EntryView& entry, Partition* partition,
-                                            const queue::EnqueueEntry& enqueue) {
-  using Ticket = queue::QueuePartition::Ticket;
-  const Ticket ticket = partition->state.CheckTicket(enqueue.mark);
-  if (ticket == Ticket::kRefuses || (ticket == Ticket::kUnknown && !with_gap_.contains(entry.partition))) return {};
-  partition->state.LeaveAnswerOpen(entry.index, enqueue);
-  RETURN_IF_ERROR(Enqueue(entry, partition, enqueue));
-  if (ticket == Ticket::kAdmits) return {};
-  return base::Error(base::Errc::kCorrupt, "the ticket of mail " + enqueue.envelope.id +
-                                               " is lost, so a node drops that mail; `posthorn mffs rescue` saves it");
 }
 
 base::Result<> QueueReplay::Enqueue(const replog::EntryView& entry, Partition* partition,

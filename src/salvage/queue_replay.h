@@ -4,7 +4,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -21,10 +20,8 @@ class QueueReplay {
   void BeginSnapshot(replog::PartitionId partition);
   // Errors: kCorrupt, kUnsupported: nothing of the piece counts.
   base::Result<> LoadPiece(replog::PartitionId partition, std::string_view piece);
-  // Errors: kCorrupt, kUnsupported: a node would not apply the entry. It is left out, unless only its ticket is lost.
+  // Errors: kCorrupt, kUnsupported: a node would not apply the entry. It is left out.
   base::Result<> Apply(const replog::EntryView& entry);
-  // Something of the partition is lost at this point.
-  void BeginGap(replog::PartitionId partition) { with_gap_.insert(partition); }
 
   // Bodies that their mails have given up since the last call.
   std::vector<std::pair<replog::PartitionId, replog::BodyId>> TakeReleased() { return std::exchange(released_, {}); }
@@ -40,15 +37,12 @@ class QueueReplay {
     replog::Index last;  // Added; a table takes mails in the order of their indexes only.
   };
   Partition& PartitionOf(replog::PartitionId partition);
-  base::Result<> EnqueueByTicket(const replog::EntryView& entry, Partition* partition,
-                                 const queue::EnqueueEntry& enqueue);
   base::Result<> Enqueue(const replog::EntryView& entry, Partition* partition, const queue::EnqueueEntry& enqueue);
   void Record(replog::PartitionId id, Partition* partition, const queue::OutcomeEntry& outcome);
   void Erase(replog::PartitionId id, Partition* partition, queue::MailState* mail);
 
   queue::SharedStrings strings_;
   std::map<replog::PartitionId, std::unique_ptr<Partition>> partitions_;
-  std::set<replog::PartitionId> with_gap_;
   std::vector<std::pair<replog::PartitionId, replog::BodyId>> released_;
 };
 
