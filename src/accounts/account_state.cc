@@ -96,7 +96,7 @@ constexpr StateRow kStateRows[] = {
     {.name = "mail", .records = {"retention/", "imap/metadata/"}, .removal = kSuspended, .undelete = kRestored,
      .note = "With folders, flags and quota. A locked account still gets mail, and a removed one does not."},
     {.name = "scheduled mail", .records = {"jmap/submissions/"}, .lock = Handled(kSuspended),
-     .removal = Handled(kSuspended), .undelete = kSuspended,
+     .removal = Handled(kSuspended), .undelete = kSuspended, .purge = Handled(kRemoved),
      .note = "Sent over JMAP, and not yet queued. A lock, a removal and a restore hold it until somebody releases it."},
     {.name = "list of held mail", .records = {"held-mail/"}, .purge = Handled(kRemoved), .restore = kFollows,
      .note = "The entry by which `posthorn scheduled list` finds it."},

@@ -13,6 +13,7 @@
 #include "gateway/blob_access.h"
 #include "gateway/email_log.h"
 #include "mail/removed_address.h"
+#include "queue/ticket.h"
 
 namespace accounts {
 
@@ -74,6 +75,18 @@ Task<Result<>> HoldMailOfAccount(const Site* site, HoldReason reason, AccountCha
   co_return Result<>();
 }
 
+// Of mail that was held when it was partly queued. What stays takes little room, so no error stops the purge.
+Task<Result<>> CloseTicketsOfAccount(const Site* site, AccountChange* change) {
+  const Outbox outbox(site->mail, site->clock, change->account.id);
+  const Result<std::vector<OutboxEntry>> entries = co_await outbox.List();
+  if (!entries) co_return Result<>();
+  for (const OutboxEntry& entry : *entries) {
+    if (entry.mail.has_blob && !entry.mail.entries.empty())
+      base::Ignore(co_await CloseTicket(site->mail, entry.mail.ticket, entry.mail.entries));
+  }
+  co_return Result<>();
+}
+
 }  // namespace
 
 bool SubmittedMail::IsFinished() const {
@@ -98,8 +111,6 @@ std::string SubmittedMail::DescribeHold() const {
       return "it was refused (" + refusal + ")";
     case HoldReason::kAdministrator:
       return "an administrator has stopped it";
-    case HoldReason::kUncertain:
-      return "sending it was interrupted long ago, and it may have been sent";
   }
   return {};
 }
@@ -281,6 +292,12 @@ Task<Result<>> Outbox::UpdateHeldRow() const {
   co_return Result<>();
 }
 
+Task<Result<>> CloseTicket(gateway::Client* client, std::uint64_t ticket, std::vector<replog::Index> entries) {
+  entries.push_back(queue::TicketMark{.ticket = ticket}.TicketIndex());
+  std::ranges::sort(entries);
+  return client->CloseAnswers(queue::kTicketPartition, {.indexes = std::move(entries), .changed = {}});
+}
+
 Task<Result<std::vector<store::AccountId>>> ListAccountsWithHeldMail(gateway::Client* client) {
   ASSIGN_OR_CO_RETURN(const auto rows, co_await ListRows<HeldMailRow>(client, {.limit = store::kSiteRowsMax}));
   std::vector<store::AccountId> accounts;
@@ -299,6 +316,7 @@ Task<Result<HoldReason>> FindHoldOfAccount(gateway::Client* client, store::Accou
 void AddOutboxHandlers(const Site* site) {
   site->events->On("scheduled mail", Event::kLock, std::bind_front(HoldMailOfAccount, site, HoldReason::kLocked));
   site->events->On("scheduled mail", Event::kRemoval, std::bind_front(HoldMailOfAccount, site, HoldReason::kRemoved));
+  site->events->On("scheduled mail", Event::kPurge, std::bind_front(CloseTicketsOfAccount, site));
   site->events->On("list of held mail", Event::kPurge, std::bind_front(RemoveRowOfAccount<HeldMailRow>, site));
 }
 

@@ -56,10 +56,9 @@ enum class HoldReason : std::uint8_t {
   kRestored = 4,
   kRefused = 5,
   kAdministrator = 6,
-  kUncertain = 7,  // An attempt was interrupted so long ago that the queue may have forgotten it.
 };
 constexpr HoldReason LastOf(HoldReason /*any*/) {
-  return HoldReason::kUncertain;
+  return HoldReason::kAdministrator;
 }
 
 // An account record of the user who sends. Its key is the mail's id in 16 hexadecimal digits, which is also the id of
@@ -90,7 +89,7 @@ struct SubmittedMail {
 
   // ---- How far it has come ----
   State state = State::kPending;
-  base::WallTime changed{};  // When it was created, released, handed over or canceled.
+  base::WallTime changed{};  // When it was created, released, queued or canceled.
   std::uint64_t era = 0;     // gateway::EmailLog::Era() at its creation or release.
   bool is_counted = false;   // By the rate limit.
   // Of kHeld. Of kHandingOver: it is held unless the queue turns out to have it.
@@ -206,6 +205,10 @@ class Outbox {
   store::AccountId account_;
   Writer writer_;  // May be null.
 };
+
+// Removes the open answers of a queue ticket and of these entries. It can be repeated.
+async::Task<base::Result<>> CloseTicket(gateway::Client* client, std::uint64_t ticket,
+                                        std::vector<replog::Index> entries);
 
 // The accounts that have a HeldMailRow, by the leader of the site table.
 async::Task<base::Result<std::vector<store::AccountId>>> ListAccountsWithHeldMail(gateway::Client* client);

@@ -9,7 +9,7 @@ namespace admin::op {
 inline constexpr std::size_t kScheduledIdBytesMax = 16;
 inline constexpr Shape kScheduledMail{"ScheduledMail", {{kText, {"id"}, "As in `posthorn trace`"},
     {kText, {"account", "sender", "subject", "created", "send_at"}}, {OneOf("scheduled|sending|held"), {"state"}},
-    {Optional(OneOf("locked|removed|sender|restored|refused|administrator|uncertain")), {"hold"}},
+    {Optional(OneOf("locked|removed|sender|restored|refused|administrator")), {"hold"}},
     {kText, {"reason"}, "Why it is held or late"}, {kTexts, {"first_recipients"}}, {kInteger, {"recipients", "bytes"}}}};
 inline constexpr Shape kScheduledMails{"ScheduledMails", {{List(kScheduledMail), {"mails"}}, kNext}};
 inline constexpr Shape kScheduledChange{"ScheduledChange", {{kText, {"id", "account"}}}};

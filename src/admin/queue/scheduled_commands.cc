@@ -26,8 +26,8 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-constexpr std::array<std::string_view, 8> kHoldReasonNames{"",         "locked",  "removed",       "sender",
-                                                           "restored", "refused", "administrator", "uncertain"};
+constexpr std::array<std::string_view, 7> kHoldReasonNames{"",         "locked",  "removed",      "sender",
+                                                           "restored", "refused", "administrator"};
 constexpr std::size_t kScheduledRecipientsShown = 3;
 
 json::object JsonOfScheduled(const store::Account& account, const OutboxEntry& entry) {

@@ -16,6 +16,7 @@
 
 namespace jmap {
 
+using accounts::CloseTicket;
 using accounts::HoldReason;
 using accounts::SubmittedMail;
 using accounts::SubmittedRecipient;
@@ -68,10 +69,11 @@ Task<Result<>> HandOver::Attempt() {
   if (!may_go) co_return Result<>();
   ticket_ = {.ticket = base::SecureRandom64(), .mail = entry_.number()};
   ASSIGN_OR_CO_RETURN(std::optional<smtp::Refusal> refusal, co_await Submit());
-  if (has_committed_) co_return refusal ? Error(Errc::kBusy, refusal->text) : Result<>();
-  // Earlier attempts have queued the mail for all who are still its recipients.
-  if (!refusal) co_return co_await Commit(0);
-  co_return co_await Refuse(*refusal);
+  // Without a commitment, earlier attempts have queued the mail for all who are still its recipients.
+  if (!refusal) co_return commitment_ == Commitment::kNone ? co_await Commit(0) : Result<>();
+  if (commitment_ == Commitment::kInDoubt) co_return Error(Errc::kBusy, refusal->text);
+  NoteRefusal(*refusal);
+  co_return co_await (commitment_ == Commitment::kDone ? Settle() : DeferOrHold());
 }
 
 Task<Result<std::optional<smtp::Refusal>>> HandOver::Submit() {
@@ -141,7 +143,7 @@ Task<std::optional<smtp::Refusal>> HandOver::AddRecipients(smtp::Submission* sub
 }
 
 Task<Result<>> HandOver::Commit(std::uint32_t entries) {
-  has_committed_ = true;
+  commitment_ = Commitment::kInDoubt;
   const base::WallTime now = world_->clock->WallNow();
   CO_RETURN_IF_ERROR(co_await world_->mail->CloseAnswers(queue::kTicketPartition, ticket_.ToChange(now)));
   SubmittedMail& mail = entry_.mail;
@@ -149,16 +151,19 @@ Task<Result<>> HandOver::Commit(std::uint32_t entries) {
   ASSIGN_OR_CO_RETURN(const std::uint64_t era, co_await gateway::EmailLog(world_->mail, outbox_->account()).Era());
   if (era != mail.era) co_return Error(Errc::kBusy, "the account has been restored");
   mail.state = SubmittedMail::State::kHandingOver;
-  mail.changed = now;
   mail.ticket = ticket_.ticket;
   mail.entry_count = static_cast<std::uint32_t>(mail.entries.size()) + entries;
   // The work stays due, so whoever leads settles the attempt next.
   const Result<> claimed = co_await outbox_->Put(&entry_, base::WallTime::duration(0));
-  if (!claimed) base::Ignore(co_await CloseTicket(world_->mail, ticket_.ticket, {}));
+  if (claimed) {
+    commitment_ = Commitment::kDone;
+  } else {
+    base::Ignore(co_await CloseTicket(world_->mail, ticket_.ticket, {}));
+  }
   co_return claimed;
 }
 
-Task<Result<>> HandOver::Refuse(const smtp::Refusal& refusal) {
+void HandOver::NoteRefusal(const smtp::Refusal& refusal) {
   SubmittedMail& mail = entry_.mail;
   if (const std::string reply = ReplyOf(refusal); std::exchange(mail.refusal, reply) != reply)
     base::LogInfo("mail_refused", {{"id", entry_.id},
@@ -167,9 +172,13 @@ Task<Result<>> HandOver::Refuse(const smtp::Refusal& refusal) {
                                    {"reply", reply},
                                    {"to", mail.recipients.front().address.email}});
   const base::WallTime due = std::max(mail.send_at, mail.changed);
-  if (IsPermanent(refusal) || base::AgeOf(*world_->clock, due) > kDeferredMax)
-    return outbox_->Hold(&entry_, HoldReason::kRefused);
-  return outbox_->Put(&entry_, RetryDelay());
+  if (IsPermanent(refusal) || base::AgeOf(*world_->clock, due) > kDeferredMax) mail.hold = HoldReason::kRefused;
+}
+
+Task<Result<>> HandOver::DeferOrHold() {
+  entry_.mail.state = SubmittedMail::State::kPending;
+  const HoldReason reason = entry_.mail.hold;
+  return reason == HoldReason::kNone ? outbox_->Put(&entry_, RetryDelay()) : outbox_->Hold(&entry_, reason);
 }
 
 base::WallTime::duration HandOver::RetryDelay() const {
@@ -192,14 +201,12 @@ Task<Result<>> HandOver::Settle() {
   }
   if (mail.entries.size() >= mail.entry_count) {
     mail.state = SubmittedMail::State::kQueued;
+    mail.changed = now;
     mail.hold = HoldReason::kNone;
     mail.refusal.clear();
     co_return co_await outbox_->Put(&entry_, base::WallTime::duration(0));
   }
-  if (base::AgeOf(*world_->clock, mail.changed) > queue::kTicketsKept / 2) mail.hold = HoldReason::kUncertain;
-  mail.state = SubmittedMail::State::kPending;
-  CO_RETURN_IF_ERROR(co_await (mail.hold == HoldReason::kNone ? outbox_->Put(&entry_, RetryDelay())
-                                                              : outbox_->Hold(&entry_, mail.hold)));
+  CO_RETURN_IF_ERROR(co_await DeferOrHold());
   co_return co_await CloseTicket(world_->mail, mail.ticket, {});
 }
 
@@ -213,12 +220,6 @@ Task<Result<std::vector<std::pair<replog::Index, TicketMark>>>> HandOver::ListMa
     if (mark && mark->mail == entry_.number()) marks.emplace_back(answer.index, *std::move(mark));
   }
   co_return marks;
-}
-
-Task<Result<>> CloseTicket(gateway::Client* mail, std::uint64_t ticket, std::vector<replog::Index> entries) {
-  entries.push_back(TicketMark{.ticket = ticket}.TicketIndex());
-  std::ranges::sort(entries);
-  return mail->CloseAnswers(queue::kTicketPartition, {.indexes = std::move(entries), .changed = {}});
 }
 
 }  // namespace jmap

@@ -39,7 +39,9 @@ class HandOver {
   async::Task<base::Result<std::optional<smtp::Refusal>>> Submit();
   async::Task<std::optional<smtp::Refusal>> AddRecipients(smtp::Submission* submission);
   async::Task<base::Result<>> Commit(std::uint32_t entries);
-  async::Task<base::Result<>> Refuse(const smtp::Refusal& refusal);
+  // Puts it into the record, with the hold that it calls for.
+  void NoteRefusal(const smtp::Refusal& refusal);
+  async::Task<base::Result<>> DeferOrHold();
   // The queue's open answers about this mail.
   async::Task<base::Result<std::vector<std::pair<replog::Index, queue::TicketMark>>>> ListMarks() const;
   base::WallTime::duration RetryDelay() const;
@@ -49,11 +51,9 @@ class HandOver {
   accounts::OutboxEntry entry_;
   std::string user_;
   queue::TicketMark ticket_;
-  bool has_committed_ = false;  // Or has tried to, and does not know.
+  // kInDoubt: Commit has begun, and may or may not have changed the record.
+  enum class Commitment : std::uint8_t { kNone, kInDoubt, kDone };
+  Commitment commitment_ = Commitment::kNone;
 };
-
-// Removes the ticket's open answer and those of these entries. It can be repeated.
-async::Task<base::Result<>> CloseTicket(gateway::Client* mail, std::uint64_t ticket,
-                                        std::vector<replog::Index> entries);
 
 }  // namespace jmap

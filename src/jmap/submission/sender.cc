@@ -106,7 +106,7 @@ Task<Result<>> Sender::Announce(const Outbox* outbox, OutboxEntry entry) const {
 Task<Result<>> Sender::Conclude(const Outbox* outbox, OutboxEntry entry) const {
   SubmittedMail& mail = entry.mail;
   if (mail.has_blob) {
-    if (mail.ticket != 0) CO_RETURN_IF_ERROR(co_await CloseTicket(world_->mail, mail.ticket, mail.entries));
+    if (mail.ticket != 0) CO_RETURN_IF_ERROR(co_await accounts::CloseTicket(world_->mail, mail.ticket, mail.entries));
     const gateway::BlobAccess blobs(world_->mail, outbox->account(), store::BlobUse::kOutgoing);
     CO_RETURN_IF_ERROR(co_await blobs.Remove(entry.number()));
     if (mail.holds > 0) CO_RETURN_IF_ERROR(co_await outbox->UpdateHeldRow());

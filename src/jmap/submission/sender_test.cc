@@ -52,8 +52,10 @@ class RefusingJudge final : public filter::Judge {
 // Nobody serves its queue, so what is queued stays.
 class SendingNode {
  public:
-  SendingNode()
-      : node_({.device_bytes = 32u << 20, .mailbox_partitions = 1, .make_queue = queue::MakeQueueInto(&queue_)}) {
+  explicit SendingNode(queue::MailQueueOptions options = {})
+      : node_({.device_bytes = 32u << 20,
+               .mailbox_partitions = 1,
+               .make_queue = queue::MakeQueueInto(&queue_, queue::RouteByDomain, options)}) {
     account_ = node_.AddAccount("ann@a.test").id;
     services_.addresses = *routing::AddressBook::Load({.domains = {"a.test"}, .limits = {}});
     services_.judge = &judge_;
@@ -278,6 +280,30 @@ TEST(Sender, ADeferredMailCountsOnceAgainstTheRateLimit) {
   EXPECT_EQ(node.CountQueued(), 2u);
 }
 
+TEST(Sender, HoldsAMailThatTheQueueHasDeferredForFiveDays) {
+  SendingNode node({.mails_max = 1});
+  const Outbox outbox = node.outbox();
+  node->Do(node.Add());
+  node.LeadLater();
+  const std::string id = node->Do(node.Add());
+  for (int day = 0; day < 5; ++day) {
+    node.LeadLater();
+    const accounts::SubmittedMail mail = node->Do(outbox.Find(id))->mail;
+    ASSERT_EQ(mail.state, State::kPending) << "on day " << day;
+    ASSERT_TRUE(mail.refusal.starts_with("4"));
+    node->clock().Advance(std::chrono::hours(20));
+  }
+  node.LeadLater();
+  EXPECT_EQ(node->Do(outbox.Find(id))->mail.hold, HoldReason::kRefused);
+  EXPECT_TRUE(node.queue()->OpenAnswers().empty());
+
+  const queue::QueueId first = node.queue()->List({}, 1).at(0).id;
+  node->Do(node.queue()->Remove(first));
+  node->Do(outbox.Release(id));
+  node.LeadLater();
+  EXPECT_EQ(node.queue()->List({}, 1).at(0).envelope.id, id);
+}
+
 TEST(Ticket, AdmitsAMailOnceAndOnlyWhileItIsOpen) {
   using queue::TicketMark;
   SendingNode node;
@@ -287,8 +313,8 @@ TEST(Ticket, AdmitsAMailOnceAndOnlyWhileItIsOpen) {
   };
   const auto enqueue = [&node](std::uint32_t recipient) {
     const TicketMark mark{.kind = TicketMark::Kind::kMail, .ticket = 77, .mail = 5, .recipients = {recipient}};
-    node->Do(
-        node.client()->Enqueue({.recipients = {{.address = "bea@b.test"}}}, node->MakeBody("a\r\n"), mark.Encode()));
+    base::Ignore(node->Run(
+        node.client()->Enqueue({.recipients = {{.address = "bea@b.test"}}}, node->MakeBody("a\r\n"), mark.Encode())));
     return node.CountQueued();
   };
   EXPECT_EQ(enqueue(1), 0u);

@@ -343,8 +343,9 @@ void AnswerTable::Restore(std::span<const replog::OpenAnswer> answers, const Dig
   for (const replog::OpenAnswer& answer : answers) {
     std::optional<MailMark> mark = MailMark::Decode(answer.mark);
     if (!mark.has_value()) {
-      const bool may_be_needed =
-          queue::TicketMark::Decode(answer.mark) && base::AgeOf(*clock_, answer.accepted) < queue::kTicketsKept;
+      const std::optional<queue::TicketMark> ticket = queue::TicketMark::Decode(answer.mark);
+      const bool may_be_needed = ticket && (ticket->kind == queue::TicketMark::Kind::kMail ||
+                                            base::AgeOf(*clock_, answer.accepted) < queue::kTicketsKept);
       if (!may_be_needed) news_[answer.partition].closed.push_back(answer.index);
     } else if (is_wanted(mark->digest) && !Knows(mark->digest, answer)) {
       RestoreOne(answer, *std::move(mark));

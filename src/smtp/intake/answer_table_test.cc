@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "queue/ticket.h"
+
 namespace smtp {
 namespace {
 
@@ -82,6 +84,20 @@ TEST_F(Attempts, ARetryThatWaitsWhileTheTableIsLoadedAgainIsStillRecognised) {
   std::vector<AnswerTable::Repeat> repeats;
   EXPECT_EQ(table_.TakeRepeated(second, &repeats), kRecipients);
   table_.End(second, repeats);
+}
+
+// A mail to a large list may be held for any time when a part of it is queued. Its release must leave that part out.
+TEST_F(Attempts, AnOldTicketIsClosedButNotTheAnswerOfItsMail) {
+  using Kind = queue::TicketMark::Kind;
+  const auto old = [this](std::uint64_t index, Kind kind) {
+    return replog::OpenAnswer{.partition = queue::kTicketPartition,
+                              .index = replog::Index(index),
+                              .accepted = clock_.WallNow() - queue::kTicketsKept * 2,
+                              .mark = queue::TicketMark{.kind = kind}.Encode()};
+  };
+  const std::vector in_the_log{old(1, Kind::kOpen), old(2, Kind::kMail), old(3, Kind::kVoid)};
+  table_.Restore(in_the_log, [](const MailMark::Digest&) { return true; });
+  EXPECT_EQ(table_.TakeNews({})->closed.indexes, (std::vector{replog::Index(1), replog::Index(3)}));
 }
 
 }  // namespace
