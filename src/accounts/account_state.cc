@@ -101,7 +101,7 @@ constexpr StateRow kStateRows[] = {
     {.name = "list of held mail", .records = {"held-mail/"}, .purge = Handled(kRemoved), .restore = kFollows,
      .note = "The entry by which `posthorn scheduled list` finds it."},
     {.name = "due work", .records = {"due/"}, .note = "The times of its scheduled and snoozed mail."},
-    {.name = "JMAP states", .records = {"jmap/states/"}, .restore = kLost,
+    {.name = "JMAP states", .records = {"jmap/states/"}, .restore = kFollows,
      .note = "A cache. Without it, JMAP clients read their identities, submissions and quotas again."},
     {.name = "identities", .records = {"jmap/identities/", "jmap/writes/"},
      .note = "Its names and signatures in JMAP clients."},

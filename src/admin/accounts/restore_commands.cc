@@ -20,6 +20,7 @@
 #include "base/base64.h"
 #include "base/log.h"
 #include "base/text.h"
+#include "gateway/mail_access.h"
 #include "gateway/sharing.h"
 #include "mail/removed_address.h"
 
@@ -167,6 +168,17 @@ Answer ExpungeReplaced(const AccountParts* parts, op::MailboxExpunge request) {
   co_return json::object();
 }
 
+Answer RestoreMailboxProperties(const AccountParts* parts, op::MailboxRestoreProperties request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(const store::Mailbox mailbox, co_await parts->mail()->FindMailbox(account.id, request.mailbox));
+  store::MailboxChange change{.name = mailbox.name, .mailbox = mailbox.id};
+  change.sort_order = static_cast<std::uint32_t>(request.sort_order);
+  if (request.for_snoozed) change.use = store::SpecialUse::kSnoozed;
+  const gateway::AccountAccess owner(parts->mail(), account.id);
+  CO_RETURN_IF_ERROR(co_await owner.Change(std::move(change)));
+  co_return json::object();
+}
+
 }  // namespace
 
 void AddRestoreCommands(const AccountParts* parts, CommandTable* table) {
@@ -174,6 +186,7 @@ void AddRestoreCommands(const AccountParts* parts, CommandTable* table) {
   table->Add<op::UserFinishRestore>(FinishRestore, parts);
   table->Add<op::MailboxVerify>(VerifyMails, parts);
   table->Add<op::MailboxExpunge>(ExpungeReplaced, parts);
+  table->Add<op::MailboxRestoreProperties>(RestoreMailboxProperties, parts);
   parts->site->events->On("tombstone", accounts::Event::kPurge, std::bind_front(LeaveTombstone, parts->site));
 }
 

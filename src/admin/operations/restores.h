@@ -52,4 +52,11 @@ struct MailboxExpunge : OfFolderId {
   std::uint32_t uid = Count(Required("uid"), 0, UINT32_MAX);
 };
 
+struct MailboxRestoreProperties : OfFolder {
+  static constexpr Declaration kDeclaration{"mailbox.restore_properties", kChanges,
+      "Give a restored folder the properties that only JMAP sets", &kEmpty};
+  std::uint64_t sort_order = Number("sort_order", UINT32_MAX);
+  bool for_snoozed = Flag({"for_snoozed", "It becomes the folder for snoozed mail"});
+};
+
 }  // namespace admin::op

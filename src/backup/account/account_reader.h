@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -20,6 +21,7 @@ struct SavedAccount : store::SalvagedAccount {
   std::string address{};
   salvage::SalvagedValues values{};
   std::uint64_t values_revision = store::kNoRevision;
+  std::map<std::string, std::uint32_t> sort_orders{};  // JMAP's, by the name of the mailbox, unless it is 0.
 };
 
 // What the run's site table has of the account.

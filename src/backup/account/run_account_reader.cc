@@ -84,6 +84,7 @@ Result<> RunAccountReader::ReadMailboxes() {
                                   .exists = found.mailbox != 0,
                                   .use = found.use,
                                   .keywords = {}});
+    if (found.sort_order != 0) account_.sort_orders.emplace(name, found.sort_order);
     if (found.mailbox != 0) keys.push_back(KeyOfRow(RowKind::kMailbox, found.mailbox));
     return Result<>();
   }));

@@ -291,7 +291,7 @@ Result<> AccountRestore::RestoreMigrationProgress(const AccountListing& account)
 
 Result<> AccountRestore::RestoreContents(const AccountListing& before, Relation relation) {
   for (const store::Mailbox& mailbox : saved().mailboxes) {
-    // No name gives a mailbox the use for snoozed mail. That mail finds its folder by its name instead.
+    // No name gives a mailbox the use for snoozed mail. RestoreJmapProperties() does.
     const bool has_default_name = mailbox.use != store::SpecialUse::kNone && mailbox.use != store::SpecialUse::kSnoozed;
     if (!has_default_name || !source_->IsSelected(mailbox.name)) continue;
     RETURN_IF_ERROR(Tolerate("the special use of " + mailbox.name, RestoreSpecialUse(mailbox, relation)));
@@ -303,6 +303,7 @@ Result<> AccountRestore::RestoreContents(const AccountListing& before, Relation 
     report_.mail.failed += repair.failed();
   }
   RETURN_IF_ERROR(RestoreMail(before, relation));
+  RETURN_IF_ERROR(RestoreJmapProperties(before, relation));
   RETURN_IF_ERROR(Tolerate("the subscriptions", RestoreSubscriptions()));
   if (!report_.account_created && !source_->selects_all()) return {};
   // After the mail: a quota warning that arrived meanwhile would take the UID of a restored mail.
@@ -362,6 +363,28 @@ Result<> AccountRestore::RestoreMail(const AccountListing& account, Relation rel
   const std::uint64_t failed_before = report_.mail.failed;
   ASSIGN_OR_RETURN(report_.mail, ImportRun(node_, source_, std::move(options), progress_, tell_).Run());
   report_.mail.failed += failed_before;
+  return {};
+}
+
+// A mailbox that was in use before the restore keeps what its user has chosen since the backup.
+Result<> AccountRestore::RestoreJmapProperties(const AccountListing& before, Relation relation) {
+  ASSIGN_OR_RETURN(const AccountListing account, ListAccount(node_, address()));
+  const bool lacks_snoozed = std::ranges::count(account.mailboxes, transfer::NameOfUse(store::SpecialUse::kSnoozed),
+                                                &AccountMailbox::use) == 0;
+  for (const store::Mailbox& mailbox : saved().mailboxes) {
+    if (!source_->IsSelected(mailbox.name) || MailboxNamed(account, mailbox.name) == nullptr) continue;
+    const AccountMailbox* const earlier = MailboxNamed(before, mailbox.name);
+    if (earlier != nullptr && (relation != Relation::kOther || earlier->target.uid_next != 1)) continue;
+    const auto order = saved().sort_orders.find(mailbox.name);
+    const std::uint32_t sort_order = order == saved().sort_orders.end() ? 0 : order->second;
+    const bool is_for_snoozed = lacks_snoozed && mailbox.use == store::SpecialUse::kSnoozed;
+    if (sort_order == 0 && !is_for_snoozed) continue;
+    const Result<json::object> set = node_->Call("mailbox.restore_properties", {{"address", address()},
+                                                                                {"mailbox", mailbox.name},
+                                                                                {"sort_order", sort_order},
+                                                                                {"for_snoozed", is_for_snoozed}});
+    if (!set) RETURN_IF_ERROR(Tolerate("the sort order and role of " + mailbox.name, Error(set.error())));
+  }
   return {};
 }
 

@@ -72,6 +72,7 @@ class AccountRestore {
   base::Result<boost::json::object> Finish(const AccountListing& account);
   base::Result<> RestoreSpecialUse(const store::Mailbox& saved, Relation relation);
   base::Result<> RestoreMail(const AccountListing& account, Relation relation);
+  base::Result<> RestoreJmapProperties(const AccountListing& before, Relation relation);
   base::Result<> RestoreSubscriptions();
   base::Result<> Subscribe(const std::string& mailbox, bool is_subscribed);
   base::Result<> RestoreQuota(Relation relation);
