@@ -1680,7 +1680,7 @@ export interface ScheduledMail {
   created: string;
   send_at: string;
   state: "scheduled" | "sending" | "held";
-  hold?: "locked" | "removed" | "sender" | "restored" | "refused" | "administrator" | "uncertain";
+  hold?: "locked" | "removed" | "sender" | "restored" | "refused" | "administrator";
   reason: string;
   first_recipients: string[];
   recipients: number;
