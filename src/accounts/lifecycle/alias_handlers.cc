@@ -4,6 +4,7 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,6 +13,8 @@
 #include <fmt/format.h>
 
 #include "accounts/aliases.h"
+#include "accounts/domain/rename.h"
+#include "accounts/domains.h"
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/handlers.h"
 #include "accounts/lifecycle/removal.h"
@@ -118,8 +121,8 @@ class AliasReturn {
   AliasReturn(const Site* site, AccountChange* change) : site_(site), change_(change), account_(change->account) {}
 
   Task<Result<>> Run() {
-    ASSIGN_OR_CO_RETURN(auto own, co_await ListDetached<Alias>(site_, change_, "own/"));
-    for (auto& [key, alias] : own) CO_RETURN_IF_ERROR(co_await Recreate(key, std::move(alias)));
+    ASSIGN_OR_CO_RETURN(const auto own, co_await ListDetached<Alias>(site_, change_, "own/"));
+    for (const auto& [key, alias] : own) CO_RETURN_IF_ERROR(co_await Recreate(AddressOfAliasKey(key), &alias));
     ASSIGN_OR_CO_RETURN(const auto shared, co_await ListDetached<Alias>(site_, change_, "shared/"));
     for (const auto& [key, taken] : shared) CO_RETURN_IF_ERROR(co_await Rejoin(key, &taken));
     ASSIGN_OR_CO_RETURN(const auto lists, co_await ListDetached<MailingList>(site_, change_));
@@ -134,7 +137,8 @@ class AliasReturn {
  private:
   // A former address among the targets may be somebody else's by now, so only a sub-address is kept as it was.
   void Add(const std::vector<std::string>& taken, std::vector<std::string>* targets) const {
-    for (const std::string& target : taken) {
+    for (const std::string& earlier : taken) {
+      const std::string target = AddressAfterDomainRename(site_->mail->site_table(), earlier);
       const auto parsed = mail::Address::Parse(target, mail::kStoredAddress);
       const bool is_valid = parsed && site_->addresses()->AccountOf(*parsed) == account_.address;
       const std::string& address = is_valid ? target : account_.address;
@@ -148,18 +152,37 @@ class AliasReturn {
     lost_.push_back(AddressOfAliasKey(key));
   }
 
-  Task<Result<>> Recreate(std::string key, Alias taken) {
-    const std::string address = AddressOfAliasKey(key);
-    if (address == account_.address) co_return Result<>();
-    Alias alias{.use = taken.use};
-    Add(taken.targets, &alias.targets);
+  // A rename of the domain moves its aliases, and leaves the former addresses of accounts under the old name too.
+  Task<Result<>> Recreate(std::string address, const Alias* taken) {
+    // A domain with this name may be new, and its mail is not the undeleted account's.
+    if (!IsSameDomain(address)) {
+      if (address != account_.address) lost_.push_back(std::move(address));
+      co_return Result<>();
+    }
+    const store::SiteTable& table = site_->mail->site_table();
+    if (!IsFormerDomain(table, DomainOf(address))) co_return co_await RecreateAt(std::move(address), taken);
+    const std::string moved = AddressAfterDomainRename(table, address);
+    const auto is_moved = [&](const std::string& target) { return AddressAfterDomainRename(table, target) == moved; };
+    const bool was_its_address = std::ranges::any_of(taken->targets, is_moved);
+    if (!was_its_address) CO_RETURN_IF_ERROR(co_await RecreateAt(moved, taken));
+    if (taken->use == Alias::Use::kFormerAddress && (moved == account_.address || recreated_.contains(moved)))
+      CO_RETURN_IF_ERROR(co_await RecreateAt(std::move(address), taken));
+    co_return Result<>();
+  }
+
+  Task<Result<>> RecreateAt(std::string address, const Alias* taken) {
+    if (address == account_.address || recreated_.contains(address) || std::ranges::count(lost_, address) > 0)
+      co_return Result<>();
+    const std::string key = AliasKey(address);
+    Alias alias{.use = taken->use};
+    Add(taken->targets, &alias.targets);
     ASSIGN_OR_CO_RETURN(const std::optional<Alias> present, co_await ReadRow<Alias>(site_->mail, key));
     ASSIGN_OR_CO_RETURN(const std::optional<MailingList> list, co_await ReadRow<MailingList>(site_->mail, key));
     const Result<store::Account> other = co_await site_->mail->FindAccount(address);
     if (!IsNotFound(other)) CO_RETURN_IF_ERROR(other);
-    // An account or a domain with this name may be new, and its mail is not the undeleted account's.
-    const bool is_free = (!present || present == alias) && !list && !other && IsSameDomain(address);
+    const bool is_free = (!present || present == alias) && !list && !other;
     Put(key, is_free ? std::optional(std::move(alias)) : std::nullopt);
+    if (is_free) recreated_.insert(std::move(address));
     co_return Result<>();
   }
 
@@ -195,6 +218,7 @@ class AliasReturn {
   AccountChange* change_;
   const store::Account account_;
   std::vector<store::ValueChange> changes_;
+  std::set<std::string> recreated_;
   std::vector<std::string> lost_;
 };
 

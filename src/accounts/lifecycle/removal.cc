@@ -10,6 +10,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/domain/domain_identity.h"
+#include "accounts/domains.h"
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/placement_check.h"
 #include "accounts/lifecycle/uid_validities.h"
@@ -146,7 +147,8 @@ std::string AddressToReturnTo(const store::SiteTable& table, const Removal& row)
 bool IsDomainAsAtRemoval(const Site* site, const AccountChange& change, std::string_view domain) {
   const store::SiteTable& table = site->mail->site_table();
   const std::optional<Removal> row = FindRow<Removal>(table, KeyOf(change.account.id));
-  if ((!row && !change.purged) || !site->addresses()->IsLocalDomain(domain)) return false;
+  if (!row && !change.purged) return false;
+  if (!site->addresses()->IsLocalDomain(domain) && !IsFormerDomain(table, domain)) return false;
   return IdentityOfDomain(table, domain).since <= (change.purged ? change.purged->removed_at : row->removed_at);
 }
 

@@ -49,8 +49,9 @@ Task<Result<>> ReturnRole(const Site* site, AccountChange* change) {
   if (roles.empty()) co_return Result<>();
   Role& role = roles.front().second;
   const bool is_limited = !role.domains.empty();
-  const std::size_t gone = std::erase_if(
-      role.domains, [&](const std::string& domain) { return !IsDomainAsAtRemoval(site, *change, domain); });
+  const std::size_t gone = std::erase_if(role.domains, [&](const std::string& domain) {
+    return IsFormerDomain(site->mail->site_table(), domain) || !IsDomainAsAtRemoval(site, *change, domain);
+  });
   if (gone > 0) change->Warn("its role does not come back for domains that were removed or renamed meanwhile");
   if (is_limited && role.domains.empty()) co_return Result<>();
   co_return co_await Commit(site, {PutRow(KeyOf(change->account.id), role)});

@@ -161,6 +161,31 @@ class DomainTest(DomainCase):
         self.posthorn("list", "add", "all@a.test", BOB)
         self.assertEqual(self.rows("user", "overview", BOB)[0]["reaches"], [])
 
+    def test_the_aliases_of_an_undeleted_account_follow_a_rename(self) -> None:
+        def aliases() -> dict[str, list[str]]:
+            return {row["address"]: row["targets"] for row in self.rows("alias", "list")}
+
+        self.start()
+        self.posthorn("domain", "add", "a.test")
+        self.add("anne@a.test", ART)
+        self.posthorn("user", "rename", "anne@a.test", ANN)
+        for alias, account in (("sales@a.test", ANN), ("press@a.test", ART), ("jobs@a.test", ART), ("art@example.test", ART)):
+            self.posthorn("alias", "add", alias, account)
+        self.posthorn("user", "remove", ART, "--yes")
+        self.posthorn("domain", "rename", "a.test", "b.test", "--yes")
+        self.posthorn("alias", "add", "jobs@b.test", BOB)
+        before = aliases()
+        self.posthorn("user", "remove", "ann@b.test", "--yes")
+        self.posthorn("user", "undelete", "ann@b.test")
+        self.assertEqual((self.warnings, aliases()), ("", before))
+
+        self.posthorn("user", "undelete", "art@b.test")
+        self.assertRegex(self.warnings, r"do not lead to it again: jobs@b.test\n$")
+        self.assertEqual(aliases(), before | {"press@b.test": ["art@b.test"], "art@example.test": ["art@b.test"]})
+        self.deliver("by the old name", "anne@a.test", "press@a.test")
+        for account in ("ann@b.test", "art@b.test"):
+            self.await_subjects(account, "by the old name")
+
     def test_a_list_follows_the_people_of_a_domain(self) -> None:
         self.start()
         self.posthorn("domain", "add", "a.test")
