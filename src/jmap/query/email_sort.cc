@@ -56,7 +56,13 @@ std::optional<EmailSort::Direction> EmailSort::date_order() const {
   return criteria_.front().is_ascending ? Direction::kOldestFirst : Direction::kNewestFirst;
 }
 
+std::optional<EmailSort::Direction> EmailSort::snooze_order() const {
+  if (criteria_.size() > 1 || !std::holds_alternative<SnoozeTime>(criteria_.front().by)) return std::nullopt;
+  return criteria_.front().is_ascending ? Direction::kOldestFirst : Direction::kNewestFirst;
+}
+
 async::Task<Result<std::vector<Email>>> EmailSort::Sort(std::vector<Email> emails) {
+  if (snooze_order() == Direction::kNewestFirst) std::ranges::reverse(emails);
   std::vector<imap::SortKeys> keys;
   std::vector<std::shared_ptr<const imap::KeyColumn>> columns;
   for (Criterion& criterion : criteria_) {

@@ -12,7 +12,8 @@
 
 namespace jmap {
 
-// Emails that compare equal are in the order of their ids. Borrows what the scope does.
+// Emails that compare equal are in the order of their ids, which date_order() and snooze_order() may reverse.
+// Borrows what the scope does.
 class EmailSort {
  public:
   using Direction = mailboxes::AccountView::Direction;
@@ -22,6 +23,8 @@ class EmailSort {
 
   // If it goes by receivedAt alone, and so by the ids.
   std::optional<Direction> date_order() const;
+  // If it goes by snoozedUntil alone.
+  std::optional<Direction> snooze_order() const;
   bool is_mutable() const { return is_mutable_; }
   bool uses_threads() const { return uses_threads_; }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "mailboxes/emails/snoozes.h"
+
 namespace jmap {
 namespace {
 
@@ -10,6 +12,11 @@ using mailboxes::Email;
 
 constexpr std::size_t kEmailsTakenMin = 32;
 constexpr std::size_t kResultsPerStep = 1024;
+
+// `index` counts in that direction, and the result from the oldest, or vice versa.
+std::size_t Oriented(std::optional<EmailSort::Direction> order, std::size_t index, std::size_t size) {
+  return order == EmailSort::Direction::kNewestFirst ? size - 1 - index : index;
+}
 
 }  // namespace
 
@@ -22,10 +29,10 @@ Outcome<QueryResults> QueryResults::Of(QueryScope scope, const Filter& filter, s
 
 QueryResults::QueryResults(QueryScope scope, FilterTree filter, EmailSort sort, bool collapses_threads)
     : scope_(scope), filter_(scope, std::move(filter)), sort_(std::move(sort)), collapses_threads_(collapses_threads) {
-  const std::optional<store::MailboxId> mailbox = filter_.mailbox();
-  if (!mailbox.has_value() || !filter_.is_only_mailbox() || !sort_.date_order().has_value()) return;
-  if (!collapses_threads) in_view_ = scope.view->EmailsIn(*mailbox);
-  if (collapses_threads && is_newest_first()) in_view_ = scope.view->ThreadsIn(*mailbox);
+  const std::optional<EmailSort::Direction> order = sort_.date_order() ? sort_.date_order() : sort_.snooze_order();
+  // The view knows only the newest Email of each thread.
+  if (filter_.is_only_mailbox() && (!collapses_threads || order == EmailSort::Direction::kNewestFirst))
+    order_in_view_ = order;
 }
 
 async::Task<Result<std::size_t>> QueryResults::Count() {
@@ -38,18 +45,22 @@ async::Task<Result<std::size_t>> QueryResults::Count() {
 }
 
 async::Task<Result<std::vector<Email>>> QueryResults::List(std::size_t begin, std::size_t end) {
+  CO_RETURN_IF_ERROR(co_await FindInView());
   // Each step takes at least as many as all before it, since it passes over those again.
   while (!in_view_ && !is_complete_ && begin < end && found_.size() < end)
     CO_RETURN_IF_ERROR(co_await Extend(std::max({end - found_.size(), visited_, kEmailsTakenMin})));
   const std::size_t size = in_view_ ? in_view_->size() : found_.size();
   std::vector<Email> emails;
   for (std::size_t i = begin; i < std::min(end, size); ++i)
-    emails.push_back(in_view_ ? in_view_->At(Oriented(i, size)) : found_[i]);
+    emails.push_back(in_view_ ? in_view_->At(Oriented(order_in_view_, i, size)) : found_[i]);
   co_return emails;
 }
 
 async::Task<Result<std::optional<std::size_t>>> QueryResults::IndexOf(Email email) {
-  if (in_view_) co_return in_view_->IndexOf(email).transform([this](auto i) { return Oriented(i, in_view_->size()); });
+  CO_RETURN_IF_ERROR(co_await FindInView());
+  if (in_view_)
+    co_return in_view_->IndexOf(email).transform(
+        [this](auto i) { return Oriented(order_in_view_, i, in_view_->size()); });
   if (filter_.Matches(email) == Truth::kNo) co_return std::nullopt;
   for (;;) {
     while (!collapses_threads_ && email_indexes_.size() < found_.size()) {
@@ -63,6 +74,17 @@ async::Task<Result<std::optional<std::size_t>>> QueryResults::IndexOf(Email emai
     if (is_complete_) co_return std::nullopt;
     CO_RETURN_IF_ERROR(co_await Extend(std::max(visited_, kEmailsTakenMin)));
   }
+}
+
+async::Task<Result<>> QueryResults::FindInView() {
+  if (in_view_.has_value() || !order_in_view_.has_value()) co_return Result<>();
+  MailboxList::Times times;
+  if (sort_.snooze_order().has_value()) {
+    ASSIGN_OR_CO_RETURN(const mailboxes::Snoozes snoozes, co_await mailboxes::Snoozes::Read(scope_.view));
+    times = snoozes.Times();
+  }
+  in_view_.emplace(*scope_.view, filter_.mailbox().value_or(store::MailboxId()), collapses_threads_, times);
+  co_return Result<>();
 }
 
 async::Task<Result<>> QueryResults::Extend(std::size_t count) {
@@ -96,7 +118,8 @@ async::Task<std::vector<Email>> QueryResults::TakeNext(std::size_t count) {
   };
   if (candidates_.has_value()) {
     const std::span<const Email> candidates = *candidates_;
-    while (visited_ < candidates.size() && take(candidates[Oriented(visited_, candidates.size())])) {
+    while (visited_ < candidates.size() &&
+           take(candidates[Oriented(sort_.date_order(), visited_, candidates.size())])) {
       if (visited_ % kEmailsTakenMin == 0 && scope_.turn()->IsOver()) co_await scope_.turn()->Pass();
     }
   } else {

@@ -11,11 +11,12 @@
 
 #include "jmap/query/email_filter.h"
 #include "jmap/query/email_sort.h"
+#include "jmap/query/mailbox_list.h"
 
 namespace jmap {
 
-// The list of one mailbox by date is in the view already. Any other list by date is computed only as far as a call
-// needs it, and a list in another order at once.
+// The list of one mailbox by date is in the view already, and that by snoozedUntil differs from it in few Emails. Any
+// other list by date is computed only as far as a call needs it, and a list in another order at once.
 //
 // Thread: the request's, in turns. Borrows what the scope does. Errors of each call: the store's, and kBusy.
 class QueryResults {
@@ -38,10 +39,8 @@ class QueryResults {
  private:
   QueryResults(QueryScope scope, FilterTree filter, EmailSort sort, bool collapses_threads);
 
-  bool is_newest_first() const { return sort_.date_order() == EmailSort::Direction::kNewestFirst; }
-  std::size_t Oriented(std::size_t index, std::size_t size) const {
-    return is_newest_first() ? size - 1 - index : index;
-  }
+  // Sets in_view_ if the query is of that kind.
+  async::Task<base::Result<>> FindInView();
   // Looks at so many more Emails that may match, or at all of them.
   async::Task<base::Result<>> Extend(std::size_t count);
   async::Task<std::vector<mailboxes::Email>> TakeNext(std::size_t count);
@@ -50,7 +49,8 @@ class QueryResults {
   EmailFilter filter_;
   EmailSort sort_;
   bool collapses_threads_;
-  std::optional<mailboxes::DateOrder> in_view_;  // All results, oldest first. Then the members below are not used.
+  std::optional<EmailSort::Direction> order_in_view_;
+  std::optional<MailboxList> in_view_;  // All results, oldest first. Then the members below are not used.
 
   std::optional<std::vector<mailboxes::Email>> candidates_;
   std::size_t visited_ = 0;  // Of the candidates, or else of the mailbox's or the account's Emails.

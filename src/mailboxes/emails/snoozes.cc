@@ -192,6 +192,12 @@ const SnoozeDetails* Snoozes::Of(const store::EmailId& email) const {
   return held == held_.end() ? nullptr : &held->second.record.details;
 }
 
+std::map<store::EmailId, base::WallTime> Snoozes::Times() const {
+  std::map<store::EmailId, base::WallTime> times;
+  for (const auto& [email, held] : held_) times.emplace_hint(times.end(), email, held.record.details.until);
+  return times;
+}
+
 // The records are written before the Emails move, so that no failure leaves one in the folder without its return.
 Task<std::vector<Result<>>> Snoozes::Edit(AccountView* view, std::vector<EmailEdit> edits, Changes changes,
                                           base::WallTime now) const {

@@ -33,6 +33,8 @@ class Snoozes {
 
   // Null: it has none.
   const SnoozeDetails* Of(const store::EmailId& email) const;
+  // The `until` of each Email that has details.
+  std::map<store::EmailId, base::WallTime> Times() const;
   // How many more Emails can be snoozed.
   std::size_t room() const { return kSnoozesMax - std::min(kSnoozesMax, record_count_); }
 

@@ -6,9 +6,11 @@ SEED replays a run, and ROUNDS prolongs it.
 
 import dataclasses
 import imaplib
+import itertools
 import os
 import random
 import sys
+import time
 import unittest
 from collections.abc import Callable
 from typing import Any
@@ -50,6 +52,8 @@ def results_of(query: Json, emails: Emails) -> list[str]:
         name = comparator["property"]
         if "keyword" in comparator:
             return has_keyword(name, comparator["keyword"], email, emails)
+        if name == "snoozedUntil":
+            return email["snoozed"]["until"] if email["snoozed"] else email["receivedAt"], email["id"]
         return email[name].removeprefix("Re: ") if name == "subject" else email[name]
 
     found = sorted((email for email in emails.values() if matches(query["filter"], email, emails)), key=lambda email: email["receivedAt"])
@@ -88,12 +92,12 @@ class QueryChangesTest(unittest.TestCase):
         self.folders = [self.alice.mailboxes()[name] for name in FOLDERS]
         self.minutes = self.dice.sample(range(10 ** 6), 50 + 4 * ROUNDS)
 
-    def append(self, folder: str) -> None:
+    def append(self, folder: str, date: int = 0) -> None:
         thread, minute = self.dice.randrange(15), self.minutes.pop()
         text = (f"Message-ID: <{minute}@test>\r\nReferences: <thread{thread}@test>\r\n"
                 f"Subject: {self.dice.choice(('', 'Re: '))}topic {thread}\r\n\r\n"
                 f"{' '.join(self.dice.choices(WORDS, k=self.dice.randint(1, 4)))}\r\n")
-        self.imap.append(folder, "()", imaplib.Time2Internaldate(1_577_836_800 + 60 * minute), text.encode())
+        self.imap.append(folder, "()", imaplib.Time2Internaldate(date or 1_577_836_800 + 60 * minute), text.encode())
 
     def change(self) -> None:
         dice = self.dice
@@ -177,6 +181,27 @@ class QueryChangesTest(unittest.TestCase):
             cached += [self.checked_query(client, self.random_query(), emails[client]) for client in (self.alice, self.bob) * 3]
             for _ in range(self.dice.randint(1, 4)):
                 self.change()
+
+    def test_snoozed_emails_stand_at_their_time(self) -> None:
+        """All times lie in the future, so that no Email returns meanwhile, and many are equal."""
+        dice, alice, start = self.dice, self.alice, int(time.time()) + 86_400
+        snoozed = alice.call("Mailbox/set", create={"s": {"name": "Snoozed", "role": "snoozed"}})["created"]["s"]["id"]
+        for _ in range(40):
+            self.append(dice.choice(SHARED), start + dice.randrange(30))
+        filters = [{"inMailbox": self.folders[0]}, {"inMailbox": snoozed}, {"inMailboxOtherThan": [snoozed]}]
+        queries = [{"filter": one, "sort": [{"property": "snoozedUntil", "isAscending": ascends}], "collapseThreads": collapses}
+                   for one, ascends, collapses in itertools.product(filters, (False, True), (False, True))]
+        cached: list[Cached] = []
+        for _ in range(8):
+            emails = {one["id"]: one for one in alice.call("Email/get", properties=[*PROPERTIES, "snoozed"])["list"]}
+            earlier, cached = cached, [self.checked_query(alice, query, emails) for query in queries]
+            for old, new in zip(earlier, cached):
+                self.check_changes(old, new)
+            for email in dice.sample(sorted(emails), 4):
+                until = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(start + dice.randrange(-5, 35)))
+                patch = {"mailboxIds": {self.folders[0]: True}} if emails[email]["snoozed"] else {
+                    f"mailboxIds/{snoozed}": True, "snoozed": {"until": until}}
+                self.assertIsNone(alice.call("Email/set", update={email: patch})["notUpdated"])
 
     def test_a_change_names_only_what_the_client_must_move(self) -> None:
         def changes_after(change: Callable[[], object], client: JmapClient, query: Json, **arguments: Any) -> tuple[list[str], list[Json]]:
