@@ -96,6 +96,16 @@ TEST(Draft, NoValueAddsAFieldOrEndsTheHeader) {
   }
 }
 
+TEST(Draft, WritesNoUsersTextAsAnEncodedWord) {
+  for (const std::string_view place :
+       {R"("subject":"%")", R"("to":[{"name":"%","email":"a@x"}])", R"("header:X:asText":"a %")",
+        R"("header:To:asGroupedAddresses":[{"name":"%","addresses":[]}])",
+        R"("attachments":[{"blobId":"B","name":"%.txt"}])"}) {
+    const std::string members = std::string(place).replace(place.find('%'), 1, "=?utf-8?q?a.exe?=");
+    EXPECT_FALSE(Written(members, {{"B", "b"}}).value().contains("=?utf-8?q?")) << members;
+  }
+}
+
 TEST(Draft, HasLimits) {
   EXPECT_EQ(RejectedIn(fmt::format(R"("header:X":"{}")", std::string(1000, 'a'))), "header:X");
   EXPECT_EQ(RejectedIn(fmt::format(R"("subject":"{}")", std::string(2 * kDraftHeaderBytesMax, 'a'))), "tooLarge");
