@@ -13,7 +13,10 @@ namespace jmap {
 using mailboxes::MessageReader;
 
 EmailContent::EmailContent(Context* context, const EmailShape* shape)
-    : turn_(&context->turn()), shape_(shape), bytes_left_(context->response_bytes_left()) {
+    : turn_(&context->turn()),
+      shape_(shape),
+      text_rules_(TextRulesOf(*context)),
+      bytes_left_(context->response_bytes_left()) {
   const bool has_values = shape->has_text_values || shape->has_html_values || shape->has_all_values;
   for (const Property<EmailField>& property : shape->properties) {
     const EmailField field = property.field;
@@ -59,7 +62,7 @@ async::Task<Outcome<>> EmailContent::AddHeaderProperties(json::object* email, Me
   for (const Property<EmailField>& property : shape_->properties) {
     if (property.field != EmailField::kHeader && property.field != EmailField::kHeaders) continue;
     const json::value& value = (*email)[property.name] =
-        property.field == EmailField::kHeader ? HeaderValue(header, property.header) : HeaderList(header);
+        property.field == EmailField::kHeader ? HeaderValue(header, property.header, text_rules_) : HeaderList(header);
     CO_RETURN_IF_ERROR(Spend(property.name.size() + SerializedSize(value)));
     if (turn_->IsOver()) co_await turn_->Pass();
   }

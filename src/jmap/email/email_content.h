@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "async/asio.h"
 #include "jmap/api/context.h"
@@ -12,6 +13,13 @@
 #include "mailboxes/read/message_reader.h"
 
 namespace jmap {
+
+inline constexpr std::string_view kWebmailCapability = "urn:posthorn:jmap:webmail";
+
+// A client must opt in to get more decoded than RFC 8621 allows.
+inline TextRules TextRulesOf(const Context& context) {
+  return context.Uses(kWebmailCapability) ? TextRules::kLenient : TextRules::kStrict;
+}
 
 // For the Emails of one method call, which together must fit into the response.
 //
@@ -38,6 +46,7 @@ class EmailContent {
 
   async::Turn* turn_;
   const EmailShape* shape_;
+  TextRules text_rules_;
   std::uint64_t bytes_left_;
   std::optional<store::MailPart> header_part_;
   bool has_summary_ = false;

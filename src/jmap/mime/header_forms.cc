@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/text.h"
-#include "jmap/mime/mail_text.h"
 #include "jmap/proto/values.h"
 #include "mail/address_list.h"
 #include "mail/ascii.h"
@@ -70,17 +69,17 @@ bool IsFormAllowed(std::string_view field, HeaderForm form) {
 }
 
 // Encoded words are decoded within quotes too: RFC 2047 §5 forbids them there, but many programs put them there.
-std::string DisplayNameOf(const std::optional<std::string>& phrase) {
-  return phrase.has_value() ? std::string(mail::Trim(HeaderText(*phrase))) : std::string();
+std::string DisplayNameOf(const std::optional<std::string>& phrase, TextRules rules) {
+  return phrase.has_value() ? std::string(mail::Trim(HeaderText(*phrase, rules))) : std::string();
 }
 
-EmailAddress ToEmailAddress(const mail::ListedAddress& listed) {
+EmailAddress ToEmailAddress(const mail::ListedAddress& listed, TextRules rules) {
   std::string email = listed.mailbox == mail::kMissingMailbox ? "" : listed.mailbox.value_or("");
   // Spam encodes a whole mailbox. Decoded as the address, it would show a sender whom nobody has checked.
   if (listed.host == mail::kMissingHost && email.starts_with("=?") && !listed.name)
-    return {.name = DisplayNameOf(email)};
+    return {.name = DisplayNameOf(email, rules)};
   if (listed.host != mail::kMissingHost) email = QuotedLocalPart(email) + "@" + listed.host.value_or("");
-  return {.name = DisplayNameOf(listed.name), .email = HeaderRaw(email)};
+  return {.name = DisplayNameOf(listed.name, rules), .email = HeaderRaw(email)};
 }
 
 json::value AddressObject(const EmailAddress& address) {
@@ -90,7 +89,7 @@ json::value AddressObject(const EmailAddress& address) {
   return object;
 }
 
-json::array GroupedAddressesOf(std::string_view body) {
+json::array GroupedAddressesOf(std::string_view body, TextRules rules) {
   json::array groups;
   json::array* members = nullptr;  // Of the last group, while that is open.
   const auto open = [&](std::string_view name) {
@@ -102,10 +101,10 @@ json::array GroupedAddressesOf(std::string_view body) {
     if (listed.IsGroupEnd()) {
       members = nullptr;
     } else if (listed.IsGroupStart()) {
-      open(DisplayNameOf(listed.mailbox));
+      open(DisplayNameOf(listed.mailbox, rules));
     } else {
       if (members == nullptr) open({});
-      members->push_back(AddressObject(ToEmailAddress(listed)));
+      members->push_back(AddressObject(ToEmailAddress(listed, rules)));
     }
   }
   return groups;
@@ -143,19 +142,19 @@ json::value DateValueOf(std::string_view body) {
   return json::value(FormatDate({.time = std::chrono::floor<std::chrono::seconds>(date->time), .offset = date->zone}));
 }
 
-json::value ValueInForm(std::string_view body, HeaderForm form) {
+json::value ValueInForm(std::string_view body, HeaderForm form, TextRules rules) {
   switch (form) {
     case HeaderForm::kRaw:
       return json::value(HeaderRaw(body));
     case HeaderForm::kText:
-      return json::value(HeaderText(body));
+      return json::value(HeaderText(body, rules));
     case HeaderForm::kAddresses: {
       json::array addresses;
-      for (const EmailAddress& address : HeaderAddresses(body)) addresses.push_back(AddressObject(address));
+      for (const EmailAddress& address : HeaderAddresses(body, rules)) addresses.push_back(AddressObject(address));
       return addresses;
     }
     case HeaderForm::kGroupedAddresses:
-      return GroupedAddressesOf(body);
+      return GroupedAddressesOf(body, rules);
     case HeaderForm::kMessageIds:
       return StringsOrNull(HeaderMessageIds(body));
     case HeaderForm::kDate:
@@ -199,11 +198,11 @@ bool BeginsLikeMessage(std::string_view header) {
   return first.has_value() && !first->name.empty() && mail::IsAsciiAlnum(first->name.front());
 }
 
-json::value HeaderValue(std::string_view header, const HeaderProperty& property) {
+json::value HeaderValue(std::string_view header, const HeaderProperty& property, TextRules rules) {
   const std::vector<std::string_view> bodies = mail::FindHeaders(header, property.field);
-  if (!property.is_all) return bodies.empty() ? json::value() : ValueInForm(bodies.back(), property.form);
+  if (!property.is_all) return bodies.empty() ? json::value() : ValueInForm(bodies.back(), property.form, rules);
   json::array values;
-  for (const std::string_view body : bodies) values.push_back(ValueInForm(body, property.form));
+  for (const std::string_view body : bodies) values.push_back(ValueInForm(body, property.form, rules));
   return values;
 }
 
@@ -220,10 +219,10 @@ json::array HeaderList(std::string_view header) {
   return fields;
 }
 
-std::vector<EmailAddress> HeaderAddresses(std::string_view body) {
+std::vector<EmailAddress> HeaderAddresses(std::string_view body, TextRules rules) {
   std::vector<EmailAddress> addresses;
   for (const mail::ListedAddress& listed : mail::ParseAddressList(body)) {
-    if (listed.host.has_value()) addresses.push_back(ToEmailAddress(listed));
+    if (listed.host.has_value()) addresses.push_back(ToEmailAddress(listed, rules));
   }
   return addresses;
 }

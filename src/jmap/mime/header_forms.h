@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "jmap/mime/mail_text.h"
 #include "jmap/proto/failure.h"
 
 namespace jmap {
@@ -32,7 +33,7 @@ base::Result<HeaderProperty> ParseEmailHeaderProperty(std::string_view name);
 // then a field.
 bool BeginsLikeMessage(std::string_view header);
 
-json::value HeaderValue(std::string_view header, const HeaderProperty& property);
+json::value HeaderValue(std::string_view header, const HeaderProperty& property, TextRules rules = TextRules::kStrict);
 // The property "headers".
 json::array HeaderList(std::string_view header);
 
@@ -41,7 +42,7 @@ struct EmailAddress {
   std::string email{};
 };
 // The Addresses form of a field body.
-std::vector<EmailAddress> HeaderAddresses(std::string_view body);
+std::vector<EmailAddress> HeaderAddresses(std::string_view body, TextRules rules = TextRules::kStrict);
 // The MessageIds form; empty if there are none.
 std::vector<std::string> HeaderMessageIds(std::string_view body);
 

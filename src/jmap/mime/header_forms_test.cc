@@ -40,6 +40,22 @@ TEST(HeaderForms, TextDecodesOnlyWellPlacedWords) {
   for (const auto& [body, text] : rows) EXPECT_EQ(HeaderText(body), text) << body;
 }
 
+TEST(HeaderForms, LenientTextDecodesMisplacedWordsButNothingTwice) {
+  const FormRow rows[] = {
+      {" =?utf-8?B?w6Q=?=. Then\r\n\tmore", "ä. Then more"},
+      {"x=?utf-8?q?a=CC=88?=y", "xäy"},
+      {"=?big5?Q?=A4H - (10=A4H)?=", "人 - (10人)"},
+      {"x=?utf-8?q?a=0D=0A=1Bb?=", "xab"},
+      {"Gr\xfc\xdf Gott", "Grüß Gott"},
+      {"=?gb2312?b?6UY=?=", "镕"},
+      {"=?utf-8?q?=3D=3Futf-8=3Fq=3Fa=3F=3D?=", "=?utf-8?q?a?="},
+      {"is 1+1=?", "is 1+1=?"},
+  };
+  for (const auto& [body, text] : rows) EXPECT_EQ(HeaderText(body, TextRules::kLenient), text) << body;
+  const EmailAddress address = HeaderAddresses("=?utf-8?q?J=C3=B6?=rg <j@x.test>", TextRules::kLenient).at(0);
+  EXPECT_EQ(address.name, "Jörg");
+}
+
 TEST(HeaderForms, AddressesAreReadWithBestEffort) {
   ExpectForm("Addresses", {{"", "[]"},
                            {" a@x.test (Ann)", R"([{"name":"Ann","email":"a@x.test"}])"},

@@ -11,6 +11,7 @@
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/composed_text.h"
+#include "mail/text.h"
 #include "mail/transfer_decoder.h"
 
 namespace jmap {
@@ -37,14 +38,17 @@ std::optional<EncodedWord> ReadEncodedWord(std::string_view word) {
   return EncodedWord{charset, base::UnescapeHex(escaped, '=')};
 }
 
-void AppendDecodedWord(const EncodedWord& word, std::string* out) {
-  const std::string text = mail::ToUtf8(word.bytes, WidestCharset(word.charset));
+void AppendWithoutControls(std::string_view text, std::string* out) {
   for (std::string_view rest = text; !rest.empty();) {
     const base::Utf8Character character = base::DecodeUtf8(rest);
     const bool is_control = character.code < 0x20 || (character.code >= 0x7f && character.code < 0xa0);
     if (!is_control) out->append(rest.substr(0, character.size_bytes));
     rest.remove_prefix(character.size_bytes);
   }
+}
+
+void AppendDecodedWord(const EncodedWord& word, std::string* out) {
+  AppendWithoutControls(mail::ToUtf8(word.bytes, WidestCharset(word.charset)), out);
 }
 
 // Many programs split a character between two words, so neighbours are converted together. But each word in ISO 2022
@@ -83,11 +87,17 @@ std::string HeaderRaw(std::string_view body) {
   return text;
 }
 
-std::string HeaderText(std::string_view body) {
+std::string HeaderText(std::string_view body, TextRules rules) {
   std::string line = HeaderRaw(body);
   std::erase_if(line, [](char c) { return c == '\r' || c == '\n'; });
   line.erase(0, line.find_first_not_of(" \t"));
   if (line.contains("=?")) line = DecodeWords(line);
+  if (rules == TextRules::kLenient && (line.contains("=?") || line.contains("\ufffd"))) {
+    std::string decoded = mail::DecodeHeaderText(body);
+    std::ranges::replace(decoded, '\t', ' ');
+    line.clear();
+    AppendWithoutControls(mail::Trim(decoded), &line);
+  }
   return mail::Composed(std::move(line));
 }
 

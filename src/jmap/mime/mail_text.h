@@ -1,6 +1,7 @@
 // The text of mail as JMAP shows it. Pure functions of untrusted bytes, linear.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -9,9 +10,13 @@ namespace jmap {
 // The Raw form of a field body (RFC 8621 §4.1.2.1): without NUL, and with U+FFFD for what is not UTF-8.
 std::string HeaderRaw(std::string_view body);
 
-// The Text form (RFC 8621 §4.1.2.2). Unlike mail::DecodeHeaderText, which finds as much as it can for searches and the
-// filter, it leaves misplaced encoded words as they are, as that section demands.
-std::string HeaderText(std::string_view body);
+enum class TextRules : std::uint8_t {
+  kStrict,   // Misplaced encoded words stay as they are, as RFC 8621 §4.1.2.2 demands.
+  kLenient,  // What that leaves unreadable is read as searches and the console read it, by mail::DecodeHeaderText.
+};
+
+// The Text form.
+std::string HeaderText(std::string_view body, TextRules rules = TextRules::kStrict);
 
 // The charset in which to read text that is labelled `charset`. Mail programs name the standard, and write their
 // platform's superset of it.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "jmap/api/standard_methods.h"
+#include "jmap/email/email_content.h"
 #include "jmap/mime/header_forms.h"
 #include "jmap/query/filter_tree.h"
 #include "jmap/query/snippet_text.h"
@@ -68,8 +69,8 @@ async::Task<Result<std::optional<std::string>>> FindMarkedPreview(mailboxes::Mes
   co_return std::nullopt;
 }
 
-async::Task<Result<>> FillSnippet(const FilterTree* filter, json::array* snippets, std::size_t position,
-                                  mailboxes::MessageReader* reader) {
+async::Task<Result<>> FillSnippet(const FilterTree* filter, TextRules rules, json::array* snippets,
+                                  std::size_t position, mailboxes::MessageReader* reader) {
   std::optional<std::string> preview;
   if (!filter->body_terms.empty()) {
     ASSIGN_OR_CO_RETURN(preview, co_await FindMarkedPreview(reader, filter->body_terms));
@@ -77,7 +78,7 @@ async::Task<Result<>> FillSnippet(const FilterTree* filter, json::array* snippet
   ASSIGN_OR_CO_RETURN(const std::string_view header, co_await reader->Header());
   json::object& snippet = (*snippets)[position].as_object();
   if (preview.has_value()) snippet["preview"] = *preview;
-  const json::value subject = HeaderValue(header, {.field = "Subject", .form = HeaderForm::kText});
+  const json::value subject = HeaderValue(header, {.field = "Subject", .form = HeaderForm::kText}, rules);
   if (!subject.is_string() || subject.get_string().size() > kMarkedSubjectBytesMax) co_return Result<>();
   if (const auto marked = MarkSubject(subject.get_string(), filter->subject_terms)) snippet["subject"] = *marked;
   co_return Result<>();
@@ -113,8 +114,8 @@ async::Task<Reply> GetSearchSnippets(QueryServices services, Call* call) {
   }
   if (!tree.subject_terms.empty() || !tree.body_terms.empty()) {
     const store::MailPart part = tree.body_terms.empty() ? store::MailPart::kListFields : store::MailPart::kWhole;
-    CO_RETURN_IF_ERROR(
-        co_await ReadEach(view, emails, part, scope.turn(), std::bind_front(FillSnippet, &tree, &snippets)));
+    const auto fill = std::bind_front(FillSnippet, &tree, TextRulesOf(*call->context), &snippets);
+    CO_RETURN_IF_ERROR(co_await ReadEach(view, emails, part, scope.turn(), fill));
   }
   json::object response;
   response["accountId"] = call->account->id;

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "jmap/api/standard_methods.h"
 #include "jmap/email/email_bytes.h"
+#include "jmap/email/email_content.h"
 #include "jmap/webmail/explanation.h"
 #include "jmap/webmail/remote_content.h"
 #include "net/http/target.h"
@@ -21,7 +22,6 @@ namespace {
 
 using async::Task;
 
-constexpr std::string_view kWebmailCapability = "urn:posthorn:jmap:webmail";
 constexpr std::string_view kImagePath = "/jmap/image";
 constexpr std::string_view kExplanationProperties[] = {"id", "verdict", "warnings", "verifiedDomain",
                                                        "unsubscribeHost"};

@@ -11,7 +11,7 @@ import unittest
 from email.message import EmailMessage
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.jmap_client import JmapClient, JmapNode, Json
+from fixtures.jmap_client import CORE, MAIL, JmapClient, JmapNode, Json
 from fixtures.run_tests import run_tests
 
 PICTURE = random.Random(1).randbytes(700_000)  # Its message is too large to be read at once.
@@ -65,6 +65,20 @@ class EmailGetTest(unittest.TestCase):
             "attachments": [part | {"partId": "2", "blobId": email_id + "-2", "size": 3, "name": "file", "type": "application/pdf",
                                     "charset": None}]})
         self.assertEqual(self.jmap.download(found["blobId"]).body, message)
+
+    def test_misplaced_encoded_words_are_decoded_only_for_the_webmail(self) -> None:
+        email_id = self.append(b"From: =?utf-8?q?J=C3=B6?=rg <j@example.test>\r\nSubject: =?utf-8?q?Gr=C3=BC=C3=9Fe?=. Bye\r\n\r\n")
+
+        def shown(*more: str) -> tuple[str, ...]:
+            got, parsed, snippets = (response[1] for response in self.jmap.request(
+                ("Email/get", {"ids": [email_id]}), ("Email/parse", {"blobIds": [email_id]}),
+                ("SearchSnippet/get", {"emailIds": [email_id], "filter": {"subject": "bye"}}), using=[CORE, MAIL, *more]))
+            self.assertEqual(got["list"][0]["subject"], parsed["parsed"][email_id]["subject"])
+            return got["list"][0]["from"][0]["name"], got["list"][0]["subject"], snippets["list"][0]["subject"]
+
+        raw = "=?utf-8?q?Gr=C3=BC=C3=9Fe?="
+        self.assertEqual(shown(), ("=?utf-8?q?J=C3=B6?=rg", f"{raw}. Bye", f"{raw}. <mark>Bye</mark>"))
+        self.assertEqual(shown("urn:posthorn:jmap:webmail"), ("Jörg", "Grüße. Bye", "Grüße. <mark>Bye</mark>"))
 
     def test_a_property_is_the_same_whatever_else_is_asked_for(self) -> None:
         ids = [self.append(with_attachment(f"size {size}", PICTURE[:size], "image/png;\r\n x=y")) for size in (10, 100_000, 700_000)]
