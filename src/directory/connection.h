@@ -33,6 +33,8 @@ struct User {
   // Of LDAP: a text that changes with the password, and for how long a refused password stays wrong while it does not.
   std::string password_version{};
   std::chrono::seconds refusal_lasts{0};
+  // Of LDAP: when the password was set. Unlike the version, nothing else changes it. Empty: the server does not tell.
+  std::string password_set_at{};
 };
 
 // What a directory has under one address. It may be a user and an alias at once, or neither.

@@ -21,7 +21,11 @@ namespace {
 
 using base::Result;
 
+// Those of Active Directory, of the password policy of OpenLDAP and others, and of 389 Directory Server.
+constexpr const char* kPasswordTimeAttributes[] = {"pwdLastSet", "pwdChangedTime", "pwdUpdateTime"};
+
 void ReadPasswordVersion(const LdapEntry& person, User* user) {
+  for (const char* const name : kPasswordTimeAttributes) user->password_set_at += person.FirstOf(name);
   if (person.NumberOf("pwdLastSet") > 0) {
     user->password_version = person.FirstOf("pwdLastSet");
     user->refusal_lasts = std::chrono::days(1);
@@ -135,8 +139,8 @@ class LdapConnection final : public Connection {
     std::vector<std::string> names{settings_->address_attribute, settings_->quota_attribute, IdAttribute(),
                                    "accountExpires"};
     if (wanted == Wanted::kUser) {
-      names.insert(names.end(), {"pwdLastSet", "pwdChangedTime", "pwdFailureTime", "pwdAccountLockedTime", "entryCSN",
-                                 "modifyTimestamp"});
+      names.insert(names.end(), {"pwdFailureTime", "pwdAccountLockedTime", "entryCSN", "modifyTimestamp"});
+      for (const char* const name : kPasswordTimeAttributes) names.emplace_back(name);
     }
     return names;
   }
