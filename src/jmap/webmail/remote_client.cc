@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "async/deadline.h"
-#include "base/scoped_count.h"
 #include "jmap/webmail/remote_content.h"
 #include "net/connector.h"
 #include "net/http/https.h"
@@ -44,23 +43,29 @@ Task<Result<Response>> SendWithoutTls(const net::http::HttpsTransport* transport
 }  // namespace
 
 Task<Result<Response>> RemoteClient::Send(store::AccountId user, net::Url url, net::http::Request request) {
-  const base::ScopedCount counted(&running_);
-  if (running_ > rules_.at_once_max || !TakeTurn(user))
-    co_return base::Error(base::Errc::kLimit, "there are too many such requests; try again later");
+  const std::shared_ptr<void> turn = TakeTurn(user);
+  if (turn == nullptr) co_return base::Error(base::Errc::kLimit, "there are too many such requests; try again later");
   ASSIGN_OR_CO_RETURN(Result<Response> response,
                       co_await async::WithDeadline(Follow(std::move(url), std::move(request)), kRemoteRequestTakesMax));
   co_return response;
 }
 
-bool RemoteClient::TakeTurn(store::AccountId user) {
+std::shared_ptr<void> RemoteClient::TakeTurn(store::AccountId user) {
   const base::SteadyTime now = world_.clock->SteadyNow();
-  return users_.With([&](Users& users) {
+  const bool may_run = users_.With([&](Users& users) {
+    const bool has_share = users.running.count(user) >= rules_.fair_share;
+    if (users.running.size() >= (has_share ? rules_.at_once_max / 2 : rules_.at_once_max)) return false;
     std::optional<base::Pace>& pace = users.paces.Touch(std::to_string(user.value()));
     if (!pace) pace.emplace(rules_.interval, rules_.burst);
     if (now < pace->earliest()) return false;
     pace->Went(now);
+    users.running.insert(user);
     return true;
   });
+  if (!may_run) return nullptr;
+  return {&users_, [user](base::Guarded<Users>* all) {
+            all->With([user](Users& users) { users.running.erase(users.running.find(user)); });
+          }};
 }
 
 Task<Result<Response>> RemoteClient::Follow(net::Url url, net::http::Request request) {

@@ -1,10 +1,11 @@
 // RemoteClient: requests to the URLs that mail names. docs/design/webmail.md, "Requests to other servers"
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <memory>
 #include <optional>
+#include <set>
 
 #include "async/asio.h"
 #include "async/worker_pool.h"
@@ -34,6 +35,8 @@ class RemoteClient {
     std::chrono::milliseconds interval{};  // For each user, after a burst.
     std::uint32_t burst = 0;
     std::uint32_t at_once_max = 0;  // For all users.
+    // For each user, while half of that is in use. A few users with slow servers must not take all.
+    std::uint32_t fair_share = 0;
     std::uint64_t body_bytes_max = 0;
     std::uint32_t redirects_max = 0;
   };
@@ -47,9 +50,11 @@ class RemoteClient {
  private:
   struct Users {
     base::BoundedTable<std::optional<base::Pace>> paces{100'000};
+    std::multiset<store::AccountId> running;
   };
 
-  bool TakeTurn(store::AccountId user);
+  // The request counts as running while the result exists. Null: it is over a limit.
+  std::shared_ptr<void> TakeTurn(store::AccountId user);
   async::Task<base::Result<net::http::Response>> Follow(net::Url url, net::http::Request request);
   async::Task<base::Result<net::http::Response>> SendOnce(net::Url url, net::http::Request request);
 
@@ -57,7 +62,6 @@ class RemoteClient {
   const Rules rules_;
   SystemAuthorities authorities_;
   base::Guarded<Users> users_;
-  std::atomic<std::uint32_t> running_{0};
 };
 
 }  // namespace jmap

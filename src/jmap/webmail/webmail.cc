@@ -28,11 +28,12 @@ constexpr std::string_view kExplanationProperties[] = {"id", "verdict", "warning
 constexpr RemoteClient::Rules kImageRules{.interval = std::chrono::milliseconds(100),
                                           .burst = 500,
                                           .at_once_max = 128,
+                                          .fair_share = 3,  // As many as the webmail fetches at a time.
                                           .body_bytes_max = 8u << 20,
                                           .redirects_max = 5};
 // RFC 8058 §3.1 allows no redirect.
 constexpr RemoteClient::Rules kUnsubscribeRules{
-    .interval = std::chrono::seconds(5), .burst = 30, .at_once_max = 64, .body_bytes_max = 1u << 20};
+    .interval = std::chrono::seconds(5), .burst = 30, .at_once_max = 64, .fair_share = 1, .body_bytes_max = 1u << 20};
 
 json::object DescribeWebmail(const Context& context) {
   const Login& login = context.login();
