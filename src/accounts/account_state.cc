@@ -45,7 +45,7 @@ constexpr StateRow kStateRows[] = {
      .note = "Tokens that act as the account."},
     {.name = "push subscriptions", .records = {"secret/push-subscriptions"}, .lock = Handled(kEnded),
      .new_password = kEnded, .removal = Handled(kEnded), .restore = kLost,
-     .note = "Those of JMAP clients. Each ends with the password or token that created it."},
+     .note = "Those of JMAP clients. Each ends with the password, token or console login that created it."},
     {.name = "second factor", .records = {"secret/second-factor"}, .restore = kUnlessRevoked},
     {.name = "password links", .records = {"secret/password-links/"}, .lock = Handled(kEnded),
      .new_password = Handled(kEnded), .removal = Handled(kEnded), .restore = kLost,

@@ -1,6 +1,7 @@
 // API tokens: the secrets with which programs call the HTTP API. docs/format/accounts.md
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -53,12 +54,23 @@ struct TokenName {
 
   // Nothing: the text is no token.
   static std::optional<TokenName> Of(std::string_view text);
+  // The owner and the id alone, which let nobody in.
+  std::string ToText() const { return KeyOf(owner) + id; }
+  static std::optional<TokenName> Parse(std::string_view text);
 };
 
+// The token of a browser is kept for so long after it has expired, because its push subscriptions last while it exists.
+inline constexpr std::chrono::days kBrowserLoginKeptFor{7};
+
 // Stores the token, and returns its text, which is not kept. It removes the owner's expired tokens, and the oldest
-// one of a login if there are too many. Errors: kExists (the name), kLimit.
+// one of a login if there are too many. If the owner has a browser's token with the id `replaced`, the new one takes
+// its place and its id. Errors: kExists (the name), kLimit.
 async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store::AccountId owner, ApiToken token,
-                                                   const base::Clock* clock);
+                                                   const base::Clock* clock, std::string replaced = {});
+// The token of a browser's login, even if it has expired. Nothing: it has been ended.
+async::Task<base::Result<std::optional<ApiToken>>> FindBrowserLogin(gateway::Client* mail, TokenName name);
+// Does nothing if there is no such login.
+async::Task<base::Result<>> RemoveBrowserLogin(gateway::Client* mail, TokenName name);
 // Nothing: it is wrong, revoked or expired.
 async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client* mail, std::string text,
                                                                 base::WallTime now);

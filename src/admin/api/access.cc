@@ -207,6 +207,12 @@ Task<Result<std::optional<Actor>>> Access::FindActor(std::string token, std::str
   co_return actor;
 }
 
+Task<Result<std::optional<Actor>>> Access::FindActorOfBrowser(accounts::TokenName login) const {
+  ASSIGN_OR_CO_RETURN(std::optional<accounts::ApiToken> token, co_await accounts::FindBrowserLogin(mail(), login));
+  if (!token) co_return std::nullopt;
+  co_return co_await ActorOfToken(std::move(login), *std::move(token));
+}
+
 Task<Result<std::optional<Actor>>> Access::ActorOfToken(accounts::TokenName name, accounts::ApiToken token) const {
   if (token.creator && token.creator != name.owner) {
     ASSIGN_OR_CO_RETURN(const bool has_access, co_await accounts::CreatorHasAccess(site(), *token.creator));

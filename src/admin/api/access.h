@@ -60,6 +60,8 @@ class Access {
   async::Task<base::Result<Actor>> Authenticate(std::string token, std::string client_ip) const;
   // The same without slowing. Nothing: the token lets nobody in.
   async::Task<base::Result<std::optional<Actor>>> FindActor(std::string token, std::string client_ip) const;
+  // The same for a browser's login, even if its session has expired. Nothing: it has been ended.
+  async::Task<base::Result<std::optional<Actor>>> FindActorOfBrowser(accounts::TokenName login) const;
 
   // Runs the operation, if the actor may by this route. Errors: kDenied, and those of the operation.
   Answer Run(const Actor* actor, const op::Operation* operation, const op::Route* route,

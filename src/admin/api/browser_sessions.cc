@@ -37,6 +37,9 @@ using net::http::Response;
 // Browsers take a cookie with this prefix only from the host itself, and only over HTTPS.
 constexpr std::string_view kSessionCookie = "__Host-posthorn";
 constexpr std::string_view kProviderCookie = "__Host-posthorn-oidc";
+// It names the browser's last login, and is no secret that lets anybody in. The session's cookie cannot do that: it
+// goes when the browser is closed, and does not come along from the provider's site.
+constexpr std::string_view kLastLoginCookie = "__Host-posthorn-last";
 constexpr std::string_view kCallbackPath = "/session/oidc/callback";
 constexpr std::string_view kSecretForWebmail = "mail.";  // How the provider's cookie begins if the login began there.
 
@@ -51,11 +54,30 @@ std::string CookieIn(const Request& request, std::string_view name) {
 
 // An empty value removes it.
 Response WithCookie(Response response, std::string_view name, std::string_view value) {
-  // The provider's cookie has to come along when the provider's site sends the browser back.
-  const std::string_view life = name == kSessionCookie ? "SameSite=Strict" : "SameSite=Lax; Max-Age=600";
+  const std::chrono::seconds age_max = name == kProviderCookie
+                                           ? std::chrono::seconds(600)
+                                           : std::chrono::seconds(kLoginLastsMax + accounts::kBrowserLoginKeptFor);
+  // The other two have to come along when the provider's site sends the browser back.
+  const std::string life =
+      name == kSessionCookie ? "SameSite=Strict" : fmt::format("SameSite=Lax; Max-Age={}", age_max.count());
   response.headers.Add("Set-Cookie", fmt::format("{}={}; Path=/; Secure; HttpOnly; {}", name, value,
                                                  value.empty() ? "Max-Age=0" : life));
   return response;
+}
+
+// An empty token removes both cookies.
+Response WithSession(Response response, std::string_view token) {
+  const std::optional<accounts::TokenName> name = accounts::TokenName::Of(token);
+  return WithCookie(WithCookie(std::move(response), kSessionCookie, token), kLastLoginCookie,
+                    name ? name->ToText() : "");
+}
+
+std::optional<accounts::TokenName> LastLoginIn(const Request& request) {
+  return accounts::TokenName::Parse(CookieIn(request, kLastLoginCookie));
+}
+
+Error SessionHasEnded() {
+  return {Errc::kDenied, "the session has ended; log in again"};
 }
 
 Response RedirectTo(const std::string& url) {
@@ -123,8 +145,13 @@ Task<Result<Actor>> BrowserSessions::ActorOf(const Request* request) const {
 // A cookie that has expired is no guess, so it is neither slowed nor logged for fail2ban.
 Task<Result<Actor>> BrowserSessions::ActorOf(std::string cookie, std::string client_ip) const {
   ASSIGN_OR_CO_RETURN(std::optional<Actor> actor, co_await access_->FindActor(std::move(cookie), std::move(client_ip)));
-  if (!actor || !actor->login || !idle_timeout_())
-    co_return Error(Errc::kDenied, "the session has ended; log in again");
+  if (!actor || !actor->login || !idle_timeout_()) co_return SessionHasEnded();
+  co_return *std::move(actor);
+}
+
+Task<Result<Actor>> BrowserSessions::ActorOfBrowser(accounts::TokenName login) const {
+  ASSIGN_OR_CO_RETURN(std::optional<Actor> actor, co_await access_->FindActorOfBrowser(std::move(login)));
+  if (!actor) co_return SessionHasEnded();
   co_return *std::move(actor);
 }
 
@@ -151,10 +178,11 @@ BrowserSessions::Answer BrowserSessions::Show(Request request, std::chrono::seco
 BrowserSessions::Answer BrowserSessions::LogIn(Request request, std::chrono::seconds lasts) const {
   const Result<json::object> body = ParseBody(request.body);
   if (!body) co_return ResponseOf(body);
-  const Result<LoginResult> login = co_await login_.WithPassword(Arguments(*body), request.peer.ip, lasts);
+  const Login of_browser = LoginOf(request);
+  const Result<LoginResult> login = co_await of_browser.WithPassword(Arguments(*body), request.peer.ip, lasts);
   if (!login) co_return ProblemResponse(Problem::OfLogin(login.error()));
   if (!login->second_factor.empty()) co_return ResponseOf(json::object{{"second_factor", login->second_factor}});
-  co_return WithCookie(ResponseOf(json::object()), kSessionCookie, login->token);
+  co_return WithSession(ResponseOf(json::object()), login->token);
 }
 
 BrowserSessions::Answer BrowserSessions::Renew(Request request, std::chrono::seconds lasts) const {
@@ -165,9 +193,12 @@ BrowserSessions::Answer BrowserSessions::Renew(Request request, std::chrono::sec
 
 BrowserSessions::Answer BrowserSessions::LogOut(Request request, std::chrono::seconds /*lasts*/) const {
   const Result<Actor> actor = co_await ActorOf(&request);
-  if (!actor) co_return ProblemResponse(Problem::OfLogin(actor.error()));
-  const Result<> ended = co_await login_.LogOut(*actor);
-  co_return ended ? WithCookie(EmptyResponseOf(ended), kSessionCookie, "") : EmptyResponseOf(ended);
+  // A session that has expired may still have notifications.
+  const std::optional<accounts::TokenName> last = LastLoginIn(request);
+  if (!actor && !last) co_return ProblemResponse(Problem::OfLogin(actor.error()));
+  const Result<> ended =
+      co_await (actor ? login_.LogOut(*actor) : accounts::RemoveBrowserLogin(access_->mail(), *last));
+  co_return ended ? WithSession(EmptyResponseOf(ended), "") : EmptyResponseOf(ended);
 }
 
 BrowserSessions::Answer BrowserSessions::GoToProvider(Request request, std::chrono::seconds /*lasts*/) const {
@@ -184,9 +215,10 @@ BrowserSessions::Answer BrowserSessions::ReturnFromProvider(Request request, std
   const std::string page = PageOfLogin(CookieIn(request, kProviderCookie));
   const Result<oidc::VerifiedUser> user = co_await AskProviderForUser(&request);
   if (!user) co_return FailedAtProvider(user.error(), request, page);
-  const Result<LoginResult> login = co_await login_.WithProvider(*user, request.peer.ip, lasts);
+  const Login of_browser = LoginOf(request);
+  const Result<LoginResult> login = co_await of_browser.WithProvider(*user, request.peer.ip, lasts);
   if (!login) co_return FailedAtProvider(login.error(), request, page);
-  co_return WithCookie(WithCookie(RedirectTo(page), kProviderCookie, ""), kSessionCookie, login->token);
+  co_return WithSession(WithCookie(RedirectTo(page), kProviderCookie, ""), login->token);
 }
 
 Task<Result<oidc::VerifiedUser>> BrowserSessions::AskProviderForUser(const Request* request) const {
@@ -201,6 +233,10 @@ Task<Result<oidc::VerifiedUser>> BrowserSessions::AskProviderForUser(const Reque
   if (query["code"].empty())
     co_return Error(Errc::kDenied, "the provider has answered: " + query["error"].substr(0, 100));
   co_return co_await provider->FinishLogin(std::move(login), query["code"]);
+}
+
+Login BrowserSessions::LoginOf(const Request& request) const {
+  return {world_, Login::Client::kConsole, LastLoginIn(request)};
 }
 
 std::shared_ptr<oidc::Provider> BrowserSessions::LoginProvider() const {

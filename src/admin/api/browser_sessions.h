@@ -39,6 +39,8 @@ class BrowserSessions {
   // Errors of both: kDenied (there is no session, or it has ended); others are temporary.
   async::Task<base::Result<Actor>> ActorOf(const net::http::Request* request) const;
   async::Task<base::Result<Actor>> ActorOf(std::string cookie, std::string client_ip) const;
+  // For what outlasts the idle timeout: the user of a browser that has not logged out. Errors: the same.
+  async::Task<base::Result<Actor>> ActorOfBrowser(accounts::TokenName login) const;
 
  private:
   using Answer = async::Task<net::http::Response>;
@@ -52,6 +54,7 @@ class BrowserSessions {
   Answer GoToProvider(net::http::Request request, std::chrono::seconds lasts) const;
   Answer ReturnFromProvider(net::http::Request request, std::chrono::seconds lasts) const;
   async::Task<base::Result<oidc::VerifiedUser>> AskProviderForUser(const net::http::Request* request) const;
+  Login LoginOf(const net::http::Request& request) const;
   // Null: the console has no client there.
   std::shared_ptr<oidc::Provider> LoginProvider() const;
 

@@ -124,8 +124,14 @@ Task<Result<LoginResult>> Login::Issue(Identified user, std::chrono::seconds las
                                  .login_digest = accounts::DigestOfSecret(user.password_hash),
                                  .is_of_console = client_ == Client::kConsole,
                                  .is_by_provider = user.is_by_provider};
-  ASSIGN_OR_CO_RETURN(std::string text,
-                      co_await accounts::AddApiToken(mail(), user.account.id, token, world_.site->clock));
+  std::string replaced;
+  if (earlier_ && earlier_->owner == user.account.id) {
+    replaced = earlier_->id;
+  } else if (earlier_) {
+    CO_RETURN_IF_ERROR(co_await accounts::RemoveBrowserLogin(mail(), *earlier_));
+  }
+  ASSIGN_OR_CO_RETURN(std::string text, co_await accounts::AddApiToken(mail(), user.account.id, token,
+                                                                       world_.site->clock, std::move(replaced)));
   const std::string& address = user.account.address;
   world_.activity->NoteLogin(address, auth::Service::kApi, user.client_ip);
   co_await world_.audit->Add({.actor = address, .source = user.client_ip, .action = "api.login", .target = address},

@@ -3,7 +3,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include <boost/json.hpp>
 
@@ -26,7 +28,9 @@ class Login {
  public:
   enum class Client : std::uint8_t { kProgram, kConsole };
 
-  Login(const Access::World& world, Client client) : world_(world), client_(client) {}
+  // `earlier`: the last login in the same browser. A new one of its user continues it, and another user's ends it.
+  Login(const Access::World& world, Client client, std::optional<accounts::TokenName> earlier = {})
+      : world_(world), client_(client), earlier_(std::move(earlier)) {}
 
   // The arguments are "address" and "password", and for an account with a second factor "code" or "passkey".
   async::Task<base::Result<LoginResult>> WithPassword(Arguments arguments, std::string client_ip,
@@ -53,6 +57,7 @@ class Login {
 
   const Access::World world_;
   const Client client_;
+  const std::optional<accounts::TokenName> earlier_;
 };
 
 }  // namespace admin::api

@@ -20,7 +20,7 @@ std::string IdOfAccount(store::AccountId id) {
 }  // namespace
 
 async::Task<bool> HasLoginEnded(const Login* login) {
-  if (login->check_cookie && !co_await login->check_cookie()) co_return true;
+  if (login->check_again && !co_await login->check_again()) co_return true;
   co_return login->is_ended();
 }
 

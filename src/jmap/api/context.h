@@ -32,7 +32,7 @@ class Api;
 // login no longer holds: a new password, a revoked app password, a lock, a removal or a new policy.
 struct Login {
   mailboxes::Actor user;
-  // Names the password, app password or token that was used, for ApiServices::check_credentials. It may be stored.
+  // Names the password, app password, token or browser's login, for ApiServices::check_credentials. It may be stored.
   std::string credentials{};
   std::optional<base::WallTime> expires{};  // Of a token. A response that streams must end by then.
   net::PeerAddress peer{};
@@ -42,7 +42,8 @@ struct Login {
 
   // Of a browser that has logged in with the console's cookie. The key is a secret of that session and its pages.
   std::string page_key{};
-  std::function<async::Task<base::Result<>>()> check_cookie{};  // Errors: as LoginServices::user_of_cookie.
+  // Of a cookie or a token, which can end without this node being told. An error: it does not count now.
+  std::function<async::Task<base::Result<>>()> check_again{};
 
   // The state of the Session object as this connection has last seen it.
   struct SessionState {
@@ -55,8 +56,8 @@ struct Login {
   bool is_ended() const { return session != nullptr && session->is_ended(); }
 };
 
-// For a connection that stays open. A browser's session can end at any node, so unlike is_ended() this asks the store.
-// It is also true if the store does not answer.
+// For a connection that stays open. Unlike is_ended() this asks the store about a cookie, and the provider about a
+// token. It is also true if they do not answer.
 async::Task<bool> HasLoginEnded(const Login* login);
 
 // The one log line for an internal error.

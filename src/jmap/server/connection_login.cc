@@ -18,13 +18,17 @@ constexpr std::chrono::seconds kTokenVerifiedFor{60};
 
 async::Task<base::Result<>> CheckCookieAgain(const LoginServices* services, std::string cookie, std::string client_ip,
                                              std::string address) {
-  ASSIGN_OR_CO_RETURN(const std::string now,
-                      co_await services->user_of_cookie(std::move(cookie), std::move(client_ip)));
-  if (now != address) co_return base::Error(base::Errc::kBusy, "the account has been renamed");
+  ASSIGN_OR_CO_RETURN(const CookieUser now, co_await services->user_of_cookie(std::move(cookie), std::move(client_ip)));
+  if (now.address != address) co_return base::Error(base::Errc::kBusy, "the account has been renamed");
   co_return base::Result<>();
 }
 
 }  // namespace
+
+UsedCredentials UsedCredentials::Of(std::string_view text) {
+  const std::string_view fingerprint = base::TakeUntil(&text, ' ');
+  return {.fingerprint = std::string(fingerprint), .browser_login = std::string(text)};
+}
 
 async::Task<std::expected<Login*, Problem>> ConnectionLogin::Check(std::string authorization) {
   const auto digest = mail::DigestOf(authorization);
@@ -52,7 +56,8 @@ async::Task<std::expected<Login*, Problem>> ConnectionLogin::CheckCookie(std::st
 
 async::Task<base::Result<>> ConnectionLogin::UseCookie(std::string cookie) {
   const std::string& ip = connection_->peer().ip;
-  ASSIGN_OR_CO_RETURN(std::string address, co_await services_->user_of_cookie(cookie, ip));
+  ASSIGN_OR_CO_RETURN(CookieUser user, co_await services_->user_of_cookie(cookie, ip));
+  const std::string& address = user.address;
   const auto digest = mail::DigestOf('\n' + cookie);  // No Authorization field begins like that.
   if (digest == authorization_digest_ && IsStillValid() && login_->user.address == address) co_return base::Result<>();
   login_.reset();
@@ -63,12 +68,12 @@ async::Task<base::Result<>> ConnectionLogin::UseCookie(std::string cookie) {
     co_return base::Error(base::Errc::kLimit, "this account may not use jmap; ask your administrator");
   session_.SetCredentials(credentials.account_id, std::move(credentials.password_hash));
   session_.SetIsByToken(std::nullopt);
-  CO_RETURN_IF_ERROR(co_await Open(std::move(address)));
+  CO_RETURN_IF_ERROR(co_await Open(address, std::move(user.browser_login)));
   login_->page_key = mail::HexDigestOf(cookie);
-  login_->check_cookie = std::bind_front(CheckCookieAgain, services_, std::move(cookie), ip, login_->user.address);
+  login_->check_again = std::bind_front(CheckCookieAgain, services_, std::move(cookie), ip, login_->user.address);
   authorization_digest_ = digest;
   // Or the login could rest on a password that was set a moment ago to lock this browser out.
-  co_return co_await login_->check_cookie();
+  co_return co_await login_->check_again();
 }
 
 bool ConnectionLogin::IsStillValid() const {
@@ -99,10 +104,23 @@ async::Task<std::expected<void, Problem>> ConnectionLogin::LogIn(std::string aut
   if (!address) co_return std::unexpected(Refuse(name, address.error()));
   if (const base::Result<> opened = co_await Open(*address); !opened)
     co_return std::unexpected(Refuse(*address, opened.error()));
+  if (token_verified_)
+    login_->check_again = std::bind_front(&ConnectionLogin::CheckTokenAgain, this, std::string(value));
   co_return std::expected<void, Problem>();
 }
 
-async::Task<base::Result<>> ConnectionLogin::Open(std::string address) {
+// A WebSocket or an event source has no further HTTP request that would repeat the login.
+async::Task<base::Result<>> ConnectionLogin::CheckTokenAgain(std::string token) {
+  if (IsStillValid()) co_return base::Result<>();
+  const base::SteadyTime now = services_->api->clock->SteadyNow();
+  const auth::LoginClient client{connection_->peer().ip, auth::Service::kJmap};
+  CO_RETURN_IF_ERROR(
+      co_await services_->authenticator->VerifyToken(login_.value().user.address, std::move(token), client));
+  token_verified_ = now;
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> ConnectionLogin::Open(std::string address, std::string browser_login) {
   if (!place_) {
     auto place = services_->sessions->Admit(connection_->peer());
     if (!place) co_return base::Error(base::Errc::kBusy, "there are too many connections; see limits.connections");
@@ -114,8 +132,9 @@ async::Task<base::Result<>> ConnectionLogin::Open(std::string address) {
       session_.Open(co_await asio::this_coro::executor, "jmap", *connection_, [this] { connection_->Close(); }));
   services_->logins->Add();
   auth::LogLogin("jmap", user.address, *connection_);
+  const UsedCredentials credentials{auth::FingerprintOf(session_.login()), std::move(browser_login)};
   login_ = Login{.user = std::move(user),
-                 .credentials = auth::FingerprintOf(session_.login()),
+                 .credentials = credentials.ToText(),
                  .expires = session_.token_expires(),
                  .peer = connection_->peer(),
                  .is_tls = connection_->is_tls(),

@@ -17,6 +17,20 @@
 
 namespace jmap {
 
+// What Login::credentials says.
+struct UsedCredentials {
+  std::string fingerprint;    // From auth::FingerprintOf().
+  std::string browser_login;  // As in CookieUser. Empty: no cookie was used.
+
+  static UsedCredentials Of(std::string_view text);
+  std::string ToText() const { return browser_login.empty() ? fingerprint : fingerprint + ' ' + browser_login; }
+};
+
+struct CookieUser {
+  std::string address;
+  std::string browser_login;  // An id. It stays if the user logs in again in that browser without having logged out.
+};
+
 // All are borrowed, and outlive the connections.
 struct LoginServices {
   const ApiServices* api = nullptr;
@@ -29,8 +43,8 @@ struct LoginServices {
   auth::Directory* directory = nullptr;
   // Empty: the request has none, or a page of another origin may have caused it.
   std::function<std::string(const net::http::Request&, std::string_view origin)> cookie_of{};
-  // The address. Errors: kDenied (the session has ended), kLimit (it may not read mail yet); others are temporary.
-  std::function<async::Task<base::Result<std::string>>(std::string cookie, std::string client_ip)> user_of_cookie{};
+  // Errors: kDenied (the session has ended), kLimit (it may not read mail yet); others are temporary.
+  std::function<async::Task<base::Result<CookieUser>>(std::string cookie, std::string client_ip)> user_of_cookie{};
 };
 
 // Every request has credentials, but only the first one on a connection is a login. From then on the connection is a
@@ -51,7 +65,8 @@ class ConnectionLogin {
   bool IsStillValid() const;
   async::Task<std::expected<void, Problem>> LogIn(std::string authorization);
   async::Task<base::Result<>> UseCookie(std::string cookie);
-  async::Task<base::Result<>> Open(std::string address);
+  async::Task<base::Result<>> Open(std::string address, std::string browser_login = {});
+  async::Task<base::Result<>> CheckTokenAgain(std::string token);
   Problem Refuse(std::string_view name, const base::Error& error);
 
   const LoginServices* services_;

@@ -1,5 +1,6 @@
 #include "node/jmap/jmap_service.h"
 
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -26,10 +27,37 @@
 namespace node {
 namespace {
 
+// `find` runs on the engine's thread. Errors: as LoginServices::user_of_cookie.
+async::Task<base::Result<jmap::CookieUser>> AdmitToWebmail(
+    Node::Parts* parts, std::function<async::Task<base::Result<admin::api::Actor>>()> find) {
+  if (!parts->jmap->has_webmail()) co_return base::Error(base::Errc::kDenied, "the webmail is switched off");
+  ASSIGN_OR_CO_RETURN(admin::api::Actor actor, co_await async::RunOn(parts->executor(), find));
+  if (actor.required_step != admin::api::RequiredStep::kNone)
+    co_return base::Error(base::Errc::kLimit, "the password must be changed or a second factor be added first");
+  co_return jmap::CookieUser{.address = std::move(actor.address), .browser_login = actor.login.value().id};
+}
+
+async::Task<base::Result<jmap::CookieUser>> FindWebmailUser(Node::Parts* parts, std::string cookie,
+                                                            std::string client_ip) {
+  return AdmitToWebmail(parts, [parts, cookie = std::move(cookie), client_ip = std::move(client_ip)] {
+    return parts->accounts->api()->browser_sessions().ActorOf(cookie, client_ip);
+  });
+}
+
 async::Task<base::Result<>> CheckJmapCredentials(Node::Parts* parts, mailboxes::Actor user, std::string credentials) {
-  return auth::CheckFingerprint(
-      {parts->authenticator->sessions(), parts->accounts->logins(), parts->accounts->logins()}, std::move(user.address),
-      user.account.value(), auth::Service::kJmap, std::move(credentials));
+  const jmap::UsedCredentials used = jmap::UsedCredentials::Of(credentials);
+  if (!used.browser_login.empty()) {
+    const accounts::TokenName login{user.account, used.browser_login};
+    const auto find = [&] { return parts->accounts->api()->browser_sessions().ActorOfBrowser(login); };
+    const base::Result<jmap::CookieUser> admitted = co_await AdmitToWebmail(parts, find);
+    if (!admitted && admitted.error().code() == base::Errc::kLimit)
+      co_return base::Error(base::Errc::kDenied, admitted.error().message());
+    CO_RETURN_IF_ERROR(admitted);
+  }
+  const auth::RecheckParts recheck{parts->authenticator->sessions(), parts->accounts->logins(),
+                                   parts->accounts->logins()};
+  co_return co_await auth::CheckFingerprint(recheck, std::move(user.address), user.account.value(),
+                                            auth::Service::kJmap, used.fingerprint);
 }
 
 // The mail service is that of IMAP, so both train the filter alike.
@@ -46,15 +74,6 @@ jmap::ApiServices ApiServicesOf(Node::Parts* parts, mailboxes::EmailCache* email
           .calls = &metrics.AddCounter("posthorn_jmap_calls", "JMAP method calls."),
           .failed_calls =
               &metrics.AddCounter("posthorn_jmap_failed_calls", "JMAP method calls that failed in the server.")};
-}
-
-async::Task<base::Result<std::string>> FindWebmailUser(Node::Parts* parts, std::string cookie, std::string client_ip) {
-  if (!parts->jmap->has_webmail()) co_return base::Error(base::Errc::kDenied, "the webmail is switched off");
-  const auto find = [&] { return parts->accounts->api()->browser_sessions().ActorOf(cookie, client_ip); };
-  ASSIGN_OR_CO_RETURN(admin::api::Actor actor, co_await async::RunOn(parts->executor(), find));
-  if (actor.required_step != admin::api::RequiredStep::kNone)
-    co_return base::Error(base::Errc::kLimit, "the password must be changed or a second factor be added first");
-  co_return std::move(actor.address);
 }
 
 jmap::LoginServices LoginServicesOf(Node::Parts* parts, const jmap::Api& api) {
