@@ -1,6 +1,7 @@
 """The program with four threads for sessions, under all kinds of load at once: nothing is lost or doubled. `make tsan` runs it with
 a program that tells of races."""
 
+import functools
 import imaplib
 import itertools
 import os
@@ -18,9 +19,11 @@ from storage import crash_test
 from storage import soak_test
 from fixtures.dns_server import DnsServer
 from filtering.filter_learning_test import parcel
+from fixtures.jmap_client import JmapNode, result_of
 from fixtures.posthorn_node import Node, message, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import run_tests, sample_or_whole
+from jmap.push_clients import EventSource
 
 ALICE, BOB = "alice@example.test", "bob@example.test"
 ROUNDS = sample_or_whole(4, 12)  # Of each kind of client, at least.
@@ -46,7 +49,15 @@ class Client(threading.Thread):
             self.fault = error
 
 
-class SessionThreadsTest(unittest.TestCase):
+class RaceCase(unittest.TestCase):
+    def expect_clean_stop(self, node):
+        exit_code = node.stop()
+        log = node.log()
+        self.assertNotIn("Sanitizer", log, "\n".join(line for line in log.splitlines() if not line[:4].isdigit()))
+        self.assertEqual(exit_code, 0)
+
+
+class SessionThreadsTest(RaceCase):
     def setUp(self):
         self.remote = self.enterContext(RemoteServer())
         dns = self.enterContext(DnsServer())
@@ -124,10 +135,7 @@ class SessionThreadsTest(unittest.TestCase):
         self.assertTrue(ledger.acknowledged)
         crash_test.check(ledger, self.read_all(), "after the load")
         self.assertEqual(len(self.remote.mails), clients[0].rounds)
-        exit_code = node.stop()
-        log = node.log()
-        self.assertNotIn("Sanitizer", log, "\n".join(line for line in log.splitlines() if not line[:4].isdigit()))
-        self.assertEqual(exit_code, 0)
+        self.expect_clean_stop(node)
 
     def read_all(self):
         """What the filter has learned meanwhile may have put mail into Junk."""
@@ -136,6 +144,94 @@ class SessionThreadsTest(unittest.TestCase):
             for number, copies in mails.items():
                 found[account].setdefault(number, []).extend(copies)
         return found
+
+
+class JmapThreadsTest(RaceCase):
+    """Alice and Bob use her account on many connections, which share its snapshot. The cache has room for only one account, so
+    Bob's own keeps displacing hers, and requests wait for each other's loads."""
+
+    def setUp(self):
+        self.node = self.enterContext(JmapNode(top='session_threads = 4\nsearch.mailbox_size_min = "1KiB"\njmap.cache_size = "1KiB"'))
+        self.imap = self.enterContext(imaplib.IMAP4("127.0.0.1", self.node.ports["imap"]))
+        self.imap.login(ALICE, "posthorn")
+        self.imap.setacl("INBOX", BOB, "lrs")
+        self.numbers = itertools.count()
+        for _ in range(100):
+            self.append()
+        self.imap.select("INBOX")
+        self.account = self.connect(ALICE).account
+        self.inbox = self.connect(ALICE).mailboxes()["Inbox"]
+
+    def connect(self, user):
+        return self.enterContext(self.node.client(user))
+
+    def ask(self, client, *calls):
+        responses = client.request(*((name, {"accountId": self.account} | arguments) for name, arguments in calls))
+        self.assertEqual([response for response in responses if response[0] == "error"], [])
+        return [response[1] for response in responses]
+
+    def append(self):
+        number = next(self.numbers)
+        text = message(f"topic {number % 30}", headers=f"References: <{number % 30}@example.test>\r\n")
+        self.assertEqual(self.imap.append("INBOX", None, None, text.encode())[0], "OK")
+
+    def change_by_imap(self):
+        self.append()
+        self.assertEqual(self.imap.store("1:5", "+FLAGS", "\\Flagged")[0], "OK")
+        self.assertEqual(self.imap.xatom("MOVE", "1", "Archive")[0], "OK")
+
+    def mark(self, client, values):
+        [page] = self.ask(client, ("Email/query", {"filter": {"inMailbox": self.inbox}, "limit": 3}))
+        self.ask(client, ("Email/set", {"update": dict.fromkeys(page["ids"], {"keywords/$seen": next(values)})}))
+
+    def read(self, client, sort):
+        """Each answer is of one moment."""
+        query = {"filter": {"inMailbox": self.inbox}, "sort": [{"property": sort}], "calculateTotal": True}
+        page, *_ = self.ask(
+            client, ("Email/query", query), ("Mailbox/get", {}), ("Email/query", {"filter": {"text": "topic"}, "limit": 10}),
+            ("Email/get", {"#ids": result_of(2, "Email/query", "/ids"), "properties": ["subject", "preview", "threadId"]}),
+            ("Thread/get", {"#ids": result_of(3, "Email/get", "/list/*/threadId")}))
+        self.assertEqual(len(set(page["ids"])), page["total"])
+        self.assertIn(page["total"], (100, 101))
+
+    def follow(self, client, known):
+        """`known` is a state and the Emails at it."""
+        [changes] = self.ask(client, ("Email/changes", {"sinceState": known[0]}))
+        known[:] = changes["newState"], (known[1] | set(changes["created"])) - set(changes["destroyed"])
+
+    def follow_push(self, client, source, known):
+        source.next_change()
+        self.follow(client, known)
+
+    def read_ids(self, client):
+        [found] = self.ask(client, ("Email/get", {"properties": ["id"]}))
+        return [found["state"], {email["id"] for email in found["list"]}]
+
+    def test_readers_writers_and_push_share_an_account(self):
+        followers = [(client, self.enterContext(EventSource(client, types="Email")), self.read_ids(client))
+                     for client in map(self.connect, (ALICE, BOB))]
+        acts = [self.change_by_imap, functools.partial(self.connect(BOB).call, "Email/query")]
+        for user in (ALICE, BOB):
+            acts.append(functools.partial(self.mark, self.connect(user), itertools.cycle((True, None))))
+            acts += [functools.partial(self.read, self.connect(user), sort) for sort in ("receivedAt", "subject")]
+        stop, stop_following = threading.Event(), threading.Event()
+        listeners = [Client(functools.partial(self.follow_push, *follower), stop_following) for follower in followers]
+        clients = [Client(act, stop) for act in acts]
+        try:
+            wait_until(lambda: any(client.fault for client in clients + listeners)
+                       or all(client.rounds >= ROUNDS for client in clients + listeners), "all have had their rounds", 300)
+        finally:
+            # A listener ends at the next change, so the others must still be at work.
+            for event, threads in ((stop_following, listeners), (stop, clients)):
+                event.set()
+                for thread in threads:
+                    thread.join()
+        self.assertEqual([one.fault for one in clients + listeners if one.fault], [])
+        for client, _, known in followers:
+            self.follow(client, known)
+            self.assertEqual(known, self.read_ids(client))
+        self.imap.logout()
+        self.expect_clean_stop(self.node)
 
 
 if __name__ == "__main__":

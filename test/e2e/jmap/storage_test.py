@@ -119,6 +119,29 @@ class StorageTest(unittest.TestCase):
         self.node.stop()
         self.assertEqual([path for path in [self.volume, *glob.glob(f"{self.index}/*")] if contains(path, b"Erased-Folder")], [])
 
+    def test_a_restored_account_has_the_order_and_roles_of_its_mailboxes(self) -> None:
+        carol = "carol@example.test"
+
+        def mailboxes() -> dict[str, tuple[int, str | None]]:
+            with self.node.client(carol) as client:
+                return {one["name"]: (one["sortOrder"], one["role"]) for one in client.call("Mailbox/get")["list"]}
+
+        self.node.run("user", "add", carol, "--password-stdin", stdin="posthorn\n")
+        with self.node.client(carol) as client:
+            client.call("Identity/get")
+            client.call("Mailbox/set", create={"a": {"name": "Later", "role": "snoozed"}, "b": {"name": "Work", "sortOrder": 7}},
+                        update={client.mailboxes()[name]: {"sortOrder": order} for name, order in (("Inbox", 1), ("Sent", 2))})
+        saved = mailboxes()
+        self.node.run("backup", self.backups)
+        self.node.run("user", "remove", carol, "--purge", "--yes")
+        self.assertNotIn("not restored", self.node.run("restore", self.backups, "--account", carol).stderr)
+        self.assertEqual(mailboxes(), saved)
+
+        with self.node.client(carol) as client:
+            client.call("Mailbox/set", update={client.mailboxes()["Sent"]: {"sortOrder": 9}}, destroy=[client.mailboxes()["Work"]])
+        self.node.run("restore", self.backups, "--account", carol)
+        self.assertEqual(mailboxes(), saved | {"Sent": (9, "sent")})
+
     def test_an_import_gives_a_mailbox_that_a_client_knows_another_id(self) -> None:
         carol = "carol@example.test"
         self.node.run("user", "add", carol, "--password-stdin", stdin="posthorn\n")
