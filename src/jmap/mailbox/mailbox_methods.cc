@@ -25,7 +25,8 @@ std::optional<json::object> DescribeMailAccount(const Context& context, const Ac
   mail["maxMailboxesPerEmail"] = mailboxes::kFoldersPerEmailMax;
   mail["maxMailboxDepth"] = store::kMailboxDepthMax;
   mail["maxSizeMailboxName"] = kMailboxNameBytesMax;
-  mail["maxSizeAttachmentsPerEmail"] = context.limits().upload_bytes_max;
+  // Base64 makes 78 bytes of 57, so this leaves 4 % of a message for its text.
+  mail["maxSizeAttachmentsPerEmail"] = context.limits().upload_bytes_max * 7 / 10;
   mail["emailQuerySortOptions"] = {"receivedAt",
                                    "size",
                                    "from",

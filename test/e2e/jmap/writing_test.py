@@ -78,6 +78,12 @@ class Creating(WritingCase):
         refusal = user.create(DRAFT | {"mailboxIds": user.ids("Drafts"), "attachments": [part]})
         self.assertEqual((refusal["type"], refusal["notFound"]), ("blobNotFound", [part["blobId"]]))
 
+    def test_attachments_of_the_advertised_size_fit(self) -> None:
+        user = self.user
+        size = user.session["accounts"][user.account]["accountCapabilities"][MAIL]["maxSizeAttachmentsPerEmail"]
+        attachment = {"blobId": user.upload(bytes(size)).json()["blobId"]}
+        self.assertIn("id", user.create(DRAFT | {"mailboxIds": user.ids("Drafts"), "attachments": [attachment]}))
+
     def test_invalid_properties_are_all_named(self) -> None:
         refusal = self.user.create(DRAFT | {"mailboxIds": {}, "keywords": {"a b": True}, "receivedAt": "today", "id": "x"})
         self.assertEqual((refusal["type"], sorted(refusal["properties"])),
