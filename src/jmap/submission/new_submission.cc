@@ -119,7 +119,9 @@ Outcome<> NewSubmission::ReadHeader(std::string_view header, const Identity& ide
   const std::string subject = mail::DecodeHeaderText(mail::FindHeader(header, "Subject").value_or(""));
   mail_.subject = base::ReplaceUnprintable(base::CutText(mail::Trim(subject), kSubmittedSubjectBytesMax), " ");
   if (!envelope_) {
-    envelope_.emplace().sender.email = !senders.empty() && identity.Allows(senders.front()) ? senders.front() : *author;
+    const std::string& found = senders.empty() ? *author : senders.front();
+    const std::string& own = identity.email.starts_with("*@") ? *author : identity.email;
+    envelope_.emplace().sender.email = identity.Allows(found) ? found : own;
     for (const std::string_view name : {"To", "Cc", "Bcc"}) {
       for (std::string& address : AddressesInFields(header, name))
         envelope_->recipients.push_back({std::move(address)});

@@ -183,7 +183,8 @@ class SendingTest(SendingCase):
             self.assertEqual(refusal, refusal | error)
         self.posthorn("policy", "set", "--account", CAROL, "--recipients-per-hour", "1")
         self.assertEqual(carol.create(good | {"envelope": envelope(CAROL, DAVE, BOB)})["type"], "forbiddenToSend")
-        self.assertIn("id", carol.create(good))
+        by_another = with_header(f"From: {CAROL.replace('@', '+x@')}\r\nSender: {DAVE}\r\nTo: {DAVE}")
+        self.assertEqual(carol.create(good | by_another)["envelope"], envelope(CAROL, DAVE))
         self.assertEqual(carol.create(good)["type"], "rateLimit")
 
         with self.subTest("a recipient that is gone when the mail is due"):
