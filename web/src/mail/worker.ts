@@ -63,7 +63,10 @@ async function callServer(...methodCalls: [string, object, string][]): Promise<u
   const response = await fetch("/jmap/api", {
     method: "POST",
     headers: { "X-Posthorn-Console": "1", "Content-Type": "application/json" },
-    body: JSON.stringify({ using: ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"], methodCalls }),
+    body: JSON.stringify({
+      using: ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail", "urn:posthorn:jmap:webmail"],
+      methodCalls,
+    }),
   });
   return ((await response.json()) as { methodResponses: unknown[][] }).methodResponses.at(-1)?.[1];
 }
