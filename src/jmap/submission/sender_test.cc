@@ -67,6 +67,7 @@ class SendingNode {
     world_.submission = [this] { return smtp::SubmissionContext{&settings_, &services_, {}, {}}; };
     world_.session_thread = [this] { return node_.executor(); };
     world_.notify = [](store::AccountId, const auto&...) { return Succeed(); };
+    world_.trace = [](const std::string& /*mail_id*/) { return FindNoHistory(); };
     Connect();
   }
 
@@ -131,6 +132,7 @@ class SendingNode {
 
  private:
   static Task<Result<>> Succeed() { co_return Result<>(); }
+  static Task<Result<json::object>> FindNoHistory() { co_return json::object(); }
   static Task<void> Ignore(Task<Result<>> task) { base::Ignore(co_await std::move(task)); }
   void Connect() {
     client_.emplace(gateway::Client::Engine{node_.executor(), &node_.log(), &node_.store(), queue_});
