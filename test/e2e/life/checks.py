@@ -4,14 +4,14 @@ import collections
 import contextlib
 
 from life.clients import LOGIN_NOTICE, STRANGER, TEMPORARY, Imap, NotYet, Refused, call_api, expect_positive, smtp_session
-from life.jmap_model import Jmap, synchronise, with_jmap
+from life.jmap_model import AccountCopy, Browser, Jmap, synchronise, with_jmap
 from life.model import FOLDERS, kind_of
 
 
 def check_all(site):
     for check in (queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, jmap_clients, deleted_mail,
-                  forbidden_folders, ended_access, tokens, logins_as_users, rules_and_delegates, holds, filter_model, migrations,
-                  recipients):
+                  forbidden_folders, ended_access, tokens, browsers, logins_as_users, rules_and_delegates, holds, filter_model,
+                  migrations, recipients):
         site.persist(lambda: check(site, site.expected))
     site.in_transit.clear()
     site.assert_no_crash()
@@ -183,6 +183,23 @@ def tokens(site, model):
         assert has_ended == (name not in model.tokens), f"{name} {'has ended' if has_ended else 'still works'}"
         if has_ended:
             site.refused_tokens.add(name)
+
+
+def browsers(site, model):
+    """A cookie opens the mail of the account that logged in, under any later address, or nothing."""
+    users = frozenset((user.id, user.address) for user in model.users())
+    for name, cookie in site.cookies.items():
+        if (name, users, site.restores) in site.refused_cookies:  # The throttle slows repeated refusals down.
+            continue
+        with contextlib.closing(Browser(site.node, name, cookie)) as browser:
+            if is_refused(browser.read_session):
+                assert name not in model.undisturbed_browsers or site.has_clock_jumped or site.restores, f"{name} is logged out"
+                site.refused_cookies.add((name, users, site.restores))
+                continue
+            user = model.accounts.get(model.browsers.get(name))
+            assert user and not user.is_locked and browser.session["username"] == user.address, f"{name} has {browser.session}"
+            found = AccountCopy(browser, browser.read_session()[user.address]).rows()
+            compare(site, f"the webmail in {name}", found, [(mail, copy.folder, copy.is_flagged) for mail, copy in user.mails.items()])
 
 
 def logins_as_users(site, model):

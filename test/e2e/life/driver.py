@@ -25,7 +25,6 @@ session_threads = {threads}
 volume.size = "96MiB"
 mail.domains = ["{domain}"]
 public.listen_tls = ["{node.ip}:{https_port}"]
-console.enabled = false
 lmtp.networks = ["{network}.0/24"]
 auth.shared_networks = ["{network}.0/24"]
 limits.by_load = false
@@ -86,6 +85,8 @@ class Site(contextlib.ExitStack):
         self.refused_logins = set()
         self.tokens = {}  # The text of each that was ever created, by its name.
         self.refused_tokens = set()
+        self.cookies = {}  # Of each login to the webmail, by the browser's name.
+        self.refused_cookies = set()
         self.jmap_copies = {}  # By the JMAP ids of the user's own account and of the one that is copied.
         self.restores = 0  # Only a restore, or a clock that has jumped, may make a JMAP client begin afresh.
         self.has_clock_jumped = False

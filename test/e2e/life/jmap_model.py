@@ -33,11 +33,13 @@ class Jmap:
     def close(self):
         self.connection.close()
 
+    def credentials(self):
+        return {"Authorization": "Basic " + base64.b64encode(f"{self.address}:{PASSWORD}".encode()).decode()}
+
     def open(self, method, url, body=None, content_type="application/json"):
-        credentials = base64.b64encode(f"{self.address}:{PASSWORD}".encode()).decode()
         target = urllib.parse.urlsplit(url)._replace(scheme="", netloc="").geturl()
         try:
-            self.connection.request(method, target, body, {"Authorization": f"Basic {credentials}", "Content-Type": content_type})
+            self.connection.request(method, target, body, self.credentials() | {"Content-Type": content_type})
             response = self.connection.getresponse()
         except http.client.HTTPException as error:
             raise NotYet(error) from error
@@ -75,6 +77,17 @@ class Jmap:
 
     def download(self, account, blob):
         return self.request("GET", self.url("downloadUrl", accountId=account, blobId=blob, name="mail", type="message/rfc822"))
+
+
+class Browser(Jmap):
+    """One connection of the webmail, which has a cookie in place of the password."""
+
+    def __init__(self, node, name, cookie):
+        super().__init__(node, name)
+        self.cookie = cookie
+
+    def credentials(self):
+        return {"X-Posthorn-Console": "1"} | ({"Cookie": self.cookie} if self.cookie else {})
 
 
 class AccountCopy:

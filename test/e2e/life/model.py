@@ -114,6 +114,8 @@ class Model:
     second_factors_protect_mail: bool = False
     is_filter_model_paused: bool = False
     tokens: dict[str, str] = field(default_factory=dict)  # The id of the creator, by the token's name.
+    browsers: dict[str, str] = field(default_factory=dict)  # The id of the user who has logged in to the webmail, and not out.
+    undisturbed_browsers: set[str] = field(default_factory=set)  # Nothing has happened to their users that may end a session.
 
     def people(self):
         return [account for account in self.accounts.values() if not account.is_team]
@@ -131,6 +133,8 @@ class Model:
     def end_lapsed_tokens(self):
         creators = {person.id for person in self.administrators()}
         self.tokens = {name: creator for name, creator in self.tokens.items() if creator in creators}
+        users = {user.id for user in self.users() if not user.has_second_factor}
+        self.undisturbed_browsers = {name for name in self.undisturbed_browsers if self.browsers.get(name) in users}
 
     def may_log_in_as(self, administrator, user):
         """With the password alone. Both are addresses."""

@@ -55,7 +55,7 @@ def back_up_and_prove(site, run, node_count):
     assert report["encrypted"]
     site.runs[run] = report["name"]
     with Site(os.path.join(site.folder, "drill"), node_count) as drill:
-        drill.expected, drill.resent, drill.tokens = site.expected, site.resent, site.tokens
+        drill.expected, drill.resent, drill.tokens, drill.cookies = site.expected, site.resent, site.tokens, site.cookies
         try:
             restore(drill, site, run)
             check_all(drill)
