@@ -168,9 +168,13 @@ BrowserSessions::Answer BrowserSessions::Show(Request request, std::chrono::seco
   if (!actor && actor.error().code() != Errc::kDenied) co_return ResponseOf(Error(actor.error()));
   json::object session{{"oidc", LoginProvider() != nullptr}, {"idle_seconds", lasts.count()}};
   if (has_webmail_()) session["webmail"] = true;
-  if (actor) session["me"] = ToJson(*actor);
-  if (actor && actor->login &&
-      access_->mail()->site_table().Find(accounts::SearchRight::kName, accounts::KeyOf(actor->login->owner)))
+  if (!actor || !actor->login) co_return ResponseOf(session);
+  const store::AccountId account = actor->login->owner;
+  json::object me = ToJson(*actor);
+  // What a browser keeps belongs to the account: an address can be renamed, or be given to somebody else.
+  me["id"] = fmt::format("{:x}", account.value());
+  session["me"] = std::move(me);
+  if (access_->mail()->site_table().Find(accounts::SearchRight::kName, accounts::KeyOf(account)))
     session["may_search"] = true;
   co_return ResponseOf(session);
 }
@@ -198,7 +202,11 @@ BrowserSessions::Answer BrowserSessions::LogOut(Request request, std::chrono::se
   if (!actor && !last) co_return ProblemResponse(Problem::OfLogin(actor.error()));
   const Result<> ended =
       co_await (actor ? login_.LogOut(*actor) : accounts::RemoveBrowserLogin(access_->mail(), *last));
-  co_return ended ? WithSession(EmptyResponseOf(ended), "") : EmptyResponseOf(ended);
+  if (!ended) co_return EmptyResponseOf(ended);
+  Response response = WithSession(EmptyResponseOf(ended), "");
+  // The browser's cache has the user's attachments and images.
+  response.headers.Add("Clear-Site-Data", R"("cache")");
+  co_return response;
 }
 
 BrowserSessions::Answer BrowserSessions::GoToProvider(Request request, std::chrono::seconds /*lasts*/) const {
