@@ -98,8 +98,15 @@ def webmail_files(bundler: Bundler) -> Files:
     own = read_texts(WEB / "texts/mail")
     texts = {language: its | own.get(language, {}) for language, its in bundler.texts_in_use().items()}
     (bundler.folder / f"texts/{BUILT_IN_LANGUAGE}.json").write_text(json.dumps(texts[BUILT_IN_LANGUAGE]))
+    # esbuild makes a chunk of the files that the same entry points reach. If each part that is loaded later reaches all
+    # that the page starts with, then that stays one chunk, and one request.
+    for part in {facts.get("entryPoint", "") for facts in bundler.outputs.values()} - {WEBMAIL_ENTRY}:
+        if part.startswith("src/"):
+            with (bundler.folder / part).open("a") as source:
+                source.write(f'import "{"../" * part.count("/")}{WEBMAIL_ENTRY}";\n')
     assets = bundler.bundle(WEBMAIL_ENTRY, *options)
-    main = next(name for name, facts in bundler.outputs.items() if facts.get("entryPoint") == WEBMAIL_ENTRY)
+    main = next(name for name, facts in bundler.outputs.items() if WEBMAIL_ENTRY in facts["inputs"] and name.endswith(".js"))
+    assets = {name: content for name, content in assets.items() if name == main or not re.fullmatch(r"main-\w+\.js", name)}
     # esbuild puts its own helpers into a chunk without sources, and imports that also where none is used.
     for name in (name for name, facts in bundler.outputs.items() if not facts["inputs"]):
         assets[main] = assets[main].replace(f'import"./{name}";'.encode(), b"")

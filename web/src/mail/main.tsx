@@ -13,9 +13,7 @@ import { Store, useStore } from "../core/store";
 import { language, preferredLanguage, setLanguage, t } from "../core/texts";
 import { Entrance } from "../shell/entrance";
 import { LoginPage } from "../shell/login";
-import { ForgotPasswordPage } from "../shell/password_link";
 import { applyTheme } from "../shell/preferences";
-import { RequiredStepPage } from "../shell/required_step";
 import { Loaded } from "../ui/states";
 import { jmapSession, loadJmapSession } from "./jmap/client";
 import { forgetUser, isLeaving, onLogout, watchOtherTabs } from "./lifecycle";
@@ -23,8 +21,12 @@ import { App } from "./shell/app";
 import { startWorker } from "./shell/notifications";
 import { allAccounts, ownAccount } from "./store/accounts";
 import { startPush } from "./store/push";
+import { lazy } from "./ui/lazy";
 import { handleShortcut } from "./ui/shortcuts";
 import { compose } from "./write/composer";
+
+const ForgotPasswordPage = lazy(async () => (await import("../shell/password_link")).ForgotPasswordPage);
+const RequiredStepPage = lazy(async () => (await import("../shell/required_step")).RequiredStepPage);
 
 /** Whose things are in the browser's storage. It stays if a session expires, and goes at logout. */
 const USER_KEY = "mail.user";

@@ -12,16 +12,18 @@ import { FLAGGED_SEARCH, sourceOf } from "../list/source";
 import { go, place } from "../place";
 import { allAccounts, findAccount, ownAccount, useMail } from "../store/accounts";
 import { ToolButton } from "../ui/icons";
+import { lazy } from "../ui/lazy";
 import { type Shortcut, useShortcuts } from "../ui/shortcuts";
 import { Toasts, undoLast } from "../ui/toasts";
 import { compose, Composers } from "../write/composer";
 import { Outbox } from "../write/outbox";
 import { showShortcuts } from "./help";
-import { Settings } from "./settings";
 import { placeOfFolder, Sidebar } from "./sidebar";
 
 /** With so many changes waiting, it takes long enough to say so. */
 const MANY_CHANGES = 500;
+
+const Settings = lazy(async () => (await import("./settings")).Settings);
 
 const composeNew = () => compose();
 

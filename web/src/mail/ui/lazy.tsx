@@ -1,0 +1,17 @@
+// Views whose code is not needed for the inbox, and is fetched when they are first shown.
+import type { ComponentType } from "preact";
+import { useLoading } from "../../core/loading";
+import { t } from "../../core/texts";
+import { JmapError } from "../jmap/client";
+import { Problem, Waiting } from "./states";
+
+export function lazy<Props extends object>(load: () => Promise<ComponentType<Props>>) {
+  let View: ComponentType<Props> | undefined;
+  return function Lazy(props: Props) {
+    const { error } = useLoading(View ? undefined : "view", async () => void (View = await load()));
+    if (View) return <View {...props} />;
+    if (error === undefined) return <Waiting />;
+    // A browser remembers an import that has failed, and after an upgrade the file has another name.
+    return <Problem text={t("mail.view_failed")} error={new JmapError("network")} retry={() => location.reload()} />;
+  };
+}
