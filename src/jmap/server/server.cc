@@ -193,6 +193,10 @@ Task<std::expected<http::Response, Problem>> Server::Admit(const Endpoint* endpo
   if (!checked) co_return std::unexpected(checked.error());
   Login* const login = *checked;
   login->origin = *std::move(origin);
+  // All tabs of a browser have the cookie of the last login, also one with the unsent changes of an earlier user.
+  const std::string_view meant = request.headers.Get("X-Posthorn-Account");
+  if (!meant.empty() && meant != Context(api_, login).own_account().id)
+    co_return std::unexpected(Problem{.status = 401, .detail = "Another user has logged in."});
   if (base::Result<> ready = gateway::CheckAllNodesHaveJmap(*api_->services().mail->client); !ready)
     co_return std::unexpected(ProblemOf(*login, Failure(std::move(ready).error())));
   if (auto problem = CheckDeclaredSize(api_->limits(), endpoint->activity, request))

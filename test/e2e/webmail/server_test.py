@@ -109,6 +109,8 @@ class ServerTest(SiteCase):
         administrator = self.page(ALICE)
         self.assertEqual(administrator.error("Mailbox/get", accountId=bob.account), "accountNotFound")
         self.assertEqual(administrator.http("GET", download).status, 404)
+        page_of_bob = {"X-Posthorn-Account": bob.account}
+        self.assertEqual([one.http("GET", SESSION_PATH, headers=page_of_bob).status for one in (bob, administrator)], [200, 401])
 
     def check_logout_ends_all_access(self) -> None:
         page = self.page(BOB)

@@ -70,6 +70,12 @@ export async function patiently<T>(work: () => Promise<T>, signal?: AbortSignal)
   }
 }
 
+/** They name the page's user, so that nothing is done in the name of another one who has logged in meanwhile. */
+export const loginHeaders = () => ({
+  "X-Posthorn-Console": "1",
+  "X-Posthorn-Account": jmapSession.value?.primaryAccounts[MAIL_CAPABILITY] ?? "",
+});
+
 async function exchange<T>(url: string, body?: object, signal?: AbortSignal): Promise<T> {
   const timeout = AbortSignal.timeout(REQUEST_TIMEOUT_MILLISECONDS);
   let status = 0;
@@ -77,7 +83,7 @@ async function exchange<T>(url: string, body?: object, signal?: AbortSignal): Pr
   try {
     const response = await fetch(url, {
       method: body ? "POST" : "GET",
-      headers: { "X-Posthorn-Console": "1", "Content-Type": "application/json" },
+      headers: { ...loginHeaders(), "Content-Type": "application/json" },
       body: body && JSON.stringify(body),
       cache: "no-store",
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,

@@ -35,7 +35,7 @@ export class FakeServer {
   constructor(emailCount: number) {
     for (let count = 0; count < emailCount; count++) this.deliver();
     globalThis.fetch = (_, options) => this.serve(options?.body as string);
-    jmapSession.set({ state: "", apiUrl: "/api", capabilities: {} } as JmapSession);
+    jmapSession.set({ state: "", apiUrl: "/api", capabilities: {}, primaryAccounts: {} } as JmapSession);
   }
 
   get state(): string {
