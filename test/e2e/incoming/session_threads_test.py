@@ -204,8 +204,8 @@ class JmapThreadsTest(RaceCase):
         self.follow(client, known)
 
     def read_ids(self, client):
-        [found] = self.ask(client, ("Email/get", {"properties": ["id"]}))
-        return [found["state"], {email["id"] for email in found["list"]}]
+        found, none = self.ask(client, ("Email/query", {}), ("Email/get", {"ids": []}))
+        return [none["state"], set(found["ids"])]
 
     def test_readers_writers_and_push_share_an_account(self):
         followers = [(client, self.enterContext(EventSource(client, types="Email")), self.read_ids(client))
