@@ -1,5 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { ApiError, type Arguments, request } from "../core/api";
+import { keepPlace } from "../core/route";
 import { loadSession, session } from "../core/session";
 import { t, word } from "../core/texts";
 import { closeDialog } from "../ui/dialog";
@@ -19,7 +20,8 @@ async function logIn(credentials: Arguments, wrong: string): Promise<Choices | u
 
 export function LoginPage() {
   const [step, setStep] = useState<{ credentials: Arguments; choices: Choices }>();
-  const [failure] = useState(new URLSearchParams(location.search).get("oidc"));
+  const [query] = useState(new URLSearchParams(location.search));
+  const failure = query.get("oidc");
   useEffect(() => {
     document.title = "Posthorn";
     closeDialog();
@@ -43,7 +45,11 @@ export function LoginPage() {
             submit={t("login.submit")}
             extra={
               oidc && (
-                <a class="button" href={`/api/v1/session/oidc${location.pathname === "/mail/" ? "?to=mail" : ""}`}>
+                <a
+                  class="button"
+                  href={`/api/v1/session/oidc${location.pathname === "/mail/" ? "?to=mail" : ""}`}
+                  onClick={() => keepPlace(query)}
+                >
                   {t("login.sso")}
                 </a>
               )
