@@ -63,5 +63,27 @@ TEST_F(AccountExpiry, ATokenWorksAgainWhenTheClockHasReturned) {
   EXPECT_TRUE(node_.Do(FindApiToken(&mail_, token, clock_.WallNow())).has_value());
 }
 
+TEST_F(AccountExpiry, ABrowsersLoginIsKeptForAWeekAfterItsSessionAndGivesWayFirst) {
+  const store::AccountId owner = node_.AddAccount("alice@example.test").id;
+  const auto log_in = [&](std::chrono::hours lasts) {
+    const base::WallTime now = clock_.WallNow();
+    const ApiToken token{.created = now, .expires = now + lasts, .login_digest = "d", .is_of_console = true};
+    return TokenName::Of(node_.Do(AddApiToken(&mail_, owner, token, &clock_))).value();
+  };
+  const auto is_kept = [&](const TokenName& name) { return node_.Do(FindBrowserLogin(&mail_, name)).has_value(); };
+  const TokenName lasting = log_in(days(30));
+  const TokenName first = log_in(days(1));
+  node_.clock().Advance(days(7));
+  const TokenName second = log_in(days(1));
+  EXPECT_TRUE(is_kept(first));
+  node_.clock().Advance(days(2));
+  log_in(days(1));
+  EXPECT_FALSE(is_kept(first));
+  EXPECT_TRUE(is_kept(second));
+  for (int count = 4; count <= 21; ++count) log_in(days(1));
+  EXPECT_FALSE(is_kept(second));
+  EXPECT_TRUE(is_kept(lasting));
+}
+
 }  // namespace
 }  // namespace accounts

@@ -25,6 +25,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.authority import Authority
 from fixtures.cluster_case import ClusterCase, require_raft_engine
 from fixtures.dovecot_server import OldDovecot, StoredMail, why_not
+from fixtures.jmap_client import CookieClient, JmapNode
 from fixtures.monitoring import complete_status
 from fixtures.posthorn_node import Node, await_log, wait_until
 from fixtures.run_tests import run_tests, sample_or_whole, skip
@@ -362,6 +363,25 @@ class Passwords(MigrationCase):
         self.assertEqual(self.guesses_at(dovecot), [])
         node.run("user", "unlock", locked)
         self.assertEqual(try_login(node, locked), OK)
+
+    def test_a_first_login_by_jmap_or_in_the_webmail_brings_the_mail(self):
+        folders = {account: {"INBOX": make_mails(self.chance, account, 3)} for account in (CAROL, DAVE)}
+        dovecot = self.start_dovecot(folders)
+        node = self.enterContext(JmapNode(self.keys(f"imaps://{OLD_HOST}:{dovecot.tls_port}"), volume_size="128MiB", segment_size="2MiB"))
+        for account in folders:
+            node.run("migrate", "add", account)
+        browser = self.enterContext(CookieClient("127.0.0.1", node.ports["public-https"]))
+        self.assertEqual([self.enterContext(node.client(CAROL, "a guess")).status(), browser.log_in(DAVE, "a guess")], [401, 401])
+        clients = [self.enterContext(node.client(CAROL, password_of(CAROL))) for _ in range(3)]
+        self.assertEqual(side_by_side(lambda client: client.status(), clients), [200] * 3)
+        self.assertEqual(browser.log_in(DAVE, password_of(DAVE)), 200)
+        # They also look while the mail is arriving.
+        for client in clients[0], browser:
+            client.mailboxes()
+        await_state(node, list(folders), "following")
+        for client, account in (clients[0], CAROL), (browser, DAVE):
+            visible = [mail for mail in folders[account]["INBOX"] if "\\Deleted" not in mail.flags]
+            self.assertEqual(len(client.call("Email/query", filter={"inMailbox": client.mailboxes()["Inbox"]})["ids"]), len(visible))
 
     def test_an_account_with_a_password_cannot_be_listed(self):
         dovecot = self.start_dovecot({})

@@ -18,6 +18,7 @@ from fixtures.api_client import ApiClient, client_with_role
 from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.directory_case import table
+from fixtures.jmap_client import SESSION_COOKIE
 from fixtures.providers.oidc_provider import OidcProvider
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import await_log, wait_until
@@ -39,6 +40,9 @@ class OtherSite(http.server.BaseHTTPRequestHandler):
 
 
 class InBrowserTest(ConsoleCase):
+    def session_cookie(self):
+        return next(cookie["value"] for cookie in self.browser.do("cookies") if cookie["name"] == SESSION_COOKIE)
+
     def test_what_comes_from_a_mail_stays_text(self):
         self.start_site()
         html = f'<p>Hello {MARKUP}</p><a href="https://other.test/login">Click</a><iframe src="https://other.test/"></iframe>&lt;b&gt;bold'
@@ -67,8 +71,8 @@ class InBrowserTest(ConsoleCase):
         self.start_site()
         self.log_in(ALICE)
         self.assertEqual(self.browser.evaluate("document.cookie"), "")
-        self.assertEqual([(cookie["httpOnly"], cookie["secure"], cookie["sameSite"]) for cookie in self.browser.do("cookies")],
-                         [(True, True, "Strict")])
+        self.assertEqual({one["name"]: (one["httpOnly"], one["secure"], one["sameSite"]) for one in self.browser.do("cookies")},
+                         {SESSION_COOKIE: (True, True, "Strict"), "__Host-posthorn-last": (True, True, "Lax")})
         lock = json.dumps(self.url.replace("/console/", f"/api/v1/accounts/{BOB}/lock"))
         with http.server.ThreadingHTTPServer(("127.0.0.1", 0), OtherSite) as server:
             threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -95,13 +99,12 @@ class InBrowserTest(ConsoleCase):
             self.go("Filing rules")
             self.go("Security")
         self.see("Your session has ended")
-        cookie = self.browser.do("cookies")[0]
-        ApiClient(self, cookie["value"]).call("GET", "/me", status=401)
+        ApiClient(self, self.session_cookie()).call("GET", "/me", status=401)
 
     def test_a_session_ends_at_logout_and_when_the_account_is_locked(self):
         self.start_site()
         self.log_in(BOB)
-        copy = ApiClient(self, self.browser.do("cookies")[0]["value"])
+        copy = ApiClient(self, self.session_cookie())
         copy.call("GET", "/me")
         self.log_out()
         copy.call("GET", "/me", status=401)
@@ -114,13 +117,29 @@ class InBrowserTest(ConsoleCase):
 class OidcTest(ConsoleCase):
     node_count = 3
 
-    def log_in_at_provider(self, address):
+    def log_in_at_provider(self, address, url=""):
         self.browser.window()
-        self.browser.open(self.url)
+        self.browser.open(url or self.url)
         self.press("Log in with single sign-on", role="link")
         self.see("Continue")
         self.enter({"Address": address})
         self.press("Continue")
+
+    def check_the_return_to_the_webmail(self):
+        webmail = self.url.replace("/console/", "/mail/")
+        self.receive("The agenda", BOB)
+        self.log_in_at_provider(BOB, f"{webmail}#/search/me/agenda")
+        self.see("The agenda", ".mail-list")
+        self.assertEqual(self.browser.do("url"), f"{webmail}#/search/me/agenda")
+
+        # The place outlasts an attempt that fails.
+        self.posthorn("user", "lock", BOB)
+        self.log_in_at_provider(BOB, f"{webmail}?mailto=mailto%3Apat%40partner.test%3Fsubject%3DLunch#/scheduled")
+        self.see("Single sign-on has not let you in")
+        self.posthorn("user", "unlock", BOB)
+        self.press("Log in with single sign-on", role="link")  # The provider remembers the user.
+        self.see("pat@partner.test", ".write-dock")
+        self.assertEqual(self.browser.do("url"), f"{webmail}#/scheduled")
 
     def test_login(self):
         provider = OidcProvider()
@@ -131,8 +150,8 @@ class OidcTest(ConsoleCase):
         os.chmod(secret, 0o600)
         self.start_site(table("[oidc]", {"issuer": provider.issuer, "ca_file": provider.ca_file})
                         + table("[console]", {"oidc_client_id": "console", "oidc_client_secret_file": secret}))
-        self.log_in_at_provider("Alice@example.test")
-        self.see("Accounts", "#menu")
+        self.log_in_at_provider("Alice@example.test", f"{self.url}#/accounts")
+        self.see("Accounts", "h1")
         returned = next(url for url in self.browser.do("requests") if url.startswith(callback))
 
         # Somebody else's browser cannot be logged in with a link, whether or not it has begun a login of its own.
@@ -144,11 +163,7 @@ class OidcTest(ConsoleCase):
             self.see("Continue")
         self.assertEqual(provider.log().count("POST /token"), 1)
 
-        self.browser.window()
-        self.browser.open(self.url.replace("/console/", "/api/v1/session/oidc?to=mail"))
-        self.enter({"Address": BOB})
-        self.press("Continue")
-        wait_until(lambda: "/mail/" in self.browser.do("url"), "the return to the webmail")
+        self.check_the_return_to_the_webmail()
 
         self.posthorn("user", "lock", BOB)
         for address in (BOB, "nobody@example.test"):

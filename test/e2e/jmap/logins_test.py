@@ -10,10 +10,14 @@ from collections.abc import Iterator
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import run_cluster_tests
+from fixtures.directory_case import table
 from fixtures.jmap_client import SESSION_PATH, JmapClient, basic, unverified_tls
 from fixtures.organisation import ALICE, BOB, PASSWORD, OrganisationCase
 from fixtures.posthorn_node import await_log, wait_until
 from fixtures.providers.identity_provider import IdentityProvider
+from fixtures.providers.oidc_provider import OidcProvider
+from fixtures.run_tests import long_test
+from jmap.push_clients import EventSource
 
 
 class LoginsTest(OrganisationCase):
@@ -110,6 +114,21 @@ class LoginsTest(OrganisationCase):
         wait_until(lambda: self.status(expiring) == 401, "the end of the token")
         with self.expect_end(bearer(account, 3600)):
             self.elsewhere("user", "lock", account)
+
+    @long_test
+    def test_an_open_stream_ends_when_its_token_is_revoked(self) -> None:
+        provider = self.enterContext(OidcProvider())
+        self.start(more=table("[oidc]", provider.settings(introspects=True)))
+        tokens = [provider.opaque_token(ALICE) for _ in range(2)]
+        streams = []
+        for token in tokens:
+            client = self.enterContext(JmapClient(self.node.ip, self.https_port))
+            client.authorization = f"Bearer {token}"
+            streams.append(self.enterContext(EventSource(client, ping=1)))
+        provider.revoke(tokens[1])
+        kept, revoked = streams
+        wait_until(lambda: kept.next_event() and not revoked.next_event(), "the end of the stream", 180)
+        self.assertTrue(all(kept.next_event() for _ in range(3)))
 
 
 if __name__ == "__main__":

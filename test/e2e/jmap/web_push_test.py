@@ -6,6 +6,7 @@ listens at all of them.
 
 import contextlib
 import datetime
+import json
 import os
 import pathlib
 import shutil
@@ -13,15 +14,20 @@ import sys
 import tempfile
 import time
 import unittest
+from collections.abc import Callable
 from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from accounts.sql_servers import MariadbServer
+from fixtures.authenticator_app import totp
 from fixtures.authority import Authority
 from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase
 from fixtures.dns_server import DnsServer
-from fixtures.jmap_client import JmapClient, JmapNode, Json
+from fixtures.directory_case import ANN, BEN, PASSWORD as DIRECTORY_PASSWORD, table
+from fixtures.jmap_client import CookieClient, JmapClient, JmapNode, Json
+from fixtures.ldap_server import LdapServer, person
 from fixtures.posthorn_node import await_log, free_port, wait_until
-from fixtures.run_tests import long_test, run_tests
+from fixtures.run_tests import IS_LONG_RUN, long_test, run_tests
 from jmap.own_network import FORBIDDEN, PRIVATE, PUBLIC, enter_own_network
 from jmap.push_clients import EventSource, PushService, SharedNodeCase, deliver
 
@@ -80,8 +86,17 @@ def subscriptions(client: JmapClient) -> list[str]:
     return [one["id"] for one in client.call("PushSubscription/get", ids=None)["list"]]
 
 
-def small_node() -> JmapNode:
-    return JmapNode(f'dns.servers = ["{Peers.dns.server}"]', volume_size="256MiB", segment_size="4MiB")
+def small_node(top: str = "", **sections: str) -> JmapNode:
+    return JmapNode(f'dns.servers = ["{Peers.dns.server}"]\n{top}', volume_size="256MiB", segment_size="4MiB", **sections)
+
+
+def expect_pushes(node: JmapNode, user: str, reached: list[str], ended: list[str]) -> None:
+    """Two mails reach the first paths, and none of the others. The pause between the two gives those time to be wrong."""
+    for _ in range(2 if ended else 1):
+        deliver("127.0.0.1", node.ports["smtp"], user)
+        for path in reached:
+            Peers.service.next_request(path)
+    assert not any(map(Peers.service.has_request, ended)), list(map(Peers.service.has_request, ended))
 
 
 class WebPushTest(SharedNodeCase):
@@ -198,6 +213,49 @@ class WebPushTest(SharedNodeCase):
         Peers.service.next_request(newest)
         self.assertFalse(any(map(Peers.service.has_request, (revoked, kept, outdated))))
 
+    def browser(self) -> tuple[CookieClient, str]:
+        """One that has logged in, and the path of its subscription."""
+        browser = self.enterContext(self.node.browser(self.user, PASSWORD))
+        return browser, subscribe(browser)[1]
+
+    def test_that_of_a_browser_ends_with_its_login(self) -> None:
+        (leaving, left), (closed, left_later), (shared, replaced), (staying, kept) = (self.browser() for _ in range(4))
+        self.assertEqual([len(subscriptions(one)) for one in (staying, self.client)], [1, 0])
+        for browser in closed, shared, staying:
+            browser.restart()
+        last_login = dict(leaving.cookies)
+        self.assertEqual([leaving.log_out(), closed.log_out(), shared.log_in(self.add_user(), PASSWORD)], [200] * 3)
+        self.assertEqual([staying.log_in(self.add_user(), "wrong"), staying.log_in(self.user, PASSWORD)], [401, 200])
+        leaving.cookies = last_login
+        self.assertEqual(leaving.log_in(self.user, PASSWORD), 200)
+        self.assertEqual([len(subscriptions(one)) for one in (staying, leaving)], [1, 0])
+        expect_pushes(self.node, self.user, [kept], [left, left_later, replaced])
+
+    def test_that_of_a_browser_ends_with_all_sessions_and_with_a_second_factor(self) -> None:
+        _, of_app = subscribe(self.app_client("phone"))
+        _, kicked = self.browser()
+        self.node.run("user", "kick", self.user)
+        (_, of_thief), (own, kept) = self.browser(), self.browser()
+        _, of_password = subscribe(self.enterContext(self.node.client(self.user)))
+        route = f"/api/v1/accounts/{self.user}/second-factor/totp"
+        secret = own.http("POST", route, json.dumps({"current_password": PASSWORD})).json()["secret"]
+        own.http("PUT", route, json.dumps({"code": totp(secret)}))
+        self.node.run("policy", "set", "--account", self.user, "--second-factor", "everybody")
+        expect_pushes(self.node, self.user, [of_app, kept], [kicked, of_thief, of_password])
+
+    def test_it_follows_a_rename_and_loses_a_team(self) -> None:
+        team, renamed = f"team-{self.user}", f"new-{self.user}"
+        self.node.run("team", "add", team, self.user)
+        browser, path = self.browser()
+        own, shared = browser.account, browser.account_of(team)
+        self.node.run("user", "rename", self.user, renamed)
+        self.deliver(team)
+        self.assertEqual(Peers.service.next_request(path)["json"]["changed"].keys(), {shared})
+        self.node.run("acl", "revoke", team, renamed)
+        for recipient in team, renamed:
+            self.deliver(recipient)
+        self.assertEqual(Peers.service.next_request(path)["json"]["changed"].keys(), {own})
+
     def test_subscriptions_and_their_creations_are_limited(self) -> None:
         outcomes = [create(self.client, host="public" if number <= SUBSCRIPTIONS_MAX else "missing").get("type")
                     for number in range(CREATIONS_MAX + 1)]
@@ -214,7 +272,63 @@ class WebPushTest(SharedNodeCase):
         self.assertFalse(Peers.service.has_request(path))
 
 
+class DirectoryTest(unittest.TestCase):
+    def check_logins_end_with_the_password(self, settings: dict[str, object], set_password: Callable[[str], object]) -> JmapNode:
+        """Ann's. Ben has not changed his."""
+        node = small_node(auth=f'shared_networks = ["127.0.0.0/8"]\n{table("[[directory]]", settings | {"cache_ttl": 1})}')
+        node.change_config('domains = ["example.test"]\npostmaster', 'domains = ["example.test", "corp.test"]\npostmaster')
+        self.enterContext(node)
+        client, ben = (self.enterContext(node.client(user, DIRECTORY_PASSWORD)) for user in (ANN, BEN))
+        browser = self.enterContext(node.browser(ANN, DIRECTORY_PASSWORD))
+        self.assertEqual([one.session["username"] for one in (client, browser, ben)], [ANN, ANN, BEN])
+        phone = self.enterContext(node.client(ANN, node.run("app-password", "add", ANN, "phone").stdout.strip()))
+        kept, *ended = (subscribe(one)[1] for one in (phone, client, browser))
+        expect_pushes(node, ANN, [kept, *ended], [])
+        events = self.enterContext(EventSource(client))
+        set_password("new secret")
+        expect_pushes(node, ANN, [kept], ended)
+        self.assertEqual([one.status() for one in (client, browser, phone, ben)], [401, 401, 200, 200])
+        self.assertEqual([browser.log_in(ANN, password) for password in (DIRECTORY_PASSWORD, "new secret")], [401, 200])
+        self.assertEqual(subscriptions(browser), [])
+        if IS_LONG_RUN:
+            events.await_end()
+        return node
+
+    def test_ldap(self) -> None:
+        ldap = self.enterContext(LdapServer())
+        ldap.add(person("ann"), person("ben"))
+        node = self.check_logins_end_with_the_password(ldap.settings(), lambda password: ldap.replace("ann", userPassword=password))
+        clients = [self.enterContext(make(ANN, "new secret")) for make in (node.client, node.browser)]
+        paths = [subscribe(client)[1] for client in clients]
+        ldap.replace("ann", sn="Smith")
+        expect_pushes(node, ANN, paths, [])
+        ldap.replace("ann", nsAccountLock="TRUE")
+        self.assertEqual([client.status() for client in clients], [401, 401])
+        ldap.replace("ann", nsAccountLock=[])
+        with ldap.down():
+            self.assertEqual([client.status() for client in clients], [503, 503])
+
+    @long_test
+    def test_sql(self) -> None:
+        sql = self.enterContext(MariadbServer())
+        for user in ANN, BEN:
+            sql.add_mailbox(user, "{PLAIN}" + DIRECTORY_PASSWORD)
+        self.check_logins_end_with_the_password(
+            sql.settings(), lambda password: sql.execute(f"UPDATE mailbox SET password = '{{PLAIN}}{password}' WHERE username = '{ANN}'"))
+
+
 class OwnNodeTest(unittest.TestCase):
+    @long_test
+    def test_that_of_a_browser_outlasts_the_idle_timeout_and_a_restart(self) -> None:
+        node = self.enterContext(small_node("console.idle_timeout = 10"))
+        browser = self.enterContext(node.browser(ALICE, "posthorn"))
+        _, path = subscribe(browser)
+        wait_until(lambda: browser.status() == 401, "the end of the session", PATIENCE)
+        node.browser(ALICE, "posthorn").close()  # A login removes the tokens that are no longer needed.
+        node.kill()
+        node.start()
+        expect_pushes(node, ALICE, [path], [])
+
     def test_it_survives_a_restart_but_neither_the_switch_nor_a_restore(self) -> None:
         node, backups = self.enterContext(small_node()), self.enterContext(tempfile.TemporaryDirectory())
         with node.client() as client:

@@ -27,12 +27,15 @@ PAGES = {"/svg": b"<svg xmlns='http://www.w3.org/2000/svg'/>", "/html": b"<!doct
 
 
 class WebServer(http.server.BaseHTTPRequestHandler):
-    """/to?URL redirects, and /loop does so for ever. All else claims to be a PNG image."""
+    """/to?URL redirects, and /loop does so for ever. /slow waits for `goes_on`. All else claims to be a PNG image."""
 
     seen: list[tuple[str, str, dict[str, str], bytes]] = []
+    goes_on = threading.Event()
 
     def do_GET(self) -> None:  # pylint: disable=invalid-name
         self.seen.append((self.command, self.path, dict(self.headers), self.rfile.read(int(self.headers.get("Content-Length", 0)))))
+        if self.path == "/slow":
+            self.goes_on.wait()
         location = "loop" if self.path == "/loop" else self.path.partition("/to?")[2]
         self.send_response(302 if location else 200)
         for name, value in ("Location", location), ("Content-Type", "image/png"), ("Set-Cookie", "seen=1"):
@@ -53,6 +56,7 @@ def serve_web(case: SiteCase) -> None:
     os.environ["SSL_CERT_FILE"] = authority.file
     for port in 80, 443:
         server = case.enterContext(http.server.ThreadingHTTPServer(("0.0.0.0", port), WebServer))
+        server.socket.listen(64)  # Its own backlog of 5 would delay a burst by seconds.
         if port == 443:
             server.socket = authority.certify("*.web.test").wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, args=[0.02]).start()

@@ -9,14 +9,13 @@ import http.client
 import json
 import os
 import re
-import ssl
 import sys
 import urllib.parse
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import SiteCase
 from fixtures.authenticator_app import totp
-from fixtures.jmap_client import API_PATH, SESSION_PATH, JmapClient, Json, Response
+from fixtures.jmap_client import API_PATH, SCRIPT_FIELDS, SESSION_PATH, CookieClient, JmapClient, Json, Response, unverified_tls
 from fixtures.organisation import ALICE, BOB, PASSWORD
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
@@ -26,35 +25,29 @@ from webmail.other_sites import PAGES, PNG, WebServer, dkim_signature, serve_web
 from webmail.webmail_case import give_name
 
 WEBMAIL = "urn:posthorn:jmap:webmail"
-SCRIPT = {"X-Posthorn-Console": "1"}
 
 
-class Page(JmapClient):
-    """Logs in and sends its requests as a script of the webmail does."""
-
+class Page(CookieClient):
     def __init__(self, case: SiteCase, user: str) -> None:
         super().__init__(case.node.ip, case.https_port)
-        self.fields = dict(SCRIPT)
-        response = self.http("POST", "/api/v1/session", json.dumps({"address": user, "password": PASSWORD}))
-        self.cookie = {"Cookie": response.headers["Set-Cookie"].partition(";")[0]}
-        self.fields |= self.cookie
-
-    def credentials(self) -> dict[str, str]:
-        return self.fields
+        case.assertEqual(self.log_in(user, PASSWORD), 200)
 
     def with_cookie_only(self, method: str, path: str, headers: dict[str, str]) -> Response:
-        self.fields = self.cookie
+        self.fields = {}
         response = self.http(method, path, b'{"using": [], "methodCalls": []}' if method == "POST" else None,
                              {"Content-Type": "application/json"} | headers)
-        self.fields = SCRIPT | self.cookie
+        self.fields = dict(SCRIPT_FIELDS)
         return response
-
-    def status(self) -> int:
-        self.close()  # The node may be closing it.
-        return self.http("GET", SESSION_PATH).status
 
     def image(self, url: str) -> Response:
         return self.http("GET", self.session["capabilities"][WEBMAIL]["imageUrl"].format(url=urllib.parse.quote(url, safe="")))
+
+    def ask_for_image(self, url: str) -> http.client.HTTPConnection:
+        """On a connection of its own, whose response is not read."""
+        proxy = urllib.parse.urlsplit(self.session["capabilities"][WEBMAIL]["imageUrl"].format(url=url))
+        connection = http.client.HTTPSConnection(proxy.netloc, timeout=60, context=unverified_tls())
+        connection.request("GET", f"{proxy.path}?{proxy.query}", headers=self.credentials())
+        return connection
 
 
 class ServerTest(SiteCase):
@@ -66,7 +59,8 @@ class ServerTest(SiteCase):
         self.bob = self.page(BOB)
         for check in (self.check_files, self.check_only_own_pages_can_use_the_cookie, self.check_logout_ends_all_access,
                       self.check_policies, self.check_explanations, self.check_unsubscribing, self.check_images,
-                      self.check_unread_images_count_as_downloads, self.check_the_key_turns_it_off):
+                      self.check_unread_images_count_as_downloads, self.check_slow_images_leave_room_for_others,
+                      self.check_the_key_turns_it_off):
             with self.subTest(check.__name__):
                 check()
 
@@ -75,7 +69,7 @@ class ServerTest(SiteCase):
 
     def websocket(self, page: Page, origin: str) -> NpmPeer:
         url = page.session["capabilities"]["urn:ietf:params:jmap:websocket"]["url"]
-        return self.enterContext(NpmPeer("websocket_client.cjs", url, json.dumps({"origin": origin, "headers": page.cookie})))
+        return self.enterContext(NpmPeer("websocket_client.cjs", url, json.dumps({"origin": origin, "headers": page.cookie_field()})))
 
     def check_files(self) -> None:
         page = self.bob.http("GET", "/mail/")
@@ -98,7 +92,7 @@ class ServerTest(SiteCase):
         own, sibling = {"Sec-Fetch-Site": "same-origin"}, {"Sec-Fetch-Site": "same-site"}
         for method, path in (("GET", SESSION_PATH), ("GET", download), ("GET", "/jmap/events"), ("GET", "/jmap/image"), ("POST", API_PATH),
                              ("POST", f"/jmap/upload/{bob.account}")):
-            refused = [{}, sibling, sibling | SCRIPT, {"Origin": "https://other.test"}, *([own] if method == "POST" else [])]
+            refused = [{}, sibling, sibling | SCRIPT_FIELDS, {"Origin": "https://other.test"}, *([own] if method == "POST" else [])]
             self.assertEqual({bob.with_cookie_only(method, path, headers).status for headers in refused}, {401}, path)
         response = bob.with_cookie_only("GET", download, own)
         self.assertEqual((response.body, response.headers["Access-Control-Allow-Origin"]), (b"secret", None))
@@ -199,17 +193,29 @@ class ServerTest(SiteCase):
         page = self.page(ALICE)
         photo = "http://public.web.test/photo"  # More than the buffers of a socket take.
         self.assertEqual(len(page.image(photo).body), len(PNG) + 8_000_000)
-        url = urllib.parse.urlsplit(page.session["capabilities"][WEBMAIL]["imageUrl"].format(url=photo))
-        tls = ssl.create_default_context()
-        tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
         statuses = []
         with contextlib.ExitStack() as unread:
             for _ in range(33):
-                connection = http.client.HTTPSConnection(self.node.ip, self.https_port, context=tls)
-                unread.callback(connection.close)
-                connection.request("GET", f"{url.path}?{url.query}", headers=page.credentials())
+                unread.callback((connection := page.ask_for_image(photo)).close)
                 statuses.append(unread.enter_context(connection.getresponse()).status)
         self.assertEqual(statuses, [200] * 32 + [429])
+
+    def check_slow_images_leave_room_for_others(self) -> None:
+        self.add(*(users := [f"slow{number}@example.test" for number in range(5)]))
+        *slow_pages, other = map(self.page, users)
+        with contextlib.ExitStack() as stack:
+            stack.callback(WebServer.goes_on.set)
+
+            def occupy(page: Page, count: int) -> None:
+                expected = len(WebServer.seen) + count
+                for _ in range(count):
+                    stack.callback(page.ask_for_image("http://public.web.test/slow").close)
+                wait_until(lambda: len(WebServer.seen) == expected, "the fetches")
+
+            for page, count in zip(slow_pages, (32, 32, 3, 3)):
+                occupy(page, count)
+            self.assertEqual([page.image("http://public.web.test/a.png").status for page in (*slow_pages, other)], [429] * 4 + [200])
+        wait_until(lambda: slow_pages[-1].image("http://public.web.test/a.png").status == 200, "the end of the slow ones")
 
     def check_the_key_turns_it_off(self) -> None:
         self.assertTrue(self.bob.http("GET", "/api/v1/session").json()["webmail"])
