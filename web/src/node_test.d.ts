@@ -8,6 +8,7 @@ declare module "node:assert/strict" {
     (value: unknown, message?: string): asserts value;
     ok(value: unknown, message?: string): asserts value;
     equal(actual: unknown, expected: unknown, message?: string): void;
+    fail(message?: string): never;
     notEqual(actual: unknown, expected: unknown, message?: string): void;
     deepEqual(actual: unknown, expected: unknown, message?: string): void;
     match(actual: string, expected: RegExp, message?: string): void;
@@ -17,3 +18,5 @@ declare module "node:assert/strict" {
   };
   export default assert;
 }
+
+declare function setImmediate(run: (value?: unknown) => void): unknown;

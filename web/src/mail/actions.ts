@@ -2,24 +2,40 @@
 import { formatTime } from "../core/format";
 import { t } from "../core/texts";
 import { folderName } from "./folder_names";
-import type { Id, IdSet, Role } from "./jmap/types";
+import type { Id, IdSet, Mailbox, Role } from "./jmap/types";
 import type { MailAccount } from "./store/account";
 import { type Change, erasingFrom, labelling, moving, settingKeyword, snoozing } from "./store/changes";
-import type { Targets } from "./store/edits";
+import type { Edit, Targets } from "./store/edits";
+import { Erasure } from "./store/erasure";
+import { transfer } from "./store/transfer";
 import { notify, notifyFailure } from "./ui/toasts";
 
-/** Without `done`, only a failure is told. */
-function act(account: MailAccount, emails: Targets, change: Change, done?: string, canUndo = true): void {
-  const edit = account.edits.add(emails, change, (error) => {
-    if (edit.sent.size === 0) withdraw?.();
-    notifyFailure(t(edit.sent.size === 0 ? "mail.failed" : "mail.failed_partly"), error);
-  });
-  const undo = () => {
-    account.edits.undo(edit, (error) => notifyFailure(t("mail.undo_failed"), error));
-    notify({ text: t("mail.undone") });
-  };
-  const withdraw = done === undefined ? undefined : notify({ text: done, undo: canUndo ? undo : undefined });
+type OnFailure = Edit["onFailure"];
+
+interface Begun {
+  edit: Edit;
+  undo?: (onFailure: OnFailure) => void;
 }
+
+/** Tells the user of the edit that `begin` adds. Without `done`, only a failure is told. */
+function tell(begin: (onFailure: OnFailure) => Begun, done?: string): void {
+  const { edit, undo } = begin((error) => {
+    if (!edit.hasChanged) withdraw?.();
+    const isClean = !edit.hasChanged && !edit.carrier;
+    notifyFailure(t(isClean ? "mail.failed" : "mail.failed_partly"), error);
+  });
+  const takeBack = () => {
+    notify({ text: t("mail.undone") });
+    undo?.((error) => notifyFailure(t("mail.undo_failed"), error));
+  };
+  const withdraw = done === undefined ? undefined : notify({ text: done, undo: undo && takeBack });
+}
+
+const act = ({ edits }: MailAccount, emails: Targets, change: Change, done?: string) =>
+  tell((onFailure) => {
+    const edit = edits.add(emails, change, onFailure);
+    return { edit, undo: (onUndoFailure) => edits.undo(edit, onUndoFailure) };
+  }, done);
 
 /** At once, unless the mailbox has to be created first. */
 function withRole(account: MailAccount, role: Role, run: (mailboxId: Id) => void): void {
@@ -50,6 +66,11 @@ export function moveTo(account: MailAccount, emails: Targets, mailboxId: Id, fro
   act(account, emails, moving(mailboxId, leavesAll ? undefined : from), done);
 }
 
+export function moveToAccount(from: MailAccount, emails: Targets, to: MailAccount, mailbox: Mailbox): void {
+  const done = t("mail.done.moved_to_account", { folder: folderName(mailbox), account: to.name });
+  tell((onFailure) => transfer({ from, to, mailboxId: mailbox.id }, emails, onFailure), done);
+}
+
 export const archive = (account: MailAccount, emails: Targets, from = account.withRole("inbox")?.id) =>
   withRole(account, "archive", (id) => act(account, emails, moving(id, from), t("mail.done.archived")));
 
@@ -75,5 +96,8 @@ export function snooze(account: MailAccount, emails: Targets, time: Date, from?:
   );
 }
 
-export const erase = (account: MailAccount, emails: Targets, from: Id) =>
-  act(account, emails, erasingFrom(from), t("mail.done.erased"), false);
+export const erase = ({ id, edits }: MailAccount, emails: Targets, from: Id) =>
+  tell(
+    (onFailure) => ({ edit: edits.add(emails, erasingFrom(from), onFailure, new Erasure(id, from)) }),
+    t("mail.done.erased"),
+  );

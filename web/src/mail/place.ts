@@ -36,20 +36,25 @@ route.listen(() => place.set(placeOf(route.value)));
 
 export const linkTo = (to: Place) => `#/${segmentsOf(to).map(encodeURIComponent).join("/")}`;
 
-/** Unlike a link, it takes effect before it returns. The new entry of the history remembers where it came from. */
+/** Of an entry in the browser's history. */
+interface Entry {
+  /** The link of the entry before it. */
+  from?: string;
+}
+
+/** Unlike a link, it takes effect before it returns. */
 export function go(to: Place, { replace = false } = {}): void {
-  if (replace) history.replaceState(history.state, "", linkTo(to));
-  else if (linkTo(to) !== linkTo(place.value)) history.pushState({ from: linkTo(place.value) }, "", linkTo(to));
+  const from = linkTo(place.value);
+  // An entry that has come back to its predecessor's place is used again, so closed conversations do not pile up.
+  const isSpare = (history.state as Entry | null)?.from === from;
+  if (replace || isSpare) history.replaceState(history.state, "", linkTo(to));
+  else if (linkTo(to) !== from) history.pushState({ from } satisfies Entry, "", linkTo(to));
   route.set(segmentsOf(to));
 }
 
-/** Closes the conversation. If it was opened from its list, that is the same as Back, which would otherwise reopen it. */
+/** Closes the conversation. history.back() would take effect later, and could then undo the user's next step. */
 export function goToList(): void {
-  if (!place.value.threadId) return;
-  const list = { ...place.value, threadId: undefined };
-  if ((history.state as { from?: string } | null)?.from !== linkTo(list)) return go(list, { replace: true });
-  route.set(segmentsOf(list));
-  history.back();
+  if (place.value.threadId) go({ ...place.value, threadId: undefined }, { replace: true });
 }
 
 export const searchFor = (search: string) => go({ accountId: place.value.accountId, search });

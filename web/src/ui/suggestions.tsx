@@ -78,6 +78,8 @@ export function useSuggestions({ find, choose, noMatch }: Source): Suggesting {
   const isOpen = rows.length > 0;
   const pick = ({ value }: Suggestion) => {
     setText("");
+    // If `choose` asks for more, these rows would stay until that is answered, and take the next Escape or arrow key.
+    setFound(undefined);
     choose(value);
   };
   const onKeyDown = (event: KeyboardEvent) => {

@@ -2,7 +2,7 @@
 import { sessionEvents } from "../../core/api";
 import { session } from "../../core/session";
 import { Store } from "../../core/store";
-import type { Id, JmapSession, Methods, SetError } from "./types";
+import type { Id, JmapSession, Methods, SetError, SetResult } from "./types";
 
 export const MAIL_CAPABILITY = "urn:ietf:params:jmap:mail";
 export const WEBMAIL_CAPABILITY = "urn:posthorn:jmap:webmail";
@@ -108,6 +108,15 @@ export async function loadJmapSession(): Promise<void> {
   jmapSession.set(await patiently(() => exchange<JmapSession>("/.well-known/jmap")));
 }
 
+let sessionReload: Promise<void> | undefined;
+
+/** When its accounts seem to have changed. */
+export function reloadJmapSession(): void {
+  sessionReload ??= loadJmapSession()
+    .catch(() => undefined) // The next response tells again that it is outdated.
+    .finally(() => (sessionReload = undefined));
+}
+
 /** As a path, since behind a proxy the server may know itself by another origin than the page does. */
 export function fillUrl(template: string | undefined, values: Record<string, string>): string {
   return (template ?? "")
@@ -138,7 +147,13 @@ export class Call<Name extends MethodName> {
     private readonly batch: Batch,
     private readonly name: Name,
     private readonly id: string,
+    private readonly isImplied = false,
   ) {}
+
+  /** The call that the server makes after this one, as for onSuccessDestroyOriginal. */
+  implied<Other extends MethodName>(name: Other): Call<Other> {
+    return new Call(this.batch, name, this.id, true);
+  }
 
   ref(path: string): Reference {
     return { resultOf: this.id, name: this.name, path };
@@ -162,11 +177,18 @@ export class Call<Name extends MethodName> {
   }
 
   private get response(): Invocation {
-    return this.batch.responses.find(([, , id]) => id === this.id) ?? ["error", { type: "serverFail" }, this.id];
+    const own = this.batch.responses.filter(([, , id]) => id === this.id);
+    return own[Number(this.isImplied)] ?? ["error", { type: "serverFail" }, this.id];
   }
 }
 
-let sessionReload: Promise<void> | undefined;
+/** Why a /set or a /copy has failed for that object, if it has. */
+export function refusalOf(call: Pick<Call<MethodName>, "error"> & { result: SetResult<unknown> }, id: Id) {
+  if (call.error) return call.error;
+  const { notCreated, notUpdated, notDestroyed } = call.result;
+  const refusal = notCreated?.[id] ?? notUpdated?.[id] ?? notDestroyed?.[id];
+  return refusal && errorOf(refusal);
+}
 
 /** The method calls of one request. */
 export class Batch {
@@ -189,22 +211,24 @@ export class Batch {
       signal,
     );
     this.responses = answer.methodResponses;
-    if (answer.sessionState === jmapSession.value?.state) return;
-    sessionReload ??= loadJmapSession()
-      .catch(() => undefined) // The next response tells again that it is outdated.
-      .finally(() => (sessionReload = undefined));
+    // The server's sessionState may be a second old.
+    const lacksAccount = this.errors.some(({ type }) => type === "accountNotFound");
+    if (lacksAccount || answer.sessionState !== jmapSession.value?.state) reloadJmapSession();
   }
 
   /** Throws if the server could not run one of the calls just now. */
   checkAvailable(): void {
-    const errors = this.responses.flatMap(([name, values]) => (name === "error" ? [errorOf(values as SetError)] : []));
-    const transient = errors.find(isTransient);
+    const transient = this.errors.find(isTransient);
     if (transient) throw transient;
   }
 
   /** Repeats it until the server has run it, so all its calls must be idempotent. */
   sendPatiently(signal?: AbortSignal): Promise<void> {
     return patiently(() => this.send(signal).then(() => this.checkAvailable()), signal);
+  }
+
+  private get errors(): JmapError[] {
+    return this.responses.flatMap(([name, values]) => (name === "error" ? [errorOf(values as SetError)] : []));
   }
 }
 

@@ -3,6 +3,8 @@ import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
 import * as actions from "../actions";
 import type { EmailState, Id, Mailbox, Rights, Role } from "../jmap/types";
+import type { MailAccount } from "../store/account";
+import { allAccounts } from "../store/accounts";
 import { isUnread } from "../store/folders";
 import type { MailList } from "../store/list";
 import type { MailIconName } from "../ui/icons";
@@ -21,7 +23,16 @@ export interface Command {
 
 type Pick = (thread: EmailState[]) => EmailState[];
 
-/** Some conversations of a list. `onDone` is told when a command has been given for them. */
+/** A move whose folder is still to be chosen. */
+export interface Moving {
+  accepts: (account: MailAccount, folder: Mailbox) => boolean;
+  run: (account: MailAccount, folder: Mailbox) => void;
+}
+
+/**
+ * Some conversations of a list. `onDone` is told when a command has been given for them. A command that asks first
+ * takes its Emails before it asks, so it leaves out what arrives meanwhile.
+ */
 export class Conversations {
   constructor(
     private readonly list: MailList,
@@ -35,6 +46,7 @@ export class Conversations {
 
   /** Those that the user has the rights for. */
   commands(): Command[] {
+    if (this.count === 0) return [];
     const all = [
       this.archive(),
       this.trash(),
@@ -48,13 +60,17 @@ export class Conversations {
     return all.filter((command) => !!command);
   }
 
-  mayMoveTo(folder: Mailbox): boolean {
-    return this.may("mayRemoveItems") && this.takesMail(folder) && folder.id !== this.list.spec.mailboxId;
-  }
-
-  moveTo(folder: Mailbox): void {
-    actions.moveTo(this.list.account, this.targets(this.received), folder.id, this.origin);
-    this.onDone("move");
+  moving(): Moving {
+    const { account } = this.list;
+    const emails = this.targets(this.received);
+    return {
+      accepts: (to, folder) => this.mayMoveTo(to, folder),
+      run: (to, folder) => {
+        if (to === account) actions.moveTo(account, emails, folder.id, this.origin);
+        else actions.moveToAccount(account, emails, to, folder);
+        this.onDone("move");
+      },
+    };
   }
 
   setRead(isRead: boolean): void {
@@ -80,9 +96,16 @@ export class Conversations {
     const from = spec.mailboxId;
     if (!from || !this.may("mayRemoveItems")) return false;
     const label = t("mail.erase");
-    const erase = this.command("trash", "trash", label, () => actions.erase(account, this.targets(this.listed), from));
-    const question = { title: t("mail.erase_title"), text: t("mail.erase_text", { count: this.count }), submit: label };
-    return { ...erase, run: () => ask({ ...question, isDangerous: true, run: () => Promise.resolve(erase.run()) }) };
+    const run = () => {
+      const emails = this.targets(this.listed);
+      const erase = () => {
+        actions.erase(account, emails, from);
+        return Promise.resolve(this.onDone("trash"));
+      };
+      const text = t("mail.erase_text", { count: this.count });
+      ask({ title: t("mail.erase_title"), text, submit: label, isDangerous: true, run: erase });
+    };
+    return { name: "trash", icon: "trash", label, run };
   }
 
   private read(): Command | false {
@@ -100,32 +123,38 @@ export class Conversations {
 
   private snooze(): Command | false {
     const { account } = this.list;
-    const choose = (time: Date) => {
-      actions.snooze(account, this.targets(this.received), time, this.origin);
-      this.onDone("snooze");
+    const run = () => {
+      const emails = this.targets(this.received);
+      askForSnoozeTime((time) => {
+        actions.snooze(account, emails, time, this.origin);
+        this.onDone("snooze");
+      });
     };
     const isPossible = account.isOwn && !["drafts", "trash", "junk"].includes(this.role ?? "");
-    return (
-      isPossible && { name: "snooze", icon: "clock", label: t("mail.snooze"), run: () => askForSnoozeTime(choose) }
-    );
+    return isPossible && { name: "snooze", icon: "clock", label: t("mail.snooze"), run };
   }
 
   private move(): Command | false {
-    const { account } = this.list;
-    const folders = account.mailboxes().filter((folder) => this.mayMoveTo(folder));
-    const run = () => askForFolder(t("mail.move"), account, folders, (folder) => this.moveTo(folder));
-    return folders.length > 0 && { name: "move", icon: "move", label: t("mail.move"), run };
+    const run = () => {
+      const { accepts, run } = this.moving();
+      askForFolder(t("mail.move"), this.list.account, accepts, run);
+    };
+    const hasChoice = allAccounts().some((to) => to.mailboxes().some((folder) => this.mayMoveTo(to, folder)));
+    return hasChoice && { name: "move", icon: "move", label: t("mail.move"), run };
   }
 
   private label(): Command | false {
     const { account } = this.list;
-    const folders = account.mailboxes().filter((one) => this.takesMail(one) && (!one.role || one.role === "inbox"));
-    const run = () =>
-      askForLabels(account, folders, this.known(this.listed), (labels) => {
-        actions.label(account, this.targets(this.listed), labels);
+    const isLabel = (folder: Mailbox) => this.takesMail(folder) && (!folder.role || folder.role === "inbox");
+    const run = () => {
+      const emails = this.targets(this.listed);
+      askForLabels(account, isLabel, this.known(this.listed), (labels) => {
+        actions.label(account, emails, labels);
         this.onDone("label");
       });
-    return folders.some((one) => !one.role) && { name: "label", icon: "label", label: t("mail.label"), run };
+    };
+    const hasLabels = account.mailboxes().some((folder) => !folder.role && isLabel(folder));
+    return hasLabels && { name: "label", icon: "label", label: t("mail.label"), run };
   }
 
   private flag(): Command | false {
@@ -197,8 +226,14 @@ export class Conversations {
     return myRights.mayAddItems && role !== "snoozed";
   }
 
+  private mayMoveTo(to: MailAccount, folder: Mailbox): boolean {
+    const isHere = to === this.list.account && folder.id === this.list.spec.mailboxId;
+    return !isHere && this.takesMail(folder) && this.may("mayRemoveItems");
+  }
+
   private mayMoveToRole(role: Role): boolean {
-    const folder = this.list.account.withRole(role);
-    return folder ? this.mayMoveTo(folder) : this.list.account.isOwn;
+    const { account } = this.list;
+    const folder = account.withRole(role);
+    return folder ? this.mayMoveTo(account, folder) : account.isOwn;
   }
 }

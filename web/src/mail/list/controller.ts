@@ -9,7 +9,7 @@ import { notifyFailure } from "../ui/toasts";
 import { compose } from "../write/composer";
 import { type CommandName, Conversations } from "./commands";
 import { positionOf, useScrolling } from "./scrolling";
-import { countOf, isSelected, NOTHING, only, threadIdsBetween, withThreads } from "./selection";
+import { countOf, isSelected, NOTHING, only, type RangeEnd, threadIdsBetween, withThreads } from "./selection";
 
 export type Controller = ReturnType<typeof useController>;
 
@@ -26,16 +26,21 @@ const show = (threadId: Id) => go({ ...place.value, threadId }, { replace: place
 
 function useSelection(list: MailList) {
   const [selection, setSelection] = useState(NOTHING);
-  const anchor = useRef<number>();
+  const anchor = useRef<RangeEnd>();
   const toggle = (position: number, isRange = false) => {
     const row = rowAt(list, position);
     if (!row) return;
-    const ids = isRange ? threadIdsBetween(list, anchor.current ?? position, position) : [row.threadId];
+    const from = isRange && countOf(selection, list) > 0 && anchor.current;
+    const ids = from ? threadIdsBetween(list, from, { row, position }) : [row.threadId];
     const apply = (all: Id[]) => setSelection((now) => withThreads(now, all, !isSelected(now, row.threadId)));
-    anchor.current = position;
+    anchor.current = { row, position };
     if (Array.isArray(ids)) apply(ids);
     else ids.then(apply, (error: unknown) => notifyFailure(t("mail.failed"), error));
   };
+  useLayoutEffect(() => {
+    list.onArrival = (ids) => setSelection((now) => (now.isAll ? withThreads(now, ids, false) : now));
+    return () => (list.onArrival = undefined);
+  }, [list]);
   return { selection, setSelection, toggle };
 }
 

@@ -1,22 +1,24 @@
 // Dragging conversations onto a folder.
-import { Store } from "../../core/store";
 import { t } from "../../core/texts";
-import type { Id } from "../jmap/types";
-import type { Conversations } from "./commands";
+import type { Conversations, Moving } from "./commands";
 
-export const dragged = new Store<{ accountId: Id; conversations: Conversations } | undefined>(undefined);
+/** It stays after a drag whose row has left the document, since that gets no event "dragend". */
+let last: { type: string; moving: Moving } | undefined;
 
-export function startDrag({ dataTransfer, target }: DragEvent, accountId: Id, conversations: Conversations): void {
+export function startDrag({ dataTransfer }: DragEvent, conversations: Conversations): void {
   if (!dataTransfer) return;
   const { count } = conversations;
   const image = document.body.appendChild(document.createElement("div"));
   image.className = "mail-dragged";
   image.textContent = t(count === 1 ? "mail.drag_one" : "mail.drag_many", { count });
+  last = { type: `application/x-posthorn-${crypto.randomUUID()}`, moving: conversations.moving() };
   dataTransfer.clearData();
-  dataTransfer.setData("application/x-posthorn-conversations", "");
+  dataTransfer.setData(last.type, "");
   dataTransfer.effectAllowed = "move";
   dataTransfer.setDragImage(image, -8, -8);
   setTimeout(() => image.remove());
-  dragged.set({ accountId, conversations });
-  target?.addEventListener("dragend", () => dragged.set(undefined), { once: true });
 }
+
+/** Undefined for a file, or for the conversations of another tab. */
+export const draggedIn = ({ dataTransfer }: DragEvent) =>
+  last && dataTransfer?.types.includes(last.type) ? last.moving : undefined;

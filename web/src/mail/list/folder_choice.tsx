@@ -5,6 +5,7 @@ import { closeDialog, openDialog } from "../../ui/dialog";
 import { folderIcon, folderPath } from "../folder_names";
 import type { EmailState, IdSet, Mailbox } from "../jmap/types";
 import type { MailAccount } from "../store/account";
+import { allAccounts, useMail } from "../store/accounts";
 import { MailIcon } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
 
@@ -17,24 +18,31 @@ export function moveFocusByArrows(event: KeyboardEvent): void {
   event.preventDefault();
 }
 
-interface Choices {
+interface Choice {
   account: MailAccount;
-  folders: Mailbox[];
+  folder: Mailbox;
 }
 
-/** Those whose name begins with the text come first, since Enter takes the first. */
-function useFolderFilter({ account, folders }: Choices, chooseFirst: (folder: Mailbox) => void) {
+type IsOffered = (account: MailAccount, folder: Mailbox) => boolean;
+
+/** In each account, those whose name begins with the text come first, since Enter takes the first. */
+function useFolderFilter(accounts: MailAccount[], isOffered: IsOffered, chooseFirst: (choice: Choice) => void) {
+  useMail();
   const [text, setText] = useState("");
   const wanted = text.trim().toLowerCase();
-  const all = folders.map((folder) => ({ folder, path: folderPath(account, folder) }));
   const rank = (path: string) => Number(!`/${path}`.toLowerCase().includes(`/${wanted}`));
-  const found = all
-    .filter(({ path }) => path.toLowerCase().includes(wanted))
-    .sort((a, b) => rank(a.path) - rank(b.path));
+  const found = accounts.flatMap((account) =>
+    account
+      .mailboxes()
+      .filter((folder) => isOffered(account, folder))
+      .map((folder) => ({ account, folder, path: folderPath(account, folder) }))
+      .filter(({ path }) => (account === accounts[0] ? path : `${account.name} ${path}`).toLowerCase().includes(wanted))
+      .sort((a, b) => rank(a.path) - rank(b.path)),
+  );
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== "Enter" || isComposing(event) || !wanted) return;
     event.preventDefault();
-    if (found[0]) chooseFirst(found[0].folder);
+    if (found[0]) chooseFirst(found[0]);
   };
   const field = (
     <>
@@ -57,23 +65,38 @@ export const CancelButton = () => (
   </button>
 );
 
-function FolderChoice({ choose, ...choices }: Choices & { choose: (folder: Mailbox) => void }) {
-  const finish = (folder: Mailbox) => {
+interface FolderChoiceProps {
+  first: MailAccount;
+  isOffered: IsOffered;
+  choose: (account: MailAccount, folder: Mailbox) => void;
+}
+
+function FolderChoice({ first, isOffered, choose }: FolderChoiceProps) {
+  const finish = ({ account, folder }: Choice) => {
     closeDialog();
-    choose(folder);
+    choose(account, folder);
   };
-  const { field, found } = useFolderFilter(choices, finish);
-  return (
-    <div class="form mail-choice" onKeyDown={moveFocusByArrows}>
-      {field}
-      <div class="options">
-        {found.map(({ folder, path }) => (
-          <button key={folder.id} onClick={() => finish(folder)}>
-            <MailIcon name={folderIcon(folder)} />
-            <span>{path}</span>
+  const accounts = [first, ...allAccounts().filter((account) => account !== first)];
+  const { field, found } = useFolderFilter(accounts, isOffered, finish);
+  const groupOf = (account: MailAccount) => {
+    const its = found.filter((one) => one.account === account);
+    if (its.length === 0) return null;
+    return (
+      <div key={account.id} role="group" aria-label={account.name}>
+        {account !== first && <h3>{account.name}</h3>}
+        {its.map((one) => (
+          <button key={one.folder.id} onClick={() => finish(one)}>
+            <MailIcon name={folderIcon(one.folder)} />
+            <span>{one.path}</span>
           </button>
         ))}
       </div>
+    );
+  };
+  return (
+    <div class="form mail-choice" onKeyDown={moveFocusByArrows}>
+      {field}
+      <div class="options">{accounts.map(groupOf)}</div>
       <div class="actions">
         <CancelButton />
       </div>
@@ -81,23 +104,31 @@ function FolderChoice({ choose, ...choices }: Choices & { choose: (folder: Mailb
   );
 }
 
-export const askForFolder = (
+/** The folders of the other accounts follow those of `first`. */
+export function askForFolder(
   title: string,
-  account: MailAccount,
-  folders: Mailbox[],
-  choose: (folder: Mailbox) => void,
-) => openDialog(title, <FolderChoice {...{ account, folders, choose }} />);
+  first: MailAccount,
+  isOffered: IsOffered,
+  choose: FolderChoiceProps["choose"],
+) {
+  for (const account of allAccounts()) account.wake();
+  openDialog(title, <FolderChoice {...{ first, isOffered, choose }} />);
+}
 
-function LabelChoice({
-  emails,
-  apply,
-  ...choices
-}: Choices & { emails: EmailState[]; apply: (labels: IdSet) => void }) {
+interface LabelChoiceProps {
+  account: MailAccount;
+  isLabel: (folder: Mailbox) => boolean;
+  emails: EmailState[];
+  apply: (labels: IdSet) => void;
+}
+
+function LabelChoice({ account, isLabel, emails, apply }: LabelChoiceProps) {
   const [changed, setChanged] = useState<IdSet>({});
   const hasAll = ({ id }: Mailbox) => changed[id] ?? emails.every((email) => email.mailboxIds[id]);
   const hasSome = ({ id }: Mailbox) => changed[id] ?? emails.some((email) => email.mailboxIds[id]);
   const toggle = (folder: Mailbox) => setChanged({ ...changed, [folder.id]: !hasAll(folder) });
-  const { field, found, clear } = useFolderFilter(choices, (folder) => {
+  const isOffered: IsOffered = (_, folder) => isLabel(folder);
+  const { field, found, clear } = useFolderFilter([account], isOffered, ({ folder }) => {
     toggle(folder);
     clear();
   });
@@ -139,7 +170,7 @@ function LabelChoice({
 
 export const askForLabels = (
   account: MailAccount,
-  folders: Mailbox[],
+  isLabel: LabelChoiceProps["isLabel"],
   emails: EmailState[],
   apply: (labels: IdSet) => void,
-) => openDialog(t("mail.label"), <LabelChoice {...{ account, folders, emails, apply }} />);
+) => openDialog(t("mail.label"), <LabelChoice {...{ account, isLabel, emails, apply }} />);

@@ -15,7 +15,7 @@ import { useListShortcuts } from "./list_shortcuts";
 import { Pane } from "./pane";
 import { ListRows } from "./rows";
 import { SearchBox } from "./search_box";
-import { EVERYTHING, NOTHING } from "./selection";
+import { everything, NOTHING } from "./selection";
 import type { Source } from "./source";
 import { CommandButtons } from "./toolbar";
 
@@ -36,7 +36,7 @@ function ListHeading({ controller, source }: { controller: Controller; source: S
           disabled={total === 0}
           checked={selectedCount > 0}
           indeterminate={selectedCount > 0 && selectedCount < total}
-          onChange={() => setSelection(selectedCount > 0 ? NOTHING : EVERYTHING)}
+          onChange={() => setSelection(selectedCount > 0 ? NOTHING : everything(list))}
         />
       </label>
       <p class="title" role="status">
@@ -75,10 +75,8 @@ function ListState({ list, source }: { list: MailList; source: Source }) {
 function ListWithPane({ list, source, openId }: { list: MailList; source: Source; openId?: Id }) {
   const controller = useController(list, openId);
   useListShortcuts(controller);
-  useLayoutEffect(() => {
-    list.account.show(list, openId);
-    return () => list.account.show(undefined);
-  }, [list, openId]);
+  useLayoutEffect(() => list.account.show(list, openId), [list, openId]);
+  useLayoutEffect(() => () => list.account.show(undefined), [list]);
   return (
     <>
       <div class="mail-list">
@@ -101,7 +99,7 @@ export function ListPage({ at, source, menuButton }: { at: Place; source: Source
     <div class={`mail-columns ${at.threadId && list ? "reading" : ""}`}>
       <div class="mail-top">
         {menuButton}
-        <SearchBox search={at.search} account={account} />
+        <SearchBox at={at} account={account} />
       </div>
       {list ? (
         <ListWithPane key={account?.id + JSON.stringify(list.spec)} list={list} source={source} openId={at.threadId} />

@@ -3,10 +3,10 @@ import { goToList } from "../place";
 import { type Shortcut, useShortcuts } from "../ui/shortcuts";
 import type { CommandName } from "./commands";
 import type { Controller } from "./controller";
-import { EVERYTHING, NOTHING } from "./selection";
+import { everything, NOTHING } from "./selection";
 
 export function useListShortcuts(controller: Controller): void {
-  const { subject, cursor, openId, selectedCount, step, toggle, setSelection } = controller;
+  const { list, subject, cursor, openId, selectedCount, step, toggle, setSelection } = controller;
   const command = (keys: string[], label: string, name: CommandName): Shortcut => ({
     keys,
     label,
@@ -33,7 +33,7 @@ export function useListShortcuts(controller: Controller): void {
       group: "select",
       run: () => cursor !== undefined && toggle(cursor, true),
     },
-    { keys: ["* a"], label: t("mail.select_all"), group: "select", run: () => setSelection(EVERYTHING) },
+    { keys: ["* a"], label: t("mail.select_all"), group: "select", run: () => setSelection(everything(list)) },
     { keys: ["* n"], label: t("mail.select_none"), group: "select", run: () => setSelection(NOTHING) },
     command(["e", "y"], t("mail.archive"), "archive"),
     command(["#", "Delete"], t("mail.delete"), "trash"),

@@ -44,7 +44,7 @@ function ListRow({
       aria-posinset={position + 1}
       aria-setsize={list.view().total}
       draggable
-      onDragStart={(event) => startDrag(event, account.id, isChosen ? controller.selected : alone)}
+      onDragStart={(event) => startDrag(event, isChosen ? controller.selected : alone)}
       onPointerEnter={() => (hoverTimer = setTimeout(() => prefetch(list, [row]), HOVER_MILLISECONDS))}
       onPointerLeave={() => clearTimeout(hoverTimer)}
     >

@@ -1,5 +1,5 @@
 // The search field. It searches while the user types, and suggests operators, folders and people.
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "../../core/texts";
 import { type Suggestion, useSuggestions } from "../../ui/suggestions";
 import { folderPath } from "../folder_names";
@@ -61,14 +61,14 @@ function suggest(text: string): Promise<Suggestion[]> {
   return Promise.resolve(completions.map(({ term, detail }) => ({ value: before + term, title: term, detail })));
 }
 
-export function SearchBox({ search = "", account }: { search?: string; account?: MailAccount }) {
+export function SearchBox({ at, account }: { at: Place; account?: MailAccount }) {
+  const { search = "", accountId, mailboxId, threadId } = at;
   const input = useRef<HTMLInputElement>(null);
   const timer = useRef(0);
   const origin = useRef<Place>({});
   const run = (text: string) => {
     clearTimeout(timer.current);
     const now = place.value;
-    if (!now.search) origin.current = { accountId: now.accountId, mailboxId: now.mailboxId };
     if (text.trim() === (now.search ?? "")) return;
     if (text.trim()) go({ accountId: now.accountId, search: text.trim() }, { replace: !!now.search });
     else go(origin.current, { replace: true });
@@ -95,10 +95,12 @@ export function SearchBox({ search = "", account }: { search?: string; account?:
     else run(input.current?.value ?? "");
     input.current?.blur();
   };
+  // Text whose search has not begun must not lead away from a folder or a conversation that is opened meanwhile.
   useLayoutEffect(() => {
+    if (!search) origin.current = { accountId, mailboxId };
     if (input.current && input.current.value.trim() !== search) input.current.value = search;
-  }, [search]);
-  useEffect(() => () => clearTimeout(timer.current), []);
+    return () => clearTimeout(timer.current);
+  }, [search, accountId, mailboxId, threadId]);
   // Preact does not know the name of this event.
   useLayoutEffect(() => {
     const element = input.current;
@@ -123,7 +125,6 @@ export function SearchBox({ search = "", account }: { search?: string; account?:
         {...field}
         onKeyDown={onKeyDown}
         onInput={onInput}
-
         onClick={(event) => suggestFor(event.currentTarget.value || " ")}
       />
       {search && <ToolButton icon="close" label={t("mail.clear_search")} onClick={() => put("")} />}

@@ -35,7 +35,12 @@ function useGeneralShortcuts(): void {
     return { keys: [keys], label, group: "move", run: () => folder && go(placeOfFolder(ownAccount(), folder)) };
   };
   const chooseFolder = () =>
-    askForFolder(t("mail.go_to_folder"), account, account.mailboxes(), (folder) => go(placeOfFolder(account, folder)));
+    askForFolder(
+      t("mail.go_to_folder"),
+      account,
+      () => true,
+      (its, folder) => go(placeOfFolder(its, folder)),
+    );
   useShortcuts([
     goToRole("g i", "inbox"),
     goToRole("g a", "archive"),

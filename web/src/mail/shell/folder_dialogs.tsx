@@ -1,5 +1,5 @@
 // Creating, renaming, emptying and deleting folders.
-import { t, word } from "../../core/texts";
+import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
 import { Input, type Options, Select, type Values } from "../../ui/form";
 import { erase, trash } from "../actions";
@@ -7,16 +7,17 @@ import { folderName, folderPath } from "../folder_names";
 import { JmapError } from "../jmap/client";
 import type { Id, Mailbox } from "../jmap/types";
 import { Conversations } from "../list/commands";
-import { EVERYTHING, targetsOf } from "../list/selection";
+import { everything, targetsOf } from "../list/selection";
 import { go } from "../place";
 import type { MailAccount } from "../store/account";
 import type { Folder } from "../store/folders";
 import type { MailList } from "../store/list";
 import type { MenuItem } from "../ui/menu";
+import { reasonOf } from "../ui/toasts";
 
 /** A form shows an error's message. */
 function explain(error: unknown): never {
-  throw error instanceof JmapError ? new Error(word("jmap_error", error.type, error.message || error.type)) : error;
+  throw error instanceof JmapError ? new Error(reasonOf(error) || error.message || error.type) : error;
 }
 
 function isWithin(account: MailAccount, folder: Mailbox | undefined, ancestorId: Id | undefined): boolean {
@@ -59,10 +60,8 @@ function askToEmpty(list: MailList, folder: Folder): void {
   const { account } = list;
   const hasTrash = account.isOwn || account.withRole("trash")?.myRights.mayAddItems;
   const isFinal = folder.role === "trash" || folder.role === "junk" || !hasTrash;
-  const empty = () => {
-    const emails = targetsOf(list, EVERYTHING, (thread) => thread.filter(list.contains));
-    return Promise.resolve(isFinal ? erase(account, emails, folder.id) : trash(account, emails));
-  };
+  const emails = targetsOf(list, everything(list), (thread) => thread.filter(list.contains));
+  const empty = () => Promise.resolve(isFinal ? erase(account, emails, folder.id) : trash(account, emails));
   ask({
     title: t("mail.empty_title", { folder: folderName(folder) }),
     text: t(isFinal ? "mail.empty_final" : "mail.empty_to_trash", { count: folder.totalEmails }),
@@ -78,7 +77,7 @@ function askToDelete(account: MailAccount, folder: Folder): void {
     text: t(folder.totalEmails > 0 ? "mail.delete_folder_text" : "mail.folder_empty", { count: folder.totalEmails }),
     submit: t("mail.delete_folder"),
     isDangerous: true,
-    run: () => account.destroyMailbox(folder.id).then(() => go({}, { replace: true }), explain),
+    run: () => account.destroyMailbox(folder.id, folder.totalEmails).then(() => go({}, { replace: true }), explain),
   });
 }
 
@@ -89,7 +88,7 @@ export function folderMenu(list: MailList, folder: Folder): (MenuItem | false)[]
     isPossible && { icon, label, run };
   return [
     item(rights.maySetSeen && unreadEmails > 0, "opened", t("mail.mark_all_read"), () =>
-      new Conversations(list, EVERYTHING).setRead(true),
+      new Conversations(list, everything(list)).setRead(true),
     ),
     item(rights.mayCreateChild, "plus", t("mail.new_subfolder"), () => askForNewFolder(account, folder.id)),
     item(rights.mayRename && !role, "edit", t("mail.rename_folder"), () =>

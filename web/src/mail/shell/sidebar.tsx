@@ -8,7 +8,7 @@ import { Bar } from "../../ui/layout";
 import { folderIcon, folderName } from "../folder_names";
 import type { Id, Quota } from "../jmap/types";
 import { logOut, onLogout } from "../lifecycle";
-import { dragged } from "../list/drag";
+import { draggedIn } from "../list/drag";
 import { FLAGGED_SEARCH } from "../list/source";
 import { linkTo, type Place } from "../place";
 import type { MailAccount } from "../store/account";
@@ -69,18 +69,16 @@ const Entry = ({ to, at, icon, name, count = 0, isNews, children, ...rest }: Ent
 );
 
 function FolderEntry({ account, folder, at }: { account: MailAccount; folder: Folder; at: Place }) {
-  const drag = useStore(dragged);
   const [isOver, setOver] = useState(false);
-  const accepts = drag?.accountId === account.id && drag.conversations.mayMoveTo(folder);
   const hover = (event: DragEvent) => {
+    const accepts = !!draggedIn(event)?.accepts(account, folder);
     if (accepts) event.preventDefault();
     setOver(accepts);
   };
   const drop = (event: DragEvent) => {
     event.preventDefault();
     setOver(false);
-    if (accepts) drag.conversations.moveTo(folder);
-    dragged.set(undefined);
+    draggedIn(event)?.run(account, folder);
   };
   const { role, depth, hasChildren } = folder;
   const key = `${account.id}/${folder.id}`;
@@ -94,7 +92,7 @@ function FolderEntry({ account, folder, at }: { account: MailAccount; folder: Fo
       name={folderName(folder)}
       count={countsAll ? folder.totalEmails : role === "trash" || role === "sent" ? 0 : folder.unreadEmails}
       isNews={!countsAll && role !== "junk"}
-      class={isOver && accepts ? "target" : ""}
+      class={isOver ? "target" : ""}
       style={{ "--depth": Math.min(depth, 6) }}
       onDragEnter={hover}
       onDragOver={hover}

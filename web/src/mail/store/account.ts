@@ -1,14 +1,14 @@
 // What the browser knows of one account. Only one request at a time reads or changes its state, so responses cannot
 // overtake each other. That request carries all that is due: the user's next edit, the changes since the last request,
 // and the rows that the screen needs. Counts, rows and Emails therefore change together.
-import { Batch, call, errorOf, isTransient, pauseAfter } from "../jmap/client";
+import { Batch, call, errorOf, isTransient, JmapError, pauseAfter } from "../jmap/client";
 import type { Email, EmailAddress, Id, Mailbox, Quota, Role } from "../jmap/types";
 import { Bodies } from "./bodies";
 import { Edits } from "./edits";
 import { EmailCache, type Receiver } from "./email_cache";
 import { type Folder, Folders } from "./folders";
 import { type ListSpec, MailList } from "./list";
-import { announceChange, perRevision } from "./revision";
+import { announceChange, perRevision, until } from "./revision";
 
 const ROLE_NAMES: Record<Role, string> = {
   inbox: "Inbox",
@@ -98,13 +98,21 @@ export class MailAccount {
     const result = await call("Mailbox/set", { accountId: this.id, ...change });
     await this.synced();
     const refusal = id ? result.notUpdated?.[id] : result.notCreated?.new;
-    if (refusal) throw errorOf(refusal);
-    return id ?? result.created?.new?.id ?? "";
+    if (!refusal) return id ?? result.created?.new?.id ?? "";
+    // Another client may have created it, or a request whose response was lost.
+    const isTwin = ({ name, parentId, role }: Mailbox) =>
+      values.role ? role === values.role : name === values.name && parentId === (values.parentId ?? null);
+    const twin = this.mailboxes().find(isTwin);
+    if (!twin || (id && !values.role)) throw errorOf(refusal);
+    return twin.id;
   }
 
-  /** With the Emails that are in no other mailbox. */
-  async destroyMailbox(id: Id): Promise<void> {
-    const result = await call("Mailbox/set", { accountId: this.id, destroy: [id], onDestroyRemoveEmails: true });
+  /** With the Emails that are in no other mailbox, unless it has more than the user was told. */
+  async destroyMailbox(id: Id, toldCount: number): Promise<void> {
+    await this.synced();
+    if ((this.mailbox(id)?.totalEmails ?? 0) > toldCount) throw new JmapError("mailboxHasEmail");
+    const onDestroyRemoveEmails = toldCount > 0;
+    const result = await call("Mailbox/set", { accountId: this.id, destroy: [id], onDestroyRemoveEmails });
     await this.synced();
     const refusal = result.notDestroyed?.[id];
     if (refusal && refusal.type !== "notFound") throw errorOf(refusal);
@@ -160,6 +168,7 @@ export class MailAccount {
   /** The same, and waits until nothing is left to do. */
   async synced(): Promise<void> {
     this.sync();
+    await until(() => this.edits.isEmpty);
     await this.work;
   }
 
@@ -218,7 +227,7 @@ export class MailAccount {
       await batch.send(abandon?.signal);
     } catch (error) {
       this.isBehind = true;
-      if (edit && !isTransient(error)) this.edits.failNext(error);
+      if (edit && !isTransient(error)) this.edits.failLastSent(error);
       return abandon?.signal.aborted ? undefined : error;
     }
     const errors: unknown[] = [];
@@ -242,10 +251,6 @@ export class MailAccount {
     const name = ROLE_NAMES[role];
     const namesake = this.mailboxes().find((one) => !one.parentId && one.name.toLowerCase() === name.toLowerCase());
     if (!this.isOwn) return namesake?.id ?? this.setMailbox(undefined, { name });
-    return this.setMailbox(namesake?.id, namesake ? { role } : { name, role }).catch((error: unknown) => {
-      const created = this.withRole(role); // By another client, or by a request whose response was lost.
-      if (!created) throw error;
-      return created.id;
-    });
+    return this.setMailbox(namesake?.id, namesake ? { role } : { name, role });
   }
 }

@@ -38,13 +38,33 @@ test("if the changes cannot be calculated, what is shown is fetched again", asyn
   const { server, account, inbox } = await openInbox(new FakeServer(4));
   server.update("m0", { "keywords/$flagged": true });
   server.deliver();
-  server.emails.delete("m2");
+  server.destroy("m2");
   server.oldestState = Number(server.state);
   await account.synced();
   assert.equal(rowsOf(inbox), "m4 m3 m1 m0");
   assert.deepEqual(account.email("m0")?.keywords, { $flagged: true });
   assert.equal(account.mailbox("inbox")?.totalEmails, 4);
   assert.equal(account.error, undefined);
+});
+
+test("what is fetched while the changes cannot be calculated misses no later change", async () => {
+  const { server, account } = await openInbox(new FakeServer(2));
+  server.update("m0", { "mailboxIds/inbox": null, "mailboxIds/archive": true });
+  server.oldestState = Number(server.state);
+  server.beforeRequest = () => server.requests.length === 2 && server.update("m0", { "keywords/$flagged": true });
+  showMailbox(account, "archive");
+  await account.synced();
+  await account.synced();
+  assert.deepEqual(account.email("m0")?.keywords, { $flagged: true });
+});
+
+test("a search shows its first results before they are counted", async () => {
+  const { server, account } = await openInbox(new FakeServer(120));
+  const results = showMailbox(account, "inbox", true);
+  const totals: (number | undefined)[] = [];
+  server.beforeRequest = () => totals.push(results.view().total);
+  await account.synced();
+  assert.deepEqual([...totals, results.view().total], [undefined, 50, 120]);
 });
 
 test("a list that is shown again catches up", async () => {

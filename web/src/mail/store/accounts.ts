@@ -1,6 +1,6 @@
 // The user's own account, and those of teams and colleagues.
 import { useLayoutEffect, useState } from "preact/hooks";
-import { jmapSession, MAIL_CAPABILITY } from "../jmap/client";
+import { jmapSession, MAIL_CAPABILITY, reloadJmapSession } from "../jmap/client";
 import type { Id } from "../jmap/types";
 import { MailAccount } from "./account";
 import { announceChange, revision } from "./revision";
@@ -52,8 +52,7 @@ export type StateChange = Record<Id, Record<string, string>>;
 export function receiveStateChange(changed: StateChange): void {
   for (const [accountId, states] of Object.entries(changed)) {
     const account = findAccount(accountId);
-    // Any response tells that the session has a new account.
-    if (!account) ownAccount().sync();
+    if (!account) reloadJmapSession();
     else if (account.isInUse) account.notice(states);
     for (const { type, listener } of listeners) if (type in states) listener(accountId);
   }

@@ -2,7 +2,7 @@
 // earlier one has failed.
 import type { EmailState, Id, IdSet, Patch, Snooze } from "../jmap/types";
 
-/** Null destroys the Email. */
+/** Null: the Email leaves the account. */
 export type Change = (email: EmailState) => EmailState | null;
 
 function withMembers(set: IdSet, members: IdSet): IdSet {
@@ -15,7 +15,7 @@ function differenceOf(before: IdSet, after: IdSet): IdSet {
   return Object.fromEntries(changed.map((key) => [key, after[key] === true]));
 }
 
-const isSnoozed = ({ snoozed }: EmailState) => !!snoozed && Date.parse(snoozed.until) > Date.now();
+export const isSnoozed = ({ snoozed }: EmailState) => !!snoozed && Date.parse(snoozed.until) > Date.now();
 
 export const settingKeyword =
   (keyword: string, isSet: boolean): Change =>

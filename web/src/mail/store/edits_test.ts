@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JmapError } from "../jmap/client";
-import { EVERYTHING, targetsOf, withThreads } from "../list/selection";
+import { countOf, everything, only, targetsOf, threadIdsBetween, withThreads } from "../list/selection";
 import {
   type Change,
   erasingFrom,
@@ -12,7 +12,9 @@ import {
   settingKeyword,
   snoozing,
 } from "./changes";
-import { FakeServer, openInbox, rowsOf } from "./fake_server";
+import type { Targets } from "./edits";
+import { Erasure } from "./erasure";
+import { FakeServer, openInbox, rowsOf, showMailbox } from "./fake_server";
 
 async function start(emailCount = 3) {
   const { server, account, inbox } = await openInbox(new FakeServer(emailCount));
@@ -24,12 +26,14 @@ async function start(emailCount = 3) {
       change,
       onFailure,
     );
+  const erase = (emails: Targets, from: string) =>
+    account.edits.add(emails, erasingFrom(from), onFailure, new Erasure(account.id, from));
   const counts = () =>
     account
       .mailboxes()
       .map((one) => `${one.id} ${one.unreadEmails}/${one.totalEmails}`)
       .join(", ");
-  return { server, account, inbox, failures, onFailure, act, counts };
+  return { server, account, inbox, failures, onFailure, act, erase, counts };
 }
 
 const ARCHIVE = moving("archive", "inbox");
@@ -120,12 +124,12 @@ test("an action waits through an outage, and outlasts a passing failure", async 
 test("an action on all that match reaches those that were never shown, and can be undone", async () => {
   const { server, account, inbox, onFailure, counts } = await start(2500);
   const edit = account.edits.add(
-    targetsOf(inbox, withThreads(EVERYTHING, ["t2498"], false), (all) => all),
+    targetsOf(inbox, withThreads(everything(inbox), ["t2498"], false), (all) => all),
     ARCHIVE,
     onFailure,
   );
   assert.equal(rowsOf(inbox), "m2498");
-  while (!account.edits.isEmpty) await account.synced();
+  await account.synced();
   assert.deepEqual([rowsOf(inbox), counts()], ["m2498", "inbox 1/1, archive 2499/2499, trash 0/0"]);
   account.edits.undo(edit, onFailure);
   assert.equal(counts(), "inbox 2500/2500, archive 0/0, trash 0/0");
@@ -134,12 +138,118 @@ test("an action on all that match reaches those that were never shown, and can b
 });
 
 test("erasing destroys only an Email that is nowhere else", async () => {
-  const { server, account, inbox, act } = await start();
+  const { server, account, inbox, act, erase } = await start();
   act(labelling({ archive: true }), "m1");
-  act(erasingFrom("inbox"), "m1", "m2");
+  erase(
+    ["m1", "m2"].flatMap((id) => account.email(id) ?? []),
+    "inbox",
+  );
   assert.equal(rowsOf(inbox), "m0");
   await account.synced();
   assert.deepEqual([rowsOf(inbox), server.mailboxesOf("m1"), server.emails.has("m2")], ["m0", "archive", false]);
+});
+
+test("erasing spares an Email that another client has moved, whenever that was", async () => {
+  for (const requestsBefore of [1, 2]) {
+    const { server, account, inbox, erase, failures } = await start();
+    server.beforeRequest = () =>
+      server.requests.length === requestsBefore &&
+      server.update("m1", { "mailboxIds/inbox": null, "mailboxIds/archive": true });
+    erase(
+      targetsOf(inbox, everything(inbox), (all) => all),
+      "inbox",
+    );
+    await account.synced();
+    assert.deepEqual([[...server.emails.keys()], server.mailboxesOf("m1"), failures], [["m1"], "archive", []]);
+  }
+});
+
+test("an action on all leaves out what has come since the selection, and what an earlier action moves away", async () => {
+  const { server, account, inbox, act, onFailure } = await start(200);
+  const selection = everything(inbox);
+  server.deliver();
+  server.deliver("t0");
+  server.mishaps.push(503);
+  act(ARCHIVE, "m199");
+  account.edits.add(
+    targetsOf(inbox, selection, (all) => all.filter(inbox.contains)),
+    moving("trash"),
+    onFailure,
+  );
+  await account.synced();
+  assert.deepEqual(
+    ["m0", "m198", "m199", "m200", "m201"].map((id) => server.mailboxesOf(id)),
+    ["trash", "trash", "archive", "inbox", "inbox"],
+  );
+});
+
+test("emptying Trash right after a large undo spares what that brings back", async () => {
+  const { server, account, inbox, erase, onFailure } = await start(2600);
+  const deletion = account.edits.add(
+    targetsOf(inbox, withThreads(everything(inbox), ["t0"], false), (all) => all),
+    moving("trash"),
+    onFailure,
+  );
+  await account.synced();
+  server.update("m0", { "mailboxIds/inbox": null, "mailboxIds/trash": true });
+  const trash = showMailbox(account, "trash");
+  await account.synced();
+  account.edits.undo(deletion, onFailure);
+  erase(
+    targetsOf(trash, everything(trash), (all) => all.filter(trash.contains)),
+    "trash",
+  );
+  await account.synced();
+  assert.deepEqual([server.emails.size, server.emails.has("m0")], [2599, false]);
+});
+
+test("a folder is not deleted before its mail has left, nor with mail that the user was not told of", async () => {
+  for (const isRefused of [false, true]) {
+    const { server, account, inbox, onFailure } = await start(600);
+    server.refuse = (id) => (isRefused && id === "m0" ? "forbidden" : undefined);
+    account.edits.add(
+      targetsOf(inbox, everything(inbox), (all) => all),
+      ARCHIVE,
+      onFailure,
+    );
+    const error = await account.destroyMailbox("inbox", 0).catch(({ type }: JmapError) => type);
+    assert.deepEqual([server.emails.size, error], [600, isRefused ? "mailboxHasEmail" : undefined]);
+  }
+});
+
+test("a range keeps its ends while the list changes, also beyond what is in memory", async () => {
+  const { server, account, inbox } = await start(1000);
+  const at = (position: number) => ({
+    row: inbox.view().rows[position - inbox.view().start] ?? assert.fail(),
+    position,
+  });
+  const anchor = at(1);
+  server.deliver();
+  await account.synced();
+  assert.deepEqual(threadIdsBetween(inbox, anchor, at(3)), ["t998", "t997"]);
+  inbox.show(900, 10);
+  await account.synced();
+  const far = at(900);
+  server.deliver();
+  const ids = await threadIdsBetween(inbox, far, anchor);
+  assert.deepEqual([ids[0], ids.at(-1), ids.length], ["t998", "t100", 899]);
+});
+
+test("a conversation that has left the list does not count as selected", async () => {
+  const { server, account, inbox } = await start();
+  server.update("m1", { "mailboxIds/inbox": null, "mailboxIds/archive": true });
+  await account.synced();
+  assert.equal(countOf(withThreads(only("t1"), ["t2"], true), inbox), 1);
+});
+
+test("an undo tells if the Email is gone", async () => {
+  const { server, account, act, onFailure, failures } = await start();
+  const edit = act(moving("trash"), "m1");
+  await account.synced();
+  server.destroy("m1");
+  account.edits.undo(edit, onFailure);
+  await account.synced();
+  assert.deepEqual(failures, ["notFound"]);
 });
 
 test("leaving the mailbox of snoozed mail ends a snooze, and an undo brings it back", () => {

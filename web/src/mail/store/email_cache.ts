@@ -70,16 +70,16 @@ export class EmailCache {
 
   addChanges(batch: Batch): Receiver {
     const { accountId, state: sinceState } = this;
-    if (sinceState === undefined) {
-      const none = batch.add("Email/get", { accountId, ids: [], properties: ["id"] });
-      return () => (this.state = none.result.state);
-    }
+    // A new start needs a state from before the Emails that the rest of this request fetches.
+    const none = batch.add("Email/get", { accountId, ids: [], properties: ["id"] });
+    if (sinceState === undefined) return () => (this.state = none.result.state);
     const changes = batch.add("Email/changes", { accountId, sinceState, maxChanges: OBJECTS_MAX });
     const gets = ["/created", "/updated"].map((path) =>
       batch.add("Email/get", { accountId, "#ids": changes.ref(path), properties: STATE_PROPERTIES }),
     );
     return () => {
-      if (changes.error?.type === "cannotCalculateChanges" || changes.result.hasMoreChanges) return this.startOver();
+      if (changes.error?.type === "cannotCalculateChanges" || changes.result.hasMoreChanges)
+        return this.startOver(none.result.state);
       for (const state of gets.flatMap((get) => get.result.list)) {
         this.gone.delete(state.id);
         if (this.emails.has(state.id)) this.update(state.id, state);
@@ -122,8 +122,8 @@ export class EmailCache {
   }
 
   /** What is in use stays on the screen until it has been fetched again. */
-  private startOver(): void {
-    this.state = undefined;
+  private startOver(state: string): void {
+    this.state = state;
     this.shrink(-1);
     for (const id of this.threads.keys()) this.wantedThreads.add(id);
     for (const id of this.emails.keys()) this.wantedEmails.add(id);

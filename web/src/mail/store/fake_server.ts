@@ -1,6 +1,6 @@
 // A JMAP server in memory for the store's tests, in place of `fetch`. Each mailbox has the id of its role.
 import { jmapSession, type Reference, retryNow } from "../jmap/client";
-import type { Email, Id, JmapSession, Patch } from "../jmap/types";
+import type { Email, Id, IdSet, JmapSession, Patch } from "../jmap/types";
 import { MailAccount } from "./account";
 import type { MailList } from "./list";
 
@@ -18,22 +18,29 @@ function follow(value: unknown, [step, ...rest]: string[]): unknown {
     : follow((value as Values)[step], rest);
 }
 
+/** One account of the server. */
 export class FakeServer {
+  private readonly accounts = new Map<Id, FakeServer>([["a", this]]);
   readonly emails = new Map<Id, Email>();
-  /** The state is its length. */
-  private readonly log: Id[] = [];
+  /** The state is its length. `before` are the mailboxes of an Email that is not new. */
+  private readonly log: { id: Id; before?: IdSet }[] = [];
   private readonly queries = new Map<string, Id[]>();
   /** The methods of each request. */
   readonly requests: string[][] = [];
   /** Changes from before this state cannot be calculated. */
   oldestState = 0;
-  /** The type of the error that an update gets. */
+  /** The type of the error that a change gets. The patch is `{ create }` for a copy, and `{ destroy }` for that. */
   refuse: (id: Id, patch: Patch) => string | undefined = () => undefined;
-  /** What happens to the next requests: they get this status, or are run and their response is lost. */
-  readonly mishaps: (number | "lost")[] = [];
+  /** What happens to the next requests: they get this status, their response is lost, or the browser repeats them. */
+  readonly mishaps: (number | "lost" | "repeated")[] = [];
+  beforeRequest: () => void = () => undefined;
+  private emailCount = 0;
 
-  constructor(emailCount: number) {
+  /** With `host`, it is the account "team" of that server. */
+  constructor(emailCount: number, host?: FakeServer) {
     for (let count = 0; count < emailCount; count++) this.deliver();
+    host?.accounts.set("team", this);
+    if (host) return;
     globalThis.fetch = (_, options) => this.serve(options?.body as string);
     jmapSession.set({ state: "", apiUrl: "/api", capabilities: {}, primaryAccounts: {} } as JmapSession);
   }
@@ -43,46 +50,72 @@ export class FakeServer {
   }
 
   /** Its id is "m" and its number, and that of a thread of its own "t" and the same number. */
-  deliver(threadId = `t${this.emails.size}`): void {
-    const id = `m${this.emails.size}`;
-    const receivedAt = new Date(this.emails.size * 1000).toISOString();
-    const rest = { from: null, to: null, subject: id, preview: "", hasAttachment: false };
-    this.emails.set(id, { id, threadId, receivedAt, mailboxIds: { inbox: true }, keywords: {}, ...rest });
-    this.log.push(id);
+  deliver(threadId = `t${this.emailCount}`): void {
+    const subject = `m${this.emailCount}`;
+    const receivedAt = new Date(this.emailCount * 1000).toISOString();
+    const rest = { from: null, to: null, subject, preview: "", hasAttachment: false, messageId: [subject], size: 1 };
+    this.store({ threadId, receivedAt, mailboxIds: { inbox: true }, keywords: {}, ...rest });
+  }
+
+  destroy(id: Id): void {
+    this.log.push({ id, before: this.emails.get(id)?.mailboxIds });
+    this.emails.delete(id);
   }
 
   update(id: Id, patch: Patch): void {
     const email = this.emails.get(id);
+    this.log.push({ id, before: { ...email?.mailboxIds } });
     for (const [path, value] of Object.entries(patch)) {
       const [property, key] = path.split("/") as ["keywords" | "mailboxIds", string];
       if (email && value) email[property][key] = true;
       else delete email?.[property][key];
     }
-    this.log.push(id);
   }
 
   mailboxesOf(id: Id): string {
     return Object.keys(this.emails.get(id)?.mailboxIds ?? {}).join();
   }
 
+  private store(email: Omit<Email, "id">): Id {
+    const id = `m${this.emailCount++}`;
+    this.emails.set(id, { ...email, id });
+    this.log.push({ id });
+    return id;
+  }
+
   private async serve(body: string): Promise<Response> {
-    await new Promise((resolve) => setTimeout(resolve));
+    await new Promise((resolve) => setImmediate(resolve));
+    this.beforeRequest();
     const mishap = this.mishaps.shift();
     if (mishap) setTimeout(retryNow, 5);
     if (typeof mishap === "number") return new Response("{}", { status: mishap });
     const { methodCalls } = JSON.parse(body) as { methodCalls: Invocation[] };
-    this.requests.push(methodCalls.map(([name]) => name));
-    const methodResponses: Invocation[] = [];
-    for (const [name, values, id] of methodCalls) {
+    if (mishap === "repeated") this.runAll(methodCalls);
+    const methodResponses = this.runAll(methodCalls);
+    if (mishap === "lost") throw new TypeError("the connection has ended");
+    return new Response(JSON.stringify({ methodResponses, sessionState: "" }));
+  }
+
+  private runAll(calls: Invocation[]): Invocation[] {
+    this.requests.push(calls.map(([name]) => name));
+    const responses: Invocation[] = [];
+    for (const [name, values, id] of calls) {
+      const [account = this, from = this] = [values.accountId, values.fromAccountId].map((its) =>
+        this.accounts.get(its as Id),
+      );
       try {
-        methodResponses.push([name, this.run(name, this.resolved(values, methodResponses)), id]);
+        if ((values.ifInState ?? account.state) !== account.state) throw new MethodError("stateMismatch");
+        const result =
+          name === "Email/copy" ? account.copy(from, values) : account.run(name, this.resolved(values, responses));
+        responses.push([name, result, id]);
+        if (values.onSuccessDestroyOriginal)
+          responses.push(["Email/set", from.set({}, Object.keys(result.created as Values)), id]);
       } catch (error) {
         if (!(error instanceof MethodError)) throw error;
-        methodResponses.push(["error", { type: error.message }, id]);
+        responses.push(["error", { type: error.message }, id]);
       }
     }
-    if (mishap) throw new TypeError("the connection has ended");
-    return new Response(JSON.stringify({ methodResponses, sessionState: "" }));
+    return responses;
   }
 
   private resolved(values: Values, responses: Invocation[]): Values {
@@ -107,13 +140,21 @@ export class FakeServer {
         return { state, list: ids.map((id) => this.mailbox(id)) };
       case "Mailbox/changes":
         return { ...changes, updated: MAILBOXES };
+      case "Mailbox/set":
+        for (const { id, mailboxIds } of this.emails.values())
+          if (mailboxIds[(values.destroy as Id[]).join()]) this.destroy(id);
+        return {};
       case "Email/changes": {
-        const changed = [...new Set(this.log.slice(since))];
-        const [updated, destroyed] = [true, false].map((exists) =>
-          changed.filter((id) => this.emails.has(id) === exists),
-        );
-        return { ...changes, updated, destroyed, hasMoreChanges: changed.length > 1000 };
+        const changed = this.changedSince(since);
+        const kindOf = (id: Id) => (!this.emails.has(id) ? "destroyed" : changed.get(id) ? "updated" : "created");
+        const lists = ["created", "updated", "destroyed"].map((kind) => [
+          kind,
+          [...changed.keys()].filter((id) => kindOf(id) === kind),
+        ]);
+        return { ...changes, ...(Object.fromEntries(lists) as Values), hasMoreChanges: changed.size > 1000 };
       }
+      case "SearchSnippet/get":
+        return { list: [] };
       case "Email/get":
         return {
           state,
@@ -123,12 +164,17 @@ export class FakeServer {
       case "Thread/get":
         return { list: this.threads(ids), notFound: [] };
       case "Email/set":
-        return this.set(values.update as Record<Id, Patch>, values.destroy as Id[]);
+        return this.set((values.update ?? {}) as Record<Id, Patch>, (values.destroy ?? []) as Id[]);
       case "Email/query": {
-        const [all, position] = [this.query(values, state), values.position as number];
-        return { queryState: state, total: all.length, ids: all.slice(position, position + (values.limit as number)) };
+        const all = this.query(values, state);
+        const position = values.anchor
+          ? all.indexOf(values.anchor as Id) + Number(values.anchorOffset)
+          : Number(values.position ?? 0);
+        const total = values.calculateTotal ? all.length : undefined;
+        return { queryState: state, total, ids: all.slice(position, position + (values.limit as number)) };
       }
       case "Email/queryChanges":
+        if (!values.collapseThreads) return this.mailboxChanges(values, since);
         return this.queryChanges(
           this.query(values, String(since)),
           this.query(values, state),
@@ -160,15 +206,54 @@ export class FakeServer {
     return [...threads].map(([id, emailIds]) => ({ id, emailIds }));
   }
 
+  /** Each Email with the mailboxes that it had then. */
+  private changedSince(state: number): Map<Id, IdSet | undefined> {
+    return new Map(
+      this.log
+        .slice(state)
+        .reverse()
+        .map(({ id, before }) => [id, before]),
+    );
+  }
+
+  private mailboxChanges({ filter }: Values, since: number): Values {
+    const { inMailbox } = filter as { inMailbox: Id };
+    const changed = [...this.changedSince(since)];
+    return {
+      removed: changed.flatMap(([id, before]) => (before?.[inMailbox] ? id : [])),
+      added: changed.flatMap(([id]) => (this.emails.get(id)?.mailboxIds[inMailbox] ? { id } : [])),
+    };
+  }
+
   private set(update: Record<Id, Patch>, destroy: Id[]): Values {
-    const notUpdated: Values = {};
+    const [notUpdated, notDestroyed]: [Values, Values] = [{}, {}];
+    const refusalOf = (id: Id, patch: Patch) => (this.emails.has(id) ? this.refuse(id, patch) : "notFound");
     for (const [id, patch] of Object.entries(update)) {
-      const type = this.emails.has(id) ? this.refuse(id, patch) : "notFound";
+      const type = refusalOf(id, patch);
       if (type) notUpdated[id] = { type };
       else this.update(id, patch);
     }
-    for (const id of destroy) if (this.emails.delete(id)) this.log.push(id);
-    return { notUpdated };
+    for (const id of destroy) {
+      const type = refusalOf(id, { destroy: true });
+      if (type) notDestroyed[id] = { type };
+      else this.destroy(id);
+    }
+    return { notUpdated, notDestroyed };
+  }
+
+  /** After serverPartialFail, the copy is there. */
+  private copy(from: FakeServer, { create }: Values): Values {
+    const [created, notCreated]: [Values, Values] = [{}, {}];
+    for (const { id, mailboxIds } of Object.values(create as Record<Id, Email>)) {
+      const original = structuredClone(from.emails.get(id));
+      const type = original ? this.refuse(id, { create: true }) : "notFound";
+      const threadId = `t${this.emailCount}`;
+      const isStored = original && (!type || type === "serverPartialFail");
+      const copyId = isStored && this.store({ ...original, mailboxIds, threadId });
+      if (type) notCreated[id] = { type };
+      else created[id] = { id: copyId, threadId };
+    }
+    return { created, notCreated };
   }
 
   /** The result is kept, so that it is known later as that of its state. */
@@ -193,14 +278,14 @@ export class FakeServer {
   }
 }
 
-export function showMailbox(account: MailAccount, mailboxId: Id): MailList {
+export function showMailbox(account: MailAccount, mailboxId: Id, isSearch = false): MailList {
   const sort = { property: "receivedAt", isAscending: false };
   const list = account.list({
     filter: { inMailbox: mailboxId },
     sort,
     mailboxId,
     hiddenMailboxIds: [],
-    isSearch: false,
+    isSearch,
   });
   account.show(list);
   return list;

@@ -42,12 +42,16 @@ export class MailList {
   private start = 0;
   private ids: Id[] = [];
   private total?: number;
-  private queryState?: string;
+  /** The query's state, which at this server is that of the account's Emails. */
+  state?: string;
+  private canFollow = true;
   private visible = { first: 0, count: 25 };
   /** The server has changes that the window lacks. */
   isOutdated = false;
   error?: unknown;
   snippets = new Map<Id, Snippet>();
+  /** Is told of the conversations that come into the window by a change. */
+  onArrival?: (threadIds: Id[]) => void;
 
   constructor(
     readonly account: MailAccount,
@@ -141,22 +145,25 @@ export class MailList {
   }
 
   private addPage(batch: Batch, position: number, limit: number, replaces: boolean): Receiver[] {
-    const page = batch.add("Email/query", { ...this.query, position, limit, calculateTotal: true });
+    // Counting makes a search read all its results, so the first of them are shown before.
+    const calculateTotal = !this.spec.isSearch || this.total !== undefined || position > 0;
+    const page = batch.add("Email/query", { ...this.query, position, limit, calculateTotal });
     const receive = () => {
       if (!this.accepts(page)) return;
       const { ids, queryState } = page.result;
       if (replaces) this.replaceWindow(page, position);
-      else if (queryState !== this.queryState) this.isOutdated = true;
+      else if (queryState !== this.state) this.isOutdated = true;
       else if (position < this.start) this.setWindow(position, [...ids, ...this.ids]);
       else this.setWindow(this.start, [...this.ids, ...ids]);
+      if (!calculateTotal && ids.length === limit) [this.isOutdated, this.canFollow] = [true, false];
     };
     return [...this.addDetails(batch, page.ref("/ids")), receive];
   }
 
   private addChanges(batch: Batch): Receiver[] {
-    const sinceQueryState = this.queryState;
+    const sinceQueryState = this.state;
     // A removal does not tell its position, so only a window at the start of the list can follow the changes.
-    if (this.start > 0 || sinceQueryState === undefined) {
+    if (this.start > 0 || !this.canFollow || sinceQueryState === undefined) {
       const limit = Math.max(this.ids.length, PAGE_ROWS);
       const page = batch.add("Email/query", { ...this.query, position: this.start, limit, calculateTotal: true });
       return [() => this.accepts(page) && this.replaceWindow(page, this.start)];
@@ -168,14 +175,15 @@ export class MailList {
       calculateTotal: true,
     });
     const receive = () => {
-      if (changes.error && !isTransient(changes.error)) return void (this.queryState = undefined);
+      if (changes.error && !isTransient(changes.error)) return void (this.canFollow = false);
       const { removed, added, total, newQueryState } = changes.result;
       const ids = this.ids.filter((id) => !removed.includes(id));
       for (const { id, index } of added) if (index <= ids.length) ids.splice(index, 0, id);
       this.total = total;
-      this.queryState = newQueryState;
+      this.state = newQueryState;
       this.isOutdated = false;
       this.setWindow(0, ids);
+      this.onArrival?.(added.flatMap(({ id }) => (removed.includes(id) ? [] : (this.cache.get(id)?.threadId ?? []))));
     };
     return [...this.addDetails(batch, changes.ref("/added/*/id")), receive];
   }
@@ -195,8 +203,9 @@ export class MailList {
   }
 
   private replaceWindow({ result }: Call<"Email/query">, position: number): void {
-    this.total = result.total ?? 0;
-    this.queryState = result.queryState;
+    this.total = result.total ?? result.ids.length;
+    this.state = result.queryState;
+    this.canFollow = true;
     this.isOutdated = false;
     this.setWindow(Math.min(position, this.total), result.ids);
   }

@@ -1,5 +1,5 @@
 // Finds the conversations and Emails of a selection that reaches beyond what is in memory.
-import { Batch, type Call, call, OBJECTS_MAX } from "../jmap/client";
+import { Batch, type Call, call, JmapError, OBJECTS_MAX } from "../jmap/client";
 import type { EmailState, Id } from "../jmap/types";
 import { STATE_PROPERTIES } from "./email_cache";
 import type { MailList } from "./list";
@@ -24,17 +24,33 @@ async function getAll<Name extends "Email/get" | "Thread/get">(
   return calls as Call<Name>[];
 }
 
-/** Of the rows from `position` on. */
-export async function loadThreadIds({ query }: MailList, position = 0, count = Infinity): Promise<Id[]> {
+/** Each page begins after the last one's end, because a position would shift while the list changes. */
+async function loadIds({ query }: MailList, firstId?: Id, lastId?: Id): Promise<Id[]> {
   let ids: Id[] = [];
-  for (let hasMore = true; hasMore && ids.length < count;) {
-    const limit = Math.min(IDS_PER_REQUEST, count - ids.length);
-    const page = await call("Email/query", { ...query, position: position + ids.length, limit });
+  for (let hasMore = true; hasMore;) {
+    const start = { anchor: ids.at(-1) ?? firstId, anchorOffset: ids.length > 0 ? 1 : 0 };
+    const page = await call("Email/query", { ...query, ...start, limit: IDS_PER_REQUEST });
     ids = ids.concat(page.ids);
-    hasMore = page.ids.length === limit;
+    if (lastId && page.ids.includes(lastId)) return ids.slice(0, ids.indexOf(lastId) + 1);
+    hasMore = page.ids.length === IDS_PER_REQUEST;
   }
-  const calls = await getAll("Email/get", query.accountId, ids, ["threadId"]);
+  if (lastId) throw new JmapError("anchorNotFound");
+  return ids;
+}
+
+/** Of all rows, or of those from one Email to another. */
+export async function loadThreadIds(list: MailList, firstId?: Id, lastId?: Id): Promise<Id[]> {
+  const calls = await getAll("Email/get", list.account.id, await loadIds(list, firstId, lastId), ["threadId"]);
   return [...new Set(calls.flatMap((get) => get.result.list.map((email) => email.threadId)))];
+}
+
+/** The Emails that have come into the list's mailbox, or else into the account, since the list had that state. */
+export async function loadArrivals({ account, spec }: MailList, sinceQueryState: string): Promise<Set<Id>> {
+  const filter = spec.mailboxId ? { inMailbox: spec.mailboxId } : null;
+  const { added, removed } = await call("Email/queryChanges", { accountId: account.id, filter, sinceQueryState });
+  const arrivals = new Set(added.map(({ id }) => id));
+  for (const id of removed) arrivals.delete(id);
+  return arrivals;
 }
 
 /** The Emails of each thread, oldest first. */

@@ -45,8 +45,9 @@ function listenOnce(tell: (news: News) => void, signal: AbortSignal): Promise<bo
 async function listen(tell: (news: News) => void, signal: AbortSignal): Promise<void> {
   for (let attempt = 0; !signal.aborted; attempt++) {
     if (await listenOnce(tell, signal)) attempt = 0;
-    // An event source does not tell why it has failed. A request finds out whether the session has ended.
-    else if (!signal.aborted) ownAccount().sync();
+    // An event source does not tell why it has failed. Requests find out whether the session has ended, and take its
+    // place for as long as it fails.
+    else if (!signal.aborted) tell(null);
     await pauseAfter(new JmapError(session.value.me ? "network" : "unauthorized"), attempt);
   }
 }
@@ -87,6 +88,8 @@ export function startPush(): void {
     if (isListening) syncAll(true);
     else queue(true);
   });
+  // The tab that has listened so far may still show the login.
+  session.listen(() => session.value.me && !isListening && !document.hidden && queue(true));
   addEventListener("online", () => queue(true));
   addEventListener("offline", () => ownAccount().sync());
   queue(!document.hidden);

@@ -13,3 +13,16 @@ export function perRevision<T>(compute: () => T): () => T {
     return last.value;
   };
 }
+
+/** Waits for a revision in which the condition holds. */
+export function until(condition: () => boolean): Promise<void> {
+  return new Promise((resolve) => {
+    const check = () => {
+      if (!condition()) return;
+      stop();
+      resolve();
+    };
+    const stop = revision.listen(check);
+    check();
+  });
+}

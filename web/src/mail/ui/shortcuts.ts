@@ -45,7 +45,8 @@ let firstKey = { key: "", at: 0 };
 export function handleShortcut(event: KeyboardEvent): void {
   const hasModifier = (event.ctrlKey || event.metaKey || event.altKey) && !event.getModifierState("AltGraph");
   if (event.defaultPrevented || hasModifier || event.key === "Shift" || isComposing(event)) return;
-  if (!session.value.me || isMeantForTarget(event) || document.querySelector("dialog[open]")) return;
+  const { me } = session.value;
+  if (!me || me.required_step || isMeantForTarget(event) || document.querySelector("dialog[open]")) return;
   // Speech input types letters, so those can be turned off (WCAG 2.1.4).
   if (event.key.length === 1 && !areShortcutsOn()) return;
   const all = activeShortcuts().filter((one) => one.run);
@@ -54,5 +55,6 @@ export function handleShortcut(event: KeyboardEvent): void {
   firstKey = { key: event.key, at: isFirst ? Date.now() : 0 };
   const found = all.find((one) => one.keys.includes(typed));
   if (found) event.preventDefault();
-  found?.run?.();
+  // A key that is held down would act on one conversation after the other.
+  if (!event.repeat || found?.group !== "act") found?.run?.();
 }

@@ -61,10 +61,17 @@ export function undoLast(): void {
   else notify({ text: t("mail.nothing_to_undo") });
 }
 
+/** For the user, they all mean what stateMismatch does. */
+const OUTDATED = ["anchorNotFound", "cannotCalculateChanges", "mailboxHasEmail", "tooManyChanges"];
+
+/** In the user's language. Empty if there is no text for it. */
+export const reasonOf = ({ type }: JmapError) =>
+  word("jmap_error", OUTDATED.includes(type) ? "stateMismatch" : type, "");
+
 /** The reason in the user's language if there is a text for it, and else in the server's English. */
 export function FailureText({ error }: { error: unknown }) {
   if (!(error instanceof JmapError)) return <ErrorText error={error} />;
-  const known = word("jmap_error", error.type, "");
+  const known = reasonOf(error);
   return known ? <>{known}</> : <span lang="en">{error.message || error.type}</span>;
 }
 
