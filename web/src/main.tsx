@@ -1,10 +1,11 @@
 import { render } from "preact";
 import { useLoading } from "./core/loading";
 import { route } from "./core/route";
-import { loadSession, session, watchSession } from "./core/session";
+import { endSession, loadSession, session, watchSession } from "./core/session";
 import { useStore } from "./core/store";
 import { language, preferredLanguage, setLanguage } from "./core/texts";
 import { LoginPage } from "./shell/login";
+import { handOverToWebmail, watchLogout } from "./shell/logout";
 import { ForgotPasswordPage, PasswordLinkPage } from "./shell/password_link";
 import { applyTheme } from "./shell/preferences";
 import { RequiredStepPage } from "./shell/required_step";
@@ -36,4 +37,12 @@ function App() {
 
 applyTheme();
 watchSession();
+watchLogout({
+  handOver: handOverToWebmail,
+  leave: () => {
+    history.replaceState(null, "", location.pathname);
+    route.set([]);
+    endSession();
+  },
+});
 render(<App />, document.body);

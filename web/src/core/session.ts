@@ -14,7 +14,8 @@ interface Session {
   oidc: boolean;
   idle_seconds: number;
   webmail?: boolean;
-  me?: { address: string; role: RoleName; domains: string[]; required_step?: RequiredStep };
+  /** The id is the account's, also after a rename. The next account at the same address has another. */
+  me?: { id: string; address: string; role: RoleName; domains: string[]; required_step?: RequiredStep };
   /** The user has the right to search across mailboxes. */
   may_search?: boolean;
   /** Why the login form is shown. */
@@ -24,6 +25,7 @@ interface Session {
 export const session = new Store<Session>({ oidc: false, idle_seconds: 0 });
 
 export const myAddress = () => session.value.me?.address ?? "";
+export const myId = () => session.value.me?.id ?? "";
 /** Only for what is shown: the server checks each request. */
 export const hasRole = (role: RoleName) => ROLES.indexOf(session.value.me?.role ?? "user") >= ROLES.indexOf(role);
 export const maySearch = () => session.value.may_search === true;

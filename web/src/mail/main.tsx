@@ -8,50 +8,52 @@ import { render } from "preact";
 import { useEffect } from "preact/hooks";
 import { useLoading } from "../core/loading";
 import { goTo, route } from "../core/route";
-import { loadSession, myAddress, session, watchSession } from "../core/session";
-import { Store, useStore } from "../core/store";
+import { loadSession, myAddress, myId, session, watchSession } from "../core/session";
+import { useStore } from "../core/store";
 import { language, preferredLanguage, setLanguage, t } from "../core/texts";
 import { Entrance } from "../shell/entrance";
 import { LoginPage } from "../shell/login";
+import { logOut, takeHandOver, watchLogout } from "../shell/logout";
 import { applyTheme } from "../shell/preferences";
+import { Dialog } from "../ui/dialog";
 import { Loaded } from "../ui/states";
 import { jmapSession, loadJmapSession } from "./jmap/client";
-import { forgetUser, isLeaving, onLogout, watchOtherTabs } from "./lifecycle";
+import { beginLeaving, changeUser, isLeaving, owner, startAfresh } from "./lifecycle";
 import { App } from "./shell/app";
 import { startWorker } from "./shell/notifications";
 import { allAccounts, ownAccount } from "./store/accounts";
 import { startPush } from "./store/push";
 import { lazy } from "./ui/lazy";
 import { handleShortcut } from "./ui/shortcuts";
+import { notifyFailure } from "./ui/toasts";
 import { compose } from "./write/composer";
+import { forgetOpenDrafts, hasUnsavedDrafts, saveDrafts } from "./write/open_drafts";
 
 const ForgotPasswordPage = lazy(async () => (await import("../shell/password_link")).ForgotPasswordPage);
 const RequiredStepPage = lazy(async () => (await import("../shell/required_step")).RequiredStepPage);
 
-/** Whose things are in the browser's storage. It stays if a session expires, and goes at logout. */
+/** Whose settings are in the browser's storage. It stays if a session expires. */
 const USER_KEY = "mail.user";
-onLogout(() => localStorage.removeItem(USER_KEY));
 
-onLogout(() => Promise.all(allAccounts().flatMap((account) => (account.edits.isEmpty ? [] : account.synced()))));
+const isFromConsole = takeHandOver();
 
 // The login form takes the query out of the address.
 const mailto = new URLSearchParams(location.search).get("mailto");
 
-/** Whose mail this page has. It never has another user's. */
-const owner = new Store<string | undefined>(undefined);
-
 async function openMail(): Promise<void> {
-  const address = myAddress();
-  if ((localStorage.getItem(USER_KEY) ?? address) !== address) return forgetUser();
-  localStorage.setItem(USER_KEY, address);
+  const id = myId();
+  if ((localStorage.getItem(USER_KEY) ?? id) !== id) return changeUser();
+  localStorage.setItem(USER_KEY, id);
   await loadJmapSession();
   const { username } = jmapSession.value ?? {};
-  // Somebody else has logged in, in another tab.
+  // Somebody else has logged in meanwhile, and must not get this user's drafts.
+  if (myId() !== id || myAddress() !== username) return startAfresh();
+  // The user has been renamed.
   jmapSession.listen(() => jmapSession.value?.username !== username && location.reload());
   ownAccount().wake();
   startPush();
   startWorker();
-  owner.set(address);
+  owner.set(id);
   if (!mailto) return;
   history.replaceState(null, "", location.pathname + location.hash);
   compose({ mailto });
@@ -74,15 +76,20 @@ function Opening() {
     <Entrance>
       {progress}
       <a href="/console/">{t("mail.console")}</a>
+      <Dialog />
     </Entrance>
   );
 }
 
+async function start(): Promise<void> {
+  // English is built in.
+  await Promise.all([setLanguage(preferredLanguage()).catch(() => undefined), loadSession()]);
+  if (isFromConsole && session.value.me)
+    logOut().catch((error: unknown) => notifyFailure(t("mail.logout_failed"), error));
+}
+
 function Start() {
-  const started = useLoading("start", () =>
-    // English is built in.
-    Promise.all([setLanguage(preferredLanguage()).catch(() => undefined), loadSession()]),
-  );
+  const started = useLoading("start", start);
   return (
     <main class="login">
       <Loaded from={started}>{() => null}</Loaded>
@@ -104,26 +111,37 @@ function Login() {
 function Root() {
   useStore(language);
   const { me, idle_seconds } = useStore(session);
-  const address = useStore(owner);
-  const isSomebodyElse = !!me && !!address && me.address !== address;
+  const id = useStore(owner);
+  const isOpen = id !== undefined;
+  const isSomebodyElse = !!me && isOpen && myId() !== id;
   useEffect(() => {
-    if (isSomebodyElse) void forgetUser();
+    if (isSomebodyElse) void changeUser();
   }, [isSomebodyElse]);
   if (idle_seconds === 0) return <Start />;
   return (
     <>
-      {me?.required_step ? <RequiredStepPage step={me.required_step} /> : me ? !address && <Opening /> : <Login />}
-      {address && <App isHidden={!me || !!me.required_step || isSomebodyElse} />}
+      {me?.required_step ? <RequiredStepPage step={me.required_step} /> : me ? !isOpen && <Opening /> : <Login />}
+      {isOpen && <App isHidden={!me || !!me.required_step || isSomebodyElse} />}
     </>
   );
 }
 
+const hasWaitingEdits = () => allAccounts().some((account) => !account.edits.isEmpty);
+
 applyTheme();
 watchSession();
-watchOtherTabs();
+watchLogout({
+  save: saveDrafts,
+  hasUnsaved: () => hasWaitingEdits() || hasUnsavedDrafts(),
+  forget: async (userId) => {
+    beginLeaving();
+    if (userId === owner.value) await forgetOpenDrafts();
+  },
+  leave: () => (isFromConsole ? location.replace("/console/") : startAfresh()),
+});
 addEventListener("keydown", handleShortcut);
 addEventListener("beforeunload", (event) => {
-  if (!isLeaving && allAccounts().some((account) => !account.edits.isEmpty)) event.preventDefault();
+  if (!isLeaving && hasWaitingEdits()) event.preventDefault();
 });
 // Back may bring this page out of the browser's memory, with its mail, after a logout in the console.
 addEventListener("pageshow", (event) => event.persisted && location.reload());

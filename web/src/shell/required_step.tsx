@@ -1,5 +1,5 @@
 // The only page of a session whose user must first change the password, or add a second factor.
-import { api, request } from "../core/api";
+import { api } from "../core/api";
 import { useGet } from "../core/loading";
 import { endSession, loadSession, myAddress, type RequiredStep } from "../core/session";
 import { t } from "../core/texts";
@@ -10,10 +10,9 @@ import { Card, Notice } from "../ui/layout";
 import { NewPasswordOf, newPasswordIn } from "../user/new_password";
 import { AddFactorButtons, isOn } from "../user/second_factor";
 import { Entrance } from "./entrance";
+import { logOut } from "./logout";
 
-const LogOut = () => (
-  <ActionButton run={() => request("DELETE", "/session").then(() => endSession())}>{t("shell.log_out")}</ActionButton>
-);
+const LogOut = () => <ActionButton run={logOut}>{t("shell.log_out")}</ActionButton>;
 
 const ChangePassword = ({ address }: { address: string }) => (
   <Card title={t("required.password")} text={t("required.password_text", { address })}>

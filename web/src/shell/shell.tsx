@@ -1,8 +1,7 @@
 // The frame around all pages: the navigation, and which page the address leads to.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { request } from "../core/api";
 import { route } from "../core/route";
-import { endSession, hasRole, myAddress } from "../core/session";
+import { hasRole, myAddress } from "../core/session";
 import { useStore } from "../core/store";
 import { t, word } from "../core/texts";
 import { ActionButton, Toast } from "../ui/action";
@@ -10,6 +9,7 @@ import { Dialog } from "../ui/dialog";
 import { Page } from "../ui/layout";
 import { RecentWarnings } from "../ui/warnings";
 import { findUserPage } from "../user/pages";
+import { logOut } from "./logout";
 import { MenuLinks } from "./menu";
 import { permittedPages } from "./pages";
 import { Preferences } from "./preferences";
@@ -27,13 +27,6 @@ function Content({ name, subject }: { name: string; subject: string }) {
       </Page>
     );
   return <Page title={t("shell.no_page")} text={t("shell.no_page_text")} />;
-}
-
-async function logOut(): Promise<void> {
-  await request("DELETE", "/session");
-  history.replaceState(null, "", location.pathname);
-  route.set([]);
-  endSession();
 }
 
 export function Shell() {

@@ -5,6 +5,7 @@ import { formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { endSession, myAddress } from "../core/session";
 import { t, word } from "../core/texts";
+import { logOut } from "../shell/logout";
 import { ask } from "../ui/dialog";
 import { CurrentPassword } from "../ui/form";
 import { Card, Lines } from "../ui/layout";
@@ -61,13 +62,14 @@ const LoginTable = ({ rows }: { rows: (RecentLogin & { administrator?: string })
 
 function Logins({ address, others }: { address: string; others: AdministratorLogin[] }) {
   const recent = useGet("/accounts/{address}/logins", { address });
+  const endAll = () => api.delete("/accounts/{address}/sessions", { address });
   const logOutAll = () =>
     ask({
       title: t("logins.end"),
       text: t("logins.end_text"),
       submit: t("logins.end"),
       isDangerous: true,
-      run: () => api.delete("/accounts/{address}/sessions", { address }),
+      run: () => (address === myAddress() ? logOut(() => endAll().then(() => endSession("login.ended"))) : endAll()),
     });
   const failed = recent.data?.failed_logins ?? [];
   return (

@@ -1,4 +1,5 @@
 // What the page tells the service worker about notifications. It has no mail in it, and is erased at logout.
+import { PLAN_CACHE } from "../../core/kept_mail";
 import type { Id } from "../jmap/types";
 
 export interface NoticePlan {
@@ -10,8 +11,6 @@ export interface NoticePlan {
   since: string;
   toldIds: Id[];
 }
-
-export const PLAN_CACHE = "mail-notices";
 
 export async function readPlan(): Promise<NoticePlan | undefined> {
   return (await (await caches.match("plan", { cacheName: PLAN_CACHE }))?.json()) as NoticePlan | undefined;

@@ -1,10 +1,12 @@
 // The service worker, and the subscription through which the server wakes it for new mail (RFC 8620 §7.2).
+import { endNotifications } from "../../core/kept_mail";
+import { myId, session } from "../../core/session";
 import { t } from "../../core/texts";
 import { call, errorOf, jmapSession } from "../jmap/client";
 import type { Id } from "../jmap/types";
-import { onLogout } from "../lifecycle";
+import { owner } from "../lifecycle";
 import { ownAccount } from "../store/accounts";
-import { PLAN_CACHE, writePlan } from "./notice_plan";
+import { writePlan } from "./notice_plan";
 
 interface Subscription {
   id: Id;
@@ -96,15 +98,10 @@ export async function turnNotificationsOn(): Promise<void> {
 export async function turnNotificationsOff(): Promise<void> {
   const deviceId = localStorage.getItem(SETTING);
   localStorage.removeItem(SETTING);
-  await caches.delete(PLAN_CACHE);
+  await endNotifications();
   if (deviceId === null) return;
-  const worker = await registerWorker();
-  for (const shown of await worker.getNotifications()) shown.close();
-  await (await worker.pushManager.getSubscription())?.unsubscribe();
   await call("PushSubscription/set", { destroy: (await subscriptionsOf(deviceId)).map(({ id }) => id) });
 }
-
-onLogout(turnNotificationsOff);
 
 /** Not at once, so that the inbox has the connection to itself. What fails is tried again the next day. */
 export function startWorker(): void {
@@ -112,4 +109,6 @@ export function startWorker(): void {
   const renew = () => void (areNotificationsOn() ? subscribe() : registerWorker()).catch(() => undefined);
   setTimeout(renew, 3000);
   setInterval(renew, LIFETIME_MILLISECONDS / 7);
+  // What has ended a session may have ended its subscription.
+  session.listen(() => myId() === owner.value && renew());
 }

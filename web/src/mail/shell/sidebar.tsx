@@ -4,10 +4,10 @@ import { useEffect, useState } from "preact/hooks";
 import { formatBytes, formatNumber } from "../../core/format";
 import { Store, useStore } from "../../core/store";
 import { t } from "../../core/texts";
+import { logOut } from "../../shell/logout";
 import { Bar } from "../../ui/layout";
 import { folderIcon, folderName } from "../folder_names";
 import type { Id, Quota } from "../jmap/types";
-import { logOut, onLogout } from "../lifecycle";
 import { draggedIn } from "../list/drag";
 import { FLAGGED_SEARCH } from "../list/source";
 import { linkTo, type Place } from "../place";
@@ -27,7 +27,6 @@ const ACCOUNTS_OPEN_AT_FIRST = 4;
 
 /** The accounts and folders that the user has folded (true) or unfolded. */
 const folded = new Store(JSON.parse(localStorage.getItem(FOLDED_KEY) ?? "{}") as Record<string, boolean>);
-onLogout(() => localStorage.removeItem(FOLDED_KEY));
 
 function fold(key: string, isFolded: boolean): void {
   folded.set({ ...folded.value, [key]: isFolded });

@@ -1,4 +1,4 @@
-// Addresses as people type and paste them, and who gets a reply.
+// Addresses as people type and paste them, and the identities that have them.
 import type { EmailAddress } from "../jmap/types";
 import { decoded } from "../read/references";
 import type { Identity, RecipientField } from "./types";
@@ -101,41 +101,3 @@ export function exactIdentity(identities: Identity[], address: string): Identity
 /** The same, or else a catch-all that covers it. */
 export const identityFor = (identities: Identity[], address: string) =>
   exactIdentity(identities, address) ?? exactIdentity(identities, address.replace(/.*@/, "*@"));
-
-export interface Headers {
-  from: EmailAddress[] | null;
-  replyTo: EmailAddress[] | null;
-  to: EmailAddress[] | null;
-  cc: EmailAddress[] | null;
-  "header:List-Post:asURLs"?: string[] | null;
-}
-
-/** The address with which to answer. `team` is that of the account in which the mail lies, unless it is the user's. */
-export function answeringAddress(identities: Identity[], mail: Headers, team?: string): string | undefined {
-  const [authors, recipients] = [mail.from ?? [], [...(mail.to ?? []), ...(mail.cc ?? [])]];
-  const candidates = [...recipients, ...authors].map(({ email }) => email);
-  const isOwn = (address: string) => exactIdentity(identities, address) !== undefined;
-  if (team && isOwn(team)) return team;
-  const byCatchAll = () => recipients.find(({ email }) => identityFor(identities, email))?.email;
-  return candidates.find(isOwn) ?? byCatchAll();
-}
-
-export function replyRecipients(
-  mail: Headers,
-  isToAll: boolean,
-  isOwn: (address: string) => boolean,
-): Record<"to" | "cc", EmailAddress[]> {
-  const others = (addresses: EmailAddress[] | null) => (addresses ?? []).filter(({ email }) => !isOwn(email));
-  const authors = mail.from ?? [];
-  const [addressed, copied] = [others(mail.to), others(mail.cc)];
-  // A reply to one's own mail continues it. Web forms also write from one's own address, but name somebody in Reply-To.
-  const isFollowUp = authors.some(({ email }) => isOwn(email)) && addressed.length + copied.length > 0;
-  const wanted = mail.replyTo?.length ? mail.replyTo : authors;
-  const to = distinct(isFollowUp ? (addressed.length > 0 ? addressed : copied) : wanted);
-  if (!isToAll) return { to, cc: [] };
-  const post = mail["header:List-Post:asURLs"]?.find((url) => /^mailto:/i.test(url));
-  const list = post ? parseMailto(post).to : [];
-  // A list that puts itself into Reply-To has not spoken for the author, who may not be subscribed.
-  const isRedirected = list.length > 0 && distinct(wanted, list).length === 0;
-  return { to, cc: distinct([...(isRedirected ? others(authors) : []), ...addressed, ...copied, ...list], to) };
-}

@@ -1,15 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import {
-  answeringAddress,
-  formatAddress,
-  type Headers,
-  isValidAddress,
-  parseAddresses,
-  parseMailto,
-  replyRecipients,
-} from "./addresses";
-import type { Identity } from "./types";
+import { formatAddress, isValidAddress, parseAddresses, parseMailto } from "./addresses";
 
 const parsed = (text: string) => parseAddresses(text).map(({ name, email }) => `${name ?? ""}|${email}`);
 
@@ -58,37 +49,3 @@ test("a mailto link sets its fields and no others", () => {
 function emails(addresses: { email: string }[]): string[] {
   return addresses.map(({ email }) => email);
 }
-
-const mail = (from: string, to: string, cc = "", replyTo = "", list?: string): Headers => ({
-  ...{ from: parseAddresses(from), to: parseAddresses(to), cc: parseAddresses(cc), replyTo: parseAddresses(replyTo) },
-  "header:List-Post:asURLs": list ? [`mailto:${list}`] : null,
-});
-
-function reply(headers: Headers, isToAll: boolean): string {
-  const { to, cc } = replyRecipients(headers, isToAll, (address) => address.toLowerCase() === "me@x");
-  return `${emails(to).join()} / ${emails(cc).join()}`;
-}
-
-test("who gets a reply, and who a reply to all", () => {
-  const cases: [Headers, string, string][] = [
-    [mail("a@x", "ME@x, b@x", "c@x, A@x, b@x"), "a@x / ", "a@x / b@x,c@x"],
-    [mail("a@x", "me@x", "c@x", "r@x"), "r@x / ", "r@x / c@x"],
-    [mail("me@x", "a@x, b@x", "c@x, me@x"), "a@x,b@x / ", "a@x,b@x / c@x"],
-    [mail("me@x", "me@x"), "me@x / ", "me@x / "],
-    [mail("me@x", "me@x", "", "visitor@x"), "visitor@x / ", "visitor@x / "],
-    [mail("a@x", "", "", "", "list@x"), "a@x / ", "a@x / list@x"],
-    [mail("a@x", "list@x", "", "list@x", "list@x"), "list@x / ", "list@x / a@x"],
-  ];
-  for (const [headers, one, all] of cases) assert.deepEqual([reply(headers, false), reply(headers, true)], [one, all]);
-});
-
-test("a reply comes from the address that was written to", () => {
-  const all = ["me@x", "alias@x", "team@x", "*@y"].map((email) => ({ email }) as Identity);
-  assert.equal(answeringAddress(all, mail("a@z", "b@z, Alias@x", "me@x")), "Alias@x");
-  assert.equal(answeringAddress(all, mail("a@z", "me+shop@x")), "me+shop@x");
-  assert.equal(answeringAddress(all, mail("a@z", "shop@y")), "shop@y");
-  assert.equal(answeringAddress(all, mail("a@z", "colleague@y", "me@x")), "me@x");
-  assert.equal(answeringAddress(all, mail("alias@x", "a@z")), "alias@x");
-  assert.equal(answeringAddress(all, mail("a@z", "me@x"), "team@x"), "team@x");
-  assert.equal(answeringAddress(all, mail("a@z", "boss@x"), "boss@x"), undefined);
-});

@@ -12,8 +12,9 @@ import type { Attachment } from "./types";
 function Item({ draft, attachment }: { draft: Draft; attachment: Attachment }) {
   const { key, blobId, size, type, isInline } = attachment;
   const name = withoutBidiControls(attachment.name);
-  const upload = draft.uploads.get(key);
-  const hasFailed = upload && "error" in upload;
+  const { current, errors } = draft.uploads;
+  const hasFailed = errors.has(key);
+  const share = current?.key === key ? current.share : 0;
   return (
     <li class={hasFailed ? "bad" : ""}>
       <MailIcon name={hasFailed ? "warning" : isInline ? "image" : "attachment"} />
@@ -24,8 +25,8 @@ function Item({ draft, attachment }: { draft: Draft; attachment: Attachment }) {
       ) : (
         <bdi title={name}>{name}</bdi>
       )}
-      <span class="muted small">{hasFailed ? <FailureText error={upload.error} /> : formatBytes(size)}</span>
-      {!blobId && !hasFailed && <progress aria-label={t("write.uploading", { name })} value={upload?.share ?? 0} />}
+      <span class="muted small">{hasFailed ? <FailureText error={errors.get(key)} /> : formatBytes(size)}</span>
+      {!blobId && !hasFailed && <progress aria-label={t("write.uploading", { name })} value={share} />}
       {hasFailed && <ToolButton icon="retry" label={t("common.retry")} onClick={() => draft.retryUpload(key)} />}
       <ToolButton icon="close" label={t("write.remove", { name })} onClick={() => draft.detach(key)} />
     </li>

@@ -3,21 +3,11 @@ import { locale } from "../../core/format";
 import { t } from "../../core/texts";
 import { Batch, JmapError } from "../jmap/client";
 import type { BodyPart, Email, EmailAddress, EmailBody, Id } from "../jmap/types";
-import { cidOf, hold } from "../read/references";
+import { cidOf, hold, isSafeImageType } from "../read/references";
 import type { MailAccount } from "../store/account";
-import { allAccounts, ownAccount } from "../store/accounts";
+import { ownAccount } from "../store/accounts";
 import { withoutBidiControls } from "../ui/people";
-import {
-  answeringAddress,
-  displayAddress,
-  distinct,
-  exactIdentity,
-  identityFor,
-  isCatchAll,
-  keyOf,
-  parseMailto,
-  replyRecipients,
-} from "./addresses";
+import { displayAddress, distinct, exactIdentity, identityFor, isCatchAll, keyOf, parseMailto } from "./addresses";
 import { htmlToText, textToHtml } from "./conversion";
 import { foreignHtml, ownFragment, safeSignatureOf, serialised, swapHtmlSignature } from "./html";
 import { identities } from "./identities";
@@ -32,6 +22,7 @@ import {
   swapTextSignature,
   writableIds,
 } from "./quoting";
+import { answeringAddress, replyRecipients, type Whereabouts } from "./replies";
 import type { Attachment, Content, Identity } from "./types";
 
 type Original = Email & EmailBody;
@@ -83,10 +74,27 @@ export function formatChange({ isRich, body, attachments }: Content): Partial<Co
   return { isRich: false, body: htmlToText(body), attachments: kept.map((one) => ({ ...one, isInline: false })) };
 }
 
+const ownIdentities = () => identities.load(ownAccount().id);
+
+/** In a team's folders, a new mail is from the team. */
+export const senderIn = async (account?: MailAccount) =>
+  exactIdentity(await ownIdentities(), account?.name ?? "")?.email;
+
+export async function senderAbout(account: MailAccount, email: Email): Promise<string | undefined> {
+  const [all, mail] = await Promise.all([ownIdentities(), loadOriginal(account, email)]);
+  return answeringAddress(all, mail, whereaboutsOf(account, email));
+}
+
+const whereaboutsOf = (account: MailAccount, { mailboxIds }: Email): Whereabouts => ({
+  team: account.isOwn ? undefined : account.name,
+  isInSent: Object.keys(mailboxIds).some((id) => account.mailbox(id)?.role === "sent"),
+});
+
 export async function newContent(address?: string, url = ""): Promise<Content> {
   const { body, bcc, ...fields } = parseMailto(url);
-  const content = emptyContent(await identities.load(ownAccount().id), address, body);
-  return { ...content, ...fields, bcc: distinct([...bcc, ...content.bcc]), references: fields.inReplyTo };
+  const content = emptyContent(await ownIdentities(), address, body);
+  const inReplyTo = writableIds(fields.inReplyTo);
+  return { ...content, ...fields, bcc: distinct([...bcc, ...content.bcc]), inReplyTo, references: inReplyTo };
 }
 
 const PROPERTIES =
@@ -111,6 +119,10 @@ async function loadOriginal(account: MailAccount, email: Email): Promise<Origina
   return whole();
 }
 
+/** Some senders give their images no better type than "application/octet-stream". */
+const isImage = ({ type, name }: Attachment) =>
+  isSafeImageType(type) || isSafeImageType(name.replace(/.*\./, "image/"));
+
 /** The body of `mail` in the wanted format, and its other parts as attachments of a draft in `accountId`. */
 function takeOver(mail: Original, from: Id, accountId: Id, isRich: boolean, clean = foreignHtml) {
   const valueOf = ({ partId }: BodyPart) => mail.bodyValues[partId ?? ""]?.value;
@@ -127,7 +139,8 @@ function takeOver(mail: Original, from: Id, accountId: Id, isRich: boolean, clea
   }
   const imageUrl = (reference: string) => {
     const [, attachment] = [...parts].find(([{ cid }]) => cid !== null && cid === cidOf(reference)) ?? [];
-    if (!attachment || !isRich) return undefined;
+    // Apple Mail also refers to documents as if they were images. These stay attachments.
+    if (!attachment || !isRich || !isImage(attachment)) return undefined;
     attachment.isInline = true;
     return hold(`cid:${cidOfAttachment(attachment)}`);
   };
@@ -163,19 +176,15 @@ export type Answer = "reply" | "replyAll" | "forward";
 /** The draft is always in the user's own account, where colleagues do not see it. */
 export async function answerContent(kind: Answer, account: MailAccount, email: Email): Promise<Content> {
   const accountId = ownAccount().id;
-  const [all, mail] = await Promise.all([identities.load(accountId), loadOriginal(account, email)]);
+  const [all, mail] = await Promise.all([ownIdentities(), loadOriginal(account, email)]);
   const [isForward, isRich] = [kind === "forward", prefersRichText()];
   const { body, attachments } = takeOver(mail, account.id, accountId, isRich);
   const quoted = quotation({ heading: headingOf(mail, isForward), body, isForward }, isRich);
-  const content = emptyContent(all, answeringAddress(all, mail, account.isOwn ? undefined : account.name), "", quoted);
-  // A team that was written to beside the user still wants its copy.
-  const isTeam = (address: string) => allAccounts().some(({ isOwn, name }) => !isOwn && name === keyOf(address));
-  const isOwn = (address: string) =>
-    keyOf(address) === keyOf(content.from.email) || (exactIdentity(all, address) !== undefined && !isTeam(address));
+  const content = emptyContent(all, answeringAddress(all, mail, whereaboutsOf(account, email)), "", quoted);
   const keyword = isForward ? "$forwarded" : "$answered";
   return {
     ...content,
-    ...(!isForward && replyRecipients(mail, kind === "replyAll", isOwn)),
+    ...(!isForward && replyRecipients(all, mail, content.from.email, kind === "replyAll")),
     subject: (isForward ? forwardSubject : replySubject)(mail.subject ?? ""),
     attachments: attachments.filter(({ isInline }) => isInline || isForward),
     inReplyTo: isForward ? [] : writableIds(mail.messageId),

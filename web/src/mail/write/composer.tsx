@@ -9,19 +9,29 @@ import type { MailAccount } from "../store/account";
 import { findAccount, ownAccount } from "../store/accounts";
 import { useShortcuts } from "../ui/shortcuts";
 import { notifyFailure } from "../ui/toasts";
-import { type Answer, answerContent, newContent } from "./beginnings";
+import { type Answer, answerContent, newContent, senderAbout, senderIn } from "./beginnings";
 import { identities } from "./identities";
 import { frontDraft, openComposer, openDrafts, openServerDraft, watchDrafts } from "./open_drafts";
 import { afterStart } from "./watched_list";
 import { DraftWindow } from "./window";
 
-type Wish = { mailto?: string } | { kind: Answer | "draft"; account: MailAccount; email: Email };
+interface Subject {
+  account: MailAccount;
+  email: Email;
+}
+
+/** A mail `about` another one comes from the address that a reply would come from. */
+type Wish = { mailto?: string; about?: Subject } | ({ kind: Answer | "draft" } & Subject);
 
 async function open(wish: Wish): Promise<void> {
   const own = ownAccount();
-  // In a team's folders, a new mail is from the team.
-  if (!("kind" in wish))
-    return openComposer(own.id, await newContent(findAccount(place.value.accountId)?.name, wish.mailto));
+  if (!("kind" in wish)) {
+    const { mailto, about } = wish;
+    const from = about
+      ? await senderAbout(about.account, about.email)
+      : await senderIn(findAccount(place.value.accountId));
+    return openComposer(own.id, await newContent(from, mailto));
+  }
   const { kind, account, email } = wish;
   if (kind === "draft") return openServerDraft(account.id, email.id);
   openComposer(own.id, await answerContent(kind, account, email));

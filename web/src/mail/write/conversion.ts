@@ -151,7 +151,7 @@ class Lines {
   }
 
   private endLine(): void {
-    const line = this.line.replace(/[ \t]+$/, "").replace(/\u00a0/g, " ");
+    const line = this.line.replace(/(?<![ \t])[ \t]+$/, "").replace(/\u00a0/g, " ");
     this.push(line.trim() && line);
     this.line = "";
   }

@@ -3,8 +3,9 @@ import { api } from "../../core/api";
 import { myAddress } from "../../core/session";
 import { Batch } from "../jmap/client";
 import type { EmailAddress, Role } from "../jmap/types";
-import { ownAccount } from "../store/accounts";
+import { allAccounts, ownAccount } from "../store/accounts";
 import { distinct, isValidAddress, keyOf } from "./addresses";
+import { identities } from "./identities";
 
 const EMAILS_PER_FOLDER = 300;
 const KEPT_MILLISECONDS = 300_000;
@@ -34,23 +35,33 @@ export function matches({ name, email }: EmailAddress, typed: string): boolean {
 }
 
 interface Correspondents {
+  /** To whom the user has written. */
   recipients: EmailAddress[];
-  senders: EmailAddress[];
+  /** Who has written to the user, and then who else has got that mail. */
+  others: EmailAddress[];
 }
 
 async function fetchCorrespondents(): Promise<Correspondents> {
   const account = ownAccount();
   const batch = new Batch();
-  const add = (role: Role, properties: ("from" | "to" | "cc" | "bcc")[]) => {
+  const add = (role: Role) => {
     const [accountId, inMailbox] = [account.id, account.withRole(role)?.id];
     if (!inMailbox) return () => [];
     const query = batch.add("Email/query", { accountId, filter: { inMailbox }, limit: EMAILS_PER_FOLDER });
-    const get = batch.add("Email/get", { accountId, "#ids": query.ref("/ids"), properties });
-    return () => (get.resultIfAny?.list ?? []).flatMap((email) => properties.flatMap((name) => email[name] ?? []));
+    const get = batch.add("Email/get", {
+      accountId,
+      "#ids": query.ref("/ids"),
+      properties: ["from", "to", "cc", "bcc"],
+    });
+    return () => get.resultIfAny?.list ?? [];
   };
-  const [sent, inbox, archive] = [add("sent", ["to", "cc", "bcc"]), add("inbox", ["from"]), add("archive", ["from"])];
+  const [sent, inbox, archive] = [add("sent"), add("inbox"), add("archive")];
   await batch.send();
-  return { recipients: byFrequency(sent()), senders: byFrequency([...inbox(), ...archive()]) };
+  const received = [...inbox(), ...archive()];
+  const addressed = (emails: typeof received) =>
+    byFrequency(emails.flatMap(({ to, cc, bcc }) => [...(to ?? []), ...(cc ?? []), ...(bcc ?? [])]));
+  const senders = byFrequency(received.flatMap(({ from }) => from ?? []));
+  return { recipients: addressed(sent()), others: [...senders, ...addressed(received)] };
 }
 
 let latest: { at: number; found: Promise<Correspondents> } | undefined;
@@ -62,15 +73,24 @@ export function loadCorrespondents(): Promise<Correspondents> {
   if (latest && Date.now() - latest.at < KEPT_MILLISECONDS) return latest.found;
   const found = fetchCorrespondents().catch(() => {
     latest = undefined;
-    return { recipients: [], senders: [] };
+    return { recipients: [], others: [] };
   });
   latest = { at: Date.now(), found };
   return found;
 }
 
-/** Mere senders come last, because anybody can write to the user with a colleague's name. */
+/** The teams and colleagues who have given the user access. These are known without the site's directory. */
+function delegators(): EmailAddress[] {
+  const mine = identities.byAccount.value[ownAccount().id]?.data ?? [];
+  return [
+    ...mine.filter(({ isDelegated }) => isDelegated).map(({ email }) => email),
+    ...allAccounts().flatMap(({ isOwn, name }) => (isOwn ? [] : name)),
+  ].map((email) => ({ name: null, email }));
+}
+
+/** Received mail comes last, because anybody can write to the user with a colleague's name. */
 export async function suggestRecipients(typed: string, chosen: EmailAddress[]): Promise<EmailAddress[]> {
-  const [{ recipients, senders }, colleagues] = await Promise.all([
+  const [{ recipients, others }, colleagues] = await Promise.all([
     loadCorrespondents(),
     api.get("/accounts/{address}/colleagues", { address: myAddress(), search: typed }).then(
       (answer) => answer.colleagues.map(({ name, address }) => ({ name: name || null, email: address })),
@@ -78,9 +98,9 @@ export async function suggestRecipients(typed: string, chosen: EmailAddress[]): 
     ),
   ]);
   const matching = (people: EmailAddress[]) => people.filter((one) => matches(one, typed));
-  const all = [...matching(recipients), ...colleagues, ...matching(senders)];
+  const all = [...matching(recipients), ...colleagues, ...matching([...delegators(), ...others])];
   const named = all.map(({ name, email }) => ({
-    name: name ?? colleagues.find((one) => one.email === keyOf(email))?.name ?? null,
+    name: name ?? all.find((one) => one.name && keyOf(one.email) === keyOf(email))?.name ?? null,
     email,
   }));
   return distinct(named, chosen).slice(0, SUGGESTIONS_MAX);

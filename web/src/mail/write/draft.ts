@@ -4,44 +4,24 @@
 import { Store } from "../../core/store";
 import { isTransient, JmapError } from "../jmap/client";
 import type { Id, SetError } from "../jmap/types";
-import { usedAttachments } from "./message";
+import { type DraftRecord, type Sending, unstoredAttachments } from "./draft_record";
 import type { Attachment, Content, EmailSubmission } from "./types";
-
-export interface Sending {
-  /** When the user asked for it, in milliseconds. */
-  since: number;
-  /** For scheduled mail, likewise. */
-  at?: number;
-  undoSeconds: number;
-  /** The version that is submitted. */
-  emailId?: Id;
-}
-
-export interface DraftRecord {
-  key: string;
-  /** The id of the user's own account. */
-  owner: Id;
-  accountId: Id;
-  content: Content;
-  /** Counts the user's changes. */
-  revision: number;
-  savedRevision: number;
-  /** The newest version on the server. */
-  emailId?: Id;
-  /** Older versions, which are still to be destroyed. */
-  obsoleteIds: Id[];
-  /** Whether a creation has had no response, so the server may have a version whose id is unknown. */
-  mayHaveStrays: boolean;
-  /** The versions for which a submission may exist. */
-  submittedIds: Id[];
-  intent: "edit" | "close" | "discard" | "send";
-  sending?: Sending;
-}
+import { Uploads } from "./uploads";
 
 export class Refusal extends JmapError {
   constructor(readonly reason: SetError) {
     super(reason.type, reason.description);
   }
+}
+
+export interface Version {
+  id: Id;
+  /** Those of its attachments, by their keys. */
+  blobIds: Map<string, Id | undefined>;
+  /** A browser repeats a request by itself if its connection breaks. These are what the first one has created. */
+  twinIds: Id[];
+  /** Whether the version before it is no longer a draft. */
+  isOlderGone: boolean;
 }
 
 /** Each function makes one attempt. */
@@ -52,8 +32,7 @@ export interface DraftServer {
     onProgress: (share: number) => void,
     signal: AbortSignal,
   ): Promise<Id>;
-  /** A browser repeats a request by itself if its connection breaks. `twinIds` are what the first one has created. */
-  create(content: Content, date: Date): Promise<{ id: Id; blobIds: Map<string, Id | undefined>; twinIds: Id[] }>;
+  create(content: Content, date: Date, olderId?: Id): Promise<Version>;
   versionsOf(messageId: string): Promise<Id[]>;
   /** Leaves those that are no longer drafts. */
   destroy(ids: Id[]): Promise<void>;
@@ -84,14 +63,23 @@ export const RESUME_MILLISECONDS_MAX = 3_600_000;
 const isRetried = (error: unknown) =>
   isTransient(error) || (error instanceof JmapError && ["stateMismatch", "serverPartialFail"].includes(error.type));
 
-export type Upload = { share: number; abort: AbortController } | { error: unknown };
-
 export class Draft {
   /** Changes with all that is public here. */
   readonly changes = new Store(0);
-  readonly uploads = new Map<string, Upload>();
+  readonly uploads = new Uploads({
+    wanted: () => (this.isFinished ? [] : unstoredAttachments(this.content)),
+    upload: (attachment, ...rest) => this.world.server.upload(attachment, this.files.get(attachment.key), ...rest),
+    pause: (error, attempt) => this.world.pause(error, attempt),
+    onStored: (key, blobId) => {
+      this.amend({ attachments: this.withBlobIds(new Map([[key, blobId]])) });
+      this.isSaveDue = this.isUnsaved;
+    },
+    onChange: () => this.wake(),
+  });
   /** The last refusal, and what it has prevented. */
   failure?: { of: "save" | "send" | "discard"; error: unknown };
+  /** Whether another window or device has sent, changed or deleted this draft since the user's last decision. */
+  hasConflict = false;
   /** Whether the server has not answered the last attempt. */
   isWaiting = false;
   isFinished = false;
@@ -100,7 +88,6 @@ export class Draft {
   private cancelPause?: () => void;
   private cancelInterval?: () => void;
   private work?: Promise<void>;
-  private isUploading = false;
 
   /** `files` has the bytes of attachments by their keys, as far as the browser has them. */
   constructor(
@@ -118,11 +105,6 @@ export class Draft {
 
   get isUnsaved(): boolean {
     return this.record.revision !== this.record.savedRevision;
-  }
-
-  /** Whether the server lacks nothing of it. */
-  get isSafe(): boolean {
-    return !this.isUnsaved && this.unstored().length === 0 && this.record.intent !== "send";
   }
 
   get canStopSending(): boolean {
@@ -154,15 +136,13 @@ export class Draft {
   }
 
   detach(key: string): void {
-    const upload = this.uploads.get(key);
-    if (upload && "abort" in upload) upload.abort.abort();
-    this.uploads.delete(key);
+    this.uploads.reset(key);
     this.files.delete(key);
     this.edit({ attachments: this.content.attachments.filter((one) => one.key !== key) });
   }
 
   retryUpload(key: string): void {
-    this.uploads.delete(key);
+    this.uploads.reset(key);
     this.wake();
   }
 
@@ -184,20 +164,26 @@ export class Draft {
     this.intend("discard");
   }
 
+  /** It counts as a change, so that the browser stores it, and all that follows. */
   send(undoSeconds: number, at?: number): void {
-    this.intend("send", { since: Date.now(), undoSeconds, at });
+    this.intend("send", { sending: { since: Date.now(), undoSeconds, at }, revision: this.record.revision + 1 });
   }
 
   stopSending(): void {
     if (!this.canStopSending) return;
     this.isSaveDue = this.isUnsaved;
-    this.update({ intent: "edit", sending: undefined });
+    this.giveBack();
   }
 
-  private intend(intent: DraftRecord["intent"], sending?: Sending): void {
+  private intend(intent: DraftRecord["intent"], change?: Partial<DraftRecord>): void {
     if (this.record.intent !== "edit") return;
     this.failure = undefined;
-    this.update({ intent, sending });
+    this.hasConflict = false;
+    this.update({ ...change, intent });
+  }
+
+  private giveBack(): void {
+    this.update({ intent: "edit", sending: undefined });
   }
 
   private update(change: Partial<DraftRecord>): void {
@@ -208,7 +194,7 @@ export class Draft {
   }
 
   private async keep(): Promise<void> {
-    if (this.record.revision > 0 || this.record.intent === "send") await this.world.keep(this.record, this.files);
+    if (this.record.revision > 0) await this.world.keep(this.record, this.files);
   }
 
   private announce(): void {
@@ -217,49 +203,8 @@ export class Draft {
 
   private wake(): void {
     this.work ??= Promise.resolve().then(() => this.run());
-    if (!this.isUploading) void this.uploadAll();
+    this.uploads.wake();
     this.announce();
-  }
-
-  private unstored(): Attachment[] {
-    return usedAttachments(this.content).filter(({ blobId }) => !blobId);
-  }
-
-  private hasFailed({ key }: Attachment): boolean {
-    return "error" in (this.uploads.get(key) ?? {});
-  }
-
-  /** One at a time, and beside the loop, so that a large file does not keep the text from being saved. */
-  private async uploadAll(): Promise<void> {
-    this.isUploading = true;
-    for (let attempt = 0; !this.isFinished;) {
-      const next = this.unstored().find((one) => !this.hasFailed(one));
-      if (!next) break;
-      const upload = { share: 0, abort: new AbortController() };
-      this.uploads.set(next.key, upload);
-      try {
-        await this.upload(next, upload);
-        attempt = 0;
-      } catch (error) {
-        if (upload.abort.signal.aborted) continue;
-        if (isTransient(error)) await this.world.pause(error, attempt++);
-        else this.uploads.set(next.key, { error });
-      }
-      this.wake();
-    }
-    this.isUploading = false;
-  }
-
-  private async upload(attachment: Attachment, upload: { share: number; abort: AbortController }): Promise<void> {
-    const { key } = attachment;
-    const onProgress = (share: number) => {
-      upload.share = share;
-      this.announce();
-    };
-    const blobId = await this.world.server.upload(attachment, this.files.get(key), onProgress, upload.abort.signal);
-    this.uploads.delete(key);
-    this.amend({ attachments: this.withBlobIds(new Map([[key, blobId]])) });
-    this.isSaveDue = this.isUnsaved;
   }
 
   private withBlobIds(blobIds: Map<string, Id | undefined>): Attachment[] {
@@ -293,34 +238,35 @@ export class Draft {
     const { intent, sending, obsoleteIds, mayHaveStrays } = this.record;
     if (this.isFinished) return undefined;
     const isUntouched = this.record.revision === 0 && intent === "close";
-    const awaited = intent === "edit" || intent === "discard" || isUntouched ? [] : this.unstored();
-    if (awaited.some((one) => this.hasFailed(one))) return () => Promise.reject(new JmapError("attachmentFailed"));
-    const isFinalDue = sending && !sending.emailId && awaited.length === 0;
-    if (isFinalDue || (this.isUnsaved && (this.isSaveDue || intent !== "edit"))) return () => this.save(isFinalDue);
+    const awaited = intent === "edit" || intent === "discard" || isUntouched ? [] : unstoredAttachments(this.content);
+    if (awaited.some(({ key }) => this.uploads.errors.has(key)))
+      return () => Promise.reject(new JmapError("attachmentFailed"));
+    const isFinalDue = sending !== undefined && awaited.length === 0;
+    const isDue = isFinalDue || (this.isUnsaved && (this.isSaveDue || intent !== "edit"));
+    // A later version would destroy the one that is submitted.
+    if (isDue && !sending?.emailId) return () => this.save(isFinalDue);
     if (mayHaveStrays || obsoleteIds.length > 0) return () => this.destroyOlder();
     if (intent === "edit" || awaited.length > 0) return undefined;
     if (sending) return () => this.submit(sending);
     return intent === "discard" ? () => this.trash() : () => this.finish();
   }
 
-  /** Gives the draft back to its user. */
   private fail(error: unknown): void {
     const { intent } = this.record;
     if (this.failure?.of !== "send")
       this.failure = { of: intent === "send" || intent === "discard" ? intent : "save", error };
     this.isSaveDue = intent === "send" && this.isUnsaved;
-    this.update({ intent: "edit", sending: undefined });
+    this.giveBack();
   }
 
   /** An Email cannot change, so this creates another. The older one has the attachments, and stays until then. */
-  private async save(isFinal = false): Promise<void> {
-    const { content, revision, sending, mayHaveStrays } = this.record;
+  private async save(isFinal: boolean): Promise<void> {
+    const { content, revision, sending, mayHaveStrays, emailId, obsoleteIds, submittedIds } = this.record;
     this.update({ mayHaveStrays: true });
     const created = await this.world.server
-      .create(content, new Date(sending?.at ?? Date.now()))
+      .create(content, new Date(sending?.at ?? Date.now()), emailId)
       .catch((error: unknown) => this.recoverFromRefusal(error, mayHaveStrays));
     if (!created) return;
-    const { emailId, obsoleteIds } = this.record;
     if (this.failure?.of === "save") this.failure = undefined;
     this.isSaveDue &&= this.record.revision !== revision && this.cancelInterval === undefined;
     this.update({
@@ -331,6 +277,11 @@ export class Draft {
       mayHaveStrays,
       ...(isFinal && sending && sending === this.record.sending && { sending: { ...sending, emailId: created.id } }),
     });
+    // The other one may have sent it. So the user must know of that before it is sent from here.
+    const isEditing = this.record.intent === "edit" || this.record.intent === "send";
+    if (!created.isOlderGone || !isEditing || submittedIds.includes(emailId ?? "")) return;
+    this.hasConflict = true;
+    this.giveBack();
   }
 
   /** Blobs go when an upload expires or another client destroys their Email. They are then uploaded again. */
@@ -391,7 +342,7 @@ export class Draft {
 
   private async finish(): Promise<void> {
     this.isFinished = true;
-    for (const upload of this.uploads.values()) if ("abort" in upload) upload.abort.abort();
+    this.uploads.current?.abort.abort();
     this.cancelPause?.();
     this.cancelInterval?.();
     await this.world.forget(this.record);

@@ -1,12 +1,12 @@
 // A draft's steps as JMAP requests.
 import { sessionEvents } from "../../core/api";
-import { myAddress } from "../../core/session";
-import { type ArgumentsOf, Batch, JmapError, type MethodName, uploadUrl } from "../jmap/client";
-import type { Id, Patch } from "../jmap/types";
+import { type ArgumentsOf, Batch, JmapError, loginHeaders, type MethodName, uploadUrl } from "../jmap/client";
+import type { Email, Id, Patch } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { findAccount } from "../store/accounts";
 import { distinct } from "./addresses";
-import { type DraftServer, Refusal, type Sending } from "./draft";
+import { type DraftServer, Refusal, type Version } from "./draft";
+import type { Sending } from "./draft_record";
 import { emailOf, newBlobIds, recipientsOf } from "./message";
 import type { Attachment, Content } from "./types";
 
@@ -15,6 +15,15 @@ const STALL_MILLISECONDS = 45_000;
 /** A version whose response was lost is among the newest. */
 const SEARCHED_DRAFTS_MAX = 100;
 const SEARCHED_TWINS_MAX = 10;
+const STATE_PROPERTIES = ["keywords", "mailboxIds"];
+
+/** Unlike `call`, it makes one attempt. */
+export async function callOnce<Name extends MethodName>(name: Name, values: ArgumentsOf<Name>) {
+  const batch = new Batch();
+  const only = batch.add(name, values);
+  await batch.send();
+  return only.result;
+}
 
 function uploadError(status: number, detail?: string): JmapError {
   if (status === 401) sessionEvents.dispatchEvent(new Event("ended"));
@@ -42,7 +51,7 @@ function post(url: string, file: Blob, onProgress: (share: number) => void, sign
     };
     request.open("POST", url);
     request.responseType = "json";
-    request.setRequestHeader("X-Posthorn-Console", "1");
+    for (const [name, value] of Object.entries(loginHeaders())) request.setRequestHeader(name, value);
     request.setRequestHeader("Content-Type", "application/octet-stream");
     request.send(file);
   });
@@ -57,8 +66,10 @@ export async function filing(account: MailAccount, role: "drafts" | "sent" | "tr
   return { mailboxIds: { [await account.ensureRole(role)]: true }, "keywords/$draft": role !== "sent" || null };
 }
 
+const isDraft = ({ keywords, mailboxIds }: Pick<Email, "keywords" | "mailboxIds">, draftsId: Id) =>
+  Boolean(keywords.$draft ?? mailboxIds[draftsId]);
+
 export class JmapDraftServer implements DraftServer {
-  private readonly user = myAddress();
   private filedId?: Id;
 
   constructor(private readonly accountId: Id) {}
@@ -79,7 +90,7 @@ export class JmapDraftServer implements DraftServer {
       return post(uploadUrl(accountId), file, onProgress, signal);
     }
     if (!origin) throw new JmapError("blobNotFound");
-    const { copied } = await this.once("Blob/copy", {
+    const { copied } = await callOnce("Blob/copy", {
       fromAccountId: origin.accountId,
       accountId,
       blobIds: [origin.blobId],
@@ -87,11 +98,11 @@ export class JmapDraftServer implements DraftServer {
     return copied?.[origin.blobId] ?? Promise.reject(new JmapError("blobNotFound"));
   }
 
-  async create(content: Content, date: Date) {
+  async create(content: Content, date: Date, olderId?: Id): Promise<Version> {
     const { account, accountId } = this;
     const inMailbox = await account.ensureRole("drafts");
-    this.checkUser();
     const batch = new Batch();
+    const older = olderId && batch.add("Email/get", { accountId, ids: [olderId], properties: STATE_PROPERTIES });
     const set = batch.add("Email/set", { accountId, create: { draft: emailOf(content, inMailbox, date) } });
     const query = batch.add("Email/query", { accountId, filter: { inMailbox }, limit: SEARCHED_TWINS_MAX });
     const get = batch.add("Email/get", { accountId, "#ids": query.ref("/ids"), properties: ["messageId", "sentAt"] });
@@ -102,7 +113,8 @@ export class JmapDraftServer implements DraftServer {
     const versions = (get.resultIfAny?.list ?? []).filter((one) => one.messageId?.[0] === content.messageId);
     const sentAt = versions.find((one) => one.id === id)?.sentAt;
     const twinIds = versions.filter((one) => one.id !== id && one.sentAt === sentAt).map((one) => one.id);
-    return { id, blobIds: newBlobIds(content, attachments ?? []), twinIds };
+    const isOlderGone = !!older && older.resultIfAny?.list.some((one) => isDraft(one, inMailbox)) === false;
+    return { id, blobIds: newBlobIds(content, attachments ?? []), twinIds, isOlderGone };
   }
 
   async versionsOf(messageId: string): Promise<Id[]> {
@@ -120,9 +132,9 @@ export class JmapDraftServer implements DraftServer {
     if (ids.length === 0) return;
     const { account, accountId } = this;
     const drafts = await account.ensureRole("drafts");
-    const { list } = await this.once("Email/get", { accountId, ids, properties: ["keywords", "mailboxIds"] });
-    const destroy = list.filter((one) => one.keywords.$draft || one.mailboxIds[drafts]).map(({ id }) => id);
-    const { notDestroyed } = await this.once("Email/set", { accountId, destroy });
+    const { list } = await callOnce("Email/get", { accountId, ids, properties: STATE_PROPERTIES });
+    const destroy = list.filter((one) => isDraft(one, drafts)).map(({ id }) => id);
+    const { notDestroyed } = await callOnce("Email/set", { accountId, destroy });
     const refusal = Object.values(notDestroyed ?? {}).find(({ type }) => type !== "notFound");
     if (refusal) throw new Refusal(refusal);
   }
@@ -132,7 +144,7 @@ export class JmapDraftServer implements DraftServer {
   }
 
   submissions() {
-    return this.once("EmailSubmission/get", {
+    return callOnce("EmailSubmission/get", {
       accountId: this.accountId,
       ids: null,
       properties: ["emailId", "undoStatus"],
@@ -154,6 +166,8 @@ export class JmapDraftServer implements DraftServer {
     });
     await batch.send();
     const { created, notCreated } = set.result;
+    // The identity has gone with the right to its address.
+    if (notCreated?.mail?.properties?.includes("identityId")) throw new Refusal({ type: "forbiddenFrom" });
     if (!created?.mail) throw new Refusal(notCreated?.mail ?? { type: "serverFail" });
     const filed = batch.responses[1]?.[1] as { updated?: object | null } | undefined;
     this.filedId = Object.keys(filed?.updated ?? {})[0];
@@ -166,30 +180,16 @@ export class JmapDraftServer implements DraftServer {
     if (source) await this.update(source, answers.emailId, { [`keywords/${answers.keyword}`]: true });
   }
 
-  /** Somebody else may have logged in since the session ended, and must not save or send this draft. */
-  private checkUser(): void {
-    if (myAddress() !== this.user) throw new JmapError("unauthorized");
-  }
-
   private get account(): MailAccount {
-    this.checkUser();
     const account = findAccount(this.accountId);
     if (!account) throw new JmapError("accountNotFound");
     return account;
   }
 
   private async update(account: MailAccount, id: Id, patch: Patch): Promise<void> {
-    const { notUpdated } = await this.once("Email/set", { accountId: account.id, update: { [id]: patch } });
+    const { notUpdated } = await callOnce("Email/set", { accountId: account.id, update: { [id]: patch } });
     const refusal = notUpdated?.[id];
     if (refusal && refusal.type !== "notFound") throw new Refusal(refusal);
     account.sync();
-  }
-
-  private async once<Name extends MethodName>(name: Name, values: ArgumentsOf<Name>) {
-    this.checkUser();
-    const batch = new Batch();
-    const only = batch.add(name, values);
-    await batch.send();
-    return only.result;
   }
 }

@@ -4,7 +4,6 @@ import { JmapError } from "../jmap/client";
 import type { Id } from "../jmap/types";
 import {
   Draft,
-  type DraftRecord,
   type DraftServer,
   Refusal,
   RESUME_MILLISECONDS_MAX,
@@ -12,6 +11,7 @@ import {
   SAVE_PAUSE_MILLISECONDS,
   type Surroundings,
 } from "./draft";
+import { type DraftRecord, isSafe, newRecord } from "./draft_record";
 import type { Content, EmailSubmission } from "./types";
 
 /** "late" is a request that arrives after its client has given up, just before the next submission. */
@@ -36,13 +36,11 @@ class World {
   private idCount = 0;
   private tab = 0;
 
-  constructor() {
-    const content = { subject: "", body: "", attachments: [], messageId: "m" } as unknown as Content;
-    const record: DraftRecord = {
-      ...{ key: "k", owner: "o", accountId: "o", content, revision: 0, savedRevision: 0 },
-      ...{ obsoleteIds: [], mayHaveStrays: false, submittedIds: [], intent: "edit" },
-    };
-    this.draft = new Draft(record, new Map(), this.surroundings());
+  /** With `savedBody`, the composer is opened on a draft from the server. */
+  constructor(savedBody?: string) {
+    const content = { subject: "", body: savedBody ?? "", attachments: [], messageId: "m" } as unknown as Content;
+    const emailId = savedBody && this.create(content).id;
+    this.draft = new Draft(newRecord("o", content, emailId), new Map(), this.surroundings());
   }
 
   /** The old tab gets no further. */
@@ -80,7 +78,7 @@ class World {
     return never;
   }
 
-  private create(content: Content) {
+  private create(content: Content, olderId?: Id) {
     const stored = content.attachments.filter(({ blobId }) => blobId);
     const known = [...this.uploads, ...[...this.emails.values()].flatMap(({ blobIds }) => blobIds)];
     const notFound = stored.map(({ blobId = "" }) => blobId).filter((id) => !known.includes(id));
@@ -88,7 +86,7 @@ class World {
     const id = `E${this.idCount++}`;
     const blobIds = new Map(stored.map(({ key }) => [key, id + key]));
     this.emails.set(id, { content, folder: "drafts", blobIds: [...blobIds.values()] });
-    return { id, blobIds, twinIds: [] };
+    return { id, blobIds, twinIds: [], isOlderGone: !!olderId && this.emails.get(olderId)?.folder !== "drafts" };
   }
 
   private submit(emailId: Id, state: string): Id {
@@ -109,7 +107,7 @@ class World {
     return {
       server: {
         upload: () => ask("upload", () => upload(`U${this.idCount++}`)),
-        create: (content) => ask("create", () => this.create(content)),
+        create: (content, _, olderId) => ask("create", () => this.create(content, olderId)),
         versionsOf: () => ask("versionsOf", () => [...this.emails.keys()].filter(isDraft)),
         destroy: (ids) => ask("destroy", () => ids.filter(isDraft).forEach((id) => this.emails.delete(id))),
         trash: (id) => ask("trash", () => move(id, "trash")),
@@ -145,7 +143,7 @@ test("a change is in the browser at once, and on the server after a pause", asyn
   await world.elapse(SAVE_PAUSE_MILLISECONDS - 1);
   assert.deepEqual(world.summary(), []);
   await world.elapse(SAVE_PAUSE_MILLISECONDS);
-  assert.deepEqual([world.summary(), world.draft.isSafe], [["drafts a 0"], true]);
+  assert.deepEqual([world.summary(), isSafe(world.draft.record)], [["drafts a 0"], true]);
   world.draft.edit({ body: "b" });
   const [interval] = [...world.timers].find(([, after]) => after === SAVE_INTERVAL_MILLISECONDS) ?? [];
   world.draft.edit({ body: "c" });
@@ -216,6 +214,57 @@ test("a refused mail comes back, and can be sent when it is corrected", async ()
   world.draft.send(0);
   await settle();
   assert.deepEqual([world.summary(), world.submitted.length], [["sent a 0"], 1]);
+});
+
+test("a mail that was stopped or refused is not sent at the next visit", async () => {
+  for (const isStopped of [true, false]) {
+    const world = new World("a");
+    world.refusals = isStopped ? {} : { submit: "rateLimit" };
+    world.draft.send(0);
+    if (isStopped) world.draft.stopSending();
+    await settle();
+    world.refusals = {};
+    world.reopen();
+    await settle();
+    assert.deepEqual([world.submitted, world.summary()], [[], ["drafts a 0"]]);
+  }
+});
+
+test("the version that is submitted stays, also if the editor has tidied the text meanwhile", async () => {
+  const world = new World();
+  world.draft.send(0);
+  const stop = world.draft.changes.listen(() => {
+    stop();
+    world.draft.amend({ body: "tidied" });
+  });
+  await settle();
+  assert.deepEqual([world.summary(), world.draft.failure], [["sent  0"], undefined]);
+});
+
+test("a draft that has gone from the server is saved again, and sent only after a warning", async () => {
+  const world = new World("a");
+  world.emails.clear();
+  world.draft.send(0);
+  await settle();
+  assert.deepEqual([world.summary(), world.draft.hasConflict], [["drafts a 0"], true]);
+  world.draft.send(0);
+  await settle();
+  assert.deepEqual(world.summary(), ["sent a 0"]);
+});
+
+test("a draft is not safe while a file, a change or its submission is only in the browser", async () => {
+  const world = new World();
+  world.refusals = { upload: "tooLarge" };
+  world.attach("f");
+  await world.draft.saveNow();
+  assert.deepEqual([world.summary(), isSafe(world.draft.record)], [["drafts  0"], false]);
+  world.draft.detach("f");
+  assert(!isSafe(world.draft.record));
+  await world.draft.saveNow();
+  assert(isSafe(world.draft.record));
+  world.draft.changes.listen(() => assert(!isSafe(world.draft.record)));
+  world.draft.send(0);
+  await settle();
 });
 
 test("a mail that was left for long is given back and not sent", async () => {

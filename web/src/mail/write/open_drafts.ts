@@ -5,16 +5,16 @@ import { Store } from "../../core/store";
 import { t } from "../../core/texts";
 import { call, pauseAfter } from "../jmap/client";
 import type { Id } from "../jmap/types";
-import { isLeaving, onLogout } from "../lifecycle";
+import { isLeaving, owner } from "../lifecycle";
 import type { MailAccount } from "../store/account";
 import { findAccount, ownAccount } from "../store/accounts";
 import { notify, notifyFailure } from "../ui/toasts";
 import { draftContent } from "./beginnings";
 import { forgetCorrespondents } from "./correspondents";
-import { Draft, type DraftRecord, type Surroundings } from "./draft";
+import { Draft, type Surroundings } from "./draft";
+import { type DraftRecord, isSafe, newRecord } from "./draft_record";
 import { filing, JmapDraftServer } from "./draft_server";
 import { forgetDraft, isStorageBroken, keepDraft, keptDraftKeys, readDraft } from "./draft_storage";
-import { usedAttachments } from "./message";
 import { cancelSubmission, submissions } from "./submissions";
 import type { Content } from "./types";
 
@@ -22,25 +22,15 @@ export const openDrafts = new Store<Draft[]>([]);
 /** The one whose window is not minimised. */
 export const frontDraft = new Store<Draft | undefined>(undefined);
 
-/** The revisions that a logout has erased from the browser, by their drafts' keys. */
-const erased = new Map<string, number>();
-
-const isErased = ({ key, revision, intent }: DraftRecord) => erased.get(key) === revision && intent === "edit";
-
 export const surroundingsOf = (accountId: Id): Surroundings => ({
   server: new JmapDraftServer(accountId),
-  keep: async (record, files) => (isErased(record) ? undefined : keepDraft(record, files)),
+  keep: async (record, files) => (isLeaving ? undefined : keepDraft(record, files)),
   forget: forgetDraft,
   pause: pauseAfter,
   after: (milliseconds, run) => {
     const timer = setTimeout(run, milliseconds);
     return () => clearTimeout(timer);
   },
-});
-
-export const newRecord = (accountId: Id, content: Content, emailId?: Id): DraftRecord => ({
-  ...{ key: crypto.randomUUID(), owner: ownAccount().id, accountId, content, emailId },
-  ...{ revision: 0, savedRevision: 0, obsoleteIds: [], mayHaveStrays: false, submittedIds: [], intent: "edit" },
 });
 
 const lockOf = (key: string) => `mail.draft.${key}`;
@@ -82,7 +72,10 @@ async function undoSend(account: MailAccount, submissionId: Id, { emailId = "", 
   const { answers } = content;
   const unmark = answers && { [answers.emailId]: { [`keywords/${answers.keyword}`]: null } };
   if (answers) await call("Email/set", { accountId: answers.accountId, update: unmark }).catch(() => undefined);
-  openComposer(account.id, { ...(await draftContent(account.id, emailId)), answers }, emailId);
+  await draftContent(account.id, emailId).then(
+    (again) => openComposer(account.id, { ...again, answers }, emailId),
+    () => notify({ text: t("write.canceled_only") }),
+  );
 }
 
 async function undoDiscard(account: MailAccount, emailId: Id): Promise<void> {
@@ -110,28 +103,21 @@ function tellOutcome({ record, submissionId }: Draft): void {
 }
 
 /** Whether another client has sent, changed or deleted the draft that the server had all of. */
-async function isSuperseded({
-  accountId,
-  emailId,
-  intent,
-  revision,
-  savedRevision,
-  content,
-}: DraftRecord): Promise<boolean> {
-  const wasSafe =
-    intent === "edit" && revision === savedRevision && usedAttachments(content).every(({ blobId }) => blobId);
-  if (!wasSafe || !emailId) return false;
+async function isSuperseded(record: DraftRecord): Promise<boolean> {
+  const { accountId, emailId, intent } = record;
+  if (intent !== "edit" || !isSafe(record) || !emailId) return false;
   const found = await call("Email/get", { accountId, ids: [emailId], properties: ["keywords"] }).catch(() => undefined);
   return found !== undefined && !found.list[0]?.keywords.$draft;
 }
 
-async function takeOver(owner: Id, key: string): Promise<void> {
-  const kept = await readDraft(owner, key);
+async function takeOver(key: string): Promise<void> {
+  const kept = await readDraft(key);
   if (!kept) return;
   const [record, files] = kept;
   if (await isSuperseded(record)) return forgetDraft(record);
   // A draft in an account that is no longer shared is saved in the user's own.
-  const moved = findAccount(record.accountId) ? record : { ...newRecord(owner, record.content), key, revision: 1 };
+  const inOwn = () => ({ ...newRecord(ownAccount().id, record.content), key, revision: 1 });
+  const moved = findAccount(record.accountId) ? record : inOwn();
   await show(new Draft(moved, files, surroundingsOf(moved.accountId)));
 }
 
@@ -139,13 +125,23 @@ const awaitedKeys = new Set<string>();
 
 /** Shows those that an earlier page has left, and later those of other tabs that close. */
 async function restoreDrafts(): Promise<void> {
-  const owner = ownAccount().id;
-  for (const key of await keptDraftKeys(owner)) {
+  if (owner.value === undefined) return;
+  for (const key of await keptDraftKeys()) {
     if (awaitedKeys.has(key) || openDrafts.value.some(({ record }) => record.key === key)) continue;
     awaitedKeys.add(key);
-    void navigator.locks.request(lockOf(key), () => takeOver(owner, key));
+    void navigator.locks.request(lockOf(key), () => takeOver(key));
   }
 }
+
+/** Also those that closed tabs have left. */
+export function saveDrafts(): void {
+  for (const draft of openDrafts.value) void draft.saveNow();
+  void restoreDrafts();
+}
+
+export const hasUnsavedDrafts = () => openDrafts.value.some(({ record }) => !isSafe(record));
+
+export const forgetOpenDrafts = () => Promise.all(openDrafts.value.map(({ record }) => forgetDraft(record)));
 
 /** Gives the function that ends it. */
 export function watchDrafts(): () => void {
@@ -155,7 +151,7 @@ export function watchDrafts(): () => void {
     else for (const draft of openDrafts.value) void draft.saveNow();
   };
   const onLeaving = (event: Event) => {
-    const isAtRisk = (draft: Draft) => draft.record.intent === "send" || (isStorageBroken.value && !draft.isSafe);
+    const isAtRisk = ({ record }: Draft) => record.intent === "send" || (isStorageBroken.value && !isSafe(record));
     if (!isLeaving && openDrafts.value.some(isAtRisk)) event.preventDefault();
   };
   document.addEventListener("visibilitychange", onVisibility, watching);
@@ -163,15 +159,3 @@ export function watchDrafts(): () => void {
   void restoreDrafts();
   return () => watching.abort();
 }
-
-// A draft that the server does not have stays for its user's next login, since erasing it would lose it.
-onLogout(() =>
-  Promise.all(
-    openDrafts.value.map(async (draft) => {
-      if (!draft.isSafe) await draft.saveNow();
-      if (!draft.isSafe) return;
-      erased.set(draft.record.key, draft.record.revision);
-      await forgetDraft(draft.record);
-    }),
-  ),
-);

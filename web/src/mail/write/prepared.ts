@@ -6,8 +6,9 @@ import { ownAccount } from "../store/accounts";
 import { identityFor } from "./addresses";
 import { emptyContent } from "./beginnings";
 import { Draft } from "./draft";
+import { newRecord } from "./draft_record";
 import { identities } from "./identities";
-import { newRecord, surroundingsOf } from "./open_drafts";
+import { surroundingsOf } from "./open_drafts";
 
 export interface Prepared {
   /** Where the message lies that it answers. */

@@ -90,7 +90,7 @@ export function Recipients({ name, label, read, write, children }: RecipientsPro
     const isSuggested = isOpen && latest.current.typed === text && !isComplete(text);
     if (event.key === "Enter" || isSuggested || marked) event.preventDefault();
     if (marked) marked.click();
-    else add(isSuggested ? latest.current.first : text);
+    else add((isSuggested && latest.current.first) || text);
   };
   // A phone's keyboard tells no keys, so separators are looked for in the text.
   const onTyped = (event: Event) => {

@@ -6,7 +6,7 @@ import { t, word } from "../../core/texts";
 import { askToRemove, DialogForm, openDialog } from "../../ui/dialog";
 import { AddressInput, Input, Select, type Values } from "../../ui/form";
 import { Card } from "../../ui/layout";
-import { call } from "../jmap/client";
+import { errorOf, JmapError } from "../jmap/client";
 import type { SetArguments } from "../jmap/types";
 import { isSafeImageType } from "../read/references";
 import { withHeldImages } from "../read/sanitise";
@@ -14,6 +14,7 @@ import { ownAccount } from "../store/accounts";
 import { FailureText } from "../ui/toasts";
 import { displayAddress, formatAddress, isValidAddress, parseAddresses } from "./addresses";
 import { htmlToText, textToHtml } from "./conversion";
+import { callOnce } from "./draft_server";
 import { safeSignatureOf } from "./html";
 import { identities } from "./identities";
 import { prefersRichText, setFormat, setUndoSeconds, UNDO_CHOICES, undoSeconds } from "./preferences";
@@ -24,11 +25,16 @@ import { useWatched } from "./watched_list";
 /** In base64, that leaves room for the rest within the server's 100 kB for an identity. */
 const LOGO_BYTES_MAX = 60 * 1024;
 
+/** It is not repeated after a lost response, which would add an identity twice. */
 async function change(changes: Omit<SetArguments, "accountId">): Promise<void> {
   const accountId = ownAccount().id;
-  const { notCreated, notUpdated, notDestroyed } = await call("Identity/set", { accountId, ...changes });
-  const [refusal] = Object.values({ ...notCreated, ...notUpdated, ...notDestroyed });
-  if (refusal) throw new Error(word("jmap_error", refusal.type, refusal.description ?? refusal.type));
+  try {
+    const { notCreated, notUpdated, notDestroyed } = await callOnce("Identity/set", { accountId, ...changes });
+    const [refusal] = Object.values({ ...notCreated, ...notUpdated, ...notDestroyed });
+    if (refusal) throw errorOf(refusal);
+  } catch (error) {
+    throw error instanceof JmapError ? new Error(word("jmap_error", error.type, error.message || error.type)) : error;
+  }
   await identities.reload(accountId);
 }
 

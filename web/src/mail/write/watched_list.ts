@@ -30,7 +30,7 @@ export class WatchedList<T> {
     this.latest.set(accountId, request);
     request.then(
       (data) => tell({ data }),
-      (error: unknown) => tell({ error }),
+      (error: unknown) => tell({ data: this.byAccount.value[accountId]?.data, error }),
     );
     return request;
   }

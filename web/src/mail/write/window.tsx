@@ -13,6 +13,7 @@ import { Attachments } from "./attachments";
 import { formatChange } from "./beginnings";
 import { type Draft, Refusal } from "./draft";
 import { DraftFiles } from "./draft_files";
+import { isSafe } from "./draft_record";
 import { isStorageBroken } from "./draft_storage";
 import { BODY, Body, Head } from "./fields";
 import { recipientsOf } from "./message";
@@ -22,7 +23,7 @@ import { chooseFiles, pastedFiles } from "./rich_text";
 
 function statusOf({ record, isUnsaved, failure }: Draft, isWaiting: boolean, isKept: boolean): string {
   if (record.intent === "send") return t(isWaiting ? "write.sending_waits" : "write.sending");
-  if (isWaiting || (failure?.of === "save" && isUnsaved)) return t(isKept ? "write.kept_here" : "write.not_kept");
+  if (isWaiting || (failure && isUnsaved)) return t(isKept ? "write.kept_here" : "write.not_kept");
   if (isUnsaved || record.intent !== "edit") return t("write.saving");
   return record.emailId ? t("write.saved") : "";
 }
@@ -112,7 +113,7 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
   const [, setSeen] = useState(0);
   useLayoutEffect(() => draft.changes.listen(() => setSeen(draft.changes.value)), [draft]);
   // A step may also wait for the folders, which the store is fetching.
-  const isWaiting = (useStore(isOffline) && !draft.isSafe) || draft.isWaiting;
+  const isWaiting = (useStore(isOffline) && !isSafe(draft.record)) || draft.isWaiting;
   const status = statusOf(draft, isWaiting, !useStore(isStorageBroken));
   const [complaint, setComplaint] = useState<string>();
   const [isLarge, setLarge] = useState(false);
@@ -159,8 +160,7 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
     attach(pastedFiles(event));
   };
 
-  const isLeaving =
-    (record.intent === "close" || record.intent === "discard") && !isWaiting && draft.uploads.size === 0;
+  const isLeaving = (record.intent === "close" || record.intent === "discard") && !isWaiting && !draft.uploads.current;
   return (
     <div
       ref={element}
@@ -177,6 +177,11 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
         <Head draft={draft} onBodyChange={reloadBody} />
         <Body key={bodyVersion} draft={draft} files={files} />
         <Attachments draft={draft} />
+        {draft.hasConflict && (
+          <p class="notice warning" role="alert">
+            {t("write.conflict")}
+          </p>
+        )}
         {(complaint || failure) && (
           <p class="notice bad" role="alert">
             <span>
@@ -193,7 +198,6 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
           <button type="button" class="primary" onClick={send}>
             {t("write.send")}
           </button>
-
           <ToolButton icon="clock" label={t("write.later")} onClick={schedule} />
           <ToolButton icon="attachment" label={t("write.attach")} onClick={() => chooseFiles("", attach)} />
           <ToolButton icon="format" label={t("write.rich")} aria-pressed={content.isRich} onClick={switchFormat} />

@@ -1,0 +1,258 @@
+"""The composer in Chromium: links, identities, suggestions, replies and forwards in a team, and mail that waits."""
+
+import email
+import email.policy
+import json
+import os
+import sys
+import urllib.parse
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from console.console_case import letter
+from fixtures.organisation import ALICE, BOB
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
+from webmail.other_sites import PNG
+from webmail.writing_case import CAROL, EDITOR, TEAM, WINDOW, WritingCase, content_of, shape_of
+
+PLAN = """<style>td { color: #006600 } button, .toolbar { display: none }</style>
+<center><table width=400><tr><td class=toolbar style="display: table-cell; position: fixed; inset: 0"><table><tr><td>Inner cell</table>
+<img src="cid:logo" alt=Logo><img src="https://tracker.test/pixel.png?a=1&b=2"><img src="cid:figures"></table></center>"""
+# Makes the page lose the response to the next request that contains a text.
+LOSE_RESPONSE = """(text) => {
+  const real = window.fetch;
+  window.fetch = async (url, options) => {
+    const response = await real(url, options);
+    if (!options?.body?.includes(text)) return response;
+    window.fetch = real;
+    throw new TypeError("lost");
+  };
+}"""
+# Keeps the next upload from beginning until `window.goOn()`, and reports a quarter of it.
+HOLD_UPLOAD = """{
+  const real = XMLHttpRequest.prototype.send;
+  XMLHttpRequest.prototype.send = function (file) {
+    XMLHttpRequest.prototype.send = real;
+    window.goOn = () => this.send(file);
+    this.upload.dispatchEvent(new ProgressEvent("progress", { loaded: 1, total: 4 }));
+  };
+}; null"""
+
+
+class ComposerTest(WritingCase):
+    def test_composer(self) -> None:
+        self.start_writing("[console]\nsuggest_colleagues = true\n")
+        self.posthorn("user", "set", ALICE, "--name", "Alice Archer")
+        for check in (self.check_a_mailto_link, self.check_identities, self.check_a_new_mail, self.open_a_mail_of_the_team,
+                      self.check_a_forward_in_plain_text, self.check_a_reply, self.check_a_reply_of_a_deputy,
+                      self.check_discarding, self.check_scheduled_and_held_mail):
+            check()
+
+    def judge(self, name: str) -> None:
+        self.assertEqual(self.browser.do("audit"), [], name)
+
+    def check_a_mailto_link(self) -> None:
+        self.browser.open(self.url + "?mailto=" + urllib.parse.quote(f"mailto:{ALICE}?subject=Hello&body=%20there"))
+        self.await_login_form()
+        self.log_in(BOB)
+        self.until(f"document.activeElement === {EDITOR}")
+        self.keys("Control+k")
+        self.until("document.activeElement.inputMode === 'url'")
+        self.type("web.test/a")
+        self.keys("Enter")
+        self.until(f"{EDITOR}.querySelector('a[href=\"https://web.test/a\"]') && {EDITOR}.textContent.endsWith('there')")
+        self.browser.evaluate("""{
+          const clipboardData = new DataTransfer();
+          clipboardData.setData("text/plain", "Lee, Pat <pat@partner.test>; oops");
+          document.querySelector("[name=to]").dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+          HTMLInputElement.prototype.click = function () {
+            clipboardData.items.add(new File([], "empty.txt"));
+            this.files = clipboardData.files;
+            this.dispatchEvent(new Event("change"));
+          };
+        }""")
+        self.press("Attach files")
+        self.press("Send")
+        self.see("“oops” is not an email address", WINDOW)
+        self.assertEqual(self.chips()[:2], [ALICE, '"Lee, Pat" <pat@partner.test>'])
+        self.see("empty.txt", ".write-attachments a")
+        self.press("Discard draft")
+        self.until("!document.querySelector('.write-window')")
+
+    def check_identities(self) -> None:
+        self.browser.evaluate("location.hash = '#/settings'")
+        self.enter({"Time to undo sending": "Off"})
+        for address, name in ((BOB, "Bob Baker"), (TEAM, "The Desk")):
+            self.see(address, ".write-rows")
+            self.fill_dialog("Edit", {"Name that recipients see": name}, submit=None, within=address)
+            self.browser.do("fill", selector="dialog .write-editor", text=f"Yours, {name}")
+            self.press("Save")
+            self.see(f"Yours, {name}", ".write-rows")
+            self.until("!document.querySelector('dialog[open]')")
+        self.fill_dialog("Add a sender", {"Email address": ALICE, "Name that recipients see": "Bob at home", "Replies go to": "bob@home.test",
+                                          "Always send a blind copy to": CAROL})
+        self.see("You may not send with this address", "dialog")
+        self.judge("an identity")
+        self.enter({"Email address": BOB})
+        self.press("Save")
+        self.see("Bob at home", ".write-rows")
+        self.until("!document.querySelector('dialog[open]')")
+
+        self.compose(ALICE, "From home")
+        self.see("Yours, Bob Baker", WINDOW)
+        self.enter({"From": f"Bob at home <{BOB}>"})
+        self.see_no_more("Yours", WINDOW)
+        self.assertEqual(self.chips(), [ALICE, CAROL])
+        self.send_now()
+        mail = self.received(CAROL, "From home")
+        self.assertEqual((mail["From"], mail["Reply-To"], mail["Bcc"]), (f"Bob at home <{BOB}>", "bob@home.test", None))
+
+        self.compose(ALICE, "Too late")
+        self.enter({"From": f"Bob at home <{BOB}>"})
+        self.press("Minimize")
+        self.browser.do("click", selector=".write-rows button:text-is('Remove')")
+        self.see("Its name and signature are deleted", "dialog")
+        self.press("Remove")
+        self.see_no_more("Bob at home", ".write-rows")
+        self.assertEqual(len(self.bob.call("Identity/get")["list"]), 2)
+        self.open_bar("Too late")
+        self.press("Send")
+        self.see("You may not send with this address", WINDOW)
+        self.enter({"From": f"Bob Baker <{BOB}>"})
+        self.send_now()
+        self.browser.evaluate("location.hash = '#/inbox'")
+
+    def check_a_new_mail(self) -> None:
+        """To a colleague, and to somebody whom the server refuses. It waits for its attachment."""
+        self.compose()
+        self.enter({"To": "arch"})
+        self.see("Alice Archer", ".suggestions")
+        self.keys("Enter")
+        self.type("nobody@example.test,")
+        self.assertEqual(self.chips(), [f"Alice Archer <{ALICE}>", "nobody@example.test"])
+        self.enter({"Subject": "Slides"})
+        self.keys("Enter")
+        self.type("oops")
+        self.keys("Control+z")
+        self.hand_over("drop", "huge.bin", "", "new Uint8Array(60_000_000)")
+        self.see("huge.bin was not attached. The attachments of a message may have", WINDOW)
+        self.browser.evaluate(HOLD_UPLOAD)
+        self.hand_over("drop", "slides.pdf", "application/pdf", "'%PDF slides'")
+        self.until("document.querySelector('.write-attachments progress')?.value === 0.25")
+        self.judge("a new mail")
+        self.press("Send")
+        self.see("Sending…", ".write-title")
+        self.browser.evaluate("goOn()")
+        self.see("The server does not accept mail for nobody@example.test", WINDOW)
+        self.press("Remove nobody@example.test")
+        self.send_now()
+        mail = self.received(ALICE, "Slides")
+        self.assertEqual((mail["From"], content_of(mail, "text/plain").strip(), content_of(mail, "application/pdf")),
+                         (f"Bob Baker <{BOB}>", "Yours, Bob Baker", b"%PDF slides"))
+
+    def open_a_mail_of_the_team(self) -> None:
+        """Its image and its file lie in another account than the drafts."""
+        plan = letter("Plan", "Pat Lee <pat@partner.test>", TEAM, html=PLAN)
+        plan["Reply-To"], plan["Cc"] = ALICE, f"{BOB}, {CAROL}"
+        list(plan.iter_parts())[1].add_related(PNG, "image", "png", cid="<logo>")
+        plan.add_attachment(b"1,2", "application", "zip", filename="figures.zip", cid="<figures>")
+        self.plan_id = plan["Message-ID"]
+        self.assertEqual(self.send(plan), 250)
+        team = self.bob.account_of(TEAM)
+        wait_until(lambda: self.bob.call("Email/query", accountId=team)["ids"], "the team's mail", 60)
+        original = self.bob.call("Email/get", accountId=team)["list"][0]
+        self.browser.evaluate(f"location.hash = '#/folder/{team}/{next(iter(original['mailboxIds']))}/{original['threadId']}'")
+        self.until("document.querySelector('.read-recipients')")
+
+    def check_a_forward_in_plain_text(self) -> None:
+        """Its responses are lost."""
+        self.browser.do("click", selector=".read-answers button:has-text('Forward')")
+        self.see("figures.zip", WINDOW)
+        self.enter({"From": f"Bob Baker <{BOB}>", "To": CAROL})
+        self.press("Rich text")
+        self.press("Continue")
+        self.until("document.querySelector('.write-plain')")
+        for text in ('"create":{"mail"', '"create":{"draft"'):
+            self.browser.evaluate(f"({LOSE_RESPONSE})({json.dumps(text)})")
+        before = self.submissions()
+        self.send_now()
+        mail = self.received(CAROL, "Fwd: Plan")
+        self.assertEqual(shape_of(mail), ["multipart/mixed", "text/plain", "image/png", "application/zip"])
+        self.assertRegex(content_of(mail, "text/plain"), r"(?s)^\s*Yours, Bob Baker\s+-+ Forwarded message.*From: Pat Lee.*Inner cell")
+        self.assertEqual((self.submissions(), self.drafts()), ([*before, False], []))
+
+    def check_a_reply(self) -> None:
+        self.browser.do("requests")
+        self.browser.do("click", selector=".read-answers button:has-text('Reply all')")
+        self.until(f"{EDITOR}?.querySelector('img[alt=Logo]').naturalWidth && document.activeElement === {EDITOR}")
+        self.assertEqual(self.chips(), [ALICE, CAROL])
+        self.assertEqual([url for url in self.browser.do("requests") if "tracker" in url and not url.startswith("data:")], [])
+        cell = f"getComputedStyle({EDITOR}.querySelector('[align=center] table td:has(table)'))"
+        self.assertEqual(self.browser.evaluate(f"[{cell}.color, {cell}.position]"), ["rgb(0, 102, 0)", "static"])
+        self.type("Agreed")
+        self.judge("a reply")
+        self.send_now()
+        mail = self.received(ALICE, "Re: Plan")
+        self.assertEqual((mail["From"], mail["In-Reply-To"]), (f"The Desk <{TEAM}>", self.plan_id))
+        self.assertRegex(content_of(mail, "text/plain"),
+                         r"^Agreed\s+Yours, The Desk\s+On .*, Pat Lee <pat@partner.test> wrote:\s+> Inner cell")
+        self.assertIn('src="https://tracker.test/pixel.png?a=1&amp;b=2"', content_of(mail, "text/html"))
+        self.assertEqual((shape_of(mail)[-1], content_of(mail, "image/png")), ("image/png", PNG))
+        emails = self.bob.call("Email/get", accountId=self.bob.account_of(TEAM), properties=["subject", "keywords"])["list"]
+        self.assertLessEqual({"$answered", "$forwarded"}, set(next(one["keywords"] for one in emails if one["subject"] == "Plan")))
+
+    def check_a_reply_of_a_deputy(self) -> None:
+        """Bob may send as Alice, and prefers plain text. Those who got the mail with him are suggested afterwards."""
+        self.posthorn("send-as", "grant", ALICE, BOB)
+        self.browser.evaluate("localStorage.setItem('mail.format', 'plain')")
+        question = letter("Question", "Pat Lee <pat@partner.test>", ALICE, "> Earlier\n\n  Indented")
+        question["Cc"] = f"{BOB}, Quinn Ray <quinn@partner.test>"
+        self.store([bytes(question)])
+        self.browser.do("leave")
+        self.browser.open(self.url)
+        self.read("Question")
+        self.browser.do("click", selector=".read-answers button:has-text('Reply all')")
+        self.until("document.querySelector('.write-plain')?.value.endsWith('wrote:\\n>> Earlier\\n>\\n>   Indented')")
+        self.assertEqual(self.chips(), ["Pat Lee <pat@partner.test>", ALICE, "Quinn Ray <quinn@partner.test>"])
+        self.assertEqual(self.browser.text(f"{WINDOW} option:checked"), f"Bob Baker <{BOB}>")
+        self.press("Save and close")
+        self.compose()
+        for typed, name in (("lee", "Pat Lee"), ("ray", "Quinn Ray")):
+            self.enter({"To": typed})
+            self.see(name, ".suggestions")
+
+    def check_discarding(self) -> None:
+        self.enter({"To": ALICE, "Subject": "Later"})
+        self.hand_over("drop", "notes.txt", "text/plain", "'Notes'")
+        self.press("Save and close")
+        self.until("!document.querySelector('.write-window')")
+        self.browser.do("click", selector=".mail-folders a:has-text('Drafts')")
+        self.browser.do("click", selector=".mail-row a:has-text('Later')")
+        self.see("notes.txt", WINDOW)
+        self.press("Discard draft")
+        self.until("!document.querySelector('.write-window')")
+        self.assertIn("Later", self.subjects_of(BOB, "Trash"))
+        self.keys("z")  # The button would go after some seconds.
+        self.see("notes.txt", WINDOW)
+
+    def check_scheduled_and_held_mail(self) -> None:
+        self.press("Send later")
+        self.browser.do("click", selector="dialog button:has-text('Tomorrow')")
+        self.browser.do("click", selector=".mail-folders a:has-text('Scheduled')")
+        self.see("Later", ".write-rows")
+        self.posthorn("scheduled", "hold", BOB)
+        self.see("Held", ".write-rows")
+        self.judge("held mail")
+        self.press("Release")
+        self.see_no_more("Held", ".write-rows")
+        self.assertEqual([row["state"] for row in self.rows("scheduled", "list", BOB)], ["scheduled"])
+        self.press("Cancel sending")
+        wait_until(self.drafts, "the draft", 60)
+        self.see("No message is waiting")
+        self.assertEqual(self.drafts(), ["Later"])
+        draft = email.message_from_bytes(bytes(next(iter(self.mails(BOB, "Drafts").values()))), policy=email.policy.default)
+        self.assertEqual([part.get_content() for part in draft.iter_attachments()], ["Notes"])
+
+
+if __name__ == "__main__":
+    run_tests()

@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseAddresses } from "./addresses";
+import { answeringAddress, type Headers, replyRecipients, type Whereabouts } from "./replies";
+import type { Identity } from "./types";
+
+const IDENTITIES = [
+  ...["me@x", "alias@x", "*@y"].map((email) => ({ email })),
+  ...["team@x", "boss@x"].map((email) => ({ email, isDelegated: true })),
+] as Identity[];
+
+const mail = (from: string, to: string, cc = "", replyTo = "", list?: string): Headers => ({
+  ...{ from: parseAddresses(from), to: parseAddresses(to), cc: parseAddresses(cc), replyTo: parseAddresses(replyTo) },
+  "header:List-Post:asURLs": list ? [`mailto:${list}`] : null,
+});
+
+const senderOf = (headers: Headers, place?: Whereabouts) => answeringAddress(IDENTITIES, headers, place);
+
+function reply(headers: Headers, isToAll: boolean, place?: Whereabouts): string {
+  const { to, cc } = replyRecipients(IDENTITIES, headers, senderOf(headers, place) ?? "me@x", isToAll);
+  return [to, cc].map((addresses) => addresses.map(({ email }) => email).join()).join(" / ");
+}
+
+test("who gets a reply, and who a reply to all", () => {
+  const cases: [Headers, string, string][] = [
+    [mail("a@x", "ME@x, b@x", "c@x, A@x, b@x"), "a@x / ", "a@x / b@x,c@x"],
+    [mail("a@x", "me@x", "c@x", "r@x"), "r@x / ", "r@x / c@x"],
+    [mail("me@x", "a@x, b@x", "c@x, me@x"), "a@x,b@x / ", "a@x,b@x / c@x"],
+    [mail("me@x", "me@x"), "me@x / ", "me@x / "],
+    [mail("me@x", "me@x", "", "visitor@x"), "visitor@x / ", "visitor@x / "],
+    [mail("a@x", "", "", "", "list@x"), "a@x / ", "a@x / list@x"],
+    [mail("a@x", "list@x", "", "list@x", "list@x"), "list@x / ", "list@x / a@x"],
+  ];
+  for (const [headers, one, all] of cases) assert.deepEqual([reply(headers, false), reply(headers, true)], [one, all]);
+});
+
+test("a reply comes from the address that was written to", () => {
+  assert.equal(senderOf(mail("a@z", "b@z, Alias@x", "me@x")), "Alias@x");
+  assert.equal(senderOf(mail("a@z", "me+shop@x")), "me+shop@x");
+  assert.equal(senderOf(mail("a@z", "shop@y")), "shop@y");
+  assert.equal(senderOf(mail("a@z", "colleague@y", "me@x")), "me@x");
+  assert.equal(senderOf(mail("alias@x", "a@z")), "alias@x");
+  assert.equal(senderOf(mail("a@z", "team@x")), "team@x");
+  assert.equal(senderOf(mail("a@z", "me@x"), { team: "team@x" }), "team@x");
+  assert.equal(senderOf(mail("a@z", "other@x"), { team: "other@x" }), undefined);
+});
+
+test("a user who may send for somebody else does not speak for them by accident, and does not leave them out", () => {
+  const cases: [Headers, Whereabouts, string | undefined, string][] = [
+    [mail("a@z", "boss@x", "me@x"), {}, "me@x", "a@z / boss@x"],
+    [mail("a@z", "team@x", "alias@x"), {}, "alias@x", "a@z / team@x"],
+    [mail("boss@x", "me@x, a@z"), {}, "me@x", "boss@x / a@z"],
+    [mail("boss@x", "list@z"), {}, undefined, "boss@x / list@z"],
+    [mail("me@x", "boss@x"), { isInSent: true }, "me@x", "boss@x / "],
+    [mail("boss@x", "a@z", "me@x"), { isInSent: true }, "boss@x", "a@z / "],
+    [mail("team@x", "a@z", "boss@x"), { team: "team@x" }, "team@x", "a@z / boss@x"],
+  ];
+  for (const [headers, place, from, all] of cases)
+    assert.deepEqual([senderOf(headers, place), reply(headers, true, place)], [from, all]);
+});
