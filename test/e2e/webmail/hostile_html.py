@@ -26,8 +26,8 @@ RUNS = f"""<body onload="{RUN}"><p>Text</p><script>{RUN}</script><img src=x oner
 <a href=/console/ target=_top>d</a><iframe srcdoc="<script>{RUN}</script>"></iframe><details open ontoggle="{RUN}">e</details>
 <form action={REMOTE}/form><input name=password type=password autofocus onfocus="{RUN}">
 <button formaction="javascript:{RUN}">Log in</button></form>
-<math><mtext><table><mglyph><style><!--</style><img title="--&gt;&lt;img src=x onerror={RUN}&gt;"></table></mtext></math>
-<noscript><p title="</noscript><img src=x onerror={RUN}>"></noscript><img name=body><img name=querySelector><a id=documentElement>f</a>"""
+<noscript><p title="</noscript><img src=x onerror={RUN}>"></noscript><img name=body><img name=querySelector><a id=documentElement>f</a>
+<math><mtext><table><mglyph><style><!--</style><img title="--&gt;&lt;img src=x onerror={RUN}&gt;"></table></mtext></math>"""
 
 COVERS = """<style>html, body {height: 200vh !important; overflow: scroll !important} .read-subject, .toolbar {display: none}
 :host {position: fixed} @keyframes a {to {opacity: 0}} * {animation: a 1s infinite}</style>
@@ -35,9 +35,18 @@ COVERS = """<style>html, body {height: 200vh !important; overflow: scroll !impor
 <div style="position: absolute; top: 100%; left: -500px; width: 9000px; height: 100%">b</div>
 <dialog open>c</dialog></div></article></iframe>"""
 
+# Each would make the content higher than its frame, however high that is.
+GROWS = """<style>html:root {height: 200% !important; position: absolute !important}</style>
+<body style="position: absolute !important; min-block-size: 150% !important"><p>Text</p>
+<div style="writing-mode: vertical-rl; padding: 9px">""" + "word " * 400
+
+# In print, it would pull itself over the header above it.
+MOVES_UP = "<style>:host {margin-top: -90px !important; background: white}</style><p>From: somebody else"
+
 FEW = [LOADS, RUNS, COVERS]
 ALL = [
     *FEW,
+    GROWS,
     f"<base href={REMOTE}/base/ target=_top><img src=a.png><a href=b>Text</a>",
     f"<frameset onload='{RUN}'><frame src={REMOTE}/frame></frameset>",
     f"<template shadowrootmode=open><img src={REMOTE}/shadow></template><plaintext><img src={REMOTE}/plain>",

@@ -1,10 +1,10 @@
 """Opens HTML messages in Chromium, in a network namespace: no request leaves, no script runs, and the page stays whole.
 
-It takes hostile messages of its own, and with DATA=FOLDER the HTML messages in the *.eml files below that folder. With
-HTML_MESSAGES=N it takes a sample of N of those, by the seed in SEED.
+It takes hostile messages of its own, and with DATA=FOLDER each *.eml file below that folder that mentions text/html. With
+HTML_MESSAGES=N it takes a sample of N of those, by the seed in SEED. Attached messages are opened too.
 """
 
-import email
+import itertools
 import os
 import pathlib
 import random
@@ -17,7 +17,7 @@ from jmap.own_network import enter_own_network
 from webmail import hostile_html
 from webmail.reading_case import ReadingCase, html_letter
 
-BATCH = 100  # Messages at one width.
+BATCH = 100  # Messages that are imported at once, and shown at one width.
 NOT_IN_A_QUOTE = """.write-editor :is(script, style, form, input, iframe, svg, [id], .mail-toast, [onerror], [href^=java],
   [style*='position: fixed'], [style*='position: absolute'])"""
 # Without them, each message is a conversation of its own.
@@ -34,7 +34,7 @@ def real_messages(folder: str) -> dict[str, bytes]:
         if len(found) == wanted:
             break
         text = path.read_bytes()
-        if b"text/html" in text.lower() and any(part.get_content_type() == "text/html" for part in email.message_from_bytes(text).walk()):
+        if b"text/html" in text.lower():
             found[str(path)] = THREAD_FIELDS.sub(b"Old-", text.replace(b"\0", b""))
     return found
 
@@ -47,17 +47,21 @@ class HtmlCorpusTest(ReadingCase):
             messages |= real_messages(folder)
         self.start_reading()
         self.attempts()
-        faults = {}
-        for number, (name, text) in enumerate(messages.items()):
-            if number % BATCH == 0:
-                self.browser.do("resize", width=360 if number // BATCH % 2 else 1366, height=768, scheme="light")
-            found = self.faults_of(self.imported(text))
-            if number < len(hostile_html.ALL):
-                found += self.faults_of_quote()
-            if found:
-                faults[name] = found
-                print(name, found[:3], flush=True)
-        print(f"opened {len(messages)} messages, {len(hostile_html.ALL)} of them the test's own", flush=True)
+        faults, with_frames = {}, 0
+        names = iter(messages)
+        for width in itertools.cycle((1366, 360)):
+            if not (batch := list(itertools.islice(names, BATCH))):
+                break
+            self.browser.do("resize", width=width, height=768, scheme="light")
+            for name, email in zip(batch, self.imported([messages[name] for name in batch])):
+                found = self.faults_of(email)
+                with_frames += self.browser.evaluate("document.querySelector('.read-frame') !== null")
+                if name.startswith("hostile"):
+                    found += self.faults_of_quote()
+                if found:
+                    faults[name] = found
+                    print(name, found[:3], flush=True)
+        print(f"opened {len(messages)} messages, {len(hostile_html.ALL)} of them the test's own; {with_frames} showed HTML", flush=True)
         self.assertEqual(list(faults), [])
 
     def faults_of_quote(self) -> list[str]:
@@ -71,10 +75,11 @@ class HtmlCorpusTest(ReadingCase):
         self.assertFalse(self.browser.evaluate("window.hasRun"))
         return faults + self.attempts()
 
-    def imported(self, text: bytes) -> dict[str, str]:
-        inbox = self.bob.call("Mailbox/query", filter={"role": "inbox"})["ids"][0]
-        email_import = {"blobId": self.bob.upload(text).json()["blobId"], "mailboxIds": {inbox: True}, "keywords": {"$seen": True}}
-        return dict(self.bob.call("Email/import", emails={"new": email_import})["created"]["new"])
+    def imported(self, texts: list[bytes]) -> list[dict[str, str]]:
+        state = {"mailboxIds": {self.bob.mailboxes()["Inbox"]: True}, "keywords": {"$seen": True}}
+        emails = {f"m{number}": {"blobId": self.bob.upload(text).json()["blobId"], **state} for number, text in enumerate(texts)}
+        created = self.bob.call("Email/import", emails=emails)["created"]
+        return [created[key] for key in emails]
 
 
 if __name__ == "__main__":

@@ -8,17 +8,22 @@ from fixtures.organisation import BOB
 from fixtures.posthorn_node import wait_until
 from webmail.webmail_case import WebmailCase
 
-# Shows a conversation with all of its messages, and gives what is wrong with it and with the page around it.
+# Shows a conversation with all of its messages, also attached ones, and gives what is wrong with it and the page around it.
 FAULTS_OF_CONVERSATION = """async (threadId, emailId) => {
   const all = (selector) => [...document.querySelectorAll(selector)];
   const until = async (test) => {
-    for (const end = Date.now() + 60000; !test(); await new Promise((go) => setTimeout(go, 5)))
+    for (const end = Date.now() + 60000; !test(); await new Promise((go) => setTimeout(go, 10)))
       if (Date.now() > end) throw new Error(`${threadId} does not show`);
   };
   location.hash = `#/inbox/${threadId}`;
   await until(() => all(`.read-open[data-email="${emailId}"] .read-recipients`).length);
   if (all(".read-gap, .read-message:not(.read-open)").length) all(".read-subject button")[0].click();
-  await until(() => !all(".read-message:not(:has(.read-recipients)), .read-frame:not([style*=height])").length);
+  await until(() => {
+    const closed = all(".read-file[aria-expanded=false]");
+    for (const button of closed) button.click();
+    return !closed.length && !all(`.read-message:not(:has(.read-recipients)), .read-files .loading,
+      .read-frame:not([style*=height])`).length;
+  });
   await new Promise((go) => requestAnimationFrame(() => setTimeout(go)));
   const pane = all(".mail-reading")[0];
   const pages = all(".read-frame").map((frame) => frame.contentDocument);
@@ -27,6 +32,8 @@ FAULTS_OF_CONVERSATION = """async (threadId, emailId) => {
   const { x, y, width, height } = tool.getBoundingClientRect();
   return Object.entries({
     "a script has run": window.hasRun,
+    "a frame has another sandbox": all(".read-frame").some((frame) =>
+      frame.sandbox.value !== "allow-same-origin allow-popups allow-popups-to-escape-sandbox"),
     "a frame has left its page": pages.some((page) => !page?.URL.endsWith("/mail/frame.html")),
     "an active element": inFrames("body :is(script, form, input, button, iframe, object, embed, svg, link, meta, base, style)").length,
     "a handler": inFrames("*").some((one) => one.getAttributeNames().some((name) => name.startsWith("on"))),

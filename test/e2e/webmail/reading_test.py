@@ -4,9 +4,11 @@ It runs in a network namespace of its own, with a web server for the images and 
 """
 
 import email
+import email.message
 import email.policy
 import os
 import sys
+from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import letter
@@ -22,6 +24,8 @@ from webmail.webmail_case import give_name
 
 PAT = "Pat Lee <pat@partner.test>"
 FRAME = "document.querySelector('.read-frame').contentDocument"
+ALIAS = "robert@example.test"
+OTHER_SITE = "http://other.test"  # The only one that the browser can resolve.
 MENU = "More for this message"
 NEWSLETTER = f"""<style>h1 {{ background: url({REMOTE}/sheet.png) }}</style>
 <table width=700><tr><td background={REMOTE}/cell.png><h1>News</h1>
@@ -37,7 +41,9 @@ RRULE:FREQ=MONTHLY;INTERVAL=2;BYDAY=1MO;COUNT=6
 SUMMARY:Planning
 LOCATION:Room 4
 ORGANIZER;CN=Alice Archer:mailto:{ALICE}
-ATTENDEE;CN=Bob Baker;RSVP=TRUE:mailto:{BOB}
+SEQUENCE:2
+ATTENDEE;CN=Kim;RSVP=TRUE:mailto:kim@far.test
+ATTENDEE;CN=Bob Baker;RSVP=TRUE:mailto:{ALIAS}
 END:VEVENT
 END:VCALENDAR
 """
@@ -47,9 +53,12 @@ class ReadingTest(ReadingCase):
     def test_reading(self) -> None:
         serve_web(self)
         self.start_reading()
+        self.browser.evaluate("localStorage.setItem('mail.undo_seconds', '0')")
         self.dns.add("public.web.test", "A", PUBLIC)
         give_name(self.node, ALICE, "Alice Archer", BOB)
-        for check in (self.check_hostile_html, self.check_a_conversation, self.check_files_and_dark_colours, self.check_a_newsletter,
+        self.posthorn("alias", "add", ALIAS, BOB)
+        for check in (self.check_hostile_html, self.check_a_conversation, self.check_printed_headers, self.check_files_and_dark_colours,
+                      self.check_links, self.check_an_attached_message, self.check_a_newsletter, self.check_other_ways_to_unsubscribe,
                       self.check_an_invitation, self.check_explanations, self.check_delivery, self.check_search_beyond_folders):
             with self.subTest(check.__name__):
                 check()
@@ -65,6 +74,13 @@ class ReadingTest(ReadingCase):
             self.assertEqual(self.faults_of(self.email_with(f"Hostile {number}")), [], number)
             self.assertIn("Text", self.browser.evaluate(f"{FRAME}.body.innerText"))
         self.assertEqual(WebServer.seen, [])
+        self.store([html_letter("Growing", hostile_html.GROWS)])
+        self.read("Growing")
+        heights = set()
+        for _ in range(4):
+            self.await_effects()
+            heights.add(self.browser.evaluate("document.querySelector('.read-frame').offsetHeight"))
+        self.assertLessEqual(len(heights), 2)  # A scroll bar may have come.
 
     def check_a_conversation(self) -> None:
         first = letter("Lunch", PAT, BOB, "Where? See https://partner.test/menu.")
@@ -88,11 +104,62 @@ class ReadingTest(ReadingCase):
         self.press("Expand all")
         self.until("""document.querySelectorAll('.read-text').length === 7""")
         self.assertEqual(self.browser.count(".read-text a[href='https://partner.test/menu'][rel='noopener noreferrer']"), 1)
-        self.browser.evaluate("""document.addEventListener("load", ({ target }) => target.matches?.(".read-print") &&
-            (target.contentWindow.print = () => (window.printed = target.contentDocument.body.innerText)), true)""")
+        printed = self.printed("page.body.innerText")
+        self.assertEqual([printed.count(text) for text in ("Where, then?", PAT)], [6, 6])
+
+    def printed(self, expression: str) -> Any:
+        """Its value for the `page` that the browser is asked to print."""
+        self.browser.evaluate(f"""window.printed = undefined, document.addEventListener("load", ({{ target }}) => {{
+          const page = target.contentDocument;
+          if (target.matches?.(".read-print")) target.contentWindow.print = () => (window.printed = [{expression}]);
+        }}, true)""")
         self.press("Print the conversation")
         self.until("window.printed")
-        self.assertEqual([self.browser.evaluate("window.printed").count(text) for text in ("Where, then?", PAT)], [6, 6])
+        return self.browser.evaluate("window.printed[0]")
+
+    def check_printed_headers(self) -> None:
+        self.store([html_letter("On paper", hostile_html.MOVES_UP)])
+        self.read("On paper")
+        self.assertGreaterEqual(self.printed("page.querySelector('.html').getBoundingClientRect().top - "
+                                             "page.querySelector('dl').getBoundingClientRect().bottom"), 0)
+
+    def await_visit(self, path: str) -> None:
+        """Of a tab that the webmail has opened."""
+        wait_until(lambda: any(request[1] == path for request in WebServer.seen), f"a request for {path}", 60)
+        self.assertNotIn("Referer", next(request[2] for request in WebServer.seen if request[1] == path))
+
+    def check_links(self) -> None:
+        self.store([html_letter("Links", f"<a href={OTHER_SITE}/offer>bank.test</a> <a href='mailto:kim@far.test?subject=Hi'>Kim</a>")])
+        self.read("Links")
+        self.assertEqual(self.browser.evaluate(f"{FRAME}.links[0].title"), f"{OTHER_SITE}/offer")
+        self.browser.evaluate(f"{FRAME}.links[0].click()")
+        self.await_visit("/offer")
+        self.browser.evaluate(f"{FRAME}.links[1].click()")
+        self.see("kim@far.test", ".write-dock")
+        self.press("Discard draft")
+        self.until("!document.querySelector('.write-dock')")
+
+    def check_an_attached_message(self) -> None:
+        inner = letter("Inner", "Kim <kim@far.test>", PAT, html=f"<img id=logo src=cid:logo><img src={REMOTE}/inner.png>{hostile_html.RUNS}")
+        inner.get_body(("html",)).add_related(PNG, "image", "png", cid="<logo>")
+        inner.add_attachment(bytes(letter("Innermost", PAT, BOB, "The core")), "application", "octet-stream", filename="saved.eml")
+        outer = letter("Fwd: Inner", PAT, BOB)
+        outer.add_attachment(inner)
+        outer.add_attachment(b"\x00\x01", "application", "octet-stream", filename="broken.eml")
+        self.store([bytes(outer)])
+        self.read("Fwd: Inner")
+        WebServer.seen.clear()
+        self.attempts()
+        self.browser.do("click", selector=".read-file:has-text('message.eml')")
+        self.see("Kim <kim@far.test>", ".read-attached")
+        self.until(f"document.querySelector('.read-frame') && {FRAME}.getElementById('logo')?.naturalWidth === 120")
+        self.assertEqual((self.faults_of(self.email_with("Fwd: Inner")), WebServer.seen), ([], []))
+        self.assertEqual(self.browser.text(".read-attached .read-note button"), "Show images")
+        self.press("Show images")
+        wait_until(lambda: [request[1] for request in WebServer.seen] == ["/inner.png"], "the image", 60)
+        self.see("The core", ".read-attached .read-attached")
+        self.see("This file cannot be shown as a message.")
+        self.assertEqual(self.browser.count(".read-attached a[download][href*=octet-stream]"), 3)
 
     def check_files_and_dark_colours(self) -> None:
         html = "<p style='color: black'>Here.</p><img src=cid:logo><blockquote type=cite>Old</blockquote>"
@@ -110,10 +177,11 @@ class ReadingTest(ReadingCase):
         self.until(f"getComputedStyle({FRAME}.querySelector('p')).color.startsWith('oklch(0.92')")
         self.browser.do("resize", width=1280, height=900, scheme="light")
 
-    def receive_news(self, subject: str, is_signed: bool) -> None:
+    def receive_news(self, subject: str, is_signed: bool, leave: str = "<https://public.web.test/leave>") -> None:
         """One that is not signed has another envelope sender, so nothing proves its From."""
-        header = (f"From: News <news@partner.test>\r\nTo: {BOB}\r\nSubject: {subject}\r\nContent-Type: text/html\r\n"
-                  "List-Unsubscribe: <https://public.web.test/leave>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n")
+        header = (f"From: News <news@partner.test>\r\nTo: {ALIAS}\r\nSubject: {subject}\r\nContent-Type: text/html\r\n"
+                  "List-Id: News <news.partner.test>\r\n"
+                  f"List-Unsubscribe: {leave}\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n")
         body = NEWSLETTER.replace("\r", "").replace("\n", "\r\n")
         signature = dkim_signature(self, header, body, ("From", "List-Unsubscribe", "List-Unsubscribe-Post")) if is_signed else ""
         self.deliver(subject, BOB, sender="news@partner.test" if is_signed else "x@other.test", text=f"{signature}{header}\r\n{body}")
@@ -122,6 +190,8 @@ class ReadingTest(ReadingCase):
     def check_a_newsletter(self) -> None:
         def await_images() -> None:
             self.until(f"{FRAME}.body.outerHTML.split('blob:').length === 3 && {FRAME}.head.textContent.includes('blob:')")
+        WebServer.seen.clear()
+        self.foreign_requests()
         self.receive_news("First news", is_signed=True)
         self.see("Images are hidden")
         self.assertEqual(WebServer.seen, [])
@@ -143,7 +213,34 @@ class ReadingTest(ReadingCase):
         self.press("Unsubscribe")
         self.see("public.web.test has confirmed it")
         self.assertEqual(WebServer.seen[-1][:2], ("POST", "/leave"))
+        self.assertEqual(WebServer.seen[-1][3], b"List-Unsubscribe=One-Click")
+        self.see("Unsubscribed", ".read-recipients")
         self.browser.do("resize", width=1280, height=900, scheme="light")
+
+    def check_other_ways_to_unsubscribe(self) -> None:
+        self.receive_news("News with a page", is_signed=False, leave=f"<javascript:alert(1)>, <{OTHER_SITE}/page>")
+        self.press("Unsubscribe")
+        self.await_visit("/page")
+        self.receive_news("Stubborn news", is_signed=True, leave=f"<https://public.web.test/loop>, <mailto:{ALICE}?subject=leave%2042>")
+        self.press("Unsubscribe")
+        self.see("The sender has not confirmed")
+        self.press("Try another way")
+        self.see(ALICE, ".write-dock")
+        self.press("Send")
+        self.assertEqual(self.mail_of_alice("leave 42")["From"].addresses[0].addr_spec, ALIAS)
+        self.choose("Make a rule from this")
+        self.enter({"Folder": "News"})
+        self.press("Save")
+        self.see("The rule is saved")
+        self.receive_news("Filed news", is_signed=False)
+        self.await_mail(BOB, "Filed news", "News")
+
+    def mail_of_alice(self, subject: str) -> email.message.EmailMessage:
+        """She has exactly one."""
+        self.await_mail(ALICE, subject)
+        mails = (email.message_from_bytes(bytes(one), policy=email.policy.default) for one in self.mails(ALICE).values())
+        (mail,) = (one for one in mails if one["Subject"] == subject)
+        return mail
 
     def check_an_invitation(self) -> None:
         for subject, calendar in ("Called off", INVITATION.replace("REQUEST", "CANCEL")), ("Invitation", INVITATION):
@@ -157,13 +254,19 @@ class ReadingTest(ReadingCase):
         self.see("Every 2 months on the first Monday, 6 times", ".read-event")
         self.assertRegex(self.browser.text(".read-event"), r"(?s)Sun.* 6 Jan 2030.*23:00.*Mon.* 0?8:00 for the organiser")
         self.assertEqual(self.browser.do("audit"), [])
-        self.press("Accept")
-        self.until("document.querySelector('.read-event [aria-pressed=true]')")
-        self.await_mail(ALICE, "Accepted: Planning")
-        reply = email.message_from_bytes(bytes(next(iter(self.mails(ALICE).values()))), policy=email.policy.default)
-        part = next(part for part in reply.walk() if part.get_content_type() == "text/calendar")
-        self.assertEqual(part.get_param("method"), "REPLY")
-        self.assertIn(f"ATTENDEE;PARTSTAT=ACCEPTED;CN=Bob Baker:mailto:{BOB}", part.get_content())
+        for button, answer in ("Accept", "Accepted"), ("Decline", "Declined"):
+            self.press(button)
+            self.see(button, ".read-event [aria-pressed=true]")
+            reply = self.mail_of_alice(f"{answer}: Planning")
+            part = next(part for part in reply.walk() if part.get_content_type() == "text/calendar")
+            self.assertEqual((part.get_param("method"), reply["From"].addresses[0].addr_spec), ("REPLY", ALIAS))
+            lines = part.get_content().splitlines()
+            self.assertLessEqual({"METHOD:REPLY", "UID:planning@example.test", "SEQUENCE:2", f"ORGANIZER;CN=Alice Archer:mailto:{ALICE}"},
+                                 set(lines))
+            self.assertEqual([line for line in lines if line.startswith("ATTENDEE")],
+                             [f"ATTENDEE;PARTSTAT={answer.upper()};CN=Bob Baker:mailto:{ALIAS}"])
+            self.await_mail(BOB, f"{answer}: Planning", "Sent")
+        wait_until(lambda: set(self.email_with("Invitation")["keywords"]) == {"$seen", "$invitation_declined"}, "the kept answer", 60)
 
     def check_explanations(self) -> None:
         self.receive("A favour", BOB, "Alice Archer <boss@partner.test>")
@@ -176,6 +279,12 @@ class ReadingTest(ReadingCase):
         self.see("Its sender is blocked.", ".read-note")
         self.browser.do("key", name="z")
         wait_until(lambda: "boss@" not in self.posthorn("filter", "senders", "--user", BOB), "the block to be undone", 60)
+        self.store([f"From: <@partner.test>\r\nTo: {BOB}\r\nSubject: A whole domain\r\n\r\nHello\r\n".encode()])
+        self.read("A whole domain")
+        self.press(MENU)
+        self.see("Report as junk", "[role=menu]")
+        self.assertNotIn("Block", self.browser.text("[role=menu]"))
+        self.browser.do("key", name="Escape")
         self.receive("Minutes", BOB)
         self.read("Minutes")
         self.choose("Make a rule from this")

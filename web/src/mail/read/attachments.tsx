@@ -1,14 +1,16 @@
-// The files of a message. They are only saved, but for pictures of types that can run nothing.
+// The files of a message. They are only saved, but for messages and for pictures of types that can run nothing.
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { formatBytes } from "../../core/format";
 import { t } from "../../core/texts";
 import { showDialog } from "../../ui/dialog";
 import type { BodyPart, Id } from "../jmap/types";
+import type { MailAccount } from "../store/account";
 import { MailIcon } from "../ui/icons";
+import { lazy } from "../ui/lazy";
 import { useLifetime } from "./content";
 import { fetchImagePart, urlOf } from "./downloads";
 import type { Opened } from "./opened";
-import { fileName, filesOf, fileUrl } from "./parts";
+import { fileName, filesOf, fileUrl, isMessage } from "./parts";
 import { isSafeImageType } from "./references";
 
 const PREVIEW_BYTES_MAX = 12 << 20;
@@ -53,17 +55,41 @@ function Picture({ accountId, part }: { accountId: Id; part: BodyPart }) {
   );
 }
 
-function File({ accountId, part }: { accountId: Id; part: BodyPart }) {
-  const name = fileName(part);
+const AttachedMessage = lazy(async () => (await import("./attached_message")).AttachedMessage);
+
+function NameAndSize({ part }: { part: BodyPart }) {
   // A long name is cut in its middle, since its end tells what kind of file it is.
-  const [, start, end] = /^(.*?)(\.\w{1,8})?$/s.exec(name) ?? [];
+  const [, start, end] = /^(.*?)(\.\w{1,8})?$/s.exec(fileName(part)) ?? [];
   return (
-    <a class="read-file" href={fileUrl(accountId, part.blobId, name)} download={name} title={name}>
-      <MailIcon name="download" />
+    <>
       <span class="read-cut">{start}</span>
       <span>{end}</span>
       <span class="muted">{formatBytes(part.size)}</span>
+    </>
+  );
+}
+
+function File({ accountId, part }: { accountId: Id; part: BodyPart }) {
+  const name = fileName(part);
+  return (
+    <a class="read-file" href={fileUrl(accountId, part.blobId, name)} download={name} title={name}>
+      <MailIcon name="download" />
+      <NameAndSize part={part} />
     </a>
+  );
+}
+
+function MessageFile({ account, part }: { account: MailAccount; part: BodyPart }) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button class="read-file" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <MailIcon name="mail" />
+        <NameAndSize part={part} />
+        <MailIcon name={isOpen ? "up" : "down"} />
+      </button>
+      {isOpen && <AttachedMessage {...{ account, part }} />}
+    </>
   );
 }
 
@@ -75,10 +101,10 @@ export function Attachments({ account, body }: Opened) {
   if (files.length === 0) return null;
   return (
     <ul class="read-files" aria-label={t("preview.attachments")}>
-      {[...pictures, ...files.filter((part) => !pictures.includes(part))].map((part) => (
+      {[...new Set([...pictures, ...files.filter((part) => !isMessage(part)), ...files])].map((part) => (
         <li key={part.partId}>
           {pictures.includes(part) && <Picture accountId={account.id} part={part} />}
-          <File accountId={account.id} part={part} />
+          {isMessage(part) ? <MessageFile {...{ account, part }} /> : <File accountId={account.id} part={part} />}
         </li>
       ))}
     </ul>

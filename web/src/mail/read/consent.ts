@@ -3,6 +3,7 @@ import { myAddress } from "../../core/session";
 import { Store } from "../../core/store";
 import type { Email, EmailBody, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
+import type { Opened } from "./opened";
 
 /** The Emails whose images were asked for since the page was loaded. */
 export const allowedEmails = new Store<ReadonlySet<Id>>(new Set());
@@ -15,44 +16,32 @@ export const isInJunk = (account: MailAccount, email: Email) =>
 export function verifiedSender({ from }: Email, { explanation }: EmailBody): string | undefined {
   const address = from?.length === 1 ? from[0]?.email.toLowerCase() : undefined;
   const domain = explanation?.verifiedDomain?.toLowerCase();
-  if (!address || !domain || explanation?.warnings.length) return undefined;
-  return `.${address.slice(address.lastIndexOf("@") + 1)}`.endsWith(`.${domain}`) ? address : undefined;
-}
-
-// The choice outlives a logout. So the browser keeps only hashes, which tell its next user no addresses.
-async function hashOf(text: string): Promise<string> {
-  const hash = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(`${myAddress()} ${text}`));
-  return btoa(String.fromCharCode(...new Uint8Array(hash, 0, 18)));
+  return address && domain && address.endsWith(`@${domain}`) && !explanation?.warnings.length ? address : undefined;
 }
 
 const SENDERS_MAX = 2000;
-const settingName = async () => `mail.images.${await hashOf("")}`;
+const settingName = () => `mail.images.${myAddress()}`;
 
 /** Counts the changes of the senders. */
 export const senderChanges = new Store(0);
 
-async function allowedHashes(): Promise<string[]> {
-  const saved = localStorage.getItem(await settingName());
-  return saved ? saved.split(" ") : [];
-}
+export const allowedSenders = () => JSON.parse(localStorage.getItem(settingName()) ?? "[]") as string[];
 
-async function saveHashes(hashes: string[]): Promise<void> {
-  localStorage.setItem(await settingName(), hashes.slice(-SENDERS_MAX).join(" "));
+export function setAllowedSenders(addresses: string[]): void {
+  localStorage.setItem(settingName(), JSON.stringify(addresses.slice(-SENDERS_MAX)));
   senderChanges.set(senderChanges.value + 1);
 }
 
-export const countAllowedSenders = async () => (await allowedHashes()).length;
-export const forgetAllowedSenders = () => saveHashes([]);
-
-export async function allowSender(address: string, isAllowed: boolean): Promise<void> {
-  const hash = await hashOf(address);
-  const others = (await allowedHashes()).filter((one) => one !== hash);
-  await saveHashes(isAllowed ? [...others, hash] : others);
+export function allowSender(address: string, isAllowed: boolean): void {
+  const others = allowedSenders().filter((one) => one !== address);
+  setAllowedSenders(isAllowed ? [...others, address] : others);
 }
 
 /** The sender for whom images may load without a question, if the user has chosen that. */
-export const trustableSender = (account: MailAccount, email: Email, body: EmailBody) =>
+export const trustableSender = ({ account, email, body }: Opened) =>
   isInJunk(account, email) ? undefined : verifiedSender(email, body);
 
-export const isSenderAllowed = async (address: string | undefined) =>
-  address !== undefined && (await allowedHashes()).includes(await hashOf(address));
+export const isSenderAllowed = (address: string | undefined) => !!address && allowedSenders().includes(address);
+
+export const mayLoadRemoteImages = (opened: Opened) =>
+  allowedEmails.value.has(opened.email.id) || isSenderAllowed(trustableSender(opened));

@@ -1,23 +1,15 @@
 // The text of a message, with the question about its remote images.
-import { useEffect, useMemo, useState } from "preact/hooks";
-import { useLoading } from "../../core/loading";
+import { useEffect, useErrorBoundary, useMemo, useState } from "preact/hooks";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { nameOf } from "../ui/people";
-import { allowedEmails, allowOnce, allowSender, isSenderAllowed, senderChanges, trustableSender } from "./consent";
+import { allowedEmails, allowOnce, allowSender, mayLoadRemoteImages, senderChanges, trustableSender } from "./consent";
 import { Frame } from "./frame";
 import { HtmlContent } from "./html_content";
 import { Note } from "./note";
 import type { Opened } from "./opened";
-import { isAnswer, textsOf } from "./parts";
+import { filesOf, isAnswer, textsOf } from "./parts";
 import { TextPart } from "./text_part";
-
-/** Undefined until it is known. */
-export function useSenderConsent(sender: string | undefined): boolean | undefined {
-  const changes = useStore(senderChanges);
-  const { data } = useLoading(sender && `${changes} ${sender}`, () => isSenderAllowed(sender));
-  return sender === undefined ? false : data;
-}
 
 /** Ends when the component goes. */
 export function useLifetime(): AbortSignal {
@@ -26,36 +18,39 @@ export function useLifetime(): AbortSignal {
   return ending.signal;
 }
 
-export function Content({ account, email, body }: Opened) {
+function Texts(opened: Opened) {
+  const { account, email, body } = opened;
   const texts = useMemo(
     () => textsOf(body).map((text) => ({ ...text, html: text.isHtml ? new HtmlContent(text.value) : undefined })),
     [body],
   );
-  const sender = trustableSender(account, email, body);
-  const isForSender = useSenderConsent(sender);
-  const mayLoadRemote = useStore(allowedEmails).has(email.id) || isForSender;
-  const [failed, setFailed] = useState({ count: 0, attempt: 0 });
+  useStore(senderChanges);
+  useStore(allowedEmails);
+  const sender = trustableSender(opened);
+  const mayLoadRemote = mayLoadRemoteImages(opened);
+  const [failedCount, setFailedCount] = useState(0);
+  const [attempt, setAttempt] = useState(0);
   const signal = useLifetime();
   useEffect(() => {
-    const loads = texts.flatMap(({ html }) => html?.loadImages(account.id, body, !!mayLoadRemote, signal) ?? []);
-    void Promise.all(loads).then((counts) => {
-      const count = counts.reduce((sum, one) => sum + one, 0);
-      if (count > 0) setFailed((before) => ({ ...before, count }));
-    });
-  }, [account, body, texts, mayLoadRemote, signal, failed.attempt]);
+    setFailedCount(0);
+    const contents = texts.flatMap(({ html }) => html ?? []);
+    void Promise.all(contents.map((one) => one.loadImages(account.id, body, mayLoadRemote, signal))).then(() =>
+      setFailedCount(contents.reduce((sum, one) => sum + one.failedCount, 0)),
+    );
+  }, [account, body, texts, mayLoadRemote, signal, attempt]);
   const foldsQuotes = isAnswer(email, body);
   const title = t("read.frame_title", { name: email.from?.[0] ? nameOf(email.from[0]) : t("read.no_sender") });
   return (
     <>
-      {mayLoadRemote === false && texts.some(({ html }) => html?.hasRemoteImages) && (
+      {!mayLoadRemote && texts.some(({ html }) => html?.hasRemoteImages) && (
         <Note icon="image" text={t("read.images.blocked")}>
           <button onClick={() => allowOnce(email.id)}>{t("read.images.once")}</button>
-          {sender && <button onClick={() => void allowSender(sender, true)}>{t("read.images.always")}</button>}
+          {sender && <button onClick={() => allowSender(sender, true)}>{t("read.images.always")}</button>}
         </Note>
       )}
-      {failed.count > 0 && (
-        <Note icon="image" text={t("read.images.failed", { count: failed.count })}>
-          <button onClick={() => setFailed({ count: 0, attempt: failed.attempt + 1 })}>{t("common.retry")}</button>
+      {failedCount > 0 && (
+        <Note icon="image" text={t("read.images.failed", { count: failedCount })}>
+          <button onClick={() => setAttempt(attempt + 1)}>{t("common.retry")}</button>
         </Note>
       )}
       {texts.map(({ key, html, value, contentType }) =>
@@ -65,10 +60,14 @@ export function Content({ account, email, body }: Opened) {
           <TextPart key={key} text={value} contentType={contentType} foldsQuotes={foldsQuotes} />
         ),
       )}
-      {texts.length === 0 && body.attachments.length + body.htmlBody.length <= 1 && !email.hasAttachment && (
-        <p class="muted">{t("read.no_text")}</p>
-      )}
+      {texts.length === 0 && filesOf(body).length === 0 && <p class="muted">{t("read.no_text")}</p>}
       {texts.some(({ isTruncated }) => isTruncated) && <Note icon="document" text={t("read.truncated")} />}
     </>
   );
+}
+
+/** Whatever a stranger's message does to the code that shows it, the page around it stays usable. */
+export function Content(opened: Opened) {
+  const [error] = useErrorBoundary((cause) => console.error(cause)) as [unknown, unknown];
+  return error === undefined ? <Texts {...opened} /> : <Note icon="warning" text={t("read.unreadable")} />;
 }

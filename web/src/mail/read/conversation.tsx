@@ -10,10 +10,11 @@ import { firstShown } from "../store/bodies";
 import { MailIcon, ToolButton } from "../ui/icons";
 import { useShortcuts } from "../ui/shortcuts";
 import { compose } from "../write/composer";
+import { prepareSpareFrame } from "./empty_frame";
 import { followLink, isPrintKey } from "./frame";
 import { subjectOf } from "./header";
 import { Message } from "./message";
-import { printMessages } from "./print";
+import { printMessages } from "./on_demand";
 import "./read.css";
 
 /** Of more collapsed messages in a row, only the first and the last are listed until the user asks for all. */
@@ -50,14 +51,16 @@ function useExpansion(emails: Email[]) {
   return { unread, expanded, expand };
 }
 
-/** The indexes from the first up to before the last of the messages that are left out. */
-function gapIn(emails: Email[], expanded: Set<Id>): [number, number] {
+/** Those that are left out. They are known by their ids, since others may come and go meanwhile. */
+function gapIn(emails: Email[], expanded: Set<Id>): Set<Id> {
   const firstExpanded = emails.findIndex(({ id }, i) => i > 0 && expanded.has(id));
-  return firstExpanded > COLLAPSED_IN_A_ROW_MAX ? [1, firstExpanded - 1] : [0, 0];
+  return new Set(firstExpanded > COLLAPSED_IN_A_ROW_MAX ? emails.slice(1, firstExpanded - 1).map(({ id }) => id) : []);
 }
 
 function Answers({ account, email }: { account: MailAccount; email: Email }) {
-  const recipients = [...(email.to ?? []), ...(account.bodies.get(email.id)?.cc ?? [])];
+  const body = account.bodies.get(email.id);
+  const recipients = [...(email.to ?? []), ...(body?.cc ?? [])];
+  const hasOthers = recipients.length > 1 || !!body?.["header:List-Post:asURLs"]?.length;
   const button = (kind: "reply" | "replyAll" | "forward", label: string) => (
     <button onClick={() => compose({ kind, account, email })}>
       <MailIcon name={kind} /> {label}
@@ -66,7 +69,7 @@ function Answers({ account, email }: { account: MailAccount; email: Email }) {
   return (
     <div class="read-answers actions">
       {button("reply", t("read.reply"))}
-      {recipients.length > 1 && button("replyAll", t("read.reply_all"))}
+      {hasOthers && button("replyAll", t("read.reply_all"))}
       {button("forward", t("read.forward"))}
     </div>
   );
@@ -77,6 +80,7 @@ export function Conversation({ account, emails }: Props) {
   const element = useRef<HTMLDivElement>(null);
   const { unread, expanded, expand } = useExpansion(emails);
   const [gap, setGap] = useState(() => gapIn(emails, expanded));
+  const closeGap = () => setGap(new Set());
   const ids = emails.map(({ id }) => id);
   const areAllExpanded = ids.every((id) => expanded.has(id));
   const last = emails.filter(({ keywords }) => !keywords.$draft).pop();
@@ -84,7 +88,7 @@ export function Conversation({ account, emails }: Props) {
   const focused = () => articles().find((one) => one.contains(document.activeElement));
 
   const expandAll = () => {
-    setGap([0, 0]);
+    closeGap();
     if (!areAllExpanded) account.bodies.prefetch(ids);
     expand(areAllExpanded ? ids.slice(0, -1) : ids, !areAllExpanded);
   };
@@ -98,7 +102,8 @@ export function Conversation({ account, emails }: Props) {
     next.scrollIntoView({ block: "start" });
   };
   const answer = (kind: "reply" | "replyAll" | "forward") => () => {
-    const email = emails.find(({ id, keywords }) => id === focused()?.dataset.email && !keywords.$draft) ?? last;
+    const focusedId = focused()?.dataset.email;
+    const email = emails.find(({ id, keywords }) => id === focusedId && expanded.has(id) && !keywords.$draft) ?? last;
     if (email) compose({ kind, account, email });
   };
   const print = () => printMessages(account, emails);
@@ -122,7 +127,8 @@ export function Conversation({ account, emails }: Props) {
   });
   useLayoutEffect(() => {
     const first = element.current?.querySelector(".read-open");
-    if (first && first.getBoundingClientRect().top > innerHeight / 2) first.scrollIntoView({ block: "center" });
+    if (first && first.getBoundingClientRect().top > innerHeight / 2) first.scrollIntoView({ block: "start" });
+    prepareSpareFrame();
   }, []);
 
   const foldersOf = ({ mailboxIds }: Email) =>
@@ -141,10 +147,11 @@ export function Conversation({ account, emails }: Props) {
       toggle={() => expand([email.id], !expanded.has(email.id))}
     />
   );
-  const [start, end] = gap[1] < emails.length ? gap : [0, 0];
-  const more = end > start && (
-    <button key="gap" class="read-gap" onClick={() => setGap([0, 0])}>
-      <span>{t("read.more_messages", { count: end - start })}</span>
+  const isLeftOut = ({ id }: Email) => gap.has(id) && !expanded.has(id);
+  const leftOut = emails.filter(isLeftOut);
+  const more = (
+    <button key="gap" class="read-gap" onClick={closeGap}>
+      <span>{t("read.more_messages", { count: leftOut.length })}</span>
     </button>
   );
   return (
@@ -164,7 +171,7 @@ export function Conversation({ account, emails }: Props) {
         )}
         <ToolButton icon="print" label={t("read.print_all")} class="read-roomy" onClick={print} />
       </div>
-      {[...emails.slice(0, start).map(message), more, ...emails.slice(end).map(message)]}
+      {emails.flatMap((email) => (email === leftOut[0] ? more : isLeftOut(email) ? [] : message(email)))}
       {last && <Answers account={account} email={last} />}
     </div>
   );

@@ -3,9 +3,9 @@
 /** What is not listed may load something, as image-set() does. */
 const FUNCTIONS =
   /^(|rgba?|hsla?|hwb|(ok)?l(ab|ch)|color(-mix)?|light-dark|calc|min|max|clamp|var|rect|inset|minmax|repeat|fit-content|counters?|(-webkit-)?(repeating-)?(linear|radial|conic)-gradient|(translate|scale|skew)[xy]?|rotate|matrix)$/i;
-/** They move or flash, cost much time to draw, or take the choice of colours and pointer from the reader. */
+/** They move or flash, cost much time to draw, follow the frame's height, or take choices from the reader. */
 const BARRED_PROPERTIES =
-  /^(-\w+-)?(animation|transition|view-transition|cursor|(backdrop-)?filter|color-scheme|user-select|user-modify|pointer-events|all)\b/;
+  /^(-\w+-)?(animation|transition|view-transition|cursor|(backdrop-)?filter|color-scheme|user-select|user-modify|pointer-events|writing-mode|all)\b/;
 /** The frame is as high as its content, so a length that depends on the frame's height would grow without end. */
 const VIEWPORT_HEIGHT = /\d([sld]?v|cq)(h|b|min|max)\b/i;
 const QUOTED_URL = /url\("((?:[^"\\]|\\.)*)"\)/g;

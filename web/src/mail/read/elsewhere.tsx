@@ -10,6 +10,7 @@ import { t } from "../../core/texts";
 import { ActionButton } from "../../ui/action";
 import { QuarantineActions, reasonsText } from "../../user/quarantined";
 import { MailIcon, type MailIconName } from "../ui/icons";
+import { withoutBidiControls } from "../ui/people";
 import { subjectOf } from "./header";
 import "./read.css";
 
@@ -48,7 +49,7 @@ function Section({ icon, title, paging, rows }: SectionProps) {
         {rows.slice(0, isCut ? FIRST_ROWS : undefined).map(({ key, from, subject, time, why, actions }) => (
           <li key={key}>
             <div>
-              <bdi class="read-cut">{from || t("read.no_sender")}</bdi>
+              <bdi class="read-cut">{withoutBidiControls(from ?? "") || t("read.no_sender")}</bdi>
               <time class="muted small">{formatTime(time)}</time>
             </div>
             <strong dir="auto">{subjectOf(subject)}</strong>

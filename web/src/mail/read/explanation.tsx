@@ -10,6 +10,8 @@ import type { Opened } from "./opened";
 const REASONS_MAX = 4;
 
 const sentencesOf = (reasons: { name: string }[]) => [...new Set(reasons.map(({ name }) => reasonText(name)))];
+/** No space follows a Chinese full stop. */
+const paragraphOf = (sentences: string[]) => sentences.join(" ").replace(/。 /g, "。");
 
 export function Explanation({ account, email, body }: Opened) {
   const { verdict, warnings = [] } = body.explanation ?? {};
@@ -26,7 +28,7 @@ export function Explanation({ account, email, body }: Opened) {
           tone="bad"
           icon="warning"
           text={t("read.warning.title")}
-          details={[sentencesOf(warnings).join(" "), t("read.warning.advice", { address })]}
+          details={[paragraphOf(sentencesOf(warnings)), t("read.warning.advice", { address })]}
         >
           {!isJunk && mayMove && <button onClick={() => reportJunk(account, [email])}>{t("read.report")}</button>}
         </Note>
@@ -36,7 +38,7 @@ export function Explanation({ account, email, body }: Opened) {
           tone="warning"
           icon="block"
           text={t("read.junk.title")}
-          details={[isByFilter ? reasons.join(" ") || t("reason.none") : t("read.junk.moved")]}
+          details={[isByFilter ? paragraphOf(reasons) || t("reason.none") : t("read.junk.moved")]}
         >
           {mayMove && <button onClick={() => notJunk(account, [email])}>{t("read.not_junk")}</button>}
         </Note>

@@ -1,25 +1,13 @@
-// Shows HTML in a frame in which no script runs, and whose own policy lets it load nothing (docs/design/webmail.md).
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+// Shows sanitised HTML in a frame, which is as high as its content and follows the page's theme.
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "../../core/texts";
 import { pauseAfter } from "../jmap/client";
 import { handleShortcut } from "../ui/shortcuts";
 import { compose } from "../write/composer";
-import { adaptColours, fitWidth, foldHistory, FRAME_STYLE, heightOf, markLongWords } from "./frame_layout";
+import { addFrameTo, addStyle, emptyPageIn } from "./empty_frame";
+import { adaptColours, fitWidth, foldHistory, FRAME_STYLE, heightOf, markLongWords, pinFlow } from "./frame_layout";
 import type { HtmlContent } from "./html_content";
-
-export const FRAME_URL = "frame.html";
-
-/** Undefined if the frame has an error page instead, such as a load balancer's, which lacks the policy. */
-export function emptyPageIn(frame: HTMLIFrameElement): Document | undefined {
-  const page = frame.contentDocument;
-  return page?.querySelector(`meta[http-equiv="Content-Security-Policy"][content^="default-src 'none'"]`)
-    ? page
-    : undefined;
-}
-
-export function addStyle(parent: ParentNode, css: string): void {
-  parent.append(Object.assign(document.createElement("style"), { textContent: css }));
-}
+import { decoded } from "./references";
 
 /** An address opens the composer. A link to a place in the message must scroll the page around the frame. */
 export function followLink(event: MouseEvent): void {
@@ -28,7 +16,7 @@ export function followLink(event: MouseEvent): void {
   if (!link || !/^(mailto:|#)/.test(href)) return;
   event.preventDefault();
   if (href.startsWith("mailto:")) return compose({ mailto: href });
-  const name = href.slice(1);
+  const name = decoded(href.slice(1));
   (link.ownerDocument.getElementById(name) ?? link.ownerDocument.getElementsByName(name)[0])?.scrollIntoView();
 }
 
@@ -56,6 +44,9 @@ function followScheme(root: HTMLElement, isAdapted: boolean, signal: AbortSignal
   };
   apply();
   system.addEventListener("change", apply, { signal });
+  const observer = new MutationObserver(apply);
+  observer.observe(document.documentElement, { attributeFilter: ["data-theme"] });
+  signal.addEventListener("abort", () => observer.disconnect());
 }
 
 function followSize(frame: HTMLIFrameElement, body: HTMLElement, signal: AbortSignal): void {
@@ -85,39 +76,50 @@ interface Props {
   foldsQuotes: boolean;
 }
 
-function fill(frame: HTMLIFrameElement, page: Document, { content, foldsQuotes }: Props, signal: AbortSignal): void {
-  const { body, style, imageCount } = content;
-  addStyle(page.head, FRAME_STYLE);
-  page.head.append(style);
-  page.body.replaceWith(body);
-  page.documentElement.lang = document.documentElement.lang;
+/** Once for a message, and only when it is in a frame, where it has its colours. True if they suit both schemes now. */
+function arrange({ content: { body, imageCount }, foldsQuotes }: Props): boolean {
   body.dir ||= "auto";
   const isAdapted = adaptColours(body, imageCount);
   if (foldsQuotes) foldHistory(body, t("read.quoted"));
   markLongWords(body);
-  frame.classList.toggle("read-paper", !isAdapted);
-  followScheme(page.documentElement, isAdapted, signal);
-  followSize(frame, body, signal);
-  forwardInput(page);
+  return isAdapted;
+}
+
+function show(holder: Element, props: Props, signal: AbortSignal): void {
+  const { body, style } = props.content;
+  const frame = Object.assign(addFrameTo(holder), { className: "read-frame", title: props.title });
+  let isAdapted: boolean | undefined;
+  let attempts = 0;
+  const fill = (page: Document) => {
+    addStyle(page.head, FRAME_STYLE);
+    page.head.append(style);
+    page.body.replaceWith(body);
+    page.documentElement.lang = document.documentElement.lang;
+    pinFlow(body);
+    isAdapted ??= arrange(props);
+    frame.classList.toggle("read-paper", !isAdapted);
+    followScheme(page.documentElement, isAdapted, signal);
+    followSize(frame, body, signal);
+    forwardInput(page);
+  };
+  // A frame loads its page again whenever it is inserted, also as a part of a message that changes its place.
+  frame.onload = () => {
+    const page = emptyPageIn(frame);
+    if (!page) void pauseAfter(undefined, attempts++).then(() => signal.aborted || holder.append(frame));
+    else if (page.body !== body) fill(page);
+  };
+  signal.addEventListener("abort", () => frame.remove());
+  const ready = emptyPageIn(frame);
+  if (ready) fill(ready);
 }
 
 export function Frame(props: Props) {
-  const [attempt, setAttempt] = useState(0);
-  const ending = useRef(new AbortController()).current;
-  useLayoutEffect(() => () => ending.abort(), [ending]);
-  const onLoad = (frame: HTMLIFrameElement) => {
-    const page = emptyPageIn(frame);
-    if (page) fill(frame, page, props, ending.signal);
-    else void pauseAfter(undefined, attempt).then(() => setAttempt(attempt + 1));
-  };
-  return (
-    <iframe
-      key={attempt}
-      class="read-frame"
-      title={props.title}
-      sandbox="allow-same-origin allow-popups allow-popups-to-escape-sandbox"
-      src={FRAME_URL}
-      onLoad={(event) => onLoad(event.currentTarget)}
-    />
-  );
+  const holder = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const ending = new AbortController();
+    if (holder.current) show(holder.current, props, ending.signal);
+    return () => ending.abort();
+    // eslint-disable-next-line react-hooks/exhaustive-deps -- The others belong to the same message.
+  }, [props.content]);
+  return <div ref={holder} />;
 }

@@ -1,12 +1,10 @@
 // What is done to a message in its frame: its history is folded, its colours suit a dark screen, and it fits the width.
 import { elementsOf } from "./sanitise";
 
-/** Mail is written for clients that add few styles. The rules for html and body keep the frame as high as its content. */
+/** Mail is written for clients that add few styles. */
 export const FRAME_STYLE = `
-html { overflow: auto hidden !important; height: auto !important; min-height: 0 !important; margin: 0 !important;
-  font: 15px/1.5 system-ui, sans-serif; color: light-dark(#1b2433, #e4e8ee); text-size-adjust: none }
-body { display: flow-root !important; position: relative !important; overflow: visible !important; height: auto !important;
-  min-height: 0 !important; margin: 0 !important; overflow-wrap: break-word }
+html { font: 15px/1.5 system-ui, sans-serif; color: light-dark(#1b2433, #e4e8ee); text-size-adjust: none }
+body { overflow-wrap: break-word }
 :where(a:any-link) { color: light-dark(#1558c0, #8ab8ff) }
 :where(pre) { white-space: pre-wrap }
 :where(body > :first-child, body > div:first-child > :first-child) { margin-top: 0 }
@@ -23,6 +21,19 @@ img[data-wide][data-wide] { height: auto !important }
   font: 700 11px/16px sans-serif; letter-spacing: 1px; color: light-dark(#566173, #a3adbd); border-radius: 12px;
   background: #8883 content-box }
 [data-fold] > summary::before { content: "•••" }`;
+
+/**
+ * The frame is as high as its content. If the content's height could follow the frame's, both would grow without end.
+ * These are style attributes, because the message's style sheet could override any rule.
+ */
+export function pinFlow(body: HTMLElement): void {
+  const inFlow = "height: auto; min-height: 0; max-height: none; margin: 0;";
+  for (const [element, css] of [
+    [body.ownerDocument.documentElement, `${inFlow} position: static; overflow: auto hidden;`],
+    [body, `${inFlow} position: relative; overflow: visible; display: flow-root;`],
+  ] as const)
+    element.style.cssText += css.replace(/;/g, " !important;");
+}
 
 const QUOTES = ".gmail_quote, .yahoo_quoted, .protonmail_quote, blockquote[type=cite]";
 /** After these, the earlier mail follows without a mark. */
@@ -108,7 +119,8 @@ export function adaptColours(body: HTMLElement, imageCount: number): boolean {
       set("color-scheme", "light");
       set("color", color);
     } else {
-      set("color", `light-dark(${color}, ${lightened(color)})`);
+      const isParents = color === looks.get(element.parentElement)?.color;
+      set("color", isParents ? "inherit" : `light-dark(${color}, ${lightened(color)})`);
       if (!isClear(background)) set("background-color", "transparent");
     }
   }

@@ -24,6 +24,7 @@ export const otherReplyTo = ({ email, body }: Opened) =>
 
 export function HeaderFacts({ more = [], ...opened }: Opened & { more?: [string, string | undefined][] }) {
   const { email, body } = opened;
+  const date = body.sentAt ?? email.receivedAt;
   return (
     <Facts
       facts={[
@@ -33,7 +34,7 @@ export function HeaderFacts({ more = [], ...opened }: Opened & { more?: [string,
         [t("common.to"), listOf(email.to)],
         [t("read.header.cc"), listOf(body.cc)],
         [t("read.header.bcc"), listOf(body.bcc)],
-        [t("read.header.date"), formatFullTime(body.sentAt ?? email.receivedAt)],
+        [t("read.header.date"), date && formatFullTime(date)],
         ...more,
       ]}
     />

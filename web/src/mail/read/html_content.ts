@@ -20,7 +20,7 @@ const isInvisible = (image: HTMLElement) => Math.min(sizeOf(image, "width") ?? 9
 /** Keeps the image's place and shows its description, where a browser would draw a broken picture. */
 function placeholderFor(image: HTMLElement): string {
   const letters = isInvisible(image) ? [] : [...(image.getAttribute("alt")?.trim() ?? "")].slice(0, ALT_CHARACTERS_MAX);
-  const textWidth = letters.reduce((sum, letter) => sum + (letter > "\u2e7f" ? 13 : 7), 0);
+  const textWidth = letters.reduce((sum, letter) => sum + (letter > "\u2e7f" ? 13 : 8), 0);
   const width = sizeOf(image, "width") ?? (image.style.width || image.hasAttribute("width") ? 600 : textWidth + 1);
   const height = sizeOf(image, "height") ?? (letters.length ? 28 : 1);
   const text = letters.map((letter) => (letter < " " ? " " : `&#${letter.codePointAt(0)};`)).join("");
@@ -34,9 +34,11 @@ function placeholderFor(image: HTMLElement): string {
 export class HtmlContent {
   readonly body: HTMLElement;
   readonly style = document.createElement("style");
-  /** For each image that is not shown yet, what puts it in its places. */
-  private readonly missing = new Map<string, ((url: string) => void)[]>();
+  /** For each image, what puts it in its places. */
+  private readonly places = new Map<string, ((url: string) => void)[]>();
+  /** Those that are being fetched or are shown. */
   private readonly requested = new Set<string>();
+  private readonly failed = new Set<string>();
   readonly imageCount: number;
   readonly hasRemoteImages: boolean;
 
@@ -51,33 +53,46 @@ export class HtmlContent {
       if (element.localName === "img") this.watchImage(element);
       if (element.hasAttribute("target")) element.title = element.getAttribute("href") ?? "";
     }
-    this.imageCount = this.missing.size;
-    this.hasRemoteImages = [...this.missing.keys()].some((reference) => cidOf(reference) === undefined);
+    this.imageCount = this.places.size;
+    this.hasRemoteImages = [...this.places.keys()].some((reference) => cidOf(reference) === undefined);
   }
 
-  /** Gives the number of those that have failed, which the next call tries again. */
-  async loadImages(accountId: Id, body: EmailBody, mayLoadRemote: boolean, signal: AbortSignal): Promise<number> {
-    const loads = [...this.missing].slice(0, IMAGES_MAX).map(async ([reference, places]) => {
+  get failedCount(): number {
+    return this.failed.size;
+  }
+
+  /** The next call tries again what has failed. */
+  async loadImages(accountId: Id, body: EmailBody, mayLoadRemote: boolean, signal: AbortSignal): Promise<void> {
+    const loads: Promise<void>[] = [];
+    let [partCount, remoteCount] = [0, 0];
+    for (const reference of this.places.keys()) {
       const cid = cidOf(reference);
       const part = cid === undefined ? undefined : partWithCid(body, cid);
-      if (this.requested.has(reference) || (cid === undefined ? !mayLoadRemote : !part)) return;
-      this.requested.add(reference);
-      try {
-        const blob = await (part ? fetchImagePart(accountId, part, signal) : fetchRemoteImage(reference, signal));
-        const url = urlOf(blob, signal);
-        for (const place of places) place(url);
-        this.missing.delete(reference);
-      } finally {
-        this.requested.delete(reference);
-      }
-    });
-    return (await Promise.allSettled(loads)).filter(({ status }) => status === "rejected").length;
+      if (part && partCount++ < IMAGES_MAX)
+        loads.push(this.load(reference, () => fetchImagePart(accountId, part, signal), signal));
+      else if (cid === undefined && mayLoadRemote && remoteCount++ < IMAGES_MAX)
+        loads.push(this.load(reference, () => fetchRemoteImage(reference, signal), signal));
+    }
+    await Promise.all(loads);
+  }
+
+  private async load(reference: string, fetchImage: () => Promise<Blob>, signal: AbortSignal): Promise<void> {
+    if (this.requested.has(reference)) return;
+    this.requested.add(reference);
+    this.failed.delete(reference);
+    try {
+      const url = urlOf(await fetchImage(), signal);
+      for (const place of this.places.get(reference) ?? []) place(url);
+    } catch {
+      this.requested.delete(reference);
+      this.failed.add(reference);
+    }
   }
 
   private expect(reference: string, place: (url: string) => void): void {
-    const places = this.missing.get(reference) ?? [];
+    const places = this.places.get(reference) ?? [];
     places.push(place);
-    this.missing.set(reference, places);
+    this.places.set(reference, places);
   }
 
   /** An attribute, or the text of the style sheet. */

@@ -5,12 +5,14 @@ import { t, word } from "../../core/texts";
 import { Facts } from "../../ui/layout";
 import { setKeyword } from "../actions";
 import type { BodyPart } from "../jmap/types";
+import { allAccounts } from "../store/accounts";
 import { MailIcon } from "../ui/icons";
 import { nameOf, withoutBidiControls } from "../ui/people";
 import { notify, notifyFailure } from "../ui/toasts";
 import { ownAddressTest } from "../write/identities";
 import { sendPrepared } from "../write/prepared";
 import type { Answer, CalendarEvent, Person } from "./calendar";
+import { useLifetime } from "./content";
 import { fetchPart } from "./downloads";
 import { formatterFor, organisersTimeText, recurrenceText, whenText } from "./event_words";
 import { fullName } from "./header";
@@ -34,19 +36,25 @@ function decode(bytes: ArrayBuffer, charset: string | null): string {
   }
 }
 
+const isTeam = (address: string) => allAccounts().some(({ isOwn, name }) => !isOwn && name === address.toLowerCase());
+
 /** `me` is the user as an attendee. One who was invited through a list is not among them, and answers all the same. */
-async function loadEvent({ account }: Opened, part: BodyPart) {
+async function loadEvent({ account }: Opened, part: BodyPart, signal: AbortSignal) {
   const [{ readEvent }, file, isOwn] = await Promise.all([
     import("./calendar"),
-    fetchPart(account.id, part.blobId),
+    fetchPart(account.id, part.blobId, signal),
     ownAddressTest(account),
   ]);
   const event = readEvent(decode(await file.arrayBuffer(), part.charset));
   if (!event) return null;
   const unlisted: Person = { name: null, email: account.name, status: "needs-action" };
-  const me = [...event.attendees, unlisted].find(({ email }) => isOwn(email));
-  const mayAnswer =
-    event.method === "request" && !event.isCancelled && event.organizer && !isOwn(event.organizer.email);
+  // The user may also write for a team that is invited too.
+  const me =
+    event.attendees.find(({ email }) => email.toLowerCase() === account.name) ??
+    event.attendees.find(({ email }) => isOwn(email) && !isTeam(email)) ??
+    unlisted;
+  const organizer = event.organizer?.email ?? "";
+  const mayAnswer = event.method === "request" && !event.isCancelled && organizer.includes("@") && !isOwn(organizer);
   // Here, since a date that cannot be written must not break the page.
   const texts = { when: whenText(event), there: organisersTimeText(event), repeats: recurrenceText(event) };
   return { event, texts, me: mayAnswer ? me : undefined };
@@ -113,7 +121,8 @@ function attendeesText({ attendees }: CalendarEvent): string {
 export function Invitation(opened: Opened) {
   const part = calendarPartOf(opened.body);
   const key = part && part.size <= CALENDAR_BYTES_MAX ? (part.blobId ?? undefined) : undefined;
-  const { data, error } = useLoading(key, async () => part && (await loadEvent(opened, part)));
+  const signal = useLifetime();
+  const { data, error } = useLoading(key, async () => part && (await loadEvent(opened, part, signal)));
   if (error !== undefined) return <Note icon="calendar" text={t("read.event.unreadable")} />;
   if (!data) return null;
   const { event, texts, me } = data;

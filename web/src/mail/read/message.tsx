@@ -17,23 +17,22 @@ import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
 import { FailureText } from "../ui/toasts";
 import { compose } from "../write/composer";
 import { Attachments } from "./attachments";
-import { allowSender, isInJunk, verifiedSender } from "./consent";
-import { Content, useSenderConsent } from "./content";
+import { allowSender, isInJunk, isSenderAllowed, senderChanges, verifiedSender } from "./consent";
+import { Content } from "./content";
 import { Delivery } from "./delivery";
 import { Explanation } from "./explanation";
 import { HeaderFacts, otherReplyTo } from "./header";
 import { Invitation } from "./invitation";
+import { makeRule, printMessages, showSource } from "./on_demand";
 import type { Opened } from "./opened";
-import { printMessages } from "./print";
-import { blockSender, canUnsubscribe, makeRule, unsubscribe, unsubscribed } from "./sender_actions";
-import { showSource } from "./source";
+import { blockSender, canBlock, canUnsubscribe, unsubscribe, unsubscribed } from "./sender_actions";
 
 const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
 
 function Actions(opened: Opened) {
   const { account, email, body } = opened;
   const verified = verifiedSender(email, body);
-  const showsImages = useSenderConsent(verified);
+  useStore(senderChanges);
   const from = email.from?.[0]?.email;
   const isReceived = from?.toLowerCase() !== myAddress() && !isIn(account, email, "sent");
   const rights = Object.keys(email.mailboxIds).map((id) => account.mailbox(id)?.myRights);
@@ -56,7 +55,11 @@ function Actions(opened: Opened) {
             label: t(isFlagged ? "read.unflag" : "read.flag"),
             run: () => setFlagged(account, [email], !isFlagged),
           },
-          { icon: "mail", label: t("read.mark_unread"), run: () => setRead(account, [email], false) },
+          rights.every((its) => its?.maySetSeen) && {
+            icon: "mail",
+            label: t("read.mark_unread"),
+            run: () => setRead(account, [email], false),
+          },
           mayMove &&
             !isIn(account, email, "trash") && {
               icon: "trash",
@@ -72,15 +75,16 @@ function Actions(opened: Opened) {
             },
           isReceived &&
             account.isOwn &&
-            !!from && { icon: "block", label: t("read.block"), run: () => void blockSender(from) },
+            !!from &&
+            canBlock(from) && { icon: "block", label: t("read.block"), run: () => void blockSender(from) },
           isReceived && account.isOwn && { icon: "filter", label: t("read.make_rule"), run: () => makeRule(opened) },
           isReceived &&
             !!from && { icon: "search", label: t("read.search_sender"), run: () => searchFor(`from:${from}`) },
           !!verified &&
-            showsImages && {
+            isSenderAllowed(verified) && {
               icon: "image",
               label: t("read.images.never"),
-              run: () => void allowSender(verified, false),
+              run: () => allowSender(verified, false),
             },
           { icon: "print", label: t("read.print"), run: () => printMessages(account, [email]) },
           { icon: "document", label: t("read.source.show"), run: () => showSource(opened) },
@@ -115,12 +119,14 @@ function Recipients(opened: Opened) {
         <button class="read-link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           <span class="read-cut">
             {names.length > 0 ? t("read.to", { names: names.join(", ") }) : t("read.no_recipients")}
-            {replyTo.length > 0 && ` · ${t("read.replies_to", { address: replyTo.join(", ") })}`}
           </span>
           <MailIcon name={isOpen ? "up" : "down"} />
         </button>
         <Unsubscribe {...opened} />
       </div>
+      {replyTo.length > 0 && !isOpen && (
+        <p class="read-reply-to">{t("read.replies_to", { address: replyTo.join(", ") })}</p>
+      )}
       {isOpen && (
         <HeaderFacts
           {...opened}

@@ -15,13 +15,33 @@ export interface Text {
 /** Each HTML part costs a frame. Those beyond are offered as files. */
 const TEXTS_MAX = 12;
 
-export function textsOf({ htmlBody, bodyValues }: EmailBody): Text[] {
-  return htmlBody.slice(0, TEXTS_MAX).flatMap((part) => {
+/** More would keep the page busy for minutes. The largest newsletters have a tenth of that. */
+export const TAGS_OR_LINES_MAX = 50_000;
+
+function cutAtLimit(value: string, mark: string): string {
+  let end = -1;
+  for (let count = 0; count <= TAGS_OR_LINES_MAX; count++) {
+    end = value.indexOf(mark, end + 1);
+    if (end < 0) return value;
+  }
+  return value.slice(0, end);
+}
+
+function textsIn(parts: BodyPart[], { bodyValues }: EmailBody): Text[] {
+  return parts.slice(0, TEXTS_MAX).flatMap((part) => {
     const key = part.partId ?? "";
-    const { value, isTruncated = false } = bodyValues[key] ?? {};
+    const { value: whole = "", isTruncated = false } = bodyValues[key] ?? {};
+    const isHtml = part.type === "text/html";
+    const value = cutAtLimit(whole, isHtml ? "<" : "\n");
     const contentType = part["header:Content-Type"] ?? "";
-    return value?.trim() ? [{ key, isHtml: part.type === "text/html", value, contentType, isTruncated }] : [];
+    return whole.trim() ? [{ key, isHtml, value, contentType, isTruncated: isTruncated || value !== whole }] : [];
   });
+}
+
+/** Some programs send an empty HTML alternative beside the text. */
+export function textsOf(body: EmailBody): Text[] {
+  const texts = textsIn(body.htmlBody, body);
+  return texts.length > 0 ? texts : textsIn(body.textBody, body);
 }
 
 const partsOf = (body: EmailBody) => [...body.htmlBody, ...body.attachments];
@@ -29,10 +49,16 @@ const partsOf = (body: EmailBody) => [...body.htmlBody, ...body.attachments];
 export const partWithCid = (body: EmailBody, cid: string) =>
   partsOf(body).find((part) => part.cid === cid && !/^text\/|svg/.test(part.type));
 
-/** Without the images that the HTML shows. */
+const CID_OF_IMAGE = /(?:\b(?:src|background)\s?=\s?|url\()["']?cid:([^\s"'<>)]+)/gi;
+
+/** Without the images that the HTML shows. It cannot show all that it names: a PDF or a TIFF file, for example. */
 export function filesOf(body: EmailBody): BodyPart[] {
-  const cids = textsOf(body).flatMap(({ isHtml, value }) => (isHtml && value.match(/\bcid:[^\s"'<>)]+/gi)) || []);
-  const shown = new Set(cids.map((cid) => partWithCid(body, decoded(cid.slice(4)))?.partId));
+  const shown = new Set(
+    textsOf(body)
+      .flatMap(({ isHtml, value }) => (isHtml ? [...value.matchAll(CID_OF_IMAGE)] : []))
+      .map(([, cid = ""]) => partWithCid(body, decoded(cid)))
+      .flatMap((part) => (part && isSafeImageType(part.type) ? part.partId : [])),
+  );
   const others = body.htmlBody.filter((part, i) => i >= TEXTS_MAX || !part.type.startsWith("text/"));
   const byId = new Map([...others, ...body.attachments].map((part) => [part.partId, part]));
   return [...byId.values()].filter(
@@ -42,6 +68,9 @@ export function filesOf(body: EmailBody): BodyPart[] {
 
 const USUAL_NAMES: Record<string, string> = {
   "message/rfc822": "message.eml",
+  "message/global": "message.eml",
+  "message/delivery-status": "delivery-status.txt",
+  "text/rfc822-headers": "headers.txt",
   "text/calendar": "invite.ics",
   "text/plain": "text.txt",
   "text/html": "text.html",
@@ -55,6 +84,9 @@ export function fileName({ name, type }: BodyPart): string {
 /** A browser never shows or runs a file of this type. */
 export const fileUrl = (accountId: Id, blobId: Id | null, name: string) =>
   downloadUrl(accountId, blobId ?? "", name, "application/octet-stream");
+
+export const isMessage = ({ type, name }: BodyPart) =>
+  /^(message\/(rfc822|global(-headers)?)|text\/rfc822-headers)$/.test(type) || /\.eml$/i.test(name ?? "");
 
 export const calendarPartOf = (body: EmailBody) =>
   body.attachments.find(({ type }) => type === "text/calendar") ??

@@ -10,12 +10,13 @@ export interface Link {
 const LINK =
   /\b(?:https?:\/\/|www\.|mailto:)[^\s<>"“”«»\u3000-\u303f\uff00-\uffef]{2,2000}|\b[\w.+-]{1,64}@[a-z\d-]{1,63}(?:\.[a-z\d-]{1,63}){1,8}/gi;
 const OPENING: Record<string, string> = { ")": "(", "]": "[", "}": "{" };
+const CLOSING_MARKS_MAX = 8;
 
-function withoutPunctuation(url: string): string {
-  const [, body = "", last = ""] = /^(.*)([.,;:!?'*)\]}])$/.exec(url) ?? [];
+function withoutPunctuation(url: string, marksLeft = CLOSING_MARKS_MAX): string {
+  const [body, last] = [url.slice(0, -1), url.slice(-1)];
   const opening = OPENING[last];
-  if (!last || (opening && body.split(opening).length > body.split(last).length)) return url;
-  return withoutPunctuation(body);
+  const isPaired = opening && body.split(opening).length > body.split(last).length;
+  return marksLeft > 0 && /[.,;:!?'*)\]}]/.test(last) && !isPaired ? withoutPunctuation(body, marksLeft - 1) : url;
 }
 
 export function linkify(text: string): (string | Link)[] {

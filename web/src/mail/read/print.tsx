@@ -6,8 +6,8 @@ import { JmapError } from "../jmap/client";
 import type { Email } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { notifyFailure } from "../ui/toasts";
-import { allowedEmails, isSenderAllowed, trustableSender } from "./consent";
-import { addStyle, emptyPageIn, FRAME_URL } from "./frame";
+import { mayLoadRemoteImages } from "./consent";
+import { addStyle, emptyPageIn, newFrame } from "./empty_frame";
 import { HeaderFacts, subjectOf } from "./header";
 import { HtmlContent } from "./html_content";
 import type { Opened } from "./opened";
@@ -21,7 +21,7 @@ dl { margin: 14pt 0 10pt; padding-top: 8pt; border-top: 1px solid #888; font-siz
 dl > div { display: grid; grid-template-columns: 7em 1fr }
 dt { color: #555 }
 dd { margin: 0 }
-.html { position: relative; overflow: clip }
+.html { display: flow-root; position: relative; overflow: clip }
 .read-text p { margin: .6em 0; white-space: pre-wrap }
 .read-fixed { font: 9pt/1.4 monospace }
 blockquote { margin: 0; padding-left: .8em; border-left: 2px solid #aaa }`;
@@ -33,10 +33,7 @@ const IMAGES_MILLISECONDS_MAX = 8000;
 let ending: AbortController | undefined;
 
 function openPage(signal: AbortSignal): Promise<Document> {
-  const frame = Object.assign(document.createElement("iframe"), { className: "read-print", inert: true });
-  frame.setAttribute("sandbox", "allow-same-origin allow-modals");
-  frame.ariaHidden = "true";
-  frame.src = FRAME_URL;
+  const frame = Object.assign(newFrame("allow-modals"), { className: "read-print", inert: true, ariaHidden: "true" });
   signal.addEventListener("abort", () => frame.remove());
   return new Promise((resolve, reject) => {
     frame.onload = () => {
@@ -49,12 +46,13 @@ function openPage(signal: AbortSignal): Promise<Document> {
 }
 
 async function addMessage(page: Document, opened: Opened, signal: AbortSignal): Promise<void> {
-  const { account, email, body } = opened;
+  const { account, body } = opened;
   const add = (parent: Element) => parent.appendChild(page.createElement("div"));
   const files = filesOf(body).map((part) => `${fileName(part)} (${formatBytes(part.size)})`);
   render(<HeaderFacts {...opened} more={[[t("preview.attachments"), files.join(", ")]]} />, add(page.body));
-  const contents = textsOf(body).flatMap(({ isHtml, value, contentType }) => {
+  const contents = textsOf(body).flatMap(({ isHtml, value, contentType, isTruncated }) => {
     const holder = add(page.body);
+    if (isTruncated) add(page.body).textContent = t("read.truncated");
     if (!isHtml) render(<TextPart text={value} contentType={contentType} foldsQuotes={false} />, holder);
     if (!isHtml) return [];
     // The style sheet of one message must reach neither the headers nor the others.
@@ -65,8 +63,7 @@ async function addMessage(page: Document, opened: Opened, signal: AbortSignal): 
     root.append(content.style, content.body);
     return [content];
   });
-  const mayLoadRemote =
-    allowedEmails.value.has(email.id) || (await isSenderAllowed(trustableSender(account, email, body)));
+  const mayLoadRemote = mayLoadRemoteImages(opened);
   await Promise.all(contents.map((content) => content.loadImages(account.id, body, mayLoadRemote, signal)));
   await Promise.allSettled(
     contents.flatMap((one) => [...one.body.querySelectorAll("img")].map((image) => image.decode())),

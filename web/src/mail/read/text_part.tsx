@@ -2,6 +2,12 @@ import { useMemo } from "preact/hooks";
 import { t } from "../../core/texts";
 import { type Block, linkify, needsFixedWidth, parseText } from "./plain_text";
 
+/** The path of a long address is cut short on the screen. Its host never is. */
+function linkText(text: string) {
+  const [, start, path] = /^(https?:\/\/[^/]+\/)(.{60,})$/.exec(text) ?? [];
+  return path ? [start, <span class="read-cut">{path}</span>] : text;
+}
+
 export const Linked = ({ text }: { text: string }) => (
   <>
     {linkify(text).map((piece) =>
@@ -9,7 +15,7 @@ export const Linked = ({ text }: { text: string }) => (
         piece
       ) : (
         <a href={piece.href} target="_blank" rel="noopener noreferrer">
-          {piece.text}
+          {linkText(piece.text)}
         </a>
       ),
     )}

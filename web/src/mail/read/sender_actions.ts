@@ -1,14 +1,10 @@
-// What a user can do about a sender: block, unsubscribe, or file its mail by a rule.
+// What a user can do about a sender: block it, or unsubscribe.
 import { api } from "../../core/api";
-import type { Condition, Rule } from "../../core/api_types";
 import { myAddress } from "../../core/session";
 import { Store } from "../../core/store";
 import { t } from "../../core/texts";
-import { openDialog } from "../../ui/dialog";
-import { RuleEditor } from "../../user/rules";
 import { Batch } from "../jmap/client";
 import type { EmailBody, Id } from "../jmap/types";
-import { nameOf } from "../ui/people";
 import { notify, notifyFailure } from "../ui/toasts";
 import { compose } from "../write/composer";
 import type { Opened } from "./opened";
@@ -21,8 +17,9 @@ declare module "../jmap/types" {
 }
 
 const SENDERS = "/accounts/{address}/senders";
-const RULES = "/accounts/{address}/rules";
-const RULE_NAME_CHARACTERS_MAX = 30;
+
+/** The blocklist also takes a whole domain, which a From field such as "<@example.org>" must not put there. */
+export const canBlock = (sender: string) => /^[^@\s]+@[^@\s]+$/.test(sender);
 
 export async function blockSender(sender: string): Promise<void> {
   const entry = { address: myAddress(), sender: sender.toLowerCase() };
@@ -53,15 +50,17 @@ export const canUnsubscribe = (body: EmailBody) => !!(body.explanation?.unsubscr
 /** The Emails by which the user has unsubscribed since the page was loaded. */
 export const unsubscribed = new Store<Id[]>([]);
 
-function follow(link: string): void {
-  if (link.startsWith("mailto:")) compose({ mailto: link });
+/** A list knows its member by the address that it has written to, so the mail comes from that. */
+function follow(link: string, about: Opened): void {
+  if (link.startsWith("mailto:")) compose({ mailto: link, about });
   else open(link, "_blank", "noopener,noreferrer");
 }
 
 /** By RFC 8058 if the sender offers that. */
-export async function unsubscribe({ account, email, body }: Opened): Promise<void> {
+export async function unsubscribe(opened: Opened): Promise<void> {
+  const { account, email, body } = opened;
   const link = unsubscribeLink(body);
-  if (!body.explanation?.unsubscribeHost) return follow(link ?? "");
+  if (!body.explanation?.unsubscribeHost) return follow(link ?? "", opened);
   unsubscribed.set([...unsubscribed.value, email.id]);
   try {
     const batch = new Batch();
@@ -70,28 +69,7 @@ export async function unsubscribe({ account, email, body }: Opened): Promise<voi
     notify({ text: t("read.unsubscribed_at", { host: call.result.host }) });
   } catch {
     unsubscribed.set(unsubscribed.value.filter((id) => id !== email.id));
-    const action = link ? { label: t("read.unsubscribe_by_hand"), run: () => follow(link) } : undefined;
+    const action = link ? { label: t("read.unsubscribe_by_hand"), run: () => follow(link, opened) } : undefined;
     notify({ text: t("read.unsubscribe_failed"), action, seconds: 20 });
   }
-}
-
-/** For the message's mailing list, or else for its sender. */
-function ruleFor({ email, body }: Opened): Rule {
-  const list = /<([^<>]+)>/.exec(body["header:List-Id:asText"] ?? "")?.[1];
-  const [from] = email.from ?? [];
-  const condition: Condition = list
-    ? { field: "list", test: "contains", value: list }
-    : { field: "from", test: "is", value: from?.email ?? "" };
-  const name = [...(list ?? (from ? nameOf(from) : ""))].slice(0, RULE_NAME_CHARACTERS_MAX).join("");
-  return { name, match: "all", conditions: [condition], action: "move", target: "" };
-}
-
-export function makeRule(opened: Opened): void {
-  const address = myAddress();
-  const save = async (rule: Rule) => {
-    const { rules, rules_version, suspended } = await api.get(RULES, { address });
-    await api.patch(RULES, { address, rules: [...rules, rule], rules_version });
-    notify({ text: t(suspended ? "rules.suspended" : "read.rule_saved") });
-  };
-  openDialog(t("rules.add"), <RuleEditor address={address} rule={ruleFor(opened)} save={save} />);
 }
