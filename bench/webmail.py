@@ -218,12 +218,12 @@ def visit_webmail(visit: Visit, node: BenchNode, client: JmapClient) -> Figures:
     visit.measure_key("delete", "#", OUR_MESSAGE)
     browser.do("key", name="u")
     visit.measure_pages(lambda page: browser.evaluate(f"({SCROLL})(0, {(page + 1) / (STEPS + 1)}, 1)"))
+    visit.link.delay = DELAY
     browser.evaluate(f"({SCROLL})(0, 0.33, 60)")
     third = visit.heap_megabytes()
     browser.evaluate(f"({SCROLL})(0.33, 1, 120)")
     visit.figures |= {"heap after scrolling": visit.heap_megabytes(), "heap, growth": visit.heap_megabytes() / third}
     browser.evaluate(f"({SCROLL})(0, 0, 1)")
-    visit.link.delay = DELAY
     with smtplib.SMTP("127.0.0.1", node.port) as sender:
         began = time.time()
         sender.sendmail("pat@src.test", LOGIN, message("Just in"))
@@ -267,9 +267,11 @@ def compare(results: Results, count: int, has_peer: bool) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--messages", type=int, nargs="+", default=[10_000, 100_000], help="sizes; Roundcube gets the first")
+    parser.add_argument("--no-peer", action="store_true", help="leave Roundcube out")
+    arguments = parser.parse_args()
     results = Results("webmail")
-    for index, count in enumerate(parser.parse_args().messages):
-        compare(results, count, has_peer=index == 0)
+    for index, count in enumerate(arguments.messages):
+        compare(results, count, has_peer=index == 0 and not arguments.no_peer)
 
 
 if __name__ == "__main__":
