@@ -162,7 +162,7 @@ posthorn_e2e(webmail_writing webmail/writing_test.py)
 posthorn_e2e(webmail_composer webmail/composer_test.py)
 posthorn_e2e(webmail_drafts webmail/drafts_test.py)
 posthorn_e2e(webmail_html_corpus webmail/html_corpus_test.py)
-set_tests_properties(e2e_webmail_mailbox e2e_webmail_composer e2e_webmail_drafts e2e_webmail_html_corpus PROPERTIES LABELS long)
+set_tests_properties(e2e_webmail_composer e2e_webmail_drafts e2e_webmail_html_corpus PROPERTIES LABELS long)
 # The longest begin first, also in the first run: else they run alone at the end.
 set_tests_properties(e2e_cluster_scaling PROPERTIES COST 400 TIMEOUT 1200)
 set_tests_properties(e2e_cluster PROPERTIES COST 300 TIMEOUT 1200)

@@ -17,11 +17,33 @@ from jmap.own_network import PUBLIC, enter_own_network
 from jmap.push_clients import PushService
 from webmail.webmail_case import WebmailCase
 
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import PASSWORD
+
 TEAM = "support@example.test"
 SEARCH = "[role=search] input"
 NOTE_COUNT = 150
 
 END_SESSION = "fetch('/api/v1/session', {method: 'DELETE', headers: {'X-Posthorn-Console': '1'}}).then(() => null)"
+LOG_IN_BOB = f"""fetch('/api/v1/session', {{method: 'POST', headers: {{'X-Posthorn-Console': '1'}},
+  body: JSON.stringify({{address: '{BOB}', password: '{PASSWORD}'}})}})"""
+BEFORE_NEXT_CHANGE = """{
+  const real = window.fetch;
+  window.fetch = async (url, options) => {
+    if (options?.body?.includes('"Email/set"')) {
+      window.fetch = real;
+      await %s;
+    }
+    return real(url, options);
+  };
+}; null"""
+# In one task, so no timer runs between the keys.
+CHOOSE_AND_ESCAPE = """(async () => {
+  for (const key of ['ArrowDown', 'Enter', 'Escape']) {
+    document.activeElement.dispatchEvent(new KeyboardEvent('keydown', {key, bubbles: true, cancelable: true}));
+    await null;
+  }
+})()"""
 ARE_VERIFIED = """fetch('/jmap/api', {method: 'POST', headers: {'X-Posthorn-Console': '1', 'Content-Type': 'application/json'},
   body: JSON.stringify({using: ['urn:ietf:params:jmap:core'], methodCalls: [['PushSubscription/get', {}, '0']]})})
   .then((response) => response.json())
@@ -38,6 +60,10 @@ def folder(name: str) -> str:
     return f'.mail-folders a:has(.name:text-is("{name}"))'
 
 
+def team_folder(name: str) -> str:
+    return f'ul[aria-label="{TEAM}"] a:has(.name:text-is("{name}"))'
+
+
 class MailboxTest(WebmailCase):
     def test_mailbox(self) -> None:
         self.authority = Authority(self.enterContext(tempfile.TemporaryDirectory()))
@@ -45,8 +71,8 @@ class MailboxTest(WebmailCase):
         self.start_site()
         self.fill_mailboxes()
         for check in (self.check_start, self.check_keyboard, self.check_outage, self.check_selection, self.check_folders, self.check_search,
-                      self.check_snooze, self.check_team, self.check_phone, self.check_settings, self.check_notifications,
-                      self.check_logins):
+                      self.check_snooze, self.check_two_tabs, self.check_moving_to_a_team, self.check_another_login, self.check_lost_rights,
+                      self.check_phone, self.check_settings, self.check_notifications, self.check_logins):
             check()
 
     def check_complaints(self) -> None:
@@ -54,7 +80,7 @@ class MailboxTest(WebmailCase):
         self.assertEqual([text for text in self.browser.do("complaints") if not any(one in text for one in expected)], [])
 
     def fill_mailboxes(self) -> None:
-        self.posthorn("team", "add", TEAM, ALICE)
+        self.posthorn("team", "add", TEAM, ALICE, BOB)
         self.posthorn("user", "quota", ALICE, "--bytes", "100MiB")
         self.receive("Printer", TEAM)
         self.alice = self.jmap(ALICE)
@@ -79,10 +105,11 @@ class MailboxTest(WebmailCase):
             return self.browser.text(".mail-row .subject").splitlines()[:len(subjects) or 1]
         wait_until(lambda: first() == list(subjects), f"the rows {subjects}", 30)
 
-    def check_stored(self, name: str, count: int) -> None:
+    def check_stored(self, name: str, count: int, owner: str = ALICE) -> None:
         """The server has so many Emails in that folder."""
         def total() -> int:
-            return sum(box["totalEmails"] for box in self.alice.call("Mailbox/get")["list"] if box["name"] == name)
+            boxes = self.alice.call("Mailbox/get", accountId=self.alice.account_of(owner))["list"]
+            return sum(box["totalEmails"] for box in boxes if box["name"] == name)
         wait_until(lambda: total() == count, f"{count} Emails in {name}", 30)
 
     def check_accessible(self, view: str) -> None:
@@ -140,12 +167,17 @@ class MailboxTest(WebmailCase):
         self.check_stored("Archive", 3)
         self.enter({"Select all": True})
         self.see(f"{NOTE_COUNT - 3} selected", ".mail-list")
+        self.receive("Later", ALICE)
+        self.check_rows("Later", "Fresh")
+        self.see(f"{NOTE_COUNT - 3} selected", ".mail-list")
         self.press("Archive")
-        self.see("Your inbox is empty")
-        self.check_stored("Inbox", 0)
-        self.press("Undo")
-        self.check_rows("Fresh", "Note 0", "Note 5")
+        self.check_stored("Inbox", 1)
+        self.check_rows("Later")
+        self.keys("z")
         self.check_stored("Archive", 3)
+        self.click(f"{row('Later')} input")
+        self.keys("#")
+        self.check_rows("Fresh", "Note 0", "Note 5")
 
     def choose(self, menu: str, item: str) -> None:
         self.press(menu)
@@ -167,15 +199,18 @@ class MailboxTest(WebmailCase):
         self.click(folder("Plans"))
         self.check_rows("Note 5", "Note 6")
         self.choose("Folder actions", "Rename or move")
+        self.see("Inside", "dialog")
         self.enter({"Name": "Boats", "Inside": "Archive"})
         self.press("Save")
         self.see("Boats", "h1")
         self.choose("Folder actions", "Delete folder")
+        self.see("Delete Boats?", "dialog")
         self.press("Delete folder")
         self.check_rows("Fresh", "Note 0", "Note 5", "Note 7")
         self.click(folder("Trash"))
-        self.check_rows("Note 1")
+        self.check_rows("Later", "Note 1")
         self.choose("Folder actions", "Empty folder")
+        self.see("Messages: 2", "dialog")
         self.press("Empty folder")
         self.see("This folder is empty")
         self.check_stored("Trash", 0)
@@ -184,15 +219,18 @@ class MailboxTest(WebmailCase):
         self.keys("g", "i", "/")
         self.browser.do("type", text="from:pat14 -subject:140 before:2023-06-26 cra")
         self.check_rows("Note 142", "Note 143")
-        self.assertEqual(self.browser.text(f"{row('Note 142')} mark"), "cra")
+        self.see("cra", f"{row('Note 142')} mark")
         self.assertIn("& a <b>crane</b>", self.browser.text(row("Note 142")))
         self.browser.do("fill", selector=SEARCH, text="in:arc")
         self.see("There is no folder “arc”")
         self.see("in:Archive", "[role=listbox]")
         self.check_accessible("suggestions")
-        self.keys("ArrowDown", "Enter")
+        self.browser.evaluate(CHOOSE_AND_ESCAPE)
+        self.check_rows("Fresh")
+        self.browser.do("fill", selector=SEARCH, text="in:arc")
+        self.click("[role=option]")
         self.check_rows("Note 2", "Note 3", "Note 4")
-        self.keys("Escape", "Escape")  # The first one may only close the suggestions.
+        self.keys("Escape")
         self.check_rows("Fresh")
 
     def check_snooze(self) -> None:
@@ -205,17 +243,66 @@ class MailboxTest(WebmailCase):
         query = {"filter": {"inMailbox": self.alice.mailboxes()["Snoozed"]}}
         found = self.alice.call("Email/get", ids=self.alice.call("Email/query", **query)["ids"], properties=["snoozed"])
         self.assertRegex(found["list"][0]["snoozed"]["until"], "T08:00:00Z$")
-        soon = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 1))
-        self.alice.call("Email/set", update={found["list"][0]["id"]: {"snoozed/until": soon}})
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        self.alice.call("Email/set", update={found["list"][0]["id"]: {"snoozed/until": now}})
         self.check_rows("Note 7", "Fresh")
 
-    def check_team(self) -> None:
-        """A right is taken away while an action waits, so the server refuses that."""
-        self.click(f'ul[aria-label="{TEAM}"] a')
-        self.check_rows("Printer")
+    def check_two_tabs(self) -> None:
+        """Each hears of the other's changes, and the first listens again when the second is closed."""
+        def await_in_second(selector: str) -> None:
+            wait_until(lambda: self.browser.evaluate(f"!!second.document.querySelector('{selector}')"), f"{selector} in the second tab", 60)
+        self.browser.evaluate("void (window.second = open(location.href))")
+        await_in_second(".mail-row a")
+        self.click(f"{row('Note 7')} input")
+        self.keys("s")
+        await_in_second(".mail-row:first-child .flag[aria-pressed=true]")
+        self.browser.evaluate("second.document.querySelector('.mail-row .flag').click()")
+        wait_until(lambda: self.browser.count(f"{row('Note 7')} .flag[aria-pressed=false]"), "the flag to go", 30)
+        self.browser.evaluate("second.close()")
+        self.keys("Escape")
+
+    def check_moving_to_a_team(self) -> None:
+        self.click(f"{row('Note 5')} input")
+        self.keys("v")
+        self.check_accessible("the folders of all accounts")
+        self.enter({"Find a folder": f"{TEAM} arch"})
+        self.keys("Enter")
+        self.assertEqual(self.browser.count("dialog[open]"), 1)  # That alone takes no folder of another account.
+        self.keys("ArrowDown", "Enter")
+        self.check_rows("Note 7", "Fresh", "Note 0", "Note 8")
+        self.check_stored("Archive", 1, TEAM)
+        self.keys("z")
+        self.check_rows("Note 7", "Fresh", "Note 0", "Note 5")
+        self.check_stored("Archive", 0, TEAM)
+        self.receive("Toner", TEAM)
+        self.click(team_folder("Inbox"))
+        self.check_rows("Toner", "Printer")
+        self.posthorn("user", "quota", ALICE, "--bytes", "1KiB")
+        self.browser.do("drag", selector=row("Toner"), onto=folder("Archive"))
+        self.see("The mailbox is full", ".mail-toasts")
+        self.check_rows("Toner", "Printer")
+        self.click(".mail-toast.failure button")
+        self.posthorn("user", "quota", ALICE, "--bytes", "100MiB")
+        self.browser.do("drag", selector=row("Toner"), onto=folder("Archive"))
+        self.check_stored("Archive", 4)
+        self.check_stored("Inbox", 1, TEAM)
+
+    def check_another_login(self) -> None:
+        """Bob logs in, as in another tab. He has the right to make Alice's change, but it waits for her."""
+        def flagged() -> list[str]:
+            return self.alice.call("Email/query", accountId=self.alice.account_of(TEAM), filter={"hasKeyword": "$flagged"})["ids"]
         self.click(f"{row('Printer')} input")
+        self.browser.evaluate(BEFORE_NEXT_CHANGE % LOG_IN_BOB)
+        self.keys("s")
+        self.await_login_form()
+        self.assertEqual(flagged(), [])
+        self.log_in(ALICE)
+        wait_until(flagged, "the flag", 30)
+
+    def check_lost_rights(self) -> None:
+        """A right is taken away while an action waits, so the server refuses that."""
         self.browser.do("offline", is_offline=True)
-        self.press("Archive")
+        self.keys("e")
         self.check_rows()
         self.posthorn("acl", "grant", TEAM, ALICE, "--rights", "read")
         self.browser.do("offline", is_offline=False)
@@ -225,9 +312,16 @@ class MailboxTest(WebmailCase):
         self.click(f"{row('Printer')} input")
         self.see("1 selected", ".mail-list")
         wait_until(lambda: not self.browser.count(".toolbar [aria-label=Archive], .toolbar [aria-label=Delete]"), "the buttons to go")
+        self.posthorn("acl", "revoke", TEAM, ALICE)
+        self.browser.evaluate("document.dispatchEvent(new Event('visibilitychange'))")  # Or it takes until the next ping.
+        self.see("This account is no longer shared with you", ".mail-list")
+        self.assertNotIn(TEAM, self.browser.text())
 
     def check_phone(self) -> None:
         self.browser.do("resize", width=360, height=740, scheme="dark")
+        # Only the test's kind of window and its certificate keep the browser from installing the webmail.
+        obstacles = self.browser.do("devtools", method="Page.getInstallabilityErrors")["installabilityErrors"]
+        self.assertLessEqual({one["errorId"] for one in obstacles}, {"in-incognito", "not-from-secure-origin"})
         self.press("Folders")
         self.check_accessible("the drawer")
         self.click(folder("Inbox"))
@@ -240,6 +334,9 @@ class MailboxTest(WebmailCase):
         self.browser.evaluate("history.back()")
         self.check_rows("Note 7", "Fresh")
         self.check_accessible("the list on a phone")
+        self.click(f"{row('Note 0')} a")
+        self.press("Back to the list")
+        self.check_rows("Note 7", "Fresh")
         self.browser.do("resize", width=1366, height=768, scheme="light")
 
     def check_settings(self) -> None:
@@ -284,7 +381,7 @@ class MailboxTest(WebmailCase):
 
     def check_logins(self) -> None:
         self.click(f"{row('Note 8')} input")
-        self.browser.evaluate(END_SESSION)
+        self.browser.evaluate(BEFORE_NEXT_CHANGE % END_SESSION)
         self.keys("s")
         self.await_login_form()
         self.assertNotIn("Note", self.browser.text())

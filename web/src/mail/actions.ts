@@ -7,7 +7,7 @@ import type { MailAccount } from "./store/account";
 import { type Change, erasingFrom, labelling, moving, settingKeyword, snoozing } from "./store/changes";
 import type { Edit, Targets } from "./store/edits";
 import { Erasure } from "./store/erasure";
-import { transfer } from "./store/transfer";
+import { withModule } from "./ui/lazy";
 import { notify, notifyFailure } from "./ui/toasts";
 
 type OnFailure = Edit["onFailure"];
@@ -68,7 +68,9 @@ export function moveTo(account: MailAccount, emails: Targets, mailboxId: Id, fro
 
 export function moveToAccount(from: MailAccount, emails: Targets, to: MailAccount, mailbox: Mailbox): void {
   const done = t("mail.done.moved_to_account", { folder: folderName(mailbox), account: to.name });
-  tell((onFailure) => transfer({ from, to, mailboxId: mailbox.id }, emails, onFailure), done);
+  withModule(import("./store/transfer"), ({ transfer }) =>
+    tell((onFailure) => transfer({ from, to, mailboxId: mailbox.id }, emails, onFailure), done),
+  );
 }
 
 export const archive = (account: MailAccount, emails: Targets, from = account.withRole("inbox")?.id) =>

@@ -64,7 +64,7 @@ export class Conversations {
     const { account } = this.list;
     const emails = this.targets(this.received);
     return {
-      accepts: (to, folder) => this.mayMoveTo(to, folder),
+      accepts: (to, folder) => folder.role !== "drafts" && this.mayMoveTo(to, folder),
       run: (to, folder) => {
         if (to === account) actions.moveTo(account, emails, folder.id, this.origin);
         else actions.moveToAccount(account, emails, to, folder);

@@ -39,10 +39,12 @@ function useFolderFilter(accounts: MailAccount[], isOffered: IsOffered, chooseFi
       .filter(({ path }) => (account === accounts[0] ? path : `${account.name} ${path}`).toLowerCase().includes(wanted))
       .sort((a, b) => rank(a.path) - rank(b.path)),
   );
+  // A hasty Enter must not hand mail to a team that has a folder of that name.
+  const preferred = wanted && found[0]?.account === accounts[0] ? found[0] : undefined;
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== "Enter" || isComposing(event) || !wanted) return;
     event.preventDefault();
-    if (found[0]) chooseFirst(found[0]);
+    if (preferred) chooseFirst(preferred);
   };
   const field = (
     <>
@@ -56,7 +58,7 @@ function useFolderFilter(accounts: MailAccount[], isOffered: IsOffered, chooseFi
       {found.length === 0 && <p class="empty">{t("common.no_match")}</p>}
     </>
   );
-  return { field, found, clear: () => setText("") };
+  return { field, found, preferred, clear: () => setText("") };
 }
 
 export const CancelButton = () => (
@@ -77,7 +79,7 @@ function FolderChoice({ first, isOffered, choose }: FolderChoiceProps) {
     choose(account, folder);
   };
   const accounts = [first, ...allAccounts().filter((account) => account !== first)];
-  const { field, found } = useFolderFilter(accounts, isOffered, finish);
+  const { field, found, preferred } = useFolderFilter(accounts, isOffered, finish);
   const groupOf = (account: MailAccount) => {
     const its = found.filter((one) => one.account === account);
     if (its.length === 0) return null;
@@ -85,7 +87,7 @@ function FolderChoice({ first, isOffered, choose }: FolderChoiceProps) {
       <div key={account.id} role="group" aria-label={account.name}>
         {account !== first && <h3>{account.name}</h3>}
         {its.map((one) => (
-          <button key={one.folder.id} onClick={() => finish(one)}>
+          <button key={one.folder.id} class={one === preferred ? "first" : ""} onClick={() => finish(one)}>
             <MailIcon name={folderIcon(one.folder)} />
             <span>{one.path}</span>
           </button>

@@ -5,7 +5,7 @@ import { t } from "../../core/texts";
 import type { Id } from "../jmap/types";
 import type { Place } from "../place";
 import { FoundElsewhere } from "../read/elsewhere";
-import { folderMenu } from "../shell/folder_dialogs";
+import { folderMenu } from "../shell/folder_menu";
 import { findAccount } from "../store/accounts";
 import type { MailList } from "../store/list";
 import { Menu } from "../ui/menu";

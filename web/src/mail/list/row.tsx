@@ -2,7 +2,7 @@
 import { formatTime } from "../../core/format";
 import { t } from "../../core/texts";
 import { folderName } from "../folder_names";
-import type { EmailAddress } from "../jmap/types";
+import type { Email, EmailAddress } from "../jmap/types";
 import { isUnread } from "../store/folders";
 import type { MailList, Row } from "../store/list";
 import { ownAccount } from "../store/accounts";
@@ -20,6 +20,9 @@ function marked(snippet: string) {
   const parts = snippet.replace(/^[^<]{8,}?\s([^<]{12,24}<mark>)/, "…$1").split(/<\/?mark>/);
   return parts.map((part, index) => (index % 2 ? <mark key={index}>{textOf(part)}</mark> : textOf(part)));
 }
+
+/** The server leaves out a quote, but not the line that introduces it. */
+const previewOf = ({ preview }: Email) => withoutBidiControls(preview.replace(/^On [^.]{0,12}\d.{8,140}? wrote: /, ""));
 
 const isMe = ({ email }: EmailAddress) => email.toLowerCase() === ownAccount().name.toLowerCase();
 
@@ -96,7 +99,7 @@ export function RowContent({ list, row, href, isOpen, isSelected, hasTabStop, on
         </span>
         <bdi class="subject">{snippet?.subject ? marked(snippet.subject) : subject}</bdi>
         <span class="line">
-          <bdi class="preview">{snippet?.preview ? marked(snippet.preview) : withoutBidiControls(email.preview)}</bdi>
+          <bdi class="preview">{snippet?.preview ? marked(snippet.preview) : previewOf(email)}</bdi>
           {labelsOf(list, row)
             .slice(0, 2)
             .map((name) => (

@@ -14,6 +14,8 @@ export function formatDate(date: Date, options: Intl.DateTimeFormatOptions): str
 /** As exact as its age calls for. */
 export function shortTime(date: Date, now = new Date()): string {
   if (date.toDateString() === now.toDateString()) return formatDate(date, { timeStyle: "short" });
+  const isOfLastWeek = date < now && date >= new Date(now.getFullYear(), now.getMonth(), now.getDate() - 6);
+  if (isOfLastWeek) return formatDate(date, { weekday: "short" });
   const year = date.getFullYear() === now.getFullYear() ? undefined : "numeric";
   return formatDate(date, { year, month: "short", day: "numeric" });
 }

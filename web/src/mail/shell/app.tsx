@@ -17,7 +17,7 @@ import { type Shortcut, useShortcuts } from "../ui/shortcuts";
 import { Toasts, undoLast } from "../ui/toasts";
 import { compose, Composers } from "../write/composer";
 import { Outbox } from "../write/outbox";
-import { showShortcuts } from "./help";
+import { showShortcuts } from "./on_demand";
 import { placeOfFolder, Sidebar } from "./sidebar";
 
 /** With so many changes waiting, it takes long enough to say so. */

@@ -6,13 +6,11 @@ import { erase, trash } from "../actions";
 import { folderName, folderPath } from "../folder_names";
 import { JmapError } from "../jmap/client";
 import type { Id, Mailbox } from "../jmap/types";
-import { Conversations } from "../list/commands";
 import { everything, targetsOf } from "../list/selection";
 import { go } from "../place";
 import type { MailAccount } from "../store/account";
 import type { Folder } from "../store/folders";
 import type { MailList } from "../store/list";
-import type { MenuItem } from "../ui/menu";
 import { reasonOf } from "../ui/toasts";
 
 /** A form shows an error's message. */
@@ -25,7 +23,7 @@ function isWithin(account: MailAccount, folder: Mailbox | undefined, ancestorId:
 }
 
 /** Without `folder`, for a new one. */
-function askForName(account: MailAccount, folder: Mailbox | undefined, parentId: Id | null): void {
+export function askForName(account: MailAccount, folder: Mailbox | undefined, parentId: Id | null): void {
   const parents = account
     .mailboxes()
     .filter((one) => one.id === parentId || (one.myRights.mayCreateChild && !isWithin(account, one, folder?.id)));
@@ -53,10 +51,7 @@ function askForName(account: MailAccount, folder: Mailbox | undefined, parentId:
   });
 }
 
-export const askForNewFolder = (account: MailAccount, parentId: Id | null = null) =>
-  askForName(account, undefined, parentId);
-
-function askToEmpty(list: MailList, folder: Folder): void {
+export function askToEmpty(list: MailList, folder: Folder): void {
   const { account } = list;
   const hasTrash = account.isOwn || account.withRole("trash")?.myRights.mayAddItems;
   const isFinal = folder.role === "trash" || folder.role === "junk" || !hasTrash;
@@ -71,7 +66,7 @@ function askToEmpty(list: MailList, folder: Folder): void {
   });
 }
 
-function askToDelete(account: MailAccount, folder: Folder): void {
+export function askToDelete(account: MailAccount, folder: Folder): void {
   ask({
     title: t("mail.delete_folder_title", { folder: folder.name }),
     text: t(folder.totalEmails > 0 ? "mail.delete_folder_text" : "mail.folder_empty", { count: folder.totalEmails }),
@@ -79,22 +74,4 @@ function askToDelete(account: MailAccount, folder: Folder): void {
     isDangerous: true,
     run: () => account.destroyMailbox(folder.id, folder.totalEmails).then(() => go({}, { replace: true }), explain),
   });
-}
-
-export function folderMenu(list: MailList, folder: Folder): (MenuItem | false)[] {
-  const { account } = list;
-  const { myRights: rights, role, unreadEmails, totalEmails } = folder;
-  const item = (isPossible: boolean, icon: MenuItem["icon"], label: string, run: () => void) =>
-    isPossible && { icon, label, run };
-  return [
-    item(rights.maySetSeen && unreadEmails > 0, "opened", t("mail.mark_all_read"), () =>
-      new Conversations(list, everything(list)).setRead(true),
-    ),
-    item(rights.mayCreateChild, "plus", t("mail.new_subfolder"), () => askForNewFolder(account, folder.id)),
-    item(rights.mayRename && !role, "edit", t("mail.rename_folder"), () =>
-      askForName(account, folder, folder.parentId),
-    ),
-    item(rights.mayRemoveItems && totalEmails > 0, "trash", t("mail.empty_folder"), () => askToEmpty(list, folder)),
-    item(rights.mayDelete && !role, "close", t("mail.delete_folder"), () => askToDelete(account, folder)),
-  ];
 }

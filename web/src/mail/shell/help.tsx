@@ -3,7 +3,7 @@ import { t } from "../../core/texts";
 import { showDialog } from "../../ui/dialog";
 import { activeShortcuts, type Shortcut } from "../ui/shortcuts";
 
-const GROUPS: Shortcut["group"][] = ["move", "act", "select", "read", "write"];
+const GROUPS: Shortcut["group"][] = ["move", "act", "write", "select", "read"];
 const KEY_NAMES: Record<string, string> = { ArrowDown: "↓", ArrowUp: "↑", Escape: "Esc", Delete: "Del" };
 
 const nameOfKey = (key: string) => KEY_NAMES[key] ?? (/^[A-Z]$/.test(key) ? `Shift+${key}` : key);

@@ -18,8 +18,7 @@ import { MailIcon, type MailIconName, ToolButton } from "../ui/icons";
 import { Menu } from "../ui/menu";
 import { notifyFailure } from "../ui/toasts";
 import { useOutboxCount } from "../write/outbox";
-import { askForNewFolder } from "./folder_dialogs";
-import { showShortcuts } from "./help";
+import { showShortcuts, withFolderDialogs } from "./on_demand";
 
 const FOLDED_KEY = "mail.folded";
 /** Each open account costs a request at the start. */
@@ -137,7 +136,11 @@ function OwnFolders({ at }: { at: Place }) {
       </ul>
       <div class="group">
         <span>{t("mail.folders")}</span>
-        <ToolButton icon="plus" label={t("mail.new_folder")} onClick={() => askForNewFolder(account)} />
+        <ToolButton
+          icon="plus"
+          label={t("mail.new_folder")}
+          onClick={() => withFolderDialogs((its) => its.askForName(account, undefined, null))}
+        />
       </div>
       <ul>{entriesOf(account, at, ({ role }) => role === null)}</ul>
     </>

@@ -1,8 +1,8 @@
 // Hears of changes from the server's event source. A browser opens only six connections to a server for all its tabs,
 // so one tab listens and tells the others.
 import { session } from "../../core/session";
-import { fillUrl, JmapError, jmapSession, pauseAfter, retryNow } from "../jmap/client";
-import { ownAccount, receiveStateChange, type StateChange, syncAll } from "./accounts";
+import { fillUrl, JmapError, jmapSession, pauseAfter, reloadJmapSession, retryNow } from "../jmap/client";
+import { allAccounts, ownAccount, receiveStateChange, type StateChange, syncAll } from "./accounts";
 
 const NAME = "mail.push";
 const PING_SECONDS = 25;
@@ -36,6 +36,8 @@ function listenOnce(tell: (news: News) => void, signal: AbortSignal): Promise<bo
       tell((JSON.parse(event.data) as { changed: StateChange }).changed),
     );
     for (const name of ["open", "state", "ping"]) source.addEventListener(name, expectPing);
+    // No event tells of an account that is no longer shared.
+    source.addEventListener("ping", () => allAccounts().length > 1 && reloadJmapSession());
     source.onerror = end;
     signal.addEventListener("abort", end);
     expectPing();
@@ -90,7 +92,10 @@ export function startPush(): void {
   });
   // The tab that has listened so far may still show the login.
   session.listen(() => session.value.me && !isListening && !document.hidden && queue(true));
-  addEventListener("online", () => queue(true));
+  addEventListener("online", () => {
+    retryNow();
+    queue(true);
+  });
   addEventListener("offline", () => ownAccount().sync());
   queue(!document.hidden);
 }

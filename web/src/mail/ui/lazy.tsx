@@ -1,9 +1,13 @@
-// Views whose code is not needed for the inbox, and is fetched when they are first shown.
+// Views and actions whose code is not needed for the inbox, and is fetched when they are first used.
 import type { ComponentType } from "preact";
 import { useLoading } from "../../core/loading";
 import { t } from "../../core/texts";
-import { JmapError } from "../jmap/client";
 import { Problem, Waiting } from "./states";
+import { notifyFailure } from "./toasts";
+
+export function withModule<Module>(loading: Promise<Module>, use: (module: Module) => void): void {
+  loading.then(use, () => notifyFailure(t("mail.view_failed")));
+}
 
 export function lazy<Props extends object>(load: () => Promise<ComponentType<Props>>) {
   let View: ComponentType<Props> | undefined;
@@ -12,6 +16,6 @@ export function lazy<Props extends object>(load: () => Promise<ComponentType<Pro
     if (View) return <View {...props} />;
     if (error === undefined) return <Waiting />;
     // A browser remembers an import that has failed, and after an upgrade the file has another name.
-    return <Problem text={t("mail.view_failed")} error={new JmapError("network")} retry={() => location.reload()} />;
+    return <Problem text={t("mail.view_failed")} retry={() => location.reload()} />;
   };
 }

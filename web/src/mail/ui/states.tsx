@@ -17,7 +17,7 @@ export const Waiting = () => (
   </p>
 );
 
-export const Problem = ({ text, error, retry }: { text: string; error: unknown; retry: () => void }) => (
+export const Problem = ({ text, error, retry }: { text: string; error?: unknown; retry: () => void }) => (
   <div class="notice bad mail-problem" role="alert">
     <p>
       {text} <FailureText error={error} />

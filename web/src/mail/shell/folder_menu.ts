@@ -1,0 +1,33 @@
+// The menu above a folder's list.
+import { t } from "../../core/texts";
+import { Conversations } from "../list/commands";
+import { everything } from "../list/selection";
+import type { Folder } from "../store/folders";
+import type { MailList } from "../store/list";
+import type { MenuItem } from "../ui/menu";
+import { withFolderDialogs } from "./on_demand";
+
+export function folderMenu(list: MailList, folder: Folder): (MenuItem | false)[] {
+  const { account } = list;
+  const { myRights: rights, role, unreadEmails, totalEmails } = folder;
+  const item = (
+    isPossible: boolean,
+    icon: MenuItem["icon"],
+    label: string,
+    ask: Parameters<typeof withFolderDialogs>[0],
+  ) => isPossible && { icon, label, run: () => withFolderDialogs(ask) };
+  const markAllRead = () => new Conversations(list, everything(list)).setRead(true);
+  return [
+    rights.maySetSeen && unreadEmails > 0 && { icon: "opened", label: t("mail.mark_all_read"), run: markAllRead },
+    item(rights.mayCreateChild, "plus", t("mail.new_subfolder"), (its) =>
+      its.askForName(account, undefined, folder.id),
+    ),
+    item(rights.mayRename && !role, "edit", t("mail.rename_folder"), (its) =>
+      its.askForName(account, folder, folder.parentId),
+    ),
+    item(rights.mayRemoveItems && totalEmails > 0, "trash", t("mail.empty_folder"), (its) =>
+      its.askToEmpty(list, folder),
+    ),
+    item(rights.mayDelete && !role, "close", t("mail.delete_folder"), (its) => its.askToDelete(account, folder)),
+  ];
+}
