@@ -243,6 +243,7 @@ class WebPushTest(SharedNodeCase):
         self.node.run("policy", "set", "--account", self.user, "--second-factor", "everybody")
         expect_pushes(self.node, self.user, [of_app, kept], [kicked, of_thief, of_password])
 
+    @long_test
     def test_it_follows_a_rename_and_loses_a_team(self) -> None:
         team, renamed = f"team-{self.user}", f"new-{self.user}"
         self.node.run("team", "add", team, self.user)
