@@ -116,20 +116,22 @@ std::uint32_t SessionRegistry::End(const SessionLogin& login, EndReason reason) 
 std::uint32_t SessionRegistry::EndMatching(const std::string& account,
                                            const std::function<bool(SessionLogin&)>& matches, EndReason reason) {
   const std::uint32_t count = table_.With([&](Table& table) {
-    std::uint32_t ended = 0;
+    std::vector<std::shared_ptr<Entry>> ended;
     for (auto [row, end] = EntriesOf(table.entries, account); row != end; ++row) {
       const std::shared_ptr<Entry>& entry = row->second;
       if (entry->is_ended || !matches(entry->login)) continue;
       entry->reason = reason;
       entry->is_ended = true;
-      if (!entry->executor) continue;
-      ended += 1;
-      // Under the lock: while the session is in the table, its thread exists.
-      asio::post(*entry->executor, [entry] {
+      if (entry->executor) ended.push_back(entry);
+    }
+    // Only now, so that a client that sees one connection closed can do nothing more on another. And under the lock:
+    // while a session is in the table, its thread exists.
+    for (const std::shared_ptr<Entry>& entry : ended) {
+      asio::post(entry->executor.value(), [entry] {
         if (entry->disconnect) std::exchange(entry->disconnect, nullptr)();
       });
     }
-    return ended;
+    return static_cast<std::uint32_t>(ended.size());
   });
   if (count > 0) {
     base::LogInfo("sessions_ended", {{"account", account}, {"sessions", count}, {"reason", ToString(reason)}});
