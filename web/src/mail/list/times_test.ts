@@ -3,10 +3,11 @@ import { test } from "node:test";
 import { shortTime, snoozeChoices } from "./times";
 
 test("a row has the day of the week for six days, and then the date", () => {
+  Object.defineProperty(globalThis, "navigator", { value: { languages: ["en-GB"] } });
   const shown = ["2027-01-02T23:59", "2026-12-28T00:00", "2026-12-27T23:59", "2027-01-04T08:00"].map((time) =>
     shortTime(new Date(time), new Date("2027-01-03T10:00")),
   );
-  assert.match(shown.join("|"), /^Sat\|Mon\|(Dec 27,|27 Dec) 2026\|(Jan 4|4 Jan)$/);
+  assert.deepEqual(shown, ["Sat", "Mon", "27 Dec 2026", "4 Jan"]);
 });
 
 test("a snooze offers the times that suit the hour and the day", () => {
