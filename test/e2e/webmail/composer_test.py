@@ -16,7 +16,7 @@ from webmail.other_sites import PNG
 from webmail.writing_case import CAROL, EDITOR, TEAM, WINDOW, WritingCase, content_of, shape_of
 
 PLAN = """<style>td { color: #006600 } button, .toolbar { display: none }</style>
-<center><table width=400><tr><td class=toolbar style="display: table-cell; position: fixed; inset: 0"><table><tr><td>Inner cell</table>
+<center><table width=900><tr><td class=toolbar style="display: table-cell; position: fixed; inset: 0"><table><tr><td>Inner cell</table>
 <img src="cid:logo" alt=Logo><img src="https://tracker.test/pixel.png?a=1&b=2"><img src="cid:figures"></table></center>"""
 # Makes the page lose the response to the next request that contains a text.
 LOSE_RESPONSE = """(text) => {
@@ -189,6 +189,7 @@ class ComposerTest(WritingCase):
         self.assertEqual([url for url in self.browser.do("requests") if "tracker" in url and not url.startswith("data:")], [])
         cell = f"getComputedStyle({EDITOR}.querySelector('[align=center] table td:has(table)'))"
         self.assertEqual(self.browser.evaluate(f"[{cell}.color, {cell}.position]"), ["rgb(0, 102, 0)", "static"])
+        self.until(f"getComputedStyle({EDITOR}.querySelector('blockquote')).zoom < 1")
         self.type("Agreed")
         self.judge("a reply")
         self.send_now()
@@ -196,6 +197,7 @@ class ComposerTest(WritingCase):
         self.assertEqual((mail["From"], mail["In-Reply-To"]), (f"The Desk <{TEAM}>", self.plan_id))
         self.assertRegex(content_of(mail, "text/plain"),
                          r"^Agreed\s+Yours, The Desk\s+On .*, Pat Lee <pat@partner.test> wrote:\s+> Inner cell")
+        self.assertNotIn("zoom", content_of(mail, "text/html"))
         self.assertIn('src="https://tracker.test/pixel.png?a=1&amp;b=2"', content_of(mail, "text/html"))
         self.assertEqual((shape_of(mail)[-1], content_of(mail, "image/png")), ("image/png", PNG))
         emails = self.bob.call("Email/get", accountId=self.bob.account_of(TEAM), properties=["subject", "keywords"])["list"]

@@ -128,6 +128,11 @@ export class Draft {
     this.update({ content: { ...this.content, ...change }, revision: revision && revision + 1 });
   }
 
+  /** The editor writes the same text in its own way, which needs no save. */
+  tidy(body: string): void {
+    if (body !== this.content.body) this.update({ content: { ...this.content, body } });
+  }
+
   attach(attachment: Attachment, file: Blob): void {
     this.files.set(attachment.key, file);
     const attachments = [...this.content.attachments, attachment];

@@ -158,6 +158,15 @@ test("an untouched composer leaves nothing", async () => {
   assert.deepEqual([world.requestCount, world.kept, world.draft.isFinished], [0, undefined, true]);
 });
 
+test("a saved draft that is shown again is still saved", async () => {
+  const world = new World();
+  world.draft.edit({ body: "a" });
+  await world.draft.saveNow();
+  world.reopen();
+  world.draft.tidy("<div>a</div>");
+  assert(isSafe(world.draft.record));
+});
+
 test("attachments follow their new blob ids, and are uploaded again if those are gone", async () => {
   const world = new World();
   world.attach("f");
@@ -230,12 +239,12 @@ test("a mail that was stopped or refused is not sent at the next visit", async (
   }
 });
 
-test("the version that is submitted stays, also if the editor has tidied the text meanwhile", async () => {
+test("the version that is submitted stays, also if the draft is amended meanwhile", async () => {
   const world = new World();
   world.draft.send(0);
   const stop = world.draft.changes.listen(() => {
     stop();
-    world.draft.amend({ body: "tidied" });
+    world.draft.amend({ body: "amended" });
   });
   await settle();
   assert.deepEqual([world.summary(), world.draft.failure], [["sent  0"], undefined]);

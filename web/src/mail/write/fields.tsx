@@ -118,8 +118,7 @@ function PlainText({ draft }: { draft: Draft }) {
 export function Body({ draft, files }: { draft: Draft; files: DraftFiles }) {
   if (!draft.content.isRich) return <PlainText draft={draft} />;
   const onReady = (editor: Squire) => {
-    const body = files.withoutUrls(editor.getHTML());
-    if (body !== draft.content.body) draft.amend({ body });
+    draft.tidy(files.withoutUrls(editor.getHTML()));
     void files.fetchImages().then(() => editor.modifyDocument(() => files.showImages(editor.getRoot())));
   };
   const onInput = (html: string) => {

@@ -9,6 +9,7 @@ import { isComposing } from "../ui/shortcuts";
 import { isValidAddress } from "./addresses";
 import { htmlToText, QUOTE_STYLE } from "./conversion";
 import { ownFragment } from "./html";
+import { QUOTE_CLASS } from "./quoting";
 
 /** Where the images of a text are kept. */
 export interface ImageStore {
@@ -42,6 +43,16 @@ function createEditor(root: HTMLElement, images: ImageStore): Squire {
       return fragment;
     },
   });
+}
+
+const QUOTE_ZOOM_MIN = 0.5;
+
+/** A wide quotation is shrunk to fit. The size is set outside of the text, so that it is not sent. */
+function fitQuote(paper: HTMLElement): void {
+  paper.style.removeProperty("--quote-zoom");
+  const quote = paper.querySelector(`.${QUOTE_CLASS}`);
+  if (quote?.scrollWidth)
+    paper.style.setProperty("--quote-zoom", String(Math.max(quote.clientWidth / quote.scrollWidth, QUOTE_ZOOM_MIN)));
 }
 
 type Command = (editor: Squire) => unknown;
@@ -181,7 +192,12 @@ export function RichText(props: RichTextProps) {
     onReady(created);
     created.addEventListener("input", () => latest.current.onInput?.(created.getHTML()));
     setEditor(created);
-    return () => created.destroy();
+    const resizes = new ResizeObserver((entries) => entries.forEach(({ target }) => fitQuote(target as HTMLElement)));
+    resizes.observe(root.current.parentElement ?? root.current, { box: "border-box" });
+    return () => {
+      resizes.disconnect();
+      created.destroy();
+    };
   }, []);
   const onPasteCapture = (event: ClipboardEvent) => {
     const files = pastedFiles(event);

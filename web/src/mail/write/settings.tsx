@@ -74,7 +74,14 @@ function IdentityForm({ identity }: { identity?: Identity }) {
   };
   return (
     <DialogForm submit={t("common.save")} run={save}>
-      {!identity && <AddressInput name="email" label={t("common.email")} hint={t("write.identity_address")} />}
+      {!identity && (
+        <AddressInput
+          name="email"
+          label={t("common.email")}
+          hint={t("write.identity_address")}
+          initial={ownAccount().name}
+        />
+      )}
       <Input name="name" label={t("write.sender_name")} initial={identity?.name} />
       <div class="field">
         <span class="write-label">{t("write.signature")}</span>
