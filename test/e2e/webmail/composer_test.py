@@ -89,8 +89,8 @@ class ComposerTest(WritingCase):
             self.press("Save")
             self.see(f"Yours, {name}", ".write-rows")
             self.until("!document.querySelector('dialog[open]')")
-        self.fill_dialog("Add a sender", {"Email address": ALICE, "Name that recipients see": "Bob at home", "Replies go to": "bob@home.test",
-                                          "Always send a blind copy to": CAROL})
+        self.fill_dialog("Add a sender", {"Email address": ALICE, "Name that recipients see": "Bob at home",
+                                          "Replies go to": "bob@home.test", "Always send a blind copy to": CAROL})
         self.see("You may not send with this address", "dialog")
         self.judge("an identity")
         self.enter({"Email address": BOB})
