@@ -140,7 +140,8 @@ class ReadingTest(ReadingCase):
         self.until("!document.querySelector('.write-dock')")
 
     def check_an_attached_message(self) -> None:
-        inner = letter("Inner", "Kim <kim@far.test>", PAT, html=f"<img id=logo src=cid:logo><img src={REMOTE}/inner.png>{hostile_html.RUNS}")
+        html = f"<img id=logo src=cid:logo><img src={REMOTE}/inner.png>{hostile_html.RUNS}"
+        inner = letter("Inner", "Kim <kim@far.test>", PAT, html=html)
         inner.get_body(("html",)).add_related(PNG, "image", "png", cid="<logo>")
         inner.add_attachment(bytes(letter("Innermost", PAT, BOB, "The core")), "application", "octet-stream", filename="saved.eml")
         outer = letter("Fwd: Inner", PAT, BOB)

@@ -4,7 +4,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { t } from "../../core/texts";
 import type { Id } from "../jmap/types";
 import type { Place } from "../place";
-import { FoundElsewhere } from "../read/elsewhere";
+import { FoundElsewhere } from "../read/on_demand";
 import { folderMenu } from "../shell/folder_menu";
 import { findAccount } from "../store/accounts";
 import type { MailList } from "../store/list";

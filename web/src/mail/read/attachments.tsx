@@ -6,9 +6,9 @@ import { showDialog } from "../../ui/dialog";
 import type { BodyPart, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { MailIcon } from "../ui/icons";
-import { lazy } from "../ui/lazy";
 import { useLifetime } from "./content";
 import { fetchImagePart, urlOf } from "./downloads";
+import { AttachedMessage } from "./on_demand";
 import type { Opened } from "./opened";
 import { fileName, filesOf, fileUrl, isMessage } from "./parts";
 import { isSafeImageType } from "./references";
@@ -54,8 +54,6 @@ function Picture({ accountId, part }: { accountId: Id; part: BodyPart }) {
     </button>
   );
 }
-
-const AttachedMessage = lazy(async () => (await import("./attached_message")).AttachedMessage);
 
 function NameAndSize({ part }: { part: BodyPart }) {
   // A long name is cut in its middle, since its end tells what kind of file it is.

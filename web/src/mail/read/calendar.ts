@@ -1,4 +1,4 @@
-// Reads an iCalendar file (RFC 5545), and writes the answer to an invitation (RFC 5546). It is loaded when one is shown.
+// Reads an iCalendar file (RFC 5545), and writes the answer to an invitation (RFC 5546).
 import ICAL from "ical.js";
 
 export interface Person {

@@ -12,7 +12,6 @@ import { QuarantineActions, reasonsText } from "../../user/quarantined";
 import { MailIcon, type MailIconName } from "../ui/icons";
 import { withoutBidiControls } from "../ui/people";
 import { subjectOf } from "./header";
-import "./read.css";
 
 /** These two listings have no index, so they are not asked at each key. */
 const PAUSE_MILLISECONDS = 400;

@@ -11,14 +11,14 @@ import { nameOf, withoutBidiControls } from "../ui/people";
 import { notify, notifyFailure } from "../ui/toasts";
 import { ownAddressTest } from "../write/identities";
 import { sendPrepared } from "../write/prepared";
-import type { Answer, CalendarEvent, Person } from "./calendar";
+import { type Answer, type CalendarEvent, type Person, readEvent } from "./calendar";
 import { useLifetime } from "./content";
 import { fetchPart } from "./downloads";
 import { formatterFor, organisersTimeText, recurrenceText, whenText } from "./event_words";
 import { fullName } from "./header";
 import { Note } from "./note";
 import type { Opened } from "./opened";
-import { calendarPartOf, textsOf } from "./parts";
+import { textsOf } from "./parts";
 import { Linked } from "./text_part";
 
 const CALENDAR_BYTES_MAX = 1 << 20;
@@ -40,11 +40,7 @@ const isTeam = (address: string) => allAccounts().some(({ isOwn, name }) => !isO
 
 /** `me` is the user as an attendee. One who was invited through a list is not among them, and answers all the same. */
 async function loadEvent({ account }: Opened, part: BodyPart, signal: AbortSignal) {
-  const [{ readEvent }, file, isOwn] = await Promise.all([
-    import("./calendar"),
-    fetchPart(account.id, part.blobId, signal),
-    ownAddressTest(account),
-  ]);
+  const [file, isOwn] = await Promise.all([fetchPart(account.id, part.blobId, signal), ownAddressTest(account)]);
   const event = readEvent(decode(await file.arrayBuffer(), part.charset));
   if (!event) return null;
   const unlisted: Person = { name: null, email: account.name, status: "needs-action" };
@@ -118,11 +114,10 @@ function attendeesText({ attendees }: CalendarEvent): string {
   return count > 0 ? t("common.and_more", { some, count }) : some;
 }
 
-export function Invitation(opened: Opened) {
-  const part = calendarPartOf(opened.body);
-  const key = part && part.size <= CALENDAR_BYTES_MAX ? (part.blobId ?? undefined) : undefined;
+export function Invitation({ part, ...opened }: Opened & { part: BodyPart }) {
+  const key = part.size <= CALENDAR_BYTES_MAX ? (part.blobId ?? undefined) : undefined;
   const signal = useLifetime();
-  const { data, error } = useLoading(key, async () => part && (await loadEvent(opened, part, signal)));
+  const { data, error } = useLoading(key, () => loadEvent(opened, part, signal));
   if (error !== undefined) return <Note icon="calendar" text={t("read.event.unreadable")} />;
   if (!data) return null;
   const { event, texts, me } = data;

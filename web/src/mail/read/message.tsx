@@ -22,9 +22,9 @@ import { Content } from "./content";
 import { Delivery } from "./delivery";
 import { Explanation } from "./explanation";
 import { HeaderFacts, otherReplyTo } from "./header";
-import { Invitation } from "./invitation";
-import { makeRule, printMessages, showSource } from "./on_demand";
+import { Invitation, makeRule, printMessages, showSource } from "./on_demand";
 import type { Opened } from "./opened";
+import { calendarPartOf } from "./parts";
 import { blockSender, canBlock, canUnsubscribe, unsubscribe, unsubscribed } from "./sender_actions";
 
 const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
@@ -174,6 +174,7 @@ interface Props {
 export function Message({ account, email, isExpanded, isNew, folders, toggle }: Props) {
   const body = isExpanded ? account.bodies.get(email.id) : undefined;
   const opened = body && { account, email, body };
+  const calendar = body && calendarPartOf(body);
   const [from] = email.from ?? [];
   const name = from ? nameOf(from) : t("read.no_sender");
   const address = withoutBidiControls(from?.email ?? "");
@@ -213,7 +214,7 @@ export function Message({ account, email, isExpanded, isNew, folders, toggle }: 
             <>
               <Explanation {...opened} />
               {isIn(account, email, "sent") && <Delivery {...opened} />}
-              <Invitation {...opened} />
+              {calendar && <Invitation {...opened} part={calendar} />}
               <Content {...opened} />
               <Attachments {...opened} />
             </>

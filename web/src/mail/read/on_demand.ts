@@ -1,8 +1,12 @@
-// Actions whose code is fetched when they are first used.
+// Views and actions whose code is fetched when they are first used.
 import type { Email } from "../jmap/types";
 import type { MailAccount } from "../store/account";
-import { withModule } from "../ui/lazy";
+import { lazy, withModule } from "../ui/lazy";
 import type { Opened } from "./opened";
+
+export const AttachedMessage = lazy(async () => (await import("./attached_message")).AttachedMessage);
+export const FoundElsewhere = lazy(async () => (await import("./elsewhere")).FoundElsewhere);
+export const Invitation = lazy(async () => (await import("./invitation")).Invitation);
 
 export const printMessages = (account: MailAccount, emails: Email[]) =>
   withModule(import("./print"), (module) => module.printMessages(account, emails));
