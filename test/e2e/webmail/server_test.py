@@ -111,7 +111,7 @@ class ServerTest(SiteCase):
         events = self.enterContext(EventSource(page))
         socket = self.websocket(page, page.session["apiUrl"].removesuffix(API_PATH))
         self.assertEqual(socket.take(), {"open": "jmap"})
-        page.http("DELETE", "/api/v1/session")
+        self.assertEqual(page.http("DELETE", "/api/v1/session").headers["Clear-Site-Data"], '"cache"')
         self.assertEqual(page.http("GET", SESSION_PATH).status, 401)
         self.bob.call("Mailbox/set", create={"new": {"name": "After the logout"}})
         self.assertEqual(events.next_event(), {})
