@@ -14,6 +14,7 @@ import { identities } from "./identities";
 import { cidOfAttachment } from "./message";
 import { prefersRichText } from "./preferences";
 import {
+  convertedBody,
   firstBody,
   forwardSubject,
   quotation,
@@ -68,10 +69,14 @@ export function senderChange(content: Content, before: Identity | undefined, aft
 }
 
 /** Images cannot stand in plain text, so they become attachments. */
-export function formatChange({ isRich, body, attachments }: Content): Partial<Content> {
-  if (!isRich) return { isRich: true, body: textToHtml(body) };
+export function formatChange({ isRich, body, attachments }: Content, sender?: Identity): Partial<Content> {
+  const converted = convertedBody(body, isRich, {
+    text: safeSignatureOf(sender, false),
+    html: safeSignatureOf(sender, true),
+  });
+  if (!isRich) return { isRich: true, body: converted };
   const kept = attachments.filter(({ isInline, key }) => !isInline || body.includes(key));
-  return { isRich: false, body: htmlToText(body), attachments: kept.map((one) => ({ ...one, isInline: false })) };
+  return { isRich: false, body: converted, attachments: kept.map((one) => ({ ...one, isInline: false })) };
 }
 
 const ownIdentities = () => identities.load(ownAccount().id);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { htmlToText, quoteText, textToHtml } from "./conversion";
 import {
+  convertedBody,
   firstBody,
   forwardSubject,
   quotation,
@@ -81,4 +82,16 @@ test("a signature is exchanged above the quotation, unless it was edited", () =>
   for (const before of ["", a ?? ""])
     for (const after of ["", b ?? ""]) assert.equal(swapTextSignature(body(before), before, after), body(after));
   assert.equal(swapTextSignature(body("-- \nMine"), a ?? "", b ?? ""), body("-- \nMine"));
+});
+
+test("a change of format keeps the signature in the form that a change of sender looks for", () => {
+  const identity = { textSignature: "Pat\nSales", htmlSignature: "<div><b>Pat</b></div><div>Sales</div>" };
+  const signature = { text: signatureOf(identity, false), html: signatureOf(identity, true) };
+  for (const quoted of ["", "Kim wrote:\n> Hello"]) {
+    const text = firstBody("Hi", signature.text, quoted, false);
+    const html = firstBody("Hi", signature.html, quoted && textToHtml(quoted), true);
+    assert.equal(convertedBody(text, false, signature), html);
+    assert.equal(convertedBody(html, true, signature), text);
+  }
+  assert.equal(convertedBody("Hi\n\n-- \nPat\nSales lead", false, signature).includes("<b>"), false);
 });

@@ -67,3 +67,15 @@ export function swapTextSignature(text: string, before: string, after: string): 
   const quoteAt = text.search(/\n\n(.*[:：]\n>|-{5,} .* -{5,}\n)|$/);
   return after ? `${text.slice(0, quoteAt)}\n\n${after}${text.slice(quoteAt)}` : text;
 }
+
+/** The body in the other format. An unedited signature takes that format's form, so that it can still be exchanged. */
+export function convertedBody(body: string, wasRich: boolean, signature: { text: string; html: string }): string {
+  if (wasRich) {
+    const [text, converted] = [htmlToText(body), htmlToText(signature.html)];
+    return converted ? swapTextSignature(text, converted, signature.text) : text;
+  }
+  const at = signature.text ? `${body}\n`.indexOf(`\n${signature.text}\n`) : -1;
+  if (at < 0) return textToHtml(body);
+  const rest = body.slice(at + 1 + signature.text.length);
+  return textToHtml(body.slice(0, at)) + signature.html + (rest && textToHtml(rest.slice(1)));
+}

@@ -16,6 +16,7 @@ import { DraftFiles } from "./draft_files";
 import { isSafe } from "./draft_record";
 import { isStorageBroken } from "./draft_storage";
 import { BODY, Body, Head } from "./fields";
+import { identities } from "./identities";
 import { recipientsOf } from "./message";
 import { frontDraft } from "./open_drafts";
 import { undoSeconds } from "./preferences";
@@ -141,7 +142,9 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
   const reloadBody = () => setBodyVersion((version) => version + 1);
   const switchFormat = () => {
     const run = () => {
-      draft.edit(formatChange(draft.content));
+      const senders = identities.byAccount.value[draft.record.accountId]?.data;
+      const sender = senders?.find(({ id }) => id === draft.content.identityId);
+      draft.edit(formatChange(draft.content, sender));
       return Promise.resolve(reloadBody());
     };
     if (!content.isRich || !/<(b|i|u|img|table|span|h\d)[ >]/.test(content.body)) return void run();
