@@ -161,6 +161,8 @@ posthorn_e2e(webmail_reading webmail/reading_test.py)
 posthorn_e2e(webmail_writing webmail/writing_test.py)
 posthorn_e2e(webmail_composer webmail/composer_test.py)
 posthorn_e2e(webmail_drafts webmail/drafts_test.py)
+posthorn_e2e(webmail_open_page webmail/open_page_test.py)
+set_tests_properties(e2e_webmail_open_page PROPERTIES LABELS long)
 posthorn_e2e(webmail_html_corpus webmail/html_corpus_test.py)
 set_tests_properties(e2e_webmail_composer e2e_webmail_drafts e2e_webmail_html_corpus PROPERTIES LABELS long)
 # The longest begin first, also in the first run: else they run alone at the end.

@@ -22,9 +22,6 @@ class DraftsTest(WritingCase):
                       self.check_a_full_mailbox, self.check_other_users):
             check()
 
-    def await_drafts(self, *subjects: str) -> None:
-        wait_until(lambda: self.drafts() == sorted(subjects), f"the drafts {subjects}", 60)
-
     def leave_unsaved(self, subject: str) -> None:
         self.compose()
         self.browser.do("offline", is_offline=True)

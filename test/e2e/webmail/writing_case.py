@@ -101,6 +101,9 @@ class WritingCase(ReadingCase):
         emails = self.bob.call("Email/get", properties=["subject", "mailboxIds"])["list"]
         return sorted(one["subject"] for one in emails if set(one["mailboxIds"]) & set(drafts))
 
+    def await_drafts(self, *subjects: str) -> None:
+        wait_until(lambda: self.drafts() == sorted(subjects), f"the drafts {subjects}", 60)
+
     def submissions(self) -> list[bool]:
         """Whether each is canceled. A mail can arrive before its submission is final."""
         return sorted(one["undoStatus"] == "canceled" for one in self.bob.call("EmailSubmission/get")["list"])

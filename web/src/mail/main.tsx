@@ -40,16 +40,19 @@ const isFromConsole = takeHandOver();
 // The login form takes the query out of the address.
 const mailto = new URLSearchParams(location.search).get("mailto");
 
+/** Without loading the page again, which would turn the keys of somebody who is typing into shortcuts. */
+function followRename(): void {
+  if (jmapSession.value?.username !== myAddress()) loadSession().catch(() => undefined);
+}
+
 async function openMail(): Promise<void> {
   const id = myId();
   if ((localStorage.getItem(USER_KEY) ?? id) !== id) return changeUser();
   localStorage.setItem(USER_KEY, id);
   await loadJmapSession();
-  const { username } = jmapSession.value ?? {};
   // Somebody else has logged in meanwhile, and must not get this user's drafts.
-  if (myId() !== id || myAddress() !== username) return startAfresh();
-  // The user has been renamed.
-  jmapSession.listen(() => jmapSession.value?.username !== username && location.reload());
+  if (myId() !== id || myAddress() !== jmapSession.value?.username) return startAfresh();
+  jmapSession.listen(followRename);
   ownAccount().wake();
   startPush();
   startWorker();

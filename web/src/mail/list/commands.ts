@@ -154,7 +154,7 @@ export class Conversations {
       });
     };
     const hasLabels = account.mailboxes().some((folder) => !folder.role && isLabel(folder));
-    return hasLabels && { name: "label", icon: "label", label: t("mail.label"), run };
+    return (hasLabels || account.isOwn) && { name: "label", icon: "label", label: t("mail.label"), run };
   }
 
   private flag(): Command | false {

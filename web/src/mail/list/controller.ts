@@ -93,11 +93,13 @@ export function useController(list: MailList, openId: Id | undefined) {
     selection,
     (name) => ["read", "flag"].includes(name) || setSelection(NOTHING),
   );
-  // An open conversation counts as read, so it is closed when it is marked as unread.
-  const closeIfUnread = (name: CommandName) => {
+  const closeAfter = (name: CommandName) => {
+    // An open conversation counts as read, so it is closed when it is marked as unread.
     if (name === "read" && list.account.thread(currentId ?? "")?.some((email) => !email.keywords.$seen)) goToList();
+    // The first snooze changes the order of the inbox, and the new list does not know the next conversation.
+    if (name === "snooze" && !list.account.withRole("snoozed")) goToList();
   };
-  const current = currentId ? new Conversations(list, only(currentId), closeIfUnread) : undefined;
+  const current = currentId ? new Conversations(list, only(currentId), closeAfter) : undefined;
   return {
     list,
     scrolling,

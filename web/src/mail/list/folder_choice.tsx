@@ -134,6 +134,7 @@ function LabelChoice({ account, isLabel, emails, apply }: LabelChoiceProps) {
     toggle(folder);
     clear();
   });
+  const hasLabels = account.mailboxes().some((folder) => !folder.role);
   const leavesNone = emails.some((email) => !Object.values({ ...email.mailboxIds, ...changed }).includes(true));
   const submit = (event: Event) => {
     event.preventDefault();
@@ -158,7 +159,7 @@ function LabelChoice({ account, isLabel, emails, apply }: LabelChoiceProps) {
         ))}
       </div>
       <p class="muted small" role="status">
-        {t(leavesNone ? "mail.label_needed" : "mail.label_hint")}
+        {t(leavesNone ? "mail.label_needed" : hasLabels ? "mail.label_hint" : "mail.label_none")}
       </p>
       <div class="actions">
         <button class="primary" aria-disabled={leavesNone}>

@@ -50,6 +50,7 @@ export function Pane({ controller }: { controller: Controller }) {
         {current && !!emails?.length && (
           <CommandButtons commands={current.commands()} buttonCount={isNarrow ? 4 : 8} textCount={isNarrow ? 0 : 2} />
         )}
+        {current?.count === 0 && !!emails?.length && <p class="title muted small">{t("mail.left_folder")}</p>}
         {!isNarrow && (
           <span class="steps">
             <ToolButton icon="up" label={t("mail.previous")} disabled={!cursor} onClick={() => step(-1)} />

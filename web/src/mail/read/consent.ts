@@ -1,5 +1,5 @@
 // Whose remote images the user wants to see.
-import { myAddress } from "../../core/session";
+import { myId } from "../../core/session";
 import { Store } from "../../core/store";
 import type { Email, EmailBody, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
@@ -20,7 +20,7 @@ export function verifiedSender({ from }: Email, { explanation }: EmailBody): str
 }
 
 const SENDERS_MAX = 2000;
-const settingName = () => `mail.images.${myAddress()}`;
+const settingName = () => `mail.images.${myId()}`;
 
 /** Counts the changes of the senders. */
 export const senderChanges = new Store(0);

@@ -46,6 +46,10 @@ export function onStateChange(type: string, listener: (accountId: Id) => void): 
   return () => listeners.delete(entry);
 }
 
+/** No push names this type, so only `syncAll` tells its listeners. */
+export const onReconnection = (listener: () => void) =>
+  onStateChange("", (accountId) => accountId === ownAccount().id && listener());
+
 /** The new states by account and type. */
 export type StateChange = Record<Id, Record<string, string>>;
 

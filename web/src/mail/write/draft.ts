@@ -16,6 +16,7 @@ export class Refusal extends JmapError {
 
 export interface Version {
   id: Id;
+  state: string;
   /** Those of its attachments, by their keys. */
   blobIds: Map<string, Id | undefined>;
   /** A browser repeats a request by itself if its connection breaks. These are what the first one has created. */
@@ -161,6 +162,13 @@ export class Draft {
     await this.work;
   }
 
+  /** For when the server has lost the newest version, and may have an older one again. */
+  saveAgain(): void {
+    if (this.record.intent !== "edit") return;
+    this.update({ revision: this.record.revision + 1, mayHaveStrays: true });
+    void this.saveNow();
+  }
+
   close(): void {
     this.intend("close");
   }
@@ -277,6 +285,7 @@ export class Draft {
     this.update({
       content: { ...this.content, attachments: this.withBlobIds(created.blobIds) },
       emailId: created.id,
+      savedState: created.state,
       savedRevision: revision,
       obsoleteIds: [...obsoleteIds, ...created.twinIds, ...(emailId ? [emailId] : [])],
       mayHaveStrays,

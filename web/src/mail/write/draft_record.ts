@@ -22,6 +22,8 @@ export interface DraftRecord {
   savedRevision: number;
   /** The newest version on the server. */
   emailId?: Id;
+  /** The state of the account's Emails when this browser saved that version. */
+  savedState?: string;
   /** Older versions, which are still to be destroyed. */
   obsoleteIds: Id[];
   /** Whether a creation has had no response, so the server may have a version whose id is unknown. */

@@ -107,14 +107,14 @@ export class JmapDraftServer implements DraftServer {
     const query = batch.add("Email/query", { accountId, filter: { inMailbox }, limit: SEARCHED_TWINS_MAX });
     const get = batch.add("Email/get", { accountId, "#ids": query.ref("/ids"), properties: ["messageId", "sentAt"] });
     await batch.send();
-    const { created, notCreated } = set.result;
+    const { created, notCreated, newState: state } = set.result;
     if (!created?.draft) throw new Refusal(notCreated?.draft ?? { type: "serverFail" });
     const { id, attachments } = created.draft;
     const versions = (get.resultIfAny?.list ?? []).filter((one) => one.messageId?.[0] === content.messageId);
     const sentAt = versions.find((one) => one.id === id)?.sentAt;
     const twinIds = versions.filter((one) => one.id !== id && one.sentAt === sentAt).map((one) => one.id);
     const isOlderGone = !!older && older.resultIfAny?.list.some((one) => isDraft(one, inMailbox)) === false;
-    return { id, blobIds: newBlobIds(content, attachments ?? []), twinIds, isOlderGone };
+    return { id, state, blobIds: newBlobIds(content, attachments ?? []), twinIds, isOlderGone };
   }
 
   async versionsOf(messageId: string): Promise<Id[]> {

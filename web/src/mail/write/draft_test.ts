@@ -86,7 +86,13 @@ class World {
     const id = `E${this.idCount++}`;
     const blobIds = new Map(stored.map(({ key }) => [key, id + key]));
     this.emails.set(id, { content, folder: "drafts", blobIds: [...blobIds.values()] });
-    return { id, blobIds, twinIds: [], isOlderGone: !!olderId && this.emails.get(olderId)?.folder !== "drafts" };
+    return {
+      id,
+      state: id,
+      blobIds,
+      twinIds: [],
+      isOlderGone: !!olderId && this.emails.get(olderId)?.folder !== "drafts",
+    };
   }
 
   private submit(emailId: Id, state: string): Id {

@@ -3,11 +3,11 @@
 import { formatTime } from "../../core/format";
 import { Store } from "../../core/store";
 import { t } from "../../core/texts";
-import { call, pauseAfter } from "../jmap/client";
+import { Batch, call, pauseAfter } from "../jmap/client";
 import type { Id } from "../jmap/types";
 import { isLeaving, owner } from "../lifecycle";
 import type { MailAccount } from "../store/account";
-import { findAccount, ownAccount } from "../store/accounts";
+import { findAccount, onReconnection, ownAccount } from "../store/accounts";
 import { notify, notifyFailure } from "../ui/toasts";
 import { draftContent } from "./beginnings";
 import { forgetCorrespondents } from "./correspondents";
@@ -102,23 +102,39 @@ function tellOutcome({ record, submissionId }: Draft): void {
   else notify({ text: t("write.sent") });
 }
 
-/** Whether another client has sent, changed or deleted the draft that the server had all of. */
-async function isSuperseded(record: DraftRecord): Promise<boolean> {
-  const { accountId, emailId, intent } = record;
-  if (intent !== "edit" || !isSafe(record) || !emailId) return false;
-  const found = await call("Email/get", { accountId, ids: [emailId], properties: ["keywords"] }).catch(() => undefined);
-  return found !== undefined && !found.list[0]?.keywords.$draft;
+/**
+ * What has become of a draft that the server had all of. It is superseded if another client has sent, changed or deleted
+ * it. It is lost if the server cannot tell that, as after a restore.
+ */
+async function fateOf(record: DraftRecord): Promise<"superseded" | "lost" | undefined> {
+  const { accountId, emailId, intent, savedState } = record;
+  if (intent !== "edit" || !isSafe(record) || !emailId) return undefined;
+  const batch = new Batch();
+  const found = batch.add("Email/get", { accountId, ids: [emailId], properties: ["keywords"] });
+  const changes = savedState
+    ? batch.add("Email/changes", { accountId, sinceState: savedState, maxChanges: 1 })
+    : undefined;
+  await batch.sendPatiently().catch(() => undefined);
+  if (found.error || found.result.list[0]?.keywords.$draft) return undefined;
+  return changes?.error?.type === "cannotCalculateChanges" ? "lost" : "superseded";
+}
+
+function saveLostDrafts(): void {
+  for (const draft of openDrafts.value) void fateOf(draft.record).then((fate) => fate === "lost" && draft.saveAgain());
 }
 
 async function takeOver(key: string): Promise<void> {
   const kept = await readDraft(key);
   if (!kept) return;
   const [record, files] = kept;
-  if (await isSuperseded(record)) return forgetDraft(record);
+  const fate = await fateOf(record);
+  if (fate === "superseded") return forgetDraft(record);
   // A draft in an account that is no longer shared is saved in the user's own.
   const inOwn = () => ({ ...newRecord(ownAccount().id, record.content), key, revision: 1 });
   const moved = findAccount(record.accountId) ? record : inOwn();
-  await show(new Draft(moved, files, surroundingsOf(moved.accountId)));
+  const draft = new Draft(moved, files, surroundingsOf(moved.accountId));
+  if (fate === "lost") draft.saveAgain();
+  await show(draft);
 }
 
 const awaitedKeys = new Set<string>();
@@ -156,6 +172,7 @@ export function watchDrafts(): () => void {
   };
   document.addEventListener("visibilitychange", onVisibility, watching);
   addEventListener("beforeunload", onLeaving, watching);
+  watching.signal.onabort = onReconnection(saveLostDrafts);
   void restoreDrafts();
   return () => watching.abort();
 }

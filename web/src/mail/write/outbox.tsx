@@ -74,6 +74,7 @@ function Row({ account, submission, subject, hasEmail }: Waiting & { subject: st
             </span>
           )}
         </p>
+        {reason && <p class="muted small">{t("write.held_due", { time: formatTime(sendAt) })}</p>}
       </div>
       <div class="actions">
         {reason && (

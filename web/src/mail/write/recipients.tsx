@@ -112,6 +112,7 @@ export function Recipients({ name, label, read, write, children }: RecipientsPro
     <div class="write-row">
       <label for={id}>{label}</label>
       <div class="write-line">
+        {children}
         <div class={`write-recipients ${isPartial ? "partial" : ""}`}>
           <span id={`${id}-chips`}>
             {read().map((address) => (
@@ -135,7 +136,6 @@ export function Recipients({ name, label, read, write, children }: RecipientsPro
           />
           {list}
         </div>
-        {children}
       </div>
     </div>
   );
