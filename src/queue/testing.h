@@ -15,7 +15,7 @@ inline std::string RouteByDomain(const std::string& address) {
 }
 
 // For store::TestNodeOptions::make_queue: the node's queue, which `*made` points to from then on.
-inline auto MakeQueueInto(MailQueue** made, Router router = RouteByDomain, MailQueueOptions options = {}) {
+inline auto MakeQueueInto(MailQueue** made, Router router = RouteByDomain, const MailQueueOptions& options = {}) {
   return [made, router = std::move(router), options](async::Executor executor, replog::Log* log,
                                                      const base::Clock* clock) {
     auto queue = std::make_unique<MailQueue>(executor, log, clock, router, options);

@@ -52,7 +52,7 @@ class RefusingJudge final : public filter::Judge {
 // Nobody serves its queue, so what is queued stays.
 class SendingNode {
  public:
-  explicit SendingNode(queue::MailQueueOptions options = {})
+  explicit SendingNode(const queue::MailQueueOptions& options = {})
       : node_({.device_bytes = 32u << 20,
                .mailbox_partitions = 1,
                .make_queue = queue::MakeQueueInto(&queue_, queue::RouteByDomain, options)}) {
