@@ -30,10 +30,12 @@ std::string WelcomeText(const Node::Parts& parts) {
   if (ServesConsole(parts.config) && !AddressOf(parts, "public-https", https).empty()) {
     const std::string_view port = std::string_view(https).substr(https.rfind(':') + 1);
     // Browsers take no passkey on a page whose host is an IP address.
-    const std::string url = https.starts_with("127.0.0.1:")
-                                ? fmt::format("https://localhost:{}{}", port, admin::kConsolePath)
-                                : SiteOf(parts.config).HttpsUrl(admin::kConsolePath);
-    text += fmt::format("The web console: {}\n", url);
+    const auto url_of = [&](std::string_view path) {
+      return https.starts_with("127.0.0.1:") ? fmt::format("https://localhost:{}{}", port, path)
+                                             : SiteOf(parts.config).HttpsUrl(path);
+    };
+    if (ServesWebmail(parts.config)) text += fmt::format("The webmail: {}\n", url_of(admin::kWebmailPath));
+    text += fmt::format("The web console: {}\n", url_of(admin::kConsolePath));
     for (const DevAccount& account : parts.config.dev_accounts) {
       text += fmt::format("  log in as {} with the password {}{}\n", account.address, account.password,
                           account.is_admin ? " (administrator)" : "");
