@@ -86,8 +86,8 @@ class Bundler:
 
 def console_files(bundler: Bundler) -> Files:
     files = static_files(WEB / "static") | language_files(bundler.texts)
-    script = bundler.bundle("src/main.tsx")["main.js"]
-    files["app.js"] = b"/*!\n%s*/\n%s" % (bundler.licences(), script)
+    files |= bundler.bundle("src/main.tsx", "--splitting")
+    files["app.js"] = b"/*!\n%s*/\n%s" % (bundler.licences(), files.pop("main.js"))
     return files | bundler.bundle("src/styles/app.css")
 
 

@@ -1,7 +1,7 @@
 import { useLoading } from "../core/loading";
 import { Loaded } from "./states";
 
-/** The webmail loads the library only when a code is shown. */
+/** The library is fetched only when a code is shown. */
 export function QrCode({ text, label }: { text: string; label: string }) {
   const code = useLoading(text, async () => (await import("uqr")).encode(text, { border: 4, ecc: "M" }));
   return (
