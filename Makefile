@@ -114,7 +114,7 @@ mutants: install-test ## plant each fault of test/mutants in a copy of the engin
 	@tools/mutants.py --jobs $(JOBS)
 
 # Sanitizers leave out what explores thousands of power cuts on a simulated disk: the same code again and again, and most of the time.
-WITHOUT_EXPLORATIONS = *:-CrashTest.*:CrashMatrix.*:CrashRandom.*:*SyncFailures*:RecoveryFailures.*:*LyingDevice*:RotMatrix.*:*CrashLoops*:SuperblockCrash.*:LogCrash.*:ChunkCrash.*:NodePowerCut.*AtEveryOperation*
+WITHOUT_EXPLORATIONS = *:-CrashTest.*:CrashMatrix.*:CrashRandom.*:*SyncFailures*:RecoveryFailures.*:*LyingDevice*:RotMatrix.*:*CrashLoops*:SuperblockCrash.*:LogCrash.*:ChunkCrash.*:PinsTest.*WheneverThePowerFails:NodePowerCut.*AtEveryOperation*
 asan: install-test configure-asan test-lanes ## run the unit and node tests under AddressSanitizer and UBSan
 	@$(BUILD) build/asan -j $(JOBS)
 	$(WHOLE) GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) build/asan $(IN_LANES) -L 'unit|sim'
