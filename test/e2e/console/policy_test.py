@@ -56,6 +56,7 @@ class PolicyTest(ConsoleCase):
         self.judge_sizes("console-policy-enrol")
         self.fill_dialog("Add an authenticator app", {"Your current password": PASSWORD}, "Continue")
         self.see("Scan this code", "dialog")
+        wait_until(lambda: self.browser.count("dialog .qr-code"), "the QR code, whose library is fetched now")
         self.enter({"Code from your authenticator app": totp(self.browser.text("dialog code"))})
         self.press("Verify")
         self.see("Keep these in a safe place", "dialog")
