@@ -178,7 +178,7 @@ class ComposerTest(WritingCase):
         self.send_now()
         mail = self.received(CAROL, "Fwd: Plan")
         self.assertEqual(shape_of(mail), ["multipart/mixed", "text/plain", "image/png", "application/zip"])
-        self.assertRegex(content_of(mail, "text/plain"), r"(?s)^\s*Yours, Bob Baker\s+-+ Forwarded message.*From: Pat Lee.*Inner cell")
+        self.assertRegex(content_of(mail, "text/plain"), r"(?s)^\s*-- \nYours, Bob Baker\s+-+ Forwarded message.*From: Pat Lee.*Inner cell")
         self.assertEqual((self.submissions(), self.drafts()), ([*before, False], []))
 
     def check_a_reply(self) -> None:
