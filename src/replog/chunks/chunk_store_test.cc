@@ -270,12 +270,13 @@ TEST_F(SharedChunks, AreNotMovedWhileTooManyRowsWaitForTheIndexButAfterwards) {
 TEST_F(SharedChunks, KeepTheGoodOneOfTwoCopiesThatAPowerCutHasLeft) {
   const Stored mail = Store(kFirstBox, 1);
   Restart();
-  async::TaskGroup tasks(rig_->context.get_executor(), "move");
+  auto tasks = std::make_unique<async::TaskGroup>(rig_->context.get_executor(), "move");
   std::optional<base::Result<>> cleaned;
-  BeginMoveOf(mail.first_chunk, &tasks, &cleaned);
+  BeginMoveOf(mail.first_chunk, tasks.get(), &cleaned);
   const mffs::SimImage with_both = Image();
   rig_->device.HoldSyncs(false);
-  rig_->Run(tasks.Join());
+  rig_->Run(tasks->Join());
+  tasks.reset();  // Before its context ends.
   StartOn(with_both);
   const std::vector<mffs::Location> copies = CopiesOf(mail.first_chunk);
   ASSERT_EQ(copies.size(), 2u);
