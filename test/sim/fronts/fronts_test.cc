@@ -79,6 +79,7 @@ class Story {
   // How often the whole mail was sent.
   Task<int> Send(int text, base::Random random) {
     int attempts = 0;
+    int at_unlisted_nodes = 0;
     for (bool is_taken = false; !is_taken;) {
       co_await Pause(&random);
       const std::size_t node = random.Below(Site::kNodes);
@@ -87,7 +88,8 @@ class Story {
       const bool was_unlisted = may_be_unlisted_.at(node);
       const int breaks = breaks_.at(node);
       const auto connection = site_.Connect(node);
-      if (co_await SayAll(connection.get(), text)) {
+      const bool is_sent = co_await SayAll(connection.get(), text);
+      if (is_sent) {
         attempts += 1;
         Note(text, fmt::format("is sent to node {}", node));
         const bool waits = is_calm_ || !random.OneIn(3);
@@ -98,8 +100,9 @@ class Story {
       }
       connection->Close();
       if (!is_taken) co_await site_.AwaitEnd(node, connection);
-      if (attempts > 1 && (was_unlisted || breaks != breaks_.at(node))) excused_[text] += 1;
+      if (is_sent && (was_unlisted || breaks != breaks_.at(node))) at_unlisted_nodes += 1;
     }
+    excused_[text] += std::min(at_unlisted_nodes, attempts - 1);
     sent_[text] += 1;
     counts_->mails += 1;
     counts_->attempts += static_cast<std::uint64_t>(attempts);
@@ -204,8 +207,8 @@ class Story {
   Site site_;
   std::map<int, int> sent_;  // How many mails of each text have their 250.
   std::vector<int> sure_;    // Texts of whose answers no word can be lost.
-  // A node that has lost its link to the coordinator may go by an old list of owners, and then does not recognise a
-  // retry (docs/design/cluster.md, "Owners"). These count the retries that may have met such a node.
+  // A node that has lost its link to the coordinator may go by an old list of owners, and its attempt is then not
+  // matched with the others (docs/design/cluster.md, "Owners"). These count the attempts that may have met such a node.
   std::map<int, int> excused_;
   std::array<int, Site::kNodes> breaks_{};
   std::array<bool, Site::kNodes> may_be_unlisted_{};
