@@ -30,7 +30,15 @@ class Site {
 
   smtp::TestBed& bed() { return cluster_.bed(); }
   bool TakesClients(std::size_t n) { return !doors_[n].is_down && cluster_.node(n).peers->IsListed(); }
-  bool HaveOwners() { return cluster_.HaveOwners(); }
+  // Not while a link is broken: its nodes may not have noticed yet.
+  bool HaveOwners() {
+    for (std::size_t from = 0; from < kNodes; ++from) {
+      for (std::size_t to = 0; to < kNodes; ++to) {
+        if (from != to && Link(from, to)->is_closed) return false;
+      }
+    }
+    return cluster_.HaveOwners();
+  }
   // Until no session is left, and the owners have heard all that the nodes have to say.
   bool AwaitCalm() {
     if (!cluster_.Until([&] { return sessions_.size() == 0; })) return false;
