@@ -2,8 +2,9 @@
 import { useLoading } from "../../core/loading";
 import { t } from "../../core/texts";
 import { call, JmapError } from "../jmap/client";
-import type { BodyArguments, BodyPart, Id } from "../jmap/types";
+import type { BodyPart, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
+import { BODY_ARGUMENTS } from "../store/bodies";
 import { Attachments } from "./attachments";
 import { Content, useLifetime } from "./content";
 import { HeaderFacts, subjectOf } from "./header";
@@ -16,13 +17,6 @@ declare module "../jmap/types" {
     "Email/parse": [{ accountId: Id; blobIds: Id[] } & BodyArguments, { parsed: Record<Id, Email & EmailBody> | null }];
   }
 }
-
-const BODY_ARGUMENTS: BodyArguments = {
-  bodyProperties: ["partId", "blobId", "size", "name", "type", "disposition", "cid", "header:Content-Type"],
-  fetchTextBodyValues: true,
-  fetchHTMLBodyValues: true,
-  maxBodyValueBytes: 2_000_000,
-};
 
 /** Its id is that of its blob, and it is in no folder. */
 async function parse(account: MailAccount, blobId: Id, signal: AbortSignal): Promise<Opened> {

@@ -1,6 +1,6 @@
 // The bodies of one account's Emails. They never change, so they are fetched beside the account's other requests.
 import { Batch, OBJECTS_MAX } from "../jmap/client";
-import type { Email, EmailBody, Id } from "../jmap/types";
+import type { BodyArguments, Email, EmailBody, Id } from "../jmap/types";
 import { announceChange } from "./revision";
 
 const PROPERTIES: (keyof EmailBody)[] = [
@@ -35,7 +35,14 @@ const PART_PROPERTIES = [
   "header:Content-Type",
 ];
 
-const VALUE_BYTES_MAX = 2_000_000;
+/** What is asked of the parts of a message that is to be shown. */
+export const BODY_ARGUMENTS: BodyArguments = {
+  bodyProperties: PART_PROPERTIES,
+  fetchTextBodyValues: true,
+  fetchHTMLBodyValues: true,
+  maxBodyValueBytes: 2_000_000,
+};
+
 /** So that a response stays below the server's limit. */
 const BODIES_PER_REQUEST = 12;
 export const CACHED_CHARACTERS_MAX = 16_000_000;
@@ -90,10 +97,7 @@ export class Bodies {
       accountId,
       ids,
       properties: PROPERTIES,
-      bodyProperties: PART_PROPERTIES,
-      fetchTextBodyValues: true,
-      fetchHTMLBodyValues: true,
-      maxBodyValueBytes: VALUE_BYTES_MAX,
+      ...BODY_ARGUMENTS,
     });
     const explanations = batch.add("Explanation/get", { accountId, ids });
     await batch.sendPatiently();
