@@ -29,7 +29,7 @@ function App() {
   const { me, idle_seconds } = useStore(session);
   const [place, token] = useStore(route);
   if (idle_seconds === 0) return <Start />;
-  if (place === "password" && token) return <PasswordLinkPage token={token} />;
+  if (place === "password" && token) return <PasswordLinkPage key={token} token={token} />;
   if (place === "forgot-password") return <ForgotPasswordPage />;
   if (me?.required_step) return <RequiredStepPage step={me.required_step} />;
   return me ? <Shell /> : <LoginPage />;

@@ -112,6 +112,12 @@ class ConsoleCase(SiteCase):
         """Preact runs the effects of what it has rendered, such as moving the focus, after the next frame."""
         self.browser.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
 
+    def await_refresh(self):
+        """A submitted form makes the page fetch its data again. What it shows before that has ended may not last."""
+        self.await_effects()
+        wait_until(lambda: not self.browser.do("unanswered"), "the responses of the API", 60)
+        self.await_effects()
+
     def await_login_form(self):
         """Until it has moved the focus, which would otherwise send the password into the field of the address."""
         wait_until(lambda: self.browser.count("main.login input"), "the login form", 60)

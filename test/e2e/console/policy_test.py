@@ -122,6 +122,8 @@ class PolicyTest(ConsoleCase):
         self.enter({"Your current password": GOOD})
         self.press("Confirm")
         self.see("Your recovery address is confirmed")
+        self.await_refresh()
+        self.assertIn("Your recovery address is confirmed", self.browser.text())
 
     def reset_a_forgotten_password(self) -> None:
         self.press("Back to the login", role="link")

@@ -91,25 +91,18 @@ function ChoosePassword({ token, link }: { token: string; link: Link }) {
   );
 }
 
-function ConfirmRecovery({ token, link }: { token: string; link: Link }) {
-  const [isDone, setDone] = useState(false);
-  return (
-    <Card title={t("login.confirm_recovery")} text={link.address}>
-      {isDone ? (
-        <Outcome text={t("login.recovery_confirmed")} />
-      ) : (
-        <Form
-          submit={t("login.confirm")}
-          run={(values) => request("POST", "/password-link/use", { token, password: values.exact("current_password") })}
-          onDone={() => setDone(true)}
-        >
-          <input hidden readOnly autocomplete="username" value={link.address} />
-          <CurrentPassword />
-        </Form>
-      )}
-    </Card>
-  );
-}
+const ConfirmRecovery = ({ token, link, onDone }: { token: string; link: Link; onDone: () => void }) => (
+  <Card title={t("login.confirm_recovery")} text={link.address}>
+    <Form
+      submit={t("login.confirm")}
+      run={(values) => request("POST", "/password-link/use", { token, password: values.exact("current_password") })}
+      onDone={onDone}
+    >
+      <input hidden readOnly autocomplete="username" value={link.address} />
+      <CurrentPassword />
+    </Form>
+  </Card>
+);
 
 const LinkHasEnded = () => (
   <Card>
@@ -123,23 +116,33 @@ const LinkHasEnded = () => (
   </Card>
 );
 
-export function PasswordLinkPage({ token }: { token: string }) {
+function OpenLink({ token, onConfirmed }: { token: string; onConfirmed: (link: Link) => void }) {
   const loading = useLoading(token, () => request<Link>("POST", "/password-link", { token }));
-  const hasEnded = loading.error instanceof ApiError && loading.error.code === "not_found";
+  if (loading.error instanceof ApiError && loading.error.code === "not_found") return <LinkHasEnded />;
+  return (
+    <Loaded from={loading}>
+      {(link) =>
+        link.purpose === "confirmation" ? (
+          <ConfirmRecovery token={token} link={link} onDone={() => onConfirmed(link)} />
+        ) : (
+          <ChoosePassword token={token} link={link} />
+        )
+      }
+    </Loaded>
+  );
+}
+
+export function PasswordLinkPage({ token }: { token: string }) {
+  // Each submitted form refreshes the page, and the server would then answer that the link has been used.
+  const [confirmed, setConfirmed] = useState<Link>();
   return (
     <Entrance>
-      {hasEnded ? (
-        <LinkHasEnded />
+      {confirmed ? (
+        <Card title={t("login.confirm_recovery")} text={confirmed.address}>
+          <Outcome text={t("login.recovery_confirmed")} />
+        </Card>
       ) : (
-        <Loaded from={loading}>
-          {(link) =>
-            link.purpose === "confirmation" ? (
-              <ConfirmRecovery token={token} link={link} />
-            ) : (
-              <ChoosePassword token={token} link={link} />
-            )
-          }
-        </Loaded>
+        <OpenLink token={token} onConfirmed={setConfirmed} />
       )}
     </Entrance>
   );
