@@ -243,3 +243,11 @@ export async function call<Name extends MethodName>(
   await batch.sendPatiently(signal);
   return only.result;
 }
+
+/** Unlike `call`, it makes one attempt. */
+export async function callOnce<Name extends MethodName>(name: Name, values: ArgumentsOf<Name>) {
+  const batch = new Batch();
+  const only = batch.add(name, values);
+  await batch.send();
+  return only.result;
+}

@@ -1,6 +1,6 @@
 // A draft's steps as JMAP requests.
 import { sessionEvents } from "../../core/api";
-import { type ArgumentsOf, Batch, JmapError, loginHeaders, type MethodName, uploadUrl } from "../jmap/client";
+import { Batch, callOnce, JmapError, loginHeaders, uploadUrl } from "../jmap/client";
 import type { Email, Id, Patch } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { findAccount } from "../store/accounts";
@@ -16,14 +16,6 @@ const STALL_MILLISECONDS = 45_000;
 const SEARCHED_DRAFTS_MAX = 100;
 const SEARCHED_TWINS_MAX = 10;
 const STATE_PROPERTIES = ["keywords", "mailboxIds"];
-
-/** Unlike `call`, it makes one attempt. */
-export async function callOnce<Name extends MethodName>(name: Name, values: ArgumentsOf<Name>) {
-  const batch = new Batch();
-  const only = batch.add(name, values);
-  await batch.send();
-  return only.result;
-}
 
 function uploadError(status: number, detail?: string): JmapError {
   if (status === 401) sessionEvents.dispatchEvent(new Event("ended"));
