@@ -184,7 +184,7 @@ std::string FormatParameterField(std::string_view name, std::string_view value, 
   constexpr std::size_t kQuotedBytesMax = 400;
   std::string body(value);
   for (const auto& [parameter, text] : parameters) {
-    // Mail programs decode what looks like an encoded word between quotes, and would show another file name.
+    // Mail clients decode what looks like an encoded word between quotes, and would show another file name.
     const bool is_plain = text.size() <= kQuotedBytesMax && mail::IsAscii(text) && !text.contains("=?");
     body += is_plain ? "; " + parameter + "=" + mail::QuotedString(text) : WriteEncodedParameter(parameter, text);
   }

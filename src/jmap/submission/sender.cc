@@ -42,7 +42,7 @@ std::string NoticeOfHeldMail(const OutboxEntry& entry) {
       mail.recipients.front().address.email, others > 0 ? fmt::format(" and {} more", others) : "",
       mail::FormatDate(mail.send_at), entry.id,
       mail::Paragraph("",
-                      "It is kept, and will not be sent by itself. Release or cancel it in your mail program, or "
+                      "It is kept, and will not be sent by itself. Release or cancel it in your mail client, or "
                       "give its id to your administrator. If you did not write it, tell your administrator."));
 }
 
