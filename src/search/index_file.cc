@@ -72,24 +72,25 @@ Coverage CoverageIn(const SqlRow& row) {
           .messages = static_cast<std::uint32_t>(row.Number(5))};
 }
 
+bool IsCertainOfAllTexts(const IndexFile::Found& found, std::int64_t number) {
+  return std::ranges::all_of(found.certain,
+                             [number](const auto& numbers) { return std::ranges::binary_search(numbers, number); });
+}
+
 // Turns the numbers that were found for one text into the UIDs of their mailboxes.
 base::Result<> AddPlaces(Database* database, const IndexFile::Found& found, std::size_t text,
                          std::vector<store::MailboxCandidates>* mailboxes) {
   const UidsOrAll& numbers = found.uids[text];
   if (!numbers.has_value()) return {};
-  const std::size_t certain = found.uids.size() + text;
-  for (store::MailboxCandidates& mailbox : *mailboxes) {
-    mailbox.candidates.uids[text].emplace();
-    mailbox.candidates.uids[certain].emplace();
-  }
+  for (store::MailboxCandidates& mailbox : *mailboxes) mailbox.candidates.uids[text].emplace();
   const std::function<bool(const SqlRow&)> add = [&](const SqlRow& row) {
     const store::MailboxId id(static_cast<std::uint64_t>(row.Number(1)));
     const auto mailbox = std::ranges::lower_bound(*mailboxes, id, {}, &store::MailboxCandidates::mailbox);
     if (mailbox == mailboxes->end() || mailbox->mailbox != id) return false;
     const auto uid = static_cast<std::uint32_t>(row.Number(2));
     mailbox->candidates.uids[text]->push_back(uid);
-    if (std::ranges::binary_search(found.certain[text], row.Number(0)))
-      mailbox->candidates.uids[certain]->push_back(uid);
+    // Such a message is a candidate of each text, and is added once.
+    if (text == 0 && IsCertainOfAllTexts(found, row.Number(0))) mailbox->certain.push_back(uid);
     return false;
   };
   for (const std::uint32_t number : *numbers)
@@ -190,7 +191,7 @@ base::Result<std::vector<store::MailboxCandidates>> IndexFile::FindInMailboxes(s
   std::vector<store::MailboxCandidates> mailboxes;
   for (const auto& [mailbox, coverage] : coverages) {
     mailboxes.push_back(
-        {mailbox, {.indexed_below = coverage.last_uid + 1, .uids = std::vector<UidsOrAll>(2 * texts.size())}});
+        {mailbox, {.indexed_below = coverage.last_uid + 1, .uids = std::vector<UidsOrAll>(texts.size())}});
   }
   for (std::size_t text = 0; text < texts.size(); ++text)
     RETURN_IF_ERROR(AddPlaces(&database_, found, text, &mailboxes));

@@ -69,7 +69,6 @@ class IndexFile {
 
   // ---- For the file of an account ----
   base::Result<MailboxCoverages> ReadMailboxes();
-  // Candidates::uids has two elements for each text: first the candidates of all, and then their certain ones.
   base::Result<std::vector<store::MailboxCandidates>> FindInMailboxes(std::span<const std::string> texts);
   base::Result<> AppendParts(const Batch& batch, std::span<const BatchPart> parts);
 

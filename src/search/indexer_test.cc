@@ -206,8 +206,8 @@ class AccountIndexTest : public IndexerTest {
 
   Found Search(std::string text) {
     Found found;
-    for (auto& [mailbox, candidates] : node_.Do(indexer().FindInAccount(account_, {{.text = std::move(text)}})))
-      found[mailbox] = candidates.uids.at(0).value_or(Uids());
+    for (auto& one : node_.Do(indexer().FindInAccount(account_, {{.text = std::move(text)}})))
+      found[one.mailbox] = one.candidates.uids.at(0).value_or(Uids());
     return found;
   }
   void StartWithFile() {
@@ -232,10 +232,12 @@ TEST_F(AccountIndexTest, IsMadeOnlyAfterASearchOfTheAccount) {
 TEST_F(AccountIndexTest, IsCertainOnlyOfAWordOfTheShownText) {
   node_.Deliver(kOwner, "From: ann@example.test\r\nX-Other: charlie\r\n\r\nalpha bravo id4711\r\n");
   StartWithFile();
-  const auto certain = [this](std::string text) {
-    return node_.Do(indexer().FindInAccount(account_, {{.text = std::move(text)}})).at(0).candidates.uids.at(1);
+  const auto certain = [this](auto... texts) {
+    return node_.Do(indexer().FindInAccount(account_, {mail::TextFilter::Text{.text = texts}...})).at(0).certain;
   };
   EXPECT_EQ(certain("LPH"), Uids({2, 3}));
+  EXPECT_EQ(certain("LPH", "bravo"), Uids({3}));
+  EXPECT_EQ(certain("LPH", "id4711"), Uids());
   EXPECT_EQ(certain("alpha bravo"), Uids());
   EXPECT_EQ(certain("id4711"), Uids());
   EXPECT_EQ(Search("id4711").at(inbox_), Uids({3}));

@@ -29,8 +29,10 @@ struct Candidates {
 struct MailboxCandidates {
   MailboxId mailbox{};
   Candidates candidates{};
+  // Ascending: the messages whose shown text contains all of the texts for certain, so that nobody has to read them.
+  std::vector<std::uint32_t> certain{};
 
-  friend auto Fields(base::Of<MailboxCandidates> auto& v) { return std::tie(v.mailbox, v.candidates); }
+  friend auto Fields(base::Of<MailboxCandidates> auto& v) { return std::tie(v.mailbox, v.candidates, v.certain); }
 };
 
 // Thread: the store's shard.

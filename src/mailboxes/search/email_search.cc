@@ -23,15 +23,6 @@ bool LooksIntoAllShownText(const imap::SearchKey& key) {
   return key.kind == imap::SearchKey::Kind::kText && key.of_shown_fields && !key.is_whole_words;
 }
 
-// The messages that have all texts for certain. See search::IndexFile::FindInMailboxes().
-std::vector<std::uint32_t> TakeCertainUids(std::size_t text_count, store::Candidates* candidates) {
-  if (text_count == 0 || candidates->uids.size() != 2 * text_count) return {};
-  std::vector<std::uint32_t> certain = std::move(candidates->uids.back()).value_or(std::vector<std::uint32_t>());
-  for (const auto& uids : std::span(candidates->uids).subspan(text_count, text_count - 1))
-    std::erase_if(certain, [&uids](std::uint32_t uid) { return !uids || !std::ranges::binary_search(*uids, uid); });
-  return certain;
-}
-
 // A few searchers each take the next group, so that index, disk and processor all have work.
 struct GroupSearch {
   static constexpr std::size_t kSearchersMax = 8;
@@ -79,11 +70,10 @@ async::Task<void> EmailSearch::AskIndex() {
   const bool is_of_shown_text = std::ranges::all_of(key_.children, LooksIntoAllShownText);
   std::vector<store::MailboxCandidates> found = co_await folder.FindCandidatesInAccount(texts);
   for (store::MailboxCandidates& one : found) {
-    std::vector<std::uint32_t> certain;
-    if (is_of_shown_text) certain = TakeCertainUids(texts.size(), &one.candidates);
+    if (!is_of_shown_text) one.certain.clear();
     candidates.Set(std::move(one.candidates));
     if (auto uids = candidates.IndexedUids())
-      indexed_[one.mailbox] = {candidates.indexed_below(), *std::move(uids), std::move(certain)};
+      indexed_[one.mailbox] = {candidates.indexed_below(), *std::move(uids), std::move(one.certain)};
     if (turn_->IsOver()) co_await turn_->Pass();
   }
 }
