@@ -23,6 +23,7 @@ class AccessPagesTest(ConsoleCase):
     def begin_step(self, account: str, step: str) -> None:
         self.browser.open(f"{self.url}#/accounts/{account}")
         self.see(account, "main")
+        self.await_refresh()  # Sections that come late move the link.
         self.press(step, role="link")
         self.see("Show what will happen")
 

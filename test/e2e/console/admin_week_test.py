@@ -74,6 +74,7 @@ class AdminWeekTest(ConsoleCase):
         self.do_dialog("Add an account", {"Email address": "new@shop.test", "New password": "first day", "The same again": "first day"},
                        "Create")
         self.see("new@shop.test", "h1")
+        self.await_refresh()  # Sections that come late move the button.
         self.do_dialog("Edit", {"Full name": "New Colleague", "Quota in GiB": "1.5"})
         self.see("of 1.5\u00a0GiB")
         self.assertTrue(self.logs_in("new@shop.test", "first day"))

@@ -113,7 +113,7 @@ class ConsoleCase(SiteCase):
         self.browser.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
 
     def await_refresh(self):
-        """A submitted form makes the page fetch its data again. What it shows before that has ended may not last."""
+        """Until the page has fetched its data, which it does again after each form. What it shows before that may not last."""
         self.await_effects()
         wait_until(lambda: not self.browser.do("unanswered"), "the responses of the API", 60)
         self.await_effects()

@@ -69,6 +69,7 @@ class DomainsTest(ConsoleCase):
             self.browser.do("click", selector=f"tr:has-text('{address}') button:text-is('{answer}')")
             self.browser.do("click", selector="dialog button.primary")
             wait_until(lambda: not self.browser.count("dialog[open]"), "the end of the dialog")
+            self.await_refresh()
         self.see_no_more("Waiting for a decision")
         await_code(250)
 

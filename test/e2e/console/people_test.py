@@ -38,6 +38,7 @@ class PeopleTest(ConsoleCase):
         wait_until(lambda: self.browser.evaluate(shown) == list(addresses), f"the rows {addresses}", 60)
 
     def search_everything(self, text: str, title: str) -> None:
+        self.await_effects()  # A new page takes the focus, which would close the suggestions.
         self.enter({"Search everything": text})
         self.browser.do("click", selector=f".search [role=option]:has-text('{title}')")
 

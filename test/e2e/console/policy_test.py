@@ -69,6 +69,7 @@ class PolicyTest(ConsoleCase):
 
     def limit_one_account(self) -> None:
         self.browser.open(f"{self.url}#/accounts/{BOB}")
+        self.await_refresh()  # Sections that come late move the link.
         self.press("Change policy", role="link")
         self.see("Inherited: Required for administrators")
         self.enter({"Messages an hour": "20", "POP3": "Forbidden"})
