@@ -214,8 +214,9 @@ class PushTest(SharedNodeCase):
             for _ in range(self.client.session["capabilities"][CORE]["maxConcurrentRequests"]):
                 stalled = stack.enter_context(self.node.client(self.user))
                 stalled.connection.request("POST", "/jmap/api", headers={"Authorization": stalled.authorization, "Content-Length": "10",
-                                                                         "Content-Type": "application/json"})
-            wait_until(lambda: socket.ask(echo("a")).get("limit") == "maxConcurrentRequests", "the limit")
+                                                                         "Content-Type": "application/json", "Expect": "100-continue"})
+                self.assertEqual(stalled.connection.sock.recv(65536), b"HTTP/1.1 100 Continue\r\n\r\n")  # It has been admitted.
+            self.assertEqual(socket.ask(echo("a")).get("limit"), "maxConcurrentRequests")
         wait_until(lambda: socket.ask(echo("b"))["@type"] == "Response", "a free place")
 
     def test_push_is_enabled_disabled_and_resumed(self) -> None:

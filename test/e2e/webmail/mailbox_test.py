@@ -203,6 +203,7 @@ class MailboxTest(WebmailCase):
         self.enter({"Name": "Boats", "Inside": "Archive"})
         self.press("Save")
         self.see("Boats", "h1")
+        self.see_no_more("Inside", "dialog")
         self.choose("Folder actions", "Delete folder")
         self.see("Delete Boats?", "dialog")
         self.press("Delete folder")

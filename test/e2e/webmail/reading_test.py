@@ -89,6 +89,7 @@ class ReadingTest(ReadingCase):
             answer = letter("Re: Lunch", BOB if number == 5 else PAT, BOB, f"Idea {number}\n\nPat wrote:\n> Where, then?")
             answer["In-Reply-To"] = first["Message-ID"]
             self.store([bytes(answer)], "Sent" if number == 5 else "INBOX", "\\Seen")
+        self.see("7", ".mail-row .count")  # What arrives after the conversation is opened is not folded.
         self.read("Lunch")
         self.see("4 more messages")
         self.see("Sent", ".read-when")
