@@ -1,14 +1,19 @@
 // Hooks that fetch what a page shows.
 import { useEffect, useState } from "preact/hooks";
-import { type Arguments, type ArgumentsOf, request, type ResultOf, type Route, type Trailing } from "./api";
+import { ApiError, type Arguments, type ArgumentsOf, request, type ResultOf, type Route, type Trailing } from "./api";
 import { Store, useStore } from "./store";
 
+/** It has both after a refresh that has failed. */
 export interface Loading<T> {
   data?: T;
   error?: unknown;
 }
 
 const changes = new Store(0);
+let runningLoads = 0;
+
+/** After any other error the old data stays, and with it what the user has typed, or is shown only once. */
+const isGone = (error: unknown) => error instanceof ApiError && ["not_found", "denied"].includes(error.code);
 
 /** Fetches all that is shown again. It stays visible meanwhile. */
 export const refresh = () => changes.set(changes.value + 1);
@@ -20,10 +25,15 @@ export function useLoading<T>(key: string | undefined, load: (isWanted: () => bo
   useEffect(() => {
     let isWanted = true;
     if (key !== undefined) {
-      load(() => isWanted).then(
-        (data) => isWanted && setState({ key, data }),
-        (error: unknown) => isWanted && setState({ key, error }),
-      );
+      const fail = (error: unknown) =>
+        setState((old) => ({ key, error, data: old.key === key && !isGone(error) ? old.data : undefined }));
+      runningLoads++;
+      load(() => isWanted)
+        .finally(() => runningLoads--)
+        .then(
+          (data) => isWanted && setState({ key, data }),
+          (error: unknown) => isWanted && fail(error),
+        );
     }
     return () => (isWanted = false);
     // eslint-disable-next-line react-hooks/exhaustive-deps -- The key stands for all that `load` depends on.
@@ -40,9 +50,10 @@ export function useGet<R extends Route<"GET">>(
   );
 }
 
+/** Not while something is loading: a refresh discards that, so the responses of a slow server would never be shown. */
 export function useRefreshEvery(seconds: number): void {
   useEffect(() => {
-    const timer = setInterval(() => document.hidden || refresh(), seconds * 1000);
+    const timer = setInterval(() => document.hidden || runningLoads > 0 || refresh(), seconds * 1000);
     return () => clearInterval(timer);
   }, [seconds]);
 }

@@ -34,18 +34,20 @@ export const Failure = ({ error, children }: { error: unknown; children?: Compon
 export const Empty = ({ text }: { text: string }) => <p class="empty">{text}</p>;
 
 export function Loaded<T>({ from, children }: { from: Loading<T>; children: (data: T) => ComponentChildren }) {
-  if (from.error !== undefined) {
-    return (
-      <Failure error={from.error}>
-        <button onClick={refresh}>{t("common.retry")}</button>
-      </Failure>
-    );
-  }
-  if (from.data === undefined)
+  if (from.data === undefined && from.error === undefined)
     return (
       <p class="empty loading" role="status">
         {t("common.loading")}
       </p>
     );
-  return <>{children(from.data)}</>;
+  return (
+    <>
+      {from.error !== undefined && (
+        <Failure error={from.error}>
+          <button onClick={refresh}>{t("common.retry")}</button>
+        </Failure>
+      )}
+      {from.data !== undefined && children(from.data)}
+    </>
+  );
 }
