@@ -150,7 +150,7 @@ foreach(name access history legal_hold lifecycle people people_list exports addr
 endforeach()
 posthorn_e2e(account_forwarding accounts/forwarding_test.py)
 posthorn_e2e(reference operations/reference_test.py)
-foreach(name withdrawal backups access_pages site_pages user_day admin_week mail_pages removed teams safety domains pages people policy warnings)
+foreach(name withdrawal backups access_pages site_pages user_day admin_week mail_pages removed teams safety domains pages people policy warnings refresh)
   posthorn_e2e(console_${name} console/${name}_test.py)
 endforeach()
 posthorn_e2e(webmail_server webmail/server_test.py)

@@ -84,6 +84,7 @@ class DomainsTest(ConsoleCase):
         self.press("Rename the domain")
         self.see("example.test is now example.example")
         self.see("mail.domains")
+        self.see("alice@example.example", "#menu")
         self.judge_sizes("domain-rename-done")
         self.assertTrue(self.logs_in(BOB))
 

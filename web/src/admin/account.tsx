@@ -6,7 +6,7 @@ import type { Person } from "../core/api_types";
 import { formatNumber, formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { goTo, route } from "../core/route";
-import { hasRole, myAddress, type RoleName, ROLES } from "../core/session";
+import { hasRole, myAddress, reloadSession, type RoleName, ROLES } from "../core/session";
 import { Store, useStore } from "../core/store";
 import { t, word } from "../core/texts";
 import { ColleagueInput } from "../ui/colleagues";
@@ -83,6 +83,7 @@ const rename = (person: Person) =>
         address: person.address,
         to: values.text("to"),
       });
+      if (person.address === myAddress()) await reloadSession();
       goTo(path`/accounts/${address}`);
     },
   });

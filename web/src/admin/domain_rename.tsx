@@ -1,9 +1,10 @@
 // Renaming a domain: the new name, a preview, the progress, and what remains to be done.
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { api, path } from "../core/api";
 import type { DomainRename } from "../core/api_types";
 import { formatNumber } from "../core/format";
 import { useGet, useRefreshEvery } from "../core/loading";
+import { reloadSession } from "../core/session";
 import { t } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { Form, Input } from "../ui/form";
@@ -113,17 +114,20 @@ function Running({ rename }: { rename: DomainRename }) {
   );
 }
 
+function Done({ rename }: { rename: DomainRename }) {
+  useEffect(() => void reloadSession(), []); // The user's own address may be in the domain.
+  return (
+    <Notice tone="good">
+      <p>{t("domain_rename.done", { from: rename.domain, to: rename.to })}</p>
+    </Notice>
+  );
+}
+
 const Progress = ({ domain }: { domain: string }) => (
   <Loaded from={useGet("/domains/{domain}/rename", { domain })}>
     {(rename) => (
       <>
-        {rename.state === "done" ? (
-          <Notice tone="good">
-            <p>{t("domain_rename.done", { from: rename.domain, to: rename.to })}</p>
-          </Notice>
-        ) : (
-          <Running rename={rename} />
-        )}
+        {rename.state === "done" ? <Done rename={rename} /> : <Running rename={rename} />}
         <RemainingSteps rename={rename} />
       </>
     )}

@@ -54,6 +54,9 @@ export async function loadSession(): Promise<void> {
   if (session.value.me) checkLater(session.value.idle_seconds);
 }
 
+/** For when it may have changed, as by a rename of the user. If that fails, the page goes on with what it knows. */
+export const reloadSession = () => loadSession().catch(() => undefined);
+
 // Only what a person does counts as activity. A page that refreshes itself does not.
 function renew(): void {
   const { me, idle_seconds } = session.value;

@@ -8,7 +8,7 @@ import { render } from "preact";
 import { useEffect } from "preact/hooks";
 import { useLoading } from "../core/loading";
 import { goTo, route } from "../core/route";
-import { loadSession, myAddress, myId, session, watchSession } from "../core/session";
+import { loadSession, myAddress, myId, reloadSession, session, watchSession } from "../core/session";
 import { useStore } from "../core/store";
 import { language, preferredLanguage, setLanguage, t } from "../core/texts";
 import { Entrance } from "../shell/entrance";
@@ -42,7 +42,7 @@ const mailto = new URLSearchParams(location.search).get("mailto");
 
 /** Without loading the page again, which would turn the keys of somebody who is typing into shortcuts. */
 function followRename(): void {
-  if (jmapSession.value?.username !== myAddress()) loadSession().catch(() => undefined);
+  if (jmapSession.value?.username !== myAddress()) void reloadSession();
 }
 
 async function openMail(): Promise<void> {
@@ -104,7 +104,7 @@ function Login() {
   const [place] = useStore(route);
   useEffect(() => {
     // The user may have logged in again in another tab.
-    const check = () => void (document.hidden || loadSession().catch(() => undefined));
+    const check = () => void (document.hidden || reloadSession());
     document.addEventListener("visibilitychange", check);
     return () => document.removeEventListener("visibilitychange", check);
   }, []);
