@@ -101,25 +101,26 @@ function PreviewPage({ mailId }: { mailId: string }) {
         <Loaded from={preview}>{(data) => <Messages preview={data} />}</Loaded>
       </Card>
       {preview.data && (
-        <>
-          <Card title={t("withdraw.copies")} text={t("withdraw.copies_text")}>
-            <PagedTable
-              paging={paging}
-              empty={t("withdraw.no_copies")}
-              columns={[
-                [t("common.recipient"), (copy) => copy.address],
-                [t("withdraw.where"), placeOf],
-              ]}
-            />
-          </Card>
-          <Card>
-            <Form submit={t("withdraw.submit")} isDangerous run={withdraw}>
-              <Input name="reason" label={t("holds.reason")} hint={t("withdraw.reason_hint")} maxLength={100} />
-              {hasRole("admin") && <Checkbox name="spam" label={t("withdraw.spam")} />}
-            </Form>
-          </Card>
-        </>
+        <Card title={t("withdraw.copies")} text={t("withdraw.copies_text")}>
+          <PagedTable
+            paging={paging}
+            empty={t("withdraw.no_copies")}
+            columns={[
+              [t("common.recipient"), (copy) => copy.address],
+              [t("withdraw.where"), placeOf],
+            ]}
+          />
+        </Card>
       )}
+      {/* The form keeps its input while another preview loads. */}
+      <div hidden={!preview.data}>
+        <Card>
+          <Form submit={t("withdraw.submit")} isDangerous run={withdraw}>
+            <Input name="reason" label={t("holds.reason")} hint={t("withdraw.reason_hint")} maxLength={100} />
+            {hasRole("admin") && <Checkbox name="spam" label={t("withdraw.spam")} />}
+          </Form>
+        </Card>
+      </div>
     </Page>
   );
 }
