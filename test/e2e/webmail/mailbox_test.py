@@ -44,6 +44,11 @@ CHOOSE_AND_ESCAPE = """(async () => {
     await null;
   }
 })()"""
+REFUSE_WORKER_ONCE = """navigator.serviceWorker.register = async () => {
+  delete navigator.serviceWorker.register;
+  window.wasRefused = true;
+  throw new TypeError('offline');
+}"""
 ARE_VERIFIED = """fetch('/jmap/api', {method: 'POST', headers: {'X-Posthorn-Console': '1', 'Content-Type': 'application/json'},
   body: JSON.stringify({using: ['urn:ietf:params:jmap:core'], methodCalls: [['PushSubscription/get', {}, '0']]})})
   .then((response) => response.json())
@@ -364,6 +369,13 @@ class MailboxTest(WebmailCase):
             pushed = json.dumps(service.next_request("/alice")["json"])
             message = {"origin": self.url.removesuffix("/mail/"), "registrationId": "0", "data": pushed}
             self.browser.do("devtools", method="ServiceWorker.deliverPushMessage", parameters=message)
+
+        # The page's first attempt to register its worker fails, as it does without a connection.
+        self.browser.do("devtools", method="Page.enable")
+        script = self.browser.do("devtools", method="Page.addScriptToEvaluateOnNewDocument", parameters={"source": REFUSE_WORKER_ONCE})
+        self.browser.open(self.url)
+        self.browser.do("devtools", method="Page.removeScriptToEvaluateOnNewDocument", parameters=script)
+        wait_until(lambda: self.browser.evaluate("'wasRefused' in window"), "the first attempt", 60)
 
         self.browser.do("devtools", method="ServiceWorker.enable")
         self.browser.do("grant", permission="notifications")

@@ -29,18 +29,14 @@ interface ScriptPolicies {
 const SETTING = "mail.notifications";
 const LIFETIME_MILLISECONDS = 7 * 86_400_000;
 
-let registration: Promise<ServiceWorkerRegistration> | undefined;
+const workerPolicy = (window as { trustedTypes?: ScriptPolicies }).trustedTypes?.createPolicy("worker", {
+  createScriptURL: () => "worker.js",
+});
 
-function registerWorker(): Promise<ServiceWorkerRegistration> {
-  if (!registration) {
-    const policy = (window as { trustedTypes?: ScriptPolicies }).trustedTypes?.createPolicy("worker", {
-      createScriptURL: () => "worker.js",
-    });
-    registration = navigator.serviceWorker
-      .register(policy?.createScriptURL("") ?? "worker.js")
-      .then(() => navigator.serviceWorker.ready);
-  }
-  return registration;
+/** The browser keeps a worker that is registered already. */
+async function registerWorker(): Promise<ServiceWorkerRegistration> {
+  await navigator.serviceWorker.register(workerPolicy?.createScriptURL("") ?? "worker.js");
+  return navigator.serviceWorker.ready;
 }
 
 const serverKey = () =>
