@@ -174,8 +174,7 @@ class FromOutside(unittest.TestCase):
         submit(self.node, [ANN], f"From: {first}\r\nTo: {ANN}\r\nSubject: hello\r\n\r\nWhere are you?\r\n", first)
         with User(self.node, first) as user:
             user.client.append("INBOX", None, None, parcel(1).encode())
-            user.client.select("INBOX")
-            user.client.uid("MOVE", "1:*", "Junk")
+            user.do("INBOX", "parcel 1", "MOVE", "Junk")  # The bounce of the mail to Ann may be there too.
         wait_until(lambda: learned(self.node, "spam") == 1, "the report is learned")
         self.assertEqual(knows(first), (True, True))
         self.node.run("user", "rename", first, second)
