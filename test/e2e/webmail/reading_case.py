@@ -43,7 +43,8 @@ FAULTS_OF_CONVERSATION = """async (threadId, emailId) => {
     "the page is too wide": document.documentElement.scrollWidth > innerWidth || pane.scrollWidth > pane.clientWidth,
   }).flatMap(([fault, isSo]) => (isSo ? [fault] : []));
 }"""
-OWN_PATHS = ("/mail/frame.html", "/mail/assets/", "/mail/worker.js", "/jmap/api", "/jmap/download/", "/jmap/events", "/api/v1/session")
+OWN_PATHS = ("/mail/frame.html", "/mail/assets/", "/mail/worker.js", "/jmap/api", "/jmap/download/", "/jmap/events",
+             "/api/v1/session", "/api/v1/send-as")
 # Chromium says these already when DOMPurify parses a message, in a document that can run and load nothing.
 WHILE_PARSING = ("console: Executing inline event handler violates", "console: Setting the document's base URI")
 
