@@ -71,16 +71,19 @@ Dispatcher::Dispatcher(async::Executor executor, queue::MailQueue* queue, Courie
       workplaces_(executor, options.away_max, [this] { FillWorkers(); }) {}
 
 void Dispatcher::Start() {
+  is_started_ = true;
   SetWorkers(options_.workers);
   if (options_.away_max > 0) workers_.Spawn(SweepWorkplaces());
 }
 
 void Dispatcher::SetWorkers(std::uint32_t workers) {
+  options_.workers = workers;
   workplaces_.SetCount(workers);
   FillWorkers();
 }
 
 void Dispatcher::FillWorkers() {
+  if (!is_started_) return;
   if (is_draining_) return;  // A worker would end at once, and another would be made for it.
   while (worker_count_ < workplaces_.deliveries_max()) {
     worker_count_ += 1;  // First: it may begin at once, and come here itself.

@@ -56,13 +56,14 @@ class Dispatcher {
   void SetLateJudge(LateJudge* judge) { late_judge_ = judge; }
   // Before Start(): these recipients are held instead of being given to the courier.
   void SetWithdrawn(held::WithdrawnRecipients withdrawn) { withdrawn_ = std::move(withdrawn); }
+  // Deliveries may begin within this call, so the courier and the filter must have their settings by now.
   void Start();
   // Takes no more claims, and returns when those under way have ended or `stop_grace` is over. Until Resume().
   async::Task<void> Drain();
   void Resume();
   async::Task<void> Stop();
 
-  // As in DispatcherOptions. Of fewer, deliveries that are under way go on.
+  // As in DispatcherOptions. Of fewer, deliveries that are under way go on. Before Start() it starts none.
   void SetWorkers(std::uint32_t workers);
   // For the courier, which says there what it waits for.
   ConcurrencyLimit* workplaces() { return &workplaces_; }
@@ -90,6 +91,7 @@ class Dispatcher {
   async::Notifier ended_;  // Of each claim, once it is draining.
   ConcurrencyLimit workplaces_;
   std::uint32_t worker_count_ = 0;
+  bool is_started_ = false;
   bool is_draining_ = false;  // Takes no more claims.
 };
 

@@ -113,6 +113,20 @@ TEST_F(DispatcherTest, DeliversWhatIsQueuedBeforeAndAfterItsStart) {
   EXPECT_EQ(courier_.attempts, (std::map<std::string, int>{{"ok@a.test", 1}, {"ok@b.test", 1}, {"ok@c.test", 1}}));
 }
 
+TEST_F(DispatcherTest, AWorkerCountThatIsSetBeforeTheStartStartsNoDeliveryAndIsKept) {
+  for (int i = 0; i < 3; ++i) Add({"hang@" + std::to_string(i) + ".test"});
+  dispatcher_.SetWorkers(1);
+  rig_.context.restart();
+  rig_.context.poll();
+  EXPECT_EQ(courier_.under_way, 0);
+  dispatcher_.Start();
+  RunUntil([this] { return courier_.under_way > 0; });
+  rig_.context.poll();
+  EXPECT_EQ(courier_.under_way, 1);
+  courier_.ReleaseAll();
+  RunUntil([this] { return Status().mails == 0; });
+}
+
 // A worker may begin within the call that makes it, and then makes the next one itself.
 TEST_F(DispatcherTest, DeliveriesThatLeaveTheirPlacesAtOnceMakeNoMoreWorkersThanMayBe) {
   for (int i = 0; i < 10; ++i) Add({"hang@" + std::to_string(i) + ".test"});

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "deliver/dispatcher.h"
 #include "node/client.h"
 #include "node/node_rig.h"
 
@@ -125,6 +126,18 @@ class NodeLateFilter : public NodeFilter {
 // The power is cut before the mail is acknowledged, before its verdict is written, between that and each delivery.
 TEST_F(NodeLateFilter, MailThatWasAcceptedUnjudgedIsInJunkOnceWhereverThePowerIsCut) {
   EXPECT_GT(ExpectJunkOnceWhereverThePowerIsCut(accounts_), 4u);
+}
+
+TEST_F(NodeLateFilter, MailThatIsStillUnjudgedAtARestartIsJudgedByTheConfiguredRules) {
+  rig_->OnShard([this] { rig_->parts().dispatcher->SetWorkers(0); });
+  Send(kSpam);
+  ASSERT_EQ(rig_->QueuedMails(), 1u);
+  Restart(1);
+  AwaitEmptyQueue();
+  for (const std::string& account : accounts_) {
+    EXPECT_EQ(MailsIn(account, "Junk"), 1u) << account;
+    EXPECT_EQ(MailsIn(account, "INBOX"), 0u) << account;
+  }
 }
 
 TEST_F(NodeLateFilter, TheVerdictIsInTheMailAndInItsTrace) {

@@ -209,6 +209,9 @@ void StartServices(Node::Parts* parts) {
   if (parts->router != nullptr) parts->courier->SetWorkplaces(parts->dispatcher->workplaces());
   parts->dispatcher->SetLateJudge(parts->late_judge.get());
   parts->dispatcher->SetWithdrawn(WithdrawnRecipientsAt(parts->mail.get()));
+  MakeJudgesOfSessionThreads(parts);
+  // Before anything starts: a task may begin within the call that starts it, and would work with default settings.
+  ChangeSettings(parts, parts->config);  // By the way of a reload: a key that it leaves out has no effect at all.
   parts->dispatcher->Start();
   parts->load_watch->Start();
   parts->signing_keys->Start();
@@ -222,8 +225,6 @@ void StartServices(Node::Parts* parts) {
   parts->dns_list_monitor->Start(parts->outgoing->resolver());
   parts->search_index->Start();
   parts->control->Start();
-  MakeJudgesOfSessionThreads(parts);
-  ChangeSettings(parts, parts->config);  // By the way of a reload: a key that it leaves out has no effect at all.
   parts->listeners->Start();
   if (parts->session_threads.size() > 0) parts->mail->Start();
   parts->session_threads.Start();
