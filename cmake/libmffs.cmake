@@ -1,4 +1,4 @@
-# libmffs: MFFS as a library for other programs (docs/reference/libmffs.md). One archive of what base, async and mffs compile, the
+# libmffs: MFFS as a library for other programs (docs/reference/storage.md). One archive of what base, async and mffs compile, the
 # headers that mffs/mffs.h needs, and a CMake package: `cmake --install BUILD --component mffs --prefix PREFIX`, then
 # find_package(mffs) and mffs::mffs. The headers lie in a folder of their own, since `base` and `async` are common names.
 include(GNUInstallDirs)

@@ -149,7 +149,7 @@ def state_table(state: Json) -> str:
 def generated_files(root: pathlib.Path, run: Run, calls: Json, state: Json, document: Json) -> dict[pathlib.Path, str]:
     """The whole text of each. `calls` is the result of node.operations, and `document` the OpenAPI document."""
     pages = {
-        "account-lifecycle.md": {"state": state_table(state)},
+        "accounts.md": {"state": state_table(state)},
         "cli.md": {"commands": table(["Command", "Purpose", "Options"], list(command_rows(run)))},
         "control-calls.md": {
             "calls": table(["Call", "Purpose", "Arguments", "Result"],

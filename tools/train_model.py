@@ -45,7 +45,7 @@ constinit const std::span<const std::string_view> kGeneralModelData = kLines;
 }}  // namespace filter::learn
 """)
     print(f"{TARGET.relative_to(ROOT)}: {len(model) * 3 // 4:,} bytes of weights")
-    print("Points, for docs/reference/filter-scores.md:", *trainer.signal_points)
+    print("Points, for docs/reference/filter.md:", *trainer.signal_points)
 
 
 if __name__ == "__main__":

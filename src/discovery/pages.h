@@ -1,4 +1,4 @@
-// Pages: the routes of the public listener for mail clients and for MTA-STS. docs/reference/autoconfig.md lists them.
+// Pages: the routes of the public listener for mail clients and for MTA-STS. docs/reference/protocols.md lists them.
 #pragma once
 
 #include <memory>

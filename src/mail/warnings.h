@@ -1,5 +1,5 @@
 // Warnings: reasons of a verdict that the recipient is told about, in a header field of their own, and that decide how
-// the message is filed. Pure. docs/reference/impersonation.md
+// the message is filed. Pure. docs/reference/filter.md
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// libmffs: all that a program needs to use MFFS by itself. docs/reference/libmffs.md
+// libmffs: all that a program needs to use MFFS by itself. docs/reference/storage.md
 #pragma once
 
 #include "async/run_to_end.h"         // RunToEnd: for a program that blocks.

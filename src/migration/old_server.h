@@ -1,4 +1,4 @@
-// The IMAP server that accounts move in from. docs/reference/imap-sources.md
+// The IMAP server that accounts move in from. docs/reference/migration.md
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Which claims let a user in. Pure, and takes hostile JSON. docs/reference/identity-providers.md
+// Which claims let a user in. Pure, and takes hostile JSON. docs/reference/directories.md
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Provider: checks OAuth 2.0 access tokens with one OpenID Connect provider. docs/reference/identity-providers.md
+// Provider: checks OAuth 2.0 access tokens with one OpenID Connect provider. docs/reference/directories.md
 #pragma once
 
 #include <optional>

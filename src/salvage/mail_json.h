@@ -1,4 +1,4 @@
-// What stands beside a rescued mail, as JSON. docs/reference/recovery.md, "Rescued files".
+// What stands beside a rescued mail, as JSON. docs/reference/storage.md, "Rescued files".
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Which of the folders that an IMAP server lists are copied, and what they are for. Pure functions of hostile bytes.
-// docs/reference/imap-sources.md, "Folders"
+// docs/reference/migration.md, "Folders"
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // What another IMAP server means by a NO, BAD or BYE: by the codes of RFC 5530 §3, and by the words of the providers
-// that give none. Pure functions of hostile bytes. docs/reference/imap-sources.md, "Failures"
+// that give none. Pure functions of hostile bytes. docs/reference/migration.md, "Failures"
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
 // ImapSession: a logged-in connection to another IMAP server (RFC 3501), which outlasts drops, expired tokens and
-// throttling. docs/reference/imap-sources.md
+// throttling. docs/reference/migration.md
 #pragma once
 
 #include <chrono>

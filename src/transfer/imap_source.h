@@ -1,4 +1,4 @@
-// ImapSource: a running IMAP server (RFC 3501) as a source of mail. docs/reference/imap-sources.md
+// ImapSource: a running IMAP server (RFC 3501) as a source of mail. docs/reference/migration.md
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// MaildirSource: a Maildir with its folders, as Dovecot, Courier and others keep it. docs/reference/import-export.md.
+// MaildirSource: a Maildir with its folders, as Dovecot, Courier and others keep it. docs/reference/migration.md.
 #pragma once
 
 #include <optional>

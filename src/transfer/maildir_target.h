@@ -1,5 +1,5 @@
 // MaildirTarget: a Maildir with its folders, as Dovecot reads it: UIDs, flags, keywords, dates.
-// docs/reference/import-export.md, "posthorn export".
+// docs/reference/migration.md, "posthorn export".
 #pragma once
 
 #include <map>

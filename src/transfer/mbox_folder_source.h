@@ -1,4 +1,4 @@
-// MboxFolderSource: a folder of mbox files with its subfolders, one mailbox a file. docs/reference/import-export.md.
+// MboxFolderSource: a folder of mbox files with its subfolders, one mailbox a file. docs/reference/migration.md.
 #pragma once
 
 #include <optional>

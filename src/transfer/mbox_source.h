@@ -1,4 +1,4 @@
-// MboxSource: one mbox file as one mailbox. docs/reference/import-export.md.
+// MboxSource: one mbox file as one mailbox. docs/reference/migration.md.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // MboxTarget: mbox files (mboxrd) with what Dovecot and c-client keep in them: UIDs, flags, keywords.
-// docs/reference/import-export.md.
+// docs/reference/migration.md.
 #pragma once
 
 #include <set>

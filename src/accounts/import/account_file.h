@@ -1,4 +1,4 @@
-// Reads the lists of accounts that `posthorn user import` takes. docs/reference/account-files.md
+// Reads the lists of accounts that `posthorn user import` takes. docs/reference/accounts.md
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The readers of the formats behind ParseAccountFile(), and what they share. docs/reference/account-files.md
+// The readers of the formats behind ParseAccountFile(), and what they share. docs/reference/accounts.md
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Scim: the endpoints of SCIM 2.0 (RFC 7643, 7644), by which an identity provider manages users and groups.
-// docs/reference/identity-providers.md, "SCIM"
+// docs/reference/directories.md, "SCIM"
 #pragma once
 
 #include <atomic>

@@ -1,4 +1,4 @@
-// Which mail address a SCIM user or group gets. docs/reference/identity-providers.md, "SCIM"
+// Which mail address a SCIM user or group gets. docs/reference/directories.md, "SCIM"
 //
 // Thread: the node's shard.
 #pragma once

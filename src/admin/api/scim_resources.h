@@ -1,5 +1,5 @@
 // The two kinds of SCIM resources: a User is an account, and a Group is a mailing list.
-// docs/reference/identity-providers.md, "SCIM"
+// docs/reference/directories.md, "SCIM"
 #pragma once
 
 #include <cstddef>

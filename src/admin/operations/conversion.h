@@ -1,4 +1,4 @@
-// The conversion of existing mail into its packed form. docs/reference/disk-space.md, "Converting existing mail"
+// The conversion of existing mail into its packed form. docs/reference/storage.md, "Converting existing mail"
 #pragma once
 
 #include "admin/operations/common.h"

@@ -1,4 +1,4 @@
-// What a node reports about its disk space. docs/reference/disk-space.md
+// What a node reports about its disk space. docs/reference/storage.md
 #pragma once
 
 #include "admin/operations/shape.h"

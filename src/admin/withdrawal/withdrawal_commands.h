@@ -1,4 +1,4 @@
-// WithdrawalCommands: withdraw.*. docs/reference/withdrawal.md
+// WithdrawalCommands: withdraw.*. docs/reference/filter.md
 #pragma once
 
 #include <string>

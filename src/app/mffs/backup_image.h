@@ -1,4 +1,4 @@
-// BackupImage: the newest run in a backup folder, for the tools that read volumes. docs/reference/recovery.md
+// BackupImage: the newest run in a backup folder, for the tools that read volumes. docs/reference/storage.md
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// posthorn mffs convert: has the running nodes pack their existing mail. docs/reference/disk-space.md
+// posthorn mffs convert: has the running nodes pack their existing mail. docs/reference/storage.md
 #include <algorithm>
 #include <chrono>
 #include <set>

@@ -1,4 +1,4 @@
-// posthorn mffs dump: what lies at one place of a volume, or the life of one mail. docs/reference/recovery.md
+// posthorn mffs dump: what lies at one place of a volume, or the life of one mail. docs/reference/storage.md
 #pragma once
 
 #include <cstdint>

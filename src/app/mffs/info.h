@@ -1,4 +1,4 @@
-// posthorn mffs info: how the space of a volume is used. docs/reference/recovery.md
+// posthorn mffs info: how the space of a volume is used. docs/reference/storage.md
 #pragma once
 
 #include <cstdint>

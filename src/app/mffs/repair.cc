@@ -1,4 +1,4 @@
-// posthorn mffs repair: makes a damaged volume one that a node starts on. docs/reference/recovery.md
+// posthorn mffs repair: makes a damaged volume one that a node starts on. docs/reference/storage.md
 #include "salvage/repair.h"
 
 #include <ctime>
@@ -130,7 +130,7 @@ std::string Sectors(std::uint64_t count) {
   return Count(count, "sector", "sectors");
 }
 
-// What to do is what docs/reference/recovery.md says of exit code 4.
+// What to do is what docs/reference/storage.md says of exit code 4.
 std::string NotRepairable(const Job& job) {
   std::string text = "NOT REPAIRABLE: a node would not start even then, so nothing was written. ";
   if (job.with.index_folder.empty()) {

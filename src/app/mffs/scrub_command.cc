@@ -1,4 +1,4 @@
-// posthorn mffs scrub: asks a running node to verify all sectors of its volume now. docs/reference/recovery.md
+// posthorn mffs scrub: asks a running node to verify all sectors of its volume now. docs/reference/storage.md
 #include <algorithm>
 #include <chrono>
 #include <limits>

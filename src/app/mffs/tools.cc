@@ -1,4 +1,4 @@
-// posthorn mffs check|rescue: tools that save mail, on volumes that no node has open. docs/reference/recovery.md
+// posthorn mffs check|rescue: tools that save mail, on volumes that no node has open. docs/reference/storage.md
 #include <chrono>
 #include <memory>
 #include <utility>

@@ -1,4 +1,4 @@
-// posthorn import maildir|mbox|imap and posthorn export maildir|mbox. docs/reference/import-export.md
+// posthorn import maildir|mbox|imap and posthorn export maildir|mbox. docs/reference/migration.md
 #include <chrono>
 #include <filesystem>
 #include <thread>

@@ -1,4 +1,4 @@
-// ExportRun: writes the mail of an account of a running node to a target. docs/reference/import-export.md.
+// ExportRun: writes the mail of an account of a running node to a target. docs/reference/migration.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// ImportRun: brings the mail of a source into an account of a running node. docs/reference/import-export.md;
+// ImportRun: brings the mail of a source into an account of a running node. docs/reference/migration.md;
 // docs/design/storage.md, "Import and export".
 #pragma once
 

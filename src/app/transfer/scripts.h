@@ -1,4 +1,4 @@
-// The Sieve scripts of an account in an import or export. docs/reference/import-export.md
+// The Sieve scripts of an account in an import or export. docs/reference/migration.md
 #pragma once
 
 #include <string>

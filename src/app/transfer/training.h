@@ -1,5 +1,5 @@
 // ImportLessons: chooses the imported mails that the filter learns from, and has the node learn them.
-// docs/reference/import-export.md, "Spam training"
+// docs/reference/migration.md, "Spam training"
 #pragma once
 
 #include <cstddef>

@@ -28,7 +28,7 @@ std::vector<std::uint32_t> ArchiveCopiesIn(const routing::AddressBook& book, con
 }
 
 bool IsFromBlockedSender(const mail::Envelope& envelope) {
-  constexpr std::string_view kBlockedReason = "bad_sender";  // As in docs/reference/filter-scores.md.
+  constexpr std::string_view kBlockedReason = "bad_sender";  // As in docs/reference/filter.md.
   const auto verdict = mail::ReadVerdict(mail::FindVerdict(envelope.fields));
   return verdict && std::ranges::count(verdict->reasons, kBlockedReason, &mail::Reason::name) > 0;
 }

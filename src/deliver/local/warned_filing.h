@@ -1,4 +1,4 @@
-// WarnedFiling: what the filter's warnings do to one account's copies of a mail. docs/reference/impersonation.md
+// WarnedFiling: what the filter's warnings do to one account's copies of a mail. docs/reference/filter.md
 #pragma once
 
 #include <string>

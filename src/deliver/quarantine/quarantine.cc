@@ -13,7 +13,7 @@ namespace {
 
 constexpr const char* kName = "held/release-key";  // Of the site value.
 constexpr std::size_t kKeyBytes = 32;
-constexpr std::string_view kVirusReason = "virus_found";  // As in docs/reference/filter-scores.md.
+constexpr std::string_view kVirusReason = "virus_found";  // As in docs/reference/filter.md.
 
 }  // namespace
 

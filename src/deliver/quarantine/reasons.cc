@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t kSentencesMax = 3;
 
 struct PlainWords {
-  std::string_view reason;  // As in docs/reference/filter-scores.md; one that ends in '_' is a prefix.
+  std::string_view reason;  // As in docs/reference/filter.md; one that ends in '_' is a prefix.
   std::string_view words;
 };
 constexpr PlainWords kPlainWords[] = {

@@ -1,4 +1,4 @@
-// ListEntry: one text of `filter.dns_lists` or `filter.dns_domain_lists` (docs/reference/filter-rules.md). Pure.
+// ListEntry: one text of `filter.dns_lists` or `filter.dns_domain_lists` (docs/reference/filter.md). Pure.
 #pragma once
 
 #include <cstdint>

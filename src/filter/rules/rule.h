@@ -1,4 +1,4 @@
-// Rule: one line of the operator's own rules (docs/reference/filter-rules.md, "Custom rules").
+// Rule: one line of the operator's own rules (docs/reference/filter.md, "Custom rules").
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The file of the operator's own rules: one a line, "NAME POINTS PLACE PATTERN" (docs/reference/filter-rules.md,
+// The file of the operator's own rules: one a line, "NAME POINTS PLACE PATTERN" (docs/reference/filter.md,
 // "Custom rules").
 #pragma once
 

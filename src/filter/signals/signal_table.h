@@ -1,4 +1,4 @@
-// The signals by name, and what is known of each before any training. docs/reference/filter-scores.md, "Signals"
+// The signals by name, and what is known of each before any training. docs/reference/filter.md, "Signals"
 //
 // Public mail shows how common a signal is in spam, but hardly how common it is in the mail of firms: most of the good
 // messages have made-up addresses. So training starts from an estimate, and may not go beyond a limit.

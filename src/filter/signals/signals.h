@@ -1,5 +1,5 @@
 // Signals: traits of sender, links and content that are much more common in spam than in good mail, or the reverse.
-// Each is a named reason (docs/reference/filter-scores.md), whose points are part of the general model.
+// Each is a named reason (docs/reference/filter.md), whose points are part of the general model.
 //
 // Any one of them also occurs in some good mail, so none reaches Junk alone. Pure functions of hostile bytes, linear in
 // what was read of the message.

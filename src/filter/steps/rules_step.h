@@ -1,4 +1,4 @@
-// RulesStep: the operator's own rules, from a file (docs/reference/filter-rules.md, "Custom rules").
+// RulesStep: the operator's own rules, from a file (docs/reference/filter.md, "Custom rules").
 #pragma once
 
 #include <memory>

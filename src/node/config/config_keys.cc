@@ -671,7 +671,7 @@ std::vector<ConfigKey> ClusterKeys() {
   };
 }
 
-// Certificates that the node obtains by itself. docs/reference/certificates.md
+// Certificates that the node obtains by itself. docs/reference/system.md
 std::vector<ConfigKey> AcmeKeys() {
   return {
       {"acme.directory", &C::acme_directory,

@@ -1,5 +1,5 @@
 // The file `new-volume`, which marks a node that may have started without its data, or without some accounts.
-// docs/reference/recovery.md, "Missing data"
+// docs/reference/storage.md, "Missing data"
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SpaceMeter: how much mail a node holds, what that takes on its volume, and when the volume will be full.
-// docs/reference/disk-space.md
+// docs/reference/storage.md
 #pragma once
 
 #include <chrono>

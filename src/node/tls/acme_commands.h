@@ -1,4 +1,4 @@
-// The control commands acme.status and acme.renew. docs/reference/certificates.md
+// The control commands acme.status and acme.renew. docs/reference/system.md
 #pragma once
 
 #include "node/node.h"

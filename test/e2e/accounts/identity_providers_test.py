@@ -1,4 +1,4 @@
-"""The recipes of docs/reference/identity-providers.md, with the tokens and the SCIM requests that each provider sends by default."""
+"""The recipes of docs/reference/directories.md, with the tokens and the SCIM requests that each provider sends by default."""
 
 import imaplib
 import os
@@ -17,7 +17,7 @@ from fixtures.posthorn_node import ROOT, await_log
 from fixtures.providers.identity_provider import SECRET, Claims, IdentityProvider
 from fixtures.run_tests import long_test
 
-MANUAL = pathlib.Path(ROOT, "docs/reference/identity-providers.md")
+MANUAL = pathlib.Path(ROOT, "docs/reference/directories.md")
 KIM, LEE, PAT, MAX = (f"{name}@example.test" for name in ("kim.long", "lee", "pat", "max"))
 TENANT = "TENANT_ID"
 

@@ -1,4 +1,4 @@
-"""haproxy with the configuration of docs/reference/connections.md, unchanged, before one node and before a cluster.
+"""haproxy with the configuration of docs/reference/protocols.md, unchanged, before one node and before a cluster.
 
 The test runs in a network namespace of its own, whose loopback gets the addresses of that page."""
 
@@ -27,7 +27,7 @@ from fixtures.run_tests import run_tests, skip
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, require_raft_engine
 from cluster_nodes import ClusterNode, settle
 
-PAGE = pathlib.Path(ROOT, "docs/reference/connections.md").read_text()
+PAGE = pathlib.Path(ROOT, "docs/reference/protocols.md").read_text()
 HAPROXY = shutil.which("haproxy", path=os.pathsep.join([PEERS, os.environ["PATH"], "/usr/sbin"]))
 PUBLIC, PUBLIC_V6, BALANCER = "192.0.2.1", "2001:db8::1", "10.0.0.100"
 OUTSIDER, OUTSIDER_V6, OWNER, OFFICE = "203.0.113.7", "2001:db8:7::7", "198.51.100.9", "10.0.0.50"

@@ -1,4 +1,4 @@
-// AccountRestore: brings an account of a backup, or a part of it, back into a running node. docs/reference/recovery.md
+// AccountRestore: brings an account of a backup, or a part of it, back into a running node. docs/reference/storage.md
 #pragma once
 
 #include <cstdint>
