@@ -15,15 +15,16 @@ set(posthorn_flags_tests ${posthorn_flags_cold} $<$<AND:$<CONFIG:RelWithDebInfo>
 # So that the flags differ in nothing else, and that a header that was made anew is the same to ccache.
 add_compile_options(-pthread "SHELL:-Xclang -fno-pch-timestamp")
 
+# Our own headers are named by the include path, because CMake would write any other name as a path of this checkout.
 set(posthorn_headers_plain <algorithm> <array> <charconv> <chrono> <deque> <filesystem> <fstream> <functional> <map> <memory> <optional>
   <set> <span> <string> <string_view> <unordered_map> <unordered_set> <utility> <variant> <vector> <fmt/format.h> <fmt/ranges.h>
-  src/base/bytes.h src/base/check.h src/base/clock.h src/base/id.h src/base/log.h src/base/result.h cmake/instances/plain.h)
-set(posthorn_headers_async ${posthorn_headers_plain} src/async/asio.h src/async/deadline.h src/async/notifier.h src/async/task_group.h
-  src/async/worker_pool.h cmake/instances/async.h)
-set(posthorn_headers_upper ${posthorn_headers_async} src/base/metrics.h src/mail/address.h src/mail/ascii.h src/mail/header.h
-  src/net/connection.h src/net/resolver.h src/queue/mail_queue.h src/store/mail_store.h)
-set(posthorn_headers_service ${posthorn_headers_upper} src/auth/authenticator.h src/filter/judge.h src/gateway/account_records.h
-  src/gateway/client.h src/mailboxes/mailboxes.h src/routing/address_book.h)
+  <base/bytes.h> <base/check.h> <base/clock.h> <base/id.h> <base/log.h> <base/result.h> <../cmake/instances/plain.h>)
+set(posthorn_headers_async ${posthorn_headers_plain} <async/asio.h> <async/deadline.h> <async/notifier.h> <async/task_group.h>
+  <async/worker_pool.h> <../cmake/instances/async.h>)
+set(posthorn_headers_upper ${posthorn_headers_async} <base/metrics.h> <mail/address.h> <mail/ascii.h> <mail/header.h>
+  <net/connection.h> <net/resolver.h> <queue/mail_queue.h> <store/mail_store.h>)
+set(posthorn_headers_service ${posthorn_headers_upper} <auth/authenticator.h> <filter/judge.h> <gateway/account_records.h>
+  <gateway/client.h> <mailboxes/mailboxes.h> <routing/address_book.h>)
 foreach(kind hot cold tests)
   foreach(level plain async upper service)
     set(target posthorn_headers_${kind}_${level})
@@ -37,7 +38,7 @@ foreach(kind hot cold tests)
       target_link_libraries(${target} PRIVATE posthorn_asio)
     endif()
     if(kind STREQUAL "tests")
-      list(APPEND headers <gmock/gmock.h> <gtest/gtest.h> cmake/instances/tests.h)
+      list(APPEND headers <gmock/gmock.h> <gtest/gtest.h> <../cmake/instances/tests.h>)
       target_link_libraries(${target} PRIVATE GTest::gtest GTest::gmock)
     endif()
     target_precompile_headers(${target} PRIVATE ${headers})

@@ -13,10 +13,11 @@ add_custom_command(OUTPUT ${POSTHORN_RAFT_ENGINE}
   COMMENT "Building the Raft engine (Go)" VERBATIM)
 add_custom_target(raft_engine ALL DEPENDS ${POSTHORN_RAFT_ENGINE})
 
-# Tests that open it find it, and are built after it.
+# Tests that open it find it from the root of the checkout, and are built after it.
 function(posthorn_uses_raft_engine target)
   add_dependencies(${target} raft_engine)
-  target_compile_definitions(${target} PRIVATE "POSTHORN_RAFT_ENGINE=\"${POSTHORN_RAFT_ENGINE}\"")
+  file(RELATIVE_PATH engine ${CMAKE_SOURCE_DIR} ${POSTHORN_RAFT_ENGINE})
+  target_compile_definitions(${target} PRIVATE "POSTHORN_RAFT_ENGINE=\"${engine}\"")
 endfunction()
 posthorn_uses_raft_engine(raft_test)
 posthorn_uses_raft_engine(cluster_replica_test)
