@@ -27,6 +27,7 @@ std::string_view ToString(Errc code) {
     case Errc::kReadOnly:
       return "read_only";
     case Errc::kDenied:
+    case Errc::kOverQuota:  // Scripts and API clients know a full quota by this name.
       return "denied";
     case Errc::kClosed:
       return "closed";

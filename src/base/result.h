@@ -14,7 +14,7 @@ enum class Errc {
   kInvalid,      // The request itself is wrong; repeating it is pointless.
   kNotFound,     // The thing named does not exist.
   kExists,       // The thing to be made exists already.
-  kNoSpace,      // A limit of space (volume, quota) was reached; nothing was written.
+  kNoSpace,      // The volume or the disk is full; nothing was written.
   kLimit,        // A limit of number (mailboxes, keywords, UIDs) was reached; waiting does not help.
   kBusy,         // A limit of load (memory budget, queue length, connections) was reached; try again later.
   kTimeout,      // A deadline passed.
@@ -25,6 +25,7 @@ enum class Errc {
   kClosed,       // The other side, or the object itself, has been closed.
   kUnsupported,  // Known, but not available here.
   kMayBeFull,    // A quota could not be confirmed without waiting; nothing was written.
+  kOverQuota,    // The account's quota is full; nothing was written. Other nodes and API clients get the released code.
 };
 
 // The code's name for logs and metrics: "no_space".

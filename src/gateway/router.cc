@@ -171,6 +171,8 @@ void Router::TakeAnswer(const PendingCall& pending, std::string_view said, FarAc
   if (!call->DecodeAnswer(said.substr(1))) return call->Fail(wire::Unreadable());
   if (const Error* const error = call->error(); pending.call.may_be_full && error && error->code() == Errc::kLimit) {
     call->Fail(Error(Errc::kMayBeFull, error->message()));  // It travels as kLimit.
+  } else if (error != nullptr && IsSentOverQuota(*error)) {
+    call->Fail(Error(Errc::kOverQuota, error->message()));
   }
   call->UpdateCache(&far_accounts_, pending.partition, before);
   if (pending.call.changes_accounts()) NoteChange(pending);

@@ -176,6 +176,31 @@ TEST_F(RouterTest, AMailboxThatHasBecomeFullIsAskedForAnewAndHoldsNoOtherUp) {
   EXPECT_FALSE(router_.far_accounts().Recall(kAnn).has_value());
 }
 
+// The answer of a released node that refuses a call with kDenied, whose number is 10.
+std::string ReleasedDenial(const std::string& sentence) {
+  return std::string{'\0', '\0', '\x0a', static_cast<char>(sentence.size())} + sentence;
+}
+
+TEST_F(RouterTest, AFullQuotaTravelsAsReleasedNodesSendItAndArrivesWithItsOwnCode) {
+  far_.Do(far_.store().SetQuota(kAnn, {.bytes = 3}));
+  const auto refused = near_.Run(client_.Append(inbox_, {}, {}, near_.MakeBody("7 bytes")));
+  ASSERT_FALSE(refused.has_value());
+  EXPECT_EQ(refused.error().code(), Errc::kOverQuota);
+  const std::string released = ReleasedDenial("the account is over quota; remove mail first");
+  EXPECT_EQ(last_answer_, released);
+  EXPECT_EQ(Refusal(Error(Errc::kOverQuota, "any other sentence")), released);
+  EXPECT_TRUE(IsSentOverQuota(Error(Errc::kDenied, "the account has no room left; remove mail first")));
+  EXPECT_EQ(base::ToString(Errc::kOverQuota), "denied") << "on the control socket and in the HTTP API";
+}
+
+TEST_F(RouterTest, AnotherDenialDoesNotArriveAsAFullQuota) {
+  const Result<> refused = near_.Run(client_.DeleteMailbox(account_, "INBOX"));
+  ASSERT_FALSE(refused.has_value());
+  EXPECT_EQ(refused.error().code(), Errc::kDenied);
+  EXPECT_EQ(last_answer_, ReleasedDenial(refused.error().message()));
+  EXPECT_FALSE(IsSentOverQuota(Error(Errc::kDenied, "a name with the account is over quota; remove mail first")));
+}
+
 TEST_F(RouterTest, AFullVolumeHoldsItsPartitionUpAndWhatIsKnownOfItsAccountsServesMeanwhile) {
   near_.Do(client_.FindAccount(kAnn));
   fates_ = {Fate::kRefused};

@@ -3,8 +3,12 @@
 #include <tuple>
 
 namespace gateway {
-
 namespace {
+
+// A full quota travels as kDenied, and only its sentence tells it from a missing right. Both sentences are therefore
+// part of the format. The second is that of release 15f171fa.
+constexpr std::string_view kOverQuotaSentence = "the account is over quota; remove mail first";
+constexpr std::string_view kOlderOverQuotaSentence = "the account has no room left; remove mail first";
 
 constexpr std::size_t kHeadBytesMax = 32;
 
@@ -48,6 +52,17 @@ base::Result<Question> DecodeQuestion(std::string_view bytes) {
   question.arguments = in.Rest();
   if (!in.ok()) return wire::Unreadable();
   return question;
+}
+
+base::Error ErrorToSend(const base::Error& error) {
+  if (error.code() == base::Errc::kMayBeFull) return {base::Errc::kLimit, error.message()};
+  if (error.code() == base::Errc::kOverQuota) return {base::Errc::kDenied, std::string(kOverQuotaSentence)};
+  return error;
+}
+
+bool IsSentOverQuota(const base::Error& error) {
+  return error.code() == base::Errc::kDenied &&
+         (error.message() == kOverQuotaSentence || error.message() == kOlderOverQuotaSentence);
 }
 
 std::string WithFenceReply(std::string_view answer, const FenceReply& reply) {

@@ -63,15 +63,19 @@ enum class Verdict : char {
   kFenced = 3,    // A FenceReply follows, and then a whole answer.
 };
 
+// Returns the error as it is sent, with a code that released nodes can decode. Router::TakeAnswer translates it back.
+base::Error ErrorToSend(const base::Error& error);
+// Whether an error that another node has sent stands for kOverQuota.
+bool IsSentOverQuota(const base::Error& error);
+
 template <class T>
 std::string Answered(const base::Result<T>& result) {
   std::string answer(1, static_cast<char>(Verdict::kAnswered));
   base::FieldWriter out(answer);
-  // Nodes of cluster version 3 cannot decode kMayBeFull. Router::Ask translates it back.
-  if (!result && result.error().code() == base::Errc::kMayBeFull) {
-    out.Put(base::Result<>(base::Error(base::Errc::kLimit, result.error().message())));
-  } else {
+  if (result) {
     out.Put(result);
+  } else {
+    out.Put(base::Result<>(ErrorToSend(result.error())));
   }
   return answer;
 }

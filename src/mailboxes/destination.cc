@@ -43,7 +43,7 @@ Result<> Destination::Admit(std::uint64_t size_bytes) const {
     return Error(Errc::kLimit, fmt::format("at most {} messages can be added at once", kUploadsMax));
   RETURN_IF_ERROR(user_->AdmitUpload(mffs::Stream::kMailbox, size_bytes));
   if (!client.HasRoom(folder().owner(), usage_.bytes + size_bytes))
-    return Error(Errc::kDenied, "no space for the message");
+    return Error(Errc::kOverQuota, "no space for the message");
   return {};
 }
 

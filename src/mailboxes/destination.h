@@ -17,7 +17,7 @@ namespace mailboxes {
 // Where a user puts a message trains the spam filter, whichever way it gets there.
 //
 // Thread: that of the Mailboxes, which it borrows. Errors, after Open(): kNotFound (the folder has been deleted),
-// kDenied (its account is over quota, or the right has ended), and those of the store.
+// kOverQuota, kDenied (the right has ended), and those of the store.
 class Destination {
  public:
   // Errors: kNotFound, kDenied (the user lacks the right to insert).

@@ -72,6 +72,19 @@ TEST_F(MailService, OnlyTheOwnersMoveTrainsTheFilter) {
   EXPECT_THAT(move(&ann_, "", 2), ElementsAre(filter::Label::kGood));
 }
 
+TEST_F(MailService, TheStoreTellsAFullQuotaFromARightThatHasEnded) {
+  GrantToBob("INBOX", store::right::kLookup | store::right::kInsert);
+  Destination hers = node_.Do(Destination::Open(&bob_, "Other Users/ann@example.test/INBOX"));
+  const auto add = [&] {
+    return node_.Run(hers.Finish({.flags = {}, .internal_date = {}, .body = node_.MakeBody("7 bytes")}));
+  };
+  node_.Do(node_.store().SetQuota(ann_.actor().address, {.bytes = 3}));
+  EXPECT_EQ(add().error().code(), base::Errc::kOverQuota);
+  node_.Do(node_.store().SetQuota(ann_.actor().address, {.bytes = 1000}));
+  GrantToBob("INBOX", store::right::kLookup);
+  EXPECT_EQ(add().error().code(), base::Errc::kDenied);
+}
+
 TEST_F(MailService, AMoveWithoutTheRightToRemoveCopiesNothing) {
   Upload("INBOX", "hers");
   GrantToBob("INBOX", store::right::kLookup | store::right::kRead);

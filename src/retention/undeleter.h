@@ -25,7 +25,7 @@ struct UndeleteReport {
 
 // For one run. To repeat a run does no harm: what is back already is no longer among the deleted mail.
 //
-// Thread: any. Borrows the client. Errors: those of the client; kDenied (the mail does not fit the account's quota).
+// Thread: any. Borrows the client. Errors: those of the client; kOverQuota.
 class Undeleter {
  public:
   struct Options {

@@ -58,7 +58,7 @@ TEST_F(Filings, TheInboxTakesThePlaceOfAMailboxThatIsGone) {
 
 TEST_F(Filings, AllCopiesMustFitTheQuota) {
   node_.Do(node_.store().SetQuota(kAddress, {.bytes = {}, .mails = 1}));
-  EXPECT_EQ(File(1, {{}, {lists_}}).error().code(), base::Errc::kDenied);
+  EXPECT_EQ(File(1, {{}, {lists_}}).error().code(), base::Errc::kOverQuota);
   EXPECT_THAT(MailsOfInbox(node_, alice_), IsEmpty());
   ASSERT_TRUE(File(1, {{lists_}}));
   EXPECT_THAT(MailsOf(node_, alice_, "Lists"), ElementsAre("Pmail")) << "the refusal has not used up the delivery id";

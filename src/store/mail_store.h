@@ -278,7 +278,7 @@ class MailStore final : public replog::StateMachine {
   // nobody got anything: kNotFound (an account does not exist), kDenied (an account has a Sieve script).
   async::Task<base::Result<std::vector<std::size_t>>> Deliver(Delivery delivery);
   // Files the mail once for its delivery id, into all mailboxes or none. Errors: kNotFound (no such account), kExists
-  // (the account has another script revision by now), kDenied (over quota).
+  // (the account has another script revision by now), kOverQuota.
   async::Task<base::Result<>> File(Filing filing);
   // Deliver() of a mail that its client waits with: one answer stands for all targets, so it is kMayBeFull if one of
   // them may have no room or has a script. Its targets need no delivery ids. The answer to it is open from then on.
@@ -336,7 +336,7 @@ class MailStore final : public replog::StateMachine {
       AccountId account, std::vector<mail::TextFilter::Text> texts);
   // Borrowed until the next call. Null: there is none.
   void SetTextIndex(TextIndex* index);
-  // kNotFound: no such mailbox. kDenied (over quota). A body for APPEND comes from a replog::BodyWriter.
+  // kNotFound: no such mailbox. kOverQuota. A body for APPEND comes from a replog::BodyWriter.
   async::Task<base::Result<Appended>> Append(MailboxId mailbox, Flags flags, base::WallTime internal_date,
                                              replog::Body body);
   // ---- Import. docs/design/storage.md, "Import and export" ----
@@ -359,7 +359,7 @@ class MailStore final : public replog::StateMachine {
   // The same for those whose MODSEQ is `unchanged_since` at most when the change is applied (RFC 7162 §3.1.3).
   async::Task<base::Result<FlagsStored>> StoreFlagsIf(MailboxId mailbox, std::vector<std::uint32_t> uids,
                                                       FlagsChange change, Flags flags, std::uint64_t unchanged_since);
-  // kDenied (over quota; with copies into the trash an account may have twice its limits): nothing was copied (of the
+  // kOverQuota (with copies into the trash an account may have twice its limits): nothing was copied (of the
   // last 20,000).
   async::Task<base::Result<Copied>> Copy(MailboxId from, std::vector<std::uint32_t> uids, MailboxId to);
   // Copies and expunges in one entry (each 1,000 messages in one of their own): a message is in one of the two

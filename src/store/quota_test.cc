@@ -240,7 +240,7 @@ TEST(QuotaApply, DoesNotWarnWhoCopiesIntoTheTrash) {
                  .to = IndexRig::Number(rig.MailboxOf(alice, "Trash").id),
                  .uids = {1},
                  .quota = Rule(100)};
-  EXPECT_EQ(rig.Propose(EntryType::kCopy, copy).error().code(), Errc::kDenied);
+  EXPECT_EQ(rig.Propose(EntryType::kCopy, copy).error().code(), Errc::kOverQuota);
   copy.quota->is_doubled = true;
   EXPECT_TRUE(rig.Propose(EntryType::kCopy, copy).has_value());
   EXPECT_EQ(DuePercent(rig, alice), 0);
@@ -285,10 +285,10 @@ TEST(QuotaApply, CountsDeletedMailboxesAsGoneAtOnce) {
       rig.Propose(EntryType::kAppend, AppendEntry{.mailbox = box, .date_us = 1, .quota = Rule(100)}, 90).has_value());
   EXPECT_EQ(
       rig.Propose(EntryType::kAppend, AppendEntry{.mailbox = box, .date_us = 1, .quota = Rule(100)}, 90).error().code(),
-      Errc::kDenied);
+      Errc::kOverQuota);
   EXPECT_EQ(
       rig.Propose(EntryType::kCopy, CopyEntry{.from = box, .to = box, .uids = {1}, .quota = Rule(100)}).error().code(),
-      Errc::kDenied);
+      Errc::kOverQuota);
   EXPECT_TRUE(
       rig.Propose(EntryType::kCopy, CopyEntry{.from = box, .to = box, .move = true, .uids = {1}, .quota = Rule(100)})
           .has_value());

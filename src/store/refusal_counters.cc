@@ -11,11 +11,12 @@ base::Counter* CounterOf(const RefusalCounters& counters, base::Errc code) {
       return counters.read_only;
     case base::Errc::kBusy:
       return counters.busy;
-    case base::Errc::kDenied:
+    case base::Errc::kOverQuota:
       return counters.over_quota;
     case base::Errc::kInvalid:
     case base::Errc::kNotFound:
     case base::Errc::kLimit:
+    case base::Errc::kDenied:
       return nullptr;
     default:
       return counters.failed;

@@ -31,6 +31,7 @@ unsigned StatusOf(Errc code) {
     case Errc::kInvalid:
       return 400;
     case Errc::kDenied:
+    case Errc::kOverQuota:
       return 403;
     case Errc::kNotFound:
       return 404;

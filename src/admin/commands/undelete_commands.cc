@@ -147,8 +147,8 @@ json::object DescribeDeleted(store::DeletedItem item, std::string_view fields) {
 async::Task<Result<json::object>> CarryOut(retention::Undeleter* undeleter, retention::UndeletePlan plan,
                                            std::string address) {
   const Result<retention::UndeleteReport> report = co_await undeleter->Run(std::move(plan));
-  if (!report && report.error().code() == Errc::kDenied) {
-    co_return Error(Errc::kDenied,
+  if (!report && report.error().code() == Errc::kOverQuota) {
+    co_return Error(Errc::kOverQuota,
                     fmt::format("the mail does not fit the quota of {0}; raise it with `posthorn user quota {0}` and "
                                 "repeat the command, which goes on with what is left",
                                 address));

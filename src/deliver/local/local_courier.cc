@@ -355,7 +355,7 @@ async::Task<std::optional<queue::RecipientOutcome>> LocalCourier::RunScripts(con
                                              .file = file,
                                              .bytes = claim->bytes});
   if (outcome) co_return *std::move(outcome);
-  const bool is_full = outcome.error().code() == base::Errc::kDenied;
+  const bool is_full = outcome.error().code() == base::Errc::kOverQuota;
   if (!is_full) failed_at_[mailboxes_->PartitionOf(stop.account)] = clock_->SteadyNow();
   queue::RecipientOutcome failure =
       is_full ? OutcomeOfFull(*claim, stop) : OutcomeOfFailure(stop.recipient, outcome.error());
@@ -538,7 +538,7 @@ async::Task<void> LocalCourier::FileSentCopy(const LocalClaim* claim, Stop stop,
   const base::Result<> filed = co_await File(claim, stop, *std::move(filing));
   if (filed) {
     outcomes->push_back({stop.recipient, queue::Outcome::kDelivered, "2.0.0 filed in the team's Sent folder"});
-  } else if (filed.error().code() == base::Errc::kDenied) {
+  } else if (filed.error().code() == base::Errc::kOverQuota) {
     outcomes->push_back(OutcomeOfFull(*claim, stop));
   } else {
     outcomes->push_back(OutcomeOfFailure(stop.recipient, filed.error()));

@@ -257,7 +257,7 @@ class ScriptDelivery::Attempt {
       warned_.AddKeyword(&filing.copies);
       const Result<> filed = co_await mail_->file(group, std::move(filing));
       if (filed) continue;
-      if (filed.error().code() != Errc::kDenied || group.owner == mail_->account) co_return filed;
+      if (filed.error().code() != Errc::kOverQuota || group.owner == mail_->account) co_return filed;
       for (const OtherCopy& one : others) KeepInstead(one.action, group.owner + " is over quota");
     }
     co_return Result<>();

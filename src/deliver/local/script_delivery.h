@@ -85,7 +85,7 @@ class ScriptDelivery {
   bool SiteAppliesTo(const queue::Claim& claim, const std::string& address) const;
 
   // Nothing: no script changes where the mail goes, or there is no such account, and the courier does as usual.
-  // Errors: kDenied (over quota), and those that pass.
+  // Errors: kOverQuota, and those that pass.
   async::Task<base::Result<std::optional<queue::RecipientOutcome>>> Deliver(ScriptedMail mail);
   // For the outcome of a delivery that has failed: the next attempt must still get past a site script's quarantine.
   void KeepRelease(queue::QueueId id, queue::RecipientOutcome* deferral) const;

@@ -249,6 +249,16 @@ TEST_F(Sharing, MailThatIsAddedCountsForTheOwnersQuotaAndComesWholeOrNotAtAll) {
   EXPECT_THAT(store::MailsOfInbox(bed_.node(), bob_account_), testing::ElementsAre("a", "b"));
 }
 
+TEST_F(Sharing, ARightThatEndsDuringAnAppendIsNotReportedAsAFullQuota) {
+  Fill("Box");
+  Grant("lri");
+  bob_.Send(Expand("x APPEND @/Box {1}\r\n"));
+  ASSERT_THAT(bob_.ReadLineBeginning("+"), StartsWith("+"));
+  Grant("lr");
+  bob_.Send("a\r\n");
+  EXPECT_THAT(bob_.ReadLineBeginning("x "), StartsWith("x NO [NOPERM]"));
+}
+
 TEST(MultiAppend, AddsAllMessagesOrNone) {
   TestBed bed({.settings = {.message_bytes_max = 10, .plaintext_auth_on_loopback = true}});
   TestClient& client = bed.ConnectAndSelect();

@@ -15,7 +15,7 @@ async::Task<std::expected<mailboxes::Destination, Reply>> OpenDestination(Conver
 
 Reply ReplyToAdding(const base::Error& error) {
   if (error.code() == base::Errc::kNotFound) return No(kCodeTryCreate, "the mailbox was deleted meanwhile");
-  return ReplyToStoring(error);
+  return ReplyTo(error);
 }
 
 std::optional<Reply> AppendTarget::Admit(std::uint64_t size_bytes) const {

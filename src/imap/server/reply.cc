@@ -15,6 +15,8 @@ Reply ReplyTo(const base::Error& error) {
       return No(kCodeAlreadyExists, error.message());
     case Errc::kDenied:
       return No(kCodeNoPermission, error.message());
+    case Errc::kOverQuota:  // RFC 9208 §4.3.3.
+      return No(kCodeOverQuota, "the mailbox is over quota; delete mail, and empty the trash");
     case Errc::kUnsupported:
       return No(kCodeCannot, error.message());
     case Errc::kLimit:
@@ -39,11 +41,6 @@ Reply ReplyTo(const base::Error& error) {
       return No(kCodeUnavailable, "the mail store failed; try again later");
   }
   return No(kCodeServerBug, "internal error");
-}
-
-Reply ReplyToStoring(const base::Error& error) {
-  if (error.code() != base::Errc::kDenied) return ReplyTo(error);
-  return No(kCodeOverQuota, "the mailbox is over quota; delete mail, and empty the trash");
 }
 
 }  // namespace imap

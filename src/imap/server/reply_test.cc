@@ -7,9 +7,9 @@ namespace {
 
 TEST(Reply, SaysThatACommandWithoutAnAnswerMayHaveTakenEffect) {
   for (const base::Errc code : {base::Errc::kTimeout, base::Errc::kClosed}) {
-    EXPECT_TRUE(ReplyToStoring(base::Error(code, "gone")).text.contains("may have taken effect"));
+    EXPECT_TRUE(ReplyTo(base::Error(code, "gone")).text.contains("may have taken effect"));
   }
-  EXPECT_FALSE(ReplyToStoring(base::Error(base::Errc::kBusy, "no leader")).text.contains("may have taken effect"));
+  EXPECT_FALSE(ReplyTo(base::Error(base::Errc::kBusy, "no leader")).text.contains("may have taken effect"));
 }
 
 }  // namespace

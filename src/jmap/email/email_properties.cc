@@ -226,7 +226,7 @@ Outcome<EmailPatch> ReadEmailPatch(const Context& context, const AccountView& vi
 }
 
 Failure FailureOfEdit(const base::Error& error) {
-  if (error.code() == base::Errc::kDenied) return Failure("overQuota", error.message());
+  if (error.code() == base::Errc::kOverQuota) return Failure("overQuota", error.message());
   if (error.code() == base::Errc::kLimit) return Failure("tooManyKeywords", error.message());
   if (error.code() == base::Errc::kInvalid) return InvalidProperties({"mailboxIds"}, error.message());
   return Failure(error);

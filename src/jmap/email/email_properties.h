@@ -42,7 +42,7 @@ inline std::string_view PropertyOfPatch(std::string_view key) {
   return key.substr(0, key.find('/'));
 }
 
-// The SetError for an error of mailboxes::EditEmails() or of a Destination, after the rights have been checked.
+// The SetError for an error of mailboxes::EditEmails() or of a Destination.
 Failure FailureOfEdit(const base::Error& error);
 Failure TooManySnoozes();
 

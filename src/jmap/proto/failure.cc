@@ -14,6 +14,7 @@ std::string_view MethodErrorOf(Errc code) {
     case Errc::kInvalid:
       return "invalidArguments";
     case Errc::kDenied:
+    case Errc::kOverQuota:  // RFC 8620 has overQuota only as a SetError.
       return "forbidden";
     case Errc::kLimit:
       return "requestTooLarge";
@@ -33,6 +34,7 @@ std::string_view SetErrorOf(Errc code) {
     case Errc::kNotFound:
       return "notFound";
     case Errc::kLimit:
+    case Errc::kOverQuota:
       return "overQuota";
     case Errc::kTimeout:
     case Errc::kClosed:
@@ -88,7 +90,7 @@ bool Failure::is_internal() const {
 bool IsInternal(const base::Error& error) {
   const Errc code = error.code();
   return code != Errc::kInvalid && code != Errc::kNotFound && code != Errc::kExists && code != Errc::kLimit &&
-         code != Errc::kDenied;
+         code != Errc::kDenied && code != Errc::kOverQuota;
 }
 
 Failure InvalidArguments(std::string description) {

@@ -34,7 +34,7 @@ class [[nodiscard]] Failure {
 
   // The cause of an internal error belongs in the log, and is left out.
   json::object ToMethodError() const;
-  // Here kNotFound is notFound, kDenied forbidden, kInvalid and kExists invalidProperties, and kLimit
+  // Here kNotFound is notFound, kDenied forbidden, kInvalid and kExists invalidProperties, and kLimit and kOverQuota
   // overQuota. An internal error that may have come after the change is serverPartialFail.
   json::object ToSetError() const;
 

@@ -41,8 +41,8 @@ base::Result<> CheckEdit(const AccountView& view, const Email& email, const Emai
 // An Email that is not to be destroyed stays in a folder whatever fails or runs at the same time. An edit that is
 // refused halfway is undone. Only the copies that the view shows are touched.
 //
-// Errors of an edit: kNotFound (no such Email), kInvalid (no such folder, or it would be in none), kDenied (a right or
-// the quota), kLimit (the keywords of a folder), kIo (a part of it may have been made), and those of the store.
+// Errors of an edit: kNotFound (no such Email), kInvalid (no such folder, or it would be in none), kDenied,
+// kOverQuota, kLimit (the keywords of a folder), kIo (a part of it may have been made), and those of the store.
 async::Task<std::vector<base::Result<>>> EditEmails(AccountView* view, std::vector<EmailEdit> edits);
 
 }  // namespace mailboxes

@@ -214,7 +214,7 @@ Task<std::vector<Result<>>> Snoozes::Edit(AccountView* view, std::vector<EmailEd
   }
   Result<> written = co_await WriteSnoozeValues(client(), account, std::exchange(values, {}));
   // The values of an account have a quota of their own.
-  if (!written && written.error().code() == Errc::kLimit) written = Error(Errc::kDenied, written.error().message());
+  if (!written && written.error().code() == Errc::kLimit) written = Error(Errc::kOverQuota, written.error().message());
   std::vector<Result<>> outcomes(edits.size(), written);
   if (written) outcomes = co_await EditEmails(view, edits);
   if (changes.empty()) co_return outcomes;

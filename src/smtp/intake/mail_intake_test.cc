@@ -257,7 +257,7 @@ TEST_F(MailIntakeTest, AFullMailboxRefusesOnlyMailFromOutsideForItAlone) {
   node_.Do(node_.store().FindAccount(kAlice));
   EXPECT_EQ(Send({}), Disposition::kRefused);
   EXPECT_THAT(Reply(), StartsWith("452 4.2.2"));
-  EXPECT_EQ(outcome_->refusal.store_error, Errc::kDenied);
+  EXPECT_EQ(outcome_->refusal.store_error, Errc::kOverQuota);
   settings_.when_full = store::WhenFull::kReject;
   EXPECT_EQ(Send({}), Disposition::kRefused);
   EXPECT_THAT(Reply(), StartsWith("552 5.2.2"));

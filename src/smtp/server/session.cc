@@ -346,7 +346,7 @@ void Session::CountStoreRefusal(const Refusal& refusal) const {
   if (refusal.store_error == base::Errc::kNoSpace) counter = metrics().refused_no_space;
   if (refusal.store_error == base::Errc::kReadOnly) counter = metrics().refused_read_only;
   if (refusal.store_error == base::Errc::kBusy) counter = metrics().refused_busy;
-  if (refusal.store_error == base::Errc::kDenied) counter = metrics().refused_over_quota;
+  if (refusal.store_error == base::Errc::kOverQuota) counter = metrics().refused_over_quota;
   if (counter != nullptr) counter->Add();
 }
 

@@ -42,7 +42,7 @@ class DeletedMail {
                                                      std::uint64_t size);
   // Moves deleted messages of the mailbox's account into it, with new UIDs and without \Deleted. The result pairs each
   // number that was still there with its UID. The item of a deleted mailbox is only removed: that mailbox is back. At
-  // most kRestoredAtOnce. Errors: kNotFound, kDenied (over quota).
+  // most kRestoredAtOnce. Errors: kNotFound, kOverQuota.
   static constexpr std::size_t kRestoredAtOnce = 1000;
   async::Task<base::Result<Copied>> Restore(MailboxId mailbox, std::vector<std::uint32_t> numbers);
 

@@ -112,7 +112,7 @@ TEST_F(Undelete, NothingGoesForGoodWhileTheHoldsAreUnknown) {
 TEST_F(Undelete, WhatDoesNotFitTheQuotaStaysDeleted) {
   node_.Do(store().Expunge(inbox_, {Append(inbox_, "a"), Append(inbox_, "b")}, false));
   node_.Do(store().SetQuota(kAddress, {.bytes = {}, .mails = 1}));
-  EXPECT_EQ(node_.Run(deleted().Restore(inbox_, {1, 2})).error().code(), base::Errc::kDenied);
+  EXPECT_EQ(node_.Run(deleted().Restore(inbox_, {1, 2})).error().code(), base::Errc::kOverQuota);
   EXPECT_EQ(List().total.mails, 2u);
 }
 

@@ -26,7 +26,7 @@ bool TakesMore(Changeset& changes, replog::PartitionId partition, std::uint32_t 
 }
 
 base::Error OverQuota() {
-  return base::Error(base::Errc::kDenied, "the account is over quota; remove mail first");
+  return base::Error(base::Errc::kOverQuota, "the account is over quota; remove mail first");
 }
 
 WarningWatch::WarningWatch(Changeset& changes, replog::PartitionId partition, std::uint32_t account)

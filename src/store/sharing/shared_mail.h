@@ -120,7 +120,7 @@ class SharedMail {
 
   // Several messages enter a mailbox together or not at all: each is staged, which returns a number, and then all are
   // committed, which pairs the numbers with UIDs. What is never committed goes with the deleted mail. Both also serve
-  // the owner. Errors: kDenied also for the quota; kBusy (a staged message is gone).
+  // the owner. Errors: also kOverQuota, and kBusy (a staged message is gone).
   static constexpr std::size_t kCommittedAtOnce = 20'000;
   Answer<std::uint32_t> Stage(MailboxId mailbox, std::string user, StagedMessage message, replog::Body body);
   Answer<Copied> Commit(MailboxId mailbox, std::string user, Uids numbers);
