@@ -8,6 +8,7 @@
 
 #include "admin/commands/mailbox_commands.h"
 #include "admin/commands/mailbox_json.h"
+#include "admin/commands/packing_wait.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
 #include "async/deadline.h"
@@ -26,7 +27,6 @@ namespace {
 
 constexpr std::size_t kMailsMax = 256;  // Of one request.
 constexpr std::size_t kUnwantedBytes = 16u << 10;
-constexpr int kPackingChecksMax = 50;
 constexpr std::chrono::milliseconds kPackingCheckInterval{100};
 
 json::object Refused(const Error& error) {
@@ -37,13 +37,16 @@ json::object Refused(const Error& error) {
 }
 
 // An import can outrun the background packing, and fill a volume that has room for its mail once that is packed. So it
-// slows down where the first mail would be deferred.
-Task<void> AwaitRoomFromPacking(replog::Log* log, std::uint64_t bytes) {
-  for (int checks = 0; checks < kPackingChecksMax; ++checks) {
+// slows down where the first mail would be deferred. Errors: kBusy (the client is to repeat its request).
+Task<Result<>> AwaitRoomFromPacking(replog::Log* log, std::uint64_t bytes) {
+  PackingWait wait(std::chrono::steady_clock::now());
+  while (true) {
     const Result<> admitted = log->Admit(mffs::Stream::kParked, bytes);
-    if (admitted || admitted.error().code() != Errc::kNoSpace) co_return;
-    const replog::ConverterStatus packing = log->converter().Status();
-    if (packing.pending == 0 || !packing.obstacle.empty()) co_return;
+    if (admitted || admitted.error().code() != Errc::kNoSpace) co_return Result<>();
+    const PackingWait::Next next = wait.Check(log->converter().Status(), std::chrono::steady_clock::now());
+    if (next == PackingWait::Next::kGiveUp) co_return Result<>();
+    if (next == PackingWait::Next::kAskAgain)
+      co_return Error(Errc::kBusy, "the volume has no room until more of its mail is packed; try again");
     co_await async::Sleep(kPackingCheckInterval);
   }
 }
@@ -63,7 +66,12 @@ Answer MailboxCommands::Import(op::MailboxImport request) {
   ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(request.id));
   ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.mail->MailboxState(mailbox));
   ASSIGN_OR_CO_RETURN(std::vector<IncomingMail> mails, ParseMails(request, state.uid_validity));
-  co_await AwaitRoomFromPacking(parts_.log, request.body_bytes);
+  if (const Result<> room = co_await AwaitRoomFromPacking(parts_.log, request.body_bytes); !room) {
+    // Clients repeat the mails that are refused as busy, but not a request that fails as a whole.
+    json::object answer;
+    answer["mails"] = json::array(mails.size(), json::value(Refused(room.error())));
+    co_return answer;
+  }
   const async::Executor executor = co_await asio::this_coro::executor;
   const auto batch = std::make_shared<Batch>(executor, mails.size());
   for (std::size_t i = 0; i < mails.size(); ++i) {

@@ -26,7 +26,9 @@ namespace {
 constexpr std::size_t kFlagsAtOnce = 500;
 constexpr std::size_t kRequestBytesMax = 48u << 10;  // The node takes 64 KiB a line.
 constexpr std::chrono::milliseconds kBusyPause{500};
-constexpr std::chrono::seconds kBusyMax{120};  // How long a node that has no room in memory is asked again.
+// A busy node is asked again until the pauses add up to this. The time in the calls does not count, because there the
+// node waits for its packing, and only while that makes progress.
+constexpr std::chrono::seconds kBusyMax{120};
 
 json::object DescribeFlags(const SourceMail& mail) {
   json::array flags;
@@ -108,13 +110,14 @@ Result<std::vector<Result<>>> ImportRun::Mailbox::Store(transfer::MailBatch batc
     run_->report_.deleted += 1;
     run_->Tell(fmt::format("{}: it is left out, because an administrator has withdrawn it", batch.mails[i]->place));
   }
-  const auto give_up_at = std::chrono::steady_clock::now() + kBusyMax;
+  std::chrono::milliseconds paused{0};
   while (!open.empty()) {
     if (Result<> sent = Send(&batch, &open, &outcomes); !sent) return Failure(std::move(sent).error());
     if (open.empty() || outcomes[open.front()]) continue;
-    if (std::chrono::steady_clock::now() > give_up_at)
+    if (paused >= kBusyMax)
       return Failure({Errc::kBusy, "the node has been too busy for too long; run the same command again later"});
     std::this_thread::sleep_for(kBusyPause);
+    paused += kBusyPause;
   }
   if (!batch.keeps_uids) run_->report_.new_uids += std::ranges::count(outcomes, true, &Result<>::has_value);
   return outcomes;
