@@ -36,6 +36,23 @@ pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
 pkg_check_modules(IMAGES REQUIRED IMPORTED_TARGET libpng libturbojpeg libwebp stb)
 
+# A library of these three is not linked, but loaded on first use by the name NAME_SONAME (docs/decisions/0156-fast-start.md).
+foreach(name LDAP PQ MARIADB)
+  list(GET ${name}_LINK_LIBRARIES 0 library)
+  file(REAL_PATH ${library} library)
+  string(REGEX REPLACE "^.*/([^/]+\\.so\\.[0-9]+)[^/]*$" "\\1" ${name}_SONAME ${library})
+  set_property(TARGET PkgConfig::${name} PROPERTY INTERFACE_LINK_LIBRARIES "")
+endforeach()
+
+# RocksDB is linked statically, which saves the dynamic loader thousands of symbol lookups at each start. A sanitizer build takes the
+# shared library, because the archive would mix instrumented and plain copies of inline functions.
+find_library(ROCKSDB_ARCHIVE librocksdb.a)
+if(ROCKSDB_ARCHIVE AND NOT POSTHORN_SANITIZE)
+  find_library(SNAPPY_LIBRARY snappy REQUIRED)
+  set_property(TARGET PkgConfig::ROCKSDB PROPERTY INTERFACE_LINK_LIBRARIES ${ROCKSDB_ARCHIVE} ${SNAPPY_LIBRARY}
+    ${ZLIB_LIBRARIES} ${BZIP2_LIBRARIES} ${LZ4_LINK_LIBRARIES} ${ZSTD_LINK_LIBRARIES} -Wl,--push-state,--as-needed,-lgflags,--pop-state)
+endif()
+
 # The imported target NAME::NAME, for a shared library that pkg-config cannot be asked about.
 function(posthorn_find_library name header)
   find_path(${name}_INCLUDE_DIR ${header} REQUIRED)

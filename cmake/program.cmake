@@ -8,6 +8,9 @@ function(posthorn_link_program target)
   # is a library too, and they must have its malloc.
   if(NOT POSTHORN_SANITIZE)
     target_link_options(${target} PRIVATE LINKER:--exclude-libs,ALL)
+    # The dynamic loader searches the libraries in this order, so those with the most wanted symbols come first. tcmalloc must
+    # precede the C library, whose malloc it replaces.
+    target_link_options(${target} PRIVATE LINKER:-ltcmalloc_minimal,-lc,-lcrypto,-lstdc++,-lsqlite3,-licui18n)
   endif()
 endfunction()
 

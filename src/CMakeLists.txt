@@ -43,6 +43,8 @@ posthorn_module(smtp/client DEPS posthorn_smtp_proto posthorn_net posthorn_oauth
 posthorn_module(auth DEPS posthorn_net posthorn_mail PkgConfig::CRYPT PkgConfig::ARGON2 PkgConfig::ICU OpenSSL::Crypto)
 posthorn_module(routing DEPS posthorn_mail posthorn_async)
 posthorn_module(directory COLD DEPS posthorn_net posthorn_mail PkgConfig::LDAP PkgConfig::PQ PkgConfig::MARIADB)
+configure_file(directory/sonames.cc.in directory/sonames.cc @ONLY)
+target_sources(posthorn_directory PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/directory/sonames.cc)
 posthorn_module(oidc COLD DEPS posthorn_net_http Boost::json PkgConfig::CJOSE OpenSSL::Crypto)
 posthorn_module(cluster/member DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)

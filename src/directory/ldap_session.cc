@@ -24,11 +24,42 @@
 #include "base/descriptor.h"
 #include "base/text.h"
 #include "directory/active_directory.h"
+#include "directory/client_library.h"
 #include "mail/ascii.h"
 #include "net/client_socket.h"
 
 namespace directory {
 namespace {
+
+IMPORT_FUNCTION(ber_free);
+IMPORT_FUNCTION(ldap_connect);
+IMPORT_FUNCTION(ldap_control_find);
+IMPORT_FUNCTION(ldap_control_free);
+IMPORT_FUNCTION(ldap_controls_free);
+IMPORT_FUNCTION(ldap_count_values_len);
+IMPORT_FUNCTION(ldap_create_page_control);
+IMPORT_FUNCTION(ldap_err2string);
+IMPORT_FUNCTION(ldap_first_attribute);
+IMPORT_FUNCTION(ldap_first_entry);
+IMPORT_FUNCTION(ldap_get_dn);
+IMPORT_FUNCTION(ldap_get_option);
+IMPORT_FUNCTION(ldap_get_values_len);
+IMPORT_FUNCTION(ldap_init_fd);
+IMPORT_FUNCTION(ldap_initialize);
+IMPORT_FUNCTION(ldap_install_tls);
+IMPORT_FUNCTION(ldap_memfree);
+IMPORT_FUNCTION(ldap_msgfree);
+IMPORT_FUNCTION(ldap_next_attribute);
+IMPORT_FUNCTION(ldap_next_entry);
+IMPORT_FUNCTION(ldap_parse_pageresponse_control);
+IMPORT_FUNCTION(ldap_parse_result);
+IMPORT_FUNCTION(ldap_result);
+IMPORT_FUNCTION(ldap_sasl_bind_s);
+IMPORT_FUNCTION(ldap_search_ext);
+IMPORT_FUNCTION(ldap_set_option);
+IMPORT_FUNCTION(ldap_start_tls_s);
+IMPORT_FUNCTION(ldap_unbind_ext);
+IMPORT_FUNCTION(ldap_value_free_len);
 
 using base::Errc;
 using base::Error;
@@ -88,10 +119,11 @@ bool SetOptions(LDAP* handle, const Settings& settings, bool uses_tls) {
   const auto set = [handle](int option, const void* value) {
     return ldap_set_option(handle, option, value) == LDAP_OPT_SUCCESS;
   };
+  const void* const on = AddressOfSymbol("ber_pvt_opt_on");  // LDAP_OPT_ON is the address of this variable.
   // A referral would lead to a server that the operator has not named.
   const bool is_set = set(LDAP_OPT_PROTOCOL_VERSION, &version) && set(LDAP_OPT_REFERRALS, LDAP_OPT_OFF) &&
-                      set(LDAP_OPT_RESTART, LDAP_OPT_ON) &&
-                      set(LDAP_OPT_NETWORK_TIMEOUT, uses_tls ? &none : &timeout) && set(LDAP_OPT_TIMEOUT, &timeout);
+                      set(LDAP_OPT_RESTART, on) && set(LDAP_OPT_NETWORK_TIMEOUT, uses_tls ? &none : &timeout) &&
+                      set(LDAP_OPT_TIMEOUT, &timeout);
   if (!uses_tls) return is_set;
   return is_set && set(LDAP_OPT_X_TLS_REQUIRE_CERT, &demand) &&
          set(LDAP_OPT_X_TLS_CACERTFILE, CaFileOf(settings).c_str()) && set(LDAP_OPT_X_TLS_NEWCTX, &is_server);
@@ -171,6 +203,7 @@ std::int64_t LdapEntry::NumberOf(const std::string& attribute) const {
 
 Result<std::unique_ptr<LdapSession>> LdapSession::Open(const Settings& settings, const Endpoint& endpoint,
                                                        net::SocketBreaker* breaker) {
+  RETURN_IF_ERROR(LoadClientLibrary(kLdapSoname));
   // libldap sets up its globals at the first call, and that is not safe on several threads at once.
   [[maybe_unused]] static const int kStarted = [] {
     int version = 0;
@@ -282,7 +315,7 @@ Result<int> LdapSession::Begin(Search search) {
     berval cookie{.bv_len = search.page_cookie->size(), .bv_val = search.page_cookie->data()};
     code = ldap_create_page_control(handle_, kPageEntries, &cookie, 0, controls.data());
   }
-  const std::unique_ptr<LDAPControl, decltype(&ldap_control_free)> page(controls.front(), ldap_control_free);
+  const std::unique_ptr<LDAPControl, decltype(&::ldap_control_free)> page(controls.front(), ldap_control_free);
   int id = 0;
   if (code == LDAP_SUCCESS) {
     code = ldap_search_ext(handle_, search.base.c_str(), search.scope, search.filter.c_str(), names.data(), 0,

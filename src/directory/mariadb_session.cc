@@ -10,15 +10,38 @@
 #include <errmsg.h>
 #include <mysql.h>
 
+#include "directory/client_library.h"
 #include "directory/sql_connection.h"
 
 namespace directory {
 namespace {
 
+IMPORT_FUNCTION(mysql_close);
+IMPORT_FUNCTION(mysql_error);
+IMPORT_FUNCTION(mysql_fetch_field);
+IMPORT_FUNCTION(mysql_free_result);
+IMPORT_FUNCTION(mysql_get_socket);
+IMPORT_FUNCTION(mysql_get_ssl_cipher);
+IMPORT_FUNCTION(mysql_init);
+IMPORT_FUNCTION(mysql_options);
+IMPORT_FUNCTION(mysql_real_connect);
+IMPORT_FUNCTION(mysql_server_init);
+IMPORT_FUNCTION(mysql_stmt_bind_param);
+IMPORT_FUNCTION(mysql_stmt_bind_result);
+IMPORT_FUNCTION(mysql_stmt_close);
+IMPORT_FUNCTION(mysql_stmt_errno);
+IMPORT_FUNCTION(mysql_stmt_error);
+IMPORT_FUNCTION(mysql_stmt_execute);
+IMPORT_FUNCTION(mysql_stmt_fetch);
+IMPORT_FUNCTION(mysql_stmt_init);
+IMPORT_FUNCTION(mysql_stmt_param_count);
+IMPORT_FUNCTION(mysql_stmt_prepare);
+IMPORT_FUNCTION(mysql_stmt_result_metadata);
+
 using base::Errc;
 using base::Error;
 using base::Result;
-using MariadbHandle = std::unique_ptr<MYSQL, decltype(&mysql_close)>;
+using MariadbHandle = std::unique_ptr<MYSQL, decltype(&::mysql_close)>;
 
 constexpr std::size_t kCellBytesMax = 64u << 10;  // That of the type TEXT.
 
@@ -38,8 +61,8 @@ MYSQL_BIND TextBinding(std::string* text, unsigned long* length) {  // NOLINT(go
 }
 
 Result<SqlTable> FetchRows(MYSQL_STMT* statement) {
-  const std::unique_ptr<MYSQL_RES, decltype(&mysql_free_result)> layout(mysql_stmt_result_metadata(statement),
-                                                                        mysql_free_result);
+  const std::unique_ptr<MYSQL_RES, decltype(&::mysql_free_result)> layout(mysql_stmt_result_metadata(statement),
+                                                                          mysql_free_result);
   if (layout == nullptr) return Error(Errc::kInvalid, "it is no SELECT");
   SqlTable table;
   while (const MYSQL_FIELD* const field = mysql_fetch_field(layout.get())) table.columns.emplace_back(field->name);
@@ -69,8 +92,8 @@ class MariadbSession final : public SqlSession {
   Markers markers() const override { return Markers::kQuestionMarks; }
 
   Result<SqlTable> Run(const BoundQuery& query) override {
-    const std::unique_ptr<MYSQL_STMT, decltype(&mysql_stmt_close)> statement(mysql_stmt_init(handle_.get()),
-                                                                             mysql_stmt_close);
+    const std::unique_ptr<MYSQL_STMT, decltype(&::mysql_stmt_close)> statement(mysql_stmt_init(handle_.get()),
+                                                                               mysql_stmt_close);
     if (statement == nullptr) return Error(Errc::kIo, mysql_error(handle_.get()));
     if (mysql_stmt_prepare(statement.get(), query.text.data(), query.text.size()) != 0)
       return FailureOf(statement.get());
@@ -94,9 +117,10 @@ class MariadbSession final : public SqlSession {
 }  // namespace
 
 Result<std::unique_ptr<SqlSession>> OpenMariadb(const Settings& settings, const Endpoint& endpoint) {
+  RETURN_IF_ERROR(LoadClientLibrary(kMariadbSoname));
   const net::Url& url = endpoint.url;
   // The first call sets up the library, and that is not safe on several threads at once.
-  [[maybe_unused]] static const int kStarted = mysql_library_init(0, nullptr, nullptr);
+  [[maybe_unused]] static const int kStarted = mysql_server_init(0, nullptr, nullptr);
   MariadbHandle handle(mysql_init(nullptr), mysql_close);
   const auto set = [&handle](mysql_option option, const void* value) { mysql_options(handle.get(), option, value); };
   const auto seconds = static_cast<unsigned>(settings.timeout_seconds);

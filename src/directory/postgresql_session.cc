@@ -9,13 +9,27 @@
 
 #include <libpq-fe.h>
 
+#include "directory/client_library.h"
 #include "directory/sql_connection.h"
 #include "mail/ascii.h"
 
 namespace directory {
 namespace {
 
-using PostgresqlHandle = std::unique_ptr<PGconn, decltype(&PQfinish)>;
+IMPORT_FUNCTION(PQclear);
+IMPORT_FUNCTION(PQconnectdbParams);
+IMPORT_FUNCTION(PQerrorMessage);
+IMPORT_FUNCTION(PQexecParams);
+IMPORT_FUNCTION(PQfinish);
+IMPORT_FUNCTION(PQfname);
+IMPORT_FUNCTION(PQgetvalue);
+IMPORT_FUNCTION(PQnfields);
+IMPORT_FUNCTION(PQntuples);
+IMPORT_FUNCTION(PQresultStatus);
+IMPORT_FUNCTION(PQsocket);
+IMPORT_FUNCTION(PQstatus);
+
+using PostgresqlHandle = std::unique_ptr<PGconn, decltype(&::PQfinish)>;
 
 class PostgresqlSession final : public SqlSession {
  public:
@@ -28,7 +42,7 @@ class PostgresqlSession final : public SqlSession {
     std::vector<const char*> values;
     values.reserve(query.values.size());
     for (const std::string& value : query.values) values.push_back(value.c_str());
-    const std::unique_ptr<PGresult, decltype(&PQclear)> result(
+    const std::unique_ptr<PGresult, decltype(&::PQclear)> result(
         PQexecParams(handle_.get(), query.text.c_str(), static_cast<int>(values.size()), nullptr, values.data(),
                      nullptr, nullptr, 0),
         PQclear);
@@ -56,6 +70,7 @@ class PostgresqlSession final : public SqlSession {
 }  // namespace
 
 base::Result<std::unique_ptr<SqlSession>> OpenPostgresql(const Settings& settings, const Endpoint& endpoint) {
+  RETURN_IF_ERROR(LoadClientLibrary(kPostgresqlSoname));
   const net::Url& url = endpoint.url;
   const bool uses_tls = settings.socket.empty() && settings.tls != "off";
   const std::map<std::string, std::string> parameters{
