@@ -37,7 +37,7 @@ def command_rows(run: Run, words: Sequence[str] = ()) -> Iterator[list[str]]:
         name, description = line.split("\t")
         path = [*words, name]
         text = run([*path, "--help"], "")
-        if "\nSubcommands:" in text:
+        if re.search(r"^Usage: .*SUBCOMMAND", text, re.MULTILINE):
             yield from command_rows(run, path)
             continue
         positionals = re.findall(r"^Usage: .*\[OPTIONS\](.*)$", text, re.MULTILINE)

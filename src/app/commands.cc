@@ -1,11 +1,15 @@
 #include "app/commands.h"
 
+#include <memory>
+#include <optional>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 
 #include "app/backup/commands.h"
+#include "app/backup/restore_command.h"
 #include "app/cli/completion.h"
 #include "app/cli/hint.h"
 #include "app/cli/invocation.h"
@@ -48,16 +52,150 @@ void AddVersion(CLI::App* root, Invocation* invocation) {
   invocation->SetAction(version, [invocation] { return PrintVersion(*invocation); });
 }
 
-}  // namespace
+// Each of these three declares a command to the parser, and returns the object, if any, that its options are parsed
+// into.
+template <Subcommand (*Make)()>
+std::shared_ptr<void> ByTable(CLI::App* root, Invocation* invocation) {
+  AddSubcommand(root, invocation, Make());
+  return nullptr;
+}
 
-int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
-  if (argc > 0) {
-    if (const auto exit_code = RunByName(argv[0], {argv + 1, argv + argc}, terminal)) return *exit_code;
+template <void (*Add)(CLI::App*, Invocation*)>
+std::shared_ptr<void> ByFunction(CLI::App* root, Invocation* invocation) {
+  Add(root, invocation);
+  return nullptr;
+}
+
+template <class Command>
+std::shared_ptr<void> ByClass(CLI::App* root, Invocation* invocation) {
+  return std::make_shared<Command>(root, invocation);
+}
+
+struct TopCommand {
+  const char* name;
+  std::shared_ptr<void> (*declare)(CLI::App* root, Invocation* invocation);
+};
+
+struct TopTopic {
+  const char* heading;  // An empty heading hides its commands.
+  std::vector<TopCommand> commands;
+};
+
+// Returns all commands of the program, in the order of --help.
+std::vector<TopTopic> TopTopics() {
+  return {
+      {"Daily work",
+       {{"status", ByTable<StatusSubcommand>},
+        {"queue", ByTable<QueueSubcommand>},
+        {"trace", ByTable<TraceSubcommand>},
+        {"user", ByTable<UserSubcommand>},
+        {"quarantine", ByTable<QuarantineSubcommand>},
+        {"backup", ByClass<BackupSubcommands>},
+        {"restore", ByClass<RestoreCommand>},
+        {"reload", ByTable<ReloadSubcommand>}}},
+      {"Setting up and running a site",
+       {{"setup", ByClass<SetupSubcommand>},
+        {"serve", ByFunction<AddServe>},
+        {"config", ByTable<ConfigSubcommand>},
+        {"domain", ByTable<DomainSubcommand>},
+        {"dns", ByTable<DnsSubcommand>},
+        {"dkim", ByTable<DkimSubcommand>},
+        {"acme", ByTable<AcmeSubcommand>},
+        {"tls-reports", ByTable<TlsReportsSubcommand>},
+        {"cluster", ByTable<ClusterSubcommand>}}},
+      {"Addresses and mailboxes",
+       {{"alias", ByTable<AliasSubcommand>},
+        {"list", ByTable<MailingListSubcommand>},
+        {"team", ByTable<TeamSubcommand>},
+        {"acl", ByTable<AclSubcommand>},
+        {"send-as", ByTable<SendAsSubcommand>},
+        {"forwarding", ByTable<ForwardingSubcommand>},
+        {"out-of-office", ByTable<OutOfOfficeSubcommand>},
+        {"sieve", ByTable<SieveSubcommand>}}},
+      {"Mail and the spam filter",
+       {{"filter", ByTable<FilterSubcommand>},
+        {"undelete", ByTable<UndeleteSubcommand>},
+        {"withdraw", ByTable<WithdrawSubcommand>},
+        {"scheduled", ByTable<ScheduledSubcommand>},
+        {"search", ByTable<SearchSubcommand>},
+        {"sendmail", ByFunction<AddSendmail>}}},
+      {"Access and compliance",
+       {{"role", ByTable<RoleSubcommand>},
+        {"policy", ByTable<PolicySubcommand>},
+        {"app-password", ByTable<AppPasswordSubcommand>},
+        {"token", ByTable<TokenSubcommand>},
+        {"audit", ByTable<AuditSubcommand>},
+        {"hold", ByTable<HoldSubcommand>},
+        {"compliance", ByTable<ComplianceSubcommand>}}},
+      {"Migration and tools",
+       {{"migrate", ByTable<MigrateSubcommand>},
+        {"import", ByTable<ImportSubcommand>},
+        {"export", ByTable<ExportSubcommand>},
+        {"mffs", ByTable<MffsSubcommand>},
+        {"version", ByFunction<AddVersion>},
+        {"completion", ByFunction<AddCompletion>}}},
+      {"", {{"man", ByFunction<AddManPages>}}},
+  };
+}
+
+// One attempt to parse the arguments and to run the command that they name. It borrows the arguments.
+class CommandLine {
+ public:
+  CommandLine(int argc, const char* const* argv, Terminal terminal) : argc_(argc), argv_(argv), invocation_(terminal) {}
+
+  // Declares only the commands whose names are among the arguments, which is all that a correct command line needs.
+  // It returns nothing, and has printed nothing, if the answer is help or a usage error, or needs all commands.
+  std::optional<int> RunWithNamedCommands();
+  int RunWithAllCommands();
+
+ private:
+  void DeclareCommands();
+  int RunParsed();
+
+  int argc_;
+  const char* const* argv_;
+  CLI::App root_{"Posthorn: a mail server with its own file system", "posthorn"};
+  Invocation invocation_;
+  std::vector<std::shared_ptr<void>> commands_;  // This is their only owner; shared_ptr erases their types.
+};
+
+std::optional<int> CommandLine::RunWithNamedCommands() {
+  if (argc_ == 0) return std::nullopt;
+  invocation_.DeclareOnly({argv_ + 1, argv_ + argc_});
+  if (invocation_.Declares("complete") || invocation_.Declares("man")) return std::nullopt;
+  DeclareCommands();
+  try {
+    root_.parse(argc_, argv_);
+  } catch (const CLI::ParseError&) {
+    return std::nullopt;
   }
-  CLI::App root("Posthorn: a mail server with its own file system", "posthorn");
-  root.fallthrough();  // Inherited: the common options may stand after the command.
-  root.require_subcommand(1);
-  root.footer(
+  return RunParsed();
+}
+
+int CommandLine::RunWithAllCommands() {
+  DeclareCommands();
+  try {
+    root_.parse(argc_, argv_);
+  } catch (const CLI::ParseError& error) {
+    // Help comes as an "error" too, with code 0.
+    if (error.get_exit_code() == 0) {
+      std::ostringstream help;
+      root_.exit(error, help, *invocation_.terminal().err);
+      invocation_.out() << WrapHelp(help.str(), TerminalColumns(invocation_.out()));
+      return kExitOk;
+    }
+    std::string why = HintAtCommand(root_, argc_, argv_);
+    if (why.empty()) why = Printable(error.what()) + "; run the command with --help to see how it is used";
+    invocation_.Warn("posthorn: " + why + "\n");
+    return kExitUsage;
+  }
+  return RunParsed();
+}
+
+void CommandLine::DeclareCommands() {
+  root_.fallthrough();  // Inherited: the common options may stand after the command.
+  root_.require_subcommand(1);
+  root_.footer(
       "Examples:\n"
       "  posthorn serve --config config/dev.toml\n"
       "  posthorn user add alice@example.test\n"
@@ -65,49 +203,32 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
       "  posthorn trace alice@example.test --since 2h\n"
       "`posthorn COMMAND --help` shows the details. Exit codes: 0 done, 1 failed, 2 usage error, 75 the node is not "
       "running.");
-  Invocation invocation(terminal);
-  invocation.AddOptions(&root);
-  AddServe(&root, &invocation);
-  AddSubcommand(&root, &invocation, ConfigSubcommand());
-  SetupSubcommand setup(&root, &invocation);
-  for (const auto make :
-       {DnsSubcommand,        DkimSubcommand,        AcmeSubcommand,        TlsReportsSubcommand,  UserSubcommand,
-        DomainSubcommand,     AliasSubcommand,       MailingListSubcommand, AppPasswordSubcommand, RoleSubcommand,
-        PolicySubcommand,     TokenSubcommand,       MigrateSubcommand,     QuarantineSubcommand,  AuditSubcommand,
-        ForwardingSubcommand, OutOfOfficeSubcommand, SendAsSubcommand,      TeamSubcommand,        AclSubcommand,
-        UndeleteSubcommand,   HoldSubcommand,        ComplianceSubcommand,  SieveSubcommand,       QueueSubcommand,
-        ScheduledSubcommand,  TraceSubcommand,       WithdrawSubcommand,    FilterSubcommand,      ClusterSubcommand}) {
-    AddSubcommand(&root, &invocation, make());
-  }
-  AddSendmail(&root, &invocation);
-  for (const auto make : {StatusSubcommand, ReloadSubcommand, SearchSubcommand})
-    AddSubcommand(&root, &invocation, make());
-  BackupSubcommands backups(&root, &invocation);
-  for (const auto make : {ImportSubcommand, ExportSubcommand, MffsSubcommand})
-    AddSubcommand(&root, &invocation, make());
-  AddVersion(&root, &invocation);
-  AddCompletion(&root, &invocation);
-  AddManPages(&root, &invocation);
-  try {
-    root.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    // Help comes as an "error" too, with code 0.
-    if (error.get_exit_code() == 0) {
-      std::ostringstream help;
-      root.exit(error, help, *terminal.err);
-      *terminal.out << WrapHelp(help.str(), TerminalColumns(*terminal.out));
-      return kExitOk;
+  invocation_.AddOptions(&root_);
+  for (const TopTopic& topic : TopTopics()) {
+    for (const TopCommand& command : topic.commands) {
+      if (!invocation_.Declares(command.name)) continue;
+      commands_.push_back(command.declare(&root_, &invocation_));
+      root_.get_subcommand(command.name)->group(topic.heading);
     }
-    std::string why = HintAtCommand(root, argc, argv);
-    if (why.empty()) why = Printable(error.what()) + "; run the command with --help to see how it is used";
-    invocation.Warn("posthorn: " + why + "\n");
-    return kExitUsage;
   }
-  const int exit_code = invocation.Run();
+}
+
+int CommandLine::RunParsed() {
+  const int exit_code = invocation_.Run();
   // Somebody may delete what he takes for saved: `posthorn queue cat ID > mail.eml`.
-  if (exit_code != kExitOk || terminal.out->flush()) return exit_code;
-  invocation.Warn("posthorn: the output could not be written completely; check whether its disk is full\n");
+  if (exit_code != kExitOk || invocation_.out().flush()) return exit_code;
+  invocation_.Warn("posthorn: the output could not be written completely; check whether its disk is full\n");
   return kExitFailed;
+}
+
+}  // namespace
+
+int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
+  if (argc > 0) {
+    if (const auto exit_code = RunByName(argv[0], {argv + 1, argv + argc}, terminal)) return *exit_code;
+  }
+  if (const auto exit_code = CommandLine(argc, argv, terminal).RunWithNamedCommands()) return *exit_code;
+  return CommandLine(argc, argv, terminal).RunWithAllCommands();
 }
 
 }  // namespace app

@@ -1,6 +1,7 @@
 #include "app/commands.h"
 
 #include <algorithm>
+#include <fstream>
 #include <iterator>
 #include <map>
 #include <sstream>
@@ -47,10 +48,10 @@ TEST(CommandLine, KnowsWhichCommandWasMeant) {
 TEST(CommandLine, NamesAnUnknownSubcommandOfEachCommand) {
   EXPECT_EQ(
       RunPosthorn({"user", "--config", "x.toml", "move", "a", "b"}).err,
-      "posthorn: `posthorn user` has no subcommand \"move\"; it has: add, passwd, remove, quota, list, "
-      "change-many, values, sessions, kick, show, set, import, check-passwords, lock, unlock, reset-second-factor, "
-      "rename, waiting, same-person, new-person, handover, removed, undelete, purge, erase, erasures, overview, "
-      "offboard, secure, invite, recovery, set-recovery\n");
+      "posthorn: `posthorn user` has no subcommand \"move\"; it has: list, show, overview, add, passwd, set, quota, "
+      "lock, unlock, rename, sessions, kick, secure, reset-second-factor, invite, recovery, set-recovery, offboard, "
+      "handover, remove, removed, undelete, purge, erase, erasures, import, check-passwords, change-many, values, "
+      "waiting, same-person, new-person\n");
   for (const char* group : {"cluster", "config", "dkim", "export", "filter", "import", "mffs", "queue"}) {
     const Ran ran = RunPosthorn({"--json", group, "lock"});
     EXPECT_EQ(ran.exit_code, 2) << group;
@@ -80,21 +81,21 @@ TEST(CommandLine, WrongUsageIsCodeTwoAndPointsToHelp) {
 void ReadHelp(const std::vector<std::string>& command, std::map<std::string, std::string>* pages) {
   std::vector<const char*> words;
   std::string name = "posthorn";
+  std::string typed;
   for (const std::string& word : command) {
     words.push_back(word.c_str());
     name += " " + word;
+    typed += word + "\n";
   }
   words.push_back("--help");
   const Ran ran = RunPosthorn(words);
   EXPECT_EQ(ran.exit_code, 0) << name;
   pages->emplace(name, ran.out);
-  std::istringstream lines(ran.out);
-  std::string line;
-  while (std::getline(lines, line) && line != "Subcommands:") continue;
-  while (std::getline(lines, line) && !line.empty()) {
-    if (line[2] == ' ') continue;  // The rest of a description.
+  std::istringstream lines(RunPosthorn({"complete"}, typed + "\n").out);
+  for (std::string line; std::getline(lines, line);) {
     std::vector<std::string> below = command;
-    below.push_back(line.substr(2, line.find(' ', 2) - 2));
+    below.push_back(line.substr(0, line.find('\t')));
+    EXPECT_THAT(ran.out, HasSubstr("\n  " + below.back() + "  ")) << name;
     ReadHelp(below, pages);
   }
 }
@@ -116,6 +117,39 @@ TEST(CommandLine, HelpFitsATerminalOf80Columns) {
       EXPECT_TRUE(line.size() <= 80 || is_to_be_copied) << name << ": " << line;
     }
   }
+}
+
+// The parser lists a command without a heading under "Subcommands", and such an option beside --help.
+TEST(CommandLine, LongHelpHasEverythingUnderAHeadingAndDailyWorkFirst) {
+  const std::string program = RunPosthorn({"--help"}).out;
+  EXPECT_THAT(program, testing::ContainsRegex("--progress [^\n]*\n+Daily work:\n  status "));
+  EXPECT_THAT(program, testing::Not(HasSubstr("Subcommands:")));
+  const std::string user = RunPosthorn({"user", "--help"}).out;
+  EXPECT_THAT(user, testing::ContainsRegex("--help [^\n]*\n+Daily work:\n  list "));
+  EXPECT_THAT(user, testing::Not(HasSubstr("Subcommands:")));
+  EXPECT_THAT(RunPosthorn({"restore", "--help"}).out,
+              testing::ContainsRegex("Options:\n  -h,--help [^\n]*\n+Choosing and browsing a backup:\n  --run "));
+}
+
+TEST(CommandLine, AGroupDoesNotPassItsHeadingToItsCommands) {
+  EXPECT_THAT(RunPosthorn({"queue", "--help"}).out, HasSubstr("\nSubcommands:\n"));
+  EXPECT_THAT(RunPosthorn({"backup", "--help"}).out, HasSubstr("\nSubcommands:\n"));
+}
+
+TEST(CommandLine, AValueMayBeTheNameOfACommand) {
+  for (const char* const value : {"status", "user", "version", "man", "complete"}) {
+    EXPECT_EQ(RunPosthorn({"--socket", value, "version"}).out, RunPosthorn({"version"}).out) << value;
+    EXPECT_EQ(RunPosthorn({"--socket", value, "user", "show", value}).exit_code, kExitNoNode) << value;
+    EXPECT_EQ(RunPosthorn({"user", "--json", "list", "--socket", value}).exit_code, kExitNoNode) << value;
+  }
+}
+
+TEST(CommandLine, StartsWithoutTheClientLibrariesOfDirectories) {
+  EXPECT_EQ(RunPosthorn({"version"}).exit_code, kExitOk);
+  std::ostringstream mapped;
+  mapped << std::ifstream("/proc/self/maps").rdbuf();
+  EXPECT_THAT(mapped.str(), HasSubstr("/libc.so"));
+  EXPECT_THAT(mapped.str(), testing::Not(testing::ContainsRegex("/lib(ldap|pq|mariadb)")));
 }
 
 TEST(CommandLine, PrintsTheVersion) {

@@ -15,7 +15,7 @@ fail() {
 "$program" --help >"$pages/help"
 ! grep -q '^ *man ' "$pages/help" || fail "--help shows the command for makers of packages"
 
-commands=$(sed -n '/^Subcommands:/,/^$/s/^  \([a-z0-9]*\) .*/\1/p' "$pages/help")
+commands=$(sed -n 's/^  \([a-z][-a-z0-9]*\)  .*/\1/p' "$pages/help")
 [ "$(wc -w <<<"$commands")" -ge 8 ] || fail "--help lists only: $commands"
 for command in $commands; do [ -s "$pages/posthorn-$command.1" ] || fail "there is no page of $command"; done
 

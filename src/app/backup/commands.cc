@@ -6,7 +6,6 @@ namespace app {
 
 BackupSubcommands::BackupSubcommands(CLI::App* root, Invocation* invocation)
     : backup_(root, invocation),
-      restore_(root, invocation),
       key_(backup_.group(), invocation),
       verify_(backup_.group(), invocation),
       prune_(backup_.group(), invocation),

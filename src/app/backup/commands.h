@@ -1,4 +1,4 @@
-// posthorn backup|restore. docs/guide/backup.md
+// posthorn backup, and the commands below it. docs/guide/backup.md
 #pragma once
 
 #include <CLI/App.hpp>
@@ -8,7 +8,6 @@
 #include "app/backup/key_command.h"
 #include "app/backup/maintenance/prune_command.h"
 #include "app/backup/maintenance/verify_command.h"
-#include "app/backup/restore_command.h"
 #include "app/cli/invocation.h"
 
 namespace app {
@@ -20,7 +19,6 @@ class BackupSubcommands {
 
  private:
   BackupCommand backup_;
-  RestoreCommand restore_;
   KeyCommand key_;
   VerifyCommand verify_;
   PruneCommand prune_;

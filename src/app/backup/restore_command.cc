@@ -2,6 +2,7 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "admin/control/json_values.h"
 #include "app/backup/account/account_command.h"
@@ -9,6 +10,7 @@
 #include "app/backup/segments/segment_runs.h"
 #include "app/backup/site/cluster_restore.h"
 #include "app/backup/site/node_restore.h"
+#include "app/cli/subcommand.h"
 #include "app/cli/text.h"
 #include "salvage/segments/cluster_backup.h"
 
@@ -18,9 +20,30 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
+namespace {
+
+// The help shows the headings, and the options under each, in the order in which the options were added.
+void SetHeadingsOfRestore(CLI::App* restore) {
+  const std::vector<HelpTopic> topics{
+      {"Choosing and browsing a backup",
+       {"--run", "--list", "--accounts", "--messages", "--search", "--after", "--limit"}},
+      {"Restoring one account", {"--account", "--mailbox", "--mail", "--uid", "--confirm-erased"}},
+      {"Restoring a node or a cluster",
+       {"--cluster", "--nodes", "--node", "--standalone", "--volume-size", "--allow-damage"}},
+      {"Any restore", {"--force", "--quiet"}},
+      {"Access to the target",
+       {"--key-file", "--s3-endpoint", "--s3-region", "--s3-credentials-file", "--s3-ca-file", "--sftp-key-file",
+        "--sftp-known-hosts-file", "--retry-for"}},
+  };
+  for (const HelpTopic& topic : topics) {
+    for (const char* const name : topic.names) restore->get_option(name)->group(topic.heading);
+  }
+}
+
+}  // namespace
+
 RestoreCommand::RestoreCommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const restore = root->add_subcommand("restore", "Restore from a backup made by `posthorn backup`");
-  target_.AddTo(restore);
   restore->add_option("--run", options_.run, "Use an older backup instead of the newest; --list shows the names")
       ->type_name("NAME");
   restore->add_flag("--list", options_.lists,
@@ -54,6 +77,8 @@ RestoreCommand::RestoreCommand(CLI::App* root, Invocation* invocation) : invocat
   restore->add_flag("--allow-damage", options_.allows_damage,
                     "Replace an existing volume even from a damaged backup; the exit code is 1");
   restore->add_flag("--quiet", options_.is_quiet, "Show no progress");
+  target_.AddTo(restore);
+  SetHeadingsOfRestore(restore);
   restore->footer(
       "Without --account everything is restored, and the node must be stopped. An existing volume is kept beside the "
       "new one. With --account the node must be running: deleted or lost mail is restored, without duplicates.\n"

@@ -1,5 +1,6 @@
 #include "app/cli/invocation.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 
@@ -19,6 +20,10 @@ std::string ForTerminal(std::string_view lines, const std::ostream& out) {
 }
 
 }  // namespace
+
+bool Invocation::Declares(std::string_view command) const {
+  return !declared_names_ || std::ranges::count(*declared_names_, command) > 0;
+}
 
 void Invocation::AddOptions(CLI::App* root) {
   root->add_option("--config", config_path_, std::string("Configuration file (default ") + kDefaultConfig + ")")

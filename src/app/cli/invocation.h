@@ -2,8 +2,11 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include <boost/json/object.hpp>
 
@@ -25,6 +28,10 @@ class Invocation {
   explicit Invocation(Terminal terminal) : terminal_(terminal) {}
   Invocation(const Invocation&) = delete;
   Invocation& operator=(const Invocation&) = delete;
+
+  // Restricts the commands that are declared to the parser to those whose names are among `words`.
+  void DeclareOnly(std::vector<std::string_view> words) { declared_names_ = std::move(words); }
+  bool Declares(std::string_view command) const;
 
   // Adds --config, --socket, --json and --progress.
   void AddOptions(CLI::App* root);
@@ -62,6 +69,7 @@ class Invocation {
 
  private:
   Terminal terminal_;
+  std::optional<std::vector<std::string_view>> declared_names_;  // Without a value, all commands are declared.
   std::string config_path_;
   std::string socket_path_;
   bool is_json_ = false;

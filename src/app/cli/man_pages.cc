@@ -170,7 +170,10 @@ std::string ProgramPage(const CLI::App& root) {
   out += ".SH NAME\nposthorn \\- a mail server with its own file system\n.SH SYNOPSIS\n" + Synopsis(root, "posthorn");
   out += ".SH DESCRIPTION\n" + Paragraph(root.get_description() + ".") + Footer(root.get_footer());
   out += ".SH COMMANDS\n";
+  std::string heading;
   for (const CLI::App* const command : CommandsOf(root)) {
+    if (command->get_group() != heading) out += ".SS " + EscapedRoff(command->get_group()) + "\n";
+    heading = command->get_group();
     out += ".TP\n\\fB" + EscapedRoff(command->get_name()) + "\\fR\n" + Paragraph(command->get_description());
   }
   return out + ".SH OPTIONS\n" + Options(root) + SeeAlso(root, "posthorn");

@@ -12,6 +12,7 @@
 #include "app/cli/hint.h"
 #include "app/cli/password.h"
 #include "app/cli/text.h"
+#include "base/check.h"
 #include "base/printable.h"
 #include "base/size.h"
 
@@ -234,6 +235,20 @@ Subcommand Group(const char* name, const char* description, std::vector<Subcomma
   return {name, About(description), std::move(examples), nullptr, {}, footer, std::move(below)};
 }
 
+std::vector<Subcommand> ByTopic(std::vector<Subcommand> commands, const std::vector<HelpTopic>& topics) {
+  auto next = commands.begin();
+  for (const HelpTopic& topic : topics) {
+    for (const std::string_view name : topic.names) {
+      const auto named = std::ranges::find(next, commands.end(), name, &Subcommand::name);
+      CHECK(named != commands.end());
+      named->heading = topic.heading;
+      if (named != next) std::iter_swap(named, next);
+      ++next;
+    }
+  }
+  return commands;
+}
+
 std::string BytesCell(const json::object& row, std::string_view name) {
   return ReadableBytes(NumberOf(row, name));
 }
@@ -301,7 +316,11 @@ void AddSubcommand(CLI::App* parent, Invocation* invocation, Subcommand command)
   CLI::App* const app = parent->add_subcommand(std::string(command.name), std::string(command.operation.summary));
   app->footer(FooterOfCommand(app, command));
   if (!command.below.empty()) app->require_subcommand(command.run ? 0 : 1, 1);
-  for (Subcommand& below : command.below) AddSubcommand(app, invocation, std::move(below));
+  for (Subcommand& below : command.below) {
+    if (invocation->Declares(below.name)) AddSubcommand(app, invocation, std::move(below));
+  }
+  // A heading that was set earlier would be inherited by the commands below.
+  if (command.heading != nullptr) app->group(command.heading);
   if (!command.run) return;
   const auto parsed = std::make_shared<ParsedCommand>(std::move(command), json::object());
   const std::vector<CommandOption> options = OptionsOfCommand(parsed->command);

@@ -98,6 +98,13 @@ struct Subcommand {
   std::vector<CommandOption> options{};
   std::string_view footer = "{}";  // "{}" stands for the examples.
   std::vector<Subcommand> below{};
+  const char* heading = nullptr;  // The --help of its group lists it under this heading.
+};
+
+// A heading in --help, with the names of the commands or options that stand under it.
+struct HelpTopic {
+  const char* heading;
+  std::vector<const char*> names;
 };
 
 // For Subcommand::operation: one with its own summary or with another, or only a description.
@@ -112,6 +119,9 @@ op::Operation About(std::string_view description);
 // Without examples it shows the first of each command.
 Subcommand Group(const char* name, const char* description, std::vector<Subcommand> below,
                  std::vector<const char*> examples = {}, std::string_view footer = "{}");
+
+// Gives the commands the headings and the order of `topics`. Commands that no topic names come last.
+std::vector<Subcommand> ByTopic(std::vector<Subcommand> commands, const std::vector<HelpTopic>& topics);
 
 // A column of a list. `cell` gives its text; without one it is the member `name`, whatever its type.
 struct ListColumn {
@@ -139,7 +149,7 @@ Subcommand::Run Show(std::vector<ListColumn> members);
 // Prints the rows of the member `rows` as a table, or else `none`. It follows "next", up to the argument "limit".
 Subcommand::Run Table(const char* rows, std::vector<ListColumn> columns, const char* none = "there is none");
 
-// Borrows the invocation.
+// Adds the command, and those below it that the invocation declares. It borrows the invocation.
 void AddSubcommand(CLI::App* parent, Invocation* invocation, Subcommand command);
 
 }  // namespace app

@@ -193,8 +193,16 @@ Subcommand UserSubcommand() {
   AppendPersonSubcommands(&commands);
   AppendGuidedStepSubcommands(&commands);
   AppendRecoverySubcommands(&commands);
+  const std::vector<HelpTopic> topics{
+      {"Daily work", {"list", "show", "overview", "add", "passwd", "set", "quota", "lock", "unlock", "rename"}},
+      {"Sessions, security and recovery",
+       {"sessions", "kick", "secure", "reset-second-factor", "invite", "recovery", "set-recovery"}},
+      {"People who leave", {"offboard", "handover", "remove", "removed", "undelete", "purge", "erase", "erasures"}},
+      {"Bulk changes and scripts", {"import", "check-passwords", "change-many", "values"}},
+      {"Addresses that are reused in a directory", {"waiting", "same-person", "new-person"}},
+  };
   return Group("user", "Manage accounts: add, import, passwd, lock, rename, remove, erase, list and more",
-      std::move(commands), {"add alice@example.test"});
+      ByTopic(std::move(commands), topics), {"add alice@example.test"});
 }
 // clang-format on
 
