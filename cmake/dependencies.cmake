@@ -46,8 +46,10 @@ endforeach()
 
 # RocksDB is linked statically, which saves the dynamic loader thousands of symbol lookups at each start. A sanitizer build takes the
 # shared library, because the archive would mix instrumented and plain copies of inline functions.
-find_library(ROCKSDB_ARCHIVE librocksdb.a)
-if(ROCKSDB_ARCHIVE AND NOT POSTHORN_SANITIZE)
+if(NOT POSTHORN_SANITIZE)
+  find_library(ROCKSDB_ARCHIVE librocksdb.a)
+endif()
+if(ROCKSDB_ARCHIVE)
   find_library(SNAPPY_LIBRARY snappy REQUIRED)
   set_property(TARGET PkgConfig::ROCKSDB PROPERTY INTERFACE_LINK_LIBRARIES ${ROCKSDB_ARCHIVE} ${SNAPPY_LIBRARY}
     ${ZLIB_LIBRARIES} ${BZIP2_LIBRARIES} ${LZ4_LINK_LIBRARIES} ${ZSTD_LINK_LIBRARIES} -Wl,--push-state,--as-needed,-lgflags,--pop-state)

@@ -57,7 +57,7 @@ CONTAINED = [
     (r"sodium", ["backup/repository"]),
     (r"nghttp2/", ["backup/target"]),
     (r"liburing", ["mffs/device"]),
-    (r"dlfcn\.h$", ["raft"]),
+    (r"dlfcn\.h$", ["raft", "directory/client_library.cc"]),
     (r"crypt\.h$|argon2", ["auth"]),
     (r"ldap|lber|libpq|mysql|errmsg", ["directory"]),
     (r"cjose/", ["oidc"]),
