@@ -8,7 +8,7 @@ endif()
 set(POSTHORN_RAFT_ENGINE ${CMAKE_BINARY_DIR}/src/posthorn-raft.so)
 file(GLOB raft_engine_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/raft/engine/*.go)
 add_custom_command(OUTPUT ${POSTHORN_RAFT_ENGINE}
-  COMMAND env ${POSTHORN_GO_ENVIRONMENT} ${CMAKE_SOURCE_DIR}/scripts/build-raft-engine.sh ${POSTHORN_RAFT_ENGINE} ${CMAKE_BINARY_DIR}/go-cache
+  COMMAND env ${POSTHORN_GO_ENVIRONMENT} ${CMAKE_SOURCE_DIR}/scripts/build-raft-engine.sh ${POSTHORN_RAFT_ENGINE}
   DEPENDS ${raft_engine_sources} ${CMAKE_SOURCE_DIR}/scripts/build-raft-engine.sh
   COMMENT "Building the Raft engine (Go)" VERBATIM)
 add_custom_target(raft_engine ALL DEPENDS ${POSTHORN_RAFT_ENGINE})

@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
 # Builds the Raft engine of a cluster's nodes (src/raft/engine) from Debian's packages, without the network.
 # Without Go it says how to get it and builds nothing: everything else does without.
-# Usage: build-raft-engine.sh OBJECT CACHE   (the shared object to write, a folder that keeps what was compiled)
+# Usage: build-raft-engine.sh OBJECT   (the shared object to write; Go's own cache serves every checkout)
 set -euo pipefail
-object=${1:?usage: build-raft-engine.sh OBJECT CACHE}
-cache=${2:?usage: build-raft-engine.sh OBJECT CACHE}
+object=${1:?usage: build-raft-engine.sh OBJECT}
 source=$(dirname "$(realpath "${BASH_SOURCE[0]}")")/../src/raft/engine
 library=/usr/share/gocode/src/go.etcd.io/etcd/raft
 
@@ -15,7 +14,7 @@ if ! command -v go >/dev/null || [ ! -d "$library" ]; then
 fi
 # GOPATH is where Debian keeps the sources of its Go packages; no module is looked for anywhere else.
 cd "$source"
-env -u GOFLAGS GO111MODULE=off GOPATH=/usr/share/gocode GOPROXY=off GOCACHE="$cache" CC="${CC:-clang-19}" \
+env -u GOFLAGS GO111MODULE=off GOPATH=/usr/share/gocode GOPROXY=off CC="${CC:-clang-19}" \
   go build -buildmode=c-shared -trimpath -ldflags='-s -w' -o "$object.new" .
 rm -f "$object.h"  # Go writes a C header beside it; core.cc looks the functions up by name.
 mv "$object.new" "$object"
