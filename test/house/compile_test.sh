@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# scripts/compile.sh in a checkout of its own: who changes a file again does not wait for the rest of its piece.
+# scripts/compile.sh in a checkout of its own: who changes a file again does not wait for the rest of its piece, and a second
+# checkout compiles nothing.
 set -euo pipefail
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -63,4 +64,25 @@ write a.cc 'int A() { return 0; }'
 git -c user.name=test -c user.email=test@example.test commit -qm second src
 write b.cc '#include "ten.h"' 'int B() { return Ten() + 1; }'
 expect 30 "where the rest lacks an include"
+
+# build_in CHECKOUT: makes a precompiled header, and compiles a piece with it.
+build_in() {
+  mkdir -p "$1/build/Unity"
+  cp -rp scripts src "$1"
+  printf '#include "%s"\n' "$1/src/b.cc" >"$1/build/Unity/piece.cxx"
+  local options=(clang++-19 -g "-I$1/src" -Xclang -fno-pch-timestamp -MD)
+  (
+    cd "$1/build"
+    "$1/scripts/compile.sh" "${options[@]}" -x c++-header -MT ten.pch -MF ten.d -o ten.pch -c "$1/src/ten.h"
+    "$1/scripts/compile.sh" "${options[@]}" -Xclang -include-pch -Xclang "$1/build/ten.pch" -MT piece.o -MF piece.o.d -o piece.o \
+      -c "$1/build/Unity/piece.cxx"
+  )
+}
+write ten.h '#ifndef TEN' '#define TEN' 'inline int Ten() { return 30; }' '#endif'
+build_in "$work/first"
+before=$(compiled)
+build_in "$work/deeper/second"
+[ "$(compiled)" = "$before" ] || fail "a second checkout was not built from the cache"
+cmp first/build/piece.o deeper/second/build/piece.o || fail "a second checkout has another object"
+grep -q "$work/deeper/second/src/b.cc" deeper/second/build/piece.o.d || fail "the second checkout does not depend on its own files"
 echo "ok"
