@@ -1,8 +1,9 @@
 # Posthorn: a new user's two commands are `make run` and `make test`. `make help` lists the others.
 # Everything made lies under build/, var/ and bench-results/.
 
-JOBS ?= $(shell nproc)
-TEST_JOBS ?= 2
+# One job for each core, as far as memory and disk allow: the numbers are the GiB of each that a job needs.
+JOBS ?= $(shell scripts/count-jobs.sh 2 0)
+TEST_JOBS ?= $(shell scripts/count-jobs.sh 3 4)
 # So many tests of each lane run at once (cmake/test_lanes.cmake). With 1, one test at a time.
 lane = [{"id": "0", "slots": $(shell expr $(TEST_JOBS) + $(1))}]
 IN_LANES = -j $$(($(TEST_JOBS) > 1 ? 3 * $(TEST_JOBS) + 1 : 1)) --resource-spec-file $(CURDIR)/build/test-lanes.json
@@ -13,7 +14,7 @@ SECONDS ?= 900
 KILLS ?=
 SEED ?=
 NODES ?=
-FROM ?= fc27dab5
+FROM ?= cc23cf4b
 CONFIG ?= config/dev.toml
 IMAGE ?= posthorn
 # A folder of real mail, good/SOURCE/* and spam/SOURCE/*, for the benchmarks that need it and for `make model`.
@@ -34,8 +35,8 @@ TOGETHER := --no-print-directory -j2 IS_PARALLEL=1
 ifndef IS_PARALLEL
 .NOTPARALLEL:
 endif
-.PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak life-test mutants crash-matrix cyrus-test upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
-        install-build install-cluster install-test install-lint install-bench install-systems peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan \
+.PHONY: help run cluster test test-all test-record test-long scenarios asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak life-test mutants crash-matrix cyrus-test upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
+        install-build install-cluster install-test install-lint install-bench install-systems peers test-peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan \
         configure-fuzzers build-tests run-tests build-parsers release-check packaged-test sanitizers
 
 help: ## list the targets
@@ -49,19 +50,34 @@ cluster: install-cluster configure-release ## run three nodes of one cluster on 
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
 	@tools/run_cluster.py
 
-test: install-test configure-release test-lanes ## install what is missing, build, run the tests; the long ones run a sample
+# test_tier(PEERS,LABELS): builds while it unpacks those peers, and runs the tests that have none of those labels.
+define test_tier
+	@+$(MAKE) $(TOGETHER) build-tests $(1)
+	@+$(MAKE) $(TOGETHER) run-tests build-parsers WITHOUT='$(2)'
+	@+$(MAKE) --no-print-directory asan-parsers
+endef
+
+test: install-test configure-release test-lanes ## install what is missing, build, run the unit tests and the main end-to-end tests
+	$(call test_tier,test-peers,long|scenario)
+
+test-all: install-test configure-release test-lanes ## the same, and every end-to-end scenario; the long tests run a sample
+	$(call test_tier,peers,long)
+
+test-record: test-all ## the same; if it passes, record HEAD in .ci/last-tested-commit, from which CI counts changes
+	@tools/scenarios.py record
+
+scenarios: install-test configure-release test-lanes ## run the scenarios that make test leaves out, those of changed modules first
 	@$(MAKE) $(TOGETHER) build-tests peers
-	@$(MAKE) $(TOGETHER) run-tests build-parsers
-	@$(MAKE) --no-print-directory asan-parsers
+	@tools/scenarios.py run $(SKIPS) $(IN_LANES)
 
 test-long: install-test build peers test-lanes ## run all tests, the long ones whole
 	$(WHOLE) $(CTEST) build/release $(IN_LANES)
 
 build: install-build configure-release ## build everything into build/release
-	@$(BUILD) build/release -j $(JOBS) --target all bench/all
+	@$(BUILD) build/release -j $(JOBS) --target all parser_tests bench/all
 
 dev: install-test configure-dev ## build everything into build/dev, each file alone: slow once, then a change takes seconds
-	@$(BUILD) build/dev -j $(JOBS) --target all bench/all
+	@$(BUILD) build/dev -j $(JOBS) --target all parser_tests bench/all
 
 bench: install-bench build peers ## run all benchmarks; ends with the bars that do not hold
 	@scripts/bench.sh
@@ -154,7 +170,7 @@ cyrus-test: install-test configure-release ## compare JMAP's answers with those 
 	scripts/unpack-cyrus.sh
 	DATA="$(DATA)" test/released/in_own_network.sh /usr/bin/python3 test/e2e/jmap/cyrus_differential_test.py
 
-upgrade-test: install-test configure-release ## build the commit FROM=fc27dab5, and upgrade clusters of it node by node while clients go on
+upgrade-test: install-test configure-release ## build the commit FROM=cc23cf4b, and upgrade clusters of it node by node while clients go on
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
 	@[ -n "$(OLDER_POSTHORN)" ] || scripts/build-older.sh $(FROM) $(JOBS)
 	cd test/e2e/cluster && for test in cluster cluster_queue cluster_packing ../filtering/impersonation ../backup/cluster_runs; do \
@@ -192,7 +208,7 @@ clean: ## remove build/ (not var/, which holds mail, nor bench-results/)
 build-tests:
 	@$(BUILD) build/release -j $(JOBS)
 run-tests:
-	$(CTEST) build/release $(IN_LANES) -LE long
+	$(CTEST) build/release $(IN_LANES) -LE '^($(WITHOUT))$$'
 # It gets only the CPU time that the tests leave.
 build-parsers:
 	@chrt --idle 0 $(MAKE) --no-print-directory configure-asan >/dev/null
@@ -210,11 +226,12 @@ install-bench:
 	@scripts/install-dependencies.sh build test bench cluster
 install-systems:
 	@scripts/install-dependencies.sh systems
-peers:
+test-peers:
 	@scripts/unpack-peers.sh
+	@scripts/install-npm-packages.sh test/e2e/clients/npm build/peers/npm
+peers: test-peers
 	@scripts/unpack-backup-peers.sh
 	@scripts/unpack-roundcube.sh
-	@scripts/install-npm-packages.sh test/e2e/clients/npm build/peers/npm
 	@scripts/unpack-thunderbird.sh
 	@scripts/unpack-from-debian-13.sh build/peers/aerc-root aerc
 test-lanes:

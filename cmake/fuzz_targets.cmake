@@ -4,6 +4,8 @@
 # These modules have their unit tests and all their corpora run under ASan and UBSan.
 set(POSTHORN_PARSERS base mail smtp/proto imap/proto imap/sort pop3/proto filter/rules filter/learn filter/sender net/http
   sieve managesieve/proto)
+# `make test` builds their unit tests only there, except these, which limit CPU time and can do so only without a sanitizer.
+set(POSTHORN_PARSERS_WITH_TIME_LIMITS mail)
 # Further corpora under ASan.
 set(POSTHORN_CORPORA_WITH_ASAN proxy_header tls_sni dns_rdata credentials scram jwt introduction peer_stream raft_message
   autodiscover sts_policy received_reports signals attached_links)
@@ -20,6 +22,9 @@ endforeach()
 add_custom_target(fuzzers)
 if(POSTHORN_SANITIZE STREQUAL "address")
   add_custom_target(parsers)
+else()
+  # `make build` and `make test-long` have these unit tests without ASan too.
+  add_custom_target(parser_tests)
 endif()
 
 # posthorn_fuzz_target(FILE IS_PARSER LIBRARIES...): NAME_fuzz.cc is the libFuzzer binary NAME_fuzz, for test/corpus/NAME.

@@ -7,7 +7,7 @@ report=$(realpath "$2")/report.xml
 output_bytes_max=100000000
 
 status=0
-ctest --test-dir "$2" --output-on-failure --no-tests=error --output-junit "$report" \
+ctest --test-dir "$2" --output-on-failure --no-tests=error --no-label-summary --output-junit "$report" \
   --test-output-size-passed $output_bytes_max "${@:3}" || status=$?
 "$(dirname "${BASH_SOURCE[0]}")/../tools/check_skips.py" "$1" "$report" || status=$?
 exit $status
