@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The lint: format, layers, documents, scripts, the web console, and all checks of .clang-tidy on new code and its tests.
+"""The lint: format, layers, documents, scripts, scenarios, the web console, and all checks of .clang-tidy on new code and its tests.
 
 Code is new if it was added or changed after the commit in .ci/lint-baseline (tools/new_code.py has the details).
 Findings on older lines are not reported, except those of the coroutine checks, which all code passes.
@@ -7,16 +7,16 @@ Findings on older lines are not reported, except those of the coroutine checks, 
 To keep a run short, clang-tidy gets only the files with code that is newer than .ci/last-linted-commit, the last commit
 that passed. A clone that lacks these commits goes by its oldest one.
 
-Exit code 1 if anything is found.
+The linters run side by side, and each prints its time. Exit code 1 if anything is found.
 """
 
 import argparse
 import os
 import pathlib
-import re
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from new_code import Repository
 from tidy import COMPILER_ERROR, Build, Finding, Piece, Tidy, rules_of
@@ -25,7 +25,6 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 BASELINE = ".ci/lint-baseline"
 RECORD = ".ci/last-linted-commit"
 CLANG_FORMAT = "clang-format-19"
-TOOLS = {"layers": "check_layers.py", "docs": "check_docs.py", "scripts": "check_scripts.py"}
 
 # These find uses of memory that is gone, which tests can miss. A new line can cause such a finding on an old one, as
 # when a function with a reference parameter gets its first co_await.
@@ -66,15 +65,24 @@ class Scope:
         return finding.line in self.new_lines.get(finding.file.relative_to(self.repository.root).as_posix(), ())
 
 
-def check_format(sources: list[str]) -> bool:
-    run = subprocess.run([CLANG_FORMAT, "--dry-run", "-Werror", *sources], cwd=ROOT, capture_output=True, text=True)
-    if run.returncode == 0:
-        print(f"format: {len(sources)} files are formatted", flush=True)
-        return True
-    unformatted = sorted(set(re.findall(r"(?m)^(\S+?):\d+:\d+: error: code should be clang-formatted", run.stderr)))
-    print("\n".join(unformatted) if unformatted else run.stderr)
-    print(f"format: {len(unformatted)} of {len(sources)} files are not formatted; run 'make format'", flush=True)
-    return False
+def linters(sources: list[str], build: pathlib.Path) -> dict[str, list[str]]:
+    """Returns the command of each linter but clang-tidy. The slowest come first, so that none runs alone at the end."""
+    return {"web": ["scripts/lint-web.sh"],
+            "format": [CLANG_FORMAT, "--dry-run", "-Werror", "--ferror-limit=1", *sources],
+            "scripts": [sys.executable, "tools/check_scripts.py"],
+            "docs": [sys.executable, "tools/check_docs.py"],
+            "layers": [sys.executable, "tools/check_layers.py"],
+            "scenarios": [sys.executable, "tools/scenarios.py", "--build", str(build), "check"]}
+
+
+def run_linter(name: str, command: list[str]) -> bool:
+    """Prints the linter's output in one piece, so that it does not mix with that of the others."""
+    started = time.monotonic()
+    run = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+    verdict = "passed" if run.returncode == 0 else "FAILED"
+    advice = "; run 'make format'" if name == "format" and run.returncode != 0 else ""
+    print(f"{run.stdout}{name}: {verdict} in {time.monotonic() - started:.0f} s{advice}\n", end="", flush=True)
+    return run.returncode == 0
 
 
 def plan_tidy(build: Build, scope: Scope) -> list[Piece]:
@@ -136,11 +144,11 @@ def main() -> int:
             print(f"  {names_of(piece.files)}")
         return 0
 
-    results = {"format": check_format(repository.sources())}
-    for name, tool in TOOLS.items():
-        results[name] = subprocess.run([sys.executable, ROOT / "tools" / tool]).returncode == 0
-    results["web"] = subprocess.run([ROOT / "scripts/lint-web.sh"]).returncode == 0
-    results["clang-tidy"] = check_tidy(Tidy(build, ROOT / "build" / "tidy-cache"), pieces, scope, arguments.jobs)
+    with ThreadPoolExecutor(arguments.jobs) as pool:
+        running = {name: pool.submit(run_linter, name, command)
+                   for name, command in linters(repository.sources(), arguments.build.resolve()).items()}
+        results = {"clang-tidy": check_tidy(Tidy(build, ROOT / "build" / "tidy-cache"), pieces, scope, arguments.jobs)}
+        results |= {name: linter.result() for name, linter in running.items()}
     took = time.monotonic() - started
     if failed := [name for name, has_passed in results.items() if not has_passed]:
         print(f"lint: FAILED in {took:.0f} s: {', '.join(failed)}")
