@@ -15,6 +15,9 @@ any mail; skewed: of five deletions four of the same fifth of the mails, that of
 both kinds. Which mailbox a mail comes to is known when it arrives, and nothing else; mffs::Turnover learns from the deletions which of them are quick, as it
 does in the node. With uniform and skewed-unknown there is nothing to learn); streams (the same of parked mail among transit mail, with the parked in a stream of their own and without).
 
+--quick runs only the cases that have a bar and end after a fixed time. mailbox and streams end after a fixed number of
+bytes, about 90 GiB together, and need --cases or a full run.
+
 Usage: mffs.py [--seconds 1.5] [--pairs 5] [--quick] [--cases CASE ...]
 """
 
@@ -53,15 +56,14 @@ LIMITED = ["--limit-operations", "200", "--limit-bytes", "100000000"]
 
 GRID = [f"{size}-{writers}" for size in SIZES for writers in WRITERS]
 CASES = [*GRID, "gathering", "prefetch", "amplification", "mailbox", "streams"]
-QUICK = ["4k-1", "4k-64", "4k-512", "64k-64", "specmail-64", "gathering", "prefetch", "amplification", "mailbox", "streams"]
+QUICK = ["4k-1", "4k-64", "4k-512", "gathering", "prefetch", "amplification"]
 
 
 def build():
-    """Configured again, since its libraries may have been installed after the first time."""
-    for command in (["cmake", "-S", ROOT, "-B", BUILD], ["cmake", "--build", BUILD, "--target", "mffs_load"]):
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-        if done.returncode != 0:
-            sys.exit(f"mffs.py: {' '.join(command)}:\n{done.stdout[-3000:]}{done.stderr[-3000:]}")
+    command = ["cmake", "--build", BUILD, "--target", "mffs_load"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        sys.exit(f"mffs.py: {' '.join(command)}:\n{done.stdout[-3000:]}{done.stderr[-3000:]}")
 
 
 def run_load(arguments):
@@ -98,6 +100,16 @@ def run_fio(block, durable_by, seconds):
         sys.exit(f"mffs.py: fio: {done.stderr[:1000]}")
     job = json.loads(done.stdout[done.stdout.index("{"):])["jobs"][0]
     return job["write"]["bw_bytes"], job["write"]["lat_ns"].get("percentile", {}).get("50.000000", 0) / 1000
+
+
+def prepare_start_of_volume(seconds: float) -> None:
+    """Allocates the whole volume, but writes only as much of it as the disk takes in the time of three runs.
+
+    Each run formats the volume and fills it from its start, so no run whose speed is measured reaches an unwritten extent.
+    """
+    with open(VOLUME, "wb") as file:
+        os.posix_fallocate(file.fileno(), 0, VOLUME_BYTES)
+    run_fio("4m", "dsync", math.ceil(3 * (WARM_UP + seconds)))
 
 
 def fio_block(case, run):
@@ -242,7 +254,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, help="a run (1.5; with --quick 1)")
     parser.add_argument("--pairs", type=int, help="rounds (5; with --quick 1)")
-    parser.add_argument("--quick", action="store_true", help="about 2 minutes: one round of the cases that have bars")
+    parser.add_argument("--quick", action="store_true", help="under 2 minutes once built: one round of the timed cases with bars")
     parser.add_argument("--cases", nargs="+", choices=CASES, metavar="CASE", help=", ".join(CASES))
     arguments = parser.parse_args()
     seconds = arguments.seconds or (1 if arguments.quick else 1.5)
@@ -251,7 +263,10 @@ def main():
     build()
     results = Results("mffs")
     try:
-        run_load(["--work", "prepare", "--volume", VOLUME, "--volume-bytes", str(VOLUME_BYTES)])
+        if arguments.quick:
+            prepare_start_of_volume(seconds)
+        else:
+            run_load(["--work", "prepare", "--volume", VOLUME, "--volume-bytes", str(VOLUME_BYTES)])
         for case in arguments.cases or (QUICK if arguments.quick else CASES):
             measure(results, case, seconds, pairs)
     finally:
