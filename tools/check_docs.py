@@ -13,7 +13,7 @@ or the word open, where nothing shows the claim yet.
 
 In all pages, every test case in backquotes exists, and every link to a file of the checkout leads somewhere.
 In CONTRIBUTING.md and docs/testing.md, every file in backquotes exists, by its whole path or the end of it.
-In the sources, what is cited as docs/PAGE.md, "Heading" exists.
+In the sources, the web pages and the packaged files, what is cited as docs/PAGE.md, "Heading" exists.
 Every link to a heading finds it, and every decision that is cited by its number has a row in docs/decisions/README.md.
 The guide has a heading for each term that administrators search for, stays short, and links to no design page.
 Each figure of the README's "Performance" table stands in its section of docs/benchmarks.md (readme_figures.py).
@@ -31,6 +31,8 @@ from readme_figures import anchor_of, check_figures
 
 SKIPPED = {"build", "var", ".git", "bench-results", "__pycache__", "node_modules"}
 SOURCE = {".cc", ".h", ".py", ".sh", ".txt", ".cmake"}
+# The suffixes or names of the files that send their reader to a page.
+CITING = SOURCE | {".ts", ".tsx", ".toml", ".service", ".cfg", ".yaml", ".yml", ".postinst", "Containerfile", "copyright"}
 CLAIMS = "docs/testing.md"
 # These pages send their reader to files.
 PAGES_WITH_FILES = ("CONTRIBUTING.md", CLAIMS)
@@ -174,7 +176,7 @@ def check_citations(checkout):
     headings = {}
     faults = []
     for source in checkout.files:
-        if source.suffix not in SOURCE | {".toml", ".service"} or source.name in ("check_docs.py", "docs_test.py"):
+        if not CITING & {source.suffix, source.name} or source.name in ("check_docs.py", "docs_test.py"):
             continue
         text = re.sub(r'"\n\s*"', "", source.read_text(errors="replace"))  # A text in two pieces.
         text = re.sub(r"\n\s*(?://|#)\s*", " ", text)

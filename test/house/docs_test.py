@@ -54,6 +54,35 @@ BAD = {
     "one of two": ("`mffs_test`, `queue_test`", "no test 'queue_test'"),
 }
 
+# The pages below docs/ and their sections, by the first release whose program, manual pages, alerts or packaged files name them.
+# Those texts cannot be changed, so a page that moves leaves a stub, whose links have the names of the old sections.
+RELEASED_LINKS = {
+    "dd22946": {"cli.md": ["The queue", "When a disk fails"], "configuration.md": [], "metrics.md": [], "operations.md": []},
+    "15f171fa": {"cluster.md": ["A volume that was set back"], "disk-failure.md": [],
+                 "filter.md": ["Leaving steps out", "Rules of your own"]},
+    "fc27dab5": {
+        "benchmarks.md": [],
+        "guide/accounts.md": ["Stop brute force attacks"],
+        "guide/backup.md": ["Back up", "Grow the volume", "Recover from a disk failure"],
+        "guide/cluster.md": ["Add, replace or remove a node", "Change the configuration", "Replication, quorum and failover"],
+        "guide/container.md": [],
+        "guide/install.md": ["Get a TLS certificate"],
+        "guide/monitoring.md": ["Read the log"],
+        "guide/queue.md": ["Outgoing mail is stuck or lands in spam", "See why mail is waiting", "The node does not start",
+                           "The server is overloaded"],
+        "guide/sending.md": ["Verify TLS on outgoing mail"],
+        "guide/spam.md": ["Add Rspamd, ClamAV or a milter", "Enable DNSBLs", "Handle a compromised account"],
+        "reference/cli.md": ["The queue"],
+        "reference/configuration.md": [],
+        "reference/connections.md": [],
+        "reference/metrics.md": [],
+        "reference/protocols.md": ["LMTP"],
+        "reference/system.md": [],
+    },
+    "cc23cf4b": {"guide/from-postfix.md": ["Migration steps"], "guide/monitoring.md": ["Check the status"],
+                 "guide/spam.md": ["Release mail from quarantine"], "reference/backup.md": []},
+}
+
 
 def faults_of(files, check):
     with tempfile.TemporaryDirectory() as folder:
@@ -125,6 +154,12 @@ class Pages(unittest.TestCase):
                   'Say("see docs/a.md, \\"The "\n    "list\\"");\n')
         self.assertEqual(faults_of({"docs/a.md": "# A\n\n## The queue\n", "src/x.cc": source}, check_docs.check_citations),
                          ["src/x.cc: there is no docs/gone.md", 'src/x.cc: docs/a.md has no heading "The list"'])
+
+    def test_what_users_see_cites_only_pages_that_are_there(self):
+        for name in ("web/src/help.tsx", "packaging/haproxy.cfg", "packaging/compose.yaml", "packaging/alerts.yml", "Containerfile"):
+            with self.subTest(name):
+                self.assertEqual(faults_of({name: "See docs/gone.md.\n"}, check_docs.check_citations),
+                                 [f"{name}: there is no docs/gone.md"])
 
 
 class Guide(unittest.TestCase):
@@ -209,6 +244,13 @@ class ThisCheckout(unittest.TestCase):
         self.assertEqual(check_docs.check_anchors(checkout), [])
         self.assertEqual(check_docs.check_decisions(checkout), [])
         self.assertEqual(check_docs.check_guide(checkout), [])
+
+    def test_the_links_of_each_release_lead_somewhere(self):
+        for release, pages in RELEASED_LINKS.items():
+            for page, sections in pages.items():
+                with self.subTest(release=release, page=page):
+                    text = (CHECKOUT / "docs" / page).read_text()
+                    self.assertEqual([name for name in sections if f"# {name}\n" not in text and f"[{name}](" not in text], [])
 
     def test_the_readme_has_the_figures_of_the_benchmarks(self):
         self.assertEqual(check_docs.check_figures(CHECKOUT), [])
