@@ -16,6 +16,7 @@ In CONTRIBUTING.md and docs/testing.md, every file in backquotes exists, by its 
 In the sources, the web pages and the packaged files, what is cited as docs/PAGE.md, "Heading" exists.
 Every link to a heading finds it, and every decision that is cited by its number has a row in docs/decisions/README.md.
 The guide has a heading for each term that administrators search for, stays short, and links to no design page.
+All Markdown files together stay within a budget of words.
 Each figure of the README's "Performance" table stands in its section of docs/benchmarks.md (readme_figures.py).
 
 Usage: check_docs.py [CHECKOUT]
@@ -37,6 +38,7 @@ CLAIMS = "docs/testing.md"
 # These pages send their reader to files.
 PAGES_WITH_FILES = ("CONTRIBUTING.md", CLAIMS)
 DECISIONS = "docs/decisions/README.md"
+WORDS_MAX = 230_000
 GUIDE = "docs/guide"
 GUIDE_WORDS_MAX = 13_000
 GUIDE_TERMS = ("relayhost", "mynetworks", "backup MX", "catch-all", "DNSBL", "allowlist", "blocklist", "greylisting", "quarantine",
@@ -238,12 +240,18 @@ def check_guide(checkout):
     return faults
 
 
+def check_length(checkout: Checkout) -> list[str]:
+    """A manual that has grown too long to be kept true."""
+    words = sum(len(page.read_text().split()) for page in checkout.files if page.suffix == ".md")
+    return [f"the Markdown files have {words} words, more than {WORDS_MAX}: cut as much as you add"] if words > WORDS_MAX else []
+
+
 def main():
     root = pathlib.Path(sys.argv[1] if len(sys.argv) > 1 else pathlib.Path(__file__).resolve().parent.parent)
     checkout = Checkout(root)
     faults, rows = check_claims(checkout)
     faults += check_pages(checkout) + check_named_files(checkout) + check_citations(checkout) + check_guide(checkout)
-    faults += check_anchors(checkout) + check_decisions(checkout) + check_figures(root)
+    faults += check_anchors(checkout) + check_decisions(checkout) + check_length(checkout) + check_figures(root)
     for fault in faults:
         print(fault)
     if not faults:

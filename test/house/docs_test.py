@@ -183,6 +183,15 @@ class Guide(unittest.TestCase):
         self.assertIn("move details to docs/reference", "".join(self.faults(full + "more")))
 
 
+class Length(unittest.TestCase):
+    FULL = {"README.md": "word " * (check_docs.WORDS_MAX - 1), "test/golden/README.md": "word\n", "build/notes.md": "not counted"}
+
+    def test_one_word_too_many_in_any_page_is_a_fault(self):
+        self.assertEqual(faults_of(self.FULL, check_docs.check_length), [])
+        self.assertEqual(faults_of({**self.FULL, "docs/a.md": "more"}, check_docs.check_length),
+                         ["the Markdown files have 230001 words, more than 230000: cut as much as you add"])
+
+
 class Figures(unittest.TestCase):
     ROW = "| [Wait](docs/benchmarks.md#failover) of 8 clients | 90 to 151 ms after `kill -9` (p99), 4.4 times as fast, 72,427 per second |"
     BENCHMARKS = ("## Failover\n\n| 90 ms | **4.4 x** | 72,427 |\n```\n# 7 ms\n```\n### Five nodes\n\nIt takes 151\nms.\n\n"
@@ -244,6 +253,9 @@ class ThisCheckout(unittest.TestCase):
         self.assertEqual(check_docs.check_anchors(checkout), [])
         self.assertEqual(check_docs.check_decisions(checkout), [])
         self.assertEqual(check_docs.check_guide(checkout), [])
+
+    def test_the_manual_is_within_its_budget(self):
+        self.assertEqual(check_docs.check_length(check_docs.Checkout(CHECKOUT)), [])
 
     def test_the_links_of_each_release_lead_somewhere(self):
         for release, pages in RELEASED_LINKS.items():
