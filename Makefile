@@ -2,8 +2,8 @@
 # Everything made lies under build/, var/ and bench-results/.
 
 # One job for each core, as far as memory and disk allow: the numbers are the GiB of each that a job needs.
-JOBS ?= $(shell scripts/count-jobs.sh 2 0)
-TEST_JOBS ?= $(shell scripts/count-jobs.sh 3 4)
+export JOBS := $(or $(JOBS),$(shell scripts/count-jobs.sh 2 0))
+export TEST_JOBS := $(or $(TEST_JOBS),$(shell scripts/count-jobs.sh 3 4))
 # So many tests of each lane run at once (cmake/test_lanes.cmake). With 1, one test at a time.
 lane = [{"id": "0", "slots": $(shell expr $(TEST_JOBS) + $(1))}]
 IN_LANES = -j $$(($(TEST_JOBS) > 1 ? 3 * $(TEST_JOBS) + 1 : 1)) --resource-spec-file $(CURDIR)/build/test-lanes.json
@@ -63,7 +63,8 @@ test: install-test configure-release test-lanes ## install what is missing, buil
 test-all: install-test configure-release test-lanes ## the same, and every end-to-end scenario; the long tests run a sample
 	$(call test_tier,peers,long)
 
-test-record: test-all ## the same; if it passes, record HEAD in .ci/last-tested-commit, from which CI counts changes
+test-record: ## the same; if it passes, record HEAD in .ci/last-tested-commit, from which CI counts changes (needs root)
+	@$(MAKE) --no-print-directory test-all SKIPS=fail
 	@tools/scenarios.py record
 
 scenarios: install-test configure-release test-lanes ## run the scenarios that make test leaves out, those of changed modules first
@@ -155,6 +156,7 @@ life-test: install-test configure-release ## random lives of a whole site agains
 	test/released/in_own_network.sh /usr/bin/python3 test/e2e/life/life_test.py --seconds $(SECONDS) $(SEED:%=--seed %) $(if $(NODES),--nodes $(NODES))
 
 release-check: packaged-test upgrade-test deb-test image-test sanitizers ## run what CI has no time for; each step is a target too (needs root; hours)
+	@$(MAKE) --no-print-directory upgrade-test FROM=fc27dab5
 
 packaged-test: export POSTHORN = $(CURDIR)/build/packaged/posthorn
 packaged-test: install-test deb peers test-lanes ## run the end-to-end tests and the checks of released data on the program in the package
@@ -170,10 +172,12 @@ cyrus-test: install-test configure-release ## compare JMAP's answers with those 
 	scripts/unpack-cyrus.sh
 	DATA="$(DATA)" test/released/in_own_network.sh /usr/bin/python3 test/e2e/jmap/cyrus_differential_test.py
 
+# The last two test what waits for cluster version 5, so they need a release that lacks it.
+UPGRADE_TESTS = cluster cluster_queue cluster_packing $(if $(filter fc27dab5,$(FROM)),../filtering/impersonation ../backup/cluster_runs)
 upgrade-test: install-test configure-release ## build the commit FROM=cc23cf4b, and upgrade clusters of it node by node while clients go on
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
 	@[ -n "$(OLDER_POSTHORN)" ] || scripts/build-older.sh $(FROM) $(JOBS)
-	cd test/e2e/cluster && for test in cluster cluster_queue cluster_packing ../filtering/impersonation ../backup/cluster_runs; do \
+	cd test/e2e/cluster && for test in $(UPGRADE_TESTS); do \
 	  OLDER_POSTHORN=$(abspath $(or $(OLDER_POSTHORN),build/older/build/release/src/posthorn)) \
 	  python3 $${test}_test.py -k upgraded || exit 1; done
 

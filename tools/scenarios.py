@@ -2,8 +2,9 @@
 """Orders and runs the scenarios, which are the end-to-end tests that `make test-all` adds to `make test`.
 
 test/CMakeLists.txt names the modules of each. Scenarios come first if one of their modules, their script or a helper beside it
-has changed since the commit in .ci/last-tested-commit, at which `make test-all` passed. The others follow in a rotation that
-begins at another place for each commit. With POSTHORN_START_BY, none starts after that time (scripts/start-in-time.sh).
+has changed since the commit in .ci/last-tested-commit, at which `make test-all` passed. Both they and the others that
+follow are in a rotation that begins at another place for each commit. With POSTHORN_START_BY, none starts after that time
+(scripts/start-in-time.sh).
 """
 
 import argparse
@@ -65,8 +66,7 @@ def plan(scenarios: list[Scenario], repository: Repository) -> tuple[list[Scenar
     names = repository.git("diff", "--name-only", "--no-renames", "-z", tested)
     names += repository.git("ls-files", "--others", "--exclude-standard", "-z")
     changed = [pathlib.PurePath(name) for name in names.split("\0") if name]
-    # A scenario with few modules is about just those, so it is the likeliest to find a fault in one of them.
-    affected = sorted((one for one in rotated if any(map(one.is_affected_by, changed))), key=lambda one: len(one.modules))
+    affected = [scenario for scenario in rotated if any(map(scenario.is_affected_by, changed))]
     print(f"scenarios: the changes since {tested[:10]} affect {len(affected)} of {len(scenarios)}")
     return affected, [scenario for scenario in rotated if scenario not in affected]
 

@@ -65,6 +65,9 @@ class Scenarios(unittest.TestCase):
         return subprocess.run([sys.executable, self.root / "tools/scenarios.py", *arguments], capture_output=True, text=True,
                               env=os.environ | {"POSTHORN_START_BY": str(start_by)})
 
+    def affected(self):
+        return self.tool("plan").stdout.splitlines()[1].split()
+
     def run_all(self, **options):
         """Returns the result, and the scenarios in the order in which they have started."""
         self.write("build/started", "")
@@ -79,16 +82,16 @@ class Scenarios(unittest.TestCase):
                                   ("src/imap4/a.cc", ""), ("README.md", "")):
             with self.subTest(changed):
                 self.write(changed, "new")
-                self.assertEqual(self.tool("plan").stdout.splitlines()[1], affected)
+                self.assertCountEqual(self.affected(), affected.split())
                 self.commit()
-                self.assertEqual(self.tool("plan").stdout.splitlines()[1], affected)
+                self.assertCountEqual(self.affected(), affected.split())
                 self.assertEqual(self.tool("record").returncode, 0)
 
     def test_affected_scenarios_start_first_and_all_others_follow(self):
         self.write("src/store/index/a.cc", "new")
         result, started = self.run_all(start_by=int(time.time()) + 3600)
         self.assertEqual(result.returncode, 0, result.stdout)
-        self.assertEqual(started[:2], ["index", "life"])
+        self.assertCountEqual(started[:2], ["index", "life"])
         self.assertCountEqual(started[2:], ["imap", "pop3", "console"])
         self.assertIn("none left out", result.stdout)
 
@@ -112,7 +115,7 @@ class Scenarios(unittest.TestCase):
 
     def test_without_the_recorded_commit_all_are_affected(self):
         self.write(".ci/last-tested-commit", "1" * 40)
-        self.assertEqual(len(self.tool("plan").stdout.splitlines()[1].split()), 5)
+        self.assertEqual(len(self.affected()), 5)
 
     def test_uncommitted_changes_are_not_recorded(self):
         self.write("src/imap/a.cc", "new")
