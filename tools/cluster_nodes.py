@@ -51,15 +51,17 @@ password = "posthorn"
 PORTS = {"smtp": 2525, "submission": 2587, "pop3": 2110, "imap": 2143, "http": 2080, "cluster": 7770}
 ANY_PORTS = {name: 0 for name in PORTS if name != "cluster"}
 
+DEFAULT_PARTITIONS = 256
+
 PASSWORD = "posthorn"
 CHEAP_HASH = "$5$rounds=1000$bench$wXSfZXKBZvtmBjnIYOy.7qkHoPhRhIWYdeJbEP4rMJ1"  # Of that.
 
 Json = dict[str, Any]
 
 
-def partition_of(account: str) -> int:
-    partition: int = crc32c(account.encode()) >> 24
-    return partition
+def partition_of(account: str, count: int = DEFAULT_PARTITIONS) -> int:
+    slot: int = crc32c(account.encode()) >> 16
+    return slot * count >> 16
 
 
 class ClusterNode(NodeProcess):
@@ -92,8 +94,9 @@ class ClusterNode(NodeProcess):
 
     def copies_of(self, account: str) -> list[int]:
         """The numbers of the nodes that the user map names for its partition."""
-        partition = partition_of(account)
-        copies: list[int] = next(row["copies"] for row in self.call("cluster.map")["partitions"] if row["first"] <= partition <= row["last"])
+        rows = [row for row in self.call("cluster.map")["partitions"] if row["kind"] == "mailboxes"]
+        partition = partition_of(account, rows[-1]["last"] + 1)
+        copies: list[int] = next(row["copies"] for row in rows if row["first"] <= partition <= row["last"])
         return copies
 
     def is_member(self) -> bool:

@@ -12,7 +12,6 @@ import socket
 import subprocess
 import sys
 import time
-from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from backup.target_servers import S3Server, needs_garage
@@ -242,12 +241,6 @@ class OneNodeTest(ScheduleCase):
 
 class ClusterTest(ScheduleCase):
     node_count = 3
-
-    def make_node(self, number: int, *arguments: Any, **keys: Any) -> ClusterNode:
-        node: ClusterNode = super().make_node(number, *arguments, is_empty=True, **keys)
-        if number == 1:
-            node.ask("init", "--partitions", "16")
-        return node
 
     def test_one_node_runs_the_schedule_and_each_serves_the_api(self) -> None:
         self.start()

@@ -20,10 +20,12 @@ from fixtures.run_tests import long_test
 from storage.volume_text import lose_first_sector
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import form, settle
+from cluster_nodes import DEFAULT_PARTITIONS, form, settle
 
 
 class CommandsTest(ClusterCase):
+    partitions = DEFAULT_PARTITIONS  # The commands run as the manual gives them.
+
     def begin(self, node, *command, stderr=subprocess.DEVNULL):
         process = subprocess.Popen([POSTHORN, "--config", node.config, "cluster", *command], stdout=subprocess.DEVNULL,
                                    stderr=stderr)

@@ -17,7 +17,7 @@ from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import PASSWORD, await_fronts, form, settle
+from cluster_nodes import DEFAULT_PARTITIONS, PASSWORD, await_fronts, form, settle
 
 USERS = [f"user{number}@example.test" for number in range(12)]
 
@@ -151,6 +151,7 @@ class EqualsTest(ClusterCase):
 
     @long_test
     def test_a_listing_of_the_quarantine_says_when_a_queue_is_unavailable(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_nodes(5)
         home = form(nodes)
         self.assertNotIn("missing", home.call("quarantine.list"))

@@ -25,7 +25,7 @@ from fixtures.user_sessions import OpenSessions, rest_of
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import PASSWORD, await_fronts, form, settle
+from cluster_nodes import DEFAULT_PARTITIONS, PASSWORD, await_fronts, form, settle
 
 
 class FrontTest(ClusterCase):
@@ -192,6 +192,7 @@ class FrontTest(ClusterCase):
         wait_until(lambda: not is_told(), "its end", PATIENCE)
 
     def test_the_next_node_to_serve_has_keys_and_lists_and_takes_an_equal_mail_for_a_second_one(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_nodes(3)
         home = form(nodes)
         accounts = [f"camera{number}@example.test" for number in range(120)]  # More partitions than are told of at a time.

@@ -14,7 +14,7 @@ from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import await_fronts, form, settle
+from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form, settle
 from delayed_link import delayed_link
 
 ROUND_TRIP = 0.2  # The far replica is then always behind.
@@ -27,6 +27,7 @@ def leads(node):
 
 class LayoutTest(ClusterCase):
     def test_three_nodes_lead_by_their_weights_and_get_their_share_back(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_nodes(3)
         home = form(nodes)
         # The coordinator also leads partition 0 and the four of the queue.
@@ -45,7 +46,7 @@ class LayoutTest(ClusterCase):
         nodes = [self.make_node(1, more='zone = "near"'), self.make_node(2, more='zone = "near"'),
                  far := self.make_node(3, more=f'zone = "far"\naddresses = ["{far_address}"]')]
         home = form(nodes)
-        wait_until(lambda: leads(home)[2] == 0 and sum(leads(home)) == 260, "leaders in the near zone", PATIENCE)
+        wait_until(lambda: leads(home)[2] == 0 and sum(leads(home)) == self.partitions + 4, "leaders in the near zone", PATIENCE)
         await_fronts([far])
         return home, far
 
@@ -128,6 +129,7 @@ class LayoutTest(ClusterCase):
             first.store("*", "+FLAGS", r"(\Seen)")
 
     def check_partitions(self, count):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_nodes(3)
         first = nodes[0]
         first.add_accounts(USERS[:20])
@@ -164,6 +166,7 @@ class LayoutTest(ClusterCase):
         self.check_partitions(4096)
 
     def test_only_an_unused_node_can_get_fewer_partitions(self):
+        self.partitions = DEFAULT_PARTITIONS
         first, second, third = self.make_nodes(3, volume_size="128MiB")
         for count in ("15", "4097", "many"):
             self.refuses(first, "--partitions", "init", "--partitions", count)

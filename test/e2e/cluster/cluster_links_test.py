@@ -18,7 +18,7 @@ from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, open_inbox
-from cluster_nodes import await_fronts, form
+from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form
 from wired_nodes import NETWORK, WiredNode, bridge
 
 USERS = [f"user{number}@example.test" for number in range(12)]
@@ -94,7 +94,7 @@ class LinksTest(ClusterCase):
     def have_converged(self, nodes):
         """All in one look: the first coordinator after a lost quorum may be deposed a moment later."""
         ready = self.ready(nodes)
-        return (len(ready) >= 2 and sum(self.leads(ready[0])[node.number] for node in ready) == 260
+        return (len(ready) >= 2 and sum(self.leads(ready[0])[node.number] for node in ready) == self.partitions + 4
                 and all(self.serves(node, user) for node in ready for user in USERS[:4]))
 
     def test_three_nodes(self):
@@ -102,8 +102,10 @@ class LinksTest(ClusterCase):
         self.assertEqual(self.ready(nodes), nodes)
         with self.broken(home, far):
             self.assert_served_despite((home, far), [home, third], USERS)
-            wait_until(lambda: self.leads(home)[home.number] + self.leads(home)[third.number] == 260, "that the far end leads nothing")
-        wait_until(lambda: self.ready(nodes) == nodes and min(self.leads(home).values()) == 85, "that all lead again", PATIENCE)
+            wait_until(lambda: self.leads(home)[home.number] + self.leads(home)[third.number] == self.partitions + 4,
+                       "that the far end leads nothing")
+        wait_until(lambda: self.ready(nodes) == nodes and min(self.leads(home).values()) == self.partitions // 3,
+                   "that all lead again", PATIENCE)
 
         # The readers at the far end are to lose their leader.
         self.give_all_leaders_to(home, nodes)
@@ -133,6 +135,7 @@ class LinksTest(ClusterCase):
 
     @long_test
     def test_five_nodes(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = home, *others = self.make_cluster(5)
         remote = [user for user in USERS if home.number not in home.copies_of(user)]
         self.assertTrue(remote)

@@ -20,7 +20,7 @@ from storage.volume_text import damage
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import ClusterNode, form, settle
+from cluster_nodes import DEFAULT_PARTITIONS, ClusterNode, form, settle
 
 NO_FILTER = "[filter]\nenabled = false"
 
@@ -38,6 +38,8 @@ def await_delivery(node: ClusterNode) -> None:
 
 
 class ClusterPackingTest(ClusterCase):
+    partitions = DEFAULT_PARTITIONS  # The limits on traffic allow for this number.
+
     def check_got_once(self, node: ClusterNode, mails: Sequence[bytes]) -> None:
         """Since its start. What it has written is also the most that its volume has held."""
         size = sum(map(len, mails))

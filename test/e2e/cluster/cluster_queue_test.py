@@ -180,9 +180,9 @@ class QueueTest(ClusterCase):
         self.let_remote("tempfail")
         waiting += self.leave_mail_with(one, "removed")
         home.ask("remove", str(one.number), "--yes")
-        await_partitions(260 + 3 * 4 + 1)
+        await_partitions(self.partitions + 4 + 3 * 4 + 1)
         self.await_empty(home)
-        await_partitions(260 + 3 * 4)
+        await_partitions(self.partitions + 4 + 3 * 4)
 
         # Queues that are left in a small cluster are run by the node that serves.
         nodes = [home, other, killed, self.make_node(5, **self.keys)]

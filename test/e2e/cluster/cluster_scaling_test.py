@@ -11,18 +11,17 @@ import subprocess
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.cluster_case import ALICE, PATIENCE, SITE_PARTITIONS, ClusterCase, run_cluster_tests
 from fixtures.full_volume import heavy_mail
 from fixtures.posthorn_node import message, wait_until
 from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import await_fronts, form, map_voters, settle
+from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form, map_voters, settle
 
 # Enough that each node leads some of them.
 USERS = [f"user{number}@example.test" for number in range(12)]
-SITE_PARTITIONS = 5
 QUEUE_PARTITIONS = 4  # Of each node.
 LARGE = "A line of a mail.\r\n" * 60_000
 
@@ -69,6 +68,7 @@ class SpreadTest(ClusterCase):
             self.assertGreater(rows[number]["leads"], 5)
 
     def test_nodes_that_join_take_their_share_and_no_client_is_refused(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_cluster(5, formed=3)
         ledger = self.start_users(nodes[:3])
         for user in USERS[:6]:
@@ -167,6 +167,7 @@ class SpreadTest(ClusterCase):
 
     @long_test
     def test_nodes_are_drained_removed_and_replaced(self):
+        self.partitions = DEFAULT_PARTITIONS
         first, second, third, fourth = nodes = self.make_cluster(4)
         ledger = self.start_users([second, third])
 
@@ -222,6 +223,7 @@ class SpreadTest(ClusterCase):
 
     @long_test
     def test_a_large_mailbox_moves_off_a_small_node(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = [*self.make_nodes(3), self.make_node(4, volume_size="128MiB")]
         home = form(nodes)
 
@@ -244,7 +246,7 @@ class SpreadTest(ClusterCase):
         others = self.without(nodes, lost)
         ledger = self.start_users(self.without(others, home))
         lost.kill()
-        every = 260 + QUEUE_PARTITIONS * len(nodes)
+        every = self.partitions + 4 + QUEUE_PARTITIONS * len(nodes)
         wait_until(lambda: all(self.rows(home)[node.number]["votes"] == every for node in others), "its copies", PATIENCE)
         settle(others)
         # With two of the first three gone.
@@ -268,6 +270,7 @@ class SpreadTest(ClusterCase):
 
     @long_test
     def test_of_five_two_go_on_without_the_map_and_three_when_they_are_forced(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_cluster(5)
         self.assert_mail_needs_no_map(nodes)
         home = settle(nodes)
@@ -334,6 +337,7 @@ class SpreadTest(ClusterCase):
         self.assertIn("nothing to restore", ask(nodes[3], user))
 
     def test_nodes_come_back_from_their_backups_one_or_all(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_cluster(4)
         self.await_trash(nodes)
 

@@ -13,7 +13,7 @@ from fixtures.posthorn_node import await_log, message, wait_until
 from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import await_fronts, form, settle
+from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form, settle
 
 ACCOUNTS = [f"user{number}@example.test" for number in range(36)]
 LARGE = ("x" * 998 + "\r\n") * 200
@@ -22,6 +22,8 @@ KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"
 
 
 class SlowTest(ClusterCase):
+    partitions = DEFAULT_PARTITIONS  # The number of Raft groups is part of the load on a disk.
+
     @staticmethod
     def flood(home):
         """A large mail to each account, all at once. Raises what refuses one."""

@@ -26,7 +26,7 @@ from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, fetch, open_inbox
-from cluster_nodes import await_fronts, form, map_voters, settle
+from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form, map_voters, settle
 
 
 class ClusterTest(ClusterCase):
@@ -492,6 +492,7 @@ class ClusterTest(ClusterCase):
         wait_until(lambda: not os.listdir(os.path.join(third.folder, "cluster-config")), "the end of its file", PATIENCE)
 
     def test_the_page_shows_nodes_copies_and_load_as_they_change(self):
+        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_nodes(3, more='zone = "<b>room</b>"')
         self.assertIn("not in a cluster", self.page(nodes[0], "/cluster"))
         home = form(nodes)
@@ -609,7 +610,7 @@ class ClusterTest(ClusterCase):
         second.stop()
         second = self.make_node(2)
         self.assertIn("has its replicas", second.run("cluster", "join", first.cluster_address, "--token", token).stdout)
-        self.assertEqual(second.ask("status")["nodes"][1]["copies"], 260)
+        self.assertEqual(second.ask("status")["nodes"][1]["copies"], self.partitions + 4)
         self.assertIn("no replica needs to move", second.run("cluster", "plan").stdout)
         for command in (["remove", "2"], ["force"]):
             unasked = subprocess.run([POSTHORN, "--config", first.config, "cluster", *command], capture_output=True, text=True,

@@ -11,7 +11,7 @@ from fixtures.posthorn_node import free_port, message
 from jmap.writing_case import Writer, WritingCase
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import await_fronts, form, partition_of
+from cluster_nodes import await_fronts, form
 
 COUNTS = ["totalEmails", "unreadEmails", "totalThreads", "unreadThreads"]
 
@@ -289,12 +289,10 @@ class Cluster(ClusterCase):
         port, owner, colleague = free_port(), "owner@example.test", "colleague@example.test"
         nodes = [self.make_node(n, "256MiB", is_empty=True, more=f'[public]\nlisten_tls = ["{self.network}.{n}:{port}"]')
                  for n in range(1, 5)]
-        nodes[0].ask("init", "--partitions", "16")
         server = form(nodes)
         server.add_accounts([owner, colleague])
         await_fronts(self.without(nodes, server))
-        partition = partition_of(owner) // 16
-        copies = next(row["copies"] for row in server.call("cluster.map")["partitions"] if row["first"] <= partition <= row["last"])
+        copies = server.copies_of(owner)
         near, *_, far = sorted(nodes, key=lambda node: node.number not in copies)
         self.assertNotIn(far.number, copies)
         here, there, guest = (self.enterContext(Writer(node.ip, (port, node.ports["imap"]), user, owner))

@@ -194,7 +194,6 @@ class ClusterStorageTest(ClusterCase):
         self.https_port = free_port()
         nodes = [self.make_node(number, "128MiB", program=[program], is_empty=True,
                                 more=f'[public]\nlisten_tls = ["{self.network}.{number}:{self.https_port}"]\n') for number in (1, 2, 3)]
-        nodes[0].ask("init", "--partitions", "16")
         form(nodes).add_accounts([ALICE])
         return nodes
 
@@ -246,9 +245,7 @@ class ClusterStorageTest(ClusterCase):
     def test_the_next_leader_has_the_same_ids_and_goes_on_from_the_same_state(self) -> None:
         nodes = self.start(POSTHORN)
         leader = nodes[0]
-        for node in nodes:
-            leader.call("cluster.weight", node=node.number, weight=1000 if node is leader else 1)
-        wait_until(lambda: leader.call("cluster.status")["nodes"][0].get("leads", 0) >= 16, "the leaders", PATIENCE)
+        self.give_all_leaders_to(leader, nodes)
         self.send(nodes[0], ALICE, "first")
         before = self.await_emails(nodes[0], 1)
         state = state_of(self.client(nodes[0]))

@@ -367,7 +367,6 @@ class ClusterTest(ClusterCase):
         nodes = [self.make_node(number, "256MiB", is_empty=True,
                                 more=f'[public]\nlisten_tls = ["{self.network}.{number}:{port}"]\n[dns]\nservers = ["{Peers.dns.server}"]')
                  for number in (1, 2, 3)]
-        nodes[0].ask("init", "--partitions", "16")
         coordinator = form(nodes)
         await_fronts(self.without(nodes, coordinator))
         accounts = [f"user{number}@example.test" for number in range(8)]

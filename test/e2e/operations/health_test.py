@@ -132,9 +132,7 @@ class OneNodeTest(HealthCase):
 
 class ClusterTest(HealthCase, ClusterCase):
     def form_with(self, *sizes):
-        # The fixture's first node has accounts already, and so cannot choose its number of partitions.
-        nodes = [self.make_node(number, size, more='[search]\nindex = "off"') for number, size in enumerate(sizes, 2)]
-        nodes[0].ask("init", "--partitions", "16")
+        nodes = [self.make_node(number, size, is_empty=True, more='[search]\nindex = "off"') for number, size in enumerate(sizes, 1)]
         form(nodes).add_accounts([ALICE, BOB])
         return nodes
 
@@ -161,7 +159,7 @@ class ClusterTest(HealthCase, ClusterCase):
         self.assert_all_say([first, second], "on node 3, the volume is")
 
         small.kill()
-        wait_until(lambda: read_metric(first, UNDER_REPLICATED) == 16 + 4, "two replicas", PATIENCE)
+        wait_until(lambda: read_metric(first, UNDER_REPLICATED) == self.partitions + 4, "two replicas", PATIENCE)
         second.kill()
         wait_until(lambda: read_metric(first, LEADERLESS) > 0, "partitions without a leader", PATIENCE)
         wait_until(lambda: get_page(first, "/readyz/read")[0] == 503, "that readers are sent elsewhere", PATIENCE)

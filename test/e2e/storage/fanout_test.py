@@ -21,7 +21,7 @@ from fixtures.sieve_node import FILTER_RULES, REQUIRE
 from storage.packing import await_packed
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import CHEAP_HASH, PASSWORD, await_fronts, form, settle
+from cluster_nodes import CHEAP_HASH, DEFAULT_PARTITIONS, PASSWORD, await_fronts, form, settle
 from node_process import NodeProcess
 
 SEED = int(os.environ.get("POSTHORN_SEED", random.randrange(1 << 32)))
@@ -234,6 +234,7 @@ class OneNodeTest(unittest.TestCase):
 
 class ClusterTest(ClusterCase):
     def test_each_node_gets_it_once_and_a_failover_in_the_middle_loses_and_doubles_nothing(self) -> None:
+        self.partitions = DEFAULT_PARTITIONS
         # With four nodes, one lacks the queue's replica and has to pull the message.
         nodes = self.make_nodes(4, more="[filter]\nenabled = false")
         add_accounts(nodes[0], STAFF)
