@@ -238,7 +238,9 @@ def trusting_browser(folder: str) -> Browser:
     make_certificate(folder, "localhost")
     key = subprocess.run(["openssl", "pkey", "-in", f"{folder}/key.pem", "-pubout", "-outform", "DER"],
                          capture_output=True, check=True).stdout
-    return Browser(f"--ignore-certificate-errors-spki-list={base64.b64encode(hashlib.sha256(key).digest()).decode()}")
+    # The figures are those of the browser that users have, without the options that save CPU time in tests.
+    return Browser(f"--ignore-certificate-errors-spki-list={base64.b64encode(hashlib.sha256(key).digest()).decode()}",
+                   program=("chromium",))
 
 
 def compare(results: Results, count: int, has_peer: bool) -> None:

@@ -5,7 +5,6 @@ Usage: take_pictures.py      (writes docs/pictures/queue-page.png)
 """
 
 import pathlib
-import shutil
 import smtplib
 import socketserver
 import sys
@@ -53,9 +52,8 @@ def main() -> None:
             browser.open(f"http://127.0.0.1:{node.ports['http']}/queue")
             for text in ("refused", "too many"):
                 browser.wait_for("table.tally", text, 20)
-            browser.picture("queue-page", whole=False)
+            browser.save_picture(ROOT / "docs/pictures/queue-page.png")
         busy.shutdown()
-    shutil.copy(ROOT / "build/e2e-pictures/queue-page.png", ROOT / "docs/pictures/queue-page.png")
     print("docs/pictures/queue-page.png is written")
 
 

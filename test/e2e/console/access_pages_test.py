@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The console's guided steps, tokens and app passwords. Its pictures are left in build/e2e-pictures."""
+"""The console's guided steps, tokens and app passwords."""
 
 import os
 import sys

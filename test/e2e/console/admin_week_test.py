@@ -128,7 +128,7 @@ class AdminWeekTest(ConsoleCase):
         self.open_account(ART)
         self.do_dialog("Remove", {"Type the address to confirm": ART, "Also overwrite its mail and its traces on all disks (erase)": True},
                        "Remove")
-        wait_until(lambda: not self.rows("user", "erasures"), "the erasure", 120)
+        wait_until(lambda: not self.node.call("user.erasures")["erasures"], "the erasure", 120)
         self.assertEqual(self.receive("Too late", ART), 550)
 
     def undelete_a_folder(self):

@@ -69,7 +69,7 @@ class BackupsTest(ConsoleCase):
 
     def restore_an_erased_account(self) -> None:
         self.posthorn("user", "erase", CAROL, "--yes")
-        wait_until(lambda: not self.rows("user", "erasures"), "the erasure", 90)
+        wait_until(lambda: not self.node.call("user.erasures")["erasures"], "the erasure", 90)
         self.go("Backups")
         self.press("Restore…")
         self.see("Erased", "dialog")

@@ -5,7 +5,7 @@ import email.message
 import email.utils
 import smtplib
 
-from fixtures.browser import Browser
+from fixtures.browser import BrowserCase
 from fixtures.dns_server import DnsServer
 from fixtures.organisation import ALICE, OrganisationCase
 from fixtures.posthorn_node import free_port, wait_until
@@ -42,7 +42,7 @@ class SiteCase(OrganisationCase):
         self.dns = self.enterContext(DnsServer())
         self.dns.add("partner.test", "TXT", "v=spf1 ip4:127.0.0.0/8 -all")
         self.start(more=SETTINGS.format(host=HOST, dns=self.dns.server, closed_port=free_port(), rules=self.file("rules", RULES)) + more)
-        self.posthorn("role", "set", ALICE, "admin")
+        self.node.call("role.set", address=ALICE, role="admin")
 
     def send(self, mail, login=""):
         """The code of the last reply."""
@@ -67,13 +67,20 @@ class SiteCase(OrganisationCase):
         wait_until(has_it, f"'{subject}' in {folder} of {account}")
 
 
-class ConsoleCase(SiteCase):
+class ConsoleCase(SiteCase, BrowserCase):
+    shared_network = None
+
+    def setUp(self):
+        super().setUp()
+        # The node's address is among the browser's options, so tests can share a browser only within one network.
+        self.network = ConsoleCase.shared_network = ConsoleCase.shared_network or self.network
+
     def start_site(self, more=""):
         super().start_site(more)
         self.url = f"https://{HOST}:{self.https_port}/console/"
         # The browser can resolve no other names than these.
         hosts = f"MAP {HOST} {self.node.ip}, MAP localhost 127.0.0.1, MAP other.test 127.0.0.1, MAP * ~NOTFOUND"
-        self.browser = self.enterContext(Browser("--ignore-certificate-errors", f"--host-resolver-rules={hosts}"))
+        self.use_browser("--ignore-certificate-errors", f"--host-resolver-rules={hosts}")
         self.browser.window()
         self.addCleanup(self.check_complaints)
 
@@ -101,7 +108,7 @@ class ConsoleCase(SiteCase):
         wait_until(lambda: self.browser.count("h1") and not self.browser.count(".loading"), "the page", 60)
 
     def judge_sizes(self, name):
-        """On a phone and on a laptop, the page is accessible and does not scroll sideways. It leaves a picture of each."""
+        """On a phone and on a laptop, the page is accessible and does not scroll sideways."""
         for suffix, size in (("narrow", {"width": 390, "height": 800}), ("wide", {"width": 1366, "height": 768})):
             self.browser.do("resize", scheme="light", **size)
             self.assertEqual((self.browser.do("audit"), self.browser.evaluate("document.documentElement.scrollWidth") <= size["width"]),

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Every page of the console, wide and narrow, light and dark, in English and Chinese. Its pictures are left in build/e2e-pictures."""
+"""Every page of the console, wide and narrow, light and dark, in English and Chinese."""
 
 import json
 import os

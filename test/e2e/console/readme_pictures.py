@@ -7,7 +7,6 @@ import math
 import os
 import pathlib
 import random
-import shutil
 import sys
 import time
 
@@ -39,8 +38,7 @@ CONVERSATION = [
 
 
 def keep_picture(case: ConsoleCase, name: str) -> None:
-    case.browser.picture(name, whole=False)
-    shutil.copy(f"{ROOT}/build/e2e-pictures/{name}.png", f"{ROOT}/docs/pictures/{name}.png")
+    case.browser.save_picture(f"{ROOT}/docs/pictures/{name}.png")
 
 
 class ReadmePictures(ConsoleCase):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Removing an account and bringing it back in Chromium. Its pictures are left in build/e2e-pictures."""
+"""Removing an account and bringing it back in Chromium."""
 
 import os
 import sys

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Teams, forwarding and send-as in Chromium, and dialogs that two people use at once. Its pictures are left in build/e2e-pictures."""
+"""Teams, forwarding and send-as in Chromium, and dialogs that two people use at once."""
 
 import os
 import sys

@@ -7,12 +7,11 @@ import smtplib
 import socketserver
 import sys
 import threading
-import unittest
 import urllib.error
 import urllib.request
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.browser import Browser
+from fixtures.browser import BrowserCase
 from fixtures.posthorn_node import ROOT, Node, await_log, free_port, message, wait_until
 from fixtures.run_tests import long_test, run_tests
 
@@ -83,20 +82,13 @@ class SlowPage(EmptyPage):
             self.wfile.write(b"<footer>The end</footer>")
 
 
-class PageTest(unittest.TestCase):
+class PageTest(BrowserCase):
     """What the tests below have in common: a browser, a node, and that nothing may ever go wrong in the page."""
 
-    browser = None
-
-    @classmethod
-    def setUpClass(cls):
-        cls.browser = cls.enterClassContext(Browser())
-
     def start(self, **sections):
-        self.browser.do("leave")
         self.node = self.enterContext(Node(**sections))
         self.page = f"http://127.0.0.1:{self.node.ports['http']}/queue"
-        self.browser.do("complaints")
+        self.use_browser()
 
     def tearDown(self):
         self.assertEqual(self.browser.do("complaints"), [])
@@ -120,6 +112,7 @@ class BrowserTest(PageTest):
         threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         self.addCleanup(server.shutdown)
         self.page = f"http://127.0.0.1:{server.server_port}/"
+        self.use_browser()
         for command, target, script in (("click", {"selector": "a"}, True), ("press", {"role": "button", "name": "Send"}, False)):
             with self.subTest(command):
                 server.has_looked = threading.Event()

@@ -10,6 +10,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import letter
 from fixtures.authority import Authority
+from fixtures.browser import FULL_CHROMIUM
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
@@ -70,6 +71,8 @@ def team_folder(name: str) -> str:
 
 
 class MailboxTest(WebmailCase):
+    browser_program = FULL_CHROMIUM
+
     def test_mailbox(self) -> None:
         self.authority = Authority(self.enterContext(tempfile.TemporaryDirectory()))
         os.environ["SSL_CERT_FILE"] = self.authority.file
@@ -122,7 +125,7 @@ class MailboxTest(WebmailCase):
         self.assertTrue(self.browser.evaluate("document.documentElement.scrollWidth <= innerWidth"), view)
 
     def check_start(self) -> None:
-        self.browser.window(1366, 768)
+        self.browser.do("resize", width=1366, height=768, scheme="light")
         self.log_in(ALICE)
         self.check_rows("Note 0", "Note 1")
         self.see("of 100\xa0MiB used", ".mail-side")
