@@ -108,7 +108,7 @@ class ClusterNode(NodeProcess):
             return b"posthorn_cluster_front 1\n" in page.read()
 
     def join(self, other: "ClusterNode") -> None:
-        self.ask("join", other.cluster_address, "--token", other.ask("token")["token"])
+        self.call("cluster.join", address=other.cluster_address, token=other.call("cluster.token")["token"])
 
 
 def map_voters(status: Json) -> list[int]:

@@ -7,6 +7,7 @@ import signal
 import socket
 import subprocess
 import time
+from collections.abc import Iterator
 from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -107,6 +108,15 @@ class NodeProcess:
             raise CommandFailed(answer["code"], f"{command} has failed in {self.folder}: {answer['error']}")
         result: dict[str, Any] = answer.get("result", {})
         return result
+
+    def rows(self, command: str, key: str, **arguments: object) -> Iterator[dict[str, Any]]:
+        """Yields the rows under `key` from all pages of a listing. It asks for a page only when its rows are needed."""
+        while True:
+            page = self.call(command, **arguments)
+            yield from page[key]
+            if not page.get("next"):
+                return
+            arguments["after"] = page["next"]
 
     def run(self, *arguments, stdin=None, check=True):
         """A subcommand of the program against this node."""

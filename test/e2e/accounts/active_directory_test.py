@@ -12,6 +12,7 @@ from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.providers.dead_servers import has_mount_namespaces
 from fixtures.directory_case import (ACCEPTED, ALICE, LATER, OUTSIDER, WRONG, DirectoryCase, log_in, rcpt, send,
                                      subjects, table)
@@ -244,7 +245,7 @@ class StaffTest(DomainCase):
         self.send_to_all("primary")
         self.node.run("list", "add", address("local"), "@" + DOMAIN)
         self.send_to_all("local")
-        wait_until(lambda: not self.node.run("queue", "list", "--json").stdout, "the delivery", 600)
+        wait_until(lambda: queue_is_empty(self.node), "the delivery", 600)
         self.assertEqual(self.mail_counts(), [3] * STAFF_COUNT)
 
 

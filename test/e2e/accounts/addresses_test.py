@@ -10,6 +10,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.api_client import client_with_role
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import wait_until
 
 ANN, STAFF = "ann@second.test", "staff@example.test"
@@ -174,7 +175,7 @@ class AddressesStayTest(OrganisationCase):
                 self.posthorn("restore", backups)
             self.node.start()
             self.assertEqual(self.deliver(f"round {round_number}", STAFF, BOB), 250)
-            wait_until(lambda: self.rows("queue", "list") == [], "the delivery")
+            wait_until(lambda: queue_is_empty(self.node), "the delivery")
             self.assertIn(f"round {round_number}", self.subjects_of(ANN) + self.subjects_of(ANN, "Junk"))
             self.assertEqual(len(self.rows("audit", "list.add")), 1)
 

@@ -14,6 +14,7 @@ from fixtures.api_client import ApiClient, client_with_role
 from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.dns_server import DnsServer
+from fixtures.outgoing_mail import queued_mails
 from fixtures.providers.oidc_provider import MODULES
 from fixtures.organisation import ALICE, BOB, OrganisationCase
 from fixtures.posthorn_node import await_log, wait_until
@@ -38,7 +39,7 @@ ANN, ART, OTTO = "ann@a.test", "art@a.test", "otto@b.test"
 class ApiCase(OrganisationCase):
     def quarantine(self, subject, *recipients):
         def held():
-            return {row["id"] for row in self.rows("queue", "list") if row["class"] == "held"}
+            return {row["id"] for row in queued_mails(self.node) if row["class"] == "held"}
         before = held()
         self.deliver("", *recipients, sender=ALICE, text=spam(subject, "From: alice@example.test\r\n"))
         wait_until(lambda: held() - before, "the quarantine")

@@ -8,6 +8,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.api_client import ApiClient, client_with_role
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
 from fixtures.organisation import ALICE, BOB, Json, OrganisationCase
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import long_test
 
@@ -235,7 +236,7 @@ class DomainTest(DomainCase):
         self.add(*staff)
         self.posthorn("policy", "set", "--recipients-per-hour", "1005")
         self.assertEqual(self.submit("to all", ANN, "all@a.test", staff[0]), 250)
-        wait_until(lambda: not self.rows("queue", "list"), "the delivery", PATIENCE)
+        wait_until(lambda: queue_is_empty(self.node), "the delivery", PATIENCE)
         counts = {row["address"]: row["mails"] for row in self.rows("user", "list", "--domain", "a.test")}
         self.assertEqual({counts[address] for address in staff}, {1})
 

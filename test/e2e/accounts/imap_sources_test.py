@@ -88,8 +88,7 @@ class Sources(unittest.TestCase):
         return done
 
     def status(self) -> Row:
-        rows = map(json.loads, self.node.run("migrate", "status", "--json").stdout.splitlines())
-        return next(row for row in rows if row["address"] == self.migrated)
+        return next(row for row in self.node.rows("migrate.status", "accounts") if row["address"] == self.migrated)
 
     def migrate(self, verb: str, *options: str, state: str = "following") -> Row:
         """The report when the account has reached the state."""

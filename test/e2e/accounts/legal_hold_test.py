@@ -17,6 +17,7 @@ from fixtures.api_client import ApiClient, client_with_role
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.full_volume import noise
 from fixtures.organisation import ALICE, BOB, Json, OrganisationCase
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import wait_until
 
 from cluster_nodes import PASSWORD, settle, settled_server
@@ -77,7 +78,7 @@ class HoldTest(HoldCase):
                 client.create("Old")
                 client.append("Old", "", "", b"Subject: in a folder\r\n\r\n")
                 client.delete("Old")
-        wait_until(lambda: not self.rows("queue", "list"), "the scripts")
+        wait_until(lambda: queue_is_empty(self.node), "the scripts")
         self.assertEqual(self.found("--account", ANN), ["discarded", "downloaded", "expunged", "in a folder"])
         self.assertEqual(self.found("--account", ART), [])
 

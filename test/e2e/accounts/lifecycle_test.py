@@ -17,7 +17,7 @@ from fixtures.full_volume import heavy_mail
 from fixtures.organisation import ALICE, BOB, CAROL, Json, OrganisationCase
 from fixtures.posthorn_node import wait_until
 
-from cluster_nodes import PASSWORD, ClusterNode, settle, settled_server
+from cluster_nodes import CHEAP_HASH, PASSWORD, ClusterNode, settle, settled_server
 from node_process import CommandFailed
 
 MAIDEN, HR, INFO, STAFF, PAYROLL, OWN = (f"{name}@example.test" for name in ("maiden", "hr", "info", "staff", "payroll", "own"))
@@ -307,7 +307,7 @@ class RemovalTest(LifecycleCase):
         self.posthorn("alias", "add", OWN, OWN, BOB)
         self.posthorn("alias", "add", PAYROLL, OWN, HR)
         self.assertIn(PAYROLL, api.call("POST", "/accounts", {"address": OWN, "no_password": True})["warnings"][0])
-        self.add(HR)
+        self.posthorn("user", "import", "-", stdin=f"{HR}:{CHEAP_HASH}\n")
         self.assertIn(PAYROLL, self.warnings)
         self.submit("prepared", ALICE, PAYROLL)
         self.await_subjects(HR, "prepared")

@@ -7,7 +7,6 @@ import calendar
 import concurrent.futures
 import contextlib
 import imaplib
-import json
 import os
 import pathlib
 import random
@@ -112,7 +111,7 @@ def read_account(node, account):
 
 
 def status_of(node):
-    return {row["address"]: row for row in map(json.loads, node.run("migrate", "status", "--json").stdout.splitlines())}
+    return {row["address"]: row for row in node.rows("migrate.status", "accounts", limit=1000)}
 
 
 def await_state(node, accounts, state, seconds=25):

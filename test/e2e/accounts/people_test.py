@@ -13,6 +13,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.api_client import client_with_role
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import PEERS, await_log, message, wait_until
 from fixtures.user_sessions import OpenSessions, rest_of
 
@@ -129,7 +130,7 @@ class PeopleTest(OrganisationCase):
             self.posthorn("user", "rename", CAROL, new)
             replies += [client.rcpt(new), client.data(message("once"))]
         self.assertEqual({code for code, _ in replies}, {250})
-        wait_until(lambda: not self.rows("queue", "list"), "an empty queue")
+        wait_until(lambda: queue_is_empty(self.node), "an empty queue")
         self.await_subjects(new, "once")
 
     def test_a_renamed_account_keeps_all_and_no_mail_is_refused_meanwhile(self):

@@ -16,6 +16,7 @@ from fixtures.cluster_case import run_cluster_tests
 from fixtures.directory_case import ANN, PASSWORD as DIRECTORY_PASSWORD, table
 from fixtures.ldap_server import LdapServer, person
 from fixtures.organisation import ALICE, BOB, CAROL, Json, OrganisationCase
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import await_log, wait_until, with_clock
 from fixtures.remote_server import RemoteServer
 from fixtures.user_sessions import rest_of
@@ -223,7 +224,7 @@ class NoticesTest(PolicyCase):
 
         client_with_role(self, "domain-admin", "--domain", "example.test").call(
             "PUT", f"/accounts/{CAROL}/recovery", {"recovery_address": "former@home.test"})
-        wait_until(lambda: self.home.accepted("former@home.test") == 1 and not self.rows("queue", "list"), "the request to confirm it")
+        wait_until(lambda: self.home.accepted("former@home.test") == 1 and queue_is_empty(self.node), "the request to confirm it")
         self.posthorn("token", "revoke", "domain-admin")
         self.passwd(CAROL, PASSWORD)
         self.assertIn("The password was changed", [mail["Subject"] for mail in self.mails(CAROL).values()])

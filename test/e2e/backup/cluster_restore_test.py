@@ -43,7 +43,7 @@ class ClusterRestoreTest(ClusterCase):
 
     def await_warning(self, node: ClusterNode, *texts: str) -> None:
         def is_told() -> bool:
-            return any(all(text in warning for text in texts) for warning in node.ask("status")["warnings"])
+            return any(all(text in warning for text in texts) for warning in node.call("cluster.status")["warnings"])
         wait_until(is_told, f"the warning {texts}", PATIENCE)
         self.assertEqual(node.ask("status")["serves_clients"], 0)
 
@@ -104,7 +104,7 @@ class ClusterRestoreTest(ClusterCase):
         self.restore(first, "--cluster", "--allow-damage", target=damaged, code=1)
         self.restore(second, "--cluster")
         self.await_warning(first, third.cluster_address, "not restored")
-        wait_until(lambda: first.ask("status")["nodes"][1]["is_linked"], "the link of the restored nodes", PATIENCE)
+        wait_until(lambda: first.call("cluster.status")["nodes"][1]["is_linked"], "the link of the restored nodes", PATIENCE)
         first.ask("force", "--yes")
         settle([first, second])
         self.assertEqual([self.bodies(first), self.bodies(second)], [known, known])
@@ -146,11 +146,11 @@ class ClusterRestoreTest(ClusterCase):
         self.assertEqual(set(known), {"before", "after"})
         lost[1].kill()
         # A leader would invite them to the map's group, and they would give up the backup's map.
-        wait_until(lambda: survivor.ask("status")["map_leader"] == 0, "that the survivor steps down", PATIENCE)
+        wait_until(lambda: survivor.call("cluster.status")["map_leader"] == 0, "that the survivor steps down", PATIENCE)
         for node in lost:
             os.remove(os.path.join(node.folder, "cluster-memory"))
             self.restore(node)
-        wait_until(lambda: all(row["is_linked"] and "version" in row for node in nodes for row in node.ask("status")["nodes"]),
+        wait_until(lambda: all(row["is_linked"] and "version" in row for node in nodes for row in node.call("cluster.status")["nodes"]),
                    "that all nodes hear each other", PATIENCE)
         self.refuses(lost[0], f"node {survivor.number} has a newer one", "force", "--yes")
         survivor.ask("force", "--yes")

@@ -10,6 +10,7 @@ from typing import Any
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.full_volume import noise
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import POSTHORN, message, wait_until
 
 # tools/ is on the path by posthorn_node.
@@ -32,7 +33,7 @@ class ClusterRunsTest(ClusterCase):
         with smtplib.SMTP(old.ip, old.ports["smtp"], "client.test", PATIENCE) as client:
             for user in USERS:
                 client.sendmail("you@example.org", user, message(user).encode() + noise(MAIL_BYTES))
-        wait_until(lambda: not old.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        wait_until(lambda: queue_is_empty(old), "an empty queue", PATIENCE)
         alone = self.back_up(old)
         self.assertGreater(alone["bytes_read"], len(USERS) * MAIL_BYTES * 0.9)
 

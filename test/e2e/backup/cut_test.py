@@ -19,6 +19,7 @@ from backup.backup_case import BackupCase
 from backup.backup_stream import FIRST_QUEUE, HOLD, STATE, BackupStream, Partition, Refused
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.full_volume import fill_volume, heavy_mail, log_in
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import POSTHORN, await_log, message, wait_until
 from storage.volume_text import damage
 
@@ -221,7 +222,7 @@ class ClusterCutTest(ClusterCase):
             node.stop()
             node.run("restore", self.backups, "--run", run, "--standalone", "--force")
             node.start()
-            wait_until(lambda: not node.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+            wait_until(lambda: queue_is_empty(node), "an empty queue", PATIENCE)
             yield node
 
     def check_run(self, run: str, acknowledged: list[str]) -> None:

@@ -218,7 +218,8 @@ class LostSiteTest(ClusterCase):
             self.follow(node, on_each_machine)
             self.assertEqual(os.path.getsize(os.path.join(node.folder, "volume.mffs")), NEW_SIZE)
         await_fronts(self.without(new, settle(new)))
-        wait_until(lambda: (counts := new[0].ask("status")["partitions"])["safe"] == counts["all"], "three replicas of all", PATIENCE)
+        wait_until(lambda: (counts := new[0].call("cluster.status")["partitions"])["safe"] == counts["all"],
+                   "three replicas of all", PATIENCE)
         for node in new:
             after = self.survey(node)
             for name, value in before.items():

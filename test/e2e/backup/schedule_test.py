@@ -306,7 +306,7 @@ class ClusterTest(ScheduleCase):
         self.assertEqual([node for node in self.nodes if jobs_of(node)], [first])
         self.kill(first, self.without(self.nodes, first))
         server.relay.disconnect()
-        wait_until(lambda: self.node.ask("status")["serves_clients"] not in (0, first.number), "the failover", PATIENCE)
+        wait_until(lambda: self.node.call("cluster.status")["serves_clients"] not in (0, first.number), "the failover", PATIENCE)
         self.await_history(("run", "interrupted"), ("run", "incomplete"))
         self.assertEqual(len(self.runs()), 1)
 

@@ -12,6 +12,7 @@ import tarfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import ROOT, add_test_defaults, free_port, message, wait_until
 from storage import golden_cluster_backup as golden
 from storage.packing import await_packed
@@ -39,7 +40,7 @@ class ClusterBackupTest(ClusterCase):
                     body = base64.encodebytes(random.randbytes(size)).decode().replace("\n", "\r\n")
                     client.sendmail("you@example.org", user, message(f"{size} bytes", body=body))
                     sent += len(body)
-        wait_until(lambda: not node.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        wait_until(lambda: queue_is_empty(node), "an empty queue", PATIENCE)
         return sent
 
     @staticmethod

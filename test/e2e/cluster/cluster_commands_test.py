@@ -195,7 +195,7 @@ class CommandsTest(ClusterCase):
         self.assertEqual(command.returncode, -signal.SIGINT)
 
         def votes_left():
-            return next(row["votes"] for row in drained.ask("status")["nodes"] if row["node"] == drained.number)
+            return next(row["votes"] for row in drained.call("cluster.status")["nodes"] if row["node"] == drained.number)
         wait_until(lambda: votes_left() == 0, "that it has given its votes away", PATIENCE)
         self.assertIn("Node 4 is active", others[0].run("cluster", "undrain", "4").stdout)
         self.assertIn("Node 4 has the weight 80", others[0].run("cluster", "weight", "4", "80").stdout)

@@ -9,9 +9,10 @@ import smtplib
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from cluster.cluster_queue_test import queue_of, queued
+from cluster.cluster_queue_test import queue_of
 from filtering.filter_test import spam
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.outgoing_mail import queue_is_empty, queued_mails
 from fixtures.posthorn_node import message, wait_until
 from fixtures.run_tests import long_test
 
@@ -75,7 +76,7 @@ class EqualsTest(ClusterCase):
         for user, maildrop in zip(USERS, maildrops):
             self.assertEqual(maildrop.retr(1)[0][:3], b"+OK")
             self.assertTrue(self.is_locked(other, user), user)
-        wait_until(lambda: not queued(heir), "an empty queue", PATIENCE)
+        wait_until(lambda: queue_is_empty(heir), "an empty queue", PATIENCE)
         self.assertEqual({tuple(self.subjects(heir, user)) for user in USERS}, {("alarm",) * 4}, "equal mails are no duplicates")
         self.assertEqual(sorted(self.subjects(heir, BOB)), ["half way", "submitted"])
         for client in (*between_mails, submission, within_data):
@@ -98,7 +99,7 @@ class EqualsTest(ClusterCase):
         for node in fronts:
             self.send(node, ALICE, f"blocked {node.number}")
         self.send(heir, BOB, "not blocked")
-        wait_until(lambda: not queued(heir), "an empty queue", PATIENCE)
+        wait_until(lambda: queue_is_empty(heir), "an empty queue", PATIENCE)
         self.assertEqual([len(self.subjects(heir, ALICE, "Junk")), self.subjects(heir, BOB)], [2, ["not blocked"]])
         heir.run("filter", "forget", "example.org", "--user", ALICE)
         self.send(self.without(fronts, heir)[0], ALICE, "welcome")
@@ -121,7 +122,7 @@ class EqualsTest(ClusterCase):
             with self.connect(node) as client:
                 for user in USERS:
                     client.sendmail(ALICE, user, spam(f"worst {node.number}", f"From: {ALICE}\r\n"))
-        held = queued(home)
+        held = queued_mails(home)
         self.assertEqual([mail["class"] for mail in held], ["held"] * 2 * len(USERS))
         self.assertNotIn(0, {queue_of(mail) for mail in held})
         self.assertGreater(len({queue_of(mail) for mail in held}), 2)
@@ -141,12 +142,12 @@ class EqualsTest(ClusterCase):
         wait_until(lambda: all(len(self.subjects(home, user)) == 2 for user in by_mail + by_command), "the released mail", PATIENCE)
         self.assertGreater(self.metric(home, 'posthorn_filter_learned_mails_total{label="good"}'), 0)
         fronts[1].call("user.erase", address=erased)
-        wait_until(lambda: erased not in json.dumps(queued(home)), "that the erased account's mail is gone", PATIENCE)
+        wait_until(lambda: erased not in json.dumps(queued_mails(home)), "that the erased account's mail is gone", PATIENCE)
 
         self.edit(home, "held_at = 8", "held_at = 1000")
         home.run("reload")
         fronts[0].run("filter", "replay")
-        wait_until(lambda: not queued(home), "that the quarantine is empty", PATIENCE)
+        wait_until(lambda: queue_is_empty(home), "that the quarantine is empty", PATIENCE)
         self.assertEqual(len(self.subjects(home, USERS[-1]) + self.subjects(home, USERS[-1], "Junk")), 3)
 
     @long_test

@@ -19,6 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
 from filtering.filter_learning_test import parcel
 from filtering.implicit_labels_test import minutes
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import SESSION_THREADS, message, wait_until
 from fixtures.raw_imap import RawImap
 from fixtures.user_sessions import OpenSessions, rest_of
@@ -184,7 +185,8 @@ class FrontTest(ClusterCase):
         close(client)
 
         def is_told():
-            return any(re.match(f"node {one.number}: .*raise limits.connections", text) for text in other.ask("status")["warnings"])
+            warnings = other.call("cluster.status")["warnings"]
+            return any(re.match(f"node {one.number}: .*raise limits.connections", text) for text in warnings)
         with contextlib.ExitStack() as clients:
             for _ in range(34):
                 clients.enter_context(socket.create_connection((one.ip, one.ports["smtp"])))
@@ -230,7 +232,7 @@ class FrontTest(ClusterCase):
         home = await_heir(fronts)
         await_fronts(self.without(fronts, home))
         send_to_all([home])
-        wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        wait_until(lambda: queue_is_empty(home), "an empty queue", PATIENCE)
         rows = map(json.loads, home.run("user", "list", "--json").stdout.splitlines())
         self.assertEqual({row["mails"] for row in rows if row["address"] in accounts}, {2})
 

@@ -8,6 +8,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, OLDER, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.outgoing_mail import queued_mails
 from fixtures.posthorn_node import POSTHORN, avoid_midnight, message, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import long_test
@@ -16,10 +17,6 @@ from fixtures.run_tests import long_test
 from cluster_nodes import PASSWORD, await_fronts, form, settle
 
 LARGE = "A line of a mail.\r\n" * 60_000
-
-
-def queued(node):
-    return [json.loads(line) for line in node.run("queue", "list", "--json").stdout.splitlines()]
 
 
 def queue_of(mail):
@@ -74,9 +71,10 @@ class QueueTest(ClusterCase):
         def is_there():
             recipients.append(recipient := f"{name}{len(recipients)}@remote.test")
             self.submit(node, [recipient], LARGE)
-            wait_until(lambda: any(recipient in json.dumps(mail) and "last_answer" in mail for mail in queued(node)),
+            wait_until(lambda: any(recipient in json.dumps(mail) and "last_answer" in mail for mail in queued_mails(node)),
                        "its attempt", PATIENCE)
-            return logged(node, " delivery ", recipient) and any(queue_of(mail) and recipient in json.dumps(mail) for mail in queued(node))
+            return logged(node, " delivery ", recipient) and any(queue_of(mail) and recipient in json.dumps(mail)
+                                                                 for mail in queued_mails(node))
         wait_until(is_there, f"mail in the queue of node {node.number}", PATIENCE)
         return recipients
 
@@ -110,7 +108,7 @@ class QueueTest(ClusterCase):
         self.let_remote("tempfail")
         waiting = [recipient for node in nodes for recipient in self.leave_mail_with(node, f"at{node.number}-")]
         anywhere = self.without(nodes, home)[-1]
-        mails = queued(anywhere)
+        mails = queued_mails(anywhere)
         self.assertCountEqual([mail["first_recipients"][0]["address"] for mail in mails], waiting)
         self.assertEqual(len({queue_of(mail) for mail in mails} - {0}), len(nodes))
         for node in (home, anywhere):
@@ -123,7 +121,7 @@ class QueueTest(ClusterCase):
             self.assertEqual(traced["recipients"][0]["now"], "waiting")
             self.assertEqual(len(traced["events"]), traced["recipients"][0]["attempts"])
         self.assertIn(f"held {len(mails)} mails", anywhere.run("queue", "hold", "--all").stdout)
-        self.assertEqual({mail["held"] for mail in queued(home)}, {1})
+        self.assertEqual({mail["held"] for mail in queued_mails(home)}, {1})
         removed = next(mail for mail in mails if queue_of(mail))
         anywhere.run("queue", "remove", removed["id"], "--yes")
         self.assertIn("no mail", anywhere.run("queue", "show", removed["id"], check=False).stderr)
@@ -146,7 +144,7 @@ class QueueTest(ClusterCase):
         self.addCleanup(client.close)
         client.sendmail("you@example.org", waiting[-1], mail)
         self.kill(killed, others := self.without(nodes, killed))
-        wait_until(lambda: others[0].ask("status")["serves_clients"] not in (0, killed.number), "an heir", PATIENCE)
+        wait_until(lambda: others[0].call("cluster.status")["serves_clients"] not in (0, killed.number), "an heir", PATIENCE)
         home = settle(others)
         with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as again:
             again.sendmail("you@example.org", waiting[-1], mail)
@@ -174,7 +172,7 @@ class QueueTest(ClusterCase):
         # The queue of a node that is removed lasts for as long as it has mail.
         def await_partitions(count):
             def has_them():
-                partitions = home.ask("status")["partitions"]
+                partitions = home.call("cluster.status")["partitions"]
                 return partitions["all"] == partitions["here"] == count
             wait_until(has_them, f"{count} partitions", PATIENCE)
         self.let_remote("tempfail")

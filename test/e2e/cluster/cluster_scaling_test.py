@@ -38,7 +38,7 @@ class SpreadTest(ClusterCase):
 
     @staticmethod
     def rows(node):
-        return {row["node"]: row for row in node.ask("status")["nodes"]}
+        return {row["node"]: row for row in node.call("cluster.status")["nodes"]}
 
     @staticmethod
     def answer_to(node, recipient):
@@ -55,7 +55,7 @@ class SpreadTest(ClusterCase):
     def await_trash(nodes):
         """Until each has left what its group does without."""
         def has_left(node):
-            status = node.ask("status")
+            status = node.call("cluster.status")
             own = next(row for row in status["nodes"] if row["is_this_node"])
             return status["partitions"]["here"] == own.get("should_have")
         wait_until(lambda: all(has_left(node) for node in nodes), "that copies are given up", PATIENCE)
@@ -187,7 +187,7 @@ class SpreadTest(ClusterCase):
         # One that runs.
         self.refuses(fourth, "on another node", "remove", "4", "--yes")
         self.assertEqual([row["node"] for row in first.ask("remove", "4", "--yes")["nodes"]], [1, 2, 3])
-        wait_until(lambda: "was removed" in json.dumps(fourth.ask("status")), "that it is turned away", PATIENCE)
+        wait_until(lambda: "was removed" in json.dumps(fourth.call("cluster.status")), "that it is turned away", PATIENCE)
         fourth.stop()
 
         # One whose disk is lost comes back empty, at its address and under a new number.
@@ -198,8 +198,9 @@ class SpreadTest(ClusterCase):
         third.join(first)
         first.ask("remove", "3", "--yes")
         settle([first, second, third])
-        wait_until(lambda: {number: row["votes"] - first.ask("status")["partitions"]["all"] for number, row in self.rows(first).items()}
-                   == {1: 0, 2: 0, 5: 0}, "that all three vote in all partitions", PATIENCE)
+        wait_until(lambda: {number: row["votes"] - first.call("cluster.status")["partitions"]["all"]
+                            for number, row in self.rows(first).items()} == {1: 0, 2: 0, 5: 0},
+                   "that all three vote in all partitions", PATIENCE)
 
         # One that has lost its volume alone gets it anew.
         first.kill()
@@ -259,10 +260,10 @@ class SpreadTest(ClusterCase):
         """Of five nodes two are left."""
         left, lost = nodes[:2], nodes[2:]
         account = self.add_account_at(left[0], {1, 2})
-        wait_until(lambda: len(map_voters(left[0].ask("status"))) == 5, "five voters", PATIENCE)
+        wait_until(lambda: len(map_voters(left[0].call("cluster.status"))) == 5, "five voters", PATIENCE)
         for node in lost:
             self.kill(node, left)
-        wait_until(lambda: not left[0].ask("status")["map_leader"], "a map without a leader", PATIENCE)
+        wait_until(lambda: not left[0].call("cluster.status")["map_leader"], "a map without a leader", PATIENCE)
         self.send(left[1], account, "without the map")
         self.assertEqual(set(self.inbox(left[1], account)), {"without the map"})
         for node in lost:
@@ -367,7 +368,7 @@ class SpreadTest(ClusterCase):
             restore(node)
         wait_until(lambda: all(row["is_linked"] for row in self.rows(nodes[1]).values()), "all links", PATIENCE)
         self.assertEqual(nodes[1].ask("status")["serves_clients"], 0)
-        wait_until(lambda: nodes[1].ask("status")["needs_force"], "the advice to force", PATIENCE)
+        wait_until(lambda: nodes[1].call("cluster.status")["needs_force"], "the advice to force", PATIENCE)
         self.assertNotIn("able to reach each other", nodes[1].run("cluster", "status").stdout)
         nodes[1].ask("force", "--yes")
         home = settle(nodes)

@@ -6,6 +6,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.sieve_node import REQUIRE, ManageSieve
@@ -52,7 +53,7 @@ class SieveTest(ClusterCase):
         home.run("reload")
         site.unlink()
         wait_until(lambda: all("sieve.before" in node.log() for node in others), "that the site script is shared", PATIENCE)
-        wait_until(lambda: remote.mails and not home.run("queue", "list", "--json").stdout, "the reply", PATIENCE)
+        wait_until(lambda: remote.mails and queue_is_empty(home), "the reply", PATIENCE)
 
         self.kill(home, others)
         settle(others)

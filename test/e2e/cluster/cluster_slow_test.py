@@ -9,6 +9,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import await_log, message, wait_until
 from fixtures.run_tests import long_test
 
@@ -113,7 +114,7 @@ class SlowTest(ClusterCase):
 
         with concurrent.futures.ThreadPoolExecutor(len(accounts)) as pool:
             list(pool.map(send, itertools.cycle(nodes), accounts))
-        wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        wait_until(lambda: queue_is_empty(home), "an empty queue", PATIENCE)
         rows = map(json.loads, home.run("user", "list", "--json").stdout.splitlines())
         self.assertEqual({row["address"]: row["mails"] for row in rows if row["mails"]}, dict.fromkeys(accounts, 4))
 

@@ -20,6 +20,7 @@ from fixtures.browser import Browser
 from fixtures.cluster_case import ACCOUNTS, ALICE, BOB, OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.full_volume import heavy_mail
 from fixtures.monitoring import unknown_names
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import FAKETIME, POSTHORN, await_log, message, wait_until, with_clock
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import long_test
@@ -88,12 +89,12 @@ class ClusterTest(ClusterCase):
             ledger.await_progress()
         self.assert_kept(ledger, settle(nodes))
         self.assertEqual([json.loads(node.run("user", "values", ALICE, "--json").stdout)["revision"] for node in nodes], [revision] * 3)
-        wait_until(lambda: len({node.ask("map")["digest"] for node in nodes}) == 1, "one map on all nodes", PATIENCE)
+        wait_until(lambda: len({node.call("cluster.map")["digest"] for node in nodes}) == 1, "one map on all nodes", PATIENCE)
 
     def test_the_second_of_two_nodes_follows_and_can_take_over(self):
         first, second = nodes = self.make_nodes(2)
         form(nodes)
-        wait_until(lambda: map_voters(first.ask("status")) == [1], "that the first votes alone", PATIENCE)
+        wait_until(lambda: map_voters(first.call("cluster.status")) == [1], "that the first votes alone", PATIENCE)
         ledger = self.start_clients(nodes)
         # The node that has passed a client on dies, and nobody can tell whether the client has got the answer.
         with contextlib.closing(smtplib.SMTP(second.ip, second.ports["smtp"], "client.test")) as client:
@@ -113,7 +114,7 @@ class ClusterTest(ClusterCase):
     def test_of_two_nodes_one_alone_warns_and_takes_mail_only_if_it_may(self):
         first, second = nodes = self.make_nodes(2, more="copies_min = 1")
         form(nodes)
-        wait_until(lambda: not first.ask("status")["has_one_copy"], "two copies", PATIENCE)
+        wait_until(lambda: not first.call("cluster.status")["has_one_copy"], "two copies", PATIENCE)
         self.send(first, ALICE, "on both")
         # The alert rules and the dashboard work with the coordinator and with any other node.
         self.assertEqual([unknown_names(self.page(node, "/metrics")) for node in nodes], [[], []])
@@ -134,7 +135,7 @@ class ClusterTest(ClusterCase):
         # All that was acknowledged without an alarm is on the second.
         self.send(first, ALICE, "last")
         first.kill()
-        wait_until(lambda: not second.ask("status")["serves_clients"], "that it is missed", PATIENCE)
+        wait_until(lambda: not second.call("cluster.status")["serves_clients"], "that it is missed", PATIENCE)
         second.ask("force", "--yes")
         self.assertEqual(set(self.inbox(second)), {"on both", "on one", "on both again", "last"})
 
@@ -295,7 +296,7 @@ class ClusterTest(ClusterCase):
 
         # Those that were lost stay out, and empty ones come in.
         second.start()
-        wait_until(lambda: "was removed" in json.dumps(second.ask("status")), "that it is turned away", PATIENCE)
+        wait_until(lambda: "was removed" in json.dumps(second.call("cluster.status")), "that it is turned away", PATIENCE)
         second.kill()
         new = [self.make_node(4), self.make_node(5)]
         form([last, *new])
@@ -336,7 +337,7 @@ class ClusterTest(ClusterCase):
             unplanned = logged("cluster_service_ended")
             remote.holds_data = False
             home.ask("drain", str(home.number))
-            wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+            wait_until(lambda: queue_is_empty(home), "an empty queue", PATIENCE)
             # On a machine that stands still for seconds a node is taken for dead.
             self.assertIn(remote.taken("two@remote.test") - 1, range(1 + logged("cluster_service_ended") - unplanned))
 
@@ -353,7 +354,7 @@ class ClusterTest(ClusterCase):
             heir = settle(nodes)
             wait_until(lambda: "still sending" in heir.log() or remote.ended > 1, "the heir's attempt", PATIENCE)
             remote.holds_answers = False
-            wait_until(lambda: not heir.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+            wait_until(lambda: queue_is_empty(heir), "an empty queue", PATIENCE)
             self.assertEqual(remote.ended, 1)
 
     def test_commands_and_clients_are_answered_at_any_node(self):
@@ -417,7 +418,7 @@ class ClusterTest(ClusterCase):
         form([first, second, third])
 
         def differences(node):
-            return {row["node"]: row["config_differs"] for row in node.ask("status")["nodes"] if row["config_differs"]}
+            return {row["node"]: row["config_differs"] for row in node.call("cluster.status")["nodes"] if row["config_differs"]}
 
         def answer_to(node, recipient):
             """The first one that is final."""

@@ -12,6 +12,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures import dovecot_server
 from fixtures import postfix_server
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import Node, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import run_tests
@@ -83,7 +84,7 @@ class Gateway:
         return self.node.run("queue", "list", "--by", "destination").stdout
 
     def wait_until_sent(self):
-        wait_until(lambda: "the queue is empty" in self.node.run("queue", "list").stdout, "all mail is sent", seconds=150)
+        wait_until(lambda: queue_is_empty(self.node), "all mail is sent", seconds=150)
 
 
 @unittest.skipIf(dovecot_server.why_not(), dovecot_server.why_not())

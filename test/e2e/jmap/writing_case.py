@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from fixtures.jmap_client import JmapClient, JmapNode, Json
-from fixtures.posthorn_node import message, wait_until
+from fixtures.posthorn_node import import_accounts, message, wait_until
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import CHEAP_HASH, PASSWORD
+from cluster_nodes import PASSWORD
 
 
 def in_seconds(seconds: int) -> str:
@@ -107,7 +107,7 @@ class WritingCase(unittest.TestCase):
 
     def new_user(self) -> Writer:
         address = f"user{next(self.numbers)}@example.test"
-        self.node.run("user", "import", "-", stdin=f"{address}:{CHEAP_HASH}\n")
+        import_accounts(self.node, [address])
         return self.connect(address)
 
     def guest(self, **rights: str) -> Writer:

@@ -191,7 +191,7 @@ class NextHopTest(unittest.TestCase):
                 os.kill(near.pid, signal.SIGHUP)
                 await_log(near, " reloaded ")
                 near.run("queue", "flush")
-                wait_until(lambda: "the queue is empty" in near.run("queue", "list").stdout, "the mail is sent", seconds=30)
+                wait_until(lambda: queue_is_empty(near), "the mail is sent", seconds=30)
                 return near.log()
 
     def test_the_password_of_a_smarthost_changes_without_a_restart(self):

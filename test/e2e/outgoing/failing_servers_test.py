@@ -1,6 +1,5 @@
 """Servers of others that are not well, in numbers: next hops that take connections and say nothing, DNS servers that disagree or die."""
 
-import json
 import os
 import sys
 import time
@@ -41,7 +40,7 @@ class DnsServersTest(unittest.TestCase):
 
     def waits(self, domain):
         """The last answer for a domain whose mail waits."""
-        rows = json.loads(self.node.run("queue", "list", "--by", "destination", "--json").stdout)["groups"]
+        rows = self.node.call("queue.tally", by="destination")["groups"]
         return {row["key"]: row["last_answer"] for row in rows}.get(f"mx:{domain}")
 
     def test_the_first_server_is_asked_and_the_next_only_when_it_fails(self):

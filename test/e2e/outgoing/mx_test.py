@@ -202,7 +202,7 @@ class MxTest(unittest.TestCase):
             submit(self.node, [f"who@{domain}"])
 
         def waiting():
-            rows = json.loads(self.node.run("queue", "list", "--by", "destination", "--json").stdout)["groups"]
+            rows = self.node.call("queue.tally", by="destination")["groups"]
             return {row["key"]: row["last_answer"] for row in rows}
 
         wait_until(lambda: len(waiting()) == 3 and all(waiting().values()), "each was tried", seconds=60)

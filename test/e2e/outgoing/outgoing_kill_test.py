@@ -14,6 +14,7 @@ import time
 from typing import NamedTuple
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import Node, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import sample_or_whole
@@ -134,7 +135,7 @@ def main():
         with Node(deliver=f"routes = [{routes}]", queue="retry_min = 1") as node:
             for _ in range(arguments.rounds):
                 kills.append(round_of_load(node, ledger, choice))
-            wait_until(lambda: "the queue is empty" in node.run("queue", "list").stdout, "the queue is empty", seconds=120)
+            wait_until(lambda: queue_is_empty(node), "the queue is empty", seconds=120)
             check(ledger, remote, kills)
 
 

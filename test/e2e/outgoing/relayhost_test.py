@@ -18,7 +18,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, require_raft_engine
 from fixtures.dns_server import DnsServer
 from fixtures.filter_servers import BadFilter
-from fixtures.outgoing_mail import queue_is_empty, submit
+from fixtures.outgoing_mail import queue_is_empty, queued_mails, submit
 from fixtures.posthorn_node import Node, message, wait_until
 from fixtures.providers import dead_servers
 from fixtures.providers.token_server import CLIENT_SECRET, TokenServer
@@ -124,7 +124,7 @@ def warnings(node: Any) -> str:
 
 def queued(node: Any) -> list[dict[str, Any]]:
     """The recipients."""
-    return [one for line in node.run("queue", "list", "--json").stdout.splitlines() for one in json.loads(line)["first_recipients"]]
+    return [one for mail in queued_mails(node) for one in mail["first_recipients"]]
 
 
 class RelayhostTest(unittest.TestCase):

@@ -18,6 +18,7 @@ import threading
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import Node, wait_until
 from fixtures.run_tests import sample_or_whole
 
@@ -118,10 +119,6 @@ def check(ledger, found, when):
                 faults.append(f"mail {number} for {recipient}: other bytes")
     if faults:
         sys.exit(f"{when}: {len(faults)} faults, the first: {faults[:5]}")
-
-
-def queue_is_empty(node):
-    return node.run("queue", "list", "--json").stdout.strip() == ""
 
 
 def main():

@@ -16,12 +16,13 @@ from collections.abc import Sequence
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.dns_server import DnsServer
-from fixtures.posthorn_node import Node, wait_until
+from fixtures.outgoing_mail import queue_is_empty
+from fixtures.posthorn_node import Node, import_accounts, wait_until
 from fixtures.sieve_node import FILTER_RULES, REQUIRE
 from storage.packing import await_packed
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import CHEAP_HASH, DEFAULT_PARTITIONS, PASSWORD, await_fronts, form, settle
+from cluster_nodes import DEFAULT_PARTITIONS, PASSWORD, await_fronts, form, settle
 from node_process import NodeProcess
 
 SEED = int(os.environ.get("POSTHORN_SEED", random.randrange(1 << 32)))
@@ -41,11 +42,6 @@ def with_attachment(subject: str, size: int = 1_000_000) -> bytes:
 
 def address_of(node: NodeProcess, protocol: str) -> tuple[str, int]:
     return getattr(node, "ip", "127.0.0.1"), node.ports[protocol]
-
-
-def add_accounts(node: NodeProcess, accounts: Sequence[str]) -> None:
-    for first in range(0, len(accounts), 400):
-        node.call("user.import", accounts=[{"address": one, "password_hash": CHEAP_HASH} for one in accounts[first:first + 400]])
 
 
 def add_scripts(node: NodeProcess) -> None:
@@ -121,7 +117,7 @@ class OneNodeTest(unittest.TestCase):
         rules.write_text(FILTER_RULES)
         cls.node.change_config("RULES", str(rules))
         cls.node.start()
-        add_accounts(cls.node, [*STAFF, ARCHIVE])
+        import_accounts(cls.node, [*STAFF, ARCHIVE])
         add_scripts(cls.node)
 
     def setUp(self) -> None:
@@ -221,7 +217,7 @@ class OneNodeTest(unittest.TestCase):
 
     def test_a_list_that_is_queued_in_parts(self) -> None:
         members = [f"member{number}@example.test" for number in range(1900)]
-        add_accounts(self.node, members)
+        import_accounts(self.node, members)
         self.node.call("list.add", address="all@example.test", members=["@example.test"])
         self.setUp()
         mail = with_attachment("for the list", 6_000_000)
@@ -237,7 +233,7 @@ class ClusterTest(ClusterCase):
         self.partitions = DEFAULT_PARTITIONS
         # With four nodes, one lacks the queue's replica and has to pull the message.
         nodes = self.make_nodes(4, more="[filter]\nenabled = false")
-        add_accounts(nodes[0], STAFF)
+        import_accounts(nodes[0], STAFF)
         add_scripts(nodes[0])
         home = form(nodes)
         fronts = self.without(nodes, home)
@@ -266,7 +262,7 @@ class ClusterTest(ClusterCase):
 
     @staticmethod
     def await_empty_queue(node: NodeProcess) -> None:
-        wait_until(lambda: not node.run("queue", "list", "--json").stdout, "the delivery", PATIENCE)
+        wait_until(lambda: queue_is_empty(node), "the delivery", PATIENCE)
 
 
 if __name__ == "__main__":

@@ -24,6 +24,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.full_volume import heavy_mail
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import POSTHORN, ROOT, Node, message, wait_until
 from fixtures.run_tests import long_test
 
@@ -329,7 +330,7 @@ class GoldenMailTest(Comparison):
                 if "uid" in mail:
                     self.assertEqual(self.fetched(node, mail), (set(mail["flags"]), mail["sha256"]), mail["name"])
             # What waited in the queue arrives. One of these was in Bob's mailbox already, and the queue did not know it yet.
-            wait_until(lambda: "the queue is empty" in node.run("queue", "list").stdout, "an empty queue")
+            wait_until(lambda: queue_is_empty(node), "an empty queue")
             for account in (ALICE, BOB):
                 client = self.login(node, account, "INBOX")
                 for number in range(8):

@@ -86,11 +86,12 @@ class FiguresInClusterTest(SpaceCase):
         grows.run("reload")
 
         def figures() -> list[tuple[int, int]]:
-            spaces = [row.get("space", {}) for row in self.node.ask("status")["nodes"]]
+            spaces = [row.get("space", {}) for row in self.node.call("cluster.status")["nodes"]]
             return [(space.get("mail_bytes"), space.get("limit_bytes")) for space in spaces]
         wait_until(lambda: figures() == [(len(REPORT), limit * MIB) for limit in (510, 1022, 510)], "the figures", PATIENCE)
         self.assertRegex(self.posthorn("cluster", "status"), r"\nnode 2 +2\.0 MiB .* 510\.0 MiB +1022\.0 MiB +not known yet\n")
-        wait_until(lambda: self.node.ask("status")["nodes"][1]["load"]["volume_bytes"] == 1022 * MIB, "the size for its share", PATIENCE)
+        wait_until(lambda: self.node.call("cluster.status")["nodes"][1]["load"]["volume_bytes"] == 1022 * MIB,
+                   "the size for its share", PATIENCE)
 
 
 class GrowthTest(SpaceCase):

@@ -22,6 +22,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.dovecot_server import DovecotServer, why_not
+from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import POSTHORN, ROOT, Node, message, wait_until
 from fixtures.run_tests import long_test
 from fixtures.terminal import progress_of
@@ -664,7 +665,7 @@ class TransferTest(unittest.TestCase):
         self.assertEqual(list(old.ports), ["http"])
         move()
         old.run("queue", "flush")
-        wait_until(lambda: "the queue is empty" in old.run("queue", "list").stdout, "the old node's queue is empty")
+        wait_until(lambda: queue_is_empty(old), "the old node's queue is empty")
         move()
         subjects = lambda account: sorted(re.search(rb"Subject: ([^\r]+)", mail[2]).group(1) for mail in self.mails(new, account=account).values())
         self.assertEqual(subjects(ALICE), [b"between", b"first", b"waits"])
