@@ -36,6 +36,7 @@ endfunction()
 # The quick tier has each promise, each protocol, a failover, a restore, the console and the webmail.
 posthorn_e2e(full_restore backup/full_restore_test.py QUICK)
 posthorn_e2e(clients clients/clients_test.py QUICK)
+posthorn_e2e(cluster_join cluster/cluster_join_test.py QUICK)
 posthorn_e2e(cluster_mailboxes cluster/cluster_mailboxes_test.py QUICK)
 posthorn_e2e(console_user_day console/user_day_test.py QUICK)
 posthorn_e2e(filter filtering/filter_test.py QUICK)

@@ -11,7 +11,8 @@ import subprocess
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.cluster_case import ALICE, PATIENCE, SITE_PARTITIONS, ClusterCase, run_cluster_tests
+from cluster.spread_case import QUEUE_PARTITIONS, USERS, SpreadCase
+from fixtures.cluster_case import ALICE, PATIENCE, SITE_PARTITIONS, run_cluster_tests
 from fixtures.full_volume import heavy_mail
 from fixtures.posthorn_node import message, wait_until
 from fixtures.run_tests import long_test
@@ -20,87 +21,10 @@ from fixtures.run_tests import long_test
 from cluster_ledger import close, open_inbox
 from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form, map_voters, settle
 
-# Enough that each node leads some of them.
-USERS = [f"user{number}@example.test" for number in range(12)]
-QUEUE_PARTITIONS = 4  # Of each node.
 LARGE = "A line of a mail.\r\n" * 60_000
 
 
-class SpreadTest(ClusterCase):
-    def make_cluster(self, count, formed=None, **keys):
-        nodes = self.make_nodes(count, **keys)
-        nodes[0].add_accounts(USERS)
-        form(nodes[:formed])
-        return nodes
-
-    def start_users(self, nodes):
-        return self.start_clients(nodes, USERS, pause=0.3)
-
-    @staticmethod
-    def rows(node):
-        return {row["node"]: row for row in node.call("cluster.status")["nodes"]}
-
-    @staticmethod
-    def answer_to(node, recipient):
-        with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
-            client.ehlo()
-            client.mail("you@example.org")
-            return client.rcpt(recipient)[0]
-
-    def await_refusal(self, node, recipient, code=452):
-        """A front hears of a change a moment after the command's end, and sooner than it would ask again by itself."""
-        wait_until(lambda: self.answer_to(node, recipient) == code, f"{code} for {recipient}", 3)
-
-    @staticmethod
-    def await_trash(nodes):
-        """Until each has left what its group does without."""
-        def has_left(node):
-            status = node.call("cluster.status")
-            own = next(row for row in status["nodes"] if row["is_this_node"])
-            return status["partitions"]["here"] == own.get("should_have")
-        wait_until(lambda: all(has_left(node) for node in nodes), "that copies are given up", PATIENCE)
-
-    def assert_even(self, node, numbers):
-        rows = self.rows(node)
-        share = (255 + QUEUE_PARTITIONS * len(numbers)) * 3 / len(numbers)
-        for number in numbers:
-            self.assertAlmostEqual(rows[number]["copies"] - SITE_PARTITIONS, share, delta=0.06 * share)
-            self.assertGreater(rows[number]["leads"], 5)
-
-    def test_nodes_that_join_take_their_share_and_no_client_is_refused(self):
-        self.partitions = DEFAULT_PARTITIONS
-        nodes = self.make_cluster(5, formed=3)
-        ledger = self.start_users(nodes[:3])
-        for user in USERS[:6]:
-            nodes[0].run("user", "values", user, "--set", "site/moves", stdin=user)
-        with contextlib.ExitStack() as stack:
-            idlers = [open_inbox(nodes[0], user)[0] for user in USERS]
-            for client in idlers:
-                stack.callback(close, client)
-                client.send(b"wait IDLE\r\n")
-            home = form(nodes)
-            self.assertIs(home, nodes[0])
-            self.assert_even(home, range(1, 6))
-            self.await_trash(nodes)
-            ledger.await_progress()
-            ledger.stop()
-            # Their sessions have lasted through all moves, and they hear of mail at once.
-            self.send(home, USERS, "for those who wait")
-            for client, user in zip(idlers, USERS):
-                wait_until(lambda user=user: "for those who wait" in self.inbox(home, user), "the mail", PATIENCE)
-                news = f"* {len(self.inbox(home, user))} EXISTS".encode()
-                client.sock.settimeout(10)
-                self.assertIn(news, (line.strip() for line in iter(client.readline, b"")))
-        self.assertEqual(ledger.refusals, [])
-        self.assertEqual(ledger.faults(home), [])
-        for user in USERS[:6]:
-            self.assertEqual(nodes[4].run("user", "values", user, "--get", "site/moves").stdout, user)
-        self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
-        # The last ones have calls that nobody is left to commit.
-        ledger.start()
-        ledger.await_progress(1)
-        self.assertEqual([node.stop() for node in reversed(nodes)], [0] * len(nodes))
-
+class SpreadTest(SpreadCase):
     @long_test
     def test_nothing_is_lost_whichever_node_dies_hangs_or_stops(self):
         nodes = self.make_cluster(5)
