@@ -336,6 +336,8 @@ class Sending(RulesCase):
             submission = {"emailId": "#email", "identityId": identities.get(sender, identities[ALICE])}
             answer = client.request(("Email/import", {"emails": {"email": email}}),
                                     ("EmailSubmission/set", {"create": {"new": submission}}))[1][1]
+        # The mail goes from the user's outbox to the queue after the response.
+        wait_until(lambda: not self.node.call("scheduled.list", address=ALICE)["mails"], "an empty outbox")
         self.settle()
         return answer["notCreated"] and answer["notCreated"]["new"]["type"]
 

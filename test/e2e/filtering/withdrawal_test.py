@@ -80,7 +80,8 @@ class WithdrawalCase(OrganisationCase):
             folder = row.decode().split(' "/" ')[1].strip('"')
             if client.select(f'"{folder}"')[0] == "OK" and (uids := client.uid("SEARCH", "SUBJECT", f'"{subject}"')[1][0].split()):
                 rows = client.uid("FETCH", b",".join(uids).decode(), "(FLAGS INTERNALDATE)")[1]
-                found[folder] = [re.sub(rb"^\d+ |UID \d+| ?\\Recent ?", b"", row) for row in rows]
+                if rows != [None]:  # Otherwise the copies have left since the search.
+                    found[folder] = [re.sub(rb"^\d+ |UID \d+| ?\\Recent ?", b"", row) for row in rows]
         return found
 
     def do(self, account: str, subject: str, command: str, *arguments: str, folder: str = "INBOX") -> None:
