@@ -11,12 +11,11 @@ from fixtures.posthorn_node import wait_until
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import DEFAULT_PARTITIONS, form
+from cluster_nodes import form
 
 
 class JoinTest(SpreadCase):
     def test_nodes_that_join_take_their_share_and_no_client_is_refused(self):
-        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_cluster(5, formed=3)
         ledger = self.start_users(nodes[:3])
         for user in USERS[:6]:

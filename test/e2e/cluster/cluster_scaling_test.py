@@ -19,7 +19,7 @@ from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form, map_voters, settle
+from cluster_nodes import await_fronts, form, map_voters, settle
 
 LARGE = "A line of a mail.\r\n" * 60_000
 
@@ -91,7 +91,6 @@ class SpreadTest(SpreadCase):
 
     @long_test
     def test_nodes_are_drained_removed_and_replaced(self):
-        self.partitions = DEFAULT_PARTITIONS
         first, second, third, fourth = nodes = self.make_cluster(4)
         ledger = self.start_users([second, third])
 
@@ -148,7 +147,6 @@ class SpreadTest(SpreadCase):
 
     @long_test
     def test_a_large_mailbox_moves_off_a_small_node(self):
-        self.partitions = DEFAULT_PARTITIONS
         nodes = [*self.make_nodes(3), self.make_node(4, volume_size="128MiB")]
         home = form(nodes)
 
@@ -195,7 +193,6 @@ class SpreadTest(SpreadCase):
 
     @long_test
     def test_of_five_two_go_on_without_the_map_and_three_when_they_are_forced(self):
-        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_cluster(5)
         self.assert_mail_needs_no_map(nodes)
         home = settle(nodes)
@@ -262,7 +259,6 @@ class SpreadTest(SpreadCase):
         self.assertIn("nothing to restore", ask(nodes[3], user))
 
     def test_nodes_come_back_from_their_backups_one_or_all(self):
-        self.partitions = DEFAULT_PARTITIONS
         nodes = self.make_cluster(4)
         self.await_trash(nodes)
 

@@ -6,7 +6,7 @@ from fixtures.cluster_case import PATIENCE, SITE_PARTITIONS, ClusterCase
 from fixtures.posthorn_node import wait_until
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import form
+from cluster_nodes import DEFAULT_PARTITIONS, form
 
 # Enough that each node leads some of them.
 USERS = [f"user{number}@example.test" for number in range(12)]
@@ -14,6 +14,8 @@ QUEUE_PARTITIONS = 4  # Of each node.
 
 
 class SpreadCase(ClusterCase):
+    partitions = DEFAULT_PARTITIONS  # With 16, USERS would share six partitions, too few for five nodes.
+
     def make_cluster(self, count, formed=None, **keys):
         nodes = self.make_nodes(count, **keys)
         nodes[0].add_accounts(USERS)
