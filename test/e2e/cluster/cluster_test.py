@@ -27,7 +27,7 @@ from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, fetch, open_inbox
-from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form, map_voters, settle
+from cluster_nodes import DEFAULT_PARTITIONS, await_fronts, form, map_voters, partition_of, settle
 
 
 class ClusterTest(ClusterCase):
@@ -581,6 +581,46 @@ class ClusterTest(ClusterCase):
                     self.send(receiving, alias, subjects[-1])
         self.await_queue(nodes[0], BOB)
         self.assertCountEqual(self.subjects(nodes[0], BOB), subjects)
+
+    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+    def test_each_node_reports_a_full_quota_while_they_are_upgraded(self):
+        nodes = self.make_nodes(3, program=[OLDER])
+        # With an account in each partition, older nodes ask newer leaders and newer nodes ask older ones.
+        names = (f"user{number}@example.test" for number in range(300))
+        accounts = list({partition_of(name, self.partitions): name for name in names}.values())
+        mail = message("the only one").encode()
+        nodes[0].add_accounts(accounts)
+        for account in accounts:
+            client, _ = open_inbox(nodes[0], account)
+            self.assertEqual(client.append("INBOX", None, None, mail)[0], "OK")
+            close(client)
+            nodes[0].call("user.quota", address=account, mails_max="1")
+        form(nodes)
+
+        def check_refusals(node, account):
+            """A front may refuse APPEND from its cache, but only the leader refuses COPY."""
+            replies = []
+
+            def is_answered():
+                with contextlib.suppress(*GONE), contextlib.ExitStack() as stack:
+                    client, _ = open_inbox(node, account)
+                    stack.callback(close, client)
+                    replies[:] = client.append("INBOX", None, None, mail), client.copy("1", "INBOX")
+                    return not any(text[-1].startswith(b"[UNAVAILABLE]") for _, text in replies)
+                return False
+            wait_until(is_answered, f"an answer for {account} at node {node.number}", PATIENCE)
+            self.assertEqual([(condition, text[-1].split()[0]) for condition, text in replies], [("NO", b"[OVERQUOTA]")] * 2,
+                             f"{account} at node {node.number}")
+
+        for upgraded in nodes:
+            upgraded.stop()
+            upgraded.program = [POSTHORN]
+            upgraded.start()
+            await_fronts(self.without(nodes, settle(nodes)))
+            with self.subTest(upgraded=upgraded.number):
+                for node in nodes:
+                    for account in accounts:
+                        check_refusals(node, account)
 
     @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
     @long_test
