@@ -19,7 +19,8 @@ functions() {
   nm --demangle --defined-only "$@" | sed -nE "s/^[0-9a-f]+ [$types] //p" | sort -u
 }
 
-in_program=$(functions TtWw "$program")
+# RocksDB is linked statically, and has a mock file system of its own.
+in_program=$(functions TtWw "$program" | grep -vE '^rocksdb::|rocksdb::(\(anonymous namespace\)::)?Mock')
 grep -q '^mffs::Volume::' <<<"$in_program" || fail "$program has no symbols to check"
 # Only T: inline functions and templates also occur in the code of the program.
 in_libraries=$(functions T "$(dirname "$program")"/libposthorn_*_testing.a)
