@@ -71,18 +71,22 @@ def plan(scenarios: list[Scenario], repository: Repository) -> tuple[list[Scenar
     return affected, [scenario for scenario in rotated if scenario not in affected]
 
 
-def run(order: list[Scenario], build: pathlib.Path, skips: str, ctest_options: list[str]) -> int:
-    """Has ctest start the scenarios of each lane in this order, which it does by falling cost. Returns its exit code."""
+def run(groups: list[list[Scenario]], build: pathlib.Path, skips: str, ctest_options: list[str]) -> int:
+    """Runs one group after the other. In one run of ctest, a lane that is free would start scenarios of a later group too early."""
     folder = build / "scenarios"
     folder.mkdir(exist_ok=True)
-    # ctest would start the failures of its last run first.
-    (folder / "Testing/Temporary/CTestCostData.txt").unlink(missing_ok=True)
-    costs = [f"set_tests_properties({scenario.name} PROPERTIES COST {len(order) - index})\n" for index, scenario in enumerate(order)]
-    (folder / "CTestTestfile.cmake").write_text('subdirs("..")\n' + "".join(costs))
-    code = subprocess.run([ROOT / "scripts/run-ctest.sh", skips, folder, "-L", "^scenario$", *ctest_options]).returncode
-    left_out = [test.attrib["name"] for test in ElementTree.parse(folder / "report.xml").iter("testcase") if NO_TIME in reasons_of(test)]
+    has_failed, left_out = False, []
+    for group in filter(None, groups):
+        # ctest starts tests by falling cost, but the failures of its last run first.
+        (folder / "Testing/Temporary/CTestCostData.txt").unlink(missing_ok=True)
+        costs = [f"set_tests_properties({scenario.name} PROPERTIES COST {len(group) - index})\n" for index, scenario in enumerate(group)]
+        (folder / "CTestTestfile.cmake").write_text('subdirs("..")\n' + "".join(costs))
+        names = "|".join(scenario.name for scenario in group)
+        has_failed |= subprocess.run([ROOT / "scripts/run-ctest.sh", skips, folder, "-R", f"^({names})$", *ctest_options]).returncode != 0
+        report = ElementTree.parse(folder / "report.xml")
+        left_out += [test.attrib["name"] for test in report.iter("testcase") if NO_TIME in reasons_of(test)]
     print(f"scenarios: {len(left_out)} left out for lack of time: {' '.join(left_out)}" if left_out else "scenarios: none left out")
-    return code
+    return 1 if has_failed else 0
 
 
 def record(repository: Repository) -> int:
@@ -116,7 +120,7 @@ def main() -> int:
         return 1 if faults else 0
     affected, others = plan(scenarios, repository)
     print(*(scenario.name for scenario in affected), flush=True)
-    return run(affected + others, arguments.build, arguments.skips, arguments.ctest_options) if arguments.command == "run" else 0
+    return run([affected, others], arguments.build, arguments.skips, arguments.ctest_options) if arguments.command == "run" else 0
 
 
 if __name__ == "__main__":

@@ -68,12 +68,12 @@ class Scenarios(unittest.TestCase):
     def affected(self):
         return self.tool("plan").stdout.splitlines()[1].split()
 
-    def run_all(self, **options):
+    def run_all(self, one_lane="imap pop3 console life index", **options):
         """Returns the result, and the scenarios in the order in which they have started."""
         self.write("build/started", "")
         # ctest orders tests by their cost only if it may run several. The resource lets just one run at a time.
         with open(self.root / "build/release/CTestTestfile.cmake", "a") as file:
-            print("set_tests_properties(imap pop3 console life index PROPERTIES RESOURCE_LOCK one)", file=file)
+            print(f"set_tests_properties({one_lane} PROPERTIES RESOURCE_LOCK one)", file=file)
         return self.tool("run", "fail", "-j", "2", **options), (self.root / "build/started").read_text().split()
 
     def test_a_change_affects_the_scenarios_of_its_module_its_script_and_its_helpers(self):
@@ -94,6 +94,10 @@ class Scenarios(unittest.TestCase):
         self.assertCountEqual(started[:2], ["index", "life"])
         self.assertCountEqual(started[2:], ["imap", "pop3", "console"])
         self.assertIn("none left out", result.stdout)
+
+    def test_a_free_lane_starts_no_other_scenario_while_affected_ones_wait(self):
+        self.write("src/store/index/a.cc", "new")
+        self.assertCountEqual(self.run_all(one_lane="index life")[1][:2], ["index", "life"])
 
     def test_the_rotation_begins_elsewhere_for_other_commits(self):
         first = self.run_all()[1][0]
