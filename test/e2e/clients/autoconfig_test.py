@@ -104,6 +104,7 @@ class AutoconfigTest(unittest.TestCase):
             self.assertEqual([(server.findtext("hostname"), int(server.findtext("port")),
                                server.findtext("username").replace("%EMAILADDRESS%", address).replace("%EMAILLOCALPART%", "alice"))
                               for server in servers], expected)
+            self.assertEqual([server.findtext("socketType") for server in servers], ["SSL", "SSL"])
             self.assertEqual([(server.findtext("{*}Server"), int(server.findtext("{*}Port")), server.findtext("{*}LoginName"))
                               for server in ElementTree.fromstring(autodiscover).findall(".//{*}Protocol")], expected)
             [account] = plistlib.loads(profile.encode())["PayloadContent"]
