@@ -110,16 +110,6 @@ def check_tidy(tidy: Tidy, pieces: list[Piece], scope: Scope, jobs: int) -> bool
     return not reported
 
 
-def record_head(repository: Repository) -> bool:
-    if repository.git("status", "--porcelain", "--", "*.cc", "*.h", ".clang-tidy"):
-        print("lint: not recorded, because the sources have uncommitted changes; commit them and run this again")
-        return False
-    commit = repository.git("rev-parse", "HEAD").strip()
-    (repository.root / RECORD).write_text(commit + "\n")
-    print(f"lint: recorded {commit[:10]} in {RECORD}; commit that file")
-    return True
-
-
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--all", action="store_true", help="run clang-tidy on old code too")
@@ -154,7 +144,7 @@ def main() -> int:
         print(f"lint: FAILED in {took:.0f} s: {', '.join(failed)}")
         return 1
     print(f"lint: nothing found in {took:.0f} s")
-    return 0 if not arguments.record or record_head(repository) else 1
+    return 0 if not arguments.record or repository.record_head(RECORD, "*.cc", "*.h", ".clang-tidy") else 1
 
 
 if __name__ == "__main__":

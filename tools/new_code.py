@@ -89,6 +89,16 @@ class Repository:
         asked = subprocess.run(["git", "-C", self.root, "cat-file", "-e", f"{commit}^{{commit}}"], capture_output=True)
         return commit if commit and asked.returncode == 0 else None
 
+    def record_head(self, file: str, *pathspecs: str) -> bool:
+        """Writes HEAD into the file for commit_in(), unless what the pathspecs name has uncommitted changes. Prints the outcome."""
+        if self.git("status", "--porcelain", "--", *pathspecs):
+            print(f"{file}: not recorded, because the sources have uncommitted changes; commit them and run this again")
+            return False
+        commit = self.git("rev-parse", "HEAD").strip()
+        (self.root / file).write_text(commit + "\n")
+        print(f"{file}: recorded {commit[:10]}; commit that file")
+        return True
+
     def oldest_commit(self) -> str:
         """In a shallow clone this is where the history was cut."""
         return self.git("rev-list", "--max-parents=0", "HEAD").split()[-1]

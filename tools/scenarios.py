@@ -89,16 +89,6 @@ def run(groups: list[list[Scenario]], build: pathlib.Path, skips: str, ctest_opt
     return 1 if has_failed else 0
 
 
-def record(repository: Repository) -> int:
-    if repository.git("status", "--porcelain", "--", ".", ":!.ci/last-*-commit"):
-        print("scenarios: not recorded, because the checkout has uncommitted changes; commit them and run this again")
-        return 1
-    commit = repository.git("rev-parse", "HEAD").strip()
-    (repository.root / RECORD).write_text(commit + "\n")
-    print(f"scenarios: recorded {commit[:10]} in {RECORD}; commit that file")
-    return 0
-
-
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build" / "release")
@@ -112,7 +102,7 @@ def main() -> int:
     arguments = parser.parse_args()
     repository = Repository(ROOT)
     if arguments.command == "record":
-        return record(repository)
+        return 0 if repository.record_head(RECORD, ".", ":!.ci/last-*-commit") else 1
     scenarios = read_scenarios(ROOT, arguments.build)
     if arguments.command == "check":
         faults = faults_of(scenarios, ROOT)
