@@ -7,16 +7,31 @@
 namespace queue {
 namespace {
 
-constexpr std::uint32_t kHighestBit = 1u << 31;
-constexpr std::uint32_t kLowBits = 0x7fff;
+// An owner fits into one word: the partition, and below it the index. The site's queue has few partitions and high
+// indexes, because a restore can merge the queues of all nodes into it. Other partitions never reach 2^47 entries.
+constexpr std::uint64_t kOfSiteQueue = std::uint64_t{1} << 63;
+constexpr int kSiteQueueIndexBits = 61;
+constexpr int kIndexBits = 47;
+constexpr std::uint32_t kFirstQueue = replog::kFirstQueuePartition.value();
+constexpr std::uint32_t kOfQueue = replog::kQueuePartitionsMax;  // This bit stands for kFirstQueue.
 
-std::uint16_t Pack(replog::PartitionId partition) {
-  const std::uint32_t id = partition.value();
-  CHECK((id & ~(kHighestBit | kLowBits)) == 0);
-  return static_cast<std::uint16_t>((id & kHighestBit) >> 16 | (id & kLowBits));
+std::uint64_t Pack(ItemOwner owner) {
+  const bool is_queue = owner.partition.value() >= kFirstQueue;
+  const std::uint64_t number = owner.partition.value() & ~kFirstQueue;
+  const bool is_of_site = is_queue && number < replog::kPartitionsOfAQueue;
+  const int index_bits = is_of_site ? kSiteQueueIndexBits : kIndexBits;
+  CHECK(number < kOfQueue && owner.mail.value() >> index_bits == 0);
+  if (is_of_site) return kOfSiteQueue | number << index_bits | owner.mail.value();
+  return (is_queue ? kOfQueue | number : number) << index_bits | owner.mail.value();
 }
-replog::PartitionId Unpack(std::uint32_t packed) {
-  return replog::PartitionId((packed & (kHighestBit >> 16)) << 16 | (packed & kLowBits));
+
+ItemOwner Unpack(std::uint64_t packed) {
+  const bool is_of_site = (packed & kOfSiteQueue) != 0;
+  const int index_bits = is_of_site ? kSiteQueueIndexBits : kIndexBits;
+  const auto high = static_cast<std::uint32_t>((packed & ~kOfSiteQueue) >> index_bits);
+  const bool is_queue = is_of_site || (high & kOfQueue) != 0;
+  return {replog::PartitionId((is_queue ? kFirstQueue : 0) | (high & ~kOfQueue)),
+          replog::Index(packed & ((std::uint64_t{1} << index_bits) - 1))};
 }
 
 }  // namespace
@@ -31,9 +46,7 @@ ItemId Scheduler::Add(ItemOwner owner, StringId destination, mail::Class cls, La
   }
   Item& item = items_[id];
   item = {};
-  CHECK(owner.mail.value() >> 48 == 0);
-  item.mail = owner.mail.value();
-  item.partition = Pack(owner.partition);
+  item.owner = Pack(owner);
   item.destination = destination;
   item.rank = RankOf(cls);
   item.used = true;
@@ -44,8 +57,7 @@ ItemId Scheduler::Add(ItemOwner owner, StringId destination, mail::Class cls, La
 }
 
 ItemOwner Scheduler::OwnerOf(ItemId id) const {
-  const Item& item = items_[id];
-  return {Unpack(item.partition), replog::Index(item.mail)};
+  return Unpack(items_[id].owner);
 }
 
 std::size_t Scheduler::memory_bytes() const {

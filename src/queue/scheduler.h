@@ -153,12 +153,10 @@ class Scheduler {
   }
 
   enum class In : std::uint8_t { kNoHeap, kTimed, kReady };
-  // Packed, since there is one for each mail: 2^48 entries of a partition are more than a volume can write in its life,
-  // 2^53 microseconds 285 years.
+  // It is packed, since there is one for each mail. 2^53 microseconds are 285 years.
   struct Item {
-    std::uint64_t mail : 48 = 0;
-    std::uint64_t partition : 16 = 0;  // The highest bit of its number, and the 15 lowest.
-    std::int64_t due : 54 = 0;         // Microseconds since 1970. Of what is ready: by which it stands in its heap.
+    std::uint64_t owner = 0;
+    std::int64_t due : 54 = 0;  // Microseconds since 1970. Of what is ready: by which it stands in its heap.
     bool large : 1 = false;
     std::uint64_t rank : 3 = 0;  // As RankOf() has it.
     In in : 2 = In::kNoHeap;

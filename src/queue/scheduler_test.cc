@@ -6,6 +6,7 @@
 
 #include "base/random.h"
 #include "base/sample_testing.h"
+#include "replog/merged_queue.h"
 
 namespace queue {
 namespace {
@@ -43,6 +44,23 @@ TEST(Scheduler, GoesByClassThenByDueTime) {
   EXPECT_EQ(ClaimAll(&scheduler, kNow), (std::vector<std::uint64_t>{4, 2, 3, 5, 1}));
   EXPECT_EQ(scheduler.NextDue(), kNow + seconds(1));
   EXPECT_EQ(ClaimAll(&scheduler, kNow + seconds(1)), (std::vector<std::uint64_t>{6}));
+}
+
+TEST(Scheduler, KeepsTheOwnersOfAllQueuesAlsoAfterAMerge) {
+  const replog::PartitionId last(replog::kFirstQueuePartition.value() + replog::kQueuePartitionsMax - 1);
+  const replog::Index high((std::uint64_t{1} << 47) - 1);
+  const std::vector<ItemOwner> owners{
+      {replog::PartitionId(0), replog::Index(1)},
+      {replog::PartitionId(4095), high},
+      {replog::kFirstQueuePartition, replog::Index(1)},
+      {last, high},
+      {replog::MergedPartitionOf(last), replog::Index(replog::MergedOffsetOf(last) + 7)}};
+  Scheduler scheduler({});
+  for (const ItemOwner& owner : owners) {
+    const ItemOwner kept = scheduler.OwnerOf(scheduler.Add(owner, 1, mail::Class::kNormal));
+    EXPECT_EQ(kept.partition, owner.partition);
+    EXPECT_EQ(kept.mail, owner.mail);
+  }
 }
 
 TEST(Scheduler, AFullDestinationKeepsNoOtherWaiting) {

@@ -80,14 +80,6 @@ TEST(QueueMerge, ASecondMergeGivesIndexesBehindAllOfTheFirst) {
             end.value() + 5);
 }
 
-TEST(QueueMerge, NodesWithHighNumbersGetIndexesThatTheSchedulerHolds) {
-  const Manifest manifest{.partitions = {QueueWithMail(0, 50), QueueWithMail(4 * 204, 70), QueueWithMail(4 * 305, 30)}};
-  const QueueMerge merge(&manifest, true);
-  EXPECT_LT(merge.EndOf(QueueNumber(0)).value(), std::uint64_t{1} << 48);
-  EXPECT_LT(merge.Translate({QueueNumber(4 * 204), Index(70)}).value_or(queue::QueueId()).index,
-            merge.Translate({QueueNumber(4 * 305), Index(1)}).value_or(queue::QueueId()).index);
-}
-
 TEST(DamageNotice, HasTheSizeOfWhatItReplacesAndNoBareCarriageReturn) {
   for (const std::uint32_t number : {0u, 1u}) {
     for (std::uint32_t bytes = 1; bytes < 600; ++bytes) {

@@ -24,10 +24,10 @@ QueueMerge::QueueMerge(const Manifest* manifest, bool merges) {
     const replog::PartitionId into = is_merged ? replog::MergedPartitionOf(partition.id) : partition.id;
     std::vector<Source>& sources = sources_[into];
     std::uint64_t offset = is_merged ? replog::MergedOffsetOf(partition.id) : 0;
-    // The scheduler holds indexes of 48 bits, so nodes with high numbers share out the upper half of the ranges.
-    constexpr std::uint64_t kStep = 2 * replog::kMergedRangeIndexes;
-    offset = std::min(offset, 64 * kStep);
-    if (!sources.empty()) offset = std::max(offset, (LastIndexOfSource(sources.back()) / kStep + 1) * kStep);
+    if (!sources.empty()) {
+      constexpr std::uint64_t kStep = 2 * replog::kMergedRangeIndexes;
+      offset = std::max(offset, (LastIndexOfSource(sources.back()) / kStep + 1) * kStep);
+    }
     sources.push_back({&partition, offset});
     starts_[partition.id] = {into, replog::Index(offset)};
   }
