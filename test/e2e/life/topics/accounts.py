@@ -72,8 +72,8 @@ def take_leaver(life, is_suitable=lambda account: True):
 
 def erase_and_search(site, address, mails):
     def await_end():
-        if erasures := site.command("user.erasures")["erasures"]:
-            raise NotYet(erasures)
+        if (progress := site.command("user.erasures"))["erasures"]:
+            raise NotYet(progress)
     site.command("user.erase", address=address)
     site.persist(await_end)
     for node in site.nodes if mails else []:
