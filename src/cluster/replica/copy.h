@@ -93,9 +93,10 @@ struct Copy {
   std::vector<Awaited> changes;
   std::vector<Awaited> reads;
   std::uint32_t ticks_without_lead = 0;
-  std::uint32_t stand_in_ticks = 0;         // It stands after so many ticks, unless it has a leader by then.
-  std::uint32_t ticks_without_room = 0;     // In which proposals have waited for full voters, and none was committed.
-  std::uint32_t ticks_needing_witness = 0;  // For so long this leader has had no quorum that can store its entries.
+  std::uint32_t stand_in_ticks = 0;           // It stands after so many ticks, unless it has a leader by then.
+  std::uint32_t ticks_without_room = 0;       // In which proposals have waited for full voters, and none was committed.
+  std::uint32_t ticks_with_stuck_member = 0;  // For so long a full member has lacked an entry that is in this log.
+  std::uint32_t ticks_needing_witness = 0;    // For so long this leader has had no quorum that can store its entries.
   bool saves_witness_note = false;
 
   // Inside the copy, since each mail needs them: so a reference to one ends when another is added.

@@ -445,6 +445,7 @@ void Replicas::Engine::Tick() {
     }
     if (copy.stand_in_ticks > 0 && --copy.stand_in_ticks == 0 && !Reaches(copy.lead.leader.node)) Stand(partition);
     EndWaitsForFullVoters(&copy);
+    CutForFullMembers(&copy);
     TendWitnesses(&copy);
     if (copy.fetch) GoOnFetching(&copy);
     const bool is_interrupted = copy.install != nullptr && !copy.fetch;

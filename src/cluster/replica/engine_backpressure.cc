@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "cluster/replica/engine.h"
+#include "replog/pins/pins.h"
 
 namespace cluster::replica {
 
@@ -22,6 +23,7 @@ constexpr std::uint32_t kCommitWithoutRoomTicks = 30;
 // Between offers of an entry that a full member has dropped: if the quorum needs that member, and if not.
 constexpr std::uint32_t kNeededOfferTicks = 10;
 constexpr std::uint32_t kSpareOfferTicks = 300;
+constexpr std::uint32_t kTicksBeforeCut = 150;
 
 // So long mail waits. Then it is refused. Room is told anew within moments, and cleaning may have made some.
 std::uint32_t TicksMax(Verdict verdict) {
@@ -35,6 +37,11 @@ Error RefusalFor(Verdict verdict) {
     return {Errc::kNoSpace, "too many nodes of the cluster have full volumes; see their `posthorn status`"};
   }
   return {Errc::kBusy, "the indexes of too many nodes of the cluster do not keep up; see their `posthorn status`"};
+}
+
+// A snapshot that fails is tried again while the member stays behind.
+Task<void> CutLog(replog::Log* log, replog::PartitionId partition) {
+  if (!log->pins().BlocksSnapshot(partition)) base::Ignore(co_await log->CutLog(partition));
 }
 
 }  // namespace
@@ -136,6 +143,21 @@ void Replicas::Engine::EndWaitsForFullVoters(Copy* copy) {
         Error(Errc::kTimeout,
               "too many nodes of the cluster have full volumes; the operation may take effect when they have space"));
   }
+}
+
+// An entry keeps a small mail after its deletion, so a full member would never get past it. A snapshot leaves it out.
+void Replicas::Engine::CutForFullMembers(Copy* copy) {
+  const replog::Partition& log = LogOf(*copy);
+  const auto is_stuck = [&](const auto& row) {
+    const replog::Index has(row.second.has.value());
+    return IsFull(row.first) && log.in_force.reached <= has && has < log.applied &&
+           HealthOf(copy->partition, row.first) == Health::kBehind;
+  };
+  const bool has_stuck_member = copy->lead.is_ours && std::ranges::any_of(copy->others, is_stuck);
+  copy->ticks_with_stuck_member = has_stuck_member ? copy->ticks_with_stuck_member + 1 : 0;
+  if (copy->ticks_with_stuck_member < kTicksBeforeCut) return;
+  copy->ticks_with_stuck_member = 0;
+  tasks_.Spawn(CutLog(log_, copy->partition));
 }
 
 // A full member drops mail without a word, and the engine would have it read and sent again with each heartbeat.

@@ -95,6 +95,14 @@ TEST_F(FullVoter, CatchesUpWithoutRoomOnceTheMailThatItLacksIsDeleted) {
   EXPECT_TRUE(rig().RunUntil([&] { return LogOf(full_).applied == LogOf(leader_).applied; }));
 }
 
+TEST_F(FullVoter, CatchesUpWithoutRoomOnceASmallMailThatItLacksIsDeleted) {
+  ASSERT_NO_FATAL_FAILURE(Begin());
+  for (int n = 0; n < 20; ++n) PutNow(rig(), kBox, "small", MailText(n, 200'000));
+  for (const auto& [index, mail] : std::map(rig().at(leader_).keeper->states[kBox].kept)) RemoveNow(rig(), index);
+  Pass(200);
+  EXPECT_TRUE(rig().RunUntil([&] { return LogOf(full_).applied == LogOf(leader_).applied; }));
+}
+
 TEST_F(FullVoter, IsNoWitnessInAClusterOfVersion5) {
   ASSERT_NO_FATAL_FAILURE(Begin(map::kVersionWithPacking));
   rig().CutPower(leader_);
