@@ -54,11 +54,12 @@ struct Fetched {
 
 // What a copy knows of another member of its group.
 struct OtherMember {
-  raft::Index has;          // As it told this one.
-  raft::Index told_commit;  // By the last packet of entries that was meant for it.
-  raft::Index witnessed;    // It has acknowledged the log up to here in this term, without storing it.
-  bool is_heard = false;    // Since the link to its node was opened.
-  bool refuses = false;     // The last entries that it was sent did not fit to its log.
+  raft::Index has;                  // As it told this one.
+  raft::Index told_commit;          // By the last packet of entries that was meant for it.
+  raft::Index witnessed;            // It has acknowledged the log up to here in this term, without storing it.
+  bool is_heard = false;            // Since the link to its node was opened.
+  std::uint32_t unheard_ticks = 0;  // For so long it has been behind, and has neither spoken nor fetched.
+  bool refuses = false;             // The last entries that it was sent did not fit to its log.
   BacklogPace backlog_pace;
   // Of the last entries that it was sent while its volume was full.
   std::optional<raft::Index> offered_after;

@@ -445,6 +445,7 @@ void Replicas::Engine::Tick() {
     }
     if (copy.stand_in_ticks > 0 && --copy.stand_in_ticks == 0 && !Reaches(copy.lead.leader.node)) Stand(partition);
     EndWaitsForFullVoters(&copy);
+    NoticeSilentMembers(&copy);
     CutForFullMembers(&copy);
     TendWitnesses(&copy);
     if (copy.fetch) GoOnFetching(&copy);
@@ -467,6 +468,19 @@ void Replicas::Engine::Tick() {
   BeginFetches();
   changed_.NotifyAll();
   PlanRun();
+}
+
+// A node can lose or drop a replica while its link stays open. Only a silent member is replaced.
+void Replicas::Engine::NoticeSilentMembers(Copy* copy) {
+  constexpr std::uint32_t kUnheardTicksMax = 100;
+  if (!copy->lead.is_ours) return;
+  for (auto& [member, other] : copy->others) {
+    const auto fetched = copy->fetching.find(member.node);
+    const bool fetches = fetched != copy->fetching.end() && ticks_ - fetched->second < kUnheardTicksMax;
+    const bool should_speak = other.is_heard && !fetches && other.has < copy->applied_before;
+    other.unheard_ticks = should_speak ? other.unheard_ticks + 1 : 0;
+    if (other.unheard_ticks >= kUnheardTicksMax) other.is_heard = false;
+  }
 }
 
 void Replicas::Engine::LinkOpened(peer::Link* link) {
@@ -572,6 +586,7 @@ bool Replicas::Engine::Screen(Copy* copy, raft::Message* message) {
   if (message->to != copy->note.member || message->type == Type::kAppend) return false;
   OtherMember& other = copy->others[message->from];
   other.is_heard = true;
+  other.unheard_ticks = 0;
   if (message->type == Type::kAppendAnswer) {
     if (!message->is_refusal && message->index == Index()) return true;  // A sign of life, from one that is writing.
     if (message->is_refusal) {

@@ -166,6 +166,7 @@ class Replicas::Engine final : private NeighbourUser {
   void WatchBackpressure();
   void EndWaitsForFullVoters(Copy* copy);
   void CutForFullMembers(Copy* copy);
+  void NoticeSilentMembers(Copy* copy);
   // How many of `count` entries behind `after` go to a member now, as far as its space decides.
   std::size_t AllowFull(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count);
 

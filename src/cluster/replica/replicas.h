@@ -33,7 +33,7 @@ struct Lead {
 
 // How another member of a group does, as its leader sees it.
 enum class Health : std::uint8_t {
-  kSilent,  // It has said nothing over the link that there is now, or there is none.
+  kSilent,  // It has said nothing over the present link, or for seconds while it is behind; or there is no link.
   kBehind,
   kInStep,  // It has all, but for what is on its way.
 };
