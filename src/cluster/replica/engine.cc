@@ -470,7 +470,7 @@ void Replicas::Engine::Tick() {
   PlanRun();
 }
 
-// A node can lose or drop a replica while its link stays open. Only a silent member is replaced.
+// A node can lose a replica while its link stays open. Only a silent member is replaced.
 void Replicas::Engine::NoticeSilentMembers(Copy* copy) {
   constexpr std::uint32_t kUnheardTicksMax = 100;
   if (!copy->lead.is_ours) return;
@@ -585,6 +585,11 @@ bool Replicas::Engine::Screen(Copy* copy, raft::Message* message) {
   // Entries come by another way, which brings their mail.
   if (message->to != copy->note.member || message->type == Type::kAppend) return false;
   OtherMember& other = copy->others[message->from];
+  if (!other.is_heard) {
+    // A node has one member at a time.
+    for (auto& [member, earlier] : copy->others)
+      earlier.is_heard = earlier.is_heard && member.node != message->from.node;
+  }
   other.is_heard = true;
   other.unheard_ticks = 0;
   if (message->type == Type::kAppendAnswer) {

@@ -150,7 +150,7 @@ void Replicas::Engine::CutForFullMembers(Copy* copy) {
   const replog::Partition& log = LogOf(*copy);
   const auto is_stuck = [&](const auto& row) {
     const replog::Index has(row.second.has.value());
-    return IsFull(row.first) && log.in_force.reached <= has && has < log.applied &&
+    return IsFull(row.first) && log.in_force.reached <= has && has < log.removed_up_to &&
            HealthOf(copy->partition, row.first) == Health::kBehind;
   };
   const bool has_stuck_member = copy->lead.is_ours && std::ranges::any_of(copy->others, is_stuck);

@@ -103,13 +103,11 @@ TEST_F(FullVoter, CatchesUpWithoutRoomOnceASmallMailThatItLacksIsDeleted) {
   EXPECT_TRUE(rig().RunUntil([&] { return LogOf(full_).applied == LogOf(leader_).applied; }));
 }
 
-TEST_F(FullVoter, IsBehindWhileItAnswersAndSilentOnceItHasDroppedItsReplica) {
+TEST_F(FullVoter, IsBehindWhileItAnswersAndSilentOnceItsReplicaIsGone) {
   ASSERT_NO_FATAL_FAILURE(Begin());
   const auto health = [&] { return rig().at(leader_).replicas->HealthOf(kBox, {raft::NodeId(full_), 1}); };
   Pass(600);
   ASSERT_EQ(health(), Health::kBehind);
-  EXPECT_TRUE(rig().at(full_).replicas->LacksRoomToCatchUp(kBox));
-  EXPECT_FALSE(rig().at(other_).replicas->LacksRoomToCatchUp(kBox));
   while (!rig().Run(rig().at(full_).replicas->Leave(kBox, base::WallTime(std::chrono::seconds(1))))) rig().Step();
   Pass(220);
   EXPECT_EQ(health(), Health::kSilent);
