@@ -554,7 +554,9 @@ void Replicas::Engine::Take(NodeId from, raft::Packet packet, std::vector<Replic
     const raft::Entry& entry = message.entries[i];
     // The group's own too: the next packet may follow on one of them before that is written.
     if (entry.kind != raft::Entry::Kind::kPlain) entries[i] = OwnEntryOf(entry);
-    if (entries[i] != nullptr) copy->came[{index, entry.term}] = std::move(entries[i]);
+    // One that was applied meanwhile would pin its chunks until the next commit, and an erasure would wait for them.
+    if (entries[i] != nullptr && index.value() > LogOf(*copy).applied.value())
+      copy->came[{index, entry.term}] = std::move(entries[i]);
   }
   driver_.Receive(from, {&packet, 1});
   PlanRun();
