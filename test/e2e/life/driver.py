@@ -17,6 +17,8 @@ from cluster_nodes import settled_server
 from node_process import CommandFailed
 from wired_nodes import NETWORK, WiredNode, bridge
 
+PARTITIONS = 16
+
 # Only the rule decides what is spam. Nothing is due to expire, unless a node believes a clock that has jumped by months.
 CONFIG = """
 dev = true
@@ -129,7 +131,7 @@ class Site(contextlib.ExitStack):
         for node in self.nodes:
             node.start()
         if others:
-            first.posthorn("cluster", "init", "--partitions", "16")
+            first.posthorn("cluster", "init", "--partitions", str(PARTITIONS))
         for node in others:
             node.posthorn("cluster", "join", first.cluster_address, "--token", self.command("cluster.token")["token"], "--json")
         self.await_health()

@@ -2,17 +2,21 @@
 
 from fixtures.full_volume import heavy_mail
 from life.clients import PASSWORD, NotYet
+from life.driver import PARTITIONS
 from life.plan import Call, operation
 from life.topics.faults import ensure_health, kill
 from life.topics.incoming import some_mail
 from life.topics.mailboxes import expunge, writable_mail
+
+# tools/ is on the path by the fixtures.
+from cluster_nodes import partition_of
 
 
 @operation(tour_nodes_max=1)
 def fill_volumes(life):
     """In a cluster this takes 40 seconds, which is too long for the fixed tour."""
     ensure_health(life)
-    life.model.hoarder = hoarder = life.new_address("guest")
+    life.model.hoarder = hoarder = name_hoarder(life)
     life.model.give_up_deleted_mail()
     life.step(Call(fill, hoarder))
     user, owner, mail, path = writable_mail(life)
@@ -22,6 +26,14 @@ def fill_volumes(life):
     life.model.hoarder = None
     # A script could discard "news", and the model would not know whether there is room to keep that.
     life.step(Call(purge_and_await_room, hoarder), *some_mail(life, kinds=["note", "photo"]))
+
+
+def name_hoarder(life):
+    """A full node that has missed other mail of the hoarder's partition frees nothing until its volume grows."""
+    used = {partition_of(account, PARTITIONS) for account in life.model.accounts}
+    while partition_of(address := life.new_address("guest"), PARTITIONS) in used and len(used) < PARTITIONS:
+        pass
+    return address
 
 
 def fill(site, address):
