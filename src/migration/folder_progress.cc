@@ -31,7 +31,7 @@ void FolderProgress::CutMatches() {
   std::size_t ranges_max = store::kValueBytesMax / 2;
   while (ranges_max > 0 && base::EncodeRecord(*this).size() > store::kValueBytesMax) {
     ranges_max = ranges_max * 3 / 4;
-    // Both err towards a second copy.
+    // Both err towards a second copy. A round goes upwards, so it needs only the highest of the recognised UIDs.
     matches.taken.JoinTo(ranges_max);
     if (matches.recognised.CutTo(ranges_max)) lacks_matches = true;
   }

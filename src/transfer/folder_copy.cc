@@ -42,7 +42,6 @@ Result<> FolderCopy::Run(std::uint32_t first_uid) {
     ASSIGN_OR_RETURN(MailPage page, parts_.source->Page(*parts_.folder, position_.next_uid));
     has_more = page.mails_after > 0;
     if (!page.trouble.empty()) report.trouble = page.trouble;
-    lists_every_uid_ = page.trouble.empty() && !parts_.folder->is_view;
     // The target's sorting of this page then finds them all.
     if (position_.next_uid == 0 && !has_more) parts_.matches->has_origins = true;
     RETURN_IF_ERROR(CopyPage(std::move(page)));
@@ -113,10 +112,6 @@ Result<> FolderCopy::CopyMissing(const MailPage& page, std::span<const SourceMai
   ASSIGN_OR_RETURN(MailList next, AnnounceBatch(page, &missing));
   do {
     MailBatch batch;
-    // A server that shows only the newest mails of a folder may show the older ones later.
-    const std::uint32_t first_uid = position_.next_uid != 0 || next.empty() ? position_.next_uid : next.front()->uid;
-    const std::uint64_t recognised_before = mails_recognised_;
-    const std::uint64_t left_behind_before = report.mails_left_behind;
     for (const SourceMail* const mail : next) {
       count_copied_up_to(mail);
       counted = mail + 1;
@@ -130,9 +125,6 @@ Result<> FolderCopy::CopyMissing(const MailPage& page, std::span<const SourceMai
     RETURN_IF_ERROR(Store(&batch));
     count_copied_up_to(next.empty() ? end : next.front());
     position_.next_uid = next.empty() ? page.next_uid : next.front()->uid;
-    // One range for the whole batch keeps the record small.
-    if (lists_every_uid_ && mails_recognised_ > recognised_before && report.mails_left_behind == left_behind_before)
-      parts_.matches->recognised.Add(first_uid, position_.next_uid);
     ASSIGN_OR_RETURN(const bool goes_on, parts_.target->Advance(position_));
     is_stopped_ = !goes_on;
   } while (!next.empty() && !is_stopped_);
@@ -225,8 +217,8 @@ Result<> FolderCopy::CopyWithNewUids() {
   return {};
 }
 
+// The UIDs between two such mails are not added, because a source may hide a mail there and show it later.
 void FolderCopy::Recognise(const SourceMail& mail) {
-  mails_recognised_ += 1;
   parts_.report->copied += UsageOf(mail);
   parts_.matches->recognised.Add(mail.uid);
   parts_.target->NoteRecognised();

@@ -108,8 +108,6 @@ class FolderCopy {
   LabelCopies labels_;
   std::optional<EqualMails> equal_;  // From the first missing mail on.
   CopyPosition position_;
-  bool lists_every_uid_ = false;  // The source has no mail between those of the page.
-  std::uint64_t mails_recognised_ = 0;
   bool is_stopped_ = false;
   std::set<std::string> foreign_keywords_;
   std::vector<SourceMail> uid_taken_;  // They get new UIDs at the end, where they take none from another mail.

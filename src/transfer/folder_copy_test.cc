@@ -274,12 +274,12 @@ TEST(FolderCopy, IgnoresNothingButLineEnds) {
 TEST(FolderCopy, ReadsEachMailOnceAndKeepsASmallRecord) {
   FolderAndMailbox both;
   for (std::uint32_t i = 0; i < 100; ++i) {
-    both.there[2 * i + 1] = std::to_string(100 + i);
+    both.there[1 + i + i / 25] = std::to_string(100 + i);
     both.Deliver(std::to_string(199 - i));
   }
   both.CopyAll();
   EXPECT_FALSE(both.saved_matches.taken.CutTo(1));
-  EXPECT_FALSE(both.saved_matches.recognised.CutTo(1));
+  EXPECT_FALSE(both.saved_matches.recognised.CutTo(4)) << "one range for each run of UIDs";
   both.here.erase(both.here.begin());
   both.CopyAll();
   EXPECT_EQ(both.here.size(), 99u) << "what was deleted here stays away";
@@ -307,6 +307,19 @@ TEST(FolderCopy, CopiesOlderMailThatTheSourceShowsOnlyLater) {
   both.there[2] = "Older";
   both.CopyAll();
   EXPECT_EQ(both.TextsHere(), (std::multiset<std::string>{"Newer", "Older"}));
+}
+
+TEST(FolderCopy, CopiesAMailThatTheSourceHadHiddenBetweenOthers) {
+  FolderAndMailbox both;
+  std::multiset<std::string> wanted;
+  for (const std::uint32_t parity : {1u, 0u}) {
+    for (std::uint32_t uid = 2 - parity; uid <= 30; uid += 2) {
+      wanted.insert(both.there[uid] = std::to_string(uid));
+      if (parity == 1) both.Deliver(both.there[uid]);
+    }
+    both.CopyAll();
+    EXPECT_EQ(both.TextsHere(), wanted);
+  }
 }
 
 TEST(FolderCopy, CopiesAMailThatIsDamagedHere) {

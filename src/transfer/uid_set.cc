@@ -26,20 +26,20 @@ std::uint32_t UidSet::FirstAbsentFrom(std::uint32_t uid) const {
 
 bool UidSet::CutTo(std::size_t ranges_max) {
   if (ranges_.size() <= ranges_max) return false;
-  std::ranges::sort(ranges_, std::greater(), [](const Range& range) { return range.end - range.first; });
-  ranges_.resize(ranges_max);
-  std::ranges::sort(ranges_, {}, &Range::first);
+  ranges_.erase(ranges_.begin(), ranges_.end() - static_cast<std::ptrdiff_t>(ranges_max));
   return true;
 }
 
 void UidSet::JoinTo(std::size_t ranges_max) {
   if (ranges_.size() <= std::max<std::size_t>(ranges_max, 1)) return;
-  UidSet gaps;
-  for (std::size_t i = 1; i < ranges_.size(); ++i) gaps.ranges_.push_back({ranges_[i - 1].end, ranges_[i].first});
-  gaps.CutTo(std::max<std::size_t>(ranges_max, 1) - 1);
+  std::vector<Range> gaps;
+  for (std::size_t i = 1; i < ranges_.size(); ++i) gaps.push_back({ranges_[i - 1].end, ranges_[i].first});
+  std::ranges::sort(gaps, std::greater(), [](const Range& gap) { return gap.end - gap.first; });
+  gaps.resize(std::max<std::size_t>(ranges_max, 1) - 1);
+  std::ranges::sort(gaps, {}, &Range::first);
   const Range all{ranges_.front().first, ranges_.back().end};
   ranges_ = {all};
-  for (const Range& gap : gaps.ranges_) {
+  for (const Range& gap : gaps) {
     ranges_.back().end = gap.first;
     ranges_.push_back({gap.end, all.end});
   }

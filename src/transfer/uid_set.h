@@ -17,7 +17,7 @@ class UidSet {
   void Add(std::uint32_t first, std::uint32_t end);
   bool Contains(std::uint32_t uid) const { return FirstAbsentFrom(uid) != uid; }
   std::uint32_t FirstAbsentFrom(std::uint32_t uid) const;
-  // Forgets the shortest ranges. False: it has no more than that many.
+  // Forgets the lowest ranges. False: it has no more than that many.
   bool CutTo(std::size_t ranges_max);
   // Adds the shortest gaps, until it has no more than that many ranges, or one.
   void JoinTo(std::size_t ranges_max);

@@ -37,15 +37,15 @@ TEST(UidSet, HasWhatWasAddedAlsoAfterItWasStored) {
   }
 }
 
-TEST(UidSet, ForgetsItsShortestRanges) {
+TEST(UidSet, ForgetsItsLowestRanges) {
   UidSet set;
-  set.Add(3, 5);
-  set.Add(10, 20);
-  const UidSet longest = set;
   set.Add(7);
+  set.Add(10, 20);
+  const UidSet highest = set;
+  set.Add(3, 5);
   EXPECT_FALSE(set.CutTo(3));
   EXPECT_TRUE(set.CutTo(2));
-  EXPECT_TRUE(set == longest);
+  EXPECT_TRUE(set == highest);
 }
 
 TEST(UidSet, FillsItsShortestGaps) {

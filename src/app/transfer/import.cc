@@ -109,7 +109,7 @@ Result<> ImportRun::Place(const AccountListing& account, Folders* folders) {
   SeparateUidValidities(account, folders);
   if (options_.is_live && std::ranges::any_of(*folders, std::bind_front(HasItsUidsHere, std::cref(account))))
     options_.new_uids = true;
-  sorter_.emplace(node_, source_, restores_);
+  sorter_.emplace(node_, source_, restores_, is_backup);
   if (restores_) RETURN_IF_ERROR(sorter_->Compare(account, *folders));
   RETURN_IF_ERROR(KeepChosen(folders));
   if (is_backup) {

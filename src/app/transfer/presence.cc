@@ -79,28 +79,33 @@ void AccountPresence::AppendTaken(const std::string& mailbox_id, std::vector<std
 }
 
 Result<bool> AccountPresence::Take(const SourceFolder& folder, const SourceMail& mail) {
-  if (FindInPlace(folder, mail) != nullptr) return true;
+  const Mail* const in_place = FindInPlace(folder, mail);
+  if (in_place != nullptr && is_own_backup_) return true;
   const auto [begin, end] = by_second_.equal_range(WholeSecondsOf(mail.date_us));
-  std::string wanted;
+  const auto is_free = [this](const auto& entry) { return !mails_[entry.second].is_taken; };
+  if (in_place == nullptr && std::none_of(begin, end, is_free)) return false;
+  const auto bytes = source_->Read(folder, mail, kMailBytesMax);
+  if (!bytes.has_value()) return false;  // Told when it is imported.
+  const std::string wanted = ComparableText(*bytes);
+  ASSIGN_OR_RETURN(const bool is_in_place, in_place != nullptr ? HasText(*in_place, wanted) : Result<bool>(false));
+  if (is_in_place) return true;
   for (auto at = begin; at != end; ++at) {
+    if (!is_free(*at)) continue;
     Mail& here = mails_[at->second];
-    if (here.is_taken) continue;
-    if (wanted.empty()) {
-      auto bytes = source_->Read(folder, mail, kMailBytesMax);
-      if (!bytes.has_value()) return false;  // Told when it is imported.
-      wanted = ComparableText(*bytes);
-    }
-    // With a last line end or without.
-    if (here.size_bytes != wanted.size() && here.size_bytes != wanted.size() + 2) continue;
-    auto bytes =
-        ReadMail(node_, ids_[here.mailbox],
-                 {.uid = here.uid, .flags = {}, .date_us = here.date_us, .size_bytes = here.size_bytes, .uidl = {}});
-    if (!bytes.has_value() && transfer::IsOfConnection(bytes.error())) return std::move(bytes).error();
-    if (!bytes.has_value() || ComparableText(*bytes) != wanted) continue;
-    here.is_taken = true;
-    return true;
+    ASSIGN_OR_RETURN(here.is_taken, HasText(here, wanted));
+    if (here.is_taken) return true;
   }
   return false;
+}
+
+Result<bool> AccountPresence::HasText(const Mail& here, const std::string& wanted) const {
+  // With a last line end or without.
+  if (here.size_bytes != wanted.size() && here.size_bytes != wanted.size() + 2) return false;
+  auto bytes =
+      ReadMail(node_, ids_[here.mailbox],
+               {.uid = here.uid, .flags = {}, .date_us = here.date_us, .size_bytes = here.size_bytes, .uidl = {}});
+  if (!bytes.has_value() && transfer::IsOfConnection(bytes.error())) return std::move(bytes).error();
+  return bytes.has_value() && ComparableText(*bytes) == wanted;
 }
 
 }  // namespace app

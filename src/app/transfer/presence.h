@@ -13,12 +13,14 @@
 
 namespace app {
 
-// A mail is where it was if the mailbox with that UIDVALIDITY has its UID and date. One that was moved, or restored
+// A mail of the account's own backup is where it was if the mailbox with that UIDVALIDITY has its UID and date. Another
+// source may have given these to another mail, so its mail needs the same bytes too. One that was moved, or restored
 // before, has another UID but the same date and bytes; each mail here stands for one of the source only. Thread: one;
 // calls block. Borrows node and source. Memory: about 100 bytes a mail that was added.
 class AccountPresence {
  public:
-  AccountPresence(TransferNode* node, transfer::MailSource* source) : node_(node), source_(source) {}
+  AccountPresence(TransferNode* node, transfer::MailSource* source, bool is_own_backup)
+      : node_(node), source_(source), is_own_backup_(is_own_backup) {}
 
   // The mails of a mailbox here. Once for each.
   base::Result<> Add(const AccountMailbox& mailbox);
@@ -46,9 +48,12 @@ class AccountPresence {
   std::uint32_t NumberOf(const std::string& mailbox_id) const;
   const Mail* Find(std::uint32_t mailbox, std::uint32_t uid) const;
   const Mail* FindInPlace(const transfer::SourceFolder& folder, const transfer::SourceMail& mail) const;
+  // `wanted` is a transfer::ComparableText().
+  base::Result<bool> HasText(const Mail& here, const std::string& wanted) const;
 
   TransferNode* node_;
   transfer::MailSource* source_;
+  bool is_own_backup_;
   std::vector<std::string> ids_;
   std::unordered_map<std::uint32_t, std::uint32_t> by_validity_;  // UIDVALIDITY -> mailbox.
   std::vector<Mail> mails_;                                       // By mailbox and UID.

@@ -29,8 +29,8 @@ struct ImportTarget {
 // one; calls block. Borrows node and source.
 class MailSorter {
  public:
-  MailSorter(TransferNode* node, transfer::MailSource* source, bool restores)
-      : node_(node), source_(source), presence_(node, source), restores_(restores) {}
+  MailSorter(TransferNode* node, transfer::MailSource* source, bool restores, bool is_own_backup)
+      : node_(node), source_(source), presence_(node, source, is_own_backup), restores_(restores) {}
 
   // Before the first Sort() of a run that restores: all that the account and the source have.
   base::Result<> Compare(const AccountListing& account, const std::vector<transfer::SourceFolder>& folders);
