@@ -11,6 +11,7 @@
 
 #include "accounts/account_state.h"
 #include "accounts/login/login_state.h"
+#include "accounts/profile.h"
 #include "accounts/stored_identity.h"
 #include "admin/console/rule_script.h"
 #include "admin/control/json_values.h"
@@ -21,6 +22,7 @@
 #include "sieve/account/script_layout.h"
 #include "sieve/forward_targets.h"
 #include "store/account_record.h"
+#include "store/sharing/access_list.h"
 
 namespace admin {
 namespace {
@@ -67,11 +69,27 @@ bool IsOtherSecret(const store::AccountValue& value) {
   return store::IsSecretName(value.name) && accounts::FindStateOfRecord(value.name) == nullptr;
 }
 
-std::optional<SecondFactor> SecondFactorIn(const std::vector<store::AccountValue>& values) {
-  const auto value = std::ranges::find(values, SecondFactor::kName, &store::AccountValue::name);
+template <class Record>
+std::optional<Record> RecordIn(const std::vector<store::AccountValue>& values) {
+  const auto value = std::ranges::find(values, Record::kName, &store::AccountValue::name);
   if (value == values.end()) return std::nullopt;
-  auto decoded = store::DecodeValue<SecondFactor>(*value);
+  auto decoded = store::DecodeValue<Record>(*value);
   return decoded ? std::optional(std::move(decoded->record)) : std::nullopt;
+}
+
+template <class Record>
+bool HasMark(const std::vector<store::AccountValue>& values, bool Record::* mark) {
+  return RecordIn<Record>(values).value_or(Record()).*mark;
+}
+
+template <class Record>
+void SetMark(bool Record::* mark, std::vector<store::AccountValue>* values) {
+  Record record = RecordIn<Record>(*values).value_or(Record());
+  record.*mark = true;
+  auto value = std::ranges::lower_bound(*values, Record::kName, {}, &store::AccountValue::name);
+  if (value == values->end() || value->name != Record::kName)
+    value = values->insert(value, {std::string(Record::kName), store::kNoRevision, {}});
+  value->bytes = base::EncodeRecord(record);
 }
 
 store::ValueListing ScriptValuesIn(const std::vector<store::AccountValue>& values) {
@@ -110,7 +128,7 @@ void RemoveRevokedPassword(const AccessFacts& facts, store::Credentials* credent
 }
 
 void RemoveRevokedFactors(const AccessFacts& facts, std::vector<store::AccountValue>* values, RevokedAccess* revoked) {
-  SecondFactor factor = SecondFactorIn(*values).value_or(SecondFactor());
+  SecondFactor factor = RecordIn<SecondFactor>(*values).value_or(SecondFactor());
   factor.pending_totp_secret.clear();
   if (!factor.totp_secret.empty() && !facts.Has("totp", factor.totp_secret)) {
     factor.totp_secret.clear();
@@ -169,6 +187,53 @@ void RemoveRevokedForwarding(const AccessFacts& facts, std::vector<store::Accoun
   StoreScripts(*listing, values);
 }
 
+// The active script and those that it includes, each with its name.
+std::vector<std::string> FactsOfActiveScript(const sieve::ScriptListing& listing) {
+  const auto compiled = sieve::CompileListing(listing);
+  std::vector<std::string> texts;
+  for (const auto& [name, text] : listing.texts) {
+    if (compiled->scripts.Find(name) != nullptr) texts.push_back(fmt::format("{}\n{}", name, text));
+  }
+  return texts;
+}
+
+void AddRuleFacts(const sieve::ScriptListing& listing, AccessFacts* facts) {
+  for (const std::string& text : FactsOfActiveScript(listing)) facts->Add("script", text);
+  const json::object settings = ReadRuleSettings(listing.rules.settings);
+  if (const json::value* const reply = settings.if_contains("vacation"))
+    facts->Add("vacation", json::serialize(*reply));
+  for (const json::value& rule : ListIn(settings, "rules")) facts->Add("rule", json::serialize(rule));
+}
+
+// Nothing: all are in force. The rules behind a revoked one go too, or they would act on mail that it has kept from
+// them.
+std::optional<sieve::ConsoleRules> FindRulesInForce(const AccessFacts& facts, const sieve::ConsoleRules& rules) {
+  if (rules.script.empty()) return std::nullopt;
+  json::object settings = ReadRuleSettings(rules.settings);
+  const std::string whole = MakeRuleScript(settings).value_or(RuleScript()).text;
+  if (settings.contains("vacation") && !facts.Has("vacation", json::serialize(settings.at("vacation"))))
+    settings.erase("vacation");
+  if (settings.contains("rules")) {
+    json::array& list = settings.at("rules").as_array();
+    const auto is_in_force = [&facts](const json::value& rule) { return facts.Has("rule", json::serialize(rule)); };
+    list.erase(std::ranges::find_if_not(list, is_in_force), list.end());
+  }
+  RuleScript script = MakeRuleScript(settings).value_or(RuleScript());
+  if (!whole.empty() && script.text == whole) return std::nullopt;
+  return sieve::ConsoleRules{json::serialize(script.settings), std::move(script.text), rules.administrator_targets};
+}
+
+void SuspendRevokedRules(const AccessFacts& facts, std::vector<store::AccountValue>* values, RevokedSettings* revoked) {
+  base::Result<sieve::ScriptListing> listing = sieve::DecodeListing(ScriptValuesIn(*values));
+  if (!listing) return;
+  const auto is_in_force = [&facts](const std::string& text) { return facts.Has("script", text); };
+  if (!std::ranges::all_of(FactsOfActiveScript(*listing), is_in_force))
+    revoked->script = std::exchange(listing->active, {});
+  if (std::optional<sieve::ConsoleRules> in_force = FindRulesInForce(facts, listing->rules))
+    revoked->rules_script = SetRulesAside("restored", *std::move(in_force), &*listing);
+  if (!revoked->script.empty() || !revoked->rules_script.empty()) StoreScripts(*listing, values);
+}
+
 // The lists of addresses that an identity has, each with the kind of its facts.
 std::vector<std::pair<std::string_view, StoredIdentity::Addresses*>> AddressListsOf(StoredIdentity* identity) {
   std::vector<std::pair<std::string_view, StoredIdentity::Addresses*>> lists;
@@ -183,6 +248,22 @@ void AddIdentityFacts(const store::AccountValue& value, AccessFacts* facts) {
   for (const auto& [kind, addresses] : AddressListsOf(&decoded->record)) {
     for (const auto& address : addresses->value()) facts->Add(kind, address.second);
   }
+  facts->Add("name", decoded->record.name);
+  facts->Add("signature", decoded->record.text_signature);
+  facts->Add("signature", decoded->record.html_signature);
+}
+
+// Returns whether it had any. `own_name` is the account's.
+bool ResetRevokedSenderTexts(const AccessFacts& facts, const std::string& own_name, store::AccountValue* value) {
+  const auto decoded = store::DecodeValue<StoredIdentity>(*value);
+  if (!decoded) return false;
+  StoredIdentity identity = decoded->record;
+  if (!identity.name.empty() && !facts.Has("name", identity.name)) identity.name = own_name;
+  for (std::string* const signature : {&identity.text_signature, &identity.html_signature}) {
+    if (!facts.Has("signature", *signature)) signature->clear();
+  }
+  value->bytes = base::EncodeRecord(identity);
+  return identity != decoded->record;
 }
 
 void RemoveRevokedIdentityAddresses(const AccessFacts& facts, store::AccountValue* value, RevokedAccess* revoked) {
@@ -203,20 +284,25 @@ void RemoveRevokedIdentityAddresses(const AccessFacts& facts, store::AccountValu
 
 std::string DigestAccess(const AccountAccess& access) {
   AccessFacts facts(base::RandomHex(AccessFacts::kSaltBytes / 2));
+  facts.Add("settings", {});
+  if (HasMark(access.values, &store::AccessList::is_team)) facts.Add("team", {});
+  if (HasMark(access.values, &accounts::Profile::is_offboarded)) facts.Add("offboarded", {});
   facts.Add("password", accounts::LoginState::Of(access.credentials.password_hash).hash);
-  if (const std::optional<SecondFactor> factor = SecondFactorIn(access.values); factor && factor->is_on()) {
+  if (const std::optional<SecondFactor> factor = RecordIn<SecondFactor>(access.values); factor && factor->is_on()) {
     facts.Add("second factor", {});
     facts.Add("totp", factor->totp_secret);
     for (const console::Passkey& key : factor->passkeys) facts.Add("passkey", key.public_key);
     for (const std::string& code : factor->recovery_digests) facts.Add("code", code);
   }
-  if (const auto listing = sieve::DecodeListing(ScriptValuesIn(access.values))) {
+  const auto listing = sieve::DecodeListing(ScriptValuesIn(access.values));
+  if (listing) {
     for (const ScriptForward& forward : ForwardsOfScripts(*listing)) facts.Add("forward", forward.fact);
   }
   for (const store::AccountValue& value : access.values) {
     if (IsOtherSecret(value)) facts.Add(value.name, value.bytes);
   }
   // These come last, so that they cannot crowd out the others.
+  if (listing) AddRuleFacts(*listing, &facts);
   for (const store::AccountValue& value : access.values) {
     if (value.name.starts_with(StoredIdentity::kName)) AddIdentityFacts(value, &facts);
   }
@@ -237,7 +323,26 @@ RevokedAccess RemoveRevokedAccess(std::string_view digests, AccountAccess* acces
     revoked.secrets.push_back(value.name);
     return true;
   });
+  if (facts.Has("team", {})) SetMark(&store::AccessList::is_team, &access->values);
+  if (facts.Has("offboarded", {})) SetMark(&accounts::Profile::is_offboarded, &access->values);
   return revoked;
+}
+
+RevokedSettings RemoveRevokedSettings(std::string_view digests, AccountAccess* access) {
+  const AccessFacts facts(digests);
+  RevokedSettings revoked;
+  if (!digests.empty() && !facts.Has("settings", {})) return revoked;
+  SuspendRevokedRules(facts, &access->values, &revoked);
+  const std::string name = FullNameOf(RecordIn<accounts::Profile>(access->values).value_or(accounts::Profile()));
+  for (store::AccountValue& value : access->values) {
+    if (value.name.starts_with(StoredIdentity::kName) && ResetRevokedSenderTexts(facts, name, &value))
+      revoked.has_sender_text = true;
+  }
+  return revoked;
+}
+
+bool HasOwner(const std::vector<store::AccountValue>& values) {
+  return !HasMark(values, &store::AccessList::is_team) && !HasMark(values, &accounts::Profile::is_offboarded);
 }
 
 }  // namespace admin

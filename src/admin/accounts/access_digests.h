@@ -1,5 +1,5 @@
-// Salted digests of an account's credentials and forwarding. A tombstone keeps them, so that a restore can tell what a
-// backup has that was revoked since. Pure functions; they compile scripts, which can take long.
+// Salted digests of an account's credentials, forwarding and rules. A tombstone keeps them, so that a restore can tell
+// what a backup has that was revoked since. Pure functions; they compile scripts, which can take long.
 // docs/format/accounts.md, "Removed accounts"
 #pragma once
 
@@ -30,7 +30,20 @@ struct RevokedAccess {
   std::string script{};                       // It is no longer active, because it forwards to one of them.
 };
 
-// Takes all that has no digest out of `access`, and returns that. Without digests nothing is in force.
+// Takes the credentials and the forwarding that have no digest out of `access`, and returns them. Without digests
+// nothing is in force. The account gets the mark of a team or a leaver if it had that.
 RevokedAccess RemoveRevokedAccess(std::string_view digests, AccountAccess* access);
+
+struct RevokedSettings {
+  std::string script{};          // It is no longer active.
+  std::string rules_script{};    // The inactive script that has the console's rules, of which some are taken out.
+  bool has_sender_text = false;  // The name or a signature of an identity.
+};
+
+// The same for the rest of what a thief or a leaver may have set up. The digests of an older release revoke none of it.
+RevokedSettings RemoveRevokedSettings(std::string_view digests, AccountAccess* access);
+
+// False for a team, and for an account that is offboarded.
+bool HasOwner(const std::vector<store::AccountValue>& values);
 
 }  // namespace admin

@@ -300,6 +300,15 @@ json::object WithoutForwarding(json::object settings, const std::function<bool(s
   return settings;
 }
 
+std::string SetRulesAside(std::string_view ending, sieve::ConsoleRules remaining, sieve::ScriptListing* listing) {
+  std::string name = fmt::format("console-rules-{}", ending);
+  for (int number = 2; listing->texts.contains(name); ++number)
+    name = fmt::format("console-rules-{}-{}", ending, number);
+  // A thief could fill the account with scripts to keep the rules in force, so its limits do not apply here.
+  listing->texts[name] = std::exchange(listing->rules, std::move(remaining)).script;
+  return name;
+}
+
 bool SendsVacationReply(std::string_view text) {
   return std::ranges::any_of(sieve::Tokenize(text).value_or(std::vector<sieve::Token>()),
                              [](const sieve::Token& token) {

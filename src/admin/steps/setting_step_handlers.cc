@@ -22,6 +22,7 @@
 #include "base/printable.h"
 #include "base/random.h"
 #include "base/utc_time.h"
+#include "base/utf8.h"
 
 namespace admin {
 namespace {
@@ -63,6 +64,17 @@ std::vector<std::string> FieldsOfIdentity(const accounts::StoredIdentity& identi
   return fields;
 }
 
+// The report is the only place left for what the copy would have said. A signature may be long.
+void NameUncopiedSettings(const std::vector<std::string>& settings, const base::Error& why, GuidedStep* step) {
+  constexpr std::size_t kShownBytesMax = 1000;
+  step->Warn("its user has no copy of the settings for sending, so pass on those below: " + why.message());
+  for (const std::string& setting : settings) {
+    const std::string_view shown = base::CutText(setting, kShownBytesMax);
+    step->Warn(fmt::format("removed {}{}", base::ReplaceUnprintable(shown, " "),
+                           shown.size() < setting.size() ? " (cut off)" : ""));
+  }
+}
+
 // Only the user can tell the own settings from the thief's, and so gets a copy from which to enter them again.
 Task<Result<>> ResetIdentities(GuidedStep* step) {
   const accounts::Site* const site = step->site();
@@ -72,6 +84,7 @@ Task<Result<>> ResetIdentities(GuidedStep* step) {
   const std::string name = accounts::FullNameOf(profile);
   GuidedStep::Action reset{"identities"};
   std::string copy;
+  std::vector<std::string> settings;
   for (const auto& [key, identity] : stored) {
     std::vector<std::string> lines = FieldsOfIdentity(identity, name);
     reset.items.insert(reset.items.end(), lines.begin(), lines.end());
@@ -80,17 +93,21 @@ Task<Result<>> ResetIdentities(GuidedStep* step) {
     if (lines.empty()) continue;
     reset.count = reset.count.value_or(0) + 1;
     copy += fmt::format("\n---- Identity {} ----\n{}\n", *reset.count, fmt::join(lines, "\n"));
+    settings.insert(settings.end(), lines.begin(), lines.end());
   }
   if (copy.empty()) co_return Result<>();
+  Result<> outcome;
   if (!step->is_dry_run()) {
     copy.insert(0,
                 "Your account was secured, and these settings for sending were removed.\n"
                 "Somebody else may have changed them. Enter again only those that are yours.\n");
-    CO_RETURN_IF_ERROR(
-        co_await site->notices->PutOnce(id, base::RandomHex(16), "Your settings for sending were reset", copy));
-    CO_RETURN_IF_ERROR(co_await EditIdentities(site->mail, id, std::bind_front(ResetIdentity, name)));
+    const Result<> copied =
+        co_await site->notices->PutOnce(id, base::RandomHex(16), "Your settings for sending were reset", copy);
+    // A full volume must not keep the thief's settings in force.
+    if (!copied) NameUncopiedSettings(settings, copied.error(), step);
+    outcome = co_await EditIdentities(site->mail, id, std::bind_front(ResetIdentity, name));
   }
-  step->Report(reset);
+  step->Report(reset, outcome);
   co_return Result<>();
 }
 
@@ -117,11 +134,7 @@ Result<> SuspendRules(const GuidedStep* step, std::vector<std::string>* kept, si
   if (listing.rules.script == remaining.script) return {};
   const std::string day =
       base::FormatUtc(std::chrono::floor<std::chrono::seconds>(step->site()->clock->WallNow()), "%Y-%m-%d");
-  std::string name = "console-rules-" + day;
-  for (int number = 2; listing.texts.contains(name); ++number) name = fmt::format("console-rules-{}-{}", day, number);
-  // A thief could fill the account with scripts to keep the rules in force, so its limits do not apply here.
-  listing.texts[name] = std::exchange(listing.rules, std::move(remaining)).script;
-  kept->push_back(std::move(name));
+  kept->push_back(SetRulesAside(day, std::move(remaining), &listing));
   return {};
 }
 

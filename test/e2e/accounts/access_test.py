@@ -16,6 +16,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.api_client import ApiClient
 from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
+from fixtures.full_volume import fill_volume
 from fixtures.jmap_client import JmapClient
 from fixtures.organisation import ALICE, BOB, CAROL, Json, OrganisationCase
 from fixtures.posthorn_node import free_port, wait_until
@@ -503,6 +504,20 @@ class TakeoverTest(GuidedStepCase):
             self.posthorn("team", "add", team, "--convert")
             rules = self.node.call("rules.show", address=team)
             self.assertEqual((rules["forward"]["to"], rules["rules"], "vacation" in rules), ([BOB], [], team == CAROL))
+
+
+class SecuringOnFullVolumeTest(OrganisationCase):
+    def test_the_output_names_the_settings_that_no_copy_has(self) -> None:
+        self.start(volume_size="32MiB")
+        with Writer(self.node, self.https_port, BOB) as jmap:
+            settings = {"bcc": [{"email": "copy@far.test"}], "replyTo": [{"email": ALICE}], "textSignature": "Call 555."}
+            jmap.call("Identity/set", update={jmap.identities()[BOB]["id"]: settings})
+        fill_volume(self.node, ALICE)
+        (report,) = self.rows("user", "secure", BOB, "--yes")
+        self.assertRegex(" ".join(report["warnings"]), f"no copy.*Reply-To: {ALICE}.*Bcc: copy@far.test.*Call 555")
+        with JmapClient(self.node.ip, self.https_port, BOB, report["password"]) as client:
+            (own,) = client.call("Identity/get")["list"]
+        self.assertEqual([own[name] for name in settings], [None, None, ""])
 
 
 if __name__ == "__main__":

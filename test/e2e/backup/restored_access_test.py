@@ -5,6 +5,7 @@ import os
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from accounts.access_test import DISCARD
 from accounts.lifecycle_test import HR, INFO, OWN, PAYROLL, STAFF, LifecycleCase
 from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
@@ -140,18 +141,55 @@ class RevokedTest(RestoredAccessCase):
 
         self.start()
         self.add(CAROL)
-        set_identity(PASSWORD, bcc=[{"email": "home@far.test"}, {"email": "thief@far.test"}], replyTo=[{"email": BOB}], name="Caro")
+        set_identity(PASSWORD, bcc=[{"email": "home@far.test"}, {"email": "thief@far.test"}], replyTo=[{"email": BOB}], name="Caro",
+                     textSignature="Call 555.", htmlSignature="Regards")
         self.back_up()
-        set_identity(self.rows("user", "secure", CAROL, "--yes")[0]["password"], bcc=[{"email": "home@far.test"}])
+        set_identity(self.rows("user", "secure", CAROL, "--yes")[0]["password"], bcc=[{"email": "home@far.test"}], htmlSignature="Regards")
         self.remove(CAROL, "--purge")
         self.assertRegex("\n".join(self.restore(CAROL)["warnings"]), f"forwarding to thief@far.test.*{BOB} is not restored")
         self.posthorn("user", "passwd", CAROL, "--password-stdin", stdin=NEW_PASSWORD + "\n")
         own = set_identity(NEW_PASSWORD, name="Carol")
-        self.assertEqual((own["name"], own["replyTo"], self.forwarding()), ("Caro", None, ["home@far.test"]))
+        self.assertEqual((own["replyTo"], self.forwarding()), (None, ["home@far.test"]))
+        self.assertEqual([own[name] for name in ("name", "textSignature", "htmlSignature")], ["", "", "Regards"])
 
         self.posthorn("user", "erase", CAROL, "--yes")
         self.restore(CAROL, "--confirm-erased")
         self.assertEqual(self.forwarding(), [])
+
+    def test_rules_that_were_suspended_or_changed_stay_off(self) -> None:
+        def shown(user: str) -> list[object]:
+            rules = self.node.call("rules.show", address=user)
+            return [[rule["name"] for rule in rules["rules"]], "vacation" in rules, bool(rules.get("own_script")),
+                    len(self.node.call("senders.list", user=user)["senders"])]
+
+        rules = [DISCARD | {"name": name} for name in "abc"]
+        users = same, edited, secured, leaver, team = [f"{name}@example.test" for name in ("same", "edited", "secured", "leaver", "team")]
+        self.start()
+        self.add(*users)
+        with self.imap(leaver) as client:
+            client.append("INBOX", "", "", message("order").encode())
+        for user in users:
+            self.node.call("rules.set", address=user, rules=rules)
+            self.node.call("vacation.set", address=user, text="Write to my new address.")
+            self.node.call("senders.put", user=user, sender="bank.test", opinion="bad")
+            self.posthorn("sieve", "put", user, "part", self.file("script", "discard;"))
+            self.posthorn("sieve", "put", user, "own", self.file("script", 'require "include"; include "part";'), "--activate")
+        self.back_up()
+        reply = self.node.call("rules.show", address=edited)["vacation"]
+        self.node.call("rules.set", address=edited, rules=[rules[0], rules[2]], vacation=reply)
+        self.posthorn("sieve", "put", edited, "part", self.file("script", "keep;"))
+        self.posthorn("user", "secure", secured, "--yes")
+        self.posthorn("user", "offboard", leaver, "--yes")
+        self.posthorn("team", "add", team, "--convert")
+        for user in users:
+            self.remove(user, "--purge")
+            told = "\n".join(self.restore(user)["warnings"])
+            self.assertEqual([name in told for name in ("script own", "script console-rules-restored")], [user != same] * 2, told)
+        self.restore(leaver)
+        self.assertEqual([shown(user) for user in users], [[["a", "b", "c"], True, True, 1], [["a"], True, False, 1], [[], False, False, 1],
+                                                           [[], False, False, 0], [[], False, False, 0]])
+        self.assertIn("my new address", self.posthorn("sieve", "get", leaver, "console-rules-restored"))
+        self.assertIn(team, self.posthorn("team", "list"))
 
     def test_a_new_second_factor_locks_and_an_erasure_needs_a_confirmation(self) -> None:
         carol = self.start_with_carol()

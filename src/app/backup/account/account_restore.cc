@@ -140,7 +140,7 @@ Result<RestoreReport> AccountRestore::Restore() {
   const bool restores_values = report_.account_created || (source_->selects_all() && relation != Relation::kSame);
   if (restores_values) {
     if (!report_.account_created) {
-      ASSIGN_OR_RETURN(access, RestoredAccess::OfExistingAccount(node_, address(), saved()));
+      ASSIGN_OR_RETURN(access, RestoredAccess::OfExistingAccount(node_, address(), saved(), plan_.current));
     }
     RETURN_IF_ERROR(RestoreValues(access));
     for (const std::string& sentence : access.Describe(node_, address())) tell_(Printable(sentence));
@@ -464,6 +464,11 @@ Result<> AccountRestore::RestoreSenders() {
   }
   ASSIGN_OR_RETURN(const std::vector<SenderLists::Entry> entries, source_->reader().ReadSettings().listed_senders);
   if (entries.empty()) return {};
+  ASSIGN_OR_RETURN(const bool has_lost_owner, HasLostOwner(node_, address(), saved()));
+  if (has_lost_owner) {
+    tell_("the allowlist and blocklist are not restored, because the account was offboarded or made a team since");
+    return {};
+  }
   ASSIGN_OR_RETURN(const json::object now, node_->Call("senders.list", {{"user", address()}}));
   std::set<std::string> listed;
   for (const json::object& row : RowsOf(now, "senders")) listed.insert(TextOf(row, "sender"));

@@ -6,7 +6,10 @@
 
 #include "accounts/aliases.h"
 #include "accounts/login/login_state.h"
+#include "accounts/profile.h"
 #include "app/cli/pages.h"
+#include "base/base64.h"
+#include "store/sharing/access_list.h"
 
 namespace app {
 
@@ -20,6 +23,7 @@ RestoredAccess RestoredAccess::OfNewAccount(const backup::SavedAccount& saved, c
   if (current.state == AccountFate::kUnknown) return result;
   // A removed account that cannot be undeleted has no digests, so this copy of it gets no access.
   result.revoked_ = admin::RemoveRevokedAccess(current.access_digests, &result.access_);
+  result.revoked_settings_ = admin::RemoveRevokedSettings(current.access_digests, &result.access_);
   // Without a password, a directory or an OAuth provider would still let its user in.
   LoginState login = LoginState::Of(result.access_.credentials.password_hash);
   if (current.was_locked || current.state != AccountFate::kPurged || result.revoked_.lacks_second_factor)
@@ -29,7 +33,8 @@ RestoredAccess RestoredAccess::OfNewAccount(const backup::SavedAccount& saved, c
 }
 
 Result<RestoredAccess> RestoredAccess::OfExistingAccount(TransferNode* node, const std::string& address,
-                                                         const backup::SavedAccount& saved) {
+                                                         const backup::SavedAccount& saved,
+                                                         const CurrentAccount& current) {
   ASSIGN_OR_RETURN(const AccountValues present, ListValues(node, address));
   const auto is_script = [](std::string_view name) { return name.starts_with(store::kScriptPrefix); };
   // Scripts include each other, so adding one to the account's own could switch forwarding on.
@@ -40,6 +45,8 @@ Result<RestoredAccess> RestoredAccess::OfExistingAccount(TransferNode* node, con
   });
   result.revoked_ = admin::RemoveRevokedAccess({}, &result.access_);
   result.revoked_.has_password = false;
+  if (current.state != AccountFate::kUnknown)
+    result.revoked_settings_ = admin::RemoveRevokedSettings(current.access_digests, &result.access_);
   return result;
 }
 
@@ -60,6 +67,14 @@ std::vector<std::string> RestoredAccess::Describe(TransferNode* node, const std:
   if (!revoked_.forwarding.empty()) left_out("the forwarding to " + accounts::NameSome(revoked_.forwarding));
   if (!revoked_.script.empty())
     sentences.back() += fmt::format("; the script {} is stored, but not active", revoked_.script);
+  if (!revoked_settings_.script.empty())
+    sentences.push_back(
+        fmt::format("the script {} is stored, but not active, because {}", revoked_settings_.script, why));
+  if (!revoked_settings_.rules_script.empty()) {
+    left_out("a part of its rules and automatic reply");
+    sentences.back() += fmt::format("; the inactive script {} has them all", revoked_settings_.rules_script);
+  }
+  if (revoked_settings_.has_sender_text) left_out("a name or signature for sending");
   if (fate_ != AccountFate::kPresent && LoginState::Of(access_.credentials.password_hash).is_locked) {
     sentences.push_back(
         fmt::format("{0} is locked{1}; `posthorn user unlock {0}` opens it", address,
@@ -87,6 +102,19 @@ std::vector<std::string> RestoredAccess::DescribeUnchecked(TransferNode* node, c
   sentences.push_back(fmt::format("{0} has forwarding to {1}; `posthorn forwarding stop {0}` removes it", address,
                                   accounts::NameSome(targets)));
   return sentences;
+}
+
+Result<bool> HasLostOwner(TransferNode* node, const std::string& address, const backup::SavedAccount& saved) {
+  if (!admin::HasOwner(saved.values.values)) return false;
+  std::vector<store::AccountValue> values;
+  for (const std::string_view name : {store::AccessList::kName, accounts::Profile::kName}) {
+    const Result<json::object> value = node->Call("user.values.get", {{"address", address}, {"name", name}});
+    if (!value && value.error().code() == base::Errc::kNotFound) continue;
+    RETURN_IF_ERROR(value);
+    ASSIGN_OR_RETURN(std::string bytes, base::DecodeBase64(TextOf(*value, "base64")));
+    values.push_back({std::string(name), store::kNoRevision, std::move(bytes)});
+  }
+  return !admin::HasOwner(values);
 }
 
 }  // namespace app

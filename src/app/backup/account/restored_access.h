@@ -1,4 +1,4 @@
-// RestoredAccess: which of a backup's credentials, secrets and forwarding an account gets back.
+// RestoredAccess: which of a backup's credentials, secrets, forwarding and rules an account gets back.
 // docs/reference/backup.md, "Account restore"
 #pragma once
 
@@ -20,7 +20,8 @@ class RestoredAccess {
   static RestoredAccess OfNewAccount(const backup::SavedAccount& saved, const CurrentAccount& current);
   // The values that the account lacks, without any that may have been revoked. Blocks.
   static base::Result<RestoredAccess> OfExistingAccount(TransferNode* node, const std::string& address,
-                                                        const backup::SavedAccount& saved);
+                                                        const backup::SavedAccount& saved,
+                                                        const CurrentAccount& current);
 
   const store::Credentials& credentials() const { return access_.credentials; }
   const std::vector<store::AccountValue>& values() const { return access_.values; }
@@ -34,7 +35,11 @@ class RestoredAccess {
 
   admin::AccountAccess access_;
   admin::RevokedAccess revoked_;
+  admin::RevokedSettings revoked_settings_;
   AccountFate fate_ = AccountFate::kPresent;
 };
+
+// Whether the account has become a team, or was offboarded, after the backup. Blocks.
+base::Result<bool> HasLostOwner(TransferNode* node, const std::string& address, const backup::SavedAccount& saved);
 
 }  // namespace app
