@@ -11,6 +11,7 @@
 #include "admin/commands/status_command.h"
 #include "admin/commands/user_commands.h"
 #include "admin/control/command_table.h"
+#include "admin/control/every_node.h"
 #include "admin/queue/queue_changes.h"
 #include "admin/queue/queue_keys.h"
 #include "cluster/member/cluster.h"
@@ -59,6 +60,8 @@ struct NodeParts {
   // The addresses that lead to this account, by the same tables. Null: it is not known.
   UserCommands::FindAliases aliases_of{};
   auth::RemoteSessions* remote_sessions = nullptr;  // Null: the node cannot come into a cluster.
+  // It is made after the commands.
+  std::function<const EveryNode*()> every_node{};
   // Reads the configuration and the files that it names again: the command `reload`. Null: there is none.
   std::function<async::Task<base::Result<boost::json::object>>()> reload;
   // The first that is reachable over loopback is used. Null: there is no queue page.

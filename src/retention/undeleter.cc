@@ -37,6 +37,10 @@ Task<Result<DeletedItems>> Undeleter::List(store::DeletedQuery query) {
       co_await async::Sleep(kPurgePoll);
       continue;
     }
+    for (const store::DeletedItem& item : page.items) {
+      if (IsMessage(item.kind)) returned_.Add(item);
+      if (item.kind == store::DeletedKind::kMailbox) properties_[item.number] = store::FolderProperties::Of(item);
+    }
     std::ranges::move(page.items, std::front_inserter(items));
     query.below = page.next;
   }
@@ -85,8 +89,15 @@ Task<Result<store::Mailbox>> Undeleter::OpenFolder(FolderRef folder) {
 }
 
 Task<Result<>> Undeleter::Restore(FolderRef folder, Restores restores) {
-  const Numbers& numbers = restores.messages;
+  Numbers numbers = std::move(restores.messages);
+  const bool is_made = FindFolder(folder) == nullptr;
   ASSIGN_OR_CO_RETURN(const store::Mailbox target, co_await OpenFolder(std::move(folder)));
+  if (is_made && !options_.is_dry_run && !restores.folders.empty())
+    CO_RETURN_IF_ERROR(co_await RestoreProperties(target, properties_[restores.folders.back()]));
+  // In a dry run, a folder that is yet to be made has no id.
+  if (!is_made && target.id != store::MailboxId()) {
+    ASSIGN_OR_CO_RETURN(numbers, co_await returned_.KeepMissing(target.id, std::move(numbers)));
+  }
   for (std::size_t at = 0; at < numbers.size(); at += store::DeletedMail::kRestoredAtOnce) {
     const auto some =
         std::span(numbers).subspan(at, std::min(store::DeletedMail::kRestoredAtOnce, numbers.size() - at));
@@ -103,6 +114,18 @@ Task<Result<>> Undeleter::Restore(FolderRef folder, Restores restores) {
     CO_RETURN_IF_ERROR(co_await mail_->RestoreDeleted(target.id, std::move(restores.folders)));
   }
   co_return Result<>();
+}
+
+// A special use that another folder has got meanwhile stays there.
+Task<Result<>> Undeleter::RestoreProperties(store::Mailbox folder, store::FolderProperties properties) {
+  store::MailboxChange change{.name = folder.name, .mailbox = folder.id};
+  if (properties.sort_order != 0) change.sort_order = properties.sort_order;
+  const bool is_free = std::ranges::count(folders_, properties.use, &store::Mailbox::use) == 0;
+  if (properties.use != store::SpecialUse::kNone && is_free) change.use = properties.use;
+  if (!change.sort_order && !change.use) co_return Result<>();
+  if (change.use) std::ranges::find(folders_, folder.id, &store::Mailbox::id)->use = properties.use;
+  const gateway::AccountAccess owner(mail_, account_);
+  co_return co_await owner.Change(std::move(change));
 }
 
 Task<Result<>> Undeleter::MoveBack(store::MailboxId from, FolderRef to, Numbers uids, base::WallTime arrived_before) {

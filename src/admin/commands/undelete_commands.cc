@@ -14,6 +14,7 @@
 #include "accounts/legal_hold.h"
 #include "admin/commands.h"
 #include "admin/commands/mailbox_json.h"
+#include "admin/compliance/deleted_reader.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
 #include "base/checked_clock.h"
@@ -230,12 +231,23 @@ Answer ListDeleted(const NodeParts* parts, op::UndeleteList request) {
   co_return answer;
 }
 
+async::Task<Result<std::string>> ReadDeletedPiece(const NodeParts* parts, store::AccountId account,
+                                                  std::uint32_t number, std::uint64_t offset) {
+  const DeletedReader reader{parts->mail, parts->store->deleted(), parts->every_node()};
+  co_return co_await reader.Read(account, number, offset);
+}
+
+retention::Undeleter UndeleterOf(const NodeParts* parts, store::AccountId account,
+                                 retention::Undeleter::Options options) {
+  return {parts->mail, account, options, std::bind_front(ReadDeletedPiece, parts, account)};
+}
+
 Answer RestoreMail(const NodeParts* parts, op::UndeleteMail request) {
   ASSIGN_OR_CO_RETURN(const std::set<std::uint32_t> numbers, DeletedIdsIn(request.ids));
   ASSIGN_OR_CO_RETURN(const auto into, FolderNameOf(request.into));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  retention::Undeleter undeleter(parts->mail, account.id,
-                                 {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
+  retention::Undeleter undeleter =
+      UndeleterOf(parts, account.id, {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
   retention::DeletedItems items;
   ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
   for (const std::uint32_t number : numbers) {
@@ -261,8 +273,8 @@ Answer RestoreFolder(const NodeParts* parts, op::UndeleteFolder request) {
   choice.with_expunged = request.expunged;
   ASSIGN_OR_CO_RETURN(choice.into, FolderNameOf(request.into));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  retention::Undeleter undeleter(parts->mail, account.id,
-                                 {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
+  retention::Undeleter undeleter =
+      UndeleterOf(parts, account.id, {.is_dry_run = request.dry_run, .mails_max = kUndeletedPerCall});
   ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
   query.since = std::max(query.since, shown.since);
   ASSIGN_OR_CO_RETURN(retention::DeletedItems items, co_await undeleter.List(std::move(query)));
@@ -287,7 +299,7 @@ Answer RestoreFolder(const NodeParts* parts, op::UndeleteFolder request) {
 
 async::Task<Result<retention::UndeleteReport>> GoBackTo(const NodeParts* parts, store::Account account,
                                                         base::WallTime time, retention::Undeleter::Options options) {
-  retention::Undeleter undeleter(parts->mail, account.id, options);
+  retention::Undeleter undeleter = UndeleterOf(parts, account.id, options);
   ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
   const base::WallTime since = std::max(time, shown.since);
   ASSIGN_OR_CO_RETURN(retention::DeletedItems items, co_await undeleter.List({.since = since, .with_moves = true}));

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "store/deleted/deleted_rows.h"
+#include "store/deleted/folder_properties.h"
 #include "store/index/account_rows.h"
 #include "store/log/apply.h"
 
@@ -67,16 +68,18 @@ void NameMover::Move(const NameTree::NamedRow& from, const std::string& to) cons
 
 // Notes the mailbox among the deleted mail, if the entry keeps it. Returns the value of its G row.
 std::string KeepMailbox(Changeset& changes, replog::PartitionId partition, const DeleteMailboxEntry& entry,
-                        std::uint32_t mailbox) {
+                        const NameRow& row) {
   std::string garbage;
   if (!entry.keep.has_value()) return garbage;
   const KeptMailboxRow kept{
       .account = entry.account, .deleted_at = base::WallTimeOf(entry.keep->time_us), .name = std::string(entry.name)};
   DeletedRows deleted(&changes, partition, entry.account);
-  deleted.Add({.item = {.kind = DeletedKind::kMailbox,
-                        .deleted_at = kept.deleted_at,
-                        .mailbox = MakeId<MailboxId>(partition, mailbox),
-                        .mailbox_name = kept.name}});
+  DeletedItem item{.kind = DeletedKind::kMailbox,
+                   .deleted_at = kept.deleted_at,
+                   .mailbox = MakeId<MailboxId>(partition, row.mailbox),
+                   .mailbox_name = kept.name};
+  FolderProperties{.use = row.use, .sort_order = row.sort_order}.PutInto(&item);
+  deleted.Add({.item = std::move(item)});
   deleted.Write();
   kept.EncodeTo(garbage);
   return garbage;
@@ -121,8 +124,7 @@ base::Result<std::string> DeleteName(Changeset& changes, replog::PartitionId par
   const MailboxRow* const mailbox = row->mailbox == 0 ? nullptr : changes.FindMailbox(partition, row->mailbox);
   if (mailbox != nullptr) tree->NoteGone(mailbox->uid_validity);
   tree->Write();
-  if (row->mailbox != 0)
-    changes.DropMailbox(partition, row->mailbox, KeepMailbox(changes, partition, entry, row->mailbox));
+  if (row->mailbox != 0) changes.DropMailbox(partition, row->mailbox, KeepMailbox(changes, partition, entry, *row));
   return std::string();
 }
 

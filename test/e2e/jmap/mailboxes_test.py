@@ -182,6 +182,14 @@ class OwnMailboxes(WritingCase):
         self.assertEqual(self.user.call("Mailbox/query", filter={"role": "important"})["ids"], [archive])
         self.assertEqual(self.user.call("Mailbox/query", sort=[{"property": "sortOrder"}])["ids"][-1], first)
 
+    def test_an_undeleted_mailbox_has_its_role_and_sort_order(self) -> None:
+        self.user.call("Mailbox/set", create={"new": {"name": "Top", "role": "important", "sortOrder": 7}})
+        imap(self.user, "RENAME Archive Old", "DELETE Old", "DELETE Top")
+        for name in ("Top", "Old"):
+            self.node.run("undelete", "folder", self.user.address, name)
+        now = by_path(self.user)
+        self.assertEqual([(now[name]["role"], now[name]["sortOrder"]) for name in ("Top", "Old")], [("important", 7), ("archive", 0)])
+
     def test_a_translated_prefix_splits_no_thread_but_counts_for_imap(self) -> None:
         for subject in ("Plan", "AW: Plan", "Re: SV: Plan"):
             self.user.try_import(message(subject, headers="References: <plan@example.test>\r\n"))

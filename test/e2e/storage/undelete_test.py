@@ -82,6 +82,22 @@ class UndeleteTest(Comparison):
             self.assertEqual(alice.everything(), before)
             self.assertLessEqual({"Work", "Work/2026", "Work/Empty"}, alice.folders("LSUB"))
 
+    def test_what_a_restore_has_brought_back_is_not_doubled(self):
+        alice, backup = self.start(), os.path.join(self.folder, "backup")
+        alice.do("CREATE Work")
+        for subject in ("twin", "twin", "one"):
+            alice.add("Work", subject)
+        self.node.run("backup", backup)
+        for subject in ("two", "twin"):  # All have the same date, and "two" has the size of "one".
+            alice.add("Work", subject)
+        before = alice.everything()
+        alice.do("DELETE Work")
+        self.node.run("restore", backup, "--account", ALICE)
+        self.assertRegex(self.undelete("folder", "Work", "--dry-run"), r"Work +2 ")
+        for command in (("folder", "Work"), ("folder", "Work"), ("account", "--at", "1h")):
+            self.undelete(*command)
+            self.assertEqual(alice.everything(), before)
+
     def test_an_account_goes_back_to_a_point_in_time(self):
         alice = self.start()
         alice.do("CREATE Work")
