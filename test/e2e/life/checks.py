@@ -271,11 +271,12 @@ def logins_as_users(site, model):
 
 def rules_and_delegates(site, model):
     found = {(row["address"], row["user"]) for row in site.command("send_as.list")["rights"]}
-    expected = {(owner.address, user.address) for owner in model.people() for user in model.people() if user.id in owner.delegates}
+    expected = {(owner.address, user.address) for owner in model.accounts.values() for user in model.accounts.values()
+                if user.id in owner.delegates}
     assert found == expected, f"the rights to send as others are {found}, and should be {expected}"
     for account in model.accounts.values():
-        if account.has_rules:
-            assert site.command("rules.show", address=account.address)["rules"], f"{account.address} has lost its rules"
+        rules = site.command("rules.show", address=account.address)["rules"]
+        assert bool(rules) == account.has_rules, f"the rules of {account.address} are {rules}"
 
 
 def recipients(site, model):

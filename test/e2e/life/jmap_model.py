@@ -154,7 +154,8 @@ class AccountCopy:
 
     def folder_of(self, mailbox):
         one = self.objects["Mailbox"][mailbox]
-        return "INBOX" if one["role"] == "inbox" else one["name"]
+        above = f"{self.folder_of(one['parentId'])}/" if one["parentId"] else ""
+        return "INBOX" if one["role"] == "inbox" else above + one["name"]
 
     def mailbox_of(self, folder):
         return next(mailbox for mailbox in self.objects["Mailbox"] if self.folder_of(mailbox) == folder)

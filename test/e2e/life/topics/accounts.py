@@ -38,10 +38,7 @@ def unlock(life):
 @operation(weight=2)
 def rename(life):
     mail = some_mail(life)
-    account = life.one_of(life.model.accounts.values())
-    former, account.address = account.address, life.new_address("team" if account.is_team else "user")
-    life.model.aliases[former] = Alias("alias", (account.id,))
-    life.step(Call(Site.command, "user.rename", address=former, to=account.address), *mail)
+    life.step(rename_account(life, life.one_of(life.model.accounts.values())), *mail)
 
 
 @operation()
@@ -60,6 +57,13 @@ def erase(life):
     # Released spam may still be in the queue for a recipient that was removed.
     private = [mail for mail in account.mails | account.deleted | account.withdrawn if mail not in kept and kind_of(mail) != "spam"]
     life.step(Call(erase_and_search, account.address, private))
+
+
+def rename_account(life, account):
+    """Renames it in the model, and returns the call that does so."""
+    former, account.address = account.address, life.new_address("team" if account.is_team else "user")
+    life.model.aliases[former] = Alias("alias", (account.id,))
+    return Call(Site.command, "user.rename", address=former, to=account.address)
 
 
 def take_leaver(life, is_suitable=lambda account: True):

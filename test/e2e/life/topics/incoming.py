@@ -57,12 +57,7 @@ def look_for_inherited_mail(life):
 
 @operation(weight=2)
 def sieve(life):
-    account = life.one_of(life.model.accounts.values())
-    colleague = life.one_of(other for other in life.model.accounts.values() if other is not account)
-    account.script, action = life.one_of([(Script("fileinto", "News"), 'fileinto :create "News"'),
-                                          (Script("redirect", colleague.id), f'redirect :copy "{colleague.address}"'),
-                                          (Script("discard"), "discard")])
-    life.step(Call(put_script, account.address, action))
+    set_script(life, life.one_of(life.model.accounts.values()))
 
 
 @operation()
@@ -76,6 +71,14 @@ def sieve_into_shared_folder(life):
     life.step(Call(send, "smtp", mail, [user.address]))
     user.script = Script()
     life.step(Call(put_script, user.address, "keep"))
+
+
+def set_script(life, account):
+    colleague = life.one_of(other for other in life.model.accounts.values() if other is not account)
+    account.script, action = life.one_of([(Script("fileinto", "News"), 'fileinto :create "News"'),
+                                          (Script("redirect", colleague.id), f'redirect :copy "{colleague.address}"'),
+                                          (Script("discard"), "discard")])
+    life.step(Call(put_script, account.address, action))
 
 
 def some_mail(life, protocol="smtp", kinds=GOOD_KINDS):

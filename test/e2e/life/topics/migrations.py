@@ -8,9 +8,10 @@ import threading
 from fixtures.providers.hosted_imap import DROP, once
 from life.clients import PATIENCE, NotYet, text_of
 from life.driver import Site
-from life.model import Account, Alias, Copy, require
+from life.model import Account, Copy, require
 from life.old_server import INTERNAL_DATE, uid_of
 from life.plan import Call, Life, operation
+from life.topics.accounts import rename_account
 from life.topics.backups import restore_site
 from life.topics.faults import ensure_health, kill, recover
 from life.topics.removals import command_on_removed
@@ -34,9 +35,7 @@ def migrate_across_changes(life: Life) -> None:
     """Chance alone seldom renames, removes or restores the one account that is moving in."""
     migrate(life)
     account = moving_account(life)
-    former, account.address = account.address, life.new_address("team" if account.is_team else "user")
-    life.model.aliases[former] = Alias("alias", (account.id,))
-    life.step(Call(Site.command, "user.rename", address=former, to=account.address))
+    life.step(rename_account(life, account))
     is_redirected_to = any(other.script.target == account.id for other in life.model.accounts.values())
     if not is_redirected_to and not account.quarantine and not account.is_held:
         life.model.remove(account)

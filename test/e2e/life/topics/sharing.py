@@ -7,7 +7,7 @@ from life.plan import Call, operation
 
 @operation()
 def add_team(life):
-    require(not any(account.is_team for account in life.model.accounts.values()))
+    require(not any(account.id.startswith("team") for account in life.model.accounts.values()))
     address = life.new_address("team")
     team = life.model.accounts[address] = Account(address, address, is_team=True)
     life.step(Call(Site.command, "team.add", address=address))
