@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/counted.h"
 #include "mail/composer.h"
 
 namespace mail {
@@ -28,8 +29,9 @@ std::string UsedText(const QuotaWarning& warning) {
   std::string text = "In use:\r\n";
   text += warning.bytes_max == 0 ? fmt::format("  {}\r\n", Size(warning.bytes_used))
                                  : fmt::format("  {} of {}\r\n", Size(warning.bytes_used), Size(warning.bytes_max));
-  text += warning.mails_max == 0 ? fmt::format("  {} mails\r\n", warning.mails_used)
-                                 : fmt::format("  {} of {} mails\r\n", warning.mails_used, warning.mails_max);
+  text += warning.mails_max == 0
+              ? fmt::format("  {}\r\n", base::Counted(warning.mails_used, "mail"))
+              : fmt::format("  {} of {}\r\n", warning.mails_used, base::Counted(warning.mails_max, "mail"));
   return text;
 }
 

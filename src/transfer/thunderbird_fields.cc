@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/counted.h"
 #include "base/text.h"
 #include "imap/proto/flags.h"
 #include "mail/header.h"
@@ -65,9 +66,8 @@ ThunderbirdFields TakeThunderbirdFields(std::string_view* mail) {
 }
 
 std::string DeletedInThunderbird(std::string_view place, std::uint64_t mails) {
-  return fmt::format(
-      "{}: {} mails are left out, since they are deleted in Thunderbird, which has yet to compact the folder", place,
-      mails);
+  return fmt::format("{}: left out {} deleted in Thunderbird, which has yet to compact the folder", place,
+                     base::Counted(mails, "mail"));
 }
 
 }  // namespace transfer

@@ -49,7 +49,6 @@ void SetHeadingsOfRestore(CLI::App* restore) {
 RestoreCommand::RestoreCommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const restore = root->add_subcommand("restore", "Restore from a backup made by `posthorn backup`");
   restore->add_option("--run", options_.run, "Use an older backup instead of the newest; --list shows the names")
-      ->transform(WithoutListedTime)
       ->type_name("NAME");
   restore->add_option("--site", options_.site, "Use the newest backup of this site; --list shows the ids")
       ->type_name("ID")

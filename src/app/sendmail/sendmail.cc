@@ -23,6 +23,7 @@
 #include "app/sendmail/sendmail_options.h"
 #include "app/sendmail/spool_folder.h"
 #include "base/clock.h"
+#include "base/counted.h"
 #include "base/random.h"
 #include "mail/unwrapped_mail.h"
 #include "node/addresses/address_sources.h"
@@ -225,8 +226,7 @@ void PrintSpool(const Invocation& invocation) {
   const auto counts = spool.Count();
   if (!counts) return;
   const auto print = [&](std::uint64_t count, std::string_view what) {
-    if (count > 0)
-      invocation.Print(fmt::format("{} mail{} in {} {}\n", count, count == 1 ? "" : "s", spool.path(), what));
+    if (count > 0) invocation.Print(fmt::format("{} in {} {}\n", base::Counted(count, "mail"), spool.path(), what));
   };
   print(counts->waiting, "will be handed to the node when it accepts mail");
   print(counts->aside, "cannot be accepted: see the node's log (spool_mail_kept_aside)");

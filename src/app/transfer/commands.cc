@@ -14,6 +14,7 @@
 #include "app/transfer/own_exports.h"
 #include "app/transfer/pst_file.h"
 #include "app/transfer/scripts.h"
+#include "base/counted.h"
 #include "mail/ascii.h"
 #include "node/accounts/account_keys.h"
 #include "node/config/password_file.h"
@@ -63,9 +64,11 @@ ImportOptions ImportOptionsGiven(const CommandCall& call) {
 }
 
 std::string SummaryOfImport(const ImportReport& report, bool is_dry_run) {
-  std::string text = fmt::format("{} {} mails ({}) of {} mailboxes", is_dry_run ? "there are" : "imported",
-                                 report.imported, ReadableBytes(report.bytes), report.mailboxes);
-  if (report.scripts > 0) text += fmt::format(" and {} Sieve scripts", report.scripts);
+  const char* const dry_run_verb = report.imported == 1 ? "there is" : "there are";
+  std::string text =
+      fmt::format("{} {} ({}) of {}", is_dry_run ? dry_run_verb : "imported", base::Counted(report.imported, "mail"),
+                  ReadableBytes(report.bytes), base::Counted(report.mailboxes, "mailbox"));
+  if (report.scripts > 0) text += " and " + base::Counted(report.scripts, "Sieve script");
   if (report.were_there > 0) text += fmt::format("; {} were there already", report.were_there);
   if (report.deleted > 0) {
     text += fmt::format("; {} were deleted or moved here since, and stay so without --deleted", report.deleted);
@@ -79,8 +82,8 @@ std::string SummaryOfImport(const ImportReport& report, bool is_dry_run) {
   if (report.new_uids > 0) text += fmt::format("; {} got new UIDs, since mail arrived meanwhile", report.new_uids);
   if (report.failed > 0) text += fmt::format("; {} could not be imported", report.failed);
   if (report.learned.spam + report.learned.good > 0) {
-    text +=
-        fmt::format("\nthe filter learned {} mails as spam and {} as good", report.learned.spam, report.learned.good);
+    text += fmt::format("\nthe filter learned {} as spam and {} as good", base::Counted(report.learned.spam, "mail"),
+                        report.learned.good);
   }
   return text;
 }
@@ -272,8 +275,8 @@ Result<> ExportTo(CommandCall* call) {
   ASSIGN_OR_RETURN(auto target, OpenTarget(&parts, scope, options));
   ASSIGN_OR_RETURN(const ExportReport report,
                    ExportRun(&parts.node, std::move(account), &target, options, &parts.progress, parts.warn).Run());
-  std::string text = fmt::format("exported {} mails ({}) of {} mailboxes", report.exported, ReadableBytes(report.bytes),
-                                 report.mailboxes);
+  std::string text = fmt::format("exported {} ({}) of {}", base::Counted(report.exported, "mail"),
+                                 ReadableBytes(report.bytes), base::Counted(report.mailboxes, "mailbox"));
   if (report.were_there > 0) text += fmt::format("; {} were there already", report.were_there);
   if (report.removed > 0) text += fmt::format("; {} that are no longer there were removed", report.removed);
   if (report.failed > 0) text += fmt::format("; {} could not be written", report.failed);

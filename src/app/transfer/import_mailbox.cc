@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "app/cli/pages.h"
+#include "base/counted.h"
 #include "base/text.h"
 #include "campaign/copy_search.h"
 #include "transfer/text_pieces.h"
@@ -97,7 +98,8 @@ Result<> ImportRun::Mailbox::SendFlags(json::array mails) {
   run_->report_.flags_kept += NumberOf(*answer, "kept");
   const std::uint64_t refused = NumberOf(*answer, "refused");
   if (refused > 0) {
-    run_->Failed(fmt::format("{} mails keep their flags: their mailbox has as many keywords as it may have", refused));
+    run_->Failed(fmt::format("the flags of {} stay unchanged: the mailbox has as many keywords as it may have",
+                             base::Counted(refused, "mail")));
   }
   return {};
 }

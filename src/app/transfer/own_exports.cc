@@ -12,6 +12,7 @@
 
 #include "accounts/import/csv.h"
 #include "app/cli/pages.h"
+#include "base/counted.h"
 #include "mail/charset.h"
 #include "mail/typed_text.h"
 #include "store/withdrawn_folder.h"
@@ -60,8 +61,8 @@ base::Result<ExportListing> ListOwnExport(const std::vector<std::string>& paths,
     if (message.is_wanted && !file.is_whole) listing.notes.push_back(path + ": parts of this mail are lost");
   }
   if (!takes_all && owners.size() > 1) {
-    listing.notes.push_back(fmt::format("{} mails are left out, as they are not in a mailbox of {}; see --owner",
-                                        files.size() - owners.at(wanted), wanted));
+    listing.notes.push_back(fmt::format("left out: {} in no mailbox of {}; see --owner",
+                                        base::Counted(files.size() - owners.at(wanted), "mail"), wanted));
   }
   return listing;
 }

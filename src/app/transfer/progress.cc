@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "app/cli/text.h"
+#include "base/counted.h"
 
 namespace app {
 namespace {
@@ -19,9 +20,10 @@ std::string TransferText(const std::string& mailbox, TransferAmount done, Transf
   const auto rate = [seconds](std::uint64_t amount) {
     return seconds > 0 ? static_cast<double>(amount) / seconds : 0.0;
   };
-  std::string text = fmt::format("{}: {} of {} mails, {} of {}, {:.0f} mails/s, {}/s", Printable(mailbox), done.mails,
-                                 total.mails, ReadableBytes(done.bytes), ReadableBytes(total.bytes), rate(done.mails),
-                                 ReadableBytes(static_cast<std::uint64_t>(rate(done.bytes))));
+  std::string text =
+      fmt::format("{}: {} of {}, {} of {}, {:.0f} mails/s, {}/s", Printable(mailbox), done.mails,
+                  base::Counted(total.mails, "mail"), ReadableBytes(done.bytes), ReadableBytes(total.bytes),
+                  rate(done.mails), ReadableBytes(static_cast<std::uint64_t>(rate(done.bytes))));
   if (done.bytes > 0 && done.bytes <= total.bytes && seconds > 0) {
     const double left = static_cast<double>(total.bytes - done.bytes) / rate(done.bytes);
     text += fmt::format(", {} left", ReadableDuration(std::chrono::seconds(static_cast<std::int64_t>(left))));

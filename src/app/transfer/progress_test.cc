@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 TEST(TransferProgress, TellsMailsBytesRateAndWhatIsLeft) {
   EXPECT_EQ(TransferText("INBOX", {.mails = 50, .bytes = 1u << 20}, {.mails = 200, .bytes = 4u << 20}, 2s),
             "INBOX: 50 of 200 mails, 1.0 MiB of 4.0 MiB, 25 mails/s, 512.0 KiB/s, 6 s left");
-  EXPECT_EQ(TransferText("a\x1b", {}, {.mails = 1, .bytes = 1}, 0s), "a?: 0 of 1 mails, 0 B of 1 B, 0 mails/s, 0 B/s");
+  EXPECT_EQ(TransferText("a\x1b", {}, {.mails = 1, .bytes = 1}, 0s), "a?: 0 of 1 mail, 0 B of 1 B, 0 mails/s, 0 B/s");
 }
 
 TEST(TransferProgress, IsALineEveryFiveSecondsOrOneThatIsRedrawn) {

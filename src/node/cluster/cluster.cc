@@ -17,6 +17,7 @@
 #include "admin/cluster/cluster_json.h"
 #include "admin/cluster/cluster_warnings.h"
 #include "async/hop.h"
+#include "base/counted.h"
 #include "gateway/router.h"
 #include "net/loopback_pair.h"
 #include "node/cluster/fronts.h"
@@ -57,7 +58,7 @@ async::Task<base::Result<>> CheckThatItIsEmpty(const Node::Parts* parts) {
   const bool is_new = log.tail_entries == 0 && log.snapshots_written == 0;
   if (!has_account && mails == 0 && is_new) co_return base::Result<>();
   std::string what = "accounts";
-  if (!has_account) what = mails > 0 ? fmt::format("{} mails in its queue", mails) : "had accounts or mail before";
+  if (!has_account) what = mails > 0 ? base::Counted(mails, "mail") + " in its queue" : "had accounts or mail before";
   co_return base::Error(base::Errc::kExists,
                         "this node has " + what +
                             ", and only an empty one can join; bring them into the cluster with `posthorn export` and "

@@ -92,10 +92,14 @@ Result<std::vector<std::string>> ListNamesEndingWith(const std::string& folder, 
   return names;
 }
 
+std::string WithoutListedTime(const std::string& name) {
+  return name.substr(0, name.find('@'));
+}
+
 Result<std::string> ChooseRun(const std::string& folder, const std::vector<std::string>& runs,
                               const std::string& name) {
   if (name.empty() && !runs.empty()) return runs.back();
-  if (std::ranges::find(runs, name) != runs.end()) return name;
+  if (const auto run = std::ranges::find(runs, WithoutListedTime(name)); run != runs.end()) return *run;
   return Error(Errc::kNotFound, fmt::format("{} has no backup \"{}\"; it has {}", folder, name, fmt::join(runs, ", ")));
 }
 

@@ -28,6 +28,8 @@ base::Result<base::Descriptor> LockBackupFolder(const std::string& path);
 bool IsFreeForSegments(const std::string& folder);
 // Sorted, and without that ending.
 base::Result<std::vector<std::string>> ListNamesEndingWith(const std::string& folder, std::string_view ending);
+// Takes off the time that a listing appends to a misleading name, so that a script can pass a line back.
+std::string WithoutListedTime(const std::string& name);
 // The run that an operator has named; the newest if `name` is empty. Errors: kNotFound, which lists the runs.
 base::Result<std::string> ChooseRun(const std::string& folder, const std::vector<std::string>& runs,
                                     const std::string& name);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "accounts/policy.h"
+#include "base/counted.h"
 #include "base/log.h"
 #include "gateway/current_table.h"
 #include "gateway/send_as.h"
@@ -212,8 +213,8 @@ Task<std::optional<Refusal>> Submission::TakeFromRateLimit(SubmissionLimit::Rate
                                           {"recipients", recipients},
                                           {"limit", verdict == Verdict::kTooManyMails ? "mails" : "recipients"}});
   if (verdict == Verdict::kTooManyMails) {
-    co_return Refusal{
-        450, fmt::format("4.7.1 {} may send {} mails an hour, try again later", account, rates.mails_per_hour)};
+    co_return Refusal{450, fmt::format("4.7.1 {} may send {} an hour, try again later", account,
+                                       base::Counted(rates.mails_per_hour, "mail"))};
   }
   if (verdict == Verdict::kNever) {
     co_return Refusal{550, fmt::format("5.7.1 {} may send to {} recipients an hour, and this mail has {}", account,

@@ -152,7 +152,7 @@ class LoginsTest(PolicyCase):
         pop3.user(BOB)
         self.assertRaisesRegex(poplib.error_proto, "may not use pop3", pop3.pass_, PASSWORD)
         self.submit("first", BOB, CAROL)
-        self.assertRaisesRegex(smtplib.SMTPDataError, "may send 1 mails an hour", self.submit, "second", BOB, CAROL)
+        self.assertRaisesRegex(smtplib.SMTPDataError, "may send 1 mail an hour", self.submit, "second", BOB, CAROL)
 
         forged = f"From: {ALICE}\r\nSubject: forged\r\n\r\n"
         self.deliver("", BOB, sender=CAROL, login=CAROL, text=forged)

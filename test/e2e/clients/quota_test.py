@@ -126,7 +126,7 @@ class QuotaTest(unittest.TestCase):
         self.assertEqual((shown["bytes_max"], shown["own_bytes_max"], shown["mails"]), (LIMIT, False, 1))
         self.node.run("user", "quota", ALICE, "--bytes", "none", "--mails", "1")
         listed = self.node.run("user", "list").stdout
-        self.assertRegex(listed, r"alice@example.test +1 +\S+ KiB +1 mails +100%")
+        self.assertRegex(listed, r"alice@example.test +1 +\S+ KiB +1 mail +100%")
         with self.assertRaises(smtplib.SMTPRecipientsRefused):
             self.send([ALICE])
         self.node.run("user", "quota", ALICE, "--bytes", "default", "--mails", "default")

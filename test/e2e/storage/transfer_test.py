@@ -326,7 +326,7 @@ class TransferTest(unittest.TestCase):
             os.rename(self.path(f"Maildir/cur/{bases[number]}:2,S"), self.path(f"Maildir/cur/{bases[number]}:2,{flags}"))
         maildir.add("", 5, "D")
         again = node.run("import", "maildir", ALICE, self.path("Maildir"))
-        self.assertIn("imported 1 mails", again.stdout)
+        self.assertIn("imported 1 mail (", again.stdout)
         self.assertIn("4 were there already; 1 of these got the flags", again.stdout)
         self.assertIn("2 have other flags there, but were changed here", again.stdout)
         expected = {1: {"\\Seen", "\\Flagged", "$Label1"}, 2: {"\\Seen", "\\Flagged"}, 3: set(), 4: {"\\Seen"}, 5: {"\\Draft"}}
@@ -437,7 +437,7 @@ class TransferTest(unittest.TestCase):
         node.run("mffs", "rescue", os.path.join(node.folder, "volume.mffs"), self.path("rescued"))
 
         fresh = self.node()
-        self.assertIn("1 mails are left out", fresh.run("import", "mbox", ALICE, self.path("rescued")).stderr)
+        self.assertIn("left out: 1 mail in", fresh.run("import", "mbox", ALICE, self.path("rescued")).stderr)
         self.assertEqual((self.subjects(fresh), self.mails(fresh, "=Work")), ({"=Work": ["mail 1"]}, before))
         refused = fresh.run("import", "mbox", BOB, self.path("case"), "--owner", "eve@example.test", check=False)
         self.assertIn("no mail of eve@example.test", refused.stderr)
@@ -572,6 +572,16 @@ exit 3;
             node.run("import", "maildir", ALICE, maildir.path, "--deleted")
             self.assertEqual(self.subjects(node), {"INBOX": ["mail 1", "mail 2"], "Archive": ["mail 3"]})
 
+    def test_a_mail_with_the_uid_and_date_of_another_one_is_imported(self):
+        node = self.node()
+        for number, options in ((1, []), (2, ["--deleted"])):
+            maildir = Maildir(self.path(f"Maildir{number}"))
+            base = maildir.add("", number)
+            os.utime(os.path.join(maildir.path, "cur", base + ":2,"), (BASE_DATE, BASE_DATE))
+            maildir.write("", "dovecot-uidlist", f"3 V{VALIDITY} N2\n1 :{base}\n")
+            node.run("import", "maildir", ALICE, maildir.path, *options)
+        self.assertEqual(self.subjects(node), {"INBOX": ["mail 1", "mail 2"]})
+
     def test_a_nightly_export_is_what_the_account_was_last(self):
         node = self.node()
         for kind in ("maildir", "mbox"):
@@ -646,7 +656,7 @@ exit 3;
         self.assertEqual([mail[2] for _, mail in sorted(self.mails(node).items())], [text.replace(b"\n", b"\r\n") for text in texts])
         with gzip.open(self.path("mbox.gz"), "wb") as file:
             file.write(b"From you@example.org Tue Nov 14 22:13:20 2023\nSubject: old\n\nx\n")
-        self.assertIn("imported 1 mails", node.run("import", "mbox", BOB, self.path("mbox.gz")).stdout)
+        self.assertIn("imported 1 mail (", node.run("import", "mbox", BOB, self.path("mbox.gz")).stdout)
         self.assertEqual(list(self.mails(node, account=BOB).values())[0][2], b"Subject: old\r\n\r\nx\r\n")
 
     def test_pop3_clients_of_qpopper_fetch_nothing_again(self):
@@ -691,7 +701,7 @@ exit 3;
         self.flag(old, 9, "FLAGS", "(\\Answered Late)")
         self.flag(old, 12, "FLAGS", "()")
         again = self.import_imap(new, old.ports["imap"], "--no-verify-tls")
-        self.assertIn("imported 1 mails", again.stdout)
+        self.assertIn("imported 1 mail (", again.stdout)
         self.assertIn("2 of these got the flags", again.stdout)
         self.assertEqual(self.mails(new, account=BOB), self.mails(old))
         self.flag(old, 15, "FLAGS", "(\\Flagged)")

@@ -18,6 +18,7 @@
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
+#include "base/counted.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
 #include "node/config/config.h"
@@ -33,32 +34,28 @@ namespace {
 // One in the segment format is read whole, so a search that nobody has asked for must end.
 constexpr std::size_t kRunsSearchedMax = 10;
 
-std::string CountRestored(std::uint64_t count, std::string_view noun, std::string_view plural_ending = "s") {
-  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : plural_ending);
-}
-
 std::string Summary(const RestoreReport& report, const std::string& run) {
   const ImportReport& mail = report.mail;
   if (!report.HasChanges() && mail.failed == 0) {
     return fmt::format("nothing to restore: the account has all that was asked for ({}) from backup {}\n",
-                       CountRestored(mail.were_there, "mail"), run);
+                       base::Counted(mail.were_there, "mail"), run);
   }
-  std::string text = fmt::format("restored {} ({}) of {}; {} {} there", CountRestored(mail.imported, "mail"),
-                                 ReadableBytes(mail.bytes), CountRestored(mail.mailboxes, "mailbox", "es"),
-                                 mail.were_there, mail.were_there == 1 ? "was" : "were");
+  std::string text = fmt::format("restored {} ({}) of {}; {} {} there", base::Counted(mail.imported, "mail"),
+                                 ReadableBytes(mail.bytes), base::Counted(mail.mailboxes, "mailbox"), mail.were_there,
+                                 mail.were_there == 1 ? "was" : "were");
   if (mail.failed > 0) text += fmt::format("; {} could not be restored", mail.failed);
   text += fmt::format("\nfrom backup {}\n", run);
   if (report.account_undeleted) text += "undeleted the removed account, with its role and its rights\n";
   if (report.account_created) text += "created the account\n";
-  if (report.repaired > 0) text += fmt::format("replaced {}\n", CountRestored(report.repaired, "damaged mail"));
+  if (report.repaired > 0) text += fmt::format("replaced {}\n", base::Counted(report.repaired, "damaged mail"));
   if (!report.mailboxes_created.empty()) {
     text += Printable(fmt::format("created the mailboxes {}", fmt::join(report.mailboxes_created, ", "))) + "\n";
   }
   if (report.subscriptions > 0)
-    text += fmt::format("restored {}\n", CountRestored(report.subscriptions, "subscription"));
+    text += fmt::format("restored {}\n", base::Counted(report.subscriptions, "subscription"));
   if (report.quota_restored) text += "restored the account's quota\n";
-  if (report.values > 0) text += fmt::format("restored {}\n", CountRestored(report.values, "account value"));
-  if (report.senders > 0) text += fmt::format("restored {}\n", CountRestored(report.senders, "listed sender"));
+  if (report.values > 0) text += fmt::format("restored {}\n", base::Counted(report.values, "account value"));
+  if (report.senders > 0) text += fmt::format("restored {}\n", base::Counted(report.senders, "listed sender"));
   return text;
 }
 

@@ -13,10 +13,10 @@
 #include "accounts/site.h"
 #include "admin/control/json_values.h"
 #include "app/backup/account/drill.h"
-#include "app/backup/account/run_listing.h"
 #include "app/backup/site/run_owner.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
+#include "base/counted.h"
 #include "base/size.h"
 #include "mail/ascii.h"
 #include "salvage/segments/backup_io.h"
@@ -80,9 +80,10 @@ int ReportDrill(const Invocation& invocation, const DrillReport& report, bool is
   if (invocation.is_json()) {
     invocation.PrintJson(ToJson(outcome->run, report));
   } else if (has_passed && !is_quiet) {
-    invocation.Print(fmt::format(
-        "backup {} has passed the drill: read {} files and {} of {} accounts, and compared {} mails with the site\n",
-        outcome->run, report.files, ReadableBytes(report.bytes), outcome->accounts, outcome->messages));
+    invocation.Print(
+        fmt::format("backup {} has passed the drill: read {} and {} of {}, and compared {} with the site\n",
+                    outcome->run, base::Counted(report.files, "file"), ReadableBytes(report.bytes),
+                    base::Counted(outcome->accounts, "account"), base::Counted(outcome->messages, "mail")));
   }
   if (has_passed) return kExitOk;
   invocation.Warn(fmt::format(
@@ -96,9 +97,7 @@ DrillCommand::DrillCommand(CLI::App* group, Invocation* invocation) : invocation
   CLI::App* const drill = group->add_subcommand(
       "drill", "Read sample accounts from a backup and compare them with the running site; nothing is changed");
   target_.AddTo(drill);
-  drill->add_option("--run", run_, "Use an older backup instead of the newest")
-      ->transform(WithoutListedTime)
-      ->type_name("NAME");
+  drill->add_option("--run", run_, "Use an older backup instead of the newest")->type_name("NAME");
   drill
       ->add_option("--account", accounts_,
                    "Take this account, by address or id, instead of the next ones in turn (may be repeated)")

@@ -62,10 +62,6 @@ std::string WordOfListedRun(const backup::ListedRun& run) {
 
 }  // namespace
 
-std::string WithoutListedTime(const std::string& name) {
-  return name.substr(0, name.find('@'));
-}
-
 base::Result<int> PrintRuns(const Invocation& invocation, const backup::RunList& list) {
   RETURN_IF_ERROR(list.RequireRuns());
   for (const std::string& warning : list.warnings()) invocation.Warn("posthorn: " + Printable(warning) + "\n");

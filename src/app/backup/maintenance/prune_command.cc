@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
-#include "app/backup/account/run_listing.h"
 #include "app/backup/maintenance/pruning.h"
 #include "app/backup/site/run_owner.h"
 #include "app/cli/progress_bar.h"
@@ -26,7 +25,6 @@ PruneCommand::PruneCommand(CLI::App* group, Invocation* invocation) : invocation
   CLI::Option* const remove =
       command->add_option("--remove", runs_to_remove_, "Remove this backup, and let no other expire (may be repeated)")
           ->allow_extra_args(false)
-          ->transform(WithoutListedTime)
           ->type_name("NAME");
   const auto add_count = [&](const char* name, std::size_t& count, const char* help) {
     command->add_option(name, count, help)

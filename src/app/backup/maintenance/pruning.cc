@@ -19,6 +19,7 @@
 #include "base/clock.h"
 #include "mffs/check/segment_survey.h"
 #include "mffs/format/superblock.h"
+#include "salvage/segments/backup_io.h"
 
 namespace app {
 
@@ -146,6 +147,7 @@ std::string ObjectionToExpiry(const PrunableRun* newest_good) {
 Result<std::vector<std::string>> RemoveVanishedRuns(const backup::RunList& list, const PruneRequest& request,
                                                     PruneReport* total) {
   std::vector<std::string> names = request.runs_to_remove;
+  std::ranges::transform(names, names.begin(), salvage::WithoutListedTime);
   for (const auto& repository : list.repositories()) {
     if (names.empty()) break;
     ASSIGN_OR_RETURN(const auto vanished, backup::FindVanishedRuns(repository.get()));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -30,6 +31,7 @@ namespace {
 namespace json = boost::json;
 using base::Result;
 using Addresses = std::set<std::string>;
+using MigrationRows = std::vector<json::object>;
 
 constexpr std::uint32_t kMigrationsPerPage = 1000;
 constexpr std::chrono::milliseconds kRoundPollMin{20};
@@ -77,25 +79,36 @@ bool IsRoundUnderWay(const json::object& migration) {
          (TextOf(migration, "trouble").empty() || migration.contains("paused_until"));
 }
 
-Result<> AwaitRounds(CommandCall* call, const Addresses& addresses) {
-  ProgressBar bar(call->invocation, call->invocation.is_json());
-  const bool is_dry_run = call->Flag("dry_run");
-  for (auto pause = kRoundPollMin;; pause = std::min(pause + pause / 4, kRoundPollMax)) {
+// Reads the rows of these accounts, less and less often, until `is_enough` accepts them or the time is at `end`.
+Result<> PollMigrations(CommandCall* call, const Addresses& addresses, std::chrono::steady_clock::time_point end,
+                        const std::function<bool(const MigrationRows&)>& is_enough) {
+  for (auto pause = kRoundPollMin; std::chrono::steady_clock::now() < end;
+       pause = std::min(pause + pause / 4, kRoundPollMax)) {
     std::this_thread::sleep_for(pause);
-    Result<std::vector<json::object>> rows = ListSelected(call, op::MigrateStatus::kDeclaration.name);
+    Result<MigrationRows> rows = ListSelected(call, op::MigrateStatus::kDeclaration.name);
     if (!rows && rows.error().code() == base::Errc::kBusy) continue;  // A failover.
     RETURN_IF_ERROR(rows);
     std::erase_if(*rows, [&](const json::object& row) { return !addresses.contains(TextOf(row, "address")); });
-    if (std::ranges::none_of(*rows, IsRoundUnderWay)) return {};
+    if (is_enough(*rows)) break;
+  }
+  return {};
+}
+
+Result<> AwaitRounds(CommandCall* call, const Addresses& addresses) {
+  ProgressBar bar(call->invocation, call->invocation.is_json());
+  const bool is_dry_run = call->Flag("dry_run");
+  return PollMigrations(call, addresses, std::chrono::steady_clock::time_point::max(), [&](const MigrationRows& rows) {
+    if (std::ranges::none_of(rows, IsRoundUnderWay)) return true;
     std::uint64_t copied = 0;
     std::uint64_t total = 0;
-    for (const json::object& row : *rows) {
+    for (const json::object& row : rows) {
       copied += NumberOf(row, "mails");
       total += NumberOf(row, "mails_total");
     }
     bar.Update(is_dry_run ? "counting" : "copying", ProgressUnit::kThings, is_dry_run ? total : copied,
                is_dry_run ? 0 : total);
-  }
+    return false;
+  });
 }
 
 Result<> ReportOne(CommandCall* call, const std::string& address) {
@@ -166,22 +179,17 @@ bool HasBeenRead(const json::object& migration) {
 // A server refuses an unknown user with the same words as a wrong master password, so only the other accounts can tell.
 Result<bool> IsRefusedAlone(CommandCall* call, const std::string& address, const Addresses& started) {
   constexpr std::chrono::seconds kVerdictTakesMax{90};
-  const auto end = std::chrono::steady_clock::now() + kVerdictTakesMax;
-  for (auto pause = kRoundPollMin; std::chrono::steady_clock::now() < end;
-       pause = std::min(pause + pause / 4, kRoundPollMax)) {
-    std::this_thread::sleep_for(pause);
-    Result<std::vector<json::object>> rows = ListSelected(call, op::MigrateStatus::kDeclaration.name);
-    if (!rows && rows.error().code() == base::Errc::kBusy) continue;  // A failover.
-    RETURN_IF_ERROR(rows);
-    std::erase_if(*rows, [&](const json::object& row) { return !started.contains(TextOf(row, "address")); });
-    const auto own = std::ranges::find(*rows, address, AddressOfRow);
-    if (own == rows->end() || HasBeenRead(*own) || own->contains("paused_until")) return false;
-    if (IsRoundUnderWay(*own)) continue;
-    if (!TextOf(*own, "trouble").contains(" does not take ")) return false;
-    if (std::ranges::any_of(*rows, HasBeenRead)) return true;
-    if (std::ranges::none_of(*rows, IsRoundUnderWay)) return false;
-  }
-  return false;
+  bool is_refused_alone = false;
+  const auto has_verdict = [&](const MigrationRows& rows) {
+    const auto own = std::ranges::find(rows, address, AddressOfRow);
+    if (own == rows.end() || HasBeenRead(*own) || own->contains("paused_until")) return true;
+    if (IsRoundUnderWay(*own)) return false;
+    if (!TextOf(*own, "trouble").contains(" does not take ")) return true;
+    is_refused_alone = std::ranges::any_of(rows, HasBeenRead);
+    return is_refused_alone || std::ranges::none_of(rows, IsRoundUnderWay);
+  };
+  RETURN_IF_ERROR(PollMigrations(call, started, std::chrono::steady_clock::now() + kVerdictTakesMax, has_verdict));
+  return is_refused_alone;
 }
 
 // ---- Starting rounds ----

@@ -11,6 +11,7 @@
 #include "admin/migration/migration_json.h"
 #include "admin/operations/migration.h"
 #include "app/cli/text.h"
+#include "base/counted.h"
 
 namespace app {
 namespace {
@@ -76,8 +77,8 @@ std::string TableOfLeftOut(const json::object& report) {
 }
 
 std::string CountsText(const json::object& report) {
-  const std::string source =
-      fmt::format("{} mails ({})", NumberOf(report, "source_mails"), BytesCell(report, "source_bytes"));
+  const std::string source = fmt::format("{} ({})", base::Counted(NumberOf(report, "source_mails"), "mail"),
+                                         BytesCell(report, "source_bytes"));
   if (FlagOf(report, "dry_run")) {
     return fmt::format("{} of {} would be copied, which is {}", NumberOf(report, "missing_mails"), source,
                        BytesCell(report, "missing_bytes"));
@@ -100,7 +101,8 @@ std::string QuotaText(const json::object& report) {
   if (NumberOf(quota, "bytes_max") > 0)
     uses.push_back(fmt::format("{} of {}", BytesCell(quota, "bytes"), BytesCell(quota, "bytes_max")));
   if (NumberOf(quota, "mails_max") > 0)
-    uses.push_back(fmt::format("{} of {} mails", NumberOf(quota, "mails"), NumberOf(quota, "mails_max")));
+    uses.push_back(
+        fmt::format("{} of {}", NumberOf(quota, "mails"), base::Counted(NumberOf(quota, "mails_max"), "mail")));
   if (uses.empty()) return "";
   const char* const advice = "; over its quota the account gets no new mail, so raise it with `posthorn user quota`";
   return fmt::format("quota: the account needs {}{}", fmt::join(uses, " and "), FitsQuota(report) ? "" : advice);

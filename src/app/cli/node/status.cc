@@ -16,6 +16,7 @@
 #include "app/cli/node/space_text.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
+#include "base/counted.h"
 
 namespace app {
 
@@ -121,9 +122,10 @@ void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
       {"written", WrittenLine(volume)},
       {"recovery", RecoveryLine(ObjectOf(status, "recovery"))},
       {"log", LogLine(log)},
-      {"queue", fmt::format("{} mails ({}); recipients: {} waiting, {} claimed, {} held", NumberOf(queue, "mails"),
-                            ReadableBytes(NumberOf(queue, "bytes")), NumberOf(queue, "recipients_waiting"),
-                            NumberOf(queue, "recipients_claimed"), NumberOf(queue, "recipients_held"))},
+      {"queue", fmt::format("{} ({}); recipients: {} waiting, {} claimed, {} held",
+                            base::Counted(NumberOf(queue, "mails"), "mail"), ReadableBytes(NumberOf(queue, "bytes")),
+                            NumberOf(queue, "recipients_waiting"), NumberOf(queue, "recipients_claimed"),
+                            NumberOf(queue, "recipients_held"))},
   };
   PrintSummary(invocation, status);
   for (const auto& [name, value] : lines) {

@@ -14,6 +14,7 @@
 #include "app/cli/password.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
+#include "base/counted.h"
 #include "base/size.h"
 #include "node/config/config.h"
 #include "node/config/password_file.h"
@@ -41,7 +42,7 @@ std::string LimitsText(const json::object& account, std::string_view /*name*/) {
   std::string text;
   if (NumberOf(account, "bytes_max") > 0) text = ReadableLimit(account, "bytes_max");
   if (NumberOf(account, "mails_max") > 0) {
-    text += (text.empty() ? "" : ", ") + ReadableLimit(account, "mails_max") + " mails";
+    text += (text.empty() ? "" : ", ") + base::Counted(NumberOf(account, "mails_max"), "mail");
   }
   return text.empty() ? "-" : text;
 }
@@ -68,7 +69,7 @@ Result<> ReportEnded(const CommandCall& call, const json::object& result, const 
   if (call.PrintsJson(result)) return {};
   call.invocation.out() << done;
   if (const std::uint64_t ended = NumberOf(result, "sessions_ended"); ended > 0) {
-    call.invocation.out() << "ended " << ended << (ended == 1 ? " session\n" : " sessions\n");
+    call.invocation.out() << "ended " << base::Counted(ended, "session") << '\n';
   }
   call.PrintWarnings(result);
   return {};
@@ -148,10 +149,10 @@ Result<> ShowOrSetQuota(CommandCall* call) {
   }
   ASSIGN_OR_RETURN(const json::object account, call->Call());
   const std::string used = UsedText(account, "percent");
-  return call->Report(
-      account, fmt::format("{} has {} mails, {}\nsize   {}\nmails  {}{}", TextOf(account, "address"),
-                           NumberOf(account, "mails"), BytesCell(account, "bytes"), LimitText(account, "bytes_max"),
-                           LimitText(account, "mails_max"), used == "-" ? "" : "\nused   " + used));
+  return call->Report(account, fmt::format("{} has {}, {}\nsize   {}\nmails  {}{}", TextOf(account, "address"),
+                                           base::Counted(NumberOf(account, "mails"), "mail"),
+                                           BytesCell(account, "bytes"), LimitText(account, "bytes_max"),
+                                           LimitText(account, "mails_max"), used == "-" ? "" : "\nused   " + used));
 }
 
 std::string ScramCell(const json::object& account, std::string_view name) {

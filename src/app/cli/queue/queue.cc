@@ -11,6 +11,7 @@
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 #include "base/base64.h"
+#include "base/counted.h"
 
 namespace app {
 namespace {
@@ -65,7 +66,7 @@ Result<> ListQueuedMail(CommandCall* call) {
   }));
   if (invocation.is_json()) return {};
   invocation.Print(mails == 0 ? NoQueuedMail(*call)
-                              : fmt::format("{} mail{}, {}\n", mails, mails == 1 ? "" : "s", ReadableBytes(bytes)));
+                              : fmt::format("{}, {}\n", base::Counted(mails, "mail"), ReadableBytes(bytes)));
   return {};
 }
 

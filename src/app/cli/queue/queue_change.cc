@@ -8,6 +8,7 @@
 #include "app/cli/progress_bar.h"
 #include "app/cli/queue/queue_criteria.h"
 #include "app/cli/subcommands.h"
+#include "base/counted.h"
 
 namespace app {
 namespace {
@@ -33,7 +34,7 @@ struct QueueChanged {
 };
 
 std::string MailCount(std::uint64_t count) {
-  return fmt::format("{} mail{}", count, count == 1 ? "" : "s");
+  return base::Counted(count, "mail");
 }
 
 Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, bool dry_run) {
