@@ -41,8 +41,7 @@ BASE_DATE = 1700000000
 def mail_text(number, size=200):
     """As a Maildir has it: with LF. Lines that mbox files must quote among them."""
     body = f"Mail number {number}.\nFrom here on\n>From there\n.dot\n\n" + "x" * 70 + "\n"
-    while len(body) < size:
-        body += hashlib.sha256(f"{number} {len(body)}".encode()).hexdigest()[:60] + "\n"
+    body += "".join(hashlib.sha256(f"{number} {at}".encode()).hexdigest()[:60] + "\n" for at in range(len(body), size, 61))
     return f"From: you@example.org\nSubject: mail {number}\nMessage-ID: <{number}@example.org>\n\n{body}".encode()
 
 
