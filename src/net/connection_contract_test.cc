@@ -214,6 +214,14 @@ TEST_P(ConnectionContract, WhatWasWrittenBeforeAShutdownArrivesAndThenTheEnd) {
   EXPECT_EQ(got.ended_by, Errc::kClosed);
 }
 
+TEST_P(ConnectionContract, LastWordsArriveAndThenTheEnd) {
+  EXPECT_EQ(server_->TryWriteLast("221 "), 4u);
+  group_.Spawn(SendThenShutdown(server_.get(), "bye"));
+  const auto got = RunTask(context_, ReadToEnd(client_.get()));
+  EXPECT_EQ(got.text, "221 bye");
+  EXPECT_EQ(got.ended_by, Errc::kClosed);
+}
+
 TEST_P(ConnectionContract, ShutdownWithSomethingUnreadEndsAfterTwoSeconds) {
   EXPECT_GT(client_->TryWrite("QUIT\r\nmore"), 0u);
   group_.Spawn(SendThenShutdown(server_.get(), "221 bye\r\n"));

@@ -102,7 +102,13 @@ std::size_t TcpConnection::TryWrite(std::string_view text) {
 }
 
 std::size_t TcpConnection::TryWriteLast(std::string_view text) {
-  if (HasEnded() || tls_ != nullptr) return TryWrite(text);
+  if (HasEnded()) return 0;
+  if (tls_ != nullptr) {
+    // The close_notify goes into the same segment.
+    const int on = 1;
+    ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_CORK, &on, sizeof on);
+    return TryWrite(text);
+  }
   const ssize_t n = ::send(socket_.native_handle(), text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE);
   return n < 0 ? 0 : static_cast<std::size_t>(n);
 }

@@ -49,6 +49,8 @@ std::shared_ptr<SSL_CTX> NewSettings(const SSL_METHOD* method, Suites suites) {
   SSL_CTX_set_num_tickets(settings, 1);
   // An idle session gives its 34 KiB of record buffers back.
   SSL_CTX_set_mode(settings, SSL_MODE_RELEASE_BUFFERS);
+  // Else each record takes two system calls, one of them for its five bytes of header.
+  SSL_CTX_set_read_ahead(settings, 1);
   return {settings, SSL_CTX_free};
 }
 

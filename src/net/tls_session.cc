@@ -19,6 +19,11 @@ namespace net {
 namespace {
 constexpr std::size_t kUnsentMax = 64 * 1024;
 constexpr std::size_t kRecordMax = 16 * 1024;  // RFC 8446 §5.1.
+
+// ERR_clear_error() frees the strings of all sixteen places of the queue, even if that is empty.
+void ClearTlsErrors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
 }  // namespace
 
 // OpenSSL's own socket BIO calls write(), which raises SIGPIPE, and has nowhere to keep what the socket does not take.
@@ -86,7 +91,7 @@ TlsSession::TlsSession(TlsContext* context, int descriptor, const PeerAddress& p
 TlsSession::~TlsSession() = default;
 
 TlsStep TlsSession::Handshake() {
-  ERR_clear_error();
+  ClearTlsErrors();
   const TlsStep step = StepOf(SSL_do_handshake(ssl_.get()), 0);
   if (step.state == TlsState::kDone) {
     facts_.version = SSL_get_version(ssl_.get());
@@ -100,7 +105,7 @@ TlsStep TlsSession::Handshake() {
 }
 
 TlsStep TlsSession::Read(std::span<char> into) {
-  ERR_clear_error();
+  ClearTlsErrors();
   std::size_t size = 0;
   const int outcome = SSL_read_ex(ssl_.get(), into.data(), into.size(), &size);
   if (outcome == 1 && sessions_ != nullptr) StoreSession();
@@ -114,7 +119,7 @@ void TlsSession::StoreSession() {
 TlsStep TlsSession::Write(std::string_view text) {
   const TlsState flushed = Flush();
   if (flushed != TlsState::kDone) return {.state = flushed};
-  ERR_clear_error();
+  ClearTlsErrors();
   std::size_t size = 0;
   const int outcome = SSL_write_ex(ssl_.get(), text.data(), std::min(text.size(), kRecordMax), &size);
   return StepOf(outcome, size);
@@ -143,9 +148,9 @@ TlsState TlsSession::Flush() {
 
 void TlsSession::SayGoodbye() {
   if (facts_.version.empty() || socket_failed_) return;
-  ERR_clear_error();
+  ClearTlsErrors();
   SSL_shutdown(ssl_.get());
-  ERR_clear_error();
+  ClearTlsErrors();
   Flush();
 }
 
@@ -170,7 +175,7 @@ TlsStep TlsSession::StepOf(int outcome, std::size_t size) {
     failure_ += std::string(": ") + X509_verify_cert_error_string(verified);
     if (SSL_is_server(ssl_.get()) == 0) NoteRefusal(ssl_.get(), verified);
   }
-  ERR_clear_error();
+  ClearTlsErrors();
   return {.state = socket_failed_ ? TlsState::kClosed : TlsState::kFailed};
 }
 
