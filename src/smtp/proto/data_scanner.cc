@@ -1,6 +1,10 @@
 #include "smtp/proto/data_scanner.h"
 
+#include <algorithm>
 #include <cstring>
+#include <string_view>
+
+#include "mail/byte_search.h"
 
 namespace smtp {
 namespace {
@@ -12,15 +16,14 @@ char* Keep(char* out, const char* from, const char* to) {
   return out + size;
 }
 
-// Whether [from, to) has a CR that no LF follows, but for one as the last byte, which the next bytes decide.
-bool HasBareCr(const char* from, const char* to) {
-  while (from < to) {
-    const auto* cr = static_cast<const char*>(std::memchr(from, '\r', static_cast<std::size_t>(to - from)));
-    if (cr == nullptr || cr + 1 == to) return false;
-    if (cr[1] != '\n') return true;
-    from = cr + 2;
-  }
-  return false;
+// Of the front of `text` that needs no decision. It ends before a bare LF or a line's leading dot, and behind a CR that
+// no LF follows.
+std::size_t SizeOfPlainLines(std::string_view text) {
+  const std::size_t last = mail::FindFirst(text, [](__m128i bytes, __m128i next) {
+    const __m128i is_half_a_line_end = mail::IsAnyOf<'\r'>(bytes) ^ mail::IsAnyOf<'\n'>(next);
+    return is_half_a_line_end | (mail::IsAnyOf<'\n'>(bytes) & mail::IsAnyOf<'.'>(next));
+  });
+  return std::min(last + 1, text.size());
 }
 
 }  // namespace
@@ -42,16 +45,11 @@ DataScanner::Step DataScanner::Scan(std::span<char> bytes) {
         }
         break;
       case State::kInLine: {
-        auto* lf = static_cast<char*>(std::memchr(in, '\n', static_cast<std::size_t>(end - in)));
-        char* const stop = lf == nullptr ? end : lf + 1;
-        bare_ = bare_ || HasBareCr(in, stop);
-        if (lf == nullptr) {
-          state_ = end[-1] == '\r' ? State::kAfterCr : State::kInLine;
-        } else if (lf > in && lf[-1] == '\r') {
-          state_ = State::kLineStart;
-        } else {
-          bare_ = true;  // The line goes on: a dot after a bare LF is no end.
-        }
+        const std::string_view lines(in, SizeOfPlainLines({in, end}));
+        bare_ = bare_ || lines.starts_with('\n');  // The line goes on: a dot after a bare LF is no end.
+        if (lines.ends_with('\r')) state_ = State::kAfterCr;
+        if (lines.ends_with("\r\n")) state_ = State::kLineStart;
+        char* const stop = in + lines.size();
         out = Keep(out, in, stop);
         in = stop;
         break;

@@ -93,6 +93,19 @@ TEST(DataScanner, GivesTheSameResultHoweverTheBytesArrive) {
   }
 }
 
+TEST(DataScanner, FindsTheSameBehindLinesOfAnyLength) {
+  for (std::size_t size = 0; size < 40; ++size) {
+    const std::string before = "first\r\n" + std::string(size, 'x') + "\r\n";
+    for (const Row& row : kRows) {
+      const Scanned scanned =
+          ScanInPieces(before + row.wire + (row.at_end ? before : ""), {}, DataScanner::Framing::kDots);
+      EXPECT_EQ(scanned.mail, before + row.mail) << size << row.wire;
+      EXPECT_EQ(scanned.at_end, row.at_end) << size << row.wire;
+      EXPECT_EQ(scanned.bare, row.bare) << size << row.wire;
+    }
+  }
+}
+
 TEST(DataScanner, LeavesWhatFollowsTheEndAlone) {
   EXPECT_EQ(ScanInPieces("a\r\n.\r\nQUIT\r\n", {}, DataScanner::Framing::kDots).rest, "QUIT\r\n");
 }
