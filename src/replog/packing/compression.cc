@@ -35,11 +35,13 @@ ZSTD_DCtx* Decompressor() {
 
 Compression Compress(std::string_view bytes, std::string& out) {
   const std::size_t begin = out.size();
-  out.resize(begin + bytes.size() - bytes.size() / kSavingMinFraction);
-  const std::size_t size =
-      ZSTD_compressCCtx(Compressor(), out.data() + begin, out.size() - begin, bytes.data(), bytes.size(), kZstdLevel);
-  if (ZSTD_isError(size) == 0) {
-    out.resize(begin + size);
+  const std::size_t room = bytes.size() - bytes.size() / kSavingMinFraction;
+  out.resize_and_overwrite(begin + room, [&](char* data, std::size_t) {
+    const std::size_t size =
+        ZSTD_compressCCtx(Compressor(), data + begin, room, bytes.data(), bytes.size(), kZstdLevel);
+    return ZSTD_isError(size) == 0 ? begin + size : begin;
+  });
+  if (out.size() > begin) {
     const auto again = Decompress(Compression::kZstd, std::string_view(out).substr(begin), bytes.size());
     if (again.has_value() && *again == bytes) return Compression::kZstd;
   }
@@ -53,8 +55,12 @@ base::Result<std::string> Decompress(Compression method, std::string_view stored
   if (method == Compression::kNone) {
     if (stored.size() == size) return std::string(stored);
   } else if (method == Compression::kZstd) {
-    bytes.resize(size);
-    if (ZSTD_decompressDCtx(Decompressor(), bytes.data(), size, stored.data(), stored.size()) == size) return bytes;
+    std::size_t outcome = 0;
+    bytes.resize_and_overwrite(size, [&](char* data, std::size_t) {
+      outcome = ZSTD_decompressDCtx(Decompressor(), data, size, stored.data(), stored.size());
+      return outcome == size ? size : 0;
+    });
+    if (outcome == size) return bytes;
   } else {
     return base::Error(base::Errc::kUnsupported, "a record is compressed by a method that this program does not know");
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "mail/byte_search.h"
 #include "mail/content_fields.h"
 #include "mail/header.h"
 #include "mail/mime.h"
@@ -24,8 +25,13 @@ std::size_t BreakBefore(std::string_view text, std::size_t line) {
 
 // Where the next line after `from` begins with two dashes.
 std::size_t FindDashes(std::string_view text, std::size_t from) {
-  const std::size_t found = text.find("\n--", from);
-  return found == std::string_view::npos ? found : found + 1;
+  const auto ends_line_before_dash = [](__m128i bytes, __m128i next) {
+    return mail::IsAnyOf<'\n'>(bytes) & mail::IsAnyOf<'-'>(next);
+  };
+  while ((from += mail::FindFirst(text.substr(from), ends_line_before_dash) + 1) < text.size()) {
+    if (text.substr(from).starts_with("--")) return from;
+  }
+  return std::string_view::npos;
 }
 
 bool IsMessageText(const mail::MimePart& part) {
