@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cstring>
 
-#include "base/simd.h"
 #include "mail/ascii.h"
+#include "mail/byte_search.h"
 
 namespace filter::sender {
 namespace {
@@ -117,39 +118,39 @@ bool IsOddSpace(const char* at) {
   return (at[0] == '\t') | ((at[0] == ' ') & ((at[1] == ' ') | (at[1] == '\t') | (at[1] == '\r')));
 }
 
-// A bit for each of 16 bytes: whether it is `byte`.
-unsigned Matches(const char* bytes, char byte) {
-  const __m128i block = _mm_loadu_si128(reinterpret_cast<const __m128i*>(bytes));
-  return static_cast<unsigned>(_mm_movemask_epi8(_mm_cmpeq_epi8(block, _mm_set1_epi8(byte))));
-}
-
-// Where the first white space begins that relaxed form changes, or that the end of `text` leaves open.
-std::size_t FindOddSpace(std::string_view text) {
-  constexpr std::size_t kBlock = sizeof(__m128i);
+// Copies `text` up to the first white space that relaxed form changes, or that its end leaves open. Returns the size of
+// that. `out` has room for all of `text`.
+std::size_t CopyToOddSpace(std::string_view text, char* out) {
+  using mail::IsAnyOf;
   std::size_t at = 0;
-  for (; at + kBlock < text.size(); at += kBlock) {
-    const char* const here = text.data() + at;
-    const unsigned is_followed = Matches(here + 1, ' ') | Matches(here + 1, '\t') | Matches(here + 1, '\r');
-    const unsigned odd = Matches(here, '\t') | (Matches(here, ' ') & is_followed);
+  for (; at + sizeof(__m128i) < text.size(); at += sizeof(__m128i)) {
+    const __m128i bytes = mail::LoadSixteen(text.data() + at);
+    std::memcpy(out + at, &bytes, sizeof(bytes));
+    const __m128i is_followed = IsAnyOf<' ', '\t', '\r'>(mail::LoadSixteen(text.data() + at + 1));
+    const auto odd =
+        static_cast<unsigned>(_mm_movemask_epi8(IsAnyOf<'\t'>(bytes) | (IsAnyOf<' '>(bytes) & is_followed)));
     if (odd != 0) return at + static_cast<std::size_t>(std::countr_zero(odd));
   }
-  while (at + 1 < text.size() && !IsOddSpace(text.data() + at)) ++at;
-  return at + 1 == text.size() && !IsBlank(text.back()) ? text.size() : at;
+  for (; at < text.size() && !(at + 1 < text.size() ? IsOddSpace(text.data() + at) : IsBlank(text[at])); ++at) {
+    out[at] = text[at];
+  }
+  return at;
 }
 
 char* Relax(std::string_view text, bool* after_space, char* out) {
   while (!text.empty()) {
     if (!*after_space) {
-      const std::size_t size = FindOddSpace(text);
-      out = std::copy_n(text.data(), size, out);
+      const std::size_t size = CopyToOddSpace(text, out);
+      out += size;
       text.remove_prefix(size);
     }
-    const auto visible = std::ranges::find_if_not(text, [](char byte) { return IsBlank(byte); });
-    *after_space = *after_space || visible != text.begin();
-    if (visible == text.end()) break;
-    if (*after_space && *visible != '\r') *out++ = ' ';
+    const std::size_t blanks =
+        mail::FindFirst(text, [](__m128i bytes, __m128i) { return ~mail::IsAnyOf<' ', '\t'>(bytes); });
+    *after_space = *after_space || blanks > 0;
+    text.remove_prefix(blanks);
+    if (text.empty()) break;
+    if (*after_space && text.front() != '\r') *out++ = ' ';
     *after_space = false;
-    text = {visible, text.end()};
   }
   return out;
 }
