@@ -17,6 +17,7 @@
 
 #include "base/check.h"
 #include "mail/ascii.h"
+#include "mail/byte_search.h"
 #include "mail/eight_bytes.h"
 
 namespace mail {
@@ -44,13 +45,13 @@ std::size_t OpenUtf8Bytes(std::string_view bytes);
 }  // namespace
 
 bool IsValidUtf8(std::string_view text) {
-  const char* bytes = text.data();
-  const auto size = static_cast<std::int64_t>(text.size());
-  std::int64_t at = 0;
-  while ((at = static_cast<std::int64_t>(FindHighByte(text, static_cast<std::size_t>(at)))) < size) {
-    UChar32 code_point = 0;
-    U8_NEXT(bytes, at, size, code_point);
-    if (code_point < 0) return false;
+  const auto is_high = [](__m128i bytes, __m128i) { return bytes; };
+  for (std::size_t at = 0; (at += FindFirst(text.substr(at), is_high)) < text.size();) {
+    while (at < text.size() && IsHighByte(text[at])) {
+      UChar32 code_point = 0;
+      U8_NEXT(text.data(), at, text.size(), code_point);
+      if (code_point < 0) return false;
+    }
   }
   return true;
 }

@@ -6,7 +6,7 @@
 #include <unicode/bytestream.h>
 #include <unicode/normalizer2.h>
 
-#include "mail/eight_bytes.h"
+#include "mail/byte_search.h"
 
 namespace mail {
 namespace {
@@ -26,19 +26,28 @@ std::size_t SizeOfNextPiece(std::string_view text) {
   return character;
 }
 
+// Nothing below U+0300 is changed or combines with what precedes it.
+bool MayCompose(std::string_view text) {
+  return FindFirst(text, [](__m128i bytes, __m128i) { return IsAtLeast(bytes, '\xcc'); }) < text.size();
+}
+
 }  // namespace
 
 std::string Composed(std::string text) {
-  if (FindHighByte(text) == text.size()) return text;
+  if (!MayCompose(text)) return text;
   UErrorCode error = U_ZERO_ERROR;
   const icu::Normalizer2* const nfc = icu::Normalizer2::getNFCInstance(error);
   std::string composed;
   composed.reserve(text.size());
   icu::StringByteSink<std::string> sink(&composed);
   for (std::string_view rest = text; !rest.empty() && U_SUCCESS(error);) {
-    const std::size_t size = SizeOfNextPiece(rest);
-    nfc->normalizeUTF8(0, {rest.data(), static_cast<std::int32_t>(size)}, sink, nullptr, error);
-    rest.remove_prefix(size);
+    const std::string_view piece = rest.substr(0, SizeOfNextPiece(rest));
+    if (MayCompose(piece)) {
+      nfc->normalizeUTF8(0, {piece.data(), static_cast<std::int32_t>(piece.size())}, sink, nullptr, error);
+    } else {
+      composed += piece;
+    }
+    rest.remove_prefix(piece.size());
   }
   return U_SUCCESS(error) ? composed : text;
 }

@@ -1,6 +1,7 @@
 // Looks at eight bytes of a text at a time. The compiler does not do that by itself for loops that may end early.
 #pragma once
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -18,7 +19,10 @@ constexpr bool HasByteBelow(std::uint64_t eight, std::uint8_t limit) {
 
 // Where the first byte from `at` on stands that is above ASCII; else the text's size.
 inline std::size_t FindHighByte(std::string_view text, std::size_t at = 0) {
-  while (at + 8 <= text.size() && (base::LoadLe<std::uint64_t>(text.data() + at) & 0x80 * kEachByte) == 0) at += 8;
+  for (; at + 8 <= text.size(); at += 8) {
+    const std::uint64_t high = base::LoadLe<std::uint64_t>(text.data() + at) & 0x80 * kEachByte;
+    if (high != 0) return at + static_cast<std::size_t>(std::countr_zero(high)) / 8;
+  }
   while (at < text.size() && static_cast<unsigned char>(text[at]) < 0x80) ++at;
   return at;
 }

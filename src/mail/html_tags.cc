@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 
 namespace mail {
 namespace {
@@ -97,7 +98,9 @@ constexpr TagTable kTagTable;
 const HtmlTag& HtmlTag::Named(std::string_view name) {
   if (name == "image") name = "img";
   std::size_t slot = TagTable::SlotOf(name);
-  while (kTagTable.slots[slot] != 0 && kTagTable.tags[kTagTable.slots[slot]].name != name) {
+  // Names are too short for a call of memcmp.
+  while (kTagTable.slots[slot] != 0 &&
+         !std::ranges::equal(kTagTable.tags[kTagTable.slots[slot]].name, name, std::equal_to())) {
     slot = (slot + 1) % TagTable::kSlots;
   }
   return kTagTable.tags[kTagTable.slots[slot]];

@@ -93,19 +93,21 @@ std::string QuotedPrintableDecoder::Decode(std::string_view encoded) {
     joined = std::exchange(open_, {});
     encoded = joined.append(encoded);
   }
-  std::string decoded(encoded.size(), '\0');
-  char* out = decoded.data();
-  while (!encoded.empty()) {
-    // Text in other scripts is one escape after the other.
-    const std::size_t literal = encoded.front() == '=' ? 0 : CopyLiteral(encoded, out);
-    out += literal;
-    encoded.remove_prefix(literal);
-    const std::size_t escape = DecodeEscape(encoded, &out);
-    if (escape == 0) break;
-    encoded.remove_prefix(escape);
-  }
+  std::string decoded;
+  decoded.resize_and_overwrite(encoded.size(), [&encoded](char* begin, std::size_t) {
+    char* out = begin;
+    while (!encoded.empty()) {
+      // Text in other scripts is one escape after the other.
+      const std::size_t literal = encoded.front() == '=' ? 0 : CopyLiteral(encoded, out);
+      out += literal;
+      encoded.remove_prefix(literal);
+      const std::size_t escape = DecodeEscape(encoded, &out);
+      if (escape == 0) break;
+      encoded.remove_prefix(escape);
+    }
+    return static_cast<std::size_t>(out - begin);
+  });
   open_ = encoded;
-  decoded.resize(static_cast<std::size_t>(out - decoded.data()));
   return decoded;
 }
 

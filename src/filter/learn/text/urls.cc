@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "mail/ascii.h"
+#include "mail/byte_search.h"
 #include "mail/eight_bytes.h"
 
 namespace filter::learn {
@@ -43,17 +44,20 @@ std::string_view BehindScheme(std::string_view url) {
 }
 
 std::string PlainHost(std::string_view host) {
-  std::string plain;
+  std::string plain(host);
+  char* out = plain.data();
   for (std::size_t at = 0; at < host.size(); ++at) {
     auto byte = static_cast<unsigned char>(host[at]);
     if (byte == '%' && at + 2 < host.size()) {
       const char* const digits = host.data() + at + 1;
-      const bool is_escape = std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-      byte = is_escape ? byte : '%';
+      unsigned char escaped = 0;
+      const bool is_escape = std::from_chars(digits, digits + 2, escaped, 16).ptr == digits + 2;
+      byte = is_escape ? escaped : '%';
       at += is_escape ? 2 : 0;
     }
-    if (byte > ' ') plain += mail::LowerAscii(static_cast<char>(byte));
+    if (byte > ' ') *out++ = mail::LowerAscii(static_cast<char>(byte));
   }
+  plain.resize(static_cast<std::size_t>(out - plain.data()));
   if (plain.ends_with('.')) plain.pop_back();
   return plain;
 }
@@ -62,14 +66,14 @@ std::string PlainHost(std::string_view host) {
 
 UrlParts SplitUrl(std::string_view url) {
   url = BehindScheme(mail::Trim(url));
-  const auto ends_host = [](char c) { return c == '/' || c == '\\' || c == '?' || c == '#'; };
-  std::string_view host(url.begin(), std::ranges::find_if(url, ends_host));
+  std::string_view host = url.substr(0, mail::FindAnyOf<'/', '\\', '?', '#'>(url));
   UrlParts parts{.rest = url.substr(host.size())};
-  if (const std::size_t at = host.rfind('@'); at != std::string_view::npos) {
+  if (host.contains('@')) {
+    const std::size_t at = host.rfind('@');
     parts.user = host.substr(0, at);
     host.remove_prefix(at + 1);
   }
-  const std::size_t colon = host.ends_with(']') ? std::string_view::npos : host.rfind(':');
+  const std::size_t colon = host.ends_with(']') || !host.contains(':') ? std::string_view::npos : host.rfind(':');
   if (colon != std::string_view::npos) parts.port = host.substr(colon + 1);
   parts.host = host.substr(0, colon);
   return parts;

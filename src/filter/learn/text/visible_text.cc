@@ -1,6 +1,7 @@
 #include "filter/learn/text/visible_text.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <utility>
 
@@ -19,15 +20,26 @@ constexpr std::size_t kPendingBytesMax = 32u << 10;
 
 enum class Ink : std::uint8_t { kShows, kSpace, kWidthless };
 
-// Of the character at `*at`, which it passes.
-Ink TakeInk(std::string_view text, std::size_t* at) {
+Ink InkOf(UChar32 c) {
   constexpr UChar32 kBrailleBlank = 0x2800;
+  if (c == kBrailleBlank || u_isUWhiteSpace(c) != 0) return Ink::kSpace;
+  return c < 0xa0 || u_hasBinaryProperty(c, UCHAR_DEFAULT_IGNORABLE_CODE_POINT) != 0 ? Ink::kWidthless : Ink::kShows;
+}
+
+// Of the character at `*at`, which it passes. ICU is asked only once about alphabets and punctuation, and never about
+// ideographs.
+Ink TakeInk(std::string_view text, std::size_t* at) {
+  constexpr UChar32 kIdeographsBegin = 0x3200;
+  constexpr UChar32 kIdeographsEnd = 0xfe00;
+  static const auto known = [] {
+    std::array<Ink, kIdeographsBegin> inks{};
+    for (UChar32 c = 0; c < kIdeographsBegin; ++c) inks[static_cast<std::size_t>(c)] = InkOf(c);
+    return inks;
+  }();
   UChar32 c = 0;
   U8_NEXT(text.data(), *at, text.size(), c);
-  // The letters of the most common scripts, without asking ICU.
-  if (c < 0 || (c >= 0xc0 && c < 0x300) || (c >= 0x370 && c < 0x600) || (c >= 0x3200 && c < 0xfe00)) return Ink::kShows;
-  if (c == ' ' || c == '\n' || c == '\r' || c == kBrailleBlank || u_isUWhiteSpace(c) != 0) return Ink::kSpace;
-  return c < 0xa0 || u_hasBinaryProperty(c, UCHAR_DEFAULT_IGNORABLE_CODE_POINT) != 0 ? Ink::kWidthless : Ink::kShows;
+  if (c >= kIdeographsEnd) return InkOf(c);
+  return c < 0 || c >= kIdeographsBegin ? Ink::kShows : known[static_cast<std::size_t>(c)];
 }
 
 // Of the printable ASCII, with single spaces inside, with which `text` begins.
