@@ -25,6 +25,7 @@
 #include "filter/decoder/decoder_main.h"
 #include "node/addresses/address_sources.h"
 #include "node/addresses/routes.h"
+#include "node/allocator.h"
 #include "node/config/config.h"
 #include "node/config/config_environment.h"
 #include "node/config/config_warnings.h"
@@ -286,6 +287,7 @@ std::optional<int> ServeOnce(const std::string& config_path) {
 }  // namespace
 
 int Serve(const std::string& config_path) {
+  node::PreferHugePages();
   for (;;) {
     if (const std::optional<int> exit_code = ServeOnce(config_path)) return *exit_code;
   }

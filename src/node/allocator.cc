@@ -1,8 +1,22 @@
 #include "node/allocator.h"
 
+#include <cstddef>
+#include <cstdlib>
+
 #include <gperftools/malloc_extension_c.h>
+#include <sys/mman.h>
 
 namespace node {
+
+// tcmalloc keeps the range of a freed block for later allocations, and the kernel keeps the advice. The block is never
+// touched, so it takes no memory yet.
+void PreferHugePages() {
+  constexpr std::size_t kHugePageBytes = 2u << 20;
+  constexpr std::size_t kAdvisedBytes = 128u << 20;
+  void* const block = std::aligned_alloc(kHugePageBytes, kAdvisedBytes);
+  if (block != nullptr) ::madvise(block, kAdvisedBytes, MADV_HUGEPAGE);  // Without it all works the same.
+  std::free(block);
+}
 
 void ReturnFreeMemory() {
 #if !__has_feature(address_sanitizer) && !__has_feature(thread_sanitizer)

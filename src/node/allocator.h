@@ -3,6 +3,10 @@
 
 namespace node {
 
+// Lets the next 128 MiB of the heap lie in huge pages, also where the kernel gives those only on request. Call it once,
+// at the start.
+void PreferHugePages();
+
 // What the allocator keeps for later goes back to the system.
 void ReturnFreeMemory();
 
