@@ -121,6 +121,7 @@ export interface EmailBody {
   "header:List-Unsubscribe:asURLs": string[] | null;
   "header:List-Post:asURLs": string[] | null;
   "header:List-Id:asText": string | null;
+  "header:X-Original-To:asText:all"?: string[];
   explanation?: Explanation;
 }
 

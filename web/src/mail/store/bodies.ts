@@ -21,6 +21,7 @@ const PROPERTIES: (keyof EmailBody)[] = [
   "header:List-Unsubscribe:asURLs",
   "header:List-Post:asURLs",
   "header:List-Id:asText",
+  "header:X-Original-To:asText:all",
 ];
 const PART_PROPERTIES = [
   "partId",

@@ -103,7 +103,7 @@ export async function newContent(address?: string, url = ""): Promise<Content> {
 }
 
 const PROPERTIES =
-  "threadId from to cc bcc replyTo subject sentAt receivedAt messageId inReplyTo references textBody htmlBody attachments bodyValues header:List-Post:asURLs";
+  "threadId from to cc bcc replyTo subject sentAt receivedAt messageId inReplyTo references textBody htmlBody attachments bodyValues header:List-Post:asURLs header:X-Original-To:asText:all";
 
 /** Unlike the store's, its text is never cut off. */
 function addWhole(batch: Batch, accountId: Id, id: Id): () => Original {
@@ -185,11 +185,12 @@ export async function answerContent(kind: Answer, account: MailAccount, email: E
   const [isForward, isRich] = [kind === "forward", prefersRichText()];
   const { body, attachments } = takeOver(mail, account.id, accountId, isRich);
   const quoted = quotation({ heading: headingOf(mail, isForward), body, isForward }, isRich);
-  const content = emptyContent(all, answeringAddress(all, mail, whereaboutsOf(account, email)), "", quoted);
+  const place = whereaboutsOf(account, email);
+  const content = emptyContent(all, answeringAddress(all, mail, place), "", quoted);
   const keyword = isForward ? "$forwarded" : "$answered";
   return {
     ...content,
-    ...(!isForward && replyRecipients(all, mail, content.from.email, kind === "replyAll")),
+    ...(!isForward && replyRecipients(all, mail, content.from.email, kind === "replyAll", place)),
     subject: (isForward ? forwardSubject : replySubject)(mail.subject ?? ""),
     attachments: attachments.filter(({ isInline }) => isInline || isForward),
     inReplyTo: isForward ? [] : writableIds(mail.messageId),

@@ -9,6 +9,8 @@ export interface Headers {
   to: EmailAddress[] | null;
   cc: EmailAddress[] | null;
   "header:List-Post:asURLs"?: string[] | null;
+  /** The envelope's recipient, if that is not the account's own address. The latest delivery is first. */
+  "header:X-Original-To:asText:all"?: string[];
 }
 
 export interface Whereabouts {
@@ -21,13 +23,15 @@ export interface Whereabouts {
 export function answeringAddress(identities: Identity[], mail: Headers, place: Whereabouts = {}): string | undefined {
   if (place.team && exactIdentity(identities, place.team)) return place.team;
   const [authors, recipients] = [mail.from ?? [], [...(mail.to ?? []), ...(mail.cc ?? [])]];
+  const envelope = (mail["header:X-Original-To:asText:all"] ?? []).slice(0, 1).map((email) => ({ name: null, email }));
   const first = (addresses: EmailAddress[], test: (identities: Identity[], address: string) => unknown) =>
     addresses.find(({ email }) => test(identities, email))?.email;
   return (
     first(place.isInSent ? authors : [], identityFor) ??
-    first([...recipients, ...authors], isPersonal) ??
+    first([...recipients, ...authors, ...envelope], isPersonal) ??
     first(recipients, exactIdentity) ??
-    first(recipients, identityFor)
+    first(recipients, identityFor) ??
+    first(envelope, (all, address) => !exactIdentity(all, address) && identityFor(all, address))
   );
 }
 
@@ -42,14 +46,18 @@ export function replyRecipients(
   mail: Headers,
   from: string,
   isToAll: boolean,
+  { isInSent }: Whereabouts = {},
 ): Record<"to" | "cc", EmailAddress[]> {
   const isOwn = (address: string) => keyOf(address) === keyOf(from) || isPersonal(identities, address);
   const others = (addresses: EmailAddress[] | null) => (addresses ?? []).filter(({ email }) => !isOwn(email));
   const authors = mail.from ?? [];
   const [addressed, copied] = [others(mail.to), others(mail.cc)];
-  // A reply to one's own mail continues it. Web forms also write from one's own address, but name somebody in Reply-To.
-  const isFollowUp = authors.some(({ email }) => isOwn(email)) && addressed.length + copied.length > 0;
-  const wanted = mail.replyTo?.length ? mail.replyTo : authors;
+  const replyTo = others(mail.replyTo);
+  // A reply to one's own mail continues it. Web forms also write from one's own address, but name somebody in Reply-To,
+  // which decides for all mail that was received (RFC 5322 §3.6.2).
+  const isReceived = !isInSent && distinct(replyTo, identityFor(identities, from)?.replyTo ?? []).length > 0;
+  const isFollowUp = !isReceived && authors.some(({ email }) => isOwn(email)) && addressed.length + copied.length > 0;
+  const wanted = replyTo.length > 0 ? replyTo : mail.replyTo?.length ? mail.replyTo : authors;
   const to = distinct(isFollowUp ? (addressed.length > 0 ? addressed : copied) : wanted);
   if (!isToAll) return { to, cc: [] };
   const post = mail["header:List-Post:asURLs"]?.find((url) => /^mailto:/i.test(url));

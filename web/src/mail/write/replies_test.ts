@@ -6,6 +6,7 @@ import type { Identity } from "./types";
 
 const IDENTITIES = [
   ...["me@x", "alias@x", "*@y"].map((email) => ({ email })),
+  { email: "sales@x", replyTo: [{ name: null, email: "orders@z" }] },
   ...["team@x", "boss@x"].map((email) => ({ email, isDelegated: true })),
 ] as Identity[];
 
@@ -17,7 +18,7 @@ const mail = (from: string, to: string, cc = "", replyTo = "", list?: string): H
 const senderOf = (headers: Headers, place?: Whereabouts) => answeringAddress(IDENTITIES, headers, place);
 
 function reply(headers: Headers, isToAll: boolean, place?: Whereabouts): string {
-  const { to, cc } = replyRecipients(IDENTITIES, headers, senderOf(headers, place) ?? "me@x", isToAll);
+  const { to, cc } = replyRecipients(IDENTITIES, headers, senderOf(headers, place) ?? "me@x", isToAll, place);
   return [to, cc].map((addresses) => addresses.map(({ email }) => email).join()).join(" / ");
 }
 
@@ -28,6 +29,9 @@ test("who gets a reply, and who a reply to all", () => {
     [mail("me@x", "a@x, b@x", "c@x, me@x"), "a@x,b@x / ", "a@x,b@x / c@x"],
     [mail("me@x", "me@x"), "me@x / ", "me@x / "],
     [mail("me@x", "me@x", "", "visitor@x"), "visitor@x / ", "visitor@x / "],
+    [mail("me@x", "me@x", "c@x", "visitor@z"), "visitor@z / ", "visitor@z / c@x"],
+    [mail("a@x", "me@x", "", "a@x, alias@x"), "a@x / ", "a@x / "],
+    [mail("sales@x", "a@z", "", "orders@z"), "a@z / ", "a@z / "],
     [mail("a@x", "", "", "", "list@x"), "a@x / ", "a@x / list@x"],
     [mail("a@x", "list@x", "", "list@x", "list@x"), "list@x / ", "list@x / a@x"],
   ];
@@ -52,9 +56,20 @@ test("a user who may send for somebody else does not speak for them by accident,
     [mail("boss@x", "me@x, a@z"), {}, "me@x", "boss@x / a@z"],
     [mail("boss@x", "list@z"), {}, undefined, "boss@x / list@z"],
     [mail("me@x", "boss@x"), { isInSent: true }, "me@x", "boss@x / "],
+    [mail("me@x", "a@z", "", "boss@x"), { isInSent: true }, "me@x", "a@z / "],
     [mail("boss@x", "a@z", "me@x"), { isInSent: true }, "boss@x", "a@z / "],
     [mail("team@x", "a@z", "boss@x"), { team: "team@x" }, "team@x", "a@z / boss@x"],
   ];
   for (const [headers, place, from, all] of cases)
     assert.deepEqual([senderOf(headers, place), reply(headers, true, place)], [from, all]);
+});
+
+test("the envelope tells the address that was written to, if the header does not", () => {
+  const sentTo = (to: string, ...envelope: string[]) =>
+    senderOf({ ...mail("a@z", to), "header:X-Original-To:asText:all": envelope });
+  assert.equal(sentTo("list@z", "alias@x", "me@x"), "alias@x");
+  assert.equal(sentTo("", "shop@y"), "shop@y");
+  assert.equal(sentTo("me@x", "alias@x"), "me@x");
+  assert.equal(sentTo("", "boss@x"), undefined);
+  assert.equal(sentTo("", "other@z", "alias@x"), undefined);
 });
