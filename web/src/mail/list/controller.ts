@@ -60,7 +60,7 @@ export function useController(list: MailList, openId: Id | undefined) {
   };
   const open = ({ threadId, email, emails }: Row) => {
     setCursorId(threadId);
-    const isOnlyDraft = emails.length === 1 && email.keywords.$draft && list.account.isOwn;
+    const isOnlyDraft = emails.length === 1 && list.account.isDraft(email) && list.account.isOwn;
     if (isOnlyDraft) compose({ kind: "draft", account: list.account, email });
     else show(threadId);
   };

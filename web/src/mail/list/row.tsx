@@ -87,7 +87,7 @@ export function RowContent({ list, row, href, isOpen, isSelected, hasTabStop, on
           {emails.some(isUnread) && <span class="unseen">{t("mail.unread")}</span>}
           <bdi class="people">{text}</bdi>
           {emails.length > 1 && <span class="count">{emails.length}</span>}
-          {has("$draft") && <span class="draft">{t("mail.draft")}</span>}
+          {emails.some((one) => list.account.isDraft(one)) && <span class="draft">{t("mail.draft")}</span>}
           <span class="marks">
             {email.keywords.$answered && <Mark icon="reply" text={t("mail.answered")} />}
             {emails.some((one) => one.hasAttachment) && <Mark icon="attachment" text={t("mail.has_attachment")} />}

@@ -30,7 +30,7 @@ interface Props {
 }
 
 /** What is new to the user, and what is expanded. Both also take in what arrives while the conversation is open. */
-function useExpansion(emails: Email[]) {
+function useExpansion(account: MailAccount, emails: Email[]) {
   const [{ seen, unread, expanded }] = useState({
     seen: new Set<Id>(),
     unread: new Set<Id>(),
@@ -38,7 +38,7 @@ function useExpansion(emails: Email[]) {
   });
   const [, setChanges] = useState(0);
   // A draft arrives anew at each save, so it stays collapsed beside other messages.
-  const written = emails.filter(({ keywords }) => !keywords.$draft);
+  const written = emails.filter((one) => !account.isDraft(one));
   const arrived = (written.length > 0 ? written : emails).filter(({ id }) => !seen.has(id));
   const fresh = arrived.filter(({ keywords }) => !keywords.$seen).map(({ id }) => id);
   for (const { id } of arrived) seen.add(id);
@@ -78,12 +78,12 @@ function Answers({ account, email }: { account: MailAccount; email: Email }) {
 export function Conversation({ account, emails }: Props) {
   useMail();
   const element = useRef<HTMLDivElement>(null);
-  const { unread, expanded, expand } = useExpansion(emails);
+  const { unread, expanded, expand } = useExpansion(account, emails);
   const [gap, setGap] = useState(() => gapIn(emails, expanded));
   const closeGap = () => setGap(new Set());
   const ids = emails.map(({ id }) => id);
   const areAllExpanded = ids.every((id) => expanded.has(id));
-  const last = emails.filter(({ keywords }) => !keywords.$draft).pop();
+  const last = emails.filter((one) => !account.isDraft(one)).pop();
   const articles = () => [...(element.current?.querySelectorAll<HTMLElement>(".read-message") ?? [])];
   const focused = () => articles().find((one) => one.contains(document.activeElement));
 
@@ -103,7 +103,7 @@ export function Conversation({ account, emails }: Props) {
   };
   const answer = (kind: "reply" | "replyAll" | "forward") => () => {
     const focusedId = focused()?.dataset.email;
-    const email = emails.find(({ id, keywords }) => id === focusedId && expanded.has(id) && !keywords.$draft) ?? last;
+    const email = emails.find((one) => one.id === focusedId && expanded.has(one.id) && !account.isDraft(one)) ?? last;
     if (email) compose({ kind, account, email });
   };
   const print = () => printMessages(account, emails);

@@ -39,7 +39,7 @@ function Actions(opened: Opened) {
   const mayMove = rights.every((its) => its?.mayRemoveItems);
   const isFlagged = !!email.keywords.$flagged;
   const write = (kind: "reply" | "replyAll" | "forward" | "draft") => () => compose({ kind, account, email });
-  if (email.keywords.$draft)
+  if (account.isDraft(email))
     return <ToolButton icon="edit" label={t("read.edit_draft")} hasText onClick={write("draft")} />;
   return (
     <>
@@ -192,8 +192,8 @@ export function Message({ account, email, isExpanded, isNew, folders, toggle }: 
             )}
           </span>
           <span class="read-when">
-            {email.keywords.$draft && <Badge tone="bad" text={t("read.draft")} />}
-            {!email.keywords.$draft && folders.map((folder) => <Badge key={folder} tone="plain" text={folder} />)}
+            {account.isDraft(email) && <Badge tone="bad" text={t("read.draft")} />}
+            {!account.isDraft(email) && folders.map((folder) => <Badge key={folder} tone="plain" text={folder} />)}
             {email.keywords.$flagged && <MailIcon name="flag" />}
             {!isExpanded && email.hasAttachment && <MailIcon name="attachment" />}
             <time dateTime={email.receivedAt} title={formatFullTime(email.receivedAt)}>

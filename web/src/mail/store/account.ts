@@ -82,6 +82,11 @@ export class MailAccount {
     return this.mailboxes().find((mailbox) => mailbox.role === role);
   }
 
+  /** Not every client sets the keyword. Editing replaces an Email, so one that other folders have too is no draft. */
+  isDraft({ keywords, mailboxIds }: Pick<Email, "keywords" | "mailboxIds">): boolean {
+    return !!keywords.$draft || Object.keys(mailboxIds).every((id) => this.mailbox(id)?.role === "drafts");
+  }
+
   /** Creates the mailbox if there is none. */
   async ensureRole(role: Role): Promise<Id> {
     if (!this.isLoaded) await this.synced();

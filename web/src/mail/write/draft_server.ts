@@ -1,7 +1,7 @@
 // A draft's steps as JMAP requests.
 import { sessionEvents } from "../../core/api";
 import { Batch, callOnce, JmapError, loginHeaders, uploadUrl } from "../jmap/client";
-import type { Email, Id, Patch } from "../jmap/types";
+import type { Id, Patch } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { findAccount } from "../store/accounts";
 import { distinct } from "./addresses";
@@ -58,9 +58,6 @@ export async function filing(account: MailAccount, role: "drafts" | "sent" | "tr
   return { mailboxIds: { [await account.ensureRole(role)]: true }, "keywords/$draft": role !== "sent" || null };
 }
 
-const isDraft = ({ keywords, mailboxIds }: Pick<Email, "keywords" | "mailboxIds">, draftsId: Id) =>
-  Boolean(keywords.$draft ?? mailboxIds[draftsId]);
-
 export class JmapDraftServer implements DraftServer {
   private filedId?: Id;
 
@@ -105,7 +102,7 @@ export class JmapDraftServer implements DraftServer {
     const versions = (get.resultIfAny?.list ?? []).filter((one) => one.messageId?.[0] === content.messageId);
     const sentAt = versions.find((one) => one.id === id)?.sentAt;
     const twinIds = versions.filter((one) => one.id !== id && one.sentAt === sentAt).map((one) => one.id);
-    const isOlderGone = !!older && older.resultIfAny?.list.some((one) => isDraft(one, inMailbox)) === false;
+    const isOlderGone = !!older && older.resultIfAny?.list.some((one) => account.isDraft(one)) === false;
     return { id, state, blobIds: newBlobIds(content, attachments ?? []), twinIds, isOlderGone };
   }
 
@@ -123,9 +120,9 @@ export class JmapDraftServer implements DraftServer {
   async destroy(ids: Id[]): Promise<void> {
     if (ids.length === 0) return;
     const { account, accountId } = this;
-    const drafts = await account.ensureRole("drafts");
+    await account.ensureRole("drafts"); // A draft may be known only by its folder.
     const { list } = await callOnce("Email/get", { accountId, ids, properties: STATE_PROPERTIES });
-    const destroy = list.filter((one) => isDraft(one, drafts)).map(({ id }) => id);
+    const destroy = list.filter((one) => account.isDraft(one)).map(({ id }) => id);
     const { notDestroyed } = await callOnce("Email/set", { accountId, destroy });
     const refusal = Object.values(notDestroyed ?? {}).find(({ type }) => type !== "notFound");
     if (refusal) throw new Refusal(refusal);

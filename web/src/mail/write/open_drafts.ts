@@ -110,12 +110,12 @@ async function fateOf(record: DraftRecord): Promise<"superseded" | "lost" | unde
   const { accountId, emailId, intent, savedState } = record;
   if (intent !== "edit" || !isSafe(record) || !emailId) return undefined;
   const batch = new Batch();
-  const found = batch.add("Email/get", { accountId, ids: [emailId], properties: ["keywords"] });
+  const found = batch.add("Email/get", { accountId, ids: [emailId], properties: ["keywords", "mailboxIds"] });
   const changes = savedState
     ? batch.add("Email/changes", { accountId, sinceState: savedState, maxChanges: 1 })
     : undefined;
   await batch.sendPatiently().catch(() => undefined);
-  if (found.error || found.result.list[0]?.keywords.$draft) return undefined;
+  if (found.error || found.result.list.some((one) => findAccount(accountId)?.isDraft(one))) return undefined;
   return changes?.error?.type === "cannotCalculateChanges" ? "lost" : "superseded";
 }
 
