@@ -4,11 +4,12 @@ import { t } from "../core/texts";
 import { folderName } from "./folder_names";
 import type { Id, IdSet, Mailbox, Role } from "./jmap/types";
 import type { MailAccount } from "./store/account";
-import { type Change, erasingFrom, labelling, moving, settingKeyword, snoozing } from "./store/changes";
+import { type Change, erasingFrom, isAlsoElsewhere, labelling, moving, settingKeyword, snoozing, trashing } from "./store/changes";
 import type { Edit, Targets } from "./store/edits";
 import { Erasure } from "./store/erasure";
 import { withModule } from "./ui/lazy";
 import { notify, notifyFailure } from "./ui/toasts";
+import { cancelDeleted } from "./write/submissions";
 
 type OnFailure = Edit["onFailure"];
 
@@ -18,7 +19,7 @@ interface Begun {
 }
 
 /** Tells the user of the edit that `begin` adds. Without `done`, only a failure is told. */
-function tell(begin: (onFailure: OnFailure) => Begun, done?: string): void {
+function tell(begin: (onFailure: OnFailure) => Begun, done?: string): Edit {
   const { edit, undo } = begin((error) => {
     if (!edit.hasChanged) withdraw?.();
     const isClean = !edit.hasChanged && !edit.carrier;
@@ -29,6 +30,7 @@ function tell(begin: (onFailure: OnFailure) => Begun, done?: string): void {
     undo?.((error) => notifyFailure(t("mail.undo_failed"), error));
   };
   const withdraw = done === undefined ? undefined : notify({ text: done, undo: undo && takeBack });
+  return edit;
 }
 
 const act = ({ edits }: MailAccount, emails: Targets, change: Change, done?: string) =>
@@ -36,6 +38,21 @@ const act = ({ edits }: MailAccount, emails: Targets, change: Change, done?: str
     const edit = edits.add(emails, change, onFailure);
     return { edit, undo: (onUndoFailure) => edits.undo(edit, onUndoFailure) };
   }, done);
+
+/** Scheduled mail among the Emails that `begin` deletes is not sent. */
+function deleting(account: MailAccount, emails: Targets, begin: (emails: Targets) => Edit): void {
+  let all = knownOf(emails);
+  const edit = begin(Array.isArray(emails) ? emails : { ...emails, loadAll: async () => (all = await emails.loadAll()) });
+  account.edits
+    .finished(edit)
+    .then(() => cancelDeleted(account, all))
+    .then(
+      (count) => count > 0 && notify({ text: t("mail.done.unscheduled", { count }) }),
+      (error: unknown) => notifyFailure(t("mail.unschedule_failed"), error),
+    );
+}
+
+const knownOf = (emails: Targets) => (Array.isArray(emails) ? emails : emails.known);
 
 /** At once, unless the mailbox has to be created first. */
 function withRole(account: MailAccount, role: Role, run: (mailboxId: Id) => void): void {
@@ -61,9 +78,9 @@ export const setFlagged = (account: MailAccount, emails: Targets, isFlagged: boo
 /** With `from`, the Emails stay in their other mailboxes. */
 export function moveTo(account: MailAccount, emails: Targets, mailboxId: Id, from?: Id): void {
   const mailbox = account.mailbox(mailboxId);
-  const leavesAll = mailbox?.role === "trash" || mailbox?.role === "junk";
+  if (mailbox?.role === "trash") return trash(account, emails, from);
   const done = t("mail.done.moved", { folder: mailbox ? folderName(mailbox) : "" });
-  act(account, emails, moving(mailboxId, leavesAll ? undefined : from), done);
+  act(account, emails, moving(mailboxId, mailbox?.role === "junk" ? undefined : from), done);
 }
 
 export function moveToAccount(from: MailAccount, emails: Targets, to: MailAccount, mailbox: Mailbox): void {
@@ -76,8 +93,12 @@ export function moveToAccount(from: MailAccount, emails: Targets, to: MailAccoun
 export const archive = (account: MailAccount, emails: Targets, from = account.withRole("inbox")?.id) =>
   withRole(account, "archive", (id) => act(account, emails, moving(id, from), t("mail.done.archived")));
 
-export const trash = (account: MailAccount, emails: Targets) =>
-  withRole(account, "trash", (id) => act(account, emails, moving(id), t("mail.done.trashed")));
+/** With `from`, the Emails that are in other mailboxes too stay in those. */
+export function trash(account: MailAccount, emails: Targets, from?: Id): void {
+  const staysElsewhere = knownOf(emails).some((email) => isAlsoElsewhere(email, from));
+  const done = t(staysElsewhere ? "mail.done.trashed_here" : "mail.done.trashed");
+  withRole(account, "trash", (id) => deleting(account, emails, (all) => act(account, all, trashing(id, from), done)));
+}
 
 export const reportJunk = (account: MailAccount, emails: Targets) =>
   withRole(account, "junk", (id) => act(account, emails, moving(id), t("mail.done.junk")));
@@ -98,8 +119,10 @@ export function snooze(account: MailAccount, emails: Targets, time: Date, from?:
   );
 }
 
-export const erase = ({ id, edits }: MailAccount, emails: Targets, from: Id) =>
-  tell(
-    (onFailure) => ({ edit: edits.add(emails, erasingFrom(from), onFailure, new Erasure(id, from)) }),
-    t("mail.done.erased"),
+export const erase = (account: MailAccount, emails: Targets, from: Id) =>
+  deleting(account, emails, (all) =>
+    tell(
+      (onFailure) => ({ edit: account.edits.add(all, erasingFrom(from), onFailure, new Erasure(account.id, from)) }),
+      t("mail.done.erased"),
+    ),
   );

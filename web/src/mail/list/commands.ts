@@ -91,9 +91,9 @@ export class Conversations {
 
   private trash(): Command | false {
     const { account, spec } = this.list;
-    if (this.mayMoveToRole("trash"))
-      return this.command("trash", "trash", t("mail.delete"), () => actions.trash(account, this.targets(this.listed)));
     const from = spec.mailboxId;
+    if (this.mayMoveToRole("trash"))
+      return this.command("trash", "trash", t("mail.delete"), () => actions.trash(account, this.targets(this.listed), from));
     if (!from || !this.may("mayRemoveItems")) return false;
     const label = t("mail.erase");
     const run = () => {

@@ -2,10 +2,9 @@
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "../../core/texts";
 import { setKeyword } from "../actions";
-import type { Email, Id } from "../jmap/types";
+import type { Email } from "../jmap/types";
 import { goToList } from "../place";
-import { Conversation } from "../read/conversation";
-import type { MailAccount } from "../store/account";
+import { Conversation, type ConversationProps } from "../read/conversation";
 import { isUnread } from "../store/folders";
 import { ToolButton } from "../ui/icons";
 import { Blank, Waiting } from "../ui/states";
@@ -13,7 +12,8 @@ import { useIsNarrow } from "../ui/width";
 import type { Controller } from "./controller";
 import { CommandButtons } from "./toolbar";
 
-function OpenConversation({ account, threadId, emails }: { account: MailAccount; threadId: Id; emails: Email[] }) {
+function OpenConversation(props: ConversationProps) {
+  const { account, emails } = props;
   const element = useRef<HTMLDivElement>(null);
   // So that the space bar and the arrow keys scroll it.
   useLayoutEffect(() => {
@@ -29,7 +29,7 @@ function OpenConversation({ account, threadId, emails }: { account: MailAccount;
   }, []);
   return (
     <div ref={element} class="mail-reading" tabIndex={0}>
-      <Conversation {...{ account, threadId, emails }} />
+      <Conversation {...props} />
     </div>
   );
 }
@@ -61,7 +61,7 @@ export function Pane({ controller }: { controller: Controller }) {
       </div>
       {!emails && <Waiting />}
       {emails?.length === 0 && <Blank icon="mail" text={t("mail.conversation_gone")} />}
-      {!!emails?.length && <OpenConversation key={openId} account={list.account} threadId={openId} emails={emails} />}
+      {!!emails?.length && <OpenConversation key={openId} account={list.account} folderId={list.spec.mailboxId} emails={emails} />}
     </section>
   );
 }

@@ -1,5 +1,6 @@
 // One conversation in a list.
 import { formatTime } from "../../core/format";
+import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { folderName } from "../folder_names";
 import type { Email, EmailAddress } from "../jmap/types";
@@ -8,6 +9,7 @@ import type { MailList, Row } from "../store/list";
 import { ownAccount } from "../store/accounts";
 import { MailIcon } from "../ui/icons";
 import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
+import { submissions } from "../write/submissions";
 import { shortTime } from "./times";
 
 const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
@@ -64,6 +66,8 @@ export function RowContent({ list, row, href, isOpen, isSelected, hasTabStop, on
   const { email, emails } = row;
   const { text, face } = peopleOf(list, row);
   const has = (keyword: string) => emails.some(({ keywords }) => keywords[keyword]);
+  const waiting = useStore(submissions.byAccount)[list.account.id]?.data?.filter((one) => one.undoStatus === "pending");
+  const isUnsent = emails.some(({ id }) => waiting?.some(({ emailId }) => emailId === id));
   const snippet = list.snippets.get(email.id);
   const subject = withoutBidiControls(email.subject?.trim() || t("common.no_subject"));
   const until = list.spec.sort.property === "snoozedUntil" ? email.snoozed?.until : undefined;
@@ -91,6 +95,7 @@ export function RowContent({ list, row, href, isOpen, isSelected, hasTabStop, on
           <span class="marks">
             {email.keywords.$answered && <Mark icon="reply" text={t("mail.answered")} />}
             {emails.some((one) => one.hasAttachment) && <Mark icon="attachment" text={t("mail.has_attachment")} />}
+            {isUnsent && <Mark icon="clock" text={t("write.outbox")} />}
             {until && <Mark icon="clock" text={t("mail.role.snoozed")} />}
             <time dateTime={time} onPointerEnter={(event) => (event.currentTarget.title = formatTime(time))}>
               {shortTime(new Date(time))}

@@ -22,9 +22,10 @@ const COLLAPSED_IN_A_ROW_MAX = 4;
 /** A conversation may have thousands of unread messages. The others stay marked, and open one by one. */
 const EXPANDED_UNREAD_MAX = 20;
 
-interface Props {
+export interface ConversationProps {
   account: MailAccount;
-  threadId: Id;
+  /** The folder in which it was opened. */
+  folderId?: Id;
   /** Oldest first. */
   emails: Email[];
 }
@@ -75,7 +76,7 @@ function Answers({ account, email }: { account: MailAccount; email: Email }) {
   );
 }
 
-export function Conversation({ account, emails }: Props) {
+export function Conversation({ account, folderId, emails }: ConversationProps) {
   useMail();
   const element = useRef<HTMLDivElement>(null);
   const { unread, expanded, expand } = useExpansion(account, emails);
@@ -140,7 +141,7 @@ export function Conversation({ account, emails }: Props) {
   const message = (email: Email) => (
     <Message
       key={email.id}
-      {...{ account, email }}
+      {...{ account, email, folderId }}
       isExpanded={expanded.has(email.id)}
       isNew={unread.has(email.id) && emails.length > 1}
       folders={foldersOf(email)}

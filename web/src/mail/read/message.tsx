@@ -8,7 +8,7 @@ import { Badge } from "../../ui/layout";
 import { reportJunk, setFlagged, setRead, trash } from "../actions";
 import { folderName } from "../folder_names";
 import { JmapError } from "../jmap/client";
-import type { Email, Role } from "../jmap/types";
+import type { Email, Id, Role } from "../jmap/types";
 import { searchFor } from "../place";
 import type { MailAccount } from "../store/account";
 import { MailIcon, ToolButton } from "../ui/icons";
@@ -29,7 +29,7 @@ import { blockSender, canBlock, canUnsubscribe, unsubscribe, unsubscribed } from
 
 const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
 
-function Actions(opened: Opened) {
+function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
   const { account, email, body } = opened;
   const verified = verifiedSender(email, body);
   useStore(senderChanges);
@@ -64,7 +64,7 @@ function Actions(opened: Opened) {
             !isIn(account, email, "trash") && {
               icon: "trash",
               label: t("read.delete"),
-              run: () => trash(account, [email]),
+              run: () => trash(account, [email], folderId),
             },
           isReceived &&
             mayMove &&
@@ -163,6 +163,7 @@ function Waiting({ account, email }: { account: MailAccount; email: Email }) {
 interface Props {
   account: MailAccount;
   email: Email;
+  folderId?: Id;
   isExpanded: boolean;
   /** It was unread when the conversation was opened, or has come since. */
   isNew: boolean;
@@ -171,7 +172,7 @@ interface Props {
   toggle: () => void;
 }
 
-export function Message({ account, email, isExpanded, isNew, folders, toggle }: Props) {
+export function Message({ account, email, folderId, isExpanded, isNew, folders, toggle }: Props) {
   const body = isExpanded ? account.bodies.get(email.id) : undefined;
   const opened = body && { account, email, body };
   const calendar = body && calendarPartOf(body);
@@ -203,7 +204,7 @@ export function Message({ account, email, isExpanded, isNew, folders, toggle }: 
         </button>
         {opened && (
           <div class="read-actions">
-            <Actions {...opened} />
+            <Actions {...opened} folderId={folderId} />
           </div>
         )}
         {opened && <Recipients {...opened} />}

@@ -56,7 +56,7 @@ export function askToEmpty(list: MailList, folder: Folder): void {
   const hasTrash = account.isOwn || account.withRole("trash")?.myRights.mayAddItems;
   const isFinal = folder.role === "trash" || folder.role === "junk" || !hasTrash;
   const emails = targetsOf(list, everything(list), (thread) => thread.filter(list.contains));
-  const empty = () => Promise.resolve(isFinal ? erase(account, emails, folder.id) : trash(account, emails));
+  const empty = () => Promise.resolve((isFinal ? erase : trash)(account, emails, folder.id));
   ask({
     title: t("mail.empty_title", { folder: folderName(folder) }),
     text: t(isFinal ? "mail.empty_final" : "mail.empty_to_trash", { count: folder.totalEmails }),

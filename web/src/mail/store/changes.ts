@@ -31,6 +31,15 @@ export const moving =
     snoozed: isSnoozed(email) ? null : email.snoozed,
   });
 
+export const isAlsoElsewhere = ({ mailboxIds }: EmailState, mailboxId: Id | undefined) =>
+  !!mailboxId && !!mailboxIds[mailboxId] && Object.keys(mailboxIds).length > 1;
+
+/** A copy that was made over IMAP is the same Email, so one that is in other mailboxes too only leaves `from`. */
+export const trashing =
+  (trashId: Id, from?: Id): Change =>
+  (email) =>
+    from && isAlsoElsewhere(email, from) ? erasingFrom(from)(email) : moving(trashId)(email);
+
 export const snoozing =
   (snoozed: Snooze, to: Id, from?: Id): Change =>
   (email) => ({ ...moving(to, from)(email), snoozed });

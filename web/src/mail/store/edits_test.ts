@@ -11,6 +11,7 @@ import {
   reverted,
   settingKeyword,
   snoozing,
+  trashing,
 } from "./changes";
 import type { Targets } from "./edits";
 import { Erasure } from "./erasure";
@@ -47,6 +48,15 @@ test("an action shows at once, with its counts, and nothing changes when it is c
   await account.synced();
   assert.deepEqual([rowsOf(inbox), inbox.view().total, counts()], expected);
   assert.deepEqual([server.mailboxesOf("m1"), server.requests.length], ["archive", 2]);
+});
+
+test("deleting in one folder spares the Emails that other folders have too", async () => {
+  const { server, account, act } = await start();
+  act(labelling({ archive: true }), "m1", "m2");
+  act(trashing("trash", "inbox"), "m0", "m1");
+  act(trashing("trash"), "m2");
+  await account.synced();
+  assert.deepEqual(["m0", "m1", "m2"].map((id) => server.mailboxesOf(id)), ["trash", "archive", "trash"]);
 });
 
 test("only the Emails that are refused are rolled back", async () => {

@@ -1,8 +1,9 @@
 // The mail that the user has sent lately, and that which still waits.
 import { call } from "../jmap/client";
-import type { Id } from "../jmap/types";
+import type { EmailState, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { onStateChange } from "../store/accounts";
+import { isCalledOff } from "./called_off";
 import { Refusal } from "./draft";
 import { filing } from "./draft_server";
 import type { EmailSubmission } from "./types";
@@ -38,3 +39,26 @@ export const cancelSubmission = async (account: MailAccount, id: Id) =>
   setUndoStatus(account, id, "canceled", await filing(account, "drafts"));
 
 export const releaseSubmission = (account: MailAccount, id: Id) => setUndoStatus(account, id, "final");
+
+/** Cancels what still waits of the Emails that the user has just deleted, and gives its number. */
+export async function cancelDeleted(account: MailAccount, deleted: EmailState[]): Promise<number> {
+  const { id: accountId } = account;
+  // Another device may just have scheduled it. A shared account may refuse to tell of submissions.
+  const wasInSent = deleted.some(({ mailboxIds }) => mailboxIds[account.withRole("sent")?.id ?? ""]);
+  const all = await (wasInSent && account.isOwn ? submissions.reload(accountId) : submissions.load(accountId).catch(() => []));
+  const deletedIds = new Set(deleted.map(({ id }) => id));
+  const waiting = all.filter(({ undoStatus, emailId }) => undoStatus === "pending" && deletedIds.has(emailId));
+  if (waiting.length === 0) return 0;
+  const ids = waiting.map(({ emailId }) => emailId);
+  const { list } = await call("Email/get", { accountId, ids, properties: ["mailboxIds", "receivedAt"] });
+  let count = 0;
+  for (const submission of waiting) {
+    const email = list.find(({ id }) => id === submission.emailId);
+    const waits = { ...submission, isHeld: holdReasonOf(submission) !== undefined };
+    if (!isCalledOff(waits, email, account.withRole("trash")?.id)) continue;
+    // As a draft, it cannot be taken for sent mail if it comes back.
+    await setUndoStatus(account, submission.id, "canceled", email && { "keywords/$draft": true });
+    count++;
+  }
+  return count;
+}
