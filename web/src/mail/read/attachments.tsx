@@ -1,59 +1,14 @@
 // The files of a message. They are only saved, but for messages and for pictures of types that can run nothing.
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { formatBytes } from "../../core/format";
 import { t } from "../../core/texts";
-import { showDialog } from "../../ui/dialog";
 import type { BodyPart, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { MailIcon } from "../ui/icons";
-import { useLifetime } from "./content";
-import { fetchImagePart, urlOf } from "./downloads";
 import { AttachedMessage } from "./on_demand";
 import type { Opened } from "./opened";
-import { fileName, filesOf, fileUrl, isMessage } from "./parts";
-import { isSafeImageType } from "./references";
-
-const PREVIEW_BYTES_MAX = 12 << 20;
-const PREVIEWS_MAX = 24;
-
-function Picture({ accountId, part }: { accountId: Id; part: BodyPart }) {
-  const [url, setUrl] = useState<string>();
-  const [hasFailed, setFailed] = useState(false);
-  const button = useRef<HTMLButtonElement>(null);
-  const signal = useLifetime();
-  useEffect(() => {
-    const observer = new IntersectionObserver((entries) => {
-      if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
-      observer.disconnect();
-      fetchImagePart(accountId, part, signal)
-        .then((blob) => setUrl(urlOf(blob, signal)))
-        .catch(() => setFailed(true));
-    });
-    if (button.current) observer.observe(button.current);
-    return () => observer.disconnect();
-  }, [accountId, part, signal]);
-  const name = fileName(part);
-  const enlarge = () =>
-    showDialog(
-      name,
-      <img class="read-enlarged" src={url} alt={name} />,
-      <a class="button" href={fileUrl(accountId, part.blobId, name)} download={name}>
-        {t("read.download")}
-      </a>,
-    );
-  if (hasFailed) return null;
-  return (
-    <button
-      ref={button}
-      class="read-picture"
-      aria-label={t("read.enlarge", { name })}
-      disabled={!url}
-      onClick={enlarge}
-    >
-      {url && <img src={url} alt="" onError={() => setFailed(true)} />}
-    </button>
-  );
-}
+import { fileName, filesOf, fileUrl, isMessage, picturesAmong, piecesOf } from "./parts";
+import { Picture } from "./picture";
 
 function NameAndSize({ part }: { part: BodyPart }) {
   // A long name is cut in its middle, since its end tells what kind of file it is.
@@ -93,9 +48,8 @@ function MessageFile({ account, part }: { account: MailAccount; part: BodyPart }
 
 export function Attachments({ account, body }: Opened) {
   const files = useMemo(() => filesOf(body), [body]);
-  const pictures = files
-    .filter(({ type, size }) => isSafeImageType(type) && size <= PREVIEW_BYTES_MAX)
-    .slice(0, PREVIEWS_MAX);
+  const placed = useMemo(() => piecesOf(body).map(({ key }) => key), [body]);
+  const pictures = picturesAmong(files.filter(({ partId }) => !placed.includes(partId ?? "")));
   if (files.length === 0) return null;
   return (
     <ul class="read-files" aria-label={t("preview.attachments")}>

@@ -1,29 +1,38 @@
 // The text of a message, with the question about its remote images.
 import { useEffect, useErrorBoundary, useMemo, useState } from "preact/hooks";
+import { useLoading } from "../../core/loading";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
+import type { BodyPart, Id } from "../jmap/types";
 import { nameOf } from "../ui/people";
 import { allowedEmails, allowOnce, allowSender, mayLoadRemoteImages, senderChanges, trustableSender } from "./consent";
+import { fetchText } from "./downloads";
+import { foldReviewFor } from "./fold_review";
 import { Frame } from "./frame";
 import { HtmlContent } from "./html_content";
+import { useLifetime } from "./lifetime";
 import { Note } from "./note";
 import type { Opened } from "./opened";
-import { filesOf, isAnswer, textsOf } from "./parts";
+import { encryptionOf, filesOf, isAnswer, piecesOf, textFileOf } from "./parts";
+import { Picture } from "./picture";
 import { TextPart } from "./text_part";
 
-/** Ends when the component goes. */
-export function useLifetime(): AbortSignal {
-  const [ending] = useState(() => new AbortController());
-  useEffect(() => () => ending.abort(), [ending]);
-  return ending.signal;
+function TextFile({ accountId, part }: { accountId: Id; part: BodyPart }) {
+  const signal = useLifetime();
+  const { data } = useLoading(part.blobId ?? "", () => fetchText(accountId, part, signal));
+  // If it fails, the file is still listed.
+  return data ? <TextPart text={data} contentType="" /> : null;
 }
 
 function Texts(opened: Opened) {
   const { account, email, body } = opened;
-  const texts = useMemo(
-    () => textsOf(body).map((text) => ({ ...text, html: text.isHtml ? new HtmlContent(text.value) : undefined })),
+  const pieces = useMemo(
+    () => piecesOf(body).map((one) => ("value" in one ? { ...one, html: one.isHtml ? new HtmlContent(one.value) : undefined } : one)),
     [body],
   );
+  const texts = useMemo(() => pieces.filter((piece) => "value" in piece), [pieces]);
+  const encryption = useMemo(() => encryptionOf(body), [body]);
+  const textFile = texts.length === 0 && textFileOf(body);
   useStore(senderChanges);
   useStore(allowedEmails);
   const sender = trustableSender(opened);
@@ -38,10 +47,12 @@ function Texts(opened: Opened) {
       setFailedCount(contents.reduce((sum, one) => sum + one.failedCount, 0)),
     );
   }, [account, body, texts, mayLoadRemote, signal, attempt]);
-  const foldsQuotes = isAnswer(email, body);
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- The rest of the Email does not matter, and changes.
+  const reviewFold = useMemo(() => (isAnswer(email, body) ? foldReviewFor(opened) : undefined), [body]);
   const title = t("read.frame_title", { name: email.from?.[0] ? nameOf(email.from[0]) : t("read.no_sender") });
   return (
     <>
+      {encryption && <Note icon="lock" text={t("read.encrypted", { kind: encryption })} />}
       {!mayLoadRemote && texts.some(({ html }) => html?.hasRemoteImages) && (
         <Note icon="image" text={t("read.images.blocked")}>
           <button onClick={() => allowOnce(email.id)}>{t("read.images.once")}</button>
@@ -53,13 +64,16 @@ function Texts(opened: Opened) {
           <button onClick={() => setAttempt(attempt + 1)}>{t("common.retry")}</button>
         </Note>
       )}
-      {texts.map(({ key, html, value, contentType }) =>
-        html ? (
-          <Frame key={key} content={html} title={title} foldsQuotes={foldsQuotes} />
+      {pieces.map((piece) =>
+        "picture" in piece ? (
+          <Picture key={piece.key} accountId={account.id} part={piece.picture} />
+        ) : piece.html ? (
+          <Frame key={piece.key} content={piece.html} title={title} reviewFold={reviewFold} />
         ) : (
-          <TextPart key={key} text={value} contentType={contentType} foldsQuotes={foldsQuotes} />
+          <TextPart key={piece.key} text={piece.value} contentType={piece.contentType} reviewFold={reviewFold} />
         ),
       )}
+      {textFile && <TextFile accountId={account.id} part={textFile} />}
       {texts.length === 0 && filesOf(body).length === 0 && <p class="muted">{t("read.no_text")}</p>}
       {texts.some(({ isTruncated }) => isTruncated) && <Note icon="document" text={t("read.truncated")} />}
     </>

@@ -55,3 +55,13 @@ export function urlOf(blob: Blob, signal: AbortSignal): string {
   signal.addEventListener("abort", () => URL.revokeObjectURL(url));
   return url;
 }
+
+/** Text that is valid UTF-8 is that, whatever its label says. */
+export async function fetchText(accountId: Id, { blobId, charset }: BodyPart, signal: AbortSignal): Promise<string> {
+  const bytes = await (await fetchPart(accountId, blobId, signal)).arrayBuffer();
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    return new TextDecoder(charset ?? "utf-8").decode(bytes);
+  }
+}

@@ -4,7 +4,9 @@ import { t } from "../../core/texts";
 import { pauseAfter } from "../jmap/client";
 import { handleShortcut } from "../ui/shortcuts";
 import { compose } from "../write/composer";
+import { htmlToText } from "../write/conversion";
 import { addFrameTo, addStyle, emptyPageIn } from "./empty_frame";
+import type { FoldReview } from "./fold_review";
 import { adaptColours, fitWidth, foldHistory, FRAME_STYLE, heightOf, markLongWords, pinFlow } from "./frame_layout";
 import type { HtmlContent } from "./html_content";
 import { decoded } from "./references";
@@ -73,14 +75,16 @@ function followSize(frame: HTMLIFrameElement, body: HTMLElement, signal: AbortSi
 interface Props {
   content: HtmlContent;
   title: string;
-  foldsQuotes: boolean;
+  /** Without it, nothing is folded. */
+  reviewFold?: FoldReview;
 }
 
 /** Once for a message, and only when it is in a frame, where it has its colours. True if they suit both schemes now. */
-function arrange({ content: { body, imageCount }, foldsQuotes }: Props): boolean {
+function arrange({ content: { body, imageCount }, reviewFold }: Props): boolean {
   body.dir ||= "auto";
   const isAdapted = adaptColours(body, imageCount);
-  if (foldsQuotes) foldHistory(body, t("read.quoted"));
+  const fold = reviewFold && foldHistory(body, t("read.quoted"));
+  if (fold) reviewFold(fold, htmlToText(fold.innerHTML));
   markLongWords(body);
   return isAdapted;
 }

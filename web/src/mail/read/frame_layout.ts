@@ -72,15 +72,16 @@ function historyIn(body: HTMLElement): ChildNode[] {
 }
 
 /** With an element that needs no script. Nothing is folded if nothing else would be left to read. */
-export function foldHistory(body: HTMLElement, label: string): void {
+export function foldHistory(body: HTMLElement, label: string): HTMLDetailsElement | undefined {
   const nodes = historyIn(body);
   const [first] = nodes;
-  if (!first || !textAround(body, first, first)[0]) return;
+  if (!first || !textAround(body, first, first)[0]) return undefined;
   const [fold, summary] = [document.createElement("details"), document.createElement("summary")];
   fold.dataset.fold = "";
   summary.title = summary.ariaLabel = label;
   first.before(fold);
   fold.append(summary, ...nodes);
+  return fold;
 }
 
 const channelsOf = (colour: string) => colour.match(/[\d.]+/g)?.map(Number) ?? [];
@@ -127,8 +128,10 @@ export function adaptColours(body: HTMLElement, imageCount: number): boolean {
   return true;
 }
 
-/** Below this, text cannot be read, so the frame scrolls sideways instead. */
-const ZOOM_MIN = 0.5;
+/** A design is still recognised at this size. */
+const DESIGN_ZOOM_MIN = 0.5;
+/** Below this, a letter's table is hard to read, so it keeps its size and the frame scrolls sideways. */
+const LETTER_ZOOM_MIN = 0.75;
 
 /** A design that is only a little too wide keeps its layout. */
 const UNNOTICED_ZOOM = 0.88;
@@ -154,7 +157,9 @@ export function fitWidth(body: HTMLElement): void {
     if (!overflows() || ("paper" in root.dataset && width / root.scrollWidth >= UNNOTICED_ZOOM)) break;
     for (const element of elementsOf(body).filter((one) => one.offsetWidth > width * share)) element.dataset.wide = "";
   }
-  if (overflows()) body.style.setProperty("zoom", String(Math.max(ZOOM_MIN, width / root.scrollWidth)), "important");
+  const zoom = width / root.scrollWidth;
+  if (overflows() && ("paper" in root.dataset || zoom >= LETTER_ZOOM_MIN))
+    body.style.setProperty("zoom", String(Math.max(DESIGN_ZOOM_MIN, zoom)), "important");
 }
 
 export function heightOf(body: HTMLElement): number {

@@ -12,8 +12,8 @@ import { notify, notifyFailure } from "../ui/toasts";
 import { ownAddressTest } from "../write/identities";
 import { sendPrepared } from "../write/prepared";
 import { type Answer, type CalendarEvent, type Person, readEvent } from "./calendar";
-import { useLifetime } from "./content";
-import { fetchPart } from "./downloads";
+import { useLifetime } from "./lifetime";
+import { fetchText } from "./downloads";
 import { formatterFor, organisersTimeText, recurrenceText, whenText } from "./event_words";
 import { fullName } from "./header";
 import { Note } from "./note";
@@ -28,20 +28,12 @@ const ANSWERS: Answer[] = ["accepted", "tentative", "declined"];
 /** The answer is kept with the Email, so that each device shows it. */
 const keywordOf = (answer: Answer) => `$invitation_${answer}`;
 
-function decode(bytes: ArrayBuffer, charset: string | null): string {
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    return new TextDecoder(charset ?? "utf-8").decode(bytes);
-  }
-}
-
 const isTeam = (address: string) => allAccounts().some(({ isOwn, name }) => !isOwn && name === address.toLowerCase());
 
 /** `me` is the user as an attendee. One who was invited through a list is not among them, and answers all the same. */
 async function loadEvent({ account }: Opened, part: BodyPart, signal: AbortSignal) {
-  const [file, isOwn] = await Promise.all([fetchPart(account.id, part.blobId, signal), ownAddressTest(account)]);
-  const event = readEvent(decode(await file.arrayBuffer(), part.charset));
+  const [file, isOwn] = await Promise.all([fetchText(account.id, part, signal), ownAddressTest(account)]);
+  const event = readEvent(file);
   if (!event) return null;
   const unlisted: Person = { name: null, email: account.name, status: "needs-action" };
   // The user may also write for a team that is invited too.

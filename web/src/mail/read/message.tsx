@@ -1,5 +1,5 @@
 // One message of a conversation: a line while it is collapsed, and all of it when it is expanded.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { formatFullTime, formatTime } from "../../core/format";
 import { myAddress } from "../../core/session";
 import { useStore } from "../../core/store";
@@ -16,6 +16,7 @@ import { Menu } from "../ui/menu";
 import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
 import { FailureText } from "../ui/toasts";
 import { compose } from "../write/composer";
+import { asChosen, choosePlain, plainEmails } from "./alternative";
 import { Attachments } from "./attachments";
 import { allowSender, isInJunk, isSenderAllowed, senderChanges, verifiedSender } from "./consent";
 import { Content } from "./content";
@@ -24,7 +25,7 @@ import { Explanation } from "./explanation";
 import { HeaderFacts, otherReplyTo } from "./header";
 import { Invitation, makeRule, printMessages, showSource } from "./on_demand";
 import type { Opened } from "./opened";
-import { calendarPartOf } from "./parts";
+import { calendarPartOf, hasPlainAlternative } from "./parts";
 import { blockSender, canBlock, canUnsubscribe, unsubscribe, unsubscribed } from "./sender_actions";
 
 const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
@@ -38,6 +39,7 @@ function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
   const rights = Object.keys(email.mailboxIds).map((id) => account.mailbox(id)?.myRights);
   const mayMove = rights.every((its) => its?.mayRemoveItems);
   const isFlagged = !!email.keywords.$flagged;
+  const isPlain = plainEmails.value.includes(email.id);
   const write = (kind: "reply" | "replyAll" | "forward" | "draft") => () => compose({ kind, account, email });
   if (account.isDraft(email))
     return <ToolButton icon="edit" label={t("read.edit_draft")} hasText onClick={write("draft")} />;
@@ -86,6 +88,11 @@ function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
               label: t("read.images.never"),
               run: () => allowSender(verified, false),
             },
+          (isPlain || hasPlainAlternative(body)) && {
+            icon: "format",
+            label: t(isPlain ? "read.show_formatted" : "read.show_plain"),
+            run: () => choosePlain(email.id, !isPlain),
+          },
           { icon: "print", label: t("read.print"), run: () => printMessages(account, [email]) },
           { icon: "document", label: t("read.source.show"), run: () => showSource(opened) },
         ]}
@@ -118,7 +125,7 @@ function Recipients(opened: Opened) {
       <div class="read-recipients">
         <button class="read-link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           <span class="read-cut">
-            {names.length > 0 ? t("read.to", { names: names.join(", ") }) : t("read.no_recipients")}
+            {names.length > 0 ? t("read.to", { names: names.join(names.some((name) => name.includes(",")) ? "; " : ", ") }) : t("read.no_recipients")}
           </span>
           <MailIcon name={isOpen ? "up" : "down"} />
         </button>
@@ -173,7 +180,10 @@ interface Props {
 }
 
 export function Message({ account, email, folderId, isExpanded, isNew, folders, toggle }: Props) {
-  const body = isExpanded ? account.bodies.get(email.id) : undefined;
+  const stored = isExpanded ? account.bodies.get(email.id) : undefined;
+  const isPlain = useStore(plainEmails).includes(email.id);
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- `asChosen` reads the choice.
+  const body = useMemo(() => stored && asChosen(stored), [stored, isPlain]);
   const opened = body && { account, email, body };
   const calendar = body && calendarPartOf(body);
   const [from] = email.from ?? [];

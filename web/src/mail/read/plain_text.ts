@@ -109,9 +109,26 @@ const withLongQuotesFolded = (lines: Line[]) =>
       : blocksOf(run),
   );
 
-export function parseText(text: string, contentType: string, foldsQuotes: boolean): Block[] {
+const isFlowed = (contentType: string) => /format="?flowed/i.test(contentType);
+
+function linesOf(text: string, contentType: string): Line[] {
   const raw = text.split(/\r?\n/).map(lineOf);
-  const lines = /format="?flowed/i.test(contentType) ? unflow(raw, /delsp="?yes/i.test(contentType)) : raw;
+  return isFlowed(contentType) ? unflow(raw, /delsp="?yes/i.test(contentType)) : raw;
+}
+
+/** The lines that the reader sees, as a text that is not flowed. */
+export function unflowed(text: string, contentType: string): string {
+  if (!isFlowed(contentType)) return text;
+  // The space keeps a sender's own ">" from becoming the mark of a quote.
+  const written = ({ depth, text }: Line) => (depth > 0 || text.startsWith(">") ? `${">".repeat(depth)} ${text}` : text);
+  return linesOf(text, contentType).map(written).join("\n");
+}
+
+export const textOfBlock = (block: Block): string =>
+  typeof block === "string" ? block : block.blocks.map(textOfBlock).join("\n\n");
+
+export function parseText(text: string, contentType: string, foldsQuotes: boolean): Block[] {
+  const lines = linesOf(text, contentType);
   if (!foldsQuotes) return blocksOf(lines);
   const [start, end] = historyIn(lines) ?? [lines.length, lines.length];
   if (!lines.slice(0, start).some(isOwnText)) return blocksOf(lines);

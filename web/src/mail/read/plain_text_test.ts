@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { linkify, needsFixedWidth, parseText } from "./plain_text";
+import { linkify, needsFixedWidth, parseText, unflowed } from "./plain_text";
 
 const links = (text: string) => linkify(text).flatMap((piece) => (typeof piece === "string" ? [] : piece.href));
 const parse = (...lines: string[]) => parseText(lines.join("\n"), "text/plain", true);
@@ -64,6 +64,12 @@ test("flowed text becomes paragraphs", () => {
     "-- \nBob",
   ]);
   assert.deepEqual(parseText("東 \n京", "text/plain; format=flowed; delsp=yes", false), ["東京"]);
+});
+
+test("flowed text is quoted as it is read", () => {
+  const text = "https://a.test/lo \r\nng\r\n >own\r\n>> deep  \r\n>> er";
+  assert.equal(unflowed(text, "text/plain; format=flowed; delsp=yes"), "https://a.test/long\n >own\n>> deep er");
+  assert.equal(unflowed(text, "text/plain"), text);
 });
 
 test("only patches and tables get a fixed width", () => {

@@ -6,12 +6,14 @@ import { JmapError } from "../jmap/client";
 import type { Email } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { notifyFailure } from "../ui/toasts";
+import { asChosen } from "./alternative";
 import { mayLoadRemoteImages } from "./consent";
 import { addStyle, emptyPageIn, newFrame } from "./empty_frame";
 import { HeaderFacts, subjectOf } from "./header";
 import { HtmlContent } from "./html_content";
 import type { Opened } from "./opened";
-import { fileName, filesOf, textsOf } from "./parts";
+import { fitToPaper, PAPER_STYLE } from "./paper_layout";
+import { asText, fileName, filesOf, piecesOf } from "./parts";
 import { TextPart } from "./text_part";
 
 const PAGE_STYLE = `
@@ -21,12 +23,10 @@ dl { margin: 14pt 0 10pt; padding-top: 8pt; border-top: 1px solid #888; font-siz
 dl > div { display: grid; grid-template-columns: 7em 1fr }
 dt { color: #555 }
 dd { margin: 0 }
-.html { display: flow-root; position: relative; overflow: clip }
+.html { display: flow-root; position: relative; overflow: visible clip }
 .read-text p { margin: .6em 0; white-space: pre-wrap }
 .read-fixed { font: 9pt/1.4 monospace }
 blockquote { margin: 0; padding-left: .8em; border-left: 2px solid #aaa }`;
-const HTML_STYLE =
-  "body { margin: 0 !important } img, table { max-width: 100% !important } pre { white-space: pre-wrap }";
 const IMAGES_MILLISECONDS_MAX = 8000;
 
 /** The last frame stays until the next, because not every browser tells when it has printed. */
@@ -50,16 +50,17 @@ async function addMessage(page: Document, opened: Opened, signal: AbortSignal): 
   const add = (parent: Element) => parent.appendChild(page.createElement("div"));
   const files = filesOf(body).map((part) => `${fileName(part)} (${formatBytes(part.size)})`);
   render(<HeaderFacts {...opened} more={[[t("preview.attachments"), files.join(", ")]]} />, add(page.body));
-  const contents = textsOf(body).flatMap(({ isHtml, value, contentType, isTruncated }) => {
+  const contents = piecesOf(body).map(asText).flatMap(({ isHtml, value, contentType, isTruncated }) => {
     const holder = add(page.body);
     if (isTruncated) add(page.body).textContent = t("read.truncated");
-    if (!isHtml) render(<TextPart text={value} contentType={contentType} foldsQuotes={false} />, holder);
+    if (!isHtml) render(<TextPart text={value} contentType={contentType} />, holder);
     if (!isHtml) return [];
     // The style sheet of one message must reach neither the headers nor the others.
     const content = new HtmlContent(value);
     const root = add(holder).attachShadow({ mode: "open" });
     holder.className = "html";
-    addStyle(root, HTML_STYLE);
+    addStyle(root, PAPER_STYLE);
+    content.body.dir ||= "auto";
     root.append(content.style, content.body);
     return [content];
   });
@@ -78,9 +79,13 @@ async function printPage(account: MailAccount, emails: Email[], signal: AbortSig
   const added = emails.map(async (email) => {
     const body = account.bodies.get(email.id);
     if (!body) throw new JmapError("notFound");
-    await addMessage(page, { account, email, body }, signal);
+    await addMessage(page, { account, email, body: asChosen(body) }, signal);
   });
   await Promise.race([Promise.all(added), new Promise((resolve) => setTimeout(resolve, IMAGES_MILLISECONDS_MAX))]);
+  for (const host of page.querySelectorAll<HTMLElement>(".html > div")) {
+    const body = host.shadowRoot?.querySelector("body");
+    if (body) fitToPaper(host, body);
+  }
   page.defaultView?.print();
 }
 

@@ -3,6 +3,7 @@
 import DOMPurify from "dompurify";
 import { safeValue, specificityOf } from "./css_values";
 import { hold, imageReference, isEmbeddedImage, linkTarget, replaceHeld } from "./references";
+import { standInFor } from "./stand_ins";
 
 const TAGS = `a abbr acronym address article aside b bdi bdo big blockquote br caption center cite code col colgroup dd del
   details dfn div dl dt em figcaption figure font footer h1 h2 h3 h4 h5 h6 header hr i img ins kbd li mark nobr ol p pre q
@@ -11,7 +12,7 @@ const ATTRIBUTES = `align alt background bgcolor border cellpadding cellspacing 
   hidden href hspace id lang name noshade nowrap open reversed rowspan scope size span src srcset start style text title
   type valign value vspace width`;
 /** Their content is no text of the message. */
-const DROPPED_WHOLE = "audio iframe math noembed noframes script select style svg template textarea title video xml";
+const DROPPED_WHOLE = "iframe math noembed noframes script select style svg template textarea title xml";
 const INLINED_RULES_MAX = 1000;
 
 const listOf = (names: string) => names.split(/\s+/);
@@ -27,6 +28,8 @@ interface Purified {
 function purify(html: string): Purified {
   const found: Omit<Purified, "body"> = { sheets: [] };
   DOMPurify.addHook("uponSanitizeElement", (node, { tagName }) => {
+    const standIn = standInFor(node as Element, tagName);
+    if (standIn) (node as Element).after(standIn);
     if (tagName === "base") found.base ??= linkTarget((node as Element).getAttribute("href") ?? "");
     if (tagName !== "style") return;
     const media = (node as Element).getAttribute("media");

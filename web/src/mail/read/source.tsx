@@ -4,7 +4,7 @@ import { useLoading } from "../../core/loading";
 import { t } from "../../core/texts";
 import { showDialog } from "../../ui/dialog";
 import { FailureText } from "../ui/toasts";
-import { useLifetime } from "./content";
+import { useLifetime } from "./lifetime";
 import { fetchPart } from "./downloads";
 import type { Opened } from "./opened";
 import { fileUrl } from "./parts";

@@ -1,6 +1,7 @@
 import { useMemo } from "preact/hooks";
 import { t } from "../../core/texts";
-import { type Block, linkify, needsFixedWidth, parseText } from "./plain_text";
+import type { FoldReview } from "./fold_review";
+import { type Block, linkify, needsFixedWidth, parseText, textOfBlock } from "./plain_text";
 
 /** The path of a long address is cut short on the screen. Its host never is. */
 function linkText(text: string) {
@@ -22,18 +23,19 @@ export const Linked = ({ text }: { text: string }) => (
   </>
 );
 
-function draw(block: Block) {
+function draw(block: Block, reviewFold?: FoldReview) {
   if (typeof block === "string")
     return (
       <p dir="auto">
         <Linked text={block} />
       </p>
     );
-  if (block.kind === "quote") return <blockquote>{block.blocks.map(draw)}</blockquote>;
+  const inner = block.blocks.map((one) => draw(one));
+  if (block.kind === "quote") return <blockquote>{inner}</blockquote>;
   return (
-    <details class="read-fold">
+    <details class="read-fold" ref={(fold) => void (fold && reviewFold?.(fold, textOfBlock(block)))}>
       <summary aria-label={t("read.quoted")} title={t("read.quoted")} />
-      {block.blocks.map(draw)}
+      {inner}
     </details>
   );
 }
@@ -41,16 +43,17 @@ function draw(block: Block) {
 interface Props {
   text: string;
   contentType: string;
-  foldsQuotes: boolean;
+  /** Without it, nothing is folded. */
+  reviewFold?: FoldReview;
 }
 
-export function TextPart({ text, contentType, foldsQuotes }: Props) {
+export function TextPart({ text, contentType, reviewFold }: Props) {
   return useMemo(
     () => (
       <div class={`read-text ${needsFixedWidth(text) ? "read-fixed" : ""}`}>
-        {parseText(text, contentType, foldsQuotes).map(draw)}
+        {parseText(text, contentType, !!reviewFold).map((block) => draw(block, reviewFold))}
       </div>
     ),
-    [text, contentType, foldsQuotes],
+    [text, contentType, reviewFold],
   );
 }

@@ -2,13 +2,18 @@
 import { locale } from "../../core/format";
 import { t } from "../../core/texts";
 import { Batch, JmapError } from "../jmap/client";
-import type { BodyPart, Email, EmailAddress, EmailBody, Id } from "../jmap/types";
+import type { Email, EmailAddress, EmailBody, Id } from "../jmap/types";
+import { asChosen } from "../read/alternative";
+import { asText, fileName, otherPartsOf, partWithCid, piecesOf, textsOf } from "../read/parts";
+import { unflowed } from "../read/plain_text";
 import { cidOf, hold, isSafeImageType } from "../read/references";
 import type { MailAccount } from "../store/account";
 import { ownAccount } from "../store/accounts";
+import { BODY_ARGUMENTS } from "../store/bodies";
 import { withoutBidiControls } from "../ui/people";
 import { displayAddress, distinct, exactIdentity, identityFor, isCatchAll, keyOf, parseMailto } from "./addresses";
 import { htmlToText, textToHtml } from "./conversion";
+import { withoutDirection } from "./direction";
 import { foreignHtml, ownFragment, safeSignatureOf, serialised, swapHtmlSignature } from "./html";
 import { identities } from "./identities";
 import { cidOfAttachment } from "./message";
@@ -107,7 +112,7 @@ const PROPERTIES =
 
 /** Unlike the store's, its text is never cut off. */
 function addWhole(batch: Batch, accountId: Id, id: Id): () => Original {
-  const values = { fetchTextBodyValues: true, fetchHTMLBodyValues: true };
+  const values = { ...BODY_ARGUMENTS, maxBodyValueBytes: undefined };
   const get = batch.add("Email/get", { accountId, ids: [id], properties: PROPERTIES.split(" "), ...values });
   return () => {
     if (!get.result.list[0]) throw new JmapError("notFound");
@@ -128,33 +133,33 @@ async function loadOriginal(account: MailAccount, email: Email): Promise<Origina
 const isImage = ({ type, name }: Attachment) =>
   isSafeImageType(type) || isSafeImageType(name.replace(/.*\./, "image/"));
 
-/** The body of `mail` in the wanted format, and its other parts as attachments of a draft in `accountId`. */
+/** What the reader sees of `mail` in the wanted format, and its other parts as attachments of a draft in `accountId`. */
 function takeOver(mail: Original, from: Id, accountId: Id, isRich: boolean, clean = foreignHtml) {
-  const valueOf = ({ partId }: BodyPart) => mail.bodyValues[partId ?? ""]?.value;
-  const shown = isRich ? mail.htmlBody : mail.textBody;
-  const files = [...mail.attachments, ...shown.filter((part) => valueOf(part) === undefined)];
-  const parts = new Map<BodyPart, Attachment>();
-  for (const part of files.filter((one, at) => files.findIndex(({ blobId }) => blobId === one.blobId) === at)) {
+  const parts = new Map<string | null, Attachment>();
+  for (const part of otherPartsOf(mail)) {
     const { type, size, charset } = part;
     const origin = { accountId: from, blobId: part.blobId ?? "" };
-    const name =
-      part.name?.replace(/\p{Cc}/gu, " ") || (type === "message/rfc822" ? "message.eml" : t("write.unnamed"));
     const place = from === accountId ? { blobId: origin.blobId } : { origin };
-    parts.set(part, { key: crypto.randomUUID(), name, type, size, charset, isInline: false, ...place });
+    const method = type === "text/calendar" ? /;\s*method="?([\w-]{1,40})/i.exec(part["header:Content-Type"] ?? "")?.[1] : undefined;
+    const key = crypto.randomUUID();
+    parts.set(part.partId, { key, name: fileName(part), type, size, charset, method, isInline: false, ...place });
   }
   const imageUrl = (reference: string) => {
-    const [, attachment] = [...parts].find(([{ cid }]) => cid !== null && cid === cidOf(reference)) ?? [];
+    const cid = cidOf(reference);
+    const part = cid === undefined ? undefined : partWithCid(mail, cid);
+    const attachment = part && parts.get(part.partId);
     // Apple Mail also refers to documents as if they were images. These stay attachments.
     if (!attachment || !isRich || !isImage(attachment)) return undefined;
     attachment.isInline = true;
     return hold(`cid:${cidOfAttachment(attachment)}`);
   };
-  const texts = shown.flatMap((part) => {
-    const value = valueOf(part);
-    if (value === undefined) return [];
-    if (part.type !== "text/html") return isRich ? textToHtml(value.trimEnd()) : value;
-    return isRich ? clean(value, imageUrl) : htmlToText(clean(value, imageUrl));
-  });
+  const texts = piecesOf(mail)
+    .map(asText)
+    .map(({ isHtml, whole, contentType }) => {
+      if (isHtml) return isRich ? clean(whole, imageUrl) : htmlToText(clean(whole, imageUrl));
+      const text = unflowed(whole, contentType);
+      return isRich ? textToHtml(text.trimEnd()) : text;
+    });
   return { body: texts.join(isRich ? "" : "\n"), attachments: [...parts.values()] };
 }
 
@@ -183,7 +188,7 @@ export async function answerContent(kind: Answer, account: MailAccount, email: E
   const accountId = ownAccount().id;
   const [all, mail] = await Promise.all([ownIdentities(), loadOriginal(account, email)]);
   const [isForward, isRich] = [kind === "forward", prefersRichText()];
-  const { body, attachments } = takeOver(mail, account.id, accountId, isRich);
+  const { body, attachments } = takeOver(asChosen(mail), account.id, accountId, isRich);
   const quoted = quotation({ heading: headingOf(mail, isForward), body, isForward }, isRich);
   const place = whereaboutsOf(account, email);
   const content = emptyContent(all, answeringAddress(all, mail, place), "", quoted);
@@ -209,7 +214,7 @@ export async function draftContent(accountId: Id, emailId: Id): Promise<Content>
   const relatives = batch.add("Email/get", { accountId, "#ids": thread.ref("/list/*/emailIds"), properties });
   const [all] = await Promise.all([identities.load(accountId), batch.sendPatiently()]);
   const mail = whole();
-  const isRich = mail.htmlBody.some(({ type }) => type === "text/html");
+  const isRich = textsOf(mail).some(({ isHtml }) => isHtml);
   const [inReplyTo, references] = [writableIds(mail.inReplyTo), writableIds(mail.references)];
   const keyword = inReplyTo.length > 0 ? "$answered" : "$forwarded";
   const parentId = inReplyTo[0] ?? references.at(-1);
@@ -220,7 +225,7 @@ export async function draftContent(accountId: Id, emailId: Id): Promise<Content>
   return {
     ...content,
     ...(namesake && { identityId: namesake.id, from: { name: namesake.name, email: namesake.email } }),
-    ...takeOver(mail, accountId, accountId, isRich, (html, imageUrl) => serialised(ownFragment(html, imageUrl))),
+    ...takeOver(mail, accountId, accountId, isRich, (html, imageUrl) => serialised(ownFragment(withoutDirection(html), imageUrl))),
     ...{ to: mail.to ?? [], cc: mail.cc ?? [], bcc: mail.bcc ?? [], replyTo: mail.replyTo ?? [] },
     ...{ subject: mail.subject ?? "", isRich, inReplyTo, references },
     answers: parent && !parent.keywords[keyword] ? { accountId, emailId: parent.id, keyword } : undefined,

@@ -2,6 +2,7 @@
 import type { BodyPart, EmailAddress, Id } from "../jmap/types";
 import { withHeldImages } from "../read/sanitise";
 import { htmlToText } from "./conversion";
+import { documentOf } from "./direction";
 import type { Attachment, Content } from "./types";
 
 export const cidOfAttachment = ({ key }: Attachment) => `${key}@posthorn`;
@@ -42,7 +43,7 @@ function bodyOf(content: Content): object {
   const attachments = storedAttachments(content).map((one) => ({
     blobId: one.blobId,
     name: one.name,
-    type: one.type,
+    ...(one.method ? { "header:Content-Type": ` ${one.type}; method=${one.method}` } : { type: one.type }),
     charset: one.charset,
     disposition: one.isInline ? "inline" : "attachment",
     cid: one.isInline ? cidOfAttachment(one) : null,
@@ -54,7 +55,7 @@ function bodyOf(content: Content): object {
     attachments,
     bodyValues: {
       text: { value: htmlToText(body) },
-      html: { value: `<!DOCTYPE html><html><body>${withHeldImages(body)}</body></html>` },
+      html: { value: documentOf(withHeldImages(body)) },
     },
   };
 }

@@ -1,5 +1,6 @@
 // The first text of a new message: its signature, and what it quotes or forwards.
 import { escapeHtml, htmlToText, QUOTE_STYLE, quoteText, textToHtml } from "./conversion";
+import { directionOf } from "./direction";
 import type { Identity } from "./types";
 
 export const SIGNATURE_CLASS = "write-signature";
@@ -39,9 +40,10 @@ export interface Quoted {
 export function quotation({ heading, body, isForward }: Quoted, isRich: boolean): string {
   if (!isRich) return isForward ? `${heading}\n\n${body}` : `${heading}\n${quoteText(body)}`;
   const lines = heading.split("\n").map((line) => `<div>${escapeHtml(line)}</div>`);
+  const dir = `dir="${directionOf(body)}"`;
   const rest = isForward
-    ? `<div><br></div><div>${body}</div>`
-    : `<blockquote type="cite" style="${QUOTE_STYLE}">${body}</blockquote>`;
+    ? `<div><br></div><div ${dir}>${body}</div>`
+    : `<blockquote type="cite" style="${QUOTE_STYLE}" ${dir}>${body}</blockquote>`;
   return `<div class="${QUOTE_CLASS}">${lines.join("")}${rest}</div>`;
 }
 

@@ -52,6 +52,8 @@ export interface Attachment {
   name: string;
   type: string;
   charset?: string | null;
+  /** Without it, a calendar file is no invitation (RFC 6047 §2.4). */
+  method?: string;
   size: number;
   /** Such a part is sent only while the body refers to it. */
   isInline: boolean;

@@ -1,0 +1,28 @@
+// What the source of an HTML part tells before it is parsed. This decides what is listed, and never what is safe.
+
+/** Each alternative also ends at the end of the text, so that no search goes back. */
+const UNSHOWN = String.raw`<!--[^]*?(?:-->|$)|<(script|template|title|xml)\b[^]*?(?:<\/\1\s*>|$)`;
+const SPACE = String.raw`[\s\u200b-\u200d]+|&(?:nbsp|zwnj|#160|#xa0|#8203);`;
+const NO_TEXT = new RegExp(String.raw`${UNSHOWN}|<style\b[^]*?(?:<\/style\s*>|$)|(<[a-z/!?][^>]*>?)|${SPACE}`, "iy");
+const DRAWS = /^<(img|hr|li|video|audio)\b|\bbackground\s?=|url\(/i;
+const ONE_PIXEL = /\s(width|height)\s?=\s?["']?[01](px)?["'\s/>]/i;
+
+/** Whether it has neither text nor a picture. */
+export function isBlank(html: string): boolean {
+  for (NO_TEXT.lastIndex = 0; NO_TEXT.lastIndex < html.length;) {
+    const found = NO_TEXT.exec(html);
+    const tag = found?.[2] ?? "";
+    if (!found || (DRAWS.test(tag) && !ONE_PIXEL.test(tag))) return false;
+  }
+  return true;
+}
+
+const IMAGE = /((?:\b(?:src|background)\s?=\s?|url\()["']?)([^\s"'<>)]+)/gi;
+
+/** The addresses of its images, without those that only Outlook's comments name. */
+export const imagesIn = (html: string) =>
+  [...html.replace(new RegExp(UNSHOWN, "gi"), "").matchAll(IMAGE)].map(([, , url = ""]) => url);
+
+/** An image keeps its address if `replacement` gives none. */
+export const replaceImages = (html: string, replacement: (url: string) => string | undefined) =>
+  html.replace(IMAGE, (_, start: string, url: string) => start + (replacement(url.replaceAll("&amp;", "&")) ?? url));
