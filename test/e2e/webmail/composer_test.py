@@ -45,7 +45,8 @@ class ComposerTest(WritingCase):
         self.posthorn("user", "set", ALICE, "--name", "Alice Archer")
         for check in (self.check_a_mailto_link, self.check_identities, self.check_a_new_mail, self.open_a_mail_of_the_team,
                       self.check_a_forward_in_plain_text, self.check_a_reply, self.check_a_reply_of_a_deputy,
-                      self.check_discarding, self.check_scheduled_and_held_mail):
+                      self.check_discarding, self.check_scheduled_and_held_mail, self.check_deleting_scheduled_mail,
+                      self.check_a_forward_of_many_parts, self.check_a_draft_of_another_client):
             check()
 
     def judge(self, name: str) -> None:
@@ -254,6 +255,62 @@ class ComposerTest(WritingCase):
         self.assertEqual(self.drafts(), ["Later"])
         draft = email.message_from_bytes(bytes(next(iter(self.mails(BOB, "Drafts").values()))), policy=email.policy.default)
         self.assertEqual([part.get_content() for part in draft.iter_attachments()], ["Notes"])
+
+    def check_deleting_scheduled_mail(self) -> None:
+        self.compose(ALICE, "Second thoughts")
+        self.press("Send later")
+        self.browser.do("click", selector="dialog button:has-text('Tomorrow')")
+        self.see("Scheduled for")
+        self.read("Second thoughts")
+        self.see("Scheduled", ".mail-row .marks")
+        self.press("Delete")
+        self.see("will not be sent")
+        self.assertEqual(self.rows("scheduled", "list", BOB), [])
+        self.assertIn("Second thoughts", self.subjects_of(BOB, "Trash"))
+
+    def check_a_forward_of_many_parts(self) -> None:
+        """It has what the reader saw, in that order, and its invitation stays one."""
+        self.browser.evaluate("localStorage.removeItem('mail.format')")
+        visit = letter("Visit", "Pat Lee <pat@partner.test>", BOB)
+        visit.set_content("Fro \nnt", params={"format": "flowed", "delsp": "yes"})
+        visit.add_attachment(PNG, "image", "png", disposition="inline")
+        visit.add_attachment("Back", disposition="inline")
+        visit.add_attachment("BEGIN:VCALENDAR\nEND:VCALENDAR\n", subtype="calendar", params={"method": "REQUEST"})
+        self.store([bytes(visit)])
+        self.read("Visit")
+        self.until("document.querySelector('.read-text + .read-picture:has(+ .read-text) img')?.naturalWidth")
+        self.browser.do("click", selector=".read-answers button:has-text('Forward')")
+        self.enter({"To": CAROL})
+        self.browser.do("click", selector=f"{WINDOW} .write-editor > div")
+        self.type("תודה")
+        self.press("Save and close")
+        self.await_drafts("Later", "Fwd: Visit")
+        self.browser.do("click", selector=".mail-folders a:has-text('Drafts')")
+        self.browser.do("click", selector=".mail-row a:has-text('Visit')")
+        self.browser.do("click", selector=".read-toggle:has-text('Draft')")
+        self.press("Edit")
+        self.send_now()
+        mail = self.received(CAROL, "Fwd: Visit")
+        html = content_of(mail, "text/html")
+        self.assertRegex(html, '<body><div dir="rtl"><div>תודה.*dir="ltr".*Front.*<img src="cid:.*Back')
+        (calendar,) = mail.iter_attachments()
+        self.assertEqual((calendar.get_param("method"), calendar.get_filename()), ("REQUEST", "invite.ics"))
+
+    def check_a_draft_of_another_client(self) -> None:
+        """It lacks the keyword. On a phone, Back minimises its composer, and leaves the page behind that."""
+        self.store([bytes(letter("Begun elsewhere", BOB, ALICE))], "Drafts")
+        self.browser.do("click", selector=".mail-folders a:has-text('Drafts')")
+        self.browser.do("resize", width=360, height=700, scheme="light")
+        self.browser.do("click", selector=".mail-row a:has-text('Begun elsewhere')")
+        self.until(f"document.querySelector('{WINDOW}') && history.state?.from === location.hash")
+        place = self.browser.evaluate("location.hash")
+        self.browser.evaluate("history.back()")
+        self.until(f"!document.querySelector('{WINDOW}')")
+        self.assertEqual(self.browser.evaluate("location.hash"), place)
+        self.open_bar("Begun elsewhere")
+        self.send_now()
+        self.received(ALICE, "Begun elsewhere")
+        self.await_drafts("Later")
 
 
 if __name__ == "__main__":

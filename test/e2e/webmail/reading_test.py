@@ -59,7 +59,8 @@ class ReadingTest(ReadingCase):
         self.posthorn("alias", "add", ALIAS, BOB)
         for check in (self.check_hostile_html, self.check_a_conversation, self.check_printed_headers, self.check_files_and_dark_colours,
                       self.check_links, self.check_an_attached_message, self.check_a_newsletter, self.check_other_ways_to_unsubscribe,
-                      self.check_an_invitation, self.check_explanations, self.check_delivery, self.check_search_beyond_folders):
+                      self.check_an_invitation, self.check_explanations, self.check_delivery, self.check_search_beyond_folders,
+                      self.check_folds, self.check_what_the_sanitiser_replaces, self.check_a_wide_table, self.check_mail_without_text):
             with self.subTest(check.__name__):
                 check()
 
@@ -107,6 +108,51 @@ class ReadingTest(ReadingCase):
         self.assertEqual(self.browser.count(".read-text a[href='https://partner.test/menu'][rel='noopener noreferrer']"), 1)
         printed = self.printed("page.body.innerText")
         self.assertEqual([printed.count(text) for text in ("Where, then?", PAT)], [6, 6])
+
+    def check_folds(self) -> None:
+        question = letter("Crates", BOB, PAT, html="<p>Can you ship in May?</p><p>Is the rate still 40?</p>")
+        self.store([bytes(question)], flags="\\Seen")
+        for number, (remark, is_open) in enumerate((("", False), ("<font color=red>No, 45.</font>", True))):
+            header = f"<div id=divRplyFwdMsg><b>From:</b> {BOB}<br><b>Sent:</b> Monday<br><b>Subject:</b> Crates</div>"
+            answer = letter("Re: Crates", PAT, BOB, html=f"<p>Answer {number}</p>{header}<p>Is the rate still 40? {remark}</p>")
+            answer["In-Reply-To"] = question["Message-ID"]
+            self.store([bytes(answer)])
+            self.read("Crates")
+            page = "document.querySelector('.read-message:last-of-type .read-frame')?.contentDocument"
+            self.until(f"{page}?.body?.innerText.includes('Answer {number}')")
+            self.await_effects()
+            self.until(f"{page}.querySelector('[data-fold]').open === {str(is_open).lower()}")
+
+    def check_what_the_sanitiser_replaces(self) -> None:
+        html = f"""<video><a href={REMOTE}/watch>Watch</a></video> <audio src={REMOTE}/talk></audio> <input type=checkbox checked>Tea
+        <input type=radio>Milk <input type=checkbox hidden><map><area href={REMOTE}/shop alt=Shop></map>
+        <math><mfrac><mn>1</mn><mn>2</mn></mfrac></math> <a href="file://server/plan">Plan</a> <a href="javascript:0">End</a>"""
+        self.store([bytes(letter("Replaced", PAT, BOB, "The plain one", html=html))])
+        self.read("Replaced")
+        self.assertEqual(" ".join(self.browser.evaluate(f"{FRAME}.body.innerText").split()),
+                         f"Watch {REMOTE}/talk ☑Tea ☐Milk Shop 1/2 Plan <file://server/plan> End")
+        self.assertEqual(self.browser.evaluate(f"[...{FRAME}.links].map((link) => link.href + link.target)"),
+                         [f"{REMOTE}/{path}_blank" for path in ("watch", "talk", "shop")])
+        self.choose("Show as plain text")
+        self.see("The plain one", ".read-text")
+        self.assertIn("The plain one", self.printed("page.body.innerText"))
+
+    def check_a_wide_table(self) -> None:
+        """It scrolls at its own size on the screen, and fits the paper."""
+        for count in 12, 40:
+            table = f"<table><tr>{'<td nowrap width=150>Sum: 1,234,567.89' * count}</table>"
+            self.store([html_letter(f"Columns {count}", f"<div style='overflow: auto'>{table}</div>{table}")])
+            self.read(f"Columns {count}")
+            self.assertEqual(self.browser.evaluate(f"{FRAME}.body.style.zoom"), "")
+            cells = "[...page.querySelector('.html > div').shadowRoot.querySelectorAll('td')]"
+            self.assertTrue(self.printed(f"{cells}.every((cell) => cell.getBoundingClientRect().right <= page.body.clientWidth)"), count)
+
+    def check_mail_without_text(self) -> None:
+        for subject, media_type, shown in (("Markup", "text/markdown", "Its only words"),
+                                           ("Sealed", "application/pkcs7-mime; smime-type=enveloped-data", "encrypted with S/MIME")):
+            self.store([f"From: {PAT}\r\nSubject: {subject}\r\nContent-Type: {media_type}\r\n\r\nIts only words\r\n".encode()])
+            self.read(subject)
+            self.see(shown, ".read-body")
 
     def printed(self, expression: str) -> Any:
         """Its value for the `page` that the browser is asked to print."""
@@ -173,7 +219,7 @@ class ReadingTest(ReadingCase):
         self.store([bytes(mail)])
         self.read("Plans")
         self.until(f"{FRAME}.images[0].naturalWidth === 120 && document.querySelector('.read-picture img')?.naturalWidth")
-        self.assertEqual(self.browser.evaluate(f"{FRAME}.body.innerText").strip(), "Here.")
+        self.until(f"{FRAME}.querySelector('[data-fold]').open")  # The conversation does not have what it quotes.
         self.assertEqual((self.browser.count(".read-picture"), self.browser.count(".read-file[download][href*=octet-stream]")), (1, 2))
         self.browser.do("resize", width=1280, height=900, scheme="dark")
         self.until(f"getComputedStyle({FRAME}.querySelector('p')).color.startsWith('oklch(0.92')")

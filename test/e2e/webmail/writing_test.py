@@ -62,7 +62,7 @@ class WritingTest(WritingCase):
         mail = self.received(ALICE, "Trip to 東京")
         self.assertEqual(shape_of(mail), ["multipart/mixed", "multipart/alternative", "text/plain", "multipart/related", "text/html",
                                           "image/png", "application/pdf"])
-        self.assertEqual(content_of(mail, "text/plain").split(), ["東京", "bold[map.png]", "Pasted"])
+        self.assertEqual(content_of(mail, "text/plain").split(), ["東京", "bold", "Pasted"])
         image, document = list(mail.walk())[-2:]
         self.assertRegex(content_of(mail, "text/html"), f'<b>bold</b>.*src="cid:{image["Content-ID"][1:-1]}"')
         self.assertEqual((image.get_content(), document.get_content(), document.get_filename()), (PNG, b"%PDF plan", "计划.pdf"))

@@ -1,8 +1,5 @@
-// Numbers, sizes and times as the chosen language writes them.
-import { language } from "./texts";
-
-/** The browser's own variant of the language, such as en-GB, if it has one. */
-export const locale = () => navigator.languages.find((one) => one.startsWith(language.value)) ?? language.value;
+// Numbers, sizes and times as the chosen language and the browser's region write them.
+import { locale } from "./texts";
 
 export const formatNumber = (value: number) => value.toLocaleString(locale(), { maximumFractionDigits: 1 });
 

@@ -4,6 +4,7 @@ import english from "../../texts/en.json";
 import type reading from "../../texts/mail/read.en.json";
 import type mailbox from "../../texts/mail/shell.en.json";
 import type writing from "../../texts/mail/write.en.json";
+import { localeFor } from "./locale";
 import { Store } from "./store";
 
 /** The name of each language by its code, as JSON. The build defines it. */
@@ -16,11 +17,14 @@ export const language = new Store("en");
 const builtIn: Record<string, string> = english;
 let texts = builtIn;
 
+const locales: Record<string, string> = {};
+export const locale = () => (locales[language.value] ??= localeFor(language.value, navigator.languages));
+
 /** The text with each {name} replaced by its value. */
 export function t(key: TextKey, values: Record<string, string | number> = {}): string {
   return (texts[key] ?? builtIn[key] ?? key).replace(/\{(\w+)\}/g, (_, name: string) => {
     const value = values[name] ?? "";
-    return typeof value === "number" ? value.toLocaleString(language.value) : value;
+    return typeof value === "number" ? value.toLocaleString(locale()) : value;
   });
 }
 

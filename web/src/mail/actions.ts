@@ -4,7 +4,16 @@ import { t } from "../core/texts";
 import { folderName } from "./folder_names";
 import type { Id, IdSet, Mailbox, Role } from "./jmap/types";
 import type { MailAccount } from "./store/account";
-import { type Change, erasingFrom, isAlsoElsewhere, labelling, moving, settingKeyword, snoozing, trashing } from "./store/changes";
+import {
+  type Change,
+  erasingFrom,
+  isAlsoElsewhere,
+  labelling,
+  moving,
+  settingKeyword,
+  snoozing,
+  trashing,
+} from "./store/changes";
 import type { Edit, Targets } from "./store/edits";
 import { Erasure } from "./store/erasure";
 import { withModule } from "./ui/lazy";
@@ -42,7 +51,9 @@ const act = ({ edits }: MailAccount, emails: Targets, change: Change, done?: str
 /** Scheduled mail among the Emails that `begin` deletes is not sent. */
 function deleting(account: MailAccount, emails: Targets, begin: (emails: Targets) => Edit): void {
   let all = knownOf(emails);
-  const edit = begin(Array.isArray(emails) ? emails : { ...emails, loadAll: async () => (all = await emails.loadAll()) });
+  const edit = begin(
+    Array.isArray(emails) ? emails : { ...emails, loadAll: async () => (all = await emails.loadAll()) },
+  );
   account.edits
     .finished(edit)
     .then(() => cancelDeleted(account, all))

@@ -52,6 +52,12 @@ export function go(to: Place, { replace = false } = {}): void {
   route.set(segmentsOf(to));
 }
 
+/** Gives the browser's Back a step that stays at this place, for what covers the page. `go` uses that entry again. */
+export function addSpareEntry(): void {
+  const from = linkTo(place.value);
+  if ((history.state as Entry | null)?.from !== from) history.pushState({ from } satisfies Entry, "", from);
+}
+
 /** Closes the conversation. history.back() would take effect later, and could then undo the user's next step. */
 export function goToList(): void {
   if (place.value.threadId) go({ ...place.value, threadId: undefined }, { replace: true });

@@ -138,7 +138,10 @@ export interface Condition {
   hasKeyword?: string;
   notKeyword?: string;
   hasAttachment?: boolean;
+  minSize?: number;
+  maxSize?: number;
   text?: string;
+  body?: string;
   from?: string;
   to?: string;
   cc?: string;

@@ -93,7 +93,9 @@ export class Conversations {
     const { account, spec } = this.list;
     const from = spec.mailboxId;
     if (this.mayMoveToRole("trash"))
-      return this.command("trash", "trash", t("mail.delete"), () => actions.trash(account, this.targets(this.listed), from));
+      return this.command("trash", "trash", t("mail.delete"), () =>
+        actions.trash(account, this.targets(this.listed), from),
+      );
     if (!from || !this.may("mayRemoveItems")) return false;
     const label = t("mail.erase");
     const run = () => {

@@ -61,7 +61,9 @@ export function Pane({ controller }: { controller: Controller }) {
       </div>
       {!emails && <Waiting />}
       {emails?.length === 0 && <Blank icon="mail" text={t("mail.conversation_gone")} />}
-      {!!emails?.length && <OpenConversation key={openId} account={list.account} folderId={list.spec.mailboxId} emails={emails} />}
+      {!!emails?.length && (
+        <OpenConversation key={openId} account={list.account} folderId={list.spec.mailboxId} emails={emails} />
+      )}
     </section>
   );
 }

@@ -24,7 +24,8 @@ function valuesOf(operator: Operator, account: MailAccount): { value: string; de
   if (operator === "is") return plain(Object.keys(STATES));
   if (operator === "has") return plain(["attachment"]);
   if (operator === "in") return plain([...account.mailboxes().map((folder) => folderPath(account, folder)), ANYWHERE]);
-  if (operator === "subject") return [];
+  if (operator === "subject" || operator === "filename") return [];
+  if (operator === "larger" || operator === "smaller") return plain(["100K", "1M", "10M"]);
   if (operator === "before" || operator === "after")
     return plain(["yesterday", "7d", "1m", `${new Date().getFullYear()}-01-01`]);
   return account.correspondents().map((one) => ({ value: one.email, detail: one.name ? nameOf(one) : undefined }));

@@ -12,8 +12,25 @@ export interface Term {
   end: number;
 }
 
-export const OPERATORS = ["from", "to", "subject", "in", "is", "has", "after", "before", "cc", "bcc"] as const;
+export const OPERATORS = [
+  "from",
+  "to",
+  "subject",
+  "in",
+  "is",
+  "has",
+  "after",
+  "before",
+  "cc",
+  "bcc",
+  "filename",
+  "larger",
+  "smaller",
+] as const;
 export type Operator = (typeof OPERATORS)[number];
+
+/** Gmail's names. */
+const SYNONYMS: Record<string, Operator> = { label: "in", older_than: "before", newer_than: "after", size: "larger" };
 
 export const STATES: Record<string, Condition> = {
   unread: { notKeyword: "$seen" },
@@ -24,14 +41,16 @@ export const STATES: Record<string, Condition> = {
 };
 export const ANYWHERE = "anywhere";
 
+const NAMES = [...OPERATORS, ...Object.keys(SYNONYMS)];
+
 // Input methods for Chinese and Japanese give a wide colon and curved quotes. A quote that is still open runs to the end.
-const TERM = new RegExp(`(-(?=\\S))?(?:(${OPERATORS.join("|")})[:：])?(?:["“”]([^"“”]*)["“”]?|(\\S*))`, "gi");
+const TERM = new RegExp(`(-(?=\\S))?(?:(${NAMES.join("|")})[:：])?(?:["“”]([^"“”]*)["“”]?|(\\S*))`, "gi");
 
 export function termsOf(text: string): Term[] {
   return [...text.matchAll(TERM)]
     .filter(([whole]) => whole !== "")
     .map(({ 0: whole, 1: minus, 2: operator, 3: phrase, 4: word, index }) => ({
-      operator: operator?.toLowerCase() as Operator | undefined,
+      operator: SYNONYMS[operator?.toLowerCase() ?? ""] ?? (operator?.toLowerCase() as Operator | undefined),
       value: (phrase ?? word ?? "").trim(),
       isPhrase: phrase !== undefined,
       isNegated: minus !== undefined,
@@ -51,7 +70,13 @@ export function dateOf(text: string, now: Date): Date | undefined {
   return date.getMonth() === Number(m) - 1 && date.getDate() === Number(d) ? date : undefined;
 }
 
+function bytesOf(text: string): number | undefined {
+  const [, count, unit = ""] = /^(\d{1,9}(?:\.\d+)?)(?:([kmg])i?)?b?$/.exec(text) ?? [];
+  return count ? Math.round(Number(count) * 1024 ** ["", "k", "m", "g"].indexOf(unit)) : undefined;
+}
+
 export interface SearchScope {
+  myAddress: string;
   findFolder: (name: string) => Id | undefined;
   now: Date;
 }
@@ -59,6 +84,8 @@ export interface SearchScope {
 /** Undefined if the term is not understood. */
 function conditionOf({ operator, value, isPhrase }: Term, scope: SearchScope): Condition | undefined {
   const name = value.toLowerCase();
+  const isMe = name === "me" && !isPhrase && ["from", "to", "cc", "bcc"].includes(operator ?? "");
+  const sought = isMe ? `"${scope.myAddress}"` : isPhrase ? `"${value.replaceAll("\\", "\\\\")}"` : value;
   switch (operator) {
     case "in": {
       const inMailbox = scope.findFolder(name);
@@ -73,8 +100,16 @@ function conditionOf({ operator, value, isPhrase }: Term, scope: SearchScope): C
       const date = dateOf(name, scope.now);
       return date && { [operator]: date.toISOString().replace(".000", "") };
     }
+    case "larger":
+    case "smaller": {
+      const bytes = bytesOf(name);
+      return bytes === undefined ? undefined : { [operator === "larger" ? "minSize" : "maxSize"]: bytes };
+    }
+    case "filename":
+      // JMAP has no condition for the names alone, but they are part of the body.
+      return { hasAttachment: true, body: sought };
     default:
-      return { [operator ?? "text"]: isPhrase ? `"${value.replaceAll("\\", "\\\\")}"` : value };
+      return { [operator ?? "text"]: sought };
   }
 }
 

@@ -5,7 +5,7 @@ import { parseSearch, type Search } from "./search_query";
 
 const FOLDERS: Record<string, string> = { inbox: "F1", "work/big plans": "F2" };
 const parse = (text: string) =>
-  parseSearch(text, { findFolder: (name) => FOLDERS[name], now: new Date(2026, 2, 15, 13) });
+  parseSearch(text, { findFolder: (name) => FOLDERS[name], now: new Date(2026, 2, 15, 13), myAddress: "me@x.test" });
 const not = (condition: Filter): Filter => ({ operator: "NOT", conditions: [condition] });
 
 test("a search becomes conditions", () => {
@@ -31,6 +31,10 @@ test("a search becomes conditions", () => {
       { text: "info:x" },
     ],
     ["subject：“年度 报告” 東京", { subject: '"年度 报告"' }, { text: "東京" }],
+    ["Label:inbox older_than:1y", { inMailbox: "F1" }, { before: "2025-03-15T00:00:00Z" }],
+    ["larger:1.5M smaller:20kb size:7", { minSize: 1_572_864 }, { maxSize: 20_480 }, { minSize: 7 }],
+    ["filename:pdf", { hasAttachment: true, body: "pdf" }],
+    ['from:Me to:"me" me', { from: '"me@x.test"' }, { to: '"me"' }, { text: "me" }],
     ['from: "still typ', { text: '"still typ"' }],
   ];
   for (const [text, ...conditions] of cases) assert.deepEqual((parse(text) as Search).conditions, conditions, text);
@@ -41,6 +45,7 @@ test("what is not understood is a mistake, and no condition", () => {
     "is:new",
     "is:constructor",
     "has:pdf",
+    "larger:big",
     "in:nowhere",
     "before:soon",
     "after:2026-02-30",

@@ -1,4 +1,5 @@
 // Which list a place in the webmail shows.
+import { myAddress } from "../../core/session";
 import { t } from "../../core/texts";
 import { folderName, folderPath } from "../folder_names";
 import type { Id, Role } from "../jmap/types";
@@ -46,10 +47,15 @@ function findFolder(account: MailAccount, name: string): Id | undefined {
 
 function searchSource(account: MailAccount, text: string): Source {
   const title = text === FLAGGED_SEARCH ? t("mail.flagged") : t("mail.results");
-  const search = parseSearch(text, { findFolder: (name) => findFolder(account, name), now: new Date() });
+  const search = parseSearch(text, {
+    findFolder: (name) => findFolder(account, name),
+    now: new Date(),
+    myAddress: myAddress(),
+  });
   if ("mistake" in search) {
     const { operator, value } = search.mistake;
-    const kind = operator === "in" || operator === "is" || operator === "has" ? operator : "date";
+    const isSize = operator === "larger" || operator === "smaller";
+    const kind = operator === "in" || operator === "is" || operator === "has" ? operator : isSize ? "size" : "date";
     return { title, problem: t(`mail.mistake.${kind}`, { value }) };
   }
   const { conditions, namesFolder, mailboxId, words } = search;

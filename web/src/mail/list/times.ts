@@ -1,5 +1,5 @@
 // The times that a list shows, and those that a snooze offers.
-import { locale } from "../../core/format";
+import { locale } from "../../core/texts";
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 

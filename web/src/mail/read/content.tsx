@@ -27,7 +27,10 @@ function TextFile({ accountId, part }: { accountId: Id; part: BodyPart }) {
 function Texts(opened: Opened) {
   const { account, email, body } = opened;
   const pieces = useMemo(
-    () => piecesOf(body).map((one) => ("value" in one ? { ...one, html: one.isHtml ? new HtmlContent(one.value) : undefined } : one)),
+    () =>
+      piecesOf(body).map((one) =>
+        "value" in one ? { ...one, html: one.isHtml ? new HtmlContent(one.value) : undefined } : one,
+      ),
     [body],
   );
   const texts = useMemo(() => pieces.filter((piece) => "value" in piece), [pieces]);

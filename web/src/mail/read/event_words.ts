@@ -1,6 +1,5 @@
 // The times of an event in the user's language and time zone.
-import { locale } from "../../core/format";
-import { t, word } from "../../core/texts";
+import { locale, t, word } from "../../core/texts";
 import type { CalendarEvent, Moment, Recurrence } from "./calendar";
 
 const DAY = { weekday: "short", year: "numeric", month: "short", day: "numeric" } as const;

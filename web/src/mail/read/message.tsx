@@ -125,7 +125,9 @@ function Recipients(opened: Opened) {
       <div class="read-recipients">
         <button class="read-link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           <span class="read-cut">
-            {names.length > 0 ? t("read.to", { names: names.join(names.some((name) => name.includes(",")) ? "; " : ", ") }) : t("read.no_recipients")}
+            {names.length > 0
+              ? t("read.to", { names: names.join(names.some((name) => name.includes(",")) ? "; " : ", ") })
+              : t("read.no_recipients")}
           </span>
           <MailIcon name={isOpen ? "up" : "down"} />
         </button>

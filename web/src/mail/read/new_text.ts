@@ -7,7 +7,8 @@ const RUN_WORDS = 3;
 const CHARACTERS_MAX = 300_000;
 
 const ADDRESSES = /<[^<>]{0,2000}>|\[[^[\]\n]{0,200}\]|\b(https?:\/\/|www\.|mailto:)\S*/g;
-const WORD = /[\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}]|[^\P{L}\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}]+|\p{N}+/gu;
+const WORD =
+  /[\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}]|[^\P{L}\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}]+|\p{N}+/gu;
 
 const FIELD =
   /^(from|sent|date|to|cc|subject|reply-to|importance|von|gesendet|datum|an|betreff|de|envoyé|à|objet|enviado( el)?|para|asunto|发件人|发送时间|收件人|抄送|主题|差出人|送信日時|宛先|件名)\*?\s?[:：]/;
@@ -29,7 +30,9 @@ function withoutHeadings(lines: string[]): string[] {
   let isInHeader = false;
   return lines.map((line, at) => {
     const next = lines[at + 1] ?? "";
-    isInHeader = FIELD.test(line) ? isInHeader || /^(from|von|de|发件人|差出人)\*?\s?[:：]/.test(line) : isInHeader && line !== "" && (/[@;]/.test(line) || FIELD.test(next));
+    isInHeader = FIELD.test(line)
+      ? isInHeader || /^(from|von|de|发件人|差出人)\*?\s?[:：]/.test(line)
+      : isInHeader && line !== "" && (/[@;]/.test(line) || FIELD.test(next));
     const isWrapped = line.length < HEADING_CHARACTERS_MAX && WHEN.test(line) && saysWho(next);
     return isInHeader || isWrapped || saysWho(line) || RULE.test(line) ? "" : line;
   });
@@ -61,7 +64,8 @@ export function hasNewText(quoted: string, earlier: Iterable<string>): boolean {
       if (old.has(line.join(" "))) isOld.fill(true, start, start + line.length);
       start += line.length;
     }
-    for (let at = 0; at + RUN_WORDS <= words.length; at++) if (old.has(runAt(words, at))) isOld.fill(true, at, at + RUN_WORDS);
+    for (let at = 0; at + RUN_WORDS <= words.length; at++)
+      if (old.has(runAt(words, at))) isOld.fill(true, at, at + RUN_WORDS);
     if (!isOld.includes(false)) break;
   }
   return isOld.includes(false);

@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { hasNewText } from "./new_text";
 
 const ASKED = "Hello Kim,\n\nCan you ship the crates in May? See https://a.test/list.\nIs the rate still 40?\n\nBob";
-const OUTLOOK = "From: Bob <b@a.test>\nSent: Monday, 1 May 2030 10:00\nTo: Kim <k@a.test>; Jo\n<j@a.test>; Al\nSubject: Crates\n\n";
+const OUTLOOK =
+  "From: Bob <b@a.test>\nSent: Monday, 1 May 2030 10:00\nTo: Kim <k@a.test>; Jo\n<j@a.test>; Al\nSubject: Crates\n\n";
 
 test("a quotation is old however a program heads, marks and wraps it", () => {
   for (const quoted of [

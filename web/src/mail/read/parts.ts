@@ -40,7 +40,9 @@ const isHtml = ({ type }: BodyPart) => type === "text/html";
 const valueOf = (body: EmailBody, { partId }: BodyPart) => body.bodyValues[partId ?? ""]?.value ?? "";
 
 export const hasPlainAlternative = (body: EmailBody) =>
-  body.textBody.some((part) => !body.htmlBody.some(({ partId }) => partId === part.partId) && /\S/.test(valueOf(body, part)));
+  body.textBody.some(
+    (part) => !body.htmlBody.some(({ partId }) => partId === part.partId) && /\S/.test(valueOf(body, part)),
+  );
 
 /** In their order (RFC 8621 §4.1.4). Some programs send an empty HTML alternative beside the text. */
 function bodyPartsOf(body: EmailBody): BodyPart[] {
@@ -163,7 +165,12 @@ const USUAL_NAMES: Record<string, string> = {
 export function fileName({ name, type }: BodyPart): string {
   const usual = isSafeImageType(type) ? type.replace("/", ".") : USUAL_NAMES[type];
   const fallback = type.startsWith("text/") ? "text.txt" : type.replace(/.*\//, "");
-  return withoutBidiControls(name ?? "").replace(/\p{Cc}/gu, " ").trim() || (usual ?? fallback);
+  return (
+    withoutBidiControls(name ?? "")
+      .replace(/\p{Cc}/gu, " ")
+      .trim() ||
+    (usual ?? fallback)
+  );
 }
 
 /** A browser never shows or runs a file of this type. */

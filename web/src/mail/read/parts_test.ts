@@ -39,7 +39,8 @@ test("the text stands in for an empty HTML alternative", () => {
   const skeleton = "<!DOCTYPE html><title>T</title><style>p { x: y }</style><!-- a > b --><p>&nbsp;<br></p>";
   for (const html of ["\r\n", skeleton, "<img src=a width=1>", "<!--".repeat(9999), "<a ".repeat(9999)])
     assert.equal(isHtml(html), false, html);
-  for (const html of [`${skeleton}.`, "<img src=a width=100>", "<td background=a>", "< 5"]) assert.ok(isHtml(html), html);
+  for (const html of [`${skeleton}.`, "<img src=a width=100>", "<td background=a>", "< 5"])
+    assert.ok(isHtml(html), html);
   assert.ok(isHtml(skeleton, " "));
 });
 
@@ -67,7 +68,8 @@ test("a report or another kind of text stands in for the text, and has a name th
 });
 
 test("encrypted mail is recognised, and signed mail is not taken for it", () => {
-  const withPart = (type: string) => encryptionOf(bodyOf("", "", [{ ...partOf("1", ""), "header:Content-Type": type }]));
+  const withPart = (type: string) =>
+    encryptionOf(bodyOf("", "", [{ ...partOf("1", ""), "header:Content-Type": type }]));
   assert.equal(withPart(" application/pgp-encrypted"), "OpenPGP");
   assert.equal(withPart(" application/x-pkcs7-mime;\r\n smime-type=enveloped-data"), "S/MIME");
   assert.equal(withPart(" application/pkcs7-mime; smime-type=signed-data"), undefined);

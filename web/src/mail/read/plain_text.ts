@@ -120,7 +120,8 @@ function linesOf(text: string, contentType: string): Line[] {
 export function unflowed(text: string, contentType: string): string {
   if (!isFlowed(contentType)) return text;
   // The space keeps a sender's own ">" from becoming the mark of a quote.
-  const written = ({ depth, text }: Line) => (depth > 0 || text.startsWith(">") ? `${">".repeat(depth)} ${text}` : text);
+  const written = ({ depth, text }: Line) =>
+    depth > 0 || text.startsWith(">") ? `${">".repeat(depth)} ${text}` : text;
   return linesOf(text, contentType).map(written).join("\n");
 }
 

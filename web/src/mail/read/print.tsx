@@ -50,20 +50,22 @@ async function addMessage(page: Document, opened: Opened, signal: AbortSignal): 
   const add = (parent: Element) => parent.appendChild(page.createElement("div"));
   const files = filesOf(body).map((part) => `${fileName(part)} (${formatBytes(part.size)})`);
   render(<HeaderFacts {...opened} more={[[t("preview.attachments"), files.join(", ")]]} />, add(page.body));
-  const contents = piecesOf(body).map(asText).flatMap(({ isHtml, value, contentType, isTruncated }) => {
-    const holder = add(page.body);
-    if (isTruncated) add(page.body).textContent = t("read.truncated");
-    if (!isHtml) render(<TextPart text={value} contentType={contentType} />, holder);
-    if (!isHtml) return [];
-    // The style sheet of one message must reach neither the headers nor the others.
-    const content = new HtmlContent(value);
-    const root = add(holder).attachShadow({ mode: "open" });
-    holder.className = "html";
-    addStyle(root, PAPER_STYLE);
-    content.body.dir ||= "auto";
-    root.append(content.style, content.body);
-    return [content];
-  });
+  const contents = piecesOf(body)
+    .map(asText)
+    .flatMap(({ isHtml, value, contentType, isTruncated }) => {
+      const holder = add(page.body);
+      if (isTruncated) add(page.body).textContent = t("read.truncated");
+      if (!isHtml) render(<TextPart text={value} contentType={contentType} />, holder);
+      if (!isHtml) return [];
+      // The style sheet of one message must reach neither the headers nor the others.
+      const content = new HtmlContent(value);
+      const root = add(holder).attachShadow({ mode: "open" });
+      holder.className = "html";
+      addStyle(root, PAPER_STYLE);
+      content.body.dir ||= "auto";
+      root.append(content.style, content.body);
+      return [content];
+    });
   const mayLoadRemote = mayLoadRemoteImages(opened);
   await Promise.all(contents.map((content) => content.loadImages(account.id, body, mayLoadRemote, signal)));
   await Promise.allSettled(

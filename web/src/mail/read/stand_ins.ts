@@ -55,7 +55,9 @@ function tickFor(input: Element): Node | undefined {
 function addressFor(link: Element): string | undefined {
   const href = link.getAttribute("href")?.trim() ?? "";
   const isLost = /^([a-z][\w+.-]*:|\\\\)/i.test(href) && !MEANINGLESS.test(href) && !linkTarget(href);
-  return isLost && href.length <= ADDRESS_CHARACTERS_MAX && !link.textContent?.includes(href) ? ` <${href}>` : undefined;
+  return isLost && href.length <= ADDRESS_CHARACTERS_MAX && !link.textContent?.includes(href)
+    ? ` <${href}>`
+    : undefined;
 }
 
 /** To be put after `element`, where it is sanitised like all else. */

@@ -56,7 +56,10 @@ test("deleting in one folder spares the Emails that other folders have too", asy
   act(trashing("trash", "inbox"), "m0", "m1");
   act(trashing("trash"), "m2");
   await account.synced();
-  assert.deepEqual(["m0", "m1", "m2"].map((id) => server.mailboxesOf(id)), ["trash", "archive", "trash"]);
+  assert.deepEqual(
+    ["m0", "m1", "m2"].map((id) => server.mailboxesOf(id)),
+    ["trash", "archive", "trash"],
+  );
 });
 
 test("only the Emails that are refused are rolled back", async () => {

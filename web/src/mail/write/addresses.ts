@@ -21,6 +21,14 @@ export function formatAddress({ name, email }: EmailAddress): string {
 
 const SEPARATOR = /^[,;，；、\r\n]$/;
 const TOKEN = /"(?:[^"\\]|\\.)*"(?:@[^\s,;，；、<>]+)?|<[^<>]*>|\([^()]*\)|[^\s,;，；、<(]+|[^\t ]/g;
+/** Marks of direction and spaces without width, which are copied with an address from a page. */
+const INVISIBLE = /[\u061c\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]/g;
+
+/** Whether the tokens begin with a name, and then its address in brackets. */
+function isNamed(tokens: string[]): boolean {
+  const end = tokens.findIndex((token) => SEPARATOR.test(token) || /[<@"]/.test(token));
+  return end > 0 && !!tokens[end]?.startsWith("<");
+}
 
 const unquoted = (word: string) => (/^".*"$/.test(word) ? word.slice(1, -1).replace(/\\(.)/g, "$1") : word);
 const bare = (address: string) =>
@@ -47,11 +55,15 @@ export function parseAddresses(text: string): EmailAddress[] {
     if (words.length > 0) found.push({ name: null, email: words.join(" ") });
     [words, last] = [[], undefined];
   };
-  const tokens = (text.replace(/＠/g, "@").match(TOKEN) ?? []).filter((one) => one.trim() || SEPARATOR.test(one));
+  const tokens = (text.replace(/＠/g, "@").replace(INVISIBLE, "").match(TOKEN) ?? []).filter(
+    (one) => one.trim() || SEPARATOR.test(one),
+  );
   tokens.forEach((token, at) => {
     const isName = tokens[at + 1]?.startsWith("<") || /^".*"$/.test(token);
     // Outlook copies "Lee, Pat <pat@example.org>; Ng, Jo <jo@example.org>" without quotes.
-    if (token === "," && words.length > 0 && /[;；]/.test(text)) words.push(`${words.pop()},`);
+    const isInName = () =>
+      /[;；]/.test(text) || (/^\p{Lu}/u.test(words.at(-1) ?? "") && isNamed(tokens.slice(at + 1, at + 8)));
+    if (token === "," && words.length > 0 && isInName()) words.push(`${words.pop()},`);
     else if (SEPARATOR.test(token)) endEntry();
     else if (/^<.*>$/.test(token)) add(bare(token.slice(1, -1)));
     else if (/^\(.*\)$/.test(token) && last && words.length === 0) last.name ??= token.slice(1, -1);

@@ -12,6 +12,8 @@ test("pasted lists are split as their sources mean them", () => {
     ],
     ['"Lee, Pat" <pat@x.test>, Jo Ng <jo@x.test>', ["Lee, Pat|pat@x.test", "Jo Ng|jo@x.test"]],
     ["Lee, Pat <pat@x.test>; Ng, Jo <jo@x.test>", ["Lee, Pat|pat@x.test", "Ng, Jo|jo@x.test"]],
+    ["Lee, Pat <pat@x.test>, de Wit, Jo A. <jo@x.test>", ["Lee, Pat|pat@x.test", "de Wit, Jo A.|jo@x.test"]],
+    ["\u202apat@x.test\u202c, \u200e<jo@x.test\u200f>", ["|pat@x.test", "|jo@x.test"]],
     ["Pat Lee\tpat@x.test\nJo Ng\tjo@x.test\n", ["Pat Lee|pat@x.test", "Jo Ng|jo@x.test"]],
     ["王芳<wang@x.test>，李明 <li＠x.test>；", ["王芳|wang@x.test", "李明|li@x.test"]],
     ["pat@x.test (Pat Lee), mailto:jo@x.test", ["Pat Lee|pat@x.test", "|jo@x.test"]],
@@ -25,6 +27,7 @@ test("pasted lists are split as their sources mean them", () => {
 
 test("text that is no address is kept, so that its user sees it", () => {
   assert.deepEqual(parsed("pat, jo@x.test"), ["|pat", "|jo@x.test"]);
+  assert.deepEqual(parsed("pat, Jo <jo@x.test>"), ["|pat", "Jo|jo@x.test"]);
   for (const bad of ["pat", "pat@x", "pat@@x.test", "a..b@x.test", "pat@x.test.", "a b@x.test", "a\u202e@x.test"])
     assert(!isValidAddress(bad), bad);
   for (const good of ["o'neil+a@x.test", "用户@例子.中国", '"a b"@x.test']) assert(isValidAddress(good), good);

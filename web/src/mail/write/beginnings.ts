@@ -1,6 +1,5 @@
 // What a composer starts with: nothing, a mailto link, a reply, a forward, or a draft from the server.
-import { locale } from "../../core/format";
-import { t } from "../../core/texts";
+import { locale, t } from "../../core/texts";
 import { Batch, JmapError } from "../jmap/client";
 import type { Email, EmailAddress, EmailBody, Id } from "../jmap/types";
 import { asChosen } from "../read/alternative";
@@ -140,7 +139,8 @@ function takeOver(mail: Original, from: Id, accountId: Id, isRich: boolean, clea
     const { type, size, charset } = part;
     const origin = { accountId: from, blobId: part.blobId ?? "" };
     const place = from === accountId ? { blobId: origin.blobId } : { origin };
-    const method = type === "text/calendar" ? /;\s*method="?([\w-]{1,40})/i.exec(part["header:Content-Type"] ?? "")?.[1] : undefined;
+    const method =
+      type === "text/calendar" ? /;\s*method="?([\w-]{1,40})/i.exec(part["header:Content-Type"] ?? "")?.[1] : undefined;
     const key = crypto.randomUUID();
     parts.set(part.partId, { key, name: fileName(part), type, size, charset, method, isInline: false, ...place });
   }
@@ -225,7 +225,9 @@ export async function draftContent(accountId: Id, emailId: Id): Promise<Content>
   return {
     ...content,
     ...(namesake && { identityId: namesake.id, from: { name: namesake.name, email: namesake.email } }),
-    ...takeOver(mail, accountId, accountId, isRich, (html, imageUrl) => serialised(ownFragment(withoutDirection(html), imageUrl))),
+    ...takeOver(mail, accountId, accountId, isRich, (html, imageUrl) =>
+      serialised(ownFragment(withoutDirection(html), imageUrl)),
+    ),
     ...{ to: mail.to ?? [], cc: mail.cc ?? [], bcc: mail.bcc ?? [], replyTo: mail.replyTo ?? [] },
     ...{ subject: mail.subject ?? "", isRich, inReplyTo, references },
     answers: parent && !parent.keywords[keyword] ? { accountId, emailId: parent.id, keyword } : undefined,

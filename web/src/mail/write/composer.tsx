@@ -3,12 +3,13 @@ import "./write.css";
 import { useEffect } from "preact/hooks";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
-import { place } from "../place";
+import { addSpareEntry, place } from "../place";
 import type { Email } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { findAccount, ownAccount } from "../store/accounts";
 import { useShortcuts } from "../ui/shortcuts";
 import { notifyFailure } from "../ui/toasts";
+import { useIsNarrow } from "../ui/width";
 import { type Answer, answerContent, newContent, senderAbout, senderIn } from "./beginnings";
 import { identities } from "./identities";
 import { frontDraft, openComposer, openDrafts, openServerDraft, watchDrafts } from "./open_drafts";
@@ -53,6 +54,15 @@ export function Composers() {
   const [drafts, front] = [useStore(openDrafts), useStore(frontDraft)];
   useEffect(watchDrafts, []);
   useEffect(() => afterStart(() => identities.want(ownAccount().id)), []);
+  // On a phone the composer covers the page, so Back minimises it.
+  const coversPage = useIsNarrow() && !!front;
+  useEffect(() => {
+    if (!coversPage) return;
+    const minimise = () => frontDraft.set(undefined);
+    addSpareEntry();
+    addEventListener("popstate", minimise);
+    return () => removeEventListener("popstate", minimise);
+  }, [coversPage]);
   const control = /Mac|iP/.test(navigator.platform) ? "⌘" : "Ctrl";
   useShortcuts([
     { keys: [`${control}+Enter`], label: t("write.send"), group: "write" },

@@ -73,6 +73,12 @@ function parse(html: string): Tag {
 const attributeOf = ({ attributes }: Tag, name: string) =>
   unescapeHtml(new RegExp(`\\s${name}="([^"]*)"`).exec(attributes)?.[1] ?? "");
 
+/** The name of its file describes no image. */
+function descriptionOf(image: Tag): string {
+  const alt = attributeOf(image, "alt").trim();
+  return alt && !/\.(png|jpe?g|gif|webp|avif|bmp)$/i.test(alt) ? `[${alt}]` : "";
+}
+
 const textOf = (node: Tag | string): string => (typeof node === "string" ? node : node.children.map(textOf).join(""));
 
 /** Collects the lines that a browser would show. */
@@ -112,7 +118,7 @@ class Lines {
     const { name } = tag;
     if (name === "br") return this.endLine();
     if (name === "hr") return this.addBlock(["-".repeat(30)]);
-    if (name === "img") return this.addText(attributeOf(tag, "alt").trim().replace(/.+/s, "[$&]"), false);
+    if (name === "img") return this.addText(descriptionOf(tag), false);
     if (name === "blockquote") return this.addBlock(quoteLines(Lines.of(tag, keepsSpace)));
     if (name === "ul" || name === "ol") return this.addList(tag, keepsSpace);
     const isParagraph = PARAGRAPH.test(name) && !/margin: ?0(px|cm|in)?[;"]|margin-bottom: ?0/.test(tag.attributes);

@@ -39,7 +39,7 @@ test("HTML becomes the lines that it shows", () => {
     ["<table><tbody><tr><th>a</th> <th>b</th></tr><tr><td>1</td><td>2</td></tr></tbody></table>", "a\tb\n1\t2"],
     ['<a title="a > b" href="https://x.test/?a&amp;b">here</a>', "here <https://x.test/?a&b>"],
     ['<a href="mailto:a@x.test">a@x.test</a> <a href="http://x.test/">x.test</a>', "a@x.test x.test"],
-    ['<img alt="Logo" src="x"><img src="y"><span style="display: none;">hidden</span>', "[Logo]"],
+    ['<img alt="Logo" src="x"><img src="y" alt="logo.PNG"><span style="display: none;">hidden</span>', "[Logo]"],
     ["<pre>a\n  b</pre>", "a\n  b"],
     ["a<blockquote><p>b</p><blockquote>c</blockquote></blockquote>", "a\n> b\n>\n>> c"],
   ];

@@ -3,7 +3,8 @@ import { htmlToText } from "./conversion";
 
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
 
-export const directionOf = (html: string) => (RIGHT_TO_LEFT.test(/\p{L}/u.exec(htmlToText(html))?.[0] ?? "") ? "rtl" : "ltr");
+export const directionOf = (html: string) =>
+  RIGHT_TO_LEFT.test(/\p{L}/u.exec(htmlToText(html))?.[0] ?? "") ? "rtl" : "ltr";
 
 // Webmail drops the attributes of html and body, so there is an element within them.
 const [START, END] = ['<!DOCTYPE html><html dir="rtl"><body><div dir="rtl">', "</div></body></html>"];

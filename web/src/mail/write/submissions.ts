@@ -45,7 +45,9 @@ export async function cancelDeleted(account: MailAccount, deleted: EmailState[])
   const { id: accountId } = account;
   // Another device may just have scheduled it. A shared account may refuse to tell of submissions.
   const wasInSent = deleted.some(({ mailboxIds }) => mailboxIds[account.withRole("sent")?.id ?? ""]);
-  const all = await (wasInSent && account.isOwn ? submissions.reload(accountId) : submissions.load(accountId).catch(() => []));
+  const all = await (wasInSent && account.isOwn
+    ? submissions.reload(accountId)
+    : submissions.load(accountId).catch(() => []));
   const deletedIds = new Set(deleted.map(({ id }) => id));
   const waiting = all.filter(({ undoStatus, emailId }) => undoStatus === "pending" && deletedIds.has(emailId));
   if (waiting.length === 0) return 0;
