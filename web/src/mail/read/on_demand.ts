@@ -5,6 +5,7 @@ import { lazy, withModule } from "../ui/lazy";
 import type { Opened } from "./opened";
 
 export const AttachedMessage = lazy(async () => (await import("./attached_message")).AttachedMessage);
+export const Delivery = lazy(async () => (await import("./delivery")).Delivery);
 export const FoundElsewhere = lazy(async () => (await import("./elsewhere")).FoundElsewhere);
 export const Invitation = lazy(async () => (await import("./invitation")).Invitation);
 

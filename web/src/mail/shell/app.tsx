@@ -16,13 +16,13 @@ import { lazy } from "../ui/lazy";
 import { type Shortcut, useShortcuts } from "../ui/shortcuts";
 import { Toasts, undoLast } from "../ui/toasts";
 import { compose, Composers } from "../write/composer";
-import { Outbox } from "../write/outbox";
 import { showShortcuts } from "./on_demand";
 import { placeOfFolder, Sidebar } from "./sidebar";
 
 /** With so many changes waiting, it takes long enough to say so. */
 const MANY_CHANGES = 500;
 
+const Outbox = lazy(async () => (await import("../write/outbox")).Outbox);
 const Settings = lazy(async () => (await import("./settings")).Settings);
 
 const composeNew = () => compose();

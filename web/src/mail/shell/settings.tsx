@@ -9,7 +9,8 @@ import { ownAccount } from "../store/accounts";
 import { MailIcon, type MailIconName } from "../ui/icons";
 import { areShortcutsOn, turnShortcuts } from "../ui/shortcuts";
 import { WritingSettings } from "../write/settings";
-import { areNotificationsOn, canNotify, turnNotificationsOff, turnNotificationsOn } from "./notifications";
+import { areNotificationsOn, canNotify } from "./notifications";
+import { turnNotificationsOff, turnNotificationsOn } from "./subscription";
 import { QuotaBar } from "./sidebar";
 
 function Notifications() {

@@ -17,7 +17,7 @@ import type { Folder } from "../store/folders";
 import { MailIcon, type MailIconName, ToolButton } from "../ui/icons";
 import { Menu } from "../ui/menu";
 import { notifyFailure } from "../ui/toasts";
-import { useOutboxCount } from "../write/outbox";
+import { useOutboxCount } from "../write/waiting";
 import { showShortcuts, withFolderDialogs } from "./on_demand";
 
 const FOLDED_KEY = "mail.folded";

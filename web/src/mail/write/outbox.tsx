@@ -2,43 +2,16 @@
 import { useEffect } from "preact/hooks";
 import { formatTime } from "../../core/format";
 import { useLoading } from "../../core/loading";
-import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { ActionButton } from "../../ui/action";
 import { Badge, Card, Page } from "../../ui/layout";
 import { call } from "../jmap/client";
-import type { MailAccount } from "../store/account";
 import { allAccounts, ownAccount } from "../store/accounts";
 import { withoutBidiControls } from "../ui/people";
 import { FailureText, notify, notifyFailure } from "../ui/toasts";
 import { openServerDraft } from "./open_drafts";
-import { UNDO_CHOICES } from "./preferences";
 import { cancelSubmission, holdReasonOf, releaseSubmission, submissions } from "./submissions";
-import type { EmailSubmission } from "./types";
-import { afterStart } from "./watched_list";
-
-interface Waiting {
-  account: MailAccount;
-  submission: EmailSubmission;
-}
-
-/** The earliest is first. */
-function useWaiting(): Waiting[] {
-  const known = useStore(submissions.byAccount);
-  return allAccounts()
-    .flatMap((account) => (known[account.id]?.data ?? []).map((submission) => ({ account, submission })))
-    .filter(({ submission }) => submission.undoStatus === "pending")
-    .sort((a, b) => a.submission.sendAt.localeCompare(b.submission.sendAt));
-}
-
-/** Without mail that only waits for the time to undo it. */
-export function useOutboxCount(): number {
-  const want = () => allAccounts().forEach((account) => account.isLoaded && submissions.want(account.id));
-  useEffect(() => afterStart(want), []);
-  const soon = Date.now() + (Math.max(...UNDO_CHOICES) + 1) * 1000;
-  return useWaiting().filter(({ submission }) => holdReasonOf(submission) ?? Date.parse(submission.sendAt) > soon)
-    .length;
-}
+import { useWaiting, type Waiting } from "./waiting";
 
 function Row({ account, submission, subject, hasEmail }: Waiting & { subject: string; hasEmail: boolean }) {
   const { id, emailId, envelope, sendAt } = submission;
