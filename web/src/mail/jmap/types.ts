@@ -121,6 +121,7 @@ export interface EmailBody {
   "header:List-Unsubscribe:asURLs": string[] | null;
   "header:List-Post:asURLs": string[] | null;
   "header:List-Id:asText": string | null;
+  "header:X-Original-To:asText:all"?: string[];
   explanation?: Explanation;
 }
 
@@ -137,7 +138,10 @@ export interface Condition {
   hasKeyword?: string;
   notKeyword?: string;
   hasAttachment?: boolean;
+  minSize?: number;
+  maxSize?: number;
   text?: string;
+  body?: string;
   from?: string;
   to?: string;
   cc?: string;

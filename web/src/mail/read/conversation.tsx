@@ -22,15 +22,16 @@ const COLLAPSED_IN_A_ROW_MAX = 4;
 /** A conversation may have thousands of unread messages. The others stay marked, and open one by one. */
 const EXPANDED_UNREAD_MAX = 20;
 
-interface Props {
+export interface ConversationProps {
   account: MailAccount;
-  threadId: Id;
+  /** The folder in which it was opened. */
+  folderId?: Id;
   /** Oldest first. */
   emails: Email[];
 }
 
 /** What is new to the user, and what is expanded. Both also take in what arrives while the conversation is open. */
-function useExpansion(emails: Email[]) {
+function useExpansion(account: MailAccount, emails: Email[]) {
   const [{ seen, unread, expanded }] = useState({
     seen: new Set<Id>(),
     unread: new Set<Id>(),
@@ -38,7 +39,7 @@ function useExpansion(emails: Email[]) {
   });
   const [, setChanges] = useState(0);
   // A draft arrives anew at each save, so it stays collapsed beside other messages.
-  const written = emails.filter(({ keywords }) => !keywords.$draft);
+  const written = emails.filter((one) => !account.isDraft(one));
   const arrived = (written.length > 0 ? written : emails).filter(({ id }) => !seen.has(id));
   const fresh = arrived.filter(({ keywords }) => !keywords.$seen).map(({ id }) => id);
   for (const { id } of arrived) seen.add(id);
@@ -75,15 +76,15 @@ function Answers({ account, email }: { account: MailAccount; email: Email }) {
   );
 }
 
-export function Conversation({ account, emails }: Props) {
+export function Conversation({ account, folderId, emails }: ConversationProps) {
   useMail();
   const element = useRef<HTMLDivElement>(null);
-  const { unread, expanded, expand } = useExpansion(emails);
+  const { unread, expanded, expand } = useExpansion(account, emails);
   const [gap, setGap] = useState(() => gapIn(emails, expanded));
   const closeGap = () => setGap(new Set());
   const ids = emails.map(({ id }) => id);
   const areAllExpanded = ids.every((id) => expanded.has(id));
-  const last = emails.filter(({ keywords }) => !keywords.$draft).pop();
+  const last = emails.filter((one) => !account.isDraft(one)).pop();
   const articles = () => [...(element.current?.querySelectorAll<HTMLElement>(".read-message") ?? [])];
   const focused = () => articles().find((one) => one.contains(document.activeElement));
 
@@ -103,7 +104,7 @@ export function Conversation({ account, emails }: Props) {
   };
   const answer = (kind: "reply" | "replyAll" | "forward") => () => {
     const focusedId = focused()?.dataset.email;
-    const email = emails.find(({ id, keywords }) => id === focusedId && expanded.has(id) && !keywords.$draft) ?? last;
+    const email = emails.find((one) => one.id === focusedId && expanded.has(one.id) && !account.isDraft(one)) ?? last;
     if (email) compose({ kind, account, email });
   };
   const print = () => printMessages(account, emails);
@@ -140,7 +141,7 @@ export function Conversation({ account, emails }: Props) {
   const message = (email: Email) => (
     <Message
       key={email.id}
-      {...{ account, email }}
+      {...{ account, email, folderId }}
       isExpanded={expanded.has(email.id)}
       isNew={unread.has(email.id) && emails.length > 1}
       folders={foldersOf(email)}

@@ -1,5 +1,5 @@
 // One message of a conversation: a line while it is collapsed, and all of it when it is expanded.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { formatFullTime, formatTime } from "../../core/format";
 import { myAddress } from "../../core/session";
 import { useStore } from "../../core/store";
@@ -8,7 +8,7 @@ import { Badge } from "../../ui/layout";
 import { reportJunk, setFlagged, setRead, trash } from "../actions";
 import { folderName } from "../folder_names";
 import { JmapError } from "../jmap/client";
-import type { Email, Role } from "../jmap/types";
+import type { Email, Id, Role } from "../jmap/types";
 import { searchFor } from "../place";
 import type { MailAccount } from "../store/account";
 import { MailIcon, ToolButton } from "../ui/icons";
@@ -16,20 +16,20 @@ import { Menu } from "../ui/menu";
 import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
 import { FailureText } from "../ui/toasts";
 import { compose } from "../write/composer";
+import { asChosen, choosePlain, plainEmails } from "./alternative";
 import { Attachments } from "./attachments";
 import { allowSender, isInJunk, isSenderAllowed, senderChanges, verifiedSender } from "./consent";
 import { Content } from "./content";
-import { Delivery } from "./delivery";
 import { Explanation } from "./explanation";
 import { HeaderFacts, otherReplyTo } from "./header";
-import { Invitation, makeRule, printMessages, showSource } from "./on_demand";
+import { Delivery, Invitation, makeRule, printMessages, showSource } from "./on_demand";
 import type { Opened } from "./opened";
-import { calendarPartOf } from "./parts";
+import { calendarPartOf, hasPlainAlternative } from "./parts";
 import { blockSender, canBlock, canUnsubscribe, unsubscribe, unsubscribed } from "./sender_actions";
 
 const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
 
-function Actions(opened: Opened) {
+function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
   const { account, email, body } = opened;
   const verified = verifiedSender(email, body);
   useStore(senderChanges);
@@ -38,8 +38,9 @@ function Actions(opened: Opened) {
   const rights = Object.keys(email.mailboxIds).map((id) => account.mailbox(id)?.myRights);
   const mayMove = rights.every((its) => its?.mayRemoveItems);
   const isFlagged = !!email.keywords.$flagged;
+  const isPlain = plainEmails.value.includes(email.id);
   const write = (kind: "reply" | "replyAll" | "forward" | "draft") => () => compose({ kind, account, email });
-  if (email.keywords.$draft)
+  if (account.isDraft(email))
     return <ToolButton icon="edit" label={t("read.edit_draft")} hasText onClick={write("draft")} />;
   return (
     <>
@@ -64,7 +65,7 @@ function Actions(opened: Opened) {
             !isIn(account, email, "trash") && {
               icon: "trash",
               label: t("read.delete"),
-              run: () => trash(account, [email]),
+              run: () => trash(account, [email], folderId),
             },
           isReceived &&
             mayMove &&
@@ -86,6 +87,11 @@ function Actions(opened: Opened) {
               label: t("read.images.never"),
               run: () => allowSender(verified, false),
             },
+          (isPlain || hasPlainAlternative(body)) && {
+            icon: "format",
+            label: t(isPlain ? "read.show_formatted" : "read.show_plain"),
+            run: () => choosePlain(email.id, !isPlain),
+          },
           { icon: "print", label: t("read.print"), run: () => printMessages(account, [email]) },
           { icon: "document", label: t("read.source.show"), run: () => showSource(opened) },
         ]}
@@ -118,7 +124,9 @@ function Recipients(opened: Opened) {
       <div class="read-recipients">
         <button class="read-link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           <span class="read-cut">
-            {names.length > 0 ? t("read.to", { names: names.join(", ") }) : t("read.no_recipients")}
+            {names.length > 0
+              ? t("read.to", { names: names.join(names.some((name) => name.includes(",")) ? "; " : ", ") })
+              : t("read.no_recipients")}
           </span>
           <MailIcon name={isOpen ? "up" : "down"} />
         </button>
@@ -163,6 +171,7 @@ function Waiting({ account, email }: { account: MailAccount; email: Email }) {
 interface Props {
   account: MailAccount;
   email: Email;
+  folderId?: Id;
   isExpanded: boolean;
   /** It was unread when the conversation was opened, or has come since. */
   isNew: boolean;
@@ -171,8 +180,11 @@ interface Props {
   toggle: () => void;
 }
 
-export function Message({ account, email, isExpanded, isNew, folders, toggle }: Props) {
-  const body = isExpanded ? account.bodies.get(email.id) : undefined;
+export function Message({ account, email, folderId, isExpanded, isNew, folders, toggle }: Props) {
+  const stored = isExpanded ? account.bodies.get(email.id) : undefined;
+  const isPlain = useStore(plainEmails).includes(email.id);
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- `asChosen` reads the choice.
+  const body = useMemo(() => stored && asChosen(stored), [stored, isPlain]);
   const opened = body && { account, email, body };
   const calendar = body && calendarPartOf(body);
   const [from] = email.from ?? [];
@@ -192,8 +204,8 @@ export function Message({ account, email, isExpanded, isNew, folders, toggle }: 
             )}
           </span>
           <span class="read-when">
-            {email.keywords.$draft && <Badge tone="bad" text={t("read.draft")} />}
-            {!email.keywords.$draft && folders.map((folder) => <Badge key={folder} tone="plain" text={folder} />)}
+            {account.isDraft(email) && <Badge tone="bad" text={t("read.draft")} />}
+            {!account.isDraft(email) && folders.map((folder) => <Badge key={folder} tone="plain" text={folder} />)}
             {email.keywords.$flagged && <MailIcon name="flag" />}
             {!isExpanded && email.hasAttachment && <MailIcon name="attachment" />}
             <time dateTime={email.receivedAt} title={formatFullTime(email.receivedAt)}>
@@ -203,7 +215,7 @@ export function Message({ account, email, isExpanded, isNew, folders, toggle }: 
         </button>
         {opened && (
           <div class="read-actions">
-            <Actions {...opened} />
+            <Actions {...opened} folderId={folderId} />
           </div>
         )}
         {opened && <Recipients {...opened} />}

@@ -1,0 +1,14 @@
+// Opens the folds that hide more than the conversation has said already.
+import type { Opened } from "./opened";
+
+/** It is told of each fold that is made, with the text in it. */
+export type FoldReview = (fold: HTMLDetailsElement, text: string) => void;
+
+/** In doubt, a fold opens. */
+export const foldReviewFor =
+  (opened: Opened): FoldReview =>
+  (fold, text) =>
+    void import("./earlier_texts")
+      .then(({ isNewTo }) => isNewTo(opened, text))
+      .catch(() => true)
+      .then((opens) => (fold.open ||= opens));
