@@ -35,7 +35,7 @@ TOGETHER := --no-print-directory -j2 IS_PARALLEL=1
 ifndef IS_PARALLEL
 .NOTPARALLEL:
 endif
-.PHONY: help run cluster test test-all test-record test-long scenarios asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak life-test mutants crash-matrix cyrus-test upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
+.PHONY: help run cluster test test-all test-record test-long scenarios asan-parsers build dev bench bench-warnings model profile plots docs format lint lint-record lint-all fuzz asan tsan soak life-test mutants crash-matrix cyrus-test upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
         install-build install-cluster install-test install-lint install-bench install-systems peers test-peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan \
         configure-fuzzers build-tests run-tests build-parsers release-check packaged-test sanitizers
 
@@ -82,6 +82,9 @@ dev: install-test configure-dev ## build everything into build/dev, each file al
 
 bench: install-bench build peers ## run all benchmarks; ends with the bars that do not hold
 	@scripts/bench.sh
+
+bench-warnings: build ## count the impersonation warnings in a simulated month of an office
+	@build/release/src/filter_test --gtest_filter='OfficeMonth.*'
 
 bench-%: install-bench build peers ## run one benchmark: bench/NAME; bench-real and bench-overload need DATA=FOLDER
 	@scripts/bench.sh $*

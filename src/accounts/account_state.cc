@@ -154,7 +154,7 @@ constexpr StateRow kStateRows[] = {
      .note = "By rules, scripts or identities. A lock spares what an administrator has set. A new password warns about it."},
     {.name = "sender lists", .records = {"sender/"}, .rename = Handled(kFollows), .removal = Handled(kDetached),
      .undelete = Handled(kRestored), .purge = Handled(kRemoved), .erasure = Handled(kRemoved),
-     .takeover = {kNames, kEnds, kEnds, kKept}, .note = "Its allowlist and blocklist."},
+     .takeover = {kEnds, kEnds, kEnds, kKept}, .note = "Its allowlist and blocklist. Securing only names the latter."},
     {.name = "migration", .records = {"migration/", "secret/migration"}, .new_password = Handled(kEnded),
      .rename = Handled(kFollows), .removal = Handled(kDetached), .undelete = Handled(kRestored), .restore = kLost,
      .takeover = {kEnded, kKept, kEnded, kKept},

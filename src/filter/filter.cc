@@ -19,6 +19,7 @@
 #include "filter/recipient_judge.h"
 #include "filter/reputation/campaign_copies.h"
 #include "filter/reputation/campaign_points.h"
+#include "filter/reputation/trusted_relay.h"
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/received_from.h"
 #include "filter/signals/signals.h"
@@ -123,7 +124,7 @@ class RunningInspection final : public Inspection {
     if (!is_put_off_) Observe(kTextStep, reading_ + TimeOf([this] { inquiry_->mail().EndReading(); }));
     Observe(kDigestStep, digesting_);
     if (!is_put_off_ && world_->senders != nullptr && world_->senders->MayLackCorrespondents())
-      co_await world_->senders->RecallCorrespondents(inquiry_->mail().accounts, {AuthorOf(inquiry_->mail()).address});
+      co_await RecallCorrespondents();
     if (!is_put_off_ && HasAttachments(inquiry_->mail())) co_await ReadAttachments();
     if (!is_put_off_ && world_->recipients != nullptr)
       recipients_ = co_await world_->recipients->Load(inquiry_->mail().accounts);
@@ -155,6 +156,10 @@ class RunningInspection final : public Inspection {
     const base::SteadyTime began = world_->clock->SteadyNow();
     work();
     return world_->clock->SteadyNow() - began;
+  }
+  async::Task<void> RecallCorrespondents() const {
+    const Mail& mail = inquiry_->mail();
+    return world_->senders->RecallCorrespondents(mail.accounts, {AuthorOf(mail).address, ListAddressIn(mail.header())});
   }
   async::Task<void> ReadAttachments() {
     std::optional<mail::Reason> unread = co_await AddAttachedLinks(&inquiry_->mail(), DecodingOfMail());
@@ -223,7 +228,7 @@ class RunningInspection final : public Inspection {
     const Mail& mail = inquiry_->mail();
     mail::Verdict& verdict = judgement->verdict;
     guests::EnforceSpamMark(rules_->suspect_from, &verdict);
-    std::string refusal = RefusalOf(mail.known);
+    std::string refusal = RefusalOf(mail.known, verdict);
     // Who is in the queue can be refused by nobody any more.
     const bool is_refused_too_late = is_queued_ && !refusal.empty();
     verdict.cls = is_held || is_refused_too_late ? mail::Class::kHeld : ClassOf(verdict, mail.known);
@@ -292,13 +297,13 @@ class RunningInspection final : public Inspection {
   }
   // By a rule of the operator, or since he follows what domains ask for. With its name, so that whoever is refused by
   // mistake can say what to mend.
-  std::string RefusalOf(const Findings& known) const {
+  std::string RefusalOf(const Findings& known, const mail::Verdict& verdict) const {
     if (!known.refused_by.empty()) {
       return "5.7.1 This server refuses such mail, by its rule " + known.refused_by;
     }
     const bool is_unwanted = known.dmarc && known.dmarc->state == sender::Dmarc::State::kFail &&
                              known.dmarc->policy == sender::Dmarc::Policy::kReject;
-    if (!rules_->enforces_dmarc || !is_unwanted) return {};
+    if (!rules_->enforces_dmarc || !is_unwanted || PointsOfReason(verdict, kTrustedRelayReason) < 0) return {};
     return fmt::format(
         "5.7.1 Neither SPF nor DKIM proves that this is from {}, whose policy is to reject such mail (DMARC)",
         known.dmarc->domain);

@@ -136,9 +136,10 @@ class RecipientJudge::Examination {
       claim.names = claim.party.NameKeys();
       claim.is_ours = settings_.is_served && settings_.is_served(host);
       claim.is_freemail = lists_.Has(List::kFreemail, host);
-      claim.has_good_record = world_.senders->HasGoodRecord(host);
-      const bool is_established = claim.has_good_record && IsRoleMailbox(claim.party.mailbox());
-      claim.is_service = !claim.is_freemail && (is_established || lists_.Has(List::kNotifier, host));
+      claim.has_good_record = world_.senders->HasGoodRecord(claim.party.address);
+      claim.is_service = !claim.is_freemail && lists_.Has(List::kNotifier, host);
+      claim.is_established =
+          !claim.is_freemail && claim.has_good_record && world_.senders->IsEstablishedService(claim.party.address);
       claim.is_proven = std::ranges::count(claims_.signers, domain) > 0 ||
                         std::ranges::any_of(senders_, [&domain](const Identity& sender) {
                           return sender.is_proven && OwnedDomainOf(sender.domain()) == domain;
@@ -165,8 +166,8 @@ class RecipientJudge::Examination {
     const FloodLimit limit = settings_.FloodLimitOf(addressee.account());
     const ClaimedAddress& author = claims_.authors.front();
     // People write from freemail addresses and in threads, and forms do neither.
-    if (limit.senders == 0 || claims_.is_reply || author.is_freemail || author.is_ours || author.is_service)
-      return false;
+    if (limit.senders == 0 || claims_.is_reply || author.is_freemail || author.is_ours) return false;
+    if (author.is_service || author.has_good_record) return false;
     const FloodRecord* const flood = addressee.records().flood.get();
     const bool is_on = flood != nullptr && flood->IsOn(limit, world_.clock->WallNow());
     const bool counts =

@@ -34,7 +34,8 @@ struct Findings {
   std::optional<sender::MailSignatures> signatures{};
   std::optional<sender::Dmarc> dmarc{};
   std::string refused_by{};  // The operator's rule that refuses the mail; empty: none does.
-  // The domain that the sender is known by; empty: none is proven. Nothing: nobody has looked.
+  // The domain that the sender is known by, or its address where strangers share the domain. Empty: none is proven.
+  // Nothing: nobody has looked.
   std::optional<std::string> proven_domain{};
   bool is_sender_known = false;  // And good: what is not taken for spam goes first.
   bool is_bulk = false;          // Sent to many: what is not taken for spam may wait a little.

@@ -176,22 +176,26 @@ Task<Result<>> StopUsersForwarding(GuidedStep* step) {
 
 // ---- Allowlist and blocklist ----
 
-// After securing the user can judge the entries. In a mailbox without an owner they would hide mail from colleagues.
+// An allowed sender gets no warnings, and its user cannot tell those that a thief has confirmed among hundreds. Blocked
+// ones the user can judge after securing. In a mailbox without an owner they would hide mail from colleagues.
 Task<Result<>> ReviewSenderLists(GuidedStep* step) {
   if (SparesSettings(*step) || !step->HasOperation("senders.list")) co_return Result<>();
   ASSIGN_OR_CO_RETURN(const json::object listed, co_await step->Ask(step->CallOf("senders.list")));
   GuidedStep::Action removed{"senders"};
   std::vector<GuidedStep::Call> calls;
+  std::vector<std::string> blocked;
   for (const json::value& row : ListIn(listed, "senders")) {
     const std::string sender = StringIn(row.as_object(), "sender");
-    removed.items.push_back(fmt::format("{} ({})", sender, StringIn(row.as_object(), "opinion")));
+    const std::string opinion = StringIn(row.as_object(), "opinion");
+    if (step->event() == accounts::Event::kSecuring && opinion == "bad") {
+      blocked.push_back(sender);
+      continue;
+    }
+    removed.items.push_back(fmt::format("{} ({})", sender, opinion));
     calls.push_back(step->CallOf("senders.remove", {{"sender", sender}}));
   }
-  if (step->event() != accounts::Event::kSecuring) {
-    co_await step->TakeAway(std::move(removed), std::move(calls));
-  } else if (!calls.empty()) {
-    step->Warn("have its user check the allowlist and blocklist: " + accounts::NameSome(removed.items));
-  }
+  co_await step->TakeAway(std::move(removed), std::move(calls));
+  if (!blocked.empty()) step->Warn("have its user check the blocklist: " + accounts::NameSome(blocked));
   co_return Result<>();
 }
 

@@ -161,7 +161,9 @@ class ImpersonationCheck {
 
   std::optional<Impersonation> OfStranger(const ClaimedAddress& author, const Resemblance& found) const {
     const Party& party = author.party;
-    if (author.is_proven && (author.is_service || IsServiceOfRecipient(author))) return std::nullopt;
+    // A record is earned with a few harmless messages, so it excuses a name but no look-alike.
+    const bool is_excused = author.is_service || (author.is_established && found.suspicion == Suspicion::kNone);
+    if (author.is_proven && is_excused) return std::nullopt;
     if (IsColleagueName(author.names)) {
       return WarningFor(mail::kNameOfColleagueReason,
                         "the name of a colleague at the outside address " + party.address);
@@ -177,11 +179,6 @@ class ImpersonationCheck {
     if (!is_name_known) return std::nullopt;
     return WarningFor(mail::kNameOfCorrespondentReason,
                       "the name of a correspondent at the new address " + party.address);
-  }
-
-  // Such as the ticket system or the list server of a firm that the recipient writes to.
-  bool IsServiceOfRecipient(const ClaimedAddress& author) const {
-    return IsKnownDomain(author) && (claims_.is_bulk || IsRoleMailbox(author.party.mailbox()));
   }
 
   bool IsKnownDomain(const ClaimedAddress& claimed) const {
@@ -289,7 +286,7 @@ class ImpersonationCheck {
     const Contact* const contact = contacts_.Find(author.party.address);
     if (!claims_.is_reply || contact == nullptr || !contact->Is(Contact::kOwnReplies)) return false;
     const bool is_list = claims_.is_bulk && reply_to.is_proven && !reply_to.is_freemail;
-    return !is_list && !reply_to.is_service && !IsKnownDomain(reply_to);
+    return !is_list && !reply_to.is_service && !reply_to.is_established && !IsKnownDomain(reply_to);
   }
 
   // The original's signature vouches for an author, but not for a Reply-To: its mailbox may have been taken over.

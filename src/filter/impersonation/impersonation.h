@@ -19,10 +19,10 @@ struct ClaimedAddress {
   std::vector<std::string> names{};  // Party::NameKeys()
   bool is_ours = false;              // The site serves its domain.
   bool is_freemail = false;
-  // Its domain is known to write in the names of its users, or it is a role address of a domain with a good
-  // record here. Never at a freemail provider.
+  // Its domain is listed as one that writes in the names of its users. Never at a freemail provider.
   bool is_service = false;
-  bool is_proven = false;  // SPF or DKIM shows that the message came through its domain.
+  bool is_established = false;  // The address has shown the same by its record here.
+  bool is_proven = false;       // SPF or DKIM shows that the message came through its domain.
   bool has_good_record = false;
 };
 

@@ -92,6 +92,7 @@ TEST(Impersonation, IsOnlyAWarningWhereHonestMailLooksTheSame) {
                            {"Robert Kuhn <news@harborview-mail.com>\r\nList-Id: <x>", "name_of_colleague"},
                            {"Robert Kuhn via Docs <noreply@unknown.com>\r\nList-Id: <x>", "name_of_colleague"},
                            {"Robert Kuhn <rk@gmail.com>", "name_of_colleague"},
+                           {"Robert Kuhn <support@copperline.com>", "name_of_colleague"},
                            {"Tom Walsh <tom@ymail.com>", "name_of_correspondent"}});
 }
 
@@ -105,7 +106,6 @@ TEST(Impersonation, IsNotFoundInHonestMail) {
                            {"Robert Kuhn <robert@private.org>", ""},
                            {"Robert Kuhn <rk@news.harborview.com>", ""},
                            {"Robert Kuhn <notifications@tracker.com>", ""},
-                           {"Robert Kuhn <support@copperline.com>", ""},
                            {"Robert Kuhn <rk@harborview-mail.com>\r\nReply-To: rk@harborview.com", ""},
                            {"Ines Duarte via Chess <chess@lists.org>\r\nReply-To: ines@copperline.com", ""}});
 }

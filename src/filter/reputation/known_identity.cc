@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "filter/saved_mail.h"
-#include "filter/sender/authentication_results.h"
 #include "filter/sender/dns_name.h"
 #include "mail/address.h"
 #include "mail/address_domain.h"
@@ -53,18 +52,17 @@ std::string AuthorIn(std::string_view header) {
   return CanonicalAddress(typed.ToString());
 }
 
-// The domains in one property of the results by which a method has passed.
-std::vector<std::string> PassedDomains(const sender::AuthenticationResults& results, std::string_view method,
-                                       std::string_view name) {
-  std::vector<std::string> domains;
+// One property of the results in which a method has come to this result.
+std::vector<std::string> ValuesWithResult(const sender::AuthenticationResults& results, std::string_view method,
+                                          std::string_view result, std::string_view name) {
+  std::vector<std::string> values;
   for (const auto& entry : results.entries) {
-    if (entry.method != method || entry.result != "pass") continue;
+    if (entry.method != method || entry.result != result) continue;
     for (const auto& property : entry.properties) {
-      if (property.name != name) continue;
-      domains.push_back(sender::CanonicalName(mail::DomainOf(property.value)));
+      if (property.name == name) values.push_back(property.value);
     }
   }
-  return domains;
+  return values;
 }
 
 }  // namespace
@@ -91,20 +89,35 @@ Identity EnvelopeSenderOf(const Mail& mail) {
 
 // Our fields may have the name of any node of a cluster, so they are known by their place: no client writes before our
 // Received.
-std::string ProvenDomainOfKept(std::string_view message) {
+Identities SendersOfKept(std::string_view message) {
   const std::string_view text = ReadSavedMail(message).text;
   const auto body = mail::FindHeader(message.substr(0, message.size() - text.size()), "Authentication-Results");
   const auto results = sender::ParseResults(body.value_or(""));
   if (!results) return {};
-  if (const auto aligned = PassedDomains(*results, "dmarc", "from"); !aligned.empty()) return aligned.front();
-  const Identity author{.address = AuthorIn(text.substr(0, mail::HeaderSize(text)))};
+  Identity author{.address = AuthorIn(text.substr(0, mail::HeaderSize(text)))};
   const auto speaks_for_author = [&author](const std::string& domain) { return SpeaksFor(domain, author.domain()); };
-  const std::vector<std::string> by_spf = PassedDomains(*results, "spf", "mailfrom");
-  if (std::ranges::any_of(by_spf, speaks_for_author) ||
-      std::ranges::any_of(PassedDomains(*results, "dkim", "d"), speaks_for_author)) {
-    return std::string(author.domain());
-  }
-  return by_spf.empty() ? std::string() : by_spf.front();
+  const bool has_passed = std::ranges::count(PassedDomains(*results, "dmarc", "from"), author.domain()) > 0 ||
+                          std::ranges::any_of(PassedDomains(*results, "spf", "mailfrom"), speaks_for_author) ||
+                          std::ranges::any_of(PassedDomains(*results, "dkim", "d"), speaks_for_author);
+  const bool has_failed = !ValuesWithResult(*results, "dmarc", "fail", "from").empty();
+  author.is_proven = !author.address.empty() && has_passed && !has_failed;
+  const std::vector<std::string> by_spf = ValuesWithResult(*results, "spf", "pass", "mailfrom");
+  Identity envelope{.address = by_spf.empty() ? std::string() : CanonicalAddress(by_spf.front())};
+  envelope.is_proven = !envelope.address.empty();
+  return {author, envelope};
+}
+
+std::string ProvenDomainOfKept(std::string_view message) {
+  const Identities senders = SendersOfKept(message);
+  const auto* const proven = std::ranges::find_if(senders, &Identity::is_proven);
+  return proven == senders.end() ? std::string() : std::string(proven->domain());
+}
+
+std::vector<std::string> PassedDomains(const sender::AuthenticationResults& results, std::string_view method,
+                                       std::string_view name) {
+  std::vector<std::string> domains = ValuesWithResult(results, method, "pass", name);
+  for (std::string& domain : domains) domain = sender::CanonicalName(mail::DomainOf(domain));
+  return domains;
 }
 
 }  // namespace filter

@@ -4,7 +4,9 @@
 #include <array>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "filter/sender/authentication_results.h"
 #include "filter/step.h"
 #include "mail/address_domain.h"
 
@@ -26,9 +28,14 @@ inline Identities SendersOf(const Mail& mail) {
   return {AuthorOf(mail), EnvelopeSenderOf(mail)};
 }
 
-// The domain that was proven when a stored mail arrived, by the Authentication-Results that we put before it: the
-// author's, else the envelope sender's. Empty: none was.
+// The same of a stored mail, by the Authentication-Results that we put before it when it arrived.
+Identities SendersOfKept(std::string_view message);
+// The author's domain if that was proven, else the envelope sender's. Empty: none was.
 std::string ProvenDomainOfKept(std::string_view message);
+
+// The domains in one property of the results by which a method has passed.
+std::vector<std::string> PassedDomains(const sender::AuthenticationResults& results, std::string_view method,
+                                       std::string_view name);
 
 // An address in the form that is remembered.
 std::string CanonicalAddress(std::string_view address);

@@ -9,9 +9,15 @@
 
 #include "base/checked_clock.h"
 #include "filter/client_address.h"
+#include "filter/impersonation/parties.h"
+#include "filter/impersonation/person_name.h"
 #include "filter/known/good_record.h"
+#include "filter/known/written_names.h"
+#include "filter/reputation/trusted_relay.h"
 #include "filter/saved_mail.h"
 #include "filter/sender/received_from.h"
+#include "filter/signals/domain_lists.h"
+#include "mail/header.h"
 #include "mail/spam_trap.h"
 
 namespace filter {
@@ -49,11 +55,6 @@ Origin OriginOf(std::string_view client_ip, std::string_view helo, std::string_v
   return {.client_ip = client_ip, .helo = helo, .domain = domain};
 }
 
-std::string_view ProvenDomainOf(const std::array<Identity, 2>& senders) {
-  const auto proven = std::ranges::find_if(senders, &Identity::is_proven);
-  return proven == senders.end() ? std::string_view() : proven->domain();
-}
-
 bool SpeaksFor(const mail::Verdict& verdict, std::string_view name) {
   return std::ranges::any_of(verdict.reasons,
                              [name](const mail::Reason& reason) { return reason.name == name && reason.weight < 0; });
@@ -84,8 +85,11 @@ void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findi
     findings->Add(kCorrespondent, kPointsOfFriends, fmt::format("the recipient has written to {}", author.address));
     findings->is_sender_known = true;
   }
-  const std::string& domain = findings->proven_domain.emplace(ProvenDomainOf(senders));
-  known::Standing standing = reputation_.Of(OriginOf(mail.client_ip, mail.helo, domain), Now());
+  AddRelay(mail, senders, findings);
+  const std::string& domain = findings->proven_domain.emplace(ReputationNameOf(senders));
+  const Origin origin =
+      IsFromSharedServer(senders.back()) ? Origin{.domain = domain} : OriginOf(mail.client_ip, mail.helo, domain);
+  known::Standing standing = reputation_.Of(origin, Now());
   findings->is_sender_trusted = IsTrusted(senders, mail.accounts);
   if (findings->is_sender_trusted) {
     // Anybody who sends through the same provider can spoil the reputation of its servers.
@@ -116,7 +120,7 @@ bool KnownSenders::HasWrittenTo(std::string_view account, std::string_view addre
 
 // One recipient who knows the sender is enough: a mail has one verdict, and that recipient must not lose it.
 bool KnownSenders::IsTrusted(const Identities& senders, std::span<const std::string> accounts) const {
-  const std::string_view domain = ProvenDomainOf(senders);
+  const std::string_view domain = ReputationNameOf(senders);
   if (domain.empty()) return false;
   const known::Minute now = Now();
   if (known::HasGoodRecord(reputation_, domain, now)) return true;
@@ -129,12 +133,10 @@ bool KnownSenders::IsTrusted(const Identities& senders, std::span<const std::str
 }
 
 void KnownSenders::CountReporter(std::string_view message, std::string_view account) {
-  const std::string domain = ProvenDomainOfKept(message);
+  const Identities senders = SendersOfKept(message);
+  const std::string_view domain = Reading([&] { return ReputationNameOf(senders); });
   if (domain.empty() || account == mail::kSpamTrapAccount) return;
-  const known::Report report = [&] {
-    const auto hold = lock_.ToRead();
-    return known::ReportOf(reputation_, domain, names_.Of(account), Now());
-  }();
+  const known::Report report = Reading([&] { return known::ReportOf(reputation_, domain, names_.Of(account), Now()); });
   for (const std::string& name : report.names) TakeAndEcho(fact::Outcome{{.domain = name}, true, report.weight});
 }
 
@@ -167,6 +169,63 @@ void KnownSenders::AddOpinion(const Mail& mail, const Identities& senders, doubl
   }
 }
 
+void KnownSenders::AddRelay(const Mail& mail, const Identities& senders, Findings* findings) const {
+  if (!mail.known.dmarc || mail.known.dmarc->state != sender::Dmarc::State::kFail) return;
+  const auto points_of = [&mail](std::string_view name) {
+    const auto found = std::ranges::find(mail.known.reasons, name, &mail::Reason::name);
+    return found == mail.known.reasons.end() ? 0 : found->weight;
+  };
+  const double of_dmarc = points_of("dmarc_fail");
+  if (const std::string sealer = domain_lists_ ? FindVouchingSealer(mail, *domain_lists_) : ""; !sealer.empty()) {
+    const double points = of_dmarc + points_of("spf_fail") + points_of("spf_softfail") + points_of("own_domain");
+    findings->Add(kTrustedRelayReason, -points, "it passed DMARC at " + sealer);
+  } else if (const std::string relay = of_dmarc > 0 ? FindKnownRelay(mail, senders) : ""; !relay.empty()) {
+    findings->Add(kTrustedRelayReason, -of_dmarc, "it came through " + relay);
+  }
+}
+
+// The sender chooses these fields, so the address must be one that half of the recipients know. A single answer to a
+// stranger must not be enough, which is why a list also needs a good record.
+std::string KnownSenders::FindKnownRelay(const Mail& mail, const Identities& senders) const {
+  const auto is_half = [&mail](std::size_t count) {
+    return 2 * count >= std::max<std::size_t>(mail.accounts.size(), 1);
+  };
+  const std::string list = ListAddressIn(mail.header());
+  std::vector<std::string> relays{list, senders.back().address};
+  for (Party& party : PartiesIn(mail.header(), "To", 1)) relays.push_back(std::move(party.address));
+  for (const std::string& relay : relays) {
+    if (!CameThrough(mail, relay) || HasMailboxesOfMany(mail::DomainOf(relay))) continue;
+    const auto allows = [&](const std::string& account) {
+      return FindFor(account, {Identity{.address = relay, .is_proven = true}, Identity()}) == Listed::kGood;
+    };
+    if (is_half(static_cast<std::size_t>(std::ranges::count_if(mail.accounts, allows)))) return relay;
+    if (relay == list && is_half(CountFriends(mail, list)) &&
+        known::HasGoodRecord(reputation_, ReputationNameOf(senders), Now()))
+      return relay;
+  }
+  return {};
+}
+
+bool KnownSenders::HasMailboxesOfMany(std::string_view domain) const {
+  return (domain_lists_ && domain_lists_->Has(signals::DomainLists::List::kFreemail, domain)) ||
+         (is_served_ && is_served_(domain));
+}
+
+bool KnownSenders::IsShared(std::string_view domain) const {
+  return HasMailboxesOfMany(domain) ||
+         (domain_lists_ && domain_lists_->Has(signals::DomainLists::List::kNotifier, domain));
+}
+
+std::string_view KnownSenders::ReputationNameOf(std::string_view address) const {
+  const std::string_view domain = mail::DomainOf(address);
+  return IsShared(domain) ? address : domain;
+}
+
+std::string_view KnownSenders::ReputationNameOf(const Identities& senders) const {
+  const auto* const proven = std::ranges::find_if(senders, &Identity::is_proven);
+  return proven == senders.end() ? std::string_view() : ReputationNameOf(proven->address);
+}
+
 bool KnownSenders::IsSuspect(const Arrival& arrival) const {
   const auto hold = lock_.ToRead();
   return reputation_.Of(OriginOf(arrival.client_ip, arrival.helo, {}), Now()).Points() >= kPointsOfSuspects;
@@ -194,12 +253,13 @@ void KnownSenders::Learn(const Mail& mail, const mail::Verdict& verdict, double 
   const bool is_from_known_sender = SpeaksFor(verdict, kCorrespondent) || SpeaksFor(verdict, kGoodSender);
   if (!is_spam && !is_from_known_sender && score > suspect_from / 3) return;  // Nobody knows.
   const std::optional<std::string>& found = mail.known.proven_domain;
-  const std::string domain = found ? *found : std::string(ProvenDomainOf(SendersOf(mail)));
-  const Origin origin = OriginOf(mail.client_ip, mail.helo, domain);
+  const std::string domain = found ? *found : Reading([&] { return std::string(ReputationNameOf(SendersOf(mail))); });
+  const bool spares_server = is_spam && Reading([&] { return IsFromSharedServer(EnvelopeSenderOf(mail)); });
+  const Origin origin = spares_server ? Origin{.domain = domain} : OriginOf(mail.client_ip, mail.helo, domain);
   // SPF, DKIM and DMARC vouch for nothing: spammers pass them too.
   if (is_spam || is_from_known_sender || SpeaksFor(verdict, kDnsList)) {
     TakeAndEcho(fact::Outcome{origin, is_spam, kWeightOfVerdict});
-  } else if (HasGoodRecord(domain)) {
+  } else if (Reading([&] { return known::HasGoodRecord(reputation_, domain, Now()); })) {
     // The domain vouches for its client but not for itself, or its record would never fade.
     TakeAndEcho(fact::Outcome{OriginOf(mail.client_ip, mail.helo, {}), false, kWeightOfVerdict});
     TakeAndEcho(fact::Uncaught{{.domain = domain}});
@@ -208,9 +268,13 @@ void KnownSenders::Learn(const Mail& mail, const mail::Verdict& verdict, double 
   }
 }
 
-bool KnownSenders::HasGoodRecord(std::string_view domain) const {
+bool KnownSenders::HasGoodRecord(std::string_view address) const {
   const auto hold = lock_.ToRead();
-  return known::HasGoodRecord(reputation_, domain, Now());
+  return known::HasGoodRecord(reputation_, ReputationNameOf(address), Now());
+}
+
+bool KnownSenders::IsEstablishedService(std::string_view address) const {
+  return HasGoodRecord(address) && Reading([&] { return known::WritesUnderSeveralNames(reputation_, address, Now()); });
 }
 
 void KnownSenders::LearnUnknownRecipient(const Arrival& arrival) {
@@ -232,8 +296,19 @@ void KnownSenders::LearnDelivered(std::string_view message, bool is_spam, float 
   const SavedMail saved = ReadSavedMail(message);
   sender::ReceivedFrom client{.client_ip = saved.client_ip, .helo = saved.helo};
   if (is_in_front && is_in_front(client.client_ip)) client = sender::FindOutsideClient(saved.text, is_in_front);
-  const std::string domain = ProvenDomainOfKept(message);
+  const Identities senders = SendersOfKept(message);
+  if (is_spam && Reading([&] { return IsFromSharedServer(senders.back()); })) client = {};
+  const std::string_view domain = Reading([&] { return ReputationNameOf(senders); });
   TakeAndEcho(fact::Outcome{OriginOf(client.client_ip, client.helo, domain), is_spam, weight});
+  if (!is_spam && senders.front().is_proven) CountWrittenName(saved.text, senders.front().address);
+}
+
+void KnownSenders::CountWrittenName(std::string_view text, const std::string& author) {
+  const std::vector<Party> parties = PartiesIn(text.substr(0, mail::HeaderSize(text)), "From", 1);
+  const std::string key = parties.empty() ? std::string() : KeyOfName(parties.front().name);
+  if (key.empty()) return;
+  const known::WrittenName written = Reading([&] { return known::WrittenNameOf(reputation_, author, key, Now()); });
+  for (const std::string& name : written.names) TakeAndEcho(fact::Outcome{{.domain = name}, false, written.weight});
 }
 
 void KnownSenders::Take(const fact::Outcome& outcome) {
@@ -396,6 +471,13 @@ void KnownSenders::RestoreCorrespondent(std::string_view account, std::string_vi
 void KnownSenders::SetFiles(std::shared_ptr<const SenderFiles> files) {
   const auto hold = lock_.ToChange();
   files_.swap(files);
+}
+
+void KnownSenders::SetDomains(std::shared_ptr<const signals::DomainLists> lists,
+                              std::function<bool(std::string_view domain)> is_served) {
+  const auto hold = lock_.ToChange();
+  domain_lists_.swap(lists);
+  is_served_.swap(is_served);
 }
 
 void KnownSenders::SetLists(known::SenderLists lists) {

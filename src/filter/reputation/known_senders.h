@@ -29,6 +29,10 @@
 
 namespace filter {
 
+namespace signals {
+class DomainLists;
+}
+
 // The operator's lists: addresses and domains, as known::ParseSenderFile() reads them.
 struct SenderFiles {
   std::set<std::string, std::less<>> good{};
@@ -70,7 +74,10 @@ class KnownSenders {
   // Whether one of them is proven, and is on the allowlist that applies to the account.
   bool Allows(std::string_view account, const Identities& senders) const;
   bool HasWrittenTo(std::string_view account, std::string_view address) const;
-  bool HasGoodRecord(std::string_view domain) const;
+  // Of its domain, or of the address itself where strangers share the domain.
+  bool HasGoodRecord(std::string_view address) const;
+  // Whether it has a good record, and users have kept its mail under the names of several people.
+  bool IsEstablishedService(std::string_view address) const;
   // A user, or an operator (no account), has called a mail spam; `message` as it lies in a mailbox. Enough different
   // users end the good record of its proven domain. Call it before LearnLabel().
   void CountReporter(std::string_view message, std::string_view account);
@@ -122,6 +129,9 @@ class KnownSenders {
   // ---- Lists ----
 
   void SetFiles(std::shared_ptr<const SenderFiles> files);
+  // `is_served` tells the site's own domains, on any thread. Either may be null.
+  void SetDomains(std::shared_ptr<const signals::DomainLists> lists,
+                  std::function<bool(std::string_view domain)> is_served);
   const known::SenderLists& lists() const { return lists_; }
   void SetLists(known::SenderLists lists);
   // It is called on any thread. Before there are other threads.
@@ -152,6 +162,19 @@ class KnownSenders {
 
   known::Minute Now() const { return known::MinuteOf(clock_->WallNow()); }
   void AddOpinion(const Mail& mail, const Identities& senders, double suspect_from, Findings* findings) const;
+  void AddRelay(const Mail& mail, const Identities& senders, Findings* findings) const;
+  std::string FindKnownRelay(const Mail& mail, const Identities& senders) const;
+  bool HasMailboxesOfMany(std::string_view domain) const;
+  bool IsShared(std::string_view domain) const;
+  bool IsFromSharedServer(const Identity& envelope) const { return envelope.is_proven && IsShared(envelope.domain()); }
+  // Under which the reputation of an address is kept, and that of the first proven sender. Empty: none is proven.
+  std::string_view ReputationNameOf(std::string_view address) const;
+  std::string_view ReputationNameOf(const Identities& senders) const;
+  auto Reading(auto read) const {
+    const auto hold = lock_.ToRead();
+    return read();
+  }
+  void CountWrittenName(std::string_view text, const std::string& author);
   template <class Find>
   static Listed Search(const Identities& senders, Find find);
   Listed FindFor(std::string_view user, const Identities& senders) const;
@@ -190,6 +213,8 @@ class KnownSenders {
   known::AccountHabits habits_;
   known::SenderLists lists_;
   std::shared_ptr<const SenderFiles> files_;  // Never null.
+  std::shared_ptr<const signals::DomainLists> domain_lists_;
+  std::function<bool(std::string_view domain)> is_served_;
   std::array<std::uint64_t, kParts.size()> changes_{};
 };
 

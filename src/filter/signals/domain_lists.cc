@@ -21,7 +21,8 @@ namespace {
 using base::Errc;
 using base::Error;
 
-constexpr std::array<std::string_view, 5> kListNames = {"shortener", "hosting", "cheap_tld", "freemail", "notifier"};
+constexpr std::array<std::string_view, 6> kListNames = {"shortener", "hosting",  "cheap_tld",
+                                                        "freemail",  "notifier", "sealer"};
 constexpr std::size_t kHostBytesMax = 253;
 
 struct ListEntry {
@@ -102,7 +103,7 @@ base::Result<> DomainLists::ReadLine(const std::vector<std::string>& words) {
   const auto* const name = std::ranges::find(kListNames, words.front());
   if ((name == kListNames.end() && words.front() != "brand") || words.size() == 1) {
     return Error(Errc::kInvalid,
-                 "a line starts with shortener, hosting, cheap_tld, freemail, notifier or brand, and then has "
+                 "a line starts with shortener, hosting, cheap_tld, freemail, notifier, sealer or brand, and then has "
                  "its entries, as in \"shortener short.example\"");
   }
   entries_ += words.size() - 1;

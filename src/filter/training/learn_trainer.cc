@@ -154,6 +154,7 @@ async::Task<std::uint32_t> Trainer::LearnAll(const LabelledMails* mails) {
       Count(world_.metrics.missed);
       continue;
     }
+    if (world_.on_label) co_await world_.on_label(mails, uid, *bytes);
     const learn::Lesson lesson = co_await Learn(*std::move(bytes), mails->label, mails->account);
     learned += lesson.is_new ? 1 : 0;
   }

@@ -62,6 +62,8 @@ class Trainer final : public Labels {
     SharedClassifier* classifier = nullptr;
     // Hears each new label with its mail, as it is kept: for others who learn from people. May be empty.
     std::function<void(std::string_view bytes, bool is_spam, const std::string& account)> on_lesson{};
+    // Is awaited with each mail of Add() before it is learned, even if its label is not new. May be empty.
+    std::function<async::Task<void>(const LabelledMails*, std::uint32_t uid, std::string bytes)> on_label{};
     // Hears each implicit lesson that was learned; `on_lesson` does not. May be empty.
     std::function<void(const ImplicitLesson&)> on_implicit{};
     // Hears a Copy() whenever another model is in use, if `has_followers` says that somebody needs it. May be empty.

@@ -59,6 +59,8 @@ class AccountService {
   accounts::AuditLog* audit() { return &audit_; }
   accounts::ColleagueNames* colleague_names() { return &colleague_names_; }
   accounts::Directories* directories() { return &directories_; }
+  // Null before AddCommands(), and on a node without a filter.
+  accounts::ListedSenders* listed_senders() { return listed_senders_ ? &*listed_senders_ : nullptr; }
   accounts::Logins* logins() { return &logins_; }
   // Its members are set by AddCommands().
   const admin::AccountParts* command_parts() const { return &command_parts_; }

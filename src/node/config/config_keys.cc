@@ -324,7 +324,7 @@ std::vector<ConfigKey> FilterListKeys() {
        kReload, kFile},
       {"filter.domain_lists", &C::filter_domain_lists,
        "File that extends the built-in lists of URL shorteners, hosting domains, cheap top-level domains, free mail "
-       "providers and brands.",
+       "providers and brands, and names trusted ARC sealers.",
        kReload, kFile},
       {"filter.digest", &C::filter_digest,
        "Local time of day at which users get a digest of their newly quarantined mail, or `off`.", kReload},

@@ -19,6 +19,7 @@
 #include "filter/training/kept_excerpt.h"
 #include "filter/training/learn_sample.h"
 #include "filter/training/model_metrics.h"
+#include "mail/personal_verdict.h"
 #include "node/accounts/account_service.h"
 #include "node/cluster/fronts.h"
 #include "node/console/console_service.h"
@@ -27,6 +28,7 @@
 #include "node/filter/implicit_labels.h"
 #include "node/filter/known_senders.h"
 #include "node/filter/recipient_checks.h"
+#include "node/filter/sender_decisions.h"
 #include "routing/networks.h"
 
 namespace node {
@@ -151,7 +153,12 @@ async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::
   if (!mail || mail->cls != mail::Class::kHeld) co_return;
   const auto bytes = co_await filter::ReadExcerptOfKept(
       [&](std::uint64_t offset, std::uint64_t size) { return queues.ReadBody(id, offset, size); });
-  if (bytes) co_await parts->teacher->Learn(mail->envelope.fields + *bytes, filter::Label::kGood, std::move(account));
+  if (!bytes) co_return;
+  if (!account.empty()) {
+    const std::string fields = mail::FieldsForAccount(mail->envelope.fields, mail->envelope.id, account).fields;
+    co_await KeepDecisionOfRelease(parts, account, fields + *bytes);
+  }
+  co_await parts->teacher->Learn(mail->envelope.fields + *bytes, filter::Label::kGood, std::move(account));
 }
 
 void MakeJudge(Node::Parts* parts) {
@@ -190,6 +197,7 @@ void MakeJudge(Node::Parts* parts) {
                              .worker = &parts->file_worker,
                              .classifier = parts->classifier.get(),
                              .on_lesson = on_lesson,
+                             .on_label = std::bind_front(KeepDecisionOfLabel, parts),
                              .on_implicit = on_implicit,
                              .on_model = std::bind_front(TellFrontsOfModel, parts),
                              .has_followers = std::bind_front(HasFronts, parts),
@@ -209,7 +217,14 @@ void MakeJudgesOfSessionThreads(Node::Parts* parts) {
 
 void SetFilterRules(Node::Parts* parts, const FilterKeys& keys) {
   const filter::Rules rules = keys.Rules(KnowledgeOf(parts));
-  if (parts->recipient_checks) parts->recipient_checks->judge()->SetDomainLists(parts->domain_lists);
+  if (parts->recipient_checks) {
+    filter::RecipientJudge* const judge = parts->recipient_checks->judge();
+    judge->SetDomainLists(parts->domain_lists);
+    parts->known_senders->SetDomains(parts->domain_lists, [judge](std::string_view domain) {
+      const auto settings = judge->settings();
+      return settings->is_served && settings->is_served(domain);
+    });
+  }
   for (const std::unique_ptr<ThreadFilters>& judges : parts->judges) {
     async::PostTo(judges->executor(), [judges = judges.get(), rules] { judges->SetRules(rules); });
   }

@@ -359,8 +359,7 @@ class TakeoverTest(GuidedStepCase):
     # These need a push service, an old server or a second administrator, and have their tests beside those.
     NOT_SET_UP = {"last administrator", "push subscriptions", "search right", "migration"}
     # What a warning must say of a row that is "named".
-    NAMES = {"app passwords": "phone", "tokens": "script", "role": "admin", "rights held": BOB, "rights given": DAVE,
-             "sender lists": "bank.test"}
+    NAMES = {"app passwords": "phone", "tokens": "script", "role": "admin", "rights held": BOB, "rights given": DAVE}
 
     def change_everything(self, user: str) -> dict[str, Callable[[], object]]:
         """Returns for each row of the table whether its state is still in force."""
@@ -399,6 +398,7 @@ class TakeoverTest(GuidedStepCase):
         api, route, proof = self.log_in(user), f"/accounts/{user}", {"current_password": PASSWORD}
         api.call("PATCH", route + "/rules", {"forward": {"to": ["home@far.test"], "keep": True}, "rules": [DISCARD]})
         api.call("PUT", route + "/senders", {"sender": "bank.test", "opinion": "bad"})
+        api.call("PUT", route + "/senders", {"sender": "thief@far.test", "opinion": "good"})
         api.call("PUT", route + "/recovery", {"recovery_address": "rescue@far.test"} | proof)
         phone = api.call("POST", route + "/app-passwords", {"name": "phone"})["password"]
         created = self.token_by(api, "by " + user)
@@ -423,7 +423,7 @@ class TakeoverTest(GuidedStepCase):
             "Sieve scripts": lambda: show("rules.show").get("own_script"),
             "rules": lambda: show("rules.show")["rules"] or show("vacation.show")["enabled"],
             "forwarding to the outside": lambda: show("forwarding.show")["forwarding"],
-            "sender lists": lambda: show("senders.list")["senders"]}
+            "sender lists": lambda: "thief@" in json.dumps(show("senders.list"))}
 
     def test_each_event_does_to_all_that_a_user_has_set_up_what_the_table_says(self) -> None:
         table = self.node.call("node.account_state")
@@ -449,7 +449,10 @@ class TakeoverTest(GuidedStepCase):
                     self.assertIn(self.NAMES[name], " ".join(report["warnings"]), name)
                 if event != "factor reset":
                     self.check_rules_are_suspended(user, self.actions_of(report)["rules"])
+                blocked = self.node.call("senders.list", address=user)["senders"]
+                self.assertEqual(bool(blocked), event in ("securing", "factor reset"))
                 if event == "securing":
+                    self.assertIn("bank.test", " ".join(report["warnings"]))
                     self.check_identity_is_reset(user, report["password"])
 
     def check_rules_are_suspended(self, user: str, scripts: list[str]) -> None:

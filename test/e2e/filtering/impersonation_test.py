@@ -145,6 +145,21 @@ class SiteCase(OrganisationCase):
             return False
         wait_until(is_saved, f"the contact of {account}", PATIENCE)
 
+    def act_on(self, subject: str, *command: str, account: str = ALICE, node: ClusterNode | None = None) -> None:
+        folder, usual = self.copy(subject, account).folder, self.node
+        self.node = node or usual
+        with self.imap(account) as client:
+            client.select(folder)
+            uid = client.uid("SEARCH", "SUBJECT", f'"{subject}"')[1][0].decode()
+            self.assertEqual(client.uid(command[0], uid, *command[1:])[0], "OK")
+        self.node = usual
+
+    def allowlist(self, account: str = ALICE) -> list[str]:
+        return [row["sender"] for row in self.node.call("senders.list", address=account)["senders"]]
+
+    def await_allowlist(self, sender: str, account: str = ALICE, *, has_it: bool = True) -> None:
+        wait_until(lambda: (sender in self.allowlist(account)) == has_it, f"{sender} on the allowlist to be {has_it}", PATIENCE)
+
     def reconfigure(self, old: str, new: str) -> None:
         self.edit(self.node, old, new)
         self.posthorn("reload")
@@ -162,7 +177,7 @@ class OneNode(SiteCase):
                      self.each_recipient_has_a_verdict_of_its_own, self.the_keyword_arrives_on_every_path,
                      self.an_account_without_a_name_has_the_one_that_it_sends_under, self.names_and_contacts_follow_their_accounts,
                      self.spam_under_a_known_name_earns_a_bad_reputation, self.a_second_domain_is_excused,
-                     self.it_can_be_turned_off):
+                     self.a_decision_lasts_until_it_is_taken_back, self.a_release_is_a_decision, self.it_can_be_turned_off):
             with self.subTest(task.__name__):
                 task()
 
@@ -261,15 +276,34 @@ class OneNode(SiteCase):
 
     def a_second_domain_is_excused(self) -> None:
         moved, hyphenated = "Ines Duarte <ines.duarte@copperline-group.test>", "Ines Duarte <ines.duarte@copper-line.test>"
-        stored = self.expect(self.hand_in(moved), "Junk", "impersonation").header
-        with self.imap(ALICE) as client:
-            client.select("Junk")
-            client.uid("MOVE", client.uid("SEARCH", "SUBJECT", f'"{stored["Subject"]}"')[1][0].decode(), "INBOX")
-        wait_until(lambda: self.copy(self.hand_in(moved)).folder == "INBOX", "the good record", PATIENCE)
-        self.expect(self.hand_in(moved), "INBOX", "lookalike_domain")
+        self.act_on(self.hand_in(moved), "MOVE", "INBOX")
+        self.await_allowlist("ines.duarte@copperline-group.test")
+        self.expect(self.hand_in(moved), "INBOX")
+        neighbour = "Ines Duarte <sales@copperline-group.test>"
+        wait_until(lambda: self.copy(self.hand_in(neighbour)).folder == "INBOX", "the good record", PATIENCE)
+        self.expect(self.hand_in(neighbour), "INBOX", "lookalike_domain")
         self.expect(self.hand_in(hyphenated), "Junk", "impersonation")
         self.correspond("orders@copper-line.test")
         self.expect(self.hand_in(hyphenated), "INBOX")
+
+    def a_decision_lasts_until_it_is_taken_back(self) -> None:
+        author, address = "Robert Kuhn <robert@home.test>", "robert@home.test"
+        self.act_on(self.hand_in("Robert Kuhn <fraud@home.test>"), "STORE", "+FLAGS", "($NotJunk)")
+        self.act_on(self.hand_in(author), "STORE", "-FLAGS", f"({KEYWORD})")
+        self.await_allowlist(address)
+        self.assertNotIn("fraud@home.test", self.allowlist())
+        self.expect(self.hand_in(author, CAROL), "Filed", "name_of_colleague", account=CAROL)
+        self.expect(self.hand_in(author, origin="203.0.113.5"), "Junk", "name_of_colleague")
+        quiet = self.hand_in(author)
+        self.expect(quiet, "INBOX")
+        self.act_on(quiet, "MOVE", "Junk")
+        self.await_allowlist(address, has_it=False)
+
+    def a_release_is_a_decision(self) -> None:
+        self.hand_in("Lotte Berg <lotte@auction.test>", TENANT, subject="quarantine")
+        wait_until(lambda: self.node.call("quarantine.list", address=TENANT)["mails"], "the quarantine", PATIENCE)
+        self.node.call("quarantine.release", address=TENANT, id=self.node.call("quarantine.list", address=TENANT)["mails"][0]["id"])
+        self.assertEqual(self.allowlist(TENANT), ["lotte@auction.test"])
 
     def it_can_be_turned_off(self) -> None:
         self.reconfigure("flood_senders", "colleague_names_max = 1\nflood_senders")
@@ -333,6 +367,10 @@ class Cluster(SiteCase):
             for _ in range(7):  # No node sees enough of them.
                 self.sign_up(CAROL, node=node)
         self.copy(NOTICE, CAROL)
+        private = [f"Robert Kuhn <robert@home{node.number}.test>" for node in self.nodes]
+        for node, author in zip(self.nodes, private):
+            self.act_on(self.hand_in(author), "STORE", "-FLAGS", f"({KEYWORD})", node=node)
+        wait_until(lambda: len(self.allowlist()) == len(private), "a decision from each node", PATIENCE)
 
         coordinator = settle(self.nodes)
         others = self.without(self.nodes, coordinator)
@@ -345,6 +383,7 @@ class Cluster(SiteCase):
                             and self.copy(self.sign_up(CAROL), CAROL).folder == FLOOD_FOLDER)
                 return False
             wait_until(is_judged_as_before, f"the verdicts of node {self.node.number}", PATIENCE)
+            self.expect(self.hand_in(private[0]), "INBOX")
         self.assertIn("no mail is being set aside", self.posthorn("filter", "end-flood", CAROL))
         wait_until(lambda: self.copy(self.sign_up(CAROL), CAROL).folder == "INBOX", "the end of the flood", PATIENCE)
 

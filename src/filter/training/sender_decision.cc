@@ -1,0 +1,56 @@
+#include "filter/training/sender_decision.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "filter/reputation/known_identity.h"
+#include "filter/saved_mail.h"
+#include "mail/ascii.h"
+#include "mail/verdict_fields.h"
+#include "mail/warnings.h"
+
+namespace filter {
+namespace {
+
+bool HasReasonNamed(const mail::Verdict& verdict, std::string_view name) {
+  return std::ranges::count(verdict.reasons, name, &mail::Reason::name) > 0;
+}
+
+bool IsAboutReplyTo(const mail::Warning& warning) {
+  return warning.reason == mail::kReplyToLookalikeReason || warning.reason == mail::kReplyToChangedReason;
+}
+
+// `ours` are the fields that we have put before the message.
+bool ConfirmsAuthor(std::string_view ours, Label label, const store::Flags& flags) {
+  const std::optional<mail::Verdict> verdict = mail::ReadVerdict(mail::FindVerdict(ours));
+  std::vector<mail::Warning> warnings = mail::FindWarnings(ours);
+  std::erase_if(warnings, [](const mail::Warning& warning) { return warning.reason == mail::kFloodReason; });
+  // A diverted Reply-To suggests that the author's mailbox has been taken over.
+  if (!verdict || HasReasonNamed(*verdict, "bad_sender") || std::ranges::any_of(warnings, IsAboutReplyTo)) return false;
+  // Some clients set $NotJunk on all mail, but none removes the keyword by itself.
+  if (label == Label::kNotSpam) return !warnings.empty() && !HasWarningKeyword(flags);
+  // An answer is just what a fraud is after.
+  if (label != Label::kGood || (flags.system & store::Flags::kAnswered) != 0) return false;
+  // Whoever releases a message has not seen its warning yet.
+  if (verdict->cls == mail::Class::kHeld) return warnings.empty();
+  // Other mail is in Junk because its user has put it there, and undoing that only restores what it took back.
+  return verdict->cls == mail::Class::kSuspect || HasReasonNamed(*verdict, "good_sender");
+}
+
+}  // namespace
+
+std::optional<SenderDecision> DecisionOf(std::string_view message, Label label, const store::Flags& flags) {
+  const Identity author = SendersOfKept(message).front();
+  if (!author.is_proven) return std::nullopt;
+  const std::string_view ours = message.substr(0, message.size() - ReadSavedMail(message).text.size());
+  if (label != Label::kSpam && !ConfirmsAuthor(ours, label, flags)) return std::nullopt;
+  return SenderDecision{.sender = author.address, .is_allowed = label != Label::kSpam};
+}
+
+bool HasWarningKeyword(const store::Flags& flags) {
+  return std::ranges::any_of(flags.keywords, [](const std::string& keyword) {
+    return mail::EqualsIgnoreCase(keyword, mail::kImpersonationKeyword);
+  });
+}
+
+}  // namespace filter

@@ -1,0 +1,61 @@
+#include "filter/training/sender_decision.h"
+
+#include <string>
+
+#include <gtest/gtest.h>
+
+namespace filter {
+namespace {
+
+constexpr std::string_view kAnnPassed = "spf=pass smtp.mailfrom=ann@remote.test";
+
+std::string StoredOfAnn(std::string_view verdict, std::string_view warning, std::string_view results = kAnnPassed) {
+  std::string ours = "Authentication-Results: mx.test; " + std::string(results) +
+                     "\r\nX-Posthorn-Verdict: " + std::string(verdict) + "\r\n";
+  if (!warning.empty()) ours += "X-Posthorn-Warning: " + std::string(warning) + "; why\r\n";
+  return ours + "Received: by mx.test; now\r\nFrom: Ann <Ann@Remote.test>\r\n\r\nHello\r\n";
+}
+
+TEST(SenderDecision, AllowsTheAuthorOnlyByADeliberateAct) {
+  const store::Flags warned{0, {"$impersonation"}};
+  const store::Flags answered{store::Flags::kAnswered, {}};
+  const struct {
+    std::string_view what, verdict, warning;
+    Label label;
+    store::Flags flags;
+    bool is_allowed;
+  } rows[] = {
+      {"rescued", "suspect; score 7.0", "", Label::kGood, {}, true},
+      {"rescued look-alike", "suspect; score 7.0", "impersonation", Label::kGood, warned, true},
+      {"released", "held; score 25.0", "", Label::kGood, {}, true},
+      {"warning removed", "normal; score 2.0", "name_of_colleague", Label::kNotSpam, {}, true},
+      {"report of an allowed sender undone", "known; score -20.0; good_sender -20.0", "", Label::kGood, {}, true},
+      {"report undone", "normal; score 2.0", "name_of_colleague", Label::kGood, warned, false},
+      {"answered", "suspect; score 7.0", "impersonation", Label::kGood, answered, false},
+      {"marked by a client", "normal; score 2.0", "name_of_colleague", Label::kNotSpam, warned, false},
+      {"marked without a warning", "suspect; score 7.0", "", Label::kNotSpam, {}, false},
+      {"marked in a flood", "normal; score 0.0", "subscription_flood", Label::kNotSpam, {}, false},
+      {"released with an unseen warning", "held; score 25.0", "impersonation", Label::kGood, {}, false},
+      {"blocked", "suspect; score 12.0; bad_sender 12.0", "", Label::kGood, {}, false},
+      {"diverted", "suspect; score 7.0", "reply_to_lookalike", Label::kGood, warned, false}};
+  for (const auto& row : rows) {
+    const auto expected = row.is_allowed ? std::optional(SenderDecision{"ann@remote.test", true}) : std::nullopt;
+    EXPECT_EQ(DecisionOf(StoredOfAnn(row.verdict, row.warning), row.label, row.flags), expected) << row.what;
+  }
+}
+
+TEST(SenderDecision, IsTakenBackByAReport) {
+  EXPECT_EQ(DecisionOf(StoredOfAnn("known; score -20.0", ""), Label::kSpam, {}),
+            (SenderDecision{"ann@remote.test", false}));
+}
+
+TEST(SenderDecision, IsNeitherMadeNorTakenBackByAForgery) {
+  for (const char* const results : {"spf=fail smtp.mailfrom=ann@remote.test", "spf=pass smtp.mailfrom=x@bad.test",
+                                    "dkim=pass header.d=remote.test; dmarc=fail header.from=remote.test"}) {
+    for (const Label label : {Label::kGood, Label::kSpam})
+      EXPECT_EQ(DecisionOf(StoredOfAnn("suspect; score 7.0", "", results), label, {}), std::nullopt) << results;
+  }
+}
+
+}  // namespace
+}  // namespace filter

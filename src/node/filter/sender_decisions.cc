@@ -1,0 +1,60 @@
+#include "node/filter/sender_decisions.h"
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "accounts/listed_senders.h"
+#include "base/log.h"
+#include "filter/training/sender_decision.h"
+#include "mail/spam_trap.h"
+#include "node/accounts/account_service.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+using filter::known::Opinion;
+
+// Whoever empties a whole folder has not looked at each sender.
+constexpr std::size_t kMailsOfOneDecisionMax = 20;
+
+async::Task<void> KeepDecision(Node::Parts* parts, std::string account,
+                               std::optional<filter::SenderDecision> decision) {
+  accounts::ListedSenders* const lists = parts->accounts->listed_senders();
+  if (!decision || lists == nullptr || account == mail::kSpamTrapAccount) co_return;
+  // The label may have waited while the account was renamed or removed.
+  if (!co_await parts->mail->FindAccount(account)) co_return;
+  const std::optional<Opinion> listed = parts->known_senders->lists().Find(
+      account, decision->sender, std::bind_front(accounts::FindListedRow, std::cref(parts->mail->site_table())));
+  base::Result<> kept;
+  if (decision->is_allowed && !listed) {
+    kept = co_await lists->Put({.user = account, .sender = decision->sender, .opinion = Opinion::kGood});
+  } else if (!decision->is_allowed && listed == Opinion::kGood) {
+    kept = co_await lists->Remove(account, decision->sender);
+  }
+  // An entry for the whole domain is not found, and stays.
+  if (kept || kept.error().code() == base::Errc::kNotFound) co_return;
+  base::LogWarning("allowlist_unchanged", {{"account", account}, {"why", kept.error().message()}});
+}
+
+}  // namespace
+
+async::Task<void> KeepDecisionOfLabel(Node::Parts* parts, const filter::LabelledMails* mails, std::uint32_t uid,
+                                      std::string message) {
+  store::Flags flags;
+  if (mails->label != filter::Label::kSpam) {
+    if (mails->uids.size() > kMailsOfOneDecisionMax) co_return;
+    const auto states = co_await parts->mail->ListStates(mails->mailbox, uid, uid, 1);
+    if (!states || states->empty()) co_return;
+    flags = states->front().flags;
+  }
+  co_await KeepDecision(parts, mails->account, filter::DecisionOf(message, mails->label, flags));
+}
+
+async::Task<void> KeepDecisionOfRelease(Node::Parts* parts, std::string account, std::string message) {
+  co_await KeepDecision(parts, std::move(account), filter::DecisionOf(message, filter::Label::kGood, {}));
+}
+
+}  // namespace node
