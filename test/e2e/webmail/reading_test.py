@@ -59,7 +59,8 @@ class ReadingTest(ReadingCase):
         self.posthorn("alias", "add", ALIAS, BOB)
         for check in (self.check_hostile_html, self.check_a_conversation, self.check_printed_headers, self.check_files_and_dark_colours,
                       self.check_links, self.check_an_attached_message, self.check_a_newsletter, self.check_other_ways_to_unsubscribe,
-                      self.check_an_invitation, self.check_explanations, self.check_delivery, self.check_search_beyond_folders):
+                      self.check_an_invitation, self.check_explanations, self.check_confirming, self.check_delivery,
+                      self.check_search_beyond_folders):
             with self.subTest(check.__name__):
                 check()
 
@@ -270,10 +271,31 @@ class ReadingTest(ReadingCase):
             self.await_mail(BOB, f"{answer}: Planning", "Sent")
         wait_until(lambda: set(self.email_with("Invitation")["keywords"]) == {"$seen", "$invitation_declined"}, "the kept answer", 60)
 
+    def check_confirming(self) -> None:
+        header, body = f"From: Alice Archer <home@partner.test>\r\nTo: {BOB}\r\nSubject: From home\r\n", "Hello\r\n"
+        signature = dkim_signature(self, header, body, ("From",))
+        self.deliver("From home", BOB, sender="home@partner.test", text=f"{signature}{header}\r\n{body}")
+        self.read("From home")
+        self.see("I know this sender", ".read-note.bad")
+        self.browser.picture("webmail-warning")
+        self.press("I know this sender")
+        self.until("!document.querySelector('.read-note.bad')")
+        self.assertIn("home@partner.test", self.posthorn("filter", "senders", "--user", BOB))
+        self.browser.open(self.url.replace("/mail/", "/console/#/senders"))
+        self.see("Allowed senders")
+        self.see("home@partner.test", "table")
+        self.browser.picture("webmail-allowed-senders")
+        self.press("Remove")
+        wait_until(lambda: "home@" not in self.posthorn("filter", "senders", "--user", BOB), "the removal", 60)
+        self.browser.open(self.url)
+        self.read("From home")
+        self.see("I know this sender", ".read-note.bad")
+
     def check_explanations(self) -> None:
         self.receive("A favour", BOB, "Alice Archer <boss@partner.test>")
         self.read("A favour")
         self.see("It has a colleague's name, but comes from an outside address.", ".read-note.bad")
+        self.assertNotIn("I know this sender", self.browser.text(".read-note.bad"), "nothing verifies it")
         self.choose("Block this sender")
         self.see("boss@partner.test is blocked")
         self.receive("Once more", BOB, "boss@partner.test")

@@ -12,12 +12,16 @@ export const allowOnce = (id: Id) => allowedEmails.set(new Set(allowedEmails.val
 export const isInJunk = (account: MailAccount, email: Email) =>
   email.mailboxIds[account.withRole("junk")?.id ?? ""] === true;
 
-/** The From address, if the server has verified its domain, and has no warning about the message. */
-export function verifiedSender({ from }: Email, { explanation }: EmailBody): string | undefined {
+/** The From address, if the server has verified its domain. */
+export function verifiedAuthor({ from }: Email, { explanation }: EmailBody): string | undefined {
   const address = from?.length === 1 ? from[0]?.email.toLowerCase() : undefined;
   const domain = explanation?.verifiedDomain?.toLowerCase();
-  return address && domain && address.endsWith(`@${domain}`) && !explanation?.warnings.length ? address : undefined;
+  return address && domain && address.endsWith(`@${domain}`) ? address : undefined;
 }
+
+/** The same, if the server has no warning about the message. */
+export const verifiedSender = (email: Email, body: EmailBody) =>
+  body.explanation?.warnings.length ? undefined : verifiedAuthor(email, body);
 
 const SENDERS_MAX = 2000;
 const settingName = () => `mail.images.${myId()}`;

@@ -1,5 +1,7 @@
-// What a user can do about a sender: block it, or unsubscribe.
+// What a user can do about a sender: confirm it, block it, or unsubscribe.
 import { api } from "../../core/api";
+import type { Sender } from "../../core/api_types";
+import { refresh } from "../../core/loading";
 import { myAddress } from "../../core/session";
 import { Store } from "../../core/store";
 import { t } from "../../core/texts";
@@ -16,28 +18,34 @@ declare module "../jmap/types" {
   }
 }
 
-const SENDERS = "/accounts/{address}/senders";
+export const SENDERS = "/accounts/{address}/senders";
 
 /** The blocklist also takes a whole domain, which a From field such as "<@example.org>" must not put there. */
 export const canBlock = (sender: string) => /^[^@\s]+@[^@\s]+$/.test(sender);
 
-export async function blockSender(sender: string): Promise<void> {
+async function listSender(sender: string, wanted: Sender["opinion"], done: string): Promise<void> {
   const entry = { address: myAddress(), sender: sender.toLowerCase() };
   try {
     const { senders } = await api.get(SENDERS, { address: entry.address });
     const opinion = senders.find((one) => one.sender === entry.sender)?.opinion;
-    await api.put(SENDERS, { ...entry, opinion: "bad" });
+    await api.put(SENDERS, { ...entry, opinion: wanted });
+    refresh();
     const restore = () => (opinion ? api.put(SENDERS, { ...entry, opinion }) : api.delete(SENDERS, entry));
     const undo = () =>
-      void restore().then(
-        () => notify({ text: t("mail.undone") }),
-        (error: unknown) => notifyFailure(t("mail.undo_failed"), error),
-      );
-    notify({ text: t("read.blocked", { sender }), undo });
+      void restore()
+        .then(refresh)
+        .then(
+          () => notify({ text: t("mail.undone") }),
+          (error: unknown) => notifyFailure(t("mail.undo_failed"), error),
+        );
+    notify({ text: done, undo });
   } catch (error) {
     notifyFailure(t("mail.failed"), error);
   }
 }
+
+export const blockSender = (sender: string) => listSender(sender, "bad", t("read.blocked", { sender }));
+export const confirmSender = (sender: string) => listSender(sender, "good", t("read.confirmed", { sender }));
 
 /** The address to write to, or else the page to visit. */
 function unsubscribeLink(body: EmailBody): string | undefined {
