@@ -12,7 +12,7 @@ from life.originals import added_fields_of
 def check_all(site):
     run_checks(site, yielded_space, queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, jmap_clients,
                deleted_mail, forbidden_folders, ended_access, tokens, browsers, logins_as_users, rules_and_delegates, holds,
-               filter_model, migrations, recipients, warnings)
+               filter_model, allowlists, migrations, recipients, warnings)
 
 
 def check_briefly(site):
@@ -81,6 +81,12 @@ def warnings(site, model):
 
 def filter_model(site, model):
     assert site.command("filter.model")["paused"] == model.is_filter_model_paused, "the pause after a rollback of the filter's model"
+
+
+def allowlists(site, model):
+    found = {(row["user"], row["sender"]) for row in site.command("senders.list")["senders"]}
+    expected = {(account.address, sender) for account in model.accounts.values() for sender in account.confirmed}
+    assert found == expected, f"the allowlists have {found}, and should have {expected}"
 
 
 def queue(site, model):

@@ -89,6 +89,7 @@ class Account:
     has_rules: bool = False  # Those of the console.
     delegates: set[str] = field(default_factory=set)  # The ids of those who may send as this account.
     grants: dict[str, Grant] = field(default_factory=dict)  # By the id of the reader.
+    confirmed: set[str] = field(default_factory=set)  # The senders on its allowlist.
     mails: dict[str, Copy] = field(default_factory=dict)
     deleted: dict[str, Copy] = field(default_factory=dict)
     withdrawn: dict[str, Copy] = field(default_factory=dict)

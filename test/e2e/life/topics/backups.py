@@ -34,6 +34,7 @@ def restore_account(life):
     run = life.one_of(life.target.restorable())
     account, saved = life.one_of((account, saved) for account in life.model.accounts.values()
                                  for saved in run.saved.accounts.values() if saved.id == account.id and saved.mails)
+    require(saved.confirmed <= account.confirmed)  # Lists come back only into an account that a restore has created.
     account.mails = {mail: one.known_only_to(saved) for mail, one in saved.mails.items()} | account.mails
     life.model.discarded_twice |= run.saved.discarded_twice
     is_known = run.saved.is_free(account.address)  # Otherwise the backup's account of that address is meant.
