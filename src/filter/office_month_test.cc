@@ -164,8 +164,8 @@ class SimulatedOffice {
       tally_.warned += 1;
       tally_.warned_kinds[mail.kind] += 1;
     }
-    if (cls == mail::Class::kSuspect) return Decide(user, stored, Label::kGood);
-    if (is_warned && Happens(confirms_)) Decide(user, stored, Label::kNotSpam);
+    if (cls == mail::Class::kSuspect) return Confirm(user, stored);
+    if (is_warned && Happens(confirms_)) Confirm(user, stored);
     if (Happens(0.8)) kept_.push_back(stored);
   }
 
@@ -219,10 +219,10 @@ class SimulatedOffice {
     async::RunTask(context_, judge_.LearnSent(account, header, {to.address}));
   }
 
-  void Decide(std::size_t user, const std::string& stored, Label label) {
-    if (label == Label::kGood) senders_.LearnLabel(stored, false);
+  void Confirm(std::size_t user, const std::string& stored) {
+    senders_.LearnLabel(stored, false);
     known::SenderLists lists = senders_.lists();
-    const std::string sender = DecisionOf(stored, label, {}).value_or(SenderDecision()).sender;
+    const std::string sender = DecisionOf(stored, Label::kGood, {}).value_or(SenderDecision()).sender;
     ASSERT_FALSE(sender.empty()) << stored;
     ASSERT_TRUE(lists.Put({AccountOfStaff(user), sender, known::Opinion::kGood}).has_value());
     senders_.SetLists(std::move(lists));

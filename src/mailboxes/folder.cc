@@ -83,7 +83,9 @@ Task<std::optional<std::vector<store::MessageState>>> Folder::GuessStates(std::u
 Task<Result<store::FlagsStored>> Folder::StoreFlags(Uids uids, store::FlagsUpdate update) const {
   const bool trains = update.change != store::FlagsChange::kRemove && is_learned_from();
   const std::optional<filter::Label> label = trains ? filter::LabelOfFlags(update.flags, role_) : std::nullopt;
-  const bool ends_warning = update.change == store::FlagsChange::kRemove && filter::HasWarningKeyword(update.flags);
+  // Whoever clears several flags at once does not mean this one, and the message may never have had it.
+  const bool ends_warning = update.change == store::FlagsChange::kRemove && update.flags.system == 0 &&
+                            update.flags.keywords.size() == 1 && filter::HasWarningKeyword(update.flags);
   const bool marks_read = trains && role_ == filter::FolderRole::kOrdinary && filter::IsRead(update.flags);
   Result<store::FlagsStored> stored = co_await MailboxAccess::StoreFlags(std::move(uids), std::move(update));
   if (!stored) co_return stored;
@@ -97,7 +99,7 @@ Task<Result<store::FlagsStored>> Folder::StoreFlags(Uids uids, store::FlagsUpdat
       read.push_back(message.uid);
   }
   Train(label, std::move(labelled));
-  Train(filter::Label::kNotSpam, std::move(confirmed));
+  Train(filter::Label::kGood, std::move(confirmed));
   Train(filter::Label::kRead, std::move(read));
   co_return stored;
 }

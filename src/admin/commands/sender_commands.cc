@@ -85,7 +85,7 @@ Answer SenderCommands::Put(op::SendersPut request) {
 Answer SenderCommands::Remove(op::SendersRemove request) {
   ASSIGN_OR_CO_RETURN(const std::string sender, filter::known::ParseListed(request.sender.text()));
   ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&request));
-  co_await AwaitTurn(&request);
+  // It awaits no turn, because each entry can go only once, and securing an account removes up to a thousand.
   CO_RETURN_IF_ERROR(co_await senders_->Remove(user, sender));
   co_return json::object{{"sender", JsonText(sender)}};
 }

@@ -1,5 +1,6 @@
 #include "filter/reputation/known_keeper.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/log.h"
@@ -114,11 +115,13 @@ async::Task<Result<>> KnownKeeper::PutListed(known::SenderLists::Entry entry) {
 }
 
 async::Task<Result<>> KnownKeeper::RemoveListed(std::string user, std::string sender) {
-  known::SenderLists before = world_.senders->lists();
-  known::SenderLists lists = before;
-  if (!lists.Remove(user, sender)) {
+  // Any user can ask for this at any rate, so a miss must not cost a copy of all lists.
+  if (std::ranges::count(world_.senders->lists().List(user), sender, &known::SenderLists::Entry::sender) == 0) {
     co_return Error(Errc::kNotFound, sender + " is not listed there; `posthorn filter senders` shows all");
   }
+  known::SenderLists before = world_.senders->lists();
+  known::SenderLists lists = before;
+  lists.Remove(user, sender);
   world_.senders->SetLists(std::move(lists));
   co_return co_await KeepLists(std::move(before));
 }

@@ -192,8 +192,13 @@ std::string KnownSenders::FindKnownRelay(const Mail& mail, const Identities& sen
   };
   const std::string list = ListAddressIn(mail.header());
   std::vector<std::string> relays{list, senders.back().address};
-  for (Party& party : PartiesIn(mail.header(), "To", 1)) relays.push_back(std::move(party.address));
+  for (Party& party : PartiesIn(mail.header(), "To", 1)) {
+    // A service passes on the To field of any of its customers.
+    if (!IsShared(party.host())) relays.push_back(std::move(party.address));
+  }
   for (const std::string& relay : relays) {
+    // Otherwise an allowlisted address would excuse its own forgery from a subdomain.
+    if (mail::DomainOf(relay) == senders.front().domain()) continue;
     if (!CameThrough(mail, relay) || HasMailboxesOfMany(mail::DomainOf(relay))) continue;
     const auto allows = [&](const std::string& account) {
       return FindFor(account, {Identity{.address = relay, .is_proven = true}, Identity()}) == Listed::kGood;

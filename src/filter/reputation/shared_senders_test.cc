@@ -116,6 +116,12 @@ TEST_F(SharedSenders, AnAllowlistedForwarderOutweighsDmarcUnlessAnybodyCanUseIt)
   EXPECT_EQ(PointsFor(Relayed("sam@free.test", "To: dana@free.test\r\n")), 0);
 }
 
+TEST_F(SharedSenders, AnAllowlistedAddressExcusesNeitherItsOwnForgeryNorOtherCustomersOfItsService) {
+  senders_.SetFiles(std::make_shared<SenderFiles>(SenderFiles{.good = {"tom@strict.test", "help@a.zendesk.com"}}));
+  EXPECT_EQ(PointsFor(Relayed("x@guest.strict.test", "To: tom@strict.test\r\n")), 0);
+  EXPECT_EQ(PointsFor(Relayed("x@b.zendesk.com", "To: help@a.zendesk.com\r\n")), 0);
+}
+
 TEST_F(SharedSenders, ASealerOutweighsDmarcIfItAndAllLaterOnesAreTrusted) {
   const std::string passed = "mx.test 1; dmarc=pass header.from=strict.test";
   const std::string failed = "mx.test; dmarc=fail header.from=strict.test";

@@ -27,12 +27,11 @@ bool ConfirmsAuthor(std::string_view ours, Label label, const store::Flags& flag
   std::erase_if(warnings, [](const mail::Warning& warning) { return warning.reason == mail::kFloodReason; });
   // A diverted Reply-To suggests that the author's mailbox has been taken over.
   if (!verdict || HasReasonNamed(*verdict, "bad_sender") || std::ranges::any_of(warnings, IsAboutReplyTo)) return false;
-  // Some clients set $NotJunk on all mail, but none removes the keyword by itself.
-  if (label == Label::kNotSpam) return !warnings.empty() && !HasWarningKeyword(flags);
-  // An answer is just what a fraud is after.
+  // Some clients set $NotJunk on all mail, and an answer is just what a fraud is after.
   if (label != Label::kGood || (flags.system & store::Flags::kAnswered) != 0) return false;
   // Whoever releases a message has not seen its warning yet.
   if (verdict->cls == mail::Class::kHeld) return warnings.empty();
+  if (!warnings.empty() && !HasWarningKeyword(flags)) return true;
   // Other mail is in Junk because its user has put it there, and undoing that only restores what it took back.
   return verdict->cls == mail::Class::kSuspect || HasReasonNamed(*verdict, "good_sender");
 }

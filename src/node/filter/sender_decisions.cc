@@ -1,5 +1,6 @@
 #include "node/filter/sender_decisions.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <optional>
@@ -11,6 +12,7 @@
 #include "mail/spam_trap.h"
 #include "node/accounts/account_service.h"
 #include "node/node_parts.h"
+#include "store/names.h"
 
 namespace node {
 namespace {
@@ -19,6 +21,24 @@ using filter::known::Opinion;
 
 // Whoever empties a whole folder has not looked at each sender.
 constexpr std::size_t kMailsOfOneDecisionMax = 20;
+// The rest of a user's lists stays free for what the user enters by hand, above all for blocking a sender.
+constexpr std::size_t kEntriesWithDecisionsMax = filter::known::SenderLists::kOfOneMax - 100;
+
+async::Task<base::Result<>> AllowIfThereIsRoom(accounts::ListedSenders* lists, std::string account,
+                                               std::string sender) {
+  ASSIGN_OR_CO_RETURN(const auto entries, co_await lists->List(account));
+  if (entries.size() >= kEntriesWithDecisionsMax)
+    co_return base::Error(base::Errc::kLimit, "the allowlist is nearly full; its user should remove some senders");
+  co_return co_await lists->Put({.user = account, .sender = sender, .opinion = Opinion::kGood});
+}
+
+async::Task<bool> AreInInbox(Node::Parts* parts, const filter::LabelledMails* mails) {
+  const auto account = co_await parts->mail->FindAccount(mails->account);
+  if (!account) co_return false;
+  const auto all = co_await parts->mail->ListMailboxes(account->id);
+  co_return all&& std::ranges::any_of(
+      *all, [mails](const store::Mailbox& one) { return one.id == mails->mailbox && one.name == store::kInbox; });
+}
 
 async::Task<void> KeepDecision(Node::Parts* parts, std::string account,
                                std::optional<filter::SenderDecision> decision) {
@@ -30,7 +50,7 @@ async::Task<void> KeepDecision(Node::Parts* parts, std::string account,
       account, decision->sender, std::bind_front(accounts::FindListedRow, std::cref(parts->mail->site_table())));
   base::Result<> kept;
   if (decision->is_allowed && !listed) {
-    kept = co_await lists->Put({.user = account, .sender = decision->sender, .opinion = Opinion::kGood});
+    kept = co_await AllowIfThereIsRoom(lists, account, decision->sender);
   } else if (!decision->is_allowed && listed == Opinion::kGood) {
     kept = co_await lists->Remove(account, decision->sender);
   }
@@ -49,6 +69,8 @@ async::Task<void> KeepDecisionOfLabel(Node::Parts* parts, const filter::Labelled
     const auto states = co_await parts->mail->ListStates(mails->mailbox, uid, uid, 1);
     if (!states || states->empty()) co_return;
     flags = states->front().flags;
+    // A fraud also leaves Junk when it is filed as evidence.
+    if (filter::HasWarningKeyword(flags) && !co_await AreInInbox(parts, mails)) co_return;
   }
   co_await KeepDecision(parts, mails->account, filter::DecisionOf(message, mails->label, flags));
 }

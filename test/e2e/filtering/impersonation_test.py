@@ -288,10 +288,14 @@ class OneNode(SiteCase):
 
     def a_decision_lasts_until_it_is_taken_back(self) -> None:
         author, address = "Robert Kuhn <robert@home.test>", "robert@home.test"
-        self.act_on(self.hand_in("Robert Kuhn <fraud@home.test>"), "STORE", "+FLAGS", "($NotJunk)")
+        self.act_on(self.hand_in("Robert Kuhn <fraud@home.test>"), "STORE", "FLAGS", "($NotJunk)")
+        self.act_on(self.hand_in("Robert Kuhn <fraud@home.test>"), "STORE", "-FLAGS", f"(\\Seen {KEYWORD})")
+        with self.imap(ALICE) as client:
+            client.create("Evidence")
+        self.act_on(self.hand_in("Ines Duarte <fraud@c0pperline.test>"), "MOVE", "Evidence")
         self.act_on(self.hand_in(author), "STORE", "-FLAGS", f"({KEYWORD})")
         self.await_allowlist(address)
-        self.assertNotIn("fraud@home.test", self.allowlist())
+        self.assertNotIn("fraud@", " ".join(self.allowlist()))
         self.expect(self.hand_in(author, CAROL), "Filed", "name_of_colleague", account=CAROL)
         self.expect(self.hand_in(author, origin="203.0.113.5"), "Junk", "name_of_colleague")
         quiet = self.hand_in(author)
