@@ -33,6 +33,16 @@ std::vector<std::uint32_t> ArchiveCopiesOfEntry(const routing::AddressBook& book
   return deliver::ArchiveCopiesIn(book, envelope);
 }
 
+base::WallTime TracedTime(const json::object& row) {
+  return base::WallTimeOf(static_cast<std::int64_t>(CountIn(row, "time_us")));
+}
+
+base::WallTime EarliestTimeIn(const json::object& entry) {
+  base::WallTime earliest = TracedTime(entry);
+  for (const json::value& event : ListIn(entry, "events")) earliest = std::min(earliest, TracedTime(event.as_object()));
+  return earliest;
+}
+
 // A redirect names the recipient whose script has made it. The other entries of a message are parts of a large list.
 bool IsRedirect(const json::object& entry, const std::set<std::string>& earlier_recipients) {
   return std::ranges::any_of(ListIn(entry, "aliases"), [&](const json::value& alias) {
@@ -52,7 +62,7 @@ campaign::ReadDeleted WithdrawalParts::DeletedSource() const {
 
 campaign::SoughtMails SoughtMailsOf(const std::vector<TracedMessage>& messages) {
   campaign::SoughtMails sought;
-  for (const TracedMessage& message : messages) sought.Add(message.mail_id, message.time, message.size_bytes);
+  for (const TracedMessage& message : messages) sought.Add(message.mail_id, message.earliest, message.size_bytes);
   return sought;
 }
 
@@ -79,7 +89,7 @@ Task<Result<std::optional<TracedMessage>>> TracedMessages::Find(std::string id) 
 Task<Result<std::optional<TracedMessage>>> TracedMessages::Describe(Entries entries) {
   const json::object& first = entries.front();
   TracedMessage message{.mail_id = StringIn(first, "mail_id"),
-                        .time = base::WallTimeOf(static_cast<std::int64_t>(CountIn(first, "time_us"))),
+                        .time = TracedTime(first),
                         .size_bytes = CountIn(first, "bytes"),
                         .sender = StringIn(first, "sender"),
                         .from = StringIn(first, "header_from"),
@@ -90,6 +100,7 @@ Task<Result<std::optional<TracedMessage>>> TracedMessages::Describe(Entries entr
   CO_RETURN_IF_ERROR(sees_sender);
   std::set<std::string> earlier;
   for (const json::object& entry : entries) {
+    message.earliest = std::min(message.earliest, EarliestTimeIn(entry));
     const bool is_original = !IsRedirect(entry, earlier);
     // Where others redirect their mail is not the business of the sender's administrator.
     const bool takes_remote = sees_all() || (*sees_sender && is_original);
@@ -102,7 +113,7 @@ Task<Result<std::optional<TracedMessage>>> TracedMessages::Describe(Entries entr
 
 Task<Result<>> TracedMessages::AddRecipients(const json::object* entry, bool is_original, bool takes_remote,
                                              TracedMessage* message) {
-  const base::WallTime time = base::WallTimeOf(static_cast<std::int64_t>(CountIn(*entry, "time_us")));
+  const base::WallTime time = TracedTime(*entry);
   const std::vector<std::uint32_t> archives = ArchiveCopiesOfEntry(*parts_->site->addresses(), *entry);
   const json::array& rows = ListIn(*entry, "recipients");
   async::Turn turn;
@@ -190,7 +201,7 @@ Task<Result<std::vector<store::AccountId>>> TracedMessages::AccountsToSearch(
   std::set<store::AccountId> recipients;
   for (const TracedMessage& message : *messages) recipients.insert(message.accounts.begin(), message.accounts.end());
   if (!messages->empty()) {
-    const base::WallTime since = std::ranges::min_element(*messages, {}, &TracedMessage::time)->time;
+    const base::WallTime since = std::ranges::min_element(*messages, {}, &TracedMessage::earliest)->earliest;
     CO_RETURN_IF_ERROR(co_await AddSuccessors(since, &recipients));
   }
   std::set<store::AccountId> all = recipients;

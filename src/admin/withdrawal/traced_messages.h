@@ -42,6 +42,8 @@ struct WithdrawalParts {
 struct TracedMessage {
   std::string mail_id{};
   base::WallTime time{};
+  // No copy is older. This lies before `time` if a fast clock has accepted the message and another has delivered it.
+  base::WallTime earliest = base::WallTime::max();
   std::uint64_t size_bytes = 0;
   std::string sender{};   // Of the envelope.
   std::string from{};     // Of the header.

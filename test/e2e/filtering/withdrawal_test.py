@@ -65,6 +65,11 @@ class WithdrawalCase(OrganisationCase):
         mail_id: str = self.traces(subject)[0]["mail_id"]
         return mail_id
 
+    def restart_as(self, program: typing.Any) -> None:
+        self.node.stop()
+        self.node.program = program
+        self.node.start()
+
     def traces(self, subject: str) -> list[Json]:
         return [one for one in self.node.call("trace.find", subject=subject)["mails"] if one["subject"] == subject]
 
@@ -305,14 +310,23 @@ class WithdrawalTest(WithdrawalCase):
     def test_a_copy_goes_although_a_fast_clock_leaves_its_owner_in_doubt(self) -> None:
         self.start_site(ANN)
         right_clock = self.node.program
-        for program in (with_clock("+2h"), right_clock):
-            self.node.stop()
-            self.node.program = program
-            self.node.start()
+        self.restart_as(with_clock("+2h"))
+        self.restart_as(right_clock)
         self.posthorn("user", "remove", ANN, "--yes")
         self.add(ANN)
         self.assertEqual(self.withdraw(self.post(mail("salaries", BOB), ANN, login=BOB))["copies"], 1)
         self.assertEqual(self.find(ANN, "salaries"), {})
+
+    @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
+    def test_a_copy_goes_although_a_fast_clock_has_accepted_it(self) -> None:
+        self.start_site(ANN)
+        right_clock = self.node.program
+        self.restart_as(with_clock("+30d"))
+        mail_id = self.post(mail("quarantined", FAR), ANN)
+        self.restart_as(right_clock)
+        self.posthorn("queue", "release", self.rows("queue", "list")[0]["id"])
+        wait_until(lambda: self.find(ANN, "quarantined"), "the delivery")
+        self.assertEqual(self.withdraw(mail_id)["copies"], 1)
 
     @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
     def test_copies_expire_unless_they_are_held(self) -> None:
