@@ -21,14 +21,15 @@ async function inTurn<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-async function fetchBlob(url: string, signal?: AbortSignal): Promise<Blob> {
+/** `errors` names the error types of further statuses. */
+async function fetchBlob(url: string, signal?: AbortSignal, errors: Record<number, string> = {}): Promise<Blob> {
   const failed = (): never => {
     signal?.throwIfAborted();
     throw new JmapError("network");
   };
   const response = await fetch(url, { signal }).catch(failed);
   if (response.ok) return response.blob().catch(failed);
-  const type = { 401: "unauthorized", 404: "notFound" }[response.status];
+  const type = errors[response.status] ?? { 401: "unauthorized", 404: "notFound" }[response.status];
   throw new JmapError(type ?? (response.status >= 429 ? "serverUnavailable" : "refused"));
 }
 
@@ -44,7 +45,9 @@ export const fetchImagePart = (accountId: Id, part: Pick<BodyPart, "blobId" | "t
 
 export async function fetchRemoteImage(url: string, signal: AbortSignal): Promise<Blob> {
   const template = jmapSession.value?.capabilities[WEBMAIL_CAPABILITY]?.imageUrl as string | undefined;
-  const blob = await inTurn(() => fetchBlob(fillUrl(template, { url }), signal));
+  // The proxy's 502 is about the other server, and is final. A pause leaves the turn to other images.
+  const attempt = () => inTurn(() => fetchBlob(fillUrl(template, { url }), signal, { 502: "notFound" }));
+  const blob = await patiently(attempt, signal);
   return asImage(blob, blob.type);
 }
 
