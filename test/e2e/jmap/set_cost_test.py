@@ -14,8 +14,6 @@ from jmap.writing_case import Writer, WritingCase
 # A scenario yields the name, the method and the arguments of each call to measure, and gets its answer.
 Step = tuple[str, str, Json]
 Scenario = Callable[[Writer, int, list[Json]], Iterator[Step]]
-# Below this, the node's background work decides the ratio.
-CPU_SECONDS_MIN = 0.02
 MEASUREMENTS_MAX = 5
 
 
@@ -82,7 +80,7 @@ class SetCost(WritingCase):
             few, many = (self.measure(scenario, new_user(), size) for size in (count // 10, count))
             for name in few:
                 print(f"{name}: {few[name] * 1000:.0f} ms for {count // 10}, {many[name] * 1000:.0f} ms for {count}")
-                ratios[name] = min(ratios.get(name, math.inf), many[name] / max(few[name], CPU_SECONDS_MIN))
+                ratios[name] = min(ratios.get(name, math.inf), many[name] / few[name])
             if max(ratios.values()) <= 15:
                 return
         self.fail(ratios)
@@ -105,7 +103,7 @@ class SetCost(WritingCase):
         self.check(identities, 90, self.new_user)
 
     def test_submissions(self) -> None:
-        self.check(submissions, 100 if IS_LONG_RUN else 30, self.new_user)
+        self.check(submissions, 100, self.new_user)  # An account has at most 100 unsent mails.
 
 
 if __name__ == "__main__":
