@@ -73,8 +73,8 @@ def body_of(mail):
 
 
 def message_id_of(mail):
-    """A mail such as "[19]note-17" is a reply to "note-17", and has the same base subject."""
-    return f"<{mail.replace('[', '').replace(']', '.')}@remote.test>"
+    """A mail such as "[19]note-17" or "AW: [19]note-17" is a reply to "note-17", and belongs to its thread."""
+    return f"<{mail.rpartition(' ')[2].replace('[', '').replace(']', '.')}@remote.test>"
 
 
 def text_of(mail, sender=STRANGER):

@@ -142,10 +142,13 @@ class AccountCopy:
         assert self.queries == fresh.queries, f"the changes lead to {self.queries}, but fresh queries give {fresh.queries}"
 
     def expect_consistent(self):
-        """Threads and counters tell of no Email that the user cannot see."""
+        """Threads and counters tell of no Email that the user cannot see. A reply is in the thread of its original."""
         emails = self.objects["Email"]
         threaded = [(thread["id"], one) for thread in self.objects["Thread"].values() for one in thread["emailIds"]]
         assert sorted(threaded) == sorted((email["threadId"], email["id"]) for email in emails.values()), f"{threaded} against {emails}"
+        threads = {email["subject"]: email["threadId"] for email in emails.values()}
+        for mail, thread in threads.items():
+            assert threads.get(mail.partition("]")[2], thread) == thread, f"{mail} is not in the thread of its original: {threads}"
         for mailbox in self.objects["Mailbox"].values():
             inside = [email for email in emails.values() if mailbox["id"] in email["mailboxIds"]]
             unread = [email for email in inside if not email["keywords"].keys() & {"$seen", "$draft"}]

@@ -12,6 +12,7 @@ from life.topics.incoming import send
 from life.topics.mailboxes import some_flags, writable_folder, writable_mail
 
 PAST = "2020-01-01T00:00:00Z"  # On every clock of a life.
+REPLY_PREFIXES = ("", "AW: ", "SV: ", "Antw: ")
 
 
 @operation(weight=2)
@@ -19,7 +20,7 @@ def jmap_import_reply(life):
     user = life.one_of(life.model.users())
     owner, folder = writable_folder(life, user)
     original = life.one_of(mail for mail in owner.mails if "]" not in mail)
-    mail = f"[{life.new_name('reply').partition('-')[2]}]{original}"
+    mail = f"{life.one_of(REPLY_PREFIXES)}[{life.new_name('reply').partition('-')[2]}]{original}"
     flags = some_flags(life)
     owner.upload(mail, folder, user, flags)
     life.step(Call(import_mail, user.address, owner.address, folder, mail, flags))
@@ -32,6 +33,13 @@ def jmap_flag(life):
     flags = set(copy.flags_for(user)) ^ {keyword}
     owner.mails[mail] = copy.with_flags(user, flags)
     life.step(Call(patch_keywords, user.address, owner.address, copy.folder, mail, {f"keywords/{keyword}": keyword in flags or None}))
+
+
+@operation()
+def jmap_set_what_was_got(life):
+    """A whole Email object is a patch that changes nothing (RFC 8620 §5.3)."""
+    user, mail = life.one_of((user, mail) for user in life.model.users() for mail in user.mails)
+    life.step(Call(set_what_was_got, user.address, user.mails[mail].folder, mail))
 
 
 @operation(weight=2)
@@ -125,6 +133,13 @@ def import_mail(site, address, owner, folder, mail, flags, sender=STRANGER):
 def patch_keywords(site, address, owner, folder, mail, patch):
     in_account(site, address, owner, lambda client, copy: client.call(
         "Email/set", copy.account, update=dict.fromkeys(copy.ids_of(mail, folder), patch)))
+
+
+def set_what_was_got(site, address, folder, mail):
+    def work(client, copy):
+        emails = client.call("Email/get", copy.account, ids=copy.ids_of(mail, folder), fetchAllBodyValues=True)["list"]
+        client.call("Email/set", copy.account, update={email["id"]: email for email in emails})
+    in_account(site, address, address, work)
 
 
 def move(site, address, owner, folder, mail, new_folder):
