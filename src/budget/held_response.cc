@@ -28,30 +28,36 @@ class HeldBody final : public http::BodyStream {
   std::unique_ptr<http::BodyStream> body_;
 };
 
+// `Text` is a string or a view.
+template <class Text>
 class BodyInMemory final : public http::BodyStream {
  public:
-  explicit BodyInMemory(std::string body) : body_(std::move(body)) {}
+  explicit BodyInMemory(Text body) : body_(std::move(body)) {}
 
   std::optional<std::uint64_t> size_bytes() const override { return body_.size(); }
   async::Task<base::Result<std::string>> Read() override {
     constexpr std::size_t kPieceBytes = 64u << 10;
-    std::string piece = body_.substr(offset_, kPieceBytes);
+    std::string piece(body_.substr(offset_, kPieceBytes));
     offset_ += piece.size();
     co_return piece;
   }
 
  private:
-  const std::string body_;
+  const Text body_;
   std::size_t offset_ = 0;
 };
 
 }  // namespace
 
+std::unique_ptr<http::BodyStream> BodyInPieces(std::string_view text) {
+  return std::make_unique<BodyInMemory<std::string_view>>(text);
+}
+
 void HoldUntilSent(std::unique_ptr<Lease> memory, std::shared_ptr<void> permit, http::Response* response) {
   // Or a client that does not read could keep a large body in memory for each of its connections.
   constexpr std::size_t kUncountedBodyBytesMax = 128u << 10;
   if (response->body.size() > kUncountedBodyBytesMax)
-    response->body_stream = std::make_unique<BodyInMemory>(std::exchange(response->body, {}));
+    response->body_stream = std::make_unique<BodyInMemory<std::string>>(std::exchange(response->body, {}));
   if (response->body_stream) {
     response->body_stream =
         std::make_unique<HeldBody>(std::move(response->body_stream), std::move(memory), std::move(permit));

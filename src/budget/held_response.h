@@ -2,11 +2,15 @@
 #pragma once
 
 #include <memory>
+#include <string_view>
 
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 #include "net/http/message.h"
 
 namespace budget {
+
+// A body that is copied only piece by piece, so that many responses can share one text, which outlives them.
+std::unique_ptr<net::http::BodyStream> BodyInPieces(std::string_view text);
 
 // Both outlive the response's stream, which fails when Lease::CheckInTime() does. A connection that is taken over keeps
 // only `permit`, which may be null. A short response keeps neither.

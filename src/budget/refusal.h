@@ -1,4 +1,4 @@
-// The error of a request for which there is no memory. HttpBudget logs it, at most once a minute.
+// The error of a request for which there is no memory. RequestBudget logs it, at most once a minute.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace budget {
 
-inline constexpr std::string_view kRefusalText = "the memory for HTTP requests is in use; try again later";
+inline constexpr std::string_view kRefusalText = "the memory for requests is in use; try again later";
 
 inline base::Error Refusal() {
   return {base::Errc::kBusy, std::string(kRefusalText)};

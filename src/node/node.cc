@@ -274,8 +274,8 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   const NodeConfig& config = parts->config;
   parts->buffers = std::make_unique<mffs::BufferPool>(
       parts->executor(), mffs::BufferPool::Options{.budget_bytes = config.memory_mail_buffers});
-  parts->http_budget =
-      std::make_unique<budget::HttpBudget>(parts->buffers.get(), parts->world.clock, budget::HttpBudget::Options{});
+  parts->request_budget = std::make_unique<budget::RequestBudget>(parts->buffers.get(), parts->world.clock,
+                                                                  budget::RequestBudget::Options{});
   parts->coordinator = std::make_unique<replog::LocalCoordinator>(parts->executor(), &parts->file_worker,
                                                                   config.data_folder + "/epochs");
   CO_RETURN_IF_ERROR(co_await parts->coordinator->Load());

@@ -18,7 +18,7 @@
 #include "base/random.h"
 #include "base/usable_cpus.h"
 #include "base/worker_threads.h"
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 #include "cluster/replica/replicas.h"
 #include "deliver/dispatcher.h"
 #include "deliver/local/local_courier.h"
@@ -123,7 +123,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<mffs::Volume> volume;
   std::unique_ptr<VolumeGrowth> volume_growth;
   std::unique_ptr<mffs::BufferPool> buffers;
-  std::unique_ptr<budget::HttpBudget> http_budget;
+  std::unique_ptr<budget::RequestBudget> request_budget;
   std::unique_ptr<replog::LocalCoordinator> coordinator;
   std::unique_ptr<history::History> history;
   std::unique_ptr<cluster::replica::Replicas> replicas;  // Null: the log has its partitions alone.

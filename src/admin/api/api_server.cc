@@ -30,10 +30,23 @@ using net::http::Request;
 using net::http::Response;
 
 constexpr int kPathSegmentsMax = 6;  // Below a prefix.
+constexpr std::uint64_t kUsualResponseBytes = 64u << 10;
+constexpr std::uint64_t kScimResponseBytes = 512u << 10;  // For a page of 200 users.
 
 Response Refuse(const Request& request, const Problem& problem) {
   return net::http::PathOf(request.target).starts_with(kScimPrefix) ? ScimErrorResponse(problem)
                                                                     : ProblemResponse(problem);
+}
+
+Problem BodyTooLarge(std::size_t bytes_max) {
+  return {413, "too_large", fmt::format("this request may have {} KiB", bytes_max >> 10)};
+}
+
+// The tree and the text of a response. A list says how many rows it can have.
+std::uint64_t MemoryOfResponse(const op::Operation& operation) {
+  constexpr std::uint64_t kRowBytes = 1u << 10;
+  const op::Argument* const limit = operation.Find("limit");
+  return std::max(kUsualResponseBytes, limit != nullptr ? limit->max * kRowBytes : 0);
 }
 
 Task<std::optional<Problem>> HoldForApi(budget::Lease* memory, std::uint64_t bytes) {
@@ -43,21 +56,29 @@ Task<std::optional<Problem>> HoldForApi(budget::Lease* memory, std::uint64_t byt
   co_return Problem{503, "busy", held.error().message()};
 }
 
-// The client has not shown a token yet, so it gets memory only for what it has sent.
-Task<std::optional<Problem>> ReadRequestBody(Request* request, budget::Lease* memory) {
-  constexpr std::uint64_t kParsedTimesLarger = 16;
-  const Problem too_large{413, "too_large", fmt::format("a request may have {} KiB", ApiServer::kBodyBytesMax >> 10)};
-  net::http::BodyStream* const stream = std::exchange(request->body_stream, nullptr);
-  if (stream == nullptr) co_return std::nullopt;
-  if (stream->size_bytes().value_or(0) > ApiServer::kBodyBytesMax) co_return too_large;
-  while (request->body.size() <= ApiServer::kBodyBytesMax) {
-    if (std::optional<Problem> refusal = co_await HoldForApi(memory, 2 * request->body.size())) co_return refusal;
-    const Result<std::string> piece = co_await stream->Read();
+// Reads on until the body has ended, and then `body_stream` is null, or until it is known to have more than
+// `bytes_max`. `memory` may be null.
+Task<std::optional<Problem>> ReadRequestBody(Request* request, std::size_t bytes_max, budget::Lease* memory) {
+  while (request->body_stream != nullptr &&
+         std::max<std::uint64_t>(request->body_stream->size_bytes().value_or(0), request->body.size()) <= bytes_max) {
+    if (memory != nullptr) {
+      if (std::optional<Problem> refusal = co_await HoldForApi(memory, 2 * request->body.size())) co_return refusal;
+    }
+    const Result<std::string> piece = co_await request->body_stream->Read();
     if (!piece) co_return Problem{400, "invalid", piece.error().message()};
-    if (piece->empty()) co_return co_await HoldForApi(memory, kParsedTimesLarger * request->body.size());
+    if (piece->empty()) request->body_stream = nullptr;
     request->body += *piece;
   }
-  co_return too_large;
+  co_return std::nullopt;
+}
+
+// Reads the rest of the body, and takes the memory for parsing it and for the response.
+Task<std::optional<Problem>> ReceiveUnderLease(Request* request, budget::Lease* memory, std::uint64_t response_bytes) {
+  constexpr std::uint64_t kParsedTimesLarger = 16;
+  if (auto refusal = co_await HoldForApi(memory, 0)) co_return refusal;
+  if (auto refusal = co_await ReadRequestBody(request, ApiServer::kBodyBytesMax, memory)) co_return refusal;
+  if (request->body_stream != nullptr) co_return BodyTooLarge(ApiServer::kBodyBytesMax);
+  co_return co_await HoldForApi(memory, (kParsedTimesLarger * request->body.size()) + response_bytes);
 }
 
 Task<Response> DescribeActor(const Actor* actor, Request /*request*/) {
@@ -74,31 +95,33 @@ ApiServer::ApiServer(const Access::World& world, std::string_view version)
       password_links_(world),
       document_(json::serialize(OpenApiDocument(*world.table, version))) {
   const std::string prefix(kApiPrefix);
-  routes_.Add({.method = "GET",
-               .pattern = prefix + "/openapi.json",
-               .handler = net::http::Immediate([this](const Request&) {
-                 return Response{.headers = {{"Content-Type", "application/json"}}, .body = document_};
-               })});
+  routes_.Add(
+      {.method = "GET", .pattern = prefix + "/openapi.json", .handler = net::http::Immediate([this](const Request&) {
+                                                               return Response{
+                                                                   .headers = {{"Content-Type", "application/json"}},
+                                                                   .body_stream = budget::BodyInPieces(document_)};
+                                                             })});
   routes_.Add({.method = "POST",
                .pattern = prefix + "/login",
                .handler = net::http::OnShard(access_.mail()->home(), std::bind_front(&ApiServer::LogIn, this))});
-  AddWithToken("POST", prefix + "/logout", std::bind_front(&ApiServer::LogOut, this));
-  AddWithToken("GET", prefix + "/me", DescribeActor);
+  AddWithToken("POST", prefix + "/logout", {std::bind_front(&ApiServer::LogOut, this), kUsualResponseBytes});
+  AddWithToken("GET", prefix + "/me", {DescribeActor, kUsualResponseBytes});
   browser_sessions_.AddTo(&routes_);
   password_links_.AddTo(&routes_);
   for (const op::Operation* const operation : world.table->Operations()) {
     for (const op::Route& route : operation->routes)
       AddWithToken(route.method, prefix + std::string(route.path),
-                   std::bind_front(&ApiServer::RunCommand, this, operation, &route));
+                   {std::bind_front(&ApiServer::RunCommand, this, operation, &route), MemoryOfResponse(*operation)});
   }
   for (const Scim::Endpoint& endpoint : Scim::Endpoints()) {
     AddWithToken(endpoint.method, fmt::format("{}{}", kScimPrefix, endpoint.path),
-                 std::bind_front(&Scim::Serve, &scim_, &endpoint));
+                 {std::bind_front(&Scim::Serve, &scim_, &endpoint), kScimResponseBytes});
   }
 }
 
 // All paths below the two prefixes come here, so that each error has the form that their clients expect.
-void ApiServer::AddTo(net::http::Router* router, budget::HttpBudget* budget) {
+void ApiServer::AddTo(net::http::Router* router, budget::RequestBudget* budget) {
+  budget_ = budget;
   for (const std::string_view prefix : {kApiPrefix, kScimPrefix}) {
     std::string pattern(prefix);
     for (int segment = 0; segment < kPathSegmentsMax; ++segment) {
@@ -106,7 +129,7 @@ void ApiServer::AddTo(net::http::Router* router, budget::HttpBudget* budget) {
       for (const char* const method : {"GET", "POST", "PUT", "PATCH", "DELETE"}) {
         router->Add({.method = method,
                      .pattern = pattern,
-                     .handler = std::bind_front(&ApiServer::Serve, this, budget),
+                     .handler = std::bind_front(&ApiServer::Serve, this),
                      .body_bytes_max = UINT64_MAX,
                      .streams_body = true});
       }
@@ -122,15 +145,15 @@ void ApiServer::Set(const ApiSettings& settings) {
   });
 }
 
-void ApiServer::AddWithToken(std::string_view method, std::string pattern, Handler handler) {
+void ApiServer::AddWithToken(std::string_view method, std::string pattern, TokenRoute route) {
   CHECK(std::ranges::count(pattern, '/') <= kPathSegmentsMax + std::ranges::count(kApiPrefix, '/'));
   routes_.Add({.method = std::string(method),
                .pattern = std::move(pattern),
-               .handler = net::http::OnShard(access_.mail()->home(),
-                                             std::bind_front(&ApiServer::ServeWithToken, this, std::move(handler)))});
+               .handler = std::bind_front(&ApiServer::ServeWithToken, this, std::move(route)),
+               .streams_body = true});
 }
 
-Task<Response> ApiServer::Serve(budget::HttpBudget* budget, Request request) {
+Task<Response> ApiServer::Serve(Request request) {
   if (const std::optional<Problem> refusal = Admit(request)) co_return Refuse(request, *refusal);
   request.path_parameters.clear();
   const net::http::Route* const route = routes_.Find(&request);
@@ -141,17 +164,11 @@ Task<Response> ApiServer::Serve(budget::HttpBudget* budget, Request request) {
     if (plain.status == 405) response.headers.Add("Allow", plain.headers.Get("Allow"));
     co_return response;
   }
-  auto memory = std::make_unique<budget::Lease>(budget, request.peer.ip);
-  if (const auto refusal = co_await ReadRequestBody(&request, memory.get())) co_return Refuse(request, *refusal);
-  const Request head{.method = request.method, .target = request.target};
-  Response response = co_await route->handler(std::move(request));
-  // The size of a response is not known before. One that reports a change is sent in any case.
-  const std::uint64_t bytes = budget::Lease::kRequestBytes + response.body.size();
-  memory->ShrinkTo(bytes);
-  if (const Result<> held = co_await memory->Hold(bytes, budget::Taking::kAtOnce); !held && head.method == "GET")
-    co_return Refuse(head, {503, "busy", held.error().message()});
-  budget::HoldUntilSent(std::move(memory), nullptr, &response);
-  co_return response;
+  if (const auto refusal = co_await ReadRequestBody(&request, kStrangerBodyBytesMax, nullptr))
+    co_return Refuse(request, *refusal);
+  if (request.body_stream != nullptr && !route->streams_body)
+    co_return Refuse(request, BodyTooLarge(kStrangerBodyBytesMax));
+  co_return co_await route->handler(std::move(request));
 }
 
 std::optional<Problem> ApiServer::Admit(const Request& request) {
@@ -178,10 +195,28 @@ bool ApiServer::HasWebmail() {
   return limits_.With([](const Limits& limits) { return limits.settings.has_webmail; });
 }
 
-Task<Response> ApiServer::ServeWithToken(Handler handler, Request request) const {
-  const Result<Actor> actor = co_await ActorOf(&request);
+Task<Response> ApiServer::ServeWithToken(TokenRoute route, Request request) const {
+  const async::Executor home = access_.mail()->home();
+  const auto find_actor = std::bind_front(&ApiServer::ActorOf, this, &request);
+  Result<Actor> actor = co_await async::WaitOn(home, find_actor);
   if (!actor) co_return Refuse(request, Problem::OfLogin(actor.error()));
-  co_return co_await handler(&*actor, std::move(request));
+  auto memory = std::make_unique<budget::Lease>(budget_, actor->name);
+  const bool is_large = request.body_stream != nullptr;
+  if (const auto refusal = co_await ReceiveUnderLease(&request, memory.get(), route.response_bytes))
+    co_return Refuse(request, *refusal);
+  // The client has set the pace, and its token may have been revoked meanwhile.
+  if (is_large) actor = co_await async::WaitOn(home, find_actor);
+  if (!actor) co_return Refuse(request, Problem::OfLogin(actor.error()));
+  const Request head{.method = request.method, .target = request.target};
+  const net::http::Handler run = net::http::OnShard(home, std::bind_front(std::move(route.handler), &*actor));
+  Response response = co_await run(std::move(request));
+  // A response may be larger than was expected. One that reports a change is sent in any case.
+  const std::uint64_t bytes = budget::Lease::kRequestBytes + response.body.size();
+  memory->ShrinkTo(bytes);
+  if (const Result<> held = co_await memory->Hold(bytes, budget::Taking::kAtOnce); !held && head.method == "GET")
+    co_return Refuse(head, {503, "busy", held.error().message()});
+  budget::HoldUntilSent(std::move(memory), nullptr, &response);
+  co_return response;
 }
 
 Task<Result<Actor>> ApiServer::ActorOf(const Request* request) const {

@@ -18,7 +18,7 @@
 #include "base/bounded_table.h"
 #include "base/guarded.h"
 #include "base/pace.h"
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 #include "net/http/router.h"
 
 namespace admin::api {
@@ -41,12 +41,14 @@ struct ApiSettings {
 class ApiServer {
  public:
   static constexpr std::size_t kBodyBytesMax = 512u << 10;
+  // All that is read before the client has shown a token. The limit on public connections bounds the sum.
+  static constexpr std::size_t kStrangerBodyBytesMax = 16u << 10;
 
   // The table has all its commands.
   ApiServer(const Access::World& world, std::string_view version);
 
   // The budget outlives the requests of the router.
-  void AddTo(net::http::Router* router, budget::HttpBudget* budget);
+  void AddTo(net::http::Router* router, budget::RequestBudget* budget);
   void Set(const ApiSettings& settings);
   async::Task<void> Stop() { return password_links_.Stop(); }
 
@@ -55,19 +57,23 @@ class ApiServer {
  private:
   // Answers a request whose token is right.
   using Handler = std::function<async::Task<net::http::Response>(const Actor* actor, net::http::Request request)>;
+  struct TokenRoute {
+    Handler handler;
+    std::uint64_t response_bytes = 0;  // Held before the handler runs.
+  };
   struct Limits {
     ApiSettings settings{};
     base::BoundedTable<std::optional<base::Pace>> clients{100'000};
   };
 
-  void AddWithToken(std::string_view method, std::string pattern, Handler handler);
-  async::Task<net::http::Response> Serve(budget::HttpBudget* budget, net::http::Request request);
+  void AddWithToken(std::string_view method, std::string pattern, TokenRoute route);
+  async::Task<net::http::Response> Serve(net::http::Request request);
   std::optional<Problem> Admit(const net::http::Request& request);
   // Nothing: the console is off.
   std::optional<std::chrono::seconds> ConsoleIdleTimeout();
   bool HasWebmail();
   async::Task<base::Result<Actor>> ActorOf(const net::http::Request* request) const;
-  async::Task<net::http::Response> ServeWithToken(Handler handler, net::http::Request request) const;
+  async::Task<net::http::Response> ServeWithToken(TokenRoute route, net::http::Request request) const;
   async::Task<net::http::Response> RunCommand(const op::Operation* operation, const op::Route* route,
                                               const Actor* actor, net::http::Request request) const;
   async::Task<net::http::Response> LogIn(net::http::Request request) const;
@@ -79,6 +85,7 @@ class ApiServer {
   const BrowserSessions browser_sessions_;
   PasswordLinks password_links_;
   const std::string document_;
+  budget::RequestBudget* budget_ = nullptr;  // Null before AddTo().
   net::http::Router routes_;
   base::Guarded<Limits> limits_;
 };

@@ -11,6 +11,7 @@
 #include "admin/console/console_files.h"
 #include "base/bytes.h"
 #include "base/crc32c.h"
+#include "budget/held_response.h"
 
 namespace admin {
 namespace {
@@ -86,9 +87,9 @@ class ServedFile {
       response.status = 304;
     } else if (request.headers.Get("Accept-Encoding").contains("gzip")) {
       response.headers.Add("Content-Encoding", "gzip");
-      response.body = file_.packed;
+      response.body_stream = budget::BodyInPieces(file_.packed);
     } else {
-      response.body = file_.content;
+      response.body_stream = budget::BodyInPieces(file_.content);
     }
     return response;
   }

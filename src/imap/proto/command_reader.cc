@@ -327,6 +327,7 @@ void CommandReader::Reset() {
   append_announced_ = false;
   append_tail_fits_ = true;
   text_.clear();
+  text_.shrink_to_fit();
   literal_total_bytes_ = 0;
   line_start_ = 0;
   remaining_ = 0;

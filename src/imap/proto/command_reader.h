@@ -83,6 +83,8 @@ class CommandReader {
   bool InAppend() const { return state_ == State::kAppendData; }
   // Nothing of a command has been read yet: the time-out between commands applies.
   bool AtCommandStart() const { return state_ == State::kLine && text_.empty(); }
+  // Of the command that is being read.
+  std::size_t held_bytes() const { return text_.size(); }
 
  private:
   enum class State {

@@ -7,11 +7,16 @@
 namespace imap {
 
 async::Task<base::Result<ReadEvent>> ClientInput::Next() {
+  constexpr std::size_t kParsedTimesLarger = 4;
+  if (reader_.AtCommandStart()) memory_.Release();
   for (;;) {
     std::string_view input = std::string_view(bytes_).substr(begin_, end_ - begin_);
     ReadEvent event = reader_.Next(input);
     begin_ = end_ - input.size();
     if (!std::holds_alternative<NeedBytes>(event)) co_return event;
+    CO_RETURN_IF_ERROR(memory_.CheckInTime());
+    const std::size_t needed = kParsedTimesLarger * reader_.held_bytes();
+    if (!memory_.Covers(needed)) CO_RETURN_IF_ERROR(co_await memory_.Hold(needed));
     CO_RETURN_IF_ERROR(co_await Fill());
   }
 }

@@ -11,6 +11,7 @@
 #include "async/turn.h"
 #include "base/clock.h"
 #include "base/result.h"
+#include "budget/command_lease.h"
 #include "imap/proto/command_reader.h"
 #include "imap/server/deflate_stream.h"
 #include "net/connection.h"
@@ -31,7 +32,7 @@ class ClientInput {
       : connection_(connection), clock_(clock), timeouts_(timeouts), reader_(limits) {}
 
   // What comes next; never NeedBytes. The message of an APPEND is to be read, or dropped, before.
-  // Errors: kClosed, kTimeout, kIo.
+  // Errors: kClosed, kTimeout, kIo, and kBusy (no memory for a long command).
   async::Task<base::Result<ReadEvent>> Next();
   // While reader().append_left(): brings the next bytes of the message to the front of `into`, which is not empty and
   // lives until this returns, and says how many. What lies behind them is changed too. Errors: as above.
@@ -41,6 +42,8 @@ class ClientInput {
   void SetEnd(std::optional<base::SteadyTime> end) { end_of_time_ = end; }
 
   CommandReader& reader() { return reader_; }
+  // It holds the text of a command and its parsed form, until the next command is read.
+  budget::CommandLease& memory() { return memory_; }
   // Forgets what has been read: nothing said in plaintext may count after STARTTLS (RFC 3501 §6.2.1, CVE-2011-0411).
   void Clear();
   // All that follows the last command is compressed (RFC 4978). The limits apply to it once it is decompressed.
@@ -59,6 +62,7 @@ class ClientInput {
   ReadTimeouts timeouts_;
   std::optional<base::SteadyTime> end_of_time_;
   CommandReader reader_;
+  budget::CommandLease memory_;
   std::string bytes_;
   std::size_t begin_ = 0;
   std::size_t end_ = 0;

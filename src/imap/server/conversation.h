@@ -7,6 +7,7 @@
 #include <string>
 
 #include "async/turn.h"
+#include "budget/command_lease.h"
 #include "imap/server/mailbox_view.h"
 #include "imap/server/output.h"
 #include "imap/server/settings.h"
@@ -37,6 +38,8 @@ struct Conversation {
       : out(connection, settings_in->transfer_timeout), settings(settings_in), services(services_in) {}
 
   bool logged_in() const { return mail != nullptr; }
+  // After the login.
+  budget::CommandLease NewLease() const { return {services->memory, mail->actor().account.value()}; }
   void BeginCommand() const {
     if (logged_in()) mail->BeginRequest();
   }
@@ -53,6 +56,7 @@ struct Conversation {
   const Services* services;
   std::unique_ptr<mailboxes::Mailboxes> mail;  // From the login on.
   std::string_view tag;                        // Of the command that runs, and only while it does.
+  budget::CommandLease memory;                 // Of that command's work, until its response has been sent.
   std::optional<Selected> selected;
   bool condstore = false;                // The client is told MODSEQs (RFC 7162 §3.1).
   bool qresync = false;                  // RFC 7162 §3.2. It implies `condstore`.

@@ -5,9 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "budget/refusal.h"
 #include "imap/proto/body_structure.h"
 #include "imap/proto/preview.h"
 #include "imap/proto/response.h"
+#include "imap/server/fetch_memory.h"
 #include "imap/server/fetch_needs.h"
 #include "imap/server/vanished.h"
 #include "mail/envelope_fields.h"
@@ -30,11 +32,14 @@ std::chrono::sys_seconds Seconds(base::WallTime time) {
 // A response is held back so long, to be taken back if the mail cannot be read. What a command may ask of one mail, a
 // hundred envelopes of a large header, would fill the memory.
 constexpr std::size_t kHeldBytesMax = 1u << 20;
+// So much output is part of every batch's memory.
+constexpr std::size_t kUsualOutputBytesMax = 128u << 10;
 
 // One FETCH as it goes along.
 class Fetcher {
  public:
-  Fetcher(Conversation* c, std::vector<FetchItem> items) : c_(c), items_(std::move(items)), needs_(NeedsOf(items_)) {
+  Fetcher(Conversation* c, std::vector<FetchItem> items)
+      : c_(c), items_(std::move(items)), needs_(NeedsOf(items_)), memory_(c) {
     needs_.seen = needs_.seen && !c->selected->read_only;
   }
 
@@ -72,6 +77,7 @@ class Fetcher {
   Conversation* c_;
   std::vector<FetchItem> items_;
   NeedsOfMail needs_;
+  FetchMemory memory_;
   std::size_t missing_ = 0;
   std::optional<Error> unreadable_;
   std::vector<std::uint32_t> newly_seen_;  // Ascending UIDs: their flags are told although nobody asked.
@@ -106,6 +112,7 @@ void Fetcher::SendUidOnly(std::uint32_t sequence) {
 }
 
 async::Task<Result<>> Fetcher::SendBatch(std::vector<store::MessageState> messages) {
+  if (needs_.content) CO_RETURN_IF_ERROR(co_await memory_.BeginBatch(&messages, needs_.part));
   if (needs_.ids) {
     ASSIGN_OR_CO_RETURN(ids_, co_await c_->selected->mail.FindIds(UidsOfFetched(messages), needs_.threads));
   }
@@ -117,7 +124,7 @@ async::Task<Result<>> Fetcher::SendBatch(std::vector<store::MessageState> messag
     if (!sequence.has_value()) continue;
     if (needs_.flags || needs_.seen) c_->selected->view.LearnKeywords(message, c_->out.buffer());
     const auto sent = co_await Send(&message, *sequence, std::move(parts[i]));
-    if (!sent.has_value() && c_->out.failed()) co_return sent;
+    if (!sent.has_value() && (c_->out.failed() || budget::IsRefusal(sent.error()))) co_return sent;
     if (!sent.has_value() && sent.error().code() == base::Errc::kNotFound) {
       ++missing_;
     } else if (!sent.has_value()) {
@@ -126,6 +133,7 @@ async::Task<Result<>> Fetcher::SendBatch(std::vector<store::MessageState> messag
     }
     co_await c_->out.FlushIfLarge();
     if (c_->out.failed()) co_return Error(base::Errc::kClosed, "the client is gone");
+    CO_RETURN_IF_ERROR(memory_.CheckInTime());
     if (c_->turn.IsOver()) co_await c_->turn.Pass();
   }
   co_return Result<>();
@@ -174,13 +182,14 @@ async::Task<Result<std::vector<std::optional<std::string>>>> Fetcher::ReadParts(
     const std::vector<store::MessageState>* messages) {
   const bool pays_off = messages->size() > 1 || needs_.part != store::MailPart::kWhole;
   if (!needs_.content || !pays_off) co_return std::vector<std::optional<std::string>>(messages->size());
-  co_return co_await c_->selected->mail.ReadMany(UidsOfFetched(*messages), needs_.part);
+  co_return co_await memory_.ReadTogether(messages, needs_.part);
 }
 
 async::Task<Result<>> Fetcher::Send(const store::MessageState* message, std::uint32_t sequence,
                                     std::optional<std::string> part) {
   MessageReader reader = c_->ReaderOf(*message);
   if (part.has_value()) reader.Provide(*std::move(part), needs_.part);
+  if (needs_.content) CO_RETURN_IF_ERROR(co_await memory_.BeginMessage(&items_, message->uid, &reader));
   if (needs_.decodes_among_sections) CO_RETURN_IF_ERROR(co_await CheckEncodings(&reader));
   line_has_left_ = false;
   const std::size_t begin = c_->out.buffer().size();
@@ -273,7 +282,9 @@ Result<> Fetcher::SendId(FetchField field, std::uint32_t uid, FetchLine* line) c
 // Between two steps of a response. Errors: the client is gone.
 async::Task<Result<>> Fetcher::SendWhatIsMuch() {
   if (c_->turn.IsOver()) co_await c_->turn.Pass();
-  if (c_->out.buffer().size() < kHeldBytesMax) co_return Result<>();
+  const std::size_t size = c_->out.buffer().size();
+  if (size <= kUsualOutputBytesMax) co_return Result<>();
+  if (size < kHeldBytesMax && co_await memory_.MayHoldBack(c_->out.buffer().capacity())) co_return Result<>();
   line_has_left_ = true;
   co_await c_->out.Flush();
   if (c_->out.failed()) co_return Error(base::Errc::kClosed, "the client is gone");
@@ -417,11 +428,12 @@ async::Task<Result<>> Fetcher::SendPreview(MessageReader* reader, FetchLine* lin
   co_return Result<>();
 }
 
-// Within a literal. Errors: the client is gone.
+// Within a literal. Errors: the client is gone, or too slow.
 async::Task<Result<>> Fetcher::BeforeNextPiece() {
   if (c_->out.IsLarge()) {
     line_has_left_ = true;
     co_await c_->out.Flush();
+    CO_RETURN_IF_ERROR(memory_.CheckInTime());
   }
   if (c_->out.failed()) co_return Error(base::Errc::kClosed, "the client is gone");
   if (c_->turn.IsOver()) co_await c_->turn.Pass();

@@ -8,6 +8,18 @@
 #include "mailboxes/object_ids.h"
 
 namespace imap {
+namespace {
+
+constexpr std::uint64_t kMatchBytes = 8;
+
+std::uint64_t MemoryOfSearch(const SearchKey& key, std::uint64_t messages) {
+  constexpr std::uint64_t kMessageBytes = 64u << 10;
+  constexpr std::uint64_t kBatchBytesMax = 2u << 20;
+  const bool reads_text = !ContentTexts(key).empty() || !HeaderTexts(key).empty();
+  return std::max(kMatchBytes * messages, reads_text ? std::min(kMessageBytes * messages, kBatchBytesMax) : 0);
+}
+
+}  // namespace
 
 async::Task<std::expected<Found, Reply>> FindMessages(Conversation* c, Search* search) {
   if (search->charset == SearchCharset::kUnknown) {
@@ -20,10 +32,14 @@ async::Task<std::expected<Found, Reply>> FindMessages(Conversation* c, Search* s
     co_return std::unexpected(ReplyTo(resolved.error()));
   }
   if (AsksModseq(search->key)) EnableCondstore(c);
+  if (const auto held = co_await c->memory.Hold(MemoryOfSearch(search->key, view.size())); !held) {
+    co_return std::unexpected(ReplyTo(held.error()));
+  }
   auto found =
       co_await mailboxes::Search(c->snapshot(), &search->key,
                                  {.recent_uids = view.recent_uids(), .is_abandoned = [c] { return c->out.failed(); }});
   if (!found.has_value()) co_return std::unexpected(ReplyTo(found.error()));
+  c->memory.ShrinkTo(kMatchBytes * found->numbers.size());
   co_return *std::move(found);
 }
 

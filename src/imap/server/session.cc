@@ -130,6 +130,7 @@ async::Task<void> Session::Converse() {
     }
     co_await Handle(*std::move(event));
     co_await conversation_.out.Flush();
+    conversation_.memory.Release();
     if (starting_tls_) co_await UpgradeToTls();
     if (std::exchange(starting_compression_, false)) {
       input_.StartDecompressing();
@@ -241,14 +242,17 @@ void Session::SayBye(std::string_view text) {
   closing_ = true;
 }
 
-// The client is gone or has been silent for too long (RFC 3501 §5.4).
+// The client is gone or has been silent for too long (RFC 3501 §5.4), or there is no memory for the rest of its
+// command.
 void Session::Lost(const base::Error& error) {
   lost_ = true;
   end_reason_ = error.message();
-  if (error.code() != base::Errc::kTimeout) return;
-  end_reason_ = "timeout";
+  const bool is_busy = error.code() == base::Errc::kBusy;
+  if (error.code() != base::Errc::kTimeout && !is_busy) return;
+  const Reply why = is_busy ? ReplyTo(error) : No("", "idle for too long; closing");
+  if (!is_busy) end_reason_ = "timeout";
   connection_->SetDeadline(std::chrono::seconds(1));  // The expired one would refuse the last words.
-  conversation_.out.SendLastWords(StatusLine("*", Condition::kBye, "", "idle for too long; closing"));
+  conversation_.out.SendLastWords(StatusLine("*", Condition::kBye, why.code, why.text));
 }
 
 // The operator has ended the session. This may be called at any of its waits: in the middle of a response a BYE could

@@ -107,6 +107,7 @@ class Session {
   ClientInput input_;
   std::optional<Idling> idling_;
   std::unique_ptr<Notifications> notifications_;  // Null unless NOTIFY is about more than the selected mailbox.
+  budget::CommandLease notify_memory_;            // Of the NOTIFY command that is in force.
   auth::UserSession user_;
 
   bool is_between_responses_ = false;  // It waits, and has sent no part of a response.

@@ -24,6 +24,13 @@ async::Task<std::expected<AppendTarget, Reply>> OpenTarget(Conversation* c, cons
   co_return AppendTarget(c, *std::move(destination));
 }
 
+// Without this, clients that stop in the middle of their messages could keep all buffers from new mail.
+async::Task<std::optional<Reply>> HoldForMessage(Conversation* c, std::uint64_t size_bytes) {
+  c->memory.Release();
+  const base::Result<> held = co_await c->memory.Hold(budget::MemoryOfWriter(size_bytes), budget::Taking::kAsBuffers);
+  co_return held.has_value() ? std::nullopt : std::optional(ReplyTo(held.error()));
+}
+
 }  // namespace
 
 // A complete command is never an APPEND: the parser answers BadCommand to one without a literal.
@@ -42,6 +49,7 @@ async::Task<void> Session::HandleAppend(AppendBegins begins) {
   std::optional<AppendBegins> next = std::move(begins);
   while (!reply.has_value()) {
     reply = target->Admit(next->size_bytes);
+    if (!reply.has_value()) reply = co_await HoldForMessage(&conversation_, next->size_bytes);
     if (reply.has_value()) break;
     auto& append = std::get<Append>(command.command);
     reply = co_await AppendOne(&*target, &append, &next);
@@ -86,7 +94,8 @@ async::Task<base::Result<replog::Body>> Session::ReceiveMessage(replog::BodyWrit
   store::IncomingMessage message(std::move(writer), size_bytes);
   base::Result<> kept;
   while (input_.reader().append_left() > 0) {
-    kept = co_await message.Reserve();
+    kept = conversation_.memory.CheckInTime();
+    if (kept.has_value()) kept = co_await message.Reserve();
     if (kept.has_value()) {
       const auto bytes = co_await input_.ReadMessage(message.Space());
       if (!bytes.has_value()) {

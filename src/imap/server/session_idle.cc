@@ -60,6 +60,7 @@ async::Task<Reply> Session::Do(Notify notify) {
   co_await StopNotifications();
   conversation_.notify = std::move(wanted);
   notifications_ = std::move(notifications);
+  notify_memory_ = input_.memory().HandOver();
   co_return Ok("NOTIFY completed");
 }
 
@@ -101,6 +102,7 @@ async::Task<void> Session::TellNotifications() {
   conversation_.out.Add(StatusLine("*", Condition::kOk, kCodeNotificationOverflow, told.error().message()));
   co_await StopNotifications();
   conversation_.notify = std::make_unique<const Notify>();
+  notify_memory_.Release();
 }
 
 async::Task<void> Session::StopNotifications() {

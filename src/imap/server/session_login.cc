@@ -90,6 +90,8 @@ async::Task<Reply> Session::OpenAccount(std::string address) {
   if (!opened.has_value()) co_return RefuseLogin(address, opened.error());
   conversation_.mail =
       std::make_unique<mailboxes::Mailboxes>(&services_->mail, *std::move(actor), mailboxes::Mailboxes::Reads::kFenced);
+  conversation_.memory = conversation_.NewLease();
+  input_.memory() = conversation_.NewLease();
   input_.SetEnd(std::nullopt);
   input_.reader().SetLimits(settings_->reader);
   if (services_->metrics.logins != nullptr) services_->metrics.logins->Add();

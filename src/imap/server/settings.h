@@ -10,6 +10,7 @@
 #include "auth/authenticator.h"
 #include "base/clock.h"
 #include "base/metrics.h"
+#include "budget/request_budget.h"
 #include "imap/proto/command.h"
 #include "imap/proto/command_reader.h"
 #include "imap/sort/key_cache.h"
@@ -62,6 +63,7 @@ struct Services {
   const base::Clock* clock = nullptr;
   KeyCache* sort_keys = nullptr;
   async::WorkerPool* sort_workers = nullptr;  // For SORT and THREAD.
+  budget::RequestBudget* memory = nullptr;    // Null: commands are not counted.
   // Hears of each SETACL and DELETEACL that has succeeded. May be empty.
   std::function<async::Task<void>(RightsChange)> on_rights_changed{};
   SessionMetrics metrics{};

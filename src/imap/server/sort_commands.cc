@@ -37,6 +37,9 @@ class KeyedMessages {
 
   // Adds a column, and drops the messages whose key cannot be read. Errors: the store's, and kBusy.
   async::Task<Result<>> Load(KeyKind kind) {
+    // For each message: its key in a column that is being merged, its place in the order, and its number as text.
+    constexpr std::uint64_t kKeyBytes = 64;
+    CO_RETURN_IF_ERROR(co_await c_->memory.Hold(kKeyBytes * (columns_.size() + 1) * uids_.size()));
     const KeyCache::Name name{
         .mailbox = c_->selected->mail.id().value(), .uid_validity = c_->selected->uid_validity, .kind = kind};
     std::shared_ptr<const KeyColumn> column = c_->services->sort_keys->Find(name);

@@ -31,6 +31,7 @@ struct TestBedOptions {
   bool special_mailboxes = false;  // The store makes them, but for alice's account, which is older.
   bool scram_keys = false;         // alice has them.
   filter::Labels* labels = nullptr;
+  budget::RequestBudget::Options memory{};
 };
 
 // One client's end, and the session at the other.
@@ -116,17 +117,20 @@ class TestBed {
     }
     mail_ = std::make_unique<gateway::Client>(gateway::Client::Engine{
         .executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = nullptr});
+    memory_ = std::make_unique<budget::RequestBudget>(&node_.pool(), &node_.clock(), options_.memory);
     services_ = {.mail = {.client = mail_.get(), .labels = options_.labels, .recent = &recent_},
                  .authenticator = &authenticator_,
                  .tls = options_.tls ? tls_.get() : nullptr,
                  .clock = &node_.clock(),
                  .sort_keys = &sort_keys_,
-                 .sort_workers = &sort_workers_};
+                 .sort_workers = &sort_workers_,
+                 .memory = memory_.get()};
   }
   ~TestBed() { Stop(); }
 
   store::TestNode& node() { return node_; }
   auth::MapDirectory& directory() { return directory_; }
+  budget::RequestBudget& memory() { return *memory_; }
   store::AccountId account() const { return account_; }
 
   // A client whose greeting has not been read yet.
@@ -173,6 +177,7 @@ class TestBed {
   std::unique_ptr<gateway::Client> mail_;
   std::unique_ptr<net::TlsContext> tls_ = net::TlsContext::ForClient();  // Memory connections look at none.
   store::AccountId account_;
+  std::unique_ptr<budget::RequestBudget> memory_;
   Services services_;
   std::unique_ptr<async::TaskGroup> sessions_;
   std::list<TestClient> clients_;

@@ -16,7 +16,7 @@
 #include "base/clock.h"
 #include "base/guarded.h"
 #include "base/metrics.h"
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 #include "jmap/api/context.h"
 #include "jmap/api/limits.h"
 #include "net/http/message.h"
@@ -84,7 +84,7 @@ struct ApiServices {
   const mailboxes::Services* mail = nullptr;
   mailboxes::EmailCache* emails = nullptr;
   const base::Clock* clock = nullptr;
-  budget::HttpBudget* memory = nullptr;
+  budget::RequestBudget* memory = nullptr;
   // Whether a login with these Login::credentials would still succeed. It works at any node. Errors: kDenied (it would
   // not); others are temporary.
   std::function<async::Task<base::Result<>>(mailboxes::Actor user, std::string credentials)> check_credentials{};

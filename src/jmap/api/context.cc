@@ -96,6 +96,18 @@ void Context::NoteCreated(std::string creation_id, std::string id) {
   created_ids_.insert_or_assign(std::move(creation_id), std::move(id));
 }
 
+async::Task<base::Result<>> Context::Share::Resize(std::uint64_t bytes) {
+  context_->shared_bytes_ = context_->shared_bytes_ - bytes_ + bytes;
+  bytes_ = bytes;
+  return context_->Reserve(0);
+}
+
+async::Task<async::TaskLock::Held> Context::TakeTurnToScan() {
+  const async::Executor executor = co_await asio::this_coro::executor;
+  if (!scan_turn_) scan_turn_.emplace(executor);
+  co_return co_await scan_turn_->Take();
+}
+
 void Context::LogOnce(std::string_view method, const Failure& failure) {
   if (failure.is_internal() && !std::exchange(has_logged_, true)) LogFailure(*login_, method, *failure.cause());
 }

@@ -11,10 +11,11 @@
 #include <vector>
 
 #include "async/asio.h"
+#include "async/task_lock.h"
 #include "async/turn.h"
 #include "auth/session_registry.h"
 #include "base/clock.h"
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 #include "jmap/api/limits.h"
 #include "jmap/proto/failure.h"
 #include "jmap/proto/object_reader.h"
@@ -116,7 +117,28 @@ class Context {
   std::uint64_t response_bytes_left() const { return response_bytes_left_; }
   // Before a call takes much memory: waits until it may have `bytes` in all, for its work and its response. They are
   // reserved until the call ends. Errors: kBusy.
-  async::Task<base::Result<>> Reserve(std::uint64_t bytes) { return memory_->Hold(kept_bytes_ + bytes); }
+  async::Task<base::Result<>> Reserve(std::uint64_t bytes) {
+    return memory_->Hold(kept_bytes_ + shared_bytes_ + bytes);
+  }
+  // The same for a response that lists so many ids.
+  async::Task<base::Result<>> ReserveIds(std::uint64_t count) { return Reserve(kListedIdBytes * count); }
+  // Memory of one of the tasks that a call runs side by side. It is reserved beside the others' and Reserve()'s.
+  class Share {
+   public:
+    explicit Share(Context* context) : context_(context) {}
+    ~Share() { context_->shared_bytes_ -= bytes_; }
+    Share(const Share&) = delete;
+    Share& operator=(const Share&) = delete;
+
+    // Errors: kBusy.
+    async::Task<base::Result<>> Resize(std::uint64_t bytes);
+
+   private:
+    Context* context_;
+    std::uint64_t bytes_ = 0;
+  };
+  // Those tasks scan one message at a time, because a scan may take 16 MiB.
+  async::Task<async::TaskLock::Held> TakeTurnToScan();
   // For what grows the lease by itself.
   budget::Lease* memory() const { return memory_; }
 
@@ -125,6 +147,7 @@ class Context {
 
  private:
   friend class RequestRun;
+  static constexpr std::uint64_t kListedIdBytes = 128;  // As a string, and as a JSON value.
 
   const Api* api_;
   const Login* login_;
@@ -138,7 +161,9 @@ class Context {
   async::Turn turn_;
   std::uint64_t response_bytes_left_;
   budget::Lease* memory_;
-  std::uint64_t kept_bytes_;  // Of the lease, for the request and the responses of earlier calls.
+  std::uint64_t kept_bytes_;        // Of the lease, for the request and the responses of earlier calls.
+  std::uint64_t shared_bytes_ = 0;  // Of all Shares.
+  std::optional<async::TaskLock> scan_turn_;
   bool has_logged_ = false;
 };
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 #include "jmap/proto/json_text.h"
 
 namespace jmap {

@@ -44,7 +44,7 @@ TEST(JsonPieces, GiveMemoryBackWhileTheyAreSent) {
   asio::io_context context;
   const base::SimClock clock;
   mffs::BufferPool pool(context.get_executor(), {});
-  budget::HttpBudget budget(&pool, &clock, {});
+  budget::RequestBudget budget(&pool, &clock, {});
   budget::Lease memory(&budget, "ann");
   ASSERT_TRUE(async::RunTask(context, memory.Hold(8u << 20)));
   JsonPieces pieces(json::array(128, json::value(std::string(64u << 10, 'x'))), &memory);

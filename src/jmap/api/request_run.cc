@@ -7,6 +7,7 @@
 
 #include "base/utf8.h"
 #include "jmap/api/session.h"
+#include "jmap/api/standard_methods.h"
 #include "jmap/proto/json_text.h"
 #include "jmap/proto/pointer.h"
 
@@ -100,6 +101,11 @@ async::Task<Reply> RequestRun::Invoke(const Method* method, Call* call) {
       co_return Failure("accountNotSupportedByMethod");
     if (method->access == Method::Access::kWrites && call->account->is_read_only) co_return Failure("accountReadOnly");
   }
+  // The response to a change cannot be refused afterwards, so its memory is taken first.
+  constexpr std::uint64_t kOutcomeBytes = 256;
+  const std::uint64_t changed = std::min<std::uint64_t>(CountChangedObjects(*call), context_->limits().set_objects_max);
+  Context::Share outcomes(context_);
+  if (changed > 0) CO_RETURN_IF_ERROR(co_await outcomes.Resize(kOutcomeBytes * changed));
   co_return co_await method->run(call);
 }
 

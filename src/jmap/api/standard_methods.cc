@@ -34,13 +34,7 @@ Outcome<> CheckCount(std::size_t count, std::size_t most, std::string_view limit
 
 // Before any of them is copied.
 Outcome<> CheckSetSize(const Call& call) {
-  std::size_t count = 0;
-  for (const std::string_view name : {"create", "update", "destroy"}) {
-    const json::value* const value = call.arguments.object().if_contains(name);
-    if (value != nullptr && value->is_object()) count += value->get_object().size();
-    if (value != nullptr && value->is_array()) count += value->get_array().size();
-  }
-  return CheckCount(count, call.context->limits().set_objects_max, "maxObjectsInSet");
+  return CheckCount(CountChangedObjects(call), call.context->limits().set_objects_max, "maxObjectsInSet");
 }
 
 std::vector<SetRequest::Entry> ReadEntries(ObjectReader* arguments, std::string_view name,
@@ -153,6 +147,16 @@ Failure CannotCalculateChanges() {
 }
 
 // ---- /set and /copy ----
+
+std::size_t CountChangedObjects(const Call& call) {
+  std::size_t count = 0;
+  for (const std::string_view name : {"create", "update", "destroy", "emails"}) {
+    const json::value* const value = call.arguments.object().if_contains(name);
+    if (value != nullptr && value->is_object()) count += value->get_object().size();
+    if (value != nullptr && value->is_array()) count += value->get_array().size();
+  }
+  return count;
+}
 
 Outcome<SetRequest> ReadSet(Call* call) {
   RETURN_IF_ERROR(CheckSetSize(*call));

@@ -68,6 +68,8 @@ struct SetRequest {
 };
 // Errors: requestTooLarge.
 Outcome<SetRequest> ReadSet(Call* call);
+// How many objects a /set, /copy or /import names.
+std::size_t CountChangedObjects(const Call& call);
 // Errors: stateMismatch.
 Outcome<> CheckState(const std::optional<std::string>& expected, std::string_view state);
 

@@ -88,7 +88,7 @@ async::Task<Outcome<MessageReader*>> BlobReader::Open(std::string blob_id) {
   open_.root = id->root;
   if (levels_.empty()) CO_RETURN_IF_ERROR(co_await OpenRoot());
   while (open_.parts.size() < id->parts.size()) CO_RETURN_IF_ERROR(co_await OpenPart(id->parts[open_.parts.size()]));
-  CO_RETURN_IF_ERROR(co_await context_->Reserve(memory_bytes()));
+  CO_RETURN_IF_ERROR(co_await memory_.Resize(memory_bytes()));
   co_return &levels_.back();
 }
 
@@ -114,8 +114,11 @@ async::Task<Outcome<>> BlobReader::OpenRoot() {
 }
 
 async::Task<Result<>> BlobReader::OpenPart(std::uint32_t part_id) {
-  CO_RETURN_IF_ERROR(co_await context_->Reserve(memory_bytes() + MemoryOfScan(levels_.back().size_bytes())));
+  async::TaskLock::Held turn = co_await context_->TakeTurnToScan();
+  CO_RETURN_IF_ERROR(co_await memory_.Resize(memory_bytes() + MemoryOfScan(levels_.back().size_bytes())));
   ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await levels_.back().Structure());
+  CO_RETURN_IF_ERROR(co_await memory_.Resize(memory_bytes()));
+  turn.reset();
   const std::vector<LeafPart> leaves = LeafPartsOf(*root);
   if (part_id == 0 || part_id > leaves.size()) co_return NoSuchBlob();
   // Shared by the copies of the function below.

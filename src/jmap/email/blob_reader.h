@@ -20,7 +20,7 @@ namespace jmap {
 // level of the open blob.
 class BlobReader {
  public:
-  BlobReader(Context* context, const Account* account) : context_(context), account_(account) {}
+  BlobReader(Context* context, const Account* account) : context_(context), account_(account), memory_(context) {}
   BlobReader(const BlobReader&) = delete;
   BlobReader& operator=(const BlobReader&) = delete;
 
@@ -36,6 +36,7 @@ class BlobReader {
 
   Context* context_;
   const Account* account_;
+  Context::Share memory_;
   BlobId open_;
   std::optional<EmailBytes> email_;
   std::deque<mailboxes::MessageReader> levels_;  // The root of open_, and one for each of its parts.

@@ -92,9 +92,7 @@ Task<Outcome<json::object>> ReceiveUpload(Context* context, budget::Lease* memor
   if (type.empty()) type = kDefaultBlobType;
   if (!IsMediaType(type)) co_return InvalidArguments("Content-Type is no media type");
   ClientStream body(request->body_stream, memory);
-  // The writer keeps the start of the body, the part that it fills, and two on their way to the disk.
-  constexpr std::uint64_t kWriterBytesMax = 1u << 20;
-  const std::uint64_t writer_bytes = std::min(4 * body.size_bytes().value_or(kWriterBytesMax), kWriterBytesMax);
+  const std::uint64_t writer_bytes = budget::MemoryOfWriter(body.size_bytes().value_or(UINT64_MAX));
   CO_RETURN_IF_ERROR(co_await memory->Hold(memory->bytes() + writer_bytes, budget::Taking::kAsBuffers));
   ASSIGN_OR_CO_RETURN(json::object upload, co_await StoreUpload(context, &body));
   upload["accountId"] = account->id;

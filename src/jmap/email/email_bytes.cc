@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "mail/structure_scanner.h"
-
 namespace jmap {
 
 EmailBytes::EmailBytes(const mailboxes::AccountView* view, const mailboxes::Email& email)
@@ -38,16 +36,6 @@ void EmailBytes::Choose(const mailboxes::AccountView& view, const mailboxes::Ema
   const mailboxes::EmailCopy copy = email.copies().front();
   folder_.emplace(view.OpenFolder(*view.FindFolder(copy.mailbox)));
   uid_ = copy.uid;
-}
-
-std::uint64_t MemoryOfReader(std::uint64_t size_bytes) {
-  return 2 * std::min<std::uint64_t>(size_bytes, search::kWholeMessageBytesMax);
-}
-
-std::uint64_t MemoryOfScan(std::uint64_t size_bytes) {
-  if (size_bytes <= search::kWholeMessageBytesMax) return MemoryOfReader(size_bytes);
-  return MemoryOfReader(size_bytes) +
-         std::min<std::uint64_t>(size_bytes, mail::StructureScannerLimits().kept_bytes_max);
 }
 
 std::uint64_t MemoryOfBatch(std::span<const mailboxes::Email> emails) {

@@ -11,6 +11,7 @@
 #include "base/result.h"
 #include "mailboxes/emails/account_view.h"
 #include "mailboxes/read/message_reader.h"
+#include "mailboxes/read/reader_memory.h"
 
 namespace jmap {
 
@@ -38,10 +39,8 @@ class EmailBytes {
 };
 
 // ---- The most memory that reading takes, for Context::Reserve() ----
-// A MessageReader that gives pieces.
-std::uint64_t MemoryOfReader(std::uint64_t size_bytes);
-// One that is asked for the structure.
-std::uint64_t MemoryOfScan(std::uint64_t size_bytes);
+using mailboxes::MemoryOfReader;
+using mailboxes::MemoryOfScan;
 // What mailboxes::ReadEach() keeps of whole messages, without their readers.
 std::uint64_t MemoryOfBatch(std::span<const mailboxes::Email> emails);
 // That, and a usual scan. Reserving for the worst one would let only a few long searches run at once.

@@ -71,6 +71,9 @@ async::Task<Reply> EmailGetter::Run(std::vector<std::string> ids) {
       co_return InvalidArguments("snoozed needs its capability in \"using\"");
     ASSIGN_OR_CO_RETURN(snoozes_, co_await mailboxes::Snoozes::Read(view_));
   }
+  // For what is described without reading a message. The rest is reserved as it is read.
+  constexpr std::uint64_t kPropertyBytes = 64;
+  CO_RETURN_IF_ERROR(co_await call_->context->Reserve(kPropertyBytes * shape_->properties.size() * ids.size()));
   std::vector<ListedEmail> emails;
   std::vector<std::string> not_found;
   for (std::string& text : ids) {

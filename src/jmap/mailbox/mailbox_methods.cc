@@ -41,11 +41,17 @@ std::optional<json::object> DescribeMailAccount(const Context& context, const Ac
   return mail;
 }
 
+template <class Changes>
+std::size_t CountOfChanges(const Changes& changes) {
+  return changes.created.size() + changes.updated.size() + changes.destroyed.size();
+}
+
 Task<Reply> GetMailboxChanges(Call* call) {
   ASSIGN_OR_CO_RETURN(const ChangesRequest request, ReadChanges(call));
   ASSIGN_OR_CO_RETURN(const AccountView* const view, co_await call->View());
   const auto changes = co_await view->MailboxChanges(request.since_state, request.changes_max);
   if (!changes) co_return CannotCalculateChanges();
+  CO_RETURN_IF_ERROR(co_await call->context->ReserveIds(CountOfChanges(*changes)));
   json::object response = ChangesResponse(*call, request, ChangesAsText(*changes));
   json::value& properties = response["updatedProperties"];
   if (changes->has_only_counts) properties = json::array(kMailboxCounts.begin(), kMailboxCounts.end());
@@ -57,6 +63,7 @@ Task<Reply> GetThreadChanges(Call* call) {
   ASSIGN_OR_CO_RETURN(const AccountView* const view, co_await call->View());
   const auto changes = co_await view->ThreadChanges(request.since_state, request.changes_max);
   if (!changes) co_return CannotCalculateChanges();
+  CO_RETURN_IF_ERROR(co_await call->context->ReserveIds(CountOfChanges(*changes)));
   co_return ChangesResponse(*call, request, ChangesAsText(*changes));
 }
 
@@ -65,6 +72,7 @@ Task<Reply> GetEmailChanges(Call* call) {
   ASSIGN_OR_CO_RETURN(const AccountView* const view, co_await call->View());
   const auto changes = co_await view->EmailChanges(request.since_state, request.changes_max);
   if (!changes) co_return CannotCalculateChanges();
+  CO_RETURN_IF_ERROR(co_await call->context->ReserveIds(CountOfChanges(*changes)));
   co_return ChangesResponse(*call, request, ChangesAsText(*changes));
 }
 
@@ -90,6 +98,7 @@ Task<Reply> GetThreads(Call* call) {
   json::array list;
   std::vector<std::string> not_found;
   async::Turn& turn = call->context->turn();
+  std::uint64_t listed = 0;
   for (const std::string& id : *request.ids) {
     const std::optional<store::ThreadId> thread = store::ParseThreadId(id);
     const std::vector<mailboxes::Email> emails = thread ? view->EmailsOf(*thread) : std::vector<mailboxes::Email>();
@@ -97,6 +106,8 @@ Task<Reply> GetThreads(Call* call) {
       not_found.push_back(id);
       continue;
     }
+    listed += 1 + emails.size();
+    CO_RETURN_IF_ERROR(co_await call->context->ReserveIds(listed));
     json::object& record = list.emplace_back(json::object(kThreadProperties.size())).get_object();
     record["id"] = id;
     if (!request.Wants("emailIds")) continue;

@@ -162,6 +162,7 @@ Task<Reply> QueryMailboxes(Call* call) {
   query.sort = request.sort;
   ASSIGN_OR_CO_RETURN(const AccountView* const view, co_await call->View());
   ASSIGN_OR_CO_RETURN(const auto results, co_await RunMailboxQuery(call->context, view, query));
+  CO_RETURN_IF_ERROR(co_await call->context->ReserveIds(results.size()));
   co_return QueryResponse(*call, request, view->states().mailbox_list, results);
 }
 

@@ -100,6 +100,8 @@ async::Task<Reply> GetMailboxes(Call* call) {
   ASSIGN_OR_CO_RETURN(const GetRequest request, ReadGet(call, kMailboxProperties));
   ASSIGN_OR_CO_RETURN(const AccountView* const view, co_await call->View());
   const std::size_t count = request.ids ? request.ids->size() : view->folders().size();
+  constexpr std::uint64_t kMailboxBytes = 1u << 10;
+  CO_RETURN_IF_ERROR(co_await call->context->Reserve(kMailboxBytes * count));
   json::array list;
   list.reserve(count);
   std::vector<std::string> not_found;

@@ -38,6 +38,7 @@ async::Task<Reply> QueryEmails(QueryServices services, Call* call) {
     ASSIGN_OR_CO_RETURN(page.total, co_await results.Count());
   }
   ASSIGN_OR_CO_RETURN(const Slice slice, co_await PlaceEmailWindow(&results, request.window));
+  CO_RETURN_IF_ERROR(co_await call->context->ReserveIds(slice.end - slice.begin));
   ASSIGN_OR_CO_RETURN(const std::vector<mailboxes::Email> emails, co_await results.List(slice.begin, slice.end));
   page.position = slice.begin;
   for (const mailboxes::Email& email : emails) page.ids.push_back(store::FormatId(email.id()));
@@ -51,6 +52,7 @@ async::Task<Reply> QueryEmailChanges(QueryServices services, Call* call) {
   ASSIGN_OR_CO_RETURN(QueryResults results,
                       QueryResults::Of({services, call->context, view}, request.filter, request.sort, collapses));
   ASSIGN_OR_CO_RETURN(const QueryChanges changes, co_await FindQueryChanges(&results, &request));
+  CO_RETURN_IF_ERROR(co_await call->context->ReserveIds(changes.removed.size() + changes.added.size()));
   co_return QueryChangesResponse(*call, request, changes);
 }
 

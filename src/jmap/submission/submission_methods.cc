@@ -62,6 +62,11 @@ Task<Outcome<std::vector<OutboxEntry>>> ListSubmissions(Context* context, const 
     const bool is_shared = home != reached.end() && !(*home)->is_read_only;
     return entry.mail.is_destroyed || (is_shared ? (*home)->id != account->id : !account->is_personal);
   });
+  // For the records that are made of them. Push reads the state outside of any request.
+  constexpr std::uint64_t kRecipientBytes = 512;
+  std::uint64_t bytes = 0;
+  for (const OutboxEntry& entry : entries) bytes += kRecipientBytes * (1 + entry.mail.recipients.size());
+  if (context->memory() != nullptr) CO_RETURN_IF_ERROR(co_await context->Reserve(bytes));
   co_return entries;
 }
 

@@ -12,7 +12,7 @@
 #include "base/bounded_table.h"
 #include "base/guarded.h"
 #include "base/pace.h"
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 #include "jmap/api/system_authorities.h"
 #include "net/http/message.h"
 #include "net/resolver.h"

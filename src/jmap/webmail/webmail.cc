@@ -100,6 +100,7 @@ Task<Reply> GetExplanations(Call* call) {
     list.push_back(SelectProperties(ExplanationRecord(id, *explanation), request));
     size += SerializedSize(list.back());
     if (size > call->context->response_bytes_left()) co_return Failure("requestTooLarge");
+    CO_RETURN_IF_ERROR(co_await call->context->Reserve(size));
   }
   co_return GetResponse(*call, view->states().email, std::move(list), not_found);
 }

@@ -15,7 +15,7 @@ async::Task<Result<std::optional<DecodedPart>>> DecodedPart::Open(MessageReader*
                                                                   std::optional<DecodedPart>* last, Wanted wanted) {
   // Clients fetch a large attachment in pieces. Each command continues from where the one before it began.
   std::optional<DecodedPart> part = *last;
-  if (!part || part->wanted_.uid != wanted.uid || part->wanted_.path != wanted.path || part->decoded_ > wanted.offset) {
+  if (!part || !part->LeadsTo(wanted)) {
     ASSIGN_OR_CO_RETURN(part, co_await Find(reader, &wanted.path));
   }
   if (!part) co_return part;

@@ -35,6 +35,11 @@ class DecodedPart {
   static async::Task<base::Result<std::optional<DecodedPart>>> Find(MessageReader* reader,
                                                                     const std::vector<std::uint32_t>* path);
 
+  // Whether Open() can go on from this one, and so needs no structure.
+  bool LeadsTo(const Wanted& wanted) const {
+    return wanted_.uid == wanted.uid && wanted_.path == wanted.path && decoded_ <= wanted.offset;
+  }
+
   bool done() const { return rest_.size == 0 || decoded_ >= wanted_.offset + wanted_.size; }
   // The next bytes, which may be none.
   async::Task<base::Result<std::string>> Next(MessageReader* reader);

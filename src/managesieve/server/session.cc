@@ -1,5 +1,6 @@
 #include "managesieve/server/session.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -27,6 +28,8 @@ constexpr RequestLimits kLimitsBeforeLogin{.line_bytes_max = auth::kSaslLineByte
 // A script and its name may both be literals.
 constexpr RequestLimits kLimitsAfterLogin{.literal_bytes_max = sieve::kScriptBytesMax + 1024,
                                           .dropped_bytes_max = 16u << 20};
+// A command reads all scripts of the account, and copies one on its way to the store or into the response.
+constexpr std::uint64_t kScriptWorkBytes = sieve::kScriptBytesPerAccountMax + (4 * sieve::kScriptBytesMax);
 
 }  // namespace
 
@@ -50,10 +53,17 @@ Task<void> Session::Run() {
 // After an error the session has ended.
 Task<Result<Request>> Session::NextRequest() {
   const Result<> flushed = co_await Flush();
+  memory_.Release();
+  std::uint64_t received = 0;
   for (bool has_part = false; flushed; has_part = true) {
     if (auto request = reader_.Read(&input_, account_ ? kLimitsAfterLogin : kLimitsBeforeLogin)) {
       if (request->fault != Request::Fault::kFatal) co_return *std::move(request);
       Dismiss("bad_commands", "the command is too long");
+      break;
+    }
+    if (!co_await memory_.Hold(2 * std::min(received, kLimitsAfterLogin.literal_bytes_max))) {
+      Respond("BYE", "TRYLATER", "the server is busy, try again later");
+      end_ = "busy";
       break;
     }
     // A client may write a command and its literal separately, and wait with the second for our acknowledgement.
@@ -62,6 +72,7 @@ Task<Result<Request>> Session::NextRequest() {
     if (!size && size.error().code() == Errc::kTimeout) Dismiss("timeout", "idle for too long");
     if (!size) break;
     input_.Commit(*size);
+    received += *size;
   }
   if (end_.empty()) end_ = "connection_lost";
   co_return Error(Errc::kClosed, "the session has ended");
@@ -121,11 +132,14 @@ Task<void> Session::StartTls() {
 
 Task<void> Session::WorkOnScripts(Command command) {
   if (!account_) co_return RefuseBadCommand("", "log in first");
+  if (!co_await memory_.Hold(kScriptWorkBytes))
+    co_return Respond("NO", "TRYLATER", "the server is busy, try again later");
   sieve::AccountScripts scripts(services_->mail, account_->id,
                                 services_->guard_of ? services_->guard_of(*account_, connection_->peer().ip) : nullptr);
   const Result<std::string> response = co_await RunScriptCommand(services_, std::move(scripts), std::move(command));
   if (response) {
     out_ += *response;
+    memory_.ShrinkTo(out_.size());
     co_return;
   }
   base::LogWarning("scripts_unavailable", {{"protocol", kProtocol},
@@ -207,6 +221,7 @@ Task<Result<>> Session::OpenAccount(std::string address) {
   ASSIGN_OR_CO_RETURN(store::Account account, co_await services_->mail->FindAccount(std::move(address)));
   const async::Executor executor = co_await asio::this_coro::executor;
   CO_RETURN_IF_ERROR(login_.Open(executor, kProtocol, *connection_, [this] { connection_->Close(); }));
+  memory_ = budget::CommandLease(services_->memory, account.id.value());
   account_ = std::move(account);
   services_->metrics.logins->Add();
   auth::LogLogin(kProtocol, account_->address, *connection_);

@@ -10,6 +10,7 @@
 #include "auth/session_registry.h"
 #include "base/line_buffer.h"
 #include "base/result.h"
+#include "budget/command_lease.h"
 #include "managesieve/proto/request_reader.h"
 #include "managesieve/server/settings.h"
 #include "net/connection.h"
@@ -54,6 +55,7 @@ class Session {
   base::LineBuffer input_;
   RequestReader reader_;
   std::string out_;
+  budget::CommandLease memory_;  // Of one request, until its response has been sent.
   std::uint32_t bad_commands_ = 0;
   std::uint32_t login_failures_ = 0;
   std::optional<store::Account> account_;  // Since the login.

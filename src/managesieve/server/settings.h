@@ -9,6 +9,7 @@
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/metrics.h"
+#include "budget/request_budget.h"
 #include "gateway/client.h"
 #include "net/tls_context.h"
 #include "sieve/account/account_scripts.h"
@@ -37,6 +38,7 @@ struct Services {
   auth::Authenticator* authenticator = nullptr;
   net::TlsContext* tls = nullptr;       // Null: no STARTTLS.
   async::WorkerPool* worker = nullptr;  // Compiles scripts.
+  budget::RequestBudget* memory = nullptr;
   SessionMetrics metrics{};
   // What checks the changes that a client at this IP address makes to the scripts of an account. Null: nothing does.
   std::function<sieve::ScriptGuard(const store::Account&, const std::string& client_ip)> guard_of{};

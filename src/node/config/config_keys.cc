@@ -110,7 +110,7 @@ std::vector<ConfigKey> ResourceKeys() {
        kReload},
       Size({"memory.mail_buffers", &C::memory_mail_buffers,
             "Memory for messages in transit, shared by all sessions. When it is used up, new mail waits and then gets "
-            "451. HTTP requests may use half of it."}),
+            "451. Users' requests may use half of it."}),
       Size({"memory.index", &C::memory_index, "Memory for the mailbox index (RocksDB write buffers and cache)."}),
       Size({"memory.mailboxes", &C::memory_mailboxes,
             "Maximum size of the LRU cache of open mailboxes. It needs 40 bytes per message, plus the header fields "

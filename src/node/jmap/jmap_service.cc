@@ -70,12 +70,12 @@ jmap::ApiServices ApiServicesOf(Node::Parts* parts, mailboxes::EmailCache* email
                       [emails] { return static_cast<double>(emails->size_bytes()); });
   metrics.AddCounterCallback("posthorn_jmap_cache_loads", "Accounts that were read whole into the JMAP cache.",
                              [emails] { return static_cast<double>(emails->loads()); });
-  metrics.AddCallback("posthorn_http_held_bytes", "Memory that requests of JMAP and the HTTP API hold.",
-                      [parts] { return static_cast<double>(parts->http_budget->held_bytes()); });
+  metrics.AddCallback("posthorn_requests_held_bytes", "Memory that users' requests and commands hold.",
+                      [parts] { return static_cast<double>(parts->request_budget->held_bytes()); });
   return {.mail = &parts->imap_services.mail,
           .emails = emails,
           .clock = parts->world.clock,
-          .memory = parts->http_budget.get(),
+          .memory = parts->request_budget.get(),
           .check_credentials = std::bind_front(CheckJmapCredentials, parts),
           .calls = &metrics.AddCounter("posthorn_jmap_calls", "JMAP method calls."),
           .failed_calls =
@@ -132,7 +132,7 @@ async::Task<void> ReturnMemoryOfRequests(Node::Parts* parts) {
   constexpr std::uint64_t kReturnedBytesMin = 8u << 20;
   for (std::uint64_t most = 0;;) {
     co_await async::Sleep(std::chrono::seconds(2));
-    const std::uint64_t recent = parts->http_budget->TakePeakBytes();
+    const std::uint64_t recent = parts->request_budget->TakePeakBytes();
     most = std::max(most, recent);
     if (most < kReturnedBytesMin || recent > most / 2) continue;
     most = recent;

@@ -18,7 +18,7 @@ base::Result<> OpenPublicListener(Node::Parts* parts) {
   if (ServesSite(parts->config)) {
     parts->jmap->AddTo(&parts->public_routes);
     parts->site_pages.AddTo(&parts->public_routes);
-    parts->accounts->api()->AddTo(&parts->public_routes, parts->http_budget.get());
+    parts->accounts->api()->AddTo(&parts->public_routes, parts->request_budget.get());
     admin::AddConsolePages([parts] { return parts->console->is_on(); }, &parts->public_routes);
     admin::AddWebmailPages([parts] { return parts->jmap->has_webmail(); }, &parts->public_routes);
   }

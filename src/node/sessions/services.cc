@@ -116,6 +116,7 @@ base::Result<> OpenPop3(Node::Parts* parts) {
   parts->pop3_services.authenticator = parts->authenticator.get();
   parts->pop3_services.tls = parts->tls.get();
   parts->pop3_services.locks = &parts->maildrop_locks;
+  parts->pop3_services.memory = parts->request_budget.get();
   parts->pop3_services.metrics = AddPop3Metrics(&parts->metrics);
   return OpenPlainAndTls(
       parts,
@@ -143,6 +144,7 @@ base::Result<> OpenImap(Node::Parts* parts) {
   parts->imap_services.mail.recent = &parts->recent;
   parts->imap_services.sort_keys = &parts->sort_keys;
   parts->imap_services.sort_workers = &parts->sort_workers;
+  parts->imap_services.memory = parts->request_budget.get();
   parts->imap_services.on_rights_changed = std::bind_front(ReportRightsChange, parts);
   parts->imap_services.metrics = AddImapMetrics(&parts->metrics);
   return OpenPlainAndTls(parts,

@@ -54,6 +54,7 @@ base::Result<> OpenManageSieve(Node::Parts* parts) {
                                  .authenticator = parts->authenticator.get(),
                                  .tls = parts->tls.get(),
                                  .worker = parts->sieve_runner->worker(),
+                                 .memory = parts->request_budget.get(),
                                  .metrics = AddManageSieveMetrics(&parts->metrics),
                                  .guard_of = guard_of};
   const auto refusal_line = [](net::Refusal) {

@@ -72,6 +72,8 @@ Task<Result<>> Session::Flush() {
     CO_RETURN_IF_ERROR(co_await connection_->Write(std::string_view(out_).substr(sent)));
   }
   out_.clear();
+  constexpr std::size_t kKeptBytesMax = 256u << 10;
+  if (out_.capacity() > kKeptBytesMax) out_.shrink_to_fit();
   co_return Result<>();
 }
 

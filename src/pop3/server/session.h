@@ -85,7 +85,7 @@ class Session {
   using Describe = std::string (Session::*)(const Maildrop::Entry&) const;
   async::Task<Next> SendListing(std::optional<std::uint32_t> message, Describe describe);
   async::Task<Next> SendMessage(Maildrop::Entry message, std::optional<TopFilter> top);
-  async::Task<base::Result<std::string>> ReadPiece(Maildrop::Entry message, std::uint64_t offset);
+  async::Task<base::Result<std::string>> ReadPiece(Maildrop::Entry message, std::uint64_t offset, std::uint64_t size);
   Next GiveUpReading(std::uint64_t offset, const base::Error& error);
   // Null after a refusal.
   const Maildrop::Entry* FindMessage(std::uint32_t number);

@@ -1,6 +1,9 @@
 // The TRANSACTION and UPDATE states (RFC 1939 §5, §6).
+#include <algorithm>
+
 #include "async/turn.h"
 #include "base/log.h"
+#include "budget/command_lease.h"
 #include "pop3/server/session.h"
 
 namespace pop3 {
@@ -111,9 +114,18 @@ Task<Session::Next> Session::SendListing(std::optional<std::uint32_t> message, D
 Task<Session::Next> Session::SendMessage(Maildrop::Entry message, std::optional<TopFilter> top) {
   DotStuffer stuffer;
   async::Turn turn;
+  // A piece, and the output that is made of it. If that is not free, small pieces serve too.
+  budget::CommandLease memory(services_->memory, mail_->actor().account.value());
+  bool reads_much = message.size_bytes > kPieceBytes && inbox_->IsReadRemotely();
+  if (reads_much) {
+    const std::uint64_t bytes = 3 * std::min(message.size_bytes, kRemotePieceBytes);
+    reads_much = (co_await memory.Hold(bytes, budget::Taking::kAtOnce)).has_value();
+  }
   std::uint64_t offset = 0;
   do {
-    const auto piece = co_await ReadPiece(message, offset);
+    reads_much = reads_much && memory.CheckInTime().has_value();
+    if (!reads_much) memory.Release();
+    const auto piece = co_await ReadPiece(message, offset, reads_much && offset > 0 ? kRemotePieceBytes : kPieceBytes);
     if (!piece.has_value()) co_return GiveUpReading(offset, piece.error());
     if (offset == 0) Accept(std::to_string(message.size_bytes) + " octets");
     offset += piece->size();
@@ -130,9 +142,8 @@ Task<Session::Next> Session::SendMessage(Maildrop::Entry message, std::optional<
   co_return Next::kGoOn;
 }
 
-Task<base::Result<std::string>> Session::ReadPiece(Maildrop::Entry message, std::uint64_t offset) {
-  const bool is_remote = offset > 0 && inbox_->IsReadRemotely();
-  auto piece = co_await inbox_->ReadMessage(message.uid, offset, is_remote ? kRemotePieceBytes : kPieceBytes);
+Task<base::Result<std::string>> Session::ReadPiece(Maildrop::Entry message, std::uint64_t offset, std::uint64_t size) {
+  auto piece = co_await inbox_->ReadMessage(message.uid, offset, size);
   if (piece.has_value() && piece->empty() && offset < message.size_bytes) {
     co_return base::Error(Errc::kCorrupt, "message " + UniqueIdOf(message) + " is shorter than its size says");
   }

@@ -9,6 +9,7 @@
 
 #include "auth/authenticator.h"
 #include "base/metrics.h"
+#include "budget/request_budget.h"
 #include "mailboxes/services.h"
 #include "net/tls_context.h"
 #include "pop3/proto/uidl_format.h"
@@ -41,6 +42,7 @@ struct Services {
   auth::Authenticator* authenticator = nullptr;
   net::TlsContext* tls = nullptr;  // Null: no STLS.
   MaildropLocks* locks = nullptr;
+  budget::RequestBudget* memory = nullptr;  // Null: commands are not counted.
   // In their place, for the sessions of all nodes of a cluster. Errors: kBusy. Null: the node is alone.
   std::function<async::Task<base::Result<std::optional<MaildropLocks::Lock>>>(store::AccountId)> lock_everywhere{};
   SessionMetrics metrics{};

@@ -280,6 +280,15 @@ class LimitsTest(ApiCase):
         response = connection.getresponse()
         self.assertEqual((response.status, json.load(response)["code"]), (413, "too_large"))
 
+    def test_a_long_body_is_read_only_after_the_token(self):
+        self.start()
+        for path, status in (("/login", 413), ("/accounts", 401)):
+            connection = ApiClient(self).connection
+            connection.request("POST", "/api/v1" + path, headers={"Content-Length": "20000"})
+            self.assertEqual(connection.getresponse().status, status)
+        body = json.dumps({"address": BOB, "password": PASSWORD}).encode() + b" " * 100_000
+        self.assertEqual(client_with_role(self, ADMIN).send("POST", "/accounts", body).body["code"], "exists")
+
     def test_the_private_pages_are_not_public(self):
         self.start()
         for path in ("/metrics", "/queue", "/cluster"):

@@ -116,7 +116,7 @@ class EmailGetTest(unittest.TestCase):
     def test_a_large_response_holds_memory_while_it_is_unread_and_others_wait(self) -> None:
         def held_mebibytes() -> float:
             with urllib.request.urlopen(f"http://127.0.0.1:{self.node.ports['http']}/metrics") as page:
-                return float(re.findall(r"(?m)^posthorn_http_held_bytes (.+)", page.read().decode())[0]) / 2**20
+                return float(re.findall(r"(?m)^posthorn_requests_held_bytes (.+)", page.read().decode())[0]) / 2**20
 
         email_id = self.append(b"Subject: Log\r\n\r\n" + (b"x" * 98 + b"\r\n") * 10_000)
         get = ["Email/get", {"accountId": self.jmap.account, "ids": [email_id], "properties": ["bodyValues"],

@@ -1,4 +1,4 @@
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 
 #include <algorithm>
 #include <list>
@@ -53,7 +53,7 @@ using Alarms = std::vector<std::shared_ptr<Alarm>>;
 }  // namespace
 
 // What the ledger knows of a lease. All but `turn` is touched only under the ledger's lock.
-struct HttpBudget::Loan {
+struct RequestBudget::Loan {
   // A loan has one place in the queue, so the tasks of a request take turns to grow it.
   std::optional<async::TaskLock> turn;
   Borrowers::iterator user;
@@ -65,7 +65,7 @@ struct HttpBudget::Loan {
 };
 
 // Between its calls no waiting loan can be granted, so a newcomer that can be overtakes nobody.
-class HttpBudget::Ledger {
+class RequestBudget::Ledger {
  public:
   Ledger(std::uint64_t bytes_max, std::chrono::seconds hold_max) : bytes_max_(bytes_max), hold_max_(hold_max) {}
 
@@ -213,40 +213,40 @@ void Wake(Alarms alarms) {
 
 }  // namespace
 
-HttpBudget::HttpBudget(mffs::BufferPool* pool, const base::Clock* clock, Options options)
+RequestBudget::RequestBudget(mffs::BufferPool* pool, const base::Clock* clock, Options options)
     : pool_(pool),
       clock_(clock),
       options_(options),
       ledger_(std::make_unique<base::Guarded<Ledger>>(pool->budget_bytes() / 2, options.hold_max)) {}
 
-HttpBudget::~HttpBudget() {
+RequestBudget::~RequestBudget() {
   CHECK(held_bytes() == 0);
 }
 
-std::uint64_t HttpBudget::held_bytes() const {
+std::uint64_t RequestBudget::held_bytes() const {
   return ledger_->With([](const Ledger& ledger) { return ledger.held_bytes(); });
 }
 
-std::size_t HttpBudget::waiting() const {
+std::size_t RequestBudget::waiting() const {
   return ledger_->With([](const Ledger& ledger) { return ledger.waiting(); });
 }
 
-std::uint64_t HttpBudget::TakePeakBytes() {
+std::uint64_t RequestBudget::TakePeakBytes() {
   return ledger_->With([](Ledger& ledger) { return ledger.TakePeakBytes(); });
 }
 
-Lease::Lease(HttpBudget* budget, std::string user)
+Lease::Lease(RequestBudget* budget, std::string user)
     : budget_(budget),
       began_(budget->clock_->SteadyNow()),
-      loan_(std::make_unique<HttpBudget::Loan>()),
+      loan_(std::make_unique<RequestBudget::Loan>()),
       wait_left_(budget->options_.wait_max) {
-  budget_->ledger_->With([&](HttpBudget::Ledger& ledger) { ledger.Open(loan_.get(), std::move(user)); });
+  budget_->ledger_->With([&](RequestBudget::Ledger& ledger) { ledger.Open(loan_.get(), std::move(user)); });
 }
 
 Lease::~Lease() {
   bytes_ = 0;
   Settle();
-  budget_->ledger_->With([this](HttpBudget::Ledger& ledger) { ledger.Close(*loan_); });
+  budget_->ledger_->With([this](RequestBudget::Ledger& ledger) { ledger.Close(*loan_); });
 }
 
 Task<Result<>> Lease::Hold(std::uint64_t bytes, Taking taking) {
@@ -268,7 +268,7 @@ void Lease::ShrinkTo(std::uint64_t bytes) {
 Result<> Lease::CheckInTime() const {
   const base::SteadyTime now = budget_->clock_->SteadyNow();
   if (now - began_ < budget_->options_.hold_max) return {};
-  if (!budget_->ledger_->With([&](const HttpBudget::Ledger& ledger) { return ledger.IsInTheWay(*loan_, now); }))
+  if (!budget_->ledger_->With([&](const RequestBudget::Ledger& ledger) { return ledger.IsInTheWay(*loan_, now); }))
     return {};
   return base::Error(base::Errc::kBusy, "the client is too slow, and others need the memory of its request");
 }
@@ -279,11 +279,11 @@ Task<Result<>> Lease::Grow(std::uint64_t bytes, Taking taking) {
   const std::unique_ptr<Lease, decltype(settle)> settling(this, settle);
   const std::uint64_t wanted = InWholeSteps(bytes);
   // Nothing: it has not been granted.
-  const auto read_limited_bytes = [this, wanted](const HttpBudget::Ledger& ledger) {
+  const auto read_limited_bytes = [this, wanted](const RequestBudget::Ledger& ledger) {
     return loan_->bytes == wanted ? std::optional(ledger.LimitedBytesOf(*loan_)) : std::nullopt;
   };
-  base::Guarded<HttpBudget::Ledger>* const guarded = budget_->ledger_.get();
-  Wake(guarded->With([&](HttpBudget::Ledger& ledger) { return ledger.Raise(loan_.get(), wanted, nullptr); }));
+  base::Guarded<RequestBudget::Ledger>* const guarded = budget_->ledger_.get();
+  Wake(guarded->With([&](RequestBudget::Ledger& ledger) { return ledger.Raise(loan_.get(), wanted, nullptr); }));
   std::optional<std::uint64_t> limited_bytes = guarded->With(read_limited_bytes);
   if (!limited_bytes && taking != Taking::kAtOnce) {
     co_await Wait(wanted);
@@ -291,8 +291,9 @@ Task<Result<>> Lease::Grow(std::uint64_t bytes, Taking taking) {
   }
   if (!limited_bytes) {
     const base::SteadyTime now = budget_->clock_->SteadyNow();
-    if (guarded->With([&](HttpBudget::Ledger& ledger) { return ledger.NoteRefusal(*loan_, wanted, now); }))
-      base::LogWarning("http_memory_short", {{"do", "clients will try again; if it lasts, raise memory.mail_buffers"}});
+    if (guarded->With([&](RequestBudget::Ledger& ledger) { return ledger.NoteRefusal(*loan_, wanted, now); }))
+      base::LogWarning("request_memory_short",
+                       {{"do", "clients will try again; if it lasts, raise memory.mail_buffers"}});
     co_return Refusal();
   }
   if (taking != Taking::kAsBuffers) CO_RETURN_IF_ERROR(co_await KeepBuffers(*limited_bytes));
@@ -303,7 +304,7 @@ Task<Result<>> Lease::Grow(std::uint64_t bytes, Taking taking) {
 Task<void> Lease::Wait(std::uint64_t bytes) {
   const auto alarm = std::make_shared<Alarm>(co_await asio::this_coro::executor, wait_left_);
   bool waits = false;
-  Wake(budget_->ledger_->With([&](HttpBudget::Ledger& ledger) {
+  Wake(budget_->ledger_->With([&](RequestBudget::Ledger& ledger) {
     Alarms served = ledger.Raise(loan_.get(), bytes, alarm);
     waits = loan_->alarm != nullptr;
     return served;
@@ -326,7 +327,7 @@ Task<Result<>> Lease::KeepBuffers(std::uint64_t bytes) {
 void Lease::Settle() {
   const std::uint64_t bytes = InWholeSteps(bytes_);
   while (buffers_.size() * kStepBytes > bytes) buffers_.pop_back();
-  Wake(budget_->ledger_->With([&](HttpBudget::Ledger& ledger) { return ledger.Lower(loan_.get(), bytes); }));
+  Wake(budget_->ledger_->With([&](RequestBudget::Ledger& ledger) { return ledger.Lower(loan_.get(), bytes); }));
 }
 
 }  // namespace budget

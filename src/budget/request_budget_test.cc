@@ -1,4 +1,4 @@
-#include "budget/http_budget.h"
+#include "budget/request_budget.h"
 
 #include <algorithm>
 #include <deque>
@@ -28,7 +28,7 @@ async::Task<void> HoldInto(Lease* lease, std::uint64_t bytes, std::optional<bool
 }
 
 // Requests have 64 MiB.
-class HttpBudgetTest : public ::testing::Test {
+class RequestBudgetTest : public ::testing::Test {
  protected:
   void TearDown() override {
     async::RunTask(context_, tasks_.Stop());
@@ -61,13 +61,13 @@ class HttpBudgetTest : public ::testing::Test {
   asio::io_context context_;
   base::SimClock clock_;
   mffs::BufferPool pool_{context_.get_executor(), {.budget_bytes = 128 * kMiB}};
-  HttpBudget budget_{&pool_, &clock_, {.wait_max = 1h}};
+  RequestBudget budget_{&pool_, &clock_, {.wait_max = 1h}};
   std::deque<Lease> leases_;
   std::deque<std::optional<bool>> outcomes_;
   async::TaskGroup tasks_{context_.get_executor(), "requests"};
 };
 
-TEST_F(HttpBudgetTest, TakesItsMemoryFromTheMailBuffers) {
+TEST_F(RequestBudgetTest, TakesItsMemoryFromTheMailBuffers) {
   Lease* const lease = Begin("ann", 10 * kMiB);
   EXPECT_EQ(pool_.used_bytes(), 10 * kMiB);
   lease->ShrinkTo(kMiB);
@@ -76,14 +76,14 @@ TEST_F(HttpBudgetTest, TakesItsMemoryFromTheMailBuffers) {
   EXPECT_EQ(budget_.TakePeakBytes(), kMiB);
 }
 
-TEST_F(HttpBudgetTest, DoesNotTakeBuffersTwice) {
+TEST_F(RequestBudgetTest, DoesNotTakeBuffersTwice) {
   Lease* const lease = Begin("ann");
   const std::uint64_t before = pool_.used_bytes();
   EXPECT_TRUE(async::RunTask(context_, lease->Hold(kMiB, Taking::kAsBuffers)));
   EXPECT_EQ(std::pair(budget_.held_bytes(), pool_.used_bytes()), std::pair(kMiB, before));
 }
 
-TEST_F(HttpBudgetTest, LetsOneRequestAtATimeExceedIt) {
+TEST_F(RequestBudgetTest, LetsOneRequestAtATimeExceedIt) {
   Lease* const first = Begin("ann", 200 * kMiB);
   ASSERT_NE(first, nullptr);
   const std::optional<bool>* const second = Await(Begin("bob"), 200 * kMiB);
@@ -93,13 +93,13 @@ TEST_F(HttpBudgetTest, LetsOneRequestAtATimeExceedIt) {
   EXPECT_EQ(*second, true);
 }
 
-TEST_F(HttpBudgetTest, LeavesRoomBesideOneUserWhoTakesAll) {
+TEST_F(RequestBudgetTest, LeavesRoomBesideOneUserWhoTakesAll) {
   while (Begin("ann", kMiB) != nullptr) {
   }
   EXPECT_NE(Begin("bob", 20 * kMiB - kMiB), nullptr);
 }
 
-TEST_F(HttpBudgetTest, LeavesRoomForSmallRequestsAndMailBesideFiftyUsersWhoTakeAll) {
+TEST_F(RequestBudgetTest, LeavesRoomForSmallRequestsAndMailBesideFiftyUsersWhoTakeAll) {
   for (const std::uint64_t bytes : {8 * kMiB, kMiB, Lease::kRequestBytes}) {
     for (int attempt = 0; attempt < 50 * 44; ++attempt) Begin(std::to_string(attempt % 50), bytes);
   }
@@ -107,7 +107,7 @@ TEST_F(HttpBudgetTest, LeavesRoomForSmallRequestsAndMailBesideFiftyUsersWhoTakeA
   EXPECT_LE(pool_.used_bytes(), 64 * kMiB);
 }
 
-TEST_F(HttpBudgetTest, ServesFirstTheUserWhoHoldsLeast) {
+TEST_F(RequestBudgetTest, ServesFirstTheUserWhoHoldsLeast) {
   Lease* const first = Begin("ann", 100 * kMiB);
   const std::optional<bool>* const older = Await(Begin("bob", 10 * kMiB), 100 * kMiB);
   const std::optional<bool>* const modest = Await(Begin("cat"), 100 * kMiB);
@@ -117,7 +117,7 @@ TEST_F(HttpBudgetTest, ServesFirstTheUserWhoHoldsLeast) {
   EXPECT_EQ(*modest, true);
 }
 
-TEST_F(HttpBudgetTest, LetsSeveralTasksOfARequestWaitForItsLease) {
+TEST_F(RequestBudgetTest, LetsSeveralTasksOfARequestWaitForItsLease) {
   Lease* const first = Begin("ann", 100 * kMiB);
   Lease* const shared = Begin("bob");
   for (const std::uint64_t bytes : {50 * kMiB, 70 * kMiB, 30 * kMiB}) Await(shared, bytes);
@@ -128,8 +128,8 @@ TEST_F(HttpBudgetTest, LetsSeveralTasksOfARequestWaitForItsLease) {
   EXPECT_EQ(budget_.held_bytes(), 70 * kMiB);
 }
 
-TEST_F(HttpBudgetTest, RefusesAfterTheWaitAndKeepsWhatWasHeld) {
-  HttpBudget impatient(&pool_, &clock_, {.wait_max = 1ms});
+TEST_F(RequestBudgetTest, RefusesAfterTheWaitAndKeepsWhatWasHeld) {
+  RequestBudget impatient(&pool_, &clock_, {.wait_max = 1ms});
   Lease first(&impatient, "ann");
   Lease second(&impatient, "bob");
   ASSERT_TRUE(Takes(&first, kMiB) && Takes(&first, 100 * kMiB) && Takes(&second, kMiB));
@@ -138,7 +138,7 @@ TEST_F(HttpBudgetTest, RefusesAfterTheWaitAndKeepsWhatWasHeld) {
   EXPECT_EQ(impatient.waiting(), 0u);
 }
 
-TEST_F(HttpBudgetTest, ForgetsAWaitThatIsCancelled) {
+TEST_F(RequestBudgetTest, ForgetsAWaitThatIsCancelled) {
   Begin("ann", 100 * kMiB);
   Await(Begin("bob"), 100 * kMiB);
   EXPECT_EQ(budget_.waiting(), 1u);
@@ -147,7 +147,7 @@ TEST_F(HttpBudgetTest, ForgetsAWaitThatIsCancelled) {
   EXPECT_NE(Begin("bob"), nullptr);
 }
 
-TEST_F(HttpBudgetTest, EndsASlowResponseOnlyForAUserWhoAsksForLess) {
+TEST_F(RequestBudgetTest, EndsASlowResponseOnlyForAUserWhoAsksForLess) {
   auto memory = std::make_unique<Lease>(&budget_, "ann");
   ASSERT_TRUE(Takes(memory.get(), kMiB) && Takes(memory.get(), 60 * kMiB));
   net::http::Response response{.body = std::string(kMiB, 'x')};
@@ -163,7 +163,7 @@ TEST_F(HttpBudgetTest, EndsASlowResponseOnlyForAUserWhoAsksForLess) {
   EXPECT_TRUE(modest->CheckInTime());
 }
 
-async::Task<void> GrowInSteps(HttpBudget* budget, base::Random* random, int* finished) {
+async::Task<void> GrowInSteps(RequestBudget* budget, base::Random* random, int* finished) {
   Lease lease(budget, std::to_string(random->Next() % 20));
   CHECK((co_await lease.Hold(Lease::kRequestBytes)).has_value());
   for (std::uint64_t steps = random->Next() % 20; steps > 0; --steps) {
@@ -174,7 +174,7 @@ async::Task<void> GrowInSteps(HttpBudget* budget, base::Random* random, int* fin
   *finished += 1;
 }
 
-TEST_F(HttpBudgetTest, FinishesAllRequestsThatGrowAtOnce) {
+TEST_F(RequestBudgetTest, FinishesAllRequestsThatGrowAtOnce) {
   base::Random random(base::SeedOfTest());
   int finished = 0;
   for (int request = 0; request < 300; ++request) tasks_.Spawn(GrowInSteps(&budget_, &random, &finished));

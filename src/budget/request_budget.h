@@ -1,6 +1,7 @@
-// HttpBudget and Lease: the memory of all HTTP requests of a node. docs/design/jmap.md, "Memory"
+// RequestBudget and Lease: the memory of all requests and commands of a node. docs/design/jmap.md, "Memory"
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -21,14 +22,14 @@ namespace budget {
 // cannot be deadlocked, and the largest request that is allowed succeeds under any budget.
 //
 // Thread: any. Borrows the pool and the clock, and outlives its leases.
-class HttpBudget {
+class RequestBudget {
  public:
   struct Options {
     std::chrono::milliseconds wait_max{10'000};  // Of all waits of one lease.
     std::chrono::seconds hold_max{60};           // See Lease::CheckInTime().
   };
-  HttpBudget(mffs::BufferPool* pool, const base::Clock* clock, Options options);
-  ~HttpBudget();
+  RequestBudget(mffs::BufferPool* pool, const base::Clock* clock, Options options);
+  ~RequestBudget();
 
   std::uint64_t held_bytes() const;
   std::size_t waiting() const;
@@ -52,6 +53,12 @@ enum class Taking : std::uint8_t {
   kAsBuffers,  // As kWaiting, for a holder that takes these bytes from the pool itself.
 };
 
+// For Taking::kAsBuffers. The writer of a body keeps its start, the part that it fills, and two on their way to the
+// disk.
+constexpr std::uint64_t MemoryOfWriter(std::uint64_t body_bytes) {
+  return 4 * std::min<std::uint64_t>(body_bytes, mffs::BufferPool::kLargeBytes);
+}
+
 // The memory of one request, until this is destroyed. The holder allocates it as usual. The lease keeps as many buffers
 // of the pool untouched, so mail and requests have one limit.
 //
@@ -62,7 +69,7 @@ class Lease {
   static constexpr std::uint64_t kRequestBytes = 32u << 10;
 
   // Leases with the same `user` count together.
-  Lease(HttpBudget* budget, std::string user);
+  Lease(RequestBudget* budget, std::string user);
   ~Lease();
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
@@ -83,9 +90,9 @@ class Lease {
   // Ends a wait, and gives back whatever exceeds bytes().
   void Settle();
 
-  HttpBudget* budget_;
+  RequestBudget* budget_;
   const base::SteadyTime began_;
-  std::unique_ptr<HttpBudget::Loan> loan_;
+  std::unique_ptr<RequestBudget::Loan> loan_;
   std::uint64_t bytes_ = 0;
   std::chrono::steady_clock::duration wait_left_;
   std::vector<mffs::Buffer> buffers_;
