@@ -46,8 +46,7 @@ json::object QuotaRecord(const Account& account, std::string_view resource, std:
 
 async::Task<Outcome<std::vector<json::object>>> ReadQuotas(Context* context, const Account* account) {
   std::vector<json::object> records;
-  // RFC 9425 §4.1: a quota is only shown to a client that knows one of its types.
-  if (!context->Uses(kMailCapability)) co_return records;
+  // Despite RFC 9425 §4.1, a quota is shown without the mail capability too, because Bulwark asks so.
   ASSIGN_OR_CO_RETURN(const mailboxes::Quota quota, co_await context->mailboxes().ReadQuota());
   const std::uint64_t percent = context->client()->quota_rule().warn_at.front();
   if (quota.limits.bytes != 0)

@@ -205,7 +205,7 @@ class CoreTest(unittest.TestCase):
         before = self.alice.call("Quota/get")
         self.assertEqual(before["list"][1], {"id": "count", "resourceType": "count", "used": 0, "hardLimit": 50, "warnLimit": 40,
                                              "softLimit": None, "scope": "account", "name": ALICE, "types": ["Email"], "description": None})
-        self.assertEqual(self.alice.request(("Quota/get", {}), using=[QUOTA])[0][1]["list"], [])
+        self.assertEqual(self.alice.request(("Quota/get", {}), using=[QUOTA])[0][1]["list"], self.alice.call("Quota/get")["list"])
         first = self.alice.call("Quota/changes", sinceState=empty["state"], maxChanges=1)
         second = self.alice.call("Quota/changes", sinceState=first["newState"], maxChanges=1)
         self.assertEqual((first["created"] + second["created"], first["hasMoreChanges"], second["hasMoreChanges"], second["newState"]),
