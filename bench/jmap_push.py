@@ -10,6 +10,7 @@ import smtplib
 import socket
 import ssl
 import time
+from collections.abc import Iterator
 
 from bench_lib import WORK, Results, await_zeroes, cpu_seconds, memory_bytes
 from node import BenchNode, written_volume
@@ -27,6 +28,20 @@ UPGRADE = ("GET /jmap/ws HTTP/1.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r
 class PushNode(BenchNode):
     def await_welcome(self, seconds: float = 30, last: str = "public-https") -> None:
         super().await_welcome(seconds, last)
+
+
+@contextlib.contextmanager
+def node_with(accounts: list[str]) -> Iterator[PushNode]:
+    """A new node that serves HTTPS and IMAP, for more clients than the usual limit on open files allows."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    os.makedirs(WORK, exist_ok=True)
+    volume = written_volume(os.path.join(WORK, "jmap-clients.mffs"), 1 << 30)
+    with contextlib.ExitStack() as stack:
+        stack.callback(os.remove, volume)
+        listeners = 'public.listen_tls = ["127.0.0.1:0"]\nimap.listen = ["127.0.0.1:0"]'
+        node = stack.enter_context(PushNode(top=listeners, volume=volume, volume_size="1GiB"))
+        node.run("user", "import", "-", stdin="".join(f"{account}:{CHEAP_HASH}\n" for account in accounts))
+        yield node
 
 
 def text_frame(text: bytes) -> bytes:
@@ -63,16 +78,10 @@ def answer_pings(clients: list[ssl.SSLSocket]) -> None:
 
 def measure_push(results: Results, count: int = CLIENTS) -> None:
     """Each client has an account of its own, and every second one uses WebSocket. Each gets one mail."""
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     accounts = [f"push{number}@bench.test" for number in range(count)]
-    os.makedirs(WORK, exist_ok=True)
-    volume = written_volume(os.path.join(WORK, "jmap-push.mffs"), 1 << 30)
-    with contextlib.ExitStack() as stack:
-        stack.callback(os.remove, volume)
-        node = stack.enter_context(PushNode(top='public.listen_tls = ["127.0.0.1:0"]', volume=volume, volume_size="1GiB"))
-        node.run("user", "import", "-", stdin="".join(f"{account}:{CHEAP_HASH}\n" for account in accounts))
+    with node_with(accounts) as node, contextlib.ExitStack() as stack:
         await_zeroes([node.pid])
         empty = memory_bytes(node.pid)
         clients: list[ssl.SSLSocket] = []
