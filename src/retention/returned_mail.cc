@@ -38,7 +38,10 @@ Task<Result<std::optional<std::string>>> DigestOfPieces(std::function<Task<Resul
 }  // namespace
 
 void ReturnedMail::Add(const store::DeletedItem& item) {
-  deleted_[item.number] = {{SecondOfDate(item.internal_date), item.size_bytes}, item.mailbox, item.uid};
+  if (IsMessage(item.kind))
+    deleted_[item.number] = {{SecondOfDate(item.internal_date), item.size_bytes}, item.mailbox, item.uid};
+  if (item.kind != store::DeletedKind::kMove) return;
+  for (std::uint32_t i = 0; i < item.moved_uids.size(); ++i) moved_in_.emplace(item.moved_to, item.uid + i);
 }
 
 Task<Result<std::vector<std::uint32_t>>> ReturnedMail::KeepMissing(store::MailboxId folder,
@@ -62,8 +65,10 @@ Task<Result<std::map<ReturnedMail::Shape, ReturnedMail::Candidates>>> ReturnedMa
   for (std::uint32_t first = 1;;) {
     ASSIGN_OR_CO_RETURN(const auto states, co_await mail_->ListStates(folder, first, UINT32_MAX, kCandidatesPerPage));
     if (states.empty()) co_return candidates;
-    for (const store::MessageState& state : states)
+    for (const store::MessageState& state : states) {
+      if (moved_in_.contains({folder, state.uid})) continue;
       candidates[{SecondOfDate(state.internal_date), state.size_bytes}].unread.push_back(state.uid);
+    }
     first = states.back().uid + 1;
   }
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,14 +21,14 @@ namespace retention {
 using ReadDeleted = std::function<async::Task<base::Result<std::string>>(std::uint32_t number, std::uint64_t offset)>;
 
 // A message is back if the folder has one with its date and its bytes. Each there stands for one deleted message, and
-// one that cannot be read equals no other.
+// one that cannot be read equals no other. One that was undeleted or moved there stands only for itself.
 //
 // Thread: that of `read`. Borrows the client. Errors: temporary ones of both.
 class ReturnedMail {
  public:
   ReturnedMail(gateway::Client* mail, ReadDeleted read) : mail_(mail), read_(std::move(read)) {}
 
-  // Only these messages are looked for.
+  // Only these messages are looked for, and only these moves are known.
   void Add(const store::DeletedItem& item);
   // The numbers of those that are not back in the folder, in the same order.
   async::Task<base::Result<std::vector<std::uint32_t>>> KeepMissing(store::MailboxId folder,
@@ -53,6 +54,7 @@ class ReturnedMail {
   gateway::Client* mail_;
   ReadDeleted read_;
   std::map<std::uint32_t, Deleted> deleted_;  // By number.
+  std::set<std::pair<store::MailboxId, std::uint32_t>> moved_in_;
 };
 
 }  // namespace retention

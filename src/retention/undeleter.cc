@@ -29,6 +29,8 @@ constexpr std::uint32_t kItemsPerPage = 2000;
 Task<Result<DeletedItems>> Undeleter::List(store::DeletedQuery query) {
   DeletedItems items;
   query.limit = kItemsPerPage;
+  // The moves tell what an earlier run has undeleted.
+  const bool lists_moves = std::exchange(query.with_moves, true);
   for (int polls = 0; query.below != 0;) {
     ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await mail_->ListDeleted(account_, query));
     if (page.is_incomplete && query.below == UINT32_MAX) {
@@ -38,9 +40,11 @@ Task<Result<DeletedItems>> Undeleter::List(store::DeletedQuery query) {
       continue;
     }
     for (const store::DeletedItem& item : page.items) {
-      if (IsMessage(item.kind)) returned_.Add(item);
+      returned_.Add(item);
       if (item.kind == store::DeletedKind::kMailbox) properties_[item.number] = store::FolderProperties::Of(item);
     }
+    if (!lists_moves)
+      std::erase_if(page.items, [](const store::DeletedItem& item) { return item.kind >= store::DeletedKind::kMove; });
     std::ranges::move(page.items, std::front_inserter(items));
     query.below = page.next;
   }

@@ -98,6 +98,15 @@ class UndeleteTest(Comparison):
             self.undelete(*command)
             self.assertEqual(alice.everything(), before)
 
+    def test_an_undeleted_message_does_not_stand_for_its_twin(self):
+        alice = self.start()
+        for _ in range(2):
+            alice.add("INBOX", "twin")
+            alice.expunge("INBOX", "twin")
+        self.undelete("mail", "1")
+        self.undelete("folder", "INBOX", "--expunged")
+        self.assertEqual(alice.subjects("INBOX"), ["twin", "twin"])
+
     def test_an_account_goes_back_to_a_point_in_time(self):
         alice = self.start()
         alice.do("CREATE Work")
