@@ -46,7 +46,8 @@ class AddresseeHere final : public Addressee {
     return world_.store->HasColleague(mail::DomainOf(account_), name_key, settings_.colleague_names_max);
   }
   bool HasWrittenTo(std::string_view address) const override { return world_.senders->HasWrittenTo(account_, address); }
-  bool AllowsAuthor() const override { return world_.senders->Allows(account_, senders_); }
+  // An allowlisted envelope sender can write any From.
+  bool AllowsAuthor() const override { return world_.senders->Allows(account_, {senders_.front(), {}}); }
 
   const std::string& account() const { return account_; }
   const RecipientRecords& records() const { return records_; }

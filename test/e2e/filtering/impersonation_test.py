@@ -70,9 +70,9 @@ class SiteCase(OrganisationCase):
         self.verified: set[str] = set()
 
     def hand_in(self, author: str, *recipients: str, subject: str = "Question", fields: str = "", text: str = "Do you have a minute?",
-                date: float | None = None, node: ClusterNode | None = None, origin: str = "198.51.100.7") -> str:
+                date: float | None = None, node: ClusterNode | None = None, origin: str = "198.51.100.7", envelope: str = "") -> str:
         """Gives the subject, with a number of its own."""
-        sender, subject = email.utils.parseaddr(author)[1], f"{subject} #{next(self.numbers)}#"
+        sender, subject = envelope or email.utils.parseaddr(author)[1], f"{subject} #{next(self.numbers)}#"
         domain = sender.partition("@")[2]
         if domain not in self.verified:
             self.verified.add(domain)
@@ -298,6 +298,7 @@ class OneNode(SiteCase):
         self.assertNotIn("fraud@", " ".join(self.allowlist()))
         self.expect(self.hand_in(author, CAROL), "Filed", "name_of_colleague", account=CAROL)
         self.expect(self.hand_in(author, origin="203.0.113.5"), "Junk", "name_of_colleague")
+        self.assertEqual(self.copy(self.hand_in("Robert Kuhn <robert@other.test>", envelope=address)).warnings, ["name_of_colleague"])
         quiet = self.hand_in(author)
         self.expect(quiet, "INBOX")
         self.act_on(quiet, "MOVE", "Junk")
