@@ -21,9 +21,9 @@
 #include "filter/reputation/campaign_points.h"
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/received_from.h"
-#include "filter/signals/signals.h"
 #include "filter/steps/learn_step.h"
 #include "filter/steps/reverse_dns.h"
+#include "filter/steps/signals_step.h"
 #include "mail/spam_trap.h"
 #include "mail/verdict_fields.h"
 
@@ -138,7 +138,7 @@ class RunningInspection final : public Inspection {
     Judgement judgement{.refusal = std::move(report.refusal), .changes = std::move(report.changes)};
     Mail& judged = inquiry_->mail();
     if (judged.is_for_spam_trap && !is_put_off_) AddSpamTrap(judged, &judged.known);
-    signals::WithdrawCreditOfBadSender(judged.IsMarkedByOperator(), &judged.known.reasons);
+    WithdrawSignalsBySender(&judged);
     judgement.verdict = AddUp(std::move(judged.known.reasons), std::move(report.reasons));
     RaiseCampaignPoints(judged.known, rules_->suspect_from, &judgement.verdict);
     if (is_put_off_ && !report.holds) {

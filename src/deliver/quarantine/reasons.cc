@@ -25,6 +25,7 @@ constexpr PlainWords kPlainWords[] = {
     {"text_unread", "It is too long to be checked completely."},
     {"own_domain", "It claims to be from one of our own users, but the sender did not log in."},
     {"dmarc_fail", "Its sender could not be verified."},
+    {"from_domain_missing", "Its sender's domain does not exist."},
     {"spf_", "It was not sent by one of its sender's mail servers."},
     {"several_from", "It names several authors."},
     {"too_many_authors", "It names several authors."},

@@ -16,6 +16,8 @@ namespace {
 constexpr std::size_t kEndOfTextBytes = 1500;  // A firm names itself in the greeting or in the footer.
 constexpr std::size_t kLabelInTextBytesMin = 4;
 constexpr std::size_t kFewTargetsMax = 4;
+// Of a name that fits the mailbox, or that comes without a button. People also write from shared mailboxes.
+constexpr double kStrengthOfHalfAMismatch = 0.8;
 
 bool LeadsToSender(const learn::Url& link, const InspectedMail& mail) {
   // Firms have the same name under several top-level domains.
@@ -39,8 +41,8 @@ bool TextNamesSender(const InspectedMail& mail) {
 
 // False: the domain is not the sender's own, or has already counted against the message.
 bool DomainCanVouch(const InspectedMail& mail) {
-  return !mail.Has("from_no_domain") && !mail.Has("from_hosting") && !mail.Has("from_random_domain") &&
-         !mail.Has("name_of_brand");
+  return !mail.Has("from_no_domain") && !mail.Has("from_hosting") && !mail.Has("from_cheap_tld") &&
+         !mail.Has("from_random_domain") && !mail.Has("name_of_brand");
 }
 
 // A fraud has one thing to click. Receipts and newsletters have many, often all through their mail provider's domain.
@@ -52,13 +54,28 @@ bool HasManyTargets(const Links& links) {
   });
 }
 
-// Scripts, scanners and monitoring put the name of a job or a product on any address. Nobody can answer a machine, so a
-// fraud under such an address needs a link to click.
+// Scripts, scanners and monitoring put the name of a job or a product on any address.
 bool IsFromMachine(const InspectedMail& mail, std::string_view mailbox) {
-  static constexpr auto kMachineMailboxes = std::to_array<std::string_view>(
-      {"copier", "do-not-reply", "donotreply", "monitor", "monitoring", "no-reply", "noreply", "scan", "scanner"});
-  if (mailbox == "root" || mail.Field("To").empty()) return true;
-  return std::ranges::count(kMachineMailboxes, mailbox) > 0 && std::ranges::all_of(mail.links, &learn::Url::is_in_text);
+  static constexpr auto kMachineMailboxes =
+      std::to_array<std::string_view>({"copier", "do-not-reply", "donotreply", "monitor", "monitoring", "no-reply",
+                                       "noreply", "root", "scan", "scanner"});
+  return mail.Field("To").empty() || std::ranges::count(kMachineMailboxes, mailbox) > 0;
+}
+
+// Neither the name nor the text agrees with the From domain.
+void AddUnrelated(bool links_match, InspectedMail* mail) {
+  const FieldAddress& from = mail->from;
+  const bool has_button = !mail->links.empty() && !mail->links.front()->is_in_text;
+  if (has_button && !links_match) {
+    mail->Add("links_unrelated", fmt::format("{} links to {}", from.domain, mail->links.front()->host));
+  }
+  if (mail::Trim(PlainLetters(from.name)).empty()) return;
+  // The sender chooses the local part, so its spelling never spares a message with a button both of these signals.
+  const std::string_view mailbox = std::string_view(from.address).substr(0, from.address.find('@'));
+  const bool is_unlike = NameIsUnlikeMailbox(from.name, mailbox) && !IsFromMachine(*mail, mailbox);
+  if (!is_unlike && !(has_button && links_match)) return;
+  mail->Add("name_unrelated", fmt::format("{} calls itself {}", from.address, from.name),
+            is_unlike && has_button ? 1 : kStrengthOfHalfAMismatch);
 }
 
 }  // namespace
@@ -73,20 +90,15 @@ void AddCoherenceSignals(InspectedMail* mail) {
       !is_ours && !from.name.contains('@') && NameMatchesLabel(from.name, FirstLabelOf(from.domain));
   const bool text_matches = !is_ours && TextNamesSender(*mail);
   const bool links_match = std::ranges::any_of(mail->links, [mail](auto* link) { return LeadsToSender(*link, *mail); });
-  if (DomainCanVouch(*mail)) {
-    if (name_matches) mail->Add("sender_name_matches", from.domain);
-    if (text_matches) mail->Add("sender_in_text", from.domain);
-    if (links_match) mail->Add("sender_in_links", from.domain);
+  // A link to the sender's own domain costs nothing and borrows no less of a name, so alone it is no agreement.
+  if (!name_matches && !text_matches) {
+    if (!is_ours && !mail->is_report && !HasManyTargets(mail->links)) AddUnrelated(links_match, mail);
+    return;
   }
-  if (is_ours || mail->is_report || name_matches || text_matches || links_match) return;
-  if (HasManyTargets(mail->links)) return;
-  if (!mail->links.empty() && !mail->links.front()->is_in_text) {
-    mail->Add("links_unrelated", fmt::format("{} links to {}", from.domain, mail->links.front()->host));
-  }
-  const std::string_view mailbox = std::string_view(from.address).substr(0, from.address.find('@'));
-  if (!IsFromMachine(*mail, mailbox) && NameIsUnlikeMailbox(from.name, mailbox)) {
-    mail->Add("name_unrelated", fmt::format("{} calls itself {}", from.address, from.name));
-  }
+  if (!DomainCanVouch(*mail)) return;
+  if (name_matches) mail->Add("sender_name_matches", from.domain);
+  if (text_matches) mail->Add("sender_in_text", from.domain);
+  if (links_match) mail->Add("sender_in_links", from.domain);
 }
 
 }  // namespace filter::signals

@@ -21,7 +21,8 @@ namespace {
 using base::Errc;
 using base::Error;
 
-constexpr std::array<std::string_view, 5> kListNames = {"shortener", "hosting", "cheap_tld", "freemail", "notifier"};
+constexpr std::array<std::string_view, 6> kListNames = {"shortener", "hosting",  "cheap_tld",
+                                                        "freemail",  "notifier", "redirect"};
 constexpr std::size_t kHostBytesMax = 253;
 
 struct ListEntry {
@@ -102,8 +103,8 @@ base::Result<> DomainLists::ReadLine(const std::vector<std::string>& words) {
   const auto* const name = std::ranges::find(kListNames, words.front());
   if ((name == kListNames.end() && words.front() != "brand") || words.size() == 1) {
     return Error(Errc::kInvalid,
-                 "a line starts with shortener, hosting, cheap_tld, freemail, notifier or brand, and then has "
-                 "its entries, as in \"shortener short.example\"");
+                 "a line starts with shortener, hosting, cheap_tld, freemail, notifier, redirect or brand, and "
+                 "then has its entries, as in \"shortener short.example\"");
   }
   entries_ += words.size() - 1;
   if (entries_ > kEntriesMax) return Error(Errc::kInvalid, fmt::format("there are more than {} entries", kEntriesMax));

@@ -20,7 +20,7 @@ extern const std::string_view kBuiltInDomainLists;
 // An immutable value once it is made; a reload replaces it. Thread: any.
 class DomainLists {
  public:
-  enum class List : std::uint8_t { kShortener, kHosting, kCheapTld, kFreemail, kNotifier };
+  enum class List : std::uint8_t { kShortener, kHosting, kCheapTld, kFreemail, kNotifier, kRedirect };
   static constexpr std::size_t kEntriesMax = 200'000;
   static constexpr std::size_t kBrandsMax = 1000;
 
@@ -50,7 +50,7 @@ class DomainLists {
   base::Result<> ReadLine(const std::vector<std::string>& words);
   base::Result<> ReadBrand(const std::vector<std::string>& words);
 
-  std::array<Domains, 5> lists_;
+  std::array<Domains, 6> lists_;
   std::map<std::string, Brand> brands_;
   std::size_t entries_ = 0;
 };

@@ -1,6 +1,7 @@
 // InspectedMail: what the groups of signals share. For signals.cc and its neighbours.
 #pragma once
 
+#include <list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,7 +39,9 @@ class InspectedMail {
   FieldAddress reply_to;
   // By the To field, and not by the envelope: a mail gets the same signals wherever it is judged.
   FieldAddress to;
-  std::string subject;     // Decoded.
+  std::string subject;  // Decoded.
+  std::list<learn::Url> redirect_targets;
+  Links urls;              // Those of the content, with its target in the place of each known redirect.
   Links links;             // Of the body.
   bool is_report = false;  // A bounce or a read receipt.
   // By its date it is from when old mail clients and links without TLS were usual. A sender gains nothing by a false

@@ -37,9 +37,9 @@ void CheckSameness(const Links& links, InspectedMail* mail);
 
 void AddLinkSignals(InspectedMail* mail) {
   Links attached;
-  for (const learn::Url& url : mail->content.urls) {
-    if (url.is_in_text && mail->is_report) continue;  // The attachments of the returned mail.
-    if (!url.attachment.empty() && !url.is_image && !url.host.empty()) attached.push_back(&url);
+  for (const learn::Url* url : mail->urls) {
+    if (url->is_in_text && mail->is_report) continue;  // The attachments of the returned mail.
+    if (!url->attachment.empty() && !url->is_image && !url->host.empty()) attached.push_back(url);
   }
   // Each set is judged alone, so that harmless links in one cannot dilute the other.
   std::optional<SuspiciousLink> worst = WorstTarget(mail->links, *mail);
@@ -59,8 +59,8 @@ namespace {
 // A style sheet can show a link that its attributes hide. Empty: no link is hidden.
 Links WithHiddenLinks(const InspectedMail& mail) {
   Links links;
-  for (const learn::Url& url : mail.content.urls) {
-    if (url.is_hidden && !url.host.empty()) links.push_back(&url);
+  for (const learn::Url* url : mail.urls) {
+    if (url->is_hidden && !url->host.empty()) links.push_back(url);
   }
   if (!links.empty()) links.insert(links.end(), mail.links.begin(), mail.links.end());
   return links;

@@ -10,8 +10,17 @@
 
 namespace filter::signals {
 
-// Signals with one cause. They stand together in the table, and only the first that a message has gets points.
-enum class Cause : std::uint8_t { kItsOwn, kAnswerToFreemail, kEmpty, kActiveContent, kUnrelatedSender };
+// One harmless habit can set off several signals. Of those with one cause only the strongest gets points, by its prior.
+enum class Cause : std::uint8_t {
+  kItsOwn,
+  kAnswerToFreemail,  // A contact form.
+  kEmpty,             // A scan or a photo.
+  kActiveContent,     // The envelope of a secure message.
+  kUnrelatedSender,   // A service that writes for its customer.
+  kPicture,           // A newsletter that is one picture, with a hidden line for the preview.
+  kRecipientNamed,    // An invitation for one address.
+  kUrgency,           // An alarm.
+};
 
 struct Signal {
   std::string_view name;
@@ -31,15 +40,15 @@ inline constexpr Signal kSignals[] = {
     {"from_random_domain", 3.5, 4.5},
     {"from_random_mailbox", 2, 3},
     {"name_of_recipient", 4, 4.5},
-    {"name_of_brand", 3, 3.5},
+    {"name_of_brand", 3, 4},
     {"name_of_other_address", 1.5, 2},
     {"reply_to_freemail", 2, 2.5, Cause::kAnswerToFreemail},
     {"contact_freemail", 2, 2, Cause::kAnswerToFreemail},
     {"reply_to_elsewhere", 2, 3},
     {"undisclosed_recipients", 2, 2},
-    {"obsolete_mailer", 4, 4.5},
-    {"message_id_malformed", 2, 3},
-    {"high_priority", 1, 1},
+    {"obsolete_mailer", 4, 5},
+    {"message_id_malformed", 2, 3.5},
+    {"high_priority", 1, 1, Cause::kUrgency},
 
     // Of these six only one is reported: the first.
     {"link_to_ip_address", 3.5, 4.5},
@@ -48,27 +57,26 @@ inline constexpr Signal kSignals[] = {
     {"link_to_cheap_tld", 3, 3},
     {"link_to_hosting", 3, 3},
     {"link_to_shortener", 2.5, 3},
-    {"link_names_recipient", 4, 4},
-    {"links_all_the_same", 1.5, 2},
+    {"link_names_recipient", 4, 4, Cause::kRecipientNamed},
+    {"links_all_the_same", 1.5, 2, Cause::kPicture},
     {"links_without_tls", 1, 1},
 
-    {"subject_names_recipient", 2, 3},
-    {"subject_in_capitals", 1, 1.5},
-    {"fake_reply", 2, 3},
+    {"subject_names_recipient", 2, 3, Cause::kRecipientNamed},
+    {"subject_in_capitals", 1.2, 1.5, Cause::kUrgency},
+    {"fake_reply", 2, 3.5},
     {"no_text", 1.5, 2.5, Cause::kEmpty},
     {"no_subject", 1.5, 2, Cause::kEmpty},
     {"disguised_letters", 3.5, 4.5},
-    {"image_only", 2, 2.5},
-    {"hidden_text", 2, 2.5},
+    {"image_only", 2, 2.5, Cause::kPicture},
+    {"hidden_text", 2, 2.5, Cause::kPicture},
     {"html_attached", 2, 2},
     {"script_in_image", 4, 4, Cause::kActiveContent},
-    // The envelope of a secure message has both a password field and a script.
     {"password_form", 3, 4, Cause::kActiveContent},
     {"script_in_page", 1.5, 2, Cause::kActiveContent},
     {"sum_of_millions", 2, 2.5},
 
     {.name = "links_unrelated", .prior = 1.5, .limit = 2, .cause = Cause::kUnrelatedSender, .needs_real_sender = true},
-    {.name = "name_unrelated", .prior = 1.5, .limit = 2, .cause = Cause::kUnrelatedSender, .needs_real_sender = true},
+    {.name = "name_unrelated", .prior = 2, .limit = 2.5, .cause = Cause::kUnrelatedSender, .needs_real_sender = true},
     {.name = "sender_name_matches", .prior = -1.3, .limit = -1.5, .needs_real_sender = true},
     {.name = "sender_in_text", .prior = -1.3, .limit = -1.5, .needs_real_sender = true},
     {.name = "sender_in_links", .prior = -1.3, .limit = -1.5},

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <optional>
 #include <utility>
 
 #include "base/check.h"
 #include "filter/signals/inspected_mail.h"
+#include "filter/signals/redirect.h"
 #include "mail/address_list.h"
 #include "mail/ascii.h"
 #include "mail/date.h"
@@ -48,13 +50,36 @@ FieldAddress FirstAddressOf(std::string_view body) {
 }
 
 // What a reader can click in the body. Where the HTML has links, those in the text only repeat them.
-Links LinksOfBody(const learn::MailText& content) {
+Links LinksOfBody(const Links& urls) {
   Links links;
-  for (const learn::Url& url : content.urls) {
-    if (!url.attachment.empty() || (url.is_in_text && !links.empty() && !links.front()->is_in_text)) break;
-    if (!url.is_image && !url.is_hidden && !url.host.empty()) links.push_back(&url);
+  for (const learn::Url* url : urls) {
+    if (!url->attachment.empty() || (url->is_in_text && !links.empty() && !links.front()->is_in_text)) break;
+    if (!url->is_image && !url->is_hidden && !url->host.empty()) links.push_back(url);
   }
   return links;
+}
+
+// `targets` keeps those URLs that are not the content's own.
+Links FollowRedirects(const learn::MailText& content, const DomainLists& lists, std::list<learn::Url>* targets) {
+  Links urls;
+  urls.reserve(content.urls.size());
+  for (const learn::Url& url : content.urls) {
+    std::optional<learn::Url> target = ShownTarget(url);
+    const bool is_followed = target && lists.Has(DomainLists::List::kRedirect, url.host, learn::SplitUrl(url.url).rest);
+    urls.push_back(is_followed ? &targets->emplace_back(*std::move(target)) : &url);
+  }
+  return urls;
+}
+
+// Of equally strong ones the first counts.
+void CountEachCauseOnce(std::vector<FoundSignal>* signals) {
+  const auto estimate = [](const FoundSignal& found) { return found.strength * found.signal->prior; };
+  for (auto one = signals->begin(); one != signals->end(); ++one) {
+    if (one->signal->cause == Cause::kItsOwn) continue;
+    for (auto later = one + 1; later != signals->end(); ++later) {
+      if (later->signal->cause == one->signal->cause) (estimate(*later) > estimate(*one) ? one : later)->strength = 0;
+    }
+  }
 }
 
 // Anybody can call a message a bounce. It is believed only if it gives up what a fraud needs: a button to click, or
@@ -76,11 +101,7 @@ std::vector<FoundSignal> DetectSignals(const learn::MailText& content, const Dom
   AddTextSignals(&mail);
   AddCoherenceSignals(&mail);
   std::ranges::sort(mail.found, {}, &FoundSignal::signal);
-  Cause before = Cause::kItsOwn;
-  for (FoundSignal& found : mail.found) {
-    const Cause cause = found.signal->cause;
-    if (std::exchange(before, cause) == cause && cause != Cause::kItsOwn) found.strength = 0;
-  }
+  CountEachCauseOnce(&mail.found);
   return std::move(mail.found);
 }
 
@@ -106,12 +127,12 @@ double PointsOfSignals(const std::vector<mail::Reason>& reasons) {
   return sum;
 }
 
-void WithdrawCreditOfBadSender(bool is_marked_by_operator, std::vector<mail::Reason>* reasons) {
+void WithdrawCreditOfBadSender(bool is_distrusted, std::vector<mail::Reason>* reasons) {
   const auto has = [reasons](std::string_view name) {
     return std::ranges::find(*reasons, name, &mail::Reason::name) != reasons->end();
   };
   const bool is_forged = has("dmarc_fail") || (has("spf_fail") && !has("dmarc_pass"));
-  if (!is_marked_by_operator && !is_forged && !has("bad_sender") && !has("dns_domain_list")) return;
+  if (!is_distrusted && !is_forged && !has("bad_sender") && !has("dns_domain_list")) return;
   std::erase_if(*reasons, [](const mail::Reason& reason) {
     const Signal* const signal = SignalNamed(reason.name);
     return signal != nullptr && signal->prior < 0 && reason.weight <= 0;
@@ -125,7 +146,8 @@ InspectedMail::InspectedMail(const learn::MailText& its_content, const DomainLis
       reply_to(FirstAddressOf(Field("Reply-To"))),
       to(FirstAddressOf(Field("To"))),
       subject(Decoded(Field("Subject"))),
-      links(LinksOfBody(content)),
+      urls(FollowRedirects(content, lists, &redirect_targets)),
+      links(LinksOfBody(urls)),
       is_report(IsHarmlessReport(*this)),
       is_old(IsBefore(Field("Date"), std::chrono::year(2015))) {}
 

@@ -35,8 +35,8 @@ std::vector<mail::Reason> FindSignals(const learn::MailText& content, const Doma
 // The sum of those reasons that are signals.
 double PointsOfSignals(const std::vector<mail::Reason>& reasons);
 
-// Removes the signals that speak for a message if other reasons say that its sender is forged or blocked, or if the
-// operator has marked it as spam. A forger can make name, text and links agree with any domain.
-void WithdrawCreditOfBadSender(bool is_marked_by_operator, std::vector<mail::Reason>* reasons);
+// Removes the signals that speak for a message if its sender is distrusted, or if other reasons say that the sender is
+// forged or blocked. A forger can make name, text and links agree with any domain.
+void WithdrawCreditOfBadSender(bool is_distrusted, std::vector<mail::Reason>* reasons);
 
 }  // namespace filter::signals

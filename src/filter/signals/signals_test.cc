@@ -114,6 +114,14 @@ TEST(Signals, OfLinksAndBuild) {
       {"See https://bit.ly/x", "link_to_shortener"},
       {Link("https://www.google.co.uk/url?q=x"), "link_to_shortener"},
       {Link("https://www.google.co.uk/maps"), ""},
+      {Link("https://www.google.com/url?q=https%3A%2F%2Fexample.net%2Froom&amp;sa=D"), ""},
+      {Link("https://www.google.com/url?sa=D&url=https://example.web.app/"), "link_to_hosting"},
+      {Link("https://www.google.com/url?q=https://www.google.com/url?q%3Dhttps://example.net/"), "link_to_shortener"},
+      {Link("https://www.google.com/url?q=https://example.net/&%75rl=/amp/x"), "link_to_shortener"},
+      {Link("https://www.google.com/url?x=https://example.net/"), "link_to_shortener"},
+      {Link("https://www.google.com/url?q=https://example.net/&" + std::string(2000, 'x')), "link_to_shortener"},
+      {Link("https://www.google.com/amp/x?q=https://example.net/"), "link_to_shortener"},
+      {Link("https://bit.ly/x?q=https://example.net/"), "link_to_shortener"},
       {Link("https://example.web.app/") + Link("https://bit.ly/x"), "link_to_hosting"},
       {"<p>Hello <img src='https://example.s3.amazonaws.com/logo.png'>", ""},
       {Link("https://example.click/"), "link_to_cheap_tld"},
@@ -171,7 +179,12 @@ TEST(Signals, CompareTheSendersDomainWithNameTextAndLinks) {
       {"=?utf-8?q?M=C3=BCller_Orders?= <a@mueller-garten.de>", "Hello", "sender_name_matches"},
       {"North Sea Ferries <a@nsf.com>", "Hello", "sender_name_matches"},
       {"Orders <a@tulip-farm.nl>", "Yours, Tulip Farm", "sender_in_text"},
-      {"Orders <a@tulipfarm.nl>", Link("https://www.tulipfarm.com/"), "sender_in_links"},
+      {"Tulip Farm <a@tulipfarm.nl>", Link("https://www.tulipfarm.com/"), "sender_name_matches sender_in_links"},
+      {"Tulip Farm <a@tulipfarm.top>", Link("https://tulipfarm.top/", "Tulip Farm"), ""},
+      {"a@tulipfarm.nl", Link("https://tulipfarm.nl/"), ""},
+      {"Prize Desk <a@tulipfarm.nl>", Link("https://tulipfarm.nl/"), "name_unrelated"},
+      {"Prize Desk <prize@tulipfarm.nl>", Link("https://tulipfarm.nl/"), "name_unrelated"},
+      {"Prize Desk <root@tulipfarm.nl>", Link("https://tulipfarm.nl/"), "name_unrelated"},
       {"Orders <orders@tulipfarm.nl>", Link("https://tulipfarm.nl.example.net/"), "links_unrelated"},
       {"Mail Support <a@mail-desk.com>", "Hello", "name_unrelated"},
       {"Jo Ek <jo@mail-desk.com>", "Hello", ""},
@@ -188,17 +201,45 @@ TEST(Signals, CompareTheSendersDomainWithNameTextAndLinks) {
   }
 }
 
-TEST(Signals, WithOneCauseCountOnce) {
-  const auto points = [](const std::string& body) {
-    return PointsOfSignals(SignalsOf(MailWith({{"Reply-To", "jo@gmail.com"}}, body)));
+TEST(Signals, WithOneCauseCountOnceAndByTheStrongest) {
+  struct Row {
+    Fields fields;
+    std::string body;
+    std::string_view counted;
+    std::string_view uncounted;
   };
-  EXPECT_EQ(points("Answer to jo@gmail.com"), points("Answer to Jo"));
+  const std::string picture = Link("https://example.com/", "<img src=a.png>");
+  const Row rows[] = {
+      {{{"Reply-To", "jo@gmail.com"}}, "Answer to jo@gmail.com", "reply_to_freemail", "contact_freemail"},
+      {{}, picture + picture + picture, "image_only", "links_all_the_same"},
+      {{}, picture + "<p hidden>" + std::string(400, 'x'), "image_only", "hidden_text"},
+      {{{"Subject", "COOLING HAS FAILED"}, {"Importance", "high"}}, "Hello", "subject_in_capitals", "high_priority"},
+      {{}, Link("https://other.test/"), "name_unrelated", "links_unrelated"},
+  };
+  for (const Row& row : rows) {
+    std::map<std::string, double> points;
+    for (const mail::Reason& reason : SignalsOf(MailWith(row.fields, row.body))) points[reason.name] = reason.weight;
+    EXPECT_GT(points.at(std::string(row.counted)), 0) << row.counted;
+    EXPECT_EQ(points.at(std::string(row.uncounted)), 0) << row.uncounted;
+  }
+}
+
+TEST(Signals, LetAnInvitationNameItsGuest) {
+  const auto names_with = [](const std::string& attendee) {
+    return NamesOfSignals(
+        MailWith({{"Subject", "Planting (alice@example.org)"}, {"Content-Type", "multipart/alternative; boundary=b"}},
+                 "--b\r\n\r\nPlanting\r\n--b\r\nContent-Type: text/calendar\r\n\r\nBEGIN:VCALENDAR\r\n"
+                 "ATTENDEE;RSVP=TRUE:mailto:" +
+                     attendee + "\r\nEND:VCALENDAR\r\n--b--\r\n"));
+  };
+  EXPECT_EQ(names_with("Alice@exa\r\n mple.org"), "");
+  EXPECT_EQ(names_with("bob@example.org"), "subject_names_recipient");
 }
 
 TEST(Signals, SpeakForNoSenderThatIsForgedOrBlocked) {
-  const auto points_beside = [](std::vector<mail::Reason> reasons, bool is_marked_by_operator = false) {
+  const auto points_beside = [](std::vector<mail::Reason> reasons, bool is_distrusted = false) {
     reasons.push_back({.name = "sender_in_links", .weight = -1});
-    WithdrawCreditOfBadSender(is_marked_by_operator, &reasons);
+    WithdrawCreditOfBadSender(is_distrusted, &reasons);
     return PointsOfSignals(reasons);
   };
   EXPECT_EQ(points_beside({}), -1);
@@ -243,7 +284,8 @@ TEST(Signals, StayBelowJunkAloneAndBelowTheirLimitTogetherForAnyBytes) {
                 {"Reply-To", "b@gmail.com"},
                 {"Subject", "Re: alice@example.org 𝐏𝐚𝐲"},
                 {"X-Mailer", "Foxmail 4"}},
-               Link("http://192.0.2.1/#alice@example.org", "<img src=a>") + "$1,000,000 c@gmail.com");
+               Link("http://192.0.2.1/#alice@example.org", "<img src=a>") +
+                   Link("https://google.com/url?sa=D&q=http%3A%2F%2F192.0.2.2") + "$1,000,000 c@gmail.com");
   ASSERT_GE(SignalsOf(worst).size(), 10U);
   const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);

@@ -52,6 +52,15 @@ bool IsFakeReply(const InspectedMail& mail) {
          !mail.content.marks.contains("tag:blockquote");
 }
 
+// Calendars end the subject of an invitation with the guest's address.
+bool InvitesRecipient(const InspectedMail& mail) {
+  if (!mail.content.marks.contains("part:text/calendar")) return false;
+  // RFC 5545 §3.1: a line may be folded anywhere.
+  std::string unfolded = mail::LowerAscii(mail.content.own_text());
+  std::erase_if(unfolded, mail::IsSpace);
+  return unfolded.find(":mailto:" + mail.to.address, unfolded.find("attendee")) != std::string::npos;
+}
+
 void CheckSubject(InspectedMail* mail) {
   const std::string& subject = mail->subject;
   if (subject.empty() && !mail->Field("Date").empty()) mail->Add("no_subject");
@@ -62,7 +71,9 @@ void CheckSubject(InspectedMail* mail) {
   const std::string lower = mail::LowerAscii(subject);
   // A mailing list puts its name into the subject, in brackets.
   const bool has_local_part = !is_name && lower.contains(local) && !lower.contains(fmt::format("[{}]", local));
-  if (!to.empty() && (has_local_part || lower.contains(to))) mail->Add("subject_names_recipient");
+  if (!to.empty() && (has_local_part || lower.contains(to)) && !InvitesRecipient(*mail)) {
+    mail->Add("subject_names_recipient");
+  }
   const std::size_t capitals = CountBytes(subject, [](char c) { return c >= 'A' && c <= 'Z'; });
   if (capitals >= kCapitalsMin && mail::IsAscii(subject) && capitals == CountBytes(subject, mail::IsAsciiAlpha)) {
     mail->Add("subject_in_capitals");

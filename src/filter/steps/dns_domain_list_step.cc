@@ -10,6 +10,7 @@
 
 #include "async/side_by_side.h"
 #include "filter/sender/dmarc/authors.h"
+#include "filter/signals/redirect.h"
 #include "mail/address.h"
 #include "mail/registrable_domain.h"
 
@@ -52,14 +53,19 @@ void AddSenderDomains(const Mail& mail, Domains* domains) {
 void AddLinkDomains(const Mail& mail, bool is_attached, Domains* domains) {
   std::set<std::string_view> hosts;
   std::size_t count = 0;
+  const auto add = [&count, domains](const learn::Url& url) {
+    if (count == DnsDomainListStep::kLinkDomainsMax) return;
+    const std::string domain = ListedNameOf(url.host);
+    if (domain.empty() || std::exchange((*domains)[domain].is_link, true)) return;
+    (*domains)[domain].attachment = url.attachment;
+    count += 1;
+  };
   for (const bool is_cheap : {false, true}) {
     for (const auto& url : mail.content().urls) {
       if ((url.is_image || url.is_hidden) != is_cheap || url.attachment.empty() == is_attached) continue;
-      if (!hosts.insert(url.host).second) continue;
-      const std::string domain = ListedNameOf(url.host);
-      if (domain.empty() || std::exchange((*domains)[domain].is_link, true)) continue;
-      (*domains)[domain].attachment = url.attachment;
-      if (++count == DnsDomainListStep::kLinkDomainsMax) return;
+      if (hosts.insert(url.host).second) add(url);
+      if (const auto target = signals::ShownTarget(url)) add(*target);
+      if (count == DnsDomainListStep::kLinkDomainsMax) return;
     }
   }
 }

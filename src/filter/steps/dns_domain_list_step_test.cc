@@ -59,6 +59,11 @@ TEST_F(DnsDomainListStepTest, FindsTheRegistrableDomainsOfSendersAndLinks) {
   EXPECT_THAT(Judge("dbl.test 5", "a@good.org", "a@good.org", Link("bad.org.good.org")), IsEmpty());
 }
 
+TEST_F(DnsDomainListStepTest, FindsTheTargetThatARedirectShows) {
+  EXPECT_THAT(Judge("dbl.test 5", "", "a@good.org", Link("good.org") + Link("good.org/url?q=https%3A%2F%2Fbad.org")),
+              ElementsAre("link domain bad.org is in dbl.test as 127.0.1.2"));
+}
+
 TEST_F(DnsDomainListStepTest, AsksForEachDomainOnceAndCountsOnce) {
   const std::string links =
       Link("a.bad.org") + Link("b.bad.org") + Link("worse.co.uk") + Link("192.0.2.1") + Link("[2001:db8::1]");

@@ -7,7 +7,9 @@
 
 #include "filter/client_address.h"
 #include "filter/sender/dmarc/dmarc.h"
+#include "filter/sender/dns_name.h"
 #include "filter/sender/spf/spf.h"
+#include "mail/registrable_domain.h"
 
 namespace filter {
 namespace {
@@ -125,7 +127,28 @@ async::Task<void> DmarcStep::Look(const Mail* mail, net::Resolver* resolver, Fin
   }
   // The one that is forged may be among those that nobody has checked.
   if (dmarc.state == Dmarc::State::kPermError) findings->Add("too_many_authors", 6, dmarc.detail);
+  // Firms send from host names that are not in the public DNS, so only the registrable domain has to exist.
+  const std::string domain = mail::RegistrableDomain(dmarc.domain);
+  const bool may_be_missing = dmarc.state == Dmarc::State::kNone && !domain.empty() &&
+                              WeightOf("from_no_domain", known) == 0 && IsUnauthenticated(*mail, dmarc);
   findings->dmarc = std::move(dmarc);
+  if (!may_be_missing) co_return;
+  const auto answer = co_await resolver->LookUp(domain, net::DnsType::kMx);
+  if (answer.has_value() && answer->kind == net::DnsAnswer::Kind::kNoName) {
+    findings->Add("from_domain_missing", 2, domain + " does not exist");
+  }
+}
+
+bool IsUnauthenticated(const Mail& mail, const Dmarc& dmarc) {
+  if (dmarc.state != Dmarc::State::kNone) return dmarc.state == Dmarc::State::kFail;
+  // Without a record there is no tree walk to tell the organisation, so the list of public suffixes does.
+  const std::string owner = mail::RegistrableDomain(dmarc.domain);
+  const auto may_vouch = [&owner]<class Check>(const Check& check) {
+    return (check.state == Check::State::kPass || check.state == Check::State::kTempError) &&
+           mail::RegistrableDomain(sender::CanonicalName(check.domain)) == owner;
+  };
+  const sender::DmarcQuestion question = QuestionOf(mail);
+  return owner.empty() || (!may_vouch(question.spf) && std::ranges::none_of(question.dkim, may_vouch));
 }
 
 }  // namespace filter

@@ -45,4 +45,8 @@ class DmarcStep final : public Step {
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 };
 
+// Whether the DNS has answered, and neither SPF nor DKIM vouches for the author's domain, with or without a DMARC
+// record.
+bool IsUnauthenticated(const Mail& mail, const sender::Dmarc& dmarc);
+
 }  // namespace filter

@@ -10,6 +10,7 @@
 #include "filter/sender/arc/arc_sealer.h"
 #include "filter/sender/dkim/signature_testing.h"
 #include "filter/steps/header_step.h"
+#include "filter/steps/signals_step.h"
 #include "filter/testing.h"
 #include "mail/header.h"
 #include "net/dns_rdata_testing.h"
@@ -26,6 +27,7 @@ class SenderStepsTest : public ::testing::Test {
     dns_.Add("x.test", net::DnsType::kTxt, net::EncodeTxt("v=spf1 ip4:192.0.2.7 -all"));
     dns_.Add("_dmarc.x.test", net::DnsType::kTxt, net::EncodeTxt("v=DMARC1; p=reject"));
     dns_.Add("list.test", net::DnsType::kTxt, net::EncodeTxt("v=spf1 ip4:192.0.2.8 -all"));
+    dns_.AddIp("y.test", "192.0.2.9");
   }
 
   Judgement Judge(std::string_view client, std::string_view sender, const std::string& author,
@@ -35,9 +37,14 @@ class SenderStepsTest : public ::testing::Test {
     rules.steps.push_back(std::make_shared<SpfStep>("mx.example.test"));
     rules.steps.push_back(std::make_shared<DkimStep>());
     rules.steps.push_back(std::make_shared<DmarcStep>());
+    if (has_signals_) {
+      rules.steps.push_back(
+          std::make_shared<SignalsStep>(std::make_shared<signals::DomainLists>(*signals::DomainLists::Make())));
+    }
     std::erase_if(rules.steps, [this](const auto& step) { return step->name() == step_off_; });
     Filter filter({.executor = context_.get_executor(), .clock = &clock_, .resolver = &resolver_}, std::move(rules));
-    const auto inspection = filter.Inspect({.client_ip = client, .helo = "mx.remote.test", .sender = sender});
+    const auto inspection =
+        filter.Inspect({.client_ip = client, .helo = "mx.remote.test", .sender = sender, .recipients = recipients_});
     std::string mail = "From: " + author + "\r\nDate: x\r\nMessage-ID: <1@x.test>\r\n\r\nbody\r\n";
     for (const sender::DkimSigner& signer : signers) mail = sender::Signed(signer, mail);
     inspection->Add(mail);
@@ -57,6 +64,8 @@ class SenderStepsTest : public ::testing::Test {
   static std::string Names(const Judgement& judgement) { return filter::Names({.reasons = judgement.verdict.reasons}); }
 
   std::string_view step_off_;
+  bool has_signals_ = false;
+  std::vector<std::string_view> recipients_ = {"bob@x.test"};
   asio::io_context context_{1};
   base::SystemClock clock_;
   net::DnsTable dns_;
@@ -87,6 +96,45 @@ TEST_F(SenderStepsTest, MailOfAListIsNotSuspect) {
   EXPECT_EQ(Names(judgement), "own_domain dmarc_fail");
   EXPECT_EQ(judgement.verdict.score, 5);
   EXPECT_EQ(judgement.verdict.cls, mail::Class::kNormal);
+}
+
+TEST_F(SenderStepsTest, AFromDomainThatDoesNotExistGetsPoints) {
+  EXPECT_EQ(Names(Judge("192.0.2.66", "a@y.test", "a@gone.test")), "from_domain_missing");
+  EXPECT_EQ(Names(Judge("192.0.2.66", "a@y.test", "root@unpublished.y.test")), "");
+  dns_.Hang("gone.test", net::DnsType::kMx);
+  const Judgement unanswered = Judge("192.0.2.66", "a@y.test", "a@gone.test");
+  EXPECT_EQ(Names(unanswered), "");
+  EXPECT_THAT(unanswered.fields, HasSubstr("dmarc=none"));
+}
+
+TEST_F(SenderStepsTest, ADomainWithoutADmarcRecordGetsCreditOnlyIfItMayHaveAuthenticatedTheMail) {
+  has_signals_ = true;
+  dns_.Add("bounces.list.test", net::DnsType::kTxt, net::EncodeTxt("v=spf1 ip4:192.0.2.8 -all"));
+  dns_.Add("one._domainkey.list.test", net::DnsType::kTxt, net::EncodeTxt(sender::TestEd25519Key().RecordText()));
+  dns_.Hang("slow.test", net::DnsType::kTxt);
+  const auto has_credit = [this](std::string_view client, std::string_view sender,
+                                 const std::vector<sender::DkimSigner>& signers = {}) {
+    return Names(Judge(client, sender, "List <a@list.test>", signers)).contains("sender_name_matches");
+  };
+  EXPECT_TRUE(has_credit("192.0.2.8", "a@list.test"));
+  EXPECT_TRUE(has_credit("192.0.2.8", "a@bounces.list.test"));
+  EXPECT_TRUE(
+      has_credit("192.0.2.66", "a@y.test", {*sender::DkimSigner::Make(sender::TestEd25519Key(), "list.test", "one")}));
+  EXPECT_TRUE(has_credit("192.0.2.66", "a@y.test", {SlowSigner("list.test")})) << "its own key may yet prove it";
+  EXPECT_TRUE(has_credit("127.0.0.1", "a@y.test")) << "nothing was asked";
+  EXPECT_FALSE(has_credit("192.0.2.66", "a@y.test"));
+  EXPECT_FALSE(has_credit("192.0.2.7", "a@x.test")) << "SPF passes for another domain";
+  EXPECT_FALSE(has_credit("192.0.2.66", "a@slow.test")) << "the forger's own name servers hang";
+}
+
+TEST_F(SenderStepsTest, OnlyTheRecipientsOwnVerifiedDomainMayAskForAnswersToAFreeMailbox) {
+  has_signals_ = true;
+  const auto names = [this](std::string_view client, const std::string& author) {
+    return Names(Judge(client, author, author + "\r\nTo: " + author + "\r\nReply-To: jo@gmail.com"));
+  };
+  EXPECT_THAT(names("192.0.2.7", "form@x.test"), Not(HasSubstr("reply_to_freemail")));
+  EXPECT_THAT(names("192.0.2.66", "form@x.test"), HasSubstr("reply_to_freemail"));
+  EXPECT_THAT(names("192.0.2.8", "form@list.test"), HasSubstr("reply_to_freemail"));
 }
 
 TEST_F(SenderStepsTest, NothingIsSaidAgainstMailWhenTheDnsDoesNotAnswer) {
@@ -140,6 +188,7 @@ TEST_F(SenderStepsTest, SlowNameServersOfAForgerDoNotHideThatDmarcFails) {
 }
 
 TEST_F(SenderStepsTest, MailWithMoreAuthorsThanDmarcChecksIsSuspect) {
+  dns_.AddIp("1.test", "192.0.2.9");
   const std::string authors = "a@1.test, a@2.test, a@3.test, a@4.test";
   EXPECT_EQ(Names(Judge("192.0.2.66", "a@y.test", authors)), "");
   const Judgement judgement = Judge("192.0.2.66", "a@y.test", authors + ", a@5.test");

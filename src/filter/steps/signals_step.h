@@ -28,4 +28,8 @@ class SignalsStep final : public Step {
   const learn::GeneralModel* model_;
 };
 
+// When all steps have run: removes the signals that do not hold for this sender. A domain that has authenticated
+// nothing gets no credit, and the recipients' own verified domain may ask for answers to a free mailbox.
+void WithdrawSignalsBySender(Mail* mail);
+
 }  // namespace filter

@@ -78,6 +78,7 @@ class OtherFilters(unittest.TestCase):
         dns = self.enterContext(DnsServer())
         dns.add("7.2.0.192.in-addr.arpa", "PTR", "mx.remote.test")
         dns.add("mx.remote.test", "A", "192.0.2.7")
+        dns.add_name("remote.test")
         rspamd = self.enterContext(Rspamd(reject="null"))
         by_http, as_milter = f'filter.rspamd = "inet:{rspamd.address}"', f'filter.milters = ["unix:{rspamd.milter_address}"]'
         rules = rspamd.write("posthorn.rules", "liked -5 Subject: liked\n")
