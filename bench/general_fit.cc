@@ -24,6 +24,7 @@ constexpr double kJunkPoints = 6;
 // A good message this far below Junk has a quarter of its cost. Counting only those in Junk would let a handful of
 // messages decide the scale.
 constexpr double kNearJunkPoints = 0.75;
+constexpr double kHarmlessTraitPoints = 2;
 constexpr double kPriorStiffness = 10;  // About as much as 40 doubtful messages with that signal.
 constexpr double kLooseStiffness = 0.1;
 constexpr double kMarkupPointsMax = 0.3;
@@ -77,7 +78,9 @@ Row RowOf(const TrainingMail& mail, const TrainingRole& role, const Terms& terms
 }
 
 std::vector<Row> HeldOutRows(const std::vector<TrainingMail>& mails, const std::vector<TrainingRole>& roles) {
-  const auto is_needed = [](const TrainingRole& role) { return role.calibration_weight > 0 || role.junk_cost > 0; };
+  const auto is_needed = [](const TrainingRole& role) {
+    return role.calibration_weight + role.junk_cost + role.wording_cost > 0;
+  };
   std::set<int> folds;
   for (const TrainingRole& role : roles) {
     if (is_needed(role)) folds.insert(role.fold);
@@ -112,6 +115,31 @@ Prior PriorOf(std::size_t column) {
   return {signal.prior, kPriorStiffness, 0, signal.limit};
 }
 
+double SumOf(const Row& row, const Numbers& points, std::size_t begin, std::size_t end) {
+  double sum = 0;
+  for (std::size_t at = begin; at < end; ++at) sum += points[at] * row.values[at];
+  return sum;
+}
+
+double ContentPoints(const Row& row, const Numbers& points) {
+  return std::clamp(SumOf(row, points, 0, kFirstSignal), GeneralModel::kPointsMin, GeneralModel::kPointsMax);
+}
+
+// From 0 to 1, and a half at the threshold.
+double NearnessToJunk(double points) {
+  return 1 / (1 + std::exp((kJunkPoints - points) / kNearJunkPoints));
+}
+
+// The largest value below `high` whose cost is below 1.
+double LargestAffordable(double high, auto cost_of) {
+  double low = 0;
+  for (int step = 0; step < 12; ++step) {
+    const double value = (low + high) / 2;
+    (cost_of(value) < 1 ? low : high) = value;
+  }
+  return low;
+}
+
 // A logistic regression within the bounds of the priors, by Newton steps along one column at a time.
 class Calibration {
  public:
@@ -121,9 +149,15 @@ class Calibration {
   Numbers FitPoints() {
     for (int scaling = 0; scaling < kScalings; ++scaling) {
       for (std::size_t step = 0; step < kSweeps * kColumns; ++step) Improve(step % kColumns);
-      scale_ = FindScale();
+      scale_ = LargestAffordable(kJunkPoints, [this](double scale) { return JunkCostOf(PointsAt(scale)); });
     }
-    return PointsAt(scale_);
+    // The regression has mostly list mail and made mail, which words tell from spam more easily than a firm's.
+    Numbers points = PointsAt(scale_);
+    points[kWordsAgainst] = LargestAffordable(points[kWordsAgainst], [this, points](double words) mutable {
+      points[kWordsAgainst] = words;
+      return WordingCostOf(points);
+    });
+    return points;
   }
 
  private:
@@ -153,28 +187,22 @@ class Calibration {
     return points;
   }
 
-  double CostOf(const Numbers& points) const {
+  double JunkCostOf(const Numbers& points) const {
     double cost = 0;
     for (const Row& row : rows_) {
       if (row.role.junk_cost == 0) continue;
-      double content = 0;
-      double signals = 0;
-      for (std::size_t at = 0; at < kColumns; ++at)
-        (at < kFirstSignal ? content : signals) += points[at] * row.values[at];
-      const double score = signals + std::clamp(content, GeneralModel::kPointsMin, GeneralModel::kPointsMax);
-      cost += row.role.junk_cost / (1 + std::exp((kJunkPoints - score) / kNearJunkPoints));
+      const double signals = SumOf(row, points, kFirstSignal, kColumns);
+      cost += row.role.junk_cost * NearnessToJunk(signals + ContentPoints(row, points));
     }
     return cost;
   }
 
-  double FindScale() const {
-    double low = 0;
-    double high = kJunkPoints;
-    for (int step = 0; step < 12; ++step) {
-      const double scale = (low + high) / 2;
-      (CostOf(PointsAt(scale)) < 1 ? low : high) = scale;
+  double WordingCostOf(const Numbers& points) const {
+    double cost = 0;
+    for (const Row& row : rows_) {
+      cost += row.role.wording_cost * NearnessToJunk(kHarmlessTraitPoints + ContentPoints(row, points));
     }
-    return low;
+    return cost;
   }
 
   std::vector<Row> rows_;

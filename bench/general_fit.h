@@ -25,6 +25,9 @@ struct TrainingRole {
   double calibration_weight = 0;
   // Of a good message. Points are scaled so that the costs of those that reach Junk add up to 1.
   double junk_cost = 0;
+  // Of a real message from a firm. The words are scaled down until the costs of those that their content alone brings
+  // within one harmless trait of Junk add up to 1.
+  double wording_cost = 0;
 };
 
 // There is one role for each message. Deterministic.

@@ -21,7 +21,8 @@ from modern_mail import FIRMS, LabelledMail
 TRAINER = os.path.join(ROOT, "build/release/bench/general_model_trainer")
 MADE, BARE = "made", "made-bare"
 TEST_ONLY = {"alltag"}  # Its licence, CC BY-SA, would extend to the model.
-OLD_GROUPS = {"hard-ham-1", "easy-ham-2", "spam-2"}  # Of the corpus of 2002. The first has real newsletters.
+OLD_NEWSLETTERS = "hard-ham-1"
+OLD_GROUPS = {OLD_NEWSLETTERS, "easy-ham-2", "spam-2"}  # Of the corpus of 2002.
 MADE_UP_SENDER = re.compile(r"\.test\b|\bwiped_")  # What the publishers of the data have put into the From field.
 
 FOLDS = 5
@@ -33,6 +34,8 @@ SPAM_PER_GOOD_MAX = 2  # In any one language.
 FIRM_CALIBRATION, MADE_CALIBRATION = 3, 0.3
 # The share of each kind of good mail that may be in Junk or near it, if none of the other kinds is.
 GOOD_IN_JUNK, FIRMS_IN_JUNK, MADE_IN_JUNK = 0.0075, 0.02, 0.025
+# The share of real mail from firms that its content, without any credit for the sender, may bring near to 4 points or beyond.
+FIRMS_WITHOUT_ROOM = 0.12
 
 
 @dataclasses.dataclass(frozen=True)
@@ -119,11 +122,19 @@ def junk_costs(mails: list[LabelledMail]) -> list[float]:
     return [share and 1 / (share * counts[share]) for share in shares]
 
 
+def wording_costs(mails: list[LabelledMail]) -> list[float]:
+    """The old newsletters double the number of real messages, and have the sales talk that receipts and notices lack."""
+    of_firms = [mail.source in FIRMS | {OLD_NEWSLETTERS} and not mail.is_spam for mail in mails]
+    cost = 1 / (FIRMS_WITHOUT_ROOM * sum(of_firms))
+    return [cost * is_of_firm for is_of_firm in of_firms]
+
+
 def roles_of(examples: list[Example]) -> dict[LabelledMail, str]:
     """The numbers of bench::TrainingRole."""
     mails = [example.mail for example in examples]
-    return {mail: f"{fold} {weight:.5f} {weight * calibration_share(mail):.5f} {cost:.6f}"
-            for mail, fold, weight, cost in zip(mails, folds_of(mails), content_weights(examples), junk_costs(mails), strict=True)}
+    return {mail: f"{fold} {weight:.5f} {weight * calibration_share(mail):.5f} {junk:.6f} {wording:.6f}"
+            for mail, fold, weight, junk, wording
+            in zip(mails, folds_of(mails), content_weights(examples), junk_costs(mails), wording_costs(mails), strict=True)}
 
 
 class Trainer:
@@ -141,7 +152,8 @@ class Trainer:
     def train(self, left_out: set[str]) -> str:
         """The model in base64. Those sources have no part in it, nor in the choice of its scale."""
         roles = roles_of([example for example in self.examples if example.mail.source not in left_out])
-        model, *self.signal_points = self.ask("train " + " ".join(roles.get(example.mail, "0 0 0 0") for example in self.examples)).split()
+        numbers = " ".join(roles.get(example.mail, "0 0 0 0 0") for example in self.examples)
+        model, *self.signal_points = self.ask(f"train {numbers}").split()
         return model
 
     def ask(self, line: str) -> str:

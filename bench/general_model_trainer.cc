@@ -3,7 +3,7 @@
 //
 //   LABEL SENDER PATH   reads a message. LABEL is spam or good, and SENDER is real or made-up. Answers with a number
 //                       that the copies of a campaign share, and the beginning of its text.
-//   train ROLE...       takes the four numbers of a TrainingRole for each message so far. Answers with the model in
+//   train ROLE...       takes the five numbers of a TrainingRole for each message so far. Answers with the model in
 //                       base64, and then NAME=POINTS for each signal.
 #include <algorithm>
 #include <cstdint>
@@ -48,7 +48,7 @@ bench::TrainingMail ReadTrainingMail(const std::string& path, bool is_spam, bool
 void Train(const std::vector<bench::TrainingMail>& mails) {
   std::vector<bench::TrainingRole> roles(mails.size());
   for (bench::TrainingRole& role : roles) {
-    std::cin >> role.fold >> role.content_weight >> role.calibration_weight >> role.junk_cost;
+    std::cin >> role.fold >> role.content_weight >> role.calibration_weight >> role.junk_cost >> role.wording_cost;
   }
   const filter::learn::GeneralModel model = bench::FitGeneralModel(mails, roles);
   std::cout << base::EncodeBase64(model.Write());

@@ -36,6 +36,10 @@ class Verdict:
     def in_junk(self) -> bool:
         return self.cls in ("suspect", "held")
 
+    @property
+    def is_near_junk(self) -> bool:
+        return float(self.text.split()[1]) >= spam_trained.NEAR_JUNK_FROM
+
 
 def judge(model: str, mails: list[LabelledMail]) -> dict[LabelledMail, Verdict]:
     lines = [f"model {model}"] + [f"judge {mail.path}" for mail in mails]
@@ -74,10 +78,13 @@ def first_day(results: Results, verdicts: dict[LabelledMail, Verdict]) -> None:
             results.add(f"first day, {source}", f"of {len(part)} good", count, "in Junk", bar=bar, holds=count <= bar)
     spam, good = percent(junk, mails, True), percent(junk, mails, False)
     held = sum(verdict.cls == "held" and not mail.is_spam for mail, verdict in verdicts.items())
-    firms = percent(junk, [mail for mail in mails if mail.source in modern_mail.FIRMS], False)
+    of_firms = [mail for mail in mails if mail.source in modern_mail.FIRMS]
+    firms = percent(junk, of_firms, False)
+    near = percent({mail: verdicts[mail].is_near_junk for mail in of_firms}, of_firms, False)
     results.add("first day", "spam in Junk", spam, "%", bar=75, holds=spam >= 75)
     results.add("first day", "good mail in Junk", good, "%", bar=0.3, holds=good <= 0.3)
     results.add("first day", "mail from firms in Junk", firms, "%", bar=1, holds=firms <= 1)
+    results.add("first day", "mail from firms in or near Junk", near, "%", bar=3, holds=near <= 3)
     results.add("first day", "good mail held", held, "mails", bar=0, holds=held == 0)
 
 
@@ -102,7 +109,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", nargs="*", default=["first-day", "peers", "learning"])
     parser.add_argument("--sample", type=int, default=40, help="mails of each source that the peers judge; 0: all")
-    parser.add_argument("--show", action="store_true", help="print the reasons of each good mail in Junk")
+    parser.add_argument("--show", action="store_true", help="print the reasons of each good mail in or near Junk")
     arguments = parser.parse_args()
     mails = modern_mail.read_mails()
     trainer = Trainer(mails)
@@ -113,7 +120,7 @@ def main() -> None:
             verdicts |= judge(trainer.train(left_out={source}), [mail for mail in mails if mail.source == source])
         first_day(results, verdicts)
         for mail, verdict in verdicts.items():
-            if arguments.show and verdict.in_junk and not mail.is_spam:
+            if arguments.show and verdict.is_near_junk and not mail.is_spam:
                 print(mail.path, verdict.text)
         if "peers" in arguments.parts:
             beside_peers(results, in_junk(verdicts), arguments.sample)

@@ -15,6 +15,7 @@ import modern_mail
 from bench_lib import Results
 from modern_mail import LabelledMail
 
+JUNK_FROM, NEAR_JUNK_FROM = 6, 4  # Points.
 SIZES = (20, 200, 2000)  # Labels, half of them spam.
 LATER_SPAM_MIN, LATER_SPAM_MAX = 90, 400  # Judged after each size.
 WRONG_SHARE = 0.05
@@ -28,15 +29,15 @@ Mails = list[LabelledMail]
 
 @dataclasses.dataclass
 class Count:
-    """Of mail in Junk."""
+    """Of mail with at least some number of points."""
 
     trained: int = 0
     untrained: int = 0
     of: int = 0
 
-    def add(self, trained: list[bool], untrained: list[bool]) -> None:
-        self.trained += sum(trained)
-        self.untrained += sum(untrained)
+    def add(self, trained: list[float], untrained: list[float], points_min: float) -> None:
+        self.trained += sum(score >= points_min for score in trained)
+        self.untrained += sum(score >= points_min for score in untrained)
         self.of += len(trained)
 
     def percent(self) -> float:
@@ -87,6 +88,7 @@ class Learning:
         self.lists = sorted(source for source in self.good if len(self.spam.get(source, [])) > LIST_LABELS)
         self.spam_caught: dict[tuple[str, int], dict[str, Count]] = collections.defaultdict(lambda: collections.defaultdict(Count))
         self.firms_lost: dict[tuple[str, int], dict[str, Count]] = collections.defaultdict(lambda: collections.defaultdict(Count))
+        self.firms_near: dict[tuple[str, int], dict[str, Count]] = collections.defaultdict(lambda: collections.defaultdict(Count))
 
     def run(self) -> None:
         # Each source of spam is a site. The small ones together are one more, which is large enough for all sizes.
@@ -102,10 +104,13 @@ class Learning:
             self.list_after_labels(model, stream)
             self.list_after_reports(model, stream)
 
-    def in_junk(self, model: str, lines: list[str]) -> list[bool]:
+    def scores(self, model: str, lines: list[str]) -> list[float]:
         """For each mail that is judged."""
         done = subprocess.run([self.trial], input="\n".join([f"model {model}", *lines]), capture_output=True, text=True, check=True)
-        return [answer.split()[0] in ("suspect", "held") for answer in done.stdout.splitlines()]
+        return [float(answer.split()[1]) for answer in done.stdout.splitlines()]
+
+    def in_junk(self, model: str, lines: list[str]) -> list[bool]:
+        return [score >= JUNK_FROM for score in self.scores(model, lines)]
 
     def train_site(self, site: str, sources: set[str], held_out: set[str]) -> None:
         """Neither the built-in model nor the labels have the firms that are held out."""
@@ -117,7 +122,7 @@ class Learning:
         varied = in_turns([self.good[source] for source in sorted(self.good) if source not in held_out])
         later = {size: spam[size // 2:][:LATER_SPAM_MAX] for size in SIZES if len(spam) >= size // 2 + LATER_SPAM_MIN}
         to_judge = list(dict.fromkeys(itertools.chain(firms, *later.values())))
-        untrained = dict(zip(to_judge, self.in_junk(model, commands("judge", to_judge)), strict=True))
+        untrained = dict(zip(to_judge, self.scores(model, commands("judge", to_judge)), strict=True))
         hams: dict[str, Mails] = {NARROW: narrow, VARIED: varied, REPORTS: [], WRONG: varied}
         for case, ham in hams.items():
             lines: list[str] = []
@@ -125,16 +130,20 @@ class Learning:
                 new = slice(before // 2, size // 2)
                 lines += lessons_of(case, ham[new], spam[new])
                 lines += commands("judge-own" if case == REPORTS else "judge", firms + later[size])
-            answers = iter(self.in_junk(model, lines))
+            answers = iter(self.scores(model, lines))
             for size in later:
-                for counts, mails in ((self.firms_lost, firms), (self.spam_caught, later[size])):
-                    counts[case, size][site].add([next(answers) for _ in mails], [untrained[mail] for mail in mails])
+                of_firms, of_spam = [([next(answers) for _ in mails], [untrained[mail] for mail in mails])
+                                     for mails in (firms, later[size])]
+                self.firms_lost[case, size][site].add(*of_firms, JUNK_FROM)
+                self.firms_near[case, size][site].add(*of_firms, NEAR_JUNK_FROM)
+                self.spam_caught[case, size][site].add(*of_spam, JUNK_FROM)
 
     def report(self, case: str, size: int) -> None:
         name, caught = f"{size} labels, {case}", self.spam_caught[case, size].values()
-        worst = max(self.firms_lost[case, size].values(), key=Count.percent)
-        self.results.add(name, "firms' mail, worst site", worst.percent(), "%", "untrained", worst.percent_untrained(),
-                         bar=1, holds=worst.percent() <= 1)
+        for metric, counts, bar in (("firms' mail, worst site", self.firms_lost, 1), ("the same in or near Junk", self.firms_near, 3)):
+            worst = max(counts[case, size].values(), key=Count.percent)
+            self.results.add(name, metric, worst.percent(), "%", "untrained", worst.percent_untrained(),
+                             bar=bar, holds=worst.percent() <= bar)
         total = Count(*(sum(column) for column in zip(*map(dataclasses.astuple, caught))))
         self.results.add(name, "spam in Junk", total.percent(), "%", "untrained", total.percent_untrained())
         least = min(count.percent() - count.percent_untrained() for count in caught)
