@@ -152,7 +152,8 @@ class Trainer:
     def train(self, left_out: set[str]) -> str:
         """The model in base64. Those sources have no part in it, nor in the choice of its scale."""
         roles = roles_of([example for example in self.examples if example.mail.source not in left_out])
-        model, *self.signal_points = self.ask("train " + " ".join(roles.get(example.mail, "0 0 0 0 0") for example in self.examples)).split()
+        numbers = " ".join(roles.get(example.mail, "0 0 0 0 0") for example in self.examples)
+        model, *self.signal_points = self.ask(f"train {numbers}").split()
         return model
 
     def ask(self, line: str) -> str:

@@ -132,7 +132,8 @@ class Learning:
                 lines += commands("judge-own" if case == REPORTS else "judge", firms + later[size])
             answers = iter(self.scores(model, lines))
             for size in later:
-                of_firms, of_spam = [([next(answers) for _ in mails], [untrained[mail] for mail in mails]) for mails in (firms, later[size])]
+                of_firms, of_spam = [([next(answers) for _ in mails], [untrained[mail] for mail in mails])
+                                     for mails in (firms, later[size])]
                 self.firms_lost[case, size][site].add(*of_firms, JUNK_FROM)
                 self.firms_near[case, size][site].add(*of_firms, NEAR_JUNK_FROM)
                 self.spam_caught[case, size][site].add(*of_spam, JUNK_FROM)
@@ -141,7 +142,8 @@ class Learning:
         name, caught = f"{size} labels, {case}", self.spam_caught[case, size].values()
         for metric, counts, bar in (("firms' mail, worst site", self.firms_lost, 1), ("the same in or near Junk", self.firms_near, 3)):
             worst = max(counts[case, size].values(), key=Count.percent)
-            self.results.add(name, metric, worst.percent(), "%", "untrained", worst.percent_untrained(), bar=bar, holds=worst.percent() <= bar)
+            self.results.add(name, metric, worst.percent(), "%", "untrained", worst.percent_untrained(),
+                             bar=bar, holds=worst.percent() <= bar)
         total = Count(*(sum(column) for column in zip(*map(dataclasses.astuple, caught))))
         self.results.add(name, "spam in Junk", total.percent(), "%", "untrained", total.percent_untrained())
         least = min(count.percent() - count.percent_untrained() for count in caught)

@@ -214,7 +214,7 @@ TEST(Signals, WithOneCauseCountOnceAndByTheStrongest) {
       {{}, picture + picture + picture, "image_only", "links_all_the_same"},
       {{}, picture + "<p hidden>" + std::string(400, 'x'), "image_only", "hidden_text"},
       {{{"Subject", "COOLING HAS FAILED"}, {"Importance", "high"}}, "Hello", "subject_in_capitals", "high_priority"},
-      {{}, Link("https://example.net/"), "name_unrelated", "links_unrelated"},
+      {{}, Link("https://other.test/"), "name_unrelated", "links_unrelated"},
   };
   for (const Row& row : rows) {
     std::map<std::string, double> points;
