@@ -32,6 +32,8 @@ std::optional<learn::Url> ShownTarget(const learn::Url& link) {
   }
   learn::Url made = learn::MakeUrl(base::UnescapeHex(shown, '%'));
   if (made.host.empty()) return std::nullopt;
+  // RFC 9110 §10.2.2: a target without a fragment inherits that of the link.
+  if (!made.url.contains('#')) made.url.append(link.url, url.size());
   learn::Url target = link;
   target.url = std::move(made.url);
   target.host = std::move(made.host);

@@ -74,10 +74,8 @@ void CheckFromSyntax(InspectedMail* mail) {
 
 // RFC 2606, RFC 6761 and what private networks use.
 bool HasPrivateTopLevelDomain(std::string_view host) {
-  constexpr std::array<std::string_view, 9> kPrivate = {".test", ".example", ".invalid", ".local",   ".localdomain",
-                                                        ".lan",  ".home",    ".corp",    ".internal"};
-  return host == "localhost" ||
-         std::ranges::any_of(kPrivate, [host](std::string_view end) { return host.ends_with(end); });
+  return host == "localhost" || host.ends_with(".test") || host.ends_with(".example") || host.ends_with(".invalid") ||
+         IsNameInPrivateNetwork(host);
 }
 
 // Letters that nobody could pronounce or remember. Abbreviations are shorter, and languages that are rich in consonants

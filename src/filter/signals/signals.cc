@@ -1,6 +1,7 @@
 #include "filter/signals/signals.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cmath>
 #include <optional>
@@ -59,14 +60,20 @@ Links LinksOfBody(const Links& urls) {
   return links;
 }
 
+// An entry for any public suffix also matches a name that a stranger has taken at a host or under a cheap domain.
+bool IsKnownRedirect(const learn::Url& url, const DomainLists& lists) {
+  using List = DomainLists::List;
+  return lists.Has(List::kRedirect, url.host, learn::SplitUrl(url.url).rest) && !lists.Has(List::kHosting, url.host) &&
+         !lists.Has(List::kCheapTld, url.host);
+}
+
 // `targets` keeps those URLs that are not the content's own.
 Links FollowRedirects(const learn::MailText& content, const DomainLists& lists, std::list<learn::Url>* targets) {
   Links urls;
   urls.reserve(content.urls.size());
   for (const learn::Url& url : content.urls) {
     std::optional<learn::Url> target = ShownTarget(url);
-    const bool is_followed = target && lists.Has(DomainLists::List::kRedirect, url.host, learn::SplitUrl(url.url).rest);
-    urls.push_back(is_followed ? &targets->emplace_back(*std::move(target)) : &url);
+    urls.push_back(target && IsKnownRedirect(url, lists) ? &targets->emplace_back(*std::move(target)) : &url);
   }
   return urls;
 }
@@ -119,6 +126,12 @@ std::vector<mail::Reason> FindSignals(const learn::MailText& content, const Doma
     if (reason.weight > 0) reason.weight = std::floor(10 * reason.weight * kSignalPointsMax / against) / 10;
   }
   return reasons;
+}
+
+bool IsNameInPrivateNetwork(std::string_view host) {
+  static constexpr auto kEnds =
+      std::to_array<std::string_view>({".local", ".localdomain", ".lan", ".home", ".corp", ".internal"});
+  return std::ranges::any_of(kEnds, [host](std::string_view end) { return host.ends_with(end); });
 }
 
 double PointsOfSignals(const std::vector<mail::Reason>& reasons) {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "filter/learn/general_model.h"
@@ -31,6 +32,9 @@ std::vector<FoundSignal> DetectSignals(const learn::MailText& content, const Dom
 // The same with their points.
 std::vector<mail::Reason> FindSignals(const learn::MailText& content, const DomainLists& lists,
                                       const learn::GeneralModel& model = learn::GeneralModel::BuiltIn());
+
+// Whether it ends as the names of printers and inner servers do, which the public DNS never has.
+bool IsNameInPrivateNetwork(std::string_view host);
 
 // The sum of those reasons that are signals.
 double PointsOfSignals(const std::vector<mail::Reason>& reasons);

@@ -9,6 +9,7 @@
 #include "filter/sender/dmarc/dmarc.h"
 #include "filter/sender/dns_name.h"
 #include "filter/sender/spf/spf.h"
+#include "filter/signals/signals.h"
 #include "mail/registrable_domain.h"
 
 namespace filter {
@@ -53,6 +54,14 @@ sender::DmarcQuestion QuestionOf(const Mail& mail) {
     question.dkim = mail.signatures->ResultsSoFar().dkim;
   }
   return question;
+}
+
+// The From domain that the public DNS ought to have. Empty: none, or another reason has already counted against it.
+std::string DomainThatMustExist(const Mail& mail, const Dmarc& dmarc) {
+  if (dmarc.state != Dmarc::State::kNone || signals::IsNameInPrivateNetwork(dmarc.domain)) return {};
+  if (WeightOf("from_no_domain", mail.known) > 0 || WeightOf(kOwnDomain, mail.known) > 0) return {};
+  // Firms send from host names that are not in the public DNS, so only the registrable domain has to exist.
+  return IsUnauthenticated(mail, dmarc) ? mail::RegistrableDomain(dmarc.domain) : "";
 }
 
 // Says what takes their weight back.
@@ -127,12 +136,9 @@ async::Task<void> DmarcStep::Look(const Mail* mail, net::Resolver* resolver, Fin
   }
   // The one that is forged may be among those that nobody has checked.
   if (dmarc.state == Dmarc::State::kPermError) findings->Add("too_many_authors", 6, dmarc.detail);
-  // Firms send from host names that are not in the public DNS, so only the registrable domain has to exist.
-  const std::string domain = mail::RegistrableDomain(dmarc.domain);
-  const bool may_be_missing = dmarc.state == Dmarc::State::kNone && !domain.empty() &&
-                              WeightOf("from_no_domain", known) == 0 && IsUnauthenticated(*mail, dmarc);
+  const std::string domain = DomainThatMustExist(*mail, dmarc);
   findings->dmarc = std::move(dmarc);
-  if (!may_be_missing) co_return;
+  if (domain.empty()) co_return;
   const auto answer = co_await resolver->LookUp(domain, net::DnsType::kMx);
   if (answer.has_value() && answer->kind == net::DnsAnswer::Kind::kNoName) {
     findings->Add("from_domain_missing", 2, domain + " does not exist");

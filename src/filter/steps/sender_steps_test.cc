@@ -101,6 +101,7 @@ TEST_F(SenderStepsTest, MailOfAListIsNotSuspect) {
 TEST_F(SenderStepsTest, AFromDomainThatDoesNotExistGetsPoints) {
   EXPECT_EQ(Names(Judge("192.0.2.66", "a@y.test", "a@gone.test")), "from_domain_missing");
   EXPECT_EQ(Names(Judge("192.0.2.66", "a@y.test", "root@unpublished.y.test")), "");
+  EXPECT_EQ(Names(Judge("192.0.2.66", "a@y.test", "scanner@branch.local")), "");
   dns_.Hang("gone.test", net::DnsType::kMx);
   const Judgement unanswered = Judge("192.0.2.66", "a@y.test", "a@gone.test");
   EXPECT_EQ(Names(unanswered), "");

@@ -323,8 +323,8 @@ std::vector<ConfigKey> FilterListKeys() {
       {"filter.rules", &C::filter_rules, "File with your own filter rules (Postfix: `header_checks`, `body_checks`).",
        kReload, kFile},
       {"filter.domain_lists", &C::filter_domain_lists,
-       "File that extends the built-in lists of URL shorteners, hosting domains, cheap top-level domains, free mail "
-       "providers and brands, and names trusted ARC sealers.",
+       "File that extends the built-in lists of URL shorteners, redirects, hosting domains, cheap top-level domains, "
+       "free mail providers and brands, and names trusted ARC sealers.",
        kReload, kFile},
       {"filter.digest", &C::filter_digest,
        "Local time of day at which users get a digest of their newly quarantined mail, or `off`.", kReload},

@@ -22,6 +22,7 @@ MAIL = received_from("192.0.2.7") + GOOD.replace("See you on Friday.", "See http
 class DnsLists(unittest.TestCase):
     def setUp(self):
         self.dns = self.enterContext(DnsServer(ttl=0))
+        self.dns.add_name("remote.test")
         self.folder = self.enterContext(tempfile.TemporaryDirectory())
         self.keys = self.write("keys", f"ours {FILED_KEY}\n")
 

@@ -127,6 +127,7 @@ class FromOutside(unittest.TestCase):
     def setUp(self):
         self.dns = self.enterContext(DnsServer())
         self.dns.add("remote.test", "TXT", "v=spf1 ip4:198.51.100.7 -all")
+        self.dns.add_name("parcels.test")
         self.node = self.enterContext(Node(top=f'filter.dns_wait = 10\ndns.servers = ["{self.dns.server}"]'))
 
     def send(self, client, text, recipient=ALICE, sender=ANN):
