@@ -2,7 +2,7 @@
 import { formatTime } from "../core/format";
 import { t } from "../core/texts";
 import { folderName } from "./folder_names";
-import type { Id, IdSet, Mailbox, Role } from "./jmap/types";
+import type { EmailState, Id, IdSet, Mailbox, Role } from "./jmap/types";
 import type { MailAccount } from "./store/account";
 import {
   type Change,
@@ -48,19 +48,20 @@ const act = ({ edits }: MailAccount, emails: Targets, change: Change, done?: str
     return { edit, undo: (onUndoFailure) => edits.undo(edit, onUndoFailure) };
   }, done);
 
+/** Cancels what waits of Emails that have been deleted, and tells the user. */
+export const unschedule = (account: MailAccount, emails: EmailState[]) =>
+  cancelDeleted(account, emails).then(
+    (count) => count > 0 && notify({ text: t("mail.done.unscheduled", { count }) }),
+    (error: unknown) => notifyFailure(t("mail.unschedule_failed"), error),
+  );
+
 /** Scheduled mail among the Emails that `begin` deletes is not sent. */
 function deleting(account: MailAccount, emails: Targets, begin: (emails: Targets) => Edit): void {
   let all = knownOf(emails);
   const edit = begin(
     Array.isArray(emails) ? emails : { ...emails, loadAll: async () => (all = await emails.loadAll()) },
   );
-  account.edits
-    .finished(edit)
-    .then(() => cancelDeleted(account, all))
-    .then(
-      (count) => count > 0 && notify({ text: t("mail.done.unscheduled", { count }) }),
-      (error: unknown) => notifyFailure(t("mail.unschedule_failed"), error),
-    );
+  void account.edits.finished(edit).then(() => unschedule(account, all));
 }
 
 const knownOf = (emails: Targets) => (Array.isArray(emails) ? emails : emails.known);

@@ -2,16 +2,18 @@
 import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
 import { Input, type Options, Select, type Values } from "../../ui/form";
-import { erase, trash } from "../actions";
+import { erase, trash, unschedule } from "../actions";
 import { folderName, folderPath } from "../folder_names";
-import { JmapError } from "../jmap/client";
-import type { Id, Mailbox } from "../jmap/types";
+import { call, JmapError } from "../jmap/client";
+import type { EmailState, Id, Mailbox } from "../jmap/types";
 import { everything, targetsOf } from "../list/selection";
 import { go } from "../place";
 import type { MailAccount } from "../store/account";
+import { STATE_PROPERTIES } from "../store/email_cache";
 import type { Folder } from "../store/folders";
 import type { MailList } from "../store/list";
 import { reasonOf } from "../ui/toasts";
+import { submissions } from "../write/submissions";
 
 /** A form shows an error's message. */
 function explain(error: unknown): never {
@@ -66,12 +68,29 @@ export function askToEmpty(list: MailList, folder: Folder): void {
   });
 }
 
+/** The folder's Emails that are still to be sent. A shared account may refuse to tell of submissions. */
+async function unsentIn(account: MailAccount, folderId: Id): Promise<EmailState[]> {
+  await account.synced();
+  const asked = submissions.reload(account.id);
+  const all = await (account.isOwn ? asked : asked.catch(() => []));
+  const ids = all.filter(({ undoStatus }) => undoStatus === "pending").map(({ emailId }) => emailId);
+  if (ids.length === 0) return [];
+  const { list } = await call("Email/get", { accountId: account.id, ids, properties: STATE_PROPERTIES });
+  return list.filter(({ mailboxIds }) => mailboxIds[folderId]);
+}
+
+async function deleteFolder(account: MailAccount, { id, totalEmails }: Folder): Promise<void> {
+  const unsent = totalEmails > 0 ? await unsentIn(account, id) : [];
+  await account.destroyMailbox(id, totalEmails);
+  if (unsent.length > 0) await unschedule(account, unsent);
+}
+
 export function askToDelete(account: MailAccount, folder: Folder): void {
   ask({
     title: t("mail.delete_folder_title", { folder: folder.name }),
     text: t(folder.totalEmails > 0 ? "mail.delete_folder_text" : "mail.folder_empty", { count: folder.totalEmails }),
     submit: t("mail.delete_folder"),
     isDangerous: true,
-    run: () => account.destroyMailbox(folder.id, folder.totalEmails).then(() => go({}, { replace: true }), explain),
+    run: () => deleteFolder(account, folder).then(() => go({}, { replace: true }), explain),
   });
 }
