@@ -5,8 +5,10 @@
  * the conventions those of the browser's first wish. Browsers add en-US by themselves, so that counts only as the first.
  */
 export function localeFor(language: string, wishes: readonly string[]): string {
-  const [first = language] = wishes;
-  const variant = wishes.find((one) => one.startsWith(language) && (one === first || !/^en(-US)?$/.test(one)));
+  // A system's own name for a locale, such as "C" or "en-US@posix", would make every format throw.
+  const tags = wishes.filter((one) => /^[a-z]{2,3}(-[a-z\d]{2,8})*$/i.test(one));
+  const [first = language] = tags;
+  const variant = tags.find((one) => one.startsWith(language) && (one === first || !/^en(-US)?$/.test(one)));
   if (variant) return variant;
   const { region } = new Intl.Locale(first).maximize();
   const { hour12 } = new Intl.DateTimeFormat(first, { hour: "numeric" }).resolvedOptions();

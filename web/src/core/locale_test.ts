@@ -11,3 +11,7 @@ test("the browser's region decides the formats, also without texts in its langua
   assert.equal(localeFor("en", ["zh-CN", "en-GB"]), "en-GB");
   assert.equal(localeFor("zh", ["en-GB", "zh-TW"]), "zh-TW");
 });
+
+test("a wish that is no language tag is passed over", () => {
+  for (const odd of ["C", "en-US@posix", ""]) assert.equal((1234).toLocaleString(localeFor("en", [odd])), "1,234", odd);
+});

@@ -1,6 +1,7 @@
 // A folder or a search: its list, and the pane beside it.
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { formatNumber } from "../../core/format";
 import { t } from "../../core/texts";
 import type { Id } from "../jmap/types";
 import type { Place } from "../place";
@@ -26,7 +27,7 @@ function ListHeading({ controller, source }: { controller: Controller; source: S
   const { folder, title } = source;
   const count = folder
     ? folder.unreadEmails > 0 && t("mail.unread_count", { count: folder.unreadEmails })
-    : total > 0 && total.toLocaleString();
+    : total > 0 && formatNumber(total);
   return (
     <div class="toolbar">
       <label class="checkbox">

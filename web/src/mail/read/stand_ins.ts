@@ -8,9 +8,11 @@ const ADDRESS_CHARACTERS_MAX = 2000;
 /** MathML on one line. Its text alone would make 12 of a half. */
 function formulaOf(element: Element): string {
   if (element.localName.startsWith("annotation")) return "";
-  if (element.children.length === 0) return element.textContent?.trim() ?? "";
+  // A token may hold HTML, where the fields of a form can take the place of its properties.
+  if (/^m([inos]|text)$/.test(element.localName) || element.children.length === 0)
+    return element.textContent?.trim() ?? "";
   const all = [...element.children].map(formulaOf);
-  const [a, b, c] = all.map((one) => (one.length > 1 ? `(${one})` : one));
+  const [a = "", b = "", c = ""] = all.map((one) => (one.length > 1 ? `(${one})` : one));
   switch (element.localName) {
     case "mfrac":
       return ` ${a}/${b} `;

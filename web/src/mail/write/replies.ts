@@ -1,6 +1,6 @@
 // Who gets a reply, and from which of the user's addresses.
 import type { EmailAddress } from "../jmap/types";
-import { distinct, exactIdentity, identityFor, keyOf, parseMailto } from "./addresses";
+import { distinct, exactIdentity, identityFor, isValidAddress, keyOf, parseMailto } from "./addresses";
 import type { Identity } from "./types";
 
 export interface Headers {
@@ -9,7 +9,10 @@ export interface Headers {
   to: EmailAddress[] | null;
   cc: EmailAddress[] | null;
   "header:List-Post:asURLs"?: string[] | null;
-  /** The envelope's recipient, if that is not the account's own address. The latest delivery is first. */
+  /**
+   * The envelope's recipient, if that is not the account's own address. The latest delivery is first. A sender can write
+   * the field too, so like To it only chooses among the user's addresses.
+   */
   "header:X-Original-To:asText:all"?: string[];
 }
 
@@ -23,7 +26,8 @@ export interface Whereabouts {
 export function answeringAddress(identities: Identity[], mail: Headers, place: Whereabouts = {}): string | undefined {
   if (place.team && exactIdentity(identities, place.team)) return place.team;
   const [authors, recipients] = [mail.from ?? [], [...(mail.to ?? []), ...(mail.cc ?? [])]];
-  const envelope = (mail["header:X-Original-To:asText:all"] ?? []).slice(0, 1).map((email) => ({ name: null, email }));
+  const [sentTo = ""] = mail["header:X-Original-To:asText:all"] ?? [];
+  const envelope = isValidAddress(sentTo) ? [{ name: null, email: sentTo }] : [];
   const first = (addresses: EmailAddress[], test: (identities: Identity[], address: string) => unknown) =>
     addresses.find(({ email }) => test(identities, email))?.email;
   return (

@@ -65,11 +65,14 @@ test("a user who may send for somebody else does not speak for them by accident,
 });
 
 test("the envelope tells the address that was written to, if the header does not", () => {
+  const own = ["me@x.test", "alias@x.test", "*@y.test"].map((email) => ({ email }));
+  const all = [...own, { email: "boss@x.test", isDelegated: true }] as Identity[];
   const sentTo = (to: string, ...envelope: string[]) =>
-    senderOf({ ...mail("a@z", to), "header:X-Original-To:asText:all": envelope });
-  assert.equal(sentTo("list@z", "alias@x", "me@x"), "alias@x");
-  assert.equal(sentTo("", "shop@y"), "shop@y");
-  assert.equal(sentTo("me@x", "alias@x"), "me@x");
-  assert.equal(sentTo("", "boss@x"), undefined);
-  assert.equal(sentTo("", "other@z", "alias@x"), undefined);
+    answeringAddress(all, { ...mail("a@z", to), "header:X-Original-To:asText:all": envelope });
+  assert.equal(sentTo("list@z", "alias@x.test", "me@x.test"), "alias@x.test");
+  assert.equal(sentTo("", "shop@y.test"), "shop@y.test");
+  assert.equal(sentTo("me@x.test", "alias@x.test"), "me@x.test");
+  assert.equal(sentTo("", "other@z.test", "alias@x.test"), undefined);
+  for (const forged of ["boss@x.test", "boss@x.test, a@y.test", "me+ <boss@x.test"])
+    assert.equal(sentTo("", forged), undefined, forged);
 });
