@@ -43,24 +43,41 @@ Result<OutboxEntry> DecodeOutboxEntry(const store::AccountValue& value) {
                      .unknown_fields = std::move(decoded.unknown_fields)};
 }
 
+// The oldest first.
+Result<std::vector<OutboxEntry>> DecodeOutbox(const store::ValueListing& listing) {
+  std::vector<OutboxEntry> entries;
+  for (const store::AccountValue& value : listing.values) {
+    ASSIGN_OR_RETURN(entries.emplace_back(), DecodeOutboxEntry(value));
+  }
+  std::ranges::sort(entries, {}, [](const OutboxEntry& entry) { return entry.mail.created; });
+  return entries;
+}
+
+std::size_t BytesOfOutbox(const store::ValueListing& listing) {
+  std::size_t bytes = 0;
+  for (const store::AccountValue& value : listing.values) bytes += value.bytes.size();
+  return bytes;
+}
+
 std::vector<store::ValueChange> RemovalsOfSubmission(std::string_view id) {
   return {{.name = NameOfSubmission(id)},
           gateway::CancelDue(Outbox::kSendWork, id),
           gateway::CancelDue(Outbox::kForgetWork, id)};
 }
 
-// `entries` has the oldest first.
-std::vector<store::ValueChange> EvictionsFor(const SubmittedMail& added, const std::vector<OutboxEntry>& entries) {
-  std::size_t count = entries.size() + 1;
-  std::size_t bytes = base::EncodeRecord(added).size();
-  for (const OutboxEntry& entry : entries) bytes += base::EncodeRecord(entry.mail).size();
+Result<std::vector<store::ValueChange>> EvictionsFor(const SubmittedMail& added, const store::ValueListing& others) {
+  std::size_t count = others.values.size() + 1;
+  std::size_t bytes = BytesOfOutbox(others) + base::EncodeRecord(added).size();
+  const auto fits = [&count, &bytes] { return count <= Outbox::kRecordsMax && bytes <= Outbox::kRecordsBytesMax; };
   std::vector<store::ValueChange> removals;
+  if (fits()) return removals;
+  ASSIGN_OR_RETURN(const std::vector<OutboxEntry> entries, DecodeOutbox(others));
   for (const OutboxEntry& entry : entries) {
-    if (count <= Outbox::kRecordsMax && bytes <= Outbox::kRecordsBytesMax) break;
+    if (fits()) break;
     if (entry.mail.has_blob) continue;
     std::ranges::move(RemovalsOfSubmission(entry.id), std::back_inserter(removals));
     count -= 1;
-    bytes -= base::EncodeRecord(entry.mail).size();
+    bytes -= std::min(bytes, base::EncodeRecord(entry.mail, entry.unknown_fields).size());
   }
   return removals;
 }
@@ -129,12 +146,7 @@ std::uint64_t OutboxEntry::number() const {
 
 Task<Result<std::vector<OutboxEntry>>> Outbox::List() const {
   ASSIGN_OR_CO_RETURN(const store::ValueListing listing, co_await client_->ListValues(account_, NameOfSubmission("")));
-  std::vector<OutboxEntry> entries;
-  for (const store::AccountValue& value : listing.values) {
-    ASSIGN_OR_CO_RETURN(entries.emplace_back(), DecodeOutboxEntry(value));
-  }
-  std::ranges::sort(entries, {}, [](const OutboxEntry& entry) { return entry.mail.created; });
-  co_return entries;
+  co_return DecodeOutbox(listing);
 }
 
 Task<Result<std::optional<OutboxEntry>>> Outbox::Find(std::string id) const {
@@ -145,7 +157,10 @@ Task<Result<std::optional<OutboxEntry>>> Outbox::Find(std::string id) const {
 }
 
 Task<Result<>> Outbox::CheckRoom() const {
-  ASSIGN_OR_CO_RETURN(std::vector<OutboxEntry> entries, co_await List());
+  ASSIGN_OR_CO_RETURN(const store::ValueListing listing, co_await client_->ListValues(account_, NameOfSubmission("")));
+  // This runs for each new mail, so the records are decoded only if their states matter.
+  if (listing.values.size() < kUnsentMax && BytesOfOutbox(listing) < kRecordsBytesMax) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(std::vector<OutboxEntry> entries, DecodeOutbox(listing));
   std::erase_if(entries, [](const OutboxEntry& entry) { return !entry.mail.has_blob; });
   std::size_t bytes = 0;
   for (const OutboxEntry& entry : entries) bytes += base::EncodeRecord(entry.mail).size();
@@ -162,8 +177,8 @@ Task<Result<std::string>> Outbox::Add(SubmittedMail mail, replog::Body bytes) co
   ASSIGN_OR_CO_RETURN(const std::uint64_t revision, co_await client_->ChangeValues(account_, std::move(reminder)));
   const gateway::BlobAccess blobs(client_, account_, store::BlobUse::kOutgoing);
   CO_RETURN_IF_ERROR(co_await blobs.Put(entry.number(), std::move(bytes)));
-  ASSIGN_OR_CO_RETURN(const std::vector<OutboxEntry> others, co_await List());
-  std::vector<store::ValueChange> changes = EvictionsFor(entry.mail, others);
+  ASSIGN_OR_CO_RETURN(const store::ValueListing others, co_await client_->ListValues(account_, NameOfSubmission("")));
+  ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> changes, EvictionsFor(entry.mail, others));
   changes.push_back(gateway::ScheduleDue(kSendWork, entry.id, entry.mail.send_at, entry.mail.created));
   changes.back().expected_revision = revision;
   CO_RETURN_IF_ERROR(co_await Write(&entry, std::move(changes)));
