@@ -2,8 +2,8 @@
 
 import math
 import os
-import pathlib
 import sys
+import time
 from collections.abc import Callable, Iterator
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -14,7 +14,7 @@ from jmap.writing_case import Writer, WritingCase
 # A scenario yields the name, the method and the arguments of each call to measure, and gets its answer.
 Step = tuple[str, str, Json]
 Scenario = Callable[[Writer, int, list[Json]], Iterator[Step]]
-MEASUREMENTS_MAX = 5
+MEASUREMENTS_MAX = 12
 
 
 def created_ids(answers: list[Json]) -> list[str]:
@@ -59,8 +59,8 @@ def submissions(user: Writer, count: int, answers: list[Json]) -> Iterator[Step]
 
 class SetCost(WritingCase):
     def cpu_seconds(self) -> float:
-        threads = pathlib.Path(f"/proc/{self.node.process.pid}/task").glob("*/schedstat")
-        return sum(int(thread.read_text().split()[0]) for thread in threads) / 1e9
+        """The id is that of clock_getcpuclockid(3), whose clock also counts threads that have ended."""
+        return time.clock_gettime((~self.node.process.pid << 3) | 2)
 
     def measure(self, scenario: Scenario, user: Writer, count: int) -> dict[str, float]:
         user.mailboxes()
