@@ -112,6 +112,7 @@ class BalancerCase(unittest.TestCase):
         cls.folder = cls.enterClassContext(tempfile.TemporaryDirectory(dir=os.path.join(ROOT, "build/e2e")))
         cls.dns = cls.enterClassContext(DnsServer())
         cls.dns.add("sender.test", "TXT", f"v=spf1 ip4:{OUTSIDER} ip6:{OUTSIDER_V6} -all")
+        cls.dns.add_name("example.org")
 
     @classmethod
     def start_node(cls, number, volume_size="512MiB"):
