@@ -62,9 +62,8 @@ Links LinksOfBody(const Links& urls) {
 
 // An entry for any public suffix also matches a name that a stranger has taken at a host or under a cheap domain.
 bool IsKnownRedirect(const learn::Url& url, const DomainLists& lists) {
-  using List = DomainLists::List;
-  return lists.Has(List::kRedirect, url.host, learn::SplitUrl(url.url).rest) && !lists.Has(List::kHosting, url.host) &&
-         !lists.Has(List::kCheapTld, url.host);
+  return lists.Has(DomainLists::List::kRedirect, url.host, learn::SplitUrl(url.url).rest) &&
+         !lists.Has(DomainLists::List::kHosting, url.host) && !lists.Has(DomainLists::List::kCheapTld, url.host);
 }
 
 // `targets` keeps those URLs that are not the content's own.
