@@ -12,6 +12,7 @@ import functools
 import imaplib
 import json
 import os
+import pathlib
 import random
 import smtplib
 import subprocess
@@ -96,6 +97,8 @@ def unpack(name, node):
     subprocess.run(["tar", "--extract", "--no-same-owner", "--zstd", "--file", os.path.join(GOLDEN, name, "data.tar.zst"), "--directory", node.folder], check=True)
     if is_backup(name):
         node.run("restore", os.path.join(node.folder, "backup"), *key_options(name, node))
+    # With it the node would take the age of the volume for a jump of its clock, and move the queue's times.
+    pathlib.Path(node.folder, "clock-history").unlink(missing_ok=True)
 
 
 def is_backup(name):
