@@ -80,6 +80,7 @@ def take_over(life: Life, user: Account) -> None:
     user.has_rules = True
     life.step(Call(Site.command, "rules.set", address=user.address, rules=[DISCARD]))
     user.script, user.has_rules = Script(), False
+    user.confirmed.clear()
     life.model.tokens = {name: creator for name, creator in life.model.tokens.items() if creator != user.id}
     life.model.browsers = {name: owner for name, owner in life.model.browsers.items() if owner != user.id}
 
