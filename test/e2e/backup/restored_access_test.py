@@ -172,6 +172,7 @@ class RevokedTest(RestoredAccessCase):
             self.node.call("rules.set", address=user, rules=rules)
             self.node.call("vacation.set", address=user, text="Write to my new address.")
             self.node.call("senders.put", user=user, sender="bank.test", opinion="bad")
+            self.node.call("senders.put", user=user, sender="thief.test", opinion="good")
             self.posthorn("sieve", "put", user, "part", self.file("script", "discard;"))
             self.posthorn("sieve", "put", user, "own", self.file("script", 'require "include"; include "part";'), "--activate")
         self.back_up()
@@ -186,7 +187,7 @@ class RevokedTest(RestoredAccessCase):
             told = "\n".join(self.restore(user)["warnings"])
             self.assertEqual([name in told for name in ("script own", "script console-rules-restored")], [user != same] * 2, told)
         self.restore(leaver)
-        self.assertEqual([shown(user) for user in users], [[["a", "b", "c"], True, True, 1], [["a"], True, False, 1], [[], False, False, 1],
+        self.assertEqual([shown(user) for user in users], [[["a", "b", "c"], True, True, 2], [["a"], True, False, 2], [[], False, False, 1],
                                                            [[], False, False, 0], [[], False, False, 0]])
         self.assertIn("my new address", self.posthorn("sieve", "get", leaver, "console-rules-restored"))
         self.assertIn(team, self.posthorn("team", "list"))

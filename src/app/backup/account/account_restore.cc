@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "accounts/account_state.h"
+#include "accounts/aliases.h"
 #include "accounts/identity/binding.h"
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/tombstone.h"
@@ -472,11 +473,22 @@ Result<> AccountRestore::RestoreSenders() {
   ASSIGN_OR_RETURN(const json::object now, node_->Call("senders.list", {{"user", address()}}));
   std::set<std::string> listed;
   for (const json::object& row : RowsOf(now, "senders")) listed.insert(TextOf(row, "sender"));
+  const bool doubts_allowlist =
+      report_.account_created && RestoredAccess::OfNewAccount(saved(), plan_.current).MayHaveBeenSecured();
+  std::vector<std::string> left_out;
   for (const SenderLists::Entry& entry : entries) {
     if (!listed.insert(entry.sender).second) continue;
+    if (doubts_allowlist && entry.opinion == filter::known::Opinion::kGood) {
+      left_out.push_back(entry.sender);
+      continue;
+    }
     RETURN_IF_ERROR(node_->Call("senders.put",
                                 {{"sender", entry.sender}, {"opinion", ToString(entry.opinion)}, {"user", address()}}));
     report_.senders += 1;
+  }
+  if (!left_out.empty()) {
+    tell_(Printable(fmt::format("the allowlist ({}) is not restored, because the account may have been secured since",
+                                accounts::NameSome(left_out))));
   }
   return {};
 }

@@ -50,6 +50,10 @@ Result<RestoredAccess> RestoredAccess::OfExistingAccount(TransferNode* node, con
   return result;
 }
 
+bool RestoredAccess::MayHaveBeenSecured() const {
+  return fate_ != AccountFate::kUnknown && !LoginState::Of(access_.credentials.password_hash).has_password();
+}
+
 std::vector<std::string> RestoredAccess::Describe(TransferNode* node, const std::string& address) const {
   if (fate_ == AccountFate::kUnknown) return DescribeUnchecked(node, address);
   std::string_view why = "it may have been revoked after the backup";

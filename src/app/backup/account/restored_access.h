@@ -25,6 +25,8 @@ class RestoredAccess {
 
   const store::Credentials& credentials() const { return access_.credentials; }
   const std::vector<store::AccountValue>& values() const { return access_.values; }
+  // `user secure` ends the password, and leaves no trace in an account that has none of its own.
+  bool MayHaveBeenSecured() const;
 
   // Sentences about what is left out, and what works again although nobody knows whether it should. Blocks.
   std::vector<std::string> Describe(TransferNode* node, const std::string& address) const;
