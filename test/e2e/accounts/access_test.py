@@ -512,11 +512,17 @@ class TakeoverTest(GuidedStepCase):
 class SecuringOnFullVolumeTest(OrganisationCase):
     def test_the_output_names_the_settings_that_no_copy_has(self) -> None:
         self.start(volume_size="32MiB")
-        with Writer(self.node, self.https_port, BOB) as jmap:
-            settings = {"bcc": [{"email": "copy@far.test"}], "replyTo": [{"email": ALICE}], "textSignature": "Call 555."}
-            jmap.call("Identity/set", update={jmap.identities()[BOB]["id"]: settings})
-        fill_volume(self.node, ALICE)
-        (report,) = self.rows("user", "secure", BOB, "--yes")
+        settings = {"bcc": [{"email": "copy@far.test"}], "replyTo": [{"email": ALICE}], "textSignature": "Call 555."}
+        report = {"password": "posthorn", "warnings": []}
+
+        def secures_without_room() -> bool:
+            """The cleaner may make room for the copy."""
+            with JmapClient(self.node.ip, self.https_port, BOB, report["password"]) as jmap:
+                jmap.call("Identity/set", update={jmap.call("Identity/get")["list"][0]["id"]: settings})
+            fill_volume(self.node, ALICE)
+            report.update(self.rows("user", "secure", BOB, "--yes")[0])
+            return bool(report["warnings"])
+        wait_until(secures_without_room, "a volume without room for the copy", 120)
         self.assertRegex(" ".join(report["warnings"]), f"no copy.*Reply-To: {ALICE}.*Bcc: copy@far.test.*Call 555")
         with JmapClient(self.node.ip, self.https_port, BOB, report["password"]) as client:
             (own,) = client.call("Identity/get")["list"]
