@@ -148,7 +148,7 @@ class SendingTest(SendingCase):
             for name in "ab":
                 self.posthorn("list", "add", f"{name}@example.test", *(f"{name}{i}@far.test" for i in range(550)))
             self.assertEqual(carol.await_end(carol.send("to many", "a@example.test", "b@example.test", DAVE))[DAVE], "yes")
-            self.await_queue(self.node, DAVE)
+            wait_until(lambda: not self.rows("queue", "list"), "the delivery to all members")
             members = [one for mail in remote.mails if b"to many" in mail.text for one in mail.recipients]
             self.assertEqual((len(members), len(set(members))), (1100, 1100))
 
