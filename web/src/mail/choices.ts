@@ -1,0 +1,9 @@
+// The settings of the webmail.
+import { Choice } from "../core/choices";
+
+export const shortcuts = new Choice("shortcuts", ["on", "off"]);
+export const conversations = new Choice("conversations", ["on", "off"]);
+export const density = new Choice("density", ["comfortable", "compact"]);
+export const readingPane = new Choice("pane", ["right", "off"]);
+export const format = new Choice("format", ["rich", "plain"]);
+export const undoSeconds = new Choice("undo_seconds", ["10", "0", "5", "20", "30"]);
