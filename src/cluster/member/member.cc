@@ -536,6 +536,7 @@ void Member::FollowMap() {
   const map::UserMap& map = map_->map();
   world_.clients_go_to(Home());
   if (map.cluster == 0) return;
+  NoteEndsOfMaintenance();
   std::map<NodeId, std::vector<std::string>> others;
   for (const auto& [id, node] : map.nodes) {
     if (id != self()) others[id] = node.addresses;

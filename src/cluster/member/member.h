@@ -222,7 +222,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> PublishHostName();
   // False: the map has changed, or is to: no plan should rest on it as it was.
   async::Task<bool> TendNodeSettings();
-  // Silent for `lost_after`, or silent while a successor is ready to take its place; never in maintenance.
+  void NoteEndsOfMaintenance();
+  // Silent for `lost_after` outside of maintenance, or silent while a successor is ready to take its place.
   bool IsSilentForGood(raft::NodeId node) const;
   map::Reports ReportOfSpread() const;
   // Its blocked moves are only those that wait for leaders, which saves half of the work.
@@ -258,6 +259,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   mutable raft::Index planned_at_;  // The map's index for which they were planned.
   std::uint32_t busy_percent_ = 0;  // As in member::Host.
   std::map<raft::NodeId, Heard> heard_;
+  std::map<raft::NodeId, base::SteadyTime> maintenance_ends_;  // The time is max() while the maintenance lasts.
   // In which term of a partition a node has said that it sends no mail of it.
   std::map<std::pair<replog::PartitionId, raft::NodeId>, raft::Term> sends_nothing_;
   std::map<raft::NodeId, raft::VolumeId> volumes_;  // Of the nodes that are linked.

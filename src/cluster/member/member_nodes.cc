@@ -139,10 +139,19 @@ Task<bool> Member::TendNodeSettings() {
   co_return settings.empty();
 }
 
+// An operator resumes a node right after starting it, when the others may not have heard it yet.
+void Member::NoteEndsOfMaintenance() {
+  for (auto& [node, end] : maintenance_ends_) end = std::min(end, world_.clock->SteadyNow());
+  for (const auto& [id, node] : map_->map().nodes) {
+    if (map::IsInMaintenance(map_->map(), id)) maintenance_ends_[id] = base::SteadyTime::max();
+  }
+}
+
 bool Member::IsSilentForGood(NodeId node) const {
   if (node == self() || map::IsInMaintenance(map_->map(), node)) return false;
   const auto heard = heard_.find(node);
-  const base::SteadyTime last = heard == heard_.end() ? started_at_ : heard->second.at;
+  base::SteadyTime last = heard == heard_.end() ? started_at_ : heard->second.at;
+  if (const auto end = maintenance_ends_.find(node); end != maintenance_ends_.end()) last = std::max(last, end->second);
   if (world_.clock->SteadyNow() - last >= world_.lost_after) return true;
   if (links_->IsOpen(node)) return false;
   const NodeId successor = map::SuccessorOf(map_->map(), node);

@@ -6,6 +6,7 @@ import os
 import random
 import smtplib
 import sys
+import time
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -110,6 +111,7 @@ class ZonesTest(ClusterCase):
             self.send(other, user, "meanwhile")
         wait_until(lambda: row_of(other, 1)["silent_seconds"] >= 7, "more than cluster.lost_after", PATIENCE)
         first.start()
+        wait_until(lambda: all(row_of(node, 1)["silent_seconds"] < 2 for node in others), "that all hear node 1", PATIENCE)
         other.ask("resume", "1")
         settle(nodes)
         wait_until(lambda: row_of(other, 1)["leads"] > 0, "its leaderships", PATIENCE)
@@ -118,8 +120,11 @@ class ZonesTest(ClusterCase):
         self.assertLess(volume["bytes_written"], volume["live_bytes"] / 2, "it has got more than it had missed")
         self.assertEqual([list(self.inbox(first, user)) for user in USERS], [["meanwhile"]] * len(USERS))
 
-        other.call("cluster.maintenance", node=1, seconds=1)
+        began = time.monotonic()
+        other.call("cluster.maintenance", node=1, seconds=6)
         first.stop()
+        wait_until(lambda: other.call("cluster.map")["partitions"] != placement, "new places for its replicas", PATIENCE)
+        self.assertGreater(time.monotonic() - began, 9.5, "cluster.lost_after must count from the end of the maintenance")
         wait_until(lambda: row_of(other, 1).get("votes", 0) == 0, "that its replicas are rebuilt", PATIENCE)
 
     def test_a_removal_that_would_fill_the_others_is_refused(self):
