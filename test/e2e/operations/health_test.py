@@ -9,7 +9,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
-from fixtures.full_volume import fill_volume, heavy_mail, log_in
+from fixtures.full_volume import UNPACKED_SIZE, fill_volume, heavy_mail, log_in
 from fixtures.monitoring import complete_status, get_page, read_metric
 from fixtures.posthorn_node import FAKETIME, Node, await_log, message, pretend_long_uptime, wait_until, with_clock
 from fixtures.remote_server import RemoteServer
@@ -18,7 +18,7 @@ from fixtures.remote_server import RemoteServer
 from cluster_nodes import form
 
 DROPPED = "posthorn_archive_dropped_copies_total"
-FIRST = heavy_mail("first", 200_000)
+FIRST = heavy_mail("first", UNPACKED_SIZE)
 DEFERRING = "posthorn_deferring_for_space"
 LEADERLESS, UNDER_REPLICATED = "posthorn_cluster_partitions_leaderless", "posthorn_cluster_partitions_under_replicated"
 
@@ -36,7 +36,7 @@ class HealthCase(unittest.TestCase):
     def assert_serves_readers_only(self, node):
         wait_until(lambda: [get_page(node, path)[0] for path in ("/readyz", "/readyz/read")] == [503, 200], "the checks", PATIENCE)
         with log_in(node, ALICE) as client:
-            self.assertEqual(client.append("INBOX", None, None, FIRST * 10)[0], "NO")
+            self.assertEqual(client.append("INBOX", None, None, FIRST * 40)[0], "NO")
             client.select()
             self.assertEqual(client.fetch("1", "BODY.PEEK[]")[1][0][1], FIRST)
 
@@ -64,9 +64,10 @@ class OneNodeTest(HealthCase):
         self.assert_safe()
         with log_in(node, ALICE) as client:
             client.append("INBOX", None, None, FIRST)
-            while read_metric(node, DEFERRING) == 0:
-                self.assertEqual(client.append("INBOX", None, None, heavy_mail("large", 200_000))[0], "OK")
-        self.assert_critical(status(node), "bulk mail and suspected spam are deferred")
+            # The cleaner may win space back between the two questions.
+            while read_metric(node, DEFERRING) == 0 or (answer := status(node))["health"] != "critical":
+                self.assertEqual(client.append("INBOX", None, None, heavy_mail("large", UNPACKED_SIZE))[0], "OK")
+        self.assert_critical(answer, "bulk mail and suspected spam are deferred")
         fill_volume(node, ALICE)
         self.assert_critical(status(node), "new mail is deferred")
         self.assert_serves_readers_only(node)
@@ -155,7 +156,7 @@ class ClusterTest(HealthCase, ClusterCase):
 
         with log_in(first, ALICE) as client:
             while read_metric(small, 'posthorn_volume_refuses{mail="all"}') == 0:
-                client.append("INBOX", None, None, heavy_mail("large", 200_000))
+                client.append("INBOX", None, None, heavy_mail("large", UNPACKED_SIZE))
         self.assert_all_say([first, second], "on node 3, the volume is")
 
         small.kill()
