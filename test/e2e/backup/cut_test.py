@@ -21,11 +21,11 @@ from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster
 from fixtures.full_volume import fill_volume, heavy_mail, log_in
 from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import POSTHORN, await_log, message, wait_until
-from storage.volume_text import damage
+from storage.volume_text import damage, is_stored
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, open_inbox
-from cluster_nodes import ClusterNode
+from cluster_nodes import ClusterNode, settle
 from node_process import CommandFailed, NodeProcess
 
 TEAMS = [f"team{number}@example.test" for number in range(4)]
@@ -279,13 +279,16 @@ class ClusterCutTest(ClusterCase):
         self.assertFalse(stream.write_token(b"test", transferred, b"late"))
 
         mail = heavy_mail("it rots", 20_000)
-        with smtplib.SMTP(first.ip, first.ports["smtp"], "client.test", PATIENCE) as client:
-            client.sendmail("you@example.org", ALICE, mail)
-        self.await_queue(first, ALICE)
+        settle(self.nodes)
+        # Over SMTP it might go through the queue, whose record would then be the one to be damaged.
+        with log_in(first, ALICE) as client:
+            self.assertEqual(client.append("INBOX", None, None, mail)[0], "OK")
+        volumes = [pathlib.Path(node.folder, "volume.mffs") for node in self.nodes]
+        wait_until(lambda: all(is_stored(volume, mail[-1000:-900]) for volume in volumes), "three replicas", PATIENCE)
         partition = int(first.call("user.show", address=ALICE)["id"], 16) >> 32
         leader = next(one.node for one in stream.take() if one.number == partition)
         stream.close()
-        damage(pathlib.Path(self.nodes[leader - 1].folder, "volume.mffs"), mail[-1000:-900])
+        damage(volumes[leader - 1], mail[-1000:-900])
         run, _ = self.back_up(second)
         await_log(self.nodes[leader - 1], "mail_mended")
         self.nodes[leader - 1].stop()  # Its checkpoint records that the damaged record is released.

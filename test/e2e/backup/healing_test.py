@@ -12,7 +12,7 @@ from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.posthorn_node import free_port, message, wait_until
 from fixtures.run_tests import long_test
 from storage.packing import await_packed
-from storage.volume_text import damage, lose_first_sector, places_of
+from storage.volume_text import damage, is_stored, lose_first_sector
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import ClusterNode, settle
@@ -57,12 +57,8 @@ class HealingCase(OrganisationCase):
     @staticmethod
     def await_stored(nodes: list[ClusterNode], *names: str) -> None:
         """Until the mail has its final place on each of them."""
-        def is_stored() -> bool:
-            try:
-                return all(places_of(volume_of(node), mark_of(name)) for node in nodes for name in names)
-            except AssertionError:
-                return False
-        wait_until(is_stored, "that every replica has the mail", PATIENCE)
+        wait_until(lambda: all(is_stored(volume_of(node), mark_of(name)) for node in nodes for name in names),
+                   "that every replica has the mail", PATIENCE)
         await_packed(*nodes)
 
     def damage_all(self, nodes: list[ClusterNode], *names: str) -> None:

@@ -70,6 +70,14 @@ def places_of(path: Path, text: bytes) -> list[range]:
     return places
 
 
+def is_stored(path: Path, text: bytes) -> bool:
+    """Whether a live record has the text. A replica may get it after the client has had its answer."""
+    try:
+        return bool(places_of(path, text))
+    except AssertionError:
+        return False
+
+
 def overwrite(path: Path, offset: int, data: bytes) -> None:
     """As a disk does it: on the medium, without the node's knowledge."""
     with open(path, "r+b", buffering=0) as file:
