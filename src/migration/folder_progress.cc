@@ -26,14 +26,24 @@ void FolderProgress::ReplaceMailbox(store::MailboxId successor) {
   if (!has_mailbox()) matches = {};
 }
 
+// An older record counts those that were left out among the copied ones.
+bool FolderProgress::WasDeletedWithMailbox(std::uint32_t uid) const {
+  return uid < uids_deleted && uids_copied.Contains(uid) && std::ranges::count(uids_left_out, uid) == 0;
+}
+
+void FolderProgress::AdoptOlderRecord() {
+  if (!std::exchange(has_uids_copied, true)) uids_copied.Add(1, uids_done);
+}
+
 void FolderProgress::CutMatches() {
   // A range takes at least two bytes.
   std::size_t ranges_max = store::kValueBytesMax / 2;
   while (ranges_max > 0 && base::EncodeRecord(*this).size() > store::kValueBytesMax) {
     ranges_max = ranges_max * 3 / 4;
-    // Both err towards a second copy. A round goes upwards, so it needs only the highest of the recognised UIDs.
+    // All err towards a second copy. A round goes upwards, so it needs only the highest of the recognised UIDs.
     matches.taken.JoinTo(ranges_max);
     if (matches.recognised.CutTo(ranges_max)) lacks_matches = true;
+    if (uids_copied.CutTo(ranges_max)) lacks_matches = true;
   }
 }
 

@@ -47,13 +47,20 @@ struct FolderProgress {
   std::vector<store::Origin> newest{};            // Those, until they are moved behind the others.
   std::string login{};  // At the old server. Another one can have a folder with the same name and UIDVALIDITY.
   transfer::MailMatches matches{};
-  bool lacks_matches = false;  // Some recognised UIDs had no room, so the next round compares again.
+  bool lacks_matches = false;  // Some recognised or copied UIDs had no room, so the next round compares again.
+  // Those that some round has copied or recognised. A source may hide a message, and show it later.
+  transfer::UidSet uids_copied{};
+  bool has_uids_copied = false;  // False: an older release has written the record, and kept only `uids_done`.
 
   bool has_mailbox() const { return mailbox != store::MailboxId(); }
   std::span<const std::uint32_t> counted_left_out() const;
   // Its mailbox was deleted, or purged and restored as `successor`. The origins went with it, so only the UIDs can
   // still tell what has been copied.
   void ReplaceMailbox(store::MailboxId successor);
+  // Whether the message was in a mailbox that is gone.
+  bool WasDeletedWithMailbox(std::uint32_t uid) const;
+  // Before a round continues the record.
+  void AdoptOlderRecord();
   // Leaves as many as the record has room for.
   void CutMatches();
   // Without `mails_here`.
@@ -65,7 +72,7 @@ struct FolderProgress {
     return std::tie(v.mailbox, v.uid_validity, v.uids_done, v.mails, v.mails_left_out, v.name, v.uids_left_out,
                     v.why_left_out, v.round, v.uids_counted, v.is_complete, v.bytes, v.source_mails, v.source_bytes,
                     v.mailbox_name, v.skipped, v.is_view, v.trouble, v.described, v.uids_deleted, v.has_newest,
-                    v.newest, v.login, v.matches, v.lacks_matches);
+                    v.newest, v.login, v.matches, v.lacks_matches, v.uids_copied, v.has_uids_copied);
   }
 };
 

@@ -151,6 +151,7 @@ class Turn final : transfer::CopyTarget {
     if (progress_.uid_validity != folder.uid_validity || is_of_other_login)
       progress_ = {.mailbox = progress_.mailbox, .uid_validity = folder.uid_validity};
     progress_.login = options_->login;
+    progress_.AdoptOlderRecord();
     if (progress_.has_mailbox() && std::ranges::count(mailboxes_, progress_.mailbox, &store::Mailbox::id) == 0)
       progress_.ReplaceMailbox({});
     if (progress_.round != options_->round) {
@@ -162,6 +163,7 @@ class Turn final : transfer::CopyTarget {
     progress_.mailbox_name = mail::PersonalFolderName(folder.mailbox);
     report_ = progress_.ToReport();
     matches_ = progress_.matches;
+    uncounted_uids_.clear();
   }
 
   // What fails here is tried again, and recorded, with the rest.
@@ -219,6 +221,9 @@ class Turn final : transfer::CopyTarget {
 
   Result<transfer::SortedMails> Sort(std::vector<SourceMail>* all) override {
     std::span<SourceMail> mails(*all);
+    for (const SourceMail& mail : mails) {
+      if (is_counting_ && !options_->is_dry_run) uncounted_uids_.insert(mail.uid);
+    }
     while (!mails.empty() && WasDeletedWithMailbox(mails.front())) mails = mails.subspan(1);
     if (!mails.empty() && !options_->is_dry_run) RETURN_IF_ERROR(EnsureMailbox());
     ASSIGN_OR_RETURN(transfer::SortedMails sorted, SortByOrigins(mails));
@@ -226,10 +231,8 @@ class Turn final : transfer::CopyTarget {
     return sorted;
   }
 
-  // One that was left out has never been here, and is still to be copied.
   bool WasDeletedWithMailbox(const SourceMail& mail) const {
-    return is_counting_ && mail.uid < progress_.uids_deleted &&
-           std::ranges::count(progress_.uids_left_out, mail.uid) == 0;
+    return is_counting_ && progress_.WasDeletedWithMailbox(mail.uid);
   }
 
   Result<transfer::SortedMails> SortByOrigins(std::span<SourceMail> mails) {
@@ -273,6 +276,7 @@ class Turn final : transfer::CopyTarget {
   void Count(std::uint32_t next_uid) {
     progress_.SetReport(report_);
     progress_.uids_counted = next_uid;
+    NoteCopiedBelow(next_uid);
     // A dry run only estimates them.
     if (!options_->is_dry_run) progress_.matches = matches_;
     if (options_->is_dry_run || !report_.trouble.empty()) return;
@@ -281,6 +285,12 @@ class Turn final : transfer::CopyTarget {
     const auto earlier = uids.begin() + std::ssize(progress_.counted_left_out());
     uids.erase(std::remove_if(earlier, uids.end(), [next_uid](std::uint32_t uid) { return uid < next_uid; }),
                uids.end());
+  }
+
+  void NoteCopiedBelow(std::uint32_t next_uid) {
+    for (const std::uint32_t uid : progress_.counted_left_out()) uncounted_uids_.erase(uid);
+    while (!uncounted_uids_.empty() && *uncounted_uids_.begin() < next_uid)
+      progress_.uids_copied.Add(uncounted_uids_.extract(uncounted_uids_.begin()).value());
   }
 
   // The clock starts with the first work. Getting there may have taken long, as when a view is compared, and the next
@@ -330,13 +340,14 @@ class Turn final : transfer::CopyTarget {
   bool is_stopped_ = false;
   bool has_new_mail_ = false;
 
-  // The folder at work. `progress_` can always be saved, and the next two run ahead of it within a batch.
+  // The folder at work. `progress_` can always be saved, and the next three run ahead of it within a batch.
   const SourceFolder* folder_ = nullptr;
   std::string key_;
   FolderProgress progress_;
   FolderReport report_;
   transfer::MailMatches matches_;
-  bool is_counting_ = false;  // False while its newest mails are copied.
+  std::set<std::uint32_t> uncounted_uids_;  // The source has listed them.
+  bool is_counting_ = false;                // False while its newest mails are copied.
 };
 
 }  // namespace

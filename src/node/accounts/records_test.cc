@@ -165,6 +165,8 @@ TEST_F(GoldenRecords, OfAnAccount) {
                                                         {store::Origin{9}},
                                                         "al",
                                                         matches,
+                                                        true,
+                                                        matches.recognised,
                                                         true}));
 }
 

@@ -152,16 +152,17 @@ class AloneTest(MigrateCase):
         self.assertIn("complete; 4 of 4 mails", self.migrate(0, "add", DAVE, "--wait"))
 
     def keep_a_deleted_folder_away(self) -> None:
-        """But for the message that has never been here."""
-        self.old.folders["Work"][:] = [1, 2, 3]
+        """But for the messages that have never been here: one is left out, and one hidden."""
+        self.old.folders["Work"][:] = [2, 3]
         self.old.faults = UNREADABLE
         self.assertIn("1 left out", self.migrate(1, "add", ALICE, "--wait"))
         with self.imap(ALICE) as client:
             self.assertEqual(client.delete("Work")[0], "OK")
         self.assertIn("1 left out", self.migrate(1, "run", ALICE, "--wait"))
         self.old.faults = {}
+        self.old.folders["Work"].insert(0, 1)
         self.migrate(0, "run", ALICE, "--wait")
-        self.assertEqual(self.subjects_of(ALICE, "Work"), ["Work 2"])
+        self.assertEqual(self.subjects_of(ALICE, "Work"), ["Work 1", "Work 2"])
         # Nothing was deleted of another login's folder, although its name and UIDVALIDITY are the same.
         self.migrate(0, "remove", ALICE)
         self.migrate(0, "add", ALICE, "--login", "alicia", "--wait")
@@ -174,6 +175,7 @@ class AloneTest(MigrateCase):
             is_logging_in.set()
             is_corrected.wait(60)
         self.add(ERIN)
+        self.old.folders["Work"].remove(2)  # It shows again after the restore.
         self.old.downloads = []
         self.old.faults = {("LOGIN", self.old.logins + 1): hold_the_login}
         self.migrate(0, "add", ERIN, "--login", "otto")
@@ -183,20 +185,20 @@ class AloneTest(MigrateCase):
         is_corrected.set()
         wait_until(lambda: self.migrations()[ERIN]["state"] == "following", "the round")
         self.migrate(0, "run", ERIN, "--wait")
-        self.assertEqual((len(self.subjects_of(ERIN)), len(self.old.downloads)), (3, 6))  # Two logins would download twice.
+        self.assertEqual((len(self.subjects_of(ERIN)), len(self.old.downloads)), (3, 5))  # Two logins would download twice.
 
     def copy_nothing_twice_after_a_restore(self) -> None:
         backup = os.path.join(self.folder, "backup")
         with self.imap(ERIN) as client:
             self.assertEqual(client.rename("Work", "Job")[0], "OK")
         self.posthorn("backup", backup)
-        self.old.folders["Work"].append(4)
+        self.old.folders["Work"][:] = [1, 2, 3, 4]
         self.posthorn("user", "remove", ERIN, "--purge", "--yes")
         self.assertNotRegex(self.posthorn("restore", backup, "--account", ERIN), r"\b1 [a-z ]+s\b")
         self.assertRegex(self.migrate(0, "finish", "--all", "--wait"), f"no migration: .*{ERIN}")
         self.migrate(0, "add", ERIN, "--login", "erin")
         self.assertIn("complete; 7 of 7 mails", self.migrate(0, "finish", ERIN, "--wait"))
-        self.assertEqual((len(self.subjects_of(ERIN)), self.subjects_of(ERIN, "Job")), (3, [f"Work {uid}" for uid in (1, 2, 3, 4)]))
+        self.assertEqual((len(self.subjects_of(ERIN)), sorted(self.subjects_of(ERIN, "Job"))), (3, [f"Work {uid}" for uid in (1, 2, 3, 4)]))
         # What a restore has not brought back is still to be copied, and the rest is not.
         self.posthorn("user", "remove", ERIN, "--purge", "--yes")
         self.posthorn("restore", backup, "--account", ERIN, "--mailbox", "INBOX")
