@@ -166,8 +166,9 @@ class RevokedTest(RestoredAccessCase):
         users = same, edited, secured, leaver, team = [f"{name}@example.test" for name in ("same", "edited", "secured", "leaver", "team")]
         self.start()
         self.add(*users)
-        with self.imap(leaver) as client:
-            client.append("INBOX", "", "", message("order").encode())
+        for user in (same, secured, leaver):  # Their restores are repeated, which fails without mail.
+            with self.imap(user) as client:
+                client.append("INBOX", "", "", message("order").encode())
         for user in users:
             self.node.call("rules.set", address=user, rules=rules)
             self.node.call("vacation.set", address=user, text="Write to my new address.")
@@ -187,10 +188,14 @@ class RevokedTest(RestoredAccessCase):
             told = "\n".join(self.restore(user)["warnings"])
             self.assertEqual([name in told for name in ("script own", "script console-rules-restored")], [user != same] * 2, told)
         self.restore(leaver)
+        self.assertIn("allowlist (thief.test) is not restored", "\n".join(self.restore(secured)["warnings"]))
         self.assertEqual([shown(user) for user in users], [[["a", "b", "c"], True, True, 2], [["a"], True, False, 2], [[], False, False, 1],
                                                            [[], False, False, 0], [[], False, False, 0]])
         self.assertIn("my new address", self.posthorn("sieve", "get", leaver, "console-rules-restored"))
         self.assertIn(team, self.posthorn("team", "list"))
+        self.posthorn("user", "secure", same, "--yes")
+        self.restore(same)
+        self.assertEqual([row["sender"] for row in self.node.call("senders.list", user=same)["senders"]], ["bank.test"])
 
     def test_a_new_second_factor_locks_and_an_erasure_needs_a_confirmation(self) -> None:
         carol = self.start_with_carol()

@@ -137,13 +137,15 @@ Result<RestoreReport> AccountRestore::Restore() {
   const bool is_newcomer = has_other_password || (plan_.current.has_tombstone() && !report_.account_created);
   if (relation == Relation::kOther && is_newcomer) RETURN_IF_ERROR(CheckMerge());
   if (relation != Relation::kSame && !is_newcomer) RETURN_IF_ERROR(RestoreBinding(access));
-  // Before the mail: a value may restrict who can log in and read it.
+  // Before the mail: a value may restrict who can log in and read it, and a repeat after an interruption adds nothing
+  // that may have been revoked.
   const bool restores_values = report_.account_created || (source_->selects_all() && relation != Relation::kSame);
   if (restores_values) {
     if (!report_.account_created) {
       ASSIGN_OR_RETURN(access, RestoredAccess::OfExistingAccount(node_, address(), saved(), plan_.current));
     }
     RETURN_IF_ERROR(RestoreValues(access));
+    RETURN_IF_ERROR(Tolerate("the sender allowlist and blocklist", RestoreSenders(access)));
     for (const std::string& sentence : access.Describe(node_, address())) tell_(Printable(sentence));
   }
   RETURN_IF_ERROR(RestoreContents(before, relation));
@@ -310,9 +312,7 @@ Result<> AccountRestore::RestoreContents(const AccountListing& before, Relation 
   RETURN_IF_ERROR(Tolerate("the subscriptions", RestoreSubscriptions()));
   if (!report_.account_created && !source_->selects_all()) return {};
   // After the mail: a quota warning that arrived meanwhile would take the UID of a restored mail.
-  RETURN_IF_ERROR(Tolerate("the quota", RestoreQuota(relation)));
-  if (relation == Relation::kSame) return {};
-  return Tolerate("the sender allowlist and blocklist", RestoreSenders());
+  return Tolerate("the quota", RestoreQuota(relation));
 }
 
 // The rights come last: grants need the folders, and mail to an alias would take the UID of a restored mail.
@@ -456,7 +456,7 @@ Result<> AccountRestore::RestoreQuota(Relation relation) {
   return {};
 }
 
-Result<> AccountRestore::RestoreSenders() {
+Result<> AccountRestore::RestoreSenders(const RestoredAccess& access) {
   using filter::known::SenderLists;
   if (!source_->reader().ReadSettings().has_older_senders) {
     tell_(
@@ -473,8 +473,7 @@ Result<> AccountRestore::RestoreSenders() {
   ASSIGN_OR_RETURN(const json::object now, node_->Call("senders.list", {{"user", address()}}));
   std::set<std::string> listed;
   for (const json::object& row : RowsOf(now, "senders")) listed.insert(TextOf(row, "sender"));
-  const bool doubts_allowlist =
-      report_.account_created && RestoredAccess::OfNewAccount(saved(), plan_.current).MayHaveBeenSecured();
+  const bool doubts_allowlist = access.MayHaveBeenSecured();
   std::vector<std::string> left_out;
   for (const SenderLists::Entry& entry : entries) {
     if (!listed.insert(entry.sender).second) continue;

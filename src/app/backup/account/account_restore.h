@@ -79,7 +79,7 @@ class AccountRestore {
   base::Result<> RestoreSubscriptions();
   base::Result<> Subscribe(const std::string& mailbox, bool is_subscribed);
   base::Result<> RestoreQuota(Relation relation);
-  base::Result<> RestoreSenders();
+  base::Result<> RestoreSenders(const RestoredAccess& access);
   // Tells and counts the failure of a setting. Only a lost connection is returned.
   base::Result<> Tolerate(std::string_view what, base::Result<> outcome);
   void CountChanges(const AccountListing& before, const AccountListing& after);

@@ -25,7 +25,8 @@ class RestoredAccess {
 
   const store::Credentials& credentials() const { return access_.credentials; }
   const std::vector<store::AccountValue>& values() const { return access_.values; }
-  // `user secure` ends the password, and leaves no trace in an account that has none of its own.
+  // `user secure` always replaces a password, so one that was still in force at the purge proves that it has not run.
+  // Nothing proves that of an account that has none of its own, or that exists.
   bool MayHaveBeenSecured() const;
 
   // Sentences about what is left out, and what works again although nobody knows whether it should. Blocks.
