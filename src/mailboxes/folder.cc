@@ -5,7 +5,6 @@
 
 #include "async/hop.h"
 #include "base/check.h"
-#include "filter/training/sender_decision.h"
 #include "gateway/email_log.h"
 #include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sharing.h"
@@ -83,23 +82,17 @@ Task<std::optional<std::vector<store::MessageState>>> Folder::GuessStates(std::u
 Task<Result<store::FlagsStored>> Folder::StoreFlags(Uids uids, store::FlagsUpdate update) const {
   const bool trains = update.change != store::FlagsChange::kRemove && is_learned_from();
   const std::optional<filter::Label> label = trains ? filter::LabelOfFlags(update.flags, role_) : std::nullopt;
-  // Whoever clears several flags at once does not mean this one, and the message may never have had it.
-  const bool ends_warning = update.change == store::FlagsChange::kRemove && update.flags.system == 0 &&
-                            update.flags.keywords.size() == 1 && filter::HasWarningKeyword(update.flags);
   const bool marks_read = trains && role_ == filter::FolderRole::kOrdinary && filter::IsRead(update.flags);
   Result<store::FlagsStored> stored = co_await MailboxAccess::StoreFlags(std::move(uids), std::move(update));
   if (!stored) co_return stored;
   Uids labelled;
   Uids read;
-  Uids confirmed;
   for (const store::MessageState& message : stored->changed) {
     if (label) labelled.push_back(message.uid);
-    if (ends_warning && message.modseq != message.modseq_before) confirmed.push_back(message.uid);
     if (marks_read && message.modseq != message.modseq_before && filter::IsRead(message.flags))
       read.push_back(message.uid);
   }
   Train(label, std::move(labelled));
-  Train(filter::Label::kGood, std::move(confirmed));
   Train(filter::Label::kRead, std::move(read));
   co_return stored;
 }

@@ -15,6 +15,7 @@
 #include "filter/known/written_names.h"
 #include "filter/reputation/trusted_relay.h"
 #include "filter/saved_mail.h"
+#include "filter/sender/dns_name.h"
 #include "filter/sender/received_from.h"
 #include "filter/signals/domain_lists.h"
 #include "mail/header.h"
@@ -58,6 +59,13 @@ Origin OriginOf(std::string_view client_ip, std::string_view helo, std::string_v
 bool SpeaksFor(const mail::Verdict& verdict, std::string_view name) {
   return std::ranges::any_of(verdict.reasons,
                              [name](const mail::Reason& reason) { return reason.name == name && reason.weight < 0; });
+}
+
+// A domain without a DMARC record often has its envelope sender in a subdomain.
+bool MayBeForged(const Mail& mail, const Identities& senders) {
+  if (senders.front().is_proven) return false;
+  return (mail.known.dmarc && mail.known.dmarc->state == sender::Dmarc::State::kFail) ||
+         !sender::IsWithin(senders.back().domain(), senders.front().domain());
 }
 
 }  // namespace
@@ -154,7 +162,12 @@ void KnownSenders::AddOpinion(const Mail& mail, const Identities& senders, doubl
   const std::size_t all = std::max<std::size_t>(mail.accounts.size(), 1);
   std::array<std::size_t, 4> counts{};
   for (std::size_t i = 0; i < all; ++i) {
-    const Listed listed = FindFor(i < mail.accounts.size() ? mail.accounts[i] : "", senders);
+    const std::string_view account = i < mail.accounts.size() ? mail.accounts[i] : std::string_view();
+    Listed listed = FindFor(account, senders);
+    // An allowlisted envelope sender must not cover the forgery of an allowlisted author.
+    if (listed == Listed::kGood && MayBeForged(mail, senders) &&
+        FindFor(account, {senders.front(), Identity()}) == Listed::kUnproven)
+      listed = Listed::kUnproven;
     counts[static_cast<std::size_t>(listed)] += 1;
   }
   const auto count = [&counts](Listed listed) { return counts[static_cast<std::size_t>(listed)]; };

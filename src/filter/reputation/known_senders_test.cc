@@ -116,6 +116,19 @@ TEST_F(KnownSendersTest, NoSignatureProvesTheEnvelopeSender) {
   EXPECT_EQ(NamesFor(mail), "good_sender");
 }
 
+TEST_F(KnownSendersTest, AGoodEnvelopeSenderCoversNoForgeryOfAGoodAuthor) {
+  List(kAlice, "x@bad.test", Opinion::kGood);
+  Mail mail = ForgedMail();
+  EXPECT_EQ(NamesFor(mail), "good_sender");
+  List(kAlice, "remote.test", Opinion::kGood);
+  EXPECT_EQ(NamesFor(mail), "good_sender_unproven");
+  mail.sender = "x@below.remote.test";
+  mail.known.spf->domain = "below.remote.test";
+  EXPECT_EQ(NamesFor(mail), "good_sender");
+  mail.known.dmarc = sender::Dmarc{.state = sender::Dmarc::State::kFail, .domain = "remote.test"};
+  EXPECT_EQ(NamesFor(mail), "good_sender_unproven");
+}
+
 TEST_F(KnownSendersTest, ABadSenderGoesToJunkWhateverSpeaksForIt) {
   List(kAlice, "ann@remote.test", Opinion::kBad);
   const Findings findings = FindingsFor(MailOfAnn());

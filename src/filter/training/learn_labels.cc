@@ -5,6 +5,7 @@
 #include <span>
 #include <string_view>
 
+#include "filter/training/sender_decision.h"
 #include "mail/ascii.h"
 
 namespace filter {
@@ -35,6 +36,7 @@ std::optional<Label> LabelOfMove(FolderRole from, FolderRole to) {
 std::optional<Label> LabelOfFlags(const store::Flags& flags, FolderRole in) {
   const bool is_spam = HasOneOf(flags, kSpamKeywords);
   const bool is_not = HasOneOf(flags, kNotSpamKeywords);
+  if (!is_spam && in == FolderRole::kOrdinary && HasConfirmingKeyword(flags)) return Label::kGood;
   // Both together mean neither.
   if (is_spam != is_not) return is_spam ? Label::kSpam : Label::kNotSpam;
   // Some answer spam, to be rid of it.

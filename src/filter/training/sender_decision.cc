@@ -21,34 +21,40 @@ bool IsAboutReplyTo(const mail::Warning& warning) {
 }
 
 // `ours` are the fields that we have put before the message.
-bool ConfirmsAuthor(std::string_view ours, Label label, const store::Flags& flags) {
+bool ConfirmsAuthor(std::string_view ours, Label label, const LabelledState& state) {
   const std::optional<mail::Verdict> verdict = mail::ReadVerdict(mail::FindVerdict(ours));
   std::vector<mail::Warning> warnings = mail::FindWarnings(ours);
   std::erase_if(warnings, [](const mail::Warning& warning) { return warning.reason == mail::kFloodReason; });
   // A diverted Reply-To suggests that the author's mailbox has been taken over.
   if (!verdict || HasReasonNamed(*verdict, "bad_sender") || std::ranges::any_of(warnings, IsAboutReplyTo)) return false;
-  // Some clients set $NotJunk on all mail, and an answer is just what a fraud is after.
-  if (label != Label::kGood || (flags.system & store::Flags::kAnswered) != 0) return false;
+  // Some clients set $NotJunk on all mail.
+  if (label != Label::kGood) return false;
+  if (HasConfirmingKeyword(state.flags)) return true;
+  // An answer is just what a fraud is after.
+  if ((state.flags.system & store::Flags::kAnswered) != 0) return false;
   // Whoever releases a message has not seen its warning yet.
   if (verdict->cls == mail::Class::kHeld) return warnings.empty();
-  if (!warnings.empty() && !HasWarningKeyword(flags)) return true;
+  // A fraud also leaves Junk when it is filed as evidence, or when a report is undone. The warning's keyword tells
+  // nothing, because a client that replaces the flags drops it.
+  if (!warnings.empty()) return verdict->cls == mail::Class::kSuspect && state.is_in_inbox;
   // Other mail is in Junk because its user has put it there, and undoing that only restores what it took back.
   return verdict->cls == mail::Class::kSuspect || HasReasonNamed(*verdict, "good_sender");
 }
 
 }  // namespace
 
-std::optional<SenderDecision> DecisionOf(std::string_view message, Label label, const store::Flags& flags) {
+std::optional<SenderDecision> DecisionOf(std::string_view message, Label label, const LabelledState& state) {
   const Identity author = SendersOfKept(message).front();
   if (!author.is_proven) return std::nullopt;
   const std::string_view ours = message.substr(0, message.size() - ReadSavedMail(message).text.size());
-  if (label != Label::kSpam && !ConfirmsAuthor(ours, label, flags)) return std::nullopt;
+  if (label != Label::kSpam && !ConfirmsAuthor(ours, label, state)) return std::nullopt;
   return SenderDecision{.sender = author.address, .is_allowed = label != Label::kSpam};
 }
 
-bool HasWarningKeyword(const store::Flags& flags) {
+// The tags of some clients cannot begin with a dollar sign.
+bool HasConfirmingKeyword(const store::Flags& flags) {
   return std::ranges::any_of(flags.keywords, [](const std::string& keyword) {
-    return mail::EqualsIgnoreCase(keyword, mail::kImpersonationKeyword);
+    return mail::EqualsIgnoreCase(keyword, "$KnownSender") || mail::EqualsIgnoreCase(keyword, "KnownSender");
   });
 }
 

@@ -18,10 +18,16 @@ struct SenderDecision {
   friend bool operator==(const SenderDecision&, const SenderDecision&) = default;
 };
 
-// `message` is as it lies in a mailbox, and `flags` are those that it has after the label.
-std::optional<SenderDecision> DecisionOf(std::string_view message, Label label, const store::Flags& flags);
+// What a message is like after its label.
+struct LabelledState {
+  store::Flags flags{};
+  bool is_in_inbox = false;
+};
 
-// Whether they include the keyword that a message with a warning is delivered with.
-bool HasWarningKeyword(const store::Flags& flags);
+// `message` is as it lies in a mailbox.
+std::optional<SenderDecision> DecisionOf(std::string_view message, Label label, const LabelledState& state);
+
+// Whether they include the keyword with which the user of a mail client says "I know this sender".
+bool HasConfirmingKeyword(const store::Flags& flags);
 
 }  // namespace filter

@@ -17,31 +17,34 @@ std::string StoredOfAnn(std::string_view verdict, std::string_view warning, std:
 }
 
 TEST(SenderDecision, AllowsTheAuthorOnlyByADeliberateAct) {
-  const store::Flags warned{0, {"$impersonation"}};
-  const store::Flags answered{store::Flags::kAnswered, {}};
+  const LabelledState in_inbox{.is_in_inbox = true};
+  const LabelledState confirmed{.flags = {store::Flags::kAnswered, {"$Impersonation", "$knownsender"}}};
+  const LabelledState answered{.flags = {store::Flags::kAnswered, {}}, .is_in_inbox = true};
   const struct {
     std::string_view what, verdict, warning;
     Label label;
-    store::Flags flags;
+    LabelledState state;
     bool is_allowed;
   } rows[] = {
       {"rescued", "suspect; score 7.0", "", Label::kGood, {}, true},
-      {"rescued look-alike", "suspect; score 7.0", "impersonation", Label::kGood, warned, true},
+      {"rescued look-alike", "suspect; score 7.0", "impersonation", Label::kGood, in_inbox, true},
+      {"filed as evidence", "suspect; score 7.0", "impersonation", Label::kGood, {}, false},
       {"released", "held; score 25.0", "", Label::kGood, {}, true},
-      {"warning removed", "normal; score 2.0", "name_of_colleague", Label::kGood, {}, true},
-      {"marked after a client lost the keyword", "normal; score 2.0", "name_of_colleague", Label::kNotSpam, {}, false},
+      {"confirmed", "normal; score 2.0", "name_of_colleague", Label::kGood, confirmed, true},
       {"report of an allowed sender undone", "known; score -20.0; good_sender -20.0", "", Label::kGood, {}, true},
-      {"report undone", "normal; score 2.0", "name_of_colleague", Label::kGood, warned, false},
+      {"report undone", "normal; score 2.0", "name_of_colleague", Label::kGood, in_inbox, false},
+      {"undone under an allowed envelope", "known; score 2.0; good_sender -20.0", "name_of_colleague", Label::kGood,
+       in_inbox, false},
       {"answered", "suspect; score 7.0", "impersonation", Label::kGood, answered, false},
-      {"marked by a client", "normal; score 2.0", "name_of_colleague", Label::kNotSpam, warned, false},
+      {"marked by a client", "normal; score 2.0", "name_of_colleague", Label::kNotSpam, in_inbox, false},
       {"marked without a warning", "suspect; score 7.0", "", Label::kNotSpam, {}, false},
       {"set aside in a flood", "normal; score 0.0", "subscription_flood", Label::kGood, {}, false},
       {"released with an unseen warning", "held; score 25.0", "impersonation", Label::kGood, {}, false},
       {"blocked", "suspect; score 12.0; bad_sender 12.0", "", Label::kGood, {}, false},
-      {"diverted", "suspect; score 7.0", "reply_to_lookalike", Label::kGood, warned, false}};
+      {"diverted", "suspect; score 7.0", "reply_to_lookalike", Label::kGood, confirmed, false}};
   for (const auto& row : rows) {
     const auto expected = row.is_allowed ? std::optional(SenderDecision{"ann@remote.test", true}) : std::nullopt;
-    EXPECT_EQ(DecisionOf(StoredOfAnn(row.verdict, row.warning), row.label, row.flags), expected) << row.what;
+    EXPECT_EQ(DecisionOf(StoredOfAnn(row.verdict, row.warning), row.label, row.state), expected) << row.what;
   }
 }
 

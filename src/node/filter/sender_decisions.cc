@@ -63,16 +63,15 @@ async::Task<void> KeepDecision(Node::Parts* parts, std::string account,
 
 async::Task<void> KeepDecisionOfLabel(Node::Parts* parts, const filter::LabelledMails* mails, std::uint32_t uid,
                                       std::string message) {
-  store::Flags flags;
+  filter::LabelledState state;
   if (mails->label != filter::Label::kSpam) {
     if (mails->uids.size() > kMailsOfOneDecisionMax) co_return;
     const auto states = co_await parts->mail->ListStates(mails->mailbox, uid, uid, 1);
     if (!states || states->empty()) co_return;
-    flags = states->front().flags;
-    // A fraud also leaves Junk when it is filed as evidence.
-    if (filter::HasWarningKeyword(flags) && !co_await AreInInbox(parts, mails)) co_return;
+    state.flags = states->front().flags;
+    if (mails->label == filter::Label::kGood) state.is_in_inbox = co_await AreInInbox(parts, mails);
   }
-  co_await KeepDecision(parts, mails->account, filter::DecisionOf(message, mails->label, flags));
+  co_await KeepDecision(parts, mails->account, filter::DecisionOf(message, mails->label, state));
 }
 
 async::Task<void> KeepDecisionOfRelease(Node::Parts* parts, std::string account, std::string message) {

@@ -289,11 +289,15 @@ class OneNode(SiteCase):
     def a_decision_lasts_until_it_is_taken_back(self) -> None:
         author, address = "Robert Kuhn <robert@home.test>", "robert@home.test"
         self.act_on(self.hand_in("Robert Kuhn <fraud@home.test>"), "STORE", "FLAGS", "($NotJunk)")
-        self.act_on(self.hand_in("Robert Kuhn <fraud@home.test>"), "STORE", "-FLAGS", f"(\\Seen {KEYWORD})")
+        self.act_on(self.hand_in("Robert Kuhn <fraud@home.test>"), "STORE", "-FLAGS", f"({KEYWORD})")
         with self.imap(ALICE) as client:
             client.create("Evidence")
-        self.act_on(self.hand_in("Ines Duarte <fraud@c0pperline.test>"), "MOVE", "Evidence")
-        self.act_on(self.hand_in(author), "STORE", "-FLAGS", f"({KEYWORD})")
+        filed, reported = self.hand_in("Ines Duarte <fraud@c0pperline.test>"), self.hand_in("Robert Kuhn <fraud@home.test>")
+        for mail, folders in ((filed, ["Evidence"]), (reported, ["Junk", "INBOX"])):
+            self.act_on(mail, "STORE", "FLAGS", "(\\Seen)")  # This drops the keyword.
+            for folder in folders:
+                self.act_on(mail, "MOVE", folder)
+        self.act_on(self.hand_in(author), "STORE", "+FLAGS", "($KnownSender)")
         self.await_allowlist(address)
         self.assertNotIn("fraud@", " ".join(self.allowlist()))
         self.expect(self.hand_in(author, CAROL), "Filed", "name_of_colleague", account=CAROL)
@@ -374,7 +378,7 @@ class Cluster(SiteCase):
         self.copy(NOTICE, CAROL)
         private = [f"Robert Kuhn <robert@home{node.number}.test>" for node in self.nodes]
         for node, author in zip(self.nodes, private):
-            self.act_on(self.hand_in(author), "STORE", "-FLAGS", f"({KEYWORD})", node=node)
+            self.act_on(self.hand_in(author), "STORE", "+FLAGS", "($KnownSender)", node=node)
         wait_until(lambda: len(self.allowlist()) == len(private), "a decision from each node", PATIENCE)
 
         coordinator = settle(self.nodes)
