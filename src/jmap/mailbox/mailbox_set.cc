@@ -4,7 +4,6 @@
 #include <list>
 #include <map>
 #include <set>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -21,6 +20,7 @@ namespace {
 
 using async::Task;
 using mailboxes::AccountView;
+using mailboxes::FoldersBelow;
 using mailboxes::ViewedFolder;
 using store::MailboxChange;
 using Action = store::MailboxChange::Action;
@@ -42,13 +42,6 @@ Failure RefusalOf(Action action, const base::Error& error) {
   const bool exists = error.code() == base::Errc::kExists;
   if (exists && action == Action::kDestroy) return Failure("mailboxHasEmail");
   return exists || error.code() == base::Errc::kInvalid ? InvalidProperties({"name"}, error.message()) : Failure(error);
-}
-
-std::span<const ViewedFolder> FoldersBelow(const AccountView& view, const std::string& path) {
-  const std::span<const ViewedFolder> all = view.folders();
-  // '0' is the character after the slash.
-  return {std::ranges::lower_bound(all, path + '/', {}, &ViewedFolder::path),
-          std::ranges::lower_bound(all, path + '0', {}, &ViewedFolder::path)};
 }
 
 bool GivesRole(const MailboxEdit& edit) {

@@ -1,10 +1,11 @@
 #include "mailboxes/emails/change_folder.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "mailboxes/reach.h"
-#include "store/names.h"
 
 namespace mailboxes {
 namespace {
@@ -19,14 +20,18 @@ Task<void> CarrySubscriptions(const AccountView* view, MailboxChange change, std
   Mailboxes* const user = view->user();
   const bool renames = !change.new_name.empty();
   const bool destroys = change.action == Action::kDestroy || change.action == Action::kDestroyWithMail;
-  for (const ViewedFolder& folder : view->folders()) {
-    const bool has_left =
-        folder.path == change.name ? renames || destroys : renames && store::IsBelow(folder.path, change.name);
-    if (!has_left || !folder.is_subscribed) continue;
+  std::vector<const ViewedFolder*> left;
+  if (const ViewedFolder* const folder = view->FindPath(change.name); folder != nullptr && (renames || destroys))
+    left.push_back(folder);
+  if (renames) {
+    for (const ViewedFolder& below : FoldersBelow(*view, change.name)) left.push_back(&below);
+  }
+  for (const ViewedFolder* const folder : left) {
+    if (!folder->is_subscribed) continue;
     if (renames)
       base::Ignore(
-          co_await user->Subscribe(view->NameOf(change.new_name + folder.path.substr(change.name.size())), true));
-    base::Ignore(co_await user->Subscribe(view->NameOf(folder.path), false));
+          co_await user->Subscribe(view->NameOf(change.new_name + folder->path.substr(change.name.size())), true));
+    base::Ignore(co_await user->Subscribe(view->NameOf(folder->path), false));
   }
   if (is_subscribed)
     base::Ignore(co_await user->Subscribe(view->NameOf(renames ? change.new_name : change.name), *is_subscribed));
@@ -49,6 +54,13 @@ Task<Result<>> ChangeFolder(const AccountView* view, MailboxChange change) {
   if (!updates && folder != nullptr && !folder->is_placeholder) co_await DropMetadata(account, folder->uid_validity);
   if (!account.is_owner()) co_await CarrySubscriptions(view, std::move(change), is_subscribed);
   co_return Result<>();
+}
+
+std::span<const ViewedFolder> FoldersBelow(const AccountView& view, const std::string& path) {
+  const std::span<const ViewedFolder> all = view.folders();
+  // '0' is the character after the slash.
+  return {std::ranges::lower_bound(all, path + '/', {}, &ViewedFolder::path),
+          std::ranges::lower_bound(all, path + '0', {}, &ViewedFolder::path)};
 }
 
 }  // namespace mailboxes

@@ -1,6 +1,9 @@
 // Creates, updates or deletes a folder of a viewed account.
 #pragma once
 
+#include <span>
+#include <string>
+
 #include "async/asio.h"
 #include "base/result.h"
 #include "mailboxes/emails/account_view.h"
@@ -12,5 +15,8 @@ namespace mailboxes {
 // account is kept in the user's own: where it comes with more and cannot be written, the rest still succeeds. The view
 // is not refreshed, and outlives the task. Errors: those of store::SharedMail::Change.
 async::Task<base::Result<>> ChangeFolder(const AccountView* view, store::MailboxChange change);
+
+// Those that move with the folder at `path`. It takes logarithmic time, since one call may change thousands of folders.
+std::span<const ViewedFolder> FoldersBelow(const AccountView& view, const std::string& path);
 
 }  // namespace mailboxes
