@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -51,6 +52,8 @@ class Fetcher {
   const std::optional<Error>& unreadable() const { return unreadable_; }
   void SendUidOnly(std::uint32_t sequence);
   async::Task<void> MarkSeenAhead(const std::vector<std::uint32_t>* numbers);
+  // After a failure for lack of memory: the messages that the client did not get are unread again.
+  async::Task<void> TakeSeenBack();
 
  private:
   // Returns the messages as they are now; none if that failed.
@@ -81,6 +84,7 @@ class Fetcher {
   std::size_t missing_ = 0;
   std::optional<Error> unreadable_;
   std::vector<std::uint32_t> newly_seen_;  // Ascending UIDs: their flags are told although nobody asked.
+  std::set<std::uint32_t> seen_unsent_;    // UIDs that this command has marked, and has still to send.
   std::vector<store::MessageIds> ids_;     // Of the batch, if they are asked for.
   bool line_has_left_ = false;             // A part of the line that is being built has been sent.
 };
@@ -124,6 +128,7 @@ async::Task<Result<>> Fetcher::SendBatch(std::vector<store::MessageState> messag
     if (!sequence.has_value()) continue;
     if (needs_.flags || needs_.seen) c_->selected->view.LearnKeywords(message, c_->out.buffer());
     const auto sent = co_await Send(&message, *sequence, std::move(parts[i]));
+    if (sent.has_value()) seen_unsent_.erase(message.uid);
     if (!sent.has_value() && (c_->out.failed() || budget::IsRefusal(sent.error()))) co_return sent;
     if (!sent.has_value() && sent.error().code() == base::Errc::kNotFound) {
       ++missing_;
@@ -145,10 +150,20 @@ async::Task<std::vector<store::Message>> Fetcher::SetSeen(std::vector<std::uint3
                                                        {.flags = {.system = store::Flags::kSeen, .keywords = {}}});
   if (!stored.has_value()) co_return std::vector<store::Message>();
   for (const store::MessageState& now : stored->changed) {
+    if (now.modseq != now.modseq_before) seen_unsent_.insert(now.uid);
     const bool is_told_anyway = needs_.flags || now.modseq == now.modseq_before;
     if (!is_told_anyway) newly_seen_.insert(std::ranges::upper_bound(newly_seen_, now.uid), now.uid);
   }
   co_return std::move(stored->changed);
+}
+
+// A batch is marked in one write before it is sent, and what a message needs of the budget is known only when it is
+// read.
+async::Task<void> Fetcher::TakeSeenBack() {
+  if (seen_unsent_.empty()) co_return;
+  const store::FlagsUpdate update{.change = store::FlagsChange::kRemove,
+                                  .flags = {.system = store::Flags::kSeen, .keywords = {}}};
+  base::Ignore(co_await c_->selected->mail.StoreFlags({seen_unsent_.begin(), seen_unsent_.end()}, update));
 }
 
 // A follower begins with those that its replica shows as unseen, so that its reads need no RPC of their own.
@@ -506,7 +521,9 @@ async::Task<Reply> Run(Conversation* c, Fetch fetch) {
     if (!messages.has_value()) co_return ReplyTo(messages.error());
     missing += batches.missing();
     const auto sent = co_await fetcher.SendBatch(*std::move(messages));
-    if (!sent.has_value()) co_return ReplyTo(sent.error());
+    if (sent.has_value()) continue;
+    if (sent.error().code() == base::Errc::kBusy) co_await fetcher.TakeSeenBack();
+    co_return ReplyTo(sent.error());
   }
   if (const std::optional<Error>& error = fetcher.unreadable(); error.has_value()) {
     co_return error->code() == base::Errc::kUnsupported ? No(kCodeUnknownCte, error->message()) : ReplyTo(*error);

@@ -53,6 +53,15 @@ TEST_F(SessionBudget, LargeCommandsAreToldToTryAgainAndShortOnesGoOn) {
   EXPECT_EQ(bed_.memory().held_bytes(), 0);
 }
 
+TEST_F(SessionBudget, ARefusedFetchLeavesUnreadWhatItHasNotSent) {
+  for (const std::size_t size_bytes : {100, 3'000'000, 100, 100}) Deliver(MailWithPartOf(size_bytes));
+  TestClient& client = bed_.ConnectAndSelect();
+  client.Do("STORE 4 +FLAGS (\\Seen)");
+  TakeAllBut(256u << 10);
+  EXPECT_THAT(client.Do("FETCH 1:4 BODY[1]"), EndsWith(kBusyReply));
+  EXPECT_THAT(client.Do("SEARCH UNSEEN"), HasSubstr("* SEARCH 2 3\r\n"));
+}
+
 TEST_F(SessionBudget, WithLittleMemoryMessagesAreReadOneByOne) {
   for (int i = 0; i < 20; ++i) Deliver(MailWithPartOf(30'000));
   TestClient& client = bed_.ConnectAndSelect();
