@@ -123,9 +123,11 @@ json::object GetResponse(const Call& call, std::string_view state, json::array l
 Outcome<ChangesRequest> ReadChanges(Call* call) {
   ObjectReader& arguments = call->arguments;
   const std::uint64_t most = call->context->limits().changes_max;
+  // Ltt.rs sets no limit, and passes all the ids on to one /get.
+  const std::uint64_t usual = call->context->limits().get_objects_max;
   arguments.Require("sinceState");
   ChangesRequest request{.since_state = arguments.String("sinceState").value_or(""),
-                         .changes_max = std::min(arguments.UnsignedInt("maxChanges").value_or(most), most)};
+                         .changes_max = std::min(arguments.UnsignedInt("maxChanges").value_or(usual), most)};
   if (request.changes_max == 0) arguments.Reject("maxChanges", "must be greater than 0");
   RETURN_IF_ERROR(arguments.Finish());
   return request;

@@ -252,7 +252,8 @@ DescribedPart DraftReader::ReadPart(const json::value& value, const PartPlace& p
   const bool is_multipart = type.value.starts_with("multipart/");
   for (auto& [name, text] :
        is_multipart ? ReadSubParts(&reader, place, &described) : ReadContent(&reader, place, &described)) {
-    if (name != "type" || FindParameter(type.parameters, name).empty())
+    const bool is_default = name == "type" || name == "protocol";
+    if (!is_default || FindParameter(type.parameters, name).empty())
       SetParameter(&type.parameters, name, std::move(text));
   }
   described.is_embedded = ReadDescription(&reader, place, &type.parameters, &fields);
@@ -313,6 +314,8 @@ mail::ParameterizedValue DraftReader::ReadType(ObjectReader* reader, const PartP
   const std::optional<std::string> property = ReadPartText(reader, "type");
   std::string path = place.path + "/type";
   mail::ParameterizedValue type{.value = mail::LowerAscii(property.value_or("")), .parameters = {}};
+  // Bulwark gives the method of an invitation so.
+  if (type.value.contains(';')) type = mail::ParseParameterized(*property, mail::MimeLimits().parameters_max);
   std::string others;
   bool is_given = property.has_value();
   mail::HeaderReader given(fields->text);
@@ -429,6 +432,8 @@ mail::Parameters DraftReader::Enclose(std::vector<DescribedPart> parts, Describe
   multipart->part.boundary = fmt::format("=_{}_{}", ++multipart_count_, defaults_->boundary_token);
   mail::Parameters parameters{{"boundary", multipart->part.boundary}};
   if (multipart->type == "multipart/related") parameters.emplace_back("type", parts.front().type);  // RFC 2387 §3.1.
+  // RFC 1847 §2.2. Ltt.rs leaves it to the server, and other clients do not decrypt without it.
+  if (multipart->type == "multipart/encrypted") parameters.emplace_back("protocol", parts.front().type);
   for (DescribedPart& described : parts) multipart->part.parts.push_back(std::move(described.part));
   return parameters;
 }

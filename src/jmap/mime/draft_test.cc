@@ -111,6 +111,19 @@ TEST(Draft, WritesNoUsersTextAsAnEncodedWord) {
   }
 }
 
+TEST(Draft, TakesParametersInTheType) {
+  const std::string written = Written(R"("textBody":[{"partId":"t","type":"text/calendar; method=REPLY"}])").value();
+  EXPECT_TRUE(written.contains(R"(text/calendar; method="REPLY"; charset="utf-8")")) << written;
+}
+
+TEST(Draft, NamesTheProtocolOfAnEncryptedMessage) {
+  const std::string written = Written(R"("bodyStructure":{"type":"multipart/encrypted","subParts":[
+      {"partId":"t","type":"application/pgp-encrypted"},{"blobId":"B"}]})",
+                                      {{"B", "b"}})
+                                  .value();
+  EXPECT_TRUE(written.contains(R"(protocol="application/pgp-encrypted")")) << written;
+}
+
 TEST(Draft, HasLimits) {
   EXPECT_EQ(RejectedIn(fmt::format(R"("header:X":"{}")", std::string(1000, 'a'))), "header:X");
   EXPECT_EQ(RejectedIn(fmt::format(R"("subject":"{}")", std::string(2 * kDraftHeaderBytesMax, 'a'))), "tooLarge");

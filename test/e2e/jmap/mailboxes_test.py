@@ -68,6 +68,14 @@ class OwnMailboxes(WritingCase):
         imap(self.user, *(f"CREATE {path}" for path in paths))
         return [by_path(self.user)[path]["id"] for path in paths]
 
+    def test_changes_without_a_limit_fit_into_one_get(self) -> None:
+        before, draft = states(self.user), {"mailboxIds": self.user.ids("Drafts")}
+        for count in (1000, 1):
+            self.user.call("Email/set", create={f"c{n}": draft for n in range(count)})
+        (_, changed, _), (name, _, _) = self.user.request(("Email/changes", {"sinceState": before["Email"]}), ("Email/get", {
+            "#ids": result_of(0, "Email/changes", "/created"), "properties": ["id"]}))
+        self.assertEqual((changed["hasMoreChanges"], name), (True, "Email/get"))
+
     def test_a_new_account_has_the_usual_roles(self) -> None:
         mailboxes = by_path(self.user)
         self.assertEqual({path: mailbox["role"] for path, mailbox in mailboxes.items()},
