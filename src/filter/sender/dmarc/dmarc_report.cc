@@ -129,6 +129,16 @@ void AddRow(const DmarcReport& report, const DmarcRow& row, std::uint64_t mails,
   xml->Close("record");
 }
 
+// The row has the policy that was in force, which test mode makes one step milder than the published one. Only that
+// policy tells whether the author's domain was missing.
+bool IsSoftenedByTestMode(const DmarcReport& report, const DmarcRow& row) {
+  Place place = PolicyFor(report.policy, Place::kBelow) == row.policy ? Place::kBelow : Place::kBelowMissing;
+  if (row.author == report.domain) place = Place::kSame;
+  DmarcRecord published = report.policy;
+  published.is_test = false;
+  return report.policy.is_test && PolicyFor(published, place) != Dmarc::Policy::kNone;
+}
+
 // A policy adds to what speaks against a mail, and never decides alone: RFC 9989 §7.4 asks for that.
 void AddEvaluation(const DmarcReport& report, const DmarcRow& row, Xml* xml) {
   const bool fails = row.state == Dmarc::State::kFail;
@@ -145,10 +155,7 @@ void AddEvaluation(const DmarcReport& report, const DmarcRow& row, Xml* xml) {
     xml->Add("type", type);
     xml->Close("reason");
   };
-  // The row has the policy that was in force, which test mode makes one step milder than the published one.
-  const DmarcRecord& record = report.policy;
-  const Dmarc::Policy published = row.author == report.domain ? record.policy : record.below.value_or(record.policy);
-  if (fails && record.is_test && published != Dmarc::Policy::kNone) add_reason("policy_test_mode");
+  if (fails && IsSoftenedByTestMode(report, row)) add_reason("policy_test_mode");
   if (has_policy && fails && disposition != ToString(row.policy)) add_reason("local_policy");
   xml->Close("policy_evaluated");
 }

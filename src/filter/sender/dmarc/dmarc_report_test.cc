@@ -139,6 +139,9 @@ TEST_F(DmarcReportTest, NamesTestModeWhereItHasSparedAMail) {
   EXPECT_THAT(WriteDmarcXml(report), Not(HasSubstr("local_policy")));
   report.policy.below = Dmarc::Policy::kNone;
   EXPECT_THAT(WriteDmarcXml(report), Not(HasSubstr("<reason>")));
+  report.policy.below = Dmarc::Policy::kReject;
+  report.policy.below_missing = Dmarc::Policy::kNone;
+  EXPECT_THAT(WriteDmarcXml(report), Not(HasSubstr("<reason>")));
 }
 
 TEST_F(DmarcReportTest, IsAMailWithTheNamesThatReadersLookFor) {
