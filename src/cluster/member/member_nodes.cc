@@ -213,6 +213,8 @@ Task<Result<>> Member::Force(ForceMode mode) {
     CO_RETURN_IF_ERROR(co_await map_->BeginAlone(std::move(next)));
   }
   FollowMap();
+  // A restored cluster has lost no node, so its operator has nothing to do.
+  if (mode == ForceMode::kRestored) co_return Result<>();
   base::LogWarning("cluster_forced",
                    {{"lost_nodes", force.lost.size()},
                     {"note", "the surviving nodes form a new quorum; the others must join again, empty"}});
