@@ -9,6 +9,7 @@
 
 #include "accounts/site.h"
 #include "admin/control/json_values.h"
+#include "admin/trace/trace_json.h"
 #include "async/turn.h"
 #include "deliver/local/script_note.h"
 #include "mail/delivery_status.h"
@@ -105,7 +106,7 @@ async::Task<base::Result<std::vector<VisibleMail>>> CutMailsDown(json::array mai
   for (json::value& row : mails) {
     VisibleMail one{.mail = std::move(row.as_object()), .seen = {}};
     // A mail whose arrival is no longer kept has the time 0, and so belongs to the earliest owner that is known.
-    const base::WallTime time = base::WallTimeOf(static_cast<std::int64_t>(CountIn(one.mail, "time_us")));
+    const base::WallTime time = TracedTime(one.mail);
     const std::set<std::string> addresses = AddressesOfMail(one.mail);
     for (const std::string& address : addresses) {
       if (turn.IsOver()) co_await turn.Pass();

@@ -19,6 +19,7 @@
 
 #include "admin/control/json_values.h"
 #include "admin/queue/queue_json.h"
+#include "admin/trace/trace_json.h"
 #include "console/mail_preview.h"
 #include "deliver/local/script_note.h"
 #include "mail/warnings.h"
@@ -256,7 +257,7 @@ void Whereabouts::AddOutgoing(const json::object& mail) {
 Whereabouts::Row* Whereabouts::FindAlike(const json::object& mail,
                                          const std::function<bool(const Row&)>& is_candidate) {
   constexpr std::chrono::minutes kApartMax{10};
-  const base::WallTime time = base::WallTimeOf(mail.at("time_us").to_number<std::int64_t>());
+  const base::WallTime time = TracedTime(mail);
   // Times in RFC 3339 and UTC sort as texts.
   const json::string earliest = JsonTime(time - kApartMax);
   const json::string latest = JsonTime(time + kApartMax);

@@ -268,4 +268,8 @@ json::object ToJson(const TracedMail& mail, const gateway::Queues& queues, base:
   return out;
 }
 
+base::WallTime TracedTime(const json::object& row) {
+  return base::WallTimeOf(static_cast<std::int64_t>(CountIn(row, "time_us")));
+}
+
 }  // namespace admin

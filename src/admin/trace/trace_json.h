@@ -12,4 +12,7 @@ namespace admin {
 // Where it is now comes from this node's copy of the queue while it is there.
 boost::json::object ToJson(const history::TracedMail& mail, const gateway::Queues& queues, base::WallTime now);
 
+// Of such a mail, or of one of its events. A mail whose arrival is no longer kept has the time 0.
+base::WallTime TracedTime(const boost::json::object& row);
+
 }  // namespace admin

@@ -10,6 +10,7 @@
 #include "accounts/tenure.h"
 #include "admin/compliance/deleted_reader.h"
 #include "admin/control/json_values.h"
+#include "admin/trace/trace_json.h"
 #include "async/turn.h"
 #include "deliver/local/archive_copies.h"
 #include "gateway/sharing.h"
@@ -31,10 +32,6 @@ std::vector<std::uint32_t> ArchiveCopiesOfEntry(const routing::AddressBook& book
     envelope.recipients.push_back({.address = StringIn(row.as_object(), "address")});
   for (const json::value& alias : ListIn(entry, "aliases")) envelope.aliases.emplace_back(alias.as_string());
   return deliver::ArchiveCopiesIn(book, envelope);
-}
-
-base::WallTime TracedTime(const json::object& row) {
-  return base::WallTimeOf(static_cast<std::int64_t>(CountIn(row, "time_us")));
 }
 
 base::WallTime EarliestTimeIn(const json::object& entry) {
