@@ -22,7 +22,7 @@ build  ninja-build           the build
 build  python3               shows the progress of the build
 build  ccache                a second build takes seconds
 build  pkg-config            finds the libraries
-build  nodejs                runs npm
+build  nodejs                runs npm, and compresses the web console
 build  npm                   fetches the libraries of the web console (web/package.json)
 build  esbuild               bundles the web console
 build  libboost$boost-dev    network and coroutines (Asio), HTTP (Beast)

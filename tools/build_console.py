@@ -5,6 +5,7 @@ Usage: build_console.py FOLDER
        build_console.py --webmail FOLDER   writes only the webmail, as plain files, with the packages in web/node_modules
 """
 
+import base64
 import gzip
 import json
 import os
@@ -15,26 +16,15 @@ import subprocess
 import sys
 import tempfile
 import urllib.parse
+from collections.abc import Iterable
 from typing import Any
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
-WEB = ROOT / "web"
-BUILT_IN_LANGUAGE = "en"  # Its texts are in the script. Those of others are fetched when they are chosen.
+from web_texts import BUILT_IN_LANGUAGE, WEB, Texts, keys_named, reachable, read_texts
+
+ROOT = WEB.parent
 WEBMAIL_ENTRY, WEBMAIL_WORKER = "src/mail/main.tsx", "src/mail/worker.ts"
 
 Files = dict[str, bytes]
-Texts = dict[str, dict[str, str]]  # By language.
-
-
-def read_texts(folder: pathlib.Path) -> Texts:
-    """Of the files LANGUAGE.json and PART.LANGUAGE.json."""
-    texts: Texts = {}
-    for path in sorted(folder.glob("*.json")):
-        try:
-            texts.setdefault(path.stem.rpartition(".")[2], {}).update(json.loads(path.read_bytes()))
-        except ValueError as error:
-            sys.exit(f"{path.relative_to(ROOT)} is not valid JSON: {error}")
-    return texts
 
 
 def language_files(texts: Texts) -> Files:
@@ -54,7 +44,7 @@ class Bundler:
         self.texts = read_texts(WEB / "texts")
         shutil.copytree(WEB, folder, ignore=shutil.ignore_patterns("node_modules"), dirs_exist_ok=True)
         (folder / "node_modules").symlink_to(modules)
-        self.inputs: list[str] = []  # These two describe the last bundle.
+        self.inputs: dict[str, dict[str, Any]] = {}  # These two describe the last bundle.
         self.outputs: dict[str, dict[str, Any]] = {}
 
     def bundle(self, entry: str, *options: str) -> Files:
@@ -67,7 +57,7 @@ class Bundler:
                         f"--define:LANGUAGES={languages}", *options],
                        cwd=self.folder, check=True)
         meta = json.loads((self.folder / "meta.json").read_bytes())
-        self.inputs, self.outputs = list(meta["inputs"]), {os.path.basename(path): facts for path, facts in meta["outputs"].items()}
+        self.inputs, self.outputs = meta["inputs"], {os.path.basename(path): facts for path, facts in meta["outputs"].items()}
         return static_files(out)
 
     def licences(self) -> bytes:
@@ -75,13 +65,27 @@ class Bundler:
         names = sorted({path.split("/")[1] for path in self.inputs if path.startswith("node_modules/")})
         return b"".join(b"%s\n%s\n" % (name.encode(), (self.modules / name / "LICENSE").read_bytes()) for name in names)
 
-    def texts_in_use(self) -> Texts:
-        """Those that the last bundle's sources name: by their key, or by the first part of it, as in word("state", ...)."""
-        source = "".join((self.folder / path).read_text() for path in self.inputs if path.startswith("src/"))
-        keys = set(re.findall(r'"([\w.-]+)"', source))
-        kinds = tuple(f"{kind}." for kind in re.findall(r'\bword\(\s*"([\w.]+)"', source) + re.findall(r"`([\w.]+)\.\w*\$\{", source))
-        return {language: {key: text for key, text in its.items() if key in keys or key.startswith(kinds)}
-                for language, its in self.texts.items()}
+    def sources(self) -> set[str]:
+        """Our own in the last bundle."""
+        return {path for path in self.inputs if path.startswith("src/") and path.endswith((".ts", ".tsx"))}
+
+    def sources_at_start(self, entry: str) -> set[str]:
+        def static_imports(path: str) -> list[str]:
+            return [one["path"] for one in self.inputs[path]["imports"] if one["kind"] == "import-statement" and one["path"] in self.inputs]
+        return reachable(entry, static_imports) & self.sources()
+
+    def keys_named(self, sources: Iterable[str], keys: Iterable[str]) -> set[str]:
+        return keys_named((WEB / path for path in sources), keys)
+
+    def spread_texts(self, entry: str, english: dict[str, str]) -> None:
+        """The next bundle starts with the texts that it can show at once. A source that is loaded later brings its own."""
+        first = self.sources_at_start(entry)
+        later = english.keys() - self.keys_named(first, english)
+        (self.folder / f"texts/{BUILT_IN_LANGUAGE}.json").write_text(json.dumps({key: english[key] for key in english if key not in later}))
+        for path in self.sources() - first:
+            if its := {key: english[key] for key in sorted(self.keys_named([path], later))}:
+                addition = f'import {{ addTexts }} from "{"../" * path.count("/")}src/core/texts"; addTexts({json.dumps(its)}); '
+                (self.folder / path).write_text(addition + (self.folder / path).read_text())
 
 
 def console_files(bundler: Bundler) -> Files:
@@ -96,8 +100,10 @@ def webmail_files(bundler: Bundler) -> Files:
     options = "--splitting", "--entry-names=[name]-[hash]", "--chunk-names=[name]-[hash]"
     bundler.bundle(WEBMAIL_ENTRY, *options)
     own = read_texts(WEB / "texts/mail")
-    texts = {language: its | own.get(language, {}) for language, its in bundler.texts_in_use().items()}
-    (bundler.folder / f"texts/{BUILT_IN_LANGUAGE}.json").write_text(json.dumps(texts[BUILT_IN_LANGUAGE]))
+    used = bundler.keys_named(bundler.sources(), bundler.texts[BUILT_IN_LANGUAGE])
+    texts = {language: {key: text for key, text in its.items() if key in used} | own.get(language, {})
+             for language, its in bundler.texts.items()}
+    bundler.spread_texts(WEBMAIL_ENTRY, texts[BUILT_IN_LANGUAGE])
     # esbuild makes a chunk of the files that the same entry points reach. If each part that is loaded later reaches all
     # that the page starts with, then that stays one chunk, and one request.
     for part in {facts.get("entryPoint", "") for facts in bundler.outputs.values()} - {WEBMAIL_ENTRY}:
@@ -123,6 +129,15 @@ def webmail_files(bundler: Bundler) -> Files:
     return files | bundler.bundle(WEBMAIL_WORKER, "--format=iife", f"--define:ASSETS={json.dumps(list(assets))}")
 
 
+def with_brotli(contents: list[bytes]) -> list[bytes]:
+    """Python has no Brotli, but Node.js has, and the build needs that anyway."""
+    script = """for (const line of fs.readFileSync(0, "ascii").split("\\n"))
+                  console.log(zlib.brotliCompressSync(Buffer.from(line, "base64")).toString("base64"));"""
+    packed = subprocess.run(["node", "--eval", script], input=b"\n".join(map(base64.b64encode, contents)),
+                            stdout=subprocess.PIPE, check=True).stdout
+    return [base64.b64decode(line) for line in packed.split()]
+
+
 def literal_of(content: bytes) -> str:
     escaped = "".join(f"\\{byte:03o}" for byte in content)
     return f'{{"{escaped}", {len(content)}}}'
@@ -132,8 +147,8 @@ def source_of(lists: dict[str, Files]) -> str:
     lines = ['#include "admin/console/console_files.h"', '#pragma GCC diagnostic ignored "-Woverlength-strings"']
     for function, files in lists.items():
         lines += [f"std::span<const admin::ConsoleFile> admin::{function}() {{", "  static constexpr ConsoleFile all[] = {"]
-        lines += [f'    {{"{name}", {literal_of(content)}, {literal_of(gzip.compress(content, mtime=0))}}},'
-                  for name, content in files.items()]
+        for (name, content), brotli in zip(files.items(), with_brotli(list(files.values())), strict=True):
+            lines.append(f'    {{"{name}", {", ".join(map(literal_of, (content, gzip.compress(content, mtime=0), brotli)))}}},')
         lines += ["  };", "  return all;", "}"]
     return "\n".join([*lines, ""])
 

@@ -10,7 +10,8 @@ namespace admin {
 struct ConsoleFile {
   std::string_view name;
   std::string_view content;
-  std::string_view packed;  // With gzip.
+  std::string_view with_gzip;
+  std::string_view with_brotli;
 };
 
 std::span<const ConsoleFile> ConsoleFiles();

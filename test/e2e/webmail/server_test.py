@@ -85,6 +85,8 @@ class ServerTest(SiteCase):
             plain, packed = (self.bob.http("GET", f"/mail/{name}", headers={"Accept-Encoding": coding}) for coding in ("identity", "gzip"))
             self.assertEqual((plain.status, "immutable" in plain.headers["Cache-Control"]), (200, name.startswith("assets/")), name)
             self.assertEqual(gzip.decompress(packed.body), plain.body)
+        smaller = self.bob.http("GET", "/mail/zh.json", headers={"Accept-Encoding": "gzip, deflate, br"})
+        self.assertEqual((smaller.headers["Content-Encoding"], len(smaller.body) < len(packed.body)), ("br", True))
 
     def check_only_own_pages_can_use_the_cookie(self) -> None:
         bob = self.bob

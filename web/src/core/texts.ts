@@ -1,5 +1,6 @@
 // The texts in the chosen language. Each file in texts/ is one language of the console. For the webmail, the build
-// keeps only those that it uses, and adds the ones in texts/mail/.
+// keeps only those that it uses, adds the ones in texts/mail/, and gives each English text to the script that names it.
+// So a key must stand in the source as a whole, or with its beginning (tools/web_texts.py).
 import english from "../../texts/en.json";
 import type reading from "../../texts/mail/read.en.json";
 import type mailbox from "../../texts/mail/shell.en.json";
@@ -17,6 +18,9 @@ export const language = new Store("en");
 const builtIn: Record<string, string> = english;
 let texts = builtIn;
 
+/** The build calls it in each source that is loaded on demand. */
+export const addTexts = (more: Record<string, string>) => Object.assign(builtIn, more);
+
 const locales: Record<string, string> = {};
 export const locale = () => (locales[language.value] ??= localeFor(language.value, navigator.languages));
 
@@ -31,8 +35,12 @@ export function t(key: TextKey, values: Record<string, string | number> = {}): s
 /** The text for a word of the server, such as the state of a mail. A newer server may have words that have none. */
 export function word(kind: string, name: string, fallback = name): string {
   const key = `${kind}.${name}`;
-  return key in english ? t(key as TextKey) : fallback;
+  return key in builtIn ? t(key as TextKey) : fallback;
 }
+
+/** The options of a choice among such words. */
+export const wordsOf = (kind: string, names: readonly string[]) =>
+  names.map((name) => [name, word(kind, name)] as const);
 
 export function preferredLanguage(): string {
   const wishes = [localStorage.getItem("language") ?? "", ...navigator.languages];

@@ -1,7 +1,7 @@
 // The editor for filing rules. The server writes the Sieve script.
 import { useState } from "preact/hooks";
 import type { Condition, Rule } from "../core/api_types";
-import { t, word } from "../core/texts";
+import { t, word, wordsOf } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { ColleagueInput } from "../ui/colleagues";
 import { askToRemove, DialogForm, openDialog } from "../ui/dialog";
@@ -16,7 +16,6 @@ const CONDITIONS_MAX = 10;
 const NEW_CONDITION: Condition = { field: "from", test: "contains", value: "" };
 const NEW_RULE: Rule = { name: "", match: "all", conditions: [NEW_CONDITION], action: "move", target: "" };
 
-const optionsOf = (kind: string, names: string[]) => names.map((name) => [name, word(kind, name)] as const);
 
 function ruleOf(values: Values): Rule {
   const [tests, texts] = [values.all("test"), values.all("value")];
@@ -53,13 +52,13 @@ export function RuleEditor({
           <Select
             name="field"
             label={t("rules.if")}
-            options={optionsOf("field", ["from", "to", "subject", "list", "body"])}
+            options={wordsOf("field", ["from", "to", "subject", "list", "body"])}
             initial={condition.field}
           />
           <Select
             name="test"
             label={t("rules.test")}
-            options={optionsOf("test", ["contains", "lacks", "is"])}
+            options={wordsOf("test", ["contains", "lacks", "is"])}
             initial={condition.test}
           />
           <Input name="value" label={t("rules.value")} initial={condition.value} required />
@@ -81,14 +80,14 @@ export function RuleEditor({
         <Select
           name="match"
           label={t("rules.match")}
-          options={optionsOf("match", ["all", "any"])}
+          options={wordsOf("match", ["all", "any"])}
           initial={rule.match}
         />
       )}
       <Select
         name="action"
         label={t("rules.then")}
-        options={optionsOf("action", ["move", "flag", "read", "forward", "discard"])}
+        options={wordsOf("action", ["move", "flag", "read", "forward", "discard"])}
         initial={action}
         onChoice={setAction}
       />
