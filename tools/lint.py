@@ -71,6 +71,7 @@ def linters(sources: list[str], build: pathlib.Path) -> dict[str, list[str]]:
             "format": [CLANG_FORMAT, "--dry-run", "-Werror", "--ferror-limit=1", *sources],
             "scripts": [sys.executable, "tools/check_scripts.py"],
             "docs": [sys.executable, "tools/check_docs.py"],
+            "texts": [sys.executable, "tools/check_texts.py"],
             "layers": [sys.executable, "tools/check_layers.py"],
             "scenarios": [sys.executable, "tools/scenarios.py", "--build", str(build), "check"]}
 

@@ -8,13 +8,14 @@ from collections.abc import Callable, Iterable
 
 WEB = pathlib.Path(__file__).resolve().parent.parent / "web"
 BUILT_IN_LANGUAGE = "en"  # Its texts are in the scripts. Those of others are fetched when they are chosen.
+NOTE = "//"  # The key of a file's comment, which JSON has no syntax for.
 
 Texts = dict[str, dict[str, str]]  # By language and key.
 
 
 def read_json(path: pathlib.Path) -> dict[str, str]:
     try:
-        return dict(json.loads(path.read_bytes()))
+        return {key: text for key, text in json.loads(path.read_bytes()).items() if key != NOTE}
     except ValueError as error:
         sys.exit(f"{path.relative_to(WEB.parent)} is not valid JSON: {error}")
 

@@ -6,6 +6,7 @@ endfunction()
 
 house_test(layers layers_test.py unit)
 house_test(account_state account_state_test.py unit)
+house_test(texts texts_test.py unit)
 house_test(docs docs_test.py unit)
 house_test(install install_test.sh house)
 house_test(peers peers_test.sh house)

@@ -1,24 +1,19 @@
 #!/usr/bin/env python3
 """Every page of the console, wide and narrow, light and dark, in English and Chinese."""
 
-import json
 import os
-import pathlib
-import re
 import sys
-import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import ConsoleCase
 from console.sample_site import fill_site
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import ALICE, BOB
-from fixtures.posthorn_node import ROOT, wait_until
+from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import long_test
 
 from cluster_nodes import CHEAP_HASH, PASSWORD
 
-WEB = pathlib.Path(ROOT, "web")
 WIDE, NARROW = {"width": 1280, "height": 860}, {"width": 360, "height": 740}
 DIALOGS = [("mail", "Show"), ("rules", "Edit"), ("folders", "Share a folder"), ("accounts", "Import accounts"), ("lists", "Edit")]
 
@@ -158,16 +153,6 @@ class UseTest(ConsoleCase):
     @long_test
     def test_lists_of_100000_rows(self):
         self.check_lists(100_000)
-
-
-class TextsTest(unittest.TestCase):
-    def test_each_language_has_each_text_with_the_same_placeholders(self):
-        def placeholders(path):
-            return {key: set(re.findall(r"\{\w+\}", text)) for key, text in json.loads(path.read_text()).items()}
-        paths = sorted((WEB / "texts").rglob("*.json"))
-        self.assertGreater(len(paths), 1)
-        for path in paths:
-            self.assertEqual(placeholders(path), placeholders(path.with_name(re.sub(r"[\w-]+\.json$", "en.json", path.name))), path.name)
 
 
 if __name__ == "__main__":

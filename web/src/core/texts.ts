@@ -6,6 +6,7 @@ import type reading from "../../texts/mail/read.en.json";
 import type mailbox from "../../texts/mail/shell.en.json";
 import type writing from "../../texts/mail/write.en.json";
 import { localeFor } from "./locale";
+import { fillIn, type Values } from "./placeholders";
 import { Store } from "./store";
 
 /** The name of each language by its code, as JSON. The build defines it. */
@@ -21,16 +22,21 @@ let texts = builtIn;
 /** The build calls it in each source that is loaded on demand. */
 export const addTexts = (more: Record<string, string>) => Object.assign(builtIn, more);
 
-const locales: Record<string, string> = {};
-export const locale = () => (locales[language.value] ??= localeFor(language.value, navigator.languages));
+/** Whether English stands in for the chosen language on this page. */
+let isEnglishInstead = false;
+const shownLanguage = () => (isEnglishInstead ? "en" : language.value);
 
-/** The text with each {name} replaced by its value. */
-export function t(key: TextKey, values: Record<string, string | number> = {}): string {
-  return (texts[key] ?? builtIn[key] ?? key).replace(/\{(\w+)\}/g, (_, name: string) => {
-    const value = values[name] ?? "";
-    return typeof value === "number" ? value.toLocaleString(locale()) : value;
-  });
+/** A language may have only the texts of users. An administrator's page is then all English, and not a mixture. */
+export function chooseTextsFor(isAdministration: boolean): void {
+  isEnglishInstead = isAdministration && Object.keys(builtIn).some((key) => !(key in texts));
+  document.documentElement.lang = shownLanguage();
 }
+
+const locales: Record<string, string> = {};
+export const locale = () => (locales[shownLanguage()] ??= localeFor(shownLanguage(), navigator.languages));
+
+export const t = (key: TextKey, values: Values = {}) =>
+  fillIn((isEnglishInstead ? undefined : texts[key]) ?? builtIn[key] ?? key, values, locale());
 
 /** The text for a word of the server, such as the state of a mail. A newer server may have words that have none. */
 export function word(kind: string, name: string, fallback = name): string {
@@ -41,6 +47,10 @@ export function word(kind: string, name: string, fallback = name): string {
 /** The options of a choice among such words. */
 export const wordsOf = (kind: string, names: readonly string[]) =>
   names.map((name) => [name, word(kind, name)] as const);
+
+/** What to say where the language is chosen. */
+export const languageHint = () =>
+  language.value === "en" ? undefined : t(isEnglishInstead ? "language.for_users" : "language.by_model");
 
 export function preferredLanguage(): string {
   const wishes = [localStorage.getItem("language") ?? "", ...navigator.languages];

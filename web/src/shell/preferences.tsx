@@ -1,5 +1,5 @@
 // The choice of language and of light or dark. The browser keeps both.
-import { language, languages, setLanguage, t, word } from "../core/texts";
+import { language, languageHint, languages, setLanguage, t, word } from "../core/texts";
 import { tell } from "../ui/action";
 import { Select } from "../ui/form";
 
@@ -25,6 +25,7 @@ export function Preferences() {
     <div class="preferences small">
       <Select
         name="language"
+        hint={languageHint()}
         label={t("shell.language")}
         options={Object.entries(languages)}
         initial={language.value}

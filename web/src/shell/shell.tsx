@@ -15,6 +15,10 @@ import { permittedPages } from "./pages";
 import { Preferences } from "./preferences";
 import { Search } from "./search";
 
+const firstPage = (): string => (hasRole("helpdesk") ? "overview" : "mail");
+
+export const isAdminPage = (name = firstPage()) => permittedPages().some((one) => one.name === name);
+
 function Content({ name, subject }: { name: string; subject: string }) {
   const admin = permittedPages().find((one) => one.name === name);
   const AdminPage = (subject && admin?.detail) || admin?.page;
@@ -31,7 +35,7 @@ function Content({ name, subject }: { name: string; subject: string }) {
 
 export function Shell() {
   const place = useStore(route);
-  const [name = hasRole("helpdesk") ? "overview" : "mail", subject = ""] = place;
+  const [name = firstPage(), subject = ""] = place;
   const [isMenuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
   // As after loading a page: a screen reader begins at the top, and Tab leads into the new content.

@@ -11,10 +11,11 @@ const WORD =
   /[\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}]|[^\P{L}\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}]+|\p{N}+/gu;
 
 const FIELD =
-  /^(from|sent|date|to|cc|subject|reply-to|importance|von|gesendet|datum|an|betreff|de|envoyé|à|objet|enviado( el)?|para|asunto|发件人|发送时间|收件人|抄送|主题|差出人|送信日時|宛先|件名)\*?\s?[:：]/;
+  /^(from|sent|date|to|cc|subject|reply-to|importance|von|gesendet|datum|an|betreff|de|envoyé|à|objet|enviado( el)?|fecha|para|asunto|发件人|发送时间|收件人|抄送|主题|差出人|送信日時|宛先|件名)\*?\s?[:：]/;
 const RULE = /^-{2,}[^-]{1,40}-{2,}$/;
 const WROTE = /(wrote|writes|schrieb.*|a écrit|escribió|ha scritto|schreef.*|写道|\d:\d\d.*|@.*)\s?[:：]$/;
-const WHEN = /^(on|am|le|el|il|op|在) .*\d/;
+/** How the line begins that says who wrote and when. */
+export const WHEN = /^((on|am|le|el|il|op|在) .*\d|\d{4}\/\d.*、)/i;
 const HEADING_CHARACTERS_MAX = 300;
 
 const linesOf = (text: string) =>

@@ -1,4 +1,5 @@
 // The structure of a plain text: its paragraphs as the sender wrote them, its quotes and its links.
+import { WHEN } from "./new_text";
 import { linkTarget } from "./references";
 
 export interface Link {
@@ -89,6 +90,9 @@ function blocksOf(lines: Line[], depth = 0): Block[] {
 const folded = (lines: Line[]): Block => ({ kind: "folded", blocks: blocksOf(lines) });
 const isOwnText = (line: Line) => line.depth === 0 && line.text.trim() !== "";
 
+/** The first half of an attribution. A sentence of the answer may begin alike, but it has an end. */
+const isCutOff = (line?: Line) => line?.depth === 0 && WHEN.test(line.text) && !/[.!?。]\s*$/.test(line.text);
+
 /** Where the earlier mail below an answer begins and ends, with the line that says who wrote it. */
 function historyIn(lines: Line[]): [start: number, end: number] | undefined {
   const marked = lines.findIndex((line) => line.depth === 0 && ORIGINAL_MESSAGE.test(line.text));
@@ -98,7 +102,7 @@ function historyIn(lines: Line[]): [start: number, end: number] | undefined {
   if (end === 0 || (after && !SIGNATURE_OR_FOOTER.test(after.text))) return undefined;
   const own = lines.slice(0, end).map(isOwnText).lastIndexOf(true);
   if (!/[:：]$/.test(lines[own]?.text.trimEnd() ?? "")) return [own + 1, end];
-  const isWrapped = /^On .*\d/.test(lines[own - 1]?.text ?? "") && lines[own - 1]?.depth === 0;
+  const isWrapped = isCutOff(lines[own - 1]);
   return [own - Number(isWrapped), end];
 }
 
