@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """A browser gets the webmail and the users' pages in its language, and the administrators' pages in English."""
 
 import os

@@ -14,7 +14,8 @@ import { Loaded } from "../ui/states";
 import { PagedTable, Table } from "../ui/table";
 import { SendAsCard } from "./send_as";
 
-export const folderName = (name: string) => (name === "INBOX" ? t("folders.inbox") : name);
+/** The folders that the server creates have the names that the webmail gives them. */
+export const folderName = (name: string) => word("folders.name", name);
 
 export const usageText = ({ bytes, bytes_max }: Pick<Usage, "bytes" | "bytes_max">) =>
   bytes_max > 0
