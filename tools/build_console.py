@@ -23,6 +23,7 @@ from web_texts import BUILT_IN_LANGUAGE, WEB, Texts, keys_named, reachable, read
 
 ROOT = WEB.parent
 WEBMAIL_ENTRY, WEBMAIL_WORKER = "src/mail/main.tsx", "src/mail/worker.ts"
+BROTLI_BYTES_MAX = 750_000  # No first page has a larger file, which would cost the build seconds.
 
 Files = dict[str, bytes]
 
@@ -130,12 +131,13 @@ def webmail_files(bundler: Bundler) -> Files:
 
 
 def with_brotli(contents: list[bytes]) -> list[bytes]:
-    """Python has no Brotli, but Node.js has, and the build needs that anyway."""
+    """Python has no Brotli, but Node.js has, and the build needs that anyway. A large file gets none."""
     script = """for (const line of fs.readFileSync(0, "ascii").split("\\n"))
-                  console.log(zlib.brotliCompressSync(Buffer.from(line, "base64")).toString("base64"));"""
+                  console.log(line && zlib.brotliCompressSync(Buffer.from(line, "base64")).toString("base64"));"""
+    contents = [content if len(content) <= BROTLI_BYTES_MAX else b"" for content in contents]
     packed = subprocess.run(["node", "--eval", script], input=b"\n".join(map(base64.b64encode, contents)),
                             stdout=subprocess.PIPE, check=True).stdout
-    return [base64.b64decode(line) for line in packed.split()]
+    return [base64.b64decode(line) for line in packed.splitlines()]
 
 
 def literal_of(content: bytes) -> str:

@@ -11,7 +11,7 @@ struct ConsoleFile {
   std::string_view name;
   std::string_view content;
   std::string_view with_gzip;
-  std::string_view with_brotli;
+  std::string_view with_brotli;  // Empty for a large file.
 };
 
 std::span<const ConsoleFile> ConsoleFiles();

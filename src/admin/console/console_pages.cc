@@ -85,7 +85,7 @@ class ServedFile {
     if (!is_frame) response.headers.Add("Cross-Origin-Opener-Policy", "same-origin");
     if (request.headers.Get("If-None-Match") == tag_) {
       response.status = 304;
-    } else if (request.headers.Get("Accept-Encoding").contains("br")) {
+    } else if (!file_.with_brotli.empty() && request.headers.Get("Accept-Encoding").contains("br")) {
       response.headers.Add("Content-Encoding", "br");
       response.body_stream = budget::BodyInPieces(file_.with_brotli);
     } else if (request.headers.Get("Accept-Encoding").contains("gzip")) {
