@@ -16,7 +16,6 @@ const CONDITIONS_MAX = 10;
 const NEW_CONDITION: Condition = { field: "from", test: "contains", value: "" };
 const NEW_RULE: Rule = { name: "", match: "all", conditions: [NEW_CONDITION], action: "move", target: "" };
 
-
 function ruleOf(values: Values): Rule {
   const [tests, texts] = [values.all("test"), values.all("value")];
   return {
@@ -77,12 +76,7 @@ export function RuleEditor({
         </div>
       )}
       {rows.length > 1 && (
-        <Select
-          name="match"
-          label={t("rules.match")}
-          options={wordsOf("match", ["all", "any"])}
-          initial={rule.match}
-        />
+        <Select name="match" label={t("rules.match")} options={wordsOf("match", ["all", "any"])} initial={rule.match} />
       )}
       <Select
         name="action"
