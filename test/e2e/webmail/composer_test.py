@@ -15,6 +15,7 @@ from fixtures.run_tests import run_tests
 from webmail.other_sites import PNG
 from webmail.writing_case import CAROL, EDITOR, TEAM, WINDOW, WritingCase, content_of, shape_of
 
+UNFOLD = "Show the quoted message"
 PLAN = """<style>td { color: #006600 } button, .toolbar { display: none }</style>
 <center><table width=900><tr><td class=toolbar style="display: table-cell; position: fixed; inset: 0"><table><tr><td>Inner cell</table>
 <img src="cid:logo" alt=Logo><img src="https://tracker.test/pixel.png?a=1&b=2"><img src="cid:figures"></table></center>"""
@@ -37,6 +38,16 @@ HOLD_UPLOAD = """{
     this.upload.dispatchEvent(new ProgressEvent("progress", { loaded: 1, total: 4 }));
   };
 }; null"""
+# Pastes a picture that is too large for a signature, in pixels and in bytes.
+PASTE_PHOTO = """(async () => {
+  const canvas = new OffscreenCanvas(900, 300);
+  const pixels = new ImageData(Uint8ClampedArray.from({ length: 900 * 300 * 4 }, (_, at) => (at * at) % 251), 900);
+  canvas.getContext("2d").putImageData(pixels, 0, 0);
+  const clipboardData = new DataTransfer();
+  clipboardData.items.add(new File([await canvas.convertToBlob(), new Uint8Array(100_000)], "logo.png", { type: "image/png" }));
+  document.querySelector(".write-signature-field .write-editor")
+    .dispatchEvent(new ClipboardEvent("paste", { bubbles: true, cancelable: true, clipboardData }));
+})()"""
 
 
 class ComposerTest(WritingCase):
@@ -46,7 +57,8 @@ class ComposerTest(WritingCase):
         for check in (self.check_a_mailto_link, self.check_identities, self.check_a_new_mail, self.open_a_mail_of_the_team,
                       self.check_a_forward_in_plain_text, self.check_a_reply, self.check_a_reply_of_a_deputy,
                       self.check_discarding, self.check_scheduled_and_held_mail, self.check_deleting_scheduled_mail,
-                      self.check_a_forward_of_many_parts, self.check_a_draft_of_another_client):
+                      self.check_a_forward_of_many_parts, self.check_a_reply_in_its_conversation, self.check_styles_and_marks,
+                      self.check_a_copy_and_an_attached_forward, self.check_a_large_logo, self.check_a_draft_of_another_client):
             check()
 
     def judge(self, name: str) -> None:
@@ -185,6 +197,7 @@ class ComposerTest(WritingCase):
     def check_a_reply(self) -> None:
         self.browser.do("requests")
         self.browser.do("click", selector=".read-answers button:has-text('Reply all')")
+        self.press(UNFOLD)
         self.until(f"{EDITOR}?.querySelector('img[alt=Logo]').naturalWidth && document.activeElement === {EDITOR}")
         self.assertEqual(self.chips(), [ALICE, CAROL])
         self.assertEqual([url for url in self.browser.do("requests") if "tracker" in url and not url.startswith("data:")], [])
@@ -215,6 +228,8 @@ class ComposerTest(WritingCase):
         self.browser.open(self.url)
         self.read("Question")
         self.browser.do("click", selector=".read-answers button:has-text('Reply all')")
+        self.until("document.querySelector('.write-plain')?.value.endsWith('Yours, Bob Baker')")
+        self.press(UNFOLD)
         self.until("document.querySelector('.write-plain')?.value.endsWith('wrote:\\n>> Earlier\\n>\\n>   Indented')")
         self.assertEqual(self.chips(), ["Pat Lee <pat@partner.test>", ALICE, "Quinn Ray <quinn@partner.test>"])
         self.assertEqual(self.browser.text(f"{WINDOW} option:checked"), f"Bob Baker <{BOB}>")
@@ -295,6 +310,82 @@ class ComposerTest(WritingCase):
         self.assertRegex(html, '<body><div dir="rtl"><div>תודה.*dir="ltr".*Front.*<img src="cid:.*Back')
         (calendar,) = mail.iter_attachments()
         self.assertEqual((calendar.get_param("method"), calendar.get_filename()), ("REQUEST", "invite.ics"))
+
+    def choose(self, menu: str, item: str) -> None:
+        self.press(menu)
+        self.press(item, role="menuitem")
+
+    def check_a_reply_in_its_conversation(self) -> None:
+        """No key reaches the folded quotation, whose words ask for no attachment. The caret outlasts a look at other mail."""
+        self.store([bytes(letter("Offer", ALICE, BOB, "The offer is attached."))])
+        self.read("Offer")
+        self.keys("r")
+        self.until(f"document.activeElement.closest('.read-message + .write-slot') && !{EDITOR}.textContent.includes('offer')")
+        self.keys("Control+a")
+        self.type("Thanks")
+        self.await_drafts("Later", "Re: Offer")
+        self.read("Visit")
+        self.until(f"!document.querySelector('{WINDOW}')")
+        self.open_bar("Re: Offer")
+        self.until("document.activeElement.closest('.write-slot')")
+        self.type(" a lot")
+        self.assertEqual(self.browser.count(".read-message"), 1)
+        self.send_now()
+        self.assertRegex(content_of(self.received(ALICE, "Re: Offer"), "text/plain"), r"^Thanks a lot\s+On .*\s+> The offer is attached")
+
+    def check_styles_and_marks(self) -> None:
+        """They are kept in a draft, and can be changed there."""
+        self.compose(ALICE, "Styled")
+        self.keys("Enter")
+        self.type("See the attachment")
+        self.keys("Shift+Home")
+        for menu, item in (("Text color", "Blue"), ("Highlight", "Yellow"), ("Font size", "Large"), ("Alignment", "Center"),
+                           ("Options", "High importance"), ("Options", "Request a read receipt")):
+            self.choose(menu, item)
+        self.press("Text color")
+        self.judge("the colours")
+        self.keys("Escape")
+        self.press("Save and close")
+        self.until("!document.querySelector('.write-window')")
+        self.browser.do("click", selector=".mail-folders a:has-text('Drafts')")
+        self.browser.do("click", selector=".mail-row a:has-text('Styled')")
+        self.until(f"document.activeElement === {EDITOR}")
+        self.keys("Shift+End")
+        self.choose("Text color", "Red")
+        self.press("Send")
+        self.see("You wrote “attachment”", "dialog")
+        self.press("Send anyway")
+        mail = self.received(ALICE, "Styled")
+        self.assertEqual((mail["Importance"], mail["X-Priority"], mail["Disposition-Notification-To"]), ("high", "1 (Highest)", mail["From"]))
+        html = content_of(mail, "text/html")
+        for style in ("color: ?(#d32f2f|rgb.211)", r"background-color: rgb\(255, 241, 118", "font-size: 20px", "text-align: center"):
+            self.assertRegex(html, style)
+        self.assertNotIn("rgb(21, 101, 192)", html)
+
+    def check_a_copy_and_an_attached_forward(self) -> None:
+        self.read("Styled")
+        self.choose("More for this message", "Edit as new")
+        self.see("High importance", WINDOW)
+        self.assertEqual((self.chips(), self.browser.text(".write-editor").count("Yours, Bob Baker")), ([ALICE], 1))
+        self.press("Discard draft")
+        self.until("!document.querySelector('.write-window')")
+        self.choose("More for this message", "Forward as attachment")
+        self.see("Styled.eml", WINDOW)
+        self.enter({"To": CAROL})
+        self.send_now()
+        (attached,) = self.received(CAROL, "Fwd: Styled").iter_attachments()
+        self.assertEqual(attached.get_content()["Message-ID"], self.received(ALICE, "Styled")["Message-ID"])
+        self.assertIn("Styled", self.subjects_of(BOB, "Sent"))
+
+    def check_a_large_logo(self) -> None:
+        self.browser.evaluate("location.hash = '#/settings'")
+        self.see(TEAM, ".write-rows")
+        self.fill_dialog("Edit", {}, submit=None, within=TEAM)
+        self.browser.evaluate(PASTE_PHOTO)
+        self.until("document.querySelector('.write-signature-field img')?.naturalWidth <= 400")
+        self.press("Save")
+        wait_until(lambda: any("data:image/" in one["htmlSignature"] for one in self.bob.call("Identity/get")["list"]), "the logo", 60)
+        self.until("!document.querySelector('dialog[open]')")
 
     def check_a_draft_of_another_client(self) -> None:
         """It lacks the keyword. On a phone, Back minimises its composer, and leaves the page behind that."""

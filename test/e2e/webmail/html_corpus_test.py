@@ -67,6 +67,7 @@ class HtmlCorpusTest(ReadingCase):
     def faults_of_quote(self) -> list[str]:
         """In a reply to the open message. The editor is part of the page, and has no frame to protect that."""
         self.browser.do("click", selector=".read-answers button")
+        self.press("Show the quoted message")
         self.until("document.querySelector('.write-editor blockquote')")
         self.await_effects()
         faults: list[str] = self.browser.evaluate(f"[...document.querySelectorAll(`{NOT_IN_A_QUOTE}`)].map((one) => one.outerHTML)")

@@ -10,6 +10,7 @@ import { firstShown } from "../store/bodies";
 import { MailIcon, ToolButton } from "../ui/icons";
 import { useShortcuts } from "../ui/shortcuts";
 import { compose } from "../write/composer";
+import { WithAnswers } from "../write/slot";
 import { prepareSpareFrame } from "./empty_frame";
 import { followLink, isPrintKey } from "./frame";
 import { subjectOf } from "./header";
@@ -139,14 +140,15 @@ export function Conversation({ account, folderId, emails }: ConversationProps) {
       .filter(({ role }) => role !== "inbox")
       .map(folderName);
   const message = (email: Email) => (
-    <Message
-      key={email.id}
-      {...{ account, email, folderId }}
-      isExpanded={expanded.has(email.id)}
-      isNew={unread.has(email.id) && emails.length > 1}
-      folders={foldersOf(email)}
-      toggle={() => expand([email.id], !expanded.has(email.id))}
-    />
+    <WithAnswers key={email.id} account={account} email={email}>
+      <Message
+        {...{ account, email, folderId }}
+        isExpanded={expanded.has(email.id)}
+        isNew={unread.has(email.id) && emails.length > 1}
+        folders={foldersOf(email)}
+        toggle={() => expand([email.id], !expanded.has(email.id))}
+      />
+    </WithAnswers>
   );
   const isLeftOut = ({ id }: Email) => gap.has(id) && !expanded.has(id);
   const leftOut = emails.filter(isLeftOut);

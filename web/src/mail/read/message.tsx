@@ -15,7 +15,7 @@ import { MailIcon, ToolButton } from "../ui/icons";
 import { Menu } from "../ui/menu";
 import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
 import { FailureText } from "../ui/toasts";
-import { compose } from "../write/composer";
+import { compose, type Kind } from "../write/composer";
 import { asChosen, choosePlain, plainEmails } from "./alternative";
 import { Attachments } from "./attachments";
 import { allowSender, isInJunk, isSenderAllowed, senderChanges, verifiedSender } from "./consent";
@@ -39,7 +39,7 @@ function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
   const mayMove = rights.every((its) => its?.mayRemoveItems);
   const isFlagged = !!email.keywords.$flagged;
   const isPlain = plainEmails.value.includes(email.id);
-  const write = (kind: "reply" | "replyAll" | "forward" | "draft") => () => compose({ kind, account, email });
+  const write = (kind: Kind) => () => compose({ kind, account, email });
   if (account.isDraft(email))
     return <ToolButton icon="edit" label={t("read.edit_draft")} hasText onClick={write("draft")} />;
   return (
@@ -51,6 +51,8 @@ function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
           { icon: "reply", label: t("read.reply"), run: write("reply") },
           { icon: "replyAll", label: t("read.reply_all"), run: write("replyAll") },
           { icon: "forward", label: t("read.forward"), run: write("forward") },
+          { icon: "attachment", label: t("write.forward_attached"), run: write("attach") },
+          { icon: "edit", label: t("write.edit_as_new"), run: write("copy") },
           rights.every((its) => its?.maySetKeywords) && {
             icon: "flag",
             label: t(isFlagged ? "read.unflag" : "read.flag"),

@@ -4,7 +4,15 @@ import { circle, Icon, type IconName } from "../../ui/icon";
 
 const PATHS = {
   bold: "M7 5h6a3.5 3.5 0 0 1 0 7H7h7a3.5 3.5 0 0 1 0 7H7zM8 5v14",
-  enlarge: "M14 4h6v6M20 4l-6 6M10 20H4v-6M4 20l6-6",
+  "align-center": "M4 6h16M8 12h8M6 18h12",
+  "align-justify": "M4 6h16M4 12h16M4 18h16",
+  "align-left": "M4 6h16M4 12h9M4 18h13",
+  "align-right": "M4 6h16M11 12h9M7 18h13",
+  colour: "M7 15l5-12l5 12M8.7 11h6.6M4 19.5h16v1.5H4z",
+  highlight: "M7 12l9-9l4 4l-9 9zM7 12l-2 4h6M4 19.5h16v1.5H4z",
+  size: "M9 5h12M15 5v14M3 11h8M7 11v8",
+  unhurried: "M12 5v14M7 14l5 5l5-5",
+  urgent: `M12 4v10${circle(12, 19, 0.8)}`,
   format: "M3 19L8.5 5L14 19M5 14.5h7M21 12v7M21 15.5a2.75 3.3 0 1 0 0 .1",
   italic: "M10 5h8M6 19h8M14 5l-4 14",
   link: "M10 14a4 4 0 0 0 5.7 0l3.5-3.5a4 4 0 0 0-5.7-5.7L12 6.3M14 10a4 4 0 0 0-5.7 0l-3.5 3.5a4 4 0 0 0 5.7 5.7l1.5-1.5",

@@ -1,4 +1,4 @@
-// What a composer starts with: nothing, a mailto link, a reply, a forward, or a draft from the server.
+// What a composer starts with: nothing, a mailto link, a reply, a forward, a copy, or a draft from the server.
 import { locale, t } from "../../core/texts";
 import { Batch, JmapError } from "../jmap/client";
 import type { Email, EmailAddress, EmailBody, Id } from "../jmap/types";
@@ -15,6 +15,7 @@ import { htmlToText, textToHtml } from "./conversion";
 import { withoutDirection } from "./direction";
 import { foreignHtml, ownFragment, safeSignatureOf, serialised, swapHtmlSignature } from "./html";
 import { identities } from "./identities";
+import { MARK_PROPERTIES, type MarkFields, marksOf } from "./marks";
 import { cidOfAttachment } from "./message";
 import { prefersRichText } from "./preferences";
 import {
@@ -28,9 +29,11 @@ import {
   writableIds,
 } from "./quoting";
 import { answeringAddress, replyRecipients, type Whereabouts } from "./replies";
-import type { Attachment, Content, Identity } from "./types";
+import type { Answer, Attachment, Content, Identity } from "./types";
 
-type Original = Email & EmailBody;
+type Original = Email & EmailBody & MarkFields;
+
+const NAME_LENGTH_MAX = 60;
 
 const newMessageId = (address: string) =>
   `${crypto.randomUUID()}@${/@([\w.-]+)$/.exec(address)?.[1] ?? location.hostname}`;
@@ -78,9 +81,10 @@ export function formatChange({ isRich, body, attachments }: Content, sender?: Id
     text: safeSignatureOf(sender, false),
     html: safeSignatureOf(sender, true),
   });
-  if (!isRich) return { isRich: true, body: converted };
+  if (!isRich) return { isRich: true, body: converted, isQuoteFolded: false };
   const kept = attachments.filter(({ isInline, key }) => !isInline || body.includes(key));
-  return { isRich: false, body: converted, attachments: kept.map((one) => ({ ...one, isInline: false })) };
+  const files = kept.map((one) => ({ ...one, isInline: false }));
+  return { isRich: false, body: converted, isQuoteFolded: false, attachments: files };
 }
 
 const ownIdentities = () => identities.load(ownAccount().id);
@@ -107,12 +111,13 @@ export async function newContent(address?: string, url = ""): Promise<Content> {
 }
 
 const PROPERTIES =
-  "threadId from to cc bcc replyTo subject sentAt receivedAt messageId inReplyTo references textBody htmlBody attachments bodyValues header:List-Post:asURLs header:X-Original-To:asText:all";
+  "blobId size threadId from to cc bcc replyTo subject sentAt receivedAt messageId inReplyTo references textBody htmlBody attachments bodyValues header:List-Post:asURLs header:X-Original-To:asText:all";
 
 /** Unlike the store's, its text is never cut off. */
 function addWhole(batch: Batch, accountId: Id, id: Id): () => Original {
   const values = { ...BODY_ARGUMENTS, maxBodyValueBytes: undefined };
-  const get = batch.add("Email/get", { accountId, ids: [id], properties: PROPERTIES.split(" "), ...values });
+  const properties = [...PROPERTIES.split(" "), ...MARK_PROPERTIES];
+  const get = batch.add("Email/get", { accountId, ids: [id], properties, ...values });
   return () => {
     if (!get.result.list[0]) throw new JmapError("notFound");
     return get.result.list[0];
@@ -122,6 +127,10 @@ function addWhole(batch: Batch, accountId: Id, id: Id): () => Original {
 async function loadOriginal(account: MailAccount, email: Email): Promise<Original> {
   const body = account.bodies.get(email.id);
   if (body && !Object.values(body.bodyValues).some(({ isTruncated }) => isTruncated)) return { ...email, ...body };
+  return fetchWhole(account, email);
+}
+
+async function fetchWhole(account: MailAccount, email: Email): Promise<Original> {
   const batch = new Batch();
   const whole = addWhole(batch, account.id, email.id);
   await batch.sendPatiently();
@@ -132,13 +141,16 @@ async function loadOriginal(account: MailAccount, email: Email): Promise<Origina
 const isImage = ({ type, name }: Attachment) =>
   isSafeImageType(type) || isSafeImageType(name.replace(/.*\./, "image/"));
 
+/** Where a draft in `accountId` finds a blob of the account `from`. */
+const placeOf = (blobId: Id, from: Id, accountId: Id) =>
+  from === accountId ? { blobId } : { origin: { accountId: from, blobId } };
+
 /** What the reader sees of `mail` in the wanted format, and its other parts as attachments of a draft in `accountId`. */
 function takeOver(mail: Original, from: Id, accountId: Id, isRich: boolean, clean = foreignHtml) {
   const parts = new Map<string | null, Attachment>();
   for (const part of otherPartsOf(mail)) {
     const { type, size, charset } = part;
-    const origin = { accountId: from, blobId: part.blobId ?? "" };
-    const place = from === accountId ? { blobId: origin.blobId } : { origin };
+    const place = placeOf(part.blobId ?? "", from, accountId);
     const method =
       type === "text/calendar" ? /;\s*method="?([\w-]{1,40})/i.exec(part["header:Content-Type"] ?? "")?.[1] : undefined;
     const key = crypto.randomUUID();
@@ -181,15 +193,23 @@ function headingOf(mail: Original, isForward: boolean): string {
   return [`---------- ${t("write.forwarded")} ----------`, ...lines].join("\n");
 }
 
-export type Answer = "reply" | "replyAll" | "forward";
+function asAttachment({ subject, blobId, size }: Original, from: Id, accountId: Id): Attachment {
+  const words = withoutBidiControls(subject ?? "").replace(/[\p{Cc}\s\\/:*?"<>|]+/gu, " ");
+  const name = `${[...words].slice(0, NAME_LENGTH_MAX).join("").trim() || "message"}.eml`;
+  const place = placeOf(blobId, from, accountId);
+  return { key: crypto.randomUUID(), name, type: "message/rfc822", size, isInline: false, ...place };
+}
 
 /** The draft is always in the user's own account, where colleagues do not see it. */
 export async function answerContent(kind: Answer, account: MailAccount, email: Email): Promise<Content> {
   const accountId = ownAccount().id;
   const [all, mail] = await Promise.all([ownIdentities(), loadOriginal(account, email)]);
-  const [isForward, isRich] = [kind === "forward", prefersRichText()];
-  const { body, attachments } = takeOver(asChosen(mail), account.id, accountId, isRich);
-  const quoted = quotation({ heading: headingOf(mail, isForward), body, isForward }, isRich);
+  const [isForward, isRich] = [kind === "forward" || kind === "attach", prefersRichText()];
+  const { body, attachments } =
+    kind === "attach"
+      ? { body: undefined, attachments: [asAttachment(mail, account.id, accountId)] }
+      : takeOver(asChosen(mail), account.id, accountId, isRich);
+  const quoted = body === undefined ? "" : quotation({ heading: headingOf(mail, isForward), body, isForward }, isRich);
   const place = whereaboutsOf(account, email);
   const content = emptyContent(all, answeringAddress(all, mail, place), "", quoted);
   const keyword = isForward ? "$forwarded" : "$answered";
@@ -201,6 +221,38 @@ export async function answerContent(kind: Answer, account: MailAccount, email: E
     inReplyTo: isForward ? [] : writableIds(mail.messageId),
     references: referencesAfter(mail),
     answers: email.keywords[keyword] ? undefined : { accountId: account.id, emailId: email.id, keyword },
+    below: { accountId: account.id, emailId: email.id, kind },
+    isQuoteFolded: quoted !== "",
+  };
+}
+
+/** A message of the account `from` as it stands, for a draft in `accountId`. */
+function editable(all: Identity[], mail: Original, from: Id, accountId: Id, address?: string): Content {
+  const isRich = textsOf(mail).some(({ isHtml }) => isHtml);
+  const content = emptyContent(all, address);
+  // Of several identities with one address, the name tells which was chosen.
+  const namesake = all.find(({ name, email }) => email === content.from.email && name === mail.from?.[0]?.name);
+  return {
+    ...content,
+    ...(namesake && { identityId: namesake.id, from: { name: namesake.name, email: namesake.email } }),
+    ...takeOver(mail, from, accountId, isRich, (html, imageUrl) =>
+      serialised(ownFragment(withoutDirection(html), imageUrl)),
+    ),
+    ...{ to: mail.to ?? [], cc: mail.cc ?? [], subject: mail.subject ?? "", isRich },
+  };
+}
+
+/** What the recipients do not see at once. */
+const wishesOf = (mail: Original) => ({ bcc: mail.bcc ?? [], replyTo: mail.replyTo ?? [], ...marksOf(mail) });
+
+/** "Edit as new". Only a message that the user has sent keeps its Bcc, its Reply-To and its marks. */
+export async function copiedContent(account: MailAccount, email: Email): Promise<Content> {
+  const [all, mail] = await Promise.all([ownIdentities(), fetchWhole(account, email)]);
+  const place = whereaboutsOf(account, email);
+  const address = answeringAddress(all, mail, place);
+  return {
+    ...editable(all, asChosen(mail), account.id, ownAccount().id, address),
+    ...(place.isInSent && wishesOf(mail)),
   };
 }
 
@@ -214,22 +266,14 @@ export async function draftContent(accountId: Id, emailId: Id): Promise<Content>
   const relatives = batch.add("Email/get", { accountId, "#ids": thread.ref("/list/*/emailIds"), properties });
   const [all] = await Promise.all([identities.load(accountId), batch.sendPatiently()]);
   const mail = whole();
-  const isRich = textsOf(mail).some(({ isHtml }) => isHtml);
   const [inReplyTo, references] = [writableIds(mail.inReplyTo), writableIds(mail.references)];
   const keyword = inReplyTo.length > 0 ? "$answered" : "$forwarded";
   const parentId = inReplyTo[0] ?? references.at(-1);
   const parent = relatives.resultIfAny?.list.find(({ messageId }) => parentId && messageId?.[0] === parentId);
-  const content = emptyContent(all, mail.from?.[0]?.email);
-  // Of several identities with one address, the name tells which was chosen.
-  const namesake = all.find(({ name, email }) => email === content.from.email && name === mail.from?.[0]?.name);
   return {
-    ...content,
-    ...(namesake && { identityId: namesake.id, from: { name: namesake.name, email: namesake.email } }),
-    ...takeOver(mail, accountId, accountId, isRich, (html, imageUrl) =>
-      serialised(ownFragment(withoutDirection(html), imageUrl)),
-    ),
-    ...{ to: mail.to ?? [], cc: mail.cc ?? [], bcc: mail.bcc ?? [], replyTo: mail.replyTo ?? [] },
-    ...{ subject: mail.subject ?? "", isRich, inReplyTo, references },
+    ...editable(all, mail, accountId, accountId, mail.from?.[0]?.email),
+    ...{ ...wishesOf(mail), inReplyTo, references },
+    below: parent && { accountId, emailId: parent.id },
     answers: parent && !parent.keywords[keyword] ? { accountId, emailId: parent.id, keyword } : undefined,
   };
 }

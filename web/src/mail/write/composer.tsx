@@ -1,20 +1,25 @@
 // Opens composers, and shows those that are open.
 import "./write.css";
 import { useEffect } from "preact/hooks";
-import { useStore } from "../../core/store";
+import { Store, useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { addSpareEntry, place } from "../place";
 import type { Email } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { findAccount, ownAccount } from "../store/accounts";
+import { withModule } from "../ui/lazy";
 import { useShortcuts } from "../ui/shortcuts";
-import { notifyFailure } from "../ui/toasts";
+import { notify, notifyFailure } from "../ui/toasts";
 import { useIsNarrow } from "../ui/width";
-import { type Answer, answerContent, newContent, senderAbout, senderIn } from "./beginnings";
+import { answerContent, copiedContent, newContent, senderAbout, senderIn } from "./beginnings";
 import { identities } from "./identities";
-import { frontDraft, openComposer, openDrafts, openServerDraft, watchDrafts } from "./open_drafts";
+import { frontDraft, openComposer, openDrafts, openServerDraft, putAside, watchDrafts } from "./open_drafts";
+import type { Answer } from "./types";
 import { afterStart } from "./watched_list";
-import { DraftWindow } from "./window";
+import type { DraftWindow } from "./window";
+
+/** "copy" edits a message as a new one. */
+export type Kind = Answer | "copy" | "draft";
 
 interface Subject {
   account: MailAccount;
@@ -22,9 +27,26 @@ interface Subject {
 }
 
 /** A mail `about` another one comes from the address that a reply would come from. */
-type Wish = { mailto?: string; about?: Subject } | ({ kind: Answer | "draft" } & Subject);
+type Wish = { mailto?: string; about?: Subject } | ({ kind: Kind } & Subject);
+
+/** The first list does not need the editor. It is fetched soon afterwards, so that writing never waits for it. */
+const windowView = new Store<typeof DraftWindow | undefined>(undefined);
+const loadWindow = async () => windowView.set((await import("./window")).DraftWindow);
+
+async function answer(kind: Answer, { account, email }: Subject): Promise<void> {
+  const begun = openDrafts.value.find(
+    ({ content: { below }, record }) =>
+      record.intent === "edit" && below?.kind === kind && below.accountId === account.id && below.emailId === email.id,
+  );
+  if (begun && begun === frontDraft.value)
+    return document.querySelector<HTMLElement>(".write-window.front :is(.write-editor, .write-plain)")?.focus();
+  if (begun) return frontDraft.set(begun);
+  openComposer(ownAccount().id, await answerContent(kind, account, email));
+  if (kind === "attach" && account.bodies.get(email.id)?.bcc?.length) notify({ text: t("write.shows_bcc") });
+}
 
 async function open(wish: Wish): Promise<void> {
+  if (!windowView.value) await loadWindow();
   const own = ownAccount();
   if (!("kind" in wish)) {
     const { mailto, about } = wish;
@@ -35,7 +57,8 @@ async function open(wish: Wish): Promise<void> {
   }
   const { kind, account, email } = wish;
   if (kind === "draft") return openServerDraft(account.id, email.id);
-  openComposer(own.id, await answerContent(kind, account, email));
+  if (kind === "copy") return openComposer(own.id, await copiedContent(account, email));
+  return answer(kind, wish);
 }
 
 /** A second click must not open a second composer while the first one loads. */
@@ -51,9 +74,14 @@ export function compose(wish: Wish = {}): void {
 }
 
 export function Composers() {
-  const [drafts, front] = [useStore(openDrafts), useStore(frontDraft)];
+  const [drafts, front, View] = [useStore(openDrafts), useStore(frontDraft), useStore(windowView)];
   useEffect(watchDrafts, []);
   useEffect(() => afterStart(() => identities.want(ownAccount().id)), []);
+  useEffect(() => afterStart(() => void loadWindow().catch(() => undefined)), []);
+  const lacksView = drafts.length > 0 && !View;
+  useEffect(() => void (lacksView && withModule(loadWindow(), () => undefined)), [lacksView]);
+  // The composer has the place of what the user goes to.
+  useEffect(() => place.listen(putAside), []);
   // On a phone the composer covers the page, so Back minimises it.
   const coversPage = useIsNarrow() && !!front;
   useEffect(() => {
@@ -69,11 +97,11 @@ export function Composers() {
     { keys: [`${control}+K`], label: t("write.link_add"), group: "write" },
     { keys: ["Escape"], label: t("write.close"), group: "write" },
   ]);
-  if (drafts.length === 0) return null;
+  if (drafts.length === 0 || !View) return null;
   return (
     <section class="write-dock" aria-label={t("write.open_drafts")}>
       {drafts.map((draft) => (
-        <DraftWindow key={draft.record.key} draft={draft} isFront={draft === front} />
+        <View key={draft.record.key} draft={draft} isFront={draft === front} />
       ))}
     </section>
   );

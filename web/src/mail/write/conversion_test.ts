@@ -9,6 +9,7 @@ import {
   referencesAfter,
   replySubject,
   signatureOf,
+  splitAtQuote,
   swapTextSignature,
 } from "./quoting";
 
@@ -94,4 +95,16 @@ test("a change of format keeps the signature in the form that a change of sender
     assert.equal(convertedBody(html, true, signature), text);
   }
   assert.equal(convertedBody("Hi\n\n-- \nPat\nSales lead", false, signature).includes("<b>"), false);
+});
+
+test("a first body is split between its signature and its quotation", () => {
+  for (const isRich of [true, false])
+    for (const isForward of [true, false]) {
+      const heading = isForward ? "---------- Forwarded ----------\nFrom: Pat" : "Pat wrote:";
+      const signature = signatureOf({ textSignature: "Bob", htmlSignature: "" }, isRich);
+      const body = firstBody("", signature, quotation({ heading, body: "Hello", isForward }, isRich), isRich);
+      const [own, quote] = splitAtQuote(body, isRich);
+      assert.deepEqual([own, own + quote], [firstBody("", signature, "", isRich), body]);
+      assert.deepEqual(splitAtQuote(own, isRich), [own, ""]);
+    }
 });

@@ -129,9 +129,9 @@ export class Draft {
     this.update({ content: { ...this.content, ...change }, revision: revision && revision + 1 });
   }
 
-  /** The editor writes the same text in its own way, which needs no save. */
-  tidy(body: string): void {
-    if (body !== this.content.body) this.update({ content: { ...this.content, body } });
+  /** For what shows the same text in another way, and needs no save. */
+  tidy(change: Partial<Pick<Content, "body" | "isQuoteFolded">>): void {
+    this.update({ content: { ...this.content, ...change } });
   }
 
   attach(attachment: Attachment, file: Blob): void {

@@ -169,7 +169,7 @@ test("a saved draft that is shown again is still saved", async () => {
   world.draft.edit({ body: "a" });
   await world.draft.saveNow();
   world.reopen();
-  world.draft.tidy("<div>a</div>");
+  world.draft.tidy({ body: "<div>a</div>" });
   assert(isSafe(world.draft.record));
 });
 

@@ -2,12 +2,14 @@
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type Squire from "squire-rte";
 import { t } from "../../core/texts";
+import { ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
 import { displayAddress, isCatchAll } from "./addresses";
 import { senderChange } from "./beginnings";
 import type { Draft } from "./draft";
 import type { DraftFiles } from "./draft_files";
 import { identities } from "./identities";
+import { splitAtQuote } from "./quoting";
 import { Recipients } from "./recipients";
 import { RichText } from "./rich_text";
 import type { RecipientField } from "./types";
@@ -97,33 +99,66 @@ export function Head({ draft, onBodyChange }: { draft: Draft; onBodyChange: () =
   );
 }
 
-function PlainText({ draft }: { draft: Draft }) {
+interface TextProps {
+  draft: Draft;
+  files: DraftFiles;
+  /** What the editor begins with. */
+  own: string;
+  /** What follows it unseen. */
+  folded: string;
+}
+
+function PlainText({ draft, own, folded }: TextProps) {
   const area = useRef<HTMLTextAreaElement>(null);
   useLayoutEffect(() => {
-    if (area.current) area.current.value = draft.content.body;
+    if (area.current) area.current.value = own;
     area.current?.setSelectionRange(0, 0);
-  }, [draft]);
+  }, [own]);
   return (
     <textarea
       ref={area}
       class="write-plain"
       dir="auto"
       aria-label={t("common.mail")}
-      onInput={(event) => draft.edit({ body: event.currentTarget.value })}
+      onInput={(event) => draft.edit({ body: event.currentTarget.value + folded })}
     />
   );
 }
 
-/** It reads the draft's text only when it is mounted. */
-export function Body({ draft, files }: { draft: Draft; files: DraftFiles }) {
-  if (!draft.content.isRich) return <PlainText draft={draft} />;
+function FormattedText({ draft, files, own, folded }: TextProps) {
   const onReady = (editor: Squire) => {
-    draft.tidy(files.withoutUrls(editor.getHTML()));
+    const body = files.withoutUrls(editor.getHTML()) + folded;
+    if (body !== draft.content.body) draft.tidy({ body });
     void files.fetchImages().then(() => editor.modifyDocument(() => files.showImages(editor.getRoot())));
   };
   const onInput = (html: string) => {
-    const body = files.withoutUrls(html);
+    const body = files.withoutUrls(html) + folded;
     if (body !== draft.content.body) draft.edit({ body });
   };
-  return <RichText label={t("common.mail")} initial={draft.content.body} images={files} {...{ onReady, onInput }} />;
+  return <RichText label={t("common.mail")} initial={own} images={files} {...{ onReady, onInput }} />;
+}
+
+/**
+ * It reads the draft's text only when it is mounted, and when the quotation is unfolded. A folded one is not in the
+ * editor, where a key could change it unseen.
+ */
+export function Body({ draft, files }: { draft: Draft; files: DraftFiles }) {
+  const { body, isRich, isQuoteFolded } = draft.content;
+  const [[own, folded], setParts] = useState(() => (isQuoteFolded ? splitAtQuote(body, isRich) : [body, ""]));
+  const element = useRef<HTMLDivElement>(null);
+  const wasFolded = useRef(folded !== "").current;
+  useLayoutEffect(() => {
+    if (wasFolded && !folded) element.current?.querySelector<HTMLElement>(BODY)?.focus({ preventScroll: true });
+  }, [wasFolded, folded]);
+  const unfold = () => {
+    draft.tidy({ isQuoteFolded: false });
+    setParts([draft.content.body, ""]);
+  };
+  const Text = isRich ? FormattedText : PlainText;
+  return (
+    <div ref={element} class="write-body">
+      <Text key={folded === ""} {...{ draft, files, own, folded }} />
+      {folded && <ToolButton icon="more" class="write-unfold" label={t("write.unfold")} hasText onClick={unfold} />}
+    </div>
+  );
 }

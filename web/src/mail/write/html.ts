@@ -5,9 +5,18 @@ import type { Identity } from "./types";
 
 type ImageUrl = (reference: string) => string | undefined;
 
-/** For what may have the marks of the signature and the quotation. */
+/** By these the editor finds a colour or a size again, to change or remove it. */
+export const STYLE_CLASSES = {
+  color: "write-color",
+  highlight: "write-highlight",
+  fontSize: "write-size",
+  fontFamily: "write-font",
+};
+
+/** For what may have the editor's own classes. */
 export function ownFragment(html: string, imageUrl?: ImageUrl): DocumentFragment {
-  const fragment = sanitiseForEditor(html, { imageUrl, keptClasses: [SIGNATURE_CLASS, QUOTE_CLASS] });
+  const keptClasses = [SIGNATURE_CLASS, QUOTE_CLASS, ...Object.values(STYLE_CLASSES)];
+  const fragment = sanitiseForEditor(html, { imageUrl, keptClasses });
   // Squire would unwrap these, and most newsletters are centred by them.
   for (const center of fragment.querySelectorAll("center")) {
     const block = document.createElement("div");

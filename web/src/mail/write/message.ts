@@ -3,6 +3,7 @@ import type { BodyPart, EmailAddress, Id } from "../jmap/types";
 import { withHeldImages } from "../read/sanitise";
 import { htmlToText } from "./conversion";
 import { documentOf } from "./direction";
+import { fieldsOfMarks } from "./marks";
 import type { Attachment, Content } from "./types";
 
 export const cidOfAttachment = ({ key }: Attachment) => `${key}@posthorn`;
@@ -74,6 +75,7 @@ export function emailOf(content: Content, mailboxId: Id, date: Date): object {
     ...{ messageId: [messageId], inReplyTo, references },
     subject: oneLine(subject),
     sentAt: localDate(date),
+    ...fieldsOfMarks(content, written([from])),
     ...bodyOf(content),
   };
 }

@@ -54,7 +54,15 @@ function show(draft: Draft): Promise<void> {
   });
 }
 
+/** A composer that the user has not touched leaves no bar behind. */
+export function putAside(): void {
+  const draft = frontDraft.value;
+  if (draft?.record.revision === 0) draft.close();
+  else frontDraft.set(undefined);
+}
+
 export function openComposer(accountId: Id, content: Content, emailId?: Id): void {
+  putAside();
   const draft = new Draft(newRecord(accountId, content, emailId), new Map(), surroundingsOf(accountId));
   const finished = show(draft);
   void navigator.locks.request(lockOf(draft.record.key), () => finished);
@@ -69,11 +77,11 @@ export async function openServerDraft(accountId: Id, emailId: Id): Promise<void>
 
 async function undoSend(account: MailAccount, submissionId: Id, { emailId = "", content }: DraftRecord): Promise<void> {
   await cancelSubmission(account, submissionId);
-  const { answers } = content;
+  const { answers, below } = content;
   const unmark = answers && { [answers.emailId]: { [`keywords/${answers.keyword}`]: null } };
   if (answers) await call("Email/set", { accountId: answers.accountId, update: unmark }).catch(() => undefined);
   await draftContent(account.id, emailId).then(
-    (again) => openComposer(account.id, { ...again, answers }, emailId),
+    (again) => openComposer(account.id, { ...again, answers, below }, emailId),
     () => notify({ text: t("write.canceled_only") }),
   );
 }

@@ -13,6 +13,7 @@ const FORWARD_PREFIXES = /^(\s*(fwd?|wg|转发|轉寄)\s*[:：])*\s*/i;
 export const replySubject = (subject: string) => `Re: ${subject.replace(REPLY_PREFIXES, "")}`;
 export const forwardSubject = (subject: string) => `Fwd: ${subject.replace(FORWARD_PREFIXES, "")}`;
 
+const GAP = "<div><br></div>";
 const REFERENCES_MAX = 20;
 
 interface Ancestry {
@@ -60,13 +61,23 @@ export function signatureOf({ textSignature, htmlSignature }: Signatures, isRich
 /** The text comes first, then the signature, then the quotation, with empty lines between them. */
 export function firstBody(text: string, signature: string, quoted: string, isRich: boolean): string {
   const parts = [isRich ? textToHtml(text) : text, ...[signature, quoted].filter(Boolean)];
-  return parts.join(isRich ? "<div><br></div>" : "\n\n");
+  return parts.join(isRich ? GAP : "\n\n");
+}
+
+const TEXT_QUOTE = /\n\n(.*[:：]\n>|-{5,} .* -{5,}\n)|$/;
+
+/** What stands before the quotation at the end of a body, and that quotation with the empty line above it. */
+export function splitAtQuote(body: string, isRich: boolean): [own: string, quote: string] {
+  const start = isRich ? body.lastIndexOf(`<div class="${QUOTE_CLASS}">`) : body.search(TEXT_QUOTE);
+  if (start < 0) return [body, ""];
+  const at = isRich && start > GAP.length && body.endsWith(GAP, start) ? start - GAP.length : start;
+  return [body.slice(0, at), body.slice(at)];
 }
 
 /** A signature that the user has edited stays. */
 export function swapTextSignature(text: string, before: string, after: string): string {
   if (before) return text.replace(`\n\n${before}`, () => after && `\n\n${after}`);
-  const quoteAt = text.search(/\n\n(.*[:：]\n>|-{5,} .* -{5,}\n)|$/);
+  const quoteAt = text.search(TEXT_QUOTE);
   return after ? `${text.slice(0, quoteAt)}\n\n${after}${text.slice(quoteAt)}` : text;
 }
 

@@ -8,7 +8,8 @@ import { type MailIconName, ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
 import { isValidAddress } from "./addresses";
 import { htmlToText, QUOTE_STYLE } from "./conversion";
-import { ownFragment } from "./html";
+import { ownFragment, STYLE_CLASSES } from "./html";
+import { AlignmentPicker, ColourPicker, SizePicker } from "./pickers";
 import { QUOTE_CLASS } from "./quoting";
 
 /** Where the images of a text are kept. */
@@ -34,6 +35,7 @@ function allowUndo(root: HTMLElement): void {
 function createEditor(root: HTMLElement, images: ImageStore): Squire {
   allowUndo(root);
   return new Squire(root, {
+    classNames: STYLE_CLASSES,
     tagAttributes: { blockquote: { type: "cite", style: QUOTE_STYLE } },
     undo: { documentSizeThreshold: 100_000, undoLimit: 30 },
     toPlainText: htmlToText,
@@ -144,6 +146,10 @@ function Tools({ editor, images }: { editor: Squire; images: ImageStore }) {
   const tool = (icon: MailIconName, label: TextKey, run: Command, isOn?: boolean) => (
     <ToolButton key={icon} icon={icon} label={t(label)} aria-pressed={isOn} onClick={() => run(editor.focus())} />
   );
+  const formats = FORMATS.map(([icon, label, tag, add, remove]) => {
+    const isOn = editor.hasFormat(tag);
+    return tool(icon, label, isOn ? remove : add, isOn);
+  });
   const isLink = editor.hasFormat("A");
   const addImages = () =>
     chooseFiles("image/png,image/jpeg,image/gif,image/webp", (files) => insertImages(editor, images, files));
@@ -154,10 +160,12 @@ function Tools({ editor, images }: { editor: Squire; images: ImageStore }) {
       aria-label={t("write.formatting")}
       onMouseDown={(event) => event.preventDefault()}
     >
-      {FORMATS.map(([icon, label, tag, add, remove]) => {
-        const isOn = editor.hasFormat(tag);
-        return tool(icon, label, isOn ? remove : add, isOn);
-      })}
+      {formats.slice(0, 3)}
+      <SizePicker editor={editor} />
+      <ColourPicker editor={editor} kind="colour" />
+      <ColourPicker editor={editor} kind="highlight" />
+      <AlignmentPicker editor={editor} />
+      {formats.slice(3)}
       {tool("link", "write.link", () => (isLink ? editor.removeLink() : setLinking(true)), isLink)}
       {tool("image", "write.image", addImages)}
       {tool("unformat", "write.unformat", () => editor.removeAllFormatting())}

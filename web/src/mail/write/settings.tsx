@@ -16,6 +16,7 @@ import { displayAddress, formatAddress, isValidAddress, parseAddresses } from ".
 import { htmlToText, textToHtml } from "./conversion";
 import { safeSignatureOf } from "./html";
 import { identities } from "./identities";
+import { fittedLogo } from "./logo";
 import { prefersRichText, setFormat, setUndoSeconds, UNDO_CHOICES, undoSeconds } from "./preferences";
 import { type ImageStore, RichText } from "./rich_text";
 import type { Identity } from "./types";
@@ -48,7 +49,8 @@ function addressesOf(text: string) {
 const embeddedImages = (complain: (text: string) => void): ImageStore => ({
   urlOf: () => undefined,
   adopt: () => undefined,
-  add: async (file) => {
+  add: async (chosen) => {
+    const file = await fittedLogo(chosen, LOGO_BYTES_MAX);
     const fits = isSafeImageType(file.type) && file.size <= LOGO_BYTES_MAX;
     complain(fits ? "" : t("write.logo_limit", { limit: formatBytes(LOGO_BYTES_MAX) }));
     return fits ? `data:${file.type};base64,${toBase64(await file.arrayBuffer())}` : undefined;

@@ -65,6 +65,11 @@ export interface Attachment {
 
 export type RecipientField = "to" | "cc" | "bcc";
 
+/** "attach" forwards the message as an attachment. */
+export type Answer = "reply" | "replyAll" | "forward" | "attach";
+
+export type Importance = "high" | "low";
+
 export interface Content extends Record<RecipientField, EmailAddress[]> {
   identityId: Id;
   from: EmailAddress;
@@ -80,6 +85,12 @@ export interface Content extends Record<RecipientField, EmailAddress[]> {
   references: string[];
   /** The Email that gets a keyword when this one is sent. */
   answers?: { accountId: Id; emailId: Id; keyword: "$answered" | "$forwarded" };
+  /** The Email below which it is written. */
+  below?: { accountId: Id; emailId: Id; kind?: Answer };
+  /** While it is, the quotation at the end of the body is kept out of the editor. */
+  isQuoteFolded?: boolean;
+  importance?: Importance;
+  wantsReceipt?: boolean;
   /** The answer to an invitation (RFC 6047). */
   calendar?: string;
 }

@@ -1,5 +1,6 @@
 // The window of one draft. Minimised, or while it is being sent, it is only a bar.
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { RefObject } from "preact";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
@@ -19,7 +20,10 @@ import { BODY, Body, Head } from "./fields";
 import { identities } from "./identities";
 import { recipientsOf } from "./message";
 import { frontDraft } from "./open_drafts";
+import { ChosenMarks, Options } from "./options";
+import { usePlacement } from "./placement";
 import { undoSeconds } from "./preferences";
+import { askBeforeSending } from "./questions";
 import { chooseFiles, pastedFiles } from "./rich_text";
 
 function statusOf({ record, isUnsaved, failure }: Draft, isWaiting: boolean, isKept: boolean): string {
@@ -46,20 +50,20 @@ function obstacleOf({ content }: Draft, files: DraftFiles): string | undefined {
 }
 
 /** Into the first field that is empty, and afterwards back to where it was. */
-function useFocus(draft: Draft, isFront: boolean) {
-  const element = useRef<HTMLDivElement>(null);
+function useFocus(draft: Draft, isFront: boolean, element: RefObject<HTMLElement>, slot?: HTMLElement) {
   useLayoutEffect(() => {
     if (!isFront) return;
     const [before, window] = [document.activeElement as HTMLElement | null, element.current];
     const { content } = draft;
     const first =
       recipientsOf({ ...content, bcc: [] }).length === 0 ? "[name=to]" : content.subject ? BODY : "[name=subject]";
+    if (slot) window?.scrollIntoView({ block: "nearest" });
     window?.querySelector<HTMLElement>(first)?.focus();
     return () => {
-      if (document.activeElement === document.body || window?.contains(document.activeElement)) before?.focus();
+      if (document.activeElement === document.body || window?.contains(document.activeElement))
+        before?.focus({ preventScroll: true });
     };
-  }, [draft, isFront]);
-  return element;
+  }, [draft, isFront, element, slot]);
 }
 
 function useDropping(take: (files: File[]) => void) {
@@ -77,20 +81,17 @@ function useDropping(take: (files: File[]) => void) {
   return { isOver, handlers: { onDragOverCapture: handle, onDropCapture: handle, onDragLeave: () => setOver(false) } };
 }
 
-function Title({
-  draft,
-  isFront,
-  status,
-  enlarge,
-}: {
+interface TitleProps {
   draft: Draft;
   isFront: boolean;
   status: string;
-  enlarge: () => void;
-}) {
+  bringToFront: () => void;
+}
+
+function Title({ draft, isFront, status, bringToFront }: TitleProps) {
   const title = draft.content.subject.trim() || t("write.new");
   const isEditing = draft.record.intent === "edit";
-  const toggle = () => frontDraft.set(isFront ? undefined : draft);
+  const toggle = isFront ? () => frontDraft.set(undefined) : bringToFront;
   const stop = () => draft.stopSending();
   return (
     <div class="toolbar write-title">
@@ -104,7 +105,9 @@ function Title({
       </button>
       {draft.canStopSending && <ToolButton icon="edit" label={t("write.stop_sending")} onClick={stop} />}
       {isFront && <ToolButton icon="down" label={t("write.minimise")} onClick={toggle} />}
-      {isFront && <ToolButton icon="enlarge" class="enlarge" label={t("write.enlarge")} onClick={enlarge} />}
+      {!isFront && isEditing && (
+        <ToolButton icon="edit" class="resume" label={t("write.resume")} hasText onClick={toggle} />
+      )}
       {isEditing && <ToolButton icon="close" label={t("write.close")} onClick={() => draft.close()} />}
     </div>
   );
@@ -117,11 +120,11 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
   const isWaiting = (useStore(isOffline) && !isSafe(draft.record)) || draft.isWaiting;
   const status = statusOf(draft, isWaiting, !useStore(isStorageBroken));
   const [complaint, setComplaint] = useState<string>();
-  const [isLarge, setLarge] = useState(false);
   const [bodyVersion, setBodyVersion] = useState(0);
   const files = useMemo(() => new DraftFiles(draft, setComplaint), [draft]);
   useEffect(() => () => files.release(), [files]);
-  const element = useFocus(draft, isFront);
+  const { home, element, slot, bringToFront } = usePlacement(draft);
+  useFocus(draft, isFront, element, slot);
   const { content, failure, record } = draft;
 
   const attach = (chosen: File[]) => {
@@ -129,12 +132,11 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
     for (const file of chosen) files.attach(file, file.name);
   };
   const { isOver, handlers } = useDropping(attach);
+  const chooseAttachments = () => chooseFiles("", attach);
   const whenReady = (proceed: () => void) => {
     const obstacle = obstacleOf(draft, files);
     setComplaint(obstacle);
-    if (obstacle) return;
-    if (draft.content.subject.trim()) return proceed();
-    ask({ title: t("write.no_subject"), submit: t("common.continue"), run: () => Promise.resolve(proceed()) });
+    if (!obstacle) askBeforeSending(draft.content, proceed, chooseAttachments);
   };
   const send = () => whenReady(() => draft.send(undoSeconds()));
   const schedule = () =>
@@ -165,50 +167,54 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
 
   const isLeaving = (record.intent === "close" || record.intent === "discard") && !isWaiting && !draft.uploads.current;
   return (
-    <div
-      ref={element}
-      class={`write-window ${isFront ? "front" : ""} ${isLarge ? "large" : ""}`}
-      role={isFront ? "dialog" : "group"}
-      aria-label={content.subject.trim() || t("write.new")}
-      hidden={isLeaving}
-      tabIndex={-1}
-      {...{ onKeyDown, onPaste }}
-      {...(isFront && handlers)}
-    >
-      <Title draft={draft} isFront={isFront} status={status} enlarge={() => setLarge(!isLarge)} />
-      <div class="write-form" hidden={!isFront}>
-        <Head draft={draft} onBodyChange={reloadBody} />
-        <Body key={bodyVersion} draft={draft} files={files} />
-        <Attachments draft={draft} />
-        {draft.hasConflict && (
-          <p class="notice warning" role="alert">
-            {t("write.conflict")}
-          </p>
-        )}
-        {(complaint || failure) && (
-          <p class="notice bad" role="alert">
-            <span>
-              {complaint ??
-                (failure && (
-                  <>
-                    {t(`write.failed.${failure.of}`)} <RefusalText error={failure.error} />
-                  </>
-                ))}
-            </span>
-          </p>
-        )}
-        <div class="toolbar write-foot">
-          <button type="button" class="primary" onClick={send}>
-            {t("write.send")}
-          </button>
-          <ToolButton icon="clock" label={t("write.later")} onClick={schedule} />
-          <ToolButton icon="attachment" label={t("write.attach")} onClick={() => chooseFiles("", attach)} />
-          <ToolButton icon="format" label={t("write.rich")} aria-pressed={content.isRich} onClick={switchFormat} />
-          <span class="status muted small">{isFront && status}</span>
-          <ToolButton icon="trash" label={t("write.discard")} onClick={() => draft.discard()} />
+    <div ref={home} class="write-home">
+      <div
+        ref={element}
+        class={`write-window ${isFront ? "front" : ""}`}
+        role={isFront ? "dialog" : "group"}
+        aria-label={content.subject.trim() || t("write.new")}
+        hidden={isLeaving}
+        tabIndex={-1}
+        {...{ onKeyDown, onPaste }}
+        {...(isFront && handlers)}
+      >
+        <Title draft={draft} isFront={isFront} status={status} bringToFront={bringToFront} />
+        <div class="write-form" hidden={!isFront}>
+          <Head draft={draft} onBodyChange={reloadBody} />
+          <ChosenMarks draft={draft} />
+          <Body key={bodyVersion} draft={draft} files={files} />
+          <Attachments draft={draft} />
+          {draft.hasConflict && (
+            <p class="notice warning" role="alert">
+              {t("write.conflict")}
+            </p>
+          )}
+          {(complaint || failure) && (
+            <p class="notice bad" role="alert">
+              <span>
+                {complaint ??
+                  (failure && (
+                    <>
+                      {t(`write.failed.${failure.of}`)} <RefusalText error={failure.error} />
+                    </>
+                  ))}
+              </span>
+            </p>
+          )}
+          <div class="toolbar write-foot">
+            <button type="button" class="primary" onClick={send}>
+              {t("write.send")}
+            </button>
+            <ToolButton icon="clock" label={t("write.later")} onClick={schedule} />
+            <ToolButton icon="attachment" label={t("write.attach")} hasText onClick={chooseAttachments} />
+            <ToolButton icon="format" label={t("write.rich")} aria-pressed={content.isRich} onClick={switchFormat} />
+            <Options draft={draft} />
+            <span class="status muted small">{isFront && status}</span>
+            <ToolButton icon="trash" label={t("write.discard")} onClick={() => draft.discard()} />
+          </div>
         </div>
+        {isOver && <p class="write-drop">{t("write.drop")}</p>}
       </div>
-      {isOver && <p class="write-drop">{t("write.drop")}</p>}
     </div>
   );
 }
