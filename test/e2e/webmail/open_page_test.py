@@ -54,7 +54,7 @@ class OpenPageTest(WritingCase):
         self.keys("Tab")
         self.type("Before")
         self.posthorn("user", "rename", BOB, ROBERT)
-        self.see(ROBERT, ".mail-side")
+        self.see(ROBERT, ".mail-top")
         self.type(" and after")
         self.bob = self.jmap(ROBERT)
         self.await_drafts("Before and after")

@@ -5,5 +5,8 @@ export const shortcuts = new Choice("shortcuts", ["on", "off"]);
 export const conversations = new Choice("conversations", ["on", "off"]);
 export const density = new Choice("density", ["comfortable", "compact"]);
 export const readingPane = new Choice("pane", ["right", "off"]);
+/** In pixels, as the user has dragged them. */
+export const sideWidth = new Choice("side_width");
+export const listWidth = new Choice("list_width");
 export const format = new Choice("format", ["rich", "plain"]);
 export const undoSeconds = new Choice("undo_seconds", ["10", "0", "5", "20", "30"]);

@@ -12,23 +12,25 @@ export interface Place {
   mailboxId?: Id;
   search?: string;
   threadId?: Id;
+  /** The one message of that thread that is shown, if conversations are off. */
+  emailId?: Id;
 }
 
 const OWN_ACCOUNT = "me";
 
 function placeOf([kind, ...rest]: string[]): Place {
-  const [account, subject, threadId] = rest;
+  const [account, subject, threadId, emailId] = rest;
   const accountId = account === OWN_ACCOUNT ? undefined : account;
   if (kind === "settings" || kind === "scheduled") return { page: kind };
-  if (kind === "folder") return { accountId, mailboxId: subject, threadId };
-  if (kind === "search") return { accountId, search: subject, threadId };
-  return kind === "inbox" ? { threadId: rest[0] } : {};
+  if (kind === "folder") return { accountId, mailboxId: subject, threadId, emailId };
+  if (kind === "search") return { accountId, search: subject, threadId, emailId };
+  return kind === "inbox" ? { threadId: rest[0], emailId: rest[1] } : {};
 }
 
-function segmentsOf({ page, accountId = OWN_ACCOUNT, mailboxId, search, threadId }: Place): string[] {
+function segmentsOf({ page, accountId = OWN_ACCOUNT, mailboxId, search, threadId, emailId }: Place): string[] {
   if (page) return [page];
   const list = search ? ["search", accountId, search] : mailboxId ? ["folder", accountId, mailboxId] : ["inbox"];
-  return threadId ? [...list, threadId] : list;
+  return threadId ? [...list, threadId, ...(emailId ? [emailId] : [])] : list;
 }
 
 export const place = new Store(placeOf(route.value));
@@ -60,7 +62,7 @@ export function addSpareEntry(): void {
 
 /** Closes the conversation. history.back() would take effect later, and could then undo the user's next step. */
 export function goToList(): void {
-  if (place.value.threadId) go({ ...place.value, threadId: undefined }, { replace: true });
+  if (place.value.threadId) go({ ...place.value, threadId: undefined, emailId: undefined }, { replace: true });
 }
 
 export const searchFor = (search: string) => go({ accountId: place.value.accountId, search });

@@ -1,21 +1,23 @@
 // A folder or a search: its list, and the pane beside it.
-import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { useChoice } from "../../core/choices";
 import { formatNumber } from "../../core/format";
 import { t } from "../../core/texts";
+import { listWidth, readingPane } from "../choices";
 import type { Id } from "../jmap/types";
 import type { Place } from "../place";
 import { FoundElsewhere } from "../read/on_demand";
 import { folderMenu } from "../shell/folder_menu";
 import { findAccount } from "../store/accounts";
 import type { MailList } from "../store/list";
+import { Divider } from "../ui/divider";
 import { Menu } from "../ui/menu";
 import { Blank, Problem, Waiting } from "../ui/states";
+import { useIsNarrow } from "../ui/width";
 import { type Controller, useController } from "./controller";
 import { useListShortcuts } from "./list_shortcuts";
 import { Pane } from "./pane";
 import { ListRows } from "./rows";
-import { SearchBox } from "./search_box";
 import { everything, NOTHING } from "./selection";
 import type { Source } from "./source";
 import { CommandButtons } from "./toolbar";
@@ -86,22 +88,21 @@ function ListWithPane({ list, source, openId }: { list: MailList; source: Source
         <ListRows controller={controller}>
           {source.words && list.account.isOwn && <FoundElsewhere text={source.words} />}
         </ListRows>
+        <Divider choice={listWidth} label={t("mail.list_width")} />
       </div>
       <Pane controller={controller} />
     </>
   );
 }
 
-export function ListPage({ at, source, menuButton }: { at: Place; source: Source; menuButton: ComponentChildren }) {
+export function ListPage({ at, source }: { at: Place; source: Source }) {
   const account = findAccount(at.accountId);
   const list = source.spec && account?.list(source.spec);
   useLayoutEffect(() => account?.wake(), [account]);
+  const hasPane = useChoice(readingPane) !== "off";
+  const isSingle = useIsNarrow() || !hasPane;
   return (
-    <div class={`mail-columns ${at.threadId && list ? "reading" : ""}`}>
-      <div class="mail-top">
-        {menuButton}
-        <SearchBox at={at} account={account} />
-      </div>
+    <div class={`mail-columns ${isSingle ? "single" : ""} ${at.threadId && list ? "reading" : ""}`}>
       {list ? (
         <ListWithPane key={account?.id + JSON.stringify(list.spec)} list={list} source={source} openId={at.threadId} />
       ) : (

@@ -4,6 +4,7 @@ import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { Toast } from "../../ui/action";
 import { Dialog } from "../../ui/dialog";
+import { sideWidth } from "../choices";
 import { isOffline, retryNow } from "../jmap/client";
 import type { Role } from "../jmap/types";
 import { askForFolder } from "../list/folder_choice";
@@ -11,6 +12,7 @@ import { ListPage } from "../list/list_page";
 import { FLAGGED_SEARCH, sourceOf } from "../list/source";
 import { go, place } from "../place";
 import { allAccounts, findAccount, ownAccount, useMail } from "../store/accounts";
+import { Divider } from "../ui/divider";
 import { ToolButton } from "../ui/icons";
 import { lazy } from "../ui/lazy";
 import { type Shortcut, useShortcuts } from "../ui/shortcuts";
@@ -18,6 +20,7 @@ import { Toasts, undoLast } from "../ui/toasts";
 import { compose, Composers } from "../write/composer";
 import { showShortcuts } from "./on_demand";
 import { placeOfFolder, Sidebar } from "./sidebar";
+import { TopBar } from "./top_bar";
 
 /** With so many changes waiting, it takes long enough to say so. */
 const MANY_CHANGES = 500;
@@ -95,8 +98,8 @@ export function App({ isHidden }: { isHidden: boolean }) {
   useLayoutEffect(() => {
     if (isDrawerOpen) side.current?.querySelector<HTMLElement>(".compose")?.focus();
     else if (side.current?.contains(document.activeElement))
-      main.current?.querySelector<HTMLElement>(".drawer")?.focus();
-  }, [isDrawerOpen, side, main]);
+      document.querySelector<HTMLElement>(".mail-top .drawer")?.focus();
+  }, [isDrawerOpen, side]);
   const closeDrawer = (event: Event) => {
     const { key } = event as KeyboardEvent;
     if (key ? key === "Escape" : (event.target as Element).closest("a, .compose, .mail-shade")) setDrawerOpen(false);
@@ -113,24 +116,27 @@ export function App({ isHidden }: { isHidden: boolean }) {
 
   return (
     <div class={`mail-app ${isDrawerOpen ? "drawer-open" : ""}`} hidden={isHidden}>
-      <header ref={side} class="mail-side" onClick={closeDrawer} onKeyDown={closeDrawer}>
+      <TopBar at={at}>
         <button class="skip" onClick={() => main.current?.focus()}>
           {t("shell.skip")}
         </button>
+        {menuButton}
+      </TopBar>
+      <aside ref={side} class="mail-side" onClick={closeDrawer} onKeyDown={closeDrawer}>
         <Sidebar at={at} onCompose={composeNew} />
-      </header>
+        <Divider choice={sideWidth} label={t("mail.side_width")} />
+      </aside>
       <div class="mail-shade" onClick={closeDrawer} />
       <main ref={main} class="mail-main" tabIndex={-1} onFocusIn={() => setDrawerOpen(false)}>
         <Connection />
         {at.page ? (
           <div class="mail-page">
-            {menuButton}
             <div class="content">{at.page === "settings" ? <Settings /> : <Outbox />}</div>
           </div>
         ) : (
           <>
             <h1 class="unseen">{title}</h1>
-            <ListPage at={at} source={source} menuButton={menuButton} />
+            <ListPage at={at} source={source} />
             {!at.threadId && (
               <ToolButton icon="edit" class="mail-compose" label={t("mail.compose")} onClick={composeNew} />
             )}

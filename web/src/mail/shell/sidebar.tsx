@@ -4,7 +4,6 @@ import { useEffect, useState } from "preact/hooks";
 import { formatBytes, formatNumber } from "../../core/format";
 import { Store, useStore } from "../../core/store";
 import { t } from "../../core/texts";
-import { logOut } from "../../shell/logout";
 import { Bar } from "../../ui/layout";
 import { folderIcon, folderName } from "../folder_names";
 import type { Id, Quota } from "../jmap/types";
@@ -15,10 +14,8 @@ import type { MailAccount } from "../store/account";
 import { allAccounts, ownAccount } from "../store/accounts";
 import type { Folder } from "../store/folders";
 import { MailIcon, type MailIconName, ToolButton } from "../ui/icons";
-import { Menu } from "../ui/menu";
-import { notifyFailure } from "../ui/toasts";
 import { useOutboxCount } from "../write/waiting";
-import { showShortcuts, withFolderDialogs } from "./on_demand";
+import { withFolderDialogs } from "./on_demand";
 
 const FOLDED_KEY = "mail.folded";
 /** Each open account costs a request at the start. */
@@ -181,7 +178,6 @@ export function Sidebar({ at, onCompose }: { at: Place; onCompose: () => void })
   useStore(folded);
   const own = ownAccount();
   const [fullest] = [...own.quotas].sort((a, b) => b.used / b.hardLimit - a.used / a.hardLimit);
-  const leave = () => void logOut().catch((error: unknown) => notifyFailure(t("mail.logout_failed"), error));
   return (
     <>
       <button class="primary compose" onClick={onCompose}>
@@ -203,26 +199,6 @@ export function Sidebar({ at, onCompose }: { at: Place; onCompose: () => void })
         )}
       </nav>
       {fullest && <QuotaBar quota={fullest} />}
-      <div class="mail-me">
-        <Menu
-          icon="person"
-          label={own.name}
-          hasText
-          items={[
-            { icon: "home", label: t("mail.console"), run: () => location.assign("/console/") },
-            { icon: "keyboard", label: t("mail.shortcuts"), run: showShortcuts },
-            { icon: "logout", label: t("shell.log_out"), run: leave },
-          ]}
-        />
-        <a
-          class="button tool"
-          href={linkTo({ page: "settings" })}
-          aria-label={t("mail.settings")}
-          title={t("mail.settings")}
-        >
-          <MailIcon name="settings" />
-        </a>
-      </div>
     </>
   );
 }

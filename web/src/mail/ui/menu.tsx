@@ -1,5 +1,6 @@
-// A button with a menu, with the keys of the ARIA pattern "menu button".
+// The menus of buttons and of a right click, with the keys of the ARIA pattern "menu".
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { Store, useStore } from "../../core/store";
 import { MailIcon, type MailIconName, ToolButton } from "./icons";
 
 export interface MenuItem {
@@ -7,29 +8,44 @@ export interface MenuItem {
   icon?: MailIconName;
   /** Stands at the right, in a quieter colour. */
   detail?: string;
+  /** For one of several alternatives. */
+  isChosen?: boolean;
+  /** It begins a group with this title, which may be empty. */
+  group?: string;
   run: () => void;
 }
 
+/** Those that are false or undefined are left out. */
+export type MenuItems = (MenuItem | false | undefined)[];
+
 const MARGIN = 6;
 
-/** Below the button, or above it if there is more room. */
-function placeBeside(menu: HTMLElement, button: Element): void {
-  const { top, bottom, left, right } = button.getBoundingClientRect();
+/** Below the button or the pointer, or above it if there is more room. */
+function placeBeside(menu: HTMLElement, { top, bottom, left, right }: DOMRect): void {
   const { offsetWidth: width, offsetHeight: height } = menu;
   const fitsBelow = bottom + height + MARGIN < innerHeight;
   menu.style.left = `${Math.max(MARGIN, left + width + MARGIN < innerWidth ? left : right - width)}px`;
   menu.style.top = `${fitsBelow ? bottom + 2 : Math.max(MARGIN, top - height - 2)}px`;
 }
 
-function Items({ label, items, close }: { label: string; items: MenuItem[]; close: (refocus: boolean) => void }) {
+interface ItemsProps {
+  label: string;
+  items: MenuItem[];
+  /** Without it, the menu follows its button. */
+  point?: DOMRect;
+  close: (refocus: boolean) => void;
+}
+
+function Items({ label, items, point, close }: ItemsProps) {
   const element = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const menu = element.current;
-    if (!menu?.previousElementSibling) return;
-    menu.showPopover();
-    placeBeside(menu, menu.previousElementSibling);
+    const anchor = point ?? menu?.previousElementSibling?.getBoundingClientRect();
+    if (!menu || !anchor) return;
+    if (!menu.matches(":popover-open")) menu.showPopover();
+    placeBeside(menu, anchor);
     menu.querySelector("button")?.focus();
-  }, []);
+  }, [point]);
   const onKeyDown = (event: KeyboardEvent) => {
     const buttons = [...(element.current?.querySelectorAll("button") ?? [])];
     const at = buttons.findIndex((one) => one === document.activeElement);
@@ -61,13 +77,20 @@ function Items({ label, items, close }: { label: string; items: MenuItem[]; clos
       onFocusOut={onFocusOut}
       onMouseDown={keepFocus}
     >
-      {items.map((item) => (
-        <button key={item.label} type="button" role="menuitem" onClick={(event) => choose(event, item)}>
-          {item.icon && <MailIcon name={item.icon} />}
+      {items.map((item, index) => [
+        item.group !== undefined && (index > 0 || item.group) && <p aria-hidden>{item.group}</p>,
+        <button
+          key={item.label}
+          type="button"
+          role={item.isChosen === undefined ? "menuitem" : "menuitemradio"}
+          aria-checked={item.isChosen}
+          onClick={(event) => choose(event, item)}
+        >
+          {(item.icon || item.isChosen !== undefined) && <MailIcon name={item.icon ?? "check"} />}
           <span>{item.label}</span>
           {item.detail && <span class="muted">{item.detail}</span>}
-        </button>
-      ))}
+        </button>,
+      ])}
     </div>
   );
 }
@@ -76,8 +99,7 @@ interface MenuProps {
   label: string;
   icon?: MailIconName;
   hasText?: boolean;
-  /** Those that are false or undefined are left out. */
-  items: (MenuItem | false | undefined)[];
+  items: MenuItems;
 }
 
 export function Menu({ label, icon = "more", hasText, items }: MenuProps) {
@@ -99,4 +121,23 @@ export function Menu({ label, icon = "more", hasText, items }: MenuProps) {
       {isOpen && <Items label={label} items={present} close={close} />}
     </span>
   );
+}
+
+const context = new Store<(Omit<ItemsProps, "close"> & { opener: Element | null }) | undefined>(undefined);
+
+/** For the event "contextmenu". With Shift, the browser shows its own menu. */
+export function openContextMenu(event: MouseEvent, label: string, all: MenuItems): void {
+  const items = all.filter((item) => !!item);
+  if (items.length === 0 || (event.shiftKey && event.button === 2)) return;
+  event.preventDefault();
+  context.set({ label, items, point: new DOMRect(event.clientX, event.clientY), opener: document.activeElement });
+}
+
+export function ContextMenu() {
+  const shown = useStore(context);
+  const close = (refocus: boolean) => {
+    context.set(undefined);
+    if (refocus) (shown?.opener as HTMLElement | null)?.focus({ preventScroll: true });
+  };
+  return <span class="menu-holder">{shown && <Items {...shown} close={close} />}</span>;
 }

@@ -1,0 +1,43 @@
+// The bar above all views: the name of the product, the search, and the user's account.
+import type { ComponentChildren } from "preact";
+import { t } from "../../core/texts";
+import { logOut } from "../../shell/logout";
+import { SearchBox } from "../list/search_box";
+import { linkTo, type Place } from "../place";
+import { findAccount, ownAccount } from "../store/accounts";
+import { MailIcon } from "../ui/icons";
+import { ContextMenu, Menu } from "../ui/menu";
+import { notifyFailure } from "../ui/toasts";
+import { showShortcuts } from "./on_demand";
+
+/** The page has it inline, which saves a request. */
+const logo = document.querySelector<HTMLLinkElement>("link[rel=icon]")?.href;
+
+const leave = () => void logOut().catch((error: unknown) => notifyFailure(t("mail.logout_failed"), error));
+
+/** `children` come first. */
+export const TopBar = ({ at, children }: { at: Place; children: ComponentChildren }) => (
+  <header class="mail-top">
+    {children}
+    <a class="brand" href={linkTo({})} aria-label="Posthorn">
+      <img src={logo} alt="" />
+      <span>Posthorn</span>
+    </a>
+    <SearchBox at={at} account={findAccount(at.accountId)} />
+    <a class="button tool" href={linkTo({ page: "settings" })} aria-label={t("mail.settings")}>
+      <MailIcon name="settings" />
+      <span>{t("mail.settings")}</span>
+    </a>
+    <Menu
+      icon="person"
+      label={ownAccount().name}
+      hasText
+      items={[
+        { icon: "home", label: t("mail.console"), run: () => location.assign("/console/") },
+        { icon: "keyboard", label: t("mail.shortcuts"), run: showShortcuts },
+        { icon: "logout", label: t("shell.log_out"), run: leave },
+      ]}
+    />
+    <ContextMenu />
+  </header>
+);
