@@ -47,6 +47,26 @@ function createEditor(root: HTMLElement, images: ImageStore): Squire {
   });
 }
 
+/** Squire keeps the caret in a range, which falls out of the editor when that is moved to another place in the page. */
+function keepCaret(editor: Squire, signal: AbortSignal): void {
+  const root = editor.getRoot();
+  let caret: [Node, number] | undefined;
+  const note = () => {
+    const selection = getSelection();
+    if (selection?.focusNode && root.contains(selection.focusNode)) caret = [selection.focusNode, selection.focusOffset];
+  };
+  document.addEventListener("selectionchange", note, { signal });
+  editor.addEventListener("focus", () => {
+    if (root.contains(getSelection()?.focusNode ?? null)) return;
+    if (!caret || !root.contains(caret[0])) return void editor.moveCursorToStart();
+    const [node, offset] = caret;
+    const range = new Range();
+    range.setStart(node, Math.min(offset, node instanceof Text ? node.length : node.childNodes.length));
+    range.collapse(true);
+    editor.setSelection(range);
+  });
+}
+
 const QUOTE_ZOOM_MIN = 0.5;
 
 /** A wide quotation is shrunk to fit. The size is set outside of the text, so that it is not sent. */
@@ -200,9 +220,12 @@ export function RichText(props: RichTextProps) {
     onReady(created);
     created.addEventListener("input", () => latest.current.onInput?.(created.getHTML()));
     setEditor(created);
+    const mounted = new AbortController();
+    keepCaret(created, mounted.signal);
     const resizes = new ResizeObserver((entries) => entries.forEach(({ target }) => fitQuote(target as HTMLElement)));
     resizes.observe(root.current.parentElement ?? root.current, { box: "border-box" });
     return () => {
+      mounted.abort();
       resizes.disconnect();
       created.destroy();
     };
