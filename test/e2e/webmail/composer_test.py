@@ -355,6 +355,7 @@ class ComposerTest(WritingCase):
         self.press("Send")
         self.see("You wrote “attachment”", "dialog")
         self.press("Send anyway")
+        self.until("!document.querySelector('.write-window')")
         mail = self.received(ALICE, "Styled")
         self.assertEqual((mail["Importance"], mail["X-Priority"], mail["Disposition-Notification-To"]), ("high", "1 (Highest)", mail["From"]))
         html = content_of(mail, "text/html")
