@@ -44,3 +44,7 @@ export const unstoredAttachments = (content: Content) => usedAttachments(content
 /** Whether nothing would be lost with the browser's copy. */
 export const isSafe = ({ revision, savedRevision, content, intent }: DraftRecord) =>
   revision === 0 || (revision === savedRevision && unstoredAttachments(content).length === 0 && intent !== "send");
+
+/** Whether the server also has no older version left, which would stay in Drafts after a logout. */
+export const isSettled = (record: DraftRecord) =>
+  isSafe(record) && record.obsoleteIds.length === 0 && !record.mayHaveStrays;

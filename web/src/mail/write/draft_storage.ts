@@ -2,7 +2,7 @@
 import { type KeptDraft, keysBelow, transact } from "../../core/kept_mail";
 import { Store } from "../../core/store";
 import { owner } from "../lifecycle";
-import { type DraftRecord, isSafe, unstoredAttachments } from "./draft_record";
+import { type DraftRecord, isSettled, unstoredAttachments } from "./draft_record";
 
 /** True while the browser refuses to store drafts, as when its disk is full. */
 export const isStorageBroken = new Store(false);
@@ -14,7 +14,7 @@ const keptFiles = new Map<string, Promise<unknown>>();
 
 /** Files have transactions of their own, so that one that does not fit leaves the text safe. */
 export async function keepDraft(record: DraftRecord, files: Map<string, Blob>): Promise<void> {
-  const row: KeptDraft<DraftRecord> = { record, isSafe: isSafe(record) };
+  const row: KeptDraft<DraftRecord> = { record, isSafe: isSettled(record) };
   const kept = transact("drafts", "readwrite", (store) => store.put(row, pathOf(record.key)));
   for (const [key, file] of files) {
     const put = (store: IDBObjectStore) => store.put([key, file], pathOf(record.key, key));

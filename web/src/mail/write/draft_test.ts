@@ -11,7 +11,7 @@ import {
   SAVE_PAUSE_MILLISECONDS,
   type Surroundings,
 } from "./draft";
-import { type DraftRecord, isSafe, newRecord } from "./draft_record";
+import { type DraftRecord, isSafe, isSettled, newRecord } from "./draft_record";
 import type { Content, EmailSubmission } from "./types";
 
 /** "late" is a request that arrives after its client has given up, just before the next submission. */
@@ -327,4 +327,15 @@ test("whichever two requests fail in whichever way, the mail is sent once and wh
     );
   };
   await Promise.all(faults.flatMap((one) => faults.filter(([at]) => at > one[0]).map((other) => check(one, other))));
+});
+
+test("a draft is not settled while the server has an older version of it", () => {
+  const saved = {
+    ...newRecord("o", { attachments: [] } as unknown as Content),
+    revision: 2,
+    savedRevision: 2,
+    emailId: "new",
+  };
+  const records = [saved, { ...saved, obsoleteIds: ["old"] }, { ...saved, mayHaveStrays: true }];
+  assert.deepEqual(records.map(isSettled), [true, false, false]);
 });

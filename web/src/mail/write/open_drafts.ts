@@ -12,7 +12,7 @@ import { notify, notifyFailure } from "../ui/toasts";
 import { draftContent } from "./beginnings";
 import { forgetCorrespondents } from "./correspondents";
 import { Draft, type Surroundings } from "./draft";
-import { type DraftRecord, isSafe, newRecord } from "./draft_record";
+import { type DraftRecord, isSafe, isSettled, newRecord } from "./draft_record";
 import { filing, JmapDraftServer } from "./draft_server";
 import { forgetDraft, isStorageBroken, keepDraft, keptDraftKeys, readDraft } from "./draft_storage";
 import { cancelSubmission, submissions } from "./submissions";
@@ -163,7 +163,7 @@ export function saveDrafts(): void {
   void restoreDrafts();
 }
 
-export const hasUnsavedDrafts = () => openDrafts.value.some(({ record }) => !isSafe(record));
+export const hasUnsavedDrafts = () => openDrafts.value.some(({ record }) => !isSettled(record));
 
 export const forgetOpenDrafts = () => Promise.all(openDrafts.value.map(({ record }) => forgetDraft(record)));
 

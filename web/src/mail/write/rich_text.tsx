@@ -53,7 +53,8 @@ function keepCaret(editor: Squire, signal: AbortSignal): void {
   let caret: [Node, number] | undefined;
   const note = () => {
     const selection = getSelection();
-    if (selection?.focusNode && root.contains(selection.focusNode)) caret = [selection.focusNode, selection.focusOffset];
+    if (selection?.focusNode && root.contains(selection.focusNode))
+      caret = [selection.focusNode, selection.focusOffset];
   };
   document.addEventListener("selectionchange", note, { signal });
   editor.addEventListener("focus", () => {
