@@ -357,7 +357,8 @@ class ComposerTest(WritingCase):
         self.press("Send anyway")
         self.until("!document.querySelector('.write-window')")
         mail = self.received(ALICE, "Styled")
-        self.assertEqual((mail["Importance"], mail["X-Priority"], mail["Disposition-Notification-To"]), ("high", "1 (Highest)", mail["From"]))
+        self.assertEqual((mail["Importance"], mail["X-Priority"], mail["Disposition-Notification-To"]),
+                         ("high", "1 (Highest)", mail["From"]))
         html = content_of(mail, "text/html")
         for style in ("color: ?(#d32f2f|rgb.211)", r"background-color: rgb\(255, 241, 118", "font-size: 20px", "text-align: center"):
             self.assertRegex(html, style)
