@@ -8,7 +8,8 @@ import { type MailIconName, ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
 import { isValidAddress } from "./addresses";
 import { htmlToText, QUOTE_STYLE } from "./conversion";
-import { ownFragment } from "./html";
+import { ownFragment, STYLE_CLASSES } from "./html";
+import { AlignmentPicker, ColourPicker, SizePicker } from "./pickers";
 import { QUOTE_CLASS } from "./quoting";
 
 /** Where the images of a text are kept. */
@@ -34,6 +35,7 @@ function allowUndo(root: HTMLElement): void {
 function createEditor(root: HTMLElement, images: ImageStore): Squire {
   allowUndo(root);
   return new Squire(root, {
+    classNames: STYLE_CLASSES,
     tagAttributes: { blockquote: { type: "cite", style: QUOTE_STYLE } },
     undo: { documentSizeThreshold: 100_000, undoLimit: 30 },
     toPlainText: htmlToText,
@@ -42,6 +44,27 @@ function createEditor(root: HTMLElement, images: ImageStore): Squire {
       images.adopt(fragment);
       return fragment;
     },
+  });
+}
+
+/** Squire keeps the caret in a range, which falls out of the editor when that is moved to another place in the page. */
+function keepCaret(editor: Squire, signal: AbortSignal): void {
+  const root = editor.getRoot();
+  let caret: [Node, number] | undefined;
+  const note = () => {
+    const selection = getSelection();
+    if (selection?.focusNode && root.contains(selection.focusNode))
+      caret = [selection.focusNode, selection.focusOffset];
+  };
+  document.addEventListener("selectionchange", note, { signal });
+  editor.addEventListener("focus", () => {
+    if (root.contains(getSelection()?.focusNode ?? null)) return;
+    if (!caret || !root.contains(caret[0])) return void editor.moveCursorToStart();
+    const [node, offset] = caret;
+    const range = new Range();
+    range.setStart(node, Math.min(offset, node instanceof Text ? node.length : node.childNodes.length));
+    range.collapse(true);
+    editor.setSelection(range);
   });
 }
 
@@ -144,6 +167,10 @@ function Tools({ editor, images }: { editor: Squire; images: ImageStore }) {
   const tool = (icon: MailIconName, label: TextKey, run: Command, isOn?: boolean) => (
     <ToolButton key={icon} icon={icon} label={t(label)} aria-pressed={isOn} onClick={() => run(editor.focus())} />
   );
+  const formats = FORMATS.map(([icon, label, tag, add, remove]) => {
+    const isOn = editor.hasFormat(tag);
+    return tool(icon, label, isOn ? remove : add, isOn);
+  });
   const isLink = editor.hasFormat("A");
   const addImages = () =>
     chooseFiles("image/png,image/jpeg,image/gif,image/webp", (files) => insertImages(editor, images, files));
@@ -154,10 +181,12 @@ function Tools({ editor, images }: { editor: Squire; images: ImageStore }) {
       aria-label={t("write.formatting")}
       onMouseDown={(event) => event.preventDefault()}
     >
-      {FORMATS.map(([icon, label, tag, add, remove]) => {
-        const isOn = editor.hasFormat(tag);
-        return tool(icon, label, isOn ? remove : add, isOn);
-      })}
+      {formats.slice(0, 3)}
+      <SizePicker editor={editor} />
+      <ColourPicker editor={editor} kind="colour" />
+      <ColourPicker editor={editor} kind="highlight" />
+      <AlignmentPicker editor={editor} />
+      {formats.slice(3)}
       {tool("link", "write.link", () => (isLink ? editor.removeLink() : setLinking(true)), isLink)}
       {tool("image", "write.image", addImages)}
       {tool("unformat", "write.unformat", () => editor.removeAllFormatting())}
@@ -192,9 +221,12 @@ export function RichText(props: RichTextProps) {
     onReady(created);
     created.addEventListener("input", () => latest.current.onInput?.(created.getHTML()));
     setEditor(created);
+    const mounted = new AbortController();
+    keepCaret(created, mounted.signal);
     const resizes = new ResizeObserver((entries) => entries.forEach(({ target }) => fitQuote(target as HTMLElement)));
     resizes.observe(root.current.parentElement ?? root.current, { box: "border-box" });
     return () => {
+      mounted.abort();
       resizes.disconnect();
       created.destroy();
     };
