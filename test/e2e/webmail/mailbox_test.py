@@ -80,7 +80,8 @@ class MailboxTest(WebmailCase):
         self.fill_mailboxes()
         for check in (self.check_start, self.check_keyboard, self.check_outage, self.check_selection, self.check_folders, self.check_search,
                       self.check_snooze, self.check_two_tabs, self.check_moving_to_a_team, self.check_another_login, self.check_lost_rights,
-                      self.check_phone, self.check_settings, self.check_notifications, self.check_logins):
+                      self.check_phone, self.check_settings, self.check_notifications, self.check_logins, self.check_orders,
+                      self.check_single_messages, self.check_pointer, self.check_columns, self.check_swipes):
             check()
 
     def check_complaints(self) -> None:
@@ -178,7 +179,8 @@ class MailboxTest(WebmailCase):
         self.receive("Later", ALICE)
         self.check_rows("Later", "Fresh")
         self.see(f"{NOTE_COUNT - 3} selected", ".mail-list")
-        self.press("Archive")
+        self.check_accessible("a selection")
+        self.click('.mail-selection button:text-is("Archive")')
         self.check_stored("Inbox", 1)
         self.check_rows("Later")
         self.keys("z")
@@ -187,9 +189,9 @@ class MailboxTest(WebmailCase):
         self.keys("#")
         self.check_rows("Fresh", "Note 0", "Note 5")
 
-    def choose(self, menu: str, item: str) -> None:
+    def choose(self, menu: str, item: str, role: str = "menuitem") -> None:
         self.press(menu)
-        self.press(item, role="menuitem")
+        self.press(item, role=role)
 
     def check_folders(self) -> None:
         self.do_dialog("New folder", {"Name": "Plans"}, "Create")
@@ -422,6 +424,113 @@ class MailboxTest(WebmailCase):
         with self.reloading():
             self.give_password(BOB)
         self.see("Your inbox is empty")
+
+    def check_orders(self) -> None:
+        """Bob's inbox, from here on."""
+        bob, now = self.jmap(BOB), time.time()
+        question = letter("Ferry", "Cy <cy@partner.test>", BOB, "When does it leave?")
+        answer = letter("Re: Ferry", "Di <di@partner.test>", BOB, "At noon.")
+        answer["References"] = question["Message-ID"]
+        mails = [(letter("Crane", "Bea <bea@partner.test>", BOB, "A long line.\n" * 100_000), 90), (question, 80), (answer, 70),
+                 (letter("Anchor", "Eve <eve@partner.test>", BOB), 10)]
+        for mail, days in mails:
+            bob.call("Email/import", emails={"new": {
+                "blobId": bob.upload(mail.as_bytes()).json()["blobId"], "mailboxIds": {bob.mailboxes()["Inbox"]: True},
+                "receivedAt": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now - days * 86400))}})
+        self.check_rows("Anchor", "Re: Ferry", "Crane")
+        self.assertEqual(self.browser.text(".mail-age").splitlines(), ["Last 30 days", "Older"])
+        self.choose("Newest first", "By sender", "menuitemradio")
+        self.check_rows("Crane", "Ferry", "Anchor")
+        self.choose("By sender", "Find large mail in all folders")
+        self.see("1.", f"{row('Crane')} .size")
+        self.assertEqual(self.browser.count(".mail-row"), 1)
+        self.click(folder("Inbox"))
+        self.choose("By sender", "Newest first", "menuitemradio")
+        self.press("Unread")
+        self.click(f"{row('Anchor')} a")
+        self.see("3 unread", ".mail-list .title")
+        self.keys("j")
+        self.see("At noon", ".mail-reading")
+        self.see("1 unread", ".mail-list .title")
+        self.check_rows("Anchor", "Re: Ferry", "Crane")
+        self.keys("u")
+        self.press("All")
+        self.press("Unread")
+        self.check_rows("Crane")
+        self.press("All")
+
+    def check_single_messages(self) -> None:
+        self.choose("View", "Show each message", "menuitemradio")
+        self.check_rows("Anchor", "Re: Ferry", "Ferry", "Crane")
+        self.click(f"{row('Re: Ferry')} a")
+        self.see("At noon", ".mail-reading")
+        self.assertEqual(self.browser.count(".read-message"), 1)
+        self.keys("e")
+        self.see("When does it leave?", ".mail-reading")
+        self.check_rows("Anchor", "Ferry", "Crane")
+        self.keys("z")
+        self.choose("View", "Group into conversations", "menuitemradio")
+        self.check_rows("Anchor", "Re: Ferry", "Crane")
+
+    def check_pointer(self) -> None:
+        self.browser.do("hover", selector=row("Anchor"))
+        self.press("Delete: Anchor")
+        self.check_rows("Re: Ferry")
+        self.keys("z")
+        self.browser.do("right_click", selector=row("Crane"))
+        self.check_accessible("the menu of a row")
+        self.press("Move to", role="menuitem")
+        self.enter({"Find a folder": "Harbour"})
+        self.press("Create “Harbour”")
+        self.see("Inside", "dialog")
+        self.press("Create and move")
+        self.see("1", f"{folder('Harbour')} .count")
+        self.browser.do("right_click", selector=folder("Harbour"))
+        self.press("Mark all as read", role="menuitem")
+        wait_until(lambda: not self.browser.count(f"{folder('Harbour')} .count"), "the count to go")
+        self.browser.do("right_click", selector=folder("Harbour"))
+        self.press("Colour", role="menuitem")
+        self.see("Grey", "dialog")
+        self.press("Grey")
+        wait_until(lambda: self.browser.count('.mail-folders li[style*="--chroma"]:has-text("Harbour")'), "the colour")
+
+    def check_columns(self) -> None:
+        def size(selector: str, side: str) -> int:
+            return int(self.browser.evaluate(f"document.querySelector('{selector}').offset{side}"))
+        width = size(".mail-list", "Width")
+        self.browser.do("drag", selector=".mail-list .mail-divider", onto=".mail-pane")
+        wait_until(lambda: size(".mail-list", "Width") > width + 100, "a wider list")
+        width = size(".mail-list", "Width")
+        self.keys("ArrowLeft")
+        wait_until(lambda: size(".mail-list", "Width") == width - 24, "a narrower list")
+        self.choose("View", "Compact", "menuitemradio")
+        wait_until(lambda: size(".mail-row", "Height") < 36, "rows of one line")
+        self.choose("View", "No reading pane", "menuitemradio")
+        wait_until(lambda: size(".mail-list", "Width") > 1100, "a list of the whole width")
+        self.check_accessible("a compact list")
+        self.click(f"{row('Anchor')} a")
+        self.see("Please have a look", ".mail-reading")
+        self.assertEqual(self.browser.count(".mail-row:visible"), 0)
+        self.press("Back to the list")
+
+    def swipe(self, subject: str, *xs: int) -> None:
+        y = self.browser.evaluate(f"[...document.querySelectorAll('.subject')].find((one) => one.innerText === '{subject}')"
+                                  ".getBoundingClientRect().top")
+        for kind, points in (("touchStart", xs[:1]), *(("touchMove", (x,)) for x in xs[1:]), ("touchEnd", ())):
+            self.browser.do("devtools", method="Input.dispatchTouchEvent",
+                            parameters={"type": kind, "touchPoints": [{"x": x, "y": y} for x in points]})
+
+    def check_swipes(self) -> None:
+        self.browser.do("resize", width=360, height=740, scheme="light")
+        wait_until(lambda: self.browser.count("ul.two"), "the rows of a phone")
+        self.swipe("Re: Ferry", 100, 140, 160)
+        self.swipe("Anchor", 100, 160, 260)
+        self.see("Archived", ".mail-toasts")
+        self.check_rows("Re: Ferry")
+        self.swipe("Re: Ferry", 260, 200, 100)
+        self.see("Moved to Trash", ".mail-toasts")
+        self.press("Undo")
+        self.check_rows("Re: Ferry")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""A page that stays open in Chromium while its account changes: a restore, a rename, and the first snooze and label."""
+"""A page that stays open in Chromium while its account changes: a restore, a rename, and the first snooze and label, a deleted folder."""
 
 import os
 import sys
@@ -11,6 +11,13 @@ from fixtures.run_tests import run_tests
 from webmail.writing_case import WINDOW, WritingCase
 
 ROBERT = "robert@example.test"
+SPOIL_DELETION = """{
+  const real = window.fetch;
+  window.fetch = async (url, options) => {
+    const response = await real(url, options);
+    return options?.body?.includes('"onDestroyRemoveEmails"') ? new Response("{}", {status: 400}) : response;
+  };
+}; null"""
 
 
 class OpenPageTest(WritingCase):
@@ -78,7 +85,30 @@ class OpenPageTest(WritingCase):
         """The name that the user goes on to type must not be taken for shortcuts."""
         self.read("First")
         self.keys("l")
-        self.see("Create one first", "dialog")
+        self.see("New folder", "dialog")
+        self.type("Boats")
+        self.keys("Enter")
+        self.see("Create and apply", "dialog")
+        self.keys("Enter")
+        self.see("Boats", ".mail-row .label")
+
+    def test_a_deleted_folder_takes_its_scheduled_mail_along(self) -> None:
+        """The deletion reaches the server, but the page is told that it has failed."""
+        self.compose(ALICE, "Second thoughts")
+        self.press("Send later")
+        self.browser.do("click", selector="dialog button:has-text('Tomorrow')")
+        self.see("Scheduled for")
+        later = self.bob.call("Mailbox/set", create={"new": {"name": "Later"}})["created"]["new"]["id"]
+        self.bob.call("Email/set", update={self.email_with("Second thoughts")["id"]: {"mailboxIds": {later: True}}})
+        self.browser.do("click", selector=".mail-folders a:has-text('Later')")
+        self.see("Second thoughts", ".mail-row")
+        self.browser.evaluate(SPOIL_DELETION)
+        self.press("Folder actions")
+        self.press("Delete folder", role="menuitem")
+        self.see("Delete Later?", "dialog")
+        self.press("Delete folder")
+        wait_until(lambda: "Later" not in self.bob.mailboxes(), "the deletion", 60)
+        self.assertEqual(self.rows("scheduled", "list", BOB), [])
 
 
 if __name__ == "__main__":

@@ -49,7 +49,7 @@ const act = ({ edits }: MailAccount, emails: Targets, change: Change, done?: str
   }, done);
 
 /** Cancels what waits of Emails that have been deleted, and tells the user. */
-export const unschedule = (account: MailAccount, emails: EmailState[]) =>
+const unschedule = (account: MailAccount, emails: EmailState[]) =>
   cancelDeleted(account, emails).then(
     (count) => count > 0 && notify({ text: t("mail.done.unscheduled", { count }) }),
     (error: unknown) => notifyFailure(t("mail.unschedule_failed"), error),

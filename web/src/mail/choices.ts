@@ -8,5 +8,8 @@ export const readingPane = new Choice("pane", ["right", "off"]);
 /** In pixels, as the user has dragged them. */
 export const sideWidth = new Choice("side_width");
 export const listWidth = new Choice("list_width");
+/** For folder_choices.ts. */
+export const folderColours = new Choice("folder_colours");
+export const folderOrders = new Choice("folder_orders");
 export const format = new Choice("format", ["rich", "plain"]);
 export const undoSeconds = new Choice("undo_seconds", ["10", "0", "5", "20", "30"]);

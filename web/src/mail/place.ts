@@ -36,6 +36,9 @@ function segmentsOf({ page, accountId = OWN_ACCOUNT, mailboxId, search, threadId
 export const place = new Store(placeOf(route.value));
 route.listen(() => place.set(placeOf(route.value)));
 
+/** Without its open conversation. */
+export const listOf = (at: Place): Place => ({ ...at, threadId: undefined, emailId: undefined });
+
 export const linkTo = (to: Place) => `#/${segmentsOf(to).map(encodeURIComponent).join("/")}`;
 
 /** Of an entry in the browser's history. */
@@ -62,7 +65,7 @@ export function addSpareEntry(): void {
 
 /** Closes the conversation. history.back() would take effect later, and could then undo the user's next step. */
 export function goToList(): void {
-  if (place.value.threadId) go({ ...place.value, threadId: undefined, emailId: undefined }, { replace: true });
+  if (place.value.threadId) go(listOf(place.value), { replace: true });
 }
 
 export const searchFor = (search: string) => go({ accountId: place.value.accountId, search });

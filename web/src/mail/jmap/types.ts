@@ -66,6 +66,7 @@ export interface Email extends EmailState {
   to: EmailAddress[] | null;
   subject: string | null;
   receivedAt: string;
+  size: number;
   preview: string;
   hasAttachment: boolean;
 }

@@ -9,10 +9,11 @@ import { isUnread } from "../store/folders";
 import type { MailList } from "../store/list";
 import type { MailIconName } from "../ui/icons";
 import { askForFolder, askForLabels } from "./folder_choice";
-import { countOf, knownThreads, type Selection, targetsOf } from "./selection";
+import { countOf, knownRows, type Selection, targetsOf } from "./selection";
 import { askForSnoozeTime } from "./snooze";
 
-export type CommandName = "archive" | "trash" | "read" | "snooze" | "move" | "label" | "flag" | "junk";
+const NAMES = ["archive", "trash", "read", "snooze", "move", "label", "flag", "junk"] as const;
+export type CommandName = (typeof NAMES)[number];
 
 export interface Command {
   name: CommandName;
@@ -44,20 +45,18 @@ export class Conversations {
     return countOf(this.selection, this.list);
   }
 
+  get areMessages(): boolean {
+    return !!this.list.spec.isUnthreaded;
+  }
+
+  /** Undefined if the user lacks the right. */
+  find(name: CommandName): Command | undefined {
+    return (this.count > 0 && this[name]()) || undefined;
+  }
+
   /** Those that the user has the rights for. */
   commands(): Command[] {
-    if (this.count === 0) return [];
-    const all = [
-      this.archive(),
-      this.trash(),
-      this.read(),
-      this.snooze(),
-      this.move(),
-      this.label(),
-      this.flag(),
-      this.junk(),
-    ];
-    return all.filter((command) => !!command);
+    return NAMES.flatMap((name) => this.find(name) ?? []);
   }
 
   moving(): Moving {
@@ -104,7 +103,7 @@ export class Conversations {
         actions.erase(account, emails, from);
         return Promise.resolve(this.onDone("trash"));
       };
-      const text = t("mail.erase_text", { count: this.count });
+      const text = t(spec.isUnthreaded ? "mail.erase_messages_text" : "mail.erase_text", { count: this.count });
       ask({ title: t("mail.erase_title"), text, submit: label, isDangerous: true, run: erase });
     };
     return { name: "trash", icon: "trash", label, run };
@@ -139,7 +138,7 @@ export class Conversations {
   private move(): Command | false {
     const run = () => {
       const { accepts, run } = this.moving();
-      askForFolder(t("mail.move"), this.list.account, accepts, run);
+      askForFolder(t("mail.move"), this.list.account, accepts, run, { mayCreate: true });
     };
     const hasChoice = allAccounts().some((to) => to.mailboxes().some((folder) => this.mayMoveTo(to, folder)));
     return hasChoice && { name: "move", icon: "move", label: t("mail.move"), run };
@@ -161,7 +160,7 @@ export class Conversations {
 
   private flag(): Command | false {
     const hasFlag = ({ keywords }: EmailState) => keywords.$flagged === true;
-    const isFlagged = !knownThreads(this.list, this.selection).every((thread) => this.shown(thread).some(hasFlag));
+    const isFlagged = !knownRows(this.list, this.selection).every((thread) => this.shown(thread).some(hasFlag));
     const pick: Pick = (thread) => (isFlagged ? this.listed(thread).slice(-1) : this.shown(thread).filter(hasFlag));
     const run = () => actions.setFlagged(this.list.account, this.targets(pick), isFlagged);
     return this.may("maySetKeywords") && this.command("flag", "flag", t(isFlagged ? "mail.flag" : "mail.unflag"), run);
@@ -208,7 +207,7 @@ export class Conversations {
   };
 
   private known(pick: Pick): EmailState[] {
-    return knownThreads(this.list, this.selection).flatMap(pick);
+    return knownRows(this.list, this.selection).flatMap(pick);
   }
 
   private targets(pick: Pick) {

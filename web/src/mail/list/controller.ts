@@ -2,14 +2,14 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../../core/texts";
 import type { Id } from "../jmap/types";
-import { go, goToList, place } from "../place";
+import { go, goToList, type Place, place } from "../place";
 import { firstShown } from "../store/bodies";
 import type { MailList, Row } from "../store/list";
 import { notifyFailure } from "../ui/toasts";
 import { compose } from "../write/composer";
 import { type CommandName, Conversations } from "./commands";
-import { positionOf, useScrolling } from "./scrolling";
-import { countOf, isSelected, NOTHING, only, type RangeEnd, threadIdsBetween, withThreads } from "./selection";
+import { positionOf, type RowLayout, useScrolling } from "./scrolling";
+import { countOf, isSelected, NOTHING, only, type RangeEnd, keysBetween, withRows } from "./selection";
 
 export type Controller = ReturnType<typeof useController>;
 
@@ -21,8 +21,17 @@ function rowAt(list: MailList, position: number): Row | undefined {
   return rows[position - start];
 }
 
+export const placeOfRow = ({ spec }: MailList, { email }: Row): Place => ({
+  ...place.value,
+  threadId: email.threadId,
+  emailId: spec.isUnthreaded ? email.id : undefined,
+});
+
+/** The row that is open at that place. */
+const keyAt = ({ spec }: MailList, { threadId, emailId }: Place) => (spec.isUnthreaded && emailId) || threadId;
+
 /** From one conversation to another it replaces the entry in the history, so that Back leads to the list. */
-const show = (threadId: Id) => go({ ...place.value, threadId }, { replace: place.value.threadId !== undefined });
+const show = (list: MailList, row: Row) => go(placeOfRow(list, row), { replace: place.value.threadId !== undefined });
 
 function useSelection(list: MailList) {
   const [selection, setSelection] = useState(NOTHING);
@@ -31,21 +40,24 @@ function useSelection(list: MailList) {
     const row = rowAt(list, position);
     if (!row) return;
     const from = isRange && countOf(selection, list) > 0 && anchor.current;
-    const ids = from ? threadIdsBetween(list, from, { row, position }) : [row.threadId];
-    const apply = (all: Id[]) => setSelection((now) => withThreads(now, all, !isSelected(now, row.threadId)));
+    const ids = from ? keysBetween(list, from, { row, position }) : [row.key];
+    const apply = (all: Id[]) => setSelection((now) => withRows(now, all, !isSelected(now, row.key)));
     anchor.current = { row, position };
     if (Array.isArray(ids)) apply(ids);
     else ids.then(apply, (error: unknown) => notifyFailure(t("mail.failed"), error));
   };
   useLayoutEffect(() => {
-    list.onArrival = (ids) => setSelection((now) => (now.isAll ? withThreads(now, ids, false) : now));
+    list.onArrival = (ids) => setSelection((now) => (now.isAll ? withRows(now, ids, false) : now));
     return () => (list.onArrival = undefined);
   }, [list]);
   return { selection, setSelection, toggle };
 }
 
-export function useController(list: MailList, openId: Id | undefined) {
-  const scrolling = useScrolling(list);
+export function useController(list: MailList, at: Place, layout: RowLayout) {
+  const openId = keyAt(list, at);
+  useLayoutEffect(() => void (openId && list.keep(openId)), [list, openId]);
+  useLayoutEffect(() => () => list.dropKept(), [list]);
+  const scrolling = useScrolling(list, layout);
   const { selection, setSelection, toggle } = useSelection(list);
   const [cursorId, setCursorId] = useState(openId);
   const currentId = openId ?? cursorId;
@@ -54,27 +66,28 @@ export function useController(list: MailList, openId: Id | undefined) {
   const moveTo = (position: number) => {
     const row = rowAt(list, position);
     if (!row) return;
-    setCursorId(row.threadId);
+    setCursorId(row.key);
     scrolling.reveal(position);
-    if (place.value.threadId) show(row.threadId);
+    if (place.value.threadId) show(list, row);
   };
-  const open = ({ threadId, email, emails }: Row) => {
-    setCursorId(threadId);
+  const open = (row: Row) => {
+    const { key, email, emails } = row;
+    setCursorId(key);
     const isOnlyDraft = emails.length === 1 && list.account.isDraft(email) && list.account.isOwn;
     if (isOnlyDraft) compose({ kind: "draft", account: list.account, email });
-    else show(threadId);
+    else show(list, row);
   };
 
   // When the user's own action takes the current conversation out of the list, the next one takes its place.
-  const last = useRef<{ threadId?: Id; position?: number }>({});
+  const last = useRef<{ key?: Id; position?: number }>({});
   useLayoutEffect(() => {
-    const { threadId, position } = last.current;
-    last.current = { threadId: currentId, position: cursor };
-    if (cursor !== undefined || position === undefined || !threadId || threadId !== currentId) return;
-    if (!list.account.editedThreadIds().has(threadId)) return;
+    const { key, position } = last.current;
+    last.current = { key: currentId, position: cursor };
+    if (cursor !== undefined || position === undefined || !key || key !== currentId) return;
+    if (!list.editedKeys().has(key)) return;
     const next = rowAt(list, position) ?? rowAt(list, position - 1);
-    setCursorId(next?.threadId);
-    if (openId && next) show(next.threadId);
+    setCursorId(next?.key);
+    if (openId && next) show(list, next);
     else goToList();
   }, [list, currentId, cursor, openId]);
 
@@ -95,7 +108,7 @@ export function useController(list: MailList, openId: Id | undefined) {
   );
   const closeAfter = (name: CommandName) => {
     // An open conversation counts as read, so it is closed when it is marked as unread.
-    if (name === "read" && list.account.thread(currentId ?? "")?.some((email) => !email.keywords.$seen)) goToList();
+    if (name === "read" && list.emailsOf(currentId ?? "")?.some((email) => !email.keywords.$seen)) goToList();
     // The first snooze changes the order of the inbox, and the new list does not know the next conversation.
     if (name === "snooze" && !list.account.withRole("snoozed")) goToList();
   };
@@ -112,11 +125,15 @@ export function useController(list: MailList, openId: Id | undefined) {
     /** What a shortcut acts on. */
     subject: selectedCount > 0 ? selected : cursor !== undefined || openId ? current : undefined,
     openId,
+    /** What the pane shows. Undefined while it is fetched. */
+    openEmails: list.account
+      .thread(at.threadId ?? "")
+      ?.filter((email) => list.shows(email) && (openId === at.threadId || email.id === openId)),
     cursor,
     open,
     openCursor: () => neighbours[0] && open(neighbours[0]),
     step: (by: number) => {
-      const from = positionOf(list.view(), place.value.threadId ?? cursorId);
+      const from = positionOf(list.view(), keyAt(list, place.value) ?? cursorId);
       moveTo(from === undefined ? scrolling.first : from + by);
     },
   };

@@ -7,10 +7,12 @@ let last: { type: string; moving: Moving } | undefined;
 
 export function startDrag({ dataTransfer }: DragEvent, conversations: Conversations): void {
   if (!dataTransfer) return;
-  const { count } = conversations;
+  const { count, areMessages } = conversations;
   const image = document.body.appendChild(document.createElement("div"));
   image.className = "mail-dragged";
-  image.textContent = t(count === 1 ? "mail.drag_one" : "mail.drag_many", { count });
+  image.textContent = t(areMessages ? "mail.drag_messages" : count === 1 ? "mail.drag_one" : "mail.drag_many", {
+    count,
+  });
   last = { type: `application/x-posthorn-${crypto.randomUUID()}`, moving: conversations.moving() };
   dataTransfer.clearData();
   dataTransfer.setData(last.type, "");

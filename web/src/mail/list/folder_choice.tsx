@@ -2,8 +2,10 @@
 import { useState } from "preact/hooks";
 import { t } from "../../core/texts";
 import { closeDialog, openDialog } from "../../ui/dialog";
+import { colourOf, tintOf } from "../folder_choices";
 import { folderIcon, folderPath } from "../folder_names";
 import type { EmailState, IdSet, Mailbox } from "../jmap/types";
+import { withFolderDialogs } from "../shell/on_demand";
 import type { MailAccount } from "../store/account";
 import { allAccounts, useMail } from "../store/accounts";
 import { MailIcon } from "../ui/icons";
@@ -25,8 +27,19 @@ interface Choice {
 
 type IsOffered = (account: MailAccount, folder: Mailbox) => boolean;
 
+/** Asks for a new folder in the user's own account, beginning with what has been typed. */
+const creating = (account: MailAccount, submit: string, use: (folder: Mailbox) => void) =>
+  account.isOwn
+    ? (name: string) => withFolderDialogs((its) => its.askForName(account, undefined, null, { name, submit, use }))
+    : undefined;
+
 /** In each account, those whose name begins with the text come first, since Enter takes the first. */
-function useFolderFilter(accounts: MailAccount[], isOffered: IsOffered, chooseFirst: (choice: Choice) => void) {
+function useFolderFilter(
+  accounts: MailAccount[],
+  isOffered: IsOffered,
+  chooseFirst: (choice: Choice) => void,
+  create?: (name: string) => void,
+) {
   useMail();
   const [text, setText] = useState("");
   const wanted = text.trim().toLowerCase();
@@ -45,7 +58,15 @@ function useFolderFilter(accounts: MailAccount[], isOffered: IsOffered, chooseFi
     if (event.key !== "Enter" || isComposing(event) || !wanted) return;
     event.preventDefault();
     if (preferred) chooseFirst(preferred);
+    else if (found.length === 0) create?.(text.trim());
   };
+  const isNew = wanted && !accounts[0]?.mailboxes().some(({ name }) => name.toLowerCase() === wanted);
+  const createButton = create && (
+    <button type="button" class="create" onClick={() => create(isNew ? text.trim() : "")}>
+      <MailIcon name="plus" />
+      <span>{isNew ? t("mail.create_folder", { name: text.trim() }) : t("mail.new_folder")}</span>
+    </button>
+  );
   const field = (
     <>
       <input
@@ -55,10 +76,10 @@ function useFolderFilter(accounts: MailAccount[], isOffered: IsOffered, chooseFi
         onInput={(event) => setText(event.currentTarget.value)}
         onKeyDown={onKeyDown}
       />
-      {found.length === 0 && <p class="empty">{t("common.no_match")}</p>}
+      {found.length === 0 && !create && <p class="empty">{t("common.no_match")}</p>}
     </>
   );
-  return { field, found, preferred, clear: () => setText("") };
+  return { field, createButton, found, preferred, clear: () => setText("") };
 }
 
 export const CancelButton = () => (
@@ -71,15 +92,17 @@ interface FolderChoiceProps {
   first: MailAccount;
   isOffered: IsOffered;
   choose: (account: MailAccount, folder: Mailbox) => void;
+  mayCreate: boolean;
 }
 
-function FolderChoice({ first, isOffered, choose }: FolderChoiceProps) {
+function FolderChoice({ first, isOffered, choose, mayCreate }: FolderChoiceProps) {
   const finish = ({ account, folder }: Choice) => {
     closeDialog();
     choose(account, folder);
   };
   const accounts = [first, ...allAccounts().filter((account) => account !== first)];
-  const { field, found, preferred } = useFolderFilter(accounts, isOffered, finish);
+  const create = mayCreate ? creating(first, t("mail.create_and_move"), (folder) => choose(first, folder)) : undefined;
+  const { field, createButton, found, preferred } = useFolderFilter(accounts, isOffered, finish, create);
   const groupOf = (account: MailAccount) => {
     const its = found.filter((one) => one.account === account);
     if (its.length === 0) return null;
@@ -87,7 +110,12 @@ function FolderChoice({ first, isOffered, choose }: FolderChoiceProps) {
       <div key={account.id} role="group" aria-label={account.name}>
         {account !== first && <h3>{account.name}</h3>}
         {its.map((one) => (
-          <button key={one.folder.id} class={one === preferred ? "first" : ""} onClick={() => finish(one)}>
+          <button
+            key={one.folder.id}
+            class={`tinted ${one === preferred ? "first" : ""}`}
+            style={tintOf(colourOf(account.id, one.folder))}
+            onClick={() => finish(one)}
+          >
             <MailIcon name={folderIcon(one.folder)} />
             <span>{one.path}</span>
           </button>
@@ -100,6 +128,7 @@ function FolderChoice({ first, isOffered, choose }: FolderChoiceProps) {
       {field}
       <div class="options">{accounts.map(groupOf)}</div>
       <div class="actions">
+        {createButton}
         <CancelButton />
       </div>
     </div>
@@ -112,9 +141,10 @@ export function askForFolder(
   first: MailAccount,
   isOffered: IsOffered,
   choose: FolderChoiceProps["choose"],
+  { mayCreate = false } = {},
 ) {
   for (const account of allAccounts()) account.wake();
-  openDialog(title, <FolderChoice {...{ first, isOffered, choose }} />);
+  openDialog(title, <FolderChoice {...{ first, isOffered, choose, mayCreate }} />);
 }
 
 interface LabelChoiceProps {
@@ -130,11 +160,15 @@ function LabelChoice({ account, isLabel, emails, apply }: LabelChoiceProps) {
   const hasSome = ({ id }: Mailbox) => changed[id] ?? emails.some((email) => email.mailboxIds[id]);
   const toggle = (folder: Mailbox) => setChanged({ ...changed, [folder.id]: !hasAll(folder) });
   const isOffered: IsOffered = (_, folder) => isLabel(folder);
-  const { field, found, clear } = useFolderFilter([account], isOffered, ({ folder }) => {
-    toggle(folder);
-    clear();
-  });
-  const hasLabels = account.mailboxes().some((folder) => !folder.role);
+  const { field, createButton, found, clear } = useFolderFilter(
+    [account],
+    isOffered,
+    ({ folder }) => {
+      toggle(folder);
+      clear();
+    },
+    creating(account, t("mail.create_and_label"), ({ id }) => apply({ ...changed, [id]: true })),
+  );
   const leavesNone = emails.some((email) => !Object.values({ ...email.mailboxIds, ...changed }).includes(true));
   const submit = (event: Event) => {
     event.preventDefault();
@@ -147,24 +181,26 @@ function LabelChoice({ account, isLabel, emails, apply }: LabelChoiceProps) {
       {field}
       <div class="options">
         {found.map(({ folder, path }) => (
-          <label key={folder.id} class="checkbox">
+          <label key={folder.id} class="checkbox tinted" style={tintOf(colourOf(account.id, folder))}>
             <input
               type="checkbox"
               checked={hasAll(folder)}
               indeterminate={hasSome(folder) && !hasAll(folder)}
               onChange={() => toggle(folder)}
             />
+            <MailIcon name={folderIcon(folder)} />
             <span>{path}</span>
           </label>
         ))}
       </div>
       <p class="muted small" role="status">
-        {t(leavesNone ? "mail.label_needed" : hasLabels ? "mail.label_hint" : "mail.label_none")}
+        {t(leavesNone ? "mail.label_needed" : "mail.label_hint")}
       </p>
       <div class="actions">
         <button class="primary" aria-disabled={leavesNone}>
           {t("common.save")}
         </button>
+        {createButton}
         <CancelButton />
       </div>
     </form>

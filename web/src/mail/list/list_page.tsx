@@ -1,58 +1,22 @@
 // A folder or a search: its list, and the pane beside it.
 import { useLayoutEffect } from "preact/hooks";
 import { useChoice } from "../../core/choices";
-import { formatNumber } from "../../core/format";
 import { t } from "../../core/texts";
-import { listWidth, readingPane } from "../choices";
-import type { Id } from "../jmap/types";
+import { density, listWidth, readingPane } from "../choices";
 import type { Place } from "../place";
 import { FoundElsewhere } from "../read/on_demand";
-import { folderMenu } from "../shell/folder_menu";
 import { findAccount } from "../store/accounts";
 import type { MailList } from "../store/list";
 import { Divider } from "../ui/divider";
-import { Menu } from "../ui/menu";
 import { Blank, Problem, Waiting } from "../ui/states";
 import { useIsNarrow } from "../ui/width";
-import { type Controller, useController } from "./controller";
+import { useController } from "./controller";
+import { ListHeading } from "./heading";
 import { useListShortcuts } from "./list_shortcuts";
+import { SelectionActions } from "./overview";
 import { Pane } from "./pane";
 import { ListRows } from "./rows";
-import { everything, NOTHING } from "./selection";
 import type { Source } from "./source";
-import { CommandButtons } from "./toolbar";
-
-function ListHeading({ controller, source }: { controller: Controller; source: Source }) {
-  const { list, selectedCount, selected, setSelection } = controller;
-  const { account } = list;
-  const { total = 0 } = list.view();
-  const { folder, title } = source;
-  const count = folder
-    ? folder.unreadEmails > 0 && t("mail.unread_count", { count: folder.unreadEmails })
-    : total > 0 && formatNumber(total);
-  return (
-    <div class="toolbar">
-      <label class="checkbox">
-        <input
-          type="checkbox"
-          aria-label={t("mail.select_all")}
-          disabled={total === 0}
-          checked={selectedCount > 0}
-          indeterminate={selectedCount > 0 && selectedCount < total}
-          onChange={() => setSelection(selectedCount > 0 ? NOTHING : everything(list))}
-        />
-      </label>
-      <p class="title" role="status">
-        <strong>{selectedCount > 0 ? t("mail.selected", { count: selectedCount }) : title}</strong>{" "}
-        {selectedCount === 0 && (
-          <span class="muted small">{[!account.isOwn && account.name, count].filter(Boolean).join(" · ")}</span>
-        )}
-      </p>
-      {selectedCount > 0 && <CommandButtons commands={selected.commands()} buttonCount={3} />}
-      {selectedCount === 0 && folder && <Menu label={t("mail.folder_actions")} items={folderMenu(list, folder)} />}
-    </div>
-  );
-}
 
 function ListState({ list, source }: { list: MailList; source: Source }) {
   const error = list.error ?? list.account.error;
@@ -60,6 +24,7 @@ function ListState({ list, source }: { list: MailList; source: Source }) {
   if (error !== undefined) return <Problem text={t("mail.list_failed")} error={error} retry={() => list.retry()} />;
   if (total === undefined) return <Waiting />;
   if (total > 0) return null;
+  if (list.spec.isUnreadOnly) return <Blank icon="opened" text={t("mail.no_unread")} />;
   if (!source.folder)
     return (
       <Blank
@@ -75,21 +40,26 @@ function ListState({ list, source }: { list: MailList; source: Source }) {
   );
 }
 
-function ListWithPane({ list, source, openId }: { list: MailList; source: Source; openId?: Id }) {
-  const controller = useController(list, openId);
+function ListWithPane({ list, source, at }: { list: MailList; source: Source; at: Place }) {
+  const [isNarrow, hasPane] = [useIsNarrow(), useChoice(readingPane) !== "off"];
+  const [comfortable, compact] = isNarrow
+    ? (["three", "two"] as const)
+    : ([hasPane ? "three" : "one roomy", "one"] as const);
+  const controller = useController(list, at, useChoice(density) === "compact" ? compact : comfortable);
   useListShortcuts(controller);
-  useLayoutEffect(() => list.account.show(list, openId), [list, openId]);
+  useLayoutEffect(() => list.account.show(list, at.threadId), [list, at.threadId]);
   useLayoutEffect(() => () => list.account.show(undefined), [list]);
   return (
     <>
       <div class="mail-list">
         <ListHeading controller={controller} source={source} />
         <ListState list={list} source={source} />
-        <ListRows controller={controller}>
+        <ListRows controller={controller} showsSize={!!source.showsSize}>
           {source.words && list.account.isOwn && <FoundElsewhere text={source.words} />}
         </ListRows>
         <Divider choice={listWidth} label={t("mail.list_width")} />
       </div>
+      {hasPane && !isNarrow && controller.selectedCount > 1 && <SelectionActions controller={controller} />}
       <Pane controller={controller} />
     </>
   );
@@ -104,7 +74,7 @@ export function ListPage({ at, source }: { at: Place; source: Source }) {
   return (
     <div class={`mail-columns ${isSingle ? "single" : ""} ${at.threadId && list ? "reading" : ""}`}>
       {list ? (
-        <ListWithPane key={account?.id + JSON.stringify(list.spec)} list={list} source={source} openId={at.threadId} />
+        <ListWithPane key={account?.id + JSON.stringify(list.spec)} list={list} source={source} at={at} />
       ) : (
         <div class="mail-list">
           {source.problem ? (

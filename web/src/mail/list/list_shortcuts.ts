@@ -11,14 +11,9 @@ export function useListShortcuts(controller: Controller): void {
     keys,
     label,
     group: "act",
-    run: () =>
-      subject
-        ?.commands()
-        .find((one) => one.name === name)
-        ?.run(),
+    run: () => subject?.find(name)?.run(),
   });
-  const setRead = (isRead: boolean) =>
-    subject?.commands().some((one) => one.name === "read") && subject.setRead(isRead);
+  const setRead = (isRead: boolean) => subject?.find("read") && subject.setRead(isRead);
   const leave = () => (selectedCount > 0 ? setSelection(NOTHING) : goToList());
   useShortcuts([
     // In an open conversation, the arrow keys scroll.

@@ -10,6 +10,7 @@ import { ToolButton } from "../ui/icons";
 import { Blank, Waiting } from "../ui/states";
 import { useIsNarrow } from "../ui/width";
 import type { Controller } from "./controller";
+import { Overview } from "./overview";
 import { CommandButtons } from "./toolbar";
 
 function OpenConversation(props: ConversationProps) {
@@ -35,13 +36,14 @@ function OpenConversation(props: ConversationProps) {
 }
 
 export function Pane({ controller }: { controller: Controller }) {
-  const { list, openId, current, cursor, step, selectedCount } = controller;
+  const { list, openId, current, cursor, step, openEmails: emails } = controller;
   const isNarrow = useIsNarrow();
-  if (!openId) {
-    const text = selectedCount > 0 ? t("mail.selected", { count: selectedCount }) : t("mail.nothing_open");
-    return <div class="mail-pane">{list.view().total !== 0 && <Blank icon="mail" text={text} />}</div>;
-  }
-  const emails = list.account.thread(openId)?.filter(list.shows);
+  if (!openId)
+    return (
+      <div class="mail-pane">
+        <Overview />
+      </div>
+    );
   const hasNext = cursor !== undefined && cursor + 1 < (list.view().total ?? 0);
   return (
     <section class="mail-pane" aria-label={t("mail.conversation")}>

@@ -1,12 +1,14 @@
 // One conversation in a list.
-import { formatTime } from "../../core/format";
+import { formatBytes, formatTime } from "../../core/format";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
+import { colourOf, tintOf } from "../folder_choices";
 import { folderName } from "../folder_names";
-import type { Email, EmailAddress } from "../jmap/types";
+import type { Email, EmailAddress, Mailbox } from "../jmap/types";
 import { isUnread } from "../store/folders";
 import type { MailList, Row } from "../store/list";
 import { ownAccount } from "../store/accounts";
+import { timeOf } from "../store/order";
 import { MailIcon } from "../ui/icons";
 import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
 import { submissions } from "../write/submissions";
@@ -44,9 +46,9 @@ function peopleOf(list: MailList, { email, emails }: Row): { text: string; face?
 }
 
 /** The folders that it is in beside the one on the screen. */
-function labelsOf({ account, spec, contains }: MailList, { emails }: Row): string[] {
+function labelsOf({ account, spec, contains }: MailList, { emails }: Row): Mailbox[] {
   const ids = new Set(emails.filter(contains).flatMap((email) => Object.keys(email.mailboxIds)));
-  return [...ids].flatMap((id) => (id === spec.mailboxId ? [] : (account.mailbox(id) ?? []))).map(folderName);
+  return [...ids].flatMap((id) => (id === spec.mailboxId ? [] : (account.mailbox(id) ?? [])));
 }
 
 interface RowProps {
@@ -57,12 +59,24 @@ interface RowProps {
   isSelected: boolean;
   /** Tab stops only at one row. The arrow keys lead to the others. */
   hasTabStop: boolean;
+  showsSize: boolean;
   onOpen: (event: MouseEvent) => void;
   onSelect: (event: MouseEvent) => void;
   onFlag?: () => void;
 }
 
-export function RowContent({ list, row, href, isOpen, isSelected, hasTabStop, onOpen, onSelect, onFlag }: RowProps) {
+export function RowContent({
+  list,
+  row,
+  href,
+  isOpen,
+  isSelected,
+  hasTabStop,
+  showsSize,
+  onOpen,
+  onSelect,
+  onFlag,
+}: RowProps) {
   const { email, emails } = row;
   const { text, face } = peopleOf(list, row);
   const has = (keyword: string) => emails.some(({ keywords }) => keywords[keyword]);
@@ -71,7 +85,7 @@ export function RowContent({ list, row, href, isOpen, isSelected, hasTabStop, on
   const snippet = list.snippets.get(email.id);
   const subject = withoutBidiControls(email.subject?.trim() || t("common.no_subject"));
   const until = list.spec.sort.property === "snoozedUntil" ? email.snoozed?.until : undefined;
-  const time = until ?? email.receivedAt;
+  const time = timeOf(email, list.spec.sort);
   const tabIndex = hasTabStop ? 0 : -1;
   return (
     <>
@@ -88,15 +102,18 @@ export function RowContent({ list, row, href, isOpen, isSelected, hasTabStop, on
       </label>
       <a href={href} tabIndex={tabIndex} draggable={false} aria-current={isOpen || undefined} onClick={onOpen}>
         <span class="line">
-          {emails.some(isUnread) && <span class="unseen">{t("mail.unread")}</span>}
-          <bdi class="people">{text}</bdi>
-          {emails.length > 1 && <span class="count">{emails.length}</span>}
-          {emails.some((one) => list.account.isDraft(one)) && <span class="draft">{t("mail.draft")}</span>}
+          <span class="who">
+            {emails.some(isUnread) && <span class="unseen">{t("mail.unread")}</span>}
+            <bdi class="people">{text}</bdi>
+            {emails.length > 1 && <span class="count">{emails.length}</span>}
+            {emails.some((one) => list.account.isDraft(one)) && <span class="draft">{t("mail.draft")}</span>}
+          </span>
           <span class="marks">
             {email.keywords.$answered && <Mark icon="reply" text={t("mail.answered")} />}
             {emails.some((one) => one.hasAttachment) && <Mark icon="attachment" text={t("mail.has_attachment")} />}
             {isUnsent && <Mark icon="clock" text={t("write.outbox")} />}
             {until && <Mark icon="clock" text={t("mail.role.snoozed")} />}
+            {showsSize && <strong class="size">{formatBytes(email.size)}</strong>}
             <time dateTime={time} onPointerEnter={(event) => (event.currentTarget.title = formatTime(time))}>
               {shortTime(new Date(time))}
             </time>
@@ -107,9 +124,9 @@ export function RowContent({ list, row, href, isOpen, isSelected, hasTabStop, on
           <bdi class="preview">{snippet?.preview ? marked(snippet.preview) : previewOf(email)}</bdi>
           {labelsOf(list, row)
             .slice(0, 2)
-            .map((name) => (
-              <span key={name} class="label">
-                {name}
+            .map((folder) => (
+              <span key={folder.id} class="label tinted" style={tintOf(colourOf(list.account.id, folder))}>
+                {folderName(folder)}
               </span>
             ))}
         </span>

@@ -1,79 +1,151 @@
 // The scrolling part of a list.
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../../core/texts";
-import { linkTo, place } from "../place";
+import { linkTo, searchFor } from "../place";
 import { isUnread } from "../store/folders";
 import type { Row } from "../store/list";
+import { MailIcon, ToolButton } from "../ui/icons";
+import { type MenuItems, openContextMenu } from "../ui/menu";
+import { nameOf } from "../ui/people";
+import { compose } from "../write/composer";
 import { Conversations } from "./commands";
-import { type Controller, prefetch } from "./controller";
+import { type Controller, placeOfRow, prefetch } from "./controller";
 import { startDrag } from "./drag";
 import { RowContent } from "./row";
 import { isSelected, only } from "./selection";
+import { useSwipe } from "./swipe";
 
 /** A pointer that rests on a row for this long is likely to click it. */
 const HOVER_MILLISECONDS = 120;
 let hoverTimer = 0;
 
-function ListRow({
-  controller,
-  row,
-  position,
-  hasTabStop,
-}: {
+/** What only one row at a time can be asked for. */
+function itemsOfOne(controller: Controller, row: Row): { answers: MenuItems; more: MenuItems } {
+  const { account } = controller.list;
+  const { email } = row;
+  const [sender] = email.from ?? [];
+  const answer = (kind: "reply" | "replyAll" | "forward", label: string) => {
+    const run = () => {
+      controller.open(row);
+      compose({ kind, account, email });
+    };
+    return !account.isDraft(email) && { icon: kind, label, run };
+  };
+  const findMore = () => searchFor(`from:${sender?.email}`);
+  return {
+    answers: [
+      answer("reply", t("read.reply")),
+      answer("replyAll", t("read.reply_all")),
+      answer("forward", t("read.forward")),
+    ],
+    more: [
+      sender && { icon: "search", group: "", label: t("mail.find_from", { name: nameOf(sender) }), run: findMore },
+    ],
+  };
+}
+
+/** Only the row under the mouse has them. The keyboard has shortcuts and the context menu instead. */
+const HoverButtons = ({ row, conversations }: { row: Row; conversations: Conversations }) => (
+  <span class="hover">
+    {(["archive", "trash", "read", "snooze"] as const)
+      .flatMap((name) => conversations.find(name) ?? [])
+      .map(({ name, icon, label, run }) => (
+        <ToolButton
+          key={name}
+          {...{ icon, label }}
+          aria-label={`${label}: ${row.email.subject ?? ""}`}
+          tabIndex={-1}
+          onClick={run}
+        />
+      ))}
+  </span>
+);
+
+interface ListRowProps {
   controller: Controller;
   row: Row;
   position: number;
   hasTabStop: boolean;
-}) {
-  const { list, selection, toggle, scrolling } = controller;
+  showsSize: boolean;
+}
+
+function ListRow({ controller, row, position, hasTabStop, showsSize }: ListRowProps) {
+  const { list, selection, selectedCount, toggle, scrolling } = controller;
   const { account } = list;
-  const alone = new Conversations(list, only(row.threadId));
-  const isChosen = isSelected(selection, row.threadId);
+  const isOpen = row.key === controller.openId;
+  const alone = (isOpen && controller.current) || new Conversations(list, only(row.key));
+  const isChosen = isSelected(selection, row.key);
+  const subject = isChosen ? controller.selected : alone;
+  const [isHovered, setHovered] = useState(false);
+  const { swipe, handlers } = useSwipe(alone);
   const onOpen = (event: MouseEvent) => {
     event.preventDefault();
     if (event.shiftKey || event.ctrlKey || event.metaKey) toggle(position, event.shiftKey);
     else controller.open(row);
   };
+  const onContextMenu = (event: MouseEvent) => {
+    const { answers = [], more = [] } = subject.count === 1 ? itemsOfOne(controller, row) : {};
+    const commands = subject.commands().map((one, index) => (index === 0 ? { ...one, group: "" } : one));
+    openContextMenu(event, t("mail.more"), [...answers, ...commands, ...more]);
+  };
+  const onPointerEnter = ({ pointerType }: PointerEvent) => {
+    setHovered(pointerType === "mouse");
+    hoverTimer = setTimeout(() => prefetch(list, [row]), HOVER_MILLISECONDS);
+  };
+  const onPointerLeave = () => {
+    setHovered(false);
+    clearTimeout(hoverTimer);
+  };
   const mayFlag = Object.keys(row.email.mailboxIds).every((id) => account.mailbox(id)?.myRights.maySetKeywords);
-  const states = { unread: row.emails.some(isUnread), selected: isChosen, cursor: position === controller.cursor };
+  const states = {
+    unread: row.emails.some(isUnread),
+    selected: isChosen,
+    cursor: position === controller.cursor,
+    swiped: swipe,
+  };
   return (
     <li
       class={["mail-row", ...Object.entries(states).flatMap(([name, isSo]) => (isSo ? name : []))].join(" ")}
-      style={scrolling.styleOf(position)}
+      style={{ ...scrolling.styleOf(position), "--swipe": swipe && `${swipe.distance}px` }}
       aria-posinset={position + 1}
       aria-setsize={list.view().total}
       draggable
-      onDragStart={(event) => startDrag(event, isChosen ? controller.selected : alone)}
-      onPointerEnter={() => (hoverTimer = setTimeout(() => prefetch(list, [row]), HOVER_MILLISECONDS))}
-      onPointerLeave={() => clearTimeout(hoverTimer)}
+      onDragStart={(event) => startDrag(event, subject)}
+      {...{ onContextMenu, onPointerEnter, onPointerLeave, ...handlers }}
     >
       <RowContent
-        {...{ list, row, hasTabStop, onOpen }}
-        href={linkTo({ ...place.value, threadId: row.threadId })}
-        isOpen={row.threadId === controller.openId}
+        {...{ list, row, isOpen, hasTabStop, showsSize, onOpen }}
+        href={linkTo(placeOfRow(list, row))}
         isSelected={isChosen}
         onSelect={(event) => toggle(position, event.shiftKey)}
-        onFlag={
-          mayFlag
-            ? () =>
-                alone
-                  .commands()
-                  .find(({ name }) => name === "flag")
-                  ?.run()
-            : undefined
-        }
+        onFlag={mayFlag ? () => alone.find("flag")?.run() : undefined}
       />
+      {isHovered && selectedCount === 0 && <HoverButtons row={row} conversations={alone} />}
+      {swipe && (
+        <span class={`swipe ${swipe.distance > 0 ? "good" : "bad"} ${swipe.isFarEnough ? "far" : ""}`}>
+          <MailIcon name={swipe.command.icon} />
+          {swipe.command.label}
+        </span>
+      )}
     </li>
   );
 }
 
 /** `children` follow the last row. */
-export function ListRows({ controller, children }: { controller: Controller; children: ComponentChildren }) {
+export function ListRows({
+  controller,
+  showsSize,
+  children,
+}: {
+  controller: Controller;
+  showsSize: boolean;
+  children: ComponentChildren;
+}) {
   const { list, scrolling, cursor, openId } = controller;
   const { start, rows } = list.view();
   const element = useRef<HTMLUListElement>(null);
-  const cursorId = rows[(cursor ?? -1) - start]?.threadId;
+  const cursorId = rows[(cursor ?? -1) - start]?.key;
   // The focus follows the cursor, so that a screen reader tells the row, unless the user works elsewhere.
   useLayoutEffect(() => {
     const focused = document.activeElement;
@@ -83,13 +155,25 @@ export function ListRows({ controller, children }: { controller: Controller; chi
   const tabStop = cursor !== undefined && scrolling.positions.includes(cursor) ? cursor : scrolling.first;
   return (
     <div class="mail-rows" {...scrolling.scroller}>
-      <ul ref={element} style={{ height: scrolling.height }} aria-label={t("mail.conversations")}>
+      <ul
+        ref={element}
+        class={scrolling.layout}
+        style={{ height: scrolling.height }}
+        aria-label={t(list.spec.isUnthreaded ? "mail.messages" : "mail.conversations")}
+      >
         {scrolling.positions.map((position) => {
           const row = rows[position - start];
           if (!row)
             return <li key={position} class="mail-row placeholder" style={scrolling.styleOf(position)} aria-hidden />;
-          return <ListRow key={row.threadId} {...{ controller, row, position }} hasTabStop={position === tabStop} />;
+          return (
+            <ListRow key={row.key} {...{ controller, row, position, showsSize }} hasTabStop={position === tabStop} />
+          );
         })}
+        {scrolling.headings.map(({ age, style }) => (
+          <li key={age} class="mail-age" style={style} aria-hidden>
+            {t(`mail.age.${age}`)}
+          </li>
+        ))}
       </ul>
       {children}
     </div>

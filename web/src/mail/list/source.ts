@@ -1,15 +1,19 @@
 // Which list a place in the webmail shows.
 import { myAddress } from "../../core/session";
 import { t } from "../../core/texts";
+import { conversations, folderOrders } from "../choices";
+import { chosenFor } from "../folder_choices";
 import { folderName, folderPath } from "../folder_names";
-import type { Id, Role } from "../jmap/types";
+import type { Comparator, Id, Role } from "../jmap/types";
 import type { Place } from "../place";
 import type { MailAccount } from "../store/account";
 import type { Folder } from "../store/folders";
 import type { ListSpec } from "../store/list";
+import { arrangement, type Order, ORDERS } from "./arrangement";
 import { parseSearch } from "./search_query";
 
 export const FLAGGED_SEARCH = "is:flagged";
+export const LARGE_SEARCH = "larger:1M";
 
 export interface Source {
   title: string;
@@ -18,9 +22,30 @@ export interface Source {
   problem?: string;
   folder?: Folder;
   words?: string;
+  order?: Order;
+  showsSize?: boolean;
 }
 
-const NEWEST_FIRST = { property: "receivedAt", isAscending: false };
+const SORTS: Record<Order, Comparator> = {
+  newest: { property: "receivedAt", isAscending: false },
+  oldest: { property: "receivedAt", isAscending: true },
+  largest: { property: "size", isAscending: false },
+  sender: { property: "from", isAscending: true },
+  recipient: { property: "to", isAscending: true },
+  subject: { property: "subject", isAscending: true },
+};
+
+/** As the user has arranged it. */
+function arranged(source: Source, spec: ListSpec, order: Order): Source {
+  const sort = order === "newest" ? spec.sort : SORTS[order];
+  const { isUnreadOnly } = arrangement.value;
+  return {
+    ...source,
+    order,
+    showsSize: source.showsSize || order === "largest",
+    spec: { ...spec, sort, isUnreadOnly: isUnreadOnly || undefined, isUnthreaded: conversations.value === "off" },
+  };
+}
 
 function hiddenBeside(account: MailAccount, shownId?: Id): Id[] {
   const roles: Role[] = ["trash", "junk"];
@@ -32,7 +57,7 @@ export function folderSpec(account: MailAccount, { id, role }: Folder): ListSpec
   const bySnooze = account.isOwn && (role === "snoozed" || (role === "inbox" && account.withRole("snoozed")));
   return {
     filter: { inMailbox: id },
-    sort: bySnooze ? { property: "snoozedUntil", isAscending: role === "snoozed" } : NEWEST_FIRST,
+    sort: bySnooze ? { property: "snoozedUntil", isAscending: role === "snoozed" } : SORTS.newest,
     mailboxId: id,
     hiddenMailboxIds: hiddenBeside(account, id),
     isSearch: false,
@@ -46,7 +71,7 @@ function findFolder(account: MailAccount, name: string): Id | undefined {
 }
 
 function searchSource(account: MailAccount, text: string): Source {
-  const title = text === FLAGGED_SEARCH ? t("mail.flagged") : t("mail.results");
+  const title = t(text === FLAGGED_SEARCH ? "mail.flagged" : text === LARGE_SEARCH ? "mail.large" : "mail.results");
   const search = parseSearch(text, {
     findFolder: (name) => findFolder(account, name),
     now: new Date(),
@@ -62,7 +87,13 @@ function searchSource(account: MailAccount, text: string): Source {
   const hiddenMailboxIds = namesFolder && !mailboxId ? [] : hiddenBeside(account, mailboxId);
   const scope = namesFolder ? [] : [{ inMailboxOtherThan: hiddenMailboxIds }];
   const filter = { operator: "AND" as const, conditions: [...scope, ...conditions] };
-  return { title, words, spec: { filter, sort: NEWEST_FIRST, mailboxId, hiddenMailboxIds, isSearch: true } };
+  const spec = { filter, sort: SORTS.newest, mailboxId, hiddenMailboxIds, isSearch: true };
+  const showsSize = conditions.some((one) => "minSize" in one || "maxSize" in one);
+  return arranged(
+    { title, words, showsSize },
+    spec,
+    arrangement.value.searchOrder ?? (showsSize ? "largest" : "newest"),
+  );
 }
 
 export function sourceOf(account: MailAccount | undefined, { mailboxId, search }: Place): Source {
@@ -73,5 +104,6 @@ export function sourceOf(account: MailAccount | undefined, { mailboxId, search }
   if (!folder) return { title: t("mail.mail"), problem: t("mail.no_folder") };
   const title = folderName(folder);
   if (!folder.myRights.mayReadItems) return { title, folder, problem: t("mail.unreadable_folder") };
-  return { title, folder, spec: folderSpec(account, folder) };
+  const chosen = chosenFor(folderOrders, account.id, folder.id);
+  return arranged({ title, folder }, folderSpec(account, folder), ORDERS.find((one) => one === chosen) ?? "newest");
 }

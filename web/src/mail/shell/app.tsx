@@ -1,12 +1,14 @@
 // The frame around all views, for as long as one user is in this page.
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useChoice } from "../../core/choices";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { Toast } from "../../ui/action";
 import { Dialog } from "../../ui/dialog";
-import { sideWidth } from "../choices";
+import { conversations, sideWidth } from "../choices";
 import { isOffline, retryNow } from "../jmap/client";
 import type { Role } from "../jmap/types";
+import { arrangement } from "../list/arrangement";
 import { askForFolder } from "../list/folder_choice";
 import { ListPage } from "../list/list_page";
 import { FLAGGED_SEARCH, sourceOf } from "../list/source";
@@ -84,6 +86,8 @@ export function App({ isHidden }: { isHidden: boolean }) {
   useMail();
   useGeneralShortcuts();
   const at = useStore(place);
+  useStore(arrangement);
+  useChoice(conversations);
   const source = sourceOf(findAccount(at.accountId), at);
   const title = at.page ? t(at.page === "settings" ? "mail.settings" : "mail.scheduled") : source.title;
   const unreadCount = ownAccount().withRole("inbox")?.unreadEmails ?? 0;

@@ -1,19 +1,22 @@
-// Creating, renaming, emptying and deleting folders.
+// Creating, renaming, colouring, emptying and deleting folders.
 import { t } from "../../core/texts";
-import { ask } from "../../ui/dialog";
+import { ask, closeDialog, showDialog } from "../../ui/dialog";
 import { Input, type Options, Select, type Values } from "../../ui/form";
-import { erase, trash, unschedule } from "../actions";
+import { erase, trash } from "../actions";
+import { folderColours } from "../choices";
+import { chooseFor, type Colour, colourOf, HUES, tintOf } from "../folder_choices";
 import { folderName, folderPath } from "../folder_names";
 import { call, JmapError } from "../jmap/client";
 import type { EmailState, Id, Mailbox } from "../jmap/types";
 import { everything, targetsOf } from "../list/selection";
-import { go } from "../place";
+import { go, place } from "../place";
 import type { MailAccount } from "../store/account";
 import { STATE_PROPERTIES } from "../store/email_cache";
 import type { Folder } from "../store/folders";
 import type { MailList } from "../store/list";
-import { reasonOf } from "../ui/toasts";
-import { submissions } from "../write/submissions";
+import { MailIcon } from "../ui/icons";
+import { notify, reasonOf } from "../ui/toasts";
+import { cancelDeleted, submissions } from "../write/submissions";
 
 /** A form shows an error's message. */
 function explain(error: unknown): never {
@@ -24,8 +27,20 @@ function isWithin(account: MailAccount, folder: Mailbox | undefined, ancestorId:
   return !!folder && (folder.id === ancestorId || isWithin(account, account.mailbox(folder.parentId), ancestorId));
 }
 
+/** What a new folder is wanted for. */
+export interface Purpose {
+  name: string;
+  submit: string;
+  use: (folder: Mailbox) => void;
+}
+
 /** Without `folder`, for a new one. */
-export function askForName(account: MailAccount, folder: Mailbox | undefined, parentId: Id | null): void {
+export function askForName(
+  account: MailAccount,
+  folder: Mailbox | undefined,
+  parentId: Id | null,
+  purpose?: Purpose,
+): void {
   const parents = account
     .mailboxes()
     .filter((one) => one.id === parentId || (one.myRights.mayCreateChild && !isWithin(account, one, folder?.id)));
@@ -38,19 +53,44 @@ export function askForName(account: MailAccount, folder: Mailbox | undefined, pa
     if (name === "" || name.includes("/")) throw new Error(t("mail.folder_name_wrong"));
     if (account.mailboxes().some((one) => one.name === name && one.parentId === parentId && one.id !== folder?.id))
       throw new Error(t("jmap_error.alreadyExists"));
-    await account.setMailbox(folder?.id, { name, parentId }).catch(explain);
+    const saved = account.mailbox(await account.setMailbox(folder?.id, { name, parentId }).catch(explain));
+    if (saved) purpose?.use(saved);
   };
   ask({
     title: folder ? t("mail.rename_folder") : t("mail.new_folder"),
-    submit: folder ? t("common.save") : t("common.create"),
+    submit: folder ? t("common.save") : (purpose?.submit ?? t("common.create")),
     fields: (
       <>
-        <Input name="name" label={t("common.name")} initial={folder?.name} maxLength={200} required />
+        <Input name="name" label={t("common.name")} initial={folder?.name ?? purpose?.name} maxLength={200} required />
         <Select name="parent" label={t("mail.parent_folder")} options={options} initial={parentId ?? ""} />
       </>
     ),
     run: save,
   });
+}
+
+export function askForColour(account: MailAccount, folder: Mailbox): void {
+  const choose = (colour: Colour) => {
+    chooseFor(folderColours, account.id, folder.id, colour);
+    closeDialog();
+  };
+  showDialog(
+    t("mail.colour_title", { folder: folderName(folder) }),
+    <div class="mail-colours">
+      {([...Object.keys(HUES), "grey"] as Colour[]).map((colour) => (
+        <button
+          key={colour}
+          class="tinted"
+          style={tintOf(colour)}
+          aria-pressed={colour === colourOf(account.id, folder)}
+          onClick={() => choose(colour)}
+        >
+          <MailIcon name="folder" />
+          {t(`mail.colour_name.${colour}`)}
+        </button>
+      ))}
+    </div>,
+  );
 }
 
 export function askToEmpty(list: MailList, folder: Folder): void {
@@ -68,21 +108,25 @@ export function askToEmpty(list: MailList, folder: Folder): void {
   });
 }
 
-/** The folder's Emails that are still to be sent. A shared account may refuse to tell of submissions. */
+/** The Emails that are still to be sent, and go with the folder. A shared account may refuse to tell of submissions. */
 async function unsentIn(account: MailAccount, folderId: Id): Promise<EmailState[]> {
-  await account.synced();
   const asked = submissions.reload(account.id);
   const all = await (account.isOwn ? asked : asked.catch(() => []));
   const ids = all.filter(({ undoStatus }) => undoStatus === "pending").map(({ emailId }) => emailId);
   if (ids.length === 0) return [];
   const { list } = await call("Email/get", { accountId: account.id, ids, properties: STATE_PROPERTIES });
-  return list.filter(({ mailboxIds }) => mailboxIds[folderId]);
+  return list.filter(({ mailboxIds }) => Object.keys(mailboxIds).join() === folderId);
 }
 
+/** Its scheduled mail is cancelled first, since a deletion whose response is lost would leave that to be sent. */
 async function deleteFolder(account: MailAccount, { id, totalEmails }: Folder): Promise<void> {
-  const unsent = totalEmails > 0 ? await unsentIn(account, id) : [];
-  await account.destroyMailbox(id, totalEmails);
-  if (unsent.length > 0) await unschedule(account, unsent);
+  await account.destroyMailbox(id, totalEmails, async () => {
+    const unsent = totalEmails > 0 ? await unsentIn(account, id) : [];
+    const count = unsent.length > 0 ? await cancelDeleted(account, unsent, { isAhead: true }) : 0;
+    if (count > 0) notify({ text: t("mail.done.cancelled", { count }) });
+  });
+  const { accountId = account.isOwn ? account.id : undefined, mailboxId } = place.value;
+  if (accountId === account.id && mailboxId === id) go({}, { replace: true });
 }
 
 export function askToDelete(account: MailAccount, folder: Folder): void {
@@ -91,6 +135,6 @@ export function askToDelete(account: MailAccount, folder: Folder): void {
     text: t(folder.totalEmails > 0 ? "mail.delete_folder_text" : "mail.folder_empty", { count: folder.totalEmails }),
     submit: t("mail.delete_folder"),
     isDangerous: true,
-    run: () => deleteFolder(account, folder).then(() => go({}, { replace: true }), explain),
+    run: () => deleteFolder(account, folder).catch(explain),
   });
 }

@@ -1,14 +1,17 @@
-// The menu above a folder's list.
+// The menu of a folder, above its list and at a right click.
 import { t } from "../../core/texts";
 import { Conversations } from "../list/commands";
 import { everything } from "../list/selection";
+import { folderSpec } from "../list/source";
+import type { MailAccount } from "../store/account";
 import type { Folder } from "../store/folders";
 import type { MailList } from "../store/list";
 import type { MenuItem } from "../ui/menu";
 import { withFolderDialogs } from "./on_demand";
 
-export function folderMenu(list: MailList, folder: Folder): (MenuItem | false)[] {
-  const { account } = list;
+/** `shown` is the folder's list, if that is on the screen. Its rows then change at once. */
+export function folderMenu(account: MailAccount, folder: Folder, shown?: MailList): (MenuItem | false)[] {
+  const list = shown && !shown.spec.isUnreadOnly ? shown : account.unshownList(folderSpec(account, folder));
   const { myRights: rights, role, unreadEmails, totalEmails } = folder;
   const item = (
     isPossible: boolean,
@@ -25,6 +28,7 @@ export function folderMenu(list: MailList, folder: Folder): (MenuItem | false)[]
     item(rights.mayRename && !role, "edit", t("mail.rename_folder"), (its) =>
       its.askForName(account, folder, folder.parentId),
     ),
+    item(!role, "label", t("mail.colour"), (its) => its.askForColour(account, folder)),
     item(rights.mayRemoveItems && totalEmails > 0, "trash", t("mail.empty_folder"), (its) =>
       its.askToEmpty(list, folder),
     ),

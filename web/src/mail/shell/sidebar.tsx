@@ -5,16 +5,19 @@ import { formatBytes, formatNumber } from "../../core/format";
 import { Store, useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { Bar } from "../../ui/layout";
+import { colourOf, tintOf } from "../folder_choices";
 import { folderIcon, folderName } from "../folder_names";
 import type { Id, Quota } from "../jmap/types";
 import { draggedIn } from "../list/drag";
-import { FLAGGED_SEARCH } from "../list/source";
-import { linkTo, type Place } from "../place";
+import { FLAGGED_SEARCH, LARGE_SEARCH } from "../list/source";
+import { linkTo, listOf, type Place } from "../place";
 import type { MailAccount } from "../store/account";
 import { allAccounts, ownAccount } from "../store/accounts";
 import type { Folder } from "../store/folders";
 import { MailIcon, type MailIconName, ToolButton } from "../ui/icons";
+import { openContextMenu } from "../ui/menu";
 import { useOutboxCount } from "../write/waiting";
+import { folderMenu } from "./folder_menu";
 import { withFolderDialogs } from "./on_demand";
 
 const FOLDED_KEY = "mail.folded";
@@ -46,11 +49,7 @@ interface EntryProps extends HTMLAttributes<HTMLLIElement> {
 const Entry = ({ to, at, icon, name, count = 0, isNews, children, ...rest }: EntryProps) => (
   <li {...rest}>
     {children}
-    <a
-      href={linkTo(to)}
-      draggable={false}
-      aria-current={linkTo(to) === linkTo({ ...at, threadId: undefined }) ? "page" : undefined}
-    >
+    <a href={linkTo(to)} draggable={false} aria-current={linkTo(to) === linkTo(listOf(at)) ? "page" : undefined}>
       <MailIcon name={icon} />
       <span class="name">{name}</span>{" "}
       {count > 0 && (
@@ -62,6 +61,9 @@ const Entry = ({ to, at, icon, name, count = 0, isNews, children, ...rest }: Ent
     </a>
   </li>
 );
+
+const unreadWithin = (account: MailAccount, { id, unreadEmails }: Folder): number =>
+  account.mailboxes().reduce((sum, one) => sum + (one.parentId === id ? unreadWithin(account, one) : 0), unreadEmails);
 
 function FolderEntry({ account, folder, at }: { account: MailAccount; folder: Folder; at: Place }) {
   const [isOver, setOver] = useState(false);
@@ -85,10 +87,19 @@ function FolderEntry({ account, folder, at }: { account: MailAccount; folder: Fo
       at={at}
       icon={folderIcon(folder)}
       name={folderName(folder)}
-      count={countsAll ? folder.totalEmails : role === "trash" || role === "sent" ? 0 : folder.unreadEmails}
+      count={
+        countsAll
+          ? folder.totalEmails
+          : role === "trash" || role === "sent"
+            ? 0
+            : isFolded
+              ? unreadWithin(account, folder)
+              : folder.unreadEmails
+      }
       isNews={!countsAll && role !== "junk"}
-      class={isOver ? "target" : ""}
-      style={{ "--depth": Math.min(depth, 6) }}
+      class={`${role ? "" : "tinted"} ${isOver ? "target" : ""}`}
+      style={{ "--depth": Math.min(depth, 6), ...tintOf(colourOf(account.id, folder)) }}
+      onContextMenu={(event) => openContextMenu(event, t("mail.folder_actions"), folderMenu(account, folder))}
       onDragEnter={hover}
       onDragOver={hover}
       onDragLeave={() => setOver(false)}
@@ -150,13 +161,27 @@ function SharedFolders({ account, at, isOpenAtFirst }: { account: MailAccount; a
   useEffect(() => {
     if (isOpen && isOwnLoaded) account.wake();
   }, [account, isOpen, isOwnLoaded]);
+  // A team's Sent, Trash and the like would push the next team's new mail out of sight.
+  const restKey = `${account.id}/rest`;
+  const showsRest = folded.value[restKey] === false;
+  const isMain = ({ id, role, hasChildren }: Folder) =>
+    !role || role === "inbox" || hasChildren || (at.accountId === account.id && at.mailboxId === id);
   return (
     <>
       <button class="group" aria-expanded={isOpen} title={account.name} onClick={() => fold(account.id, isOpen)}>
         <span>{account.name}</span>
         <MailIcon name={isOpen ? "down" : "right"} />
       </button>
-      {isOpen && <ul aria-label={account.name}>{entriesOf(account, at)}</ul>}
+      {isOpen && <ul aria-label={account.name}>{entriesOf(account, at, (top) => showsRest || isMain(top))}</ul>}
+      {isOpen && !account.mailboxes().every(isMain) && (
+        <ToolButton
+          icon={showsRest ? "up" : "down"}
+          class="rest"
+          label={t(showsRest ? "mail.fewer_folders" : "mail.more_folders")}
+          hasText
+          onClick={() => fold(restKey, showsRest)}
+        />
+      )}
     </>
   );
 }
@@ -198,7 +223,11 @@ export function Sidebar({ at, onCompose }: { at: Place; onCompose: () => void })
             ),
         )}
       </nav>
-      {fullest && <QuotaBar quota={fullest} />}
+      {fullest && (
+        <a class="mail-space" href={linkTo({ search: LARGE_SEARCH })} title={t("mail.find_large")}>
+          <QuotaBar quota={fullest} />
+        </a>
+      )}
     </>
   );
 }

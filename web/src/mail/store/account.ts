@@ -113,10 +113,15 @@ export class MailAccount {
     return twin.id;
   }
 
-  /** With the Emails that are in no other mailbox, unless it has more than the user was told. */
-  async destroyMailbox(id: Id, toldCount: number): Promise<void> {
+  /**
+   * With the Emails that are in no other mailbox, unless it has more than the user was told. `prepare` runs when
+   * nothing is known to stand in the way, and the mailbox stays if it fails.
+   */
+  async destroyMailbox(id: Id, toldCount: number, prepare?: () => Promise<void>): Promise<void> {
     await this.synced();
+    if (this.mailbox(id)?.hasChildren) throw new JmapError("mailboxHasChild");
     if ((this.mailbox(id)?.totalEmails ?? 0) > toldCount) throw new JmapError("mailboxHasEmail");
+    await prepare?.();
     const onDestroyRemoveEmails = toldCount > 0;
     const result = await call("Mailbox/set", { accountId: this.id, destroy: [id], onDestroyRemoveEmails });
     await this.synced();
@@ -135,11 +140,6 @@ export class MailAccount {
     return this.cache.thread(threadId)?.flatMap((email) => this.edits.apply(email) ?? []);
   }
 
-  /** The threads in memory with an Email that waits for a change. */
-  readonly editedThreadIds = perRevision(
-    () => new Set(this.edits.pending().flatMap(({ id }) => this.cache.get(id)?.threadId ?? [])),
-  );
-
   /** The senders and recipients of the Emails in memory. */
   correspondents(): EmailAddress[] {
     const all = this.cache.all().flatMap(({ from, to }) => [...(to ?? []), ...(from ?? [])]);
@@ -153,6 +153,11 @@ export class MailAccount {
     this.lists.set(key, list);
     for (const old of [...this.lists.keys()].slice(0, -CACHED_LISTS_MAX)) this.lists.delete(old);
     return list;
+  }
+
+  /** One that is never shown, for acting on all that it has as of now. */
+  unshownList(spec: ListSpec): MailList {
+    return Object.assign(new MailList(this, this.cache, spec), { state: this.cache.state });
   }
 
   /** Tells what is on the screen. Only that list is kept up to date, and others are when they are shown again. */

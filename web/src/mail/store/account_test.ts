@@ -60,7 +60,7 @@ test("what is fetched while the changes cannot be calculated misses no later cha
 
 test("a search shows its first results before they are counted", async () => {
   const { server, account } = await openInbox(new FakeServer(120));
-  const results = showMailbox(account, "inbox", true);
+  const results = showMailbox(account, "inbox", { isSearch: true });
   const totals: (number | undefined)[] = [];
   server.beforeRequest = () => totals.push(results.view().total);
   await account.synced();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JmapError } from "../jmap/client";
-import { countOf, everything, only, targetsOf, threadIdsBetween, withThreads } from "../list/selection";
+import { countOf, everything, only, targetsOf, keysBetween, withRows } from "../list/selection";
 import {
   type Change,
   erasingFrom,
@@ -137,7 +137,7 @@ test("an action waits through an outage, and outlasts a passing failure", async 
 test("an action on all that match reaches those that were never shown, and can be undone", async () => {
   const { server, account, inbox, onFailure, counts } = await start(2500);
   const edit = account.edits.add(
-    targetsOf(inbox, withThreads(everything(inbox), ["t2498"], false), (all) => all),
+    targetsOf(inbox, withRows(everything(inbox), ["t2498"], false), (all) => all),
     ARCHIVE,
     onFailure,
   );
@@ -199,7 +199,7 @@ test("an action on all leaves out what has come since the selection, and what an
 test("emptying Trash right after a large undo spares what that brings back", async () => {
   const { server, account, inbox, erase, onFailure } = await start(2600);
   const deletion = account.edits.add(
-    targetsOf(inbox, withThreads(everything(inbox), ["t0"], false), (all) => all),
+    targetsOf(inbox, withRows(everything(inbox), ["t0"], false), (all) => all),
     moving("trash"),
     onFailure,
   );
@@ -239,12 +239,12 @@ test("a range keeps its ends while the list changes, also beyond what is in memo
   const anchor = at(1);
   server.deliver();
   await account.synced();
-  assert.deepEqual(threadIdsBetween(inbox, anchor, at(3)), ["t998", "t997"]);
+  assert.deepEqual(keysBetween(inbox, anchor, at(3)), ["t998", "t997"]);
   inbox.show(900, 10);
   await account.synced();
   const far = at(900);
   server.deliver();
-  const ids = await threadIdsBetween(inbox, far, anchor);
+  const ids = await keysBetween(inbox, far, anchor);
   assert.deepEqual([ids[0], ids.at(-1), ids.length], ["t998", "t100", 899]);
 });
 
@@ -252,7 +252,7 @@ test("a conversation that has left the list does not count as selected", async (
   const { server, account, inbox } = await start();
   server.update("m1", { "mailboxIds/inbox": null, "mailboxIds/archive": true });
   await account.synced();
-  assert.equal(countOf(withThreads(only("t1"), ["t2"], true), inbox), 1);
+  assert.equal(countOf(withRows(only("t1"), ["t2"], true), inbox), 1);
 });
 
 test("an undo tells if the Email is gone", async () => {

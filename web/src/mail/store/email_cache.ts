@@ -3,7 +3,16 @@ import { type Batch, type Call, isTransient, OBJECTS_MAX, type Reference } from 
 import type { Email, EmailState, Id } from "../jmap/types";
 
 export const STATE_PROPERTIES = ["threadId", "mailboxIds", "keywords", "snoozed"];
-const LIST_PROPERTIES = [...STATE_PROPERTIES, "from", "to", "subject", "receivedAt", "preview", "hasAttachment"];
+const LIST_PROPERTIES = [
+  ...STATE_PROPERTIES,
+  "from",
+  "to",
+  "subject",
+  "receivedAt",
+  "size",
+  "preview",
+  "hasAttachment",
+];
 
 export const CACHED_EMAILS_MAX = 2000;
 

@@ -1,8 +1,8 @@
 // A JMAP server in memory for the store's tests, in place of `fetch`. Each mailbox has the id of its role.
 import { jmapSession, type Reference, retryNow } from "../jmap/client";
-import type { Email, Id, IdSet, JmapSession, Patch } from "../jmap/types";
+import type { Condition, Email, Id, IdSet, JmapSession, Patch } from "../jmap/types";
 import { MailAccount } from "./account";
-import type { MailList } from "./list";
+import type { ListSpec, MailList } from "./list";
 
 type Values = Record<string, unknown>;
 type Invocation = [string, Values, string];
@@ -174,7 +174,7 @@ export class FakeServer {
         return { queryState: state, total, ids: all.slice(position, position + (values.limit as number)) };
       }
       case "Email/queryChanges":
-        if (!values.collapseThreads) return this.mailboxChanges(values, since);
+        if (!values.sort) return this.mailboxChanges(values, since);
         return this.queryChanges(
           this.query(values, String(since)),
           this.query(values, state),
@@ -257,13 +257,17 @@ export class FakeServer {
   }
 
   /** The result is kept, so that it is known later as that of its state. */
-  private query({ filter }: Values, state: string): Id[] {
-    const { inMailbox } = filter as { inMailbox: Id };
-    const key = `${inMailbox} ${state}`;
+  private query({ filter, collapseThreads }: Values, state: string): Id[] {
+    const [{ inMailbox = "" } = {}, { notKeyword = "" } = {}] = (filter as { conditions?: Condition[] }).conditions ?? [
+      filter as Condition,
+    ];
+    const key = JSON.stringify([filter, collapseThreads, state]);
     if (!this.queries.has(key)) {
       const newest = new Map<Id, Id>();
-      for (const { id, threadId, mailboxIds } of [...this.emails.values()].reverse())
-        if (mailboxIds[inMailbox] && !newest.has(threadId)) newest.set(threadId, id);
+      for (const { id, threadId, mailboxIds, keywords } of [...this.emails.values()].reverse()) {
+        const row = collapseThreads ? threadId : id;
+        if (mailboxIds[inMailbox] && !keywords[notKeyword] && !newest.has(row)) newest.set(row, id);
+      }
       this.queries.set(key, [...newest.values()]);
     }
     return this.queries.get(key) ?? [];
@@ -278,14 +282,15 @@ export class FakeServer {
   }
 }
 
-export function showMailbox(account: MailAccount, mailboxId: Id, isSearch = false): MailList {
+export function showMailbox(account: MailAccount, mailboxId: Id, more: Partial<ListSpec> = {}): MailList {
   const sort = { property: "receivedAt", isAscending: false };
   const list = account.list({
     filter: { inMailbox: mailboxId },
     sort,
     mailboxId,
     hiddenMailboxIds: [],
-    isSearch,
+    isSearch: false,
+    ...more,
   });
   account.show(list);
   return list;

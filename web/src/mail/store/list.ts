@@ -1,8 +1,10 @@
-// A list of conversations. Only a window of it is in memory, around what is on the screen.
+// A list of conversations, or of single messages. Only a window of it is in memory, around what is on the screen.
 import { type Batch, type Call, isTransient, type Reference } from "../jmap/client";
 import type { Comparator, Email, EmailQuery, EmailState, Filter, Id, Snippet } from "../jmap/types";
 import type { MailAccount } from "./account";
 import type { EmailCache, Receiver } from "./email_cache";
+import { isUnread } from "./folders";
+import { comesAfter, comparatorsOf } from "./order";
 import { announceChange, perRevision } from "./revision";
 
 export interface ListSpec {
@@ -13,13 +15,17 @@ export interface ListSpec {
   /** Emails that are only in these are neither listed nor part of a conversation. */
   hiddenMailboxIds: Id[];
   isSearch: boolean;
+  /** Each Email has a row of its own. */
+  isUnthreaded?: boolean;
+  isUnreadOnly?: boolean;
 }
 
 export interface Row {
-  threadId: Id;
+  /** The id of the thread, or in an unthreaded list that of the Email. */
+  key: Id;
   /** The one that stands for the conversation. */
   email: Email;
-  /** The whole conversation, oldest first. */
+  /** All that the row stands for, oldest first. */
   emails: Email[];
 }
 
@@ -37,6 +43,7 @@ const PAGE_ROWS = 50;
 const MARGIN_ROWS = 20;
 export const WINDOW_ROWS_MAX = 300;
 const CHANGES_MAX = 100;
+const KEPT_ROWS_MAX = 100;
 
 export class MailList {
   private start = 0;
@@ -50,8 +57,10 @@ export class MailList {
   isOutdated = false;
   error?: unknown;
   snippets = new Map<Id, Snippet>();
-  /** Is told of the conversations that come into the window by a change. */
-  onArrival?: (threadIds: Id[]) => void;
+  /** Is told of the rows that come into the window by a change. */
+  onArrival?: (keys: Id[]) => void;
+  /** Rows that stay in a list of unread mail although they have been read. */
+  private kept: Id[] = [];
 
   constructor(
     readonly account: MailAccount,
@@ -60,20 +69,26 @@ export class MailList {
   ) {}
 
   get query(): EmailQuery {
-    return { accountId: this.account.id, filter: this.spec.filter, sort: [this.spec.sort], collapseThreads: true };
+    const { filter, sort, isUnthreaded, isUnreadOnly } = this.spec;
+    return {
+      accountId: this.account.id,
+      filter: isUnreadOnly ? { operator: "AND", conditions: [filter, { notKeyword: "$seen" }] } : filter,
+      sort: comparatorsOf(sort),
+      collapseThreads: !isUnthreaded,
+    };
   }
 
   /** With the changes that the server has not confirmed yet. */
   readonly view = perRevision((): Rows => {
     const rows: (Row | undefined)[] = [];
     for (const id of this.ids) {
-      const threadId = this.cache.get(id)?.threadId;
-      const row = threadId && this.rowOf(threadId, id);
+      const email = this.cache.get(id);
+      const row = email && this.rowOf(this.keyOf(email), id);
       if (row) rows.push(row);
-      else if (threadId ? !this.cache.thread(threadId) : !this.cache.isGone(id)) rows.push(undefined);
+      else if (email ? !this.emailsOf(this.keyOf(email)) : !this.cache.isGone(id)) rows.push(undefined);
     }
     if (this.total === undefined) return { start: 0, rows };
-    if (!this.spec.isSearch) this.insertArrivals(rows);
+    this.insertArrivals(rows);
     const total = this.total + rows.length - this.ids.length;
     const emailCount = this.account.mailbox(this.spec.mailboxId)?.totalEmails ?? total;
     return {
@@ -102,8 +117,38 @@ export class MailList {
   /** Whether the Email is in a mailbox that the list looks at. */
   contains = (email: EmailState) => (this.spec.mailboxId ? this.spec.mailboxId in email.mailboxIds : this.shows(email));
 
+  keyOf = ({ id, threadId }: EmailState): Id => (this.spec.isUnthreaded ? id : threadId);
+
+  /** Undefined if they are not in memory. A notification opens a whole thread, also beside an unthreaded list. */
+  emailsOf(key: Id): Email[] | undefined {
+    if (!this.spec.isUnthreaded || !(this.cache.get(key) || this.cache.isGone(key))) return this.account.thread(key);
+    const email = this.account.email(key);
+    return email ? [email] : [];
+  }
+
+  /** The rows in memory with an Email that waits for a change. */
+  readonly editedKeys = perRevision(
+    () =>
+      new Set(
+        this.account.edits
+          .pending()
+          .flatMap(({ id }) => this.cache.get(id) ?? [])
+          .map(this.keyOf),
+      ),
+  );
+
+  /** Reading a row must not take it out of a list of unread mail, where the user goes on from it to the next. */
+  keep(key: Id): void {
+    if (this.spec.isUnreadOnly && !this.kept.includes(key)) this.kept = [...this.kept, key].slice(-KEPT_ROWS_MAX);
+  }
+
+  dropKept(): void {
+    if (this.kept.splice(0).length > 0) announceChange();
+  }
+
   threadIds(): Id[] {
-    return this.ids.flatMap((id) => this.cache.get(id)?.threadId ?? []);
+    const kept = this.kept.flatMap((key) => this.emailsOf(key)?.[0]?.threadId ?? []);
+    return [...this.ids.flatMap((id) => this.cache.get(id)?.threadId ?? []), ...kept];
   }
 
   /** Adds the calls that bring the window up to date and to where the user is, if it needs any. */
@@ -122,24 +167,22 @@ export class MailList {
     return from < this.start ? this.addPage(batch, this.start - before, before, false) : [];
   }
 
-  private rowOf(threadId: Id, emailId?: Id): Row | undefined {
-    const emails = this.account.thread(threadId)?.filter(this.shows) ?? [];
+  private rowOf(key: Id, emailId?: Id): Row | undefined {
+    const emails = this.emailsOf(key)?.filter(this.shows) ?? [];
     const listed = emails.filter(this.contains);
     const email = listed.find(({ id }) => id === emailId) ?? listed.at(-1);
-    return email && { threadId, email, emails };
+    return email && { key, email, emails };
   }
 
-  /** The conversations that the user has moved here, or back here. */
+  /** The rows that the user has moved here, or back here, and those that are kept. */
   private insertArrivals(rows: (Row | undefined)[]): void {
-    const { property, isAscending } = this.spec.sort;
-    const rank = ({ email }: Row) =>
-      Date.parse((property === "snoozedUntil" && email.snoozed?.until) || email.receivedAt) * (isAscending ? 1 : -1);
-    const listed = new Set(rows.map((row) => row?.threadId));
+    const { sort, isSearch, isUnreadOnly } = this.spec;
+    const listed = new Set(rows.map((row) => row?.key));
     const reachesEnd = this.start + this.ids.length === this.total;
-    for (const threadId of this.account.editedThreadIds()) {
-      const row = listed.has(threadId) ? undefined : this.rowOf(threadId);
-      if (!row) continue;
-      const index = rows.findIndex((other) => other && rank(other) > rank(row));
+    for (const key of new Set([...this.kept, ...(isSearch ? [] : this.editedKeys())])) {
+      const row = listed.has(key) ? undefined : this.rowOf(key);
+      if (!row || (isUnreadOnly && !this.kept.includes(key) && !row.emails.some(isUnread))) continue;
+      const index = rows.findIndex((other) => other && comesAfter(other.email, row.email, sort));
       if (index < 0 ? reachesEnd : index > 0 || this.start === 0) rows.splice(index < 0 ? rows.length : index, 0, row);
     }
   }
@@ -183,7 +226,9 @@ export class MailList {
       this.state = newQueryState;
       this.isOutdated = false;
       this.setWindow(0, ids);
-      this.onArrival?.(added.flatMap(({ id }) => (removed.includes(id) ? [] : (this.cache.get(id)?.threadId ?? []))));
+      this.onArrival?.(
+        added.flatMap(({ id }) => (removed.includes(id) ? [] : (this.cache.get(id) ?? []))).map(this.keyOf),
+      );
     };
     return [...this.addDetails(batch, changes.ref("/added/*/id")), receive];
   }

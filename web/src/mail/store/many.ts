@@ -39,8 +39,10 @@ async function loadIds({ query }: MailList, firstId?: Id, lastId?: Id): Promise<
 }
 
 /** Of all rows, or of those from one Email to another. */
-export async function loadThreadIds(list: MailList, firstId?: Id, lastId?: Id): Promise<Id[]> {
-  const calls = await getAll("Email/get", list.account.id, await loadIds(list, firstId, lastId), ["threadId"]);
+export async function loadKeys(list: MailList, firstId?: Id, lastId?: Id): Promise<Id[]> {
+  const ids = await loadIds(list, firstId, lastId);
+  if (list.spec.isUnthreaded) return ids;
+  const calls = await getAll("Email/get", list.account.id, ids, ["threadId"]);
   return [...new Set(calls.flatMap((get) => get.result.list.map((email) => email.threadId)))];
 }
 
@@ -53,15 +55,14 @@ export async function loadArrivals({ account, spec }: MailList, sinceQueryState:
   return arrivals;
 }
 
-/** The Emails of each thread, oldest first. */
-export async function loadThreads(accountId: Id, threadIds: Id[]): Promise<EmailState[][]> {
-  const threads = (await getAll("Thread/get", accountId, threadIds, ["emailIds"])).flatMap((get) => get.result.list);
-  const calls = await getAll(
-    "Email/get",
-    accountId,
-    threads.flatMap((thread) => thread.emailIds),
-    STATE_PROPERTIES,
-  );
+/** The Emails of each row, oldest first. */
+export async function loadRows({ account, spec }: MailList, keys: Id[]): Promise<EmailState[][]> {
+  const rows = spec.isUnthreaded
+    ? keys.map((id) => [id])
+    : (await getAll("Thread/get", account.id, keys, ["emailIds"])).flatMap((get) =>
+        get.result.list.map(({ emailIds }) => emailIds),
+      );
+  const calls = await getAll("Email/get", account.id, rows.flat(), STATE_PROPERTIES);
   const emails = new Map(calls.flatMap((get) => get.result.list).map((email) => [email.id, email]));
-  return threads.map((thread) => thread.emailIds.flatMap((id) => emails.get(id) ?? []));
+  return rows.map((ids) => ids.flatMap((id) => emails.get(id) ?? []));
 }

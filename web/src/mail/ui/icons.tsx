@@ -38,6 +38,8 @@ const PATHS = {
   replyAll: "M8 5l-6 6l6 6M13 5l-6 6l6 6M7 11h9a6 6 0 0 1 6 6v2",
   right: "M9 6l6 6l-6 6",
   send: "M21 3L3 10.5l7.5 3l3 7.5zM21 3L10.5 13.5",
+  sort: "M7 4v16M3.5 16.5L7 20l3.5-3.5M13 6h8M13 11h6M14 16h2",
+  columns: "M3 5h18v14H3zM11 5v14M5.5 9h3M5.5 12h3",
   up: "M6 15l6-6l6 6",
 };
 

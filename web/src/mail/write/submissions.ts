@@ -40,8 +40,12 @@ export const cancelSubmission = async (account: MailAccount, id: Id) =>
 
 export const releaseSubmission = (account: MailAccount, id: Id) => setUndoStatus(account, id, "final");
 
-/** Cancels what still waits of the Emails that the user has just deleted, and gives its number. */
-export async function cancelDeleted(account: MailAccount, deleted: EmailState[]): Promise<number> {
+/** Cancels what still waits of the Emails that the user has just deleted, or is about to, and gives its number. */
+export async function cancelDeleted(
+  account: MailAccount,
+  deleted: EmailState[],
+  { isAhead = false } = {},
+): Promise<number> {
   const { id: accountId } = account;
   // Another device may just have scheduled it. A shared account may refuse to tell of submissions.
   const wasInSent = deleted.some(({ mailboxIds }) => mailboxIds[account.withRole("sent")?.id ?? ""]);
@@ -57,7 +61,7 @@ export async function cancelDeleted(account: MailAccount, deleted: EmailState[])
   for (const submission of waiting) {
     const email = list.find(({ id }) => id === submission.emailId);
     const waits = { ...submission, isHeld: holdReasonOf(submission) !== undefined };
-    if (!isCalledOff(waits, email, account.withRole("trash")?.id)) continue;
+    if (!isCalledOff(waits, isAhead ? undefined : email, account.withRole("trash")?.id)) continue;
     // As a draft, it cannot be taken for sent mail if it comes back.
     await setUndoStatus(account, submission.id, "canceled", email && { "keywords/$draft": true });
     count++;
