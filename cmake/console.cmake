@@ -5,7 +5,7 @@ set(console_folder ${CMAKE_CURRENT_BINARY_DIR}/admin/console)
 add_custom_command(OUTPUT ${console_folder}/console_files.cc
   COMMAND ${CMAKE_SOURCE_DIR}/tools/build_console.py ${console_folder}
   DEPENDS ${console_sources} ${CMAKE_SOURCE_DIR}/web/package-lock.json ${CMAKE_SOURCE_DIR}/web/tsconfig.json
-          ${CMAKE_SOURCE_DIR}/tools/build_console.py
+          ${CMAKE_SOURCE_DIR}/tools/build_console.py ${CMAKE_SOURCE_DIR}/tools/pdf_page.py
   COMMENT "Bundling the web console")
 add_library(posthorn_console_files STATIC ${console_folder}/console_files.cc)
 set_target_properties(posthorn_console_files PROPERTIES EXPORT_COMPILE_COMMANDS OFF)

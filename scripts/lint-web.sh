@@ -2,7 +2,7 @@
 # Checks the web console: types (tsc), lint (ESLint) and format (Prettier). With --format it only formats its files.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-scripts/install-npm-packages.sh web build/web-lint
+scripts/install-npm-packages.sh web build/web-lint --omit=optional
 # The checkers look for packages beside the sources, and so do editors.
 ln -sfn ../build/web-lint/node_modules web/node_modules
 cd web

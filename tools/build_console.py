@@ -17,6 +17,8 @@ import tempfile
 import urllib.parse
 from typing import Any
 
+from pdf_page import with_pdf_page
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 WEB = ROOT / "web"
 BUILT_IN_LANGUAGE = "en"  # Its texts are in the script. Those of others are fetched when they are chosen.
@@ -120,6 +122,7 @@ def webmail_files(bundler: Bundler) -> Files:
     files["index.html"] = files["index.html"].replace(b"<!-- bundle -->", "".join(links).encode())
     files["icon.svg"] = icon
     files["licences.txt"] = bundler.licences()
+    files = with_pdf_page(files, bundler.folder)
     return files | bundler.bundle(WEBMAIL_WORKER, "--format=iife", f"--define:ASSETS={json.dumps(list(assets))}")
 
 
@@ -139,7 +142,7 @@ def source_of(lists: dict[str, Files]) -> str:
 
 
 def write_source(folder: pathlib.Path, scratch: pathlib.Path) -> None:
-    subprocess.run([str(ROOT / "scripts/install-npm-packages.sh"), "web", str(folder / "npm"), "--omit=dev"], check=True)
+    subprocess.run([str(ROOT / "scripts/install-npm-packages.sh"), "web", str(folder / "npm"), "--omit=dev", "--omit=optional"], check=True)
     bundler = Bundler(folder / "npm" / "node_modules", scratch)
     (folder / "console_files.cc").write_text(source_of({"ConsoleFiles": console_files(bundler), "WebmailFiles": webmail_files(bundler)}))
 

@@ -38,6 +38,13 @@ constexpr std::string_view kMessageFramePolicy =
     "form-action 'none'; frame-ancestors 'self'; "
     "sandbox allow-same-origin allow-popups allow-popups-to-escape-sandbox allow-modals";
 
+// The page that draws a PDF file. It runs scripts, so it has no origin, and can load nothing.
+constexpr std::string_view kPdfFrameFile = "pdf.html";
+constexpr std::string_view kPdfFramePolicy =
+    "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval'; worker-src blob:; style-src 'unsafe-inline'; "
+    "img-src data: blob:; font-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'self'; "
+    "sandbox allow-scripts";
+
 struct WebApplication {
   std::string_view path;
   std::string_view name;
@@ -73,13 +80,14 @@ class ServedFile {
     if (!application_.is_on())
       return net::http::TextResponse(404, fmt::format("The {} is switched off ({}).\n", name, application_.keys));
     if (!request.is_tls) return net::http::TextResponse(403, fmt::format("The {} is served over HTTPS only.\n", name));
-    const bool is_frame = file_.name == kMessageFrameFile;
+    const bool is_frame = file_.name == kMessageFrameFile || file_.name == kPdfFrameFile;
+    const std::string_view frame_policy = file_.name == kPdfFrameFile ? kPdfFramePolicy : kMessageFramePolicy;
     Response response{
         .headers = {{"Cache-Control", CachingOfFile(file_.name)},
                     {"ETag", tag_},
                     {"Vary", "Accept-Encoding"},
                     {"Content-Type", MediaTypeOfFile(file_.name)},
-                    {"Content-Security-Policy", std::string(is_frame ? kMessageFramePolicy : application_.policy)},
+                    {"Content-Security-Policy", std::string(is_frame ? frame_policy : application_.policy)},
                     {"Referrer-Policy", "no-referrer"},
                     {"X-DNS-Prefetch-Control", "off"}}};
     if (!is_frame) response.headers.Add("Cross-Origin-Opener-Policy", "same-origin");

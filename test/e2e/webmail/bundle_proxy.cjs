@@ -17,7 +17,7 @@ function serve(request, response) {
   const name = /^\/mail\/([\w./-]*)(\?|$)/.exec(request.url)?.[1];
   const file = name === undefined ? undefined : path.join(folder, name || "index.html");
   const isLocal = file !== undefined && fs.existsSync(file);
-  const options = isLocal ? { path: name === "frame.html" ? request.url : "/mail/" }
+  const options = isLocal ? { path: ["frame.html", "pdf.html"].includes(name) ? request.url : "/mail/" }
                           : { path: request.url, method: request.method, headers: request.headers };
   const onward = https.request({ ...node, ...options }, (answer) => {
     if (isLocal) {
