@@ -6,6 +6,8 @@ export type Bytes = Uint8Array<ArrayBuffer>;
 const FILES_MAX = 60_000;
 const BYTES_MAX = 2 ** 30;
 
+const NAME_IS_UTF8 = 1 << 11;
+
 const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   let crc = byte;
   for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? 0xedb88320 ^ (crc >>> 1) : crc >>> 1;
@@ -32,17 +34,17 @@ export class Zip {
     return this.files.length >= FILES_MAX || this.size >= BYTES_MAX;
   }
 
-  /** `name` is ASCII. */
-  add(name: string, content: Bytes): void {
+  add(path: string, content: Bytes): void {
+    const name = new TextEncoder().encode(path);
     const now = new Date();
     const time = (now.getHours() << 11) | (now.getMinutes() << 5);
     const date = ((now.getFullYear() - 1980) << 9) | ((now.getMonth() + 1) << 5) | now.getDate();
     const length = wide(content.length);
-    const facts = [20, 0, 0, time, date, ...wide(crc32(content)), ...length, ...length, name.length, 0];
+    const facts = [20, NAME_IS_UTF8, 0, time, date, ...wide(crc32(content)), ...length, ...length, name.length, 0];
     const file = new Blob([fields(...wide(0x04034b50), ...facts), name, content]);
     this.files.push(file);
     this.directory.push(fields(...wide(0x02014b50), 20, ...facts, 0, 0, 0, 0, 0, ...wide(this.size)));
-    this.directory.push(new TextEncoder().encode(name));
+    this.directory.push(name);
     this.size += file.size;
   }
 

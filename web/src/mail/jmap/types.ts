@@ -122,6 +122,9 @@ export interface EmailBody {
   "header:List-Post:asURLs": string[] | null;
   "header:List-Id:asText": string | null;
   "header:X-Original-To:asText:all"?: string[];
+  "header:Importance"?: string | null;
+  "header:X-Priority"?: string | null;
+  "header:Disposition-Notification-To:asAddresses"?: EmailAddress[] | null;
   explanation?: Explanation;
 }
 

@@ -3,14 +3,11 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "../../core/texts";
 import { setKeyword } from "../actions";
 import type { Email } from "../jmap/types";
-import { goToList } from "../place";
 import { Conversation, type ConversationProps } from "../read/conversation";
 import { isUnread } from "../store/folders";
-import { ToolButton } from "../ui/icons";
 import { Blank, Waiting } from "../ui/states";
-import { useIsNarrow } from "../ui/width";
 import type { Controller } from "./controller";
-import { CommandButtons } from "./toolbar";
+import { PaneToolbar } from "./pane_toolbar";
 
 function OpenConversation(props: ConversationProps) {
   const { account, emails } = props;
@@ -35,30 +32,15 @@ function OpenConversation(props: ConversationProps) {
 }
 
 export function Pane({ controller }: { controller: Controller }) {
-  const { list, openId, current, cursor, step, selectedCount } = controller;
-  const isNarrow = useIsNarrow();
+  const { list, openId, selectedCount } = controller;
   if (!openId) {
     const text = selectedCount > 0 ? t("mail.selected", { count: selectedCount }) : t("mail.nothing_open");
     return <div class="mail-pane">{list.view().total !== 0 && <Blank icon="mail" text={text} />}</div>;
   }
   const emails = list.account.thread(openId)?.filter(list.shows);
-  const hasNext = cursor !== undefined && cursor + 1 < (list.view().total ?? 0);
   return (
     <section class="mail-pane" aria-label={t("mail.conversation")}>
-      <div class="toolbar">
-        {isNarrow && <ToolButton icon="back" label={t("mail.back")} class="back" onClick={goToList} />}
-        {current && !!emails?.length && (
-          <CommandButtons commands={current.commands()} buttonCount={isNarrow ? 4 : 8} textCount={isNarrow ? 0 : 2} />
-        )}
-        {current?.count === 0 && !!emails?.length && <p class="title muted small">{t("mail.left_folder")}</p>}
-        {!isNarrow && (
-          <span class="steps">
-            <ToolButton icon="up" label={t("mail.previous")} disabled={!cursor} onClick={() => step(-1)} />
-            <ToolButton icon="down" label={t("mail.next")} disabled={!hasNext} onClick={() => step(1)} />
-            <ToolButton icon="close" label={t("mail.back")} onClick={goToList} />
-          </span>
-        )}
-      </div>
+      <PaneToolbar controller={controller} emails={emails} />
       {!emails && <Waiting />}
       {emails?.length === 0 && <Blank icon="mail" text={t("mail.conversation_gone")} />}
       {!!emails?.length && (

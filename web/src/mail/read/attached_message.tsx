@@ -5,13 +5,12 @@ import { call, JmapError } from "../jmap/client";
 import type { BodyPart, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { BODY_ARGUMENTS } from "../store/bodies";
-import { Attachments } from "./attachments";
 import { Content } from "./content";
 import { HeaderFacts, subjectOf } from "./header";
 import { useLifetime } from "./lifetime";
 import { Note } from "./note";
 import type { Opened } from "./opened";
-import { fileName, fileUrl } from "./parts";
+import { fileName } from "./parts";
 
 declare module "../jmap/types" {
   interface Methods {
@@ -36,16 +35,12 @@ export function AttachedMessage({ account, part }: { account: MailAccount; part:
     <div class="read-attached" role="group" aria-label={t("read.attached.title")}>
       <header>
         <p class="read-kind">{t("read.attached.title")}</p>
-        <a href={fileUrl(account.id, part.blobId, name)} download={name}>
-          {t("read.download")}
-        </a>
         <h3 dir="auto">{data ? subjectOf(data.email.subject) : name}</h3>
       </header>
       {data ? (
         <>
           <HeaderFacts {...data} />
           <Content {...data} />
-          <Attachments {...data} />
         </>
       ) : error === undefined ? (
         <p class="muted loading">{t("common.loading")}</p>

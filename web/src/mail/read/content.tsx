@@ -1,4 +1,4 @@
-// The text of a message, with the question about its remote images.
+// The text and the files of a message, with the question about its remote images.
 import { useEffect, useErrorBoundary, useMemo, useState } from "preact/hooks";
 import { useLoading } from "../../core/loading";
 import { useStore } from "../../core/store";
@@ -12,9 +12,9 @@ import { Frame } from "./frame";
 import { HtmlContent } from "./html_content";
 import { useLifetime } from "./lifetime";
 import { Note } from "./note";
+import { Attachments, Picture, Previews } from "./on_demand";
 import type { Opened } from "./opened";
-import { encryptionOf, filesOf, isAnswer, piecesOf, textFileOf } from "./parts";
-import { Picture } from "./picture";
+import { encryptionOf, filesOf, isAnswer, picturesAmong, piecesOf, textFileOf } from "./parts";
 import { TextPart } from "./text_part";
 
 function TextFile({ accountId, part }: { accountId: Id; part: BodyPart }) {
@@ -24,7 +24,7 @@ function TextFile({ accountId, part }: { accountId: Id; part: BodyPart }) {
   return data ? <TextPart text={data} contentType="" /> : null;
 }
 
-function Texts(opened: Opened) {
+function Texts({ hasFiles, ...opened }: Opened & { hasFiles: boolean }) {
   const { account, email, body } = opened;
   const pieces = useMemo(
     () =>
@@ -69,7 +69,7 @@ function Texts(opened: Opened) {
       )}
       {pieces.map((piece) =>
         "picture" in piece ? (
-          <Picture key={piece.key} accountId={account.id} part={piece.picture} />
+          <Picture key={piece.key} {...opened} part={piece.picture} />
         ) : piece.html ? (
           <Frame key={piece.key} content={piece.html} title={title} reviewFold={reviewFold} />
         ) : (
@@ -77,7 +77,7 @@ function Texts(opened: Opened) {
         ),
       )}
       {textFile && <TextFile accountId={account.id} part={textFile} />}
-      {texts.length === 0 && filesOf(body).length === 0 && <p class="muted">{t("read.no_text")}</p>}
+      {texts.length === 0 && !hasFiles && <p class="muted">{t("read.no_text")}</p>}
       {texts.some(({ isTruncated }) => isTruncated) && <Note icon="document" text={t("read.truncated")} />}
     </>
   );
@@ -86,5 +86,16 @@ function Texts(opened: Opened) {
 /** Whatever a stranger's message does to the code that shows it, the page around it stays usable. */
 export function Content(opened: Opened) {
   const [error] = useErrorBoundary((cause) => console.error(cause)) as [unknown, unknown];
-  return error === undefined ? <Texts {...opened} /> : <Note icon="warning" text={t("read.unreadable")} />;
+  const files = useMemo(() => filesOf(opened.body), [opened.body]);
+  return (
+    <>
+      {files.length > 0 && <Attachments {...opened} />}
+      {error === undefined ? (
+        <Texts {...opened} hasFiles={files.length > 0} />
+      ) : (
+        <Note icon="warning" text={t("read.unreadable")} />
+      )}
+      {picturesAmong(files).length > 0 && <Previews {...opened} />}
+    </>
+  );
 }

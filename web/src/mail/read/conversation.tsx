@@ -7,14 +7,16 @@ import type { Email, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { useMail } from "../store/accounts";
 import { firstShown } from "../store/bodies";
-import { MailIcon, ToolButton } from "../ui/icons";
+import { ToolButton } from "../ui/icons";
 import { useShortcuts } from "../ui/shortcuts";
 import { compose } from "../write/composer";
+import { AnswerButtons } from "./answers";
 import { prepareSpareFrame } from "./empty_frame";
 import { followLink, isPrintKey } from "./frame";
 import { subjectOf } from "./header";
 import { Message } from "./message";
 import { printMessages } from "./on_demand";
+import { lookalikesIn, twinsAmong } from "./twins";
 import "./read.css";
 
 /** Of more collapsed messages in a row, only the first and the last are listed until the user asks for all. */
@@ -58,26 +60,22 @@ function gapIn(emails: Email[], expanded: Set<Id>): Set<Id> {
   return new Set(firstExpanded > COLLAPSED_IN_A_ROW_MAX ? emails.slice(1, firstExpanded - 1).map(({ id }) => id) : []);
 }
 
-function Answers({ account, email }: { account: MailAccount; email: Email }) {
-  const body = account.bodies.get(email.id);
-  const recipients = [...(email.to ?? []), ...(body?.cc ?? [])];
-  const hasOthers = recipients.length > 1 || !!body?.["header:List-Post:asURLs"]?.length;
-  const button = (kind: "reply" | "replyAll" | "forward", label: string) => (
-    <button onClick={() => compose({ kind, account, email })}>
-      <MailIcon name={kind} /> {label}
-    </button>
-  );
-  return (
-    <div class="read-answers actions">
-      {button("reply", t("read.reply"))}
-      {hasOthers && button("replyAll", t("read.reply_all"))}
-      {button("forward", t("read.forward"))}
-    </div>
-  );
+/** The Emails without the second copy of a mail to oneself. */
+function useWithoutTwins({ account, folderId, emails }: ConversationProps) {
+  const sentId = account.withRole("sent")?.id;
+  const pairs = lookalikesIn(emails, sentId);
+  const ids = pairs.flatMap((pair) => pair.map(({ id }) => id));
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- The text stands for the ids.
+  useEffect(() => account.bodies.prefetch(ids), [account, ids.join()]);
+  const twins = twinsAmong(pairs, (id) => account.bodies.get(id), folderId === sentId);
+  const hidden = new Set(twins.values());
+  return { twins, emails: emails.filter((one) => !hidden.has(one)) };
 }
 
-export function Conversation({ account, folderId, emails }: ConversationProps) {
+export function Conversation(props: ConversationProps) {
   useMail();
+  const { account, folderId } = props;
+  const { emails, twins } = useWithoutTwins(props);
   const element = useRef<HTMLDivElement>(null);
   const { unread, expanded, expand } = useExpansion(account, emails);
   const [gap, setGap] = useState(() => gapIn(emails, expanded));
@@ -99,7 +97,7 @@ export function Conversation({ account, folderId, emails }: ConversationProps) {
     const next = now && (all[all.indexOf(now) + by] ?? now);
     if (!next) return;
     expand([next.dataset.email ?? ""], true);
-    next.querySelector("button")?.focus({ preventScroll: true });
+    next.querySelector<HTMLElement>(".read-toggle")?.focus({ preventScroll: true });
     next.scrollIntoView({ block: "start" });
   };
   const answer = (kind: "reply" | "replyAll" | "forward") => () => {
@@ -142,6 +140,7 @@ export function Conversation({ account, folderId, emails }: ConversationProps) {
     <Message
       key={email.id}
       {...{ account, email, folderId }}
+      twin={twins.get(email.id)}
       isExpanded={expanded.has(email.id)}
       isNew={unread.has(email.id) && emails.length > 1}
       folders={foldersOf(email)}
@@ -173,7 +172,11 @@ export function Conversation({ account, folderId, emails }: ConversationProps) {
         <ToolButton icon="print" label={t("read.print_all")} class="read-roomy" onClick={print} />
       </div>
       {emails.flatMap((email) => (email === leftOut[0] ? more : isLeftOut(email) ? [] : message(email)))}
-      {last && <Answers account={account} email={last} />}
+      {last && (
+        <div class="read-answers">
+          <AnswerButtons account={account} emails={emails} isBrief />
+        </div>
+      )}
     </div>
   );
 }

@@ -128,8 +128,8 @@ export function adaptColours(body: HTMLElement, imageCount: number): boolean {
   return true;
 }
 
-/** A design is still recognised at this size. */
-const DESIGN_ZOOM_MIN = 0.5;
+/** The small print of a design can still be read at this size. What is wider then scrolls sideways. */
+const DESIGN_ZOOM_MIN = 0.7;
 /** Below this, a letter's table is hard to read, so it keeps its size and the frame scrolls sideways. */
 const LETTER_ZOOM_MIN = 0.75;
 

@@ -16,20 +16,20 @@ import { Menu } from "../ui/menu";
 import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
 import { FailureText } from "../ui/toasts";
 import { compose } from "../write/composer";
-import { asChosen, choosePlain, plainEmails } from "./alternative";
-import { Attachments } from "./attachments";
+import { asChosen, choosePlain, readings } from "./alternative";
 import { allowSender, isInJunk, isSenderAllowed, senderChanges, verifiedSender } from "./consent";
 import { Content } from "./content";
 import { Explanation } from "./explanation";
-import { HeaderFacts, otherReplyTo } from "./header";
-import { Delivery, Invitation, makeRule, printMessages, showSource } from "./on_demand";
+import { fullName, HeaderFacts, isImportant, otherReplyTo } from "./header";
+import { askForEncoding, Delivery, Invitation, makeRule, printMessages, ReceiptNote, showSource } from "./on_demand";
 import type { Opened } from "./opened";
 import { calendarPartOf, hasPlainAlternative } from "./parts";
+import { Person } from "./person";
 import { blockSender, canBlock, canUnsubscribe, unsubscribe, unsubscribed } from "./sender_actions";
 
 const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
 
-function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
+function Actions({ folderId, copies, ...opened }: Opened & { folderId?: Id; copies: Email[] }) {
   const { account, email, body } = opened;
   const verified = verifiedSender(email, body);
   useStore(senderChanges);
@@ -38,7 +38,7 @@ function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
   const rights = Object.keys(email.mailboxIds).map((id) => account.mailbox(id)?.myRights);
   const mayMove = rights.every((its) => its?.mayRemoveItems);
   const isFlagged = !!email.keywords.$flagged;
-  const isPlain = plainEmails.value.includes(email.id);
+  const isPlain = !!readings.value[email.id]?.isPlain;
   const write = (kind: "reply" | "replyAll" | "forward" | "draft") => () => compose({ kind, account, email });
   if (account.isDraft(email))
     return <ToolButton icon="edit" label={t("read.edit_draft")} hasText onClick={write("draft")} />;
@@ -54,18 +54,18 @@ function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
           rights.every((its) => its?.maySetKeywords) && {
             icon: "flag",
             label: t(isFlagged ? "read.unflag" : "read.flag"),
-            run: () => setFlagged(account, [email], !isFlagged),
+            run: () => setFlagged(account, copies, !isFlagged),
           },
           rights.every((its) => its?.maySetSeen) && {
             icon: "mail",
             label: t("read.mark_unread"),
-            run: () => setRead(account, [email], false),
+            run: () => setRead(account, copies, false),
           },
           mayMove &&
             !isIn(account, email, "trash") && {
               icon: "trash",
               label: t("read.delete"),
-              run: () => trash(account, [email], folderId),
+              run: () => trash(account, copies, folderId),
             },
           isReceived &&
             mayMove &&
@@ -92,6 +92,7 @@ function Actions({ folderId, ...opened }: Opened & { folderId?: Id }) {
             label: t(isPlain ? "read.show_formatted" : "read.show_plain"),
             run: () => choosePlain(email.id, !isPlain),
           },
+          { icon: "globe", label: t("read.encoding.title"), run: () => askForEncoding(opened) },
           { icon: "print", label: t("read.print"), run: () => printMessages(account, [email]) },
           { icon: "document", label: t("read.source.show"), run: () => showSource(opened) },
         ]}
@@ -112,22 +113,30 @@ function Unsubscribe(opened: Opened) {
   );
 }
 
+/** The details have the others. */
+const NAMED_RECIPIENTS_MAX = 4;
+
 function Recipients(opened: Opened) {
   const { account, email, body } = opened;
   const [isOpen, setOpen] = useState(false);
   const all = [email.to, body.cc, body.bcc].flatMap((addresses) => addresses ?? []);
-  const names = all.map((one) => (one.email.toLowerCase() === myAddress() ? t("read.me") : nameOf(one)));
+  const named = all.slice(0, NAMED_RECIPIENTS_MAX);
+  const separator = named.some((one) => nameOf(one).includes(",")) ? ";" : ",";
+  const names = named.map((one, i) => (
+    <Person key={i} address={one} about={opened}>
+      {one.email.toLowerCase() === myAddress() ? t("read.me") : nameOf(one)}
+      {i + 1 < named.length && separator}
+    </Person>
+  ));
+  const [before, after] = t("read.to", { names: "\n" }).split("\n");
   const replyTo = otherReplyTo(opened).map((one) => withoutBidiControls(one.email));
   const folders = Object.keys(email.mailboxIds).flatMap((id) => account.mailbox(id) ?? []);
   return (
     <>
       <div class="read-recipients">
-        <button class="read-link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-          <span class="read-cut">
-            {names.length > 0
-              ? t("read.to", { names: names.join(names.some((name) => name.includes(",")) ? "; " : ", ") })
-              : t("read.no_recipients")}
-          </span>
+        {all.length > 0 ? [before, names, after] : t("read.no_recipients")}
+        <button class="read-link" title={t("read.details")} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {all.length > named.length && `+${all.length - named.length}`}
           <MailIcon name={isOpen ? "up" : "down"} />
         </button>
         <Unsubscribe {...opened} />
@@ -138,6 +147,11 @@ function Recipients(opened: Opened) {
       {isOpen && (
         <HeaderFacts
           {...opened}
+          drawName={(one) => (
+            <Person address={one} about={opened}>
+              {fullName(one)}
+            </Person>
+          )}
           more={[
             [t("common.subject"), withoutBidiControls(email.subject ?? "")],
             [t("read.header.list"), withoutBidiControls(body["header:List-Id:asText"] ?? "")],
@@ -171,6 +185,8 @@ function Waiting({ account, email }: { account: MailAccount; email: Email }) {
 interface Props {
   account: MailAccount;
   email: Email;
+  /** The other copy of a mail to oneself. */
+  twin?: Email;
   folderId?: Id;
   isExpanded: boolean;
   /** It was unread when the conversation was opened, or has come since. */
@@ -180,42 +196,57 @@ interface Props {
   toggle: () => void;
 }
 
-export function Message({ account, email, folderId, isExpanded, isNew, folders, toggle }: Props) {
+export function Message({ account, email, twin, folderId, isExpanded, isNew, folders, toggle }: Props) {
   const stored = isExpanded ? account.bodies.get(email.id) : undefined;
-  const isPlain = useStore(plainEmails).includes(email.id);
+  const reading = useStore(readings)[email.id];
   // eslint-disable-next-line react-hooks/exhaustive-deps -- `asChosen` reads the choice.
-  const body = useMemo(() => stored && asChosen(stored), [stored, isPlain]);
+  const body = useMemo(() => stored && asChosen(stored), [stored, reading]);
   const opened = body && { account, email, body };
   const calendar = body && calendarPartOf(body);
   const [from] = email.from ?? [];
   const name = from ? nameOf(from) : t("read.no_sender");
   const address = withoutBidiControls(from?.email ?? "");
+  const copies = twin ? [email, twin] : [email];
+  const sent = copies.find((one) => isIn(account, one, "sent"));
   return (
     <article class={`read-message ${isExpanded ? "read-open" : ""} ${isNew ? "read-new" : ""}`} data-email={email.id}>
       <header>
         <Avatar address={from} />
-        <button class="read-toggle" aria-expanded={isExpanded} onClick={toggle}>
-          <span class="read-from">
-            <bdi class="read-name">{name}</bdi>
-            {isExpanded ? (
-              address !== name && <bdi class="read-address">{address}</bdi>
-            ) : (
-              <span class="read-cut muted">{withoutBidiControls(email.preview)}</span>
+        <div class="read-line">
+          {opened && from && (
+            <>
+              <Person address={from} about={opened} class="read-name">
+                {name}
+              </Person>
+              {address !== name && (
+                <Person address={from} about={opened} class="read-address">
+                  {address}
+                </Person>
+              )}
+            </>
+          )}
+          <button class="read-toggle" aria-expanded={isExpanded} onClick={toggle}>
+            {!(opened && from) && (
+              <span class="read-from">
+                <bdi class="read-name">{name}</bdi>
+                {!isExpanded && <span class="read-cut muted">{withoutBidiControls(email.preview)}</span>}
+              </span>
             )}
-          </span>
-          <span class="read-when">
-            {account.isDraft(email) && <Badge tone="bad" text={t("read.draft")} />}
-            {!account.isDraft(email) && folders.map((folder) => <Badge key={folder} tone="plain" text={folder} />)}
-            {email.keywords.$flagged && <MailIcon name="flag" />}
-            {!isExpanded && email.hasAttachment && <MailIcon name="attachment" />}
-            <time dateTime={email.receivedAt} title={formatFullTime(email.receivedAt)}>
-              {formatTime(email.receivedAt)}
-            </time>
-          </span>
-        </button>
+            <span class="read-when">
+              {account.isDraft(email) && <Badge tone="bad" text={t("read.draft")} />}
+              {!account.isDraft(email) && folders.map((folder) => <Badge key={folder} tone="plain" text={folder} />)}
+              {body && isImportant(body) && <Badge tone="bad" text={t("read.important")} />}
+              {email.keywords.$flagged && <MailIcon name="flag" />}
+              {!isExpanded && email.hasAttachment && <MailIcon name="attachment" />}
+              <time dateTime={email.receivedAt} title={formatFullTime(email.receivedAt)}>
+                {formatTime(email.receivedAt)}
+              </time>
+            </span>
+          </button>
+        </div>
         {opened && (
           <div class="read-actions">
-            <Actions {...opened} folderId={folderId} />
+            <Actions {...opened} folderId={folderId} copies={copies} />
           </div>
         )}
         {opened && <Recipients {...opened} />}
@@ -225,10 +256,12 @@ export function Message({ account, email, folderId, isExpanded, isNew, folders, 
           {opened ? (
             <>
               <Explanation {...opened} />
-              {isIn(account, email, "sent") && <Delivery {...opened} />}
+              {sent && <Delivery {...opened} email={sent} />}
+              {opened.body["header:Disposition-Notification-To:asAddresses"] && !email.keywords.$mdnsent && (
+                <ReceiptNote {...opened} />
+              )}
               {calendar && <Invitation {...opened} part={calendar} />}
               <Content {...opened} />
-              <Attachments {...opened} />
             </>
           ) : (
             <Waiting account={account} email={email} />

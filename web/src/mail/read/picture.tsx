@@ -1,13 +1,15 @@
 // A picture that is a part of a message. It is fetched when it comes into sight.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { t } from "../../core/texts";
-import { showDialog } from "../../ui/dialog";
-import type { BodyPart, Id } from "../jmap/types";
+import type { BodyPart } from "../jmap/types";
 import { fetchImagePart, urlOf } from "./downloads";
 import { useLifetime } from "./lifetime";
-import { fileName, fileUrl } from "./parts";
+import { showViewer } from "./on_demand";
+import type { Opened } from "./opened";
+import { fileName } from "./parts";
 
-export function Picture({ accountId, part }: { accountId: Id; part: BodyPart }) {
+export function Picture({ part, ...opened }: Opened & { part: BodyPart }) {
+  const accountId = opened.account.id;
   const [url, setUrl] = useState<string>();
   const [hasFailed, setFailed] = useState(false);
   const button = useRef<HTMLButtonElement>(null);
@@ -24,14 +26,6 @@ export function Picture({ accountId, part }: { accountId: Id; part: BodyPart }) 
     return () => observer.disconnect();
   }, [accountId, part, signal]);
   const name = fileName(part);
-  const enlarge = () =>
-    showDialog(
-      name,
-      <img class="read-enlarged" src={url} alt={name} />,
-      <a class="button" href={fileUrl(accountId, part.blobId, name)} download={name}>
-        {t("read.download")}
-      </a>,
-    );
   if (hasFailed) return null;
   return (
     <button
@@ -39,7 +33,7 @@ export function Picture({ accountId, part }: { accountId: Id; part: BodyPart }) 
       class="read-picture"
       aria-label={t("read.enlarge", { name })}
       disabled={!url}
-      onClick={enlarge}
+      onClick={() => showViewer(opened, part)}
     >
       {url && <img src={url} alt="" onError={() => setFailed(true)} />}
     </button>

@@ -1,6 +1,5 @@
 // Prints messages from a frame like the one that shows them, since a frame in a page is cut through its lines of text.
 import { render } from "preact";
-import { formatBytes } from "../../core/format";
 import { t } from "../../core/texts";
 import { JmapError } from "../jmap/client";
 import type { Email } from "../jmap/types";
@@ -9,6 +8,7 @@ import { notifyFailure } from "../ui/toasts";
 import { asChosen } from "./alternative";
 import { mayLoadRemoteImages } from "./consent";
 import { addStyle, emptyPageIn, newFrame } from "./empty_frame";
+import { formatFileSize } from "./file_kinds";
 import { HeaderFacts, subjectOf } from "./header";
 import { HtmlContent } from "./html_content";
 import type { Opened } from "./opened";
@@ -24,7 +24,7 @@ dl > div { display: grid; grid-template-columns: 7em 1fr }
 dt { color: #555 }
 dd { margin: 0 }
 .html { display: flow-root; position: relative; overflow: visible clip }
-.read-text p { margin: .6em 0; white-space: pre-wrap }
+.read-text p { margin: .6em 0; white-space: pre-wrap; unicode-bidi: plaintext }
 .read-fixed { font: 9pt/1.4 monospace }
 blockquote { margin: 0; padding-left: .8em; border-left: 2px solid #aaa }`;
 const IMAGES_MILLISECONDS_MAX = 8000;
@@ -48,7 +48,7 @@ function openPage(signal: AbortSignal): Promise<Document> {
 async function addMessage(page: Document, opened: Opened, signal: AbortSignal): Promise<void> {
   const { account, body } = opened;
   const add = (parent: Element) => parent.appendChild(page.createElement("div"));
-  const files = filesOf(body).map((part) => `${fileName(part)} (${formatBytes(part.size)})`);
+  const files = filesOf(body).map((part) => `${fileName(part)} (${formatFileSize(part.size)})`);
   render(<HeaderFacts {...opened} more={[[t("preview.attachments"), files.join(", ")]]} />, add(page.body));
   const contents = piecesOf(body)
     .map(asText)

@@ -6,6 +6,7 @@ import { showDialog } from "../../ui/dialog";
 import { FailureText } from "../ui/toasts";
 import { useLifetime } from "./lifetime";
 import { fetchPart } from "./downloads";
+import { fileStemOf } from "./header";
 import type { Opened } from "./opened";
 import { fileUrl } from "./parts";
 
@@ -31,8 +32,7 @@ function Source({ account, body }: Opened) {
 }
 
 export function showSource(opened: Opened): void {
-  const words = opened.email.subject?.match(/[\p{L}\p{N}]{1,20}/gu)?.slice(0, 6);
-  const name = `${words?.join(" ") ?? "message"}.eml`;
+  const name = `${fileStemOf(opened.email)}.eml`;
   showDialog(
     t("read.source.title"),
     <Source {...opened} />,

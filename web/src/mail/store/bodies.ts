@@ -22,6 +22,9 @@ const PROPERTIES: (keyof EmailBody)[] = [
   "header:List-Post:asURLs",
   "header:List-Id:asText",
   "header:X-Original-To:asText:all",
+  "header:Importance",
+  "header:X-Priority",
+  "header:Disposition-Notification-To:asAddresses",
 ];
 const PART_PROPERTIES = [
   "partId",

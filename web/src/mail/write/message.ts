@@ -40,6 +40,13 @@ function bodyOf(content: Content): object {
       bodyValues: { text: { value: body }, calendar: { value: calendar } },
     };
   }
+  if (content.report) {
+    const subParts = [text, { partId: "report", type: "message/disposition-notification" }];
+    return {
+      bodyStructure: { "header:Content-Type": " multipart/report; report-type=disposition-notification", subParts },
+      bodyValues: { text: { value: body }, report: { value: content.report } },
+    };
+  }
   const attachments = storedAttachments(content).map((one) => ({
     blobId: one.blobId,
     name: one.name,

@@ -19,14 +19,16 @@ export interface Prepared {
   text: string;
   /** An iCalendar object with METHOD:REPLY. */
   calendar?: string;
+  /** The fields of a read receipt. */
+  report?: string;
 }
 
 /** Exactly once, and through outages. It fails with the server's refusal, and leaves no draft then. */
-export async function sendPrepared({ account, from, to, subject, text, calendar }: Prepared): Promise<void> {
+export async function sendPrepared({ account, from, text, ...rest }: Prepared): Promise<void> {
   const accountId = ownAccount().id;
   const all = await identities.load(accountId);
   if (!identityFor(all, from)) throw new JmapError("forbiddenFrom");
-  const content = { ...emptyContent(all, from), to, bcc: [], subject, isRich: false, body: text, calendar };
+  const content = { ...emptyContent(all, from), ...rest, bcc: [], isRich: false, body: text };
   const world = { ...surroundingsOf(accountId), keep: () => Promise.resolve(), forget: () => Promise.resolve() };
   const draft = new Draft(newRecord(accountId, content), new Map(), world);
   draft.send(0);

@@ -82,4 +82,6 @@ export interface Content extends Record<RecipientField, EmailAddress[]> {
   answers?: { accountId: Id; emailId: Id; keyword: "$answered" | "$forwarded" };
   /** The answer to an invitation (RFC 6047). */
   calendar?: string;
+  /** The fields of a read receipt (RFC 8098 §3.1). */
+  report?: string;
 }

@@ -1,0 +1,47 @@
+// A name in a message's header. A click, also with the right button, offers what can be done with its address.
+import type { ComponentChildren } from "preact";
+import { t } from "../../core/texts";
+import type { EmailAddress } from "../jmap/types";
+import { searchFor } from "../place";
+import { openContextMenu } from "../ui/menu";
+import { withoutBidiControls } from "../ui/people";
+import { notify, notifyFailure } from "../ui/toasts";
+import { formatAddress } from "../write/addresses";
+import { compose } from "../write/composer";
+import { fullName } from "./header";
+import type { Opened } from "./opened";
+
+interface Props {
+  address: EmailAddress;
+  about: Opened;
+  class?: string;
+  children: ComponentChildren;
+}
+
+export function Person({ address, about, class: more = "", children }: Props) {
+  const email = withoutBidiControls(address.email);
+  const copy = () =>
+    void navigator.clipboard.writeText(email).then(
+      () => notify({ text: t("read.person.copied", { address: email }) }),
+      () => notifyFailure(t("read.person.copy_failed")),
+    );
+  const open = (event: MouseEvent) => {
+    // Below the name, since a key has no pointer.
+    const { left, bottom } = (event.currentTarget as Element).getBoundingClientRect();
+    event.preventDefault();
+    openContextMenu(new MouseEvent("contextmenu", { clientX: left, clientY: bottom }), fullName(address), [
+      { group: email, icon: "copy", label: t("read.person.copy"), run: copy },
+      {
+        icon: "edit",
+        label: t("read.person.write"),
+        run: () => compose({ mailto: `mailto:${encodeURIComponent(formatAddress(address))}`, about }),
+      },
+      { icon: "search", label: t("read.person.find"), run: () => searchFor(`from:${email}`) },
+    ]);
+  };
+  return (
+    <button class={`read-person ${more}`} aria-haspopup="menu" title={email} onClick={open} onContextMenu={open}>
+      <bdi>{children}</bdi>
+    </button>
+  );
+}
