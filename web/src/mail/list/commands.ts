@@ -8,9 +8,8 @@ import { allAccounts } from "../store/accounts";
 import { isUnread } from "../store/folders";
 import type { MailList } from "../store/list";
 import type { MailIconName } from "../ui/icons";
-import { askForFolder, askForLabels } from "./folder_choice";
+import { withLater } from "./on_demand";
 import { countOf, knownRows, type Selection, targetsOf } from "./selection";
-import { askForSnoozeTime } from "./snooze";
 
 const NAMES = ["archive", "trash", "read", "snooze", "move", "label", "flag", "junk"] as const;
 export type CommandName = (typeof NAMES)[number];
@@ -126,10 +125,12 @@ export class Conversations {
     const { account } = this.list;
     const run = () => {
       const emails = this.targets(this.received);
-      askForSnoozeTime((time) => {
-        actions.snooze(account, emails, time, this.origin);
-        this.onDone("snooze");
-      });
+      withLater((later) =>
+        later.askForSnoozeTime((time) => {
+          actions.snooze(account, emails, time, this.origin);
+          this.onDone("snooze");
+        }),
+      );
     };
     const isPossible = account.isOwn && !["drafts", "trash", "junk"].includes(this.role ?? "");
     return isPossible && { name: "snooze", icon: "clock", label: t("mail.snooze"), run };
@@ -138,7 +139,7 @@ export class Conversations {
   private move(): Command | false {
     const run = () => {
       const { accepts, run } = this.moving();
-      askForFolder(t("mail.move"), this.list.account, accepts, run, { mayCreate: true });
+      withLater((later) => later.askForFolder(t("mail.move"), this.list.account, accepts, run, { mayCreate: true }));
     };
     const hasChoice = allAccounts().some((to) => to.mailboxes().some((folder) => this.mayMoveTo(to, folder)));
     return hasChoice && { name: "move", icon: "move", label: t("mail.move"), run };
@@ -149,10 +150,12 @@ export class Conversations {
     const isLabel = (folder: Mailbox) => this.takesMail(folder) && (!folder.role || folder.role === "inbox");
     const run = () => {
       const emails = this.targets(this.listed);
-      askForLabels(account, isLabel, this.known(this.listed), (labels) => {
-        actions.label(account, emails, labels);
-        this.onDone("label");
-      });
+      withLater((later) =>
+        later.askForLabels(account, isLabel, this.known(this.listed), (labels) => {
+          actions.label(account, emails, labels);
+          this.onDone("label");
+        }),
+      );
     };
     const hasLabels = account.mailboxes().some((folder) => !folder.role && isLabel(folder));
     return (hasLabels || account.isOwn) && { name: "label", icon: "label", label: t("mail.label"), run };

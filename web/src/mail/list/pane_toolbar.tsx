@@ -1,6 +1,7 @@
 // The bar above the open conversation.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../../core/texts";
+import { readingPane } from "../choices";
 import type { Email } from "../jmap/types";
 import { goToList } from "../place";
 import { AnswerButtons } from "../read/answers";
@@ -40,10 +41,12 @@ export function PaneToolbar({ controller, emails = [] }: { controller: Controlle
   const commands = emails.length > 0 ? (current?.commands() ?? []) : [];
   const hasAnswers = !isNarrow && emails.some((one) => !list.account.isDraft(one));
   const { bar, layout } = useFitting(`${commands.length} ${hasAnswers} ${t("read.reply")}`);
+  const coversList = isNarrow || readingPane.value === "off";
+  const { isUnthreaded } = list.spec;
   const hasNext = cursor !== undefined && cursor + 1 < (list.view().total ?? 0);
   return (
     <div ref={bar} class="toolbar">
-      {isNarrow && <ToolButton icon="back" label={t("mail.back")} class="back" onClick={goToList} />}
+      {coversList && <ToolButton icon="back" label={t("mail.back")} class="back" onClick={goToList} />}
       {hasAnswers && (
         <span class="answers">
           <AnswerButtons account={list.account} emails={emails} hasText={!!layout} />
@@ -53,9 +56,19 @@ export function PaneToolbar({ controller, emails = [] }: { controller: Controlle
       {current?.count === 0 && emails.length > 0 && <p class="title muted small">{t("mail.left_folder")}</p>}
       {!isNarrow && (
         <span class="steps">
-          <ToolButton icon="up" label={t("mail.previous")} disabled={!cursor} onClick={() => step(-1)} />
-          <ToolButton icon="down" label={t("mail.next")} disabled={!hasNext} onClick={() => step(1)} />
-          <ToolButton icon="close" label={t("mail.back")} onClick={goToList} />
+          <ToolButton
+            icon="up"
+            label={t(isUnthreaded ? "mail.previous_message" : "mail.previous")}
+            disabled={!cursor}
+            onClick={() => step(-1)}
+          />
+          <ToolButton
+            icon="down"
+            label={t(isUnthreaded ? "mail.next_message" : "mail.next")}
+            disabled={!hasNext}
+            onClick={() => step(1)}
+          />
+          {!coversList && <ToolButton icon="close" label={t("mail.back")} onClick={goToList} />}
         </span>
       )}
     </div>

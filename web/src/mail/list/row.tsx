@@ -1,10 +1,11 @@
 // One conversation in a list.
-import { formatBytes, formatTime } from "../../core/format";
+import { formatTime } from "../../core/format";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { colourOf, tintOf } from "../folder_choices";
 import { folderName } from "../folder_names";
 import type { Email, EmailAddress, Mailbox } from "../jmap/types";
+import { formatFileSize } from "../read/file_kinds";
 import { isUnread } from "../store/folders";
 import type { MailList, Row } from "../store/list";
 import { ownAccount } from "../store/accounts";
@@ -113,7 +114,7 @@ export function RowContent({
             {emails.some((one) => one.hasAttachment) && <Mark icon="attachment" text={t("mail.has_attachment")} />}
             {isUnsent && <Mark icon="clock" text={t("write.outbox")} />}
             {until && <Mark icon="clock" text={t("mail.role.snoozed")} />}
-            {showsSize && <strong class="size">{formatBytes(email.size)}</strong>}
+            {showsSize && <strong class="size">{formatFileSize(email.size)}</strong>}
             <time dateTime={time} onPointerEnter={(event) => (event.currentTarget.title = formatTime(time))}>
               {shortTime(new Date(time))}
             </time>

@@ -2,16 +2,15 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../../core/texts";
-import { linkTo, searchFor } from "../place";
+import { linkTo } from "../place";
 import { isUnread } from "../store/folders";
 import type { Row } from "../store/list";
 import { MailIcon, ToolButton } from "../ui/icons";
-import { type MenuItems, openContextMenu } from "../ui/menu";
-import { nameOf } from "../ui/people";
-import { compose } from "../write/composer";
+import { takeContextMenu } from "../ui/menu";
 import { Conversations } from "./commands";
 import { type Controller, placeOfRow, prefetch } from "./controller";
 import { startDrag } from "./drag";
+import { withLater } from "./on_demand";
 import { RowContent } from "./row";
 import { isSelected, only } from "./selection";
 import { useSwipe } from "./swipe";
@@ -19,31 +18,6 @@ import { useSwipe } from "./swipe";
 /** A pointer that rests on a row for this long is likely to click it. */
 const HOVER_MILLISECONDS = 120;
 let hoverTimer = 0;
-
-/** What only one row at a time can be asked for. */
-function itemsOfOne(controller: Controller, row: Row): { answers: MenuItems; more: MenuItems } {
-  const { account } = controller.list;
-  const { email } = row;
-  const [sender] = email.from ?? [];
-  const answer = (kind: "reply" | "replyAll" | "forward", label: string) => {
-    const run = () => {
-      controller.open(row);
-      compose({ kind, account, email });
-    };
-    return !account.isDraft(email) && { icon: kind, label, run };
-  };
-  const findMore = () => searchFor(`from:${sender?.email}`);
-  return {
-    answers: [
-      answer("reply", t("read.reply")),
-      answer("replyAll", t("read.reply_all")),
-      answer("forward", t("read.forward")),
-    ],
-    more: [
-      sender && { icon: "search", group: "", label: t("mail.find_from", { name: nameOf(sender) }), run: findMore },
-    ],
-  };
-}
 
 /** Only the row under the mouse has them. The keyboard has shortcuts and the context menu instead. */
 const HoverButtons = ({ row, conversations }: { row: Row; conversations: Conversations }) => (
@@ -85,9 +59,8 @@ function ListRow({ controller, row, position, hasTabStop, showsSize }: ListRowPr
     else controller.open(row);
   };
   const onContextMenu = (event: MouseEvent) => {
-    const { answers = [], more = [] } = subject.count === 1 ? itemsOfOne(controller, row) : {};
-    const commands = subject.commands().map((one, index) => (index === 0 ? { ...one, group: "" } : one));
-    openContextMenu(event, t("mail.more"), [...answers, ...commands, ...more]);
+    const open = takeContextMenu(event, t("mail.more"));
+    if (open) withLater((later) => open(later.rowMenu(controller, row, subject)));
   };
   const onPointerEnter = ({ pointerType }: PointerEvent) => {
     setHovered(pointerType === "mouse");

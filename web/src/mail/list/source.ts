@@ -13,7 +13,7 @@ import { arrangement, type Order, ORDERS } from "./arrangement";
 import { parseSearch } from "./search_query";
 
 export const FLAGGED_SEARCH = "is:flagged";
-export const LARGE_SEARCH = "larger:1M";
+export const LARGE_SEARCH = "larger:100K";
 
 export interface Source {
   title: string;

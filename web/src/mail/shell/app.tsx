@@ -9,8 +9,8 @@ import { conversations, sideWidth } from "../choices";
 import { isOffline, retryNow } from "../jmap/client";
 import type { Role } from "../jmap/types";
 import { arrangement } from "../list/arrangement";
-import { askForFolder } from "../list/folder_choice";
 import { ListPage } from "../list/list_page";
+import { loadLater, withLater } from "../list/on_demand";
 import { FLAGGED_SEARCH, sourceOf } from "../list/source";
 import { go, place } from "../place";
 import { allAccounts, findAccount, ownAccount, useMail } from "../store/accounts";
@@ -20,6 +20,7 @@ import { lazy } from "../ui/lazy";
 import { type Shortcut, useShortcuts } from "../ui/shortcuts";
 import { Toasts, undoLast } from "../ui/toasts";
 import { compose, Composers } from "../write/composer";
+import { afterStart } from "../write/watched_list";
 import { showShortcuts } from "./on_demand";
 import { placeOfFolder, Sidebar } from "./sidebar";
 import { TopBar } from "./top_bar";
@@ -40,11 +41,13 @@ function useGeneralShortcuts(): void {
     return { keys: [keys], label, group: "move", run: () => folder && go(placeOfFolder(ownAccount(), folder)) };
   };
   const chooseFolder = () =>
-    askForFolder(
-      t("mail.go_to_folder"),
-      account,
-      () => true,
-      (its, folder) => go(placeOfFolder(its, folder)),
+    withLater((later) =>
+      later.askForFolder(
+        t("mail.go_to_folder"),
+        account,
+        () => true,
+        (its, folder) => go(placeOfFolder(its, folder)),
+      ),
     );
   useShortcuts([
     goToRole("g i", "inbox"),
@@ -86,6 +89,7 @@ export function App({ isHidden }: { isHidden: boolean }) {
   useMail();
   useGeneralShortcuts();
   const at = useStore(place);
+  useEffect(() => afterStart(() => void loadLater().catch(() => undefined)), []);
   useStore(arrangement);
   useChoice(conversations);
   const source = sourceOf(findAccount(at.accountId), at);

@@ -123,21 +123,37 @@ export function Menu({ label, icon = "more", hasText, items }: MenuProps) {
   );
 }
 
-const context = new Store<(Omit<ItemsProps, "close"> & { opener: Element | null }) | undefined>(undefined);
-
-/** For the event "contextmenu". With Shift, the browser shows its own menu. */
-export function openContextMenu(event: MouseEvent, label: string, all: MenuItems): void {
-  const items = all.filter((item) => !!item);
-  if (items.length === 0 || (event.shiftKey && event.button === 2)) return;
-  event.preventDefault();
-  context.set({ label, items, point: new DOMRect(event.clientX, event.clientY), opener: document.activeElement });
+interface Context extends Omit<ItemsProps, "close"> {
+  /** What was clicked. It is marked while the menu is open. */
+  owner: Element;
+  focused: Element | null;
 }
+
+const context = new Store<Context | undefined>(undefined);
+
+/** For the event "contextmenu". Gives the function that shows the items. With Shift, the browser shows its own menu. */
+export function takeContextMenu(event: MouseEvent, label: string) {
+  if (event.shiftKey && event.button === 2) return undefined;
+  event.preventDefault();
+  const [owner, point] = [event.currentTarget as Element, new DOMRect(event.clientX, event.clientY)];
+  return (all: MenuItems) => {
+    const items = all.filter((item) => !!item);
+    if (items.length > 0) context.set({ label, items, point, owner, focused: document.activeElement });
+  };
+}
+
+export const openContextMenu = (event: MouseEvent, label: string, items: MenuItems) =>
+  takeContextMenu(event, label)?.(items);
 
 export function ContextMenu() {
   const shown = useStore(context);
+  useLayoutEffect(() => {
+    shown?.owner.setAttribute("data-menu", "");
+    return () => shown?.owner.removeAttribute("data-menu");
+  }, [shown]);
   const close = (refocus: boolean) => {
     context.set(undefined);
-    if (refocus) (shown?.opener as HTMLElement | null)?.focus({ preventScroll: true });
+    if (refocus) (shown?.focused as HTMLElement | null)?.focus({ preventScroll: true });
   };
   return <span class="menu-holder">{shown && <Items {...shown} close={close} />}</span>;
 }

@@ -1,0 +1,10 @@
+// What the first list does not need.
+import { withModule } from "../ui/lazy";
+import type * as Later from "./later";
+
+let loaded: typeof Later | undefined;
+
+/** It is called soon after the start, so that the keys which follow a shortcut go to its dialog. */
+export const loadLater = async () => (loaded ??= await import("./later"));
+
+export const withLater = (use: (module: typeof Later) => void) => (loaded ? use(loaded) : withModule(loadLater(), use));
