@@ -60,7 +60,7 @@ function ListRow({ controller, row, position, hasTabStop, showsSize }: ListRowPr
   };
   const onContextMenu = (event: MouseEvent) => {
     const open = takeContextMenu(event, t("mail.more"));
-    if (open) withLater((later) => open(later.rowMenu(controller, row, subject)));
+    if (open) withLater((later) => open(later.rowMenu(account, row, subject)));
   };
   const onPointerEnter = ({ pointerType }: PointerEvent) => {
     setHovered(pointerType === "mouse");
