@@ -6,37 +6,17 @@ HTML_MESSAGES=N it takes a sample of N of those, by the seed in SEED. Attached m
 
 import itertools
 import os
-import pathlib
-import random
-import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.run_tests import long_test, run_tests
 from jmap.own_network import enter_own_network
 from webmail import hostile_html
-from webmail.reading_case import ReadingCase, html_letter
+from webmail.reading_case import ReadingCase, html_letter, real_messages
 
 BATCH = 100  # Messages that are imported at once, and shown at one width.
 NOT_IN_A_QUOTE = """.write-editor :is(script, style, form, input, iframe, svg, [id], .mail-toast, [onerror], [href^=java],
   [style*='position: fixed'], [style*='position: absolute'])"""
-# Without them, each message is a conversation of its own.
-THREAD_FIELDS = re.compile(rb"^(?=(Message-ID|References|In-Reply-To)\s*:)", re.IGNORECASE | re.MULTILINE)
-
-
-def real_messages(folder: str) -> dict[str, bytes]:
-    paths = sorted(pathlib.Path(folder).rglob("*.eml"))
-    seed, wanted = int(os.environ.get("SEED", random.randrange(1 << 32))), int(os.environ.get("HTML_MESSAGES", len(paths)))
-    print(f"SEED={seed}", flush=True)
-    random.Random(seed).shuffle(paths)
-    found: dict[str, bytes] = {}
-    for path in paths:
-        if len(found) == wanted:
-            break
-        text = path.read_bytes()
-        if b"text/html" in text.lower():
-            found[str(path)] = THREAD_FIELDS.sub(b"Old-", text.replace(b"\0", b""))
-    return found
 
 
 class HtmlCorpusTest(ReadingCase):
@@ -44,7 +24,7 @@ class HtmlCorpusTest(ReadingCase):
     def test_no_message_can_do_anything(self) -> None:
         messages = {f"hostile {number}": html_letter(f"Hostile {number}", html) for number, html in enumerate(hostile_html.ALL)}
         if folder := os.environ.get("DATA"):
-            messages |= real_messages(folder)
+            messages |= real_messages(folder, int(os.environ.get("HTML_MESSAGES", sys.maxsize)), b"text/html")
         self.start_reading()
         self.attempts()
         faults, with_frames = {}, 0
@@ -75,12 +55,6 @@ class HtmlCorpusTest(ReadingCase):
         self.until("!document.querySelector('.write-editor')")
         self.assertFalse(self.browser.evaluate("window.hasRun"))
         return faults + self.attempts()
-
-    def imported(self, texts: list[bytes]) -> list[dict[str, str]]:
-        state = {"mailboxIds": {self.bob.mailboxes()["Inbox"]: True}, "keywords": {"$seen": True}}
-        emails = {f"m{number}": {"blobId": self.bob.upload(text).json()["blobId"], **state} for number, text in enumerate(texts)}
-        created = self.bob.call("Email/import", emails=emails)["created"]
-        return [created[key] for key in emails]
 
 
 if __name__ == "__main__":

@@ -1,5 +1,9 @@
 """Steps of a user who reads mail, and the check that a message can do nothing."""
 
+import os
+import pathlib
+import random
+import re
 from collections.abc import Iterable
 from typing import Any
 
@@ -21,7 +25,7 @@ FAULTS_OF_CONVERSATION = """async (threadId, emailId) => {
   await until(() => {
     const closed = all(".read-file[aria-expanded=false]");
     for (const button of closed) button.click();
-    return !closed.length && !all(`.read-message:not(:has(.read-recipients)), .read-files .loading,
+    return !closed.length && !all(`.read-message:not(:has(.read-recipients)), .read-body :is(.loading, .mail-blank),
       .read-frame:not([style*=height])`).length;
   });
   await new Promise((go) => requestAnimationFrame(() => setTimeout(go)));
@@ -47,6 +51,24 @@ OWN_PATHS = ("/mail/frame.html", "/mail/assets/", "/mail/worker.js", "/jmap/api"
              "/api/v1/session", "/api/v1/send-as")
 # Chromium says these already when DOMPurify parses a message, in a document that can run and load nothing.
 WHILE_PARSING = ("console: Executing inline event handler violates", "console: Setting the document's base URI")
+# Without them, each message is a conversation of its own.
+THREAD_FIELDS = re.compile(rb"^(?=(Message-ID|References|In-Reply-To)\s*:)", re.IGNORECASE | re.MULTILINE)
+
+
+def real_messages(folder: str, wanted: int, mark: bytes = b"") -> dict[str, bytes]:
+    """A sample of those that have the mark, by the seed in SEED."""
+    paths = sorted(pathlib.Path(folder).rglob("*.eml"))
+    seed = int(os.environ.get("SEED", random.randrange(1 << 32)))
+    print(f"SEED={seed}", flush=True)
+    random.Random(seed).shuffle(paths)
+    found: dict[str, bytes] = {}
+    for path in paths:
+        if len(found) == wanted:
+            break
+        text = path.read_bytes()
+        if mark in text.lower():
+            found[str(path)] = THREAD_FIELDS.sub(b"Old-", text.replace(b"\0", b""))
+    return found
 
 
 def html_letter(subject: str, html: str) -> bytes:
@@ -68,6 +90,12 @@ class ReadingCase(WebmailCase):
         with self.imap(BOB) as client:
             for text in messages:
                 self.assertEqual(client.append(folder, flags, "", text)[0], "OK")
+
+    def imported(self, texts: list[bytes]) -> list[dict[str, str]]:
+        state = {"mailboxIds": {self.bob.mailboxes()["Inbox"]: True}, "keywords": {"$seen": True}}
+        emails = {f"m{number}": {"blobId": self.bob.upload(text).json()["blobId"], **state} for number, text in enumerate(texts)}
+        created = self.bob.call("Email/import", emails=emails)["created"]
+        return [created[key] for key in emails]
 
     def email_with(self, subject: str) -> dict[str, Any]:
         """The newest."""

@@ -3,11 +3,14 @@
 It runs in a network namespace of its own, with a web server for the images and for unsubscribing.
 """
 
+import base64
 import email
 import email.message
 import email.policy
+import io
 import os
 import sys
+import zipfile
 from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -18,6 +21,7 @@ from fixtures.run_tests import run_tests
 from jmap.own_network import PUBLIC, enter_own_network
 from webmail import hostile_html
 from webmail.hostile_html import REMOTE
+from webmail.made_pdf import made_pdf
 from webmail.other_sites import PNG, WebServer, dkim_signature, serve_web
 from webmail.reading_case import ReadingCase, html_letter
 from webmail.webmail_case import give_name
@@ -30,6 +34,17 @@ MENU = "More for this message"
 NEWSLETTER = f"""<style>h1 {{ background: url({REMOTE}/sheet.png) }}</style>
 <table width=700><tr><td background={REMOTE}/cell.png><h1>News</h1>
 <img srcset="{REMOTE}/photo.png 1x" alt=Photo><img src={REMOTE}/pixel.png width=1 height=1></table>\r\n"""
+# What a script could do that has taken over the page with a PDF file. It asks only the test's own node.
+ESCAPES = """(async () => {
+  const loads = (name) => new Promise((onload, onerror) =>
+    document.head.append(Object.assign(document.createElement(name), { onload, onerror, src: name === "img" ? "icon.svg" : "worker.js" })));
+  const ways = { page: () => parent.document.title, cookie: () => document.cookie, storage: () => localStorage.length,
+    database: () => indexedDB.open("mail"), request: () => fetch("/api/v1/session", { mode: "no-cors" }), image: () => loads("img"),
+    script: () => loads("script"), window: () => open("about:blank").name, top: () => (top.location = "#gone") };
+  const found = [];
+  for (const [name, way] of Object.entries(ways)) await Promise.resolve().then(way).then(() => found.push(name), () => {});
+  return [origin, found];
+})()"""
 INVITATION = f"""BEGIN:VCALENDAR
 VERSION:2.0
 METHOD:REQUEST
@@ -61,7 +76,8 @@ class ReadingTest(ReadingCase):
                       self.check_links, self.check_an_attached_message, self.check_a_newsletter, self.check_other_ways_to_unsubscribe,
                       self.check_an_invitation, self.check_explanations, self.check_confirming, self.check_delivery,
                       self.check_search_beyond_folders, self.check_folds, self.check_what_the_sanitiser_replaces, self.check_a_wide_table,
-                      self.check_mail_without_text):
+                      self.check_mail_without_text, self.check_the_viewer, self.check_names, self.check_receipts, self.check_encodings,
+                      self.check_a_mail_to_oneself, self.check_answer_buttons):
             with self.subTest(check.__name__):
                 check()
 
@@ -155,6 +171,123 @@ class ReadingTest(ReadingCase):
             self.read(subject)
             self.see(shown, ".read-body")
 
+    def in_pdf(self, expression: str) -> Any:
+        return self.browser.do("evaluate_in", frame="/mail/pdf.html", expression=expression)
+
+    def await_pdf_text(self, text: str) -> None:
+        wait_until(lambda: text in (self.in_pdf("document.body?.innerText") or ""), f"'{text}' in the PDF file", 60)
+
+    def check_the_viewer(self) -> None:
+        files = {"Offer.pdf": made_pdf(9), "Größen.csv": "Größe;4".encode(), "photo.png": PNG, "plan.docx": bytes(40_038), "torn.pdf": b"%PDF"}
+        mail = letter("Five files", PAT, BOB)
+        for name, content in files.items():
+            mail.add_attachment(content, "application", "octet-stream", filename=name)
+        self.store([bytes(mail)])
+        self.read("Five files")
+        self.see("39\u00a0KB", ".read-files:has(~ .read-text)")
+        saved = self.browser.do("download", selector=".read-files button:has-text('Download all')")
+        with zipfile.ZipFile(io.BytesIO(base64.b64decode(saved["content"]))) as archive:
+            self.assertEqual((saved["name"], {name: archive.read(name) for name in archive.namelist()}), ("Five files.zip", files))
+        self.assertEqual(self.browser.do("audit"), [])
+        self.attempts()
+        self.browser.do("click", selector=".read-file:has-text('Offer')")
+        self.await_pdf_text("Page 1\n請求書")
+        self.assertEqual(self.in_pdf("""[0.03, 0.09].map((y) => {
+          const canvas = document.querySelector("canvas");
+          return canvas.getContext("2d").getImageData(canvas.width * 0.9, canvas.height * y, 1, 1).data[0];
+        })"""), [255, 0])
+        self.in_pdf("scrollTo(0, document.body.scrollHeight)")
+        self.await_pdf_text("Page 9")
+        self.assertLess(self.in_pdf("document.querySelectorAll('canvas').length"), 5)
+        self.assertEqual([one.rpartition("/")[2] for one in self.attempts()], ["pdf.html", "pdf-cMapUrl.json", "pdf-wasmUrl.json"])
+        self.assertEqual(self.in_pdf(ESCAPES), ["null", []])
+        self.attempts()
+        self.browser.do("click", selector=".read-view iframe")
+        self.browser.do("key", name="ArrowRight")
+        self.see("Größe;4", ".read-view")
+        self.assertEqual(self.browser.do("audit"), [])
+        self.browser.do("key", name="ArrowRight")
+        self.until("document.querySelector('.read-view img')?.naturalWidth === 120")
+        for shown in "no preview", "cannot be shown":
+            self.press("Next file")
+            self.see(shown, ".read-view")
+        self.press("Close")
+        self.attempts()
+
+    def check_names(self) -> None:
+        self.store([bytes(letter("Names", PAT, f'{BOB}, "Park, Kim" <kim@far.test>'))])
+        self.read("Names")
+        self.browser.do("devtools", method="Emulation.setFocusEmulationEnabled", parameters={"enabled": True})
+        for permission in "clipboard-read", "clipboard-write":
+            self.browser.do("grant", permission=permission)
+        self.press("Pat Lee")
+        self.press("Copy address", role="menuitem")
+        self.see("is copied")
+        self.assertEqual(self.browser.evaluate("navigator.clipboard.readText()"), "pat@partner.test")
+        self.browser.evaluate("document.querySelector('.read-person[title^=kim]').dispatchEvent(new MouseEvent('contextmenu'))")
+        self.press("Write to this address", role="menuitem")
+        self.see("Park, Kim", ".write-chip")
+        self.press("Discard draft")
+        self.press("Pat Lee")
+        self.press("Find mail from this address", role="menuitem")
+        self.until("decodeURIComponent(location.hash).endsWith('from:pat@partner.test')")
+
+    def check_receipts(self) -> None:
+        for subject, author in ("Unwanted", PAT), ("Contract", ALICE):
+            mail = letter(subject, author, ALIAS)
+            mail["Disposition-Notification-To"], mail["Importance"] = ALICE, "High"
+            self.store([bytes(mail)])
+        self.read("Unwanted")
+        self.see("Important", ".read-when")
+        self.see(f"It would go to {ALICE}", ".read-note")
+        self.press("Ignore")
+        wait_until(lambda: "$mdnsent" in self.email_with("Unwanted")["keywords"], "the kept answer", 60)
+        self.read("Contract")
+        self.press("Send receipt")
+        receipt = self.mail_of_alice("Read: Contract")
+        self.assertEqual((receipt["Return-Path"], receipt["From"].addresses[0].addr_spec), ("<>", ALIAS))
+        self.assertEqual((receipt.get_content_type(), receipt.get_param("report-type")), ("multipart/report", "disposition-notification"))
+        report = list(receipt.iter_parts())[1]
+        self.assertEqual((report.get_content_type(), report["Content-Transfer-Encoding"]), ("message/disposition-notification", None))
+        self.assertEqual(dict(list(report.walk())[1]), {"Final-Recipient": f"rfc822;{ALIAS}", "Original-Message-ID": mail["Message-ID"],
+                                                        "Disposition": "manual-action/MDN-sent-manually; displayed"})
+        self.assertNotIn("Read: Unwanted", self.subjects_of(ALICE))
+        self.assertEqual(self.browser.count(".read-note"), 0)
+
+    def check_encodings(self) -> None:
+        header = f"From: {PAT}\r\nSubject: Garbled\r\nContent-Type: text/plain; charset=iso-8859-1\r\n\r\n"
+        self.store([header.encode() + "Счёт на оплату\r\n".encode("koi8-r")])
+        self.read("Garbled")
+        self.choose("Repair text encoding")
+        self.browser.do("click", selector="dialog button:has-text('Счёт на оплату')")
+        self.see("Счёт на оплату", ".read-text")
+        self.choose("Forward")
+        self.press("Show the quoted message")
+        self.see("Счёт на оплату", ".write-editor")
+        self.press("Discard draft")
+
+    def check_a_mail_to_oneself(self) -> None:
+        mail = bytes(letter("Reminder", BOB, BOB))
+        self.store([mail], "Sent")
+        self.store([b"Return-Path: <>\r\n" + mail])
+        copies = self.bob.call("Email/query", filter={"subject": "Reminder"})["ids"]
+        self.read("Reminder")
+        self.assertEqual((len(copies), self.browser.count(".read-message")), (2, 1))
+        self.choose("Flag this message")
+        wait_until(lambda: all("$flagged" in one["keywords"] for one in self.bob.call("Email/get", ids=copies)["list"]), "both flags", 60)
+
+    def check_answer_buttons(self) -> None:
+        """They keep their words in a narrow pane, and stay on a phone's screen."""
+        self.store([bytes(letter("Long", PAT, BOB, "Line\n" * 200))])
+        self.read("Long")
+        for width in 1440, 1100:
+            self.browser.do("resize", width=width, height=800, scheme="light")
+            self.until("((bar) => bar.scrollWidth <= bar.clientWidth)(document.querySelector('.mail-pane > .toolbar'))")
+            self.see("Reply\nReply all\nForward", ".mail-pane > .toolbar")
+        self.browser.do("resize", width=390, height=800, scheme="light")
+        self.until("Math.round(document.querySelector('.read-answers').getBoundingClientRect().bottom) === innerHeight")
+        self.browser.do("resize", width=1280, height=900, scheme="light")
+
     def printed(self, expression: str) -> Any:
         """Its value for the `page` that the browser is asked to print."""
         self.browser.evaluate(f"""window.printed = undefined, document.addEventListener("load", ({{ target }}) => {{
@@ -208,7 +341,7 @@ class ReadingTest(ReadingCase):
         wait_until(lambda: [request[1] for request in WebServer.seen] == ["/inner.png"], "the image", 60)
         self.see("The core", ".read-attached .read-attached")
         self.see("This file cannot be shown as a message.")
-        self.assertEqual(self.browser.count(".read-attached a[download][href*=octet-stream]"), 3)
+        self.assertEqual(self.browser.count(".read-files a[download][href*=octet-stream]"), 3)
 
     def check_files_and_dark_colours(self) -> None:
         html = "<p style='color: black'>Here.</p><img src=cid:logo><blockquote type=cite>Old</blockquote>"
@@ -221,7 +354,7 @@ class ReadingTest(ReadingCase):
         self.read("Plans")
         self.until(f"{FRAME}.images[0].naturalWidth === 120 && document.querySelector('.read-picture img')?.naturalWidth")
         self.until(f"{FRAME}.querySelector('[data-fold]').open")  # The conversation does not have what it quotes.
-        self.assertEqual((self.browser.count(".read-picture"), self.browser.count(".read-file[download][href*=octet-stream]")), (1, 2))
+        self.assertEqual((self.browser.count(".read-picture"), self.browser.count(".read-files [download][href*=octet-stream]")), (1, 2))
         self.browser.do("resize", width=1280, height=900, scheme="dark")
         self.until(f"getComputedStyle({FRAME}.querySelector('p')).color.startsWith('oklch(0.92')")
         self.browser.do("resize", width=1280, height=900, scheme="light")

@@ -79,6 +79,8 @@ class ServerTest(SiteCase):
         frame = self.bob.http("GET", "/mail/frame.html").headers["Content-Security-Policy"]
         self.assertRegex(frame, "^default-src 'none';.*; sandbox ")
         self.assertNotIn("script", frame)
+        pdf_frame = self.bob.http("GET", "/mail/pdf.html").headers["Content-Security-Policy"]
+        self.assertRegex(pdf_frame, "^default-src 'none';.*; sandbox allow-scripts$")
         self.assertEqual(self.bob.http("GET", "/mail").headers["Location"], "/mail/")
         icons = [icon["src"] for icon in self.bob.http("GET", "/mail/manifest.json").json()["icons"]]
         for name in [*re.findall(r'(?:href|src)="([\w./-]+)"', page.body.decode()), *icons, "worker.js", "zh.json"]:

@@ -1,6 +1,6 @@
 // Draws a PDF file in pdf.html. That page has no origin and no network, so all that it needs comes through a port.
 import { getDocument, GlobalWorkerOptions, type PDFDocumentProxy, TextLayer } from "pdfjs-dist/legacy/build/pdf.mjs";
-import { DATA_KINDS, type FromFrame, type ToFrame, VIEWER_KEYS } from "./messages";
+import { type FromFrame, type ToFrame, VIEWER_KEYS } from "./messages";
 
 /** The build defines it: the source of PDF.js's worker, which parses the file. */
 declare const PARSER: string;
@@ -56,8 +56,7 @@ async function show(bytes: ArrayBuffer): Promise<void> {
   const parser = new Worker(URL.createObjectURL(new Blob([PARSER], { type: "text/javascript" })));
   parser.onerror = () => tell({ state: "failed" });
   GlobalWorkerOptions.workerPort = parser;
-  const folders = Object.fromEntries(DATA_KINDS.map((kind) => [kind, "/"]));
-  const pdf = await getDocument({ data: bytes, ...folders, BinaryDataFactory, useWorkerFetch: false, verbosity: 0 })
+  const pdf = await getDocument({ data: bytes, BinaryDataFactory, useWorkerFetch: false, verbosity: 0 })
     .promise;
   const { width, height } = (await pdf.getPage(1)).getViewport({ scale: 1 });
   // Only the pages near the screen hold memory.

@@ -4,6 +4,7 @@ import type { BodyPart } from "../jmap/types";
 import { formatFileSize, namesInArchive, viewOf } from "./file_kinds";
 
 test("sizes are round", () => {
+  Object.defineProperty(globalThis, "navigator", { value: { languages: ["en"], language: "en" } });
   const sizes = [0, 9, 40_038, 1_023_900, 2_600_000, 26_000_000].map((one) => formatFileSize(one).replace(/\s/, " "));
   assert.deepEqual(sizes, ["0 KB", "1 KB", "39 KB", "1 MB", "2.5 MB", "25 MB"]);
 });
