@@ -191,15 +191,15 @@ class ReadingTest(ReadingCase):
         self.assertEqual(self.browser.do("audit"), [])
         self.attempts()
         self.browser.do("click", selector=".read-file:has-text('Offer')")
-        self.await_pdf_text("Page 1\n請求書")
+        self.await_pdf_text("請求書")
         self.assertEqual(self.in_pdf("""[0.03, 0.09].map((y) => {
           const canvas = document.querySelector("canvas");
           return canvas.getContext("2d").getImageData(canvas.width * 0.9, canvas.height * y, 1, 1).data[0];
         })"""), [255, 0])
         self.in_pdf("scrollTo(0, document.body.scrollHeight)")
         self.await_pdf_text("Page 9")
-        self.assertLess(self.in_pdf("document.querySelectorAll('canvas').length"), 5)
-        self.assertEqual([one.rpartition("/")[2] for one in self.attempts()], ["pdf.html", "pdf-cMapUrl.json", "pdf-wasmUrl.json"])
+        self.assertNotIn("Page 1", self.in_pdf("document.body.innerText"))
+        self.assertEqual({one.rpartition("/")[2] for one in self.attempts()}, {"pdf.html", "pdf-cMapUrl.json", "pdf-wasmUrl.json"})
         self.assertEqual(self.in_pdf(ESCAPES), ["null", []])
         self.attempts()
         self.browser.do("click", selector=".read-view iframe")

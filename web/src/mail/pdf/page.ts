@@ -5,12 +5,13 @@ import { type FromFrame, type ToFrame, VIEWER_KEYS } from "./messages";
 /** The build defines it: the source of PDF.js's worker, which parses the file. */
 declare const PARSER: string;
 
-/** A page is drawn once, finely enough to be enlarged. Phones refuse much larger canvases. */
-const PAGE_PIXELS = 5_000_000;
-/** Each costs an element. The last one says how many there are. */
+/** Phones refuse much larger canvases. */
+const PAGE_PIXELS_MAX = 8_000_000;
+/** Each costs an element. */
 const PAGES_MAX = 5000;
 
 let port: MessagePort | undefined;
+let sight: IntersectionObserver | undefined;
 const tell = (message: FromFrame) => port?.postMessage(message);
 
 const data = new Map<string, Promise<Record<string, string>>>();
@@ -41,7 +42,8 @@ async function draw(pdf: PDFDocumentProxy, sheet: HTMLElement): Promise<void> {
   sheet.replaceChildren(canvas, container);
   const page = await pdf.getPage(Number(sheet.dataset.number));
   const natural = page.getViewport({ scale: 1 });
-  const viewport = page.getViewport({ scale: Math.sqrt(PAGE_PIXELS / (natural.width * natural.height)) });
+  const wanted = (sheet.clientWidth * Math.max(devicePixelRatio, 2)) / natural.width;
+  const viewport = page.getViewport({ scale: Math.min(wanted, Math.sqrt(PAGE_PIXELS_MAX / (natural.width * natural.height))) });
   sheet.style.aspectRatio = `${natural.width} / ${natural.height}`;
   sheet.dataset.width = String(natural.width / natural.userUnit);
   if (!canvas.isConnected) return;
@@ -66,7 +68,7 @@ async function show(bytes: ArrayBuffer): Promise<void> {
       else target.replaceChildren();
     }
   };
-  const sight = new IntersectionObserver(onSight, { root: document, rootMargin: "50%" });
+  sight = new IntersectionObserver(onSight, { root: document, rootMargin: "50%" });
   for (let number = 1; number <= Math.min(pdf.numPages, PAGES_MAX); number++) {
     const sheet = document.body.appendChild(document.createElement("section"));
     Object.assign(sheet.dataset, { number, count: pdf.numPages });
@@ -75,9 +77,19 @@ async function show(bytes: ArrayBuffer): Promise<void> {
   }
 }
 
+/** The middle of the screen keeps its place in the file, and its pages are drawn anew. */
+function zoom(isZoomed: boolean): void {
+  const root = document.documentElement;
+  const share = scrollY && (scrollY + innerHeight / 2) / root.scrollHeight;
+  document.body.classList.toggle("zoomed", isZoomed);
+  scrollTo((root.scrollWidth - innerWidth) / 2, share * root.scrollHeight - innerHeight / 2);
+  sight?.disconnect();
+  for (const sheet of document.querySelectorAll("section")) sight?.observe(sheet);
+}
+
 function receive({ data: message }: MessageEvent<ToFrame>): void {
   if ("kind" in message) return receivers.get(message.kind)?.(message.files);
-  if ("isZoomed" in message) return void document.body.classList.toggle("zoomed", message.isZoomed);
+  if ("isZoomed" in message) return zoom(message.isZoomed);
   show(message.pdf).then(
     () => tell({ state: "shown" }),
     (error: Error) => tell({ state: error.name === "PasswordException" ? "locked" : "failed" }),

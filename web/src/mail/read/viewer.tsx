@@ -88,12 +88,12 @@ function Viewer({ accountId, files, first }: { accountId: Id; files: BodyPart[];
           {files.length > 1 && (
             <>
               <ToolButton icon="left" class="step" label={t("read.viewer.previous")} onClick={() => step(-1)} />
-              {at + 1} / {files.length}
+              {t("read.viewer.place", { number: at + 1, count: files.length })}
               <ToolButton icon="right" class="step" label={t("read.viewer.next")} onClick={() => step(1)} />
             </>
           )}
           <ToolButton
-            icon="enlarge"
+            icon="zoom"
             label={t("read.viewer.zoom")}
             disabled={!view || view === "text"}
             aria-pressed={isZoomed}

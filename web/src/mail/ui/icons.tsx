@@ -49,6 +49,7 @@ const PATHS = {
   right: "M9 6l6 6l-6 6",
   send: "M21 3L3 10.5l7.5 3l3 7.5zM21 3L10.5 13.5",
   up: "M6 15l6-6l6 6",
+  zoom: `${circle(10.5, 10.5, 6.5)}M15.5 15.5L21 21M8 10.5h5M10.5 8v5`,
 };
 
 export type MailIconName = keyof typeof PATHS | IconName;
