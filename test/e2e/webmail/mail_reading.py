@@ -38,6 +38,10 @@ class HtmlText(html.parser.HTMLParser):
         if tag in UNSHOWN and not self.unshown:
             self.unshown = tag
 
+    def handle_startendtag(self, tag: str, attrs: object) -> None:
+        if tag != "svg":  # In HTML the slash closes nothing.
+            self.handle_starttag(tag, attrs)
+
     def handle_endtag(self, tag: str) -> None:
         if tag == self.unshown:
             self.unshown = ""
