@@ -7,6 +7,7 @@ import { Conversation, type ConversationProps } from "../read/conversation";
 import { isUnread } from "../store/folders";
 import { Blank, Waiting } from "../ui/states";
 import type { Controller } from "./controller";
+import { Overview } from "./overview";
 import { PaneToolbar } from "./pane_toolbar";
 
 function OpenConversation(props: ConversationProps) {
@@ -32,12 +33,13 @@ function OpenConversation(props: ConversationProps) {
 }
 
 export function Pane({ controller }: { controller: Controller }) {
-  const { list, openId, selectedCount } = controller;
-  if (!openId) {
-    const text = selectedCount > 0 ? t("mail.selected", { count: selectedCount }) : t("mail.nothing_open");
-    return <div class="mail-pane">{list.view().total !== 0 && <Blank icon="mail" text={text} />}</div>;
-  }
-  const emails = list.account.thread(openId)?.filter(list.shows);
+  const { list, openId, openEmails: emails } = controller;
+  if (!openId)
+    return (
+      <div class="mail-pane">
+        <Overview />
+      </div>
+    );
   return (
     <section class="mail-pane" aria-label={t("mail.conversation")}>
       <PaneToolbar controller={controller} emails={emails} />
