@@ -51,6 +51,7 @@ const PATHS = {
   sort: "M7 4v16M3.5 16.5L7 20l3.5-3.5M13 6h8M13 11h6M14 16h2",
   columns: "M3 5h18v14H3zM11 5v14M5.5 9h3M5.5 12h3",
   up: "M6 15l6-6l6 6",
+  zoom: `${circle(10.5, 10.5, 6.5)}M15.5 15.5L21 21M8 10.5h5M10.5 8v5`,
 };
 
 export type MailIconName = keyof typeof PATHS | IconName;
