@@ -7,4 +7,4 @@ let loaded: typeof Later | undefined;
 /** It is called soon after the start, so that the keys which follow a shortcut go to its dialog. */
 export const loadLater = async () => (loaded ??= await import("./later"));
 
-export const withLater = (use: (module: typeof Later) => void) => (loaded ? use(loaded) : withModule(loadLater(), use));
+export const withLater = (run: (module: typeof Later) => void) => (loaded ? run(loaded) : withModule(loadLater(), run));

@@ -10,7 +10,8 @@ import { ContextMenu, Menu } from "../ui/menu";
 import { notifyFailure } from "../ui/toasts";
 import { showShortcuts } from "./on_demand";
 
-/** The page has it inline, which saves a request. */
+const PRODUCT = "Posthorn";
+/** The page has its icon inline, which saves a request. */
 const logo = document.querySelector<HTMLLinkElement>("link[rel=icon]")?.href;
 
 const leave = () => void logOut().catch((error: unknown) => notifyFailure(t("mail.logout_failed"), error));
@@ -19,9 +20,9 @@ const leave = () => void logOut().catch((error: unknown) => notifyFailure(t("mai
 export const TopBar = ({ at, children }: { at: Place; children: ComponentChildren }) => (
   <header class="mail-top">
     {children}
-    <a class="brand" href={linkTo({})} aria-label="Posthorn">
+    <a class="brand" href={linkTo({})} aria-label={PRODUCT}>
       <img src={logo} alt="" />
-      <span>Posthorn</span>
+      <span>{PRODUCT}</span>
     </a>
     <SearchBox at={at} account={findAccount(at.accountId)} />
     <a class="button tool" href={linkTo({ page: "settings" })} aria-label={t("mail.settings")}>
