@@ -82,7 +82,7 @@ function zoom(isZoomed: boolean): void {
   const root = document.documentElement;
   const share = scrollY && (scrollY + innerHeight / 2) / root.scrollHeight;
   document.body.classList.toggle("zoomed", isZoomed);
-  scrollTo((root.scrollWidth - innerWidth) / 2, share * root.scrollHeight - innerHeight / 2);
+  scrollTo(0, share * root.scrollHeight - innerHeight / 2);
   sight?.disconnect();
   for (const sheet of document.querySelectorAll("section")) sight?.observe(sheet);
 }

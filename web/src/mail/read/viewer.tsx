@@ -9,7 +9,7 @@ import { asImage, fetchPart, fetchText, urlOf } from "./downloads";
 import { formatFileSize, viewOf } from "./file_kinds";
 import { useLifetime } from "./lifetime";
 import type { Opened } from "./opened";
-import { fileName, filesOf, fileUrl } from "./parts";
+import { fileName, filesOf, fileUrl, isMessage } from "./parts";
 import { PdfFrame } from "./pdf_frame";
 
 /** Here, so that it is loaded only with the viewer. */
@@ -114,4 +114,4 @@ function Viewer({ accountId, files, first }: { accountId: Id; files: BodyPart[];
 }
 
 export const showViewer = ({ account, body }: Opened, part: BodyPart) =>
-  openDialog(t("preview.attachments"), <Viewer accountId={account.id} files={filesOf(body)} first={part} />);
+  openDialog(t("preview.attachments"), <Viewer accountId={account.id} files={filesOf(body).filter((one) => one.partId === part.partId || !isMessage(one))} first={part} />);
