@@ -24,7 +24,8 @@ def made_pdf(page_count: int) -> bytes:
                            b"/Filter /CCITTFaxDecode /DecodeParms << /K -1 /Columns 8 /Rows 16 >>")]
     for number in range(1, page_count + 1):
         text = b"BT /A 24 Tf 60 760 Td (Page %d) Tj /B 24 Tf 0 -40 Td <%s> Tj ET" % (number, "請求書".encode("cp932").hex().encode())
-        objects += [b"<< /Type /Page /Parent 2 0 R /Contents %d 0 R >>" % (len(objects) + 2), stream(text + b" 100 0 0 100 495 742 cm /S Do")]
+        objects += [b"<< /Type /Page /Parent 2 0 R /Contents %d 0 R >>" % (len(objects) + 2),
+                    stream(text + b" 100 0 0 100 495 742 cm /S Do")]
     file, table = b"%PDF-1.4\n", b"xref\n0 %d\n0000000000 65535 f \n" % (len(objects) + 1)
     for number, content in enumerate(objects, 1):
         table += b"%010d 00000 n \n" % len(file)

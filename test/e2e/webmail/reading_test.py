@@ -178,7 +178,8 @@ class ReadingTest(ReadingCase):
         wait_until(lambda: text in (self.in_pdf("document.body?.innerText") or ""), f"'{text}' in the PDF file", 60)
 
     def check_the_viewer(self) -> None:
-        files = {"Offer.pdf": made_pdf(9), "Größen.csv": "Größe;4".encode(), "photo.png": PNG, "plan.docx": bytes(40_038), "torn.pdf": b"%PDF"}
+        files = {"Offer.pdf": made_pdf(9), "Größen.csv": "Größe;4".encode(), "photo.png": PNG,
+                 "plan.docx": bytes(40_038), "torn.pdf": b"%PDF"}
         mail = letter("Five files", PAT, BOB)
         for name, content in files.items():
             mail.add_attachment(content, "application", "octet-stream", filename=name)

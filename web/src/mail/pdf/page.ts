@@ -43,7 +43,9 @@ async function draw(pdf: PDFDocumentProxy, sheet: HTMLElement): Promise<void> {
   const page = await pdf.getPage(Number(sheet.dataset.number));
   const natural = page.getViewport({ scale: 1 });
   const wanted = (sheet.clientWidth * Math.max(devicePixelRatio, 2)) / natural.width;
-  const viewport = page.getViewport({ scale: Math.min(wanted, Math.sqrt(PAGE_PIXELS_MAX / (natural.width * natural.height))) });
+  const viewport = page.getViewport({
+    scale: Math.min(wanted, Math.sqrt(PAGE_PIXELS_MAX / (natural.width * natural.height))),
+  });
   sheet.style.aspectRatio = `${natural.width} / ${natural.height}`;
   sheet.dataset.width = String(natural.width / natural.userUnit);
   if (!canvas.isConnected) return;
@@ -58,8 +60,7 @@ async function show(bytes: ArrayBuffer): Promise<void> {
   const parser = new Worker(URL.createObjectURL(new Blob([PARSER], { type: "text/javascript" })));
   parser.onerror = () => tell({ state: "failed" });
   GlobalWorkerOptions.workerPort = parser;
-  const pdf = await getDocument({ data: bytes, BinaryDataFactory, useWorkerFetch: false, verbosity: 0 })
-    .promise;
+  const pdf = await getDocument({ data: bytes, BinaryDataFactory, useWorkerFetch: false, verbosity: 0 }).promise;
   const { width, height } = (await pdf.getPage(1)).getViewport({ scale: 1 });
   // Only the pages near the screen hold memory.
   const onSight = (entries: IntersectionObserverEntry[]) => {

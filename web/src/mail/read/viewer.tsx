@@ -114,4 +114,11 @@ function Viewer({ accountId, files, first }: { accountId: Id; files: BodyPart[];
 }
 
 export const showViewer = ({ account, body }: Opened, part: BodyPart) =>
-  openDialog(t("preview.attachments"), <Viewer accountId={account.id} files={filesOf(body).filter((one) => one.partId === part.partId || !isMessage(one))} first={part} />);
+  openDialog(
+    t("preview.attachments"),
+    <Viewer
+      accountId={account.id}
+      files={filesOf(body).filter((one) => one.partId === part.partId || !isMessage(one))}
+      first={part}
+    />,
+  );
