@@ -65,6 +65,8 @@ def missing_in(text: str, words: set[str]) -> set[str]:
 
 
 def content_of(part: email.message.Message) -> bytes:
+    if encoding := part["Content-Transfer-Encoding"]:  # Python does not know it with a space after it.
+        part.replace_header("Content-Transfer-Encoding", str(encoding).strip())
     payload = part.get_payload() if part.is_multipart() else part.get_payload(decode=True)
     if isinstance(payload, list):  # Python has parsed an attached message or a report.
         return b"\n".join(one.as_bytes(policy=one.policy.clone(max_line_length=None)) for one in payload)
