@@ -132,9 +132,10 @@ def webmail_files(bundler: Bundler) -> Files:
 
 
 def with_brotli(contents: list[bytes]) -> list[bytes]:
-    """Python has no Brotli, but Node.js has, and the build needs that anyway."""
+    """Python has no Brotli, but Node.js has, and the build needs that anyway. Its best level would take seconds for PDF.js."""
     script = """for (const line of fs.readFileSync(0, "ascii").split("\\n"))
-                  console.log(zlib.brotliCompressSync(Buffer.from(line, "base64")).toString("base64"));"""
+                  console.log(zlib.brotliCompressSync(Buffer.from(line, "base64"), {
+                    params: { [zlib.constants.BROTLI_PARAM_QUALITY]: line.length > 1e6 ? 6 : 11 } }).toString("base64"));"""
     packed = subprocess.run(["node", "--eval", script], input=b"\n".join(map(base64.b64encode, contents)),
                             stdout=subprocess.PIPE, check=True).stdout
     return [base64.b64decode(line) for line in packed.split()]
