@@ -2,7 +2,7 @@
 import { downloadUrl } from "../jmap/client";
 import type { BodyPart, Email, EmailBody, Id } from "../jmap/types";
 import { withoutBidiControls } from "../ui/people";
-import { imagesIn, isBlank, replaceImages } from "./html_source";
+import { imagesIn, isBlank, replaceImages, withoutEndlessTag } from "./html_source";
 import { cidOf, isSafeImageType } from "./references";
 
 export interface Text {
@@ -87,7 +87,9 @@ function withLocatedImages(html: string, base: string | null, body: EmailBody): 
 
 function textOf(body: EmailBody, part: BodyPart): Text {
   const key = part.partId ?? "";
-  const whole = isHtml(part) ? withLocatedImages(valueOf(body, part), part.location, body) : valueOf(body, part);
+  const whole = isHtml(part)
+    ? withLocatedImages(withoutEndlessTag(valueOf(body, part)), part.location, body)
+    : valueOf(body, part);
   const value = cutAtLimit(whole, isHtml(part) ? "<" : "\n");
   const isTruncated = !!body.bodyValues[key]?.isTruncated || value !== whole;
   return { key, isHtml: isHtml(part), value, whole, contentType: part["header:Content-Type"] ?? "", isTruncated };

@@ -34,12 +34,18 @@ test("a part is listed as a file unless the HTML can show it", () => {
   );
 });
 
+test("a tag whose quotation mark is never closed does not take the rest of the text with it", () => {
+  const shown = (html: string) => textsOf(bodyOf(html, ""))[0]?.whole;
+  assert.equal(shown('Ask <a id="a" href="mailto:Pat</a> now'), 'Ask &lt;a id="a" href="mailto:Pat</a> now');
+  for (const html of ['<a href="?a=">A</a>', '<p>a="b</p>', '<td width=5">A', "A"]) assert.equal(shown(html), html);
+});
+
 test("the text stands in for an empty HTML alternative", () => {
   const isHtml = (html: string, text = "Hello") => textsOf(bodyOf(html, text))[0]?.isHtml;
   const skeleton = "<!DOCTYPE html><title>T</title><style>p { x: y }</style><!-- a > b --><p>&nbsp;<br></p>";
-  for (const html of ["\r\n", skeleton, "<img src=a width=1>", "<!--".repeat(9999), "<a ".repeat(9999)])
+  for (const html of ["\r\n", skeleton, "<p>...</p>", "<img src=a width=1>", "<!--".repeat(9999), "<a ".repeat(9999)])
     assert.equal(isHtml(html), false, html);
-  for (const html of [`${skeleton}.`, "<img src=a width=100>", "<td background=a>", "< 5"])
+  for (const html of [`${skeleton}a`, "<img src=a width=100>", "<td background=a>", "< 5"])
     assert.ok(isHtml(html), html);
   assert.ok(isHtml(skeleton, " "));
 });
