@@ -36,7 +36,7 @@ export function Pane({ controller }: { controller: Controller }) {
   const { list, openId, openEmails: emails } = controller;
   if (!openId)
     return (
-      <div class="mail-pane">
+      <div class="mail-pane idle">
         <Overview />
       </div>
     );

@@ -73,6 +73,8 @@ function ListRow({ controller, row, position, hasTabStop, showsSize }: ListRowPr
   const mayFlag = Object.keys(row.email.mailboxIds).every((id) => account.mailbox(id)?.myRights.maySetKeywords);
   const states = {
     unread: row.emails.some(isUnread),
+    flagged: row.emails.some(({ keywords }) => keywords.$flagged),
+    open: isOpen && selectedCount < 2,
     selected: isChosen,
     cursor: position === controller.cursor,
     swiped: swipe,

@@ -123,7 +123,10 @@ export function App({ isHidden }: { isHidden: boolean }) {
   );
 
   return (
-    <div class={`mail-app ${isDrawerOpen ? "drawer-open" : ""}`} hidden={isHidden}>
+    <div
+      class={`mail-app ${isDrawerOpen ? "drawer-open" : ""} ${at.threadId && source.spec ? "reading" : ""}`}
+      hidden={isHidden}
+    >
       <TopBar at={at}>
         <button class="skip" onClick={() => main.current?.focus()}>
           {t("shell.skip")}
