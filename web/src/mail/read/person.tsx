@@ -25,11 +25,8 @@ export function Person({ address, about, class: more = "", children }: Props) {
       () => notify({ text: t("read.person.copied", { address: email }) }),
       () => notifyFailure(t("read.person.copy_failed")),
     );
-  const open = (event: MouseEvent) => {
-    // Below the name, since a key has no pointer.
-    const { left, bottom } = (event.currentTarget as Element).getBoundingClientRect();
-    event.preventDefault();
-    openContextMenu(new MouseEvent("contextmenu", { clientX: left, clientY: bottom }), fullName(address), [
+  const open = (event: MouseEvent) =>
+    openContextMenu(event, fullName(address), [
       { group: email, icon: "copy", label: t("read.person.copy"), run: copy },
       {
         icon: "edit",
@@ -38,7 +35,6 @@ export function Person({ address, about, class: more = "", children }: Props) {
       },
       { icon: "search", label: t("read.person.find"), run: () => searchFor(`from:${email}`) },
     ]);
-  };
   return (
     <button class={`read-person ${more}`} aria-haspopup="menu" title={email} onClick={open} onContextMenu={open}>
       <bdi>{children}</bdi>

@@ -131,11 +131,13 @@ interface Context extends Omit<ItemsProps, "close"> {
 
 const context = new Store<Context | undefined>(undefined);
 
-/** For the event "contextmenu". Gives the function that shows the items. With Shift, the browser shows its own menu. */
+/** For "contextmenu" or "click". Gives the function that shows the items. With Shift, the browser shows its own menu. */
 export function takeContextMenu(event: MouseEvent, label: string) {
   if (event.shiftKey && event.button === 2) return undefined;
   event.preventDefault();
-  const [owner, point] = [event.currentTarget as Element, new DOMRect(event.clientX, event.clientY)];
+  const owner = event.currentTarget as Element;
+  // A click may come from a key, which has no pointer.
+  const point = event.type === "click" ? owner.getBoundingClientRect() : new DOMRect(event.clientX, event.clientY);
   return (all: MenuItems) => {
     const items = all.filter((item) => !!item);
     if (items.length > 0) context.set({ label, items, point, owner, focused: document.activeElement });
