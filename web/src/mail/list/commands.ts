@@ -8,11 +8,11 @@ import { allAccounts } from "../store/accounts";
 import { isUnread } from "../store/folders";
 import type { MailList } from "../store/list";
 import type { MailIconName } from "../ui/icons";
-import { askForFolder, askForLabels } from "./folder_choice";
-import { countOf, knownThreads, type Selection, targetsOf } from "./selection";
-import { askForSnoozeTime } from "./snooze";
+import { withLater } from "./on_demand";
+import { countOf, knownRows, type Selection, targetsOf } from "./selection";
 
-export type CommandName = "archive" | "trash" | "read" | "snooze" | "move" | "label" | "flag" | "junk";
+const NAMES = ["archive", "trash", "read", "snooze", "move", "label", "flag", "junk"] as const;
+export type CommandName = (typeof NAMES)[number];
 
 export interface Command {
   name: CommandName;
@@ -44,20 +44,18 @@ export class Conversations {
     return countOf(this.selection, this.list);
   }
 
+  get areMessages(): boolean {
+    return !!this.list.spec.isUnthreaded;
+  }
+
+  /** Undefined if the user lacks the right. */
+  find(name: CommandName): Command | undefined {
+    return (this.count > 0 && this[name]()) || undefined;
+  }
+
   /** Those that the user has the rights for. */
   commands(): Command[] {
-    if (this.count === 0) return [];
-    const all = [
-      this.archive(),
-      this.trash(),
-      this.read(),
-      this.snooze(),
-      this.move(),
-      this.label(),
-      this.flag(),
-      this.junk(),
-    ];
-    return all.filter((command) => !!command);
+    return NAMES.flatMap((name) => this.find(name) ?? []);
   }
 
   moving(): Moving {
@@ -104,7 +102,7 @@ export class Conversations {
         actions.erase(account, emails, from);
         return Promise.resolve(this.onDone("trash"));
       };
-      const text = t("mail.erase_text", { count: this.count });
+      const text = t(spec.isUnthreaded ? "mail.erase_messages_text" : "mail.erase_text", { count: this.count });
       ask({ title: t("mail.erase_title"), text, submit: label, isDangerous: true, run: erase });
     };
     return { name: "trash", icon: "trash", label, run };
@@ -127,10 +125,12 @@ export class Conversations {
     const { account } = this.list;
     const run = () => {
       const emails = this.targets(this.received);
-      askForSnoozeTime((time) => {
-        actions.snooze(account, emails, time, this.origin);
-        this.onDone("snooze");
-      });
+      withLater((later) =>
+        later.askForSnoozeTime((time) => {
+          actions.snooze(account, emails, time, this.origin);
+          this.onDone("snooze");
+        }),
+      );
     };
     const isPossible = account.isOwn && !["drafts", "trash", "junk"].includes(this.role ?? "");
     return isPossible && { name: "snooze", icon: "clock", label: t("mail.snooze"), run };
@@ -139,7 +139,7 @@ export class Conversations {
   private move(): Command | false {
     const run = () => {
       const { accepts, run } = this.moving();
-      askForFolder(t("mail.move"), this.list.account, accepts, run);
+      withLater((later) => later.askForFolder(t("mail.move"), this.list.account, accepts, run, { mayCreate: true }));
     };
     const hasChoice = allAccounts().some((to) => to.mailboxes().some((folder) => this.mayMoveTo(to, folder)));
     return hasChoice && { name: "move", icon: "move", label: t("mail.move"), run };
@@ -150,10 +150,12 @@ export class Conversations {
     const isLabel = (folder: Mailbox) => this.takesMail(folder) && (!folder.role || folder.role === "inbox");
     const run = () => {
       const emails = this.targets(this.listed);
-      askForLabels(account, isLabel, this.known(this.listed), (labels) => {
-        actions.label(account, emails, labels);
-        this.onDone("label");
-      });
+      withLater((later) =>
+        later.askForLabels(account, isLabel, this.known(this.listed), (labels) => {
+          actions.label(account, emails, labels);
+          this.onDone("label");
+        }),
+      );
     };
     const hasLabels = account.mailboxes().some((folder) => !folder.role && isLabel(folder));
     return (hasLabels || account.isOwn) && { name: "label", icon: "label", label: t("mail.label"), run };
@@ -161,7 +163,7 @@ export class Conversations {
 
   private flag(): Command | false {
     const hasFlag = ({ keywords }: EmailState) => keywords.$flagged === true;
-    const isFlagged = !knownThreads(this.list, this.selection).every((thread) => this.shown(thread).some(hasFlag));
+    const isFlagged = !knownRows(this.list, this.selection).every((thread) => this.shown(thread).some(hasFlag));
     const pick: Pick = (thread) => (isFlagged ? this.listed(thread).slice(-1) : this.shown(thread).filter(hasFlag));
     const run = () => actions.setFlagged(this.list.account, this.targets(pick), isFlagged);
     return this.may("maySetKeywords") && this.command("flag", "flag", t(isFlagged ? "mail.flag" : "mail.unflag"), run);
@@ -208,7 +210,7 @@ export class Conversations {
   };
 
   private known(pick: Pick): EmailState[] {
-    return knownThreads(this.list, this.selection).flatMap(pick);
+    return knownRows(this.list, this.selection).flatMap(pick);
   }
 
   private targets(pick: Pick) {

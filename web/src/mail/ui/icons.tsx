@@ -26,6 +26,7 @@ const PATHS = {
   check: "M5 12.5l4.5 4.5L19 7.5",
   close: "M6 6l12 12M18 6L6 18",
   collapse: "M7 4l5 5l5-5M7 20l5-5l5 5",
+  copy: "M9 9h11v11H9zM5 15H4V4h11v1",
   down: "M6 9l6 6l6-6",
   download: "M12 4v11M7 10l5 5l5-5M5 20h14",
   edit: "M4 20l1-4.5L16.5 4L20 7.5L8.5 19zM14 6.5l3.5 3.5",
@@ -35,6 +36,7 @@ const PATHS = {
   inbox: "M3 13l3-8h12l3 8v6H3zM3 13h5l1.5 3h5l1.5-3h5",
   keyboard: "M2 6h20v12H2zM6 10h.5M10 10h.5M14 10h.5M18 10h.5M8 14.5h8",
   label: "M3 6h13l5 6l-5 6H3z",
+  left: "M15 6l-6 6l6 6",
   logout: "M10 4H4v16h6M9 12h12M17 8l4 4l-4 4",
   menu: "M4 6h16M4 12h16M4 18h16",
   more: `${circle(5, 12, 0.8)}${circle(12, 12, 0.8)}${circle(19, 12, 0.8)}`,
@@ -46,7 +48,10 @@ const PATHS = {
   replyAll: "M8 5l-6 6l6 6M13 5l-6 6l6 6M7 11h9a6 6 0 0 1 6 6v2",
   right: "M9 6l6 6l-6 6",
   send: "M21 3L3 10.5l7.5 3l3 7.5zM21 3L10.5 13.5",
+  sort: "M7 4v16M3.5 16.5L7 20l3.5-3.5M13 6h8M13 11h6M14 16h2",
+  columns: "M3 5h18v14H3zM11 5v14M5.5 9h3M5.5 12h3",
   up: "M6 15l6-6l6 6",
+  zoom: `${circle(10.5, 10.5, 6.5)}M15.5 15.5L21 21M8 10.5h5M10.5 8v5`,
 };
 
 export type MailIconName = keyof typeof PATHS | IconName;
