@@ -126,6 +126,8 @@ constexpr StateRow kStateRows[] = {
     {.name = "identities", .records = {"jmap/identities/", "jmap/writes/"}, .restore = kUnlessRevoked,
      .takeover = {kEnds, kSuspended, kSuspended, kKept},
      .note = "Its names, signatures, Reply-To and Bcc in JMAP clients."},
+    {.name = "webmail choices", .records = {"webmail/choices"}, .takeover = {kEnded, kEnded, kEnded, kKept},
+     .note = "Only consent to remote images ends."},
     {.name = "snoozes", .records = {"snooze/"}, .takeover = kUntouched,
      .note = "A snoozed Email also returns while the account is locked."},
     {.name = "uploads", .restore = kLost, .takeover = kUntouched,

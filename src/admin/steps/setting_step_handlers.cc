@@ -23,6 +23,7 @@
 #include "base/random.h"
 #include "base/utc_time.h"
 #include "base/utf8.h"
+#include "mailboxes/webmail_choices.h"
 
 namespace admin {
 namespace {
@@ -189,6 +190,28 @@ Task<Result<>> StopUsersForwarding(GuidedStep* step) {
 
 // ---- Allowlist and blocklist ----
 
+// A thief's consent would tell the thief whenever its mail is opened. Returns the senders as items of the report.
+Task<Result<std::vector<std::string>>> EndConsentToImages(const GuidedStep* step) {
+  using mailboxes::WebmailChoices;
+  std::vector<std::string> items;
+  const auto edit = [step, &items](std::optional<WebmailChoices>& record) {
+    items.clear();
+    WebmailChoices kept;
+    const WebmailChoices stored = record.value_or(WebmailChoices());
+    for (const auto& [name, value] : stored.entries) {
+      if (name.starts_with(WebmailChoices::kImagesPrefix)) {
+        items.push_back(base::ReplaceUnprintable(name.substr(WebmailChoices::kImagesPrefix.size()), "?") + " (images)");
+      } else {
+        kept.entries.emplace_back(name, value);
+      }
+    }
+    if (record && !step->is_dry_run()) record = std::move(kept);
+    return Result<>();
+  };
+  CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<WebmailChoices>(step->site()->mail, step->account().id, "", edit));
+  co_return items;
+}
+
 // An allowed sender gets no warnings, and its user cannot tell those that a thief has confirmed among hundreds. Blocked
 // ones the user can judge after securing. In a mailbox without an owner they would hide mail from colleagues.
 Task<Result<>> ReviewSenderLists(GuidedStep* step) {
@@ -207,8 +230,12 @@ Task<Result<>> ReviewSenderLists(GuidedStep* step) {
     removed.items.push_back(fmt::format("{} ({})", sender, opinion));
     calls.push_back(step->CallOf("senders.remove", {{"sender", sender}}));
   }
+  // Its failure must not keep the allowlist in force.
+  const Result<std::vector<std::string>> consents = co_await EndConsentToImages(step);
+  if (consents) removed.items.insert(removed.items.end(), consents->begin(), consents->end());
   co_await step->TakeAway(std::move(removed), std::move(calls));
   if (!blocked.empty()) step->Warn("have its user check the blocklist: " + accounts::NameSome(blocked));
+  CO_RETURN_IF_ERROR(consents);
   co_return Result<>();
 }
 

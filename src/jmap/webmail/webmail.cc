@@ -13,6 +13,7 @@
 #include "jmap/api/standard_methods.h"
 #include "jmap/email/email_bytes.h"
 #include "jmap/email/email_content.h"
+#include "jmap/webmail/choices.h"
 #include "jmap/webmail/explanation.h"
 #include "jmap/webmail/remote_content.h"
 #include "mail/gzip_part.h"
@@ -112,6 +113,7 @@ Webmail::Webmail(Api* api, const RemoteClient::World& world, std::function<bool(
   api->Add(Capability{.uri = kWebmailCapability,
                       .describe = DescribeWebmail,
                       .is_offered = std::bind_front(IsWebmailOffered, &is_on_)});
+  api->Add(Method{"Choices/update", kWebmailCapability, Method::Access::kNoAccount, UpdateChoices});
   api->Add(Method{"Explanation/get", kWebmailCapability, Method::Access::kReads, GetExplanations});
   api->Add(Method{"Email/unsubscribe", kWebmailCapability, Method::Access::kWrites,
                   std::bind_front(&Webmail::Unsubscribe, this)});

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "gateway/account_records_testing.h"
+#include "jmap/webmail/choices.h"
 #include "jmap/webmail/explanation.h"
 #include "jmap/webmail/remote_content.h"
 
@@ -12,6 +14,31 @@ namespace {
 
 std::string TextOf(const std::optional<net::Url>& url) {
   return url ? url->scheme + "://" + url->Authority() + url->path : "none";
+}
+
+using ChoiceEntries = decltype(mailboxes::WebmailChoices::entries);
+
+TEST(WebmailChoices, MatchTheirGoldenSample) {
+  EXPECT_TRUE(gateway::MatchesGoldenSample(mailboxes::WebmailChoices{ChoiceEntries{{"pane", "off"}}}));
+}
+
+TEST(WebmailChoices, AChangeLeavesTheOthers) {
+  std::optional<mailboxes::WebmailChoices> record;
+  ASSERT_TRUE(ChangeChoices({{"theme", "dark"}, {"pane", "off"}}, &record));
+  ASSERT_TRUE(ChangeChoices({{"format", "plain"}, {"pane", nullptr}, {"unknown", nullptr}}, &record));
+  EXPECT_EQ(record.value_or(mailboxes::WebmailChoices()).entries,
+            (ChoiceEntries{{"format", "plain"}, {"theme", "dark"}}));
+  ASSERT_TRUE(ChangeChoices({{"format", nullptr}, {"theme", nullptr}}, &record));
+  EXPECT_FALSE(record.has_value());
+}
+
+TEST(WebmailChoices, ARefusedChangeChangesNothing) {
+  std::optional<mailboxes::WebmailChoices> record;
+  const std::string half(kChoicesBytesMax / 2, 'x');
+  ASSERT_TRUE(ChangeChoices({{"one", half}, {"pane", "off"}}, &record));
+  EXPECT_EQ(ChangeChoices({{"pane", nullptr}, {"two", half}}, &record).error().code(), base::Errc::kLimit);
+  EXPECT_EQ(ChangeChoices({{"pane", nullptr}, {"two", 2}}, &record).error().code(), base::Errc::kInvalid);
+  EXPECT_EQ(record.value_or(mailboxes::WebmailChoices()).entries, (ChoiceEntries{{"one", half}, {"pane", "off"}}));
 }
 
 TEST(RemoteUrl, IsReadAsABrowserReadsIt) {
