@@ -396,6 +396,7 @@ class TakeoverTest(GuidedStepCase):
             jmap.call("VacationResponse/set", update={"singleton": {"isEnabled": True, "textBody": "Write to my new address."}})
             settings = {"bcc": [{"email": "copy@far.test"}], "replyTo": [{"email": "reply@far.test"}], "textSignature": "Call 555."}
             self.assertTrue(jmap.call("Identity/set", update={jmap.identities()[user]["id"]: settings})["updated"])
+            jmap.call("Choices/update", changes={"images/spy@far.test": "on", "theme": "dark"})
         api, route, proof = self.log_in(user), f"/accounts/{user}", {"current_password": PASSWORD}
         api.call("PATCH", route + "/rules", {"forward": {"to": ["home@far.test"], "keep": True}, "rules": [DISCARD]})
         api.call("PUT", route + "/senders", {"sender": "bank.test", "opinion": "bad"})
@@ -420,6 +421,7 @@ class TakeoverTest(GuidedStepCase):
             "send-as rights": lambda: show("user.overview")["send_as"],
             "scheduled mail": lambda: [row["state"] for row in self.rows("scheduled", "list", user)] == ["scheduled"],
             "identities": lambda: {"bcc", "reply_to"} & {row["source"] for row in show("forwarding.show")["forwarding"]},
+            "webmail choices": lambda: "spy@" in self.posthorn("user", "values", user, "--get", "webmail/choices"),
             "queued mail": lambda: user not in [row["sender"] for row in self.rows("queue", "list", "--state", "held")],
             "Sieve scripts": lambda: show("rules.show").get("own_script"),
             "rules": lambda: show("rules.show")["rules"] or show("vacation.show")["enabled"],

@@ -12,7 +12,7 @@ from life.originals import added_fields_of
 def check_all(site):
     run_checks(site, yielded_space, queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, jmap_clients,
                deleted_mail, forbidden_folders, ended_access, tokens, browsers, logins_as_users, rules_and_delegates, holds,
-               filter_model, allowlists, migrations, recipients, warnings)
+               filter_model, allowlists, webmail_choices, migrations, recipients, warnings)
 
 
 def check_briefly(site):
@@ -260,6 +260,12 @@ def browsers(site, model):
             assert user and not user.is_locked and browser.session["username"] == user.address, f"{name} has {browser.session}"
             found = AccountCopy(browser, browser.read_session()[user.address]).rows()
             compare_messages(site, f"the webmail in {name}", user, found, {(mail, copy.folder): copy for mail, copy in user.mails.items()})
+
+
+def webmail_choices(site, model):
+    for user in (user for user in model.users() if user.choice):
+        found = with_jmap(site, user.address, lambda client, _: client.choices())
+        assert found == {"latest": user.choice}, f"{user.address} has the choices {found}, and has last chosen {user.choice}"
 
 
 def logins_as_users(site, model):

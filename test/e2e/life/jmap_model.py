@@ -67,7 +67,14 @@ class Jmap:
         return self.session[kind].format(**{key: urllib.parse.quote(value, safe="") for key, value in values.items()})
 
     def call(self, method, account, **arguments):
-        request = {"using": USING, "methodCalls": [[method, {"accountId": account} | arguments, "0"]]}
+        return self.invoke(USING, method, {"accountId": account} | arguments)
+
+    def choices(self, **changes):
+        """Those of the webmail, after these changes."""
+        return self.invoke([*USING, "urn:posthorn:jmap:webmail"], "Choices/update", {"changes": changes})["values"]
+
+    def invoke(self, using, method, arguments):
+        request = {"using": using, "methodCalls": [[method, arguments, "0"]]}
         responses = json.loads(self.request("POST", self.session["apiUrl"], json.dumps(request)))["methodResponses"]
         for name, answer, _ in responses:
             failures = [one for key in ("notCreated", "notUpdated", "notDestroyed") for one in (answer.get(key) or {}).values()]

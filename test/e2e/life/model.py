@@ -90,6 +90,7 @@ class Account:
     delegates: set[str] = field(default_factory=set)  # The ids of those who may send as this account.
     grants: dict[str, Grant] = field(default_factory=dict)  # By the id of the reader.
     confirmed: set[str] = field(default_factory=set)  # The senders on its allowlist.
+    choice: str = ""  # The latest one that it has made in the webmail.
     mails: dict[str, Copy] = field(default_factory=dict)
     deleted: dict[str, Copy] = field(default_factory=dict)
     withdrawn: dict[str, Copy] = field(default_factory=dict)

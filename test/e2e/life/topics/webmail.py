@@ -16,6 +16,7 @@ def webmail_login(life: Life) -> None:
     user, name = life.one_of(user for user in life.model.users() if not user.has_second_factor), life.new_name("browser")
     life.model.browsers[name] = user.id
     life.model.undisturbed_browsers.add(name)
+    user.choice = name
     life.step(Call(log_in, user.address, name))
 
 
@@ -32,6 +33,9 @@ def log_in(site: Site, address: str, name: str) -> None:
         with contextlib.closing(Browser(site.node, name, "")) as browser:
             response = browser.open("POST", "/api/v1/session", json.dumps({"address": address, "password": PASSWORD}))
             site.cookies[name] = response.headers["Set-Cookie"].partition(";")[0]
+            browser.cookie = site.cookies[name]
+            browser.read_session()
+            browser.choices(latest=name)
     site.persist(attempt)
 
 
