@@ -265,6 +265,7 @@ posthorn_e2e(webmail_day webmail/day_test.py LONG)
 posthorn_e2e(webmail_drafts webmail/drafts_test.py LONG)
 posthorn_e2e(webmail_html_corpus webmail/html_corpus_test.py LONG)
 posthorn_e2e(webmail_open_page webmail/open_page_test.py LONG)
+posthorn_e2e(webmail_settings webmail/settings_test.py LONG)
 
 set_tests_properties(e2e_cluster e2e_cluster_scaling e2e_life PROPERTIES TIMEOUT 1200)
 # The longest begin first, also in the first run: else they run alone at the end.

@@ -81,8 +81,9 @@ class ComposerTest(WritingCase):
         self.until("!document.querySelector('.write-window')")
 
     def check_identities(self) -> None:
-        self.browser.evaluate("location.hash = '#/settings'")
+        self.browser.evaluate("location.hash = '#/settings/habits'")
         self.enter({"Time to undo sending": "Off"})
+        self.press("Signature", role="link")
         for address, name in ((BOB, "Bob Baker"), (TEAM, "The Desk")):
             self.see(address, ".write-rows")
             self.fill_dialog("Edit", {"Name that recipients see": name}, submit=None, within=address)

@@ -350,7 +350,7 @@ class MailboxTest(WebmailCase):
 
     def check_settings(self) -> None:
         self.press("Settings", role="link")
-        self.see("Out of office", 'a[href="/console/#/away"]')
+        self.press("Language and look", role="link")
         self.enter({"Language": "简体中文"})
         self.see("收件箱", ".mail-folders")
         self.check_accessible("the settings")
@@ -384,6 +384,7 @@ class MailboxTest(WebmailCase):
         self.browser.do("grant", permission="notifications")
         self.browser.evaluate(f"void (PushManager.prototype.subscribe = async () => ({{...{address}, toJSON: () => ({address})}}))")
         self.press("Settings", role="link")
+        self.press("Notifications and links", role="link")
         self.press("Turn on")
         self.see("This device tells you")
         hand_over()

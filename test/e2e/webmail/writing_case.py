@@ -23,7 +23,7 @@ KEPT = """(async () => {
   }
   return kept;
 })()"""
-DEVICE_SETTINGS = ("language", "mail.format", "mail.undo_seconds")
+DEVICE_SETTINGS = ("language", "theme")
 
 
 def shape_of(mail: email.message.Message) -> list[str]:

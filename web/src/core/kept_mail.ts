@@ -57,15 +57,12 @@ export async function endNotifications(): Promise<void> {
   await (await worker?.pushManager.getSubscription())?.unsubscribe();
 }
 
-/** Settings of the device, which like the theme tell nothing about its user. */
-const DEVICE_SETTINGS = ["mail.format", "mail.shortcuts", "mail.undo_seconds"];
 /** The browser may wait for its push service, which need not be reachable. */
 const NOTIFICATIONS_MILLISECONDS_MAX = 5000;
 
 /** All but drafts. */
 export async function eraseMailSettings(): Promise<void> {
-  for (const key of Object.keys(localStorage))
-    if (key.startsWith("mail.") && !DEVICE_SETTINGS.includes(key)) localStorage.removeItem(key);
+  for (const key of Object.keys(localStorage)) if (key.startsWith("mail.")) localStorage.removeItem(key);
   const timeout = new Promise((resolve) => setTimeout(resolve, NOTIFICATIONS_MILLISECONDS_MAX));
   // It fails in a browser that has no notifications.
   await Promise.race([endNotifications().catch(() => undefined), timeout]);

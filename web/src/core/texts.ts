@@ -3,6 +3,7 @@
 // So a key must stand in the source as a whole, or with its beginning (tools/web_texts.py).
 import english from "../../texts/en.json";
 import type reading from "../../texts/mail/read.en.json";
+import type settings from "../../texts/mail/settings.en.json";
 import type mailbox from "../../texts/mail/shell.en.json";
 import type writing from "../../texts/mail/write.en.json";
 import { localeFor } from "./locale";
@@ -11,7 +12,7 @@ import { Store } from "./store";
 /** The name of each language by its code, as JSON. The build defines it. */
 declare const LANGUAGES: string;
 
-export type TextKey = keyof (typeof english & typeof mailbox & typeof reading & typeof writing);
+export type TextKey = keyof (typeof english & typeof mailbox & typeof reading & typeof settings & typeof writing);
 
 export const languages = JSON.parse(LANGUAGES) as Record<string, string>;
 export const language = new Store("en");

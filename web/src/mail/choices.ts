@@ -1,6 +1,8 @@
 // The settings of the webmail.
-import { Choice } from "../core/choices";
+import { Choice, ChoiceSet } from "../core/choices";
 
+/** Those whose remote images are shown without a question. The server knows the name, and ends them after a theft. */
+export const imageSenders = new ChoiceSet("images");
 export const shortcuts = new Choice("shortcuts", ["on", "off"]);
 export const conversations = new Choice("conversations", ["on", "off"]);
 export const density = new Choice("density", ["comfortable", "compact"]);

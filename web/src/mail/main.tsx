@@ -19,6 +19,7 @@ import { Dialog } from "../ui/dialog";
 import { Loaded } from "../ui/states";
 import { jmapSession, loadJmapSession } from "./jmap/client";
 import { beginLeaving, changeUser, isLeaving, owner, startAfresh } from "./lifecycle";
+import { startSettings } from "./settings/sync";
 import { App } from "./shell/app";
 import { startWorker } from "./shell/notifications";
 import { allAccounts, ownAccount } from "./store/accounts";
@@ -54,6 +55,7 @@ async function openMail(): Promise<void> {
   if (myId() !== id || myAddress() !== jmapSession.value?.username) return startAfresh();
   jmapSession.listen(followRename);
   ownAccount().wake();
+  startSettings();
   startPush();
   startWorker();
   owner.set(id);

@@ -1,7 +1,12 @@
-// The choice of language and of light or dark. The browser keeps both.
+// The choice of language and of light or dark. The browser keeps both beyond a logout, for the login page.
+import { Choice, choiceChanges, useChoice } from "../core/choices";
 import { language, languages, setLanguage, t, word } from "../core/texts";
 import { tell } from "../ui/action";
 import { Select } from "../ui/form";
+
+/** They are empty until the user chooses, so an account does not get what somebody else has left in the browser. */
+const chosenLanguage = new Choice("language");
+const chosenTheme = new Choice("theme");
 
 const theme = () => localStorage.getItem("theme") ?? "system";
 
@@ -9,15 +14,14 @@ export function applyTheme(): void {
   document.documentElement.dataset.theme = theme();
 }
 
-function chooseTheme(name: string): void {
-  localStorage.setItem("theme", name);
+choiceChanges.listen(() => {
+  if (chosenTheme.value) localStorage.setItem("theme", chosenTheme.value);
   applyTheme();
-}
-
-function chooseLanguage(code: string): void {
+  const code = chosenLanguage.value;
+  if (!(code in languages)) return;
   localStorage.setItem("language", code);
-  setLanguage(code).catch((error: unknown) => tell({ error }));
-}
+  if (code !== language.value) setLanguage(code).catch((error: unknown) => tell({ error }));
+});
 
 export function Preferences() {
   const themes = ["system", "light", "dark"].map((name) => [name, word("theme", name)] as const);
@@ -27,10 +31,16 @@ export function Preferences() {
         name="language"
         label={t("shell.language")}
         options={Object.entries(languages)}
-        initial={language.value}
-        onChoice={chooseLanguage}
+        value={useChoice(chosenLanguage) || language.value}
+        onChoice={(code) => chosenLanguage.set(code)}
       />
-      <Select name="theme" label={t("shell.theme")} options={themes} initial={theme()} onChoice={chooseTheme} />
+      <Select
+        name="theme"
+        label={t("shell.theme")}
+        options={themes}
+        value={theme()}
+        onChoice={(name) => chosenTheme.set(name)}
+      />
     </div>
   );
 }

@@ -32,6 +32,9 @@ export class Values {
   file(name: string): File {
     return this.data.get(name) as File;
   }
+  files(name: string): File[] {
+    return this.data.getAll(name) as File[];
+  }
 }
 
 export interface FormProps {
@@ -156,14 +159,16 @@ export function TextArea({
 
 export type Options = (readonly [value: string, text: string])[];
 
+/** With `value`, it shows that and not what was last chosen in it. */
 export function Select({
   name,
   label,
   hint,
   options,
   initial,
+  value: given,
   onChoice,
-}: Labelled & { options: Options; initial?: string; onChoice?: (value: string) => void }) {
+}: Labelled & { options: Options; initial?: string; value?: string; onChoice?: (value: string) => void }) {
   const [value, setValue] = useState(initial ?? options[0]?.[0]);
   const choose = (chosen: string) => {
     setValue(chosen);
@@ -172,7 +177,7 @@ export function Select({
   return (
     <Field label={label} hint={hint}>
       {(ids) => (
-        <select name={name} value={value} onChange={(event) => choose(event.currentTarget.value)} {...ids}>
+        <select name={name} value={given ?? value} onChange={(event) => choose(event.currentTarget.value)} {...ids}>
           {options.map(([its, text]) => (
             <option key={its} value={its}>
               {text}

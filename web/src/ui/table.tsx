@@ -49,7 +49,7 @@ function Title<Row>({ column: [title, , kind, order], sorting }: { column: Colum
 export function Table<Row>({ rows, columns, empty, sorting, actions }: TableProps<Row> & { rows: Row[] }) {
   if (rows.length === 0) return <Empty text={empty} />;
   return (
-    <table>
+    <table class="data-table">
       <thead>
         <tr>
           {columns.map((column) => (

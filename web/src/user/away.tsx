@@ -1,3 +1,5 @@
+import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
 import { api } from "../core/api";
 import type { Rules, Vacation } from "../core/api_types";
 import { useGet } from "../core/loading";
@@ -38,6 +40,27 @@ const vacationOf = (values: Values, old: Vacation) => ({
   ends: values.text("last_day") === old.last_day ? old.ends : undefined,
 });
 
+/** Writing a reply ticks its box, unless the user has used that. Otherwise it is easily saved, and never sent. */
+function VacationFields({ vacation }: { vacation: Vacation }) {
+  const isDecided = useRef(false);
+  const tick = ({ target }: Event) => {
+    const box = (target as HTMLInputElement).form?.elements.namedItem("enabled") as HTMLInputElement;
+    if (target !== box && !isDecided.current) box.checked = true;
+    isDecided.current = true;
+  };
+  return (
+    <div class="form" onInput={tick}>
+      <Checkbox name="enabled" label={t("away.enabled")} initial={vacation.enabled} />
+      <div class="side-by-side">
+        <Input name="first_day" type="date" label={t("away.first_day")} initial={vacation.first_day} />
+        <Input name="last_day" type="date" label={t("away.last_day")} initial={vacation.last_day} />
+      </div>
+      <Input name="subject" label={t("away.subject")} initial={vacation.subject} />
+      <TextArea name="text" label={t("away.text")} initial={vacation.text} />
+    </div>
+  );
+}
+
 export function VacationCard({ address }: { address: string }) {
   const save = (values: Values, old: Vacation) =>
     api.put("/accounts/{address}/vacation", { address, ...vacationOf(values, old) }).then(() => t("common.saved"));
@@ -46,13 +69,7 @@ export function VacationCard({ address }: { address: string }) {
       {(vacation) => (
         <Card title={t("away.reply")} text={t("away.reply_text")} actions={<VacationState vacation={vacation} />}>
           <Form submit={t("away.save_reply")} run={(values) => save(values, vacation)}>
-            <Checkbox name="enabled" label={t("away.enabled")} initial={vacation.enabled} />
-            <div class="side-by-side">
-              <Input name="first_day" type="date" label={t("away.first_day")} initial={vacation.first_day} />
-              <Input name="last_day" type="date" label={t("away.last_day")} initial={vacation.last_day} />
-            </div>
-            <Input name="subject" label={t("away.subject")} initial={vacation.subject} />
-            <TextArea name="text" label={t("away.text")} initial={vacation.text} />
+            <VacationFields key={vacation.enabled} vacation={vacation} />
           </Form>
         </Card>
       )}
@@ -60,49 +77,85 @@ export function VacationCard({ address }: { address: string }) {
   );
 }
 
-function OwnAwayPage({ address }: { address: string }) {
-  const forwards = useForwarding(address);
-  const save = (values: Values) =>
-    saveRuleSettings(address, { forward: { to: values.list("to"), keep: values.flag("keep") } });
+/** With the warning that a script of the user's own may be in force. */
+function WithRules({ address, children }: { address: string; children: (settings: Rules) => ComponentChildren }) {
   return (
     <Loaded from={useRuleSettings(address)}>
       {(settings) => (
         <>
           <ScriptNotice address={address} settings={settings} />
-          <ForwardingCard address={address} forwards={forwards} />
-          <VacationCard address={address} />
-          <Card
-            title={t("away.forwarding")}
-            text={t("away.forwarding_text")}
-            actions={settings.forward?.to.length ? <Badge tone="good" text={t("common.on")} /> : undefined}
-          >
-            <Form
-              key={settings.forward?.to.join()}
-              submit={t("away.save_forwarding")}
-              isReadOnly={!mayEditRules(address)}
-              run={save}
-            >
-              <ColleaguesInput
-                name="to"
-                rows={2}
-                label={t("away.to")}
-                hint={t("away.to_hint")}
-                initial={settings.forward?.to}
-              />
-              <Checkbox name="keep" label={t("away.keep")} initial={settings.forward?.keep ?? true} />
-            </Form>
-          </Card>
+          {children(settings)}
         </>
       )}
     </Loaded>
   );
 }
 
-export const AwayPage = ({ address }: { address: string }) => (
+const CurrentForwarding = ({ address }: { address: string }) => (
+  <ForwardingCard address={address} forwards={useForwarding(address)} />
+);
+
+function ForwardingForm({ address, settings }: { address: string; settings: Rules }) {
+  const save = (values: Values) =>
+    saveRuleSettings(address, { forward: { to: values.list("to"), keep: values.flag("keep") } });
+  return (
+    <Card
+      title={t("away.forwarding")}
+      text={t("away.forwarding_text")}
+      actions={settings.forward?.to.length ? <Badge tone="good" text={t("common.on")} /> : undefined}
+    >
+      <Form
+        key={settings.forward?.to.join()}
+        submit={t("away.save_forwarding")}
+        isReadOnly={!mayEditRules(address)}
+        run={save}
+      >
+        <ColleaguesInput
+          name="to"
+          rows={2}
+          label={t("away.to")}
+          hint={t("away.to_hint")}
+          initial={settings.forward?.to}
+        />
+        <Checkbox name="keep" label={t("away.keep")} initial={settings.forward?.keep ?? true} />
+      </Form>
+    </Card>
+  );
+}
+
+const OwnOrTeam = ({ address, children }: Parameters<typeof WithRules>[0]) => (
   <TeamChoice
     address={address}
     needs="may_send"
-    own={<OwnAwayPage address={address} />}
+    own={<WithRules address={address}>{children}</WithRules>}
     team={(team) => <VacationCard key={team} address={team} />}
   />
+);
+
+export const AwayPage = ({ address }: { address: string }) => (
+  <OwnOrTeam address={address}>
+    {(settings) => (
+      <>
+        <CurrentForwarding address={address} />
+        <VacationCard address={address} />
+        <ForwardingForm address={address} settings={settings} />
+      </>
+    )}
+  </OwnOrTeam>
+);
+
+/** The webmail has that page as two. */
+export const ReplyPage = ({ address }: { address: string }) => (
+  <OwnOrTeam address={address}>{() => <VacationCard address={address} />}</OwnOrTeam>
+);
+
+export const ForwardingPage = ({ address }: { address: string }) => (
+  <WithRules address={address}>
+    {(settings) => (
+      <>
+        <ForwardingForm address={address} settings={settings} />
+        <CurrentForwarding address={address} />
+      </>
+    )}
+  </WithRules>
 );

@@ -1,6 +1,8 @@
 // Whose remote images the user wants to see.
+import { choiceChanges } from "../../core/choices";
 import { myId } from "../../core/session";
 import { Store } from "../../core/store";
+import { imageSenders } from "../choices";
 import type { Email, EmailBody, Id } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import type { Opened } from "./opened";
@@ -23,29 +25,22 @@ export function verifiedAuthor({ from }: Email, { explanation }: EmailBody): str
 export const verifiedSender = (email: Email, body: EmailBody) =>
   body.explanation?.warnings.length ? undefined : verifiedAuthor(email, body);
 
-const SENDERS_MAX = 2000;
-const settingName = () => `mail.images.${myId()}`;
+export const senderChanges = choiceChanges;
 
-/** Counts the changes of the senders. */
-export const senderChanges = new Store(0);
+export const allowSender = (address: string, isAllowed: boolean) => imageSenders.set([address], isAllowed);
 
-export const allowedSenders = () => JSON.parse(localStorage.getItem(settingName()) ?? "[]") as string[];
-
-export function setAllowedSenders(addresses: string[]): void {
-  localStorage.setItem(settingName(), JSON.stringify(addresses.slice(-SENDERS_MAX)));
-  senderChanges.set(senderChanges.value + 1);
-}
-
-export function allowSender(address: string, isAllowed: boolean): void {
-  const others = allowedSenders().filter((one) => one !== address);
-  setAllowedSenders(isAllowed ? [...others, address] : others);
+/** An older release has kept them only in the browser, as one list. */
+export function takeOverSenders(): void {
+  const key = `mail.images.${myId()}`;
+  imageSenders.set(JSON.parse(localStorage.getItem(key) ?? "[]") as string[], true);
+  localStorage.removeItem(key);
 }
 
 /** The sender for whom images may load without a question, if the user has chosen that. */
 export const trustableSender = ({ account, email, body }: Opened) =>
   isInJunk(account, email) ? undefined : verifiedSender(email, body);
 
-export const isSenderAllowed = (address: string | undefined) => !!address && allowedSenders().includes(address);
+export const isSenderAllowed = (address: string | undefined) => !!address && imageSenders.has(address);
 
 export const mayLoadRemoteImages = (opened: Opened) =>
   allowedEmails.value.has(opened.email.id) || isSenderAllowed(trustableSender(opened));

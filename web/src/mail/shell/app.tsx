@@ -11,6 +11,7 @@ import { askForFolder } from "../list/folder_choice";
 import { ListPage } from "../list/list_page";
 import { FLAGGED_SEARCH, sourceOf } from "../list/source";
 import { go, place } from "../place";
+import { AwayBanner } from "../settings/away_banner";
 import { allAccounts, findAccount, ownAccount, useMail } from "../store/accounts";
 import { Divider } from "../ui/divider";
 import { ToolButton } from "../ui/icons";
@@ -129,6 +130,7 @@ export function App({ isHidden }: { isHidden: boolean }) {
       <div class="mail-shade" onClick={closeDrawer} />
       <main ref={main} class="mail-main" tabIndex={-1} onFocusIn={() => setDrawerOpen(false)}>
         <Connection />
+        <AwayBanner />
         {at.page ? (
           <div class="mail-page">
             <div class="content">{at.page === "settings" ? <Settings /> : <Outbox />}</div>

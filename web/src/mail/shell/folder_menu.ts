@@ -5,7 +5,7 @@ import { everything } from "../list/selection";
 import type { Folder } from "../store/folders";
 import type { MailList } from "../store/list";
 import type { MenuItem } from "../ui/menu";
-import { withFolderDialogs } from "./on_demand";
+import { withFileDialogs, withFolderDialogs } from "./on_demand";
 
 export function folderMenu(list: MailList, folder: Folder): (MenuItem | false)[] {
   const { account } = list;
@@ -25,6 +25,16 @@ export function folderMenu(list: MailList, folder: Folder): (MenuItem | false)[]
     item(rights.mayRename && !role, "edit", t("mail.rename_folder"), (its) =>
       its.askForName(account, folder, folder.parentId),
     ),
+    rights.mayAddItems && {
+      icon: "upload",
+      label: t("files.import"),
+      run: () => withFileDialogs((its) => its.askToImport(account, folder)),
+    },
+    totalEmails > 0 && {
+      icon: "download",
+      label: t("files.export"),
+      run: () => withFileDialogs((its) => its.askToExport(account, folder)),
+    },
     item(rights.mayRemoveItems && totalEmails > 0, "trash", t("mail.empty_folder"), (its) =>
       its.askToEmpty(list, folder),
     ),

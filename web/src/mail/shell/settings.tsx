@@ -1,73 +1,85 @@
-// The page of settings.
-import { useState } from "preact/hooks";
-import { t } from "../../core/texts";
-import { Preferences } from "../../shell/preferences";
-import { ActionButton } from "../../ui/action";
-import { Card, Page } from "../../ui/layout";
-import { ReadingSettings } from "../read/settings";
-import { ownAccount } from "../store/accounts";
+// The page of settings: #/settings/SECTION. Those that hold for all mail clients are the console's pages.
+import "../../styles/tables.css";
+import "../settings/settings.css";
+import type { ComponentType } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import { route } from "../../core/route";
+import { myAddress } from "../../core/session";
+import { useStore } from "../../core/store";
+import { t, type TextKey } from "../../core/texts";
+import { RecentWarnings } from "../../ui/warnings";
+import { AppearanceSection, HabitsSection } from "../settings/choice_sections";
+import { DeviceSection } from "../settings/device_section";
+import { syncSettings } from "../settings/sync";
 import { MailIcon, type MailIconName } from "../ui/icons";
-import { areShortcutsOn, turnShortcuts } from "../ui/shortcuts";
+import { lazy } from "../ui/lazy";
 import { WritingSettings } from "../write/settings";
-import { areNotificationsOn, canNotify } from "./notifications";
-import { turnNotificationsOff, turnNotificationsOn } from "./subscription";
-import { QuotaBar } from "./sidebar";
 
-function Notifications() {
-  const [isOn, setOn] = useState(areNotificationsOn);
-  const toggle = () =>
-    (isOn ? turnNotificationsOff() : turnNotificationsOn()).finally(() => setOn(areNotificationsOn()));
-  const state = canNotify()
-    ? t(isOn ? "mail.notifications_on" : "mail.notifications_off")
-    : t("mail.notifications_impossible");
-  const button = canNotify() && <ActionButton run={toggle}>{t(isOn ? "mail.turn_off" : "mail.turn_on")}</ActionButton>;
-  return <Card title={t("mail.notifications")} text={state} actions={button} />;
-}
+type View = ComponentType<{ address: string }>;
 
-function ConsoleLinks() {
-  const pages: [page: string, icon: MailIconName, title: string, text: string][] = [
-    ["away", "calendar", t("page.away"), t("intro.away")],
-    ["rules", "filter", t("page.rules"), t("intro.rules")],
-    ["senders", "block", t("page.senders"), t("intro.senders")],
-    ["folders", "folder", t("page.folders"), t("intro.folders")],
-    ["security", "lock", t("page.security"), t("intro.security")],
-  ];
+const Reply = lazy(async () => (await import("../../user/away")).ReplyPage);
+const Forwarding = lazy(async () => (await import("../../user/away")).ForwardingPage);
+const Rules = lazy(async () => (await import("../../user/rules")).RulesPage);
+const Senders = lazy(async () => (await import("../../user/senders")).SendersPage);
+const Folders = lazy(async () => (await import("../../user/folders")).FoldersPage);
+const Clients = lazy(async () => (await import("../../user/clients")).ClientsPage);
+const Security = lazy(async () => (await import("../../user/security")).SecurityPage);
+const Files = lazy(async () => (await import("../settings/files_section")).FilesSection);
+
+type Section = [name: string, icon: MailIconName, title: TextKey, text: TextKey, view: View];
+
+const SECTIONS: [Section, ...Section[]] = [
+  ["signature", "edit", "write.signature", "settings.signature_text", WritingSettings],
+  ["away", "calendar", "page.away", "settings.away_text", Reply],
+  ["appearance", "image", "settings.appearance", "settings.follows", AppearanceSection],
+  ["habits", "opened", "settings.habits", "settings.follows", HabitsSection],
+  ["device", "bell", "settings.device", "settings.device_text", DeviceSection],
+  ["rules", "filter", "page.rules", "intro.rules", Rules],
+  ["forwarding", "forward", "away.forwarding", "settings.forwarding_text", Forwarding],
+  ["senders", "block", "page.senders", "intro.senders", Senders],
+  ["folders", "folder", "page.folders", "intro.folders", Folders],
+  ["files", "import", "settings.files", "settings.files_text", Files],
+  ["clients", "device", "page.clients", "intro.clients", Clients],
+  ["security", "lock", "page.security", "intro.security", Security],
+];
+
+export function Settings() {
+  const [, wanted] = useStore(route);
+  const chosen = SECTIONS.find(([name]) => name === wanted);
+  const [current, , title, text, Content] = chosen ?? SECTIONS[0];
+  const heading = useRef<HTMLHeadingElement>(null);
+  // Another browser may have changed a choice, which no push tells.
+  useEffect(() => void syncSettings(), []);
+  // As after loading a page: a screen reader begins at the heading, and Tab leads into the new content.
+  useEffect(() => {
+    heading.current?.closest(".mail-page")?.scrollTo(0, 0);
+    if (chosen) heading.current?.focus({ preventScroll: true });
+  }, [chosen]);
   return (
-    <Card title={t("mail.account")} text={t("mail.account_text")}>
-      {ownAccount().quotas.map((quota) => (
-        <QuotaBar key={quota.resourceType} quota={quota} />
-      ))}
-      <div class="mail-links">
-        {pages.map(([page, icon, title, text]) => (
-          <a key={page} href={`/console/#/${page}`}>
+    <div class={`settings ${chosen ? "chosen" : ""}`}>
+      <nav aria-labelledby="settings-title">
+        <h1 id="settings-title">{t("mail.settings")}</h1>
+        {SECTIONS.map(([name, icon, its]) => (
+          <a key={name} href={`#/settings/${name}`} aria-current={name === current ? "page" : undefined}>
             <MailIcon name={icon} />
-            <span>
-              {title} <span class="muted small">{text}</span>
-            </span>
-            <MailIcon name="right" />
+            {t(its)}
           </a>
         ))}
+      </nav>
+      <div key={current}>
+        <a class="settings-back" href="#/settings">
+          <MailIcon name="back" />
+          {t("settings.all")}
+        </a>
+        <header>
+          <h1 ref={heading} tabIndex={-1}>
+            {t(title)}
+          </h1>
+          <p class="muted">{t(text)}</p>
+        </header>
+        <RecentWarnings />
+        <Content address={myAddress()} />
       </div>
-    </Card>
+    </div>
   );
 }
-
-export const Settings = () => (
-  <Page title={t("mail.settings")}>
-    <Card title={t("mail.this_browser")}>
-      <Preferences />
-      <label class="checkbox">
-        <input
-          type="checkbox"
-          defaultChecked={areShortcutsOn()}
-          onChange={(event) => turnShortcuts(event.currentTarget.checked)}
-        />
-        {t("mail.use_shortcuts")}
-      </label>
-    </Card>
-    <Notifications />
-    <ReadingSettings />
-    <WritingSettings />
-    <ConsoleLinks />
-  </Page>
-);

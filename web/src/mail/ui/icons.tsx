@@ -15,6 +15,7 @@ const PATHS = {
   unformat: "M6 5h13M13 5L9 19M15 14l5 5M20 14l-5 5",
   attachment: "M20 11l-8.5 8.5a5 5 0 0 1-7-7L13 4a3.3 3.3 0 0 1 4.7 4.7l-8.5 8.5a1.7 1.7 0 0 1-2.4-2.4L14.5 7",
   back: "M20 12H4M10 6l-6 6l6 6",
+  bell: "M4 17h16l-2-3v-4a6 6 0 0 0-12 0v4zM10 20.5h4",
   check: "M5 12.5l4.5 4.5L19 7.5",
   close: "M6 6l12 12M18 6L6 18",
   collapse: "M7 4l5 5l5-5M7 20l5-5l5 5",
@@ -39,6 +40,7 @@ const PATHS = {
   right: "M9 6l6 6l-6 6",
   send: "M21 3L3 10.5l7.5 3l3 7.5zM21 3L10.5 13.5",
   up: "M6 15l6-6l6 6",
+  upload: "M12 15V4M7 9l5-5l5 5M5 20h14",
 };
 
 export type MailIconName = keyof typeof PATHS | IconName;

@@ -1,6 +1,7 @@
 // Keyboard shortcuts. A component's shortcuts work while it is mounted.
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { session } from "../../core/session";
+import { shortcuts as shortcutChoice } from "../choices";
 
 export interface Shortcut {
   /** Alternatives. Each is a KeyboardEvent.key such as "j", "U" or "Enter", or two in sequence, such as "g i". */
@@ -11,11 +12,7 @@ export interface Shortcut {
   run?: () => void;
 }
 
-const SETTING = "mail.shortcuts";
 const SEQUENCE_MILLISECONDS = 1500;
-
-export const areShortcutsOn = () => localStorage.getItem(SETTING) !== "off";
-export const turnShortcuts = (isOn: boolean) => localStorage.setItem(SETTING, isOn ? "on" : "off");
 
 const mounted = new Set<{ current: Shortcut[] }>();
 
@@ -48,7 +45,7 @@ export function handleShortcut(event: KeyboardEvent): void {
   const { me } = session.value;
   if (!me || me.required_step || isMeantForTarget(event) || document.querySelector("dialog[open]")) return;
   // Speech input types letters, so those can be turned off (WCAG 2.1.4).
-  if (event.key.length === 1 && !areShortcutsOn()) return;
+  if (event.key.length === 1 && shortcutChoice.value === "off") return;
   const all = activeShortcuts().filter((one) => one.run);
   const typed = Date.now() - firstKey.at < SEQUENCE_MILLISECONDS ? `${firstKey.key} ${event.key}` : event.key;
   const isFirst = all.some((one) => one.keys.some((keys) => keys.startsWith(`${typed} `)));

@@ -24,7 +24,7 @@ function uploadError(status: number, detail?: string): JmapError {
 }
 
 /** Not by fetch(), which tells no progress. */
-function post(url: string, file: Blob, onProgress: (share: number) => void, signal: AbortSignal): Promise<Id> {
+export function post(url: string, file: Blob, onProgress: (share: number) => void, signal: AbortSignal): Promise<Id> {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
     const abort = () => request.abort();

@@ -1,10 +1,10 @@
-// The settings for writing: identities with their signatures, and this browser's habits.
+// The settings for writing: identities with their signatures.
 import { useRef, useState } from "preact/hooks";
 import type Squire from "squire-rte";
-import { formatBytes, formatDuration, toBase64 } from "../../core/format";
+import { formatBytes, toBase64 } from "../../core/format";
 import { t, word } from "../../core/texts";
 import { askToRemove, DialogForm, openDialog } from "../../ui/dialog";
-import { AddressInput, Input, Select, type Values } from "../../ui/form";
+import { AddressInput, Input, type Values } from "../../ui/form";
 import { Card } from "../../ui/layout";
 import { callOnce, errorOf, JmapError } from "../jmap/client";
 import type { SetArguments } from "../jmap/types";
@@ -16,7 +16,6 @@ import { displayAddress, formatAddress, isValidAddress, parseAddresses } from ".
 import { htmlToText, textToHtml } from "./conversion";
 import { safeSignatureOf } from "./html";
 import { identities } from "./identities";
-import { prefersRichText, setFormat, setUndoSeconds, UNDO_CHOICES, undoSeconds } from "./preferences";
 import { type ImageStore, RichText } from "./rich_text";
 import type { Identity } from "./types";
 import { useWatched } from "./watched_list";
@@ -130,43 +129,17 @@ export function WritingSettings() {
     <button onClick={() => openDialog(t("write.identity_add"), <IdentityForm />)}>{t("write.identity_add")}</button>
   );
   return (
-    <>
-      <Card title={t("write.settings")} text={t("write.settings_text")}>
-        <div class="side-by-side">
-          <Select
-            name="format"
-            label={t("write.format")}
-            options={[
-              ["rich", t("write.rich")],
-              ["plain", t("write.plain")],
-            ]}
-            initial={prefersRichText() ? "rich" : "plain"}
-            onChoice={setFormat}
-          />
-          <Select
-            name="undo"
-            label={t("write.undo_time")}
-            options={UNDO_CHOICES.map((seconds) => [
-              String(seconds),
-              seconds ? formatDuration(seconds) : t("common.off"),
-            ])}
-            initial={String(undoSeconds())}
-            onChoice={setUndoSeconds}
-          />
-        </div>
-      </Card>
-      <Card title={t("write.identities")} text={t("write.identities_text")} actions={add}>
-        {error !== undefined && (
-          <p class="notice bad" role="alert">
-            <FailureText error={error} />
-          </p>
-        )}
-        <ul class="write-rows">
-          {data?.map((identity) => (
-            <IdentityRow key={identity.id} identity={identity} />
-          ))}
-        </ul>
-      </Card>
-    </>
+    <Card title={t("write.identities")} text={t("write.identities_text")} actions={add}>
+      {error !== undefined && (
+        <p class="notice bad" role="alert">
+          <FailureText error={error} />
+        </p>
+      )}
+      <ul class="write-rows">
+        {data?.map((identity) => (
+          <IdentityRow key={identity.id} identity={identity} />
+        ))}
+      </ul>
+    </Card>
   );
 }

@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Choice, ChoiceSet, exchangeChoices, hasUnsentChoices } from "./choices";
+
+const density = new Choice("density", ["comfortable", "compact"]);
+const format = new Choice("format", ["rich", "plain"]);
+const senders = new ChoiceSet("images");
+
+class Browser {
+  [key: string]: unknown;
+
+  getItem(key: string) {
+    return this[key] ?? null;
+  }
+  setItem(key: string, value: string) {
+    this[key] = value;
+  }
+  removeItem(key: string) {
+    delete this[key];
+  }
+}
+
+const enter = (browser = new Browser()) => Object.assign(globalThis, { localStorage: browser }).localStorage;
+
+function exchangeWith(account: Record<string, string>, meanwhile?: () => void): Promise<void> {
+  return exchangeChoices((changes) => {
+    for (const [name, value] of Object.entries(changes)) {
+      if (value === null) delete account[name];
+      else account[name] = value;
+    }
+    meanwhile?.();
+    return Promise.resolve({ ...account });
+  });
+}
+
+test("two browsers that change different choices do not undo each other", async () => {
+  const account = { format: "rich", "images/old@x.test": "on" };
+  const one = enter();
+  await exchangeWith(account);
+  const two = enter();
+  await exchangeWith(account);
+  format.set("plain");
+  senders.set(["b@x.test"], true);
+  senders.set(["old@x.test"], false);
+  await exchangeWith(account);
+  enter(one);
+  density.set("compact");
+  senders.set(["a@x.test"], true);
+  for (const browser of [one, two]) {
+    enter(browser);
+    await exchangeWith(account);
+    assert.deepEqual([density.value, format.value, senders.members], ["compact", "plain", ["a@x.test", "b@x.test"]]);
+    assert.equal(hasUnsentChoices(), false);
+  }
+});
+
+test("the choices that an older release has stored are taken over, and other keys are left alone", async () => {
+  const account = { user: "2", newer: "choice" };
+  enter();
+  localStorage.setItem("mail.format", "plain");
+  localStorage.setItem("mail.user", "1");
+  await exchangeWith(account);
+  await exchangeWith(account);
+  assert.deepEqual(
+    [account, localStorage.getItem("mail.user")],
+    [{ user: "2", newer: "choice", format: "plain" }, "1"],
+  );
+});
+
+test("a choice outlasts a failed exchange, and one that was under way", async () => {
+  const account = { density: "comfortable" };
+  enter();
+  format.set("plain");
+  await assert.rejects(exchangeChoices(() => Promise.reject(new Error("offline"))));
+  await exchangeChoices(() => Promise.resolve(undefined));
+  await exchangeWith(account, () => density.set("compact"));
+  assert.deepEqual([density.value, hasUnsentChoices()], ["compact", true]);
+  await exchangeWith(account);
+  assert.deepEqual(account, { density: "compact", format: "plain" });
+});
+
+test("a choice that the account has refused is taken back", async () => {
+  enter();
+  await exchangeWith({ format: "plain" });
+  senders.set(["a@x.test"], true);
+  await exchangeChoices((_, known) => Promise.resolve(known));
+  assert.deepEqual([format.value, senders.members, hasUnsentChoices()], ["plain", [], false]);
+});
