@@ -1,14 +1,16 @@
 // The frame around all views, for as long as one user is in this page.
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useChoice } from "../../core/choices";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { Toast } from "../../ui/action";
 import { Dialog } from "../../ui/dialog";
-import { sideWidth } from "../choices";
+import { conversations, sideWidth } from "../choices";
 import { isOffline, retryNow } from "../jmap/client";
 import type { Role } from "../jmap/types";
-import { askForFolder } from "../list/folder_choice";
+import { arrangement } from "../list/arrangement";
 import { ListPage } from "../list/list_page";
+import { loadLater, withLater } from "../list/on_demand";
 import { FLAGGED_SEARCH, sourceOf } from "../list/source";
 import { go, place } from "../place";
 import { AwayBanner } from "../settings/away_banner";
@@ -19,6 +21,7 @@ import { lazy } from "../ui/lazy";
 import { type Shortcut, useShortcuts } from "../ui/shortcuts";
 import { Toasts, undoLast } from "../ui/toasts";
 import { compose, Composers } from "../write/composer";
+import { afterStart } from "../write/watched_list";
 import { showShortcuts } from "./on_demand";
 import { placeOfFolder, Sidebar } from "./sidebar";
 import { TopBar } from "./top_bar";
@@ -39,11 +42,13 @@ function useGeneralShortcuts(): void {
     return { keys: [keys], label, group: "move", run: () => folder && go(placeOfFolder(ownAccount(), folder)) };
   };
   const chooseFolder = () =>
-    askForFolder(
-      t("mail.go_to_folder"),
-      account,
-      () => true,
-      (its, folder) => go(placeOfFolder(its, folder)),
+    withLater((later) =>
+      later.askForFolder(
+        t("mail.go_to_folder"),
+        account,
+        () => true,
+        (its, folder) => go(placeOfFolder(its, folder)),
+      ),
     );
   useShortcuts([
     goToRole("g i", "inbox"),
@@ -85,6 +90,9 @@ export function App({ isHidden }: { isHidden: boolean }) {
   useMail();
   useGeneralShortcuts();
   const at = useStore(place);
+  useEffect(() => afterStart(() => void loadLater().catch(() => undefined)), []);
+  useStore(arrangement);
+  useChoice(conversations);
   const source = sourceOf(findAccount(at.accountId), at);
   const title = at.page ? t(at.page === "settings" ? "mail.settings" : "mail.scheduled") : source.title;
   const unreadCount = ownAccount().withRole("inbox")?.unreadEmails ?? 0;

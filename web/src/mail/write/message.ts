@@ -3,6 +3,7 @@ import type { BodyPart, EmailAddress, Id } from "../jmap/types";
 import { withHeldImages } from "../read/sanitise";
 import { htmlToText } from "./conversion";
 import { documentOf } from "./direction";
+import { fieldsOfMarks } from "./marks";
 import type { Attachment, Content } from "./types";
 
 export const cidOfAttachment = ({ key }: Attachment) => `${key}@posthorn`;
@@ -40,6 +41,13 @@ function bodyOf(content: Content): object {
       bodyValues: { text: { value: body }, calendar: { value: calendar } },
     };
   }
+  if (content.report) {
+    const subParts = [text, { partId: "report", type: "message/disposition-notification" }];
+    return {
+      bodyStructure: { "header:Content-Type": " multipart/report; report-type=disposition-notification", subParts },
+      bodyValues: { text: { value: body }, report: { value: content.report } },
+    };
+  }
   const attachments = storedAttachments(content).map((one) => ({
     blobId: one.blobId,
     name: one.name,
@@ -74,6 +82,7 @@ export function emailOf(content: Content, mailboxId: Id, date: Date): object {
     ...{ messageId: [messageId], inReplyTo, references },
     subject: oneLine(subject),
     sentAt: localDate(date),
+    ...fieldsOfMarks(content, written([from])),
     ...bodyOf(content),
   };
 }
