@@ -37,7 +37,8 @@ export class Job {
   advance(share: number): void {
     this.share = share;
     const now = performance.now();
-    if (this.end || now - this.changes.value >= DRAW_MILLISECONDS) this.changes.set(Math.max(now, this.changes.value + 1));
+    if (this.end || now - this.changes.value >= DRAW_MILLISECONDS)
+      this.changes.set(Math.max(now, this.changes.value + 1));
   }
 
   readonly cancel = () => this.abort.abort();
