@@ -91,6 +91,7 @@ class SettingsTest(WritingCase):
         self.enter({"Message": "Back on Monday."})
         self.press("Save reply")
         self.see("Your out-of-office reply is on.")
+        self.see("On", ".settings .badge")
         self.press("Turn off")
         self.until("!document.querySelector('.settings-away') && !document.querySelector('[name=enabled]').checked")
         vacation = self.node.call("vacation.show", address=BOB)

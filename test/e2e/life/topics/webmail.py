@@ -33,6 +33,7 @@ def log_in(site: Site, address: str, name: str) -> None:
         with contextlib.closing(Browser(site.node, name, "")) as browser:
             response = browser.open("POST", "/api/v1/session", json.dumps({"address": address, "password": PASSWORD}))
             site.cookies[name] = response.headers["Set-Cookie"].partition(";")[0]
+            response.read()
             browser.cookie = site.cookies[name]
             browser.read_session()
             browser.choices(latest=name)
