@@ -17,8 +17,9 @@ KEEP_DOWNLOAD = """void (HTMLAnchorElement.prototype.click = function () {},
   URL.createObjectURL = (blob) => ((window.saved = blob), "blob:"))"""
 DOWNLOAD = "window.saved.arrayBuffer().then((bytes) => btoa(String.fromCharCode(...new Uint8Array(bytes))))"
 SECTIONS = {"Signature": "No signature", "Out of office": "Save reply", "Language and look": "Density", "Reading and writing": "Keyboard",
-            "Notifications and links": "Email links", "Filing rules": "Add a rule", "Forwarding": "Save forwarding", "Allow and block": "Allowed senders",
-            "Folders and sharing": "Inbox", "Import and export": "Export messages", "Mail clients": "IMAP", "Security": "App passwords"}
+            "Notifications and links": "Email links", "Filing rules": "Add a rule", "Forwarding": "Save forwarding",
+            "Allow and block": "Allowed senders", "Folders and sharing": "Inbox", "Import and export": "Export messages",
+            "Mail clients": "IMAP", "Security": "App passwords"}
 
 
 def mail(subject: str, text: str = "Hello") -> bytes:
