@@ -1,6 +1,6 @@
 // The choice of language and of light or dark. The browser keeps both beyond a logout, for the login page.
 import { Choice, choiceChanges, useChoice } from "../core/choices";
-import { language, languages, setLanguage, t, word } from "../core/texts";
+import { language, languageHint, languages, setLanguage, t, word } from "../core/texts";
 import { tell } from "../ui/action";
 import { Select } from "../ui/form";
 
@@ -29,6 +29,7 @@ export function Preferences() {
     <div class="preferences small">
       <Select
         name="language"
+        hint={languageHint()}
         label={t("shell.language")}
         options={Object.entries(languages)}
         value={useChoice(chosenLanguage) || language.value}
