@@ -7,7 +7,7 @@ import type { MailAccount } from "../store/account";
 import type { Folder } from "../store/folders";
 import type { MailList } from "../store/list";
 import type { MenuItem } from "../ui/menu";
-import { withFolderDialogs } from "./on_demand";
+import { withFileDialogs, withFolderDialogs } from "./on_demand";
 
 /** `shown` is the folder's list, if that is on the screen. Its rows then change at once. */
 export function folderMenu(account: MailAccount, folder: Folder, shown?: MailList): (MenuItem | false)[] {
@@ -29,6 +29,16 @@ export function folderMenu(account: MailAccount, folder: Folder, shown?: MailLis
       its.askForName(account, folder, folder.parentId),
     ),
     item(!role, "label", t("mail.colour"), (its) => its.askForColour(account, folder)),
+    rights.mayAddItems && {
+      icon: "upload",
+      label: t("files.import"),
+      run: () => withFileDialogs((its) => its.askToImport(account, folder)),
+    },
+    totalEmails > 0 && {
+      icon: "download",
+      label: t("files.export"),
+      run: () => withFileDialogs((its) => its.askToExport(account, folder)),
+    },
     item(rights.mayRemoveItems && totalEmails > 0, "trash", t("mail.empty_folder"), (its) =>
       its.askToEmpty(list, folder),
     ),

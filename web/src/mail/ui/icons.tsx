@@ -23,6 +23,7 @@ const PATHS = {
   unformat: "M6 5h13M13 5L9 19M15 14l5 5M20 14l-5 5",
   attachment: "M20 11l-8.5 8.5a5 5 0 0 1-7-7L13 4a3.3 3.3 0 0 1 4.7 4.7l-8.5 8.5a1.7 1.7 0 0 1-2.4-2.4L14.5 7",
   back: "M20 12H4M10 6l-6 6l6 6",
+  bell: "M4 17h16l-2-3v-4a6 6 0 0 0-12 0v4zM10 20.5h4",
   check: "M5 12.5l4.5 4.5L19 7.5",
   close: "M6 6l12 12M18 6L6 18",
   collapse: "M7 4l5 5l5-5M7 20l5-5l5 5",
@@ -51,6 +52,7 @@ const PATHS = {
   sort: "M7 4v16M3.5 16.5L7 20l3.5-3.5M13 6h8M13 11h6M14 16h2",
   columns: "M3 5h18v14H3zM11 5v14M5.5 9h3M5.5 12h3",
   up: "M6 15l6-6l6 6",
+  upload: "M12 15V4M7 9l5-5l5 5M5 20h14",
   zoom: `${circle(10.5, 10.5, 6.5)}M15.5 15.5L21 21M8 10.5h5M10.5 8v5`,
 };
 
