@@ -4,6 +4,7 @@ import type { Email } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { ToolButton } from "../ui/icons";
 import { compose } from "../write/composer";
+import { withoutTwins } from "./twins";
 
 interface Props {
   account: MailAccount;
@@ -15,7 +16,9 @@ interface Props {
 }
 
 export function AnswerButtons({ account, emails, hasText = true, isBrief }: Props) {
-  const email = emails.filter((one) => !account.isDraft(one)).pop();
+  const email = withoutTwins(account, emails)
+    .emails.filter((one) => !account.isDraft(one))
+    .pop();
   if (!email) return null;
   const body = account.bodies.get(email.id);
   const recipients = [...(email.to ?? []), ...(body?.cc ?? [])];

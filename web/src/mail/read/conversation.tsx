@@ -17,7 +17,7 @@ import { followLink, isPrintKey } from "./frame";
 import { subjectOf } from "./header";
 import { Message } from "./message";
 import { printMessages } from "./on_demand";
-import { lookalikesIn, twinsAmong } from "./twins";
+import { withoutTwins } from "./twins";
 import "./read.css";
 
 /** Of more collapsed messages in a row, only the first and the last are listed until the user asks for all. */
@@ -61,22 +61,12 @@ function gapIn(emails: Email[], expanded: Set<Id>): Set<Id> {
   return new Set(firstExpanded > COLLAPSED_IN_A_ROW_MAX ? emails.slice(1, firstExpanded - 1).map(({ id }) => id) : []);
 }
 
-/** The Emails without the second copy of a mail to oneself. */
-function useWithoutTwins({ account, folderId, emails }: ConversationProps) {
-  const sentId = account.withRole("sent")?.id;
-  const pairs = lookalikesIn(emails, sentId);
-  const ids = pairs.flatMap((pair) => pair.map(({ id }) => id));
-  // eslint-disable-next-line react-hooks/exhaustive-deps -- The text stands for the ids.
-  useEffect(() => account.bodies.prefetch(ids), [account, ids.join()]);
-  const twins = twinsAmong(pairs, (id) => account.bodies.get(id), folderId === sentId);
-  const hidden = new Set(twins.values());
-  return { twins, emails: emails.filter((one) => !hidden.has(one)) };
-}
-
 export function Conversation(props: ConversationProps) {
   useMail();
   const { account, folderId } = props;
-  const { emails, twins } = useWithoutTwins(props);
+  const { emails, twins, lookalikes } = withoutTwins(account, props.emails);
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- The text stands for the ids.
+  useEffect(() => account.bodies.prefetch(lookalikes), [account, lookalikes.join()]);
   const element = useRef<HTMLDivElement>(null);
   const { unread, expanded, expand } = useExpansion(account, emails);
   const [gap, setGap] = useState(() => gapIn(emails, expanded));

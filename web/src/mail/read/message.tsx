@@ -187,7 +187,7 @@ function Waiting({ account, email }: { account: MailAccount; email: Email }) {
 interface Props {
   account: MailAccount;
   email: Email;
-  /** The other copy of a mail to oneself. */
+  /** The received copy of a mail to oneself. */
   twin?: Email;
   folderId?: Id;
   isExpanded: boolean;
@@ -209,7 +209,6 @@ export function Message({ account, email, twin, folderId, isExpanded, isNew, fol
   const name = from ? nameOf(from) : t("read.no_sender");
   const address = withoutBidiControls(from?.email ?? "");
   const copies = twin ? [email, twin] : [email];
-  const sent = copies.find((one) => isIn(account, one, "sent"));
   return (
     <article class={`read-message ${isExpanded ? "read-open" : ""} ${isNew ? "read-new" : ""}`} data-email={email.id}>
       <header>
@@ -258,7 +257,7 @@ export function Message({ account, email, twin, folderId, isExpanded, isNew, fol
           {opened ? (
             <>
               <Explanation {...opened} />
-              {sent && <Delivery {...opened} email={sent} />}
+              {isIn(account, email, "sent") && <Delivery {...opened} />}
               {opened.body["header:Disposition-Notification-To:asAddresses"] && !email.keywords.$mdnsent && (
                 <ReceiptNote {...opened} />
               )}

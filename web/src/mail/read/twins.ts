@@ -1,5 +1,6 @@
 // A mail to oneself is two Emails: the copy in Sent, and the one that has arrived.
 import type { Email, EmailBody, Id } from "../jmap/types";
+import type { MailAccount } from "../store/account";
 
 const looksOf = ({ from, subject, preview }: Email) => JSON.stringify([from?.[0]?.email, subject, preview]);
 
@@ -15,15 +16,25 @@ export function lookalikesIn(emails: Email[], sentId: Id | undefined): [sent: Em
   });
 }
 
-/** By the id of each Email that is shown, the one that it also stands for. Until the bodies tell, lookalikes are twins. */
-export function twinsAmong(
-  pairs: [Email, Email][],
-  bodyOf: (id: Id) => Pick<EmailBody, "messageId"> | undefined,
-  showsSent: boolean,
-): Map<Id, Email> {
+const contentOf = ({ messageId, bodyValues, attachments }: EmailBody) =>
+  JSON.stringify([messageId, bodyValues, attachments.map(({ name, type, size }) => [name, type, size])]);
+
+/**
+ * The received copies, by the ids of the sent ones. The sent ones are shown, since whoever has got a mail can imitate it.
+ * Until the bodies tell, lookalikes are twins.
+ */
+export function twinsAmong(pairs: [Email, Email][], bodyOf: (id: Id) => EmailBody | undefined): Map<Id, Email> {
   const twins = pairs.filter((pair) => {
     const [a, b] = pair.map(({ id }) => bodyOf(id));
-    return !a || !b || (!!a.messageId?.[0] && a.messageId[0] === b.messageId?.[0]);
+    return !a || !b || (!!a.messageId?.[0] && contentOf(a) === contentOf(b));
   });
-  return new Map(twins.map(([sent, received]) => (showsSent ? [sent.id, received] : [received.id, sent])));
+  return new Map(twins.map(([sent, received]) => [sent.id, received]));
+}
+
+/** `emails` lacks the received copies, and `lookalikes` are those whose bodies decide. */
+export function withoutTwins(account: MailAccount, emails: Email[]) {
+  const pairs = lookalikesIn(emails, account.withRole("sent")?.id);
+  const twins = twinsAmong(pairs, (id) => account.bodies.get(id));
+  const hidden = new Set(twins.values());
+  return { twins, emails: emails.filter((one) => !hidden.has(one)), lookalikes: pairs.flat().map(({ id }) => id) };
 }
