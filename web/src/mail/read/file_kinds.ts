@@ -40,13 +40,18 @@ export function formatFileSize(bytes: number): string {
   return `${formatNumber(megabytes < 10 ? megabytes : Math.round(megabytes))}\u00a0MB`;
 }
 
-/** Names that lead into no other folder, and that differ also where case does not count. */
+/** File systems take 255 bytes, and the extension and a number need room too. */
+const STEM_BYTES_MAX = 230;
+/** Windows drops dots and spaces at the end, and has devices with these names. */
+const UNUSABLE = /[\\/:*?"<>|]|[. ]$|^(?=(?:con|prn|aux|nul|com\d|lpt\d) *(?:\.|$))/gi;
+
+/** Names that each system can write, that lead into no other folder, and that differ also where case does not count. */
 export function namesInArchive(names: string[]): string[] {
   const taken = new Set<string>();
   return names.map((name) => {
-    const safe = name.replace(/[\\/:*?"<>|]/g, "_").replace(/^\.+$/, "_");
+    const safe = name.normalize().replace(UNUSABLE, "_");
     const [, start = "", end = ""] = /^(.*?)(\.\w{1,8})?$/s.exec(safe) ?? [];
-    const short = [...start].slice(0, 120).join("");
+    const short = start.slice(0, new TextEncoder().encodeInto(start, new Uint8Array(STEM_BYTES_MAX)).read);
     let free = short + end;
     for (let number = 2; taken.has(free.toLowerCase()); number++) free = `${short} (${number})${end}`;
     taken.add(free.toLowerCase());

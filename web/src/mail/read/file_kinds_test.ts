@@ -26,5 +26,10 @@ test("the viewer shows pictures, PDF files and texts, by their type or their nam
 
 test("the names in an archive differ, and stay in its folder", () => {
   const names = namesInArchive(["a.txt", "A.txt", "a (2).txt", "../../b", "C:\\c", ".."]);
-  assert.deepEqual(names, ["a.txt", "A (2).txt", "a (2) (2).txt", ".._.._b", "C__c", "_"]);
+  assert.deepEqual(names, ["a.txt", "A (2).txt", "a (2) (2).txt", ".._.._b", "C__c", "._"]);
+});
+
+test("each system can write the names in an archive", () => {
+  const names = namesInArchive(["NUL.txt", "console.txt", "a.exe.", "\u00e9", "e\u0301", `${"請".repeat(100)}.pdf`]);
+  assert.deepEqual(names, ["_NUL.txt", "console.txt", "a.exe_", "\u00e9", "\u00e9 (2)", `${"請".repeat(76)}.pdf`]);
 });
