@@ -14,10 +14,10 @@ import type { Opened } from "./opened";
 const PARTS_MAX = 24;
 
 async function fetchTexts({ account, body }: Opened, signal: AbortSignal) {
-  const parts = [...body.htmlBody, ...body.textBody].filter(({ partId }) => body.bodyValues[partId ?? ""]);
+  const blobs = new Map([...body.htmlBody, ...body.textBody].map(({ partId, blobId }) => [partId ?? "", blobId]));
   const texts = new Map<string, Uint8Array>();
-  for (const { partId, blobId } of parts.slice(0, PARTS_MAX))
-    texts.set(partId ?? "", new Uint8Array(await (await fetchPart(account.id, blobId, signal)).arrayBuffer()));
+  for (const [partId, blobId] of [...blobs].filter(([id]) => body.bodyValues[id]).slice(0, PARTS_MAX))
+    texts.set(partId, new Uint8Array(await (await fetchPart(account.id, blobId, signal)).arrayBuffer()));
   return { texts, readings: readingsOf([...texts.values()]) };
 }
 
