@@ -77,7 +77,7 @@ class ReadingTest(ReadingCase):
                       self.check_an_invitation, self.check_explanations, self.check_confirming, self.check_delivery,
                       self.check_search_beyond_folders, self.check_folds, self.check_what_the_sanitiser_replaces, self.check_a_wide_table,
                       self.check_mail_without_text, self.check_the_viewer, self.check_names, self.check_receipts, self.check_encodings,
-                      self.check_a_mail_to_oneself, self.check_answer_buttons):
+                      self.check_a_mail_to_oneself, self.check_answer_buttons, self.check_a_receipt_of_a_team):
             with self.subTest(check.__name__):
                 check()
 
@@ -254,6 +254,23 @@ class ReadingTest(ReadingCase):
                                                         "Disposition": "manual-action/MDN-sent-manually; displayed"})
         self.assertNotIn("Read: Unwanted", self.subjects_of(ALICE))
         self.assertEqual(self.browser.count(".read-note"), 0)
+
+    def check_a_receipt_of_a_team(self) -> None:
+        address = "orders@example.test"
+        self.posthorn("team", "add", address, BOB)
+        self.node.call("policy.set", from_check="on")
+        team = self.bob.account_of(address)
+        mail = letter("Order", ALICE, address)
+        mail["Disposition-Notification-To"] = ALICE
+        inbox = self.bob.call("Mailbox/query", accountId=team, filter={"role": "inbox"})["ids"][0]
+        blob = self.bob.upload(bytes(mail), account=team).json()["blobId"]
+        emails = {"m": {"blobId": blob, "mailboxIds": {inbox: True}}}
+        order = self.bob.call("Email/import", accountId=team, emails=emails)["created"]["m"]
+        with self.reloading():
+            self.browser.evaluate("void setTimeout(() => location.reload())")
+        self.browser.evaluate(f"location.hash = '#/folder/{team}/{inbox}/{order['threadId']}'")
+        self.press("Send receipt")
+        self.assertEqual(self.mail_of_alice("Read: Order")["From"].addresses[0].addr_spec, address)
 
     def check_encodings(self) -> None:
         header = f"From: {PAT}\r\nSubject: Garbled\r\nContent-Type: text/plain; charset=iso-8859-1\r\n\r\n"

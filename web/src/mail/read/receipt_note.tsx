@@ -5,10 +5,12 @@ import { t } from "../../core/texts";
 import { setKeyword } from "../actions";
 import { call } from "../jmap/client";
 import type { EmailAddress } from "../jmap/types";
+import { ownAccount } from "../store/accounts";
 import { withoutBidiControls } from "../ui/people";
 import { notify, notifyFailure } from "../ui/toasts";
+import { exactIdentity } from "../write/addresses";
 import { senderAbout } from "../write/beginnings";
-import { ownAddressTest } from "../write/identities";
+import { identities, ownAddressTest } from "../write/identities";
 import { sendPrepared } from "../write/prepared";
 import { subjectOf } from "./header";
 import { Note } from "./note";
@@ -17,7 +19,7 @@ import { ANSWERED, goesToOthers, RECEIPT_FIELDS, receiptRecipients, reportOf, ty
 
 const listed = (addresses: EmailAddress[]) => withoutBidiControls(addresses.map(({ email }) => email).join(", "));
 
-/** The keyword comes first, so that neither a second click nor another device sends a second receipt. */
+/** The keyword comes first, so that the question is gone before a second click. */
 async function send({ account, email }: Opened, mail: Requesting, to: EmailAddress[]): Promise<void> {
   setKeyword(account, [email], ANSWERED, true);
   try {
@@ -43,12 +45,15 @@ export function ReceiptNote(opened: Opened) {
     Promise.all([
       call("Email/get", { accountId: account.id, ids: [email.id], properties: RECEIPT_FIELDS }),
       ownAddressTest(account),
+      identities.load(ownAccount().id),
     ]),
   );
   const folders = Object.keys(email.mailboxIds).map((id) => account.mailbox(id));
   // Who cannot keep the answer would be asked for ever.
   if (!data || !folders.every((one) => one?.myRights.maySetKeywords)) return null;
-  const [{ list }, isOwn] = data;
+  const [{ list }, isOwn, all] = data;
+  // Who only looks into a colleague's mail leaves the answer to the colleague.
+  if (!account.isOwn && !exactIdentity(all, account.name)) return null;
   const mail = { ...list[0], ...body, ...email };
   const roles = folders.map((one) => one?.role);
   const to = receiptRecipients(mail, roles, isOwn);

@@ -142,8 +142,7 @@ export class JmapDraftServer implements DraftServer {
 
   async submit(content: Content, sending: Sending, state: string): Promise<Id> {
     const envelope = {
-      // Nothing may answer a read receipt (RFC 8098 §3).
-      mailFrom: { email: content.report ? "" : content.from.email, parameters: holdOf(sending) },
+      mailFrom: { email: content.hasNoSender ? "" : content.from.email, parameters: holdOf(sending) },
       rcptTo: distinct(recipientsOf(content)).map(({ email }) => ({ email })),
     };
     const onSuccessUpdateEmail = { "#mail": await filing(this.account, "sent") };

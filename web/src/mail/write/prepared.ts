@@ -27,8 +27,11 @@ export interface Prepared {
 export async function sendPrepared({ account, from, text, ...rest }: Prepared): Promise<void> {
   const accountId = ownAccount().id;
   const all = await identities.load(accountId);
-  if (!identityFor(all, from)) throw new JmapError("forbiddenFrom");
-  const content = { ...emptyContent(all, from), ...rest, bcc: [], isRich: false, body: text };
+  const identity = identityFor(all, from);
+  if (!identity) throw new JmapError("forbiddenFrom");
+  // Nothing may answer a read receipt (RFC 8098 §3). But only as the sender does a team get a copy, and pass from_check.
+  const hasNoSender = !!rest.report && account.isOwn && !identity.isDelegated;
+  const content = { ...emptyContent(all, from), ...rest, hasNoSender, bcc: [], isRich: false, body: text };
   const world = { ...surroundingsOf(accountId), keep: () => Promise.resolve(), forget: () => Promise.resolve() };
   const draft = new Draft(newRecord(accountId, content), new Map(), world);
   draft.send(0);

@@ -95,4 +95,6 @@ export interface Content extends Record<RecipientField, EmailAddress[]> {
   calendar?: string;
   /** The fields of a read receipt (RFC 8098 §3.1). */
   report?: string;
+  /** It is sent with the null sender. */
+  hasNoSender?: boolean;
 }
