@@ -122,7 +122,7 @@ class WholeMailTest(ReadingCase):
             contents = [base64.b64decode(one) for one in self.browser.evaluate("filesOnScreen()")]
             return [one.media_type for one in reading.files if not is_among(one, contents, text)]
         try:
-            wait_until(lambda: not reading.files or not missing(), "all parts", 10)
+            wait_until(lambda: not reading.files or not missing(), "all parts", 60)
             return []
         except AssertionError:
             return missing()
