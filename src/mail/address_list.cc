@@ -16,6 +16,19 @@ bool IsWordByte(char c) {
   return !IsListSpecial(c) && !IsSpace(c) && c != '(' && c != '"';
 }
 
+// The size of the encoded word with which `text` begins, if it is a word of a name; else 0. RFC 2047 §5 forbids commas
+// and the like in it, but programs write "=?iso-8859-2?Q?Nov=E1k,_Jan?=". It can hide no address.
+std::size_t SizeOfEncodedName(std::string_view text) {
+  if (!text.starts_with("=?")) return 0;
+  std::size_t at = 0;
+  for (int marks = 0; marks < 4; ++at) {
+    if (at == text.size() || IsSpace(text[at]) || std::string_view("<>@\"").contains(text[at])) return 0;
+    marks += text[at] == '?' ? 1 : 0;
+  }
+  const bool is_ended = at + 1 < text.size() && text[at] == '=' && (IsSpace(text[at + 1]) || text[at + 1] == '<');
+  return is_ended ? at + 1 : 0;
+}
+
 std::optional<std::string> NoneIfEmpty(std::string text) {
   if (text.empty()) return std::nullopt;
   return text;
@@ -139,7 +152,9 @@ void ListParser::ReadWords() {
     const bool is_apart = lexer_.position() != before;
     if (lexer_.AtEnd() || IsListSpecial(lexer_.Peek())) return;
     const std::size_t begin = lexer_.position();
-    std::string text = lexer_.Peek() == '"' ? lexer_.TakeQuoted() : WithoutNul(lexer_.TakeWhile(IsWordByte));
+    const std::size_t name_end = begin + SizeOfEncodedName(body_.substr(begin));
+    const auto is_of_word = [this, name_end](char c) { return IsWordByte(c) || lexer_.position() < name_end; };
+    std::string text = lexer_.Peek() == '"' ? lexer_.TakeQuoted() : WithoutNul(lexer_.TakeWhile(is_of_word));
     words_.push_back({.text = std::move(text), .is_apart = is_apart, .begin = begin, .end = lexer_.position()});
   }
 }

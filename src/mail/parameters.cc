@@ -65,6 +65,11 @@ ParameterizedValue ParseParameterized(std::string_view body, std::size_t paramet
   return result;
 }
 
+std::string_view ValueOfParameter(const Parameters& parameters, std::string_view name) {
+  const auto found = std::ranges::find(parameters, name, &Parameters::value_type::first);
+  return found == parameters.end() ? std::string_view() : std::string_view(found->second);
+}
+
 bool IsMimeToken(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) {
     return c > ' ' && c < 0x7f && !std::string_view("()<>@,;:\\\"/[]?=").contains(c);

@@ -19,6 +19,9 @@ struct ParameterizedValue {
 // Parameters (and continuations) past `parameters_max` are left out.
 ParameterizedValue ParseParameterized(std::string_view body, std::size_t parameters_max);
 
+// Empty if there is none. `name` is in lower case.
+std::string_view ValueOfParameter(const Parameters& parameters, std::string_view name);
+
 // RFC 2045 §5.1 token; not empty.
 bool IsMimeToken(std::string_view text);
 

@@ -10,6 +10,7 @@
 #include "mail/gmime.h"
 #include "mail/header.h"
 #include "mail/parameters.h"
+#include "mail/part_charset.h"
 #include "mail/search_text.h"
 #include "mail/transfer_decoder.h"
 
@@ -19,7 +20,6 @@ namespace {
 // GMime joins neighbouring encoded words before it decodes them, and then stops at the first padding of base64, which
 // would cut the text short. So those words are rewritten in the Q encoding, and they are still joined.
 std::string WithoutBase64Words(std::string_view line);
-std::string_view FindCharset(const MimePart& part);
 bool IsFoldedIn(std::string_view folded_haystack, std::string_view folded_needle);
 
 }  // namespace
@@ -68,11 +68,12 @@ std::string DecodePartBytes(std::string_view message, const MimePart& part) {
 
 struct PartTextDecoder::State {
   TransferDecoder transfer;
-  Utf8Converter charset;
+  PartConverter charset;
 };
 
 PartTextDecoder::PartTextDecoder(const MimePart& part)
-    : state_(new State{TransferDecoder(part.transfer_encoding), Utf8Converter(FindCharset(part))}) {}
+    : state_(new State{TransferDecoder(part.transfer_encoding),
+                       PartConverter(ValueOfParameter(part.parameters, "charset"), IsHtml(part))}) {}
 
 PartTextDecoder::~PartTextDecoder() = default;
 
@@ -119,11 +120,6 @@ std::string WithoutBase64Words(std::string_view line) {
     line.remove_prefix(end + 2);
   }
   return rewritten += line;
-}
-
-std::string_view FindCharset(const MimePart& part) {
-  const auto found = std::ranges::find(part.parameters, "charset", &Parameters::value_type::first);
-  return found == part.parameters.end() ? std::string_view() : std::string_view(found->second);
 }
 
 // memmem and not string_view::find: glibc's is linear, find is quadratic on a needle such as "aaaa...b".

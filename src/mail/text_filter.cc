@@ -9,6 +9,7 @@
 #include "mail/eight_bytes.h"
 #include "mail/header.h"
 #include "mail/search_text.h"
+#include "mail/wrapper.h"
 
 namespace mail {
 namespace {
@@ -41,7 +42,7 @@ class TextFilter::Look {
         })) {}
 
   bool RulesOut(const MimePart& part, bool is_root) {
-    return RulesOutHeader(message_.substr(part.header.offset, part.header.size), is_root) &&
+    return !MayBeWrapper(part) && RulesOutHeader(message_.substr(part.header.offset, part.header.size), is_root) &&
            (!HasSearchText(part) || RulesOutBody(part)) &&
            std::ranges::all_of(part.children, [this](const MimePart& child) { return RulesOut(child, false); });
   }

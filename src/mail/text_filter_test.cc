@@ -44,6 +44,7 @@ TEST(TextFilter, RulesOutOnlyWhatHasNoneOfTheTexts) {
       {"in an encoded word", "To: you\r\nSubject: =?utf-8?B?aW52b2ljZQ==?=\r\n\r\nfor you", true, false},
       {"too many encoded words", "Subject:" + Repeated(" =?utf-8?q?x?=", 100) + "\r\n\r\nfor you", true, false},
       {"in a part that is no text", WithPart("Content-Type: image/png\r\n\r\ninvoice"), false, true},
+      {"perhaps in a wrapper", WithPart("Content-Type: application/ms-tnef\r\n\r\nfor you"), false, false},
       {"too long for a look", "\r\n" + std::string(100'000, 'x'), false, false},
   };
   for (const auto& row : rows) {

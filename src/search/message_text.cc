@@ -2,14 +2,17 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "mail/address_list.h"
 #include "mail/ascii.h"
+#include "mail/file_name.h"
 #include "mail/header.h"
 #include "mail/mime.h"
 #include "mail/search_text.h"
 #include "mail/structure_scanner.h"
 #include "mail/text.h"
+#include "mail/unpacked_message.h"
 
 namespace search {
 namespace {
@@ -43,34 +46,48 @@ void AppendAddressFields(std::string_view header, std::string* text) {
   }
 }
 
-void AppendContent(std::string_view message, const mail::MimePart& part, std::string* text);
-
-void AppendPart(std::string_view message, const mail::MimePart& part, std::string* text) {
-  if (text->size() > kMessageTextBytesMax) return;
-  mail::HeaderReader fields(message.substr(part.header.offset, part.header.size));
-  while (const auto field = fields.Next()) text->append(mail::FoldForSearch(mail::DecodeFieldText(*field))) += '\n';
-  AppendContent(message, part, text);
-}
-
-void AppendContent(std::string_view message, const mail::MimePart& part, std::string* text) {
-  for (const mail::MimePart& child : part.children) AppendPart(message, child, text);
-  if (!mail::HasSearchText(part)) return;
-  const std::string_view body = message.substr(part.body.offset, part.body.size);
-  mail::PartSearchText folded(part);
-  for (std::size_t at = 0; at < body.size() && text->size() <= kMessageTextBytesMax; at += kTextPieceBytes) {
-    text->append(folded.Add(body.substr(at, kTextPieceBytes)));
+// Of a message and of what its wrappers hold. Borrows the message.
+class PartTexts {
+ public:
+  PartTexts(std::string_view message, mail::MimePart root)
+      : message_(message), unpacked_(std::move(root), message.size()) {
+    unpacked_.Complete(message);
   }
-  text->append(folded.Finish()) += '\n';
-}
+
+  const mail::MimePart& root() const { return unpacked_.root(); }
+
+  void AppendPart(const mail::MimePart& part, std::string* text) const {
+    if (text->size() > kMessageTextBytesMax) return;
+    mail::HeaderReader fields(unpacked_.BytesOf(part.header, message_));
+    while (const auto field = fields.Next()) text->append(mail::FoldForSearch(mail::DecodeFieldText(*field))) += '\n';
+    AppendContent(part, text);
+  }
+
+  void AppendContent(const mail::MimePart& part, std::string* text) const {
+    for (const mail::MimePart& child : part.children) AppendPart(child, text);
+    if (!mail::HasSearchText(part)) return;
+    const std::string_view body = unpacked_.BytesOf(part.body, message_);
+    mail::PartSearchText folded(part);
+    for (std::size_t at = 0; at < body.size() && text->size() <= kMessageTextBytesMax; at += kTextPieceBytes) {
+      text->append(folded.Add(body.substr(at, kTextPieceBytes)));
+    }
+    text->append(folded.Finish()) += '\n';
+  }
+
+ private:
+  std::string_view message_;
+  mail::UnpackedMessage unpacked_;
+};
 
 }  // namespace
 
 std::optional<std::string> FoldedTextOf(std::string_view message) {
-  const std::optional<mail::MimePart> root = StructureOf(message);
+  std::optional<mail::MimePart> root = StructureOf(message);
   if (!root.has_value()) return std::nullopt;
   std::string text;
   AppendAddressFields(message.substr(0, root->header.size), &text);
-  AppendPart(message, *root, &text);
+  const PartTexts texts(message, *std::move(root));
+  texts.AppendPart(texts.root(), &text);
   if (text.size() > kMessageTextBytesMax) return std::nullopt;
   return text;
 }
@@ -84,7 +101,7 @@ bool IsInShownText(std::string_view name) {
 }
 
 std::optional<ShownText> ShownTextOf(std::string_view message) {
-  const std::optional<mail::MimePart> root = StructureOf(message);
+  std::optional<mail::MimePart> root = StructureOf(message);
   if (!root.has_value()) return std::nullopt;
   const std::string_view header = message.substr(0, root->header.size);
   ShownText shown;
@@ -95,7 +112,9 @@ std::optional<ShownText> ShownTextOf(std::string_view message) {
     std::string& text = IsShownField(field->name) ? shown.text : shown.addresses;
     text.append(mail::FoldForSearch(mail::DecodeHeaderText(field->body))) += '\n';
   }
-  AppendContent(message, *root, &shown.text);
+  shown.addresses += mail::FoldForSearch(mail::DecodeFileName(*root));
+  const PartTexts texts(message, *std::move(root));
+  texts.AppendContent(texts.root(), &shown.text);
   if (shown.text.size() > kMessageTextBytesMax) return std::nullopt;
   return shown;
 }

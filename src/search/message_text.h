@@ -24,7 +24,7 @@ bool IsShownField(std::string_view name);
 
 struct ShownText {
   std::string text;       // What a TEXT key with imap::SearchKey::of_shown_fields looks into.
-  std::string addresses;  // What FROM, TO, CC and BCC look into, and the Message-ID, by which clients find a message.
+  std::string addresses;  // What FROM, TO, CC and BCC look into, the Message-ID, and the name of a mail that is a file.
 };
 // Whether a ShownText has all that a header key finds in this field.
 bool IsInShownText(std::string_view name);

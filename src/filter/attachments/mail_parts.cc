@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-#include "mail/text.h"
+#include "mail/file_name.h"
+#include "mail/wrapper.h"
 
 namespace filter {
 namespace {
@@ -55,6 +56,16 @@ void MailParts::OnPart(const mail::EntityWalk::Entity& entity, const mail::MimeP
   parameter_bytes_ += BytesOf(fields.parameters) + BytesOf(fields.disposition_parameters) + fields.type.size() +
                       fields.subtype.size() + fields.transfer_encoding.size() + fields.disposition.size();
   if (all_.size() == kPartsMax || parameter_bytes_ > kParameterBytesMax) return NoteLostParts();
+  // The content of a wrapper comes next, and may need its memory.
+  if (!all_.empty() && all_.back().bytes.size() > BeginningBytes() && mail::MayBeWrapper(all_.back().fields)) {
+    MailPart& wrapper = all_.back();
+    const std::size_t lent_bytes = wrapper.bytes.size() - BeginningBytes();
+    loan_.get_deleter().bytes -= lent_bytes;
+    loan_->bytes_left += lent_bytes;
+    wrapper.bytes.resize(BeginningBytes());
+    wrapper.bytes.shrink_to_fit();
+    wrapper.is_cut = true;
+  }
   if (!all_.empty()) earlier_bytes_ += std::min(all_.back().bytes.size(), BeginningBytes());
   all_.push_back({.fields = fields, .has_parts = entity.has_parts, .is_enclosed = entity.is_enclosed});
 }
@@ -86,6 +97,7 @@ std::size_t MailParts::BeginningBytes() const {
 
 bool MailParts::IsDocument(const MailPart& part) const {
   if (loan_ == nullptr || !part.IsAttachment()) return false;
+  if (mail::MayBeWrapper(part.fields)) return true;
   const learn::AttachedFormat format = part.Format();
   if (format == learn::AttachedFormat::kPdf) return keeps_pdfs_;
   return learn::IsRasterImage(format) ? keeps_images_ : format != learn::AttachedFormat::kOther;
@@ -97,7 +109,7 @@ std::string_view ParameterOf(const mail::Parameters& parameters, std::string_vie
 }
 
 std::string FileNameOf(const mail::MimePart& part) {
-  return mail::DecodeHeaderText(RawFileNameOf(part));
+  return mail::DecodeFileName(part);
 }
 
 }  // namespace filter

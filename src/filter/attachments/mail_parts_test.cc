@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "filter/step.h"
+#include "mail/wrapper_testing.h"
 
 namespace filter {
 namespace {
@@ -37,6 +38,30 @@ TEST(MailParts, SharesTheMemoryForDocumentsAndGivesItBack) {
     EXPECT_GT(memory.bytes_left, 0u);
   }
   EXPECT_EQ(memory.bytes_left, kMemoryBytes);
+}
+
+Mail MailWithWrappedProgram(DocumentMemory* memory) {
+  namespace wrapping = mail::wrapping;
+  const std::string files = wrapping::File("a.doc", std::string(1u << 20, 'x')) + wrapping::File("run.exe", "MZ");
+  Mail mail;
+  mail.parts.KeepDocuments(memory, true, false);
+  mail.Read(wrapping::SignedPart(wrapping::WinmailPart(wrapping::Body(0x1013, "<b>Cheap pills") + files)));
+  mail.EndReading();
+  return mail;
+}
+
+TEST(MailParts, HasTheContentOfWrappersAndGivesTheirMemoryBack) {
+  DocumentMemory memory;
+  const Mail mail = MailWithWrappedProgram(&memory);
+  EXPECT_TRUE(mail.parts.is_whole());
+  EXPECT_EQ(FileNameOf(mail.parts.all().back().fields), "run.exe");
+  EXPECT_TRUE(mail.content().text.contains("Cheap pills"));
+  EXPECT_EQ(memory.bytes_left, DocumentMemory().bytes_left);
+}
+
+TEST(MailParts, IsNotWholeWithoutMemoryForAWrapper) {
+  DocumentMemory memory{.bytes_left = 1000};
+  EXPECT_FALSE(MailWithWrappedProgram(&memory).parts.is_whole());
 }
 
 }  // namespace

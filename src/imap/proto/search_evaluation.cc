@@ -59,7 +59,8 @@ Match MatchesContent(const SearchKey& key, const MessageFacts& message) {
 void CollectTexts(const SearchKey& key, std::vector<ContentText>& texts) {
   if (key.kind == Kind::kBody || key.kind == Kind::kText) {
     texts.resize(std::max(texts.size(), key.text_index + 1));
-    texts[key.text_index] = {key.text, key.kind == Kind::kText, key.is_whole_words, key.of_shown_fields};
+    texts[key.text_index] = {key.text, key.kind == Kind::kText, key.is_whole_words, key.of_shown_fields,
+                             key.field == kFileNames};
   }
   for (const SearchKey& child : key.children) CollectTexts(child, texts);
 }

@@ -54,12 +54,16 @@ Match Matches(const SearchKey& key, const MessageFacts& message);
 // Whether MODSEQ is asked for anywhere: the answer tells the greatest one then.
 bool AsksModseq(const SearchKey& key);
 
+// As the `field` of a kText key: only the file names of the parts count. IMAP has no syntax for it.
+inline constexpr std::string_view kFileNames = "file names";
+
 // The texts to be looked for in the content, by text_index.
 struct ContentText {
   std::string_view text;   // Borrowed from the key.
   bool in_header = false;  // TEXT looks into the header too.
   bool is_whole_words = false;
   bool of_shown_fields = false;
+  bool of_file_names = false;
 };
 std::vector<ContentText> ContentTexts(const SearchKey& key);
 

@@ -18,7 +18,7 @@ inline constexpr std::size_t kBlobNestingMax = 8;
 
 struct BlobId {
   std::variant<store::EmailId, std::uint64_t> root;  // A message, or the number of an upload.
-  // Each is the partId of a part of what precedes it, read as a message. In the text each follows a '-'.
+  // Each is the number of a part of what precedes it, read as a message. In the text each follows a '-'.
   std::vector<std::uint32_t> parts{};
 };
 

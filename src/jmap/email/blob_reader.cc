@@ -94,7 +94,7 @@ async::Task<Outcome<MessageReader*>> BlobReader::Open(std::string blob_id) {
 
 std::uint64_t BlobReader::memory_bytes() const {
   std::uint64_t bytes = 0;
-  for (const MessageReader& level : levels_) bytes += MemoryOfReader(level.size_bytes());
+  for (const MessageReader& level : levels_) bytes += MemoryOfReader(level.size_bytes()) + level.unpacked_bytes();
   return bytes;
 }
 
@@ -117,12 +117,18 @@ async::Task<Result<>> BlobReader::OpenPart(std::uint32_t part_id) {
   async::TaskLock::Held turn = co_await context_->TakeTurnToScan();
   CO_RETURN_IF_ERROR(co_await memory_.Resize(memory_bytes() + MemoryOfScan(levels_.back().size_bytes())));
   ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await levels_.back().Structure());
+  std::vector<LeafPart> leaves = LeafPartsOf(*root);
+  if (part_id > leaves.size()) {
+    CO_RETURN_IF_ERROR(co_await memory_.Resize(memory_bytes() + mail::MemoryOfUnpacking(*root)));
+    ASSIGN_OR_CO_RETURN(const mail::MimePart* const unpacked, co_await levels_.back().UnpackedStructure());
+    leaves = LeafPartsOf(*unpacked);
+  }
   CO_RETURN_IF_ERROR(co_await memory_.Resize(memory_bytes()));
   turn.reset();
-  const std::vector<LeafPart> leaves = LeafPartsOf(*root);
-  if (part_id == 0 || part_id > leaves.size()) co_return NoSuchBlob();
+  const auto leaf = std::ranges::find(leaves, std::size_t{part_id}, &LeafPart::number);
+  if (leaf == leaves.end()) co_return NoSuchBlob();
   // Shared by the copies of the function below.
-  const auto bytes = std::make_shared<PartBytes>(&levels_.back(), *leaves[part_id - 1].part);
+  const auto bytes = std::make_shared<PartBytes>(&levels_.back(), *leaf->part);
   ASSIGN_OR_CO_RETURN(const std::uint64_t size_bytes, co_await bytes->Measure());
   levels_.emplace_back(MessageReader::Source{.read = std::bind_front(&PartBytes::Read, bytes)}, &context_->turn(),
                        size_bytes);

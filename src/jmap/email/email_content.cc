@@ -87,8 +87,7 @@ async::Task<Outcome<>> EmailContent::AddHeaderProperties(json::object* email, Me
 
 async::Task<Outcome<>> EmailContent::AddBodyProperties(json::object* email, MessageReader* reader,
                                                        std::string blob_id) {
-  CO_RETURN_IF_ERROR(co_await Reserve(MemoryOfScan(reader->size_bytes())));
-  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await reader->Structure());
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await ReadParts(reader));
   BodyParser parser(root, shape_, std::move(blob_id));
   while (!parser.done() && parser.size_bytes() <= bytes_left_) {
     std::string bytes;
@@ -96,7 +95,8 @@ async::Task<Outcome<>> EmailContent::AddBodyProperties(json::object* email, Mess
       ASSIGN_OR_CO_RETURN(bytes, co_await reader->Piece(wanted.offset, wanted.size));
     }
     // A body value is copied once when it is complete.
-    CO_RETURN_IF_ERROR(co_await Reserve(MemoryOfReader(reader->size_bytes()) + 2 * parser.size_bytes()));
+    CO_RETURN_IF_ERROR(
+        co_await Reserve(MemoryOfReader(reader->size_bytes()) + reader->unpacked_bytes() + 2 * parser.size_bytes()));
     parser.Step(bytes);
     if (turn_->IsOver()) co_await turn_->Pass();
   }
@@ -112,10 +112,18 @@ async::Task<base::Result<BodySummary>> EmailContent::ReadSummary(MessageReader* 
     ASSIGN_OR_CO_RETURN(const std::string start, co_await reader->Bytes({.offset = 0, .size = kStartBytes}));
     if (std::optional<BodySummary> summary = SummaryOfStart(start)) co_return *std::move(summary);
   }
-  CO_RETURN_IF_ERROR(co_await Reserve(MemoryOfScan(reader->size_bytes())));
-  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await reader->Structure());
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await ReadParts(reader));
   ASSIGN_OR_CO_RETURN(const std::string bytes, co_await reader->Bytes(PreviewRangeOf(*root)));
   co_return SummaryOf(*root, bytes);
+}
+
+async::Task<base::Result<const mail::MimePart*>> EmailContent::ReadParts(MessageReader* reader) const {
+  CO_RETURN_IF_ERROR(co_await Reserve(MemoryOfScan(reader->size_bytes())));
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await reader->Structure());
+  const std::uint64_t bytes = mail::MemoryOfUnpacking(*root);
+  if (bytes == 0) co_return root;
+  CO_RETURN_IF_ERROR(co_await Reserve(MemoryOfReader(reader->size_bytes()) + bytes));
+  co_return co_await reader->UnpackedStructure();
 }
 
 }  // namespace jmap

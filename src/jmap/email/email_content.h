@@ -45,6 +45,7 @@ class EmailContent {
   async::Task<Outcome<>> AddHeaderProperties(json::object* email, mailboxes::MessageReader* reader);
   async::Task<Outcome<>> AddBodyProperties(json::object* email, mailboxes::MessageReader* reader, std::string blob_id);
   async::Task<base::Result<BodySummary>> ReadSummary(mailboxes::MessageReader* reader) const;
+  async::Task<base::Result<const mail::MimePart*>> ReadParts(mailboxes::MessageReader* reader) const;
   // For `bytes` beside the response so far and the batch.
   async::Task<base::Result<>> Reserve(std::uint64_t bytes) const;
 

@@ -9,6 +9,7 @@
 #include "mail/ascii.h"
 #include "mail/content_fields.h"
 #include "mail/text.h"
+#include "mail/unpacked_message.h"
 
 namespace jmap {
 namespace {
@@ -18,6 +19,11 @@ constexpr EmailField kPartLists[] = {EmailField::kTextBody, EmailField::kHtmlBod
 bool IsListedIn(const LeafPart& leaf, EmailField list) {
   if (list == EmailField::kAttachments) return leaf.IsInAttachments();
   return list == EmailField::kTextBody ? leaf.is_in_text_body : leaf.is_in_html_body;
+}
+
+// The ending lets a client leave the wrapper out of a forward, which has its content already.
+std::string PartIdOf(const LeafPart& leaf) {
+  return std::to_string(leaf.number) + (mail::IsUnpackedWrapper(*leaf.part) ? "-unpacked" : "");
 }
 
 bool IsValueWanted(const LeafPart& leaf, const EmailShape& shape) {
@@ -98,9 +104,9 @@ void BodyParser::AddParts(const mail::MimePart& mime, std::size_t* leaf_count) {
     for (const mail::MimePart& child : mime.children) AddParts(child, leaf_count);
     return;
   }
-  const LeafPart& leaf = leaves_[*leaf_count];
+  const LeafPart& leaf = leaves_[(*leaf_count)++];
   Part& part = parts_.back();
-  part.part_id = ++*leaf_count;
+  part.leaf = &leaf;
   part.has_value = IsValueWanted(leaf, *shape_);
   for (const EmailField list : kPartLists) part.uses += shape_->Has(list) && IsListedIn(leaf, list) ? 1 : 0;
 }
@@ -118,7 +124,7 @@ void BodyParser::BeginPart() {
 
 void BodyParser::BeginContent() {
   const Part& part = parts_[next_];
-  const bool is_leaf = part.part_id != 0;
+  const bool is_leaf = part.leaf != nullptr;
   stage_ = Stage::kContent;
   decoder_ = DecoderOf(*part.mime);
   counts_content_ = is_leaf && part.uses > 0 && shape_->Has(PartField::kSize) && mail::IsEncoded(*part.mime);
@@ -133,7 +139,7 @@ void BodyParser::AddContent(std::string_view bytes) {
   if (value_.has_value()) value_->Add(decoded);
   if (wanted_.size > 0 && (counts_content_ || !value_->is_full())) return;
   if (value_.has_value()) {
-    size_bytes_ += SerializedSize(values_[std::to_string(parts_[next_].part_id)] = value_->Finish());
+    size_bytes_ += SerializedSize(values_[PartIdOf(*parts_[next_].leaf)] = value_->Finish());
     value_.reset();
   }
   wanted_ = {};
@@ -160,9 +166,9 @@ json::value BodyParser::ValueOf(const Property<PartField>& property) const {
   const mail::MimePart& mime = *part.mime;
   switch (property.field) {
     case PartField::kPartId:
-      return TextOrNull(part.part_id == 0 ? "" : std::to_string(part.part_id));
+      return TextOrNull(part.leaf == nullptr ? "" : PartIdOf(*part.leaf));
     case PartField::kBlobId:
-      return TextOrNull(part.part_id == 0 ? "" : blob_id_ + "-" + std::to_string(part.part_id));
+      return TextOrNull(part.leaf == nullptr ? "" : blob_id_ + "-" + std::to_string(part.leaf->number));
     case PartField::kSize:
       return content_bytes_;
     case PartField::kName:
@@ -200,7 +206,7 @@ std::string BodyParser::TypeOfPart() const {
 json::array BodyParser::ListOf(EmailField field) const {
   json::array list;
   for (const Part& part : parts_) {
-    if (part.part_id != 0 && IsListedIn(leaves_[part.part_id - 1], field)) list.emplace_back(part.object);
+    if (part.leaf != nullptr && IsListedIn(*part.leaf, field)) list.emplace_back(part.object);
   }
   return list;
 }
@@ -208,7 +214,7 @@ json::array BodyParser::ListOf(EmailField field) const {
 // A multipart has its subParts even if they are not asked for: they are the structure.
 json::object BodyParser::TakeStructure(std::size_t* index) {
   Part& part = parts_[(*index)++];
-  if (part.part_id == 0) {
+  if (part.leaf == nullptr) {
     json::array children;
     while (children.size() < part.mime->children.size()) children.emplace_back(TakeStructure(index));
     part.object["subParts"] = std::move(children);

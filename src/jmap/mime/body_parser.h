@@ -25,6 +25,8 @@ class BodyParser {
  public:
   // `blob_id` is that of the message.
   BodyParser(const mail::MimePart* root, const EmailShape* shape, std::string blob_id);
+  BodyParser(const BodyParser&) = delete;
+  BodyParser& operator=(const BodyParser&) = delete;
 
   bool done() const { return next_ == parts_.size(); }
   // May be empty.
@@ -40,8 +42,8 @@ class BodyParser {
  private:
   struct Part {
     const mail::MimePart* mime = nullptr;
-    std::size_t part_id = 0;  // 0: a multipart.
-    std::size_t uses = 0;     // How many of the properties list it.
+    const LeafPart* leaf = nullptr;  // Null: a multipart.
+    std::size_t uses = 0;            // How many of the properties list it.
     bool has_value = false;
     json::object object{};
   };

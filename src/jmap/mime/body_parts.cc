@@ -1,7 +1,11 @@
 #include "jmap/mime/body_parts.h"
 
 #include <algorithm>
+#include <functional>
 #include <span>
+#include <utility>
+
+#include "mail/unpacked_message.h"
 
 namespace jmap {
 namespace {
@@ -67,6 +71,15 @@ void CollectLeaves(const mail::MimePart& multipart, OpenLists lists, std::vector
   if (is_alternative && lists.text && lists.html) ShareSingleAlternative(std::span(*leaves).subspan(first));
 }
 
+void NumberLeaves(std::span<LeafPart> leaves) {
+  const auto place = [](const LeafPart& leaf) { return std::pair(leaf.part->body.offset, leaf.number); };
+  for (std::size_t i = 0; i < leaves.size(); ++i) leaves[i].number = i + 1;
+  if (std::ranges::is_sorted(leaves, {}, place)) return;
+  std::vector<std::reference_wrapper<LeafPart>> sorted(leaves.begin(), leaves.end());
+  std::ranges::sort(sorted, {}, place);
+  for (std::size_t i = 0; i < sorted.size(); ++i) sorted[i].get().number = i + 1;
+}
+
 }  // namespace
 
 bool LeafPart::IsInAttachments() const {
@@ -74,7 +87,7 @@ bool LeafPart::IsInAttachments() const {
 }
 
 bool LeafPart::IsDownloadable() const {
-  if (is_in_text_body || is_in_html_body) return false;
+  if (is_in_text_body || is_in_html_body || mail::IsUnpackedWrapper(*part)) return false;
   if (parent == nullptr) return true;
   if (parent->subtype == "signed" && part != &parent->children.front()) return false;  // RFC 1847 §2.1.
   if (part->disposition == "attachment") return true;
@@ -91,6 +104,7 @@ std::vector<LeafPart> LeafPartsOf(const mail::MimePart& root) {
   } else {
     leaves.push_back(ClassifyLeaf(root, nullptr, &lists));
   }
+  NumberLeaves(leaves);
   return leaves;
 }
 

@@ -1,6 +1,7 @@
 // The parts of a message as flat lists: textBody, htmlBody and attachments (RFC 8621 §4.1.4). Pure functions.
 #pragma once
 
+#include <cstddef>
 #include <string_view>
 #include <vector>
 
@@ -13,15 +14,18 @@ namespace jmap {
 struct LeafPart {
   const mail::MimePart* part = nullptr;
   const mail::MimePart* parent = nullptr;  // Null for the root.
+  // Ends its blob id. The stored parts count from 1, depth first, and unpacked ones follow them.
+  std::size_t number = 0;
   bool is_in_text_body = false;
   bool is_in_html_body = false;
 
   bool IsInAttachments() const;
-  // Whether a client should offer it as a file: not a signature, nor a picture that is shown within the text.
+  // Whether a client should offer it as a file: not a signature, an unpacked wrapper, or a picture that is shown within
+  // the text.
   bool IsDownloadable() const;
 };
 
-// Depth first. A part's partId is its position here, counted from 1. They borrow `root`.
+// Depth first. They borrow `root`.
 std::vector<LeafPart> LeafPartsOf(const mail::MimePart& root);
 
 bool HasAttachment(const mail::MimePart& root);

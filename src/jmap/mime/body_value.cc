@@ -45,7 +45,7 @@ BodyValue::BodyValue(const mail::MimePart& part, std::uint64_t bytes_max)
     : bytes_max_(bytes_max),
       is_html_(part.subtype == "html"),
       has_unknown_encoding_(HasUnknownEncoding(part)),
-      converter_(WidestCharset(FindParameter(part.parameters, "charset"))) {}
+      converter_(FindParameter(part.parameters, "charset"), is_html_) {}
 
 void BodyValue::Add(std::string_view bytes) {
   if (!is_full()) Append(converter_.Add(bytes));

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "jmap/proto/failure.h"
-#include "mail/charset.h"
 #include "mail/mime.h"
+#include "mail/part_charset.h"
 
 namespace jmap {
 
@@ -32,7 +32,7 @@ class BodyValue {
   const std::uint64_t bytes_max_;
   const bool is_html_;
   const bool has_unknown_encoding_;
-  mail::Utf8Converter converter_;
+  mail::PartConverter converter_;
   std::string text_;
 };
 

@@ -14,6 +14,7 @@
 #include "jmap/mime/summary.h"
 #include "jmap/proto/request.h"
 #include "mail/header.h"
+#include "mail/unpacked_message.h"
 
 namespace jmap {
 
@@ -24,9 +25,10 @@ inline json::object ParseWholeMessage(std::string_view message, const json::obje
   EmailShape shape = ReadBodyArguments(&reader);
   shape.properties = ParseEmailProperties(reader.Strings("properties"), DefaultProperties::kOfParse).value();
   CHECK(reader.Finish().has_value());
-  const mail::MimePart root = mail::ScanMime(message);
-  const mail::Range previewed = PreviewRangeOf(root);
-  const BodySummary summary = SummaryOf(root, message.substr(previewed.offset, previewed.size));
+  mail::UnpackedMessage unpacked(mail::ScanMime(message), message.size());
+  unpacked.Complete(message);
+  const mail::MimePart& root = unpacked.root();
+  const BodySummary summary = SummaryOf(root, unpacked.BytesOf(PreviewRangeOf(root), message));
   json::object email;
   for (const Property<EmailField>& property : shape.properties) {
     if (property.field == EmailField::kHeader) email[property.name] = HeaderValue(message, property.header);
@@ -35,8 +37,7 @@ inline json::object ParseWholeMessage(std::string_view message, const json::obje
     if (property.field == EmailField::kHasAttachment) email[property.name] = summary.has_attachment;
   }
   BodyParser parser(&root, &shape, "B");
-  while (!parser.done())
-    parser.Step(message.substr(parser.wanted().offset, parser.wanted().size).substr(0, piece_bytes));
+  while (!parser.done()) parser.Step(unpacked.BytesOf(parser.wanted(), message).substr(0, piece_bytes));
   parser.MoveInto(&email);
   CHECK(mail::IsValidUtf8(json::serialize(email)));
   return email;

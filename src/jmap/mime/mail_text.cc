@@ -1,7 +1,6 @@
 #include "jmap/mime/mail_text.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <utility>
 
@@ -11,6 +10,7 @@
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/composed_text.h"
+#include "mail/part_charset.h"
 #include "mail/text.h"
 #include "mail/transfer_decoder.h"
 
@@ -48,7 +48,7 @@ void AppendWithoutControls(std::string_view text, std::string* out) {
 }
 
 void AppendDecodedWord(const EncodedWord& word, std::string* out) {
-  AppendWithoutControls(mail::ToUtf8(word.bytes, WidestCharset(word.charset)), out);
+  AppendWithoutControls(mail::ToUtf8(word.bytes, mail::WidestCharset(word.charset)), out);
 }
 
 // Many programs split a character between two words, so neighbours are converted together. But each word in ISO 2022
@@ -101,25 +101,8 @@ std::string HeaderText(std::string_view body, TextRules rules) {
   return mail::Composed(std::move(line));
 }
 
-std::string_view WidestCharset(std::string_view charset) {
-  // As browsers read these labels (WHATWG Encoding §4.2).
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kSupersets = {{
-      {"iso-8859-1", "windows-1252"},
-      {"iso-8859-9", "windows-1254"},
-      {"iso-8859-8-i", "iso-8859-8"},
-      {"gb2312", "gb18030"},
-      {"gbk", "gb18030"},
-      {"euc-kr", "windows-949"},
-      {"tis-620", "windows-874"},
-  }};
-  for (const auto& [label, superset] : kSupersets) {
-    if (mail::EqualsIgnoreCase(charset, label)) return superset;
-  }
-  return charset;
-}
-
 bool IsReadableCharset(std::string_view charset) {
-  return mail::EqualsIgnoreCase(charset, "us-ascii") || mail::IsKnownCharset(WidestCharset(charset));
+  return mail::EqualsIgnoreCase(charset, "us-ascii") || mail::IsKnownCharset(mail::WidestCharset(charset));
 }
 
 }  // namespace jmap

@@ -18,11 +18,7 @@ enum class TextRules : std::uint8_t {
 // The Text form.
 std::string HeaderText(std::string_view body, TextRules rules = TextRules::kStrict);
 
-// The charset in which to read text that is labelled `charset`. Mail clients name the standard, and write their
-// platform's superset of it.
-std::string_view WidestCharset(std::string_view charset);
-
-// Whether text in that charset is read without guessing.
+// Whether text with this label is read without guessing.
 bool IsReadableCharset(std::string_view charset);
 
 }  // namespace jmap

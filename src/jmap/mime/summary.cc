@@ -5,7 +5,7 @@
 
 #include "imap/proto/preview.h"
 #include "jmap/mime/body_parts.h"
-#include "jmap/mime/mail_text.h"
+#include "mail/unpacked_message.h"
 
 namespace jmap {
 
@@ -19,10 +19,7 @@ mail::Range PreviewRangeOf(const mail::MimePart& root) {
 BodySummary SummaryOf(const mail::MimePart& root, std::string_view preview_bytes) {
   BodySummary summary{.has_attachment = HasAttachment(root)};
   if (const mail::MimePart* const part = imap::PartForPreview(root)) {
-    const std::string charset(WidestCharset(FindParameter(part->parameters, "charset")));
-    mail::MimePart text = *part;
-    text.parameters = {{"charset", charset}};
-    summary.preview = imap::PreviewOf(text, preview_bytes);
+    summary.preview = imap::PreviewOf(*part, preview_bytes);
   }
   return summary;
 }
@@ -31,6 +28,7 @@ std::optional<BodySummary> SummaryOfStart(std::string_view start) {
   // Half a line could look like a delimiter.
   start = start.substr(0, start.rfind('\n') + 1);
   const mail::MimePart root = mail::ScanMime(start);
+  if (mail::HasWrapper(root)) return std::nullopt;
   std::vector<LeafPart> leaves = LeafPartsOf(root);
   const mail::MimePart* const last = leaves.back().part;
   const mail::MimePart* const previewed = imap::PartForPreview(root);

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <utility>
 
+#include "imap/proto/search_evaluation.h"
+#include "jmap/email/email_content.h"
 #include "mail/ascii.h"
 
 namespace jmap {
@@ -66,7 +68,9 @@ class ConditionParser {
 
   Outcome<FilterNode> Parse() {
     for (const auto& [name, value] : reader_.object()) {
-      if (std::ranges::find(kConditionProperties, std::string_view(name)) == kConditionProperties.end())
+      const bool is_extension = name == "attachmentName" && scope_.context->Uses(kWebmailCapability);
+      if (!is_extension &&
+          std::ranges::find(kConditionProperties, std::string_view(name)) == kConditionProperties.end())
         return Failure("unsupportedFilter", "Emails cannot be filtered by one of these properties");
       reader_.RefuseNull(name);
     }
@@ -139,6 +143,8 @@ class ConditionParser {
     RETURN_IF_ERROR(AddText(reader_.String("subject"), {.kind = kHeader, .field = "subject"}));
     RETURN_IF_ERROR(ReadHeader());
     RETURN_IF_ERROR(AddText(reader_.String("text"), {.kind = kText, .of_shown_fields = true}));
+    RETURN_IF_ERROR(AddText(reader_.String("attachmentName"),
+                            {.kind = kText, .field = std::string(imap::kFileNames), .of_shown_fields = true}));
     return AddText(reader_.String("body"), {.kind = kBody});
   }
 
@@ -167,6 +173,7 @@ class ConditionParser {
       key.text = term.text;
       key.is_whole_words = term.is_phrase;
       key.text_index = all_terms.children.size() - 1;
+      if (place.kind == kText && place.field == imap::kFileNames) continue;
       if (!is_negated_ && (place.kind == kText || place.field == "subject")) tree_->subject_terms.push_back(term);
       if (!is_negated_ && place.kind != kHeader) tree_->body_terms.push_back(term);
     }

@@ -44,6 +44,18 @@ async::Task<Result<const mail::MimePart*>> MessageReader::Structure() {
   co_return &*structure_;
 }
 
+async::Task<Result<const mail::MimePart*>> MessageReader::UnpackedStructure() {
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await Structure());
+  if (!mail::HasWrapper(*root)) co_return root;
+  if (unpacked_ == nullptr) unpacked_ = std::make_unique<mail::UnpackedMessage>(*root, size_bytes_);
+  while (!unpacked_->done()) {
+    ASSIGN_OR_CO_RETURN(const std::string bytes, co_await Piece(unpacked_->wanted().offset, unpacked_->wanted().size));
+    unpacked_->Step(bytes);
+    if (turn_->IsOver()) co_await turn_->Pass();
+  }
+  co_return &unpacked_->root();
+}
+
 async::Task<Result<>> MessageReader::ScanLarge() {
   mail::StructureScanner scanner;
   for (std::uint64_t at = 0; at < size_bytes_; at += kWholeBytesMax) {
@@ -106,6 +118,7 @@ async::Task<Result<std::optional<mail::SectionBytes>>> MessageReader::FindFields
 }
 
 async::Task<Result<std::string>> MessageReader::Bytes(mail::Range range) {
+  if (unpacked_ != nullptr && unpacked_->Holds(range)) co_return std::string(unpacked_->BytesOf(range));
   std::string bytes;
   while (bytes.size() < range.size) {
     const std::uint64_t size = std::min(kWholeBytesMax, range.size - bytes.size());

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "base/result.h"
 #include "mail/mime.h"
 #include "mail/section.h"
+#include "mail/unpacked_message.h"
 #include "mailboxes/folder.h"
 #include "search/message_text.h"
 
@@ -51,6 +53,9 @@ class MessageReader {
   async::Task<base::Result<std::string_view>> Header();
   // Valid as long as this.
   async::Task<base::Result<const mail::MimePart*>> Structure();
+  // The same with the content of winmail.dat and opaque signatures as further parts, which Bytes() and Piece() read
+  // too. It takes mail::MemoryOfUnpacking().
+  async::Task<base::Result<const mail::MimePart*>> UnpackedStructure();
   // Where a section lies; nothing when the message has no such section. `last` is the caller's cache for this folder.
   async::Task<base::Result<std::optional<mail::SectionBytes>>> Find(mail::Section section,
                                                                     std::optional<FoundSection>* last);
@@ -61,6 +66,8 @@ class MessageReader {
 
   async::Turn* turn() const { return turn_; }
   std::uint64_t size_bytes() const { return size_bytes_; }
+  // What UnpackedStructure() keeps in memory.
+  std::uint64_t unpacked_bytes() const { return unpacked_ == nullptr ? 0 : unpacked_->size_bytes(); }
 
  private:
   static constexpr std::uint64_t kWholeBytesMax = search::kWholeMessageBytesMax;  // Up to here it is read once.
@@ -88,6 +95,7 @@ class MessageReader {
   std::uint64_t last_end_ = UINT64_MAX;  // Of the last part that was read from the store; none at first.
   std::optional<std::size_t> header_size_;
   std::optional<mail::MimePart> structure_;
+  std::unique_ptr<mail::UnpackedMessage> unpacked_;  // Null: no wrapper, or not asked for.
 };
 
 }  // namespace mailboxes

@@ -20,7 +20,7 @@ bool LooksIntoOtherFields(const imap::SearchKey& key) {
 
 // The index of an account knows neither where in that text a word stands, nor whether it was found as a whole.
 bool LooksIntoAllShownText(const imap::SearchKey& key) {
-  return key.kind == imap::SearchKey::Kind::kText && key.of_shown_fields && !key.is_whole_words;
+  return key.kind == imap::SearchKey::Kind::kText && key.of_shown_fields && !key.is_whole_words && key.field.empty();
 }
 
 // A few searchers each take the next group, so that index, disk and processor all have work.

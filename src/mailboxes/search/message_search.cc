@@ -7,6 +7,7 @@
 
 #include "mail/ascii.h"
 #include "mail/date.h"
+#include "mail/file_name.h"
 #include "mail/search_text.h"
 #include "search/message_text.h"
 #include "search/words.h"
@@ -43,7 +44,8 @@ MessageSearch::MessageSearch(const imap::SearchKey& key, async::Turn* turn,
                       .whole_words = text.is_whole_words ? mail::FoldForSearch(text.text) : "",
                       .field = {},
                       .in_header = text.in_header,
-                      .of_shown_fields = text.of_shown_fields});
+                      .of_shown_fields = text.of_shown_fields,
+                      .of_file_names = text.of_file_names});
     const std::size_t neighbours_bytes = text.is_whole_words ? 2 * kCharacterBytesMax : 0;
     overlap_bytes_ = std::max(overlap_bytes_, texts_.back().text.size_bytes() + neighbours_bytes);
   }
@@ -82,11 +84,15 @@ async::Task<Result<imap::HeaderFacts>> MessageSearch::Header(MessageReader* read
 
 async::Task<Result<std::vector<bool>>> MessageSearch::Content(MessageReader* reader) const {
   std::vector<bool> found(texts_.size(), false);
-  ASSIGN_OR_CO_RETURN(const mail::MimePart* root, co_await reader->Structure());
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* root, co_await reader->UnpackedStructure());
   std::vector<const mail::MimePart*> parts;
   CollectParts(*root, parts);
+  const bool needs_names = std::ranges::any_of(texts_, &Sought::of_file_names);
+  const bool needs_only_names = std::ranges::all_of(texts_, &Sought::of_file_names);
   for (const mail::MimePart* part : parts) {
     if (AllFound(found)) break;
+    if (needs_names) co_await Look({mail::FoldForSearch(mail::DecodeFileName(*part))}, Place::kFileName, &found);
+    if (needs_only_names) continue;
     CO_RETURN_IF_ERROR(co_await ContentOfHeader(part, part == root, reader, &found));
     if (!mail::HasSearchText(*part)) continue;
     CO_RETURN_IF_ERROR(co_await ContentOfBody(part, reader, &found));
@@ -141,6 +147,7 @@ async::Task<void> MessageSearch::Look(Window window, Place place, std::vector<bo
 }
 
 bool MessageSearch::Sought::IsSoughtIn(Place place) const {
+  if (of_file_names || place == Place::kFileName) return of_file_names && place == Place::kFileName;
   return place == Place::kBody || (in_header && of_shown_fields == (place == Place::kShownFieldBody));
 }
 

@@ -37,7 +37,7 @@ class MessageSearch {
     bool has_start = true;
     bool has_end = true;
   };
-  enum class Place : std::uint8_t { kBody, kField, kShownFieldBody };
+  enum class Place : std::uint8_t { kBody, kField, kShownFieldBody, kFileName };
 
   struct Sought {
     bool IsSoughtIn(Place place) const;
@@ -49,6 +49,7 @@ class MessageSearch {
     bool of_addresses = false;  // Likewise: SearchKey::of_addresses.
     bool in_header = false;     // Of a content key: TEXT looks into the header of the message too.
     bool of_shown_fields = false;
+    bool of_file_names = false;
   };
 
   async::Task<base::Result<>> ContentOfHeader(const mail::MimePart* part, bool is_root, MessageReader* reader,

@@ -8,7 +8,10 @@ import json
 import os
 import random
 import re
+import struct
+import subprocess
 import sys
+import tempfile
 import unittest
 import urllib.request
 from email.message import EmailMessage
@@ -27,6 +30,20 @@ def with_attachment(subject: str, content: bytes, media_type: str) -> bytes:
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n"
             f"Grüße\r\nfrom {subject}\r\n--b\r\nContent-Type: {media_type}; name=file\r\nContent-Transfer-Encoding: base64\r\n\r\n"
             ).encode() + base64.encodebytes(content).replace(b"\n", b"\r\n") + b"--b--\r\n"
+
+
+def winmail(name: str, content: bytes) -> bytes:
+    attributes = ((0x9002, b""), (0x8010, name.encode()), (0x800F, content))
+    return b"\x78\x9f\x3e\x22\0\0" + b"".join(struct.pack("<BII", 2, key, len(data)) + data + b"\0\0" for key, data in attributes)
+
+
+def opaquely_signed(entity: bytes) -> bytes:
+    with tempfile.TemporaryDirectory() as folder:
+        def openssl(arguments: str) -> bytes:
+            return subprocess.run(["openssl", *arguments.split()], cwd=folder, input=entity, capture_output=True, check=True).stdout
+
+        openssl("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out certificate -subj /CN=test")
+        return openssl("smime -sign -nodetach -binary -signer certificate -inkey key").replace(b"\n", b"\r\n")
 
 
 class EmailGetTest(unittest.TestCase):
@@ -186,6 +203,31 @@ class EmailGetTest(unittest.TestCase):
         self.assertEqual((message["Subject"], message["To"], picture.get_filename()), ("Fwd: 東京", '"B, ö" <b@x.test>', "Bild ä.png"))
         self.assertTrue(text.get_content() == "Grüße\r\n" * 20_000 and picture.get_content() == PICTURE and forwarded in written)
         self.assertEqual(enclosed.get_content_type(), "message/rfc822")
+
+    def test_the_content_of_wrappers_is_read_found_and_forwarded(self) -> None:
+        entity = with_attachment("Lisbon", winmail("harbour.png", PICTURE), "application/ms-tnef")
+        message = b"Subject: wrapped\r\n" + opaquely_signed(entity)
+        email_id = self.append(message)
+        found = self.get(email_id, "preview", "hasAttachment", "textBody", "attachments", "bodyValues", fetchTextBodyValues=True)
+        self.assertEqual((found["preview"], found["hasAttachment"]), ("Grüße from Lisbon", True))
+        self.assertEqual([(part["name"], part["partId"], part["blobId"].removeprefix(email_id)) for part in found["attachments"]],
+                         [("harbour.png", "4", "-4"), ("file", "3-unpacked", "-3"), ("smime.p7m", "1-unpacked", "-1")])
+        self.assertTrue(self.jmap.download(email_id + "-4").body == PICTURE and self.jmap.download(email_id).body == message)
+        self.assertTrue(self.jmap.download(email_id + "-1").body == base64.b64decode(message.split(b"\r\n\r\n")[1]))
+
+        def matches(**condition: str) -> bool:
+            answer = self.jmap.request(("Email/query", {"filter": condition}), using=[CORE, MAIL, "urn:posthorn:jmap:webmail"])
+            return email_id in answer[0][1]["ids"]
+
+        self.assertEqual([matches(text="lisbon"), matches(attachmentName="HARBOUR"), matches(attachmentName="lisbon")], [True, True, False])
+        self.imap.select("INBOX", readonly=True)
+        number = self.imap.search(None, "BODY", "Lisbon")[1][0].decode()
+        self.assertNotIn("harbour", str(self.imap.fetch(number, "BODYSTRUCTURE")))
+        self.imap.close()
+        draft = {name: found[name] for name in ("textBody", "attachments", "bodyValues")}
+        draft["mailboxIds"] = {self.jmap.mailboxes()["Inbox"]: True}
+        forward = self.get(self.jmap.call("Email/set", create={"draft": draft})["created"]["draft"]["id"], "attachments")
+        self.assertTrue(self.jmap.download(forward["attachments"][0]["blobId"]).body == PICTURE)
 
     def test_a_download_follows_an_email_that_is_moved(self) -> None:
         content = PICTURE * 20  # More than the sockets hold.

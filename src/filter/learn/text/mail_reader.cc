@@ -10,8 +10,10 @@
 #include "filter/learn/text/url_list.h"
 #include "filter/learn/text/visible_text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
 #include "mail/html.h"
+#include "mail/parameters.h"
+#include "mail/part_charset.h"
+#include "mail/unpacking_visitor.h"
 
 namespace filter::learn {
 namespace {
@@ -34,11 +36,6 @@ std::optional<ContentKind> KindOfContent(const mail::EntityWalk::Entity& entity,
   return part.subtype == "plain" || entity.is_root || part.type == "multipart" ? kPlainBody : kAttachedText;
 }
 
-std::string_view CharsetOf(const mail::MimePart& part) {
-  const auto found = std::ranges::find(part.parameters, "charset", &mail::Parameters::value_type::first);
-  return found == part.parameters.end() ? std::string_view() : found->second;
-}
-
 void MarkPart(const mail::MimePart& part, std::string* marks) {
   const auto mark = [marks](std::string_view kind, std::string_view value) {
     ((*marks += kind) += mail::LowerAscii(value.substr(0, kPartMarkBytesMax))) += '\n';
@@ -46,7 +43,8 @@ void MarkPart(const mail::MimePart& part, std::string* marks) {
   mark("part:", part.type + '/' + part.subtype);
   mark("encoding:", part.transfer_encoding);
   if (!part.disposition.empty()) mark("disposition:", part.disposition);
-  if (const std::string_view charset = CharsetOf(part); !charset.empty()) mark("charset:", charset);
+  if (const std::string_view charset = mail::ValueOfParameter(part.parameters, "charset"); !charset.empty())
+    mark("charset:", charset);
   for (const auto& [name, value] : part.disposition_parameters) {
     const std::size_t dot = value.rfind('.');
     if (name != "filename" || dot == std::string::npos || value.size() - dot > kFileNameBytesMax) continue;
@@ -57,8 +55,8 @@ void MarkPart(const mail::MimePart& part, std::string* marks) {
 // One part's way from its decoded bytes to its text.
 class TextOfPart {
  public:
-  TextOfPart(std::string_view charset, std::size_t bytes_max, UrlList* urls_in_text)
-      : converter_(charset), text_(bytes_max, urls_in_text) {}
+  TextOfPart(std::string_view charset, bool is_html, std::size_t bytes_max, UrlList* urls_in_text)
+      : converter_(charset, is_html), text_(bytes_max, urls_in_text) {}
 
   void ReadAsHtml(UrlList* urls, MailText* body, const ReadLimits& limits) {
     html_.emplace(&collector_.emplace(HtmlCollector::Targets{.text = &text_, .urls = urls, .body = body}, limits));
@@ -77,7 +75,7 @@ class TextOfPart {
     text_.Add(text);
   }
 
-  mail::Utf8Converter converter_;
+  mail::PartConverter converter_;
   VisibleText text_;
   std::optional<HtmlCollector> collector_;
   std::optional<mail::HtmlReader> html_;
@@ -91,13 +89,16 @@ class MailReader::Parts final : public mail::PartVisitor {
 
   void Add(std::string_view bytes, mail::PartVisitor* other) {
     other_ = other;
-    stream_.Add(bytes, this);
+    stream_.Add(bytes, &unpacker_);
   }
   MailText Finish(std::string_view header, mail::PartVisitor* other);
-  bool is_exact() const { return stream_.is_exact(); }
+  bool is_exact() const { return stream_.is_exact() && unpacker_.is_exact(); }
 
   void OnPart(const mail::EntityWalk::Entity& entity, const mail::MimePart& fields) override;
-  bool WantsBody() const override { return kind_.has_value() || (other_ != nullptr && other_->WantsBody()); }
+  // The other visitor decides whether there is memory for a wrapper.
+  bool WantsBody() const override {
+    return kind_.has_value() || (other_ != nullptr ? other_->WantsBody() : is_wrapper_);
+  }
   void OnBody(std::string_view bytes) override;
   void OnEnclosedHeader(std::string_view bytes) override;
 
@@ -123,6 +124,8 @@ class MailReader::Parts final : public mail::PartVisitor {
 
   ReadLimits limits_;
   mail::PartStream stream_;
+  mail::WrapperOpener opener_;
+  mail::UnpackingVisitor unpacker_{this, &opener_};
   mail::PartVisitor* other_ = nullptr;
   MailText out_;  // Its text is that of the body, until the end.
   std::string attached_text_;
@@ -139,12 +142,14 @@ class MailReader::Parts final : public mail::PartVisitor {
   std::optional<ContentKind> kind_;
   std::string subtype_;
   std::string charset_;
+  bool is_wrapper_ = false;
   std::optional<TextOfPart> text_;  // From its first byte on.
 };
 
 MailText MailReader::Parts::Finish(std::string_view header, mail::PartVisitor* other) {
   other_ = other;
-  stream_.Finish(this);
+  stream_.Finish(&unpacker_);
+  unpacker_.EndPart();
   EndText();
   out_.fields = ReadFields(header, limits_);
   JoinTexts();
@@ -160,7 +165,8 @@ void MailReader::Parts::OnPart(const mail::EntityWalk::Entity& entity, const mai
   kind_ = entity.has_parts ? std::nullopt : KindOfContent(entity, fields);
   has_enclosed_ = has_enclosed_ || entity.is_enclosed || kind_ == kEnclosedText;
   subtype_ = fields.subtype;
-  charset_ = CharsetOf(fields);
+  charset_ = mail::ValueOfParameter(fields.parameters, "charset");
+  is_wrapper_ = mail::MayBeWrapper(fields);
 }
 
 void MailReader::Parts::OnBody(std::string_view bytes) {
@@ -189,7 +195,7 @@ void MailReader::Parts::BeginText() {
   const bool is_document = kind_ == kAttachedText && (is_html || subtype_ == "calendar");
   // One byte is kept for the line end behind the part.
   const std::size_t room = limits_.text_bytes_max - std::min(limits_.text_bytes_max, content.text_bytes + 1);
-  text_.emplace(charset_, room, is_document ? nullptr : &content.urls_in_text);
+  text_.emplace(charset_, is_html, room, is_document ? nullptr : &content.urls_in_text);
   if (kind_ == kHtmlBody) {
     text_->ReadAsHtml(&body_links_, &out_, limits_);
   } else if (is_html) {

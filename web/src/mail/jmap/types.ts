@@ -138,6 +138,7 @@ export interface Condition {
   hasKeyword?: string;
   notKeyword?: string;
   hasAttachment?: boolean;
+  attachmentName?: string;
   minSize?: number;
   maxSize?: number;
   text?: string;

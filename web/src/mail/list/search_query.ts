@@ -106,8 +106,7 @@ function conditionOf({ operator, value, isPhrase }: Term, scope: SearchScope): C
       return bytes === undefined ? undefined : { [operator === "larger" ? "minSize" : "maxSize"]: bytes };
     }
     case "filename":
-      // JMAP has no condition for the names alone, but they are part of the body.
-      return { hasAttachment: true, body: sought };
+      return { attachmentName: sought };
     default:
       return { [operator ?? "text"]: sought };
   }

@@ -33,7 +33,7 @@ test("a search becomes conditions", () => {
     ["subject：“年度 报告” 東京", { subject: '"年度 报告"' }, { text: "東京" }],
     ["Label:inbox older_than:1y", { inMailbox: "F1" }, { before: "2025-03-15T00:00:00Z" }],
     ["larger:1.5M smaller:20kb size:7", { minSize: 1_572_864 }, { maxSize: 20_480 }, { minSize: 7 }],
-    ["filename:pdf", { hasAttachment: true, body: "pdf" }],
+    ["filename:pdf", { attachmentName: "pdf" }],
     ['from:Me to:"me" me', { from: '"me@x.test"' }, { to: '"me"' }, { text: "me" }],
     ['from: "still typ', { text: '"still typ"' }],
   ];

@@ -59,8 +59,11 @@ export function otherPartsOf(body: EmailBody): BodyPart[] {
   const parts = bodyPartsOf(body);
   const others = [...parts.filter((part) => !isText(part)), ...parts.filter(isText).slice(TEXTS_MAX)];
   const byId = new Map([...others, ...body.attachments].map((part) => [part.partId, part]));
-  return [...byId.values()].filter(({ blobId }) => blobId);
+  return [...byId.values()].filter((part) => part.blobId && !isUnpacked(part));
 }
+
+/** A winmail.dat or an opaque signature whose content the server lists as parts of their own. */
+const isUnpacked = ({ partId }: BodyPart) => !!partId?.endsWith("-unpacked");
 
 /** For a part that may have no Content-ID. */
 const referenceTo = ({ partId }: BodyPart) => `cid:${partId}@part.invalid`;
@@ -120,7 +123,8 @@ export const textsOf = (body: EmailBody) => piecesOf(body).filter((piece) => "va
 /** Without the images that the HTML shows. It cannot show all that it names: a PDF or a TIFF file, for example. */
 export function filesOf(body: EmailBody): BodyPart[] {
   const others = otherPartsOf(body);
-  if (others.length === 0) return [];
+  const wrappers = body.attachments.filter(isUnpacked);
+  if (others.length === 0) return wrappers;
   const shown = new Set(
     textsOf(body)
       .flatMap((text) => (text.isHtml ? imagesIn(text.value) : []))
@@ -128,7 +132,7 @@ export function filesOf(body: EmailBody): BodyPart[] {
       .map((cid) => partWithCid(body, cid))
       .flatMap((part) => (part && isSafeImageType(part.type) ? part.partId : [])),
   );
-  return others.filter((part) => !shown.has(part.partId) || part.disposition === "attachment");
+  return [...others.filter((part) => !shown.has(part.partId) || part.disposition === "attachment"), ...wrappers];
 }
 
 const TEXT_FILE_BYTES_MAX = 256 << 10;
