@@ -10,9 +10,9 @@
 #include "filter/learn/text/url_list.h"
 #include "filter/learn/text/visible_text.h"
 #include "mail/ascii.h"
+#include "mail/charset.h"
 #include "mail/html.h"
 #include "mail/parameters.h"
-#include "mail/part_charset.h"
 #include "mail/unpacking_visitor.h"
 
 namespace filter::learn {
@@ -55,8 +55,8 @@ void MarkPart(const mail::MimePart& part, std::string* marks) {
 // One part's way from its decoded bytes to its text.
 class TextOfPart {
  public:
-  TextOfPart(std::string_view charset, bool is_html, std::size_t bytes_max, UrlList* urls_in_text)
-      : converter_(charset, is_html), text_(bytes_max, urls_in_text) {}
+  TextOfPart(std::string_view charset, std::size_t bytes_max, UrlList* urls_in_text)
+      : converter_(charset), text_(bytes_max, urls_in_text) {}
 
   void ReadAsHtml(UrlList* urls, MailText* body, const ReadLimits& limits) {
     html_.emplace(&collector_.emplace(HtmlCollector::Targets{.text = &text_, .urls = urls, .body = body}, limits));
@@ -75,7 +75,7 @@ class TextOfPart {
     text_.Add(text);
   }
 
-  mail::PartConverter converter_;
+  mail::Utf8Converter converter_;
   VisibleText text_;
   std::optional<HtmlCollector> collector_;
   std::optional<mail::HtmlReader> html_;
@@ -195,7 +195,7 @@ void MailReader::Parts::BeginText() {
   const bool is_document = kind_ == kAttachedText && (is_html || subtype_ == "calendar");
   // One byte is kept for the line end behind the part.
   const std::size_t room = limits_.text_bytes_max - std::min(limits_.text_bytes_max, content.text_bytes + 1);
-  text_.emplace(charset_, is_html, room, is_document ? nullptr : &content.urls_in_text);
+  text_.emplace(charset_, room, is_document ? nullptr : &content.urls_in_text);
   if (kind_ == kHtmlBody) {
     text_->ReadAsHtml(&body_links_, &out_, limits_);
   } else if (is_html) {
