@@ -1,5 +1,6 @@
 // What a user has chosen about the look and the behaviour of the pages, as texts by name. The account has them.
 // Pages read and change the browser's copy, and so never wait for the server.
+import { USER_KEY } from "./kept_mail";
 import { Store, useStore } from "./store";
 
 type Values = Record<string, string>;
@@ -77,15 +78,20 @@ export const hasUnsentChoices = () => differing(ownValues(), knownValues()).leng
 
 /**
  * `update` gets what has changed here, where null removes a choice, and gives all that the account has afterwards. If
- * it gives nothing or throws, the changes stay for the next time.
+ * it gives nothing or throws, the changes stay for the next time. Another tab may erase the copy at any time, or fill
+ * it for another user, and nothing of that must reach the account.
  */
 export async function exchangeChoices(
+  userId: string | undefined,
   update: (changes: Record<string, string | null>, known: Values) => Promise<Values | undefined>,
 ): Promise<void> {
+  const isOwn = () => localStorage.getItem(USER_KEY) === userId;
+  if (!isOwn()) return;
+  const hadKnown = KNOWN_KEY in localStorage;
   const [sent, known] = [ownValues(), knownValues()];
   const changes = Object.fromEntries(differing(sent, known).map((name) => [name, sent[name] ?? null]));
   const values = await update(changes, known);
-  if (!values) return;
+  if (!values || !isOwn() || (hadKnown && !(KNOWN_KEY in localStorage))) return;
   // What the user has chosen meanwhile stays.
   const news = differing(sent, values).filter((name) => read(name) === (sent[name] ?? ""));
   for (const name of news) write(name, values[name]);

@@ -8,6 +8,7 @@ const senders = new ChoiceSet("images");
 
 class Browser {
   [key: string]: unknown;
+  "mail.user" = "1";
 
   getItem(key: string) {
     return this[key] ?? null;
@@ -23,7 +24,7 @@ class Browser {
 const enter = (browser = new Browser()) => Object.assign(globalThis, { localStorage: browser }).localStorage;
 
 function exchangeWith(account: Record<string, string>, meanwhile?: () => void): Promise<void> {
-  return exchangeChoices((changes) => {
+  return exchangeChoices("1", (changes) => {
     for (const [name, value] of Object.entries(changes)) {
       if (value === null) delete account[name];
       else account[name] = value;
@@ -58,7 +59,6 @@ test("the choices that an older release has stored are taken over, and other key
   const account = { user: "2", newer: "choice" };
   enter();
   localStorage.setItem("mail.format", "plain");
-  localStorage.setItem("mail.user", "1");
   await exchangeWith(account);
   await exchangeWith(account);
   assert.deepEqual(
@@ -71,8 +71,8 @@ test("a choice outlasts a failed exchange, and one that was under way", async ()
   const account = { density: "comfortable" };
   enter();
   format.set("plain");
-  await assert.rejects(exchangeChoices(() => Promise.reject(new Error("offline"))));
-  await exchangeChoices(() => Promise.resolve(undefined));
+  await assert.rejects(exchangeChoices("1", () => Promise.reject(new Error("offline"))));
+  await exchangeChoices("1", () => Promise.resolve(undefined));
   await exchangeWith(account, () => density.set("compact"));
   assert.deepEqual([density.value, hasUnsentChoices()], ["compact", true]);
   await exchangeWith(account);
@@ -83,6 +83,30 @@ test("a choice that the account has refused is taken back", async () => {
   enter();
   await exchangeWith({ format: "plain" });
   senders.set(["a@x.test"], true);
-  await exchangeChoices((_, known) => Promise.resolve(known));
+  await exchangeChoices("1", (_, known) => Promise.resolve(known));
   assert.deepEqual([format.value, senders.members, hasUnsentChoices()], ["plain", [], false]);
+});
+
+test("a copy that another tab has erased, or given to another user, changes no account", async () => {
+  for (const user of ["1", "2"]) {
+    const account = { format: "plain" };
+    enter();
+    await exchangeWith(account);
+    Object.assign(account, { "images/a@x.test": "on" });
+    await exchangeWith(account, () => enter().setItem("mail.user", user));
+    assert.deepEqual(Object.keys(localStorage), ["mail.user"]);
+  }
+  const account = {};
+  senders.set(["b@x.test"], true);
+  await exchangeWith(account);
+  assert.deepEqual(account, {});
+});
+
+test("consent that the server has ended does not come back from a browser's copy", async () => {
+  const account = {};
+  enter();
+  await exchangeWith({ "images/spy@x.test": "on" });
+  format.set("plain");
+  await exchangeWith(account);
+  assert.deepEqual([account, senders.members, hasUnsentChoices()], [{ format: "plain" }, [], false]);
 });

@@ -60,8 +60,13 @@ export async function endNotifications(): Promise<void> {
 /** The browser may wait for its push service, which need not be reachable. */
 const NOTIFICATIONS_MILLISECONDS_MAX = 5000;
 
+/** Whose settings are in the browser's storage. It stays if a session expires. */
+export const USER_KEY = "mail.user";
+
 /** All but drafts. */
 export async function eraseMailSettings(): Promise<void> {
+  // Other tabs see the keys go one by one, and must not take that for the user's choice.
+  localStorage.removeItem(USER_KEY);
   for (const key of Object.keys(localStorage)) if (key.startsWith("mail.")) localStorage.removeItem(key);
   const timeout = new Promise((resolve) => setTimeout(resolve, NOTIFICATIONS_MILLISECONDS_MAX));
   // It fails in a browser that has no notifications.

@@ -6,6 +6,7 @@ import "./shell/layout.css";
 import "./list/list.css";
 import { render } from "preact";
 import { useEffect } from "preact/hooks";
+import { USER_KEY } from "../core/kept_mail";
 import { useLoading } from "../core/loading";
 import { goTo, route } from "../core/route";
 import { loadSession, myAddress, myId, reloadSession, session, watchSession } from "../core/session";
@@ -33,9 +34,6 @@ import { forgetOpenDrafts, hasUnsavedDrafts, saveDrafts } from "./write/open_dra
 const ForgotPasswordPage = lazy(async () => (await import("../shell/password_link")).ForgotPasswordPage);
 const RequiredStepPage = lazy(async () => (await import("../shell/required_step")).RequiredStepPage);
 
-/** Whose settings are in the browser's storage. It stays if a session expires. */
-const USER_KEY = "mail.user";
-
 const isFromConsole = takeHandOver();
 
 // The login form takes the query out of the address.
@@ -55,10 +53,10 @@ async function openMail(): Promise<void> {
   if (myId() !== id || myAddress() !== jmapSession.value?.username) return startAfresh();
   jmapSession.listen(followRename);
   ownAccount().wake();
-  startSettings();
   startPush();
   startWorker();
   owner.set(id);
+  startSettings();
   if (!mailto) return;
   history.replaceState(null, "", location.pathname + location.hash);
   compose({ mailto });

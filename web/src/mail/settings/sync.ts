@@ -3,7 +3,7 @@ import { announceChoices, choiceChanges, exchangeChoices, hasUnsentChoices } fro
 import { Store } from "../../core/store";
 import { t } from "../../core/texts";
 import { Batch, patiently } from "../jmap/client";
-import { isLeaving } from "../lifecycle";
+import { isLeaving, owner } from "../lifecycle";
 import { takeOverSenders } from "../read/consent";
 import { onReconnection, onStateChange, ownAccount } from "../store/accounts";
 import { notifyFailure } from "../ui/toasts";
@@ -25,7 +25,7 @@ declare module "../jmap/types" {
 export const vacation = new Store<Vacation | undefined>(undefined);
 
 const exchange = () =>
-  exchangeChoices(async (changes, known) => {
+  exchangeChoices(owner.value, async (changes, known) => {
     const batch = new Batch();
     const update = batch.add("Choices/update", { changes });
     const properties = ["isEnabled", "fromDate", "toDate"];
