@@ -24,7 +24,8 @@ export async function exportFolder(
       return [];
     }
   };
-  const all = await folder.list();
+  const all = await folder.list((id) => job.omit(id, "missing"));
+  const count = all.length + job.omittedCount;
   const entries: Blob[] = [];
   let [bytes, fileCount] = [0, 0];
   for (const some of groupsOf(all, TRANSFERS_AT_ONCE)) {
@@ -38,7 +39,7 @@ export async function exportFolder(
       job.doneCount++;
     }
     job.signal.throwIfAborted();
-    job.advance((job.doneCount + job.omittedCount) / all.length);
+    job.advance((job.doneCount + job.omittedCount) / count);
   }
   if (entries.length > 0) save(new Blob(entries), fileCount && fileCount + 1);
 }

@@ -17,8 +17,8 @@ export interface Stored {
 
 export interface MailFolder {
   readonly messageBytesMax: number;
-  /** The oldest is first. */
-  list(): Promise<Stored[]>;
+  /** The oldest is first. `onMissing` gets each message that is damaged, or has been deleted meanwhile. */
+  list(onMissing?: (id: Id) => void): Promise<Stored[]>;
   read(blobId: Id): Promise<string>;
   /** Makes one attempt, and gives each message's refusal, if it has one. */
   add(mails: Mail[]): Promise<(JmapError | undefined)[]>;
@@ -47,11 +47,14 @@ export class JmapFolder implements MailFolder {
     private readonly signal: AbortSignal,
   ) {}
 
-  async list(): Promise<Stored[]> {
+  async list(onMissing?: (id: Id) => void): Promise<Stored[]> {
     const { accountId, signal } = this;
     const stored: Stored[] = [];
-    for (const ids of groupsOf(await this.ids(), OBJECTS_MAX))
-      stored.push(...(await call("Email/get", { accountId, ids, properties: PROPERTIES }, signal)).list);
+    for (const ids of groupsOf(await this.ids(), OBJECTS_MAX)) {
+      const { list, notFound } = await call("Email/get", { accountId, ids, properties: PROPERTIES }, signal);
+      stored.push(...list);
+      for (const id of notFound) onMissing?.(id);
+    }
     return stored;
   }
 

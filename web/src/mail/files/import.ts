@@ -104,7 +104,7 @@ export async function importFiles(files: File[], folder: MailFolder, job: Job): 
   const totalBytes = files.reduce((sum, { size }) => sum + size, 1);
   const group: Waiting[] = [];
   let [readBytes, number, lastFile] = [0, 0, ""];
-  for await (const found of findMessages(files, folder.messageBytesMax)) {
+  for await (const found of findMessages(files, folder.messageBytesMax, job.signal)) {
     job.signal.throwIfAborted();
     job.advance(Math.min((readBytes += found.bytes) / totalBytes, 1));
     number = found.name === lastFile ? number + 1 : 1;

@@ -12,11 +12,13 @@ import { fieldsOf, type Mail } from "./mbox";
 class FakeFolder implements MailFolder {
   messageBytesMax = 1000;
   readonly mails: Mail[] = [];
+  readonly missingIds: string[] = [];
   countMax = Infinity;
   /** It runs when messages have been stored, and may throw in place of the response. */
   onAdded?: () => void;
 
-  list() {
+  list(onMissing?: (id: string) => void) {
+    for (const id of this.missingIds) onMissing?.(id);
     return Promise.resolve(
       this.mails.map(({ text, keywords, receivedAt = "2020-01-01T00:00:00Z" }, index) => ({
         ...{ id: `M${index}`, blobId: String(index), keywords, receivedAt, subject: `Mail ${index}` },
@@ -110,14 +112,27 @@ test("packed files and other encodings are read, and all that is left out is nam
   );
 });
 
+test("an import can be canceled inside an endless message", async () => {
+  const [file, job] = [fileOf("endless", letter("x".repeat(5_000_000))), new Job()];
+  const slice = file.slice.bind(file);
+  let pieceCount = 0;
+  file.slice = (...range) => (++pieceCount === 3 && job.cancel(), slice(...range));
+  assert.deepEqual(await imported([file], new FakeFolder(), job), ["canceled", 0, 0]);
+  assert.ok(pieceCount < 10, `${pieceCount} pieces were read`);
+});
+
 test("a large export becomes several files that hold all but what it names", async () => {
   const [folder, copy, job] = [new FakeFolder(), new FakeFolder(), new Job()];
   await imported([fileOf("bad", letter("damaged")), ...many()], folder);
+  folder.missingIds.push("M99");
   const files: File[] = [];
   await exportFolder(folder, job, (content, number) => files.push(new File([content], String(number))), 3000);
   assert.deepEqual(
     [files.map(({ name }) => name), job.omissions.map(({ name }) => name)],
-    [["1", "2", "3"], ["Mail 0"]],
+    [
+      ["1", "2", "3"],
+      ["M99", "Mail 0"],
+    ],
   );
   await imported(files, copy);
   assert.deepEqual(copy.mails, folder.mails.slice(1));

@@ -9,7 +9,7 @@ const DRAW_MILLISECONDS = 250;
 export interface Omission {
   /** The file or the message. */
   name: string;
-  reason: FileProblem | Error;
+  reason: FileProblem | "missing" | Error;
 }
 
 export class Job {
@@ -30,7 +30,7 @@ export class Job {
   end?: "finished" | "canceled" | "failed";
   error?: unknown;
 
-  omit(name: string, reason: FileProblem | Error): void {
+  omit(name: string, reason: Omission["reason"]): void {
     if (this.omittedCount++ < NAMED_MAX) this.omissions.push({ name, reason });
   }
 

@@ -20,13 +20,14 @@ const GZIP_HEADER = "\x1f\x8b\x08\0\0\0\0\0\0\0";
 const ZIP_END_BYTES_MAX = 22 + 0xffff;
 /** What macOS and Windows add to a folder. */
 const SYSTEM_FILE = /\/$|(^|\/)(__MACOSX\/|\.DS_Store$|Thumbs\.db$|desktop\.ini$)/;
-/** A piece of deflated data grows a thousandfold at most. */
 const PIECE_BYTES = 1 << 16;
+/** Deflated data grows up to a thousandfold, and the page stands still until a piece is split. */
+const PACKED_PIECE_BYTES = 1 << 13;
 
-export async function* findMessages(files: File[], bytesMax: number): AsyncGenerator<Found> {
+export async function* findMessages(files: File[], bytesMax: number, signal: AbortSignal): AsyncGenerator<Found> {
   for (const file of files) {
     const unreadable: Source = { name: file.name, content: file, problem: "unreadable" };
-    for (const source of await sourcesIn(file).catch(() => [unreadable])) yield* messagesIn(source, bytesMax);
+    for (const source of await sourcesIn(file).catch(() => [unreadable])) yield* messagesIn(source, bytesMax, signal);
   }
 }
 
@@ -76,7 +77,7 @@ async function membersOf(zip: File): Promise<Source[]> {
   return members.length > 0 ? members : [{ ...whole, problem: "no_mail" }];
 }
 
-async function* messagesIn(source: Source, bytesMax: number): AsyncGenerator<Found> {
+async function* messagesIn(source: Source, bytesMax: number, signal: AbortSignal): AsyncGenerator<Found> {
   const { name, content } = source;
   let [readBytes, toldBytes, count] = [0, 0, 0];
   const place = () => {
@@ -88,10 +89,13 @@ async function* messagesIn(source: Source, bytesMax: number): AsyncGenerator<Fou
   try {
     const splitter = new Splitter(bytesMax);
     for await (const piece of problem ? [] : piecesOf(source, (bytes) => (readBytes = bytes))) {
+      // A small file may unpack to gigabytes without a single message.
+      signal.throwIfAborted();
       for (const entry of splitter.add(piece)) yield (count++, { ...place(), entry });
     }
     for (const entry of splitter.finish()) yield (count++, { ...place(), entry });
   } catch {
+    signal.throwIfAborted();
     problem = "unreadable";
   }
   readBytes = content.size;
@@ -100,11 +104,12 @@ async function* messagesIn(source: Source, bytesMax: number): AsyncGenerator<Fou
 
 /** Unpacked, without a byte order mark, and with UTF-16 as UTF-8. */
 async function* piecesOf({ content, isGzip }: Source, onRead: (bytes: number) => void): AsyncGenerator<string> {
+  const pieceBytes = isGzip ? PACKED_PIECE_BYTES : PIECE_BYTES;
   let at = 0;
   const packed = new ReadableStream<Bytes>({
     pull: async (controller) => {
       if (at >= content.size) return controller.close();
-      controller.enqueue(new Uint8Array(await content.slice(at, (at += PIECE_BYTES)).arrayBuffer()));
+      controller.enqueue(new Uint8Array(await content.slice(at, (at += pieceBytes)).arrayBuffer()));
       onRead(Math.min(at, content.size));
     },
   });
