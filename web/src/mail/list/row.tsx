@@ -13,6 +13,7 @@ import { timeOf } from "../store/order";
 import { MailIcon } from "../ui/icons";
 import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
 import { submissions } from "../write/submissions";
+import { withoutAttribution } from "./preview";
 import { shortTime } from "./times";
 
 const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
@@ -26,8 +27,7 @@ function marked(snippet: string) {
   return parts.map((part, index) => (index % 2 ? <mark key={index}>{textOf(part)}</mark> : textOf(part)));
 }
 
-/** The server leaves out a quote, but not the line that introduces it. */
-const previewOf = ({ preview }: Email) => withoutBidiControls(preview.replace(/^On [^.]{0,12}\d.{8,140}? wrote: /, ""));
+const previewOf = ({ preview }: Email) => withoutBidiControls(withoutAttribution(preview));
 
 const isMe = ({ email }: EmailAddress) => email.toLowerCase() === ownAccount().name.toLowerCase();
 
