@@ -73,9 +73,13 @@ export function useController(list: MailList, at: Place, layout: RowLayout) {
   const open = (row: Row) => {
     const { key, email, emails } = row;
     setCursorId(key);
-    const isOnlyDraft = emails.length === 1 && list.account.isDraft(email) && list.account.isOwn;
-    if (isOnlyDraft) compose({ kind: "draft", account: list.account, email });
-    else show(list, row);
+    const { account, spec, contains } = list;
+    const isInDrafts = account.mailbox(spec.mailboxId)?.role === "drafts";
+    const meant = isInDrafts ? emails.filter(contains) : emails;
+    const resumes = meant.length === 1 && account.isDraft(email) && account.isOwn;
+    // An answer is written in its conversation.
+    if (!resumes || emails.length > 1) show(list, row);
+    if (resumes) compose({ kind: "draft", account, email });
   };
 
   // When the user's own action takes the current conversation out of the list, the next one takes its place.
