@@ -16,6 +16,7 @@ from webmail.other_sites import PNG
 from webmail.writing_case import CAROL, EDITOR, TEAM, WINDOW, WritingCase, content_of, shape_of
 
 UNFOLD = "Show the quoted message"
+SHOWS_BCC = "shows who got a blind copy"
 PLAN = """<style>td { color: #006600 } button, .toolbar { display: none }</style>
 <center><table width=900><tr><td class=toolbar style="display: table-cell; position: fixed; inset: 0"><table><tr><td>Inner cell</table>
 <img src="cid:logo" alt=Logo><img src="https://tracker.test/pixel.png?a=1&b=2"><img src="cid:figures"></table></center>"""
@@ -58,7 +59,8 @@ class ComposerTest(WritingCase):
                       self.check_a_forward_in_plain_text, self.check_a_reply, self.check_a_reply_of_a_deputy,
                       self.check_discarding, self.check_scheduled_and_held_mail, self.check_deleting_scheduled_mail,
                       self.check_a_forward_of_many_parts, self.check_a_reply_in_its_conversation, self.check_styles_and_marks,
-                      self.check_a_copy_and_an_attached_forward, self.check_a_large_logo, self.check_a_draft_of_another_client):
+                      self.check_a_copy_and_an_attached_forward, self.check_an_attached_forward_with_blind_copies,
+                      self.check_a_large_logo, self.check_a_draft_of_another_client):
             check()
 
     def judge(self, name: str) -> None:
@@ -300,10 +302,7 @@ class ComposerTest(WritingCase):
         self.type("תודה")
         self.press("Save and close")
         self.await_drafts("Later", "Fwd: Visit")
-        self.browser.do("click", selector=".mail-folders a:has-text('Drafts')")
-        self.browser.do("click", selector=".mail-row a:has-text('Visit')")
-        self.browser.do("click", selector=".read-toggle:has-text('Draft')")
-        self.press("Edit")
+        self.resume("Visit")
         self.send_now()
         mail = self.received(CAROL, "Fwd: Visit")
         html = content_of(mail, "text/html")
@@ -314,6 +313,15 @@ class ComposerTest(WritingCase):
     def choose(self, menu: str, item: str) -> None:
         self.press(menu)
         self.press(item, role="menuitem")
+
+    def resume(self, subject: str) -> None:
+        """In a new page, whose row cannot stand for an older version of the draft."""
+        self.until("!document.querySelector('.write-window')")
+        self.browser.do("leave")
+        self.browser.open(self.url)
+        self.browser.do("click", selector=".mail-folders a:has-text('Drafts')")
+        self.until("document.title.includes('Drafts')")
+        self.browser.do("click", selector=f".mail-row a:has-text('{subject}')")
 
     def check_a_reply_in_its_conversation(self) -> None:
         """No key reaches the folded quotation, whose words ask for no attachment. The caret outlasts a look at other mail."""
@@ -330,6 +338,9 @@ class ComposerTest(WritingCase):
         self.until("document.activeElement.closest('.write-slot')")
         self.type(" a lot")
         self.assertEqual(self.browser.count(".read-message"), 1)
+        self.press("Save and close")
+        self.resume("Offer")
+        self.until(f"document.activeElement.closest('.write-slot') && {EDITOR}.textContent.includes('Thanks a lot')")
         self.send_now()
         self.assertRegex(content_of(self.received(ALICE, "Re: Offer"), "text/plain"), r"^Thanks a lot\s+On .*\s+> The offer is attached")
 
@@ -346,9 +357,7 @@ class ComposerTest(WritingCase):
         self.judge("the colours")
         self.keys("Escape")
         self.press("Save and close")
-        self.until("!document.querySelector('.write-window')")
-        self.browser.do("click", selector=".mail-folders a:has-text('Drafts')")
-        self.browser.do("click", selector=".mail-row a:has-text('Styled')")
+        self.resume("Styled")
         self.until(f"document.activeElement === {EDITOR}")
         self.keys("Shift+End")
         self.choose("Text color", "Red")
@@ -373,11 +382,22 @@ class ComposerTest(WritingCase):
         self.until("!document.querySelector('.write-window')")
         self.choose("More for this message", "Forward as attachment")
         self.see("Styled.eml", WINDOW)
+        self.assertNotIn(SHOWS_BCC, self.browser.text(WINDOW))
         self.enter({"To": CAROL})
         self.send_now()
         (attached,) = self.received(CAROL, "Fwd: Styled").iter_attachments()
         self.assertEqual(attached.get_content()["Message-ID"], self.received(ALICE, "Styled")["Message-ID"])
         self.assertIn("Styled", self.subjects_of(BOB, "Sent"))
+
+    def check_an_attached_forward_with_blind_copies(self) -> None:
+        self.store([f"Bcc: {CAROL}\r\n".encode() + bytes(letter("Discreet", BOB, ALICE))])
+        self.read("Discreet")
+        self.choose("More for this message", "Forward as attachment")
+        self.see(SHOWS_BCC, WINDOW)
+        self.press("Remove Discreet.eml")
+        self.until(f"!document.querySelector('{WINDOW} .notice')")
+        self.press("Discard draft")
+        self.until("!document.querySelector('.write-window')")
 
     def check_a_large_logo(self) -> None:
         self.browser.evaluate("location.hash = '#/settings'")

@@ -193,11 +193,12 @@ function headingOf(mail: Original, isForward: boolean): string {
   return [`---------- ${t("write.forwarded")} ----------`, ...lines].join("\n");
 }
 
-function asAttachment({ subject, blobId, size }: Original, from: Id, accountId: Id): Attachment {
+function asAttachment({ subject, blobId, size, bcc }: Original, from: Id, accountId: Id): Attachment {
   const words = withoutBidiControls(subject ?? "").replace(/[\p{Cc}\s\\/:*?"<>|]+/gu, " ");
   const name = `${[...words].slice(0, NAME_LENGTH_MAX).join("").trim() || "message"}.eml`;
   const place = placeOf(blobId, from, accountId);
-  return { key: crypto.randomUUID(), name, type: "message/rfc822", size, isInline: false, ...place };
+  const showsBcc = !!bcc?.length;
+  return { key: crypto.randomUUID(), name, type: "message/rfc822", size, isInline: false, showsBcc, ...place };
 }
 
 /** The draft is always in the user's own account, where colleagues do not see it. */

@@ -9,7 +9,7 @@ import type { MailAccount } from "../store/account";
 import { findAccount, ownAccount } from "../store/accounts";
 import { withModule } from "../ui/lazy";
 import { useShortcuts } from "../ui/shortcuts";
-import { notify, notifyFailure } from "../ui/toasts";
+import { notifyFailure } from "../ui/toasts";
 import { useIsNarrow } from "../ui/width";
 import { answerContent, copiedContent, newContent, senderAbout, senderIn } from "./beginnings";
 import { identities } from "./identities";
@@ -33,6 +33,12 @@ type Wish = { mailto?: string; about?: Subject } | ({ kind: Kind } & Subject);
 const windowView = new Store<typeof DraftWindow | undefined>(undefined);
 const loadWindow = async () => windowView.set((await import("./window")).DraftWindow);
 
+/** A browser remembers an import that has failed. So the identities come first, since they wait for a connection. */
+async function prepare(): Promise<void> {
+  await identities.load(ownAccount().id);
+  await loadWindow();
+}
+
 async function answer(kind: Answer, { account, email }: Subject): Promise<void> {
   const begun = openDrafts.value.find(
     ({ content: { below }, record }) =>
@@ -42,11 +48,10 @@ async function answer(kind: Answer, { account, email }: Subject): Promise<void> 
     return document.querySelector<HTMLElement>(".write-window.front :is(.write-editor, .write-plain)")?.focus();
   if (begun) return frontDraft.set(begun);
   openComposer(ownAccount().id, await answerContent(kind, account, email));
-  if (kind === "attach" && account.bodies.get(email.id)?.bcc?.length) notify({ text: t("write.shows_bcc") });
 }
 
 async function open(wish: Wish): Promise<void> {
-  if (!windowView.value) await loadWindow();
+  if (!windowView.value) await prepare();
   const own = ownAccount();
   if (!("kind" in wish)) {
     const { mailto, about } = wish;
@@ -69,15 +74,14 @@ export function compose(wish: Wish = {}): void {
   if (opening.has(key)) return;
   opening.add(key);
   open(wish)
-    .catch((error: unknown) => notifyFailure(t("write.failed.open"), error))
+    .catch((error: unknown) => notifyFailure(t(windowView.value ? "write.failed.open" : "mail.view_failed"), error))
     .finally(() => opening.delete(key));
 }
 
 export function Composers() {
   const [drafts, front, View] = [useStore(openDrafts), useStore(frontDraft), useStore(windowView)];
   useEffect(watchDrafts, []);
-  useEffect(() => afterStart(() => identities.want(ownAccount().id)), []);
-  useEffect(() => afterStart(() => void loadWindow().catch(() => undefined)), []);
+  useEffect(() => afterStart(() => void prepare().catch(() => undefined)), []);
   const lacksView = drafts.length > 0 && !View;
   useEffect(() => void (lacksView && withModule(loadWindow(), () => undefined)), [lacksView]);
   // The composer has the place of what the user goes to.

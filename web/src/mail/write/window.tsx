@@ -184,6 +184,11 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
           <ChosenMarks draft={draft} />
           <Body key={bodyVersion} draft={draft} files={files} />
           <Attachments draft={draft} />
+          {content.attachments.some(({ showsBcc }) => showsBcc) && (
+            <p class="notice warning" role="alert">
+              {t("write.shows_bcc")}
+            </p>
+          )}
           {draft.hasConflict && (
             <p class="notice warning" role="alert">
               {t("write.conflict")}
