@@ -18,6 +18,7 @@
 #include "base/random.h"
 #include "console/second_factor.h"
 #include "mail/digest.h"
+#include "mailboxes/webmail_choices.h"
 #include "sieve/account/runner.h"
 #include "sieve/account/script_layout.h"
 #include "sieve/forward_targets.h"
@@ -30,6 +31,7 @@ namespace {
 namespace json = boost::json;
 using accounts::StoredIdentity;
 using console::SecondFactor;
+using mailboxes::WebmailChoices;
 
 // The salt, followed by the digest of each fact that is in force.
 class AccessFacts {
@@ -280,6 +282,23 @@ void RemoveRevokedIdentityAddresses(const AccessFacts& facts, store::AccountValu
   value->bytes = base::EncodeRecord(identity);
 }
 
+void AddConsentFacts(const std::vector<store::AccountValue>& values, AccessFacts* facts) {
+  const WebmailChoices choices = RecordIn<WebmailChoices>(values).value_or(WebmailChoices());
+  for (const auto& [name, value] : choices.entries) {
+    if (name.starts_with(WebmailChoices::kImagesPrefix)) facts->Add("consent", name);
+  }
+}
+
+// The report does not name it, because the webmail asks again at the sender's next message.
+void RemoveRevokedConsent(const AccessFacts& facts, std::vector<store::AccountValue>* values) {
+  std::optional<WebmailChoices> choices = RecordIn<WebmailChoices>(*values);
+  if (!choices) return;
+  std::erase_if(choices->entries, [&facts](const auto& entry) {
+    return entry.first.starts_with(WebmailChoices::kImagesPrefix) && !facts.Has("consent", entry.first);
+  });
+  std::ranges::find(*values, WebmailChoices::kName, &store::AccountValue::name)->bytes = base::EncodeRecord(*choices);
+}
+
 }  // namespace
 
 std::string DigestAccess(const AccountAccess& access) {
@@ -306,6 +325,7 @@ std::string DigestAccess(const AccountAccess& access) {
   for (const store::AccountValue& value : access.values) {
     if (value.name.starts_with(StoredIdentity::kName)) AddIdentityFacts(value, &facts);
   }
+  AddConsentFacts(access.values, &facts);
   return facts.Encode();
 }
 
@@ -333,6 +353,7 @@ RevokedSettings RemoveRevokedSettings(std::string_view digests, AccountAccess* a
   RevokedSettings revoked;
   if (!digests.empty() && !facts.Has("settings", {})) return revoked;
   SuspendRevokedRules(facts, &access->values, &revoked);
+  RemoveRevokedConsent(facts, &access->values);
   const std::string name = FullNameOf(RecordIn<accounts::Profile>(access->values).value_or(accounts::Profile()));
   for (store::AccountValue& value : access->values) {
     if (value.name.starts_with(StoredIdentity::kName) && ResetRevokedSenderTexts(facts, name, &value))

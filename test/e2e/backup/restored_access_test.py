@@ -174,6 +174,8 @@ class RevokedTest(RestoredAccessCase):
             self.node.call("vacation.set", address=user, text="Write to my new address.")
             self.node.call("senders.put", user=user, sender="bank.test", opinion="bad")
             self.node.call("senders.put", user=user, sender="thief.test", opinion="good")
+            with JmapClient(self.node.ip, self.https_port, user, PASSWORD) as jmap:
+                jmap.call("Choices/update", changes={"images/spy@far.test": "on", "theme": "dark"})
             self.posthorn("sieve", "put", user, "part", self.file("script", "discard;"))
             self.posthorn("sieve", "put", user, "own", self.file("script", 'require "include"; include "part";'), "--activate")
         self.back_up()
@@ -191,6 +193,8 @@ class RevokedTest(RestoredAccessCase):
         self.assertIn("allowlist (thief.test) is not restored", "\n".join(self.restore(secured)["warnings"]))
         self.assertEqual([shown(user) for user in users], [[["a", "b", "c"], True, True, 2], [["a"], True, False, 2], [[], False, False, 1],
                                                            [[], False, False, 0], [[], False, False, 0]])
+        choices = [self.posthorn("user", "values", user, "--get", "webmail/choices") for user in users]
+        self.assertEqual([("spy@" in text, "dark" in text) for text in choices], [(True, True)] * 2 + [(False, True)] * 3)
         self.assertIn("my new address", self.posthorn("sieve", "get", leaver, "console-rules-restored"))
         self.assertIn(team, self.posthorn("team", "list"))
         self.posthorn("user", "secure", same, "--yes")
