@@ -187,7 +187,7 @@ class RtfReader {
       group_.code_page = found == code_pages_.end() ? 0 : found->second;
     } else if (word == "fcharset" && code_pages_.size() < kRtfFontsMax) {
       code_pages_[font_] = CodePageOfFontCharset(number);
-    } else if (word == "ansicpg") {
+    } else if (word == "ansicpg" && converters_.empty()) {
       code_page_ = static_cast<std::uint32_t>(number);
     } else if (word == "fromhtml") {
       out_.is_html = true;
@@ -238,7 +238,15 @@ class RtfReader {
   }
 
   void Flush() {
-    out_.text += IsAscii(bytes_) ? bytes_ : ToUtf8(bytes_, CharsetOfCodePage(code_page_of_bytes_));
+    if (IsAscii(bytes_)) {
+      out_.text += bytes_;
+    } else {
+      Utf8Converter& converter =
+          converters_.try_emplace(code_page_of_bytes_, CharsetOfCodePage(code_page_of_bytes_)).first->second;
+      // The blank ends a character that is cut off, which the converter would hold back.
+      const std::string text = converter.Add(bytes_ + ' ');
+      out_.text.append(text, 0, text.size() - (text.ends_with(' ') ? 1 : 0));
+    }
     bytes_.clear();
   }
 
@@ -253,6 +261,9 @@ class RtfReader {
   std::int32_t font_ = 0;
   std::string bytes_;  // A character may have several, so they are converted together.
   std::uint32_t code_page_of_bytes_ = 0;
+  // By code page. To open one takes long, above all if ICU looks for it in vain, so that of the document is fixed at
+  // the first.
+  std::map<std::uint32_t, Utf8Converter> converters_;
   std::int32_t fallback_left_ = 0;
   char32_t high_surrogate_ = 0;
   std::string field_;

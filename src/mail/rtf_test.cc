@@ -20,6 +20,7 @@ TEST(ReadRtf, GivesTheText) {
   const std::pair<std::string_view, std::string_view> rows[] = {
       {R"({\rtf1{\colortbl;x}{\*\generator y;}a\par b\tab\{\\\emdash c})", "a\r\nb\t{\\—c"},
       {R"({\rtf1\ansicpg1251 \'ff})", "я"},
+      {R"({\rtf1\ansicpg99999 \'e4\tab\ansicpg1251 \'e4 })", "ä\tä "},
       {R"({\rtf1{\fonttbl{\f1\fcharset128 Gothic;}}\'e4{\f1\'93\'fa}\'e4})", "ä日ä"},
       {R"({\rtf1\u8364?\uc2\u-10179??\u-8704\'3f\'3fx})", "€😀x"},
       {R"({\rtf1{\pict\bin2 }}}a})", "a"},
