@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mail/byte_search.h"
+#include "mail/wrapper.h"
 
 namespace mail {
 namespace {
@@ -16,6 +17,12 @@ std::string_view LinesWithoutDash(std::string_view bytes) {
   const std::size_t end =
       FindFirst(bytes, [](__m128i one, __m128i next) { return IsAnyOf<'\n'>(one) & IsAnyOf<'-'>(next); });
   return bytes.substr(0, bytes.rfind('\n', end) + 1);
+}
+
+// A wrapper is read as far as UnpackedMessage reads it, or a file behind a padding would pass the filter unseen.
+TransferDecoder DecoderOfBody(const MimePart& fields) {
+  using enum TransferDecoder::AtPadding;
+  return TransferDecoder(fields.transfer_encoding, MayBeWrapper(fields) ? kContinue : kStop);
 }
 
 }  // namespace
@@ -61,7 +68,7 @@ void PartStream::Take(const LinePiece& piece, PartVisitor* visitor) {
       visitor->OnPart(walk_.entity(), walk_.fields());
       encoded_.clear();
       line_end_size_ = 0;
-      if (!walk_.entity().has_parts && visitor->WantsBody()) decoder_.emplace(walk_.fields().transfer_encoding);
+      if (!walk_.entity().has_parts && visitor->WantsBody()) decoder_.emplace(DecoderOfBody(walk_.fields()));
       break;
     case EntityWalk::Place::kFiller:
       break;

@@ -24,6 +24,11 @@ std::string_view RawFileNameOf(const mail::MimePart& part) {
   return name.empty() ? ParameterOf(part.parameters, "name") : name;
 }
 
+// A page or a PDF may have the type of a wrapper, and its links count all the same.
+bool IsOnlyWrapper(const MailPart& part) {
+  return mail::MayBeWrapper(part.fields) && part.Format() == learn::AttachedFormat::kOther;
+}
+
 }  // namespace
 
 bool MailPart::IsAttachment() const {
@@ -57,7 +62,7 @@ void MailParts::OnPart(const mail::EntityWalk::Entity& entity, const mail::MimeP
                       fields.subtype.size() + fields.transfer_encoding.size() + fields.disposition.size();
   if (all_.size() == kPartsMax || parameter_bytes_ > kParameterBytesMax) return NoteLostParts();
   // The content of a wrapper comes next, and may need its memory.
-  if (!all_.empty() && all_.back().bytes.size() > BeginningBytes() && mail::MayBeWrapper(all_.back().fields)) {
+  if (!all_.empty() && all_.back().bytes.size() > BeginningBytes() && IsOnlyWrapper(all_.back())) {
     MailPart& wrapper = all_.back();
     const std::size_t lent_bytes = wrapper.bytes.size() - BeginningBytes();
     loan_.get_deleter().bytes -= lent_bytes;

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/base64.h"
 #include "filter/step.h"
 #include "mail/wrapper_testing.h"
 
@@ -57,6 +58,28 @@ TEST(MailParts, HasTheContentOfWrappersAndGivesTheirMemoryBack) {
   EXPECT_EQ(FileNameOf(mail.parts.all().back().fields), "run.exe");
   EXPECT_TRUE(mail.content().text.contains("Cheap pills"));
   EXPECT_EQ(memory.bytes_left, DocumentMemory().bytes_left);
+}
+
+TEST(MailParts, HasTheFilesBehindAPaddingInAWrapper) {
+  namespace wrapping = mail::wrapping;
+  const std::string first = base::EncodeBase64(wrapping::Winmail(wrapping::File("a.txt", "xy")));
+  ASSERT_TRUE(first.ends_with('='));
+  Mail mail;
+  mail.Read("Content-Type: application/ms-tnef\r\nContent-Transfer-Encoding: base64\r\n\r\n" + first + "\r\n" +
+            base::EncodeBase64(wrapping::File("run.exe", "MZ")) + "\r\n");
+  mail.EndReading();
+  EXPECT_EQ(FileNameOf(mail.parts.all().back().fields), "run.exe");
+}
+
+TEST(MailParts, KeepsADocumentWholeThatHasTheTypeOfAWrapper) {
+  namespace wrapping = mail::wrapping;
+  DocumentMemory memory;
+  Mail mail;
+  mail.parts.KeepDocuments(&memory, true, false);
+  mail.Read(wrapping::Mixed({wrapping::Part("application/ms-tnef; name=a.html", std::string(100'000, 'x')),
+                             wrapping::Part("text/plain", "Hello")}));
+  mail.EndReading();
+  EXPECT_FALSE(mail.parts.all().at(1).is_cut);
 }
 
 TEST(MailParts, IsNotWholeWithoutMemoryForAWrapper) {
