@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "base/utf8.h"
 #include "mail/html.h"
 #include "mail/text.h"
 
@@ -88,7 +89,10 @@ void ReadUntilFull(const mail::MimePart& part, std::string_view body, const Prev
   for (std::size_t at = 0; at < body.size() && !preview.is_full(); at += kStepBytes) {
     reader->Add(decoder.Add(body.substr(at, kStepBytes)));
   }
-  if (body.size() == part.body.size) reader->Add(decoder.Finish());
+  // The decoder holds back much text while it chooses the charset. A character that is cut off becomes up to six bytes.
+  const std::string rest = decoder.Finish();
+  const std::size_t doubtful_bytes = body.size() == part.body.size ? 0 : std::min<std::size_t>(rest.size(), 6);
+  reader->Add(base::CutText(rest, rest.size() - doubtful_bytes));
 }
 
 }  // namespace

@@ -26,6 +26,13 @@ TEST(Preview, IsTheStartOfWhatTheReaderSees) {
   for (const auto& [message, preview] : rows) EXPECT_EQ(PreviewOfMessage(message), preview) << message;
 }
 
+TEST(Preview, HasTheTextBeforeTheCutOfALongPart) {
+  const std::string_view body = "Grüße aus Köln und aus Zürich";
+  const mail::MimePart part = mail::ScanMime("\r\n" + std::string(body));
+  const std::string preview = PreviewOf(part, body.substr(0, body.rfind("ü") + 1));
+  EXPECT_TRUE(preview.starts_with("Gr") && preview.contains("ln und")) << preview;
+}
+
 TEST(Preview, HasAtMost200Characters) {
   std::string text;
   for (int i = 0; i < 200; ++i) text += "语";
