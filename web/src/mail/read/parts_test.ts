@@ -1,7 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { BodyPart, EmailBody } from "../jmap/types";
-import { encryptionOf, fileName, filesOf, piecesOf, TAGS_OR_LINES_MAX, textFileOf, textsOf } from "./parts";
+import {
+  encryptionOf,
+  fileName,
+  filesOf,
+  otherPartsOf,
+  piecesOf,
+  TAGS_OR_LINES_MAX,
+  textFileOf,
+  textsOf,
+} from "./parts";
 
 const partOf = (partId: string, type: string) => ({ partId, blobId: partId, cid: partId, type, size: 1 }) as BodyPart;
 
@@ -32,6 +41,16 @@ test("a part is listed as a file unless the HTML can show it", () => {
     filesOf(bodyOf(html, "", parts)).map(({ partId }) => partId),
     ["linked", "outlook", "bill", "scan"],
   );
+});
+
+test("an unpacked wrapper is listed last, and is left out of a forward", () => {
+  const wrapper = partOf("2-unpacked", "application/ms-tnef");
+  const damaged = partOf("3", "application/ms-tnef");
+  const file = partOf("4", "application/pdf");
+  const body = bodyOf("Hello", "", [wrapper, damaged, file]);
+  assert.deepEqual(filesOf(body), [damaged, file, wrapper]);
+  assert.deepEqual(otherPartsOf(body), [damaged, file]);
+  assert.deepEqual(filesOf(bodyOf("Hello", "", [wrapper])), [wrapper]);
 });
 
 test("a tag whose quotation mark is never closed does not take the rest of the text with it", () => {
