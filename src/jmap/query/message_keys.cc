@@ -104,7 +104,7 @@ class FolderColumn {
  private:
   async::Task<Result<>> ReadKey(std::size_t position, mailboxes::MessageReader* reader) {
     if (key_.property == MessageKey::Property::kHasAttachment) {
-      ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await reader->UnpackedStructure());
+      ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await reader->UnpackedStructureInTurn());
       read_[position] = HasAttachment(*root) ? "1" : "";
     } else {
       ASSIGN_OR_CO_RETURN(const std::string_view header, co_await reader->Header());

@@ -55,7 +55,7 @@ void CollectTextParts(const mail::MimePart& part, std::vector<const mail::MimePa
 
 async::Task<Result<std::optional<std::string>>> FindMarkedPreview(mailboxes::MessageReader* reader,
                                                                   std::span<const SearchTerm> terms) {
-  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await reader->UnpackedStructure());
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await reader->UnpackedStructureInTurn());
   std::vector<const mail::MimePart*> parts;
   CollectTextParts(*root, &parts);
   std::uint64_t bytes_left = kSnippetMessageBytesMax;

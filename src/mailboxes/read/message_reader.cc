@@ -1,7 +1,9 @@
 #include "mailboxes/read/message_reader.h"
 
 #include <algorithm>
+#include <chrono>
 
+#include "async/deadline.h"
 #include "mail/header.h"
 #include "mail/structure_scanner.h"
 
@@ -54,6 +56,19 @@ async::Task<Result<const mail::MimePart*>> MessageReader::UnpackedStructure() {
     if (turn_->IsOver()) co_await turn_->Pass();
   }
   co_return &unpacked_->root();
+}
+
+async::Task<Result<const mail::MimePart*>> MessageReader::UnpackedStructureInTurn() {
+  constexpr std::chrono::milliseconds kBetweenLooks{2};
+  thread_local bool is_taken = false;
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await Structure());
+  if (!mail::HasWrapper(*root)) co_return root;
+  if (turn_to_unpack_ == nullptr) {
+    while (is_taken) co_await async::Sleep(kBetweenLooks);
+    is_taken = true;
+    turn_to_unpack_.reset(&is_taken);
+  }
+  co_return co_await UnpackedStructure();
 }
 
 async::Task<Result<>> MessageReader::ScanLarge() {

@@ -56,6 +56,9 @@ class MessageReader {
   // The same with the content of winmail.dat and opaque signatures as further parts, which Bytes() and Piece() read
   // too. It takes mail::MemoryOfUnpacking().
   async::Task<base::Result<const mail::MimePart*>> UnpackedStructure();
+  // The same for searches, which reserve no memory: of a thread's readers only one at a time has unpacked in this way.
+  // So a task must end one reader before it asks the next.
+  async::Task<base::Result<const mail::MimePart*>> UnpackedStructureInTurn();
   // Where a section lies; nothing when the message has no such section. `last` is the caller's cache for this folder.
   async::Task<base::Result<std::optional<mail::SectionBytes>>> Find(mail::Section section,
                                                                     std::optional<FoundSection>* last);
@@ -75,6 +78,10 @@ class MessageReader {
   static constexpr std::uint64_t kRemoteBytesMax = 1u << 20;
   static constexpr std::size_t kStepBytes = 16u << 10;    // Scanned before the clock is looked at.
   static constexpr std::uint64_t kHeadBytes = 16u << 10;  // The first bite at a header.
+
+  struct EndTurn {
+    void operator()(bool* is_taken) const { *is_taken = false; }
+  };
 
   bool is_small() const { return size_bytes_ <= kWholeBytesMax; }
   async::Task<base::Result<std::string>> Read(std::uint64_t offset, std::uint64_t size);
@@ -96,6 +103,7 @@ class MessageReader {
   std::optional<std::size_t> header_size_;
   std::optional<mail::MimePart> structure_;
   std::unique_ptr<mail::UnpackedMessage> unpacked_;  // Null: no wrapper, or not asked for.
+  std::unique_ptr<bool, EndTurn> turn_to_unpack_;
 };
 
 }  // namespace mailboxes

@@ -84,7 +84,7 @@ async::Task<Result<imap::HeaderFacts>> MessageSearch::Header(MessageReader* read
 
 async::Task<Result<std::vector<bool>>> MessageSearch::Content(MessageReader* reader) const {
   std::vector<bool> found(texts_.size(), false);
-  ASSIGN_OR_CO_RETURN(const mail::MimePart* root, co_await reader->UnpackedStructure());
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* root, co_await reader->UnpackedStructureInTurn());
   std::vector<const mail::MimePart*> parts;
   CollectParts(*root, parts);
   const bool needs_names = std::ranges::any_of(texts_, &Sought::of_file_names);
