@@ -62,6 +62,22 @@ export class ChoiceSet {
   }
 }
 
+/** Likewise with a text for each key. */
+export class ChoiceMap {
+  constructor(private readonly name: string) {
+    declared.add(name);
+  }
+
+  get(key: string): string | undefined {
+    return read(`${this.name}/${key}`) || undefined;
+  }
+
+  set(key: string, value?: string): void {
+    write(`${this.name}/${key}`, value);
+    announceChoices();
+  }
+}
+
 /** The value of the choice. The component is drawn again when it changes. */
 export function useChoice<Value extends string>(choice: Choice<Value>): Value {
   useStore(choiceChanges);

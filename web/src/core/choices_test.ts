@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Choice, ChoiceSet, exchangeChoices, hasUnsentChoices } from "./choices";
+import { Choice, ChoiceMap, ChoiceSet, exchangeChoices, hasUnsentChoices } from "./choices";
 
 const density = new Choice("density", ["comfortable", "compact"]);
 const format = new Choice("format", ["rich", "plain"]);
@@ -85,4 +85,19 @@ test("a choice that the account has refused is taken back", async () => {
   senders.set(["a@x.test"], true);
   await exchangeChoices((_, known) => Promise.resolve(known));
   assert.deepEqual([format.value, senders.members, hasUnsentChoices()], ["plain", [], false]);
+});
+
+test("two browsers that choose for different keys keep both, and one can be taken back", async () => {
+  const [colours, account] = [new ChoiceMap("colours"), {}];
+  const first = enter();
+  colours.set("a/1", "red");
+  enter();
+  colours.set("a/11", "blue");
+  await exchangeWith(account);
+  enter(first);
+  await exchangeWith(account);
+  assert.deepEqual([colours.get("a/1"), colours.get("a/11")], ["red", "blue"]);
+  colours.set("a/1");
+  await exchangeWith(account);
+  assert.deepEqual([colours.get("a/1"), account], [undefined, { "colours/a/11": "blue" }]);
 });

@@ -1,5 +1,5 @@
 // The settings of the webmail.
-import { Choice, ChoiceSet } from "../core/choices";
+import { Choice, ChoiceMap, ChoiceSet } from "../core/choices";
 
 /** Those whose remote images are shown without a question. The server knows the name, and ends them after a theft. */
 export const imageSenders = new ChoiceSet("images");
@@ -11,7 +11,7 @@ export const readingPane = new Choice("pane", ["right", "off"]);
 export const sideWidth = new Choice("side_width");
 export const listWidth = new Choice("list_width");
 /** For folder_choices.ts. */
-export const folderColours = new Choice("folder_colours");
-export const folderOrders = new Choice("folder_orders");
+export const folderColours = new ChoiceMap("folder_colours");
+export const folderOrders = new ChoiceMap("folder_orders");
 export const format = new Choice("format", ["rich", "plain"]);
 export const undoSeconds = new Choice("undo_seconds", ["10", "0", "5", "20", "30"]);
