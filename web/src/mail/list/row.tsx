@@ -6,6 +6,7 @@ import { colourOf, tintOf } from "../folder_choices";
 import { folderName } from "../folder_names";
 import type { Email, EmailAddress, Mailbox } from "../jmap/types";
 import { formatFileSize } from "../read/file_kinds";
+import { lookalikesIn } from "../read/twins";
 import { isUnread } from "../store/folders";
 import type { MailList, Row } from "../store/list";
 import { ownAccount } from "../store/accounts";
@@ -87,6 +88,7 @@ export function RowContent({
   const subject = withoutBidiControls(email.subject?.trim() || t("common.no_subject"));
   const until = list.spec.sort.property === "snoozedUntil" ? email.snoozed?.until : undefined;
   const time = timeOf(email, list.spec.sort);
+  const count = emails.length - lookalikesIn(emails, list.account.withRole("sent")?.id).length;
   const tabIndex = hasTabStop ? 0 : -1;
   return (
     <>
@@ -106,7 +108,7 @@ export function RowContent({
           <span class="who">
             {emails.some(isUnread) && <span class="unseen">{t("mail.unread")}</span>}
             <bdi class="people">{text}</bdi>
-            {emails.length > 1 && <span class="count">{emails.length}</span>}
+            {count > 1 && <span class="count">{count}</span>}
             {emails.some((one) => list.account.isDraft(one)) && <span class="draft">{t("mail.draft")}</span>}
           </span>
           <span class="marks">
