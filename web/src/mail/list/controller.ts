@@ -33,6 +33,10 @@ const keyAt = ({ spec }: MailList, { threadId, emailId }: Place) => (spec.isUnth
 /** From one conversation to another it replaces the entry in the history, so that Back leads to the list. */
 const show = (list: MailList, row: Row) => go(placeOfRow(list, row), { replace: place.value.threadId !== undefined });
 
+/** Whether the selection stays. Rows that a keyword takes out of the list must not be hit unseen by the next command. */
+const staysAfter = (name: CommandName, list: MailList) =>
+  (name === "read" && !list.filtersBy("$seen")) || (name === "flag" && !list.filtersBy("$flagged"));
+
 function useSelection(list: MailList) {
   const [selection, setSelection] = useState(NOTHING);
   const anchor = useRef<RangeEnd>();
@@ -101,11 +105,7 @@ export function useController(list: MailList, at: Place, layout: RowLayout) {
   }, [list, neighbourIds]);
 
   const selectedCount = countOf(selection, list);
-  const selected = new Conversations(
-    list,
-    selection,
-    (name) => ["read", "flag"].includes(name) || setSelection(NOTHING),
-  );
+  const selected = new Conversations(list, selection, (name) => staysAfter(name, list) || setSelection(NOTHING));
   const closeAfter = (name: CommandName) => {
     // An open conversation counts as read, so it is closed when it is marked as unread.
     if (name === "read" && list.emailsOf(currentId ?? "")?.some((email) => !email.keywords.$seen)) goToList();

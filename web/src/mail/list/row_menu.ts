@@ -8,10 +8,15 @@ import { nameOf } from "../ui/people";
 import { compose } from "../write/composer";
 import type { Conversations } from "./commands";
 
-/** `subject` is the row alone, or the selection that it is part of. */
-export function rowMenu(account: MailAccount, { email }: Row, subject: Conversations): MenuItems {
-  const commands = subject.commands().map((one, index) => (index === 0 ? { ...one, group: "" } : one));
-  if (subject.count > 1) return commands;
+/**
+ * `subject` gives the row alone, or the selection that it is part of. It is asked again at the click, since a selection
+ * of all leaves out the mail that has come while the menu was open.
+ */
+export function rowMenu(account: MailAccount, { email }: Row, subject: () => Conversations): MenuItems {
+  const commands = subject()
+    .commands()
+    .map((one, index) => ({ ...one, group: index === 0 ? "" : undefined, run: () => subject().find(one.name)?.run() }));
+  if (subject().count > 1) return commands;
   const [sender] = email.from ?? [];
   const answer = (kind: "reply" | "replyAll" | "forward", label: string) =>
     !account.isDraft(email) && { icon: kind, label, run: () => compose({ kind, account, email }) };

@@ -19,7 +19,10 @@ import { useSwipe } from "./swipe";
 const HOVER_MILLISECONDS = 120;
 let hoverTimer = 0;
 
-/** Only the row under the mouse has them. The keyboard has shortcuts and the context menu instead. */
+/**
+ * Only the row under the mouse has them. The keyboard has shortcuts and the context menu instead. The second click of a
+ * double click would hit the row that has moved up.
+ */
 const HoverButtons = ({ row, conversations }: { row: Row; conversations: Conversations }) => (
   <span class="hover">
     {(["archive", "trash", "read", "snooze"] as const)
@@ -30,7 +33,7 @@ const HoverButtons = ({ row, conversations }: { row: Row; conversations: Convers
           {...{ icon, label }}
           aria-label={`${label}: ${row.email.subject ?? ""}`}
           tabIndex={-1}
-          onClick={run}
+          onClick={({ detail }) => detail === 2 || run()}
         />
       ))}
   </span>
@@ -42,15 +45,16 @@ interface ListRowProps {
   position: number;
   hasTabStop: boolean;
   showsSize: boolean;
+  /** The selection as it is by then, also after the row has left the screen. */
+  selected: () => Conversations;
 }
 
-function ListRow({ controller, row, position, hasTabStop, showsSize }: ListRowProps) {
+function ListRow({ controller, row, position, hasTabStop, showsSize, selected }: ListRowProps) {
   const { list, selection, selectedCount, toggle, scrolling } = controller;
   const { account } = list;
   const isOpen = row.key === controller.openId;
   const alone = (isOpen && controller.current) || new Conversations(list, only(row.key));
   const isChosen = isSelected(selection, row.key);
-  const subject = isChosen ? controller.selected : alone;
   const [isHovered, setHovered] = useState(false);
   const { swipe, handlers } = useSwipe(alone);
   const onOpen = (event: MouseEvent) => {
@@ -60,7 +64,7 @@ function ListRow({ controller, row, position, hasTabStop, showsSize }: ListRowPr
   };
   const onContextMenu = (event: MouseEvent) => {
     const open = takeContextMenu(event, t("mail.more"));
-    if (open) withLater((later) => open(later.rowMenu(account, row, subject)));
+    if (open) withLater((later) => open(later.rowMenu(account, row, isChosen ? selected : () => alone)));
   };
   const onPointerEnter = ({ pointerType }: PointerEvent) => {
     setHovered(pointerType === "mouse");
@@ -86,7 +90,7 @@ function ListRow({ controller, row, position, hasTabStop, showsSize }: ListRowPr
       aria-posinset={position + 1}
       aria-setsize={list.view().total}
       draggable
-      onDragStart={(event) => startDrag(event, subject)}
+      onDragStart={(event) => startDrag(event, isChosen ? controller.selected : alone)}
       {...{ onContextMenu, onPointerEnter, onPointerLeave, ...handlers }}
     >
       <RowContent
@@ -120,6 +124,9 @@ export function ListRows({
   const { list, scrolling, cursor, openId } = controller;
   const { start, rows } = list.view();
   const element = useRef<HTMLUListElement>(null);
+  const latest = useRef(controller);
+  latest.current = controller;
+  const selected = () => latest.current.selected;
   const cursorId = rows[(cursor ?? -1) - start]?.key;
   // The focus follows the cursor, so that a screen reader tells the row, unless the user works elsewhere.
   useLayoutEffect(() => {
@@ -141,7 +148,7 @@ export function ListRows({
           if (!row)
             return <li key={position} class="mail-row placeholder" style={scrolling.styleOf(position)} aria-hidden />;
           return (
-            <ListRow key={row.key} {...{ controller, row, position, showsSize }} hasTabStop={position === tabStop} />
+            <ListRow key={row.key} {...{ controller, row, position, showsSize, selected }} hasTabStop={position === tabStop} />
           );
         })}
         {scrolling.headings.map(({ age, style }) => (

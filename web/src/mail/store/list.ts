@@ -78,6 +78,11 @@ export class MailList {
     };
   }
 
+  /** Whether a change of that keyword can take a row out of the list. */
+  filtersBy(keyword: string): boolean {
+    return JSON.stringify(this.query.filter).includes(`Keyword":"${keyword}"`);
+  }
+
   /** With the changes that the server has not confirmed yet. */
   readonly view = perRevision((): Rows => {
     const rows: (Row | undefined)[] = [];
@@ -181,7 +186,8 @@ export class MailList {
     const reachesEnd = this.start + this.ids.length === this.total;
     for (const key of new Set([...this.kept, ...(isSearch ? [] : this.editedKeys())])) {
       const row = listed.has(key) ? undefined : this.rowOf(key);
-      if (!row || (isUnreadOnly && !this.kept.includes(key) && !row.emails.some(isUnread))) continue;
+      if (!row) continue;
+      if (isUnreadOnly && !this.kept.includes(key) && !row.emails.filter(this.contains).some(isUnread)) continue;
       const index = rows.findIndex((other) => other && comesAfter(other.email, row.email, sort));
       if (index < 0 ? reachesEnd : index > 0 || this.start === 0) rows.splice(index < 0 ? rows.length : index, 0, row);
     }

@@ -53,6 +53,25 @@ test("a list of unread mail keeps the rows that were opened until it is left", a
   assert.equal(rowsOf(list), "m3 m0");
 });
 
+test("a list of unread mail gets no row for a thread whose unread mail is in another folder", async () => {
+  const server = new FakeServer(2);
+  server.deliver("t0");
+  server.update("m2", { "mailboxIds/inbox": null, "mailboxIds/archive": true });
+  server.update("m0", { "keywords/$seen": true });
+  const { account, list } = await open(server, { isUnreadOnly: true });
+  change(list, only("t0"), settingKeyword("$flagged", true));
+  assert.equal(rowsOf(list), "m1");
+  await account.synced();
+});
+
+test("a list knows which keywords take rows out of it", async () => {
+  const { account, inbox } = await openInbox(new FakeServer(1));
+  const specs = [{}, { isUnreadOnly: true }, { filter: { hasKeyword: "$flagged" } }];
+  const lists = specs.map((spec) => account.unshownList({ ...inbox.spec, ...spec }));
+  const keywords = lists.map((list) => ["$seen", "$flagged"].filter((keyword) => list.filtersBy(keyword)));
+  assert.deepEqual(keywords, [[], ["$seen"], ["$flagged"]]);
+});
+
 test("a list that is not shown can be acted on as a whole, without the mail that arrives later", async () => {
   const { server, account, inbox } = await openInbox(new FakeServer(3));
   const list = account.unshownList(inbox.spec);
