@@ -80,6 +80,8 @@ UNITS_AND_BARS: dict[str, tuple[str, float | None]] = {
     "delete, text": ("ms", None), "delete, HTML": ("ms", None), "delete, awaited": ("requests", 0),
     "page of threads": ("CPU ms", 10), "new mail appears": ("s", 1), "draft on the server": ("s", 5), "axe-core findings": ("rules", 0),
     "heap after scrolling": ("MB", None), "heap, growth": ("times", 1.25)}
+# Times depend on the machine, so their bar is this share of Roundcube's in the same run. Those above are for --no-peer.
+SHARES_OF_PEER = {"next, text": 0.15, "next, HTML": 0.15, "page of threads": 0.15}
 
 
 def letters() -> Iterator[Message]:
@@ -243,7 +245,8 @@ def trusting_browser(folder: str) -> Browser:
                    program=("chromium",))
 
 
-def compare(results: Results, count: int, has_peer: bool) -> None:
+def measure(count: int, has_peer: bool) -> tuple[Figures, Figures]:
+    """Ours and Roundcube's."""
     port, theirs = free_port(), {}
     with filled_node(count, port) as node, trusting_browser(node.folder) as browser:
         tls = context_of(node.folder)
@@ -260,20 +263,28 @@ def compare(results: Results, count: int, has_peer: bool) -> None:
                   link_to(lambda: http.client.HTTPConnection("127.0.0.1", php.port), tls) as link):
                 browser.window(1366, 768)
                 theirs = visit_roundcube(Visit(browser, link, lambda: cpu_seconds(node.pid) + cpu_seconds(php.pid)))
-    for metric, (unit, bar) in UNITS_AND_BARS.items():
+    return ours, theirs
+
+
+def report(results: Results, count: int, ours: Figures, theirs: Figures) -> None:
+    for metric, (unit, fixed_bar) in UNITS_AND_BARS.items():
         value, peer = ours[metric], theirs.get(metric)
+        bar = SHARES_OF_PEER[metric] * peer if peer and metric in SHARES_OF_PEER else fixed_bar
         results.add(f"{count}-messages", metric, value, unit, None if peer is None else "Roundcube", peer, value / peer if peer else None,
                     bar, None if bar is None else value <= bar)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--messages", type=int, nargs="+", default=[10_000, 100_000], help="sizes; Roundcube gets the first")
+    parser.add_argument("--messages", type=int, nargs="+", default=[10_000, 100_000], help="sizes; all are compared with Roundcube at the first")
     parser.add_argument("--no-peer", action="store_true", help="leave Roundcube out")
     arguments = parser.parse_args()
     results = Results("webmail")
+    theirs: Figures = {}
     for index, count in enumerate(arguments.messages):
-        compare(results, count, has_peer=index == 0 and not arguments.no_peer)
+        ours, measured = measure(count, has_peer=index == 0 and not arguments.no_peer)
+        theirs |= measured
+        report(results, count, ours, theirs)
 
 
 if __name__ == "__main__":
