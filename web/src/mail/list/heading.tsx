@@ -9,6 +9,7 @@ import { goToList, searchFor } from "../place";
 import { folderMenu } from "../shell/folder_menu";
 import type { MailList } from "../store/list";
 import { Menu, type MenuItem, type MenuItems } from "../ui/menu";
+import { useSteady } from "../ui/steady";
 import { useIsNarrow } from "../ui/width";
 import { arrange, type Order, ORDERS } from "./arrangement";
 import type { Controller } from "./controller";
@@ -103,6 +104,8 @@ export function ListHeading({ controller, source }: { controller: Controller; so
     ? folder.unreadEmails > 0 && t("mail.unread_count", { count: folder.unreadEmails })
     : total > 0 && formatNumber(total);
   const hasRoom = !useIsNarrow() && readingPane.value === "off";
+  const viewMenu = useSteady(() => <ViewMenu />, []);
+  const filters = useSteady(() => <Filters list={list} source={source} />, [list, source.order, folder?.role]);
   return (
     <>
       <div class="toolbar">
@@ -125,12 +128,12 @@ export function ListHeading({ controller, source }: { controller: Controller; so
         {selectedCount > 0 && (
           <CommandButtons commands={selected.commands()} buttonCount={hasRoom ? 5 : 3} textCount={hasRoom ? 5 : 0} />
         )}
-        {selectedCount === 0 && <ViewMenu />}
+        {selectedCount === 0 && viewMenu}
         {selectedCount === 0 && folder && (
           <Menu label={t("mail.folder_actions")} items={folderMenu(account, folder, list)} />
         )}
       </div>
-      <Filters list={list} source={source} />
+      {filters}
     </>
   );
 }

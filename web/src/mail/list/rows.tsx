@@ -2,11 +2,13 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../../core/texts";
+import type { EmailState } from "../jmap/types";
 import { linkTo } from "../place";
 import { isUnread } from "../store/folders";
 import type { Row } from "../store/list";
 import { MailIcon, ToolButton } from "../ui/icons";
 import { takeContextMenu } from "../ui/menu";
+import { useSteady } from "../ui/steady";
 import { Conversations } from "./commands";
 import { type Controller, placeOfRow, prefetch } from "./controller";
 import { startDrag } from "./drag";
@@ -49,19 +51,44 @@ interface ListRowProps {
   selected: () => Conversations;
 }
 
-function ListRow({ controller, row, position, hasTabStop, showsSize, selected }: ListRowProps) {
-  const { list, selection, selectedCount, toggle, scrolling } = controller;
+/** Most rows stay as they are when another one is opened or changed. */
+function useContent({ controller, row, position, hasTabStop, showsSize }: ListRowProps, alone: Conversations) {
+  const { list } = controller;
+  const latest = useRef({ controller, row, position, alone });
+  latest.current = { controller, row, position, alone };
+  const onSelect = ({ shiftKey }: MouseEvent) => latest.current.controller.toggle(latest.current.position, shiftKey);
+  const onOpen = (event: MouseEvent) => {
+    event.preventDefault();
+    if (event.shiftKey || event.ctrlKey || event.metaKey) onSelect(event);
+    else latest.current.controller.open(latest.current.row);
+  };
+  const foldersOf = ({ mailboxIds }: EmailState) => Object.keys(mailboxIds).map((id) => list.account.mailbox(id));
+  const mayFlag = foldersOf(row.email).every((folder) => folder?.myRights.maySetKeywords);
+  const onFlag = mayFlag ? () => latest.current.alone.find("flag")?.run() : undefined;
+  const looks = {
+    href: linkTo(placeOfRow(list, row)),
+    isOpen: row.key === controller.openId,
+    isSelected: isSelected(controller.selection, row.key),
+    hasTabStop,
+    showsSize,
+  };
+  const folders = row.emails.flatMap(foldersOf).flatMap((folder) => [folder?.name, folder?.role]);
+  return useSteady(
+    () => <RowContent {...{ list, row, onOpen, onSelect, onFlag }} {...looks} />,
+    [...Object.values(looks), mayFlag, list.snippets.get(row.email.id), row.email, ...row.emails, ...folders],
+  );
+}
+
+function ListRow(props: ListRowProps) {
+  const { controller, row, position, selected } = props;
+  const { list, selection, selectedCount, scrolling } = controller;
   const { account } = list;
   const isOpen = row.key === controller.openId;
   const alone = (isOpen && controller.current) || new Conversations(list, only(row.key));
   const isChosen = isSelected(selection, row.key);
+  const content = useContent(props, alone);
   const [isHovered, setHovered] = useState(false);
   const { swipe, handlers } = useSwipe(alone);
-  const onOpen = (event: MouseEvent) => {
-    event.preventDefault();
-    if (event.shiftKey || event.ctrlKey || event.metaKey) toggle(position, event.shiftKey);
-    else controller.open(row);
-  };
   const onContextMenu = (event: MouseEvent) => {
     const open = takeContextMenu(event, t("mail.more"));
     if (open) withLater((later) => open(later.rowMenu(account, row, isChosen ? selected : () => alone)));
@@ -74,7 +101,6 @@ function ListRow({ controller, row, position, hasTabStop, showsSize, selected }:
     setHovered(false);
     clearTimeout(hoverTimer);
   };
-  const mayFlag = Object.keys(row.email.mailboxIds).every((id) => account.mailbox(id)?.myRights.maySetKeywords);
   const states = {
     unread: row.emails.some(isUnread),
     flagged: row.emails.some(({ keywords }) => keywords.$flagged),
@@ -93,13 +119,7 @@ function ListRow({ controller, row, position, hasTabStop, showsSize, selected }:
       onDragStart={(event) => startDrag(event, isChosen ? controller.selected : alone)}
       {...{ onContextMenu, onPointerEnter, onPointerLeave, ...handlers }}
     >
-      <RowContent
-        {...{ list, row, isOpen, hasTabStop, showsSize, onOpen }}
-        href={linkTo(placeOfRow(list, row))}
-        isSelected={isChosen}
-        onSelect={(event) => toggle(position, event.shiftKey)}
-        onFlag={mayFlag ? () => alone.find("flag")?.run() : undefined}
-      />
+      {content}
       {isHovered && selectedCount === 0 && <HoverButtons row={row} conversations={alone} />}
       {swipe && (
         <span class={`swipe ${swipe.distance > 0 ? "good" : "bad"} ${swipe.isFarEnough ? "far" : ""}`}>
@@ -148,7 +168,11 @@ export function ListRows({
           if (!row)
             return <li key={position} class="mail-row placeholder" style={scrolling.styleOf(position)} aria-hidden />;
           return (
-            <ListRow key={row.key} {...{ controller, row, position, showsSize, selected }} hasTabStop={position === tabStop} />
+            <ListRow
+              key={row.key}
+              {...{ controller, row, position, showsSize, selected }}
+              hasTabStop={position === tabStop}
+            />
           );
         })}
         {scrolling.headings.map(({ age, style }) => (

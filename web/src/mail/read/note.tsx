@@ -13,7 +13,7 @@ interface Props {
 
 /** What Posthorn says about a message. It stands outside of the frame, where the message cannot change it. */
 export const Note = ({ icon, text, tone = "plain", details = [], children }: Props) => (
-  <div class={`read-note ${tone}`}>
+  <div class={`read-note ${tone} ${details.length > 0 ? "detailed" : ""}`}>
     <MailIcon name={icon} />
     <div>
       <p>{details.length > 0 ? <strong>{text}</strong> : text}</p>

@@ -12,15 +12,17 @@ import { arrangement } from "../list/arrangement";
 import { ListPage } from "../list/list_page";
 import { loadLater, withLater } from "../list/on_demand";
 import { FLAGGED_SEARCH, sourceOf } from "../list/source";
-import { go, place } from "../place";
+import { go, linkTo, listOf, place } from "../place";
 import { AwayBanner } from "../settings/away_banner";
 import { allAccounts, findAccount, ownAccount, useMail } from "../store/accounts";
 import { Divider } from "../ui/divider";
 import { ToolButton } from "../ui/icons";
 import { lazy } from "../ui/lazy";
 import { type Shortcut, useShortcuts } from "../ui/shortcuts";
+import { useSteady } from "../ui/steady";
 import { Toasts, undoLast } from "../ui/toasts";
 import { compose, Composers } from "../write/composer";
+import { frontDraft } from "../write/open_drafts";
 import { afterStart } from "../write/watched_list";
 import { showShortcuts } from "./on_demand";
 import { placeOfFolder, Sidebar } from "./sidebar";
@@ -122,10 +124,12 @@ export function App({ isHidden }: { isHidden: boolean }) {
       onClick={() => setDrawerOpen(true)}
     />
   );
+  const sidebar = useSteady(() => <Sidebar at={at} onCompose={composeNew} />, [linkTo(listOf(at))]);
+  const states = { "drawer-open": isDrawerOpen, reading: at.threadId && source.spec, writing: useStore(frontDraft) };
 
   return (
     <div
-      class={`mail-app ${isDrawerOpen ? "drawer-open" : ""} ${at.threadId && source.spec ? "reading" : ""}`}
+      class={["mail-app", ...Object.entries(states).flatMap(([name, isSo]) => (isSo ? name : []))].join(" ")}
       hidden={isHidden}
     >
       <TopBar at={at}>
@@ -135,7 +139,7 @@ export function App({ isHidden }: { isHidden: boolean }) {
         {menuButton}
       </TopBar>
       <aside ref={side} class="mail-side" onClick={closeDrawer} onKeyDown={closeDrawer}>
-        <Sidebar at={at} onCompose={composeNew} />
+        {sidebar}
         <Divider choice={sideWidth} label={t("mail.side_width")} />
       </aside>
       <div class="mail-shade" onClick={closeDrawer} />

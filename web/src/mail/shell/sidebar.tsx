@@ -12,10 +12,11 @@ import { draggedIn } from "../list/drag";
 import { FLAGGED_SEARCH, LARGE_SEARCH } from "../list/source";
 import { linkTo, listOf, type Place } from "../place";
 import type { MailAccount } from "../store/account";
-import { allAccounts, ownAccount } from "../store/accounts";
+import { allAccounts, ownAccount, useMail } from "../store/accounts";
 import type { Folder } from "../store/folders";
 import { MailIcon, type MailIconName, ToolButton } from "../ui/icons";
 import { openContextMenu } from "../ui/menu";
+import { useSteady } from "../ui/steady";
 import { useOutboxCount } from "../write/waiting";
 import { folderMenu } from "./folder_menu";
 import { withFolderDialogs } from "./on_demand";
@@ -46,60 +47,58 @@ interface EntryProps extends HTMLAttributes<HTMLLIElement> {
   children?: ComponentChildren;
 }
 
-const Entry = ({ to, at, icon, name, count = 0, isNews, children, ...rest }: EntryProps) => (
-  <li {...rest}>
-    {children}
-    <a href={linkTo(to)} draggable={false} aria-current={linkTo(to) === linkTo(listOf(at)) ? "page" : undefined}>
-      <MailIcon name={icon} />
-      <span class="name">{name}</span>{" "}
-      {count > 0 && (
-        <span class={`count ${isNews ? "news" : ""}`}>
-          {formatNumber(count)}
-          {isNews && <span class="unseen"> {t("mail.unread")}</span>}
-        </span>
-      )}
-    </a>
-  </li>
-);
+function Entry({ to, at, icon, name, count = 0, isNews, children, class: more = "", ...rest }: EntryProps) {
+  const isCurrent = linkTo(to) === linkTo(listOf(at));
+  return (
+    <li class={`${more as string} ${isCurrent ? "current" : ""}`} {...rest}>
+      {children}
+      <a href={linkTo(to)} draggable={false} aria-current={isCurrent ? "page" : undefined}>
+        <MailIcon name={icon} />
+        <span class="name">{name}</span>{" "}
+        {count > 0 && (
+          <span class={`count ${isNews ? "news" : ""}`}>
+            {formatNumber(count)}
+            {isNews && <span class="unseen"> {t("mail.unread")}</span>}
+          </span>
+        )}
+      </a>
+    </li>
+  );
+}
 
 const unreadWithin = (account: MailAccount, { id, unreadEmails }: Folder): number =>
   account.mailboxes().reduce((sum, one) => sum + (one.parentId === id ? unreadWithin(account, one) : 0), unreadEmails);
 
 function FolderEntry({ account, folder, at }: { account: MailAccount; folder: Folder; at: Place }) {
   const [isOver, setOver] = useState(false);
+  const latest = () => account.mailbox(folder.id) ?? folder;
   const hover = (event: DragEvent) => {
-    const accepts = !!draggedIn(event)?.accepts(account, folder);
+    const accepts = !!draggedIn(event)?.accepts(account, latest());
     if (accepts) event.preventDefault();
     setOver(accepts);
   };
   const drop = (event: DragEvent) => {
     event.preventDefault();
     setOver(false);
-    draggedIn(event)?.run(account, folder);
+    draggedIn(event)?.run(account, latest());
   };
   const { role, depth, hasChildren } = folder;
   const key = `${account.id}/${folder.id}`;
   const isFolded = folded.value[key] === true;
   const countsAll = role === "drafts" || role === "snoozed";
-  return (
+  const unreadCount = isFolded ? unreadWithin(account, folder) : folder.unreadEmails;
+  const count = countsAll ? folder.totalEmails : role === "trash" || role === "sent" ? 0 : unreadCount;
+  const draw = () => (
     <Entry
       to={placeOfFolder(account, folder)}
       at={at}
       icon={folderIcon(folder)}
       name={folderName(folder)}
-      count={
-        countsAll
-          ? folder.totalEmails
-          : role === "trash" || role === "sent"
-            ? 0
-            : isFolded
-              ? unreadWithin(account, folder)
-              : folder.unreadEmails
-      }
+      count={count}
       isNews={!countsAll && role !== "junk"}
       class={`${role ? "" : "tinted"} ${isOver ? "target" : ""}`}
       style={{ "--depth": Math.min(depth, 6), ...tintOf(colourOf(account.id, folder)) }}
-      onContextMenu={(event) => openContextMenu(event, t("mail.folder_actions"), folderMenu(account, folder))}
+      onContextMenu={(event) => openContextMenu(event, t("mail.folder_actions"), folderMenu(account, latest()))}
       onDragEnter={hover}
       onDragOver={hover}
       onDragLeave={() => setOver(false)}
@@ -115,6 +114,7 @@ function FolderEntry({ account, folder, at }: { account: MailAccount; folder: Fo
       )}
     </Entry>
   );
+  return useSteady(draw, [at, folder.name, role, depth, hasChildren, count, isFolded, isOver]);
 }
 
 /** Those that are not below a folded one. */
@@ -200,6 +200,7 @@ export function QuotaBar({ quota: { used, hardLimit, resourceType } }: { quota: 
 }
 
 export function Sidebar({ at, onCompose }: { at: Place; onCompose: () => void }) {
+  useMail();
   useStore(folded);
   const own = ownAccount();
   const [fullest] = [...own.quotas].sort((a, b) => b.used / b.hardLimit - a.used / a.hardLimit);

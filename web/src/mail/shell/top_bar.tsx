@@ -7,6 +7,7 @@ import { linkTo, type Place } from "../place";
 import { findAccount, ownAccount } from "../store/accounts";
 import { MailIcon } from "../ui/icons";
 import { ContextMenu, Menu } from "../ui/menu";
+import { useSteady } from "../ui/steady";
 import { notifyFailure } from "../ui/toasts";
 import { showShortcuts } from "./on_demand";
 
@@ -15,6 +16,32 @@ const PRODUCT = "Posthorn";
 const logo = document.querySelector<HTMLLinkElement>("link[rel=icon]")?.href;
 
 const leave = () => void logOut().catch((error: unknown) => notifyFailure(t("mail.logout_failed"), error));
+
+function Tools() {
+  const { name } = ownAccount();
+  return useSteady(
+    () => (
+      <>
+        <a class="button tool" href={linkTo({ page: "settings" })} aria-label={t("mail.settings")}>
+          <MailIcon name="settings" />
+          <span>{t("mail.settings")}</span>
+        </a>
+        <Menu
+          icon="person"
+          label={name}
+          hasText
+          items={[
+            { icon: "home", label: t("mail.console"), run: () => location.assign("/console/") },
+            { icon: "keyboard", label: t("mail.shortcuts"), run: showShortcuts },
+            { icon: "logout", label: t("shell.log_out"), run: leave },
+          ]}
+        />
+        <ContextMenu />
+      </>
+    ),
+    [name],
+  );
+}
 
 /** `children` come first. */
 export const TopBar = ({ at, children }: { at: Place; children: ComponentChildren }) => (
@@ -25,20 +52,6 @@ export const TopBar = ({ at, children }: { at: Place; children: ComponentChildre
       <span>{PRODUCT}</span>
     </a>
     <SearchBox at={at} account={findAccount(at.accountId)} />
-    <a class="button tool" href={linkTo({ page: "settings" })} aria-label={t("mail.settings")}>
-      <MailIcon name="settings" />
-      <span>{t("mail.settings")}</span>
-    </a>
-    <Menu
-      icon="person"
-      label={ownAccount().name}
-      hasText
-      items={[
-        { icon: "home", label: t("mail.console"), run: () => location.assign("/console/") },
-        { icon: "keyboard", label: t("mail.shortcuts"), run: showShortcuts },
-        { icon: "logout", label: t("shell.log_out"), run: leave },
-      ]}
-    />
-    <ContextMenu />
+    <Tools />
   </header>
 );

@@ -21,10 +21,13 @@ export interface Folder extends Mailbox {
   hasChildren: boolean;
 }
 
+/** localeCompare() with options would make one at each call. */
+const collator = new Intl.Collator(undefined, { numeric: true });
+
 const compare = (a: Mailbox, b: Mailbox) =>
   ROLE_ORDER.indexOf(a.role) - ROLE_ORDER.indexOf(b.role) ||
   a.sortOrder - b.sortOrder ||
-  a.name.localeCompare(b.name, undefined, { numeric: true });
+  collator.compare(a.name, b.name);
 
 /** RFC 8621 §2: a draft is never unread. */
 export const isUnread = ({ keywords }: EmailState) => !keywords.$seen && !keywords.$draft;
