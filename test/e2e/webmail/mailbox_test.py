@@ -458,6 +458,13 @@ class MailboxTest(WebmailCase):
         self.press("All")
         self.press("Unread")
         self.check_rows("Crane")
+        self.click(f"{row('Crane')} input")
+        self.see("1 selected", ".mail-list .title")
+        self.keys("I")
+        self.check_rows()
+        self.assertEqual(self.browser.text(".mail-list .title strong"), "Inbox")
+        self.keys("z")
+        self.check_rows("Crane")
         self.press("All")
 
     def check_single_messages(self) -> None:
@@ -531,6 +538,16 @@ class MailboxTest(WebmailCase):
         self.swipe("Re: Ferry", 260, 200, 100)
         self.see("Moved to Trash", ".mail-toasts")
         self.press("Undo")
+        self.check_rows("Re: Ferry")
+        self.swipe("Re: Ferry", 260, 200, 100)
+        self.check_rows()
+        self.press("Folders")
+        self.click(folder("Trash"))
+        self.check_rows("Re: Ferry")
+        wait_until(lambda: not self.browser.count(".mail-side:visible"), "the drawer to close")
+        self.swipe("Re: Ferry", 260, 200, 100)
+        self.see("Cancel", "dialog")
+        self.press("Cancel")
         self.check_rows("Re: Ferry")
 
 
