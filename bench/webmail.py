@@ -276,7 +276,7 @@ def report(results: Results, count: int, ours: Figures, theirs: Figures) -> None
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--messages", type=int, nargs="+", default=[10_000, 100_000], help="sizes; all are compared with Roundcube at the first")
+    parser.add_argument("--messages", type=int, nargs="+", default=[10_000, 100_000], help="sizes; Roundcube gets the first")
     parser.add_argument("--no-peer", action="store_true", help="leave Roundcube out")
     arguments = parser.parse_args()
     results = Results("webmail")
