@@ -54,6 +54,21 @@ test("two browsers that change different choices do not undo each other", async 
   }
 });
 
+test("two browsers that choose for different keys keep both, and one can be taken back", async () => {
+  const [colours, account] = [new ChoiceMap("colours"), {}];
+  const first = enter();
+  colours.set("a/1", "red");
+  enter();
+  colours.set("a/11", "blue");
+  await exchangeWith(account);
+  enter(first);
+  await exchangeWith(account);
+  assert.deepEqual([colours.get("a/1"), colours.get("a/11")], ["red", "blue"]);
+  colours.set("a/1");
+  await exchangeWith(account);
+  assert.deepEqual([colours.get("a/1"), account], [undefined, { "colours/a/11": "blue" }]);
+});
+
 test("the choices that an older release has stored are taken over, and other keys are left alone", async () => {
   const account = { user: "2", newer: "choice" };
   enter();
@@ -85,19 +100,4 @@ test("a choice that the account has refused is taken back", async () => {
   senders.set(["a@x.test"], true);
   await exchangeChoices((_, known) => Promise.resolve(known));
   assert.deepEqual([format.value, senders.members, hasUnsentChoices()], ["plain", [], false]);
-});
-
-test("two browsers that choose for different keys keep both, and one can be taken back", async () => {
-  const [colours, account] = [new ChoiceMap("colours"), {}];
-  const first = enter();
-  colours.set("a/1", "red");
-  enter();
-  colours.set("a/11", "blue");
-  await exchangeWith(account);
-  enter(first);
-  await exchangeWith(account);
-  assert.deepEqual([colours.get("a/1"), colours.get("a/11")], ["red", "blue"]);
-  colours.set("a/1");
-  await exchangeWith(account);
-  assert.deepEqual([colours.get("a/1"), account], [undefined, { "colours/a/11": "blue" }]);
 });
