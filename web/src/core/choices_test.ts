@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Choice, ChoiceSet, exchangeChoices, hasUnsentChoices } from "./choices";
+import { Choice, ChoiceMap, ChoiceSet, exchangeChoices, hasUnsentChoices } from "./choices";
 
 const density = new Choice("density", ["comfortable", "compact"]);
 const format = new Choice("format", ["rich", "plain"]);
@@ -53,6 +53,21 @@ test("two browsers that change different choices do not undo each other", async 
     assert.deepEqual([density.value, format.value, senders.members], ["compact", "plain", ["a@x.test", "b@x.test"]]);
     assert.equal(hasUnsentChoices(), false);
   }
+});
+
+test("two browsers that choose for different keys keep both, and one can be taken back", async () => {
+  const [colours, account] = [new ChoiceMap("colours"), {}];
+  const first = enter();
+  colours.set("a/1", "red");
+  enter();
+  colours.set("a/11", "blue");
+  await exchangeWith(account);
+  enter(first);
+  await exchangeWith(account);
+  assert.deepEqual([colours.get("a/1"), colours.get("a/11")], ["red", "blue"]);
+  colours.set("a/1");
+  await exchangeWith(account);
+  assert.deepEqual([colours.get("a/1"), account], [undefined, { "colours/a/11": "blue" }]);
 });
 
 test("the choices that an older release has stored are taken over, and other keys are left alone", async () => {
