@@ -88,8 +88,6 @@ class OpenPageTest(WritingCase):
         self.see("New folder", "dialog")
         self.type("Boats")
         self.keys("Enter")
-        self.see("Create and apply", "dialog")
-        self.keys("Enter")
         self.see("Boats", ".mail-row .label")
 
     def test_a_deleted_folder_takes_its_scheduled_mail_along(self) -> None:

@@ -16,6 +16,7 @@ import {
 } from "./store/changes";
 import type { Edit, Targets } from "./store/edits";
 import { Erasure } from "./store/erasure";
+import { until } from "./store/revision";
 import { withModule } from "./ui/lazy";
 import { notify, notifyFailure } from "./ui/toasts";
 import { cancelDeleted } from "./write/submissions";
@@ -25,6 +26,12 @@ type OnFailure = Edit["onFailure"];
 interface Begun {
   edit: Edit;
   undo?: (onFailure: OnFailure) => void;
+}
+
+/** How many Emails a long selection has is known only when they have been fetched. */
+function counted(done: string, edit: Edit) {
+  const text = () => (edit.count > 1 ? t("mail.done.counted", { done, count: edit.count }) : done);
+  return edit.isComplete ? { text: text() } : { text: done, finalText: until(() => edit.isComplete).then(text) };
 }
 
 /** Tells the user of the edit that `begin` adds. Without `done`, only a failure is told. */
@@ -38,7 +45,7 @@ function tell(begin: (onFailure: OnFailure) => Begun, done?: string): Edit {
     notify({ text: t("mail.undone") });
     undo?.((error) => notifyFailure(t("mail.undo_failed"), error));
   };
-  const withdraw = done === undefined ? undefined : notify({ text: done, undo: undo && takeBack });
+  const withdraw = done === undefined ? undefined : notify({ ...counted(done, edit), undo: undo && takeBack });
   return edit;
 }
 
@@ -124,10 +131,10 @@ export const label = (account: MailAccount, emails: Targets, labels: IdSet) =>
 
 /** The Emails come back into the inbox as unread. */
 export function snooze(account: MailAccount, emails: Targets, time: Date, from?: Id): void {
-  const until = time.toISOString().replace(/\.\d+/, "");
-  const done = t("mail.done.snoozed", { time: formatTime(until) });
+  const end = time.toISOString().replace(/\.\d+/, "");
+  const done = t("mail.done.snoozed", { time: formatTime(end) });
   withRole(account, "snoozed", (id) =>
-    act(account, emails, snoozing({ until, setKeywords: { $seen: false } }, id, from), done),
+    act(account, emails, snoozing({ until: end, setKeywords: { $seen: false } }, id, from), done),
   );
 }
 

@@ -1,4 +1,5 @@
 // The editor for filing rules. The server writes the Sieve script.
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Condition, Rule } from "../core/api_types";
 import { t, word, wordsOf } from "../core/texts";
@@ -27,32 +28,65 @@ function ruleOf(values: Values): Rule {
   };
 }
 
-export function RuleEditor({
-  address,
-  rule,
-  save,
-}: {
+/** A field for a folder's name, above the folders that there are. What is typed narrows those down. */
+function FolderInput({ address, initial }: { address: string; initial: string }) {
+  const [text, setText] = useState(initial);
+  const names = (useFolders(address).data ?? []).map(({ name }) => name);
+  const wanted = names.includes(text) ? "" : text.trim().toLowerCase();
+  const offered = names
+    .filter((name) => folderName(name).toLowerCase().includes(wanted))
+    .sort((a, b) => folderName(a).localeCompare(folderName(b)));
+  return (
+    <>
+      <Input
+        name="target"
+        label={t("common.folder")}
+        hint={t("rules.folder_hint")}
+        value={text}
+        onInput={(event) => setText(event.currentTarget.value)}
+        required
+      />
+      {offered.length > 0 && (
+        <div class="rule-folders">
+          {offered.map((name) => (
+            <button key={name} type="button" aria-pressed={name === text} onClick={() => setText(name)}>
+              {folderName(name)}
+            </button>
+          ))}
+        </div>
+      )}
+    </>
+  );
+}
+
+export interface RuleEditorProps {
   address: string;
   rule: Rule;
-  save: (rule: Rule) => Promise<unknown>;
-}) {
+  save: (rule: Rule, values: Values) => Promise<unknown>;
+  /** More fields for a rule that moves mail. */
+  moveFields?: (conditions: Pick<Condition, "field">[]) => ComponentChildren;
+}
+
+export function RuleEditor({ address, rule, save, moveFields }: RuleEditorProps) {
   // A row keeps its key, and so what was typed into it, when another one is removed.
   const [rows, setRows] = useState(rule.conditions.map((condition, key) => ({ condition, key })));
   const [action, setAction] = useState<string>(rule.action);
-  const folders = useFolders(address).data ?? [];
   const target = action === rule.action ? rule.target : "";
   const addRow = () =>
     setRows([...rows, { condition: NEW_CONDITION, key: Math.max(...rows.map((row) => row.key)) + 1 }]);
+  const setField = (key: number, field: Condition["field"]) =>
+    setRows(rows.map((row) => (row.key === key ? { key, condition: { ...row.condition, field } } : row)));
   return (
-    <DialogForm submit={t("common.save")} run={(values) => save(ruleOf(values))}>
+    <DialogForm submit={t("common.save")} run={(values) => save(ruleOf(values), values)}>
       <Input name="name" label={t("rules.name")} initial={rule.name} maxLength={100} required />
       {rows.map(({ condition, key }) => (
-        <div key={key} class="side-by-side">
+        <div key={key} class="side-by-side rule-condition">
           <Select
             name="field"
             label={t("rules.if")}
             options={wordsOf("field", ["from", "to", "subject", "list", "body"])}
             initial={condition.field}
+            onChoice={(field) => setField(key, field as Condition["field"])}
           />
           <Select
             name="test"
@@ -86,21 +120,8 @@ export function RuleEditor({
         onChoice={setAction}
       />
       {action === "forward" && <ColleagueInput name="target" label={t("away.to")} initial={target} />}
-      {action === "move" && (
-        <Input
-          name="target"
-          list="folders"
-          label={t("common.folder")}
-          hint={t("rules.folder_hint")}
-          initial={target}
-          required
-        />
-      )}
-      <datalist id="folders">
-        {folders.map((folder) => (
-          <option key={folder.name} value={folder.name} />
-        ))}
-      </datalist>
+      {action === "move" && <FolderInput address={address} initial={target} />}
+      {action === "move" && moveFields?.(rows.map(({ condition }) => condition))}
     </DialogForm>
   );
 }
@@ -110,7 +131,7 @@ const conditionsText = (rule: Rule) =>
     .map((one) => `${word("field", one.field)} ${word("test", one.test)} “${one.value}”`)
     .join(word("joiner", rule.match));
 
-export function RulesPage({ address }: { address: string }) {
+export function RulesPage({ address, Editor = RuleEditor }: { address: string; Editor?: typeof RuleEditor }) {
   return (
     <Loaded from={useRuleSettings(address)}>
       {(settings) => {
@@ -122,10 +143,7 @@ export function RulesPage({ address }: { address: string }) {
             rules: [...rules.slice(0, index), ...others, ...rules.slice(index + count)],
           });
         const edit = (title: string, rule: Rule, index: number) =>
-          openDialog(
-            title,
-            <RuleEditor address={address} rule={rule} save={(changed) => replace(index, 1, changed)} />,
-          );
+          openDialog(title, <Editor address={address} rule={rule} save={(changed) => replace(index, 1, changed)} />);
         return (
           <>
             <ScriptNotice address={address} settings={settings} />

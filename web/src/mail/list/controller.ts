@@ -9,7 +9,7 @@ import { notifyFailure } from "../ui/toasts";
 import { compose } from "../write/composer";
 import { type CommandName, Conversations } from "./commands";
 import { positionOf, type RowLayout, useScrolling } from "./scrolling";
-import { countOf, isSelected, NOTHING, only, type RangeEnd, keysBetween, withRows } from "./selection";
+import { countOf, isSelected, NOTHING, only, type RangeEnd, keysBetween, withoutLost, withRows } from "./selection";
 
 export type Controller = ReturnType<typeof useController>;
 
@@ -38,7 +38,11 @@ const staysAfter = (name: CommandName, list: MailList) =>
   (name === "read" && !list.filtersBy("$seen")) || (name === "flag" && !list.filtersBy("$flagged"));
 
 function useSelection(list: MailList) {
-  const [selection, setSelection] = useState(NOTHING);
+  const [chosen, setSelection] = useState(NOTHING);
+  const selection = withoutLost(chosen, list);
+  useLayoutEffect(() => {
+    if (selection !== chosen) setSelection((now) => withoutLost(now, list));
+  }, [list, selection, chosen]);
   const anchor = useRef<RangeEnd>();
   const toggle = (position: number, isRange = false) => {
     const row = rowAt(list, position);

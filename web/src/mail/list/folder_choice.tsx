@@ -8,8 +8,10 @@ import type { EmailState, IdSet, Mailbox } from "../jmap/types";
 import { withFolderDialogs } from "../shell/on_demand";
 import type { MailAccount } from "../store/account";
 import { allAccounts, useMail } from "../store/accounts";
+import { ensurePath } from "../store/paths";
 import { MailIcon } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
+import { notifyFailure } from "../ui/toasts";
 
 /** The arrow keys lead from one control of a dialog to the next. */
 export function moveFocusByArrows(event: KeyboardEvent): void {
@@ -27,11 +29,23 @@ interface Choice {
 
 type IsOffered = (account: MailAccount, folder: Mailbox) => boolean;
 
-/** Asks for a new folder in the user's own account, beginning with what has been typed. */
-const creating = (account: MailAccount, submit: string, use: (folder: Mailbox) => void) =>
-  account.isOwn
-    ? (name: string) => withFolderDialogs((its) => its.askForName(account, undefined, null, { name, submit, use }))
-    : undefined;
+/** Creates a folder in the user's own account. It asks for a name only if none has been typed. */
+function creating(account: MailAccount, submit: string, use: (folder: Mailbox) => void) {
+  const create = (path: string) => {
+    const names = path.split("/").map((name) => name.trim());
+    if (!names.some(Boolean))
+      return withFolderDialogs((its) => its.askForName(account, undefined, null, { submit, use }));
+    closeDialog();
+    ensurePath(account, names.join("/")).then(
+      (id) => {
+        const folder = account.mailbox(id);
+        if (folder) use(folder);
+      },
+      (error: unknown) => notifyFailure(t("mail.failed"), error),
+    );
+  };
+  return account.isOwn ? create : undefined;
+}
 
 /** In each account, those whose name begins with the text come first, since Enter takes the first. */
 function useFolderFilter(
@@ -58,13 +72,17 @@ function useFolderFilter(
     if (event.key !== "Enter" || isComposing(event) || !wanted) return;
     event.preventDefault();
     if (preferred) chooseFirst(preferred);
-    else if (found.length === 0) create?.(text.trim());
+    else if (found.length === 0) create?.(newName);
   };
-  const isNew = wanted && !accounts[0]?.mailboxes().some(({ name }) => name.toLowerCase() === wanted);
+  const isNamed = (account: MailAccount, folder: Mailbox) =>
+    [folder.name, folderPath(account, folder)].some((name) => name.toLowerCase() === wanted);
+  const isNew = wanted && !accounts.slice(0, 1).some((its) => its.mailboxes().some((one) => isNamed(its, one)));
+  const newName = isNew ? text.trim() : "";
+  const named = found.find(({ account, folder }) => isNamed(account, folder))?.folder;
   const createButton = create && (
-    <button type="button" class="create" onClick={() => create(isNew ? text.trim() : "")}>
+    <button type="button" class="create" onClick={() => create(newName)}>
       <MailIcon name="plus" />
-      <span>{isNew ? t("mail.create_folder", { name: text.trim() }) : t("mail.new_folder")}</span>
+      <span>{isNew ? t("mail.create_folder", { name: newName }) : t("mail.new_folder")}</span>
     </button>
   );
   const field = (
@@ -79,7 +97,7 @@ function useFolderFilter(
       {found.length === 0 && !create && <p class="empty">{t("common.no_match")}</p>}
     </>
   );
-  return { field, createButton, found, preferred, clear: () => setText("") };
+  return { field, createButton, found, preferred, named, newName, clear: () => setText("") };
 }
 
 export const CancelButton = () => (
@@ -160,21 +178,28 @@ function LabelChoice({ account, isLabel, emails, apply }: LabelChoiceProps) {
   const hasSome = ({ id }: Mailbox) => changed[id] ?? emails.some((email) => email.mailboxIds[id]);
   const toggle = (folder: Mailbox) => setChanged({ ...changed, [folder.id]: !hasAll(folder) });
   const isOffered: IsOffered = (_, folder) => isLabel(folder);
-  const { field, createButton, found, clear } = useFolderFilter(
+  const create = creating(account, t("mail.create_and_label"), ({ id }) => apply({ ...changed, [id]: true }));
+  const { field, createButton, found, named, newName, clear } = useFolderFilter(
     [account],
     isOffered,
     ({ folder }) => {
       toggle(folder);
       clear();
     },
-    creating(account, t("mail.create_and_label"), ({ id }) => apply({ ...changed, [id]: true })),
+    create,
   );
-  const leavesNone = emails.some((email) => !Object.values({ ...email.mailboxIds, ...changed }).includes(true));
+  // What has been typed is meant as a label, unless it has served to find one that was then ticked.
+  const isTypedLabel = !found.some(({ folder }) => folder.id in changed);
+  const labels = isTypedLabel && named ? { ...changed, [named.id]: true } : changed;
+  const creates = isTypedLabel && newName !== "" && create !== undefined;
+  const leavesNone =
+    !creates && emails.some((email) => !Object.values({ ...email.mailboxIds, ...labels }).includes(true));
   const submit = (event: Event) => {
     event.preventDefault();
+    if (creates) return create(newName);
     if (leavesNone) return;
     closeDialog();
-    if (Object.keys(changed).length > 0) apply(changed);
+    if (Object.keys(labels).length > 0) apply(labels);
   };
   return (
     <form class="form mail-choice" onKeyDown={moveFocusByArrows} onSubmit={submit}>
@@ -194,7 +219,7 @@ function LabelChoice({ account, isLabel, emails, apply }: LabelChoiceProps) {
         ))}
       </div>
       <p class="muted small" role="status">
-        {t(leavesNone ? "mail.label_needed" : "mail.label_hint")}
+        {creates ? t("mail.label_new", { name: newName }) : t(leavesNone ? "mail.label_needed" : "mail.label_hint")}
       </p>
       <div class="actions">
         <button class="primary" aria-disabled={leavesNone}>

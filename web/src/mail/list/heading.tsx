@@ -6,8 +6,9 @@ import { t } from "../../core/texts";
 import { conversations, density, folderOrders, readingPane } from "../choices";
 import { chooseFor } from "../folder_choices";
 import { goToList, searchFor } from "../place";
-import { folderMenu } from "../shell/folder_menu";
+import { askToEmpty, folderMenu, mayEmpty } from "../shell/folder_menu";
 import type { MailList } from "../store/list";
+import { MailIcon } from "../ui/icons";
 import { Menu, type MenuItem, type MenuItems } from "../ui/menu";
 import { useSteady } from "../ui/steady";
 import { useIsNarrow } from "../ui/width";
@@ -134,6 +135,12 @@ export function ListHeading({ controller, source }: { controller: Controller; so
         )}
       </div>
       {filters}
+      {(folder?.role === "trash" || folder?.role === "junk") && mayEmpty(folder) && (
+        <button class="mail-emptying" onClick={() => askToEmpty(account, folder, list)}>
+          <MailIcon name="trash" />
+          {t(folder.role === "trash" ? "mail.empty_trash" : "mail.empty_junk")}
+        </button>
+      )}
     </>
   );
 }

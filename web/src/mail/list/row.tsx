@@ -13,8 +13,12 @@ import { ownAccount } from "../store/accounts";
 import { timeOf } from "../store/order";
 import { MailIcon } from "../ui/icons";
 import { Avatar, nameOf, withoutBidiControls } from "../ui/people";
+import { exactIdentity } from "../write/addresses";
+import { identities } from "../write/identities";
 import { submissions } from "../write/submissions";
+import type { Identity } from "../write/types";
 import { withoutAttribution } from "./preview";
+import { sendersOf } from "./senders";
 import { shortTime } from "./times";
 
 const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
@@ -30,13 +34,12 @@ function marked(snippet: string) {
 
 const previewOf = ({ preview }: Email) => withoutBidiControls(withoutAttribution(preview));
 
-const isMe = ({ email }: EmailAddress) => email.toLowerCase() === ownAccount().name.toLowerCase();
-
 /** Who has written, or to whom if that is only the user. */
-function peopleOf(list: MailList, { email, emails }: Row): { text: string; face?: EmailAddress } {
-  const senders = [
-    ...new Map(emails.flatMap((one) => one.from ?? []).map((one) => [one.email.toLowerCase(), one])).values(),
-  ];
+function peopleOf(list: MailList, { email, emails }: Row, mine: Identity[]): { text: string; face?: EmailAddress } {
+  const isMe = (one: EmailAddress) =>
+    one.email.toLowerCase() === ownAccount().name.toLowerCase() ||
+    exactIdentity(mine, one.email)?.isDelegated === false;
+  const { senders, lastOther } = sendersOf(emails, isMe);
   const role = list.account.mailbox(list.spec.mailboxId)?.role;
   if (role === "sent" || role === "drafts" || (senders.length > 0 && senders.every(isMe))) {
     const names = email.to?.map(nameOf).join(", ");
@@ -44,7 +47,7 @@ function peopleOf(list: MailList, { email, emails }: Row): { text: string; face?
   }
   const short = (one: EmailAddress) => (senders.length > 2 ? nameOf(one).replace(/[\s,@].*/, "") : nameOf(one));
   const text = senders.map((one) => (isMe(one) ? t("mail.me") : short(one))).join(", ");
-  return { text: text || t("mail.no_sender"), face: senders.filter((one) => !isMe(one)).at(-1) };
+  return { text: text || t("mail.no_sender"), face: lastOther };
 }
 
 /** The folders that it is in beside the one on the screen. */
@@ -80,7 +83,7 @@ export function RowContent({
   onFlag,
 }: RowProps) {
   const { email, emails } = row;
-  const { text, face } = peopleOf(list, row);
+  const { text, face } = peopleOf(list, row, useStore(identities.byAccount)[ownAccount().id]?.data ?? []);
   const has = (keyword: string) => emails.some(({ keywords }) => keywords[keyword]);
   const waiting = useStore(submissions.byAccount)[list.account.id]?.data?.filter((one) => one.undoStatus === "pending");
   const isUnsent = emails.some(({ id }) => waiting?.some(({ emailId }) => emailId === id));

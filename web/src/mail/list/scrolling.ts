@@ -16,6 +16,10 @@ const HEIGHT_MAX = 15_000_000;
 
 /** Where each list was left. */
 const offsets = new WeakMap<MailList, number>();
+let isNextAtTop = false;
+
+/** Whoever chooses a folder wants its newest mail. Back leads to where the list was left. */
+export const startNextListAtTop = () => void (isNextAtTop = true);
 
 export function positionOf({ start, rows }: Rows, key: Id | undefined): number | undefined {
   const index = key ? rows.findIndex((row) => row?.key === key) : -1;
@@ -39,7 +43,7 @@ export function useScrolling(list: MailList, layout: RowLayout) {
   const [rowHeight, headingHeight] = [Math.round(ROW_HEIGHTS_REM[layout] * rem), Math.round(HEADING_HEIGHT_REM * rem)];
   const [screenHeight, setScreenHeight] = useState(innerHeight);
   // In the list at its full height.
-  const [offset, setOffset] = useState(offsets.get(list) ?? 0);
+  const [offset, setOffset] = useState(isNextAtTop ? 0 : (offsets.get(list) ?? 0));
   const view = list.view();
   const headings = headingsIn(list);
   const { topOf, positionAt } = geometryOf(headings, rowHeight, headingHeight);
@@ -59,6 +63,7 @@ export function useScrolling(list: MailList, layout: RowLayout) {
   };
 
   useLayoutEffect(() => {
+    isNextAtTop = false;
     const scroller = element.current;
     if (!scroller) return;
     scrollTo(offset);

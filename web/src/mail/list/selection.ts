@@ -35,6 +35,12 @@ export function withRows(selection: Selection, some: Id[], areSelected: boolean)
   return { ...selection, keys };
 }
 
+/** The next command must not hit rows that another client has read, and that are no longer to be seen. */
+export function withoutLost(selection: Selection, list: MailList): Selection {
+  const lost = selection.isAll ? [] : [...selection.keys].filter((key) => list.hasLostAsRead(key));
+  return lost.length > 0 ? withRows(selection, lost, false) : selection;
+}
+
 /** A row, and where it was seen. Mail that comes or goes changes its position. */
 export interface RangeEnd {
   row: Row;

@@ -1,12 +1,17 @@
-// Makes a rule that files mail like the open message.
+// Filing rules in the webmail, where they can be made from a message and applied to the mail that is there.
 import { api } from "../../core/api";
 import type { Condition, Rule } from "../../core/api_types";
 import { myAddress } from "../../core/session";
 import { t } from "../../core/texts";
 import { openDialog } from "../../ui/dialog";
-import { RuleEditor } from "../../user/rules";
+import { Checkbox } from "../../ui/form";
+import { RuleEditor, type RuleEditorProps, RulesPage } from "../../user/rules";
+import { moveTo } from "../actions";
+import { ownAccount } from "../store/accounts";
+import { ensurePath } from "../store/paths";
+import { canBeTested, loadMatches } from "../store/rule_matches";
 import { nameOf } from "../ui/people";
-import { notify } from "../ui/toasts";
+import { notify, notifyFailure } from "../ui/toasts";
 import type { Opened } from "./opened";
 
 const RULES = "/accounts/{address}/rules";
@@ -23,6 +28,36 @@ function ruleFor({ email, body }: Opened): Rule {
   return { name, match: "all", conditions: [condition], action: "move", target: "" };
 }
 
+/** Creates the folder of a rule that has been saved, and moves what matches in the inbox if that is wanted. */
+async function beginFiling(rule: Rule, movesPresent: boolean): Promise<void> {
+  const account = ownAccount();
+  await account.synced();
+  const [to, from] = [await ensurePath(account, rule.target), account.withRole("inbox")?.id];
+  if (!movesPresent || !to || !from || to === from) return;
+  const emails = await loadMatches(account.id, from, rule);
+  if (emails.length > 0) moveTo(account, emails, to, from);
+  else notify({ text: t("read.rule_no_match") });
+}
+
+function MailRuleEditor({ save, ...props }: RuleEditorProps) {
+  const saveAndFile: RuleEditorProps["save"] = async (rule, values) => {
+    const outcome = await save(rule, values);
+    // The dialog closes whatever comes of this, since saving again would add the rule twice.
+    if (rule.action === "move")
+      beginFiling(rule, values.flag("present")).catch((error: unknown) =>
+        notifyFailure(t("read.rule_not_applied"), error),
+      );
+    return outcome;
+  };
+  const moveFields: RuleEditorProps["moveFields"] = (conditions) =>
+    conditions.every(canBeTested) && <Checkbox name="present" label={t("read.rule_present")} />;
+  return <RuleEditor {...props} save={saveAndFile} moveFields={moveFields} />;
+}
+
+export const MailRulesPage = ({ address }: { address: string }) => (
+  <RulesPage address={address} Editor={MailRuleEditor} />
+);
+
 export function makeRule(opened: Opened): void {
   const address = myAddress();
   const save = async (rule: Rule) => {
@@ -30,5 +65,5 @@ export function makeRule(opened: Opened): void {
     await api.patch(RULES, { address, rules: [...rules, rule], rules_version });
     notify({ text: t(suspended ? "rules.suspended" : "read.rule_saved") });
   };
-  openDialog(t("rules.add"), <RuleEditor address={address} rule={ruleFor(opened)} save={save} />);
+  openDialog(t("rules.add"), <MailRuleEditor address={address} rule={ruleFor(opened)} save={save} />);
 }

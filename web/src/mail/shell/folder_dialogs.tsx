@@ -29,7 +29,6 @@ function isWithin(account: MailAccount, folder: Mailbox | undefined, ancestorId:
 
 /** What a new folder is wanted for. */
 export interface Purpose {
-  name: string;
   submit: string;
   use: (folder: Mailbox) => void;
 }
@@ -61,7 +60,7 @@ export function askForName(
     submit: folder ? t("common.save") : (purpose?.submit ?? t("common.create")),
     fields: (
       <>
-        <Input name="name" label={t("common.name")} initial={folder?.name ?? purpose?.name} maxLength={200} required />
+        <Input name="name" label={t("common.name")} initial={folder?.name} maxLength={200} required />
         <Select name="parent" label={t("mail.parent_folder")} options={options} initial={parentId ?? ""} />
       </>
     ),

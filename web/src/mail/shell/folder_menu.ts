@@ -10,8 +10,16 @@ import type { MenuItem } from "../ui/menu";
 import { withFileDialogs, withFolderDialogs } from "./on_demand";
 
 /** `shown` is the folder's list, if that is on the screen. Its rows then change at once. */
+const wholeList = (account: MailAccount, folder: Folder, shown?: MailList) =>
+  shown && !shown.spec.isUnreadOnly ? shown : account.unshownList(folderSpec(account, folder));
+
+export const mayEmpty = ({ myRights, totalEmails }: Folder) => myRights.mayRemoveItems && totalEmails > 0;
+
+export const askToEmpty = (account: MailAccount, folder: Folder, shown?: MailList) =>
+  withFolderDialogs((its) => its.askToEmpty(wholeList(account, folder, shown), folder));
+
 export function folderMenu(account: MailAccount, folder: Folder, shown?: MailList): (MenuItem | false)[] {
-  const list = shown && !shown.spec.isUnreadOnly ? shown : account.unshownList(folderSpec(account, folder));
+  const list = wholeList(account, folder, shown);
   const { myRights: rights, role, unreadEmails, totalEmails } = folder;
   const item = (
     isPossible: boolean,
@@ -39,9 +47,7 @@ export function folderMenu(account: MailAccount, folder: Folder, shown?: MailLis
       label: t("files.export"),
       run: () => withFileDialogs((its) => its.askToExport(account, folder)),
     },
-    item(rights.mayRemoveItems && totalEmails > 0, "trash", t("mail.empty_folder"), (its) =>
-      its.askToEmpty(list, folder),
-    ),
+    item(mayEmpty(folder), "trash", t("mail.empty_folder"), (its) => its.askToEmpty(list, folder)),
     item(rights.mayDelete && !role, "close", t("mail.delete_folder"), (its) => its.askToDelete(account, folder)),
   ];
 }

@@ -19,7 +19,7 @@ type View = ComponentType<{ address: string }>;
 
 const Reply = lazy(async () => (await import("../../user/away")).ReplyPage);
 const Forwarding = lazy(async () => (await import("../../user/away")).ForwardingPage);
-const Rules = lazy(async () => (await import("../../user/rules")).RulesPage);
+const Rules = lazy(async () => (await import("../read/rule")).MailRulesPage);
 const Senders = lazy(async () => (await import("../../user/senders")).SendersPage);
 const Folders = lazy(async () => (await import("../../user/folders")).FoldersPage);
 const Clients = lazy(async () => (await import("../../user/clients")).ClientsPage);

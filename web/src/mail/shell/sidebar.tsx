@@ -9,6 +9,7 @@ import { colourOf, tintOf } from "../folder_choices";
 import { folderIcon, folderName } from "../folder_names";
 import type { Id, Quota } from "../jmap/types";
 import { draggedIn } from "../list/drag";
+import { startNextListAtTop } from "../list/scrolling";
 import { FLAGGED_SEARCH, LARGE_SEARCH } from "../list/source";
 import { linkTo, listOf, type Place } from "../place";
 import type { MailAccount } from "../store/account";
@@ -52,7 +53,12 @@ function Entry({ to, at, icon, name, count = 0, isNews, children, class: more = 
   return (
     <li class={`${more as string} ${isCurrent ? "current" : ""}`} {...rest}>
       {children}
-      <a href={linkTo(to)} draggable={false} aria-current={isCurrent ? "page" : undefined}>
+      <a
+        href={linkTo(to)}
+        draggable={false}
+        aria-current={isCurrent ? "page" : undefined}
+        onClick={isCurrent ? undefined : startNextListAtTop}
+      >
         <MailIcon name={icon} />
         <span class="name">{name}</span>{" "}
         {count > 0 && (

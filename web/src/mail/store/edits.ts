@@ -37,6 +37,8 @@ export interface Edit {
   targets: Map<Id, EmailState>;
   /** Those that the server has patched, or may have. */
   sent: Map<Id, Step>;
+  /** Of all its Emails, once it is complete. */
+  count: number;
   /** All targets are known. */
   isComplete: boolean;
   loadAll?: ManyEmails["loadAll"];
@@ -84,7 +86,7 @@ export class Edits {
   add(targets: Targets, change: Change, onFailure: Edit["onFailure"], carrier?: Carrier): Edit {
     const { known, loadAll } = Array.isArray(targets) ? { known: targets, loadAll: undefined } : targets;
     const progress = { sent: new Map<Id, Step>(), isComplete: !loadAll, failedAttempts: 0, hasChanged: false };
-    const edit: Edit = { change, carrier, targets: byId(known), loadAll, onFailure, ...progress };
+    const edit: Edit = { change, carrier, targets: byId(known), count: known.length, loadAll, onFailure, ...progress };
     this.queue.push(edit);
     this.changed();
     return edit;
@@ -212,6 +214,7 @@ export class Edits {
     try {
       const all = await loadAll();
       if (!edit.isComplete) edit.targets = new Map([...edit.targets, ...byId(all)]);
+      edit.count = edit.targets.size;
       edit.isComplete = true;
       this.changed();
     } catch (error) {

@@ -147,6 +147,12 @@ export class MailList {
     if (this.spec.isUnreadOnly && !this.kept.includes(key)) this.kept = [...this.kept, key].slice(-KEPT_ROWS_MAX);
   }
 
+  /** Whether the row is known to have left a list of unread mail by being read. */
+  hasLostAsRead(key: Id): boolean {
+    if (!this.spec.isUnreadOnly || this.kept.includes(key)) return false;
+    return !!this.emailsOf(key)?.every((email) => email.keywords.$seen || !this.contains(email));
+  }
+
   dropKept(): void {
     if (this.kept.splice(0).length > 0) announceChange();
   }

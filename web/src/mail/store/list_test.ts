@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { countOf, everything, only, type Selection, targetsOf } from "../list/selection";
+import { countOf, everything, only, type Selection, targetsOf, withoutLost } from "../list/selection";
 import { type Change, moving, settingKeyword } from "./changes";
 import { FakeServer, openInbox, rowsOf, showMailbox } from "./fake_server";
 import type { ListSpec, MailList } from "./list";
@@ -37,10 +37,21 @@ test("all of a long unthreaded list but one message spares that, and not the res
   const server = new FakeServer(400);
   server.deliver("t0");
   const { account, list } = await open(server, { isUnthreaded: true });
-  change(list, { ...everything(list), keys: new Set(["m400"]) }, moving("archive"));
+  const edit = change(list, { ...everything(list), keys: new Set(["m400"]) }, moving("archive"));
   await account.synced();
+  assert.equal(edit.count, 400);
   assert.equal(rowsOf(list), "m400");
   assert.equal(server.mailboxesOf("m0"), "archive");
+});
+
+test("a row that leaves a list of unread mail is no longer selected, unless it is kept", async () => {
+  const { account, list } = await open(new FakeServer(4), { isUnreadOnly: true });
+  const selection = { isAll: false, keys: new Set(["t0", "t1", "t2"]) };
+  assert.equal(withoutLost(selection, list), selection);
+  list.keep("t2");
+  for (const key of ["t2", "t1"]) change(list, only(key), settingKeyword("$seen", true));
+  await account.synced();
+  assert.deepEqual([...withoutLost(selection, list).keys], ["t0", "t2"]);
 });
 
 test("a list of unread mail keeps the rows that were opened until it is left", async () => {

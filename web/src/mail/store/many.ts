@@ -6,7 +6,7 @@ import type { MailList } from "./list";
 
 const IDS_PER_REQUEST = 10 * OBJECTS_MAX;
 
-async function getAll<Name extends "Email/get" | "Thread/get">(
+export async function getAll<Name extends "Email/get" | "Thread/get">(
   name: Name,
   accountId: Id,
   ids: Id[],
@@ -25,7 +25,7 @@ async function getAll<Name extends "Email/get" | "Thread/get">(
 }
 
 /** Each page begins after the last one's end, because a position would shift while the list changes. */
-async function loadIds({ query }: MailList, firstId?: Id, lastId?: Id): Promise<Id[]> {
+export async function loadIds({ query }: Pick<MailList, "query">, firstId?: Id, lastId?: Id): Promise<Id[]> {
   let ids: Id[] = [];
   for (let hasMore = true; hasMore;) {
     const start = { anchor: ids.at(-1) ?? firstId, anchorOffset: ids.length > 0 ? 1 : 0 };

@@ -7,6 +7,8 @@ import { ToolButton } from "./icons";
 
 export interface Message {
   text: string;
+  /** Takes the place of the text when it is known. */
+  finalText?: Promise<string>;
   undo?: () => void;
   action?: { label: string; run: () => void };
   /** Such a message stays for just this long, also when others follow. */
@@ -45,6 +47,10 @@ export function notify(given: Message): () => void {
   const message = { ...given, key: ++messageCount };
   shown.set([...shown.value.filter((one) => one.isFailure || one.seconds), message].slice(-SHOWN_MAX));
   if (message.undo) undoable = [...undoable, message].slice(-UNDOABLE_MAX);
+  void message.finalText?.then((text) => {
+    message.text = text;
+    shown.set([...shown.value]);
+  });
   setTimeout(() => (message.seconds ? withdraw : hide)(message), (message.seconds ?? USUAL_SECONDS) * 1000);
   return () => withdraw(message);
 }
