@@ -90,6 +90,38 @@ class OpenPageTest(WritingCase):
         self.keys("Enter")
         self.see("Boats", ".mail-row .label")
 
+    def test_saving_a_typed_label(self) -> None:
+        self.read("First")
+        self.keys("l")
+        self.enter({"Find a folder": "Urgent"})
+        self.press("Save")
+        self.see("Urgent", ".mail-row .label")
+
+    def test_a_rule_moves_the_mail_that_is_there(self) -> None:
+        self.store([bytes(letter("Third", "stepat@partner.test", BOB))])
+        self.read("First")
+        self.press("More for this message")
+        self.press("Make a rule from this", role="menuitem")
+        self.enter({"Folder": "People/Pat"})
+        self.press("Also move matching mail that is in the Inbox now", role="checkbox")
+        self.press("Save")
+        self.see("Moved to Pat. Messages: 2.", ".mail-toasts")
+        self.await_mail(BOB, "Second", "People/Pat")
+        self.press("Undo")
+        self.await_mail(BOB, "Second", "INBOX")
+
+    def test_buttons_narrow_a_search_and_back_returns_to_the_one_before(self) -> None:
+        for word in ("First", "Second"):
+            self.keys("/")
+            self.type(word)
+            self.keys("Enter")
+            self.see(word, ".mail-row mark")
+        self.press("Last 30 days")
+        self.see("Last 30 days", "[aria-pressed=true]:focus")
+        self.see("Second", ".mail-row mark")
+        self.browser.evaluate("history.go(-2)")
+        self.see("First", ".mail-row mark")
+
     def test_a_deleted_folder_takes_its_scheduled_mail_along(self) -> None:
         """The deletion reaches the server, but the page is told that it has failed."""
         self.compose(ALICE, "Second thoughts")

@@ -5,7 +5,7 @@ import { formatNumber } from "../../core/format";
 import { t } from "../../core/texts";
 import { conversations, density, folderOrders, readingPane } from "../choices";
 import { chooseFor } from "../folder_choices";
-import { goToList, searchFor } from "../place";
+import { goToList, place, searchFor } from "../place";
 import { askToEmpty, folderMenu, mayEmpty } from "../shell/folder_menu";
 import type { MailList } from "../store/list";
 import { MailIcon } from "../ui/icons";
@@ -54,6 +54,31 @@ function ViewMenu() {
 /** Another filter or order is another list, with new buttons. This is the index of the one that had the focus. */
 let pressedIndex: number | undefined;
 
+/** Terms that a button adds to a search, or takes out of it. */
+const SEARCH_TERMS = [
+  ["has:attachment", "mail.filter_attachment"],
+  ["after:30d", "mail.filter_recent"],
+  ["in:anywhere", "mail.filter_anywhere"],
+] as const;
+const FIRST_TERM_INDEX = 3;
+
+function SearchTerms() {
+  const words = (place.value.search ?? "").split(" ");
+  const toggle = (term: string, index: number) => {
+    pressedIndex = FIRST_TERM_INDEX + index;
+    searchFor((words.includes(term) ? words.filter((one) => one !== term) : [...words, term]).join(" "));
+  };
+  return (
+    <div class="terms">
+      {SEARCH_TERMS.map(([term, label], index) => (
+        <button key={term} aria-pressed={words.includes(term)} onClick={() => toggle(term, index)}>
+          {t(label)}
+        </button>
+      ))}
+    </div>
+  );
+}
+
 function Filters({ list, source: { folder, order = "newest" } }: { list: MailList; source: Source }) {
   const element = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -92,6 +117,7 @@ function Filters({ list, source: { folder, order = "newest" } }: { list: MailLis
       {filter(false, t("mail.filter_all"))}
       {filter(true, t("mail.filter_unread"))}
       <Menu icon="sort" label={t(`mail.order.${order}`)} hasText items={items} />
+      {!folder && <SearchTerms />}
     </div>
   );
 }
@@ -106,7 +132,10 @@ export function ListHeading({ controller, source }: { controller: Controller; so
     : total > 0 && formatNumber(total);
   const hasRoom = !useIsNarrow() && readingPane.value === "off";
   const viewMenu = useSteady(() => <ViewMenu />, []);
-  const filters = useSteady(() => <Filters list={list} source={source} />, [list, source.order, folder?.role]);
+  const filters = useSteady(
+    () => <Filters list={list} source={source} />,
+    [list, source.order, folder?.role, place.value.search],
+  );
   return (
     <>
       <div class="toolbar">

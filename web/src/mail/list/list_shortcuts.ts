@@ -39,5 +39,9 @@ export function useListShortcuts(controller: Controller): void {
     command(["l"], t("mail.label"), "label"),
     { keys: ["I"], label: t("mail.mark_read"), group: "act", run: () => setRead(true) },
     { keys: ["U"], label: t("mail.mark_unread"), group: "act", run: () => setRead(false) },
+    // An open conversation runs these.
+    { keys: ["r"], label: t("read.reply"), group: "write" },
+    { keys: ["a"], label: t("read.reply_all"), group: "write" },
+    { keys: ["f"], label: t("read.forward"), group: "write" },
   ]);
 }

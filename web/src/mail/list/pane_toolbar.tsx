@@ -15,6 +15,7 @@ const LAYOUTS = [
   { buttonCount: 8, textCount: 2 },
   { buttonCount: 5, textCount: 2 },
   { buttonCount: 5 },
+  { buttonCount: 4 },
   { buttonCount: 2 },
   { buttonCount: 0 },
 ];

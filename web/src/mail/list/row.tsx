@@ -116,6 +116,7 @@ export function RowContent({
           </span>
           <span class="marks">
             {email.keywords.$answered && <Mark icon="reply" text={t("mail.answered")} />}
+            {email.keywords.$forwarded && <Mark icon="forward" text={t("mail.forwarded")} />}
             {emails.some((one) => one.hasAttachment) && <Mark icon="attachment" text={t("mail.has_attachment")} />}
             {isUnsent && <Mark icon="clock" text={t("write.outbox")} />}
             {until && <Mark icon="clock" text={t("mail.role.snoozed")} />}
@@ -154,7 +155,7 @@ export function RowContent({
   );
 }
 
-const Mark = ({ icon, text }: { icon: "reply" | "attachment" | "clock"; text: string }) => (
+const Mark = ({ icon, text }: { icon: "reply" | "forward" | "attachment" | "clock"; text: string }) => (
   <>
     <MailIcon name={icon} />
     <span class="unseen">{text}</span>

@@ -21,12 +21,16 @@ export function SearchBox({ at, account }: { at: Place; account?: MailAccount })
   const input = useRef<HTMLInputElement>(null);
   const timer = useRef(0);
   const origin = useRef<Place>({});
+  /** One search is one step for the browser's Back, however often it has run while it was typed. */
+  const hasStep = useRef(false);
   const run = (text: string) => {
     clearTimeout(timer.current);
     const now = place.value;
     if (text.trim() === (now.search ?? "")) return;
-    if (text.trim()) go({ accountId: now.accountId, search: text.trim() }, { replace: !!now.search });
+    if (text.trim())
+      go({ accountId: now.accountId, search: text.trim() }, { replace: !!now.search && hasStep.current });
     else go(origin.current, { replace: true });
+    hasStep.current = true;
   };
   const put = (text: string) => {
     if (input.current) input.current.value = text;
@@ -80,6 +84,7 @@ export function SearchBox({ at, account }: { at: Place; account?: MailAccount })
         {...field}
         onKeyDown={onKeyDown}
         onInput={onInput}
+        onFocusIn={() => (hasStep.current = false)}
         onClick={(event) => suggestFor(event.currentTarget.value || " ")}
       />
       {search && <ToolButton icon="close" label={t("mail.clear_search")} onClick={() => put("")} />}
