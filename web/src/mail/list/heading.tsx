@@ -56,7 +56,7 @@ let pressedIndex: number | undefined;
 
 /** Terms that a button adds to a search, or takes out of it. */
 const SEARCH_TERMS = [
-  ["has:attachment", "mail.filter_attachment"],
+  ["has:attachment", "mail.has_attachment"],
   ["after:30d", "mail.filter_recent"],
   ["in:anywhere", "mail.filter_anywhere"],
 ] as const;

@@ -20,6 +20,7 @@ let isNextAtTop = false;
 
 /** Whoever chooses a folder wants its newest mail. Back leads to where the list was left. */
 export const startNextListAtTop = () => void (isNextAtTop = true);
+export const scrollListToTop = () => document.querySelector(".mail-rows")?.scrollTo(0, 0);
 
 export function positionOf({ start, rows }: Rows, key: Id | undefined): number | undefined {
   const index = key ? rows.findIndex((row) => row?.key === key) : -1;

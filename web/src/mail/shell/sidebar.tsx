@@ -9,7 +9,7 @@ import { colourOf, tintOf } from "../folder_choices";
 import { folderIcon, folderName } from "../folder_names";
 import type { Id, Quota } from "../jmap/types";
 import { draggedIn } from "../list/drag";
-import { startNextListAtTop } from "../list/scrolling";
+import { scrollListToTop, startNextListAtTop } from "../list/scrolling";
 import { FLAGGED_SEARCH, LARGE_SEARCH } from "../list/source";
 import { linkTo, listOf, type Place } from "../place";
 import type { MailAccount } from "../store/account";
@@ -57,7 +57,7 @@ function Entry({ to, at, icon, name, count = 0, isNews, children, class: more = 
         href={linkTo(to)}
         draggable={false}
         aria-current={isCurrent ? "page" : undefined}
-        onClick={isCurrent ? undefined : startNextListAtTop}
+        onClick={isCurrent ? scrollListToTop : startNextListAtTop}
       >
         <MailIcon name={icon} />
         <span class="name">{name}</span>{" "}
