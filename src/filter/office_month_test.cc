@@ -164,8 +164,8 @@ class SimulatedOffice {
       tally_.warned += 1;
       tally_.warned_kinds[mail.kind] += 1;
     }
-    if (cls == mail::Class::kSuspect) return Confirm(user, stored);
-    if (is_warned && Happens(confirms_)) Confirm(user, stored);
+    if (cls == mail::Class::kSuspect) return Confirm(user, stored, {.is_in_inbox = true});
+    if (is_warned && Happens(confirms_)) Confirm(user, stored, {.flags = {0, {"$KnownSender"}}});
     if (Happens(0.8)) kept_.push_back(stored);
   }
 
@@ -219,10 +219,10 @@ class SimulatedOffice {
     async::RunTask(context_, judge_.LearnSent(account, header, {to.address}));
   }
 
-  void Confirm(std::size_t user, const std::string& stored) {
+  void Confirm(std::size_t user, const std::string& stored, const LabelledState& state) {
     senders_.LearnLabel(stored, false);
     known::SenderLists lists = senders_.lists();
-    const std::string sender = DecisionOf(stored, Label::kGood, {}).value_or(SenderDecision()).sender;
+    const std::string sender = DecisionOf(stored, Label::kGood, state).value_or(SenderDecision()).sender;
     ASSERT_FALSE(sender.empty()) << stored;
     ASSERT_TRUE(lists.Put({AccountOfStaff(user), sender, known::Opinion::kGood}).has_value());
     senders_.SetLists(std::move(lists));

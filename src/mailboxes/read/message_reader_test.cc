@@ -26,7 +26,8 @@ MessageReader ReaderOf(const std::string* message, async::Turn* turn) {
 TEST(MessageReader, SearchesOfAThreadUnpackOneMessageAtATime) {
   asio::io_context context;
   const auto unpacks = [&context](MessageReader* reader, std::chrono::milliseconds patience = std::chrono::minutes(1)) {
-    return async::RunTask(context, async::WithDeadline(reader->UnpackedStructureInTurn(), patience)).has_value();
+    const auto in_time = async::RunTask(context, async::WithDeadline(reader->UnpackedStructureInTurn(), patience));
+    return in_time && *in_time;
   };
   const std::string wrapped = mail::wrapping::WinmailPart(mail::wrapping::File("plan.doc", "x"));
   const std::string plain = "Subject: plain\r\n\r\nHello\r\n";

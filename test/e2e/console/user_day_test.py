@@ -219,7 +219,7 @@ class UserDayTest(ConsoleCase):
         def protocols():
             self.go("Mail clients")
             self.go("Security")
-            return {name for name in ("IMAP", "SMTP", "Console") if name in self.browser.text("section:has-text('Recent logins')")}
+            return {name for name in ("IMAP", "SMTP", "Browser") if name in self.browser.text("section:has-text('Recent logins')")}
         wait_until(lambda: len(protocols()) == 3, "the logins")
         self.fill_dialog("Log out everywhere", {}, "Log out everywhere")
         self.see("Your session has ended")
