@@ -58,6 +58,7 @@ class ComposerTest(WritingCase):
         for check in (self.check_a_mailto_link, self.check_identities, self.check_a_new_mail, self.open_a_mail_of_the_team,
                       self.check_a_forward_in_plain_text, self.check_a_reply, self.check_a_reply_of_a_deputy,
                       self.check_discarding, self.check_scheduled_and_held_mail, self.check_deleting_scheduled_mail,
+                      self.check_changing_scheduled_mail,
                       self.check_a_forward_of_many_parts, self.check_a_reply_in_its_conversation, self.check_styles_and_marks,
                       self.check_a_copy_and_an_attached_forward, self.check_an_attached_forward_with_blind_copies,
                       self.check_a_large_logo, self.check_a_draft_of_another_client):
@@ -285,6 +286,36 @@ class ComposerTest(WritingCase):
         self.see("will not be sent")
         self.assertEqual(self.rows("scheduled", "list", BOB), [])
         self.assertIn("Second thoughts", self.subjects_of(BOB, "Trash"))
+
+    def schedule(self, subject: str) -> None:
+        self.compose(CAROL, subject)
+        self.hand_over("drop", "notes.txt", "text/plain", "'Notes'")
+        self.press("Send later")
+        self.browser.do("click", selector="dialog button:has-text('Tomorrow')")
+        self.browser.do("click", selector=".mail-folders a:has-text('Scheduled')")
+        self.see(subject, ".write-rows")
+
+    def check_changing_scheduled_mail(self) -> None:
+        self.schedule("Never")
+        self.press("Never", role="link")
+        self.see("notes.txt", ".read-files")
+        self.browser.do("click", selector=".mail-folders a:has-text('Scheduled')")
+        self.press("Delete", within=".write-rows")
+        self.see("No message is waiting")
+        self.assertIn("Never", self.subjects_of(BOB, "Trash"))
+
+        self.schedule("Sooner")
+        shown = self.browser.text(".write-rows .badge")
+        self.press("Change time")
+        self.browser.evaluate("document.querySelector('dialog [name=time]').stepUp(7)")
+        self.press("Schedule", within="dialog")
+        self.until(f"![undefined, {json.dumps(shown)}].includes(document.querySelector('.write-rows .badge')?.innerText)")
+        self.assertEqual(len(self.rows("scheduled", "list", BOB)), 1)
+        self.press("Send now")
+        self.assertEqual([part.get_content() for part in self.received(CAROL, "Sooner").iter_attachments()], ["Notes"])
+        self.see("No message is waiting")
+        self.until("!document.querySelector('.write-window')")
+        self.assertEqual((self.subjects_of(BOB, "Sent").count("Sooner"), self.drafts()), (1, ["Later"]))
 
     def check_a_forward_of_many_parts(self) -> None:
         """It has what the reader saw, in that order, and its invitation stays one."""

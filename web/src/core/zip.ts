@@ -7,6 +7,9 @@ const FILES_MAX = 60_000;
 const BYTES_MAX = 2 ** 30;
 
 const NAME_IS_UTF8 = 1 << 11;
+// Info-ZIP's unzip takes the names of an archive from DOS for code page 437, in spite of that flag.
+const MADE_BY_UNIX = (3 << 8) | 20;
+const FILE_MODE = 0o100644;
 
 const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   let crc = byte;
@@ -43,7 +46,7 @@ export class Zip {
     const facts = [20, NAME_IS_UTF8, 0, time, date, ...wide(crc32(content)), ...length, ...length, name.length, 0];
     const file = new Blob([fields(...wide(0x04034b50), ...facts), name, content]);
     this.files.push(file);
-    this.directory.push(fields(...wide(0x02014b50), 20, ...facts, 0, 0, 0, 0, 0, ...wide(this.size)));
+    this.directory.push(fields(...wide(0x02014b50), MADE_BY_UNIX, ...facts, 0, 0, 0, 0, FILE_MODE, ...wide(this.size)));
     this.directory.push(name);
     this.size += file.size;
   }

@@ -6,7 +6,7 @@ import { Store, useStore } from "../core/store";
 import { t } from "../core/texts";
 import { ErrorText } from "./states";
 
-const toast = new Store<{ text?: string; error?: unknown }>({});
+export const toast = new Store<{ text?: string; error?: unknown }>({});
 let toastTimer = 0;
 
 /** An error stays until it is closed. */

@@ -7,7 +7,7 @@ import type { BodyPart, Id } from "../jmap/types";
 import { MailIcon } from "../ui/icons";
 import { notifyFailure } from "../ui/toasts";
 import { fetchPart } from "./downloads";
-import { extensionOf, formatFileSize, hueOf, namesInArchive, viewOf } from "./file_kinds";
+import { extensionOf, formatFileSize, hueOf, namesInArchive, splitName, viewOf } from "./file_kinds";
 import { fileStemOf } from "./header";
 import { AttachedMessage, showViewer } from "./on_demand";
 import type { Opened } from "./opened";
@@ -16,7 +16,7 @@ import { Picture } from "./picture";
 
 function Label({ part }: { part: BodyPart }) {
   // A long name is cut in its middle, since its end tells what kind of file it is.
-  const [, start, end] = /^(.*?)(\.\w{1,8})?$/s.exec(fileName(part)) ?? [];
+  const [start, end] = splitName(fileName(part));
   const hue = hueOf(part);
   return (
     <>

@@ -6,6 +6,12 @@ import { isSafeImageType } from "./references";
 
 export const extensionOf = (part: BodyPart) => /\.(\w{1,8})$/.exec(fileName(part))?.[1]?.toLowerCase() ?? "";
 
+/** The name without its extension, and that extension with its dot. */
+export function splitName(name: string): [start: string, end: string] {
+  const [, start = "", end = ""] = /^(.*?)(\.\w{1,8})?$/s.exec(name) ?? [];
+  return [start, end];
+}
+
 /** The hues that office programs have given to their files. */
 const HUES: [RegExp, number][] = [
   [/^pdf$/, 27],
@@ -50,7 +56,7 @@ export function namesInArchive(names: string[]): string[] {
   const taken = new Set<string>();
   return names.map((name) => {
     const safe = name.normalize().replace(UNUSABLE, "_");
-    const [, start = "", end = ""] = /^(.*?)(\.\w{1,8})?$/s.exec(safe) ?? [];
+    const [start, end] = splitName(safe);
     const short = start.slice(0, new TextEncoder().encodeInto(start, new Uint8Array(STEM_BYTES_MAX)).read);
     let free = short + end;
     for (let number = 2; taken.has(free.toLowerCase()); number++) free = `${short} (${number})${end}`;

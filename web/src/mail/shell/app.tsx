@@ -3,7 +3,6 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useChoice } from "../../core/choices";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
-import { Toast } from "../../ui/action";
 import { Dialog } from "../../ui/dialog";
 import { conversations, sideWidth } from "../choices";
 import { isOffline, retryNow } from "../jmap/client";
@@ -162,7 +161,6 @@ export function App({ isHidden }: { isHidden: boolean }) {
       </main>
       <Composers />
       <Toasts />
-      {!isHidden && <Toast />}
       {!isHidden && <Dialog />}
     </div>
   );

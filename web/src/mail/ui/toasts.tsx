@@ -1,6 +1,7 @@
 // Short messages about what has been done, with a way to undo it, and about what has failed.
 import { Store, useStore } from "../../core/store";
 import { t, word } from "../../core/texts";
+import { tell, toast } from "../../ui/action";
 import { ErrorText } from "../../ui/states";
 import { JmapError } from "../jmap/client";
 import { ToolButton } from "./icons";
@@ -75,7 +76,7 @@ export function FailureText({ error }: { error: unknown }) {
   return known ? <>{known}</> : <span lang="en">{error.message || error.type}</span>;
 }
 
-function Toast({ message }: { message: Shown }) {
+function Toast({ message, close = () => hide(message) }: { message: Shown; close?: () => void }) {
   const { text, error, action } = message;
   const runAction = () => {
     hide(message);
@@ -88,17 +89,22 @@ function Toast({ message }: { message: Shown }) {
       </p>
       {action && <button onClick={runAction}>{action.label}</button>}
       {message.undo && <button onClick={() => undo(message)}>{t("mail.undo")}</button>}
-      <ToolButton icon="close" label={t("common.close")} onClick={() => hide(message)} />
+      <ToolButton icon="close" label={t("common.close")} onClick={close} />
     </div>
   );
 }
 
+/** Also what the console's pages in the settings tell. */
 export function Toasts() {
+  const { text = "", error } = useStore(toast);
   return (
     <div class="mail-toasts" role="status" aria-atomic="false">
       {useStore(shown).map((message) => (
         <Toast key={message.key} message={message} />
       ))}
+      {(text || error !== undefined) && (
+        <Toast message={{ key: 0, text, error, isFailure: !text }} close={() => tell({})} />
+      )}
     </div>
   );
 }

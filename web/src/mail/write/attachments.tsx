@@ -1,7 +1,7 @@
 // The attachments of a draft, with the progress of their uploads.
-import { formatBytes } from "../../core/format";
 import { t } from "../../core/texts";
 import { downloadUrl } from "../jmap/client";
+import { formatFileSize, splitName } from "../read/file_kinds";
 import { MailIcon, ToolButton } from "../ui/icons";
 import { withoutBidiControls } from "../ui/people";
 import { FailureText } from "../ui/toasts";
@@ -15,17 +15,24 @@ function Item({ draft, attachment }: { draft: Draft; attachment: Attachment }) {
   const { current, errors } = draft.uploads;
   const hasFailed = errors.has(key);
   const share = current?.key === key ? current.share : 0;
+  const [start, end] = splitName(name);
+  const label = (
+    <>
+      <span>{start}</span>
+      {end}
+    </>
+  );
   return (
     <li class={hasFailed ? "bad" : ""}>
       <MailIcon name={hasFailed ? "warning" : isInline ? "image" : "attachment"} />
       {blobId ? (
         <a href={downloadUrl(draft.record.accountId, blobId, name, type)} download={name} title={name}>
-          {name}
+          {label}
         </a>
       ) : (
-        <bdi title={name}>{name}</bdi>
+        <bdi title={name}>{label}</bdi>
       )}
-      <span class="muted small">{hasFailed ? <FailureText error={errors.get(key)} /> : formatBytes(size)}</span>
+      <span class="muted small">{hasFailed ? <FailureText error={errors.get(key)} /> : formatFileSize(size)}</span>
       {!blobId && !hasFailed && <progress aria-label={t("write.uploading", { name })} value={share} />}
       {hasFailed && <ToolButton icon="retry" label={t("common.retry")} onClick={() => draft.retryUpload(key)} />}
       <ToolButton icon="close" label={t("write.remove", { name })} onClick={() => draft.detach(key)} />

@@ -52,16 +52,18 @@ interface Tag {
   children: (Tag | string)[];
 }
 
-const VOID = /^(br|col|hr|img|wbr)$/;
+export const VOID = /^(br|col|hr|img|wbr)$/;
 const PARAGRAPH = /^(p|h[1-6])$/;
 const BLOCK =
   /^(address|article|aside|caption|center|d[dlt]|details|div|figcaption|figure|footer|header|li|section|summary|table|tr)$/;
 const HIDDEN = /\shidden=|\sstyle="[^"]*display: ?none/;
 
+export const TOKEN = /<(\/?)(\w+)((?:"[^"]*"|[^">])*)>|[^<]+/g;
+
 function parse(html: string): Tag {
   const root: Tag = { name: "", attributes: "", children: [] };
   const open = [root];
-  for (const [token, slash, name, attributes = ""] of html.matchAll(/<(\/?)(\w+)((?:"[^"]*"|[^">])*)>|[^<]+/g)) {
+  for (const [token, slash, name, attributes = ""] of html.matchAll(TOKEN)) {
     const tag = name === undefined ? unescapeHtml(token) : { name, attributes, children: [] };
     if (slash) open.pop();
     else (open.at(-1) ?? root).children.push(tag);

@@ -4,7 +4,7 @@
 import { Store } from "../../core/store";
 import { isTransient, JmapError } from "../jmap/client";
 import type { Id, SetError } from "../jmap/types";
-import { type DraftRecord, type Sending, unstoredAttachments } from "./draft_record";
+import { type DraftRecord, isSafe, type Sending, unstoredAttachments } from "./draft_record";
 import type { Attachment, Content, EmailSubmission } from "./types";
 import { Uploads } from "./uploads";
 
@@ -85,6 +85,7 @@ export class Draft {
   isWaiting = false;
   isFinished = false;
   submissionId?: Id;
+  private outdatedId?: Id;
   private isSaveDue: boolean;
   private cancelPause?: () => void;
   private cancelInterval?: () => void;
@@ -106,6 +107,12 @@ export class Draft {
 
   get isUnsaved(): boolean {
     return this.record.revision !== this.record.savedRevision;
+  }
+
+  /** Whether another window or device has taken the version that is shown, to which nothing has been added here. */
+  get isOutdated(): boolean {
+    const { emailId, intent } = this.record;
+    return emailId !== undefined && emailId === this.outdatedId && intent === "edit" && isSafe(this.record);
   }
 
   get canStopSending(): boolean {
@@ -167,6 +174,18 @@ export class Draft {
     if (this.record.intent !== "edit") return;
     this.update({ revision: this.record.revision + 1, mayHaveStrays: true });
     void this.saveNow();
+  }
+
+  markOutdated(emailId: Id | undefined): void {
+    this.outdatedId = emailId;
+    this.announce();
+  }
+
+  /** Ends an outdated one, and leaves the server as it is. */
+  async abandon(): Promise<void> {
+    if (!this.isOutdated) return;
+    await this.finish();
+    this.announce();
   }
 
   close(): void {

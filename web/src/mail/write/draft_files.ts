@@ -1,7 +1,7 @@
 // The files of one composer: its attachments, and the images in its text, which are sent as parts with a Content-ID.
-import { formatBytes } from "../../core/format";
 import { t } from "../../core/texts";
 import { jmapSession } from "../jmap/client";
+import { formatFileSize } from "../read/file_kinds";
 import { asImage, fetchImagePart, urlOf } from "../read/downloads";
 import { cidOf, heldIn, hold, imageReference, isEmbeddedImage, isSafeImageType } from "../read/references";
 import type { Draft } from "./draft";
@@ -38,7 +38,9 @@ export class DraftFiles implements ImageStore {
     const { content } = this.draft;
     const bytes = usedAttachments(content).reduce((sum, { size }) => sum + size, moreBytes);
     const limit = attachmentBytesMax(content, messageBytesMax());
-    return bytes > limit ? t("write.size_limit", { limit: formatBytes(limit), size: formatBytes(bytes) }) : undefined;
+    return bytes > limit
+      ? t("write.size_limit", { limit: formatFileSize(limit), size: formatFileSize(bytes) })
+      : undefined;
   }
 
   attach(file: Blob, name: string, isInline = false): Attachment | undefined {

@@ -8,6 +8,7 @@ import type { Id } from "../jmap/types";
 import { isLeaving, owner } from "../lifecycle";
 import type { MailAccount } from "../store/account";
 import { findAccount, onReconnection, ownAccount } from "../store/accounts";
+import { withoutBidiControls } from "../ui/people";
 import { notify, notifyFailure } from "../ui/toasts";
 import { draftContent } from "./beginnings";
 import { forgetCorrespondents } from "./correspondents";
@@ -61,12 +62,13 @@ export function putAside(): void {
   else frontDraft.set(undefined);
 }
 
-export function openComposer(accountId: Id, content: Content, emailId?: Id): void {
+export function openComposer(accountId: Id, content: Content, emailId?: Id): Draft {
   putAside();
   const draft = new Draft(newRecord(accountId, content, emailId), new Map(), surroundingsOf(accountId));
   const finished = show(draft);
   void navigator.locks.request(lockOf(draft.record.key), () => finished);
   frontDraft.set(draft);
+  return draft;
 }
 
 export async function openServerDraft(accountId: Id, emailId: Id): Promise<void> {
@@ -91,6 +93,8 @@ async function undoDiscard(account: MailAccount, emailId: Id): Promise<void> {
   await openServerDraft(account.id, emailId);
 }
 
+const TOLD_SUBJECT = /^(.{50}).{2,}$/su;
+
 function tellOutcome({ record, submissionId }: Draft): void {
   const { intent, sending, emailId, revision } = record;
   const account = findAccount(record.accountId);
@@ -104,10 +108,12 @@ function tellOutcome({ record, submissionId }: Draft): void {
   submissions.refresh(account.id);
   forgetCorrespondents();
   const undo = undoing(() => undoSend(account, submissionId, record));
+  const subject = withoutBidiControls(record.content.subject).trim().replace(TOLD_SUBJECT, "$1…");
+  const text = t("write.sent", { subject: subject || t("common.no_subject") });
   if (sending.at)
     notify({ text: t("write.scheduled_for", { time: formatTime(new Date(sending.at).toISOString()) }), undo });
-  else if (sending.undoSeconds > 0) notify({ text: t("write.sent"), undo, seconds: sending.undoSeconds - 1 });
-  else notify({ text: t("write.sent") });
+  else if (sending.undoSeconds > 0) notify({ text, undo, seconds: sending.undoSeconds - 1 });
+  else notify({ text });
 }
 
 /**
@@ -129,6 +135,13 @@ async function fateOf(record: DraftRecord): Promise<"superseded" | "lost" | unde
 
 function saveLostDrafts(): void {
   for (const draft of openDrafts.value) void fateOf(draft.record).then((fate) => fate === "lost" && draft.saveAgain());
+}
+
+function markOutdatedDrafts(): void {
+  for (const draft of openDrafts.value) {
+    const { record } = draft;
+    void fateOf(record).then((fate) => fate === "superseded" && draft.markOutdated(record.emailId));
+  }
 }
 
 async function takeOver(key: string): Promise<void> {
@@ -179,6 +192,7 @@ export function watchDrafts(): () => void {
     if (!isLeaving && openDrafts.value.some(isAtRisk)) event.preventDefault();
   };
   document.addEventListener("visibilitychange", onVisibility, watching);
+  addEventListener("focus", markOutdatedDrafts, watching);
   addEventListener("beforeunload", onLeaving, watching);
   watching.signal.onabort = onReconnection(saveLostDrafts);
   void restoreDrafts();

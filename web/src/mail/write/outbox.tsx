@@ -6,14 +6,42 @@ import { t } from "../../core/texts";
 import { ActionButton } from "../../ui/action";
 import { Badge, Card, Page } from "../../ui/layout";
 import { call } from "../jmap/client";
+import type { Email } from "../jmap/types";
+import { askForTime } from "../list/snooze";
+import { linkTo } from "../place";
 import { allAccounts, ownAccount } from "../store/accounts";
 import { withoutBidiControls } from "../ui/people";
 import { FailureText, notify, notifyFailure } from "../ui/toasts";
-import { openServerDraft } from "./open_drafts";
+import { draftContent } from "./beginnings";
+import { fitsEnvelope } from "./message";
+import { openComposer, openServerDraft } from "./open_drafts";
+import { undoSeconds } from "./preferences";
 import { cancelSubmission, holdReasonOf, releaseSubmission, submissions } from "./submissions";
 import { useWaiting, type Waiting } from "./waiting";
 
-function Row({ account, submission, subject, hasEmail }: Waiting & { subject: string; hasEmail: boolean }) {
+type Copy = Pick<Email, "subject" | "threadId" | "mailboxIds">;
+
+/** A submission's time cannot change, and neither can the Date field of its Email. So both are made anew. */
+async function sendAgain({ account, submission }: Waiting, at?: Date): Promise<void> {
+  const content = await draftContent(account.id, submission.emailId);
+  await cancelSubmission(account, submission.id);
+  const draft = openComposer(account.id, content, submission.emailId);
+  if (fitsEnvelope(content, submission.envelope)) draft.send(at ? 0 : undoSeconds(), at?.getTime());
+  else notify({ text: t("write.canceled") });
+}
+
+function Subject({ account, submission, copy }: Waiting & { copy: Copy }) {
+  const [accountId, [mailboxId]] = [account.isOwn ? undefined : account.id, Object.keys(copy.mailboxIds)];
+  return (
+    <a href={linkTo({ accountId, mailboxId, threadId: copy.threadId, emailId: submission.emailId })}>
+      {withoutBidiControls(copy.subject || t("common.no_subject"))}
+    </a>
+  );
+}
+
+/** `missing` stands in for the subject of a mail without a copy. */
+function Row({ copy, missing, ...waiting }: Waiting & { copy?: Copy; missing: string }) {
+  const { account, submission } = waiting;
   const { id, emailId, envelope, sendAt } = submission;
   const reason = holdReasonOf(submission);
   const attempt = (work: () => Promise<unknown>) => () =>
@@ -23,12 +51,18 @@ function Row({ account, submission, subject, hasEmail }: Waiting & { subject: st
     );
   const cancel = async () => {
     await cancelSubmission(account, id);
-    notify({ text: t(hasEmail ? "write.canceled" : "write.canceled_only") });
+    notify({ text: t(copy ? "write.canceled" : "write.canceled_only") });
   };
   const edit = async () => {
     await cancelSubmission(account, id);
     await openServerDraft(account.id, emailId).catch((error: unknown) => notifyFailure(t("write.failed.open"), error));
   };
+  const remove = async () => {
+    await cancelSubmission(account, id, "trash");
+    notify({ text: t("write.canceled_deleted") });
+  };
+  const changeTime = () =>
+    askForTime(t("write.change_time"), t("write.schedule"), (time) => void attempt(() => sendAgain(waiting, time))());
   const release = async () => {
     await releaseSubmission(account, id);
     notify({ text: t("write.released") });
@@ -37,7 +71,7 @@ function Row({ account, submission, subject, hasEmail }: Waiting & { subject: st
   return (
     <li>
       <div>
-        <strong dir="auto">{withoutBidiControls(subject)}</strong>
+        <strong dir="auto">{copy ? <Subject {...waiting} copy={copy} /> : missing}</strong>
         <p class="muted recipients">{t("write.to_whom", { addresses: recipients })}</p>
         <p>
           <Badge tone={reason ? "warning" : "plain"} text={reason ? t("write.held") : formatTime(sendAt)} />{" "}
@@ -47,7 +81,11 @@ function Row({ account, submission, subject, hasEmail }: Waiting & { subject: st
             </span>
           )}
         </p>
-        {reason && <p class="muted small">{t("write.held_due", { time: formatTime(sendAt) })}</p>}
+        {reason && (
+          <p class="muted small">
+            {t("write.held_text")} {t("write.held_due", { time: formatTime(sendAt) })}
+          </p>
+        )}
       </div>
       <div class="actions">
         {reason && (
@@ -55,18 +93,31 @@ function Row({ account, submission, subject, hasEmail }: Waiting & { subject: st
             {t("write.release")}
           </ActionButton>
         )}
-        {hasEmail && <ActionButton run={attempt(edit)}>{t("common.edit")}</ActionButton>}
+        {copy && !reason && (
+          <>
+            <ActionButton run={attempt(() => sendAgain(waiting))}>{t("write.send_now")}</ActionButton>
+            <button type="button" onClick={changeTime}>
+              {t("write.change_time")}
+            </button>
+          </>
+        )}
+        {copy && <ActionButton run={attempt(edit)}>{t("common.edit")}</ActionButton>}
         <ActionButton run={attempt(cancel)}>{t("write.cancel_sending")}</ActionButton>
+        {copy && <ActionButton run={attempt(remove)}>{t("mail.delete")}</ActionButton>}
       </div>
     </li>
   );
 }
 
-async function subjectsOf(waiting: Waiting[]): Promise<Map<string, string>> {
+async function copiesOf(waiting: Waiting[]): Promise<Map<string, Copy>> {
   const lists = [...new Set(waiting.map(({ account }) => account))].map(async (account) => {
     const ids = waiting.filter((one) => one.account === account).map(({ submission }) => submission.emailId);
-    const { list } = await call("Email/get", { accountId: account.id, ids, properties: ["subject"] });
-    return list.map(({ id, subject }) => [account.id + id, subject || t("common.no_subject")] as const);
+    const { list } = await call("Email/get", {
+      accountId: account.id,
+      ids,
+      properties: ["subject", "threadId", "mailboxIds"],
+    });
+    return list.map((copy) => [account.id + copy.id, copy] as const);
   });
   return new Map((await Promise.all(lists)).flat());
 }
@@ -75,12 +126,12 @@ export function Outbox() {
   useEffect(() => allAccounts().forEach(({ id }) => submissions.want(id)), []);
   const waiting = useWaiting();
   const own = submissions.byAccount.value[ownAccount().id];
-  const subjects = useLoading(waiting.map(({ submission }) => submission.id).join(), () => subjectsOf(waiting));
-  const error = own?.error ?? subjects.error;
+  const copies = useLoading(waiting.map(({ submission }) => submission.id).join(), () => copiesOf(waiting));
+  const error = own?.error ?? copies.error;
   const rows = waiting.map((one) => {
-    const subject = subjects.data?.get(one.account.id + one.submission.emailId);
-    const missing = subjects.data ? t("write.copy_deleted") : "…";
-    return <Row key={one.submission.id} {...one} subject={subject ?? missing} hasEmail={subject !== undefined} />;
+    const copy = copies.data?.get(one.account.id + one.submission.emailId);
+    const missing = copies.data ? t("write.copy_deleted") : "…";
+    return <Row key={one.submission.id} {...one} copy={copy} missing={missing} />;
   });
   return (
     <Page title={t("write.outbox")} text={t("write.outbox_text")}>

@@ -36,7 +36,7 @@ function createEditor(root: HTMLElement, images: ImageStore): Squire {
   allowUndo(root);
   return new Squire(root, {
     classNames: STYLE_CLASSES,
-    tagAttributes: { blockquote: { type: "cite", style: QUOTE_STYLE } },
+    tagAttributes: { blockquote: { type: "cite", style: QUOTE_STYLE }, ul: { dir: "auto" }, ol: { dir: "auto" } },
     undo: { documentSizeThreshold: 100_000, undoLimit: 30 },
     toPlainText: htmlToText,
     sanitizeToDOMFragment: (html) => {

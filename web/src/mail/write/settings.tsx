@@ -1,13 +1,14 @@
 // The settings for writing: identities with their signatures.
 import { useRef, useState } from "preact/hooks";
 import type Squire from "squire-rte";
-import { formatBytes, toBase64 } from "../../core/format";
+import { toBase64 } from "../../core/format";
 import { t, word } from "../../core/texts";
 import { askToRemove, DialogForm, openDialog } from "../../ui/dialog";
 import { AddressInput, Input, type Values } from "../../ui/form";
 import { Card } from "../../ui/layout";
 import { callOnce, errorOf, JmapError } from "../jmap/client";
 import type { SetArguments } from "../jmap/types";
+import { formatFileSize } from "../read/file_kinds";
 import { isSafeImageType } from "../read/references";
 import { withHeldImages } from "../read/sanitise";
 import { ownAccount } from "../store/accounts";
@@ -51,7 +52,7 @@ const embeddedImages = (complain: (text: string) => void): ImageStore => ({
   add: async (chosen) => {
     const file = await fittedLogo(chosen, LOGO_BYTES_MAX);
     const fits = isSafeImageType(file.type) && file.size <= LOGO_BYTES_MAX;
-    complain(fits ? "" : t("write.logo_limit", { limit: formatBytes(LOGO_BYTES_MAX) }));
+    complain(fits ? "" : t("write.logo_limit", { limit: formatFileSize(LOGO_BYTES_MAX) }));
     return fits ? `data:${file.type};base64,${toBase64(await file.arrayBuffer())}` : undefined;
   },
 });

@@ -34,9 +34,9 @@ async function setUndoStatus(account: MailAccount, id: Id, undoStatus: string, o
   if (notUpdated?.[id]) throw new Refusal(notUpdated[id]);
 }
 
-/** Its Email becomes a draft again. */
-export const cancelSubmission = async (account: MailAccount, id: Id) =>
-  setUndoStatus(account, id, "canceled", await filing(account, "drafts"));
+/** Its Email becomes a draft again, in the folder with that role. */
+export const cancelSubmission = async (account: MailAccount, id: Id, role: "drafts" | "trash" = "drafts") =>
+  setUndoStatus(account, id, "canceled", await filing(account, role));
 
 export const releaseSubmission = (account: MailAccount, id: Id) => setUndoStatus(account, id, "final");
 

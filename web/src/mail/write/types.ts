@@ -24,7 +24,7 @@ export interface EmailSubmission {
   id: Id;
   emailId: Id;
   threadId: Id;
-  envelope: { rcptTo: { email: string }[] } | null;
+  envelope: { mailFrom: { email: string }; rcptTo: { email: string }[] } | null;
   sendAt: string;
   undoStatus: "pending" | "final" | "canceled";
   deliveryStatus: Record<string, DeliveryStatus> | null;

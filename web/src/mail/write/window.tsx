@@ -6,6 +6,8 @@ import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
 import { isOffline } from "../jmap/client";
 import { askForTime } from "../list/snooze";
+import { go } from "../place";
+import { findAccount } from "../store/accounts";
 import { ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
 import { FailureText } from "../ui/toasts";
@@ -79,6 +81,22 @@ function useDropping(take: (files: File[]) => void) {
     if (type === "drop") take([...dataTransfer.files]);
   };
   return { isOver, handlers: { onDragOverCapture: handle, onDropCapture: handle, onDragLeave: () => setOver(false) } };
+}
+
+function OutdatedNotice({ draft }: { draft: Draft }) {
+  const showDrafts = async () => {
+    const account = findAccount(draft.record.accountId);
+    await draft.abandon();
+    go({ accountId: account?.isOwn ? undefined : account?.id, mailboxId: account?.withRole("drafts")?.id });
+  };
+  return (
+    <p class="notice warning" role="alert">
+      <span>{t("write.outdated")}</span>
+      <button type="button" onClick={() => void showDrafts()}>
+        {t("write.outdated_leave")}
+      </button>
+    </p>
+  );
 }
 
 interface TitleProps {
@@ -189,7 +207,8 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
               {t("write.shows_bcc")}
             </p>
           )}
-          {draft.hasConflict && (
+          {draft.isOutdated && <OutdatedNotice draft={draft} />}
+          {draft.hasConflict && !draft.isOutdated && (
             <p class="notice warning" role="alert">
               {t("write.conflict")}
             </p>
