@@ -11,7 +11,7 @@ import { ToolButton } from "../ui/icons";
 import { useShortcuts } from "../ui/shortcuts";
 import { compose } from "../write/composer";
 import { WithAnswers } from "../write/slot";
-import { AnswerButtons } from "./answers";
+import { AnswerButtons, answeredIn } from "./answers";
 import { prepareSpareFrame } from "./empty_frame";
 import { followLink, isPrintKey } from "./frame";
 import { subjectOf } from "./header";
@@ -48,6 +48,8 @@ function useExpansion(account: MailAccount, emails: Email[]) {
   for (const { id } of arrived) seen.add(id);
   for (const id of fresh) unread.add(id);
   for (const id of [...fresh.slice(0, EXPANDED_UNREAD_MAX), ...firstShown(arrived)]) expanded.add(id);
+  const answered = answeredIn(account, arrived);
+  if (answered) expanded.add(answered.id);
   const expand = (ids: Id[], isExpanded: boolean) => {
     for (const id of ids) expanded[isExpanded ? "add" : "delete"](id);
     setChanges((count) => count + 1);
@@ -73,7 +75,7 @@ export function Conversation(props: ConversationProps) {
   const closeGap = () => setGap(new Set());
   const ids = emails.map(({ id }) => id);
   const areAllExpanded = ids.every((id) => expanded.has(id));
-  const last = emails.filter((one) => !account.isDraft(one)).pop();
+  const last = answeredIn(account, emails);
   const articles = () => [...(element.current?.querySelectorAll<HTMLElement>(".read-message") ?? [])];
   const focused = () => articles().find((one) => one.contains(document.activeElement));
 

@@ -47,7 +47,13 @@ export function Delivery({ account, email }: Opened) {
           <MailIcon name={LOOKS[state][1]} />
           <span>
             <bdi>{address}</bdi> <span class="read-state">{word("read.delivery", state)}</span>
-            {(state === "failed" || state === "delayed") && <code lang="en">{reply}</code>}
+            {state === "failed" && <code lang="en">{reply}</code>}
+            {state === "delayed" && (
+              <details>
+                <summary>{t("read.details")}</summary>
+                <code lang="en">{reply}</code>
+              </details>
+            )}
           </span>
         </li>
       ))}

@@ -10,6 +10,7 @@ export const QUOTE_CLASS = "write-quote";
 const REPLY_PREFIXES = /^(\s*(re|aw|sv|antw|回复|回覆|答复)(\[\d+\])?\s*[:：])*\s*/i;
 const FORWARD_PREFIXES = /^(\s*(fwd?|wg|转发|轉寄)\s*[:：])*\s*/i;
 
+export const isForwardSubject = (subject: string) => subject.replace(FORWARD_PREFIXES, "") !== subject.trimStart();
 export const replySubject = (subject: string) => `Re: ${subject.replace(REPLY_PREFIXES, "")}`;
 export const forwardSubject = (subject: string) => `Fwd: ${subject.replace(FORWARD_PREFIXES, "")}`;
 
