@@ -298,7 +298,7 @@ class ComposerTest(WritingCase):
     def check_changing_scheduled_mail(self) -> None:
         self.schedule("Never")
         self.press("Never", role="link")
-        self.see("notes.txt", ".read-files")
+        self.see("notes", ".read-files")
         self.browser.do("click", selector=".mail-folders a:has-text('Scheduled')")
         self.press("Delete", within=".write-rows")
         self.see("No message is waiting")

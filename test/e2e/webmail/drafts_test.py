@@ -52,7 +52,6 @@ class DraftsTest(WritingCase):
         self.browser.do("click", selector=".mail-row a:has-text('Twice')")
         self.send_now()
         self.browser.do("tab", number=0)
-        self.browser.evaluate("dispatchEvent(new Event('focus'))")
         self.see("This is an old version", WINDOW)
         self.press("Send")
         self.see("This draft has been sent, changed or deleted in another window", WINDOW)

@@ -7,7 +7,7 @@ import { Batch, call, pauseAfter } from "../jmap/client";
 import type { Id } from "../jmap/types";
 import { isLeaving, owner } from "../lifecycle";
 import type { MailAccount } from "../store/account";
-import { findAccount, onReconnection, ownAccount } from "../store/accounts";
+import { findAccount, onReconnection, onStateChange, ownAccount } from "../store/accounts";
 import { withoutBidiControls } from "../ui/people";
 import { notify, notifyFailure } from "../ui/toasts";
 import { draftContent } from "./beginnings";
@@ -77,7 +77,29 @@ export async function openServerDraft(accountId: Id, emailId: Id): Promise<void>
   else if (open.record.intent === "edit") frontDraft.set(open);
 }
 
+const SEARCHED_DRAFTS_MAX = 20;
+
+/** Each composer writes its own Message-ID, so only the subject tells which draft has followed an outdated one. */
+export async function openSuccessor(draft: Draft): Promise<void> {
+  const { accountId } = draft.record;
+  const batch = new Batch();
+  const filter = { inMailbox: findAccount(accountId)?.withRole("drafts")?.id ?? "" };
+  const query = batch.add("Email/query", { accountId, filter, limit: SEARCHED_DRAFTS_MAX });
+  const get = batch.add("Email/get", { accountId, "#ids": query.ref("/ids"), properties: ["subject", "receivedAt"] });
+  await batch.sendPatiently();
+  if (!draft.isOutdated) return;
+  const [newest] = get.result.list
+    .filter(({ subject }) => (subject ?? "") === draft.content.subject.trim())
+    .sort((a, b) => b.receivedAt.localeCompare(a.receivedAt));
+  await draft.abandon();
+  if (newest) await openServerDraft(accountId, newest.id);
+  else notify({ text: t("write.no_successor") });
+}
+
 async function undoSend(account: MailAccount, submissionId: Id, { emailId = "", content }: DraftRecord): Promise<void> {
+  // It may have been canceled under Scheduled since, and sent anew.
+  const known = submissions.byAccount.value[account.id]?.data?.find(({ id }) => id === submissionId);
+  if (known?.undoStatus === "canceled") return void notify({ text: t("mail.nothing_to_undo") });
   await cancelSubmission(account, submissionId);
   const { answers, below } = content;
   const unmark = answers && { [answers.emailId]: { [`keywords/${answers.keyword}`]: null } };
@@ -192,7 +214,7 @@ export function watchDrafts(): () => void {
     if (!isLeaving && openDrafts.value.some(isAtRisk)) event.preventDefault();
   };
   document.addEventListener("visibilitychange", onVisibility, watching);
-  addEventListener("focus", markOutdatedDrafts, watching);
+  watching.signal.addEventListener("abort", onStateChange("Email", markOutdatedDrafts));
   addEventListener("beforeunload", onLeaving, watching);
   watching.signal.onabort = onReconnection(saveLostDrafts);
   void restoreDrafts();

@@ -6,11 +6,9 @@ import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
 import { isOffline } from "../jmap/client";
 import { askForTime } from "../list/snooze";
-import { go } from "../place";
-import { findAccount } from "../store/accounts";
 import { ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
-import { FailureText } from "../ui/toasts";
+import { FailureText, notifyFailure } from "../ui/toasts";
 import { isValidAddress } from "./addresses";
 import { Attachments } from "./attachments";
 import { formatChange } from "./beginnings";
@@ -21,7 +19,7 @@ import { isStorageBroken } from "./draft_storage";
 import { BODY, Body, Head } from "./fields";
 import { identities } from "./identities";
 import { recipientsOf } from "./message";
-import { frontDraft } from "./open_drafts";
+import { frontDraft, openSuccessor } from "./open_drafts";
 import { ChosenMarks, Options } from "./options";
 import { usePlacement } from "./placement";
 import { undoSeconds } from "./preferences";
@@ -84,16 +82,12 @@ function useDropping(take: (files: File[]) => void) {
 }
 
 function OutdatedNotice({ draft }: { draft: Draft }) {
-  const showDrafts = async () => {
-    const account = findAccount(draft.record.accountId);
-    await draft.abandon();
-    go({ accountId: account?.isOwn ? undefined : account?.id, mailboxId: account?.withRole("drafts")?.id });
-  };
+  const open = () => void openSuccessor(draft).catch((error: unknown) => notifyFailure(t("write.failed.open"), error));
   return (
     <p class="notice warning" role="alert">
       <span>{t("write.outdated")}</span>
-      <button type="button" onClick={() => void showDrafts()}>
-        {t("write.outdated_leave")}
+      <button type="button" onClick={open}>
+        {t("write.open_successor")}
       </button>
     </p>
   );
