@@ -300,7 +300,8 @@ class ComposerTest(WritingCase):
         self.press("Never", role="link")
         self.see("notes", ".read-files")
         self.browser.do("click", selector=".mail-folders a:has-text('Scheduled')")
-        self.press("Delete", within=".write-rows")
+        self.see("Send now", ".write-rows")
+        self.press("Delete")
         self.see("No message is waiting")
         self.assertIn("Never", self.subjects_of(BOB, "Trash"))
 
@@ -308,7 +309,7 @@ class ComposerTest(WritingCase):
         shown = self.browser.text(".write-rows .badge")
         self.press("Change time")
         self.browser.evaluate("document.querySelector('dialog [name=time]').stepUp(7)")
-        self.press("Schedule", within="dialog")
+        self.press("Schedule")
         self.until(f"![undefined, {json.dumps(shown)}].includes(document.querySelector('.write-rows .badge')?.innerText)")
         self.assertEqual(len(self.rows("scheduled", "list", BOB)), 1)
         self.press("Send now")

@@ -97,10 +97,6 @@ export function Composers() {
   }, [coversPage]);
   const control = /Mac|iP/.test(navigator.platform) ? "⌘" : "Ctrl";
   useShortcuts([
-    // An open conversation gives these three their effect.
-    { keys: ["r"], label: t("read.reply"), group: "write" },
-    { keys: ["a"], label: t("read.reply_all"), group: "write" },
-    { keys: ["f"], label: t("read.forward"), group: "write" },
     { keys: [`${control}+Enter`], label: t("write.send"), group: "write" },
     { keys: [`${control}+K`], label: t("write.link_add"), group: "write" },
     { keys: ["Escape"], label: t("write.close"), group: "write" },
