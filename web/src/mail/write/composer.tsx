@@ -58,11 +58,11 @@ async function open(wish: Wish): Promise<void> {
     const from = about
       ? await senderAbout(about.account, about.email)
       : await senderIn(findAccount(place.value.accountId));
-    return openComposer(own.id, await newContent(from, mailto));
+    return void openComposer(own.id, await newContent(from, mailto));
   }
   const { kind, account, email } = wish;
   if (kind === "draft") return openServerDraft(account.id, email.id);
-  if (kind === "copy") return openComposer(own.id, await copiedContent(account, email));
+  if (kind === "copy") return void openComposer(own.id, await copiedContent(account, email));
   return answer(kind, wish);
 }
 
