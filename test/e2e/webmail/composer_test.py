@@ -179,7 +179,9 @@ class ComposerTest(WritingCase):
         wait_until(lambda: self.bob.call("Email/query", accountId=team)["ids"], "the team's mail", 60)
         original = self.bob.call("Email/get", accountId=team)["list"][0]
         self.browser.evaluate(f"location.hash = '#/folder/{team}/{next(iter(original['mailboxIds']))}/{original['threadId']}'")
-        self.until("document.querySelector('.read-recipients')")
+        # Both come late, and move the buttons below them.
+        self.see("figures", ".read-files")
+        self.see("Images are hidden")
 
     def check_a_forward_in_plain_text(self) -> None:
         """Its responses are lost."""
