@@ -7,7 +7,8 @@ import { Batch, call, pauseAfter } from "../jmap/client";
 import type { Id } from "../jmap/types";
 import { isLeaving, owner } from "../lifecycle";
 import type { MailAccount } from "../store/account";
-import { findAccount, onReconnection, ownAccount } from "../store/accounts";
+import { findAccount, onReconnection, onStateChange, ownAccount } from "../store/accounts";
+import { withoutBidiControls } from "../ui/people";
 import { notify, notifyFailure } from "../ui/toasts";
 import { draftContent } from "./beginnings";
 import { forgetCorrespondents } from "./correspondents";
@@ -61,12 +62,13 @@ export function putAside(): void {
   else frontDraft.set(undefined);
 }
 
-export function openComposer(accountId: Id, content: Content, emailId?: Id): void {
+export function openComposer(accountId: Id, content: Content, emailId?: Id): Draft {
   putAside();
   const draft = new Draft(newRecord(accountId, content, emailId), new Map(), surroundingsOf(accountId));
   const finished = show(draft);
   void navigator.locks.request(lockOf(draft.record.key), () => finished);
   frontDraft.set(draft);
+  return draft;
 }
 
 export async function openServerDraft(accountId: Id, emailId: Id): Promise<void> {
@@ -75,7 +77,29 @@ export async function openServerDraft(accountId: Id, emailId: Id): Promise<void>
   else if (open.record.intent === "edit") frontDraft.set(open);
 }
 
+const SEARCHED_DRAFTS_MAX = 20;
+
+/** Each composer writes its own Message-ID, so only the subject tells which draft has followed an outdated one. */
+export async function openSuccessor(draft: Draft): Promise<void> {
+  const { accountId } = draft.record;
+  const batch = new Batch();
+  const filter = { inMailbox: findAccount(accountId)?.withRole("drafts")?.id ?? "" };
+  const query = batch.add("Email/query", { accountId, filter, limit: SEARCHED_DRAFTS_MAX });
+  const get = batch.add("Email/get", { accountId, "#ids": query.ref("/ids"), properties: ["subject", "receivedAt"] });
+  await batch.sendPatiently();
+  if (!draft.isOutdated) return;
+  const [newest] = get.result.list
+    .filter(({ subject }) => (subject ?? "") === draft.content.subject.trim())
+    .sort((a, b) => b.receivedAt.localeCompare(a.receivedAt));
+  await draft.abandon();
+  if (newest) await openServerDraft(accountId, newest.id);
+  else notify({ text: t("write.no_successor") });
+}
+
 async function undoSend(account: MailAccount, submissionId: Id, { emailId = "", content }: DraftRecord): Promise<void> {
+  // It may have been canceled under Scheduled since, and sent anew.
+  const known = submissions.byAccount.value[account.id]?.data?.find(({ id }) => id === submissionId);
+  if (known?.undoStatus === "canceled") return void notify({ text: t("mail.nothing_to_undo") });
   await cancelSubmission(account, submissionId);
   const { answers, below } = content;
   const unmark = answers && { [answers.emailId]: { [`keywords/${answers.keyword}`]: null } };
@@ -91,6 +115,8 @@ async function undoDiscard(account: MailAccount, emailId: Id): Promise<void> {
   await openServerDraft(account.id, emailId);
 }
 
+const TOLD_SUBJECT = /^(.{50}).{2,}$/su;
+
 function tellOutcome({ record, submissionId }: Draft): void {
   const { intent, sending, emailId, revision } = record;
   const account = findAccount(record.accountId);
@@ -104,10 +130,12 @@ function tellOutcome({ record, submissionId }: Draft): void {
   submissions.refresh(account.id);
   forgetCorrespondents();
   const undo = undoing(() => undoSend(account, submissionId, record));
+  const subject = withoutBidiControls(record.content.subject).trim().replace(TOLD_SUBJECT, "$1…");
+  const text = t("write.sent", { subject: subject || t("common.no_subject") });
   if (sending.at)
     notify({ text: t("write.scheduled_for", { time: formatTime(new Date(sending.at).toISOString()) }), undo });
-  else if (sending.undoSeconds > 0) notify({ text: t("write.sent"), undo, seconds: sending.undoSeconds - 1 });
-  else notify({ text: t("write.sent") });
+  else if (sending.undoSeconds > 0) notify({ text, undo, seconds: sending.undoSeconds - 1 });
+  else notify({ text });
 }
 
 /**
@@ -129,6 +157,13 @@ async function fateOf(record: DraftRecord): Promise<"superseded" | "lost" | unde
 
 function saveLostDrafts(): void {
   for (const draft of openDrafts.value) void fateOf(draft.record).then((fate) => fate === "lost" && draft.saveAgain());
+}
+
+function markOutdatedDrafts(): void {
+  for (const draft of openDrafts.value) {
+    const { record } = draft;
+    void fateOf(record).then((fate) => fate === "superseded" && draft.markOutdated(record.emailId));
+  }
 }
 
 async function takeOver(key: string): Promise<void> {
@@ -179,6 +214,7 @@ export function watchDrafts(): () => void {
     if (!isLeaving && openDrafts.value.some(isAtRisk)) event.preventDefault();
   };
   document.addEventListener("visibilitychange", onVisibility, watching);
+  watching.signal.addEventListener("abort", onStateChange("Email", markOutdatedDrafts));
   addEventListener("beforeunload", onLeaving, watching);
   watching.signal.onabort = onReconnection(saveLostDrafts);
   void restoreDrafts();

@@ -8,7 +8,7 @@ import { isOffline } from "../jmap/client";
 import { askForTime } from "../list/snooze";
 import { ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
-import { FailureText } from "../ui/toasts";
+import { FailureText, notifyFailure } from "../ui/toasts";
 import { isValidAddress } from "./addresses";
 import { Attachments } from "./attachments";
 import { formatChange } from "./beginnings";
@@ -19,7 +19,7 @@ import { isStorageBroken } from "./draft_storage";
 import { BODY, Body, Head } from "./fields";
 import { identities } from "./identities";
 import { recipientsOf } from "./message";
-import { frontDraft } from "./open_drafts";
+import { frontDraft, openSuccessor } from "./open_drafts";
 import { ChosenMarks, Options } from "./options";
 import { usePlacement } from "./placement";
 import { undoSeconds } from "./preferences";
@@ -79,6 +79,18 @@ function useDropping(take: (files: File[]) => void) {
     if (type === "drop") take([...dataTransfer.files]);
   };
   return { isOver, handlers: { onDragOverCapture: handle, onDropCapture: handle, onDragLeave: () => setOver(false) } };
+}
+
+function OutdatedNotice({ draft }: { draft: Draft }) {
+  const open = () => void openSuccessor(draft).catch((error: unknown) => notifyFailure(t("write.failed.open"), error));
+  return (
+    <p class="notice warning" role="alert">
+      <span>{t("write.outdated")}</span>
+      <button type="button" onClick={open}>
+        {t("write.open_successor")}
+      </button>
+    </p>
+  );
 }
 
 interface TitleProps {
@@ -189,7 +201,8 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
               {t("write.shows_bcc")}
             </p>
           )}
-          {draft.hasConflict && (
+          {draft.isOutdated && <OutdatedNotice draft={draft} />}
+          {draft.hasConflict && !draft.isOutdated && (
             <p class="notice warning" role="alert">
               {t("write.conflict")}
             </p>
