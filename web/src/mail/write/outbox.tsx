@@ -13,6 +13,7 @@ import { allAccounts, ownAccount } from "../store/accounts";
 import { withoutBidiControls } from "../ui/people";
 import { FailureText, notify, notifyFailure } from "../ui/toasts";
 import { draftContent } from "./beginnings";
+import { claim } from "./claims";
 import { fitsEnvelope } from "./message";
 import { openComposer, openServerDraft } from "./open_drafts";
 import { undoSeconds } from "./preferences";
@@ -49,6 +50,10 @@ function Row({ copy, missing, ...waiting }: Waiting & { copy?: Copy; missing: st
       () => undefined,
       (error: unknown) => notifyFailure(t("mail.failed"), error),
     );
+  const ending = (work: () => Promise<unknown>) =>
+    attempt(async () => {
+      if (!(await claim(id, work))) notify({ text: t("write.sending_waits") });
+    });
   const cancel = async () => {
     await cancelSubmission(account, id);
     notify({ text: t(copy ? "write.canceled" : "write.canceled_only") });
@@ -62,7 +67,7 @@ function Row({ copy, missing, ...waiting }: Waiting & { copy?: Copy; missing: st
     notify({ text: t("write.canceled_deleted") });
   };
   const changeTime = () =>
-    askForTime(t("write.change_time"), t("write.schedule"), (time) => void attempt(() => sendAgain(waiting, time))());
+    askForTime(t("write.change_time"), t("write.schedule"), (time) => void ending(() => sendAgain(waiting, time))());
   const release = async () => {
     await releaseSubmission(account, id);
     notify({ text: t("write.released") });
@@ -95,15 +100,15 @@ function Row({ copy, missing, ...waiting }: Waiting & { copy?: Copy; missing: st
         )}
         {copy && !reason && (
           <>
-            <ActionButton run={attempt(() => sendAgain(waiting))}>{t("write.send_now")}</ActionButton>
+            <ActionButton run={ending(() => sendAgain(waiting))}>{t("write.send_now")}</ActionButton>
             <button type="button" onClick={changeTime}>
               {t("write.change_time")}
             </button>
           </>
         )}
-        {copy && <ActionButton run={attempt(edit)}>{t("common.edit")}</ActionButton>}
-        <ActionButton run={attempt(cancel)}>{t("write.cancel_sending")}</ActionButton>
-        {copy && <ActionButton run={attempt(remove)}>{t("mail.delete")}</ActionButton>}
+        {copy && <ActionButton run={ending(edit)}>{t("common.edit")}</ActionButton>}
+        <ActionButton run={ending(cancel)}>{t("write.cancel_sending")}</ActionButton>
+        {copy && <ActionButton run={ending(remove)}>{t("mail.delete")}</ActionButton>}
       </div>
     </li>
   );
