@@ -45,7 +45,7 @@ function show(draft: Draft): Promise<void> {
       const isBack = intent !== "edit" && draft.record.intent === "edit";
       intent = draft.record.intent;
       if (isBack) frontDraft.set(frontDraft.value ?? draft);
-      if (intent !== "edit" && frontDraft.value === draft) frontDraft.set(undefined);
+      if ((intent !== "edit" || draft.isFinished) && frontDraft.value === draft) frontDraft.set(undefined);
       if (!draft.isFinished) return;
       stop();
       openDrafts.set(openDrafts.value.filter((one) => one !== draft));
