@@ -305,11 +305,12 @@ class ComposerTest(WritingCase):
         self.see("Send now", ".write-rows")
         self.press("Delete")
         self.see("No message is waiting")
-        self.assertIn("Never", self.subjects_of(BOB, "Trash"))
+        self.await_mail(BOB, "Never", "Trash")
 
         self.schedule("Sooner")
         shown = self.browser.text(".write-rows .badge")
         self.press("Change time")
+        self.until("document.querySelector('dialog [name=time]')")
         self.browser.evaluate("document.querySelector('dialog [name=time]').stepUp(7)")
         self.press("Schedule")
         self.until(f"![undefined, {json.dumps(shown)}].includes(document.querySelector('.write-rows .badge')?.innerText)")

@@ -107,7 +107,7 @@ class OpenPageTest(WritingCase):
         self.press("Save")
         self.see("Moved to Pat. Messages: 2.", ".mail-toasts")
         self.await_mail(BOB, "Second", "People/Pat")
-        self.press("Undo")
+        self.keys("z")  # The button would go after some seconds.
         self.await_mail(BOB, "Second", "INBOX")
 
     def test_buttons_narrow_a_search_and_back_returns_to_the_one_before(self) -> None:
