@@ -29,11 +29,12 @@ struct EmailReading {
     ASSIGN_OR_CO_RETURN(std::vector<std::optional<std::string>> texts, co_await folder.ReadMany(group.uids, part));
     for (std::size_t i = 0; i < texts.size(); ++i) {
       const std::size_t position = first + group.positions[i];
+      // It comes before the reader, which may hold the thread's turn to unpack.
+      if (turn->IsOver()) co_await turn->Pass();
       MessageReader reader(&folder, turn, group.uids[i], emails[position].size_bytes());
       if (std::optional<std::string>& text = texts[i]) reader.Provide(*std::move(text), part);
       Result<> visited = co_await visit(position, &reader);
       if (!visited && !IsUnreadable(visited.error())) co_return visited;
-      if (turn->IsOver()) co_await turn->Pass();
     }
     co_return Result<>();
   }

@@ -60,13 +60,13 @@ async::Task<Result<const mail::MimePart*>> MessageReader::UnpackedStructure() {
 
 async::Task<Result<const mail::MimePart*>> MessageReader::UnpackedStructureInTurn() {
   constexpr std::chrono::milliseconds kBetweenLooks{2};
-  thread_local bool is_taken = false;
+  thread_local std::weak_ptr<bool> taken;
   ASSIGN_OR_CO_RETURN(const mail::MimePart* const root, co_await Structure());
   if (!mail::HasWrapper(*root)) co_return root;
   if (turn_to_unpack_ == nullptr) {
-    while (is_taken) co_await async::Sleep(kBetweenLooks);
-    is_taken = true;
-    turn_to_unpack_.reset(&is_taken);
+    while (!taken.expired()) co_await async::Sleep(kBetweenLooks);
+    turn_to_unpack_ = std::make_shared<bool>();
+    taken = turn_to_unpack_;
   }
   co_return co_await UnpackedStructure();
 }

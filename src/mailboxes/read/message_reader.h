@@ -79,10 +79,6 @@ class MessageReader {
   static constexpr std::size_t kStepBytes = 16u << 10;    // Scanned before the clock is looked at.
   static constexpr std::uint64_t kHeadBytes = 16u << 10;  // The first bite at a header.
 
-  struct EndTurn {
-    void operator()(bool* is_taken) const { *is_taken = false; }
-  };
-
   bool is_small() const { return size_bytes_ <= kWholeBytesMax; }
   async::Task<base::Result<std::string>> Read(std::uint64_t offset, std::uint64_t size);
   async::Task<base::Result<std::string>> ReadPart(std::uint64_t offset, std::uint64_t size);
@@ -103,7 +99,7 @@ class MessageReader {
   std::optional<std::size_t> header_size_;
   std::optional<mail::MimePart> structure_;
   std::unique_ptr<mail::UnpackedMessage> unpacked_;  // Null: no wrapper, or not asked for.
-  std::unique_ptr<bool, EndTurn> turn_to_unpack_;
+  std::shared_ptr<bool> turn_to_unpack_;             // Its thread watches whether it exists.
 };
 
 }  // namespace mailboxes
