@@ -12,7 +12,7 @@ namespace node {
 // touched, so it takes no memory yet.
 void PreferHugePages() {
   constexpr std::size_t kHugePageBytes = 2u << 20;
-  constexpr std::size_t kAdvisedBytes = 128u << 20;
+  constexpr std::size_t kAdvisedBytes = 64u << 20;  // More would make idle connections cost their untouched buffers.
   void* const block = std::aligned_alloc(kHugePageBytes, kAdvisedBytes);
   if (block != nullptr) ::madvise(block, kAdvisedBytes, MADV_HUGEPAGE);  // Without it all works the same.
   std::free(block);

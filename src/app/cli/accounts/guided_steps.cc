@@ -43,7 +43,7 @@ constexpr auto kActionTexts = std::to_array<std::pair<std::string_view, std::str
     {"invitations", "end any invitations and recovery addresses that it has set for others"},
     {"identities",
      "reset the names, signatures, Reply-To and Bcc of its identities, with a copy in its INBOX if possible: {1}"},
-    {"senders", "remove these from its allowlist (good) and blocklist (bad): {0}"},
+    {"senders", "remove these from its allowlist (good), blocklist (bad) and consent to remote images: {0}"},
     {"rules", "deactivate its rules and automatic reply; `posthorn sieve get` shows them as the scripts {0}"},
     {"forwarding", "stop the forwarding to {0}"},
     {"lists", "take it off the lists {0}"},
