@@ -9,6 +9,7 @@ import email.message
 import email.policy
 import io
 import os
+import subprocess
 import sys
 import zipfile
 from typing import Any
@@ -157,12 +158,15 @@ class ReadingTest(ReadingCase):
     def check_a_wide_table(self) -> None:
         """It scrolls at its own size on the screen, and fits the paper."""
         for count in 12, 40:
-            table = f"<table><tr>{'<td nowrap width=150>Sum: 1,234,567.89' * count}</table>"
+            table = f"<table><tr>{'<td nowrap width=150>Sum: 1,234,567.89' * count}<td>Rightmost</table>"
             self.store([html_letter(f"Columns {count}", f"<div style='overflow: auto'>{table}</div>{table}")])
             self.read(f"Columns {count}")
             self.assertEqual(self.browser.evaluate(f"{FRAME}.body.style.zoom"), "")
             cells = "[...page.querySelector('.html > div').shadowRoot.querySelectorAll('td')]"
             self.assertTrue(self.printed(f"{cells}.every((cell) => cell.getBoundingClientRect().right <= page.body.clientWidth)"), count)
+            # The browser's own Print takes the page as it is.
+            pdf = base64.b64decode(self.browser.do("devtools", method="Page.printToPDF")["data"])
+            self.assertIn(b"Rightmost", subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True).stdout)
 
     def check_mail_without_text(self) -> None:
         for subject, media_type, shown in (("Markup", "text/markdown", "Its only words"),

@@ -72,6 +72,16 @@ function followSize(frame: HTMLIFrameElement, body: HTMLElement, signal: AbortSi
   update();
 }
 
+/** What A4 and Letter leave for a message between their usual margins. */
+const PAPER_PIXELS = 600;
+
+/** The browser's own Print keeps the frame's height and cannot scroll it, so the layout must stay as wide as it is. */
+function shrinkWhilePrinted(root: HTMLElement, signal: AbortSignal): void {
+  const shrink = () => (root.style.zoom = String(Math.min(1, PAPER_PIXELS / root.scrollWidth)));
+  addEventListener("beforeprint", shrink, { signal });
+  addEventListener("afterprint", () => root.style.removeProperty("zoom"), { signal });
+}
+
 interface Props {
   content: HtmlContent;
   title: string;
@@ -104,6 +114,7 @@ function show(holder: Element, props: Props, signal: AbortSignal): void {
     frame.classList.toggle("read-paper", !isAdapted);
     followScheme(page.documentElement, isAdapted, signal);
     followSize(frame, body, signal);
+    shrinkWhilePrinted(page.documentElement, signal);
     forwardInput(page);
   };
   // A frame loads its page again whenever it is inserted, also as a part of a message that changes its place.
