@@ -52,7 +52,7 @@ function Row({ copy, missing, ...waiting }: Waiting & { copy?: Copy; missing: st
     );
   const ending = (work: () => Promise<unknown>) =>
     attempt(async () => {
-      if (!(await claim(id, work))) notify({ text: t("write.sending_waits") });
+      if (!(await claim(id, work))) notify({ text: t("mail.failed") });
     });
   const cancel = async () => {
     await cancelSubmission(account, id);
