@@ -22,7 +22,8 @@ void SetInput(std::string_view bytes, z_stream* stream) {
 std::string Gzip(std::string_view content) {
   constexpr int kMemoryLevel = 8;
   z_stream stream{};
-  CHECK(::deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, MAX_WBITS + kWithGzipHeader, kMemoryLevel,
+  // At the default level, packing is a fifth of the time that a page of the webmail costs.
+  CHECK(::deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, MAX_WBITS + kWithGzipHeader, kMemoryLevel,
                        Z_DEFAULT_STRATEGY) == Z_OK);
   std::string packed(::deflateBound(&stream, content.size()), '\0');
   SetInput(content, &stream);
