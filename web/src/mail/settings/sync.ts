@@ -24,13 +24,23 @@ declare module "../jmap/types" {
 
 export const vacation = new Store<Vacation | undefined>(undefined);
 
+/** At the start the calls share the request for the folders, so the first list is drawn as the user has chosen. */
+async function ask<T>(add: (batch: Batch) => T): Promise<T> {
+  if (!ownAccount().isLoaded) return ownAccount().askAlong(add);
+  const batch = new Batch();
+  const calls = add(batch);
+  await batch.send();
+  return calls;
+}
+
 const exchange = () =>
   exchangeChoices(owner.value, async (changes, known) => {
-    const batch = new Batch();
-    const update = batch.add("Choices/update", { changes });
     const properties = ["isEnabled", "fromDate", "toDate"];
-    const get = batch.add("VacationResponse/get", { accountId: ownAccount().id, properties });
-    await batch.send();
+    const { batch, update, get } = await ask((batch) => ({
+      batch,
+      update: batch.add("Choices/update", { changes }),
+      get: batch.add("VacationResponse/get", { accountId: ownAccount().id, properties }),
+    }));
     vacation.set(get.resultIfAny?.list[0] ?? vacation.value);
     batch.checkAvailable();
     if (isLeaving) return undefined;

@@ -37,6 +37,7 @@ export class MailAccount {
   private isBehind = true;
   private pushedStates: Record<string, string> = {};
   private work?: Promise<void>;
+  private addAlong?: (batch: Batch) => Receiver;
   private abandon?: AbortController;
   private readonly roleCreations = new Map<Role, Promise<Id>>();
   /** An account that nobody has looked at causes no requests. */
@@ -189,6 +190,20 @@ export class MailAccount {
     this.wake();
   }
 
+  /** Adds calls to the next request, and to those after it until one is answered. One caller at a time. */
+  askAlong<T>(add: (batch: Batch) => T): Promise<T> {
+    return new Promise((resolve) => {
+      this.addAlong = (batch) => {
+        const calls = add(batch);
+        return () => {
+          this.addAlong = undefined;
+          resolve(calls);
+        };
+      };
+      this.wake();
+    });
+  }
+
   /** Makes the requests that are due. */
   wake(): void {
     this.isInUse = true;
@@ -214,7 +229,7 @@ export class MailAccount {
   private addReads(batch: Batch, hasEdit: boolean): Receiver[] {
     const { Email = this.cache.state, Mailbox = this.folders.state, Quota } = this.pushedStates;
     const isCurrent = Email && Mailbox && Email === this.cache.state && Mailbox === this.folders.state;
-    const receivers: Receiver[] = [];
+    const receivers: Receiver[] = this.addAlong ? [this.addAlong(batch)] : [];
     if (this.isOwn && (Quota || !this.isLoaded)) {
       const get = batch.add("Quota/get", { accountId: this.id, ids: null });
       receivers.push(() => (this.quotas = get.resultIfAny?.list ?? this.quotas));
