@@ -10,7 +10,7 @@ import { askToEmpty, folderMenu, mayEmpty } from "../shell/folder_menu";
 import type { MailList } from "../store/list";
 import { MailIcon } from "../ui/icons";
 import { Menu, type MenuItem, type MenuItems } from "../ui/menu";
-import { useSteady } from "../ui/steady";
+import { steady } from "../ui/steady";
 import { useIsNarrow } from "../ui/width";
 import { arrange, type Order, ORDERS } from "./arrangement";
 import type { Controller } from "./controller";
@@ -131,8 +131,8 @@ export function ListHeading({ controller, source }: { controller: Controller; so
     ? folder.unreadEmails > 0 && t("mail.unread_count", { count: folder.unreadEmails })
     : total > 0 && formatNumber(total);
   const hasRoom = !useIsNarrow() && readingPane.value === "off";
-  const viewMenu = useSteady(() => <ViewMenu />, []);
-  const filters = useSteady(
+  const viewMenu = steady(() => <ViewMenu />, []);
+  const filters = steady(
     () => <Filters list={list} source={source} />,
     [list, source.order, folder?.role, place.value.search],
   );

@@ -8,7 +8,7 @@ import { isUnread } from "../store/folders";
 import type { Row } from "../store/list";
 import { MailIcon, ToolButton } from "../ui/icons";
 import { takeContextMenu } from "../ui/menu";
-import { useSteady } from "../ui/steady";
+import { steady } from "../ui/steady";
 import { Conversations } from "./commands";
 import { type Controller, placeOfRow, prefetch } from "./controller";
 import { startDrag } from "./drag";
@@ -73,7 +73,7 @@ function useContent({ controller, row, position, hasTabStop, showsSize }: ListRo
     showsSize,
   };
   const folders = row.emails.flatMap(foldersOf).flatMap((folder) => [folder?.name, folder?.role]);
-  return useSteady(
+  return steady(
     () => <RowContent {...{ list, row, onOpen, onSelect, onFlag }} {...looks} />,
     [...Object.values(looks), mayFlag, list.snippets.get(row.email.id), row.email, ...row.emails, ...folders],
   );

@@ -18,7 +18,7 @@ import { Divider } from "../ui/divider";
 import { ToolButton } from "../ui/icons";
 import { lazy } from "../ui/lazy";
 import { type Shortcut, useShortcuts } from "../ui/shortcuts";
-import { useSteady } from "../ui/steady";
+import { steady } from "../ui/steady";
 import { Toasts, undoLast } from "../ui/toasts";
 import { compose, Composers } from "../write/composer";
 import { frontDraft } from "../write/open_drafts";
@@ -123,7 +123,7 @@ export function App({ isHidden }: { isHidden: boolean }) {
       onClick={() => setDrawerOpen(true)}
     />
   );
-  const sidebar = useSteady(() => <Sidebar at={at} onCompose={composeNew} />, [linkTo(listOf(at))]);
+  const sidebar = steady(() => <Sidebar at={at} onCompose={composeNew} />, [linkTo(listOf(at))]);
   const states = { "drawer-open": isDrawerOpen, reading: at.threadId && source.spec, writing: useStore(frontDraft) };
 
   return (

@@ -17,7 +17,7 @@ import { allAccounts, ownAccount, useMail } from "../store/accounts";
 import type { Folder } from "../store/folders";
 import { MailIcon, type MailIconName, ToolButton } from "../ui/icons";
 import { openContextMenu } from "../ui/menu";
-import { useSteady } from "../ui/steady";
+import { steady } from "../ui/steady";
 import { useOutboxCount } from "../write/waiting";
 import { folderMenu } from "./folder_menu";
 import { withFolderDialogs } from "./on_demand";
@@ -120,7 +120,7 @@ function FolderEntry({ account, folder, at }: { account: MailAccount; folder: Fo
       )}
     </Entry>
   );
-  return useSteady(draw, [at, folder.name, role, depth, hasChildren, count, isFolded, isOver]);
+  return steady(draw, [at, folder.name, role, depth, hasChildren, count, isFolded, isOver]);
 }
 
 /** Those that are not below a folded one. */

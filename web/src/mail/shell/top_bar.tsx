@@ -7,7 +7,7 @@ import { linkTo, type Place } from "../place";
 import { findAccount, ownAccount } from "../store/accounts";
 import { MailIcon } from "../ui/icons";
 import { ContextMenu, Menu } from "../ui/menu";
-import { useSteady } from "../ui/steady";
+import { steady } from "../ui/steady";
 import { notifyFailure } from "../ui/toasts";
 import { showShortcuts } from "./on_demand";
 
@@ -19,7 +19,7 @@ const leave = () => void logOut().catch((error: unknown) => notifyFailure(t("mai
 
 function Tools() {
   const { name } = ownAccount();
-  return useSteady(
+  return steady(
     () => (
       <>
         <a class="button tool" href={linkTo({ page: "settings" })} aria-label={t("mail.settings")}>
