@@ -26,7 +26,8 @@ export const vacation = new Store<Vacation | undefined>(undefined);
 
 /** At the start the calls share the request for the folders, so the first list is drawn as the user has chosen. */
 async function ask<T>(add: (batch: Batch) => T): Promise<T> {
-  if (!ownAccount().isLoaded) return ownAccount().askAlong(add);
+  const along = ownAccount().isLoaded ? undefined : await ownAccount().askAlong(add);
+  if (along) return along;
   const batch = new Batch();
   const calls = add(batch);
   await batch.send();

@@ -190,8 +190,8 @@ export class MailAccount {
     this.wake();
   }
 
-  /** Adds calls to the next request, and to those after it until one is answered. One caller at a time. */
-  askAlong<T>(add: (batch: Batch) => T): Promise<T> {
+  /** Adds calls to the next requests until one is answered. Gives nothing after a lasting error. One caller at a time. */
+  askAlong<T>(add: (batch: Batch) => T): Promise<T | undefined> {
     return new Promise((resolve) => {
       this.addAlong = (batch) => {
         const calls = add(batch);
@@ -201,6 +201,7 @@ export class MailAccount {
         };
       };
       this.wake();
+      void this.work?.then(() => resolve(undefined));
     });
   }
 
@@ -224,6 +225,7 @@ export class MailAccount {
       else failureCount = 0;
     }
     this.work = undefined;
+    this.addAlong = undefined;
   }
 
   private addReads(batch: Batch, hasEdit: boolean): Receiver[] {
