@@ -9,13 +9,12 @@
 
 #include <boost/json/parse.hpp>
 #include <fcntl.h>
-#include <linux/ioprio.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/disk_priority.h"
 #include "base/spawn.h"
 
 namespace node {
@@ -24,7 +23,6 @@ namespace {
 constexpr std::string_view kJobProcessName = "posthorn-job";
 // Not the lowest, since a starved backup would keep its pins, and with them the volume's space, for long.
 constexpr int kJobNiceness = 10;
-constexpr int kJobDiskPriority = 7;
 constexpr std::size_t kJobResultBytesMax = 512u << 10;
 constexpr std::size_t kJobLineBytesMax = 1000;
 constexpr std::size_t kJobMessagesMax = 20;
@@ -61,7 +59,7 @@ void PrepareIfJob(std::string_view program) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   ::prctl(PR_SET_NAME, kJobProcessName.data());  // NOLINT(bugprone-suspicious-stringview-data-usage): a literal.
   ::setpriority(PRIO_PROCESS, 0, kJobNiceness);
-  ::syscall(SYS_ioprio_set, IOPRIO_WHO_PROCESS, 0, IOPRIO_PRIO_VALUE(IOPRIO_CLASS_BE, kJobDiskPriority));
+  base::LowerDiskPriority(base::DiskPriority::kLow);
 }
 
 JobProcess::~JobProcess() {

@@ -8,11 +8,11 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "async/deadline.h"
 #include "base/check.h"
+#include "base/disk_priority.h"
 #include "base/log.h"
 #include "mffs/device/block_device.h"
 #include "mffs/device/file/copy_on_write.h"
@@ -24,9 +24,6 @@ namespace {
 using std::chrono::steady_clock;
 
 constexpr int kRestFactor = 4;
-// <linux/ioprio.h> of Debian 12 does not compile as C++.
-constexpr int kIoPriorityOfThisThread = 1;
-constexpr int kIoPriorityIdle = 3 << 13;
 
 }  // namespace
 
@@ -112,7 +109,7 @@ BackgroundZeroer::Progress BackgroundZeroer::progress() const {
 void BackgroundZeroer::Run() {
   pthread_setname_np(pthread_self(), "zeroer");
   // Only some I/O schedulers heed it; the rests are what protects the volume on all.
-  ::syscall(SYS_ioprio_set, kIoPriorityOfThisThread, 0, kIoPriorityIdle);
+  base::LowerDiskPriority(base::DiskPriority::kIdle);
   for (std::size_t index = 0; index < chunks_.size(); ++index) {
     Chunk expected = Chunk::kOffered;
     if (chunks_[index].compare_exchange_strong(expected, Chunk::kTaken)) {
