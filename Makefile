@@ -9,6 +9,8 @@ lane = [{"id": "0", "slots": $(shell expr $(TEST_JOBS) + $(1))}]
 IN_LANES = -j $$(($(TEST_JOBS) > 1 ? 3 * $(TEST_JOBS) + 1 : 1)) --resource-spec-file $(CURDIR)/build/test-lanes.json
 # What a skip does that test/expected-skips.txt does not name: `fail` or `list`. Only root can run all tests.
 SKIPS ?= $(if $(filter 0,$(shell id -u)),fail,list)
+# Warnings are errors, except in the targets that users run: a newer compiler or header must not stop their build.
+export POSTHORN_WERROR ?= $(if $(filter run cluster test man deb,$(MAKECMDGOALS)),0,1)
 FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=

@@ -20,7 +20,8 @@ set(POSTHORN_OPTIMISED_WITH_SANITIZER base async mail mffs/device mffs raft repl
 # Only `make fuzz` needs this. It slows down both the compiler and the tests.
 option(POSTHORN_FUZZ_COVERAGE "Tell libFuzzer which code an input reaches" OFF)
 
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough -Werror)
+# scripts/compile.sh adds -Werror for the developers' targets.
+add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough)
 # A designated initializer that leaves the defaults alone is the point of designated initializers.
 add_compile_options(-Wno-missing-designated-field-initializers)
 # CRC-32C needs the CPU's instruction for it (docs/decisions/0002-baseline-cpu.md).

@@ -18,6 +18,9 @@ source=${*: -1}
 dependencies=$PWD/${*: -5:1}
 object=$PWD/${*: -3:1}
 command=("${@:1:$#-6}" "-ffile-prefix-map=$fixed_root=.")
+# The Makefile sets this for the developers' targets. As an option of CMake, it would make `make run` and `make build` compile
+# everything again after each other.
+if [ "${POSTHORN_WERROR:-}" = 1 ]; then command+=(-Werror); fi
 if command -v ccache >/dev/null; then command=(ccache "${command[@]}"); fi
 
 # The compiler takes a twentieth less time with it.
