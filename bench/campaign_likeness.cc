@@ -21,8 +21,8 @@
 #include "filter/learn/text/mail_text.h"
 #include "filter/learn/text/words.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/text/text.h"
 
 namespace {
 

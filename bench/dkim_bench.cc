@@ -14,7 +14,7 @@
 #include "base/check.h"
 #include "filter/sender/dkim/dkim_signer.h"
 #include "filter/sender/dkim/dkim_verifier.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "net/dns_rdata_testing.h"
 #include "net/resolver.h"
 

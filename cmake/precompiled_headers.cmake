@@ -21,7 +21,7 @@ set(posthorn_headers_plain <algorithm> <array> <charconv> <chrono> <deque> <file
   <base/bytes.h> <base/check.h> <base/clock.h> <base/id.h> <base/log.h> <base/result.h> <../cmake/instances/plain.h>)
 set(posthorn_headers_async ${posthorn_headers_plain} <async/asio.h> <async/deadline.h> <async/notifier.h> <async/task_group.h>
   <async/worker_pool.h> <../cmake/instances/async.h>)
-set(posthorn_headers_upper ${posthorn_headers_async} <base/metrics.h> <mail/address.h> <mail/ascii.h> <mail/header.h>
+set(posthorn_headers_upper ${posthorn_headers_async} <base/metrics.h> <mail/address/address.h> <mail/ascii.h> <mail/header/header.h>
   <net/connection.h> <net/resolver.h> <queue/mail_queue.h> <store/mail_store.h>)
 set(posthorn_headers_service ${posthorn_headers_upper} <auth/authenticator.h> <filter/judge.h> <gateway/account_records.h>
   <gateway/client.h> <mailboxes/mailboxes.h> <routing/address_book.h>)

@@ -1,7 +1,7 @@
 # Lowest layer first; tools/check_layers.py checks that no include goes up, and none sideways inside a level.
 posthorn_module(base DEPS fmt::fmt spdlog::spdlog)
 posthorn_module(async DEPS posthorn_base posthorn_asio)
-posthorn_module(mail SUBFOLDERS footer wrappers DEPS posthorn_base PkgConfig::GMIME PkgConfig::IDN2 PkgConfig::ICU PkgConfig::PSL PkgConfig::XML2 OpenSSL::Crypto ZLIB::ZLIB
+posthorn_module(mail SUBFOLDERS address envelope footer header html mime text wrappers DEPS posthorn_base PkgConfig::GMIME PkgConfig::IDN2 PkgConfig::ICU PkgConfig::PSL PkgConfig::XML2 OpenSSL::Crypto ZLIB::ZLIB
                 TEST_DEPS PkgConfig::GUMBO)
 posthorn_module(mffs/device SUBFOLDERS file image DEPS posthorn_async PkgConfig::URING)
 posthorn_module(mffs SUBFOLDERS format write read recovery space check DEPS posthorn_mffs_device)

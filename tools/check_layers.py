@@ -55,7 +55,7 @@ CONTAINED = [
     (r"sqlite3", ["search"]),
     (r"gmime/|glib", ["mail"]),
     (r"libxml/", ["mail/xml.cc"]),
-    (r"gumbo", ["mail/html_differential_test.cc"]),
+    (r"gumbo", ["mail/html/html_differential_test.cc"]),
     (r"cctz/", ["vobject/time/zone.cc"]),
     (r"libical/", ["vobject/recurrence_differential_test.cc"]),
     (r"spdlog/", ["base/log.cc"]),
@@ -104,7 +104,7 @@ BYPASSES = {
 }
 
 # Paths from the top of the checkout. The aim is 30 files a folder; the margin lets a change add a class without moving others.
-DIVIDED = ["src/admin", "src/app", "src/deliver", "src/filter", "src/mffs", "src/node", "src/store", "test/e2e"]
+DIVIDED = ["src/admin", "src/app", "src/deliver", "src/filter", "src/mail", "src/mffs", "src/node", "src/store", "test/e2e"]
 FILES_PER_FOLDER_MAX = 36
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')

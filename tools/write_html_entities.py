@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes src/mail/html_entities_data.cc from Python's copy of the HTML standard's named character references.
+"""Writes src/mail/html/html_entities_data.cc from Python's copy of the HTML standard's named character references.
 
 The standard says that this list will not change, so the file is committed and the build does not need Python.
 """
@@ -8,7 +8,7 @@ import html.entities
 import pathlib
 import textwrap
 
-TARGET = pathlib.Path(__file__).resolve().parent.parent / "src/mail/html_entities_data.cc"
+TARGET = pathlib.Path(__file__).resolve().parent.parent / "src/mail/html/html_entities_data.cc"
 
 
 def main() -> None:
@@ -18,7 +18,7 @@ def main() -> None:
 //
 // The named character references of the HTML Living Standard, §13.5. Copyright WHATWG (Apple, Google, Mozilla,
 // Microsoft), CC BY 4.0.
-#include "mail/html_entities.h"
+#include "mail/html/html_entities.h"
 
 namespace mail {{
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "accounts/site.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace accounts {
 

@@ -19,7 +19,7 @@
 
 #include "accounts/domains.h"
 #include "accounts/profile.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace accounts {
 namespace {

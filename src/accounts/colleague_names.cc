@@ -13,8 +13,8 @@
 #include "async/hop.h"
 #include "base/bytes.h"
 #include "filter/impersonation/person_name.h"
+#include "mail/address/removed_address.h"
 #include "mail/digest.h"
-#include "mail/removed_address.h"
 
 namespace accounts {
 namespace {

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "accounts/site.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace accounts {
 

@@ -11,7 +11,7 @@
 #include "accounts/domain/domain_identity.h"
 #include "accounts/lifecycle/removal.h"
 #include "accounts/tenure.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace accounts {
 namespace {

@@ -11,7 +11,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace accounts {
 

@@ -18,8 +18,8 @@
 #include "base/random.h"
 #include "base/utc_time.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
 #include "mail/digest.h"
+#include "mail/mime/composer.h"
 
 namespace accounts {
 namespace {

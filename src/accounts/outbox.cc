@@ -12,7 +12,7 @@
 #include "base/random.h"
 #include "gateway/blob_access.h"
 #include "gateway/email_log.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 #include "queue/ticket.h"
 
 namespace accounts {

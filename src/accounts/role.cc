@@ -12,9 +12,9 @@
 
 #include "accounts/aliases.h"
 #include "accounts/rights/search_right.h"
-#include "mail/address.h"
-#include "mail/archive_shard.h"
-#include "mail/typed_text.h"
+#include "mail/address/address.h"
+#include "mail/address/archive_shard.h"
+#include "mail/text/typed_text.h"
 
 namespace accounts {
 

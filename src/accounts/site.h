@@ -19,7 +19,7 @@
 #include "base/result.h"
 #include "gateway/account_records.h"
 #include "gateway/client.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "routing/address_book.h"
 #include "store/site_table.h"
 

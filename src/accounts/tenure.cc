@@ -7,7 +7,7 @@
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/role.h"
 #include "base/checked_clock.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace accounts {
 namespace {

@@ -11,8 +11,8 @@
 
 #include "base/printable.h"
 #include "base/text.h"
-#include "mail/address.h"
-#include "mail/date.h"
+#include "mail/address/address.h"
+#include "mail/header/date.h"
 #include "net/url.h"
 
 namespace acme {

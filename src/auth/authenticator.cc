@@ -22,7 +22,7 @@
 #include "base/guarded.h"
 #include "base/log.h"
 #include "base/random.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace auth {
 namespace {

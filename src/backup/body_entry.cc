@@ -4,8 +4,8 @@
 #include <bit>
 
 #include "base/crc32c.h"
-#include "mail/header.h"
-#include "mail/trace.h"
+#include "mail/header/header.h"
+#include "mail/header/trace.h"
 #include "replog/format.h"
 #include "replog/packing/packed_extent.h"
 

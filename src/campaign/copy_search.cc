@@ -7,7 +7,7 @@
 
 #include "accounts/site.h"
 #include "async/turn.h"
-#include "mail/trace.h"
+#include "mail/header/trace.h"
 #include "store/hidden_folders.h"
 
 namespace campaign {

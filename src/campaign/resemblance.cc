@@ -6,7 +6,7 @@
 
 #include "filter/training/learn_sample.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace campaign {
 namespace {

@@ -13,7 +13,7 @@
 #include "filter/learn/reports.h"
 #include "filter/reputation/campaign_points.h"
 #include "filter/training/learn_sample.h"
-#include "mail/trace.h"
+#include "mail/header/trace.h"
 
 namespace campaign {
 namespace {

@@ -12,8 +12,8 @@
 #include "filter/saved_mail.h"
 #include "filter/training/kept_excerpt.h"
 #include "filter/training/learn_sample.h"
-#include "mail/spam_trap.h"
-#include "mail/verdict_fields.h"
+#include "mail/address/spam_trap.h"
+#include "mail/header/verdict_fields.h"
 
 namespace campaign {
 namespace {

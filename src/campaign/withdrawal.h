@@ -13,7 +13,7 @@
 #include "accounts/role.h"
 #include "base/clock.h"
 #include "base/fields.h"
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "store/site_table.h"
 
 namespace campaign {

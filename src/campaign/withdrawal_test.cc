@@ -8,7 +8,7 @@
 #include "campaign/sender_reports.h"
 #include "campaign/withdrawn_copies.h"
 #include "gateway/account_records_testing.h"
-#include "mail/trace.h"
+#include "mail/header/trace.h"
 #include "sieve/limits.h"
 #include "store/collections/collection_testing.h"
 #include "store/deleted/deleted_mail.h"

@@ -9,8 +9,8 @@
 #include "collections/damage.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
-#include "mail/address_domain.h"
-#include "mail/removed_address.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/removed_address.h"
 
 namespace collections {
 namespace {

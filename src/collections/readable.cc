@@ -10,7 +10,7 @@
 
 #include "collections/stored_message.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
+#include "mail/mime/composer.h"
 #include "vobject/component.h"
 
 namespace collections {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "collections/collections_testing.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace collections {
 namespace {

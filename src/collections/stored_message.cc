@@ -11,10 +11,10 @@
 #include "base/base64.h"
 #include "base/record.h"
 #include "base/text.h"
-#include "mail/composer.h"
-#include "mail/date.h"
 #include "mail/digest.h"
-#include "mail/header.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
+#include "mail/mime/composer.h"
 
 namespace collections {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "collections/collections_testing.h"
 #include "gateway/account_records_testing.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "store/names.h"
 
 namespace collections {

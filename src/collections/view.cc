@@ -6,7 +6,7 @@
 #include <iterator>
 #include <utility>
 
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "vobject/object.h"
 

@@ -17,7 +17,7 @@
 #include "base/printable.h"
 #include "gateway/account_records.h"
 #include "history/headline.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 
 namespace console {
 namespace {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "console/mail_preview.h"
-#include "mail/header.h"
-#include "mail/trace.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/trace.h"
+#include "mail/header/verdict_fields.h"
 #include "mailboxes/read/message_reader.h"
 #include "mailboxes/search/folder_search.h"
 

@@ -9,7 +9,7 @@
 
 #include "base/clock.h"
 #include "filter/training/folder_role.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 #include "mailboxes/mailboxes.h"
 
 namespace console {

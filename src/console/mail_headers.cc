@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace console {
 

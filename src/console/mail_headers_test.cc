@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "console/mail_headers.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "store/testing.h"
 
 namespace console {

@@ -11,11 +11,11 @@
 
 #include "base/printable.h"
 #include "mail/ascii.h"
-#include "mail/file_name.h"
-#include "mail/header.h"
-#include "mail/html.h"
-#include "mail/mime.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/html/html.h"
+#include "mail/mime/file_name.h"
+#include "mail/mime/mime.h"
+#include "mail/text/text.h"
 
 namespace console {
 namespace {

@@ -10,7 +10,7 @@
 #include "accounts/login/login_state.h"
 #include "console/activity.h"
 #include "console/second_factor.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 #include "store/sharing/access_list.h"
 
 namespace console {

@@ -8,8 +8,8 @@
 
 #include "base/hex.h"
 #include "base/text.h"
+#include "mail/address/name_key.h"
 #include "mail/ascii.h"
-#include "mail/name_key.h"
 
 namespace console {
 namespace {

@@ -15,7 +15,7 @@
 #include "console/day_rows.h"
 #include "console/mail_headers.h"
 #include "filter/training/folder_role.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "routing/lookup.h"
 
 namespace console {

@@ -20,10 +20,10 @@
 #include "filter/decoder/archive.h"
 #include "mail/ascii.h"
 #include "mail/digest.h"
-#include "mail/gzip_part.h"
-#include "mail/header.h"
-#include "mail/mime.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/mime/gzip_part.h"
+#include "mail/mime/mime.h"
+#include "mail/text/text.h"
 
 namespace console {
 namespace {

@@ -19,7 +19,7 @@
 #include "base/guarded.h"
 #include "base/result.h"
 #include "gateway/client.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 
 namespace console {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "deliver/signing/mail_signer.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 #include "queue/mail_queue.h"
 #include "smtp/client/client_session.h"
 

@@ -8,8 +8,8 @@
 
 #include "filter/external/reasons.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/verdict_fields.h"
 
 namespace deliver {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "directory/placeholders.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace directory {
 namespace {

@@ -11,7 +11,7 @@
 #include "base/size.h"
 #include "directory/ldap_connection.h"
 #include "directory/sql_connection.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 
 namespace directory {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "directory/placeholders.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace directory {
 namespace {

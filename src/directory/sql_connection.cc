@@ -12,7 +12,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 
 namespace directory {

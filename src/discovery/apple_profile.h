@@ -4,7 +4,7 @@
 #include <string>
 
 #include "discovery/site.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace discovery {
 

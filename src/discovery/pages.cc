@@ -13,9 +13,9 @@
 #include "discovery/autodiscover.h"
 #include "discovery/autodiscover_request.h"
 #include "discovery/settings_page.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 #include "net/http/target.h"
 
 namespace discovery {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "deliver/tls_policy/sts_policy.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace discovery {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "mail/class.h"
-#include "mail/verdict.h"
+#include "mail/envelope/class.h"
+#include "mail/envelope/verdict.h"
 
 namespace filter {
 

@@ -25,8 +25,8 @@
 #include "filter/steps/learn_step.h"
 #include "filter/steps/reverse_dns.h"
 #include "filter/steps/signals_step.h"
-#include "mail/spam_trap.h"
-#include "mail/verdict_fields.h"
+#include "mail/address/spam_trap.h"
+#include "mail/header/verdict_fields.h"
 
 namespace filter {
 namespace {

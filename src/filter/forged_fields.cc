@@ -7,7 +7,7 @@
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/dkim/signature_tags.h"
 #include "mail/ascii.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 
 namespace filter {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter {
 

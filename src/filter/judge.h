@@ -10,8 +10,8 @@
 #include "filter/arrival.h"
 #include "filter/external/changed_mail.h"
 #include "filter/external/mail_bytes.h"
-#include "mail/class.h"
-#include "mail/verdict.h"
+#include "mail/envelope/class.h"
+#include "mail/envelope/verdict.h"
 
 namespace filter {
 

@@ -19,7 +19,7 @@
 #include "filter/steps/known_step.h"
 #include "filter/testing.h"
 #include "filter/training/sender_decision.h"
-#include "mail/warnings.h"
+#include "mail/header/warnings.h"
 
 namespace filter {
 namespace {

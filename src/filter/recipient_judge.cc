@@ -12,12 +12,12 @@
 #include "filter/reputation/known_senders.h"
 #include "filter/signals/domain_lists.h"
 #include "filter/step.h"
-#include "mail/address_domain.h"
-#include "mail/date.h"
-#include "mail/header.h"
-#include "mail/personal_verdict.h"
-#include "mail/text.h"
-#include "mail/warnings.h"
+#include "mail/address/address_domain.h"
+#include "mail/envelope/personal_verdict.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
+#include "mail/header/warnings.h"
+#include "mail/text/text.h"
 
 namespace filter {
 namespace {

@@ -20,7 +20,7 @@
 #include "filter/flood/sign_up.h"
 #include "filter/impersonation/contacts.h"
 #include "filter/impersonation/impersonation.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 #include "store/types.h"
 
 namespace filter {

@@ -6,7 +6,7 @@
 
 #include "filter/sender/received_from.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter {
 namespace {

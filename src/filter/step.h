@@ -21,7 +21,7 @@
 #include "filter/sender/dkim/dkim_verifier.h"
 #include "filter/sender/dmarc/dmarc_result.h"
 #include "filter/sender/spf/spf_result.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 #include "net/resolver.h"
 
 namespace filter {

@@ -7,7 +7,7 @@
 
 #include "async/testing.h"
 #include "filter/step.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "net/resolver_testing.h"
 
 namespace filter {

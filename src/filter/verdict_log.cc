@@ -3,7 +3,7 @@
 #include <string>
 
 #include "base/log.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 
 namespace filter {
 

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 
 namespace filter {
 

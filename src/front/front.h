@@ -17,7 +17,7 @@
 #include "front/parts.h"
 #include "front/talk.h"
 #include "gateway/leaders.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace front {
 

@@ -17,7 +17,7 @@
 #include "front/front_sessions.h"
 #include "front/parts.h"
 #include "front/talk.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace front {
 

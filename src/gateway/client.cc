@@ -12,7 +12,7 @@
 #include "gateway/mail_parts.h"
 #include "gateway/router.h"
 #include "gateway/sifting.h"
-#include "mail/text_filter.h"
+#include "mail/text/text_filter.h"
 #include "store/cache/known_mailboxes.h"
 
 namespace gateway {

@@ -11,7 +11,7 @@
 #include "base/random.h"
 #include "gateway/hold_ups.h"
 #include "gateway/leaders.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 
 namespace gateway {
 

@@ -6,7 +6,7 @@
 
 #include "gateway/account_records.h"
 #include "gateway/mixed_versions/feature_versions.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/shared_names.h"
 
 namespace gateway {

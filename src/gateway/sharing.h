@@ -11,7 +11,7 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "gateway/client.h"
-#include "mail/sent_copy_mark.h"
+#include "mail/envelope/sent_copy_mark.h"
 #include "store/sharing/access_list.h"
 
 namespace gateway {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "mail/text_filter.h"
+#include "mail/text/text_filter.h"
 #include "store/mail_store.h"
 
 namespace gateway {

@@ -4,10 +4,10 @@
 #include <utility>
 #include <vector>
 
-#include "mail/archive_shard.h"
-#include "mail/header.h"
-#include "mail/sent_copy_mark.h"
-#include "mail/verdict_fields.h"
+#include "mail/address/archive_shard.h"
+#include "mail/envelope/sent_copy_mark.h"
+#include "mail/header/header.h"
+#include "mail/header/verdict_fields.h"
 #include "queue/entry.h"
 #include "sieve/rule_mail.h"
 #include "store/log/entries.h"

@@ -5,7 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/crc32c.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 
 namespace history {

@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "history/headline.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "queue/entry.h"
 #include "queue/mail_queue.h"
 #include "replog/types.h"

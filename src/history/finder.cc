@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 
 namespace history {
 namespace {

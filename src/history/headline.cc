@@ -3,9 +3,9 @@
 #include <optional>
 
 #include "base/utf8.h"
-#include "mail/address_list.h"
+#include "mail/address/address_list.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace history {
 namespace {

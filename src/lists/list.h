@@ -5,7 +5,7 @@
 #include <string>
 
 #include "accounts/aliases.h"
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 
 namespace lists {
 

@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "lists/post_header.h"
 #include "lists/unsubscribe_link.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string input(reinterpret_cast<const char*>(data), size);

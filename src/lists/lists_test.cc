@@ -16,7 +16,7 @@
 #include "lists/moderation.h"
 #include "lists/post_header.h"
 #include "lists/unsubscribe_link.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "routing/book_testing.h"
 #include "routing/outside.h"
 #include "routing/walk.h"

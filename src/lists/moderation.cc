@@ -6,7 +6,7 @@
 #include "filter/sender/forged_sender.h"
 #include "lists/post_header.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace lists {
 namespace {

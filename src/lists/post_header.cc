@@ -10,11 +10,11 @@
 #include "base/printable.h"
 #include "base/utf8.h"
 #include "lists/unsubscribe_link.h"
-#include "mail/address_list.h"
+#include "mail/address/address_list.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
-#include "mail/header.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/mime/composer.h"
+#include "mail/text/text.h"
 
 namespace lists {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "lists/list.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace lists {
 

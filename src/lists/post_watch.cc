@@ -15,7 +15,7 @@
 #include "deliver/quarantine/quarantine.h"
 #include "lists/moderation.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
+#include "mail/mime/composer.h"
 
 namespace lists {
 namespace {

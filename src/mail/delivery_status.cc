@@ -6,11 +6,11 @@
 
 #include "base/hex.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/composer.h"
-#include "mail/date.h"
-#include "mail/header.h"
-#include "mail/text.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
+#include "mail/mime/composer.h"
+#include "mail/text/charset.h"
+#include "mail/text/text.h"
 
 namespace mail {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 
 namespace mail {
 

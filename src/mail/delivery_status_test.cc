@@ -6,9 +6,9 @@
 #include "base/random.h"
 #include "base/seed_testing.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/mime.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/mime/mime.h"
+#include "mail/text/text.h"
 
 namespace mail {
 namespace {

@@ -6,10 +6,10 @@
 
 #include "base/printable.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/composer.h"
-#include "mail/date.h"
 #include "mail/delivery_status.h"
+#include "mail/header/date.h"
+#include "mail/mime/composer.h"
+#include "mail/text/charset.h"
 
 namespace mail {
 namespace {

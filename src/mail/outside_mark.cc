@@ -6,9 +6,9 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
-#include "mail/header.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/mime/composer.h"
+#include "mail/text/text.h"
 
 namespace mail {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "mail/outside_mark.h"
 
 namespace {

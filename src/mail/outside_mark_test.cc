@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "mail/header.h"
-#include "mail/text.h"
-#include "mail/thread_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/thread_fields.h"
+#include "mail/text/text.h"
 
 namespace mail {
 namespace {

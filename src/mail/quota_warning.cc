@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/counted.h"
-#include "mail/composer.h"
+#include "mail/mime/composer.h"
 
 namespace mail {
 namespace {

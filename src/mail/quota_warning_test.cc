@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace mail {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace mail {
 

@@ -7,7 +7,7 @@
 #include "async/deadline.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 
 namespace mailboxes {
 namespace {

@@ -16,7 +16,7 @@
 #include "front/owners/peers.h"
 #include "gateway/router.h"
 #include "lists/post_watch.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "node/accounts/account_service.h"
 #include "node/addresses/routes.h"
 #include "node/allocator.h"

@@ -21,7 +21,7 @@
 #include "admin/pages/http_pages.h"
 #include "async/deadline.h"
 #include "front/home.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "node/accounts/account_service.h"
 #include "node/addresses/served_domains.h"
 #include "node/backup/backup_notices.h"

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/clock.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "queue/mail_queue.h"
 
 namespace queue {

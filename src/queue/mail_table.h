@@ -9,7 +9,7 @@
 #include <span>
 #include <unordered_map>
 
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "queue/entry.h"
 #include "queue/scheduler.h"
 #include "queue/shared_strings.h"

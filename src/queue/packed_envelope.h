@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/clock.h"
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 
 namespace queue {
 

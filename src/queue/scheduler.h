@@ -13,7 +13,7 @@
 
 #include "base/chunked_vector.h"
 #include "base/clock.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "queue/destination.h"
 #include "queue/pace.h"
 #include "queue/shared_strings.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "queue/mail_queue.h"
 
 namespace queue {

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/log.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "replog/body_state.h"
 
 namespace replog {

@@ -8,7 +8,7 @@
 
 #include "base/bytes.h"
 #include "base/id.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "mffs/types.h"
 
 namespace replog {

@@ -9,8 +9,8 @@
 #include "gateway/account_records.h"
 #include "gateway/host.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/trace.h"
+#include "mail/header/header.h"
+#include "mail/header/trace.h"
 #include "store/deleted/deleted_mail.h"
 
 namespace retention {

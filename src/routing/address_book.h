@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "mail/address.h"
-#include "mail/spam_trap.h"
+#include "mail/address/address.h"
+#include "mail/address/spam_trap.h"
 #include "routing/flat_table.h"
 #include "routing/limits.h"
 #include "routing/live_entries.h"

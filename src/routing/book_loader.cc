@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "routing/table_file.h"
 #include "routing/virtual_text.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "routing/address_book.h"
 
 namespace routing {

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace routing {
 namespace {

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace routing {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "mail/address.h"
-#include "mail/address_domain.h"
+#include "mail/address/address.h"
+#include "mail/address/address_domain.h"
 
 namespace routing {
 namespace {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "routing/list_limit.h"
 #include "routing/lookup_keys.h"

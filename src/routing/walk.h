@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "routing/address_book.h"
 #include "routing/table_text.h"
 

@@ -10,7 +10,7 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "mffs/read/record_reader.h"
 #include "mffs/types.h"
 #include "replog/found_records.h"

@@ -14,7 +14,7 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "mffs/check/volume_check.h"
 #include "mffs/finding.h"
 #include "mffs/read/record_reader.h"

@@ -8,9 +8,9 @@
 
 #include "base/utc_time.h"
 #include "collections/readable.h"
-#include "mail/charset.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "mail/system_flags.h"
+#include "mail/text/charset.h"
 #include "store/log/entries.h"
 #include "store/types.h"
 

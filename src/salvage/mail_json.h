@@ -9,7 +9,7 @@
 
 #include <boost/json/object.hpp>
 
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "queue/entry.h"
 #include "salvage/log_records.h"
 #include "store/index/salvaged_index.h"

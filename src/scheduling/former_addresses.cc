@@ -6,8 +6,8 @@
 
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/tenure.h"
-#include "mail/address_domain.h"
-#include "mail/removed_address.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/removed_address.h"
 
 namespace scheduling {
 namespace {

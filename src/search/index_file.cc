@@ -7,8 +7,8 @@
 
 #include "base/bytes.h"
 #include "base/crc32c.h"
-#include "mail/charset.h"
-#include "mail/search_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/search_text.h"
 #include "search/terms.h"
 #include "search/vocabulary.h"
 

@@ -10,8 +10,8 @@
 #include <sys/resource.h>
 
 #include "base/seed_testing.h"
-#include "mail/charset.h"
-#include "mail/search_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/search_text.h"
 #include "search/checksum_vfs.h"
 #include "search/message_text.h"
 #include "search/testing.h"

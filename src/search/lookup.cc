@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "mail/charset.h"
-#include "mail/search_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/search_text.h"
 #include "search/terms.h"
 #include "search/vocabulary.h"
 #include "search/words.h"

@@ -5,15 +5,15 @@
 #include <utility>
 
 #include "filter/decoder/documents/document_decoder.h"
-#include "mail/address_list.h"
+#include "mail/address/address_list.h"
 #include "mail/ascii.h"
 #include "mail/digest.h"
-#include "mail/file_name.h"
-#include "mail/header.h"
-#include "mail/mime.h"
-#include "mail/search_text.h"
-#include "mail/structure_scanner.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/mime/file_name.h"
+#include "mail/mime/mime.h"
+#include "mail/mime/structure_scanner.h"
+#include "mail/text/search_text.h"
+#include "mail/text/text.h"
 #include "mail/wrappers/unpacked_message.h"
 
 namespace search {

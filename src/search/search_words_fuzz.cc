@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "search/batch.h"
 #include "search/message_text.h"
 #include "search/words.h"

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "mail/address.h"
-#include "mail/address_list.h"
+#include "mail/address/address.h"
+#include "mail/address/address_list.h"
 
 namespace sieve {
 

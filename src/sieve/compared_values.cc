@@ -5,8 +5,8 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/parameters.h"
-#include "mail/text.h"
+#include "mail/header/parameters.h"
+#include "mail/text/text.h"
 #include "sieve/dates.h"
 
 namespace sieve {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "mail/date.h"
+#include "mail/header/date.h"
 
 namespace sieve {
 

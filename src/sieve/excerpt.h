@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "mail/entity_walk.h"
+#include "mail/mime/entity_walk.h"
 #include "sieve/limits.h"
 
 namespace sieve {

@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 
 #include "mail/ascii.h"
-#include "mail/composer.h"
-#include "mail/header.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/verdict_fields.h"
+#include "mail/mime/composer.h"
 #include "sieve/addresses.h"
 #include "sieve/lexer.h"
 #include "sieve/limits.h"

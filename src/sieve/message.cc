@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/html.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/html/html.h"
+#include "mail/text/text.h"
 
 namespace sieve {
 namespace {

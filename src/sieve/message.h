@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/address_list.h"
-#include "mail/header.h"
-#include "mail/mime.h"
+#include "mail/address/address_list.h"
+#include "mail/header/header.h"
+#include "mail/mime/mime.h"
 
 namespace sieve {
 

@@ -9,7 +9,7 @@
 #include <variant>
 #include <vector>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "sieve/addresses.h"
 
 namespace sieve {

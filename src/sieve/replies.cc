@@ -8,9 +8,9 @@
 #include "base/printable.h"
 #include "base/utf8.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
-#include "mail/header.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/mime/composer.h"
+#include "mail/text/text.h"
 #include "sieve/lexer.h"
 
 namespace sieve {

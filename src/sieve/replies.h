@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/clock.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "sieve/message.h"
 #include "sieve/plan.h"
 

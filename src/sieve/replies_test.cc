@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/verdict_fields.h"
 #include "sieve/reply_rules.h"
 #include "sieve/testing.h"
 

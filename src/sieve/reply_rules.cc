@@ -6,7 +6,7 @@
 #include <string>
 
 #include "mail/ascii.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 
 namespace sieve {
 namespace {

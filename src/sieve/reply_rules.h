@@ -6,8 +6,8 @@
 #include <optional>
 #include <string_view>
 
-#include "mail/address.h"
-#include "mail/class.h"
+#include "mail/address/address.h"
+#include "mail/envelope/class.h"
 #include "sieve/message.h"
 #include "sieve/plan.h"
 

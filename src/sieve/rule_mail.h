@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "sieve/reply_rules.h"
 
 namespace sieve {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/check.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "sieve/excerpt.h"
 #include "sieve/replies.h"
 #include "sieve/testing.h"

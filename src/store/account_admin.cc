@@ -8,9 +8,9 @@
 
 #include <rocksdb/db.h>
 
-#include "mail/address_domain.h"
-#include "mail/archive_shard.h"
-#include "mail/removed_address.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/archive_shard.h"
+#include "mail/address/removed_address.h"
 #include "store/engine/engine.h"
 #include "store/index/account_values.h"
 #include "store/index/queries.h"

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "mail/header.h"
-#include "mail/list_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/list_fields.h"
 #include "store/mail_store.h"
 
 namespace store {

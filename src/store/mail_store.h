@@ -14,8 +14,8 @@
 #include "async/asio.h"
 #include "base/clock.h"
 #include "base/result.h"
-#include "mail/class.h"
-#include "mail/delivery_id.h"
+#include "mail/envelope/class.h"
+#include "mail/envelope/delivery_id.h"
 #include "replog/log.h"
 #include "replog/open_answer.h"
 #include "store/account_value.h"
@@ -163,7 +163,7 @@ struct Copied {
 
 // What of many messages is read at once.
 enum class MailPart : std::uint8_t {
-  kListFields,  // The fields that clients list mailboxes by (mail/list_fields.h): kept in memory.
+  kListFields,  // The fields that clients list mailboxes by (mail/header/list_fields.h): kept in memory.
   kHeader,
   kWhole,
 };

@@ -4,9 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "mail/header.h"
-#include "mail/list_fields.h"
-#include "mail/text_filter.h"
+#include "mail/header/header.h"
+#include "mail/header/list_fields.h"
+#include "mail/text/text_filter.h"
 #include "store/testing.h"
 
 namespace store {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "store/flags.h"
 #include "store/names.h"
 

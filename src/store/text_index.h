@@ -9,7 +9,7 @@
 #include "async/asio.h"
 #include "base/fields.h"
 #include "base/result.h"
-#include "mail/text_filter.h"
+#include "mail/text/text_filter.h"
 #include "store/types.h"
 
 namespace store {

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "mail/digest.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "transfer/compress_testing.h"
 
 namespace transfer {

@@ -7,8 +7,8 @@
 
 #include "base/printable.h"
 #include "base/utf8.h"
-#include "mail/header.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/text/text.h"
 
 namespace transfer {
 

@@ -10,7 +10,7 @@
 #include "base/utf8.h"
 #include "imap/proto/flags.h"
 #include "imap/proto/mailbox_name.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace transfer {
 

@@ -9,8 +9,8 @@
 
 #include "base/text.h"
 #include "imap/proto/flags.h"
-#include "mail/date.h"
-#include "mail/header.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
 #include "transfer/text_pieces.h"
 
 namespace transfer {

@@ -7,10 +7,10 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/header.h"
-#include "mail/text.h"
-#include "mail/typed_text.h"
+#include "mail/header/header.h"
+#include "mail/text/charset.h"
+#include "mail/text/text.h"
+#include "mail/text/typed_text.h"
 
 namespace transfer {
 namespace {

@@ -11,7 +11,7 @@
 #include "imap/proto/mailbox_name.h"
 #include "imap/proto/mailbox_pattern.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "transfer/special_folders.h"
 
 namespace transfer {

@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "imap/proto/date_time.h"
 #include "mail/ascii.h"
-#include "mail/quoted_string.h"
+#include "mail/header/quoted_string.h"
 #include "mail/system_flags.h"
 
 namespace transfer {

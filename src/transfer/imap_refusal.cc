@@ -8,7 +8,7 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace transfer {
 namespace {

@@ -11,8 +11,8 @@
 #include <fmt/ranges.h>
 
 #include "base/text.h"
-#include "mail/charset.h"
 #include "mail/digest.h"
+#include "mail/text/charset.h"
 #include "transfer/imap_refusal.h"
 
 namespace transfer {

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "imap/proto/flags.h"
-#include "mail/charset.h"
 #include "mail/system_flags.h"
+#include "mail/text/charset.h"
 
 namespace transfer {
 

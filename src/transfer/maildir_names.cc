@@ -5,8 +5,8 @@
 
 #include "imap/proto/mailbox_name.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
 #include "mail/digest.h"
+#include "mail/text/charset.h"
 #include "transfer/text_pieces.h"
 
 namespace transfer {

@@ -14,7 +14,7 @@
 
 #include "base/descriptor.h"
 #include "mail/digest.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 #include "transfer/from_line.h"
 #include "transfer/mail_file.h"
 #include "transfer/text_pieces.h"

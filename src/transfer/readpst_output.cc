@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "base/text.h"
-#include "mail/charset.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
+#include "mail/text/charset.h"
 #include "store/special_use.h"
 
 namespace transfer {

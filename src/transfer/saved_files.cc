@@ -6,8 +6,8 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
+#include "mail/text/charset.h"
 #include "transfer/from_line.h"
 #include "transfer/mbox.h"
 #include "transfer/readpst_output.h"

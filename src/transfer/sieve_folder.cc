@@ -7,8 +7,8 @@
 #include <fcntl.h>
 
 #include "base/descriptor.h"
-#include "mail/charset.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/typed_text.h"
 #include "transfer/files.h"
 
 namespace transfer {

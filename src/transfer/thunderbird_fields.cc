@@ -10,7 +10,7 @@
 #include "base/counted.h"
 #include "base/text.h"
 #include "imap/proto/flags.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace transfer {
 

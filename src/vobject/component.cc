@@ -8,7 +8,7 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace vobject {
 namespace {

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/seed_testing.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "vobject/schedule_testing.h"
 
 namespace vobject {

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "base/utf8.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "vobject/limits.h"
 
 namespace vobject {

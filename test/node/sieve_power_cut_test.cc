@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "node/client.h"
 #include "node/node_rig.h"
 #include "sieve/account/account_scripts.h"

@@ -4,7 +4,7 @@
 
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/policy.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace accounts {
 

@@ -10,7 +10,7 @@
 #include "accounts/login/login_state.h"
 #include "accounts/role.h"
 #include "async/side_by_side.h"
-#include "mail/archive_shard.h"
+#include "mail/address/archive_shard.h"
 
 namespace accounts {
 namespace {

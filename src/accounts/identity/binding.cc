@@ -15,7 +15,7 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "gateway/sharing.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace accounts {
 namespace {

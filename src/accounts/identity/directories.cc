@@ -27,7 +27,7 @@
 #include "base/utf8.h"
 #include "gateway/sharing.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "routing/limits.h"
 #include "routing/lookup_keys.h"
 

@@ -16,7 +16,7 @@
 #include "accounts/lifecycle/removal.h"
 #include "accounts/profile.h"
 #include "base/log.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace accounts {
 namespace {

@@ -9,8 +9,8 @@
 #include "accounts/login/api_tokens.h"
 #include "accounts/profile.h"
 #include "base/hex.h"
+#include "mail/address/removed_address.h"
 #include "mail/ascii.h"
-#include "mail/removed_address.h"
 
 namespace accounts {
 namespace {

@@ -11,9 +11,9 @@
 #include "auth/passlib_hash.h"
 #include "auth/password_mistakes.h"
 #include "base/size.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 #include "routing/table_text.h"
 
 namespace accounts {

@@ -18,8 +18,8 @@
 #include "auth/password_mistakes.h"
 #include "base/utf8.h"
 #include "mail/ascii.h"
-#include "mail/csv.h"
-#include "mail/typed_text.h"
+#include "mail/text/csv.h"
+#include "mail/text/typed_text.h"
 
 namespace accounts {
 namespace {

@@ -18,7 +18,7 @@
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/handlers.h"
 #include "accounts/lifecycle/removal.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace accounts {
 namespace {

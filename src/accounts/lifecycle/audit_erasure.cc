@@ -11,9 +11,9 @@
 #include <fmt/format.h>
 
 #include "accounts/tenure.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace accounts {
 namespace {

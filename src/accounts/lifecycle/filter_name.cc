@@ -8,8 +8,8 @@
 #include "accounts/account_events.h"
 #include "accounts/lifecycle/removal.h"
 #include "base/random.h"
+#include "mail/address/spam_trap.h"
 #include "mail/digest.h"
-#include "mail/spam_trap.h"
 
 namespace accounts {
 namespace {

@@ -18,7 +18,7 @@
 #include "accounts/profile.h"
 #include "accounts/tenure.h"
 #include "base/log.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace accounts {
 namespace {

@@ -18,7 +18,7 @@
 #include "accounts/rights/anyone_rights.h"
 #include "accounts/rights/group_rights.h"
 #include "gateway/sharing.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 #include "store/sharing/access_list.h"
 #include "store/sharing/user_view.h"
 

@@ -16,7 +16,7 @@
 #include "accounts/lifecycle/removal.h"
 #include "accounts/login/login_state.h"
 #include "accounts/role.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace accounts {
 namespace {

@@ -12,8 +12,8 @@
 #include "accounts/tenure.h"
 #include "accounts/used_address.h"
 #include "base/checked_clock.h"
-#include "mail/address.h"
-#include "mail/typed_text.h"
+#include "mail/address/address.h"
+#include "mail/text/typed_text.h"
 
 namespace accounts {
 namespace {

@@ -8,8 +8,8 @@
 #include "accounts/policy.h"
 #include "base/random.h"
 #include "base/text.h"
+#include "mail/address/removed_address.h"
 #include "mail/digest.h"
-#include "mail/removed_address.h"
 
 namespace accounts {
 namespace {

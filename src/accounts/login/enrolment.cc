@@ -13,7 +13,7 @@
 #include "base/log.h"
 #include "base/utc_time.h"
 #include "gateway/sharing.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace accounts {
 namespace {

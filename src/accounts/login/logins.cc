@@ -30,7 +30,7 @@
 #include "base/log.h"
 #include "base/utc_time.h"
 #include "gateway/email_log.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 
 namespace accounts {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "gateway/send_as.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace accounts {
 

@@ -8,7 +8,7 @@
 
 #include "accounts/policy.h"
 #include "admin/accounts/forward_search.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace admin {
 namespace {

@@ -7,9 +7,9 @@
 
 #include "base/printable.h"
 #include "gateway/sharing.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace admin {
 

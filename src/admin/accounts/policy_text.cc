@@ -18,8 +18,8 @@
 #include "admin/operations/policies.h"
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/typed_text.h"
 #include "routing/networks.h"
 
 namespace admin {

@@ -22,7 +22,7 @@
 #include "base/text.h"
 #include "gateway/mail_access.h"
 #include "gateway/sharing.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace admin {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "accounts/domain/domain_identity.h"
 #include "accounts/tenure.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace admin::api {
 

@@ -12,8 +12,8 @@
 #include "admin/control/json_values.h"
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/typed_text.h"
 #include "net/http/target.h"
 
 namespace admin::api {

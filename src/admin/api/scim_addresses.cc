@@ -14,9 +14,9 @@
 #include "accounts/role_addresses.h"
 #include "admin/accounts/parts.h"
 #include "admin/api/scim_syntax.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
+#include "mail/address/name_key.h"
 #include "mail/ascii.h"
-#include "mail/name_key.h"
 #include "routing/lookup.h"
 
 namespace admin::api {

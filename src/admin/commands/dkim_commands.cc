@@ -10,7 +10,7 @@
 #include "admin/commands.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/addresses.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace admin {
 

@@ -12,7 +12,7 @@
 #include "admin/operations/mail.h"
 #include "base/base64.h"
 #include "gateway/sharing.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mailboxes/ensure_folder.h"
 
 namespace admin {

@@ -10,8 +10,8 @@
 #include "admin/control/json_values.h"
 #include "admin/operations/queue.h"
 #include "async/deadline.h"
-#include "mail/address.h"
-#include "mail/typed_text.h"
+#include "mail/address/address.h"
+#include "mail/text/typed_text.h"
 
 namespace admin {
 

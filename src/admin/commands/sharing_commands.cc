@@ -16,7 +16,7 @@
 #include "admin/steps/guided_step.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "store/names.h"
 #include "store/sharing/access_list.h"
 

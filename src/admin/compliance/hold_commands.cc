@@ -14,9 +14,9 @@
 #include "admin/compliance/search_scope.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/compliance.h"
-#include "mail/archive_shard.h"
+#include "mail/address/archive_shard.h"
+#include "mail/address/removed_address.h"
 #include "mail/ascii.h"
-#include "mail/removed_address.h"
 
 namespace admin {
 namespace {

@@ -23,7 +23,7 @@
 #include "base/base64_url.h"
 #include "base/record.h"
 #include "console/mail_preview.h"
-#include "mail/csv.h"
+#include "mail/text/csv.h"
 
 namespace admin {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "accounts/domain/domain_identity.h"
 #include "accounts/lifecycle/removal.h"
-#include "mail/archive_shard.h"
-#include "mail/removed_address.h"
+#include "mail/address/archive_shard.h"
+#include "mail/address/removed_address.h"
 
 namespace admin {
 namespace {

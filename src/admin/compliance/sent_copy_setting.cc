@@ -7,8 +7,8 @@
 #include "accounts/audit_log.h"
 #include "accounts/notices.h"
 #include "admin/control/json_values.h"
-#include "mail/archive_shard.h"
-#include "mail/removed_address.h"
+#include "mail/address/archive_shard.h"
+#include "mail/address/removed_address.h"
 
 namespace admin {
 namespace {

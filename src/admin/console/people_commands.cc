@@ -13,8 +13,8 @@
 #include "admin/control/json_values.h"
 #include "admin/operations/people.h"
 #include "base/text.h"
-#include "mail/charset.h"
-#include "mail/csv.h"
+#include "mail/text/charset.h"
+#include "mail/text/csv.h"
 
 namespace admin {
 namespace {

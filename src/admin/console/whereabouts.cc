@@ -22,7 +22,7 @@
 #include "admin/trace/trace_json.h"
 #include "console/mail_preview.h"
 #include "deliver/local/script_note.h"
-#include "mail/warnings.h"
+#include "mail/header/warnings.h"
 
 namespace admin {
 namespace {

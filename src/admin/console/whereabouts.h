@@ -16,7 +16,7 @@
 #include "admin/api/trace_view.h"
 #include "console/activity.h"
 #include "console/folder_search.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 
 namespace admin {
 

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "accounts/role.h"
-#include "mail/address.h"
-#include "mail/typed_text.h"
+#include "mail/address/address.h"
+#include "mail/text/typed_text.h"
 
 namespace admin {
 

@@ -11,7 +11,7 @@
 #include <sys/un.h>
 
 #include "admin/control/command_table.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "net/unix_socket_file.h"
 
 namespace admin {

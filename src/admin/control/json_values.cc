@@ -3,7 +3,7 @@
 #include <chrono>
 
 #include "base/utc_time.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace admin {
 

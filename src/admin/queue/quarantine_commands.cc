@@ -16,8 +16,8 @@
 #include "base/log.h"
 #include "console/mail_preview.h"
 #include "deliver/quarantine/reasons.h"
-#include "mail/text.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
+#include "mail/text/text.h"
 
 namespace admin {
 namespace {

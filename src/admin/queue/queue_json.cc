@@ -8,7 +8,7 @@
 #include <boost/json/array.hpp>
 
 #include "admin/control/json_values.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 
 namespace admin {
 

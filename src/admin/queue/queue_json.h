@@ -9,7 +9,7 @@
 #include "admin/queue/queue_selection.h"
 #include "admin/queue/queue_tally.h"
 #include "base/clock.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 #include "queue/mail_queue.h"
 
 namespace admin {

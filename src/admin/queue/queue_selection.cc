@@ -7,7 +7,7 @@
 
 #include "admin/control/json_values.h"
 #include "admin/operations/queue.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 
 namespace admin {

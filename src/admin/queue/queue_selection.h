@@ -12,7 +12,7 @@
 #include "admin/operations/queue.h"
 #include "base/clock.h"
 #include "base/result.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "queue/mail_queue.h"
 
 namespace admin {

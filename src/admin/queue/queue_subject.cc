@@ -5,8 +5,8 @@
 
 #include "admin/control/json_values.h"
 #include "base/check.h"
-#include "mail/header.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/text/text.h"
 
 namespace admin {
 namespace {

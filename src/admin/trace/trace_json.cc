@@ -12,7 +12,7 @@
 #include "admin/queue/queue_json.h"
 #include "admin/queue/queue_selection.h"
 #include "deliver/local/script_note.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 #include "queue/delivery_log.h"
 #include "sieve/rule_mail.h"
 

@@ -16,9 +16,9 @@
 #include "filter/training/learn_sample.h"
 #include "gateway/account_records.h"
 #include "history/headline.h"
-#include "mail/header.h"
-#include "mail/text.h"
-#include "mail/trace.h"
+#include "mail/header/header.h"
+#include "mail/header/trace.h"
+#include "mail/text/text.h"
 
 namespace admin {
 namespace {

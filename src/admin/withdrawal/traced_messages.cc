@@ -15,8 +15,8 @@
 #include "async/turn.h"
 #include "deliver/local/archive_copies.h"
 #include "gateway/sharing.h"
-#include "mail/address_domain.h"
-#include "mail/spam_trap.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/spam_trap.h"
 
 namespace admin {
 namespace {

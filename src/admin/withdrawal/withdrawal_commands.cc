@@ -15,7 +15,7 @@
 #include "admin/control/json_values.h"
 #include "admin/withdrawal/withdrawal_preview.h"
 #include "base/random.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 
 namespace admin {
 namespace {

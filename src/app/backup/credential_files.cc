@@ -15,7 +15,7 @@
 #include "backup/target/pasted_key.h"
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace app {
 namespace {

@@ -15,7 +15,7 @@
 #include "app/mffs/commands.h"
 #include "app/mffs/space_drawing.h"
 #include "base/clock.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "mffs/check/segment_survey.h"
 #include "mffs/device/image/image_device.h"
 #include "mffs/read/record_reader.h"

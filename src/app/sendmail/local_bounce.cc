@@ -1,8 +1,8 @@
 #include "app/sendmail/local_bounce.h"
 
 #include "base/random.h"
-#include "mail/date.h"
 #include "mail/delivery_status.h"
+#include "mail/header/date.h"
 
 namespace app {
 namespace {

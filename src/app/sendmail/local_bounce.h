@@ -6,7 +6,7 @@
 
 #include "app/sendmail/local_smtp.h"
 #include "base/clock.h"
-#include "mail/spool_file.h"
+#include "mail/envelope/spool_file.h"
 
 namespace app {
 

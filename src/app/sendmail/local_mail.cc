@@ -6,17 +6,17 @@
 
 #include <fmt/format.h>
 
-#include "mail/address.h"
-#include "mail/address_list.h"
+#include "mail/address/address.h"
+#include "mail/address/address_list.h"
+#include "mail/address/display_name.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/composer.h"
-#include "mail/date.h"
-#include "mail/display_name.h"
-#include "mail/header.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
+#include "mail/header/submitted_field.h"
 #include "mail/line_ends.h"
-#include "mail/submitted_field.h"
-#include "mail/typed_text.h"
+#include "mail/mime/composer.h"
+#include "mail/text/charset.h"
+#include "mail/text/typed_text.h"
 
 namespace app {
 namespace {

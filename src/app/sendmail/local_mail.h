@@ -8,7 +8,7 @@
 #include "app/sendmail/sendmail_options.h"
 #include "base/clock.h"
 #include "base/result.h"
-#include "mail/spool_file.h"
+#include "mail/envelope/spool_file.h"
 
 namespace app {
 

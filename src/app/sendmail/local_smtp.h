@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/descriptor.h"
-#include "mail/spool_file.h"
+#include "mail/envelope/spool_file.h"
 #include "net/listen_socket.h"
 #include "node/config/config.h"
 #include "smtp/proto/reply_parser.h"

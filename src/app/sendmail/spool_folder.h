@@ -13,7 +13,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "mail/spool_file.h"
+#include "mail/envelope/spool_file.h"
 
 namespace app {
 

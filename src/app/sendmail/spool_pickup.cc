@@ -5,7 +5,7 @@
 #include "async/deadline.h"
 #include "base/checked_clock.h"
 #include "base/log.h"
-#include "mail/date.h"
+#include "mail/header/date.h"
 #include "node/sessions/listeners.h"
 
 namespace app {

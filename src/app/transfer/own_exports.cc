@@ -12,9 +12,9 @@
 
 #include "app/cli/pages.h"
 #include "base/counted.h"
-#include "mail/charset.h"
-#include "mail/csv.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/csv.h"
+#include "mail/text/typed_text.h"
 #include "store/hidden_folders.h"
 #include "transfer/files.h"
 

@@ -7,7 +7,7 @@
 
 #include "accounts/lifecycle/removal.h"
 #include "backup/partition_reader.h"
-#include "mail/removed_address.h"
+#include "mail/address/removed_address.h"
 #include "replog/slot_map.h"
 #include "store/index/account_values.h"
 #include "store/index/site_values.h"

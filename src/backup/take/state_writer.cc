@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "queue/entry.h"
 #include "store/index/keys.h"
 #include "store/snapshot/piece_cutter.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "mffs/types.h"
 #include "raft/actions.h"
 #include "replog/replicator.h"

@@ -7,7 +7,7 @@
 
 #include "dav/proto/limits.h"
 #include "mail/ascii.h"
-#include "mail/collation.h"
+#include "mail/text/collation.h"
 #include "vobject/expand.h"
 #include "vobject/time/zones.h"
 

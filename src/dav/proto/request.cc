@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "dav/proto/limits.h"
 #include "mail/ascii.h"
-#include "mail/collation.h"
+#include "mail/text/collation.h"
 #include "vobject/time/zones.h"
 
 namespace dav {

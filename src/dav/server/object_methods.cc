@@ -9,7 +9,7 @@
 #include "dav/server/properties.h"
 #include "dav/server/resources.h"
 #include "mail/ascii.h"
-#include "mail/split_characters.h"
+#include "mail/text/split_characters.h"
 #include "net/http/target.h"
 #include "scheduling/calendar_removal.h"
 #include "scheduling/writes.h"

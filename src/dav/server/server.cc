@@ -18,7 +18,7 @@
 #include "dav/server/property_methods.h"
 #include "dav/server/reports.h"
 #include "dav/server/resources.h"
-#include "mail/calendar_part.h"
+#include "mail/mime/calendar_part.h"
 #include "net/http/target.h"
 
 namespace dav {

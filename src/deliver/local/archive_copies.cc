@@ -6,9 +6,9 @@
 #include <string_view>
 #include <utility>
 
-#include "mail/address_domain.h"
-#include "mail/sent_copy_mark.h"
-#include "mail/verdict_fields.h"
+#include "mail/address/address_domain.h"
+#include "mail/envelope/sent_copy_mark.h"
+#include "mail/header/verdict_fields.h"
 
 namespace deliver {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "routing/address_book.h"
 
 namespace deliver {

@@ -8,7 +8,7 @@
 
 #include "async/turn.h"
 #include "base/slow_thresholds.h"
-#include "mail/calendar_part.h"
+#include "mail/mime/calendar_part.h"
 #include "queue/scheduler.h"
 #include "sieve/excerpt.h"
 

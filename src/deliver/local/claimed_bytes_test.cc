@@ -6,8 +6,8 @@
 #include "deliver/local/local_courier.h"
 #include "deliver/testing.h"
 #include "gateway/sharing.h"
-#include "mail/personal_verdict.h"
-#include "mail/verdict_fields.h"
+#include "mail/envelope/personal_verdict.h"
+#include "mail/header/verdict_fields.h"
 
 namespace deliver {
 namespace {

@@ -9,9 +9,9 @@
 #include "deliver/local/script_note.h"
 #include "filter/reputation/known_identity.h"
 #include "gateway/mixed_versions/feature_versions.h"
-#include "mail/calendar_part.h"
-#include "mail/sent_copy_mark.h"
-#include "mail/warnings.h"
+#include "mail/envelope/sent_copy_mark.h"
+#include "mail/header/warnings.h"
+#include "mail/mime/calendar_part.h"
 #include "sieve/reply_rules.h"
 
 namespace deliver {

@@ -17,7 +17,7 @@
 #include "deliver/local/script_delivery.h"
 #include "deliver/settled_marks.h"
 #include "gateway/client.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "routing/address_book.h"
 
 namespace scheduling {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "deliver/local/archive_copies.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "mail/outside_mark.h"
 #include "smtp/submission/outside_mail.h"
 

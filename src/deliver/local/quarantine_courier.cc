@@ -4,9 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "queue/delivery_log.h"
 
 namespace deliver {

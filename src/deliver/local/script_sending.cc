@@ -4,7 +4,7 @@
 
 #include "accounts/archive/sent_copies.h"
 #include "accounts/policy.h"
-#include "mail/sent_copy_mark.h"
+#include "mail/envelope/sent_copy_mark.h"
 #include "routing/outside.h"
 #include "sieve/account/evaluation.h"
 #include "smtp/submission/mail_policies.h"

@@ -7,7 +7,7 @@
 
 #include "deliver/local/script_note.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "mail/outside_mark.h"
 #include "mailboxes/ensure_folder.h"
 #include "queue/delivery_log.h"

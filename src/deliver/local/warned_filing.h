@@ -9,7 +9,7 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "gateway/client.h"
-#include "mail/warnings.h"
+#include "mail/header/warnings.h"
 #include "store/mail_store.h"
 
 namespace deliver {

@@ -7,8 +7,8 @@
 #include "base/markup.h"
 #include "base/printable.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
-#include "mail/date.h"
+#include "mail/header/date.h"
+#include "mail/mime/composer.h"
 
 namespace deliver::held {
 namespace {

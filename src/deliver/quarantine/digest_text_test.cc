@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "deliver/quarantine/reasons.h"
-#include "mail/charset.h"
-#include "mail/mime.h"
+#include "mail/mime/mime.h"
+#include "mail/text/charset.h"
 
 namespace deliver::held {
 namespace {

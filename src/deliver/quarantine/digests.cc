@@ -13,9 +13,9 @@
 #include "deliver/quarantine/release_address.h"
 #include "deliver/quarantine/time_of_day.h"
 #include "mail/ascii.h"
-#include "mail/envelope_fields.h"
-#include "mail/text.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/envelope_fields.h"
+#include "mail/header/verdict_fields.h"
+#include "mail/text/text.h"
 
 namespace deliver::held {
 namespace {

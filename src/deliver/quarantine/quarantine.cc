@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/random.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 
 namespace deliver::held {
 namespace {

@@ -14,8 +14,8 @@
 #include "base/checked_clock.h"
 #include "deliver/quarantine/digests.h"
 #include "deliver/quarantine/releases.h"
-#include "mail/header.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/verdict_fields.h"
 #include "queue/testing.h"
 #include "store/testing.h"
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 
 namespace deliver::held {
 

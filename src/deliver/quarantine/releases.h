@@ -13,7 +13,7 @@
 #include "base/result.h"
 #include "deliver/quarantine/quarantine.h"
 #include "deliver/quarantine/release_address.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "queue/mail_queue.h"
 
 namespace deliver::held {

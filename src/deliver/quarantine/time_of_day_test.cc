@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "mail/date.h"
+#include "mail/header/date.h"
 
 namespace deliver::held {
 namespace {

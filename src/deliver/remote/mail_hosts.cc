@@ -12,7 +12,7 @@
 #include "async/deadline.h"
 #include "async/outcome.h"
 #include "async/side_by_side.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 #include "net/dns_rdata.h"
 

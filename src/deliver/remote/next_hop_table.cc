@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace deliver {
 namespace {

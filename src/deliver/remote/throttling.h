@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "smtp/client/outgoing_mail.h"
 
 namespace deliver {

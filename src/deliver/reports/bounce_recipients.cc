@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "gateway/current_table.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "routing/existing_accounts.h"
 #include "routing/lookup.h"
 

@@ -10,7 +10,7 @@
 
 #include "async/asio.h"
 #include "gateway/client.h"
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "routing/address_book.h"
 
 namespace deliver {

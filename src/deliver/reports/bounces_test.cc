@@ -10,9 +10,9 @@
 #include "async/task_group.h"
 #include "base/log.h"
 #include "gateway/sharing.h"
-#include "mail/header.h"
-#include "mail/mime.h"
-#include "mail/sent_copy_mark.h"
+#include "mail/envelope/sent_copy_mark.h"
+#include "mail/header/header.h"
+#include "mail/mime/mime.h"
 #include "queue/queue_rig.h"
 #include "queue/testing.h"
 

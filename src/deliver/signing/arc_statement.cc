@@ -4,7 +4,7 @@
 
 #include "filter/sender/authentication_results.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace deliver {
 

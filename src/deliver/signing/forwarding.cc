@@ -16,10 +16,10 @@
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/dns_name.h"
 #include "filter/sender/srs.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace deliver {
 

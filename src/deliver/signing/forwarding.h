@@ -15,7 +15,7 @@
 #include "base/clock.h"
 #include "base/metrics.h"
 #include "base/result.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "queue/mail_queue.h"
 #include "routing/address_book.h"
 #include "store/mail_store.h"

@@ -9,11 +9,11 @@
 #include "async/turn.h"
 #include "deliver/signing/arc_statement.h"
 #include "filter/sender/arc/arc_chain.h"
-#include "mail/address.h"
-#include "mail/address_list.h"
+#include "mail/address/address.h"
+#include "mail/address/address_list.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/submitted_field.h"
+#include "mail/header/header.h"
+#include "mail/header/submitted_field.h"
 
 namespace deliver {
 

@@ -9,10 +9,10 @@
 
 #include "base/base64.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/gzip_part.h"
-#include "mail/mime.h"
-#include "mail/text.h"
+#include "mail/mime/gzip_part.h"
+#include "mail/mime/mime.h"
+#include "mail/text/charset.h"
+#include "mail/text/text.h"
 
 namespace deliver::tls_policy {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "deliver/tls_policy/received_reports.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   deliver::tls_policy::ReceivedReports reports;

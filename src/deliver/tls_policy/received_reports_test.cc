@@ -8,8 +8,8 @@
 #include "base/random.h"
 #include "base/seed_testing.h"
 #include "deliver/tls_policy/report_mail.h"
-#include "mail/charset.h"
-#include "mail/gzip_part.h"
+#include "mail/mime/gzip_part.h"
+#include "mail/text/charset.h"
 
 namespace deliver::tls_policy {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "mail/address_domain.h"
-#include "mail/composer.h"
-#include "mail/gzip_part.h"
+#include "mail/address/address_domain.h"
+#include "mail/mime/composer.h"
+#include "mail/mime/gzip_part.h"
 
 namespace deliver::tls_policy {
 

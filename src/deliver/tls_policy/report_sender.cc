@@ -7,7 +7,7 @@
 #include "base/bytes.h"
 #include "base/log.h"
 #include "deliver/tls_policy/report_mail.h"
-#include "mail/gzip_part.h"
+#include "mail/mime/gzip_part.h"
 
 namespace deliver::tls_policy {
 namespace {

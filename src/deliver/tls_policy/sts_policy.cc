@@ -10,7 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 
 namespace deliver::tls_policy {

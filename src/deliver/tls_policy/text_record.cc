@@ -4,7 +4,7 @@
 
 #include "base/hex.h"
 #include "base/text.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 #include "net/dns_rdata.h"
 

@@ -8,8 +8,8 @@
 #include "deliver/tls_policy/policy_testing.h"
 #include "deliver/tls_policy/report_mail.h"
 #include "deliver/tls_policy/report_sender.h"
-#include "mail/gzip_part.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
+#include "mail/mime/gzip_part.h"
 
 namespace deliver::tls_policy {
 namespace {

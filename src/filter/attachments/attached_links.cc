@@ -14,9 +14,9 @@
 #include "filter/decoder/calendar_links.h"
 #include "filter/decoder/page_links.h"
 #include "filter/learn/text/attached_format.h"
-#include "mail/charset.h"
-#include "mail/file_name.h"
-#include "mail/parameters.h"
+#include "mail/header/parameters.h"
+#include "mail/mime/file_name.h"
+#include "mail/text/charset.h"
 
 namespace filter {
 namespace {

@@ -9,7 +9,7 @@
 #include "filter/decoder/archive.h"
 #include "filter/decoder/documents/compound_file.h"
 #include "mail/ascii.h"
-#include "mail/file_name.h"
+#include "mail/mime/file_name.h"
 
 namespace filter {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "mail/file_name.h"
+#include "mail/mime/file_name.h"
 #include "mail/wrappers/wrapper.h"
 
 namespace filter {

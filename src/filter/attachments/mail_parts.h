@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "filter/learn/text/attached_format.h"
-#include "mail/mime.h"
-#include "mail/part_stream.h"
+#include "mail/mime/mime.h"
+#include "mail/mime/part_stream.h"
 
 namespace filter {
 

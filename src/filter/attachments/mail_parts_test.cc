@@ -6,7 +6,7 @@
 
 #include "base/base64.h"
 #include "filter/step.h"
-#include "mail/file_name.h"
+#include "mail/mime/file_name.h"
 #include "mail/wrappers/wrapper_testing.h"
 
 namespace filter {

@@ -10,7 +10,7 @@
 #include "filter/decoder/found_links.h"
 #include "filter/decoder/page_links.h"
 #include "filter/learn/text/attached_format.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace filter::decoder;

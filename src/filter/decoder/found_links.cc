@@ -8,7 +8,7 @@
 #include "base/utf8.h"
 #include "filter/learn/text/link_list.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace filter::decoder {
 namespace {

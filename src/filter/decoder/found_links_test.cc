@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace filter::decoder {
 namespace {

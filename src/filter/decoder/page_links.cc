@@ -7,8 +7,8 @@
 #include "filter/learn/text/attached_format.h"
 #include "filter/learn/text/link_list.h"
 #include "mail/ascii.h"
-#include "mail/html.h"
-#include "mail/transfer_decoder.h"
+#include "mail/html/html.h"
+#include "mail/mime/transfer_decoder.h"
 
 namespace filter::decoder {
 namespace {

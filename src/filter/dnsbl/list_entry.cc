@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 
 namespace filter::dnsbl {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "mail/composer.h"
-#include "mail/warnings.h"
+#include "mail/header/warnings.h"
+#include "mail/mime/composer.h"
 
 namespace filter {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace filter {
 namespace {

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "filter/impersonation/person_name.h"
-#include "mail/warnings.h"
+#include "mail/header/warnings.h"
 
 namespace filter {
 namespace {

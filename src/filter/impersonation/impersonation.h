@@ -9,7 +9,7 @@
 
 #include "filter/impersonation/contacts.h"
 #include "filter/impersonation/parties.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 
 namespace filter {
 

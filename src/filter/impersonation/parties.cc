@@ -4,14 +4,14 @@
 #include <utility>
 
 #include "filter/impersonation/person_name.h"
-#include "mail/address.h"
-#include "mail/address_domain.h"
-#include "mail/address_list.h"
+#include "mail/address/address.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/address_list.h"
+#include "mail/address/display_name.h"
+#include "mail/address/registrable_domain.h"
 #include "mail/ascii.h"
-#include "mail/display_name.h"
-#include "mail/header.h"
-#include "mail/registrable_domain.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/text/text.h"
 
 namespace filter {
 namespace {

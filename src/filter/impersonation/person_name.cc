@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "mail/ascii.h"
-#include "mail/confusables.h"
+#include "mail/text/confusables.h"
 
 namespace filter {
 namespace {

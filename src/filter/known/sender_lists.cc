@@ -5,10 +5,10 @@
 #include <fmt/format.h>
 
 #include "base/text.h"
-#include "mail/address.h"
-#include "mail/address_domain.h"
+#include "mail/address/address.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace filter::known {
 namespace {

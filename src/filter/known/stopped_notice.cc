@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/composer.h"
+#include "mail/mime/composer.h"
 
 namespace filter::known {
 

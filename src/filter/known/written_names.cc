@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 
 namespace filter::known {
 namespace {

@@ -18,7 +18,7 @@
 #include "filter/learn/text/features.h"
 #include "filter/learn/text/mail_sketch.h"
 #include "filter/learn/text/mail_text.h"
-#include "mail/spam_trap.h"
+#include "mail/address/spam_trap.h"
 
 namespace filter::learn {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "filter/learn/reports.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter {
 namespace {

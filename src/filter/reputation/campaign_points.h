@@ -6,7 +6,7 @@
 
 #include "filter/learn/classifier.h"
 #include "filter/step.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 
 namespace filter {
 

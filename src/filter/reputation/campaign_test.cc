@@ -11,7 +11,7 @@
 #include "filter/reputation/campaign_points.h"
 #include "filter/steps/learn_step.h"
 #include "filter/testing.h"
-#include "mail/spam_trap.h"
+#include "mail/address/spam_trap.h"
 
 namespace filter {
 namespace {

@@ -6,10 +6,10 @@
 
 #include "filter/saved_mail.h"
 #include "filter/sender/dns_name.h"
-#include "mail/address.h"
-#include "mail/address_domain.h"
-#include "mail/address_list.h"
-#include "mail/header.h"
+#include "mail/address/address.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/address_list.h"
+#include "mail/header/header.h"
 
 namespace filter {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "filter/sender/authentication_results.h"
 #include "filter/step.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 
 namespace filter {
 

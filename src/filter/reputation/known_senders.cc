@@ -18,8 +18,8 @@
 #include "filter/sender/dns_name.h"
 #include "filter/sender/received_from.h"
 #include "filter/signals/domain_lists.h"
-#include "mail/header.h"
-#include "mail/spam_trap.h"
+#include "mail/address/spam_trap.h"
+#include "mail/header/header.h"
 
 namespace filter {
 namespace {

@@ -25,7 +25,7 @@
 #include "filter/reputation/known_facts.h"
 #include "filter/reputation/known_identity.h"
 #include "filter/step.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 
 namespace filter {
 

@@ -7,8 +7,8 @@
 
 #include "filter/recipient_judge.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/verdict_fields.h"
 
 namespace filter {
 namespace {

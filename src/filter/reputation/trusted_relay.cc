@@ -9,7 +9,7 @@
 #include "filter/sender/dns_name.h"
 #include "filter/signals/domain_lists.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter {
 

@@ -16,7 +16,7 @@
 #include "filter/rules/pattern.h"
 #include "filter/rules/typed_pattern.h"
 #include "mail/ascii.h"
-#include "mail/composed_text.h"
+#include "mail/text/composed_text.h"
 
 namespace filter::rules {
 namespace {

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "filter/rules/rule_file.h"
 #include "filter/rules/rule_set.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 // A file of rules looks at its own text.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

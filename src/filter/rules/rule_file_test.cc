@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace filter::rules {
 namespace {

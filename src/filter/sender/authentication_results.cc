@@ -8,8 +8,8 @@
 #include "base/utf8.h"
 #include "filter/sender/dns_name.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/lexer.h"
+#include "mail/header/lexer.h"
+#include "mail/text/charset.h"
 
 namespace filter::sender {
 namespace {

@@ -20,7 +20,7 @@
 #include "filter/sender/dkim/dkim_result.h"
 #include "filter/sender/dmarc/dmarc_result.h"
 #include "filter/sender/spf/spf_result.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter::sender {
 

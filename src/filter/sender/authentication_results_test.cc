@@ -5,7 +5,7 @@
 
 #include "base/random.h"
 #include "base/seed_testing.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter::sender {
 namespace {

@@ -4,11 +4,11 @@
 #include <string>
 
 #include "filter/sender/authentication_results.h"
-#include "mail/address.h"
-#include "mail/address_domain.h"
+#include "mail/address/address.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/registrable_domain.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/registrable_domain.h"
+#include "mail/header/header.h"
 
 namespace filter::sender {
 namespace {

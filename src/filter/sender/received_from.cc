@@ -8,7 +8,7 @@
 
 #include "filter/sender/ip_address.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter::sender {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 
 namespace filter::sender {

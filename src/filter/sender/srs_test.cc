@@ -5,7 +5,7 @@
 
 #include "base/random.h"
 #include "base/seed_testing.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 
 namespace filter::sender {

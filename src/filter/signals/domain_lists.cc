@@ -9,11 +9,11 @@
 #include "base/check.h"
 #include "filter/learn/text/urls.h"
 #include "filter/signals/sender_name.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
+#include "mail/address/registrable_domain.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/registrable_domain.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/typed_text.h"
 
 namespace filter::signals {
 namespace {

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "filter/signals/inspected_mail.h"
+#include "mail/address/registrable_domain.h"
 #include "mail/ascii.h"
-#include "mail/registrable_domain.h"
 
 namespace filter::signals {
 namespace {

@@ -10,11 +10,11 @@
 #include "base/check.h"
 #include "filter/signals/inspected_mail.h"
 #include "filter/signals/redirect.h"
-#include "mail/address_list.h"
+#include "mail/address/address_list.h"
+#include "mail/address/registrable_domain.h"
 #include "mail/ascii.h"
-#include "mail/date.h"
-#include "mail/registrable_domain.h"
-#include "mail/text.h"
+#include "mail/header/date.h"
+#include "mail/text/text.h"
 
 namespace filter::signals {
 namespace {

@@ -13,7 +13,7 @@
 #include "filter/learn/text/mail_text.h"
 #include "filter/signals/domain_lists.h"
 #include "filter/signals/signal_table.h"
-#include "mail/verdict.h"
+#include "mail/envelope/verdict.h"
 
 namespace filter::signals {
 

@@ -8,8 +8,8 @@
 #include "filter/attachments/file_kind.h"
 #include "filter/attachments/mail_parts.h"
 #include "mail/ascii.h"
-#include "mail/file_name.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
+#include "mail/mime/file_name.h"
 
 namespace filter {
 namespace {

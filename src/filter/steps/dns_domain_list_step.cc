@@ -11,8 +11,8 @@
 #include "async/side_by_side.h"
 #include "filter/sender/dmarc/authors.h"
 #include "filter/signals/redirect.h"
-#include "mail/address.h"
-#include "mail/registrable_domain.h"
+#include "mail/address/address.h"
+#include "mail/address/registrable_domain.h"
 
 namespace filter {
 namespace {

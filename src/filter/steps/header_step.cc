@@ -5,11 +5,11 @@
 #include <fmt/format.h>
 
 #include "filter/client_address.h"
-#include "mail/address.h"
-#include "mail/address_domain.h"
-#include "mail/address_list.h"
+#include "mail/address/address.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/address_list.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "net/ip_text.h"
 
 namespace filter {

@@ -7,12 +7,12 @@
 
 #include "filter/attachments/mail_parts.h"
 #include "mail/ascii.h"
-#include "mail/composed_text.h"
 #include "mail/eight_bytes.h"
-#include "mail/file_name.h"
-#include "mail/header.h"
-#include "mail/text.h"
-#include "mail/typed_text.h"
+#include "mail/header/header.h"
+#include "mail/mime/file_name.h"
+#include "mail/text/composed_text.h"
+#include "mail/text/text.h"
+#include "mail/text/typed_text.h"
 
 namespace filter {
 namespace {

@@ -10,7 +10,7 @@
 #include "filter/sender/dns_name.h"
 #include "filter/sender/spf/spf.h"
 #include "filter/signals/signals.h"
-#include "mail/registrable_domain.h"
+#include "mail/address/registrable_domain.h"
 
 namespace filter {
 namespace {

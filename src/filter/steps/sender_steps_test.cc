@@ -12,7 +12,7 @@
 #include "filter/steps/header_step.h"
 #include "filter/steps/signals_step.h"
 #include "filter/testing.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "net/dns_rdata_testing.h"
 
 namespace filter {

@@ -6,9 +6,9 @@
 
 #include "filter/reputation/known_identity.h"
 #include "filter/steps/sender_steps.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/registrable_domain.h"
 #include "mail/ascii.h"
-#include "mail/registrable_domain.h"
 
 namespace filter {
 namespace {

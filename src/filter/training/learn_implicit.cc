@@ -7,7 +7,7 @@
 
 #include "async/deadline.h"
 #include "filter/training/learn_sample.h"
-#include "mail/spam_trap.h"
+#include "mail/address/spam_trap.h"
 
 namespace filter {
 namespace {

@@ -6,8 +6,8 @@
 #include "async/deadline.h"
 #include "async/given.h"
 #include "filter/training/learn_sample.h"
-#include "mail/spam_trap.h"
-#include "mail/verdict_fields.h"
+#include "mail/address/spam_trap.h"
+#include "mail/header/verdict_fields.h"
 #include "store/testing.h"
 
 namespace filter {

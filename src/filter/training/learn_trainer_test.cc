@@ -9,7 +9,7 @@
 
 #include "async/deadline.h"
 #include "filter/training/learn_sample.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 #include "store/testing.h"
 
 namespace filter {

@@ -6,8 +6,8 @@
 #include "filter/reputation/known_identity.h"
 #include "filter/saved_mail.h"
 #include "mail/ascii.h"
-#include "mail/verdict_fields.h"
-#include "mail/warnings.h"
+#include "mail/header/verdict_fields.h"
+#include "mail/header/warnings.h"
 
 namespace filter {
 namespace {

@@ -7,7 +7,7 @@ namespace gateway {
 
 // Nodes read envelopes that have mail::Recipient::sent_to.
 inline constexpr std::uint32_t kVersionWithSentTo = 5;
-// Their search indexes and filters go by mail/search_text.h.
+// Their search indexes and filters go by mail/text/search_text.h.
 inline constexpr std::uint32_t kVersionWithVisibleText = 5;
 // They know store::kAnyone. An older node would drop its exceptions, and let it follow an owner to another domain.
 inline constexpr std::uint32_t kVersionWithAnyone = 5;

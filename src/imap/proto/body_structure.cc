@@ -9,7 +9,7 @@
 
 #include "base/format.h"
 #include "imap/proto/response.h"
-#include "mail/parameters.h"
+#include "mail/header/parameters.h"
 
 namespace imap {
 namespace {

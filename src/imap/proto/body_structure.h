@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/envelope_fields.h"
-#include "mail/mime.h"
+#include "mail/header/envelope_fields.h"
+#include "mail/mime/mime.h"
 
 namespace imap {
 

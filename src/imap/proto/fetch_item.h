@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "mail/section.h"
+#include "mail/mime/section.h"
 
 namespace imap {
 

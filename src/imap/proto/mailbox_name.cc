@@ -5,7 +5,7 @@
 
 #include "base/utf8.h"
 #include "imap/proto/flags.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace imap {
 namespace {

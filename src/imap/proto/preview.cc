@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/utf8.h"
-#include "mail/html.h"
-#include "mail/text.h"
+#include "mail/html/html.h"
+#include "mail/text/text.h"
 
 namespace imap {
 namespace {

@@ -10,7 +10,7 @@
 #include "imap/proto/lexer.h"
 #include "imap/proto/mailbox_name.h"
 #include "imap/proto/status_item.h"
-#include "mail/quoted_string.h"
+#include "mail/header/quoted_string.h"
 
 namespace imap {
 namespace {

@@ -9,7 +9,7 @@
 #include "imap/proto/argument_parsers.h"
 #include "imap/proto/date_time.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace imap {
 namespace {

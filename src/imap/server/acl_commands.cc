@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "imap/proto/response.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace imap {
 namespace {

@@ -13,7 +13,7 @@
 #include "imap/server/fetch_memory.h"
 #include "imap/server/fetch_needs.h"
 #include "imap/server/vanished.h"
-#include "mail/envelope_fields.h"
+#include "mail/header/envelope_fields.h"
 #include "mailboxes/read/message_batches.h"
 #include "mailboxes/read/message_reader.h"
 #include "store/emails/email_types.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "mail/list_fields.h"
+#include "mail/header/list_fields.h"
 
 namespace imap {
 namespace {

@@ -7,13 +7,13 @@
 #include <utility>
 #include <vector>
 
-#include "mail/address_list.h"
-#include "mail/charset.h"
-#include "mail/collation.h"
-#include "mail/date.h"
-#include "mail/header.h"
-#include "mail/text.h"
-#include "mail/thread_fields.h"
+#include "mail/address/address_list.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
+#include "mail/header/thread_fields.h"
+#include "mail/text/charset.h"
+#include "mail/text/collation.h"
+#include "mail/text/text.h"
 
 namespace imap {
 namespace {

@@ -20,7 +20,7 @@ using KeyKind = std::optional<SortField>;
 struct KeySource {
   std::chrono::sys_seconds arrival{};
   std::uint64_t size_bytes = 0;
-  std::string header{};  // Its list fields (mail/list_fields.h) are enough. Empty unless NeedsHeader().
+  std::string header{};  // Its list fields (mail/header/list_fields.h) are enough. Empty unless NeedsHeader().
 };
 
 bool NeedsHeader(KeyKind kind);

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "jmap/mime/body_parts.h"
-#include "mail/content_fields.h"
+#include "mail/header/content_fields.h"
 #include "mailboxes/uploads.h"
 
 namespace jmap {

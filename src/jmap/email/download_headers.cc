@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "mail/ascii.h"
-#include "mail/parameters.h"
+#include "mail/header/parameters.h"
 
 namespace jmap {
 namespace {

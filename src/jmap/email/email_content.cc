@@ -6,7 +6,7 @@
 #include "jmap/email/email_bytes.h"
 #include "jmap/mime/body_parser.h"
 #include "jmap/proto/request.h"
-#include "mail/list_fields.h"
+#include "mail/header/list_fields.h"
 #include "search/message_text.h"
 
 namespace jmap {

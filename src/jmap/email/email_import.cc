@@ -7,8 +7,8 @@
 #include "jmap/email/blob_reader.h"
 #include "jmap/email/email_writing.h"
 #include "jmap/mime/header_forms.h"
-#include "mail/date.h"
-#include "mail/header.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
 
 namespace jmap {
 namespace {

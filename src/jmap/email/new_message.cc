@@ -7,7 +7,7 @@
 
 #include "base/random.h"
 #include "jmap/proto/values.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 
 namespace jmap {
 namespace {

@@ -5,7 +5,7 @@
 #include "jmap/mailbox/mailbox_record.h"
 #include "jmap/proto/object_reader.h"
 #include "jmap/proto/patch.h"
-#include "mail/composed_text.h"
+#include "mail/text/composed_text.h"
 #include "store/names.h"
 
 namespace jmap {

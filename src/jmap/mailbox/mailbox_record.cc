@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "mail/composed_text.h"
+#include "mail/text/composed_text.h"
 #include "mailboxes/emails/important_mark.h"
 
 namespace jmap {

@@ -7,10 +7,10 @@
 #include "jmap/proto/request.h"
 #include "jmap/proto/values.h"
 #include "mail/ascii.h"
-#include "mail/content_fields.h"
-#include "mail/file_name.h"
-#include "mail/parameters.h"
-#include "mail/text.h"
+#include "mail/header/content_fields.h"
+#include "mail/header/parameters.h"
+#include "mail/mime/file_name.h"
+#include "mail/text/text.h"
 #include "mail/wrappers/unpacked_message.h"
 
 namespace jmap {

@@ -11,8 +11,8 @@
 #include "jmap/mime/body_parts.h"
 #include "jmap/mime/body_value.h"
 #include "jmap/mime/email_shape.h"
-#include "mail/mime.h"
-#include "mail/transfer_decoder.h"
+#include "mail/mime/mime.h"
+#include "mail/mime/transfer_decoder.h"
 
 namespace jmap {
 

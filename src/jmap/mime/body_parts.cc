@@ -5,7 +5,7 @@
 #include <span>
 #include <utility>
 
-#include "mail/file_name.h"
+#include "mail/mime/file_name.h"
 #include "mail/wrappers/unpacked_message.h"
 
 namespace jmap {

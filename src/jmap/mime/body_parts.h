@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/mime.h"
-#include "mail/transfer_decoder.h"
+#include "mail/mime/mime.h"
+#include "mail/mime/transfer_decoder.h"
 
 namespace jmap {
 

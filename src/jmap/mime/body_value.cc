@@ -6,8 +6,8 @@
 #include "jmap/mime/body_parts.h"
 #include "jmap/mime/mail_text.h"
 #include "mail/ascii.h"
-#include "mail/parameters.h"
-#include "mail/transfer_decoder.h"
+#include "mail/header/parameters.h"
+#include "mail/mime/transfer_decoder.h"
 
 namespace jmap {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "jmap/proto/failure.h"
-#include "mail/mime.h"
-#include "mail/part_charset.h"
+#include "mail/mime/mime.h"
+#include "mail/text/part_charset.h"
 
 namespace jmap {
 

@@ -16,10 +16,10 @@
 #include "jmap/mime/header_writer.h"
 #include "jmap/proto/request.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
-#include "mail/date.h"
-#include "mail/header.h"
-#include "mail/parameters.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
+#include "mail/header/parameters.h"
+#include "mail/mime/composer.h"
 
 namespace jmap {
 namespace {

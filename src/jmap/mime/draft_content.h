@@ -9,7 +9,7 @@
 #include "jmap/mime/draft.h"
 #include "mail/line_ends.h"
 #include "mail/long_line_watch.h"
-#include "mail/transfer_encoder.h"
+#include "mail/mime/transfer_encoder.h"
 
 namespace jmap {
 

@@ -8,7 +8,7 @@
 
 #include "base/seed_testing.h"
 #include "jmap/mime/email_check.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 
 namespace jmap {
 namespace {

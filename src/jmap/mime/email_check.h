@@ -13,7 +13,7 @@
 #include "jmap/mime/draft_content.h"
 #include "jmap/mime/summary.h"
 #include "jmap/proto/request.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "mail/wrappers/unpacked_message.h"
 
 namespace jmap {

@@ -7,12 +7,12 @@
 
 #include "base/text.h"
 #include "jmap/proto/values.h"
-#include "mail/address_list.h"
+#include "mail/address/address_list.h"
 #include "mail/ascii.h"
-#include "mail/date.h"
-#include "mail/header.h"
-#include "mail/lexer.h"
-#include "mail/quoted_string.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
+#include "mail/header/lexer.h"
+#include "mail/header/quoted_string.h"
 
 namespace jmap {
 namespace {

@@ -11,10 +11,10 @@
 #include "jmap/proto/object_reader.h"
 #include "jmap/proto/values.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
-#include "mail/date.h"
+#include "mail/header/date.h"
+#include "mail/header/quoted_string.h"
 #include "mail/long_line_watch.h"
-#include "mail/quoted_string.h"
+#include "mail/mime/composer.h"
 
 namespace jmap {
 namespace {

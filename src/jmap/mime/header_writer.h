@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "jmap/mime/header_forms.h"
-#include "mail/mime.h"
+#include "mail/mime/mime.h"
 
 namespace jmap {
 

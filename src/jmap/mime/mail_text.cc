@@ -8,11 +8,11 @@
 #include "base/text.h"
 #include "base/utf8.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/composed_text.h"
-#include "mail/part_charset.h"
-#include "mail/text.h"
-#include "mail/transfer_decoder.h"
+#include "mail/mime/transfer_decoder.h"
+#include "mail/text/charset.h"
+#include "mail/text/composed_text.h"
+#include "mail/text/part_charset.h"
+#include "mail/text/text.h"
 
 namespace jmap {
 namespace {

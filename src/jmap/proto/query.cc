@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "jmap/proto/object_reader.h"
-#include "mail/collation.h"
+#include "mail/text/collation.h"
 
 namespace jmap {
 namespace {

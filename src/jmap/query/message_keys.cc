@@ -11,8 +11,8 @@
 #include "jmap/mime/header_forms.h"
 #include "jmap/mime/mail_text.h"
 #include "mail/ascii.h"
-#include "mail/collation.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
+#include "mail/text/collation.h"
 #include "mailboxes/read/email_messages.h"
 
 namespace jmap {

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "jmap/query/snippet_text.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view input(reinterpret_cast<const char*>(data), size);

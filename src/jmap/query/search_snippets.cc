@@ -14,9 +14,9 @@
 #include "jmap/mime/header_forms.h"
 #include "jmap/query/filter_tree.h"
 #include "jmap/query/snippet_text.h"
-#include "mail/html.h"
-#include "mail/search_text.h"
-#include "mail/text.h"
+#include "mail/html/html.h"
+#include "mail/text/search_text.h"
+#include "mail/text/text.h"
 #include "mailboxes/read/email_messages.h"
 
 namespace jmap {

@@ -9,7 +9,7 @@
 #include <unicode/unistr.h>
 
 #include "mail/ascii.h"
-#include "mail/search_text.h"
+#include "mail/text/search_text.h"
 
 namespace jmap {
 namespace {

@@ -4,7 +4,7 @@
 #include <ranges>
 #include <vector>
 
-#include "mail/search_text.h"
+#include "mail/text/search_text.h"
 #include "search/words.h"
 
 namespace jmap {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace jmap {
 namespace {

@@ -14,7 +14,7 @@
 #include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/digest.h"
-#include "mail/gzip_part.h"
+#include "mail/mime/gzip_part.h"
 
 namespace jmap {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "base/text.h"
 #include "jmap/proto/object_reader.h"
-#include "mail/address_list.h"
+#include "mail/address/address_list.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "smtp/proto/parameters.h"
 
 namespace jmap {

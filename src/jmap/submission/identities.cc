@@ -10,7 +10,7 @@
 #include "accounts/profile.h"
 #include "gateway/sharing.h"
 #include "jmap/submission/envelope.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "mail/digest.h"
 
 namespace jmap {

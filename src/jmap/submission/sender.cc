@@ -10,8 +10,8 @@
 #include "gateway/blob_access.h"
 #include "jmap/submission/delivery_status.h"
 #include "jmap/submission/hand_over.h"
-#include "mail/composer.h"
-#include "mail/date.h"
+#include "mail/header/date.h"
+#include "mail/mime/composer.h"
 
 namespace jmap {
 

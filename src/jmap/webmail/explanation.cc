@@ -9,8 +9,8 @@
 #include "jmap/mime/header_forms.h"
 #include "jmap/webmail/remote_content.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/verdict_fields.h"
 
 namespace jmap {
 namespace {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/verdict.h"
-#include "mail/warnings.h"
+#include "mail/envelope/verdict.h"
+#include "mail/header/warnings.h"
 #include "net/url.h"
 
 namespace jmap {

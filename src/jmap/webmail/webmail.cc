@@ -16,7 +16,7 @@
 #include "jmap/webmail/choices.h"
 #include "jmap/webmail/explanation.h"
 #include "jmap/webmail/remote_content.h"
-#include "mail/gzip_part.h"
+#include "mail/mime/gzip_part.h"
 #include "net/http/target.h"
 
 namespace jmap {

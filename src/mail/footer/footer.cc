@@ -10,12 +10,12 @@
 #include "base/text.h"
 #include "base/utf8.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
-#include "mail/content_fields.h"
 #include "mail/footer/shown_text.h"
-#include "mail/header.h"
-#include "mail/parameters.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/content_fields.h"
+#include "mail/header/header.h"
+#include "mail/header/parameters.h"
+#include "mail/header/verdict_fields.h"
+#include "mail/mime/composer.h"
 
 namespace mail {
 namespace {

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/entity_walk.h"
 #include "mail/footer/footer_template.h"
 #include "mail/footer/text_part.h"
+#include "mail/mime/entity_walk.h"
 #include "mail/splice.h"
 
 namespace mail {

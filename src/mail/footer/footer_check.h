@@ -7,12 +7,12 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "mail/charset.h"
 #include "mail/footer/footer.h"
-#include "mail/mime.h"
-#include "mail/parameters.h"
-#include "mail/part_charset.h"
-#include "mail/transfer_decoder.h"
+#include "mail/header/parameters.h"
+#include "mail/mime/mime.h"
+#include "mail/mime/transfer_decoder.h"
+#include "mail/text/charset.h"
+#include "mail/text/part_charset.h"
 
 namespace mail {
 

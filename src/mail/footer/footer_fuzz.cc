@@ -2,8 +2,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "mail/composer.h"
 #include "mail/footer/footer_check.h"
+#include "mail/mime/composer.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string input(reinterpret_cast<const char*>(data), size);

@@ -9,8 +9,8 @@
 #include "base/markup.h"
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
 #include "mail/footer/shown_text.h"
+#include "mail/text/charset.h"
 
 namespace mail {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "base/base64.h"
 #include "base/seed_testing.h"
-#include "mail/composer.h"
 #include "mail/footer/footer_check.h"
+#include "mail/mime/composer.h"
 
 namespace mail {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/html_tags.h"
-#include "mail/html_tokenizer.h"
+#include "mail/html/html_tags.h"
+#include "mail/html/html_tokenizer.h"
 
 namespace mail {
 namespace {

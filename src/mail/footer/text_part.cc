@@ -6,15 +6,15 @@
 #include "base/markup.h"
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/composer.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
+#include "mail/header/parameters.h"
+#include "mail/header/quoted_string.h"
 #include "mail/long_line_watch.h"
-#include "mail/parameters.h"
-#include "mail/part_charset.h"
-#include "mail/quoted_string.h"
-#include "mail/transfer_decoder.h"
-#include "mail/transfer_encoder.h"
+#include "mail/mime/composer.h"
+#include "mail/mime/transfer_decoder.h"
+#include "mail/mime/transfer_encoder.h"
+#include "mail/text/charset.h"
+#include "mail/text/part_charset.h"
 
 namespace mail {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/mime.h"
+#include "mail/mime/mime.h"
 
 namespace mail {
 

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "mail/charset.h"
-#include "mail/part_charset.h"
+#include "mail/text/charset.h"
+#include "mail/text/part_charset.h"
 #include "mail/wrappers/rtf.h"
 
 namespace mail {

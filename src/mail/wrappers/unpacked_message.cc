@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "mail/ascii.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 #include "mail/wrappers/tnef.h"
 
 namespace mail {

@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "mail/mime.h"
-#include "mail/transfer_decoder.h"
+#include "mail/mime/mime.h"
+#include "mail/mime/transfer_decoder.h"
 #include "mail/wrappers/wrapper.h"
 
 namespace mail {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "mail/part_stream.h"
+#include "mail/mime/part_stream.h"
 #include "mail/wrappers/wrapper.h"
 
 namespace mail {

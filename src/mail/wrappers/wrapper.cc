@@ -7,12 +7,12 @@
 
 #include "base/hex.h"
 #include "mail/ascii.h"
-#include "mail/composer.h"
 #include "mail/digest.h"
-#include "mail/file_name.h"
-#include "mail/header.h"
-#include "mail/parameters.h"
-#include "mail/transfer_encoder.h"
+#include "mail/header/header.h"
+#include "mail/header/parameters.h"
+#include "mail/mime/composer.h"
+#include "mail/mime/file_name.h"
+#include "mail/mime/transfer_encoder.h"
 #include "mail/wrappers/signed_data.h"
 #include "mail/wrappers/tnef.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "mail/mime.h"
+#include "mail/mime/mime.h"
 
 namespace mail {
 

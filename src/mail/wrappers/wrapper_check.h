@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "mail/charset.h"
-#include "mail/file_name.h"
-#include "mail/text.h"
+#include "mail/mime/file_name.h"
+#include "mail/text/charset.h"
+#include "mail/text/text.h"
 #include "mail/wrappers/unpacked_message.h"
 
 namespace mail {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "mail/section.h"
+#include "mail/mime/section.h"
 #include "mailboxes/read/message_reader.h"
 
 namespace mailboxes {

@@ -8,8 +8,8 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "mail/mime.h"
-#include "mail/transfer_decoder.h"
+#include "mail/mime/mime.h"
+#include "mail/mime/transfer_decoder.h"
 
 namespace mailboxes {
 

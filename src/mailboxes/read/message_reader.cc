@@ -4,8 +4,8 @@
 #include <chrono>
 
 #include "async/deadline.h"
-#include "mail/header.h"
-#include "mail/structure_scanner.h"
+#include "mail/header/header.h"
+#include "mail/mime/structure_scanner.h"
 
 namespace mailboxes {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "mail/structure_scanner.h"
+#include "mail/mime/structure_scanner.h"
 #include "search/message_text.h"
 
 namespace mailboxes {

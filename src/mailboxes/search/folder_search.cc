@@ -10,8 +10,8 @@
 
 #include "async/side_by_side.h"
 #include "imap/proto/search_evaluation.h"
-#include "mail/list_fields.h"
-#include "mail/text_filter.h"
+#include "mail/header/list_fields.h"
+#include "mail/text/text_filter.h"
 #include "mailboxes/read/message_batches.h"
 #include "mailboxes/read/message_reader.h"
 #include "mailboxes/search/message_search.h"

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "mail/ascii.h"
-#include "mail/date.h"
-#include "mail/file_name.h"
-#include "mail/search_text.h"
+#include "mail/header/date.h"
+#include "mail/mime/file_name.h"
+#include "mail/text/search_text.h"
 #include "search/message_text.h"
 #include "search/words.h"
 

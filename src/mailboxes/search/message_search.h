@@ -10,8 +10,8 @@
 #include "async/turn.h"
 #include "base/result.h"
 #include "imap/proto/search_evaluation.h"
-#include "mail/header.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/text/text.h"
 #include "mailboxes/read/message_reader.h"
 
 namespace mailboxes {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "imap/proto/search_key.h"
-#include "mail/text_filter.h"
+#include "mail/text/text_filter.h"
 #include "mailboxes/read/snapshot.h"
 #include "store/text_index.h"
 

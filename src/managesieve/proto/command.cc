@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace managesieve {
 namespace {

@@ -9,7 +9,7 @@
 #include "async/deadline.h"
 #include "base/base64.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace net::http {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "base/utf8.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace net::http {
 namespace {

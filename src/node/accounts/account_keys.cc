@@ -11,7 +11,7 @@
 #include "async/shard.h"
 #include "auth/foreign_hash.h"
 #include "directory/client.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "migration/old_dav_server.h"
 #include "net/url.h"
 #include "node/config/password_file.h"

@@ -7,7 +7,7 @@
 #include "admin/operations/node.h"
 #include "async/asio.h"
 #include "base/result.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "node/node.h"
 #include "routing/address_book.h"
 

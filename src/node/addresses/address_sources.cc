@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 #include "node/sessions/listeners.h"
 #include "routing/networks.h"

@@ -7,8 +7,8 @@
 
 #include "accounts/domains.h"
 #include "base/log.h"
-#include "mail/address_domain.h"
-#include "mail/spam_trap.h"
+#include "mail/address/address_domain.h"
+#include "mail/address/spam_trap.h"
 
 namespace node {
 

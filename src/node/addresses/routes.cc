@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "mail/address/spam_trap.h"
 #include "mail/ascii.h"
-#include "mail/spam_trap.h"
 #include "net/ip_text.h"
 #include "net/tls_context.h"
 #include "net/tls_session_cache.h"

@@ -5,7 +5,7 @@
 
 #include "base/format.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace node {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 
 namespace node {

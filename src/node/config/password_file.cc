@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "auth/password_mistakes.h"
-#include "mail/charset.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/typed_text.h"
 
 namespace node {
 

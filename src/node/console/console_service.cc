@@ -13,7 +13,7 @@
 #include "async/deadline.h"
 #include "base/checked_clock.h"
 #include "console/day_rows.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 #include "node/accounts/account_service.h"
 #include "node/console/site_commands.h"
 #include "node/node_parts.h"

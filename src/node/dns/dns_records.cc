@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "filter/sender/dns_name.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 #include "net/certificate_facts.h"
 #include "net/dns_rdata.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "mail/spam_trap.h"
+#include "mail/address/spam_trap.h"
 #include "node/filter/withdrawals.h"
 #include "node/node_parts.h"
 

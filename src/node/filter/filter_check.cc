@@ -5,7 +5,7 @@
 
 #include "admin/operations/queue.h"
 #include "admin/queue/queue_json.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "node/node_parts.h"
 
 namespace node {

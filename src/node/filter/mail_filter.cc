@@ -19,7 +19,7 @@
 #include "filter/training/kept_excerpt.h"
 #include "filter/training/learn_sample.h"
 #include "filter/training/model_metrics.h"
-#include "mail/personal_verdict.h"
+#include "mail/envelope/personal_verdict.h"
 #include "node/accounts/account_service.h"
 #include "node/cluster/fronts.h"
 #include "node/console/console_service.h"

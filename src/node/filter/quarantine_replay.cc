@@ -13,7 +13,7 @@
 #include "deliver/quarantine/quarantine.h"
 #include "filter/external/reasons.h"
 #include "lists/moderation.h"
-#include "mail/verdict_fields.h"
+#include "mail/header/verdict_fields.h"
 
 namespace node {
 

@@ -17,7 +17,7 @@
 #include "gateway/account_records.h"
 #include "gateway/router.h"
 #include "mail/ascii.h"
-#include "mail/warnings.h"
+#include "mail/header/warnings.h"
 #include "node/accounts/account_service.h"
 #include "node/config/settings.h"
 #include "node/filter/correspondent_records.h"

@@ -9,7 +9,7 @@
 #include "accounts/listed_senders.h"
 #include "base/log.h"
 #include "filter/training/sender_decision.h"
-#include "mail/spam_trap.h"
+#include "mail/address/spam_trap.h"
 #include "node/accounts/account_service.h"
 #include "node/node_parts.h"
 #include "store/names.h"

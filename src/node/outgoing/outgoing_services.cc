@@ -14,7 +14,7 @@
 #include "async/hop.h"
 #include "deliver/local/list_courier.h"
 #include "lists/post_watch.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "node/accounts/account_service.h"
 #include "node/addresses/forwarding.h"
 #include "node/addresses/routes.h"

@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 #include "managesieve/proto/command.h"
 #include "node/accounts/account_service.h"
 #include "node/node_parts.h"

@@ -9,7 +9,7 @@
 #include "accounts/role.h"
 #include "accounts/site.h"
 #include "base/log.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "node/accounts/account_service.h"
 #include "node/config/first_account.h"
 #include "node/node_parts.h"

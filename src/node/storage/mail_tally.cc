@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "gateway/host.h"
-#include "mail/archive_shard.h"
-#include "mail/removed_address.h"
+#include "mail/address/archive_shard.h"
+#include "mail/address/removed_address.h"
 #include "store/account_admin.h"
 #include "store/deleted/deleted_mail.h"
 

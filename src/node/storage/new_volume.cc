@@ -16,7 +16,7 @@
 #include "accounts/site.h"
 #include "base/checked_clock.h"
 #include "base/replace_file.h"
-#include "mail/spam_trap.h"
+#include "mail/address/spam_trap.h"
 #include "node/node_parts.h"
 
 namespace node {

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/base64_url.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "net/resolver.h"
 #include "node/config/password_file.h"
 #include "node/public/public_listener.h"

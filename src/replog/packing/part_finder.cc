@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "mail/byte_search.h"
-#include "mail/content_fields.h"
-#include "mail/header.h"
-#include "mail/mime.h"
+#include "mail/header/content_fields.h"
+#include "mail/header/header.h"
+#include "mail/mime/mime.h"
 
 namespace replog {
 namespace {

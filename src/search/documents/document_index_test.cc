@@ -12,7 +12,7 @@
 
 #include "async/deadline.h"
 #include "base/seed_testing.h"
-#include "mail/search_text.h"
+#include "mail/text/search_text.h"
 #include "search/message_text.h"
 #include "search/testing.h"
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "mail/search_text.h"
+#include "mail/text/search_text.h"
 #include "search/words.h"
 
 namespace search {

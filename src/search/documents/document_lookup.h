@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 #include "search/documents/document_table.h"
 #include "search/index_file.h"
 #include "store/text_index.h"

@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "base/log.h"
-#include "mail/search_text.h"
+#include "mail/text/search_text.h"
 #include "search/mailbox_tail.h"
 
 namespace search {

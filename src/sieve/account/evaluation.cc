@@ -12,7 +12,7 @@
 #include "gateway/sharing.h"
 #include "imap/proto/mailbox_name.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "mail/shared_names.h"
 #include "sieve/interpreter.h"
 #include "sieve/reply_rules.h"

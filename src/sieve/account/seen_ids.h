@@ -14,7 +14,7 @@
 #include "base/fields.h"
 #include "base/result.h"
 #include "gateway/client.h"
-#include "mail/delivery_id.h"
+#include "mail/envelope/delivery_id.h"
 #include "sieve/plan.h"
 
 namespace sieve {

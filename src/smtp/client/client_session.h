@@ -9,7 +9,7 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "net/connection.h"
 #include "smtp/client/client_settings.h"
 #include "smtp/client/outgoing_mail.h"

@@ -4,8 +4,8 @@
 #include <cstring>
 
 #include "base/check.h"
+#include "mail/header/submitted_field.h"
 #include "mail/long_line_watch.h"
-#include "mail/submitted_field.h"
 
 namespace smtp {
 

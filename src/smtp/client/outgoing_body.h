@@ -7,8 +7,8 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "mail/envelope.h"
-#include "mail/seven_bit.h"
+#include "mail/envelope/envelope.h"
+#include "mail/mime/seven_bit.h"
 #include "smtp/client/outgoing_mail.h"
 #include "smtp/client/send_plan.h"
 #include "smtp/proto/dot_stuffer.h"

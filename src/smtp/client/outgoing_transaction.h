@@ -9,7 +9,7 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "smtp/client/client_settings.h"
 #include "smtp/client/outgoing_body.h"
 #include "smtp/client/outgoing_mail.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "smtp/client/outgoing_mail.h"
 #include "smtp/proto/capabilities.h"
 #include "smtp/proto/client_command.h"
@@ -18,7 +18,7 @@ struct ContentNeeds {
   // 8-bit bytes, or we have not looked: only a server that lacks an extension is worth a look.
   bool header_8bit = false;
   bool body_8bit = false;
-  std::string_view obstacle{};  // Why the body cannot be converted to 7 bits (mail/seven_bit.h); empty: it can.
+  std::string_view obstacle{};  // Why the body cannot be converted to 7 bits (mail/mime/seven_bit.h); empty: it can.
   bool long_lines = false;      // Longer than SMTP allows, in a mail that begins here and can be converted.
 };
 

@@ -17,7 +17,7 @@
 #include "base/guarded.h"
 #include "base/metrics.h"
 #include "base/random.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 #include "mffs/write/buffer_pool.h"
 #include "smtp/intake/client_memory.h"
 #include "smtp/intake/pressure.h"

@@ -7,7 +7,7 @@
 
 #include "filter/known/keyed_table.h"
 #include "filter/known/name_hash.h"
-#include "mail/class.h"
+#include "mail/envelope/class.h"
 
 namespace smtp {
 

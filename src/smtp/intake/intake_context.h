@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "filter/judge.h"
 #include "gateway/client.h"
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "smtp/intake/admission.h"
 #include "smtp/intake/mail_batcher.h"
 #include "smtp/intake/transaction.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/log.h"
-#include "mail/personal_verdict.h"
+#include "mail/envelope/personal_verdict.h"
 
 namespace smtp {
 

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "async/asio.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "smtp/intake/answer.h"
 #include "smtp/intake/mail_mark.h"
 #include "smtp/intake/refusal.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "mail/calendar_part.h"
+#include "mail/mime/calendar_part.h"
 #include "replog/shared_messages.h"
 
 namespace smtp {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "smtp/intake/answer.h"
 #include "smtp/intake/intake_context.h"
 #include "smtp/intake/mail_mark.h"

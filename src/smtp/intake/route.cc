@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "gateway/sharing.h"
-#include "mail/archive_shard.h"
-#include "mail/personal_verdict.h"
-#include "mail/trace.h"
-#include "mail/warnings.h"
+#include "mail/address/archive_shard.h"
+#include "mail/envelope/personal_verdict.h"
+#include "mail/header/trace.h"
+#include "mail/header/warnings.h"
 
 namespace smtp {
 namespace {

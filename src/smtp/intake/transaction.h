@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 #include "replog/types.h"
 #include "smtp/proto/command.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "mail/envelope.h"
+#include "mail/envelope/envelope.h"
 
 namespace smtp {
 

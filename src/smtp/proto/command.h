@@ -6,8 +6,8 @@
 #include <string_view>
 #include <variant>
 
-#include "mail/address.h"
-#include "mail/envelope.h"
+#include "mail/address/address.h"
+#include "mail/envelope/envelope.h"
 
 namespace smtp {
 

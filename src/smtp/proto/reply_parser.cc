@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace smtp {
 namespace {

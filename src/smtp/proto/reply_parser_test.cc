@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace smtp {
 namespace {

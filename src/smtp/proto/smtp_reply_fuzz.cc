@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/line_buffer.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "smtp/proto/capabilities.h"
 #include "smtp/proto/client_command.h"
 #include "smtp/proto/reply_parser.h"

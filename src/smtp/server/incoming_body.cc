@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "mail/delivery_fields.h"
-#include "mail/header.h"
+#include "mail/header/delivery_fields.h"
+#include "mail/header/header.h"
 
 namespace smtp {
 namespace {

@@ -12,7 +12,7 @@
 #include "filter/forged_fields.h"
 #include "filter/judge.h"
 #include "mail/digest.h"
-#include "mail/header_watch.h"
+#include "mail/header/header_watch.h"
 #include "mail/line_ends.h"
 #include "replog/body.h"
 #include "smtp/intake/mail_intake.h"

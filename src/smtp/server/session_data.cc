@@ -7,7 +7,7 @@
 
 #include "base/log.h"
 #include "filter/client_address.h"
-#include "mail/trace.h"
+#include "mail/header/trace.h"
 #include "smtp/server/session.h"
 
 namespace smtp {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "routing/testing.h"
 #include "smtp/server/testing.h"
 

@@ -22,7 +22,7 @@
 #include "auth/authenticator.h"
 #include "auth/testing.h"
 #include "base/base64.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "net/memory_connection.h"
 #include "queue/testing.h"
 #include "smtp/server/session.h"

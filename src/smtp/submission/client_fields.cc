@@ -9,8 +9,8 @@
 #include "base/text.h"
 #include "filter/forged_fields.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
-#include "mail/submitted_field.h"
+#include "mail/header/header.h"
+#include "mail/header/submitted_field.h"
 #include "net/ip_text.h"
 
 namespace smtp {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "async/turn.h"
-#include "mail/header_watch.h"
+#include "mail/header/header_watch.h"
 #include "mail/line_ends.h"
 
 namespace smtp {

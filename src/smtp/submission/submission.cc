@@ -15,8 +15,8 @@
 #include "gateway/current_table.h"
 #include "gateway/send_as.h"
 #include "gateway/sharing.h"
-#include "mail/archive_shard.h"
-#include "mail/date.h"
+#include "mail/address/archive_shard.h"
+#include "mail/header/date.h"
 #include "routing/lookup.h"
 #include "smtp/submission/outside_mail.h"
 

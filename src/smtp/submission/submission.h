@@ -7,7 +7,7 @@
 
 #include "async/asio.h"
 #include "base/result.h"
-#include "mail/trace.h"
+#include "mail/header/trace.h"
 #include "smtp/intake/mail_intake.h"
 #include "smtp/submission/recipients.h"
 #include "smtp/submission/submission_context.h"

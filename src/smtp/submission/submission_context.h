@@ -12,7 +12,7 @@
 
 #include "async/asio.h"
 #include "base/random.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "routing/address_book.h"
 #include "smtp/intake/intake_context.h"
 #include "smtp/intake/refusal.h"

@@ -5,12 +5,12 @@
 
 #include <fmt/format.h>
 
-#include "mail/address_list.h"
+#include "mail/address/address_list.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
+#include "mail/header/submitted_field.h"
 #include "mail/long_line_watch.h"
-#include "mail/submitted_field.h"
+#include "mail/text/charset.h"
 #include "smtp/submission/client_fields.h"
 
 namespace smtp {

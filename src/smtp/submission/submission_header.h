@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace smtp {
 

@@ -76,7 +76,7 @@ class LiveMailbox {
   // too much that would have to be copied.
   std::shared_ptr<const LiveMailbox> Share();
 
-  // ---- Header fields that clients list mailboxes by (mail/list_fields.h): of messages that were read once ----
+  // ---- Header fields that clients list mailboxes by (mail/header/list_fields.h): of messages that were read once ----
   const KeptTexts& list_fields() const { return list_fields_; }
   // A message never changes, so they stay true.
   void KeepListFields(std::uint32_t uid, std::string_view fields);

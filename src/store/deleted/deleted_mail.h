@@ -33,8 +33,8 @@ class DeletedMail {
 
   // kNotFound: there is no such account.
   async::Task<base::Result<DeletedPage>> List(AccountId account, DeletedQuery query);
-  // The fields that clients list mailboxes by (mail/list_fields.h), in the order of `numbers`. Empty for a message that
-  // is gone or cannot be read.
+  // The fields that clients list mailboxes by (mail/header/list_fields.h), in the order of `numbers`. Empty for a
+  // message that is gone or cannot be read.
   async::Task<base::Result<std::vector<std::string>>> ReadListFields(AccountId account,
                                                                      std::vector<std::uint32_t> numbers);
   // As MailStore::ReadMessage, from this node's replica. Errors: kNotFound.

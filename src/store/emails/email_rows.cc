@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "mail/digest.h"
-#include "mail/thread_fields.h"
+#include "mail/header/thread_fields.h"
 
 namespace store {
 namespace {

@@ -3,8 +3,8 @@
 
 #include "base/log.h"
 #include "base/random.h"
+#include "mail/header/trace.h"
 #include "mail/quota_warning.h"
-#include "mail/trace.h"
 #include "store/engine/engine.h"
 #include "store/mail_store.h"
 

@@ -2,8 +2,8 @@
 #include <numeric>
 #include <utility>
 
-#include "mail/header.h"
-#include "mail/text_filter.h"
+#include "mail/header/header.h"
+#include "mail/text/text_filter.h"
 #include "store/engine/engine.h"
 #include "store/index/query_rows.h"
 #include "store/mail_part.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "mail/archive_shard.h"
+#include "mail/address/archive_shard.h"
 #include "store/engine/fresh_ids.h"
 #include "store/flags.h"
 #include "store/hidden_folders.h"

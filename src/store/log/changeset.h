@@ -13,7 +13,7 @@
 
 #include "base/hash_victim.h"
 #include "base/result.h"
-#include "mail/delivery_id.h"
+#include "mail/envelope/delivery_id.h"
 #include "replog/types.h"
 #include "store/cache/mailbox_news.h"
 #include "store/index/adjacent_rows.h"

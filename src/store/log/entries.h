@@ -11,7 +11,7 @@
 
 #include "base/bytes.h"
 #include "base/result.h"
-#include "mail/delivery_id.h"
+#include "mail/envelope/delivery_id.h"
 #include "replog/open_answer.h"
 #include "store/log/watermark.h"
 #include "store/sharing/mailbox_change.h"

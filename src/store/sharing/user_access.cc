@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "store/account_record.h"
 #include "store/index/account_values.h"
 #include "store/index/queries.h"

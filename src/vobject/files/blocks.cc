@@ -9,9 +9,9 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
 #include "mail/digest.h"
-#include "mail/quoted_printable.h"
+#include "mail/mime/quoted_printable.h"
+#include "mail/text/charset.h"
 #include "vobject/files/import_file.h"
 #include "vobject/limits.h"
 

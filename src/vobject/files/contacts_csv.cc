@@ -16,9 +16,9 @@
 #include "base/text.h"
 #include "base/utf8.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/csv.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/csv.h"
+#include "mail/text/typed_text.h"
 #include "vobject/files/blocks.h"
 #include "vobject/files/card_file.h"
 

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 #include "vobject/files/blocks.h"
 #include "vobject/files/calendar_file.h"
 #include "vobject/files/card_file.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "mail/composer.h"
+#include "mail/mime/composer.h"
 #include "vobject/itip/changes.h"
 
 namespace vobject::itip {

@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "mail/calendar_part.h"
-#include "mail/header.h"
-#include "mail/mime.h"
-#include "mail/text.h"
+#include "mail/header/header.h"
+#include "mail/mime/calendar_part.h"
+#include "mail/mime/mime.h"
+#include "mail/text/text.h"
 #include "vobject/itip/itip_testing.h"
 
 namespace vobject::itip {

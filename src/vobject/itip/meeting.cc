@@ -4,7 +4,7 @@
 #include <charconv>
 #include <utility>
 
-#include "mail/address.h"
+#include "mail/address/address.h"
 #include "mail/ascii.h"
 #include "vobject/expand.h"
 #include "vobject/object.h"

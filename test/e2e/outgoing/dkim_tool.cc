@@ -18,7 +18,7 @@
 #include "filter/sender/arc/arc_sealer.h"
 #include "filter/sender/dkim/dkim_signer.h"
 #include "filter/sender/dkim/dkim_verifier.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 

@@ -46,7 +46,7 @@ NOT_STORED = {"src/cluster/peer/hello.h", "src/cluster/map/user_map.h", "src/fil
               "src/gateway/rpc.h", "src/gateway/mixed_versions/feature_versions.h",
               "src/cluster/replica/entry_text.h", "src/cluster/replica/engine_witness.cc",
               "src/accounts/archive/shards.cc", "src/app/transfer/pst_file.cc"}
-WITHOUT_GOLDEN = {"src/mail/spool_file.cc", "src/mffs/check/undo_file.cc", "src/search/index_file.cc",
+WITHOUT_GOLDEN = {"src/mail/envelope/spool_file.cc", "src/mffs/check/undo_file.cc", "src/search/index_file.cc",
                   "src/search/documents/document_table.cc", "src/replog/chunks/chunk_rows.h"}  # versions.md says why.
 
 

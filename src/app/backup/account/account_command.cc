@@ -19,8 +19,8 @@
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
 #include "base/counted.h"
-#include "mail/address.h"
-#include "mail/typed_text.h"
+#include "mail/address/address.h"
+#include "mail/text/typed_text.h"
 #include "node/config/config.h"
 #include "node/storage/new_volume.h"
 

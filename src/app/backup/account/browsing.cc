@@ -15,9 +15,9 @@
 #include "app/cli/text.h"
 #include "base/text.h"
 #include "console/mail_preview.h"
-#include "mail/archive_shard.h"
+#include "mail/address/archive_shard.h"
 #include "mail/ascii.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 #include "store/names.h"
 
 namespace app {

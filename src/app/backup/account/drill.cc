@@ -10,7 +10,7 @@
 #include "accounts/aliases.h"
 #include "app/backup/account/current_account.h"
 #include "app/cli/pages.h"
-#include "mail/archive_shard.h"
+#include "mail/address/archive_shard.h"
 
 namespace app {
 

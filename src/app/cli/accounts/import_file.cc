@@ -11,8 +11,8 @@
 #include <fmt/format.h>
 
 #include "app/cli/text.h"
-#include "mail/charset.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/typed_text.h"
 #include "routing/limits.h"
 #include "routing/virtual_text.h"
 

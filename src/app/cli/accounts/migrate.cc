@@ -20,8 +20,8 @@
 #include "app/cli/progress_bar.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
+#include "mail/address/spam_trap.h"
 #include "mail/ascii.h"
-#include "mail/spam_trap.h"
 #include "node/config/config.h"
 #include "routing/table_text.h"
 

@@ -13,8 +13,8 @@
 #include "app/cli/accounts/import_file.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
-#include "mail/charset.h"
-#include "mail/typed_text.h"
+#include "mail/text/charset.h"
+#include "mail/text/typed_text.h"
 
 namespace app {
 namespace {

@@ -15,7 +15,7 @@
 #include "app/cli/dns/dns_tls.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "net/dns_rdata.h"
 #include "net/interface_addresses.h"
 #include "node/cluster/shared_config/shared_keys.h"

@@ -18,7 +18,7 @@
 #include "filter/filter.h"
 #include "filter/saved_mail.h"
 #include "filter/steps/known_step.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 #include "node/config/config.h"
 #include "node/filter/dnsbl.h"
 #include "node/filter/domain_lists.h"

@@ -11,7 +11,7 @@
 #include "app/cli/text.h"
 #include "base/printable.h"
 #include "mail/line_ends.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 #include "node/sieve/sieve_service.h"
 #include "sieve/script.h"
 

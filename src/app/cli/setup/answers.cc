@@ -12,10 +12,10 @@
 #include "app/cli/setup/machine.h"
 #include "app/cli/text.h"
 #include "base/size.h"
-#include "mail/address.h"
-#include "mail/address_domain.h"
+#include "mail/address/address.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 #include "node/addresses/routes.h"
 #include "node/config/config.h"
 

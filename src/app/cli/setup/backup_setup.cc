@@ -18,7 +18,7 @@
 #include "backup/target/address.h"
 #include "backup/target/pasted_key.h"
 #include "mail/ascii.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 #include "node/backup/schedule.h"
 #include "node/config/config_text.h"
 

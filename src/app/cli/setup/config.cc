@@ -7,7 +7,7 @@
 
 #include "app/cli/setup/dns_lists.h"
 #include "base/check.h"
-#include "mail/address_domain.h"
+#include "mail/address/address_domain.h"
 #include "node/config/config.h"
 #include "node/dns/dns_records.h"
 

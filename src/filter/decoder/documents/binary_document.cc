@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace filter::decoder {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace filter::decoder {
 namespace {

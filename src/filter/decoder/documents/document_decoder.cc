@@ -10,7 +10,7 @@
 #include "filter/decoder/documents/text_collector.h"
 #include "filter/learn/text/attached_format.h"
 #include "mail/ascii.h"
-#include "mail/file_name.h"
+#include "mail/mime/file_name.h"
 
 namespace filter::decoder {
 namespace {

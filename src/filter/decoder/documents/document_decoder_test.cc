@@ -15,7 +15,7 @@
 #include "base/seed_testing.h"
 #include "filter/decoder/decoder_main.h"
 #include "filter/decoder/documents/office_text.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 namespace filter::decoder {
 namespace {

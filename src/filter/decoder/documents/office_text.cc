@@ -7,8 +7,8 @@
 #include "filter/decoder/documents/compound_file.h"
 #include "filter/decoder/documents/text_collector.h"
 #include "filter/decoder/documents/zipped_document.h"
-#include "mail/mime.h"
-#include "mail/search_text.h"
+#include "mail/mime/mime.h"
+#include "mail/text/search_text.h"
 #include "mail/wrappers/rtf.h"
 
 namespace filter::decoder {

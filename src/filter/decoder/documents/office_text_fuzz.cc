@@ -8,7 +8,7 @@
 #include "filter/decoder/documents/binary_document.h"
 #include "filter/decoder/documents/office_text.h"
 #include "filter/decoder/documents/zipped_document.h"
-#include "mail/charset.h"
+#include "mail/text/charset.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace filter::decoder;

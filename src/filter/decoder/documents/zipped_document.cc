@@ -10,8 +10,8 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/html_tokenizer.h"
+#include "mail/html/html_tokenizer.h"
+#include "mail/text/charset.h"
 
 namespace filter::decoder {
 namespace {

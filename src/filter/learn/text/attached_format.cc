@@ -5,8 +5,8 @@
 #include <string>
 
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/file_name.h"
+#include "mail/mime/file_name.h"
+#include "mail/text/charset.h"
 
 namespace filter::learn {
 namespace {

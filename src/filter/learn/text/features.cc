@@ -8,7 +8,7 @@
 #include "filter/learn/text/foreign_verdicts.h"
 #include "filter/learn/text/words.h"
 #include "mail/ascii.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 
 namespace filter::learn {
 namespace {

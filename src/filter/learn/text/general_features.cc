@@ -13,7 +13,7 @@
 #include "filter/learn/hash.h"
 #include "filter/learn/text/foreign_verdicts.h"
 #include "mail/ascii.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 
 namespace filter::learn {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "filter/learn/hash.h"
 #include "mail/ascii.h"
-#include "mail/html_style.h"
+#include "mail/html/html_style.h"
 
 namespace filter::learn {
 namespace {

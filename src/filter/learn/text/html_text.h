@@ -11,7 +11,7 @@
 #include "filter/learn/text/mail_text.h"
 #include "filter/learn/text/url_list.h"
 #include "filter/learn/text/visible_text.h"
-#include "mail/html.h"
+#include "mail/html/html.h"
 
 namespace filter::learn {
 

@@ -10,9 +10,9 @@
 #include "filter/learn/text/url_list.h"
 #include "filter/learn/text/visible_text.h"
 #include "mail/ascii.h"
-#include "mail/charset.h"
-#include "mail/html.h"
-#include "mail/parameters.h"
+#include "mail/header/parameters.h"
+#include "mail/html/html.h"
+#include "mail/text/charset.h"
 #include "mail/wrappers/unpacking_visitor.h"
 
 namespace filter::learn {

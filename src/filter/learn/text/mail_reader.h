@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "filter/learn/text/mail_text.h"
-#include "mail/part_stream.h"
+#include "mail/mime/part_stream.h"
 
 namespace filter::learn {
 

@@ -10,7 +10,7 @@
 #include "filter/learn/text/words.h"
 #include "mail/ascii.h"
 #include "mail/outside_mark.h"
-#include "mail/text.h"
+#include "mail/text/text.h"
 
 namespace filter::learn {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "filter/learn/text/urls.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter::learn {
 

@@ -6,7 +6,7 @@
 
 #include "filter/sender/arc/arc_chain.h"
 #include "filter/sender/dkim/signature_message.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter::sender {
 namespace {

@@ -7,7 +7,7 @@
 #include "filter/sender/dkim/signature_message.h"
 #include "filter/sender/dkim/signature_tags.h"
 #include "filter/sender/dkim/signature_text.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 namespace filter::sender {
 

@@ -10,7 +10,7 @@
 
 #include "filter/sender/dkim/signature_canonical.h"
 #include "filter/sender/dkim/signature_digest.h"
-#include "mail/header.h"
+#include "mail/header/header.h"
 
 namespace filter::sender {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "filter/sender/dns_name.h"
-#include "mail/address.h"
-#include "mail/address_list.h"
-#include "mail/header.h"
+#include "mail/address/address.h"
+#include "mail/address/address_list.h"
+#include "mail/header/header.h"
 
 namespace filter::sender {
 namespace {

@@ -10,8 +10,8 @@
 #include "filter/sender/dmarc/dmarc_record.h"
 #include "filter/sender/dmarc/dmarc_tree.h"
 #include "filter/sender/dns_name.h"
-#include "mail/address.h"
-#include "mail/address_domain.h"
+#include "mail/address/address.h"
+#include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "net/dns_rdata.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "filter/sender/dmarc/dmarc_destinations.h"
-#include "mail/address.h"
+#include "mail/address/address.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace filter::sender;

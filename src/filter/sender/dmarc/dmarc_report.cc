@@ -6,8 +6,8 @@
 
 #include "base/clock.h"
 #include "base/markup.h"
-#include "mail/composer.h"
-#include "mail/gzip_part.h"
+#include "mail/mime/composer.h"
+#include "mail/mime/gzip_part.h"
 
 namespace filter::sender {
 namespace {

@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "mail/date.h"
-#include "mail/header.h"
+#include "mail/header/date.h"
+#include "mail/header/header.h"
 
 namespace filter::sender {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/base64.h"
-#include "mail/typed_text.h"
+#include "mail/text/typed_text.h"
 
 namespace filter::sender {
 namespace {

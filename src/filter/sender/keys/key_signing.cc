@@ -13,7 +13,7 @@
 
 #include "base/base64.h"
 #include "base/check.h"
-#include "mail/quoted_string.h"
+#include "mail/header/quoted_string.h"
 
 namespace filter::sender {
 namespace {

@@ -1,0 +1,165 @@
+#include "mail/envelope/envelope.h"
+
+#include <algorithm>
+
+#include "base/bytes.h"
+
+namespace mail {
+namespace {
+
+constexpr std::uint8_t kVersionWithoutAliases = 1;
+constexpr std::uint8_t kVersion = 2;
+constexpr std::uint8_t kVersionWithFields = 3;
+constexpr std::uint8_t kVersionWithSentTo = 4;
+constexpr std::uint8_t kVersionWithListRoles = 5;
+constexpr std::uint8_t kFlagSmtpUtf8 = 1;
+constexpr std::uint8_t kNotifyMax = kNotifyNever | kNotifySuccess | kNotifyFailure | kNotifyDelay;
+constexpr std::size_t kRecipientBytesMin = 3;  // Two empty texts and the notify byte.
+
+base::Error Corrupt(std::string_view what) {
+  return base::Error(base::Errc::kCorrupt, "stored envelope: " + std::string(what));
+}
+
+// The oldest that can hold it, so that older programs read as much as possible.
+std::uint8_t VersionFor(const Envelope& envelope) {
+  const auto has_role = [](const Recipient& recipient) { return recipient.list_role != ListRole::kNone; };
+  if (std::ranges::any_of(envelope.recipients, has_role)) return kVersionWithListRoles;
+  const auto has_sent_to = [](const Recipient& recipient) { return !recipient.sent_to.empty(); };
+  if (std::ranges::any_of(envelope.recipients, has_sent_to)) return kVersionWithSentTo;
+  return envelope.fields.empty() ? kVersion : kVersionWithFields;
+}
+
+// The members of a list are neighbours, so its address is written once.
+void EncodeSentTo(const std::vector<Recipient>& recipients, base::Encoder* encoder) {
+  for (auto first = recipients.begin(); first != recipients.end();) {
+    const auto last =
+        std::find_if(first, recipients.end(), [first](const Recipient& one) { return one.sent_to != first->sent_to; });
+    encoder->Varint(static_cast<std::uint64_t>(last - first));
+    encoder->Text(first->sent_to);
+    first = last;
+  }
+}
+
+base::Result<> DecodeSentTo(base::Decoder* decoder, std::vector<Recipient>* recipients) {
+  // Each recipient gets a copy, so a rotten length must not be multiplied.
+  constexpr std::size_t kAddressBytesMax = 4096;
+  for (std::size_t done = 0; done < recipients->size();) {
+    const std::uint64_t count = decoder->Varint();
+    const std::string_view address = decoder->Text();
+    if (count == 0 || count > recipients->size() - done || address.size() > kAddressBytesMax)
+      return Corrupt("the addresses that it was sent to do not fit its recipients");
+    for (const std::size_t end = done + count; done < end; ++done) (*recipients)[done].sent_to = address;
+  }
+  return {};
+}
+
+void EncodeListRoles(const std::vector<Recipient>& recipients, base::Encoder* encoder) {
+  for (const Recipient& recipient : recipients) {
+    encoder->U8(static_cast<std::uint8_t>(recipient.list_role));
+    encoder->Text(recipient.list_note);
+  }
+}
+
+base::Result<> DecodeListRoles(base::Decoder* decoder, std::vector<Recipient>* recipients) {
+  for (Recipient& recipient : *recipients) {
+    const std::uint8_t role = decoder->U8();
+    recipient.list_note = decoder->Text();
+    if (role > static_cast<std::uint8_t>(ListRole::kMember) || (role == 0 && !recipient.list_note.empty()))
+      return Corrupt("a field has a value that does not exist");
+    recipient.list_role = static_cast<ListRole>(role);
+  }
+  return {};
+}
+
+}  // namespace
+
+void Encode(const Envelope& envelope, std::string& out) {
+  base::Encoder encoder(out);
+  const std::uint8_t version = VersionFor(envelope);
+  encoder.U8(version);
+  encoder.U8(envelope.smtputf8 ? kFlagSmtpUtf8 : 0);
+  encoder.U8(static_cast<std::uint8_t>(envelope.body));
+  encoder.U8(static_cast<std::uint8_t>(envelope.cls));
+  encoder.U8(static_cast<std::uint8_t>(envelope.dsn_return));
+  encoder.I64(envelope.received.time_since_epoch().count());
+  encoder.Text(envelope.id);
+  encoder.Text(envelope.sender);
+  encoder.Text(envelope.envelope_id);
+  encoder.Text(envelope.client_ip);
+  encoder.Text(envelope.helo);
+  encoder.Text(envelope.auth_account);
+  encoder.Text(envelope.protocol);
+  encoder.Varint(envelope.recipients.size());
+  for (const Recipient& recipient : envelope.recipients) {
+    encoder.Text(recipient.address);
+    encoder.U8(recipient.notify);
+    encoder.Text(recipient.original);
+  }
+  encoder.Varint(envelope.aliases.size());
+  for (const std::string& alias : envelope.aliases) encoder.Text(alias);
+  if (version >= kVersionWithFields) encoder.Text(envelope.fields);
+  if (version >= kVersionWithSentTo) EncodeSentTo(envelope.recipients, &encoder);
+  if (version >= kVersionWithListRoles) EncodeListRoles(envelope.recipients, &encoder);
+}
+
+base::Result<Envelope> DecodeEnvelope(std::string_view in) {
+  Envelope envelope;
+  RETURN_IF_ERROR(DecodeEnvelope(in, &envelope));
+  return envelope;
+}
+
+base::Result<> DecodeEnvelope(std::string_view in, Envelope* envelope) {
+  base::Decoder decoder(in);
+  const std::uint8_t version = decoder.U8();
+  if (!decoder.ok()) return Corrupt("it is empty");
+  if (version < kVersionWithoutAliases || version > kVersionWithListRoles) {
+    return base::Error(base::Errc::kUnsupported, "stored envelope: version " + std::to_string(version) +
+                                                     " is not known; a newer Posthorn wrote it, so run that one");
+  }
+  const std::uint8_t flags = decoder.U8();
+  const std::uint8_t body = decoder.U8();
+  const std::uint8_t cls = decoder.U8();
+  const std::uint8_t dsn_return = decoder.U8();
+  if (flags > kFlagSmtpUtf8 || body > static_cast<std::uint8_t>(BodyType::kBinary) || !IsClass(cls) ||
+      dsn_return > static_cast<std::uint8_t>(DsnReturn::kHeaders)) {
+    return Corrupt("a field has a value that does not exist");
+  }
+  envelope->smtputf8 = (flags & kFlagSmtpUtf8) != 0;
+  envelope->body = static_cast<BodyType>(body);
+  envelope->cls = static_cast<Class>(cls);
+  envelope->dsn_return = static_cast<DsnReturn>(dsn_return);
+  envelope->received = base::WallTime(base::WallTime::duration(decoder.I64()));
+  envelope->id = decoder.Text();
+  envelope->sender = decoder.Text();
+  envelope->envelope_id = decoder.Text();
+  envelope->client_ip = decoder.Text();
+  envelope->helo = decoder.Text();
+  envelope->auth_account = decoder.Text();
+  envelope->protocol = decoder.Text();
+
+  const std::uint64_t count = decoder.Varint();
+  // Checked before the memory is taken, so that a rotten count cannot ask for more than the input can hold.
+  if (count > decoder.remaining() / kRecipientBytesMin) return Corrupt("it ends early");
+  envelope->recipients.resize(count);
+  for (Recipient& recipient : envelope->recipients) {
+    recipient.address = decoder.Text();
+    recipient.notify = decoder.U8();
+    recipient.original = decoder.Text();
+    recipient.sent_to.clear();
+    recipient.list_role = ListRole::kNone;
+    recipient.list_note.clear();
+    if (recipient.notify > kNotifyMax) return Corrupt("a field has a value that does not exist");
+  }
+  const std::uint64_t aliases = version == kVersionWithoutAliases ? 0 : decoder.Varint();
+  if (aliases > decoder.remaining()) return Corrupt("it ends early");
+  envelope->aliases.resize(aliases);
+  for (std::string& alias : envelope->aliases) alias = decoder.Text();
+  envelope->fields = version >= kVersionWithFields ? decoder.Text() : std::string_view();
+  if (version >= kVersionWithSentTo) RETURN_IF_ERROR(DecodeSentTo(&decoder, &envelope->recipients));
+  if (version >= kVersionWithListRoles) RETURN_IF_ERROR(DecodeListRoles(&decoder, &envelope->recipients));
+  if (!decoder.ok()) return Corrupt("it ends early");
+  if (!decoder.AtEnd()) return Corrupt("there are bytes after its end");
+  return {};
+}
+
+}  // namespace mail

@@ -1,0 +1,142 @@
+#include "mail/envelope/envelope.h"
+
+#include <fstream>
+#include <iterator>
+
+#include <gtest/gtest.h>
+
+#include "base/bytes.h"
+
+namespace mail {
+namespace {
+
+Envelope FullEnvelope() {
+  return Envelope{
+      .id = "0123456789abcdef",
+      .sender = "alice@example.test",
+      .recipients = {{.address = "bob@example.test", .notify = kNotifySuccess | kNotifyDelay, .original = ""},
+                     {.address = "j\xc3\xb6rg@example.test", .original = "rfc822;joerg@example.test"}},
+      .aliases = {"info@example.test", "joerg@example.test"},
+      .fields = "X-Posthorn-Verdict: suspect; score 7.0\r\n",
+      .smtputf8 = true,
+      .body = BodyType::kBinary,
+      .cls = Class::kUnjudged,
+      .dsn_return = DsnReturn::kHeaders,
+      .envelope_id = "QQ314159",
+      .client_ip = "2001:db8::1",
+      .helo = "client.example",
+      .auth_account = "alice@example.test",
+      .protocol = "UTF8SMTPSA",
+      .received = base::WallTime(std::chrono::microseconds(1'700'000'000'123'456))};
+}
+
+Envelope EnvelopeOfList() {
+  Envelope envelope = FullEnvelope();
+  envelope.recipients.push_back({.address = "carol@example.test", .sent_to = "staff@example.test"});
+  envelope.recipients.push_back({.address = "dave@example.test", .sent_to = "staff@example.test"});
+  return envelope;
+}
+
+TEST(Envelope, TheGoldenOneIsReadAndWritten) {
+  std::ifstream file("test/golden/envelope-4", std::ios::binary);
+  const std::string golden(std::istreambuf_iterator<char>(file), {});
+  EXPECT_EQ(DecodeEnvelope(golden).value_or(Envelope()), EnvelopeOfList());
+  std::string bytes;
+  Encode(EnvelopeOfList(), bytes);
+  EXPECT_EQ(bytes, golden);
+}
+
+TEST(Envelope, KeepsNoAddressOfTheOneThatWasReadBefore) {
+  Envelope shorter = EnvelopeOfList();
+  shorter.recipients[2].sent_to = shorter.recipients[3].sent_to = "";
+  std::string bytes;
+  Encode(shorter, bytes);
+  Envelope decoded = EnvelopeOfList();
+  ASSERT_TRUE(DecodeEnvelope(bytes, &decoded).has_value());
+  EXPECT_EQ(decoded, shorter);
+}
+
+TEST(Envelope, ReadsBackWhatWasWritten) {
+  for (const Envelope& envelope : {Envelope{}, FullEnvelope(), EnvelopeOfList()}) {
+    std::string bytes;
+    Encode(envelope, bytes);
+    const auto decoded = DecodeEnvelope(bytes);
+    ASSERT_TRUE(decoded.has_value()) << decoded.error().message();
+    EXPECT_EQ(*decoded, envelope);
+  }
+}
+
+TEST(Envelope, OfTheFirstVersionHasNoAliases) {
+  Envelope envelope = FullEnvelope();
+  envelope.aliases.clear();
+  envelope.fields.clear();
+  std::string bytes;
+  Encode(envelope, bytes);
+  bytes[0] = 1;
+  bytes.pop_back();  // Their count.
+  Envelope decoded = FullEnvelope();
+  ASSERT_TRUE(DecodeEnvelope(bytes, &decoded).has_value());
+  EXPECT_EQ(decoded, envelope);
+}
+
+TEST(Envelope, WithoutFieldsIsReadByOlderPrograms) {
+  Envelope envelope = FullEnvelope();
+  envelope.fields.clear();
+  std::string bytes;
+  Encode(envelope, bytes);
+  EXPECT_EQ(bytes[0], 2);
+}
+
+TEST(Envelope, TurnsEveryCutIntoAnError) {
+  std::string bytes;
+  Encode(EnvelopeOfList(), bytes);
+  for (std::size_t size = 0; size < bytes.size(); ++size) {
+    const auto decoded = DecodeEnvelope(std::string_view(bytes).substr(0, size));
+    ASSERT_FALSE(decoded.has_value()) << size;
+    EXPECT_EQ(decoded.error().code(), base::Errc::kCorrupt) << size;
+  }
+}
+
+TEST(Envelope, RefusesBytesAfterItsEnd) {
+  std::string bytes;
+  Encode(FullEnvelope(), bytes);
+  bytes.push_back('\0');
+  EXPECT_FALSE(DecodeEnvelope(bytes).has_value());
+}
+
+TEST(Envelope, KeepsTheRolesOfAListInVersion5) {
+  Envelope envelope = FullEnvelope();
+  envelope.recipients.push_back({.address = "team@a.test", .list_role = ListRole::kRest, .list_note = "0ann@a.test"});
+  std::string bytes;
+  Encode(envelope, bytes);
+  EXPECT_EQ(bytes[0], 5);
+  EXPECT_EQ(DecodeEnvelope(bytes).value(), envelope);
+}
+
+TEST(Envelope, RefusesAVersionOfTheFuture) {
+  std::string bytes;
+  Encode(FullEnvelope(), bytes);
+  bytes[0] = 6;
+  EXPECT_EQ(DecodeEnvelope(bytes).error().code(), base::Errc::kUnsupported);
+}
+
+TEST(Envelope, RefusesValuesThatDoNotExist) {
+  std::string bytes;
+  Encode(FullEnvelope(), bytes);
+  for (std::size_t at = 1; at <= 4; ++at) {
+    std::string rotten = bytes;
+    rotten[at] = '\x40';
+    EXPECT_EQ(DecodeEnvelope(rotten).error().code(), base::Errc::kCorrupt) << at;
+  }
+}
+
+TEST(Envelope, TakesNoMemoryForACountItCannotHold) {
+  std::string bytes;
+  Encode(Envelope{}, bytes);
+  bytes.resize(bytes.size() - 2);  // Both counts.
+  base::Encoder(bytes).Varint(~std::uint64_t{0} / 2);
+  EXPECT_EQ(DecodeEnvelope(bytes).error().code(), base::Errc::kCorrupt);
+}
+
+}  // namespace
+}  // namespace mail
