@@ -24,9 +24,6 @@ endforeach()
 foreach(name block_device device_file device_request linked_write open_device preallocate sim_cut sim_device sim_image
     sync_choice thread_pool_device throttled_device uring_device)
   install(FILES src/mffs/device/${name}.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/libmffs/mffs/device COMPONENT mffs)
-  # Programs written against 0.1.0 include these by the path that they had.
-  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/libmffs/${name}.h CONTENT "#pragma once\n#include \"mffs/device/${name}.h\"\n" @ONLY)
-  install(FILES ${CMAKE_BINARY_DIR}/libmffs/${name}.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/libmffs/mffs COMPONENT mffs)
 endforeach()
 install(TARGETS mffs EXPORT mffs ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT mffs)
 install(EXPORT mffs NAMESPACE mffs:: FILE mffs-targets.cmake DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/mffs COMPONENT mffs)

@@ -55,11 +55,8 @@ BAD = {
 }
 
 # The pages below docs/ and their sections, by the first release whose program, manual pages, alerts or packaged files name them.
-# Those texts cannot be changed, so a page that moves leaves a stub, whose links have the names of the old sections.
+# Those texts cannot be changed, so these names stay while the previous release has them.
 RELEASED_LINKS = {
-    "dd22946": {"cli.md": ["The queue", "When a disk fails"], "configuration.md": [], "metrics.md": [], "operations.md": []},
-    "15f171fa": {"cluster.md": ["A volume that was set back"], "disk-failure.md": [],
-                 "filter.md": ["Leaving steps out", "Rules of your own"]},
     "fc27dab5": {
         "benchmarks.md": [],
         "guide/accounts.md": ["Stop brute force attacks"],
@@ -74,7 +71,6 @@ RELEASED_LINKS = {
         "guide/spam.md": ["Add Rspamd, ClamAV or a milter", "Enable DNSBLs", "Handle a compromised account"],
         "reference/cli.md": ["The queue"],
         "reference/configuration.md": [],
-        "reference/connections.md": [],
         "reference/metrics.md": [],
         "reference/protocols.md": ["LMTP"],
         "reference/system.md": [],
