@@ -388,15 +388,7 @@ Answer Access::Run(const Actor* actor, const op::Operation* operation, const op:
     co_return std::move(found).ToJson();
   }
   const Caller caller{.actor = actor->name, .client_ip = actor->client_ip};
-  const bool lists_quarantine = !has_all && operation->name == op::QuarantineList::kDeclaration.name;
-  json::object again = lists_quarantine ? arguments : json::object();
   Result<json::object> result = co_await world_.table->Run(std::string(operation->name), std::move(arguments), caller);
-  // A coordinator of an older release leaves it to the API to hide the mail of others.
-  if (lists_quarantine && !result && result.error().message().contains("has no argument \"viewer\"")) {
-    again.erase("viewer");
-    result = co_await world_.table->Run(std::string(operation->name), std::move(again), caller);
-    if (result) CO_RETURN_IF_ERROR(co_await HideUnmanaged(actor, "address", &result->at("mails").as_array()));
-  }
   if (!has_all && !result && accounts::IsRefusalForHold(result.error()))
     co_return NotPermitted(*actor, "this now; ask an administrator");
   ASSIGN_OR_CO_RETURN(json::object answer, std::move(result));

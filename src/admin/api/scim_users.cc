@@ -230,16 +230,8 @@ class ScimUsers final : public ScimResources {
     return profile.is_deprovisioned && IsLocked(listed);
   }
 
-  // The coordinator runs an older release.
-  static bool LacksArgument(const Result<json::object>& result) {
-    return !result && result.error().message().contains("has no argument");
-  }
-
   Task<Result<>> Deactivate(std::string address) {
-    Result<json::object> locked =
-        co_await access_->Run(actor_, "user.lock", {{"address", address}, {"by_provider", true}});
-    if (LacksArgument(locked)) locked = co_await access_->Run(actor_, "user.lock", {{"address", address}});
-    CO_RETURN_IF_ERROR(locked);
+    CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.lock", {{"address", address}, {"by_provider", true}}));
     co_return Result<>();
   }
 
@@ -251,7 +243,7 @@ class ScimUsers final : public ScimResources {
     json::object arguments{{"address", address}};
     if (!is_unnoted) arguments["by_provider"] = true;
     const Result<json::object> unlocked = co_await access_->Run(actor_, "user.unlock", std::move(arguments));
-    if (is_noted || !LacksArgument(unlocked)) CO_RETURN_IF_ERROR(unlocked);
+    CO_RETURN_IF_ERROR(unlocked);
     co_return Result<>();
   }
 
@@ -259,7 +251,7 @@ class ScimUsers final : public ScimResources {
     if (naming.user_name.empty()) co_return Result<>();
     const Result<json::object> set =
         co_await access_->Run(actor_, "user.set", {{"address", naming.address}, {"user_name", naming.user_name}});
-    if (!LacksArgument(set) || !mail::EqualsIgnoreCase(naming.user_name, naming.address)) CO_RETURN_IF_ERROR(set);
+    CO_RETURN_IF_ERROR(set);
     co_return Result<>();
   }
 
@@ -268,9 +260,7 @@ class ScimUsers final : public ScimResources {
     if (json::object profile = ProfileOfUser(wanted); profile != ProfileOfUser(old) || !details.empty()) {
       profile["address"] = address;
       details.insert(profile.begin(), profile.end());
-      Result<json::object> set = co_await access_->Run(actor_, "user.set", std::move(details));
-      if (LacksArgument(set)) set = co_await access_->Run(actor_, "user.set", std::move(profile));
-      CO_RETURN_IF_ERROR(set);
+      CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.set", std::move(details)));
     }
     if (const std::string password = TextAttribute(wanted, "password"); !password.empty()) {
       json::object change{{"address", address}, {"password", password}, {"keep_app_passwords", true}};

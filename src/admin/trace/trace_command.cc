@@ -85,23 +85,15 @@ Result<json::object> ObjectIn(std::string_view text) {
   return std::move(value.get_object());
 }
 
-// A node of an older version ignores the subject in a question, and tells none of its mails.
-bool IgnoresSubject(const json::object& question, const json::object& answer) {
-  if (!question.contains("subject")) return false;
-  return std::ranges::any_of(ListIn(answer, "mails"), [](const json::value& mail) {
-    return mail.is_object() && mail.get_object().contains("sender") && !mail.get_object().contains("subject");
-  });
-}
-
 async::Task<void> AddAnswerOf(cluster::member::Member* member, raft::NodeId node, json::object question,
                               TraceUnion* all) {
   const Result<std::string> said = co_await member->AskOfHistory(node, json::serialize(question));
   Result<json::object> answer = said ? ObjectIn(*said) : Error(said.error());
-  if (answer && !IgnoresSubject(question, *answer)) co_return all->Add(*std::move(answer));
+  if (answer) co_return all->Add(*std::move(answer));
   all->AddSilent(node.value());
 }
 
-// A node that does not answer, or is of an older version, adds nothing.
+// A node that does not answer adds nothing.
 async::Task<void> AddMovesOf(cluster::member::Member* member, raft::NodeId node, std::string question,
                              json::object* answer) {
   const Result<std::string> said = co_await member->AskOfHistory(node, std::move(question));

@@ -53,10 +53,10 @@ class Fail2banTest(unittest.TestCase):
         self.addCleanup(os.remove, log)
         with open(log, "w") as file:
             file.write('2026-11-23T00:46:48.123+00:00 warning login_failed protocol=smtp account=a client=192.0.2.1 reason="the hash queue is full"\n'
-                       "2026-11-23T00:46:49.123+00:00 info imap_login_failed account=a client=2001:db8::1 reason=wrong\n"
+                       "2026-11-23T00:46:49.123+00:00 warning login_failed protocol=imap account=a client=2001:db8::1 reason=wrong\n"
                        # As the journal gives it.
-                       "2026-11-23T00:46:50+00:00 mx posthorn[123]: 2026-11-23T00:46:49.123+00:00 info imap_login_failed "
-                       "account=a client=192.0.2.3 reason=wrong\n")
+                       "2026-11-23T00:46:50+00:00 mx posthorn[123]: 2026-11-23T00:46:49.123+00:00 warning login_failed "
+                       "protocol=imap account=a client=192.0.2.3 reason=wrong\n")
         self.assertEqual(self.found(log), ["2001:db8::1", "192.0.2.3"])
 
 

@@ -385,13 +385,9 @@ Result<> AccountRestore::RestoreMail(const AccountListing& account, Relation rel
   ImportOptions options{.address = address(), .brings_deleted = true, .is_backup = true};
   options.is_own_backup = relation != Relation::kOther;
   options.skips_lost_uids = relation != Relation::kSame;
-  const Result<json::object> withdrawn =
-      node_->Call("withdraw.mail_ids", {{"account", accounts::KeyOf(IdOf(account))}});
-  // kInvalid: the coordinator runs an older release, which withdraws nothing.
-  if (!withdrawn && withdrawn.error().code() != Errc::kInvalid) return Error(withdrawn.error());
-  if (withdrawn) {
-    for (std::string& mail_id : TextsOf(*withdrawn, "mail_ids")) options.withdrawn.insert(std::move(mail_id));
-  }
+  ASSIGN_OR_RETURN(const json::object withdrawn,
+                   node_->Call("withdraw.mail_ids", {{"account", accounts::KeyOf(IdOf(account))}}));
+  for (std::string& mail_id : TextsOf(withdrawn, "mail_ids")) options.withdrawn.insert(std::move(mail_id));
   if (!source_->selects_all()) {
     for (const BackupSource::Selected& selected : source_->selected()) options.mailboxes.push_back(selected.mailbox);
   }

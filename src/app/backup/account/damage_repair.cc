@@ -82,8 +82,7 @@ Result<> DamageRepair::RepairBatch(const AccountMailbox& mailbox, const std::vec
   json::array uids;
   for (const Match& match : batch) uids.push_back(match.here->uid);
   const auto verified = node_->Call("mailbox.verify", {{"id", mailbox.id}, {"uids", std::move(uids)}});
-  // kInvalid: the coordinator runs an older release, which lacks the command.
-  if (!verified && (verified.error().code() == Errc::kInvalid || verified.error().code() == Errc::kNotFound)) return {};
+  if (!verified && verified.error().code() == Errc::kNotFound) return {};
   RETURN_IF_ERROR(verified);
   for (const Match& match : batch) {
     const bool is_unreadable =
