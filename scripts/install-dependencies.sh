@@ -103,7 +103,7 @@ test   e2fsprogs             volumes on ext4
 test   xfsprogs              volumes on XFS
 test   btrfs-progs           volumes on btrfs
 test   mount                 loop devices and private mounts in tests
-test   chromium-headless-shell the console, the webmail and the queue's page in a browser
+test   chromium-headless-shell the console and the webmail in a browser
 test   chromium              the webmail's notifications and installation
 test   fonts-wqy-microhei    the console in Chinese
 test   qrencode              QR codes for the filter

@@ -100,16 +100,6 @@ posthorn_module(admin COLD SUBFOLDERS control operations commands accounts steps
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
   posthorn_budget posthorn_campaign posthorn_retention posthorn_migration posthorn_console posthorn_scheduling Boost::json)
 include(${CMAKE_SOURCE_DIR}/cmake/console.cmake)
-# The pages' scripts and styles are files of their own, and parts of the program.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
-  admin/pages/queue_page.js admin/pages/queue_controls.js admin/pages/queue_page.css admin/pages/cluster_page.js admin/pages/cluster_page.css)
-file(READ admin/pages/queue_page.js QUEUE_PAGE_SCRIPT)
-file(READ admin/pages/queue_controls.js QUEUE_CONTROLS_SCRIPT)
-file(READ admin/pages/queue_page.css QUEUE_PAGE_STYLE)
-file(READ admin/pages/cluster_page.js CLUSTER_PAGE_SCRIPT)
-file(READ admin/pages/cluster_page.css CLUSTER_PAGE_STYLE)
-configure_file(admin/pages/page_assets.cc.in admin/pages/page_assets.cc @ONLY)
-target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/pages/page_assets.cc)
 posthorn_module(node COLD SUBFOLDERS config accounts backup console addresses dns sessions filter health jmap dav outgoing public tls storage sieve cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage posthorn_backup

@@ -29,7 +29,7 @@ struct AuditEntry {
 
   base::WallTime time{};
   std::string actor{};    // "uid 0", "token backup", or an account.
-  std::string source{};   // "socket", "queue page", or the client's IP address.
+  std::string source{};   // "socket", or the client's IP address. Old entries may have "queue page".
   std::string action{};   // The command.
   std::string target{};   // What it was about.
   std::string details{};  // Its other arguments as JSON, without secrets.

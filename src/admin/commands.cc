@@ -46,7 +46,6 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                             .message_bytes_max = parts.message_bytes_max}),
       queue_changes_(std::move(executor), parts.mail->queues(), parts.clock, parts.before_release,
                      std::bind_front(accounts::CheckRecipientsNotHeld, parts.site)),
-      queue_keys_(parts.clock),
       status_({.queues = parts.mail->queues(),
                .volume = parts.volume,
                .log = parts.log,
@@ -64,7 +63,6 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .attachment_search = parts.attachment_search,
                .cluster_status = parts.cluster_status}) {
   parts_.users = &users_;
-  parts_.queue_keys = &queue_keys_;
   users_.AddTo(&table_);
   mailboxes_.AddTo(&table_);
   queue_changes_.AddTo(&table_);
@@ -72,7 +70,6 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
   for (const auto add : {AddValueCommands, AddSharingCommands, AddUndeleteCommands, AddDeletedObjectCommands,
                          AddQueueCommands, AddScrubCommands, AddTraceCommand})
     add(&parts_, &table_);
-  if (parts.http_addresses) AddQueuePageCommand(&parts_, &table_);
   AddScheduledCommands(&parts_, &table_);
   if (parts.signing_keys != nullptr) AddDkimCommands(&parts_, &table_);
   if (parts.teacher != nullptr) AddLearnCommands(&parts_, &table_);

@@ -13,12 +13,10 @@
 #include "admin/control/command_table.h"
 #include "admin/control/every_node.h"
 #include "admin/queue/queue_changes.h"
-#include "admin/queue/queue_keys.h"
 #include "cluster/member/cluster.h"
 #include "deliver/signing/key_ring.h"
 #include "filter/training/learn_trainer.h"
 #include "history/history.h"
-#include "net/listen_socket.h"
 
 namespace collections {
 class Collections;
@@ -28,12 +26,6 @@ class Runner;
 }
 
 namespace admin {
-
-// Where the queue page is served.
-struct PageAddress {
-  net::ListenAddress socket;
-  bool is_tls = false;
-};
 
 // The parts of a node that commands work on. The pointers are borrowed and outlive the Commands.
 struct NodeParts {
@@ -67,8 +59,6 @@ struct NodeParts {
   std::function<const EveryNode*()> every_node{};
   // Reads the configuration and the files that it names again: the command `reload`. Null: there is none.
   std::function<async::Task<base::Result<boost::json::object>>()> reload;
-  // The first that is reachable over loopback is used. Null: there is no queue page.
-  std::function<std::vector<PageAddress>()> http_addresses;
   // Sessions open now, by protocol: {"imap", 12}.
   std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
   StatusCommand::FindWarnings warnings{};
@@ -89,8 +79,7 @@ struct NodeParts {
   sieve::Runner* sieve_runner = nullptr;                     // Null: there are no scripts.
   Forwarding* forwarding = nullptr;                          // The same.
   collections::Collections* collections = nullptr;
-  UserCommands* users = nullptr;  // Commands sets these two.
-  QueueKeys* queue_keys = nullptr;
+  UserCommands* users = nullptr;  // Commands sets this.
 };
 
 // Each adds the handlers of the file of that name.
@@ -98,7 +87,6 @@ void AddDeletedObjectCommands(const NodeParts* parts, CommandTable* table);
 void AddDkimCommands(const NodeParts* parts, CommandTable* table);
 void AddLearnCommands(const NodeParts* parts, CommandTable* table);
 void AddQueueCommands(const NodeParts* parts, CommandTable* table);
-void AddQueuePageCommand(const NodeParts* parts, CommandTable* table);
 void AddScrubCommands(const NodeParts* parts, CommandTable* table);
 void AddSharingCommands(const NodeParts* parts, CommandTable* table);
 void AddSieveCommands(const NodeParts* parts, CommandTable* table);
@@ -119,14 +107,12 @@ class Commands {
   // One of a part that is not known here. Before the first request.
   CommandTable* table() { return &table_; }
   UserCommands* users() { return &users_; }
-  QueueKeys* queue_keys() { return &queue_keys_; }
 
  private:
   NodeParts parts_;
   UserCommands users_;
   MailboxCommands mailboxes_;
   QueueChanges queue_changes_;
-  QueueKeys queue_keys_;
   StatusCommand status_;
   CommandTable table_;
 };

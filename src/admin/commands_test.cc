@@ -76,22 +76,21 @@ class CommandsTest : public testing::Test {
              .changes = &changes_,
              .events = &events_,
              .may_write_rows = [] { return false; }};
-    commands_.emplace(
-        executor(),
-        NodeParts{.mail = &*mail_,
-                  .store = store_.get(),
-                  .volume = volume_.get(),
-                  .log = &*log_,
-                  .authenticator = &*authenticator_,
-                  .site = &site_,
-                  .clock = &clock_,
-                  .version = "1.2.3",
-                  .hostname = "mx.example.test",
-                  .domains = &domains_,
-                  .message_bytes_max = &message_bytes_max_,
-                  .recipient_delimiter = &recipient_delimiter_,
-                  .http_addresses = [this] { return http_addresses_; },
-                  .sessions = [] { return std::vector<std::pair<std::string, std::uint64_t>>{{"imap", 2}}; }});
+    commands_.emplace(executor(), NodeParts{.mail = &*mail_,
+                                            .store = store_.get(),
+                                            .volume = volume_.get(),
+                                            .log = &*log_,
+                                            .authenticator = &*authenticator_,
+                                            .site = &site_,
+                                            .clock = &clock_,
+                                            .version = "1.2.3",
+                                            .hostname = "mx.example.test",
+                                            .domains = &domains_,
+                                            .message_bytes_max = &message_bytes_max_,
+                                            .recipient_delimiter = &recipient_delimiter_,
+                                            .sessions = [] {
+                                              return std::vector<std::pair<std::string, std::uint64_t>>{{"imap", 2}};
+                                            }});
     commands_->table()->CheckResults();
   }
   ~CommandsTest() override {
@@ -158,7 +157,6 @@ class CommandsTest : public testing::Test {
   const std::vector<std::string> domains_{"example.test", "xn--bcher-kva.example"};
   const std::uint64_t message_bytes_max_ = 50u << 20;
   const std::string recipient_delimiter_ = "+";
-  std::vector<PageAddress> http_addresses_;
   std::optional<Commands> commands_;
 };
 
@@ -515,29 +513,6 @@ TEST_F(CommandsTest, WhoRemovedAMailIsInTheLog) {
   EXPECT_NE(all.find("mail_removed"), std::string::npos) << all;
   EXPECT_NE(all.find("by=\"uid 4711\""), std::string::npos) << all;
   EXPECT_NE(all.find("command=queue.remove target=\"recipient=@x.test\" uid=4711"), std::string::npos) << all;
-}
-
-TEST_F(CommandsTest, AKeyToTheQueuePageStandsBehindItsAddressOnThisMachine) {
-  const struct {
-    std::string ip;
-    std::string page;
-  } rows[] = {{"127.0.0.1", "http://127.0.0.1:2080/queue#key="},
-              {"127.0.0.2", "http://127.0.0.2:2080/queue#key="},
-              {"0.0.0.0", "http://127.0.0.1:2080/queue#key="},
-              {"::1", "http://[::1]:2080/queue#key="},
-              {"::", "http://[::1]:2080/queue#key="},
-              {"::", "https://[::1]:2080/queue#key="}};
-  for (const auto& row : rows) {
-    http_addresses_ = {{.socket = {.ip = "192.0.2.1", .port = 80}},
-                       {.socket = {.ip = row.ip, .port = 2080}, .is_tls = row.page.starts_with("https:")}};
-    const json::object answer = Do({{"command", "queue.page"}});
-    const std::string url(answer.at("url").as_string());
-    ASSERT_TRUE(url.starts_with(row.page)) << url;
-    EXPECT_TRUE(commands_->queue_keys()->Trade(url.substr(row.page.size())).has_value());
-    EXPECT_EQ(answer.at("seconds").to_number<int>(), 8 * 3600);
-  }
-  http_addresses_.pop_back();
-  EXPECT_TRUE(Fail({{"command", "queue.page"}}).starts_with("invalid: no browser on the node's own machine"));
 }
 
 TEST_F(CommandsTest, AQueuedMailIsReadInPieces) {

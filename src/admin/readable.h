@@ -1,4 +1,4 @@
-// Sizes and durations for people, on the terminal and in the browser.
+// Sizes and durations for people.
 #pragma once
 
 #include <chrono>

@@ -10,8 +10,6 @@
 #include "admin/cluster/cluster_commands.h"
 #include "admin/commands.h"
 #include "admin/control/control_server.h"
-#include "admin/pages/cluster_pages.h"
-#include "admin/pages/queue_pages.h"
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/checked_clock.h"
@@ -228,9 +226,6 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;
   std::unique_ptr<admin::ControlServer> control;
-  std::unique_ptr<admin::QueueControls> queue_controls;
-  std::unique_ptr<admin::QueuePages> queue_pages;
-  std::unique_ptr<admin::ClusterPages> cluster_pages;
   net::http::Router http_routes;
   std::unique_ptr<net::http::Server> http;
   discovery::Pages site_pages{world.clock, {}};

@@ -163,15 +163,6 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
   co_return notes;
 }
 
-// The plain ones come first, because a browser warns of a certificate that does not name the loopback address.
-std::vector<admin::PageAddress> HttpAddresses(const Node::Parts& parts) {
-  std::vector<admin::PageAddress> addresses;
-  for (const auto& [protocol, address] : parts.listeners->addresses()) {
-    if (protocol.starts_with("http")) addresses.push_back({.socket = address, .is_tls = protocol == "https"});
-  }
-  return addresses;
-}
-
 // What an operator lets go was good mail, and so is its sender.
 async::Task<void> BeforeRelease(Node::Parts* parts, queue::QueueId id) {
   co_await LearnFromReleased(parts, id, {});
@@ -274,7 +265,6 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .remote_sessions = parts->home ? parts->home->sessions() : nullptr,
                        .every_node = [parts] { return parts->accounts->command_parts()->every_node; },
                        .reload = std::move(reload),
-                       .http_addresses = [parts] { return HttpAddresses(*parts); },
                        .sessions = [parts] { return SessionsByProtocol(*parts); },
                        .warnings = [parts] { return WarningsForStatus(parts); },
                        .health = [parts] { return parts->health->All(); },
@@ -319,21 +309,10 @@ base::Result<> OpenControl(Node::Parts* parts) {
 }
 
 base::Result<> OpenPages(Node::Parts* parts) {
-  parts->queue_controls =
-      std::make_unique<admin::QueueControls>(parts->commands->table(), parts->commands->queue_keys());
-  parts->queue_pages = std::make_unique<admin::QueuePages>(
-      parts->executor(), parts->mail->queues(), parts->world.clock, parts->queue_controls.get(),
-      admin::QueuePagesOptions{.is_for_loopback_only = IsQueuePageForLoopbackOnly(parts->config),
-                               .hostname = parts->config.HostName(),
-                               .load = [parts] { return parts->load_watch->Warning(); }});
-  parts->cluster_pages = std::make_unique<admin::ClusterPages>(parts->cluster_commands.get(), parts->queue_pages.get(),
-                                                               parts->world.clock, parts->config.HostName());
-  parts->http_routes =
-      admin::RoutesOf({.node_shard = parts->executor(),
-                       .metrics = &parts->metrics,
-                       .why_not_ready = [parts](admin::ReadyFor what) { return WhyNotReady(*parts, what); },
-                       .queue = parts->queue_pages.get(),
-                       .cluster = parts->cluster_pages.get()});
+  parts->http_routes = admin::RoutesOf(
+      {.node_shard = parts->executor(), .metrics = &parts->metrics, .why_not_ready = [parts](admin::ReadyFor what) {
+         return WhyNotReady(*parts, what);
+       }});
   parts->http =
       std::make_unique<net::http::Server>(&parts->http_routes, parts->world.clock, net::http::ServerOptions{});
   return OpenPlainAndTls(

@@ -14,7 +14,6 @@ async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* p
 
 void RegisterReadings(Node::Parts* parts);
 base::Result<> OpenControl(Node::Parts* parts);
-// Call it after OpenControl(), because the queue page runs commands.
 base::Result<> OpenPages(Node::Parts* parts);
 
 }  // namespace node

@@ -23,10 +23,14 @@ struct Change {
   }
   void operator()(std::string NodeConfig::* member) const {
     // Of keys whose values are fixed words: one that is not the default.
-    static const std::map<std::string_view, std::string> words{
-        {"auth.scram", "off"},         {"callout.without_answer", "accept"}, {"deliver.ip_versions", "ipv4"},
-        {"http.queue_clients", "all"}, {"quota.when_full", "reject"},        {"smtp.bare_line_ends", "normalize"},
-        {"smtp.path", "queue"},        {"mta_sts.mode", "enforce"},          {"search.index", "off"}};
+    static const std::map<std::string_view, std::string> words{{"auth.scram", "off"},
+                                                               {"callout.without_answer", "accept"},
+                                                               {"deliver.ip_versions", "ipv4"},
+                                                               {"quota.when_full", "reject"},
+                                                               {"smtp.bare_line_ends", "normalize"},
+                                                               {"smtp.path", "queue"},
+                                                               {"mta_sts.mode", "enforce"},
+                                                               {"search.index", "off"}};
     const auto word = words.find(name);
     config->*member = word == words.end() ? "/nonexistent" : word->second;
   }

@@ -241,9 +241,8 @@ async::Task<void> AuditCommand(accounts::AuditLog* audit, CommandReport report) 
 }  // namespace
 
 accounts::AuditEntry AuditEntryOf(const Caller& caller) {
-  const char* const local_source = caller.is_queue_page ? "queue page" : "socket";
   return {.actor = caller.actor.empty() ? fmt::format("uid {}", caller.user_id) : caller.actor,
-          .source = caller.client_ip.empty() ? local_source : caller.client_ip};
+          .source = caller.client_ip.empty() ? "socket" : caller.client_ip};
 }
 
 void AddAccessCommands(const AccountParts* parts, CommandTable* table) {

@@ -1,4 +1,4 @@
-// The first sentence of `status`, `cluster status` and the cluster page: whether mail is safe, and what to do. Pure
+// The first sentence of `status` and `cluster status`: whether mail is safe, and what to do. Pure
 // functions of the commands' JSON answers.
 #pragma once
 

@@ -151,8 +151,7 @@ Answer MailCommands::TraceQueued(op::TraceQueued request) const {
   const QueueSelection from{.sender = request.address.text()};
   const QueueSelection to{.recipient = request.address.text()};
   const base::WallTime now = site_->clock->WallNow();
-  ListRequest wanted{
-      .cursor = cursor, .now = now, .mails_max = request.limit, .window_mails = kExaminedMax, .is_held_first = false};
+  ListRequest wanted{.cursor = cursor, .now = now, .mails_max = request.limit, .window_mails = kExaminedMax};
   wanted.is_wanted = [&](const queue::QueuedMail& mail) {
     return mail.cls != mail::Class::kHeld && (from.Matches(mail, now) || to.Matches(mail, now));
   };

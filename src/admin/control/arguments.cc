@@ -15,7 +15,7 @@ namespace json = boost::json;
 
 std::string NameOf(const Caller& caller) {
   if (!caller.actor.empty()) return caller.actor;
-  return fmt::format("{}uid {}", caller.is_queue_page ? "queue page, " : "", caller.user_id);
+  return fmt::format("uid {}", caller.user_id);
 }
 
 base::Result<std::uint64_t> NumberIn(const json::object& members, std::string_view name, std::uint64_t max) {

@@ -19,7 +19,6 @@ struct Caller {
   std::uint32_t user_id = 0;
   std::uint32_t group_id = 0;
   std::int32_t process_id = 0;
-  bool is_queue_page = false;  // In a browser, with a key that this process asked for.
   // Of a request to the HTTP API, which has none of the above: its token or account, and its client.
   std::string actor{};
   std::string client_ip{};
@@ -29,7 +28,7 @@ struct Caller {
   bool is_token() const { return actor.starts_with(kTokenPrefix); }
 };
 
-// For the log: "uid 0", "queue page, uid 0", "token backup".
+// For the log: "uid 0", "token backup".
 std::string NameOf(const Caller& caller);
 
 inline constexpr std::size_t kArgumentBytesMax = 1024;

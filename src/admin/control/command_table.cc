@@ -66,8 +66,7 @@ void LogChange(std::string_view command, std::string_view target, const Caller& 
   const bool is_api = !caller.actor.empty();
   const LogField user = is_api ? LogField("actor", caller.actor) : LogField("uid", caller.user_id);
   const LogField process = is_api ? LogField("client", caller.client_ip) : LogField("pid", caller.process_id);
-  const std::string_view local_way = caller.is_queue_page ? "queue_page" : "socket";
-  const LogField way("over", is_api ? "api" : local_way);
+  const LogField way("over", is_api ? "api" : "socket");
   if (result) {
     base::LogInfo("admin_command", {name, what, user, process, way, LogField("result", "ok")});
   } else {

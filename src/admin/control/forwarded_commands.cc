@@ -21,8 +21,8 @@ using cluster::member::PeerSession;
 namespace {
 
 // These are about the node at which they are given.
-constexpr std::array<std::string_view, 8> kOwnCommands = {"node.",   "cluster.", "volume.", "scrub.",
-                                                          "search.", "reload",   "status",  "queue.page"};
+constexpr std::array<std::string_view, 7> kOwnCommands = {"node.",   "cluster.", "volume.", "scrub.",
+                                                          "search.", "reload",   "status"};
 // So are the steps of a backup. At the coordinator they would name its paths, and judge the caller by its user ids.
 constexpr std::array<std::string_view, 4> kOwnBackupSteps = {"backup.site", "backup.keys_in_force", "backup.node_files",
                                                              "backup.history_"};
@@ -55,14 +55,14 @@ class SessionBody final : public RequestBody {
 };
 
 // The byte that says which way a command has come.
-constexpr std::uint8_t kOverQueuePage = 1;
+constexpr std::uint8_t kOverSocket = 0;
 constexpr std::uint8_t kOverApi = 2;
 
 void WriteCaller(const Caller& caller, base::Encoder* out) {
   out->U32(caller.user_id);
   out->U32(caller.group_id);
   out->U32(static_cast<std::uint32_t>(caller.process_id));
-  if (caller.actor.empty()) return out->U8(caller.is_queue_page ? kOverQueuePage : 0);
+  if (caller.actor.empty()) return out->U8(kOverSocket);
   out->U8(kOverApi);
   out->Text(caller.actor);
   out->Text(caller.client_ip);
@@ -70,9 +70,7 @@ void WriteCaller(const Caller& caller, base::Encoder* out) {
 
 Caller ReadCaller(base::Decoder* in) {
   Caller caller{.user_id = in->U32(), .group_id = in->U32(), .process_id = static_cast<std::int32_t>(in->U32())};
-  const std::uint8_t way = in->U8();
-  caller.is_queue_page = way == kOverQueuePage;
-  if (way != kOverApi) return caller;
+  if (in->U8() != kOverApi) return caller;
   caller.actor = in->Text();
   caller.client_ip = in->Text();
   return caller;

@@ -292,12 +292,7 @@ struct VolumeGrow : Request {
 
 struct VolumeCheckpoint : Request {
   static constexpr Declaration kDeclaration{"volume.checkpoint", kChanges,
-      "Write a checkpoint; a backup begins with it", &kEmpty};
-};
-
-struct VolumeBackupDone : Request {
-  static constexpr Declaration kDeclaration{"volume.backup_done", kChanges, "Record that a backup has ended now",
-      &kEmpty};
+      "Write a checkpoint", &kEmpty};
 };
 
 // ---- Internal calls: docs/format/cluster-words.md ----
@@ -306,32 +301,10 @@ struct BackupStep : Request {
   std::optional<std::uint32_t> node = IfGiven(Count("node", 0, INT32_MAX));
 };
 
-// The first step of a backup, which thus gets one entry in the audit log.
-struct BackupNodes : BackupStep {
-  static constexpr Declaration kDeclaration{"volume.backup_nodes", kChanges, "List the nodes to back up", nullptr};
-};
-
-struct BackupPlan : BackupStep {
-  static constexpr Declaration kDeclaration{"volume.backup_plan", kReads, "Plan the copy of a volume", nullptr};
-};
-
-struct BackupSectors : BackupStep {
-  static constexpr Declaration kDeclaration{"volume.backup_sectors", kReads, "Read sectors, or their digest", nullptr};
-  std::uint64_t sector = Number("sector");
-  std::uint32_t count = Count("count", 1, 256);
-  bool digest = Flag("digest");
-};
-
 struct BackupFile : BackupStep {
-  static constexpr Declaration kDeclaration{"volume.backup_file", kReads, "List or read the configuration files",
-      nullptr};
-  std::string path = OptionalText("path", PATH_MAX);
+  static constexpr Declaration kDeclaration{"volume.backup_file", kReads, "Read a file of the node", nullptr};
+  std::string path = Text("path", PATH_MAX);
   std::uint64_t offset = Number("offset");
-};
-
-struct BackupComplete : BackupStep {
-  static constexpr Declaration kDeclaration{"volume.backup_complete", kReads, "Record that a backup has ended",
-      nullptr};
 };
 
 struct NodeAwaitTable : Request {

@@ -40,8 +40,6 @@ inline constexpr Shape kQueueChange{"QueueChange", {{Optional(kText), {"id"}},
     {Optional(kInteger), {"under_hold"}, "Mails of this batch that a legal hold keeps from being removed"},
     {Optional(kInteger), {"waiting_posts"}, "Mails of this batch that are left to the owners of their lists"},
     kNext, kMissing}};
-inline constexpr Shape kQueuePageKey{"QueuePageKey", {{kText, {"url"}},
-    {kInteger, {"seconds"}, "How long its key is valid"}}};
 
 struct Criteria : Request {
   ScopedAddress sender = SoughtAddress("sender", kAnywhere, kPatternBytesMax);
@@ -119,11 +117,6 @@ struct QueueRemove : QueueTargets {
       kQueueAudit};
   bool whole_mail = Flag({"whole_mail", "Also remove messages that have other, non-matching recipients left",
       "--whole-mail"});
-};
-
-struct QueuePage : Request {
-  static constexpr Declaration kDeclaration{"queue.page", kChanges,
-      "Create a key for the queue page, for a browser on this machine", &kQueuePageKey};
 };
 
 // ---- The quarantine ----

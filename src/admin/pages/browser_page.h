@@ -11,8 +11,4 @@ namespace admin {
 // The browser may load nothing from elsewhere for it, runs no inline script or style, and shows it in no frame.
 net::http::Response BrowserPage(std::string_view content_type, std::string body);
 
-// Handlers for files that are compiled into the program (page_assets.h).
-net::http::Handler ServeScript(std::string_view script);
-net::http::Handler ServeStyle(std::string_view style);
-
 }  // namespace admin

@@ -3,11 +3,6 @@
 #include <string_view>
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "admin/pages/cluster_pages.h"
-#include "admin/pages/queue_pages.h"
-
 namespace admin {
 
 namespace http = net::http;
@@ -22,9 +17,6 @@ constexpr std::string_view kIndex =
     "/healthz  200 while the process works\n"
     "/readyz   200 while mail is accepted and mailboxes are served, else 503 and why\n"
     "/readyz/read  the same for reading alone: 200 also while new mail is deferred\n";
-constexpr std::string_view kIndexOfQueue =
-    "/queue    the mail that is not yet delivered, and why, for a browser (docs/reference/cli.md, \"The queue\")\n";
-constexpr std::string_view kIndexOfCluster = "/cluster  the nodes, their replicas and their load, for a browser\n";
 
 http::Response MetricsResponse(const base::MetricsRegistry* metrics, const http::Request& request) {
   const std::string_view accept = request.headers.Get("Accept");
@@ -45,9 +37,8 @@ http::Response ReadinessResponse(std::optional<std::string> why_not_ready) {
 
 http::Router RoutesOf(const HttpPages& pages) {
   http::Router router("There is no such page; / lists all.\n");
-  const std::string index = fmt::format("{}{}{}", kIndex, pages.queue != nullptr ? kIndexOfQueue : "",
-                                        pages.cluster != nullptr ? kIndexOfCluster : "");
-  router.Add({"GET", "/", http::Immediate([index](const http::Request&) { return http::TextResponse(200, index); })});
+  router.Add(
+      {"GET", "/", http::Immediate([](const http::Request&) { return http::TextResponse(200, std::string(kIndex)); })});
 
   const auto add_on_node_shard = [&](std::string path, std::function<http::Response(const http::Request&)> respond) {
     router.Add({"GET", std::move(path), http::OnShard(pages.node_shard, http::Immediate(std::move(respond)))});
@@ -60,9 +51,6 @@ http::Router RoutesOf(const HttpPages& pages) {
   add_on_node_shard("/readyz/read", [why = pages.why_not_ready](const http::Request&) {
     return ReadinessResponse(why(ReadyFor::kReading));
   });
-
-  if (pages.queue != nullptr) pages.queue->AddTo(&router);
-  if (pages.cluster != nullptr) pages.cluster->AddTo(&router);
   return router;
 }
 

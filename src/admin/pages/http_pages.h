@@ -1,4 +1,4 @@
-// The routes of the node's private HTTP port: metrics, health checks, the queue and the cluster.
+// The routes of the node's private HTTP port: metrics and health checks.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,6 @@
 
 namespace admin {
 
-class ClusterPages;
-class QueuePages;
-
 enum class ReadyFor : std::uint8_t {
   kAll,      // Accepting mail and serving mailboxes.
   kReading,  // Serving mailboxes.
@@ -26,8 +23,6 @@ struct HttpPages {
   const base::MetricsRegistry* metrics;
   // Gives nothing when the node is ready, and otherwise one line for each reason.
   std::function<std::optional<std::string>(ReadyFor)> why_not_ready;
-  QueuePages* queue = nullptr;      // Null: there are no such pages.
-  ClusterPages* cluster = nullptr;  // Likewise.
 };
 
 // The router may be used on any thread.

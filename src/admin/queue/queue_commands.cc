@@ -38,12 +38,11 @@ Answer ListQueueByAge(const NodeParts* parts, op::QueueList request) {
                            .cursor = cursor,
                            .now = parts->clock->WallNow(),
                            .mails_max = request.limit,
-                           .window_mails = kExaminedMax,
-                           .is_held_first = false};
+                           .window_mails = kExaminedMax};
   const ListPage page = co_await ReadListPage(parts->mail->queues(), wanted);
   json::array rows;
   for (const QueuedMail& mail : page.mails) rows.push_back(QueuedMailSummary(mail, selection, wanted.now));
-  if (request.subjects) co_await ListedSubjects(parts->mail->queues()).AddTo(&rows);
+  if (request.subjects) co_await AddSubjects(parts->mail->queues(), &rows);
   json::object answer{{"mails", std::move(rows)}, {"examined", page.examined}};
   AddMissing(page.missing, &answer);
   if (page.next) answer["next"] = page.next->ToString();
@@ -66,7 +65,7 @@ Answer ListQueue(const NodeParts* parts, op::QueueList request) {
       if (selection.Matches(mail, now)) rows.push_back(QueuedMailSummary(mail, selection, now));
     }
   }
-  if (request.subjects) co_await ListedSubjects(parts->mail->queues()).AddTo(&rows);
+  if (request.subjects) co_await AddSubjects(parts->mail->queues(), &rows);
   json::object answer;
   answer["mails"] = std::move(rows);
   answer["examined"] = walk.examined();

@@ -1,4 +1,4 @@
-// How queued mail looks in control answers and to the queue page's script.
+// How queued mail looks in control answers.
 #pragma once
 
 #include <optional>

@@ -13,23 +13,16 @@
 namespace admin {
 namespace {
 
-ListRank ListRankOf(const queue::QueuedMail& mail) {
-  const bool is_unheld =
-      std::ranges::count(mail.recipients, queue::RecipientState::kHeld, &queue::RecipientStatus::state) == 0;
-  return {.is_unheld = is_unheld, .queued_at = mail.queued_at, .id = mail.id};
-}
-
-// "h" or "w", the ticks of the time, a dot, the id.
+// "w", the ticks of the time, a dot, the id.
 std::optional<ListRank> ParseListRank(std::string_view text) {
-  if (!text.starts_with('h') && !text.starts_with('w')) return std::nullopt;
+  if (!text.starts_with('w')) return std::nullopt;
   base::WallTime::rep ticks = 0;
   const char* const end = text.data() + text.size();
   const auto [dot, error] = std::from_chars(text.data() + 1, end, ticks);
   if (error != std::errc() || dot == end || *dot != '.') return std::nullopt;
   const auto id = queue::QueueId::Parse({dot + 1, end});
   if (!id) return std::nullopt;
-  return ListRank{
-      .is_unheld = text.front() == 'w', .queued_at = base::WallTime(base::WallTime::duration(ticks)), .id = *id};
+  return ListRank{.queued_at = base::WallTime(base::WallTime::duration(ticks)), .id = *id};
 }
 
 }  // namespace
@@ -46,8 +39,8 @@ std::optional<ListCursor> ListCursor::Parse(std::string_view text) {
 
 std::string ListCursor::ToString() const {
   if (!after) return window_after.ToString();
-  return fmt::format("{}.{}{}.{}", window_after.ToString(), after->is_unheld ? 'w' : 'h',
-                     after->queued_at.time_since_epoch().count(), after->id.ToString());
+  return fmt::format("{}.w{}.{}", window_after.ToString(), after->queued_at.time_since_epoch().count(),
+                     after->id.ToString());
 }
 
 base::Result<ListCursor> CursorIn(const std::string& text) {
@@ -59,8 +52,7 @@ base::Result<ListCursor> CursorIn(const std::string& text) {
 async::Task<ListPage> ReadListPage(gateway::Queues queues, ListRequest request) {
   std::map<ListRank, queue::QueuedMail> first;  // One more than the page has, to know whether another page follows.
   const auto offer = [&request, &first](const queue::QueuedMail& mail) {
-    ListRank rank = ListRankOf(mail);
-    rank.is_unheld = rank.is_unheld || !request.is_held_first;
+    const ListRank rank{.queued_at = mail.queued_at, .id = mail.id};
     const bool is_on_earlier_page = request.cursor.after && rank <= *request.cursor.after;
     const bool is_on_later_page = first.size() > request.mails_max && rank > first.rbegin()->first;
     if (is_on_earlier_page || is_on_later_page || !request.selection.Matches(mail, request.now)) return;

@@ -20,14 +20,13 @@ namespace admin {
 
 // Where a mail stands in the list.
 struct ListRank {
-  bool is_unheld = false;  // None of its recipients is held.
   base::WallTime queued_at{};
   queue::QueueId id{};
   friend auto operator<=>(const ListRank&, const ListRank&) = default;
 };
 
-// Where a page of the list begins. The queue can only be read in the order of ids, and a page is asked for every two
-// seconds. So a very long queue is cut into windows by id, and each window is sorted by itself.
+// Where a page of the list begins. The queue can only be read in the order of ids, and a page must be cheap.
+// So a very long queue is cut into windows by id, and each window is sorted by itself.
 struct ListCursor {
   queue::QueueId window_after{};
   std::optional<ListRank> after{};  // Within the window; nothing: from its first mail.
@@ -44,7 +43,6 @@ struct ListRequest {
   base::WallTime now;
   std::size_t mails_max = 0;
   std::uint64_t window_mails = 0;
-  bool is_held_first = true;                                  // Held mail needs a person.
   std::function<bool(const queue::QueuedMail&)> is_wanted{};  // Beside the selection. Null: all are.
 };
 

@@ -73,22 +73,6 @@ Result<QueueSelection> QueueSelection::Of(const op::Criteria& request) {
   return selection;
 }
 
-json::object QueueSelection::ToArguments() const {
-  json::object arguments;
-  const auto add = [&arguments](std::string_view name, std::string_view value) {
-    if (!value.empty()) arguments[name] = JsonText(value);
-  };
-  add("sender", sender);
-  add("account", account);
-  add("recipient", recipient);
-  add("destination", destination);
-  if (state.has_value()) add("state", ToString(*state));
-  if (cls.has_value()) add("class", ToString(*cls));
-  if (older_than.has_value()) arguments["older_than_seconds"] = older_than->count();
-  if (newer_than.has_value()) arguments["newer_than_seconds"] = newer_than->count();
-  return arguments;
-}
-
 bool QueueSelection::IsEverything() const {
   return sender.empty() && account.empty() && recipient.empty() && destination.empty() && !state.has_value() &&
          !cls.has_value() && !older_than.has_value() && !newer_than.has_value();

@@ -36,8 +36,6 @@ struct QueueSelection {
   // Errors: kInvalid.
   static base::Result<QueueSelection> Of(const op::Criteria& request);
   static base::Result<QueueSelection> Parse(const Arguments& arguments);
-  // The same again, for who asks to change what this selects.
-  boost::json::object ToArguments() const;
 
   // There is no criterion: everything matches.
   bool IsEverything() const;

@@ -120,12 +120,10 @@ TEST(QueueSelection, IsReadFromArgumentsAndTold) {
   const auto selection = QueueSelection::Parse(Arguments(arguments));
   ASSERT_TRUE(selection.has_value()) << selection.error().message();
   EXPECT_FALSE(selection->IsEverything());
-  EXPECT_EQ(selection->ToArguments(), arguments);
   EXPECT_EQ(selection->ToText(),
             "sender=@x.test recipient=a* destination=y.test state=held class=suspect older_than=60s newer_than=3600s");
   EXPECT_TRUE(QueueSelection::Parse(Arguments({}))->IsEverything());
   EXPECT_EQ(QueueSelection{}.ToText(), "all");
-  EXPECT_TRUE(QueueSelection{}.ToArguments().empty());
 }
 
 TEST(QueueSelection, RefusesWhatMakesNoSense) {

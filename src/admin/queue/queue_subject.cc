@@ -29,16 +29,11 @@ async::Task<void> AddSubject(gateway::Queues queues, queue::QueueId id, boost::j
   if (!subject.empty()) (*out)["subject"] = JsonText(subject);
 }
 
-async::Task<void> ListedSubjects::AddTo(boost::json::array* mails) {
+async::Task<void> AddSubjects(gateway::Queues queues, boost::json::array* mails) {
   for (boost::json::value& mail : *mails) {
     const auto id = queue::QueueId::Parse(mail.at("id").as_string());
     CHECK(id.has_value());
-    if (!kept_.contains(*id)) {
-      std::string subject = co_await SubjectOf(queues_, *id);
-      if (kept_.size() >= kKeptMax) kept_.clear();
-      kept_.emplace(*id, std::move(subject));
-    }
-    if (const std::string& subject = kept_.at(*id); !subject.empty()) mail.as_object()["subject"] = JsonText(subject);
+    co_await AddSubject(queues, *id, &mail.as_object());
   }
 }
 

@@ -13,17 +13,13 @@
 #include "app/backup/cut_connection.h"
 #include "app/backup/maintenance/pruning.h"
 #include "app/backup/maintenance/verify_command.h"
-#include "app/backup/segments/segment_backup.h"
 #include "app/backup/site/run_owner.h"
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
 #include "backup/repository/inventory.h"
-#include "backup/target/folder_target.h"
 #include "node/backup/backup_record.h"
-#include "node/cluster/cluster.h"
 #include "node/storage/new_volume.h"
-#include "salvage/segments/backup_folder.h"
 
 namespace app {
 
@@ -54,8 +50,8 @@ boost::json::object JsonOfRun(const SiteBackupReport& report, bool is_encrypted)
           {"sectors_unreadable", sizes.bodies_incomplete}};
 }
 
-// `posthorn backup list` must not copy all mail into the working directory. Without a configured target it may be a
-// command that was written for an older release.
+// `posthorn backup list` must not copy all mail into the working directory. Without a configured target the
+// word can only be the folder.
 bool IsMistypedSubcommand(const Invocation& invocation, const std::string& word) {
   std::error_code unknown;
   if (word.empty() || word.contains('/') || std::filesystem::exists(word, unknown)) return false;
@@ -86,19 +82,17 @@ BackupCommand::BackupCommand(CLI::App* root, Invocation* invocation)
       group_(root->add_subcommand("backup", "Back up mail, accounts, queue and configuration while the site runs")) {
   target_.AddTo(group_);
   group_
-      ->add_option("--keep", options_.keep,
+      ->add_option("--keep", keep_,
                    "Number of backups to keep (default: as `backup.keep_daily` and the like say, or 7)")
       ->check(CLI::Range(std::size_t{1}, std::size_t{10'000}))
       ->type_name("COUNT");
-  group_->add_flag("--cluster", options_.is_of_cluster, "Not needed: any node backs up its whole cluster");
-  group_->add_flag("--quiet", options_.is_quiet, "Print errors only (for cron)");
+  group_->add_flag("--quiet", is_quiet_, "Print errors only (for cron)");
   group_->footer(
       "Run it as root or as the node's user. Each backup adds only what is new, and continues an interrupted one.\n"
       "Exit codes: 0 complete, 1 failed or incomplete (details on standard error).\n"
       "Examples:\n"
       "  posthorn backup\n"
       "  posthorn backup /mnt/backup/posthorn --keep 14");
-  group_->preparse_callback([this](std::size_t /*arguments*/) { PreferFoldersToSubcommands(); });
   invocation_->SetAction(group_, [this]() -> Result<int> {
     if (IsMistypedSubcommand(*invocation_, target_.target())) {
       Warn(fmt::format(
@@ -110,74 +104,63 @@ BackupCommand::BackupCommand(CLI::App* root, Invocation* invocation)
   });
 }
 
-void BackupCommand::PreferFoldersToSubcommands() {
-  for (CLI::App* const command : group_->get_subcommands({})) {
-    if (backup::HoldsBackup(command->get_name())) command->disabled();
-  }
-}
-
 Result<int> BackupCommand::Run(BackupOutcome* outcome) {
   outcome->target = target_.target();  // Or a mistake in the options would count against the configured target.
   ASSIGN_OR_RETURN(const TargetChoice choice, target_.Choose(*invocation_));
   outcome->target = choice.NameForStatus();
   outcome->is_encrypted = choice.key.has_value();
   const QuietLog quiet;
-  Result<std::optional<int>> backed_up = BackUpSite(choice, outcome);
+  Result<int> backed_up = BackUpSite(choice, outcome);
   // After pruning, which may have removed the damaged backups.
   if (!outcome->run.empty()) CheckKeptBackups(*invocation_, choice, outcome->written);
-  ASSIGN_OR_RETURN(const std::optional<int> exit_code, std::move(backed_up));
-  return exit_code ? *exit_code : BackUpSegments(choice);
+  return backed_up;
 }
 
-Result<std::optional<int>> BackupCommand::BackUpSite(const TargetChoice& choice, BackupOutcome* outcome) {
+Result<int> BackupCommand::BackUpSite(const TargetChoice& choice, BackupOutcome* outcome) {
   ASSIGN_OR_RETURN(const std::string socket, invocation_->SocketPath());
   ASSIGN_OR_RETURN(const auto target, choice.Open(backup::TargetUse::kWrite));
-  ASSIGN_OR_RETURN(const std::optional<SiteBackupReport> report, TakeRunOrMakeRoom(choice, target.get(), socket));
-  if (!report) return std::nullopt;
+  ASSIGN_OR_RETURN(const SiteBackupReport report, TakeRunOrMakeRoom(choice, target.get(), socket));
 
-  const backup::PartitionSizes sizes = report->manifest.TotalSizes();
-  outcome->run = report->run.header.name;
-  outcome->bytes = report->bytes();
-  outcome->bytes_added = report->written.bytes_added;
-  outcome->written = report->written;
+  const backup::PartitionSizes sizes = report.manifest.TotalSizes();
+  outcome->run = report.run.header.name;
+  outcome->bytes = report.bytes();
+  outcome->bytes_added = report.written.bytes_added;
+  outcome->written = report.written;
   outcome->accounts = sizes.accounts;
   outcome->messages = sizes.messages;
-  outcome->problems = report->faults;
-  PrintReport(choice, *report);
-  if (!report->rivals.empty()) {
+  outcome->problems = report.faults;
+  PrintReport(choice, report);
+  if (!report.rivals.empty()) {
     // The node warns of the problem of a good run, although that run has not failed.
-    outcome->problems.insert(outcome->problems.begin(), "two servers back up this site: " + report->rivals);
+    outcome->problems.insert(outcome->problems.begin(), "two servers back up this site: " + report.rivals);
     Warn(outcome->problems.front());
   }
-  if (!report->faults.empty()) {
+  if (!report.faults.empty()) {
     Warn("the backup is incomplete, so no older one was removed");
     return kExitFailed;
   }
-  if (report->run.header.may_lack_data) {
+  if (report.run.header.may_lack_data) {
     Warn("this node may have started without its data, so no older backup was removed; see `posthorn status`");
     return kExitOk;
   }
   RETURN_IF_ERROR(
       PruneAfterRun(*invocation_, {.target = target.get(),
                                    .choice = &choice,
-                                   .server = {.site = report->run.header.site, .volumes = report->run.header.volumes},
-                                   .keep = options_.keep,
-                                   .is_quiet = options_.is_quiet}));
+                                   .server = {.site = report.run.header.site, .volumes = report.run.header.volumes},
+                                   .keep = keep_,
+                                   .is_quiet = is_quiet_}));
   return kExitOk;
 }
 
-Result<std::optional<SiteBackupReport>> BackupCommand::TakeRunOrMakeRoom(const TargetChoice& choice,
-                                                                         backup::Target* target,
-                                                                         const std::string& socket) {
+Result<SiteBackupReport> BackupCommand::TakeRunOrMakeRoom(const TargetChoice& choice, backup::Target* target,
+                                                          const std::string& socket) {
   const auto is_full = [](const auto& taken) { return !taken && taken.error().code() == Errc::kNoSpace; };
-  Result<std::optional<SiteBackupReport>> taken = TakeRun(choice, target, socket);
+  Result<SiteBackupReport> taken = TakeRun(choice, target, socket);
   if (!is_full(taken)) return taken;
   const std::optional<backup::ServerIdentity> server = FindRunOwner(*invocation_, choice.config).server;
-  if (server && PruneAfterFailedRun(*invocation_, {.target = target,
-                                                   .choice = &choice,
-                                                   .server = *server,
-                                                   .keep = options_.keep,
-                                                   .is_quiet = options_.is_quiet})) {
+  if (server && PruneAfterFailedRun(
+                    *invocation_,
+                    {.target = target, .choice = &choice, .server = *server, .keep = keep_, .is_quiet = is_quiet_})) {
     taken = TakeRun(choice, target, socket);
   }
   if (!is_full(taken)) return taken;
@@ -185,12 +168,10 @@ Result<std::optional<SiteBackupReport>> BackupCommand::TakeRunOrMakeRoom(const T
                                    "; `posthorn backup prune --keep COUNT --compact` frees the space of older backups");
 }
 
-Result<std::optional<SiteBackupReport>> BackupCommand::TakeRun(const TargetChoice& choice, backup::Target* target,
-                                                               const std::string& socket) {
+Result<SiteBackupReport> BackupCommand::TakeRun(const TargetChoice& choice, backup::Target* target,
+                                                const std::string& socket) {
   // The site's cut is free for another backup as soon as this one has its run.
-  Result<backup::CutClient> cut = ConnectForCut(socket);
-  if (!cut && cut.error().code() == Errc::kUnsupported) return std::nullopt;
-  if (!cut) return std::move(cut).error();
+  ASSIGN_OR_RETURN(backup::CutClient cut, ConnectForCut(socket));
   ASSIGN_OR_RETURN(admin::ControlClient node, invocation_->ConnectToNode());
   // The node removes its mark up to a second after the first account was added, or at once when it reports its status.
   if (node::ReadNewVolumeMark(choice.config)) base::Ignore(node.Call("status", {}));
@@ -201,9 +182,9 @@ Result<std::optional<SiteBackupReport>> BackupCommand::TakeRun(const TargetChoic
   runs.SetOwner(FindRunOwner(*invocation_, choice.config));
   for (const std::string& sentence : runs.warnings()) Warn(sentence);
 
-  ProgressBar bar(*invocation_, options_.is_quiet);
+  ProgressBar bar(*invocation_, is_quiet_);
   return SiteBackup({.node = &node,
-                     .cut = &*cut,
+                     .cut = &cut,
                      .repository = repository.get(),
                      .key = choice.key,
                      .clock = &clock_,
@@ -211,25 +192,12 @@ Result<std::optional<SiteBackupReport>> BackupCommand::TakeRun(const TargetChoic
       .Take(runs, static_cast<std::uint32_t>(choice.config.backup_verify_percent));
 }
 
-Result<int> BackupCommand::BackUpSegments(const TargetChoice& choice) {
-  if (choice.key || choice.folder.empty()) {
-    return Error(Errc::kUnsupported,
-                 "a node runs an older Posthorn, which cannot take part in an encrypted backup; finish the upgrade, or "
-                 "back up into a folder with `--key-file none`");
-  }
-  std::error_code failed;
-  const bool is_in_cluster = std::filesystem::exists(node::ClusterMemoryPath(choice.config), failed);
-  const bool has_runs_of_one_node = salvage::BackupFolder::OpenToRead(choice.folder).has_value();
-  SegmentBackup backup(invocation_, choice.folder, options_);
-  return options_.is_of_cluster || (is_in_cluster && !has_runs_of_one_node) ? backup.BackupCluster() : backup.Backup();
-}
-
 void BackupCommand::PrintReport(const TargetChoice& choice, const SiteBackupReport& report) const {
   for (const std::string& sentence : report.written.damage) Warn(sentence);
   for (const std::string& sentence : report.faults) Warn(sentence);
   if (invocation_->is_json()) {
     invocation_->PrintJson(JsonOfRun(report, choice.key.has_value()));
-  } else if (!options_.is_quiet) {
+  } else if (!is_quiet_) {
     const backup::PartitionSizes sizes = report.manifest.TotalSizes();
     invocation_->Print(fmt::format("backup {} in {}{}: {} accounts with {} messages, {}; the backup has grown by {}\n",
                                    report.run.header.name, choice.name, choice.key ? ", encrypted" : "", sizes.accounts,

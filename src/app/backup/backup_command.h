@@ -1,12 +1,12 @@
 // posthorn backup [TARGET]: takes a backup. docs/reference/backup.md, "Backups"
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 
 #include <CLI/App.hpp>
 
-#include "app/backup/backup_options.h"
 #include "app/backup/outcome.h"
 #include "app/backup/site_backup.h"
 #include "app/backup/target_options.h"
@@ -27,25 +27,20 @@ class BackupCommand {
   CLI::App* group() const { return group_; }
 
  private:
-  // Older releases had no subcommands, so a cron job may name a folder like one of them.
-  void PreferFoldersToSubcommands();
-
   base::Result<int> Run(BackupOutcome* outcome);
-  // Nothing: a node runs an older program, which takes no part in a cut.
-  base::Result<std::optional<int>> BackUpSite(const TargetChoice& choice, BackupOutcome* outcome);
+  base::Result<int> BackUpSite(const TargetChoice& choice, BackupOutcome* outcome);
   // At a full target it prunes what has expired, and then tries once more.
-  base::Result<std::optional<SiteBackupReport>> TakeRunOrMakeRoom(const TargetChoice& choice, backup::Target* target,
-                                                                  const std::string& socket);
-  base::Result<std::optional<SiteBackupReport>> TakeRun(const TargetChoice& choice, backup::Target* target,
-                                                        const std::string& socket);
-  base::Result<int> BackUpSegments(const TargetChoice& choice);
+  base::Result<SiteBackupReport> TakeRunOrMakeRoom(const TargetChoice& choice, backup::Target* target,
+                                                   const std::string& socket);
+  base::Result<SiteBackupReport> TakeRun(const TargetChoice& choice, backup::Target* target, const std::string& socket);
   void PrintReport(const TargetChoice& choice, const SiteBackupReport& report) const;
   void Warn(const std::string& sentence) const;
 
   Invocation* const invocation_;
   CLI::App* const group_;
   TargetOptions target_;
-  BackupOptions options_;
+  std::optional<std::size_t> keep_;  // Nothing: as configured.
+  bool is_quiet_ = false;
   base::SystemClock clock_;
 };
 

@@ -12,7 +12,8 @@ base::Result<backup::CutClient> ConnectForCut(const std::string& socket_path) {
   ASSIGN_OR_RETURN(admin::ControlClient control, admin::ControlClient::Connect(socket_path));
   const auto opened = control.Call(admin::op::BackupStream::kDeclaration.name, {});
   if (!opened && IsUnknownCommand(opened.error()))
-    return base::Error(base::Errc::kUnsupported, "the node runs an older Posthorn");
+    return base::Error(base::Errc::kUnsupported,
+                       "the node at " + socket_path + " runs an older Posthorn; restart it with this program");
   RETURN_IF_ERROR(opened);
   return backup::CutClient(std::move(control).TakeSocket());
 }

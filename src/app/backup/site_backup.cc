@@ -27,7 +27,7 @@ std::uint64_t SiteBackupReport::bytes() const {
   return sizes.extent_bytes + sizes.chunk_bytes + sizes.state_bytes;
 }
 
-Result<std::optional<SiteBackupReport>> SiteBackup::Take(const backup::RunList& runs, std::uint32_t verify_percent) {
+Result<SiteBackupReport> SiteBackup::Take(const backup::RunList& runs, std::uint32_t verify_percent) {
   ASSIGN_OR_RETURN(const auto identity, world_.node->Call("backup.site", {{"store", true}}));
   const backup::ServerIdentity server = ServerOfAnswer(identity);
   header_.site = server.site;
@@ -42,9 +42,7 @@ Result<std::optional<SiteBackupReport>> SiteBackup::Take(const backup::RunList& 
                             {.previous = previous_ ? &*previous_ : nullptr,
                              .on_reading = ProgressOf("reading", ProgressUnit::kThings),
                              .on_copying = ProgressOf("copying", ProgressUnit::kBytes)});
-  Result<backup::CopiedSite> copied = copier.Copy();
-  if (!copied && copied.error().code() == Errc::kUnsupported && !copier.has_taken_cut()) return std::nullopt;
-  ASSIGN_OR_RETURN(backup::CopiedSite site, std::move(copied));
+  ASSIGN_OR_RETURN(backup::CopiedSite site, copier.Copy());
   header_.time = site.cut.time;
   header_.name = NameOfNextRun(world_.clock->WallNow(), runs.names());
   header_.volumes = {site.cut.volume};

@@ -53,9 +53,8 @@ class SiteBackup {
   explicit SiteBackup(World world) : world_(std::move(world)) {}
 
   // `runs` are those that the target has, with the node as their owner.
-  // Nothing: a node runs an older program, which takes no part in a cut.
   // Errors: those of the node and of the repository. The target then has no new run.
-  base::Result<std::optional<SiteBackupReport>> Take(const backup::RunList& runs, std::uint32_t verify_percent);
+  base::Result<SiteBackupReport> Take(const backup::RunList& runs, std::uint32_t verify_percent);
 
  private:
   backup::ProgressFunction ProgressOf(const char* step, ProgressUnit unit) const;

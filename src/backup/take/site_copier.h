@@ -43,7 +43,6 @@ class SiteCopier {
 
   // Errors: those of the cut and the repository; kBusy (every cut has broken).
   base::Result<CopiedSite> Copy();
-  bool has_taken_cut() const { return site_.cuts > 0; }
   // After the run has been committed. Without its tokens the next run only takes longer.
   base::Result<> WriteFinalTokens();
 

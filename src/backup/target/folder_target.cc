@@ -278,6 +278,14 @@ std::vector<std::string> MountPointsIn(const char* table) {
   return points;
 }
 
+// Whether the folder has a backup of any format, or a part of one.
+bool HoldsBackup(const std::string& path) {
+  const auto entries = EntriesOfFolder(path);
+  return entries && std::ranges::any_of(*entries, [](const fs::directory_entry& entry) {
+           return IsPartOfBackup(entry.path().filename().string());
+         });
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Target>> OpenFolderTarget(const std::string& path, TargetUse use) {
@@ -289,13 +297,6 @@ Result<std::unique_ptr<Target>> OpenFolderTarget(const std::string& path, Target
   auto target = std::make_unique<FolderTarget>(path, std::move(folder));
   if (use == TargetUse::kWrite) RETURN_IF_ERROR(target->PrepareToWrite());
   return target;
-}
-
-bool HoldsBackup(const std::string& path) {
-  const auto entries = EntriesOfFolder(path);
-  return entries && std::ranges::any_of(*entries, [](const fs::directory_entry& entry) {
-           return IsPartOfBackup(entry.path().filename().string());
-         });
 }
 
 Result<> CheckMounted(const std::string& path, const char* wanted, const char* mounted) {

@@ -14,9 +14,6 @@ namespace backup {
 // also if root writes it. Errors: those of OpenTarget().
 base::Result<std::unique_ptr<Target>> OpenFolderTarget(const std::string& path, TargetUse use);
 
-// Whether the folder has a backup of any format, or a part of one.
-bool HoldsBackup(const std::string& path);
-
 // Fails if `path` lies below a mount point of the table `wanted` that the table `mounted` lacks. A backup would
 // otherwise fill the disk that it is meant to protect. Both files have the format of fstab(5). Errors: kIo.
 base::Result<> CheckMounted(const std::string& path, const char* wanted = "/etc/fstab",

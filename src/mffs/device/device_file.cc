@@ -70,16 +70,8 @@ base::Result<DeviceFile> DeviceFile::Open(const std::string& path) {
 }
 
 base::Result<DeviceFile> DeviceFile::OpenReadOnly(const std::string& path) {
-  return OpenToRead(path, true);
-}
-
-base::Result<DeviceFile> DeviceFile::OpenBesideWriter(const std::string& path) {
-  return OpenToRead(path, false);
-}
-
-base::Result<DeviceFile> DeviceFile::OpenToRead(const std::string& path, bool is_alone) {
   ASSIGN_OR_RETURN(const bool is_block_device, IsBlockDevice(path));
-  const int flags = O_RDONLY | O_CLOEXEC | (is_block_device && is_alone ? O_EXCL : 0);
+  const int flags = O_RDONLY | O_CLOEXEC | (is_block_device ? O_EXCL : 0);
   int fd = OpenWhenFree(path, flags | O_DIRECT);
   if (fd < 0 && errno == EINVAL) fd = OpenWhenFree(path, flags);
   if (fd < 0 && (errno == EACCES || errno == EPERM)) {
@@ -87,7 +79,7 @@ base::Result<DeviceFile> DeviceFile::OpenToRead(const std::string& path, bool is
   }
   if (fd < 0) return OpenError(path, errno);
   DeviceFile file(fd, path);
-  if (is_alone) RETURN_IF_ERROR(file.Lock(is_block_device, LOCK_SH));
+  RETURN_IF_ERROR(file.Lock(is_block_device, LOCK_SH));
   RETURN_IF_ERROR(file.FindSize());
   if (!file.CheckDirect(is_block_device)) ::fcntl(fd, F_SETFL, ::fcntl(fd, F_GETFL) & ~O_DIRECT);
   return file;

@@ -22,8 +22,6 @@ class DeviceFile {
   // For tools that never write: the lock is shared with other readers, and refused while somebody may write. Where
   // O_DIRECT is not to be had, as on a copy of an image in a tmpfs, reads go through the page cache.
   static base::Result<DeviceFile> OpenReadOnly(const std::string& path);
-  // The same beside a node that writes: without a lock, so what is read may be half written.
-  static base::Result<DeviceFile> OpenBesideWriter(const std::string& path);
 
   DeviceFile(DeviceFile&& other) noexcept;
   DeviceFile& operator=(DeviceFile&& other) noexcept;
@@ -51,7 +49,6 @@ class DeviceFile {
   // `operation`: LOCK_EX or LOCK_SH of flock(2).
   base::Result<> Lock(bool is_block_device, int operation) const;
   base::Result<> CheckDirect(bool is_block_device) const;
-  static base::Result<DeviceFile> OpenToRead(const std::string& path, bool is_alone);
 
   int fd_ = -1;
   std::string path_;

@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "mffs/check/image_geometry.h"
-#include "mffs/check/volume_copy.h"
 #include "mffs/format/superblock.h"
 #include "mffs/volume_testing.h"
 
@@ -184,41 +183,6 @@ TEST(GrowingVolume, IsNotTakenForAFormerOneThatReachedToTheDevicesEnd) {
   EXPECT_EQ(SegmentsOf(machine), kOldSegments);
   ASSERT_TRUE(Grow(machine));
   EXPECT_EQ(SegmentsOf(machine), kNewSegments);
-}
-
-// A device as another process has it, which opened it before it was made longer.
-class OpenedBeforeGrowth final : public BlockDevice {
- public:
-  explicit OpenedBeforeGrowth(BlockDevice* device) : device_(device) {}
-
-  std::uint64_t size_bytes() const override { return size_bytes_; }
-  const std::string& name() const override { return device_->name(); }
-  base::Result<> FindSize() override {
-    size_bytes_ = device_->size_bytes();
-    return {};
-  }
-  void Write(std::uint64_t, base::ByteSpan, Sync, IoDone) override { ADD_FAILURE() << "it is only read"; }
-  void Read(std::uint64_t offset, base::MutableByteSpan into, IoDone done) override {
-    device_->Read(offset, into, std::move(done));
-  }
-  void Flush(IoDone done) override { device_->Flush(std::move(done)); }
-  void Submit() override { device_->Submit(); }
-  void RegisterBuffers(base::MutableByteSpan) override {}
-
- private:
-  BlockDevice* device_;
-  std::uint64_t size_bytes_ = TestMachine::kDiskBytes;
-};
-
-TEST(GrowingVolume, IsCopiedByABackupThatBeganBeforeItGrew) {
-  UsedVolume used;
-  TestMachine machine(Longer(used.image));
-  OpenAgain(machine, &used.model);
-  OpenedBeforeGrowth of_backup(&machine.device);
-  ASSERT_TRUE(Grow(machine));
-  const auto plan = async::RunTask(machine.context, PlanCopy(&of_backup, 30s));
-  ASSERT_TRUE(plan) << plan.error().message();
-  EXPECT_EQ(plan->superblock.geometry.segment_count, kNewSegments);
 }
 
 }  // namespace

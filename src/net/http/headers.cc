@@ -59,14 +59,6 @@ std::vector<std::string_view> Headers::Tokens(std::string_view name) const {
   return tokens;
 }
 
-std::string_view FindCookie(std::string_view field, std::string_view name) {
-  while (!field.empty()) {
-    const std::string_view pair = mail::Trim(base::TakeUntil(&field, ';'));
-    if (pair.starts_with(name) && pair.substr(name.size()).starts_with('=')) return pair.substr(name.size() + 1);
-  }
-  return {};
-}
-
 double AcceptWeight(std::string_view field, std::string_view media_type) {
   double weight = 0;
   while (!field.empty()) {

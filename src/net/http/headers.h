@@ -40,9 +40,6 @@ class Headers {
   std::vector<Field> fields_;
 };
 
-// The value of one cookie in a Cookie field (RFC 6265 §4.2.1); empty if there is none.
-std::string_view FindCookie(std::string_view field, std::string_view name);
-
 // The weight, 0 to 1, that an Accept field gives to a media type by name (RFC 9110 §12.5.1). Wildcards do not count.
 double AcceptWeight(std::string_view field, std::string_view media_type);
 

@@ -14,14 +14,5 @@ TEST(HttpHeaders, AreFoundAndReplacedWhateverTheCaseOfTheirNames) {
   EXPECT_TRUE(headers == (Headers{{"From", "b"}, {"rcpt", "d"}}));
 }
 
-TEST(HttpHeaders, ACookieIsFoundAmongOthers) {
-  const struct {
-    std::string field;
-    std::string value;
-  } rows[] = {{"", ""},          {"a", ""},         {"a=", ""},          {"a=1", "1"},         {"b=2; a=1", "1"},
-              {"a=1; a=2", "1"}, {"ba=2;a=1", "1"}, {"ab=2; b=a=3", ""}, {"; ;a=1=2;", "1=2"}, {"A=1", ""}};
-  for (const auto& row : rows) EXPECT_EQ(FindCookie(row.field, "a"), row.value) << row.field;
-}
-
 }  // namespace
 }  // namespace net::http

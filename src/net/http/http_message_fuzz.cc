@@ -19,7 +19,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(!PathOf(bytes).contains('?'));
   CHECK(ParseQuery(bytes, 5).size() <= 5);
   CHECK(ParseQuery("?a=" + base::PercentEncode(bytes), 1).at(0).second == bytes);
-  CHECK(!FindCookie(bytes, "a").contains(';'));
   CHECK(ForwardedFault(bytes).empty());
   const double weight = AcceptWeight(bytes, "text/plain");
   CHECK(weight >= 0 && weight <= 1);

@@ -48,7 +48,7 @@ struct BackupRules {
   // Of a folder in a cluster: the node that has it, and whether that is a member.
   std::optional<std::uint32_t> folder_node{};
   bool has_folder_node = true;
-  // When this node was last told of a backup by an older program, which writes no record.
+  // When this node last had a run that is not in the record, because the node was empty.
   std::optional<base::WallTime> unrecorded_run{};
   // The node may have started without its data, and its backups would be taken for those of the site.
   bool may_lack_data = false;
@@ -61,7 +61,7 @@ struct BackupRules {
 
   // When the last success at that target ended.
   std::optional<base::WallTime> LastSuccess(WorkKind kind, std::uint32_t at_target) const;
-  // Nothing: there is none, or it is an older program's and dated in the future.
+  // Nothing: there is none, or it is unrecorded and dated in the future.
   std::optional<std::chrono::seconds> AgeOfLastSuccess(WorkKind kind) const;
   std::vector<BackupFinding> Findings() const;
 };

@@ -39,7 +39,7 @@ constexpr std::chrono::seconds kBackupPeerAnswersWithin{2};
 // If the node is only cut off, its backup and the next one overlap, which the repository tolerates.
 constexpr std::chrono::seconds kClaimOutlivesNodeBy{10};
 
-// An empty file, whose modification time is when an older program last reported a backup.
+// An empty file, whose modification time is that of the last run which could not be recorded.
 std::string LastBackupPath(const NodeConfig& config) {
   return config.data_folder + "/last-backup";
 }

@@ -56,8 +56,6 @@ class BackupService {
   async::Task<base::Result<>> Report(WorkOutcome outcome, pid_t process);
   // What a command has found out about the kept backups. It is dropped if another target is configured.
   async::Task<base::Result<>> ReportDamage(BackupDamage damage, bool is_encrypted);
-  // An older program has backed this node up, or the node is empty.
-  async::Task<base::Result<>> ReportUnrecordedRun();
 
  private:
   using RecordChange = std::function<base::Result<>(BackupRecord* record)>;
@@ -66,6 +64,8 @@ class BackupService {
   async::Task<base::Result<>> RefreshKeyId();
   BackupRules RulesFor(BackupRecord record) const;
   std::optional<std::uint32_t> FolderNode() const;
+  // Notes the time of a run in a file, while the record cannot be written.
+  async::Task<base::Result<>> ReportUnrecordedRun();
   bool IsRunner() const;
   async::Task<base::Result<>> Change(RecordChange change) const;
 

@@ -129,11 +129,6 @@ Answer RecordBackupOutcome(Node::Parts* parts, op::VolumeBackupOutcome request) 
   co_return json::object();
 }
 
-Answer RecordBackupOfOlderProgram(Node::Parts* parts) {
-  CO_RETURN_IF_ERROR(co_await parts->backups->ReportUnrecordedRun());
-  co_return json::object();
-}
-
 std::vector<admin::StatusWarning> BackupFindingsForStatus(const Node::Parts& parts, bool are_warnings) {
   std::vector<admin::StatusWarning> found;
   for (BackupFinding& one : parts.backups->Rules().Findings()) {
@@ -152,7 +147,6 @@ void AddBackupStatusCommands(Node::Parts* parts) {
   table->Add<op::BackupJob>(ShowBackupJob, parts);
   table->Add<op::NodeBackupJob>(ShowBackupJobHere, parts);
   table->Add<op::VolumeBackupOutcome>(RecordBackupOutcome, parts);
-  table->Add<op::VolumeBackupDone>(RecordBackupOfOlderProgram, parts);
 }
 
 std::vector<admin::StatusWarning> BackupWarnings(const Node::Parts& parts) {

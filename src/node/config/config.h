@@ -204,7 +204,6 @@ struct NodeConfig {
   std::vector<std::string> managesieve_listen;
   std::vector<std::string> http_listen;
   std::vector<std::string> http_listen_tls;
-  std::string http_queue_clients{"loopback"};
   std::vector<std::string> public_listen;
   std::vector<std::string> public_listen_tls;
   std::string public_hostname;            // Empty: hostname.

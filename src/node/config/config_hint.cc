@@ -56,6 +56,7 @@ std::string HintAtValue(std::string_view key, std::string_view value) {
 }  // namespace
 
 std::string HintAtKey(std::string_view typed) {
+  if (std::ranges::count(kRemovedKeys, typed) > 0) return "its feature is gone, so remove this line";
   std::vector<std::string_view> same;
   std::vector<std::string_view> elsewhere;
   for (const ConfigKey& key : ConfigKeys()) {

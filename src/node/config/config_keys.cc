@@ -465,14 +465,10 @@ std::vector<ConfigKey> ListenKeys() {
       {"imap.listen", &C::imap_listen, "Listen addresses for IMAP with STARTTLS."},
       {"imap.listen_tls", &C::imap_listen_tls, "Listen addresses for IMAP with implicit TLS."},
       {"http.listen", &C::http_listen,
-       "Listen addresses for `/metrics` (Prometheus), `/healthz`, `/readyz`, `/queue` and `/cluster`. There is no "
+       "Listen addresses for `/metrics` (Prometheus), `/healthz` and `/readyz`. There is no "
        "authentication, so keep them private."},
       {"http.listen_tls", &C::http_listen_tls,
        "Listen addresses for the same pages over HTTPS, with the node's certificate. Keep them private too."},
-      OneOf({"loopback", "all"}, {"http.queue_clients", &C::http_queue_clients,
-                                  "Who may view `/queue`, which shows mail addresses: `loopback` (the node's own "
-                                  "machine) or `all`. Changing the queue there needs a key from `posthorn queue page`.",
-                                  kReload, kPerNode}),
       {"public.listen", &C::public_listen,
        "Listen addresses of the public listener, for plain HTTP on port 80. It serves none of the pages of "
        "`http.listen`."},

@@ -10,6 +10,7 @@
 
 #include "cluster/member/peer_links.h"
 #include "node/config/config.h"
+#include "node/config/config_hint.h"
 #include "node/config/config_text.h"
 #include "node/sessions/listeners.h"
 
@@ -152,6 +153,17 @@ Result<RelocatedConfig> RelocateConfig(std::string_view text, const NewPlace& pl
       return Relocation(std::move(source), *std::move(table), &place).Run();
   }
   return Error(Errc::kInvalid, "it is not valid TOML");
+}
+
+std::string WithoutRemovedKeys(std::string text) {
+  for (const std::string_view key : kRemovedKeys) {
+    const std::optional<toml::table> table = TryParseToml(text);
+    if (!table || !table->at_path(key)) continue;
+    if (table->at_path(key.substr(0, key.rfind('.'))).as_table()->is_inline()) continue;
+    const toml::source_region place = table->at_path(key).node()->source();
+    if (place.begin.line == place.end.line) text.insert(OffsetOfPosition(text, {place.begin.line, 1}), "# ");
+  }
+  return text;
 }
 
 }  // namespace node

@@ -46,5 +46,16 @@ TEST(RelocateConfig, RefusesWhatItCannotEdit) {
   }
 }
 
+TEST(WithoutRemovedKeys, TurnsOnlyTheLineOfSuchAKeyIntoAComment) {
+  EXPECT_EQ(WithoutRemovedKeys("# Für alle.\n[http]\nqueue_clients = \"all\"  # Ours.\nlisten = []\n"),
+            "# Für alle.\n[http]\n# queue_clients = \"all\"  # Ours.\nlisten = []\n");
+  EXPECT_EQ(WithoutRemovedKeys("http.queue_clients = 'all'\r\ndev = true\r\n"),
+            "# http.queue_clients = 'all'\r\ndev = true\r\n");
+  for (const char* const kept : {"http = {listen = [], queue_clients = \"all\"}\n", "[http]\nlisten = []\n",
+                                 "[http]\nqueue_clients = \"\"\"\nall\"\"\"\n", "no TOML"}) {
+    EXPECT_EQ(WithoutRemovedKeys(kept), kept);
+  }
+}
+
 }  // namespace
 }  // namespace node

@@ -91,6 +91,8 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"lmtp.socket = \"lmtp\"", "must be an absolute path"},
            Row{"colour = 1", "no such key; docs/reference/configuration.md lists all"},
            Row{"[Mail]\ndomain = [\"a.test\"]", "no such key; it is mail.domains"},
+           Row{"[http]\nqueue_clients = \"all\"", ":2: configuration key http.queue_clients: "},
+           Row{"http.queue_clients = \"loopback\"", "remove this line"},
            Row{"mail-domains = 1", "no such key"},
            Row{"[mail]\nsize-max = 1", "it is mail.size_max"},
            Row{"domains = [\"a.test\"]", "it is mail.domains"},

@@ -146,8 +146,6 @@ constexpr std::tuple kOfParts{
             [](Node::Parts* parts, const auto& settings) { parts->search_index->SetSettings(settings); }},
     Setting{AttachmentSettingsOf,
             [](Node::Parts* parts, const auto& settings) { parts->search_index->documents()->SetSettings(settings); }},
-    Setting{IsQueuePageForLoopbackOnly,
-            [](Node::Parts* parts, bool is_so) { parts->queue_pages->SetForLoopbackOnly(is_so); }},
 };
 
 template <class Settings>
@@ -222,10 +220,6 @@ std::string PostmasterOf(const NodeConfig& config) {
 
 std::string ReportContactOf(const NodeConfig& config) {
   return "postmaster@" + (config.domains.empty() ? config.HostName() : config.domains.front());
-}
-
-bool IsQueuePageForLoopbackOnly(const NodeConfig& config) {
-  return config.http_queue_clients != "all";
 }
 
 namespace {

@@ -19,7 +19,6 @@ void SetCourierOptions(Node::Parts* parts, deliver::LocalCourierOptions options)
 std::string PostmasterOf(const NodeConfig& config);
 // The sender and contact of DMARC and TLS reports: a role address, so that no user's own address is disclosed.
 std::string ReportContactOf(const NodeConfig& config);
-bool IsQueuePageForLoopbackOnly(const NodeConfig& config);
 
 // What SMTP, POP3 and IMAP sessions look up each time that they need it. On the shard.
 void SetSessionSettings(Node::Parts* parts, const NodeConfig& config);

@@ -1,17 +1,13 @@
-// What `posthorn backup --cluster` asks of each node. docs/format/cluster-words.md, "Commands for a backup"
+// What `posthorn backup` asks of each node. docs/format/cluster-words.md, "Commands for a backup"
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "admin/operations/node.h"
 #include "node/node.h"
 #include "node/node_parts.h"
 
 namespace node {
-
-// The configuration, and the files that it names: with them an empty machine is what this one was. Absolute paths.
-std::vector<std::string> FilesToBackUp(const std::string& config_path, const NodeConfig& config);
 
 // A backup gives away all mail and keys, so membership in the socket's group is not enough. Errors: kDenied.
 base::Result<> CheckMayBackUp(const admin::Caller& caller);

@@ -17,7 +17,7 @@ BackupDevice::BackupDevice(async::Executor executor, BackupFolder folder, Backup
       folder_(std::move(folder)),
       run_(std::move(run)),
       name_(fmt::format("{} of {}", folder_.path(), run_.name)) {
-  for (const mffs::CopiedSegment& segment : run_.volume.segments) segments_.emplace(segment.segment, segment);
+  for (const CopiedSegment& segment : run_.volume.segments) segments_.emplace(segment.segment, segment);
 }
 
 void BackupDevice::Write(std::uint64_t, base::ByteSpan, mffs::Sync, mffs::IoDone done) {
@@ -64,8 +64,7 @@ Result<> BackupDevice::ReadRange(std::uint64_t offset, base::MutableByteSpan int
   return {};
 }
 
-Result<> BackupDevice::ReadSegment(const mffs::CopiedSegment& segment, std::uint64_t offset,
-                                   base::MutableByteSpan into) {
+Result<> BackupDevice::ReadSegment(const CopiedSegment& segment, std::uint64_t offset, base::MutableByteSpan into) {
   // Later runs may have added blocks behind the end that this one knows.
   const std::uint64_t blocks_end = segment.end_sector * mffs::kSectorBytes;
   const std::uint64_t summary = segment.summary_sector * mffs::kSectorBytes;

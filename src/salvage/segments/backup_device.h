@@ -36,13 +36,13 @@ class BackupDevice final : public mffs::BlockDevice {
  private:
   void Refuse(mffs::IoDone done);
   base::Result<> ReadRange(std::uint64_t offset, base::MutableByteSpan into);
-  base::Result<> ReadSegment(const mffs::CopiedSegment& segment, std::uint64_t offset, base::MutableByteSpan into);
+  base::Result<> ReadSegment(const CopiedSegment& segment, std::uint64_t offset, base::MutableByteSpan into);
 
   async::Executor executor_;
   BackupFolder folder_;  // The worker reads from it.
   BackupRun run_;
   std::string name_;
-  std::map<std::uint32_t, mffs::CopiedSegment> segments_;
+  std::map<std::uint32_t, CopiedSegment> segments_;
   async::WorkerPool worker_{{.name = "backup"}};  // Last: it is gone before what its thread uses.
 };
 

@@ -9,7 +9,6 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 #include <fcntl.h>
 #include <fmt/format.h>
 
@@ -28,16 +27,8 @@ using base::Result;
 namespace {
 
 constexpr std::string_view kRunEnding = ".backup.json";
-constexpr std::string_view kUnfinishedRun = ".unfinished";
 constexpr std::uint64_t kBackupVersion = 1;
-constexpr std::uint64_t kVersionWithSharedSegments = 2;
 constexpr std::uint64_t kVersionWithVariants = 3;
-
-std::string SuperblockText(const mffs::Superblock& superblock) {
-  std::vector<std::byte> sector(mffs::kSectorBytes);
-  mffs::EncodeSuperblock(superblock, 0, sector);
-  return base::ToHex(base::ByteSpan(sector).first(mffs::Superblock::kUsedSize));
-}
 
 Result<mffs::Superblock> ParseSuperblock(std::string_view text) {
   std::vector<std::byte> sector(mffs::kSectorBytes);
@@ -47,18 +38,22 @@ Result<mffs::Superblock> ParseSuperblock(std::string_view text) {
   return mffs::DecodeSuperblock(sector, 0);
 }
 
-json::object ToJson(const BackupRun& run, std::uint64_t version) {
-  json::object out{{"version", version}, {"program", run.program}, {"taken", base::MicrosOf(run.taken)}};
-  for (auto& member : PlanToJson(run.volume)) out[member.key()] = std::move(member.value());
-  json::array files;
-  for (const std::string& file : run.files) files.emplace_back(file);
-  out["files"] = std::move(files);
-  out["compared"] = run.is_compared;
-  if (run.new_volume_mark) out["new_volume"] = *run.new_volume_mark;
-  json::array variants;
-  for (const auto& [segment, variant] : run.variants) variants.push_back(json::array{segment, variant});
-  if (!variants.empty()) out["variants"] = std::move(variants);
-  return out;
+Result<CopyPlan> PlanFromJson(const json::object& in) {
+  CopyPlan plan;
+  ASSIGN_OR_RETURN(plan.superblock, ParseSuperblock(in.at("superblock").as_string()));
+  const mffs::Geometry& geometry = plan.superblock.geometry;
+  for (const json::value& row : in.at("segments").as_array()) {
+    const json::array& numbers = row.as_array();
+    const CopiedSegment segment{.segment = numbers.at(0).to_number<std::uint32_t>(),
+                                .generation = numbers.at(1).to_number<std::uint32_t>(),
+                                .end_sector = numbers.at(2).to_number<std::uint32_t>(),
+                                .summary_sector = numbers.at(3).to_number<std::uint32_t>()};
+    const bool fits = segment.segment < geometry.segment_count && segment.end_sector <= geometry.footer_sector() &&
+                      segment.summary_sector <= geometry.footer_sector();
+    if (!fits) return Error(Errc::kCorrupt, "it names a segment that the volume does not have");
+    plan.segments.push_back(segment);
+  }
+  return plan;
 }
 
 Result<BackupRun> RunFromJson(const json::object& in) {
@@ -68,7 +63,6 @@ Result<BackupRun> RunFromJson(const json::object& in) {
   }
   BackupRun run;
   run.taken = base::WallTimeOf(in.at("taken").to_number<std::int64_t>());
-  run.program = in.at("program").as_string();
   ASSIGN_OR_RETURN(run.volume, PlanFromJson(in));
   for (const json::value& file : in.at("files").as_array()) run.files.emplace_back(file.as_string());
   run.is_compared = in.contains("compared") && in.at("compared").as_bool();
@@ -81,45 +75,10 @@ Result<BackupRun> RunFromJson(const json::object& in) {
 
 }  // namespace
 
-SegmentName BackupRun::NameOf(const mffs::CopiedSegment& segment) const {
+SegmentName BackupRun::NameOf(const CopiedSegment& segment) const {
   const auto variant = variants.find(segment.segment);
   return {volume.superblock.geometry.uuid, segment.segment, segment.generation,
           variant == variants.end() ? 0 : variant->second};
-}
-
-void StoredSegment::Include(const mffs::CopiedSegment& segment) {
-  end_sector = std::max(end_sector, segment.end_sector);
-  if (segment.summary_sector != 0) summary_sector = segment.summary_sector;
-}
-
-json::object PlanToJson(const mffs::CopyPlan& plan) {
-  json::array segments;
-  for (const mffs::CopiedSegment& segment : plan.segments) {
-    segments.push_back(json::array{segment.segment, segment.generation, segment.end_sector, segment.summary_sector});
-  }
-  return {{"superblock", SuperblockText(plan.superblock)}, {"segments", std::move(segments)}};
-}
-
-Result<mffs::CopyPlan> PlanFromJson(const json::object& in) {
-  try {
-    mffs::CopyPlan plan;
-    ASSIGN_OR_RETURN(plan.superblock, ParseSuperblock(in.at("superblock").as_string()));
-    const mffs::Geometry& geometry = plan.superblock.geometry;
-    for (const json::value& row : in.at("segments").as_array()) {
-      const json::array& numbers = row.as_array();
-      const mffs::CopiedSegment segment{.segment = numbers.at(0).to_number<std::uint32_t>(),
-                                        .generation = numbers.at(1).to_number<std::uint32_t>(),
-                                        .end_sector = numbers.at(2).to_number<std::uint32_t>(),
-                                        .summary_sector = numbers.at(3).to_number<std::uint32_t>()};
-      const bool fits = segment.segment < geometry.segment_count && segment.end_sector <= geometry.footer_sector() &&
-                        segment.summary_sector <= geometry.footer_sector();
-      if (!fits) return Error(Errc::kCorrupt, "it names a segment that the volume does not have");
-      plan.segments.push_back(segment);
-    }
-    return plan;
-  } catch (const std::exception& error) {  // Of Boost.JSON: a member is missing or of another kind.
-    return Error(Errc::kCorrupt, fmt::format("its list of segments cannot be read: {}", error.what()));
-  }
 }
 
 Result<BackupFile> ReadBackupFile(const std::string& path) {
@@ -131,18 +90,10 @@ Result<BackupFile> ReadBackupFile(const std::string& path) {
 }
 
 Result<BackupFolder> BackupFolder::OpenToWrite(const std::string& path) {
-  if (ClusterBackup::IsAt(path))
-    return Error(Errc::kInvalid, path + " holds backups of a whole cluster: add --cluster, or name another folder");
   ASSIGN_OR_RETURN(base::Descriptor folder, LockBackupFolder(path));
   BackupFolder opened(path, std::move(folder));
   RETURN_IF_ERROR(opened.FindRuns());
   RETURN_IF_ERROR(opened.OpenSegments());
-  std::error_code failed;
-  if (opened.runs_.empty() && !opened.shares_segments_ && !fs::exists(path + "/volumes", failed) &&
-      !IsFreeForSegments(path)) {
-    return Error(Errc::kInvalid, path + " holds something that is not a backup: name an empty folder, or a new one");
-  }
-  RETURN_IF_ERROR(opened.NoteSegments());
   return opened;
 }
 
@@ -161,8 +112,7 @@ Result<BackupFolder> BackupFolder::OpenToRead(const std::string& path) {
 
 Result<> BackupFolder::OpenSegments() {
   ASSIGN_OR_RETURN(segments_, ClusterBackup::OpenSegmentsOfNode(path_));
-  shares_segments_ = segments_ != nullptr;
-  if (!shares_segments_) segments_ = MakeSegmentFiles(path_ + "/volumes");
+  if (segments_ == nullptr) segments_ = MakeSegmentFiles(path_ + "/volumes");
   return {};
 }
 
@@ -198,90 +148,15 @@ bool BackupFolder::LacksOwnCheckpoint(const BackupRun& run) const {
     if (name >= run.name) break;
     const auto earlier = ReadRun(name);
     if (!earlier) continue;
-    for (const mffs::CopiedSegment& segment : earlier->volume.segments) {
+    for (const CopiedSegment& segment : earlier->volume.segments) {
       if (earlier->NameOf(segment) == of_root) end_sector = segment.end_sector;
     }
   }
   return root.offset < end_sector * mffs::kSectorBytes;
 }
 
-Result<> BackupFolder::NoteSegments() {
-  for (const std::string& name : runs_) {
-    const auto run = ReadRun(name);
-    if (!run && run.error().code() != Errc::kCorrupt) return Error(run.error());
-    if (!run) continue;  // Its segments are copied again.
-    for (const mffs::CopiedSegment& segment : run->volume.segments) {
-      const SegmentName used = run->NameOf(segment);
-      StoredSegment stored = Have(used.volume, segment);
-      if (used.variant < stored.name.variant) continue;
-      if (used != stored.name) stored = {.name = used};
-      stored.Include(segment);
-      Note(stored);
-    }
-  }
-  return {};
-}
-
-StoredSegment BackupFolder::Have(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) const {
-  const auto known = have_.find({mffs::ToString(volume), {segment.segment, segment.generation}});
-  if (known != have_.end()) return known->second;
-  return {.name = {volume, segment.segment, segment.generation}};
-}
-
-void BackupFolder::Note(const StoredSegment& stored) {
-  have_[{mffs::ToString(stored.name.volume), {stored.name.segment, stored.name.generation}}] = stored;
-}
-
 std::string PathOfCopy(const std::string& folder, const std::string& path) {
   return fmt::format("{}/configuration{}", folder, (fs::path("/") / path).lexically_normal().string());
-}
-
-Result<> BackupFolder::AddFile(const std::string& path, const BackupFile& file) {
-  const std::string target = PathOfCopy(path_, path);
-  std::error_code failed;
-  fs::create_directories(fs::path(target).parent_path(), failed);
-  // The backup's folder may be open to all, as a mount point is, and the copies keep their modes.
-  if (!failed) fs::permissions(path_ + "/configuration", fs::perms::owner_all, failed);
-  if (failed) return BackupError("make the folder of " + target, failed.value());
-  const std::string unfinished = target + std::string(kUnfinishedRun);
-  RETURN_IF_ERROR(WriteDurableFile(unfinished, file.bytes));
-  // Whoever may read it here may read it where it is restored: the node's user, for one.
-  fs::permissions(unfinished, file.mode, failed);
-  if (failed) return BackupError("write " + target, failed.value());
-  fs::rename(unfinished, target, failed);
-  if (failed) return BackupError("write " + target, failed.value());
-  return {};
-}
-
-Result<> BackupFolder::AddRun(const BackupRun& run) {
-  const std::string path = fmt::format("{}/{}{}", path_, run.name, kRunEnding);
-  const std::string unfinished = fmt::format("{}/.{}{}", path_, run.name, kUnfinishedRun);
-  std::uint64_t version = shares_segments_ ? kVersionWithSharedSegments : kBackupVersion;
-  if (!run.variants.empty()) version = kVersionWithVariants;
-  RETURN_IF_ERROR(WriteDurableFile(unfinished, json::serialize(ToJson(run, version))));
-  RETURN_IF_ERROR(segments_->Sync(run.volume.superblock.geometry.uuid));
-  std::error_code failed;
-  fs::rename(unfinished, path, failed);
-  if (failed) return BackupError("write " + path, failed.value());
-  RETURN_IF_ERROR(SyncBackupFolder(path_));
-  runs_.push_back(run.name);
-  return {};
-}
-
-Result<> BackupFolder::Prune(std::size_t keep) {
-  VolumesByRun volumes;
-  for (const std::string& name : runs_) RETURN_IF_ERROR(AddVolumeOf(name, &volumes[name]));
-  return RemoveRunsExcept(RunsToKeep(volumes, keep));
-}
-
-Result<> BackupFolder::AddVolumeOf(const std::string& name, std::set<std::string>* volumes) const {
-  const auto run = ReadRun(name);
-  if (run) {
-    volumes->insert(mffs::ToString(run->volume.superblock.geometry.uuid));
-  } else if (run.error().code() != Errc::kCorrupt) {
-    return Error(run.error());
-  }
-  return {};
 }
 
 Result<> BackupFolder::RemoveRunsExcept(const std::vector<std::string>& kept) {
@@ -300,7 +175,7 @@ Result<> BackupFolder::RemoveUnneeded() const {
   for (const std::string& name : runs_) {
     const auto run = ReadRun(name);
     if (!run) return {};  // Nobody knows what it needs.
-    for (const mffs::CopiedSegment& segment : run->volume.segments) {
+    for (const CopiedSegment& segment : run->volume.segments) {
       needed.insert(run->NameOf(segment).ToString());
     }
   }

@@ -17,8 +17,6 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "backup/target/target.h"
-#include "base/empty_folder.h"
 #include "base/write_all.h"
 
 namespace salvage {
@@ -51,33 +49,13 @@ Result<std::string> ReadWholeFile(const std::string& path) {
   return std::move(text).str();
 }
 
-Result<> SyncBackupFolder(const std::string& path) {
-  const base::Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.get() < 0 || ::fsync(folder.get()) != 0) return BackupError("write " + path, errno);
-  return {};
-}
-
 Result<base::Descriptor> LockBackupFolder(const std::string& path) {
-  std::error_code failed;
-  const bool is_new = !fs::exists(path, failed);
-  fs::create_directories(path, failed);
-  if (failed) return BackupError("make " + path, failed.value());
-  if (is_new) fs::permissions(path, fs::perms::owner_all, failed);
   base::Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (folder.get() < 0) return BackupError("open " + path, errno);
   if (::flock(folder.get(), LOCK_EX | LOCK_NB) != 0) {
     return Error(Errc::kBusy, "another backup into " + path + " is running; wait for its end");
   }
   return folder;
-}
-
-bool IsFreeForSegments(const std::string& folder) {
-  std::error_code failed;
-  const fs::directory_iterator entries(folder, failed);
-  return !failed && std::all_of(begin(entries), end(entries), [](const fs::directory_entry& entry) {
-    const std::string name = entry.path().filename().string();
-    return base::IsFileSystemEntry(name) || name.starts_with(backup::kRepositoryPrefix);
-  });
 }
 
 Result<std::vector<std::string>> ListNamesEndingWith(const std::string& folder, std::string_view ending) {
@@ -101,21 +79,6 @@ Result<std::string> ChooseRun(const std::string& folder, const std::vector<std::
   if (name.empty() && !runs.empty()) return runs.back();
   if (const auto run = std::ranges::find(runs, WithoutListedTime(name)); run != runs.end()) return *run;
   return Error(Errc::kNotFound, fmt::format("{} has no backup \"{}\"; it has {}", folder, name, fmt::join(runs, ", ")));
-}
-
-std::vector<std::string> RunsToKeep(const VolumesByRun& runs, std::size_t keep) {
-  const auto is_current = [&runs](const std::string& volume) { return runs.rbegin()->second.contains(volume); };
-  std::vector<std::string> kept;
-  std::set<std::string> kept_volumes;
-  for (auto run = runs.rbegin(); run != runs.rend(); ++run) {
-    const auto& [name, volumes] = *run;
-    const bool is_spared = std::ranges::none_of(volumes, is_current) && !std::ranges::includes(kept_volumes, volumes);
-    if (kept.size() >= keep && !is_spared) continue;
-    kept.push_back(name);
-    kept_volumes.insert(volumes.begin(), volumes.end());
-  }
-  std::ranges::reverse(kept);
-  return kept;
 }
 
 }  // namespace salvage

@@ -45,7 +45,7 @@ Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup,
                   .is_copy = (record.header.flags & mffs::RecordHeader::kCopy) != 0});
   };
   scan.only_segments.emplace();
-  for (const mffs::CopiedSegment& copied : backup->run().volume.segments) scan.only_segments->push_back(copied.segment);
+  for (const CopiedSegment& copied : backup->run().volume.segments) scan.only_segments->push_back(copied.segment);
   scan.progress = [&options](std::uint64_t done, std::uint64_t total) {
     if (options.progress) options.progress("segments", done, total);
   };

@@ -1,11 +1,9 @@
 #include "salvage/segments/cluster_backup.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -15,7 +13,6 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
 #include "salvage/segments/backup_folder.h"
@@ -59,28 +56,10 @@ bool ClusterBackup::IsAt(const std::string& path) {
   return fs::exists(SharedSegmentsPath(path), failed);
 }
 
-Result<ClusterBackup> ClusterBackup::OpenToWrite(const std::string& path) {
-  ASSIGN_OR_RETURN(base::Descriptor lock, LockBackupFolder(path));
-  if (!IsAt(path)) {
-    std::error_code failed;
-    for (const char* const ending : {".unfinished", ".unfinished-journal"})
-      fs::remove(SharedSegmentsPath(path) + ending, failed);
-    if (!IsFreeForSegments(path)) {
-      return Error(Errc::kInvalid,
-                   path + " holds something that is not a backup of a cluster: name an empty folder, or a new one");
-    }
-    RETURN_IF_ERROR(SharedSegments::Create(SharedSegmentsPath(path)));
-  }
-  ASSIGN_OR_RETURN(std::vector<std::string> runs, ListNamesEndingWith(path, kClusterRunEnding));
-  return ClusterBackup(path, std::move(lock), std::move(runs));
-}
-
 Result<ClusterBackup> ClusterBackup::OpenToRead(const std::string& path) {
   ASSIGN_OR_RETURN(std::vector<std::string> runs, ListNamesEndingWith(path, kClusterRunEnding));
-  if (runs.empty())
-    return Error(Errc::kNotFound,
-                 path + " holds no complete backup of a cluster; `posthorn backup --cluster` makes one");
-  return ClusterBackup(path, base::Descriptor(-1), std::move(runs));
+  if (runs.empty()) return Error(Errc::kNotFound, path + " holds no complete backup of a cluster");
+  return ClusterBackup(path, std::move(runs));
 }
 
 Result<std::unique_ptr<SegmentStore>> ClusterBackup::OpenSegmentsOfNode(const std::string& folder) {
@@ -99,17 +78,6 @@ std::string ClusterBackup::MemoryPathOf(const std::string& run, std::uint32_t no
   return fmt::format("{}/{}{}/{}", path_, run, kMemoryFolderEnding, node);
 }
 
-Result<> ClusterBackup::AddMemory(const std::string& run, std::uint32_t node, const std::string& copy) const {
-  const fs::path path = MemoryPathOf(run, node);
-  std::error_code failed;
-  fs::create_directories(path.parent_path(), failed);
-  if (!failed) fs::permissions(path.parent_path(), fs::perms::owner_all, failed);
-  if (failed) return BackupError("write into " + path_, failed.value());
-  ASSIGN_OR_RETURN(const std::string bytes, ReadWholeFile(copy));
-  RETURN_IF_ERROR(WriteDurableFile(path.string(), bytes));
-  return SyncBackupFolder(path.parent_path().string());
-}
-
 std::vector<std::string> ClusterBackup::NodeFolders() const {
   std::vector<std::string> folders;
   std::error_code failed;
@@ -117,14 +85,6 @@ std::vector<std::string> ClusterBackup::NodeFolders() const {
     if (entry.is_directory(failed)) folders.push_back(entry.path().string());
   }
   return folders;
-}
-
-std::vector<std::string> ClusterBackup::NamesInUse() const {
-  std::set<std::string> names(runs_.begin(), runs_.end());
-  for (const std::string& path : NodeFolders()) {
-    if (const auto folder = BackupFolder::OpenToRead(path)) names.insert(folder->runs().begin(), folder->runs().end());
-  }
-  return {names.begin(), names.end()};
 }
 
 Result<ClusterRun> ClusterBackup::FindRun(const std::string& name) const {
@@ -139,34 +99,6 @@ Result<ClusterRun> ClusterBackup::FindRun(const std::string& name) const {
   } catch (const std::exception& error) {  // Of Boost.JSON: no JSON, or a member is missing or of another kind.
     return Error(Errc::kCorrupt, fmt::format("{} cannot be read: {}", path, error.what()));
   }
-}
-
-Result<> ClusterBackup::AddRun(const ClusterRun& run, std::size_t keep) {
-  json::array nodes;
-  for (const ClusterRun::Node& node : run.nodes)
-    nodes.push_back(json::object{{"node", node.number}, {"address", node.address}});
-  const std::string unfinished = path_ + "/.run.unfinished";
-  RETURN_IF_ERROR(WriteDurableFile(
-      unfinished, json::serialize(json::object{{"version", kClusterRunVersion}, {"nodes", std::move(nodes)}})));
-  RETURN_IF_ERROR(SyncBackupFolder(path_ + "/nodes"));
-  std::error_code failed;
-  fs::rename(unfinished, fmt::format("{}/{}{}", path_, run.name, kClusterRunEnding), failed);
-  if (failed) return BackupError("write into " + path_, failed.value());
-  RETURN_IF_ERROR(SyncBackupFolder(path_));
-  runs_.push_back(run.name);
-  return runs_.size() <= keep ? Result<>() : Prune(keep);
-}
-
-Result<> ClusterBackup::Prune(std::size_t keep) {
-  VolumesByRun volumes;
-  for (const std::string& name : runs_) volumes[name] = {};
-  for (const std::string& path : NodeFolders()) {
-    ASSIGN_OR_RETURN(const BackupFolder folder, BackupFolder::OpenToWrite(path));
-    for (const std::string& name : folder.runs()) {
-      if (volumes.contains(name)) RETURN_IF_ERROR(folder.AddVolumeOf(name, &volumes[name]));
-    }
-  }
-  return RemoveRunsExcept(RunsToKeep(volumes, keep));
 }
 
 Result<> ClusterBackup::RemoveRunsExcept(const std::vector<std::string>& kept) {

@@ -7,7 +7,6 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -45,42 +44,6 @@ class SegmentFiles final : public SegmentStore {
     return {};
   }
 
-  Result<> Begin(const SegmentName& name) override {
-    const std::string path = PathOf(name);
-    std::error_code failed;
-    fs::create_directories(fs::path(path).parent_path(), failed);
-    if (failed) return BackupError("make the folder of " + path, failed.value());
-    writing_ = base::Descriptor(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
-    if (writing_.get() < 0) return BackupError("write " + path, errno);
-    written_bytes_ = 0;
-    return {};
-  }
-
-  Result<> Write(std::uint64_t offset, std::string_view bytes) override {
-    written_bytes_ += bytes.size();
-    while (!bytes.empty()) {
-      const ssize_t written = ::pwrite(writing_.get(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
-      if (written < 0 && errno == EINTR) continue;
-      if (written < 0) return BackupError("write into " + folder_, errno);
-      bytes.remove_prefix(static_cast<std::size_t>(written));
-      offset += static_cast<std::uint64_t>(written);
-    }
-    return {};
-  }
-
-  Result<std::uint64_t> End() override {
-    if (::fdatasync(writing_.get()) != 0) return BackupError("write into " + folder_, errno);
-    // What is written once and read perhaps never takes no memory from the node's own files.
-    ::posix_fadvise(writing_.get(), 0, 0, POSIX_FADV_DONTNEED);
-    writing_ = base::Descriptor(-1);
-    return written_bytes_;
-  }
-
-  Result<> Sync(const mffs::Uuid& volume) override {
-    RETURN_IF_ERROR(SyncBackupFolder(folder_ + "/" + mffs::ToString(volume)));
-    return SyncBackupFolder(folder_);
-  }
-
   Result<> RemoveAllBut(const std::set<std::string>& needed) override {
     std::error_code failed;
     std::vector<fs::path> unneeded;
@@ -96,8 +59,6 @@ class SegmentFiles final : public SegmentStore {
   std::string PathOf(const SegmentName& name) const { return folder_ + "/" + name.ToString(); }
 
   const std::string folder_;
-  base::Descriptor writing_{-1};
-  std::uint64_t written_bytes_ = 0;
   base::Descriptor reading_{-1};
   SegmentName read_last_;
 };

@@ -5,7 +5,6 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <string_view>
 
 #include "base/bytes.h"
 #include "base/result.h"
@@ -32,14 +31,6 @@ class SegmentStore {
 
   // Errors: kNotFound, kIo, kCorrupt.
   virtual base::Result<> Read(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) = 0;
-
-  // ---- One segment at a time. Each stretch of it begins where a block does, or behind the last one. ----
-  virtual base::Result<> Begin(const SegmentName& name) = 0;
-  virtual base::Result<> Write(std::uint64_t offset, std::string_view bytes) = 0;
-  // Makes the bytes durable. Returns how many the store has more than before.
-  virtual base::Result<std::uint64_t> End() = 0;
-  // Makes it durable that the volume's segments are there.
-  virtual base::Result<> Sync(const mffs::Uuid& volume) = 0;
 
   // `needed`: as SegmentName::ToString().
   virtual base::Result<> RemoveAllBut(const std::set<std::string>& needed) = 0;

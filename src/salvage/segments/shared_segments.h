@@ -8,9 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 #include "base/result.h"
 #include "salvage/segments/segment_store.h"
@@ -22,19 +20,13 @@ namespace salvage {
 // are equal. So a segment is cut at the bodies, which are kept by their digests. It reads back byte for byte, and a
 // segment that cannot be understood is merely not shared.
 //
-// An object has the segments of one node. Memory: one segment while it is written.
+// An object has the segments of one node.
 class SharedSegments final : public SegmentStore {
  public:
-  // Makes an empty file, readable by its owner only.
-  static base::Result<> Create(const std::string& path);
   // Errors: as search::Database.
   static base::Result<std::unique_ptr<SharedSegments>> Open(const std::string& path, std::string node);
 
   base::Result<> Read(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) override;
-  base::Result<> Begin(const SegmentName& name) override;
-  base::Result<> Write(std::uint64_t offset, std::string_view bytes) override;
-  base::Result<std::uint64_t> End() override;
-  base::Result<> Sync(const mffs::Uuid& /*volume*/) override { return {}; }
   // Their bodies stay until RemoveUnusedBodies().
   base::Result<> RemoveAllBut(const std::set<std::string>& needed) override;
 
@@ -42,11 +34,6 @@ class SharedSegments final : public SegmentStore {
   base::Result<> RemoveUnusedBodies();
 
  private:
-  struct Stretch {
-    std::uint64_t offset = 0;
-    std::string bytes;
-  };
-
   SharedSegments(std::string path, search::Database database, std::string node)
       : path_(std::move(path)), database_(std::move(database)), node_(std::move(node)) {}
   // Errors: kNotFound.
@@ -55,17 +42,11 @@ class SharedSegments final : public SegmentStore {
   base::Result<> ReadAroundDamage(std::uint64_t offset, base::MutableByteSpan into);
   base::Result<> CopyPieces(std::uint64_t first, std::uint64_t end, std::uint64_t offset, base::MutableByteSpan into);
   base::Result<> InTransaction(const std::function<base::Result<>()>& change);
-  base::Result<> Store(std::int64_t id, const Stretch& stretch);
-  base::Result<> StoreBody(std::int64_t id, std::uint64_t offset, std::string_view body);
-  base::Result<> StoreOwnBytes(std::int64_t id, std::uint64_t offset, std::string_view bytes);
 
   const std::string path_;
   search::Database database_;
   const std::string node_;
   std::optional<std::pair<SegmentName, std::int64_t>> read_last_;
-  SegmentName writing_;
-  std::vector<Stretch> unwritten_;
-  std::uint64_t added_bytes_ = 0;
 };
 
 }  // namespace salvage

@@ -89,14 +89,6 @@ class BackupTest(BackupCase):
         self.assertEqual(runs[-1], "2099-01-01T000001Z")
         self.assertNotIn(first, runs)
 
-    def test_a_folder_that_is_named_like_a_subcommand_still_gets_its_backups(self):
-        def run_in_folder(*arguments):
-            command = [POSTHORN, "--config", self.node.config, "--json", *arguments]
-            return json.loads(subprocess.run(command, cwd=self.folder, capture_output=True, check=True).stdout)
-        self.node.start()
-        names = [run_in_folder("backup", folder)["name"] for folder in ("./verify", "verify")]
-        self.assertEqual(run_in_folder("restore", "verify", "--list")["runs"], names)
-
     def test_the_root_of_a_file_system_counts_as_an_empty_folder(self):
         def mount_point(name):
             os.makedirs(os.path.join(self.folder, name, "lost+found"))
@@ -305,7 +297,7 @@ class VolumeHistoryTest(BackupCase):
             return "".join(row["note"] for row in self.posthorn("status")["notes"] if row["key"] == "backup")
         self.assertIn("no backup", note())
         health = self.posthorn("status")["health"]
-        self.node.call("volume.backup_done")  # As an older program reports, whose time is that of a file.
+        pathlib.Path(self.node.folder, "last-backup").touch()  # As a node notes a run while it is empty.
         for hours, expected in ((25, "^$"), (27, "27 hours old"), (-48, "in the future")):
             self.node.stop()
             os.utime(os.path.join(self.node.folder, "last-backup"), (0, time.time() - hours * 3600))

@@ -69,16 +69,10 @@ class ClusterRunsTest(ClusterCase):
             subjects[report["name"]] = subject
             return report
 
-        upgrade(nodes[0])
-        self.assertNotIn("messages", back_up_with_mail(nodes[0]))
-        back_up_with_mail(nodes[1], "--cluster")
-        key = os.path.join(self.folder, "key")
-        nodes[0].run("backup", "key", key)
-        self.assertIn("finish the upgrade", nodes[0].run("backup", folder + "-encrypted", "--key-file", key, check=False).stderr)
-
-        upgrade(nodes[1])
-        upgrade(nodes[2])
-        wait_until(lambda: "messages" in back_up_with_mail(nodes[2], "--keep", "100"), "a backup in the new format", PATIENCE)
+        for node in nodes:
+            back_up_with_mail(node, "--keep", "100")
+            upgrade(node)
+            back_up_with_mail(node, "--keep", "100")
         self.assertEqual(listed_runs(nodes[0], folder), list(subjects))
         for count, run in enumerate(subjects, 1):
             listing = json.loads(nodes[0].run("restore", folder, "--list", "--account", ALICE, "--run", run, "--json").stdout)

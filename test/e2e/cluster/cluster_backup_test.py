@@ -106,7 +106,7 @@ class ClusterBackupTest(ClusterCase):
 
         def back_up(subject, *options):
             self.send(node, ALICE, subject)
-            return json.loads(node.run("backup", folder, "--cluster", "--json", *options).stdout)["name"]
+            return json.loads(node.run("backup", folder, "--json", *options).stdout)["name"]
 
         def restored(name):
             node.kill()
@@ -141,7 +141,7 @@ class ClusterBackupTest(ClusterCase):
         folder = os.path.join(self.folder, "backup")
         sent = self.send_to_all(front, SIZES)
         await_packed(*nodes)
-        first = json.loads(front.run("backup", folder, "--cluster", "--json").stdout)
+        first = json.loads(front.run("backup", folder, "--json").stdout)
         self.assertEqual((first["nodes"], first["faults"]), ([1, 2, 3, 4], []))
         # Each mail once, and without its base64, which makes 57 bytes of 78.
         self.assertGreater(first["bytes"], 0.73 * sent)
@@ -154,7 +154,7 @@ class ClusterBackupTest(ClusterCase):
         known = {user: self.contents(home, user) for user in USERS}
         for node in nodes:  # Nobody listens at its route, so it stays in that node's queue.
             self.send(node, "you@far.test", "queued")
-        second = json.loads(home.run("backup", folder, "--cluster", "--json", "--keep", "1").stdout)
+        second = json.loads(home.run("backup", folder, "--json", "--keep", "1").stdout)
         self.assertLess(second["bytes_copied"], sent / 50)
         self.assertEqual(listed_runs(front, folder), [second["name"]])
         for node in nodes:
@@ -175,7 +175,7 @@ class ClusterBackupTest(ClusterCase):
         self.assertIn("while a node is down", self.inbox(home))
         fresh = os.path.join(self.folder, "fresh")
         for target in (folder, fresh):
-            lacking = home.run("backup", target, "--cluster", "--keep", "1", check=False)
+            lacking = home.run("backup", target, "--keep", "1", check=False)
             self.assertEqual(lacking.returncode, 1)
             self.assertIn(f"node {front.number}: not in the backup", lacking.stderr)
         complete, incomplete = listed_runs(home, folder)

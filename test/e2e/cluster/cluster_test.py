@@ -16,7 +16,6 @@ import sys
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.browser import Browser
 from fixtures.cluster_case import ACCOUNTS, ALICE, BOB, OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.full_volume import heavy_mail
 from fixtures.monitoring import unknown_names
@@ -492,36 +491,20 @@ class ClusterTest(ClusterCase):
         wait_until(lambda: answer_to(third, "sales@example.test") == 550, "the end of the alias", PATIENCE)
         wait_until(lambda: not os.listdir(os.path.join(third.folder, "cluster-config")), "the end of its file", PATIENCE)
 
-    def test_the_page_shows_nodes_copies_and_load_as_they_change(self):
+    def test_the_status_shows_nodes_and_copies_as_they_change(self):
         self.partitions = DEFAULT_PARTITIONS
-        nodes = self.make_nodes(3, more='zone = "<b>room</b>"')
-        self.assertIn("not in a cluster", self.page(nodes[0], "/cluster"))
+        nodes = self.make_nodes(3, more='zone = "room"')
         home = form(nodes)
         watched, victim = self.without(nodes, home)
-        self.start_clients([home])
-        with Browser() as browser:
-            browser.window(width=1280, height=640)
-            browser.open(f"http://{watched.ip}:{watched.ports['http']}/cluster")
-            browser.wait_for("#live", "live", PATIENCE)
-            wait_until(lambda: "coordinator" in browser.text(f"#node-{settle(nodes).number}"), "who serves", PATIENCE)
-            self.assertIn("<b>room</b>", browser.text("#node-1"))
-            browser.wait_for(f"#node-{victim.number}", "260 of 260", PATIENCE)
-            wait_until(lambda: browser.text('#node-1 [data-name="changes/s"]') != "0", "a load", PATIENCE)
-            browser.picture("cluster")
-            self.kill(victim, [home, watched])
-            self.edit(home, "[mail]", '[mail]\nrelay_domains = ["far.test"]')
-            home.run("reload")
-            browser.wait_for(f"#node-{victim.number}", "unreachable for", PATIENCE)
-            browser.wait_for("#health.warning", "Mail is safe on two nodes", PATIENCE)
-            self.assertIn(f"node{victim.number}.example.test", browser.text(f"#node-{victim.number}"))
-            browser.wait_for("#warnings", "mail.relay_domains", PATIENCE)
-            browser.picture("cluster-silent")
-            browser.window(width=375, height=700, scheme="dark", phone=True)
-            browser.open(f"http://{watched.ip}:{watched.ports['http']}/cluster")
-            self.assertLessEqual(browser.evaluate("document.documentElement.scrollWidth"), 375)
-            browser.picture("cluster-phone")
-            watched.kill()
-            browser.wait_for("#trouble", "does not answer", PATIENCE)
+
+        def await_status(*texts):
+            for text in texts:
+                wait_until(lambda text=text: text in watched.run("cluster", "status", check=False).stdout, f"'{text}'", PATIENCE)
+        await_status("coordinator", "room", "260 of 260")
+        self.kill(victim, [home, watched])
+        self.edit(home, "[mail]", '[mail]\nrelay_domains = ["far.test"]')
+        home.run("reload")
+        await_status("unreachable for", "Mail is safe on two nodes", f"node{victim.number}.example.test", "mail.relay_domains")
 
     @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
     def test_nodes_are_upgraded_one_at_a_time_while_clients_go_on(self):

@@ -56,7 +56,9 @@ class SitePagesTest(ConsoleCase):
         self.see("There has never been a backup.")
         self.assertNotIn("Mail is safe", self.browser.text("main"))
         self.judge_sizes("overview-without-backup")
-        self.node.call("volume.backup_done")  # As an older program reports, whose time is that of a file.
+        self.node.stop()
+        pathlib.Path(self.node.folder, "last-backup").touch()  # As a node notes a run while it is empty.
+        self.node.start()
         self.go("Backups")
         self.see("The last backup worked")
         self.go("Overview")

@@ -12,7 +12,6 @@ import struct
 import sys
 import threading
 import unittest
-import urllib.request
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from filtering.filter_learning_test import learned
@@ -122,9 +121,7 @@ class HeldMail(unittest.TestCase):
             text = node.run("queue", "list", "--class", "held").stdout
             self.assertRegex(text, rf"(?s)<{ALICE}>.*held +{BOB}.*verdict +\d+\.\d, held: program_attached 5\.0")
             self.assertRegex(node.run("queue", "show", held["id"]).stdout, r"verdict +\d+\.\d, held: program_attached")
-            for query in ("class=held", f"id={held['id']}"):
-                with urllib.request.urlopen(f"http://127.0.0.1:{node.ports['http']}/queue?{query}") as page:
-                    self.assertRegex(page.read().decode(), r"\d+\.\d points: program_attached 5\.0 \(&quot;letter\.pdf&quot;")
+            self.assertIn('"letter.pdf"', node.run("queue", "show", held["id"]).stdout)
 
     def test_an_operator_releases_or_removes_all_that_is_held(self):
         with Node(top="filter.held_at = 8") as node:

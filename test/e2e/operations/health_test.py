@@ -192,8 +192,8 @@ class ClusterTest(HealthCase, ClusterCase):
     def assert_all_say(self, nodes, cause):
         for node in nodes:
             # The node's replicas may be a moment behind those that have made the change.
-            wait_until(lambda: re.search(f'class="critical">Act now: .*{cause}', self.page(node, "/cluster")),
-                       f"'{cause}' on the page of node {node.number}", PATIENCE)
+            wait_until(lambda: re.search(f"^Act now: .*{cause}", status(node, "cluster")["summary"]),
+                       f"'{cause}' in the status of node {node.number}", PATIENCE)
             self.assert_critical(status(node), cause)
             self.assert_critical(status(node, "cluster"), cause)
 

@@ -1,7 +1,6 @@
 """The HTTP server of a real node, on session threads: HTTPS with curl and Python, and health checks in an SMTP flood."""
 
 import http.client
-import json
 import os
 import pathlib
 import smtplib
@@ -44,10 +43,9 @@ class HttpTest(unittest.TestCase):
             client.sendmail("you@example.org", "alice@example.test", message("waits"))
 
     def test_all_pages_are_served_over_tls(self):
-        for path in ("/", "/healthz", "/readyz", "/queue", "/queue/data", "/queue/page.js", "/cluster"):
+        for path in ("/", "/healthz", "/readyz"):
             self.assertIn("HTTP/1.1 200 OK", self.curl(path), path)
         self.assertRegex(self.curl("/metrics"), r'posthorn_sessions\{protocol="https"\} [1-9]')
-        self.assertIn("HTTP/1.1 421", self.curl("/queue", "-H", "Host: evil.test"))
 
     def test_the_certificate_follows_a_reload(self):
         def served():
@@ -57,17 +55,6 @@ class HttpTest(unittest.TestCase):
         self.assertEqual(served(), old)
         self.node.run("reload")
         self.assertEqual(served(), pathlib.Path(self.folder, "cert.pem").read_text())
-
-    def test_the_queue_is_changed_over_tls_with_a_chunked_body(self):
-        self.send_mail()
-        key = json.loads(self.node.run("queue", "page", "--json").stdout)["url"].partition("#key=")[2]
-        browser = ["-H", f"Posthorn-Key: {key}", "--cookie", f"{self.folder}/cookies", "--cookie-jar", f"{self.folder}/cookies"]
-        self.assertIn("HTTP/1.1 403", self.curl("/queue/key", *browser, "-H", f"Origin: http://{NAME}:{self.port}", "-d", ""))
-        browser += ["-H", f"Origin: {self.url}"]
-        self.assertIn("SameSite=Strict; Secure", self.curl("/queue/key", *browser, "-d", ""))
-        output = self.curl("/queue/hold", *browser, "-H", "Transfer-Encoding: chunked", "-H", "Expect: 100-continue", "-d", '{"all":true}')
-        self.assertTrue(output.startswith("HTTP/1.1 100 Continue"), output)
-        self.assertGreaterEqual(json.loads(output.splitlines()[-1])["result"]["changed"], 1)
 
     def test_health_and_metrics_answer_in_an_smtp_flood(self):
         stop, sent = threading.Event(), []

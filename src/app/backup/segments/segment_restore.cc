@@ -16,6 +16,7 @@
 #include "app/mffs/image.h"
 #include "async/run_to_end.h"
 #include "async/shard.h"
+#include "base/replace_file.h"
 #include "mffs/device/open_device.h"
 #include "node/backup/node_contents.h"
 #include "node/backup/restored_site.h"
@@ -24,6 +25,7 @@
 #include "node/cluster/restored_cluster.h"
 #include "node/config/config_environment.h"
 #include "node/config/config_files.h"
+#include "node/config/config_relocation.h"
 #include "node/storage/new_volume.h"
 #include "node/storage/volume_file.h"
 #include "salvage/segments/backup.h"
@@ -70,8 +72,9 @@ Result<std::vector<std::string>> SegmentRestore::RestoreFiles() const {
     std::error_code failed;
     if (std::ranges::count(run.files, path) == 0 || fs::exists(path, failed)) return {};
     fs::create_directories(fs::path(path).parent_path(), failed);
-    if (!fs::copy_file(salvage::PathOfCopy(options_.folder, path), path, failed))
-      return base::ErrnoError("restore " + path, failed.value());
+    ASSIGN_OR_RETURN(salvage::BackupFile file, salvage::ReadBackupFile(salvage::PathOfCopy(options_.folder, path)));
+    if (wanted == invocation_->ConfigPath()) file.bytes = node::WithoutRemovedKeys(std::move(file.bytes));
+    RETURN_IF_ERROR(base::ReplaceFile(path, file.bytes, {.mode = static_cast<std::uint32_t>(file.mode)}));
     restored.push_back(path);
     return {};
   };

@@ -15,6 +15,7 @@
 #include "node/backup/node_contents.h"
 #include "node/cluster/shared_config/shared_keys.h"
 #include "node/config/config_files.h"
+#include "node/config/config_relocation.h"
 #include "routing/included_files.h"
 
 namespace app {
@@ -57,6 +58,11 @@ const SavedFile* FindSavedFileFor(const backup::SavedNode& node, const std::vect
   }
   if (std::ssize(of_key) != std::ranges::count(named, key, &node::NamedFile::key)) return nullptr;
   return of_key[static_cast<std::size_t>(std::ranges::count(std::span(named).first(at), key, &node::NamedFile::key))];
+}
+
+// A restore cannot finish with a configuration that this release refuses.
+std::string BytesToRestore(const SavedFile& file, std::string saved) {
+  return file.kind == SavedFile::Kind::kConfiguration ? node::WithoutRemovedKeys(std::move(saved)) : saved;
 }
 
 std::vector<std::string> DifferingSharedItems(const node::NodeConfig& config, const node::SharedKeys& shared) {
@@ -159,11 +165,11 @@ Result<> RestoredFiles::RestoreIfMissing(const SavedFile* file, const std::strin
     // Damage to a copy that is not needed is no damage of the restore.
     Result<std::string> saved = backup::ReadSavedFile(repository_, *file);
     if (!saved && saved.error().code() != base::Errc::kCorrupt) return std::move(saved).error();
-    if (saved && !IsFileWithBytes(path, *saved)) differing_.insert(path);
+    if (saved && !IsFileWithBytes(path, BytesToRestore(*file, *saved))) differing_.insert(path);
     return {};
   }
   ASSIGN_OR_RETURN(const std::optional<std::string> bytes, Read(*file));
-  return bytes.has_value() ? Write(path, *bytes, file->mode) : Result<>();
+  return bytes.has_value() ? Write(path, BytesToRestore(*file, *bytes), file->mode) : Result<>();
 }
 
 Result<std::optional<std::string>> RestoredFiles::Read(const SavedFile& file) {

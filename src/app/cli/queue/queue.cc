@@ -108,11 +108,6 @@ Subcommand QueueSubcommand() {
       {"cat", Of<op::QueueCat>("Write a queued message to standard output unchanged"),
        {"80000001-2a --header", "80000001-2a > mail.eml"}, WriteQueuedMail,
        {{"--header", "header", kFlag, "Write only the header"}}},
-      {"page", Of<op::QueuePage>("Print a URL for managing the queue in a browser"), {""}, Say("{url}"), {},
-       "The URL contains a key that works in one browser on the node's own machine. It allows holding, releasing, "
-       "requeuing and removing mail for 8 hours, or until the node restarts. Keep it secret.\n"
-       "From another machine: log in with `ssh -L 2080:127.0.0.1:2080 NODE`, run this there, and open the URL "
-       "locally.\n{}"},
   };
   AppendQueueChangeSubcommands(&commands);
   return Group("queue", "Manage the mail queue and the quarantine: list, show, hold, release, ...", std::move(commands),

@@ -54,7 +54,6 @@ class QueueCommandsTest : public admin::ControlServerFixture {
     Serve<op::QueueShow>(&QueueCommandsTest::Show);
     Serve<op::QueueCat>(&QueueCommandsTest::Cat);
     Serve<op::Status>(&QueueCommandsTest::Status);
-    table_.Add<op::QueuePage>([](const op::QueuePage&) { return Page(); });
     ServeChange<op::QueueHold>();
     ServeChange<op::QueueRelease>();
     ServeChange<op::QueueRequeue>();
@@ -103,9 +102,6 @@ class QueueCommandsTest : public admin::ControlServerFixture {
     json::object answer;
     answer["base64"] = base::EncodeBase64(mail.substr(std::min(offset, mail.size()), 10));
     co_return answer;
-  }
-  static Task<Result<json::object>> Page() {
-    co_return json::object{{"url", "http://[::1]:2080/queue#key=00ff"}, {"seconds", 28800}};
   }
   Task<Result<json::object>> Status(Arguments) { co_return json::object{{"queue", json::object{{"mails", 1200}}}}; }
   // Two steps.
@@ -217,10 +213,6 @@ TEST_F(QueueCommandsTest, ShowsOneMail) {
 TEST_F(QueueCommandsTest, WritesAMailOrItsHeader) {
   EXPECT_EQ(RunPosthorn({"queue", "cat", "80000000-7"}).out, "Subject: hi\r\nX: y\r\n\r\nbody\r\n");
   EXPECT_EQ(RunPosthorn({"queue", "cat", "80000000-7", "--header"}).out, "Subject: hi\r\nX: y\r\n");
-}
-
-TEST_F(QueueCommandsTest, PrintsNothingButTheAddressOfThePage) {
-  EXPECT_EQ(RunPosthorn({"queue", "page"}).out, "http://[::1]:2080/queue#key=00ff\n");
 }
 
 TEST_F(QueueCommandsTest, ChangesMailsByTheirIds) {

@@ -46,9 +46,4 @@ base::Result<std::unique_ptr<BlockDevice>> OpenImage(async::Executor executor, c
   return std::make_unique<ThreadPoolDevice>(executor, std::move(file), ThreadPoolDevice::Options{.threads = kThreads});
 }
 
-base::Result<std::unique_ptr<BlockDevice>> OpenImageBesideWriter(async::Executor executor, const std::string& path) {
-  ASSIGN_OR_RETURN(DeviceFile file, DeviceFile::OpenBesideWriter(path));
-  return std::make_unique<ThreadPoolDevice>(executor, std::move(file), ThreadPoolDevice::Options{.threads = kThreads});
-}
-
 }  // namespace mffs

@@ -37,7 +37,5 @@ class ImageDevice final : public BlockDevice {
 
 // Opens a file or block device for reading only. Blocks: for start-up. Errors: those of DeviceFile::OpenReadOnly.
 base::Result<std::unique_ptr<BlockDevice>> OpenImage(async::Executor executor, const std::string& path);
-// The same while a node may write to it.
-base::Result<std::unique_ptr<BlockDevice>> OpenImageBesideWriter(async::Executor executor, const std::string& path);
 
 }  // namespace mffs
