@@ -91,7 +91,7 @@ bench-warnings: build ## count the impersonation warnings in a simulated month o
 bench-%: install-bench build peers ## run one benchmark: bench/NAME; bench-real and bench-overload need DATA=FOLDER
 	@scripts/bench.sh $*
 
-model: install-bench build ## train the general model of the spam classifier anew on DATA=FOLDER: src/filter/learn/general_model_data.cc
+model: install-bench build ## train the general model of the spam classifier anew on DATA=FOLDER: src/filter/learn/general_model.bin
 	@tools/train_model.py
 
 profile: install-bench build peers configure-count ## count anew how often each branch is taken under load: cmake/posthorn.profdata (needs root)

@@ -31,6 +31,8 @@ posthorn_module(queue DEPS posthorn_replog)
 posthorn_module(store SUBFOLDERS engine log index cache snapshot deleted sharing blobs emails collections DEPS posthorn_replog PkgConfig::ROCKSDB)
 posthorn_module(filter/sender SUBFOLDERS spf dkim keys dmarc arc DEPS posthorn_net posthorn_mail OpenSSL::Crypto)
 posthorn_module(filter/learn SUBFOLDERS text DEPS posthorn_mail PkgConfig::ZSTD)
+# For #embed, which C++23 lacks. The compiler lists embedded files as dependencies, so ninja and ccache notice a change.
+target_compile_options(posthorn_filter_learn PRIVATE -Wno-c23-extensions)
 posthorn_module(filter/signals DEPS posthorn_filter_learn)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS filter/signals/domain_lists.txt)
 file(READ filter/signals/domain_lists.txt DOMAIN_LISTS)

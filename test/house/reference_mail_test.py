@@ -1,9 +1,7 @@
 #!/usr/bin/env python3
 """The reference of good mail in the program is the one that the texts in bench/made_mail give."""
 
-import base64
 import pathlib
-import re
 import subprocess
 import sys
 import unittest
@@ -15,9 +13,8 @@ from made_mail_writer import reference_messages  # noqa: E402 (the path is set a
 
 
 class ReferenceMailTest(unittest.TestCase):
-    def test_the_source_file_is_up_to_date(self) -> None:
-        source = (CHECKOUT / "src/filter/learn/reference_mail_data.cc").read_text()
-        frame = base64.b64decode("".join(re.findall(r'^    "(.*)",$', source, re.MULTILINE)))
+    def test_the_embedded_file_is_up_to_date(self) -> None:
+        frame = (CHECKOUT / "src/filter/learn/reference_mail.zst").read_bytes()
         built_in = subprocess.run(["zstd", "-d"], input=frame, capture_output=True, check=True).stdout.split(b"\0")[:-1]
         made = reference_messages()
         self.assertEqual(len(built_in), len(made), "run tools/make_reference.py")

@@ -5,11 +5,9 @@
 #include <cmath>
 #include <utility>
 
-#include "base/base64.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/crc32c.h"
-#include "filter/learn/general_model_data.h"
 
 namespace filter::learn {
 namespace {
@@ -20,6 +18,10 @@ using base::Error;
 constexpr std::string_view kMagic = "PHgenml3";
 constexpr int kTermBitsMax = 24;
 
+const unsigned char kBuiltInModel[] = {
+#embed "general_model.bin"
+};
+
 void WriteTerm(const GeneralModel::Term& term, base::Encoder* out);
 std::optional<GeneralModel::Term> ReadTerm(base::Decoder* in);
 
@@ -27,11 +29,7 @@ std::optional<GeneralModel::Term> ReadTerm(base::Decoder* in);
 
 const GeneralModel& GeneralModel::BuiltIn() {
   static const GeneralModel model = [] {
-    std::string text;
-    for (const std::string_view line : kGeneralModelData) text += line;
-    const auto bytes = base::DecodeBase64(text);
-    CHECK(bytes.has_value());
-    auto read = Read(*bytes);
+    auto read = Read({reinterpret_cast<const char*>(kBuiltInModel), sizeof kBuiltInModel});
     CHECK(read.has_value());
     return *std::move(read);
   }();

@@ -45,7 +45,7 @@ class GeneralModel {
   };
   using SignalPoints = std::map<std::string, double, std::less<>>;
 
-  // The one of the program; general_model_data.cc, which `make model` writes.
+  // The one of the program; general_model.bin, which `make model` writes.
   static const GeneralModel& BuiltIn();
 
   GeneralModel(Term words, Term markup, SignalPoints signals);

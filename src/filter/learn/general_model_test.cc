@@ -8,7 +8,6 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "filter/learn/general_model_data.h"
 
 namespace filter::learn {
 namespace {
@@ -20,10 +19,7 @@ std::vector<std::uint32_t> HashesOf(std::string_view message) {
 }
 
 TEST(GeneralModel, TakesAtMost600KilobytesOfTheProgram) {
-  std::size_t bytes = 0;
-  for (const std::string_view line : kGeneralModelData) bytes += line.size();
-  EXPECT_GT(bytes, 0U);
-  EXPECT_LE(bytes, 600'000U);
+  EXPECT_LE(GeneralModel::BuiltIn().Write().size(), 600'000U);
 }
 
 TEST(GeneralModel, SeesNoNamesAddressesOrNumbers) {

@@ -1,23 +1,24 @@
 #include "filter/learn/reference_mail.h"
 
 #include <cstddef>
-#include <string_view>
 
 #include <zstd.h>
 
-#include "base/base64.h"
 #include "base/check.h"
-#include "filter/learn/reference_mail_data.h"
 
 namespace filter::learn {
+namespace {
+
+// One zstd frame, in which a NUL byte ends each message. tools/make_reference.py writes it.
+const unsigned char kReferenceFrame[] = {
+#embed "reference_mail.zst"
+};
+
+}  // namespace
 
 std::vector<std::string> ReferenceMail() {
-  std::string text;
-  for (const std::string_view line : kReferenceMailData) text += line;
-  const auto frame = base::DecodeBase64(text);
-  CHECK(frame.has_value());
-  std::string joined(ZSTD_getFrameContentSize(frame->data(), frame->size()), '\0');
-  const std::size_t size = ZSTD_decompress(joined.data(), joined.size(), frame->data(), frame->size());
+  std::string joined(ZSTD_getFrameContentSize(kReferenceFrame, sizeof kReferenceFrame), '\0');
+  const std::size_t size = ZSTD_decompress(joined.data(), joined.size(), kReferenceFrame, sizeof kReferenceFrame);
   CHECK(size == joined.size());
 
   std::vector<std::string> messages;
