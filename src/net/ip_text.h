@@ -1,37 +1,30 @@
-// IPv4 and IPv6 addresses as text, without brackets.
+// IPv4 and IPv6 addresses: reading them from text without brackets, and masking them.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include <arpa/inet.h>
 #include <boost/asio/ip/address.hpp>
 
 namespace net {
 
-inline bool IsIpAddress(const std::string& host) {
-  in6_addr ignored{};
-  return ::inet_pton(AF_INET, host.c_str(), &ignored) == 1 || ::inet_pton(AF_INET6, host.c_str(), &ignored) == 1;
-}
+using IpAddress = boost::asio::ip::address;
 
-// An IPv4-mapped address (::ffff:192.0.2.1) is read as IPv4. Nothing: it is no address.
-inline std::optional<boost::asio::ip::address> ParseIpAddress(std::string_view text) {
-  namespace ip = boost::asio::ip;
-  boost::system::error_code error;
-  // make_address() would try to read most of them as IPv6 first.
-  if (!text.contains(':')) {
-    const auto v4 = ip::make_address_v4(std::string(text), error);
-    return error ? std::nullopt : std::optional<ip::address>(v4);
-  }
-  const auto v6 = ip::make_address_v6(std::string(text), error);
-  if (error) return std::nullopt;
-  return v6.is_v4_mapped() ? ip::address(ip::make_address_v4(ip::v4_mapped, v6)) : ip::address(v6);
-}
+// Returns nothing if the text is no address, or has a scope ("fe80::1%eth0").
+std::optional<IpAddress> ParseIpAddressAsWritten(std::string_view text);
+// The same, but an IPv4-mapped address is read as IPv4.
+std::optional<IpAddress> ParseIpAddress(std::string_view text);
 
-inline bool IsLoopback(const std::string& ip) {
-  boost::system::error_code not_an_address;
-  return boost::asio::ip::make_address(ip, not_an_address).is_loopback();
-}
+bool IsIpAddress(std::string_view text);
+bool IsLoopback(std::string_view text);
+
+// Returns the IPv4 address of an IPv4-mapped one (::ffff:192.0.2.1), and any other address unchanged.
+IpAddress Unmapped(const IpAddress& address);
+
+// Returns the address with all but its first `bits` bits cleared. `bits` is at most the length of the address.
+IpAddress Masked(const IpAddress& address, int bits);
+// Whether both are of one IP version and have the same first `bits` bits.
+bool IsInNetwork(const IpAddress& address, const IpAddress& network, int bits);
 
 }  // namespace net

@@ -22,7 +22,4 @@ struct NetworkBits {
 // "192.0.2.0/24" for "192.0.2.77" and 24 bits. Text that is no address is returned as it is.
 std::string ClientNetwork(std::string_view ip, NetworkBits bits);
 
-// As inet_ntop(3) writes an in_addr (AF_INET) or an in6_addr (AF_INET6).
-std::string IpText(int family, const void* address);
-
 }  // namespace net

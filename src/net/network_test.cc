@@ -39,6 +39,7 @@ PeerAddress PeerOf(const char* ip) {
   if (::inet_pton(AF_INET6, ip, &v6.sin6_addr) == 1) {
     v6.sin6_family = AF_INET6;
     v6.sin6_port = htons(99);
+    v6.sin6_scope_id = 1;
   } else {
     EXPECT_EQ(::inet_pton(AF_INET, ip, &v4.sin_addr), 1);
     v4.sin_family = AF_INET;
@@ -56,7 +57,7 @@ TEST(PeerAddress, IsTextAndKnowsLoopback) {
       {"127.0.0.1", "127.0.0.1", true},        {"127.9.9.9", "127.9.9.9", true},
       {"192.0.2.1", "192.0.2.1", false},       {"::1", "::1", true},
       {"2001:db8::1", "2001:db8::1", false},   {"::ffff:192.0.2.1", "192.0.2.1", false},
-      {"::ffff:127.0.0.1", "127.0.0.1", true},
+      {"::ffff:127.0.0.1", "127.0.0.1", true}, {"fe80::1", "fe80::1", false},
   };
   for (const auto& row : rows) {
     const PeerAddress peer = PeerOf(row.ip);

@@ -12,7 +12,6 @@
 #include "base/crc32c.h"
 #include "base/random.h"
 #include "base/seed_testing.h"
-#include "net/network.h"
 
 namespace net {
 namespace {
@@ -111,7 +110,8 @@ TEST(ProxyHeader, AnyClientIsReadBackOnlyFromTheWholeHeaderWhateverFollows) {
   for (int round = 0; round < 500; ++round) {
     const bool is_v4 = random.OneIn(2);
     const std::string address = RandomProxyBytes(&random, is_v4 ? 4 : 16);
-    const std::string ip = IpText(is_v4 ? AF_INET : AF_INET6, address.data());
+    char written[INET6_ADDRSTRLEN];
+    const std::string ip = ::inet_ntop(is_v4 ? AF_INET : AF_INET6, address.data(), written, sizeof written);
     const std::size_t port = random.Below(65'536);
     std::string block = address + RandomProxyBytes(&random, address.size()) + BigEndian16(port) + BigEndian16(25);
     while (random.OneIn(2)) {

@@ -74,7 +74,7 @@ bool IsPublicAddress(std::string_view ip) {
 
 bool IsSafeDestination(std::string_view ip, std::span<const std::string> own) {
   auto parsed = ParseIpAddress(ip);
-  if (!parsed || ip.contains('%')) return false;
+  if (!parsed) return false;
   if (parsed->is_v6() && IsBehindNat64(parsed->to_v6())) parsed = FourBytesOf(parsed->to_v6(), kNat64Prefix.size());
   if (std::ranges::any_of(own, [&parsed](const std::string& text) { return ParseIpAddress(text) == parsed; })) {
     return false;

@@ -1,47 +1,22 @@
 #include "routing/networks.h"
 
 #include <algorithm>
-#include <cstring>
-#include <optional>
 #include <string>
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include "base/text.h"
+#include "net/ip_text.h"
 
 namespace routing {
 namespace {
 
-using Bytes = std::array<std::uint8_t, 16>;
+using boost::asio::ip::address_v6;
 
 constexpr std::size_t kMappedBits = 96;
 
-struct Ip {
-  Bytes bytes{};
-  bool is_v4 = false;
-};
-
-std::optional<Ip> ParseIp(std::string_view text) {
-  char name[INET6_ADDRSTRLEN] = {};
-  if (text.empty() || text.size() >= sizeof name) return std::nullopt;
-  std::memcpy(name, text.data(), text.size());
-  Ip ip;
-  if (::inet_pton(AF_INET, name, ip.bytes.data() + 12) == 1) {
-    ip.bytes[10] = ip.bytes[11] = 0xff;
-    ip.is_v4 = true;
-    return ip;
-  }
-  if (::inet_pton(AF_INET6, name, ip.bytes.data()) != 1) return std::nullopt;
-  return ip;
-}
-
-Bytes WithPrefixOnly(Bytes bytes, std::size_t prefix_bits) {
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    const std::size_t kept = std::clamp<std::size_t>(prefix_bits, 8 * i, 8 * i + 8) - 8 * i;
-    bytes[i] = static_cast<std::uint8_t>(bytes[i] & (0xff00u >> kept));
-  }
-  return bytes;
+address_v6 AsIpv6(const net::IpAddress& ip) {
+  return ip.is_v6() ? ip.to_v6() : boost::asio::ip::make_address_v6(boost::asio::ip::v4_mapped, ip.to_v4());
 }
 
 base::Error Invalid(std::string_view network, std::string_view problem) {
@@ -61,9 +36,9 @@ base::Result<> Networks::Add(std::string_view network) {
   std::string_view address = network.substr(0, slash);
   // As in Postfix's mynetworks: "[::1]/128".
   if (address.starts_with('[') && address.ends_with(']')) address = address.substr(1, address.size() - 2);
-  const auto ip = ParseIp(address);
+  const auto ip = net::ParseIpAddressAsWritten(address);
   if (!ip) return Invalid(network, "is not a network; write 192.0.2.0/24, 2001:db8::/32 or one address");
-  const std::size_t bits_max = ip->is_v4 ? 32 : 128;
+  const std::size_t bits_max = ip->is_v4() ? 32 : 128;
   std::size_t bits = bits_max;
   if (slash != std::string_view::npos) {
     bits = base::ParseNumber<std::size_t>(network.substr(slash + 1)).value_or(SIZE_MAX);
@@ -72,20 +47,19 @@ base::Result<> Networks::Add(std::string_view network) {
     }
   }
   if (bits == 0) return Invalid(network, "matches every address; name the networks");
-  const std::size_t prefix_bits = bits + (ip->is_v4 ? kMappedBits : 0);
-  if (WithPrefixOnly(ip->bytes, prefix_bits) != ip->bytes) {
+  if (net::Masked(*ip, static_cast<int>(bits)) != *ip) {
     return Invalid(network,
                    fmt::format("has bits set after its first {}: is one address meant, or another prefix?", bits));
   }
-  networks_.push_back({ip->bytes, static_cast<std::uint8_t>(prefix_bits)});
+  networks_.push_back({AsIpv6(*ip).to_bytes(), static_cast<std::uint8_t>(bits + (ip->is_v4() ? kMappedBits : 0))});
   return {};
 }
 
 bool Networks::Contains(std::string_view ip) const {
   if (networks_.empty()) return false;
-  const auto parsed = ParseIp(ip);
+  const auto parsed = net::ParseIpAddressAsWritten(ip);
   return parsed && std::ranges::any_of(networks_, [&](const Network& network) {
-           return WithPrefixOnly(parsed->bytes, network.prefix_bits) == network.bytes;
+           return net::IsInNetwork(AsIpv6(*parsed), address_v6(network.bytes), network.prefix_bits);
          });
 }
 
@@ -93,7 +67,7 @@ bool Networks::Covers(const Networks& others) const {
   return std::ranges::all_of(others.networks_, [this](const Network& other) {
     return std::ranges::any_of(networks_, [&other](const Network& network) {
       return network.prefix_bits <= other.prefix_bits &&
-             WithPrefixOnly(other.bytes, network.prefix_bits) == network.bytes;
+             net::IsInNetwork(address_v6(other.bytes), address_v6(network.bytes), network.prefix_bits);
     });
   });
 }

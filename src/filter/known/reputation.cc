@@ -4,15 +4,12 @@
 #include <bit>
 #include <cmath>
 
-#include <boost/asio/ip/address.hpp>
-#include <boost/asio/ip/network_v6.hpp>
-
 #include "filter/known/saved_table.h"
+#include "net/ip_text.h"
+#include "net/network.h"
 
 namespace filter::known {
 namespace {
-
-namespace ip = boost::asio::ip;
 
 constexpr Minute kHalfLife = 14 * kDay;
 // More does not count: who was good for years, and is taken over, is known for it soon.
@@ -28,18 +25,10 @@ struct Places {
   std::string network;
 };
 Places PlacesOf(std::string_view client_ip) {
-  boost::system::error_code error;
-  std::string client(client_ip);
-  if (!client.contains(':')) {
-    // Such an address can be written in one way only.
-    ip::make_address_v4(client, error);
-    if (error) return {};
-    return {client, client.substr(0, client.rfind('.')) + ".0/24"};
-  }
-  const ip::address_v6 v6 = ip::make_address_v6(client, error);
-  if (error) return {};
-  if (v6.is_v4_mapped()) return PlacesOf(ip::make_address_v4(ip::v4_mapped, v6).to_string());
-  return {ip::make_network_v6(v6, 64).canonical().to_string(), ip::make_network_v6(v6, 48).canonical().to_string()};
+  const auto address = net::ParseIpAddress(client_ip);
+  if (!address) return {};
+  return {address->is_v4() ? address->to_string() : net::ClientNetwork(client_ip, {.v6 = 64}),
+          net::ClientNetwork(client_ip, {.v4 = 24, .v6 = 48})};
 }
 
 // Calls `visit(name, weight)` with the number of each name, and how much it says of a mail: neighbours less than the

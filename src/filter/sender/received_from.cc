@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "filter/sender/ip_address.h"
 #include "mail/ascii.h"
 #include "mail/header/header.h"
+#include "net/ip_text.h"
 
 namespace filter::sender {
 namespace {
@@ -114,8 +114,8 @@ std::string_view TakeComment(std::string_view* text) {
 std::string ToAddress(std::string_view text) {
   constexpr std::string_view kIpv6 = "IPv6:";
   if (mail::StartsWithIgnoreCase(text, kIpv6)) text.remove_prefix(kIpv6.size());
-  const auto address = IpAddress::Parse(text);
-  return address.has_value() ? address->Undressed().ToString() : std::string();
+  const auto address = net::ParseIpAddress(text);
+  return address.has_value() ? address->to_string() : std::string();
 }
 
 std::string_view HeloIn(std::string_view comment) {

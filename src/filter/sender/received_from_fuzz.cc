@@ -5,14 +5,14 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "filter/sender/ip_address.h"
 #include "filter/sender/received_from.h"
+#include "net/ip_text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace filter::sender;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const auto is_address = [](const ReceivedFrom& from) {
-    return from.client_ip.empty() || IpAddress::Parse(from.client_ip).has_value();
+    return from.client_ip.empty() || net::IsIpAddress(from.client_ip);
   };
   const auto from = ParseReceivedFrom(text);
   CHECK(!from.has_value() || is_address(*from));

@@ -94,7 +94,7 @@ void HeaderStep::LookAtHelo(const Mail& mail, Findings* findings) const {
   if (helo.empty()) return;
   if (mail::EqualsIgnoreCase(helo, options_.hostname) || IsOurs(mail::LowerAscii(helo))) {
     findings->Add("helo_is_ours", 3.5, "the client calls itself " + mail.helo);
-  } else if (net::IsIpAddress(std::string(address))) {
+  } else if (net::IsIpAddress(address)) {
     if (!IsSameAddress(address, mail.client_ip)) {
       findings->Add("helo_other_address", 1.5, fmt::format("{} calls itself {}", mail.client_ip, helo));
     } else if (address == helo) {

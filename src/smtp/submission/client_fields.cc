@@ -20,9 +20,9 @@ namespace {
 bool IsWordWithAddress(std::string_view word) {
   base::TakePrefix(&word, "ipv6:");
   word = word.substr(0, word.find_last_not_of('.') + 1);
-  if (net::IsIpAddress(std::string(word))) return true;
+  if (net::IsIpAddress(word)) return true;
   while (word.contains('.')) {
-    if (net::IsIpAddress(std::string(base::TakeUntil(&word, ':')))) return true;
+    if (net::IsIpAddress(base::TakeUntil(&word, ':'))) return true;
   }
   return false;
 }

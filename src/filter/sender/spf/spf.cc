@@ -20,7 +20,8 @@ async::Task<Spf> CheckSpf(net::Resolver* resolver, SpfQuestion question) {
   const std::size_t at = question.sender.rfind('@');
   const std::string local = at == std::string::npos || at == 0 ? "postmaster" : question.sender.substr(0, at);
   Spf spf = UnknownSpf(question.sender, question.helo);
-  const auto client = IpAddress::Parse(question.client_ip);
+  // RFC 7208 §5: an IPv4-mapped client counts as IPv4.
+  const auto client = net::ParseIpAddress(question.client_ip);
   if (!client.has_value() || !IsDnsName(spf.domain) || LabelsOf(spf.domain) < 2 || spf.domain.starts_with('[')) {
     spf.state = Spf::State::kNone;
     spf.detail = client.has_value() ? fmt::format("\"{}\" is no domain that could be asked", spf.domain)
@@ -30,13 +31,13 @@ async::Task<Spf> CheckSpf(net::Resolver* resolver, SpfQuestion question) {
   TimelyResolver timely(resolver, question.deadline);
   SpfEvaluation evaluation(&timely, {.local = local,
                                      .domain = spf.domain,
-                                     .client = client->Undressed(),
+                                     .client = *client,
                                      .helo = std::move(question.helo),
                                      .receiver = std::move(question.receiver),
                                      .now = question.now});
   const SpfEvaluation::Outcome outcome = co_await evaluation.Check(spf.domain);
   spf.state = outcome.state;
-  spf.detail = Describe(spf, client->Undressed().ToString(), outcome.why);
+  spf.detail = Describe(spf, client->to_string(), outcome.why);
   if (outcome.state == Spf::State::kFail) spf.explanation = co_await evaluation.Explain(&outcome);
   co_return spf;
 }

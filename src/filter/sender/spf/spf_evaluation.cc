@@ -92,7 +92,7 @@ async::Task<Result<std::optional<SpfRecord>>> SpfEvaluation::FetchRecord(std::st
 async::Task<Result<bool>> SpfEvaluation::Matches(const SpfTerm* term, std::string domain) {
   if (term->kind == SpfTerm::Kind::kAll) co_return true;
   if (term->kind == SpfTerm::Kind::kIp) {
-    co_return facts_.client.IsInNetwork(term->network, term->network.is_v6 ? term->v6_bits : term->v4_bits);
+    co_return net::IsInNetwork(facts_.client, term->network, term->network.is_v6() ? term->v6_bits : term->v4_bits);
   }
   CO_RETURN_IF_ERROR(CountTerm());
   const std::string target = term->target.has_value() ? co_await NameOf(&*term->target, domain) : domain;
@@ -194,13 +194,14 @@ async::Task<Result<std::vector<std::string>>> SpfEvaluation::LookUp(std::string 
 }
 
 async::Task<Result<bool>> SpfEvaluation::HasClient(std::string host, const SpfTerm* term, bool counts) {
-  const DnsType type = facts_.client.is_v6 ? DnsType::kAaaa : DnsType::kA;
+  const DnsType type = facts_.client.is_v6() ? DnsType::kAaaa : DnsType::kA;
   const auto records = co_await LookUp(std::move(host), type, counts);
   if (!records.has_value()) co_return Error(records.error());
   for (const std::string& rdata : *records) {
     const auto text = net::ParseIp(type, rdata);
-    const auto ip = text.has_value() ? IpAddress::Parse(*text) : std::nullopt;
-    if (ip.has_value() && facts_.client.IsInNetwork(*ip, ip->is_v6 ? term->v6_bits : term->v4_bits)) co_return true;
+    const auto ip = text.has_value() ? net::ParseIpAddressAsWritten(*text) : std::nullopt;
+    if (ip.has_value() && net::IsInNetwork(facts_.client, *ip, ip->is_v6() ? term->v6_bits : term->v4_bits))
+      co_return true;
   }
   co_return false;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/check.h"
 #include "base/clock.h"
@@ -175,6 +176,13 @@ bool IsTopLabel(std::string_view label) {
          !std::ranges::all_of(label, mail::IsAsciiDigit);
 }
 
+// RFC 7208 §7.3: "192.0.2.1", or the 32 hexadecimal digits of an IPv6 address with dots between them.
+std::string AddressAsLabels(const net::IpAddress& address) {
+  if (address.is_v4()) return address.to_string();
+  const std::string digits = fmt::format("{:02X}", fmt::join(address.to_v6().to_bytes(), ""));
+  return fmt::format("{}", fmt::join(digits, "."));
+}
+
 std::string ValueOf(char letter, const SpfFacts& facts, std::string_view current) {
   switch (letter) {
     case 's':
@@ -186,15 +194,15 @@ std::string ValueOf(char letter, const SpfFacts& facts, std::string_view current
     case 'd':
       return std::string(current);
     case 'i':
-      return facts.client.ToLabels();
+      return AddressAsLabels(facts.client);
     case 'p':
       return facts.client_name;
     case 'v':
-      return facts.client.is_v6 ? "ip6" : "in-addr";
+      return facts.client.is_v6() ? "ip6" : "in-addr";
     case 'h':
       return facts.helo;
     case 'c':
-      return facts.client.ToString();
+      return facts.client.to_string();
     case 'r':
       return facts.receiver.empty() ? "unknown" : facts.receiver;
     case 't':

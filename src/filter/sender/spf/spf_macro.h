@@ -11,7 +11,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "filter/sender/ip_address.h"
+#include "net/ip_text.h"
 
 namespace filter::sender {
 
@@ -44,7 +44,7 @@ base::Result<SpfMacro> ParseExplainString(std::string_view text);
 struct SpfFacts {
   std::string local{};   // Of the sender.
   std::string domain{};  // Of the sender.
-  IpAddress client{};
+  net::IpAddress client{};
   std::string helo{};
   std::string receiver{};
   base::WallTime now{};

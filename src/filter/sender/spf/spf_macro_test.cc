@@ -9,7 +9,7 @@ namespace {
 
 const SpfFacts kFacts{.local = "strong-bad",
                       .domain = "email.example.com",
-                      .client = *IpAddress::Parse("192.0.2.3"),
+                      .client = *net::ParseIpAddress("192.0.2.3"),
                       .helo = "mail host",
                       .receiver = "mx.example.net",
                       .now = base::WallTimeOf(1'800'000'000'500'000),
@@ -49,7 +49,7 @@ TEST(SpfMacro, StandsForClientAndSender) {
 
 TEST(SpfMacro, WritesAnIpv6AddressDigitByDigit) {
   SpfFacts facts = kFacts;
-  facts.client = *IpAddress::Parse("2001:db8::cb01");
+  facts.client = *net::ParseIpAddress("2001:db8::cb01");
   EXPECT_EQ(ExpandText("%{ir}.%{v}._spf.%{d2}", facts),
             "1.0.B.C.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.B.D.0.1.0.0.2.ip6._spf.example.com");
 }

@@ -115,7 +115,7 @@ Result<> ReadValue(std::string_view name, std::string_view value, SpfTerm* term)
   const bool needs_value = term->kind == SpfTerm::Kind::kInclude || term->kind == SpfTerm::Kind::kExists;
   if (term->kind == SpfTerm::Kind::kIp) {
     RETURN_IF_ERROR(ReadNetwork(value, term));
-    if (term->network.is_v6 != name.ends_with('6')) return Error(Errc::kInvalid, "the address is of the other kind");
+    if (term->network.is_v6() != name.ends_with('6')) return Error(Errc::kInvalid, "the address is of the other kind");
     return {};
   }
   if (has_bits) RETURN_IF_ERROR(TakeBits(&value, term));
@@ -129,14 +129,14 @@ Result<> ReadValue(std::string_view name, std::string_view value, SpfTerm* term)
 
 Result<> ReadNetwork(std::string_view value, SpfTerm* term) {
   const std::size_t slash = value.rfind('/');
-  const auto network = IpAddress::Parse(
+  const auto network = net::ParseIpAddressAsWritten(
       value.starts_with(':') ? value.substr(1, slash == std::string_view::npos ? slash : slash - 1) : "");
   if (!network.has_value()) return Error(Errc::kInvalid, "there is no IP address");
   term->network = *network;
   if (slash == std::string_view::npos) return {};
-  const auto bits = ParseBits(value.substr(slash + 1), network->is_v6 ? 128 : 32);
+  const auto bits = ParseBits(value.substr(slash + 1), network->is_v6() ? 128 : 32);
   if (!bits.has_value()) return Error(Errc::kInvalid, "the length of the network is wrong");
-  (network->is_v6 ? term->v6_bits : term->v4_bits) = *bits;
+  (network->is_v6() ? term->v6_bits : term->v4_bits) = *bits;
   return {};
 }
 

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "filter/sender/ip_address.h"
 #include "filter/sender/spf/spf_macro.h"
 #include "filter/sender/spf/spf_result.h"
+#include "net/ip_text.h"
 
 namespace filter::sender {
 
@@ -25,7 +25,7 @@ struct SpfTerm {
   Kind kind = Kind::kAll;
   Spf::State state = Spf::State::kPass;  // kPass, kFail, kSoftFail or kNeutral.
   std::optional<SpfMacro> target{};      // Where to look; nothing: at the domain of the record.
-  IpAddress network{};                   // Of kIp.
+  net::IpAddress network{};              // Of kIp.
   int v4_bits = 32;                      // How much of an IPv4 address has to be the same.
   int v6_bits = 128;
   std::string text{};  // As written.

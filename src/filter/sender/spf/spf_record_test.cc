@@ -30,9 +30,9 @@ TEST(SpfRecord, HasTermsWithStatesAndNetworks) {
   EXPECT_EQ(terms[1].target, *ParseDomainSpec("mail.example"));
   EXPECT_EQ(terms[1].text, "?MX:mail.example/28");
   EXPECT_EQ(terms[2].state, Spf::State::kFail);
-  EXPECT_EQ(terms[2].network, *IpAddress::Parse("192.0.2.0"));
+  EXPECT_EQ(terms[2].network, *net::ParseIpAddress("192.0.2.0"));
   EXPECT_EQ(terms[2].v4_bits, 24);
-  EXPECT_TRUE(terms[3].network.is_v6);
+  EXPECT_TRUE(terms[3].network.is_v6());
   EXPECT_EQ(terms[3].v6_bits, 32);
   EXPECT_EQ(terms[4].kind, SpfTerm::Kind::kExists);
   EXPECT_EQ(terms[5].kind, SpfTerm::Kind::kPtr);
