@@ -41,7 +41,7 @@ build  libidn2-dev           international domain names
 build  libunbound-dev        DNS
 build  dns-root-data         the DNS root: where it is, and the key that signs it
 build  libicu-dev            Unicode
-build  libcctz-dev           time zones of calendars
+build  libcctz-dev           time zones and dates
 build  tzdata                the rules of those time zones
 build  libxml2-dev           XML in Autodiscover requests and DMARC reports
 build  libpsl-dev            registrable domains (Public Suffix List)

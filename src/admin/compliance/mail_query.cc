@@ -1,6 +1,5 @@
 #include "admin/compliance/mail_query.h"
 
-#include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <initializer_list>
@@ -11,6 +10,7 @@
 
 #include "admin/accounts/parts.h"
 #include "base/utc_time.h"
+#include "mail/time_text.h"
 
 namespace admin {
 namespace {
@@ -19,14 +19,9 @@ using base::Result;
 using imap::SearchKey;
 
 Result<std::chrono::sys_days> ParseSoughtDay(const std::string& text) {
-  const auto number_at = [&text](std::size_t offset, std::size_t size) {
-    unsigned number = 0;
-    if (offset + size <= text.size()) std::from_chars(text.data() + offset, text.data() + offset + size, number);
-    return number;
-  };
-  const std::chrono::sys_days day = std::chrono::year(static_cast<int>(number_at(0, 4))) /
-                                    std::chrono::month(number_at(5, 2)) / std::chrono::day(number_at(8, 2));
-  if (base::FormatUtc(day, "%Y-%m-%d") == text) return day;
+  const auto midnight = mail::ParseTimeAs(text, "%E4Y-%m-%d");
+  if (midnight && base::FormatUtc(*midnight, "%Y-%m-%d") == text)
+    return std::chrono::floor<std::chrono::days>(*midnight);
   return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is not a day; write it as 2026-12-24", text));
 }
 

@@ -46,6 +46,7 @@ TEST(Date, ReadsTheDaysOfSearch) {
        {"", "-", "1-Feb", "1-Feb-94", "0-Feb-1994", "31-Apr-1994", "1-2-1994", "001-Feb-1994", "1-Feb-1994x"}) {
     EXPECT_FALSE(ParseDate(text).has_value()) << text;
   }
+  EXPECT_FALSE(ParseDate(std::string("1-Feb-1994") + '\0' + "x").has_value());
 }
 
 }  // namespace

@@ -19,6 +19,8 @@ TEST(MailboxName, DecodesAndEncodesModifiedUtf7) {
       {"Hi Mom -&Jjo--!", "Hi Mom -\u263a-!"},
       {"&2D3eAA-", "\U0001F600"},
       {"&AOkA6Q-", "éé"},
+      {"&APw-", "ü"},
+      {"&APw-&-&APw-", "ü&ü"},
       {"plain", "plain"},
       {"", ""},
   };
@@ -58,7 +60,7 @@ TEST(MailboxName, SpellsInboxInUpperCase) {
 
 TEST(MailboxName, EncodesBytesThatAreNoUtf8AsReplacement) {
   EXPECT_EQ(*DecodeMailboxName(EncodeMailboxName("a\xff\xc0\x80z")), "a\uFFFD\uFFFD\uFFFDz");
-  EXPECT_EQ(*DecodeMailboxName(EncodeMailboxName("\xe2\x82")), "\uFFFD\uFFFD");
+  EXPECT_EQ(*DecodeMailboxName(EncodeMailboxName("\xe2\x82")), "\uFFFD");
   EXPECT_EQ(*DecodeMailboxName(EncodeMailboxName("\xed\xa0\x80")), "\uFFFD\uFFFD\uFFFD");
 }
 

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "mail/time_text.h"
+
 namespace jmap {
 namespace {
 
@@ -16,23 +18,10 @@ bool IsDecimalDigit(char c) {
   return c >= '0' && c <= '9';
 }
 
-// In `shape`, a 0 stands for any digit.
-bool BeginsWithShape(std::string_view text, std::string_view shape) {
-  return std::ranges::equal(text.substr(0, shape.size()), shape,
-                            [](char c, char wanted) { return wanted == '0' ? IsDecimalDigit(c) : c == wanted; });
-}
-
-int DigitsAt(std::string_view text, std::size_t at, std::size_t count = 2) {
-  int number = 0;
-  for (const char c : text.substr(at, count)) number = number * 10 + (c - '0');
-  return number;
-}
-
-std::optional<chrono::minutes> ParseTimeOffset(std::string_view text) {
-  if (text == "Z") return chrono::minutes(0);
-  if (text.size() != 6 || !(BeginsWithShape(text, "+00:00") || BeginsWithShape(text, "-00:00"))) return std::nullopt;
-  if (DigitsAt(text, 1) > 23 || DigitsAt(text, 4) > 59) return std::nullopt;
-  return chrono::minutes((DigitsAt(text, 1) * 60 + DigitsAt(text, 4)) * (text.front() == '-' ? -1 : 1));
+// Whether the text ends with "Z" or with an offset like "+08:00". cctz also reads "z", "+08" and "+0800".
+bool EndsWithNormalOffset(std::string_view text) {
+  const std::string_view offset = text.substr(text.size() - std::min<std::size_t>(text.size(), 6));
+  return text.ends_with('Z') || (offset.find_first_of("+-") == 0 && offset.find(':') == 3);
 }
 
 }  // namespace
@@ -60,17 +49,11 @@ std::optional<std::int64_t> IntOf(const json::value& value) {
 
 // A fraction of zero is accepted, though RFC 8620 §1.4 forbids it: JavaScript's toISOString() always writes one.
 std::optional<Date> ParseDate(std::string_view text) {
-  constexpr std::string_view kShape = "0000-00-00T00:00:00";
-  if (!BeginsWithShape(text, kShape)) return std::nullopt;
-  std::string_view rest = text.substr(kShape.size());
-  if (BeginsWithShape(rest, ".0")) rest.remove_prefix(std::min(rest.find_first_not_of("0123456789", 1), rest.size()));
-  const std::optional<chrono::minutes> offset = ParseTimeOffset(rest);
-  const chrono::year_month_day day = chrono::year(DigitsAt(text, 0, 4)) / DigitsAt(text, 5) / DigitsAt(text, 8);
-  const chrono::hours hours(DigitsAt(text, 11));
-  const chrono::minutes minutes(DigitsAt(text, 14));
-  const chrono::seconds seconds(DigitsAt(text, 17));  // 60 is a leap second.
-  if (!offset || !day.ok() || hours.count() > 23 || minutes.count() > 59 || seconds.count() > 60) return std::nullopt;
-  return Date{chrono::sys_days(day) + hours + minutes + seconds - *offset, *offset};
+  constexpr std::size_t kLocalTimeBytes = 19;
+  const auto time = mail::ParseTimeAs(text, "%E4Y-%m-%dT%H:%M:%E*S%Ez");
+  const auto local = mail::ParseTimeAs(text.substr(0, kLocalTimeBytes), "%E4Y-%m-%dT%H:%M:%S");
+  if (!time || !local || !IsDecimalDigit(text.front()) || !EndsWithNormalOffset(text)) return std::nullopt;
+  return Date{*time, chrono::floor<chrono::minutes>(*local - *time)};
 }
 
 std::optional<chrono::sys_seconds> ParseUtcDate(std::string_view text) {

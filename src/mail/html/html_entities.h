@@ -22,6 +22,7 @@ NamedReference FindNamedReference(std::string_view html, bool is_in_attribute);
 std::string TextOfNumericReference(std::uint32_t number);
 
 // "NAME=HEX " for each reference, where HEX is its UTF-8. A NAME without a semicolon may be written without one.
+// The build generates it (cmake/html_entities.cmake).
 extern const std::string_view kHtmlEntities;
 
 }  // namespace mail
