@@ -77,7 +77,7 @@ CONTAINED = [
     (r"unbound", ["net"]),
     (r"unicode/|idn2|libpsl", ["mail", "net", "auth", "filter/sender", "filter/learn", "filter/signals", "imap/sort",
                                "sieve/regex/character_set.cc", "jmap/query/search_terms.cc", "vobject/time/zone.cc",
-                               "imap/proto/mailbox_name.cc"]),
+                               "imap/proto/mailbox_name.cc", "base/utf8.h"]),
     (r"png\.h$|turbojpeg|webp/|stb/", ["filter/decoder/gray_image.cc"]),
     (r"ZXing/", ["filter/decoder/qr_codes.cc"]),
     (r"seccomp\.h$", ["filter/decoder/system_call_filter.cc"]),

@@ -1,9 +1,12 @@
-// Reading, writing and cutting UTF-8 (RFC 3629). Pure functions.
+// Reading, writing and cutting UTF-8 (RFC 3629). Pure functions. They use only macros of ICU, and link nothing.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
+
+#include <unicode/utf8.h>
 
 namespace base {
 
@@ -16,27 +19,20 @@ struct Utf8Character {
 // The first character of `text`, which is not empty. A byte that begins no valid sequence (overlong, a surrogate, cut
 // short) is read as an invalid U+FFFD of one byte.
 inline Utf8Character DecodeUtf8(std::string_view text) {
-  static constexpr char32_t kSmallestOfSize[] = {0, 0, 0x80, 0x800, 0x10000};
-  const auto lead = static_cast<unsigned char>(text.front());
-  if (lead < 0x80) return {.code = lead, .is_valid = true};
-  if (lead < 0xc0 || lead > 0xf4) return {};
-  const std::size_t size = lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-  if (text.size() < size) return {};
-  char32_t code = lead & (0x7fu >> size);
-  for (const char c : text.substr(1, size - 1)) {
-    if ((c & 0xc0) != 0x80) return {};
-    code = code << 6 | static_cast<char32_t>(c & 0x3f);
-  }
-  if (code < kSmallestOfSize[size] || (code >= 0xd800 && code <= 0xdfff) || code > 0x10ffff) return {};
-  return {.code = code, .size_bytes = size, .is_valid = true};
+  const auto* const bytes = reinterpret_cast<const std::uint8_t*>(text.data());
+  std::size_t size = 0;
+  UChar32 code = 0;
+  U8_NEXT(bytes, size, text.size(), code);
+  if (code < 0) return {};
+  return {.code = static_cast<char32_t>(code), .size_bytes = size, .is_valid = true};
 }
 
 // `code` is at most U+10FFFF, and no surrogate.
 inline void AppendUtf8(char32_t code, std::string* out) {
-  constexpr char32_t kLeads[] = {0x00, 0xc0, 0xe0, 0xf0};
-  const int following = (code >= 0x80 ? 1 : 0) + (code >= 0x800 ? 1 : 0) + (code >= 0x10000 ? 1 : 0);
-  out->push_back(static_cast<char>(kLeads[following] | code >> (6 * following)));
-  for (int i = following - 1; i >= 0; --i) out->push_back(static_cast<char>(0x80 | (code >> (6 * i) & 0x3f)));
+  std::uint8_t bytes[U8_MAX_LENGTH];
+  std::size_t size = 0;
+  U8_APPEND_UNSAFE(bytes, size, code);
+  out->append(reinterpret_cast<const char*>(bytes), size);
 }
 
 // The longest start of `text` that has at most that many bytes and does not end within a UTF-8 character.

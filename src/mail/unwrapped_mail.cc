@@ -31,8 +31,8 @@ bool HasDoubledEnds(std::string_view text) {
   return end != std::string_view::npos && text.substr(0, end).ends_with("\r\r"sv);
 }
 
-}  // namespace
-
+// Returns the charset of a mail in two or four bytes a character, by its mark or the NULs beside its first letters.
+// Empty for other mails.
 std::string_view WideCharsetOf(std::string_view text) {
   // Before the shorter mark, with which it begins.
   if (text.starts_with("\xff\xfe\0\0"sv) || HasLettersOf(text, 4, 0)) return "utf-32le";
@@ -41,6 +41,8 @@ std::string_view WideCharsetOf(std::string_view text) {
   if (text.starts_with("\xfe\xff"sv) || HasLettersOf(text, 2, 1)) return "utf-16be";
   return {};
 }
+
+}  // namespace
 
 std::unique_ptr<MailUnwrapper> MailUnwrapper::For(std::string_view beginning) {
   const std::string_view charset = WideCharsetOf(beginning);

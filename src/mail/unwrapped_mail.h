@@ -13,10 +13,6 @@
 
 namespace mail {
 
-// The charset of a text in two or four bytes a character: its mark tells it, or the NULs beside its first letters.
-// Empty: it is none.
-std::string_view WideCharsetOf(std::string_view beginning);
-
 // Gives the mail piece by piece, however the file is cut.
 class MailUnwrapper {
  public:

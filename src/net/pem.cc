@@ -2,16 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 
-#include <fcntl.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
-#include <unistd.h>
 
 #include "base/check.h"
-#include "base/descriptor.h"
+#include "base/read_file.h"
 #include "net/tls_context.h"
 
 namespace net {
@@ -47,17 +44,7 @@ std::string_view TakeUpToEndOfKey(std::string_view* pem) {
 }  // namespace
 
 base::Result<std::string> ReadPemFile(const std::string& path) {
-  const base::Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  if (file.get() < 0) return base::ErrnoError("read " + path, errno);
-  std::string pem;
-  std::array<char, 16u << 10> piece{};
-  while (pem.size() <= kPemFileBytesMax) {
-    const ssize_t size = ::read(file.get(), piece.data(), piece.size());
-    if (size < 0) return base::ErrnoError("read " + path, errno);
-    if (size == 0) return pem;
-    pem.append(piece.data(), static_cast<std::size_t>(size));
-  }
-  return base::Error(base::Errc::kLimit, path + " has more than 8 MiB, which is too much for certificates or keys");
+  return base::ReadFile(path, {.bytes_max = kPemFileBytesMax, .pipes = base::Pipes::kIfOpen});
 }
 
 base::Result<std::vector<Owned<X509>>> ParseCertificates(std::string_view pem) {

@@ -29,7 +29,7 @@ struct OpenSslFree {
 template <class T>
 using Owned = std::unique_ptr<T, OpenSslFree>;
 
-// Blocks, but not on a pipe. Errors: the errno's code, kLimit.
+// Blocks. Errors: those of base::ReadFile.
 base::Result<std::string> ReadPemFile(const std::string& path);
 
 // All of that kind, in their order; other text is skipped. Errors: kInvalid, with OpenSSL's reason (there is none, or

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/replace_file.h"
 #include "base/text.h"
+#include "mail/text/typed_text.h"
 #include "net/http/blocking_client.h"
 #include "net/pem.h"
 #include "net/tls_context.h"
@@ -25,14 +26,12 @@ constexpr std::string_view kGmailScope = "https://mail.google.com/";
 constexpr std::string_view kExchangeScope = "https://outlook.office365.com/.default";
 constexpr std::chrono::seconds kRenewBefore{300};
 
-// Without the byte order mark that editors on Windows write. An empty path gives an empty text.
+// An empty path gives an empty text.
 Result<std::string> ReadKeyFile(std::string_view key, const std::string& path) {
   if (path.empty()) return {};
   Result<std::string> text = net::ReadPemFile(path);
   if (!text) return std::move(text).error().In(key);
-  std::string_view rest = *text;
-  base::TakePrefix(&rest, "\xEF\xBB\xBF");
-  return std::string(rest);
+  return mail::LabelledTextOfFile(*std::move(text));
 }
 
 Result<std::string> ReadSecret(std::string_view key, const std::string& path) {

@@ -267,7 +267,7 @@ TEST_F(Book, IncludesFiles) {
   ASSERT_THAT(problems, SizeIs(2));
   EXPECT_THAT(problems[0].ToString(),
               AllOf(HasSubstr("aliases:1: :include: of \""), HasSubstr("line 2: an :include: may")));
-  EXPECT_THAT(problems[1].ToString(), AllOf(HasSubstr("aliases:2: "), HasSubstr("cannot be opened")));
+  EXPECT_THAT(problems[1].ToString(), AllOf(HasSubstr("aliases:2: "), HasSubstr("No such file")));
 }
 
 TEST_F(Book, SaysWhoMaySendAsWhom) {

@@ -68,10 +68,10 @@ TEST_F(Book, SaysWhatIsWrongWithTheConfiguration) {
            {{.domains = ours, .domain_aliases = {"x.test=d.test", "X.test=d.test"}, .limits = {}}, "has been renamed"},
            {{.domains = ours, .relay_domains = {"d.test"}, .limits = {}}, "is in mail.domains too"},
            {{.domains = ours, .trusted_networks = {"10.0.0.0/0"}, .limits = {}}, "matches every address"},
-           {{.domains = ours, .alias_files = {"/nonexistent"}, .limits = {}}, "/nonexistent: it cannot be opened"},
+           {{.domains = ours, .alias_files = {"/nonexistent"}, .limits = {}}, "/nonexistent: read the file: No such"},
            {{.domains = ours, .alias_files = {"hash:/nonexistent"}, .limits = {}}, "without Postfix's table type"},
-           {{.domains = ours, .alias_files = {fifo}, .limits = {}}, "is no regular file"},
-           {{.domains = ours, .alias_files = {aliases}, .limits = {.file_bytes_max = 3}}, "longer than 3 bytes"},
+           {{.domains = ours, .alias_files = {fifo}, .limits = {}}, "is a pipe or device"},
+           {{.domains = ours, .alias_files = {aliases}, .limits = {.file_bytes_max = 3}}, "more than 3 bytes"},
            {{.domains = ours, .alias_files = {aliases}, .limits = {.entries_max = 0}}, "more than 0 entries"},
            {{.domains = ours, .alias_files = {aliases}, .limits = {.table_bytes_max = 9}}, "more than 9 bytes"},
            {{.domains = ours, .sender_login_files = {senders}, .limits = {}}, "is not a login"},
@@ -118,7 +118,7 @@ TEST_F(Book, LeavesOutWhatOnlyOtherMailServersCanDo) {
   ASSERT_THAT(book->left_out(), SizeIs(5));
   constexpr std::string_view kParts[] = {
       "aliases:1: \"/var/mail/nobody\" is a file", "aliases:2: \"\"|/usr/bin/vacation bob\"\" is",
-      "aliases:3: \":fail: gone\" is an Exim directive", "aliases:4: :include: of \"/no?file\": it cannot be opened",
+      "aliases:3: \":fail: gone\" is an Exim directive", "aliases:4: :include: of \"/no?file\": read the file: No such",
       "aliases:5: \"bob@d.test\" is in"};
   for (std::size_t i = 0; i < problems.size(); ++i) {
     EXPECT_THAT(problems[i].ToString(), HasSubstr(std::string(kParts[i])));

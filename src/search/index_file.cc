@@ -16,7 +16,7 @@ namespace search {
 namespace {
 
 // Raise it with any change to the tables, the words, the terms, or the way a message is decoded.
-constexpr std::uint32_t kIndexFormatVersion = 4;
+constexpr std::uint32_t kIndexFormatVersion = 5;
 
 constexpr std::size_t kTextsLookedUpMax = 16;
 // Of one text. Once all texts together have so many, no more is looked up.

@@ -4,6 +4,8 @@
 #include <array>
 #include <cstdint>
 
+#include "base/utf8.h"
+
 namespace search {
 namespace {
 
@@ -105,17 +107,9 @@ CharacterClass ClassOf(std::uint32_t code_point) {
 }
 
 Character WideCharacterAt(std::string_view text, std::size_t position) {
-  const auto lead = static_cast<unsigned char>(text[position]);
-  if (lead < 0xC0) return {};
-  const std::size_t size = lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4;
-  if (size > text.size() - position) return {};
-  std::uint32_t code_point = lead & (0x7Fu >> size);
-  for (const char c : text.substr(position + 1, size - 1)) {
-    const auto byte = static_cast<unsigned char>(c);
-    if ((byte & 0xC0) != 0x80) return {};
-    code_point = code_point << 6 | (byte & 0x3Fu);
-  }
-  return {.kind = ClassOf(code_point), .size = size};
+  const base::Utf8Character character = base::DecodeUtf8(text.substr(position));
+  if (!character.is_valid) return {};
+  return {.kind = ClassOf(character.code), .size = character.size_bytes};
 }
 
 Character CharacterAt(std::string_view text, std::size_t position) {

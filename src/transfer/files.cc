@@ -12,6 +12,7 @@
 
 #include "base/descriptor.h"
 #include "base/empty_folder.h"
+#include "base/read_file.h"
 #include "base/text.h"
 #include "base/write_all.h"
 
@@ -28,20 +29,7 @@ constexpr std::string_view kUnfinished = ".unfinished";
 }  // namespace
 
 Result<std::string> ReadWhole(int folder, const std::string& name, std::uint64_t bytes_max) {
-  // Not blocking: a FIFO would wait for its writer.
-  const base::Descriptor file(::openat(folder, name.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
-  if (!file.is_open()) return base::ErrnoError("open " + name, errno);
-  struct stat status{};
-  if (::fstat(file.get(), &status) != 0) return base::ErrnoError("look at " + name, errno);
-  if (!S_ISREG(status.st_mode)) return Error(Errc::kInvalid, name + " is no regular file");
-  const auto size = static_cast<std::uint64_t>(status.st_size);
-  if (size > bytes_max) {
-    return Error(Errc::kInvalid,
-                 fmt::format("{} has {} bytes, more than the {} that are taken", name, size, bytes_max));
-  }
-  auto bytes = ReadPart(file.get(), 0, size);
-  if (!bytes.has_value()) return std::move(bytes).error().In("read " + name);
-  return bytes;
+  return base::ReadFile(name, {.bytes_max = bytes_max, .folder = folder, .follows_link = false});
 }
 
 Result<std::string> ReadPart(int fd, std::uint64_t offset, std::uint64_t bytes) {

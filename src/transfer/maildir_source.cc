@@ -145,7 +145,7 @@ std::vector<std::string> MaildirSource::Subscriptions() {
 
 std::string MaildirSource::ReadIfThere(const std::string& path) {
   auto text = ReadWhole(AT_FDCWD, path, options_.list_bytes_max);
-  if (text.has_value()) return mail::TextOfFile(*std::move(text));
+  if (text.has_value()) return mail::LabelledTextOfFile(*std::move(text));
   if (text.error().code() != Errc::kNotFound) AddFault(text.error().message());
   return {};
 }
@@ -153,7 +153,7 @@ std::string MaildirSource::ReadIfThere(const std::string& path) {
 Result<UidList> MaildirSource::ReadUidList(const std::string& path) {
   ASSIGN_OR_RETURN(std::string text, ReadWhole(AT_FDCWD, path, options_.list_bytes_max));
   // With CRLF, as a transfer in text mode leaves it, no name would fit.
-  auto list = ParseUidList(mail::TextOfFile(std::move(text)));
+  auto list = ParseUidList(mail::LabelledTextOfFile(std::move(text)));
   if (!list.has_value()) return std::move(list).error().In(path);
   for (std::string& fault : list->faults) fault = fmt::format("{}: {}; its mail gets a new UID", path, fault);
   return list;

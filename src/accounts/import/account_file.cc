@@ -36,19 +36,6 @@ AccountFormat DetectAccountFormat(std::string_view text) {
   return has_address && line.substr(end).starts_with('|') ? AccountFormat::kDockerMailserver : AccountFormat::kCsv;
 }
 
-// A guess at the character set would give some users a password that they cannot type.
-Result<> CheckIsUtf8Text(std::string_view text) {
-  RETURN_IF_ERROR(CheckIsText(text));
-  for (std::uint32_t number = 1; !text.empty(); ++number) {
-    const std::string_view line = mail::Trim(base::TakeUntil(&text, '\n'));
-    if (line.starts_with('#') || mail::IsValidUtf8(line)) continue;
-    return base::Error(
-        base::Errc::kInvalid,
-        fmt::format("line {} is not UTF-8; save the file as \"CSV UTF-8\", or convert it with iconv", number));
-  }
-  return {};
-}
-
 Result<> ReadAccountsOf(std::string_view text, AccountCollector* collector) {
   switch (DetectAccountFormat(text)) {
     case AccountFormat::kCsv:
@@ -66,9 +53,10 @@ Result<> ReadAccountsOf(std::string_view text, AccountCollector* collector) {
 }  // namespace
 
 Result<AccountFile> ParseAccountFile(std::string bytes, const AccountFileOptions& options) {
-  const std::string text = mail::TextOfFile(std::move(bytes));
-  RETURN_IF_ERROR(CheckIsUtf8Text(text));
-  AccountCollector collector(&options);
+  std::string labelled = mail::LabelledTextOfFile(std::move(bytes));
+  RETURN_IF_ERROR(CheckIsText(labelled));
+  AccountCollector collector(&options, mail::IsValidUtf8(labelled));
+  const std::string text = mail::TextOfFile(std::move(labelled));
   RETURN_IF_ERROR(ReadAccountsOf(text, &collector));
   return std::move(collector).Finish();
 }
@@ -77,7 +65,6 @@ Result<> CheckAccountFileStart(std::string bytes) {
   const std::string text = mail::TextOfFile(std::move(bytes));
   RETURN_IF_ERROR(CheckIsText(text));
   const std::string_view whole_lines = std::string_view(text).substr(0, text.rfind('\n') + 1);
-  RETURN_IF_ERROR(CheckIsUtf8Text(whole_lines));
   return DetectAccountFormat(whole_lines) == AccountFormat::kCsv ? CheckCsvHeader(whole_lines) : Result<>();
 }
 

@@ -37,6 +37,27 @@ TEST(AccountFile, NoBeginningOfAGoodFileIsRefused) {
   }
 }
 
+TEST(AccountFile, ExcelsWindows1252GivesNamesButOnlyPasswordsInAscii) {
+  const AccountFile file = ParseAccountFile(
+                               "address;name;password\r\n"
+                               "zoe@example.test;Zo\xeb O\x92Neil \x80;plain word\r\n"
+                               "joe@example.test;Joe;s\xfc\xdf word\r\n",
+                               {})
+                               .value();
+  ASSERT_EQ(file.accounts.size(), 1u);
+  EXPECT_EQ(file.accounts[0].name, "Zoë O’Neil €");
+  EXPECT_EQ(file.accounts[0].password, "plain word");
+  EXPECT_THAT(file.errors, testing::ElementsAre(testing::Pair(3u, testing::HasSubstr("save it as \"CSV UTF-8\""))));
+}
+
+TEST(AccountFile, APasswordInUnicodeIsTaken) {
+  const std::string text = "address,password\nzoe@example.test,s";
+  std::string wide = "\xff\xfe";
+  for (const char c : text + "\xfc\xdf word") wide += {c, '\0'};
+  for (const std::string& bytes : {text + "üß word", "\ufeff" + text + "üß word", wide})
+    EXPECT_EQ(ParseAccountFile(bytes, {}).value().accounts.at(0).password, "süß word");
+}
+
 TEST(AccountFile, ADamagedFileGivesOnlyPasswordsAndHashesThatTheNodeTakes) {
   constexpr std::string_view kMarks = ",;\t\"\n:|{}[]$*&!-@\\ #";
   base::Random random(base::SeedOfTest());

@@ -37,6 +37,11 @@ Result<> AccountCollector::Add(AccountLine account, const Result<>& read) {
   const auto [first, is_new] = lines_.try_emplace(account.address, account.line);
   if (!account.false_password.empty()) file_.false_passwords.emplace_back(account.address, account.false_password);
   if (!read) return AddError(account.line, read.error());
+  if (!is_unicode_ && !mail::IsAscii(account.password)) {
+    return AddError(account.line, Error(Errc::kInvalid,
+                                        "the password has characters outside ASCII, and the file is not UTF-8; save it "
+                                        "as \"CSV UTF-8\", or convert it with iconv"));
+  }
   if (!is_new) {
     return AddError(account.line,
                     Error(Errc::kInvalid, fmt::format("{} is in line {} already", account.address, first->second)));

@@ -16,7 +16,9 @@ namespace accounts {
 // Collects what a file has, each address once, and what is left out of it. Borrows the options.
 class AccountCollector {
  public:
-  explicit AccountCollector(const AccountFileOptions* options) : options_(options) {}
+  // `is_unicode`: the file was UTF-8 or had a byte order mark. Otherwise only passwords in ASCII are taken, because a
+  // wrong guess at the charset would give a user a password that nobody can type.
+  AccountCollector(const AccountFileOptions* options, bool is_unicode) : options_(options), is_unicode_(is_unicode) {}
 
   const AccountFileOptions& options() const { return *options_; }
   // Canonical, and with the options' domain if it has none.
@@ -34,6 +36,7 @@ class AccountCollector {
 
  private:
   const AccountFileOptions* options_;
+  bool is_unicode_;
   AccountFile file_;
   std::unordered_map<std::string, std::uint32_t> lines_;
   std::set<std::string, std::less<>> ignored_;

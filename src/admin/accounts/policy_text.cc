@@ -90,7 +90,7 @@ base::Result<std::string> CanonicalNetworks(std::string typed) {
 
 // The result has LF as its line end, and no white space around it.
 std::string TrimmedSettingText(std::string typed) {
-  std::string text = mail::TextOfFile(std::move(typed));
+  std::string text = mail::LabelledTextOfFile(std::move(typed));
   text.erase(0, text.find_first_not_of(" \t\n"));
   text.erase(text.find_last_not_of(" \t\n") + 1);
   return text;

@@ -135,7 +135,7 @@ net::http::Response EmptyResponseOf(const Result<>& done) {
 
 Result<json::object> ParseBody(std::string_view body) {
   // PowerShell sends UTF-16, or a byte order mark.
-  const std::string text = mail::TextOfFile(std::string(body));
+  const std::string text = mail::LabelledTextOfFile(std::string(body));
   if (mail::Trim(text).empty()) return json::object();
   json::parse_options syntax;
   syntax.max_depth = 8;

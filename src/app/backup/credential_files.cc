@@ -4,7 +4,6 @@
 #include <array>
 #include <cerrno>
 #include <cstdlib>
-#include <fstream>
 #include <utility>
 #include <vector>
 
@@ -13,6 +12,7 @@
 
 #include "backup/target/address.h"
 #include "backup/target/pasted_key.h"
+#include "base/read_file.h"
 #include "base/text.h"
 #include "mail/ascii.h"
 #include "mail/text/typed_text.h"
@@ -29,15 +29,12 @@ constexpr std::size_t kCredentialFileBytesMax = 64u << 10;
 // The path may be that of a pipe, such as /dev/stdin.
 template <class T>
 Result<T> ReadCredentialFile(std::string_view what, const std::string& path, Result<T> (*parse)(std::string)) {
-  const std::string doing = fmt::format("read {} in {}", what, path);
-  std::ifstream file(path, std::ios::binary);
-  std::string bytes(kCredentialFileBytesMax + 1, '\0');
-  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  if (!file.is_open() || file.bad()) return base::ErrnoError(doing, errno);
-  bytes.resize(static_cast<std::size_t>(file.gcount()));
-  if (bytes.size() > kCredentialFileBytesMax) return Error(Errc::kInvalid, doing + ": the file is too large for that");
+  const std::string name = fmt::format("{} in {}", what, path);
+  ASSIGN_OR_RETURN(
+      std::string bytes,
+      base::ReadFile(path, {.bytes_max = kCredentialFileBytesMax, .pipes = base::Pipes::kAccepted, .name = name}));
   Result<T> parsed = parse(std::move(bytes));
-  if (!parsed) return std::move(parsed).error().In(doing);
+  if (!parsed) return std::move(parsed).error().In("read " + name);
   return parsed;
 }
 

@@ -79,7 +79,7 @@ base::Result<> ReadExportManifest(const std::string& folder, ExportedFiles* file
   constexpr std::uint64_t kManifestBytesMax = 4ull << 30;
   auto bytes = transfer::ReadWhole(AT_FDCWD, folder + "/manifest.csv", kManifestBytesMax);
   if (!bytes) return bytes.error().code() == base::Errc::kNotFound ? base::Result<>() : std::move(bytes).error();
-  const std::string text = mail::TextOfFile(*std::move(bytes));
+  const std::string text = mail::LabelledTextOfFile(*std::move(bytes));
   mail::CsvReader reader(text);
   const std::vector<std::string> titles = reader.Next().value_or(std::nullopt).value_or(mail::CsvRow()).cells;
   if (std::ranges::count(titles, "account_id") == 0) return {};

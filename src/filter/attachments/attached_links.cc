@@ -220,8 +220,8 @@ std::string NameInReasons(const MailPart& part, AttachedFormat format) {
 
 // A saved file has lost the charset of its part, and a browser goes by the byte order mark.
 std::string Utf8Of(std::string_view bytes, const mail::MimePart& fields) {
-  if (bytes.starts_with("\xff\xfe")) return mail::ToUtf8(bytes.substr(2), "utf-16le");
-  if (bytes.starts_with("\xfe\xff")) return mail::ToUtf8(bytes.substr(2), "utf-16be");
+  if (const mail::ByteOrderMark mark = mail::ByteOrderMarkOf(bytes); mark.size_bytes > 0)
+    return mail::ToUtf8(bytes.substr(mark.size_bytes), mark.charset);
   const bool may_be_wide = bytes.substr(0, learn::kSniffedBytes).contains('\0');
   return mail::ToUtf8(bytes, may_be_wide ? mail::ValueOfParameter(fields.parameters, "charset") : std::string_view());
 }

@@ -22,6 +22,7 @@
 #include "filter/decoder/protocol.h"
 #include "filter/decoder/qr_codes.h"
 #include "filter/decoder/sandbox.h"
+#include "mail/text/charset.h"
 
 namespace filter::decoder {
 namespace {
@@ -66,6 +67,7 @@ int RunDecoderProcess() {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   [[maybe_unused]] const int niceness = ::nice(kDecoderNiceness);
   std::ofstream("/proc/self/oom_score_adj") << 1000;  // When memory runs out, a decoder goes before the node.
+  mail::PreloadCharsets();
   const base::Result<Sandbox> sandbox = Sandbox::Make();
   for (;;) {
     const base::Result<Packet> packet = ReceivePacket(STDIN_FILENO);

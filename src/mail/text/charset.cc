@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <cstring>
 #include <memory>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include <unicode/locid.h>
 #include <unicode/normalizer2.h>
 #include <unicode/ucnv.h>
+#include <unicode/ucnv_cb.h>
 #include <unicode/unistr.h>
 #include <unicode/utf8.h>
 
@@ -19,11 +19,13 @@
 #include "mail/ascii.h"
 #include "mail/byte_search.h"
 #include "mail/eight_bytes.h"
+#include "mail/gmime.h"
 
 namespace mail {
 namespace {
 
 constexpr std::size_t kCharsetNameBytesMax = 64;
+constexpr std::size_t kBlockBytes = 4u << 10;
 constexpr std::size_t kFoldStepBytes = 8;  // ICU is left at so many bytes of ASCII.
 
 struct CloseConverter {
@@ -34,15 +36,20 @@ using Converter = std::unique_ptr<UConverter, CloseConverter>;
 bool IsUtf8Name(std::string_view charset);
 // Null when ICU does not know the charset, or it says nothing: nearly everything is sent as us-ascii.
 Converter OpenConverter(std::string_view charset);
-// Empty when the conversion fails as a whole; `bytes` is not empty.
-std::string Convert(UConverter* converter, std::string_view bytes);
-std::string Latin1ToUtf8(std::string_view bytes);
-// Ill-formed sequences become U+FFFD.
-std::string RepairUtf8(std::string_view bytes);
-// How many bytes at the end may be the beginning of a character: 0 to 3.
-std::size_t OpenUtf8Bytes(std::string_view bytes);
+std::string DecodeUnlabelled(std::string bytes);
 
 }  // namespace
+
+ByteOrderMark ByteOrderMarkOf(std::string_view bytes) {
+  UErrorCode error = U_ZERO_ERROR;
+  std::int32_t size = 0;
+  const char* const charset =
+      ucnv_detectUnicodeSignature(bytes.data(), static_cast<std::int32_t>(bytes.substr(0, 4).size()), &size, &error);
+  // ICU also knows marks of UTF-7, SCSU and others, which no browser or mail client follows.
+  constexpr std::string_view kFollowed[] = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"};
+  if (charset == nullptr || std::ranges::count(kFollowed, charset) == 0) return {};
+  return {.charset = charset, .size_bytes = static_cast<std::size_t>(size)};
+}
 
 bool IsValidUtf8(std::string_view text) {
   const auto is_high = [](__m128i bytes, __m128i) { return bytes; };
@@ -57,18 +64,22 @@ bool IsValidUtf8(std::string_view text) {
 }
 
 bool IsKnownCharset(std::string_view charset) {
-  return IsUtf8Name(charset) || OpenConverter(charset) != nullptr;
+  return OpenConverter(charset) != nullptr;
 }
 
 std::string ToUtf8(std::string_view bytes, std::string_view charset) {
-  if (!IsUtf8Name(charset)) {
-    if (const Converter converter = OpenConverter(charset)) {
-      std::string text = Convert(converter.get(), bytes);
-      if (!text.empty() || bytes.empty()) return text;
-    }
-    return IsValidUtf8(bytes) ? std::string(bytes) : Latin1ToUtf8(bytes);
-  }
-  return IsValidUtf8(bytes) ? std::string(bytes) : RepairUtf8(bytes);
+  // Most header fields end here. The libraries would return the same bytes, but take many times as long.
+  const bool may_be_utf8 = charset.empty() || IsUtf8Name(charset);
+  if (may_be_utf8 && IsValidUtf8(bytes)) return std::string(bytes);
+  if (!IsKnownCharset(charset)) return DecodeUnlabelled(std::string(bytes));
+  Utf8Converter converter(charset);
+  std::string text = converter.Add(bytes);
+  text += converter.Finish();
+  return text;
+}
+
+void PreloadCharsets() {
+  SetUpGMime();
 }
 
 std::optional<std::string> FromUtf8(std::string_view text, std::string_view charset) {
@@ -87,25 +98,39 @@ std::optional<std::string> FromUtf8(std::string_view text, std::string_view char
 
 // The state that ucnv_convertEx keeps between two pieces.
 struct Utf8Converter::Icu {
-  explicit Icu(Converter opened) : from(std::move(opened)) {
+  Icu(Converter opened, bool* has_found_malformed) : from(std::move(opened)) {
     UErrorCode error = U_ZERO_ERROR;
     to.reset(ucnv_open("UTF-8", &error));
+    ucnv_setToUCallBack(from.get(), Replace, has_found_malformed, nullptr, nullptr, &error);
     CHECK(U_SUCCESS(error));
   }
 
-  // False: the converter failed as a whole, and `text` has what came before.
-  bool Convert(std::string_view bytes, bool at_end, std::string& text) {
-    std::array<char, 4096> out;
-    const char* source = bytes.data();
-    UErrorCode error = U_BUFFER_OVERFLOW_ERROR;
-    while (error == U_BUFFER_OVERFLOW_ERROR) {
+  // Writes U+FFFD for malformed bytes, and sets the flag that `context` points to.
+  static void Replace(const void* context, UConverterToUnicodeArgs* arguments, const char*, std::int32_t,
+                      UConverterCallbackReason reason, UErrorCode* error) {
+    if (reason > UCNV_IRREGULAR) return;
+    *static_cast<bool*>(const_cast<void*>(context)) = true;
+    *error = U_ZERO_ERROR;
+    ucnv_cbToUWriteUChars(arguments, u"\ufffd", 1, 0, error);
+  }
+
+  std::string Convert(std::string_view bytes, bool at_end) {
+    // ICU copies valid UTF-8 several times slower than this.
+    UErrorCode error = U_ZERO_ERROR;
+    if (ucnv_getType(from.get()) == UCNV_UTF8 && ucnv_toUCountPending(from.get(), &error) == 0 && IsValidUtf8(bytes))
+      return std::string(bytes);
+    std::string text;
+    std::array<char, 16u << 10> out;
+    const char* source = bytes.empty() ? "" : bytes.data();  // ICU refuses a null pointer.
+    const char* const end = source + bytes.size();
+    do {
       error = U_ZERO_ERROR;
       char* target = out.data();
-      ucnv_convertEx(to.get(), from.get(), &target, out.data() + out.size(), &source, bytes.data() + bytes.size(),
-                     pivot.data(), &pivot_source, &pivot_target, pivot.data() + pivot.size(), false, at_end, &error);
+      ucnv_convertEx(to.get(), from.get(), &target, out.data() + out.size(), &source, end, pivot.data(), &pivot_source,
+                     &pivot_target, pivot.data() + pivot.size(), false, at_end, &error);
       text.append(out.data(), target);
-    }
-    return U_SUCCESS(error);
+    } while (error == U_BUFFER_OVERFLOW_ERROR);
+    return text;
   }
 
   Converter from;
@@ -115,48 +140,41 @@ struct Utf8Converter::Icu {
   UChar* pivot_target = pivot.data();
 };
 
-Utf8Converter::Utf8Converter(std::string_view charset)
-    : source_(IsUtf8Name(charset) ? Source::kUtf8 : Source::kPerhapsUtf8) {
-  if (source_ == Source::kUtf8) return;
-  Converter converter = OpenConverter(charset);
-  if (converter == nullptr) return;
-  icu_ = std::make_unique<Icu>(std::move(converter));
-  source_ = Source::kIcu;
+Utf8Converter::Utf8Converter(std::string_view charset) {
+  if (Converter converter = OpenConverter(charset))
+    icu_ = std::make_unique<Icu>(std::move(converter), &has_found_malformed_);
 }
 
 Utf8Converter::~Utf8Converter() = default;
 
+// GMime takes only whole texts, so it gets blocks. Each begins at an 8-bit byte, wherever the pieces are cut.
 std::string Utf8Converter::Add(std::string_view bytes) {
-  if (source_ == Source::kIcu || source_ == Source::kLatin1) return Convert(bytes, false);
-  std::string joined;
-  if (!held_.empty()) {
-    joined = std::exchange(held_, {});
-    bytes = joined.append(bytes);
+  if (icu_ != nullptr) return icu_->Convert(bytes, false);
+  std::string text;
+  while (!bytes.empty()) {
+    const std::size_t ascii = block_.empty() ? FindHighByte(bytes) : 0;
+    const std::string_view taken = bytes.substr(ascii, kBlockBytes - block_.size());
+    text += bytes.substr(0, ascii);
+    block_ += taken;
+    bytes.remove_prefix(ascii + taken.size());
+    if (block_.size() < kBlockBytes) break;
+    std::size_t whole = block_.size();
+    U8_TRUNCATE_IF_INCOMPLETE(block_.data(), 0, whole);
+    text += ConvertBlock(whole);
   }
-  const std::size_t whole = bytes.size() - OpenUtf8Bytes(bytes);
-  held_ = bytes.substr(whole);
-  return Convert(bytes.substr(0, whole), false);
+  return text;
 }
 
 std::string Utf8Converter::Finish() {
-  return Convert(std::exchange(held_, {}), true);
+  return icu_ != nullptr ? icu_->Convert({}, true) : ConvertBlock(block_.size());
 }
 
-std::string Utf8Converter::Convert(std::string_view bytes, bool at_end) {
-  if (source_ == Source::kIcu) {
-    std::string text;
-    // The rest may still be read as if nothing had been said of it.
-    if (!icu_->Convert(bytes, at_end, text)) source_ = Source::kPerhapsUtf8;
-    // ICU substitutes U+FFFD, and in some charsets U+001A.
-    has_found_malformed_ = has_found_malformed_ || source_ != Source::kIcu || text.contains('\x1a') ||
-                           memmem(text.data(), text.size(), "\xef\xbf\xbd", 3) != nullptr;
-    return IsValidUtf8(text) ? text : RepairUtf8(text);
-  }
-  if (source_ != Source::kLatin1 && IsValidUtf8(bytes)) return std::string(bytes);
-  has_found_malformed_ = true;
-  if (source_ == Source::kUtf8) return RepairUtf8(bytes);
-  source_ = Source::kLatin1;
-  return Latin1ToUtf8(bytes);
+std::string Utf8Converter::ConvertBlock(std::size_t size_bytes) {
+  const std::string_view bytes = std::string_view(block_).substr(0, size_bytes);
+  std::string text = ToUtf8(bytes, "");
+  has_found_malformed_ = has_found_malformed_ || text != bytes;
+  block_.erase(0, size_bytes);
+  return text;
 }
 
 std::string LowerUtf8(std::string_view text) {
@@ -212,64 +230,14 @@ Converter OpenConverter(std::string_view charset) {
   return U_SUCCESS(error) ? std::move(converter) : nullptr;
 }
 
-std::string Convert(UConverter* converter, std::string_view bytes) {
-  std::string text(bytes.size() + bytes.size() / 2 + 16, '\0');
-  for (int attempt = 0; attempt < 2; ++attempt) {
-    UErrorCode error = U_ZERO_ERROR;
-    const std::int32_t size =
-        ucnv_toAlgorithmic(UCNV_UTF8, converter, text.data(), static_cast<std::int32_t>(text.size()), bytes.data(),
-                           static_cast<std::int32_t>(bytes.size()), &error);
-    if (U_SUCCESS(error)) {
-      text.resize(static_cast<std::size_t>(size));
-      return IsValidUtf8(text) ? text : RepairUtf8(text);
-    }
-    if (error != U_BUFFER_OVERFLOW_ERROR) return {};
-    text.resize(static_cast<std::size_t>(size) + 1);
-  }
-  return {};
-}
-
-std::string Latin1ToUtf8(std::string_view bytes) {
-  std::string text;
-  text.reserve(bytes.size() + bytes.size() / 4);
-  for (std::size_t at = 0; at < bytes.size(); ++at) {
-    const std::size_t end = FindHighByte(bytes, at);
-    if (end > at) text.append(bytes.substr(at, end - at));
-    if ((at = end) == bytes.size()) break;
-    const auto byte = static_cast<unsigned char>(bytes[at]);
-    text.push_back(static_cast<char>(0xc0 | (byte >> 6)));
-    text.push_back(static_cast<char>(0x80 | (byte & 0x3f)));
-  }
-  return text;
-}
-
-std::string RepairUtf8(std::string_view bytes) {
-  std::string text;
-  text.reserve(bytes.size());
-  const auto size = static_cast<std::int64_t>(bytes.size());
-  std::int64_t at = 0;
-  while (at < size) {
-    const std::int64_t start = at;
-    UChar32 code_point = 0;
-    U8_NEXT(bytes.data(), at, size, code_point);
-    if (code_point < 0) {
-      text.append("\xef\xbf\xbd");
-    } else {
-      text.append(bytes.substr(static_cast<std::size_t>(start), static_cast<std::size_t>(at - start)));
-    }
-  }
-  return text;
-}
-
-std::size_t OpenUtf8Bytes(std::string_view bytes) {
-  for (std::size_t back = 1; back <= std::min<std::size_t>(3, bytes.size()); ++back) {
-    const auto byte = static_cast<unsigned char>(bytes[bytes.size() - back]);
-    if (byte < 0x80) return 0;
-    if (byte < 0xC0) continue;
-    const std::size_t size = byte >= 0xF0 ? 4 : byte >= 0xE0 ? 3 : 2;
-    return size > back ? back : 0;
-  }
-  return 0;
+std::string DecodeUnlabelled(std::string bytes) {
+  // GMime returns a C string, in which a NUL would hide the rest of the text.
+  std::ranges::replace(bytes, '\0', ' ');
+  SetUpGMime();
+  const std::unique_ptr<char, decltype(&g_free)> text(g_mime_utils_decode_8bit(nullptr, bytes.data(), bytes.size()),
+                                                      g_free);
+  // GMime's iconv lets code points above U+10FFFF pass.
+  return ToUtf8(text.get(), "utf-8");
 }
 
 }  // namespace

@@ -44,6 +44,17 @@ TEST(ToUtf8, AlwaysGivesValidUtf8) {
   }
 }
 
+TEST(ToUtf8, ReadsUnlabelledBytesAsUtf8OrWindows1252) {
+  using namespace std::string_view_literals;
+  EXPECT_EQ(ToUtf8("“5 €”", "us-ascii"), "“5 €”");
+  EXPECT_EQ(ToUtf8("\x93"
+                   "5 \x80\x94",
+                   ""),
+            "“5 €”");
+  EXPECT_EQ(ToUtf8("\xfc\0hidden"sv, ""), "ü hidden");
+  EXPECT_TRUE(IsValidUtf8(ToUtf8("\xf4\x90\x80\x80 \xf8\x88\x80\x80\x80", "")));
+}
+
 TEST(FoldUtf8, MakesTextsEqualThatDifferInCaseOnly) {
   EXPECT_EQ(FoldUtf8("ABC"), "abc");
   EXPECT_EQ(FoldUtf8("\xc3\x84"), FoldUtf8("\xc3\xa4"));

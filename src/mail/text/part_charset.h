@@ -1,4 +1,4 @@
-// In which charset the text of a part is read: that of its label, unless its bytes plainly say otherwise.
+// Reads the text of a MIME part in the charset that its labels name.
 //
 // Pure, and linear for any bytes. A change here needs a new format of the search index.
 #pragma once
@@ -15,9 +15,8 @@ namespace mail {
 // platform's superset of it.
 std::string_view WidestCharset(std::string_view charset);
 
-// A Utf8Converter that chooses the charset by the 4 KiB from the first 8-bit byte on, which it holds back until then.
-// The first of these decides: a byte order mark, bytes that are UTF-8, a label that fits them (for HTML without a label
-// that of <meta>), and ICU's detector for scripts other than Latin. The choice does not depend on how the text is cut.
+// A Utf8Converter for the first of these labels: a byte order mark, the MIME charset if it is known, and HTML's <meta>.
+// It holds back the first KiB, in which it looks for them.
 class PartConverter {
  public:
   // `label` may be empty.
@@ -26,20 +25,16 @@ class PartConverter {
   std::string Add(std::string_view bytes);
   // Once.
   std::string Finish();
-  // The charset was guessed, or some bytes so far were not valid in it.
-  bool has_found_malformed() const { return is_guessed_ || converter_->has_found_malformed(); }
+  // Some bytes so far were not valid in the charset.
+  bool has_found_malformed() const { return converter_ && converter_->has_found_malformed(); }
 
  private:
-  std::string Choose();
+  std::string Begin(std::string_view bytes);
 
   const std::string label_;
   const bool is_html_;
-  std::optional<Utf8Converter> converter_;  // Never empty.
-  bool has_passed_bytes_ = false;           // Before the sample.
-  bool has_chosen_ = false;
-  bool is_guessed_ = false;
-  std::string head_;  // How HTML begins.
-  std::string sample_;
+  std::string head_;
+  std::optional<Utf8Converter> converter_;  // Empty until the head is complete.
 };
 
 }  // namespace mail

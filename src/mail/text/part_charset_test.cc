@@ -21,14 +21,11 @@ std::string ConvertInPieces(std::string_view bytes, std::string_view label, std:
   return text + converter.Finish();
 }
 
-TEST(PartConverter, FindsTheCharsetHoweverTheTextIsCut) {
-  const std::string russian = "<p>Здравствуйте! Мы получили ваше письмо и ответим на него в течение одного дня.</p>";
-  const std::string japanese =
-      "<p>いつもお世話になっております。ご注文の商品を本日発送しましたので、お知らせします。</p>";
-  const std::string chinese =
-      "<p>您好，我们已经收到了您的来信，我们会在一个工作日之内给您回复。谢谢您对我们公司的支持。</p>";
-  std::string long_text;
-  while (long_text.size() < 12'000) long_text += japanese;
+TEST(PartConverter, FollowsTheLabelsHoweverTheTextIsCut) {
+  std::string japanese;
+  while (japanese.size() < 12'000) japanese += "<p>ご注文の商品を本日発送しました。😀</p>";
+  std::string western;
+  while (western.size() < 12'000) western += "<p>„Schöne Grüße“ für 5 €</p>";
   const struct {
     std::string text;
     const char* charset;
@@ -37,24 +34,14 @@ TEST(PartConverter, FindsTheCharsetHoweverTheTextIsCut) {
       {"<META http-equiv=Content-Type content='text/html; charset=windows-1251'>Счёт", "windows-1251", ""},
       {"<meta name=x><meta charset=\"iso-8859-2\">Łódź", "iso-8859-2", "us-ascii"},
       {"<meta charset=koi8-r>Łódź", "iso-8859-2", "iso-8859-2"},
-      {"<meta charset=koi8-r>Łódź", "utf-8", ""},
       {"<meta charset=utf-16>für", "windows-1252", ""},
       {"Grüße", "utf-16", ""},
-      {"\ufeffGrüße", "utf-8", "koi8-r"},
-      {"ÿþ is no mark before ASCII", "windows-1252", ""},
-      {russian, "koi8-r", ""},
-      {russian, "windows-1251", "iso-8859-1"},
-      {russian, "windows-1251", "utf-8"},
-      {russian, "utf-8", "windows-1251"},
-      {japanese, "shift_jis", "iso-2022-jp"},
-      {japanese, "euc-jp", "unknown-8bit"},
-      {long_text, "shift_jis", "iso-8859-1"},
-      {long_text, "utf-8", ""},
-      {chinese, "gbk", ""},
-      {"镕", "gbk", "gb2312"},
-      {"Grüße", "utf-8", "iso-8859-1"},
-      {"Schöne Grüße für Sie", "windows-1252", "utf-8"},
-      {"“Informações e ações”, päättää ¯¯¯¯¯¯¯¯ é\u00a0à", "windows-1252", "iso-8859-1"},
+      {"+/v8 is no mark", "us-ascii", ""},
+      {japanese, "utf-8", ""},
+      {japanese, "utf-8", "utf-8"},
+      {japanese, "gb18030", "gb2312"},
+      {western, "windows-1252", "unknown-8bit"},
+      {western, "windows-1252", "iso-8859-1"},
   };
   for (const auto& row : rows) {
     for (const std::size_t piece_bytes : {1u, 5u, 99'999u}) {
@@ -62,6 +49,15 @@ TEST(PartConverter, FindsTheCharsetHoweverTheTextIsCut) {
           << row.charset << " labelled " << row.label;
     }
   }
+}
+
+TEST(PartConverter, PrefersAByteOrderMarkToTheOtherLabels) {
+  EXPECT_EQ(ConvertInPieces("\ufeff<meta charset=koi8-r>Grüße", "iso-8859-2", 1), "<meta charset=koi8-r>Grüße");
+}
+
+TEST(PartConverter, FollowsAWrongLabelToo) {
+  EXPECT_EQ(ConvertInPieces("für", "iso-8859-1", 1), "fÃ¼r");
+  EXPECT_EQ(ConvertInPieces("f\xfcr", "utf-8", 1), "f\ufffdr");
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ std::string DecodeFieldText(const HeaderField& field);
 bool IsHtml(const MimePart& part);
 
 // The body of a part without children, decoded by its transfer encoding and its charset. An unknown transfer encoding
-// is left as it is; an unknown charset is read as UTF-8 or Latin-1 (mail/text/charset.h). Always valid UTF-8.
+// is left as it is; an unknown charset is read as UTF-8 or windows-1252 (mail/text/charset.h). Always valid UTF-8.
 std::string DecodePartText(std::string_view message, const MimePart& part, const TextLimits& limits = {});
 
 // The same by its transfer encoding alone: the bytes of a file.

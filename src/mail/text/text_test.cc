@@ -81,6 +81,11 @@ TEST(DecodePartText, UndoesTransferEncodingAndCharset) {
   }
 }
 
+TEST(DecodeHeaderText, ReadsRawBytesAsWindows1252BesideEncodedWordsToo) {
+  EXPECT_EQ(DecodeHeaderText("5 \x80"), "5 €");
+  EXPECT_EQ(DecodeHeaderText("=?utf-8?q?f=C3=BCr?= 5 \x80"), "für 5 €");
+}
+
 TEST(PartTextDecoder, GivesTheSameTextHoweverTheBodyIsCut) {
   const std::pair<std::string_view, std::string_view> rows[] = {
       {"charset=utf-8", "a\xc3\xa9\xe2\x82\xac\xf0\x9f\x98\x80 \xff \xe2\x82 \xf0\x9f\x98"},

@@ -2,13 +2,12 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
 #include <cstring>
 
+#include "base/utf8.h"
 #include "mail/ascii.h"
 #include "mail/eight_bytes.h"
 #include "mail/text/charset.h"
-#include "mail/unwrapped_mail.h"
 
 namespace mail {
 namespace {
@@ -33,25 +32,6 @@ char PlainOf(char32_t c) {
   if (c == 0x3001 || c == 0xfe50 || c == 0x060c) return ',';
   if (IsIn(c, 0xff01, 0xff5e)) return static_cast<char>(c - 0xfee0);  // ASCII in the width of ideographs.
   return kItself;
-}
-
-struct Character {
-  char32_t code = 0;  // 0: no character of two or three bytes.
-  std::size_t size = 1;
-};
-
-// All that PlainOf knows has two or three bytes.
-Character CharacterAt(std::string_view text) {
-  const auto byte = [&](std::size_t i) { return static_cast<std::uint8_t>(text[i]); };
-  const auto continues = [&](std::size_t i) { return i < text.size() && (byte(i) & 0xc0) == 0x80; };
-  if ((byte(0) & 0xe0) == 0xc0 && continues(1)) {
-    return {.code = static_cast<char32_t>((byte(0) & 0x1f) << 6 | (byte(1) & 0x3f)), .size = 2};
-  }
-  if ((byte(0) & 0xf0) == 0xe0 && continues(1) && continues(2)) {
-    const int code = (byte(0) & 0x0f) << 12 | (byte(1) & 0x3f) << 6 | (byte(2) & 0x3f);
-    return {.code = static_cast<char32_t>(code), .size = 3};
-  }
-  return {};
 }
 
 // "ann@x.test" of "Ann <ann@x.test>"; the text itself when there are no such brackets, or more than one pair, which are
@@ -81,14 +61,14 @@ std::string AsSeen(std::string text) {
       out += ascii;
       continue;
     }
-    const Character character = CharacterAt(std::string_view(text).substr(at));
-    const char plain = character.code == 0 ? kItself : PlainOf(character.code);
+    const base::Utf8Character character = base::DecodeUtf8(std::string_view(text).substr(at));
+    const char plain = PlainOf(character.code);
     if (plain == kItself) {
-      for (std::size_t i = 0; i < character.size; ++i) text[out++] = text[at + i];
+      for (std::size_t i = 0; i < character.size_bytes; ++i) text[out++] = text[at + i];
     } else if (plain != kNothing) {
       text[out++] = plain;
     }
-    at += character.size;
+    at += character.size_bytes;
   }
   text.resize(out);
   return text;
@@ -105,16 +85,15 @@ std::string TypedAddress(std::string text) {
 }
 
 std::string SavedText(std::string bytes) {
-  const std::string_view charset = WideCharsetOf(bytes);
-  if (charset.empty()) return bytes;
-  std::string text = ToUtf8(bytes, charset);
-  if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
-  return text;
+  const ByteOrderMark mark = ByteOrderMarkOf(bytes);
+  bytes.erase(0, mark.size_bytes);
+  // Bytes that are malformed behind the mark of UTF-8 stay, so that a password with them is refused.
+  if (mark.size_bytes == 0 || mark.charset == "UTF-8") return bytes;
+  return ToUtf8(bytes, mark.charset);
 }
 
-std::string TextOfFile(std::string bytes) {
+std::string LabelledTextOfFile(std::string bytes) {
   std::string text = SavedText(std::move(bytes));
-  if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
   if (!text.contains('\r')) return text;
   if (!text.contains('\n')) {
     std::ranges::replace(text, '\r', '\n');
@@ -127,6 +106,19 @@ std::string TextOfFile(std::string bytes) {
     text[out++] = c;
   }
   text.resize(out);
+  return text;
+}
+
+std::string TextOfFile(std::string bytes) {
+  std::string labelled = LabelledTextOfFile(std::move(bytes));
+  if (labelled.contains('\0') || IsValidUtf8(labelled)) return labelled;
+  // By lines, so that one line from an old editor does not garble the UTF-8 of the others.
+  std::string text;
+  for (std::string_view rest = labelled; !rest.empty();) {
+    const std::string_view line = rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1);
+    text += ToUtf8(line, "");
+    rest.remove_prefix(line.size());
+  }
   return text;
 }
 

@@ -16,11 +16,15 @@ std::string AsSeen(std::string text);
 // "mailto:ann@x.test" and "ann@x.test,". "<>", the empty sender, stays. Says nothing of its syntax.
 std::string TypedAddress(std::string text);
 
-// A file's bytes as UTF-8, where they are UTF-16 or UTF-32, marked or not, as Windows saves "Unicode". Others stay.
+// Converts a file's bytes to UTF-8 if a byte order mark labels them, and removes the mark. Other bytes stay.
 std::string SavedText(std::string bytes);
 
-// That of a whole file, with LF where its lines end in CRLF or, as on Macs until 2001, in CR, and without the mark at
-// its beginning.
+// SavedText, with LF where the lines end in CRLF or, as on Macs until 2001, in CR. For formats that label their own
+// text (vCard), that must be UTF-8 (JSON, TOML), or whose bytes must not change (file names).
+std::string LabelledTextOfFile(std::string bytes);
+
+// LabelledTextOfFile, with each line read as UTF-8 or windows-1252 (ToUtf8 without a charset). The result is valid
+// UTF-8 unless it has a NUL: such a file is no text, and stays undecoded so that the caller can tell what it is.
 std::string TextOfFile(std::string bytes);
 
 }  // namespace mail

@@ -73,7 +73,7 @@ TEST(TypedText, HasAnAddressInWhateverItWasCopiedWith) {
 TEST(TypedText, OfWindowsIsReadInBothOfItsByteOrders) {
   EXPECT_EQ(SavedText("\xff\xfe\x61\0\xfc\0\n\0"s), "a\u00fc\n");
   EXPECT_EQ(SavedText("\xfe\xff\0\x61\0\xfc\0\n"s), "a\u00fc\n");
-  EXPECT_EQ(SavedText("r\0o\0o\0t\0:\0"s), "root:") << "without a mark";
+  EXPECT_EQ(SavedText("\ufeffa\xfc"), "a\xfc") << "malformed behind its mark";
   EXPECT_EQ(SavedText("\xff\xfe"), "");
   EXPECT_EQ(SavedText("a\u00fc\n"), "a\u00fc\n");
   EXPECT_EQ(SavedText(""), "");
@@ -89,6 +89,9 @@ TEST(TypedText, OfAFileHasTheSameLinesHoweverTheyWereSaved) {
            Row{"\ufeffa\r\n", "a\n"},
            Row{"\xff\xfe\x61\0\r\0\n\0"s, "a\n"},
            Row{"a\rb\n", "a\rb\n"},
+           Row{"\x93G\xfc\x94;5 \x80\r\n", "“Gü”;5 €\n"},
+           Row{"# G\xfc\nGü\nG\xfc", "# Gü\nGü\nGü"},
+           Row{"\xd0\xcf\0\xfc"s, "\xd0\xcf\0\xfc"s},
            Row{"\r", "\n"},
            Row{"", ""},
        }) {

@@ -241,8 +241,11 @@ class RtfReader {
     if (IsAscii(bytes_)) {
       out_.text += bytes_;
     } else {
-      Utf8Converter& converter =
-          converters_.try_emplace(code_page_of_bytes_, CharsetOfCodePage(code_page_of_bytes_)).first->second;
+      if (!converters_.contains(code_page_of_bytes_)) {
+        const std::string charset = CharsetOfCodePage(code_page_of_bytes_);
+        converters_.try_emplace(code_page_of_bytes_, IsKnownCharset(charset) ? charset : "windows-1252");
+      }
+      Utf8Converter& converter = converters_.at(code_page_of_bytes_);
       // The blank ends a character that is cut off, which the converter would hold back.
       const std::string text = converter.Add(bytes_ + ' ');
       out_.text.append(text, 0, text.size() - (text.ends_with(' ') ? 1 : 0));

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <map>
 #include <utility>
@@ -17,6 +16,7 @@
 
 #include "backup/target/address.h"
 #include "backup/target/pasted_key.h"
+#include "base/read_file.h"
 #include "base/size.h"
 #include "base/text.h"
 #include "deliver/quarantine/time_of_day.h"
@@ -664,29 +664,8 @@ std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string
 }
 
 base::Result<std::string> ReadConfigText(const std::string& path) {
-  constexpr std::size_t kConfigBytesMax = 64u << 20;
-  // A shell's `<(...)` and /dev/stdin have somebody who writes. Another pipe would be waited for; devices have no end.
-  using Type = std::filesystem::file_type;
-  std::error_code unknown;
-  const Type type = std::filesystem::status(path, unknown).type();
-  const bool is_open = path.starts_with("/dev/fd/") || path.starts_with("/proc/") || path == "/dev/stdin";
-  const bool has_end = type != Type::fifo && type != Type::character && type != Type::block && type != Type::socket;
-  if (!has_end && !is_open && path != "/dev/null") {
-    return base::Error(base::Errc::kInvalid, "the configuration " + path + " is a pipe or device: name a file");
-  }
-  std::ifstream file(path, std::ios::binary);
-  std::string text;
-  char piece[16u << 10];
-  // Not by iterators of the buffer: they throw when the path is a folder's, or the disk fails.
-  while (file.read(piece, sizeof piece), file.gcount() > 0) {
-    text.append(piece, static_cast<std::size_t>(file.gcount()));
-    if (text.size() <= kConfigBytesMax) continue;
-    return base::Error(
-        base::Errc::kInvalid,
-        fmt::format("the configuration {} has more than {} MiB: is it the right file?", path, kConfigBytesMax >> 20));
-  }
-  if (!file.is_open() || file.bad()) return base::ErrnoError("read the configuration " + path, errno);
-  return text;
+  return base::ReadFile(path,
+                        {.bytes_max = 64u << 20, .pipes = base::Pipes::kIfOpen, .name = "the configuration " + path});
 }
 
 base::Result<NodeConfig> LoadConfig(const std::string& path) {

@@ -89,7 +89,7 @@ class Plainer {
 }  // namespace
 
 std::string PlainToml(std::string_view bytes) {
-  return Plainer(mail::TextOfFile(std::string(bytes))).Run();
+  return Plainer(mail::LabelledTextOfFile(std::string(bytes))).Run();
 }
 
 std::string TomlString(std::string_view text) {

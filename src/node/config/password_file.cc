@@ -1,12 +1,12 @@
 #include "node/config/password_file.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <fstream>
 #include <iterator>
+#include <sstream>
 #include <utility>
 
 #include "auth/password_mistakes.h"
+#include "base/read_file.h"
 #include "mail/text/charset.h"
 #include "mail/text/typed_text.h"
 
@@ -68,8 +68,10 @@ Result<std::string> ReadPasswordLine(std::istream* in) {
 }
 
 Result<std::string> ReadPasswordFile(const std::string& path) {
-  std::ifstream file(path);
-  if (!file.is_open()) return base::ErrnoError("read the password in " + path, errno);
+  ASSIGN_OR_RETURN(std::string bytes, base::ReadFile(path, {.bytes_max = 64u << 10,
+                                                            .pipes = base::Pipes::kAccepted,
+                                                            .name = "the password in " + path}));
+  std::istringstream file(std::move(bytes));
   auto password = ReadPasswordLine(&file);
   if (!password) return std::move(password).error().In(path);
   return password;

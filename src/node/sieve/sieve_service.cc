@@ -1,14 +1,12 @@
 #include "node/sieve/sieve_service.h"
 
-#include <cerrno>
-#include <filesystem>
-#include <fstream>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "base/read_file.h"
 #include "mail/text/typed_text.h"
 #include "managesieve/proto/command.h"
 #include "node/accounts/account_service.h"
@@ -19,6 +17,16 @@
 
 namespace node {
 namespace {
+
+// Room for the longest script as UTF-32 with CRLF. The compiler applies the exact limit.
+constexpr std::uint64_t kSavedScriptBytesMax = 1u << 20;
+static_assert(kSavedScriptBytesMax > 8 * sieve::kScriptBytesMax);
+
+base::Result<std::string> CheckedScriptOf(std::string bytes, const std::string& source) {
+  std::string text = mail::TextOfFile(std::move(bytes));
+  if (auto script = sieve::Compile("", text); !script) return std::move(script).error().In(source);
+  return text;
+}
 
 // A script is named after its place in the key, because the nodes of a cluster know the file by another path.
 base::Result<std::vector<std::string>> ReadSiteScripts(std::string_view place, const std::vector<std::string>& paths,
@@ -69,25 +77,13 @@ base::Result<> OpenManageSieve(Node::Parts* parts) {
 }  // namespace
 
 base::Result<std::string> ReadScriptFile(const std::string& path) {
-  std::error_code unknown;
-  // A pipe would hold up a start or a reload for ever.
-  if (std::filesystem::exists(path, unknown) && !std::filesystem::is_regular_file(path, unknown)) {
-    return base::Error(base::Errc::kInvalid, path + " is not a regular file");
-  }
-  std::ifstream file(path, std::ios::binary);
-  if (!file.is_open()) return base::ErrnoError("read " + path, errno);
-  return ReadScript(&file, path);
+  ASSIGN_OR_RETURN(std::string bytes, base::ReadFile(path, {.bytes_max = kSavedScriptBytesMax}));
+  return CheckedScriptOf(std::move(bytes), path);
 }
 
 base::Result<std::string> ReadScript(std::istream* input, const std::string& source) {
-  std::string bytes(4 * (sieve::kScriptBytesMax + 2), '\0');  // Too long for a script, even as UTF-32.
-  input->read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  if (input->bad()) return base::ErrnoError("read " + source, errno);
-  if (!input->eof()) return sieve::CheckScriptSize(bytes.size()).error().In(source);
-  bytes.resize(static_cast<std::size_t>(input->gcount()));
-  std::string text = mail::TextOfFile(std::move(bytes));
-  if (auto script = sieve::Compile("", text); !script) return std::move(script).error().In(source);
-  return text;
+  ASSIGN_OR_RETURN(std::string bytes, base::ReadStream(input, {.bytes_max = kSavedScriptBytesMax, .name = source}));
+  return CheckedScriptOf(std::move(bytes), source);
 }
 
 base::Result<std::shared_ptr<const sieve::SiteScripts>> LoadSiteScripts(const NodeConfig& config) {

@@ -184,7 +184,7 @@ Result<Component> ReadBlock(const Block& block) {
 std::string DecodeText(std::string_view bytes, std::string_view charset) {
   // An editor that saves a file as UTF-8 does not correct its CHARSET parameters.
   const bool is_utf8 = mail::IsValidUtf8(bytes) && (charset.empty() || !mail::IsAscii(bytes));
-  return is_utf8 ? std::string(bytes) : mail::ToUtf8(bytes, charset.empty() ? "windows-1252" : charset);
+  return is_utf8 ? std::string(bytes) : mail::ToUtf8(bytes, charset);
 }
 
 std::string DeriveUid(Component component) {

@@ -281,7 +281,7 @@ Result<FileContents> ReadRows(Table table, mail::CsvReader reader, std::uint32_t
 
 Result<FileContents> ReadContactsCsv(std::string_view text) {
   constexpr std::uint32_t kTitleLinesMax = 10;
-  std::string decoded = DecodeText(text);
+  std::string decoded = mail::TextOfFile(std::string(text));
   // Excel for Mac has ended rows with CR, and lines within a cell with LF.
   std::ranges::replace(decoded, '\r', '\n');
   std::string_view rest = decoded;

@@ -50,7 +50,7 @@ Result<ValidObject> Validate(std::string bytes, bool is_card) {
 
 Result<ImportFile> ImportFile::Open(std::string bytes, const CalendarHints& hints) {
   ImportFile file;
-  file.text_ = std::make_unique<const std::string>(mail::TextOfFile(std::move(bytes)));
+  file.text_ = std::make_unique<const std::string>(mail::LabelledTextOfFile(std::move(bytes)));
   ASSIGN_OR_RETURN(file.contents_, ReadContents(*file.text_, hints));
   if (file.size() == 0) file.contents_.warnings.emplace_back("it has no events, tasks or contacts");
   return file;

@@ -99,7 +99,8 @@ class ImportTest(OrganisationCase):
         self.assertEqual(len(self.rows("user", "list")), 2)
         self.posthorn("user", "import", path)
         self.assertTrue(self.logs_in(CAROL, "first") and self.logs_in(ALICE))
-        self.fails("line 2 is not UTF-8", "user", "import", self.file("old.csv", "address,password\nzoe@example.test,Zoë".encode("cp1252")))
+        self.fails("old.csv:2: the password has characters outside ASCII", "user", "import",
+                   self.file("old.csv", "address,password\nzoe@example.test,Zoë".encode("cp1252")))
         self.fails("save it as", "user", "import", self.file("people.xlsx", b"PK\3\4"))
 
 

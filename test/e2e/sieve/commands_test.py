@@ -43,7 +43,7 @@ class Commands(SieveCase):
     def test_check_needs_no_node(self):
         self.node.stop()
         self.assertIn("valid", self.node.run("sieve", "check", self.write("good", RULE)).stdout)
-        self.assert_fails("line 2: the text is not UTF-8", "sieve", "check", self.write("bad", RULE.encode("cp1252")))
+        self.assertIn("valid", self.node.run("sieve", "check", self.write("windows", RULE.encode("cp1252"))).stdout)
         self.assert_fails("at most 128000 bytes", "sieve", "check", self.write("large", "keep;\n" * 100_000))
 
     def test_try_shows_the_actions_and_changes_nothing(self):

@@ -1,17 +1,14 @@
 #include "app/cli/accounts/import_file.h"
 
 #include <algorithm>
-#include <cerrno>
 #include <cstddef>
-#include <filesystem>
-#include <fstream>
 #include <span>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "app/cli/text.h"
-#include "mail/text/charset.h"
+#include "base/read_file.h"
 #include "mail/text/typed_text.h"
 #include "routing/limits.h"
 #include "routing/virtual_text.h"
@@ -24,30 +21,9 @@ using base::Result;
 
 Result<std::string> ReadImportFile(const Invocation& invocation, const std::string& path,
                                    const std::function<Result<>(std::string)>& check_start) {
-  constexpr std::size_t kFileBytesMax = 512u << 20;
-  const Error too_large(Errc::kInvalid, fmt::format("{} has more than {} MiB; split it", path, kFileBytesMax >> 20));
-  std::ifstream file;
-  std::uintmax_t size = 0;  // A pipe does not tell its size.
-  if (path != "-") {
-    std::error_code unknown;
-    if (const std::uintmax_t told = std::filesystem::file_size(path, unknown); !unknown) size = told;
-    file.open(path, std::ios::binary);
-    if (!file.is_open()) return base::ErrnoError("read " + path, errno);
-  }
-  if (size > kFileBytesMax) return Error(too_large);
-  std::istream& in = path == "-" ? *invocation.terminal().in : file;
-  std::string bytes;
-  std::string piece(64u << 10, '\0');
-  while (in.read(piece.data(), std::ssize(piece)), in.gcount() > 0) {
-    if (bytes.size() == piece.size()) {
-      if (Result<> checked = check_start(bytes); !checked) return std::move(checked).error().In(path);
-      bytes.reserve(size);
-    }
-    if (bytes.size() + static_cast<std::size_t>(in.gcount()) > kFileBytesMax) return Error(too_large);
-    bytes.append(piece, 0, static_cast<std::size_t>(in.gcount()));
-  }
-  if (in.bad()) return base::ErrnoError("read " + path, errno);
-  return bytes;
+  const base::ReadFileOptions options{
+      .bytes_max = 512u << 20, .pipes = base::Pipes::kAccepted, .name = path, .check_start = check_start};
+  return path == "-" ? base::ReadStream(invocation.terminal().in, options) : base::ReadFile(path, options);
 }
 
 Result<LineErrors> ReadTableFile(const Invocation& invocation, const std::string& path,
@@ -59,7 +35,6 @@ Result<LineErrors> ReadTableFile(const Invocation& invocation, const std::string
   routing::LogicalLines lines(text, routing::Limits().line_bytes_max);
   LineErrors errors;
   for (routing::LogicalLines::Line line; whole && lines.Next(&line);) {
-    if (!mail::IsValidUtf8(line.text)) line.problem = "it is not UTF-8";
     Result<> read = routing::CheckEntryLine(line);
     if (read) read = visit(line.number, line.text);
     if (!read) whole = accounts::AddLineError(line.number, read.error(), &errors);

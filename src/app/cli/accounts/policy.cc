@@ -42,8 +42,8 @@ Result<> ReadPolicyFiles(CommandCall* call) {
                      ReadImportFile(call->invocation, path,
                                     [&too_long](const std::string&) -> Result<> { return base::Error(too_long); }));
     const std::string text = mail::TextOfFile(std::move(bytes));
-    if (!mail::IsValidUtf8(text) || text.contains('\0'))
-      return base::Error(base::Errc::kInvalid, fmt::format("{} is no text in UTF-8 or UTF-16; save it as UTF-8", path));
+    if (text.contains('\0'))
+      return base::Error(base::Errc::kInvalid, fmt::format("{} is not a text file; save it as UTF-8", path));
     call->arguments[argument.name] = text;
     call->arguments.erase(option);
   }

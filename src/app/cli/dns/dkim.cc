@@ -1,10 +1,10 @@
 // posthorn dkim
-#include <fstream>
 #include <utility>
 
 #include "admin/operations/addresses.h"
 #include "app/cli/dns/dkim_text.h"
 #include "app/cli/subcommands.h"
+#include "base/read_file.h"
 #include "filter/sender/keys/key_file.h"
 
 namespace app {
@@ -17,12 +17,8 @@ constexpr std::size_t kKeyFileBytesMax = 16u << 10;
 
 // Returns the key as PEM, which is what the node takes.
 Result<std::string> ReadDkimKeyFile(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  std::string text(kKeyFileBytesMax + 1, '\0');
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  if (text.empty()) return base::Error(base::Errc::kNotFound, path + " cannot be read, or is empty");
-  if (text.size() > kKeyFileBytesMax) return base::Error(base::Errc::kInvalid, path + " is too large for a key");
+  ASSIGN_OR_RETURN(std::string text,
+                   base::ReadFile(path, {.bytes_max = kKeyFileBytesMax, .pipes = base::Pipes::kAccepted}));
   auto key = filter::sender::ParseKeyFile(std::move(text));
   if (!key) return std::move(key).error().In(path);
   return key->ToPem();

@@ -92,6 +92,7 @@ TEST_F(DocumentDecoderTest, ReadsHtmlThatWasExportedAsAnOfficeFile) {
   using namespace std::string_view_literals;
   EXPECT_EQ(decoder_.Extract("\xef\xbb\xbf\r\n<table><tr><td>m&uuml;ller<td>4711</table>").text, "müller 4711");
   EXPECT_EQ(decoder_.Extract("<html><meta charset=windows-1251><style>p{}</style><p>\xe4\xe0").text, "да");
+  EXPECT_EQ(decoder_.Extract("<p>f\xfcr 5\x80").text, "für 5€") << "without a label";
   EXPECT_EQ(decoder_.Extract("\xff\xfe<\0p\0>\0\xfc\0"sv).text, "ü");
 }
 
