@@ -89,11 +89,13 @@ class TextsTest(MailPoliciesCase):
         self.posthorn("policy", "set", *domain, "--footer-text-file", self.file("footer", "Müller Ltd\r\nBonn\r\n".encode("utf-16")))
         self.assertEqual(self.policy("--account", BOB)["footer_text"], "Müller Ltd\nBonn")
         self.assertRegex(self.posthorn("policy", "show", "--account", BOB), r"footer-text +Müller Ltd \.\.\. +domain")
+        self.set(BOB, "--footer-text-file", self.file("windows", "“Müller” 5 €".encode("cp1252")))
+        self.assertEqual(self.policy("--account", BOB)["footer_text"], "“Müller” 5 €")
         self.set(BOB, "--footer-text", "NONE")
         self.set(ALICE, "--footer-text-file", self.file("word", "Inherit\r\n"))
         self.set(ALICE, "--signature-html", "<header>{name}</header>")
         self.assertEqual([self.policy("--account", one)["footer_text"] for one in (BOB, ALICE)], ["none", "Müller Ltd\nBonn"])
-        for why, *options in (("save it as UTF-8", "--footer-text-file", self.file("latin", b"M\xfcller")),
+        for why, *options in (("save it as UTF-8", "--footer-text-file", self.file("binary", b"M\0ller")),
                               ("control characters", "--signature-text", "a\x1bb"),
                               ("at most 16384 bytes", "--footer-text", "x" * 16385),
                               ("40 KiB together", "--footer-text", long, "--footer-html", long, "--signature-text", long),

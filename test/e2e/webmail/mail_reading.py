@@ -76,14 +76,13 @@ def content_of(part: email.message.Message) -> bytes:
     return payload if isinstance(payload, bytes) else b""
 
 
-def is_utf_8(content: bytes) -> bool:
-    return content.decode("utf-8", "ignore").encode() == content
-
-
 def text_of(part: email.message.Message) -> str:
     label = part.get_content_charset() or "us-ascii"
-    if WIDER.get(label, label) in ("cp1252", "windows-1252") and is_utf_8(content_of(part)):
-        label = "utf-8"  # Text in Latin letters is never valid UTF-8 by chance.
+    if label == "us-ascii" and part.get_content_subtype() == "html":
+        meta = re.search(rb"""<meta[^>]*charset\s*=["'\s]*([\w-]+)""", content_of(part)[:1024], re.I)
+        label = meta[1].decode().lower() if meta else label
+    if content_of(part).startswith(b"\xef\xbb\xbf"):
+        label = "utf-8"
     try:
         text = content_of(part).decode(WIDER.get(label, label), "replace")
     except LookupError:
