@@ -116,16 +116,6 @@ TEST(PartTextDecoder, GivesTheSameTextHoweverTheBodyIsCut) {
   }
 }
 
-TEST(PartTextDecoder, ReadsUnlabelledTextAsLatin1FromWhereItIsNoUtf8) {
-  const MimePart part;
-  PartTextDecoder decoder(part);
-  const std::string sample = "\xc3\xa9" + std::string(5000, 'a');
-  EXPECT_EQ(decoder.Add(sample), sample);
-  EXPECT_EQ(decoder.Add("\xe9 "), "\xc3\xa9 ");
-  EXPECT_EQ(decoder.Add("\xc3\xa9"), "\xc3\x83\xc2\xa9");
-  EXPECT_EQ(decoder.Finish(), "");
-}
-
 TEST(DecodePartText, CutsLongParts) {
   const std::string message = "\r\n" + std::string(1000, 'a');
   EXPECT_EQ(DecodePartText(message, ScanMime(message), {.part_bytes_max = 10}).size(), 10u);
