@@ -157,16 +157,23 @@ std::string Utf8Converter::Add(std::string_view bytes) {
     text += bytes.substr(0, ascii);
     block_ += taken;
     bytes.remove_prefix(ascii + taken.size());
-    if (block_.size() < kBlockBytes) break;
-    std::size_t whole = block_.size();
-    U8_TRUNCATE_IF_INCOMPLETE(block_.data(), 0, whole);
-    text += ConvertBlock(whole);
+    if (block_.size() == kBlockBytes) text += ConvertWholeCharacters();
   }
   return text;
 }
 
 std::string Utf8Converter::Finish() {
-  return icu_ != nullptr ? icu_->Convert({}, true) : ConvertBlock(block_.size());
+  if (icu_ != nullptr) return icu_->Convert({}, true);
+  // A preview cuts its text anywhere. With a broken last character, GMime would take UTF-8 for windows-1252.
+  std::string text = ConvertWholeCharacters();
+  text += ConvertBlock(block_.size());
+  return text;
+}
+
+std::string Utf8Converter::ConvertWholeCharacters() {
+  std::size_t whole = block_.size();
+  U8_TRUNCATE_IF_INCOMPLETE(block_.data(), 0, whole);
+  return ConvertBlock(whole);
 }
 
 std::string Utf8Converter::ConvertBlock(std::size_t size_bytes) {

@@ -54,6 +54,7 @@ class Utf8Converter {
  private:
   struct Icu;
 
+  std::string ConvertWholeCharacters();
   std::string ConvertBlock(std::size_t size_bytes);
 
   bool has_found_malformed_ = false;

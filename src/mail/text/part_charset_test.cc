@@ -55,6 +55,10 @@ TEST(PartConverter, PrefersAByteOrderMarkToTheOtherLabels) {
   EXPECT_EQ(ConvertInPieces("\ufeff<meta charset=koi8-r>Grüße", "iso-8859-2", 1), "<meta charset=koi8-r>Grüße");
 }
 
+TEST(PartConverter, KeepsUnlabelledUtf8ThatEndsWithinACharacter) {
+  EXPECT_EQ(ConvertInPieces("Grüße \xc3", "", 1), "Grüße Ã");
+}
+
 TEST(PartConverter, FollowsAWrongLabelToo) {
   EXPECT_EQ(ConvertInPieces("für", "iso-8859-1", 1), "fÃ¼r");
   EXPECT_EQ(ConvertInPieces("f\xfcr", "utf-8", 1), "f\ufffdr");
