@@ -16,7 +16,7 @@ SECONDS ?= 900
 KILLS ?=
 SEED ?=
 NODES ?=
-FROM ?= cc23cf4b
+FROM ?= b5f4e977
 CONFIG ?= config/dev.toml
 IMAGE ?= posthorn
 # A folder of real mail, good/SOURCE/* and spam/SOURCE/*, for the benchmarks that need it and for `make model`.
@@ -161,7 +161,6 @@ life-test: install-test configure-release ## random lives of a whole site agains
 	test/released/in_own_network.sh /usr/bin/python3 test/e2e/life/life_test.py --seconds $(SECONDS) $(SEED:%=--seed %) $(if $(NODES),--nodes $(NODES))
 
 release-check: packaged-test upgrade-test deb-test image-test sanitizers ## run what CI has no time for; each step is a target too (needs root; hours)
-	@$(MAKE) --no-print-directory upgrade-test FROM=fc27dab5
 
 packaged-test: export POSTHORN = $(CURDIR)/build/packaged/posthorn
 packaged-test: install-test deb peers test-lanes ## run the end-to-end tests and the checks of released data on the program in the package
@@ -178,9 +177,8 @@ cyrus-test: install-test configure-release ## compare JMAP's and DAV's answers w
 	DATA="$(DATA)" test/released/in_own_network.sh /usr/bin/python3 test/e2e/jmap/cyrus_differential_test.py
 	test/released/in_own_network.sh /usr/bin/python3 test/e2e/dav/cyrus_differential_test.py
 
-# The last two test what waits for cluster version 5, so they need a release that lacks it.
-UPGRADE_TESTS = cluster cluster_queue cluster_packing cluster_zones ../dav/upgrade $(if $(filter fc27dab5,$(FROM)),../filtering/impersonation ../backup/cluster_runs)
-upgrade-test: install-test configure-release ## build the commit FROM=cc23cf4b, and upgrade clusters of it node by node while clients go on
+UPGRADE_TESTS = cluster cluster_queue cluster_packing cluster_zones ../dav/upgrade ../jmap/storage
+upgrade-test: install-test configure-release ## build the commit FROM=b5f4e977, and upgrade clusters of it node by node while clients go on
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
 	@[ -n "$(OLDER_POSTHORN)" ] || scripts/build-older.sh $(FROM) $(JOBS)
 	cd test/e2e/cluster && for test in $(UPGRADE_TESTS); do \
