@@ -72,6 +72,7 @@ posthorn_module(deliver SUBFOLDERS local remote signing reports
   posthorn_filter_sender posthorn_sieve_account posthorn_smtp_submission posthorn_lists posthorn_scheduling)
 posthorn_module(transfer COLD DEPS posthorn_store posthorn_imap_proto posthorn_pop3_proto posthorn_net posthorn_oauth
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
+posthorn_module(record_migrations COLD DEPS posthorn_accounts posthorn_sieve_account)
 posthorn_module(migration COLD DEPS posthorn_scheduling posthorn_transfer posthorn_dav_client)
 posthorn_module(console COLD HOT_FILES people_table.cc statistics.cc DEPS posthorn_accounts posthorn_filter posthorn_history posthorn_deliver_tls_policy Boost::json OpenSSL::Crypto)
 posthorn_module(smtp/server DEPS posthorn_smtp_submission posthorn_auth TEST_DEPS posthorn_smtp_client)
@@ -101,7 +102,7 @@ posthorn_module(backup SUBFOLDERS account cut take restore DEPS posthorn_backup_
 posthorn_module(front SUBFOLDERS owners DEPS posthorn_smtp_server posthorn_cluster_member posthorn_directory)
 posthorn_module(admin COLD SUBFOLDERS control operations commands accounts steps identity migration api calendars lists compliance console cluster queue trace pages withdrawal
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
-  posthorn_budget posthorn_campaign posthorn_retention posthorn_migration posthorn_console posthorn_scheduling Boost::json)
+  posthorn_budget posthorn_campaign posthorn_retention posthorn_record_migrations posthorn_migration posthorn_console posthorn_scheduling Boost::json)
 include(${CMAKE_SOURCE_DIR}/cmake/console.cmake)
 posthorn_module(node COLD SUBFOLDERS config accounts backup console addresses dns sessions filter health jmap dav outgoing public tls storage sieve cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc

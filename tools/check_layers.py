@@ -36,7 +36,7 @@ LEVELS = [
     ["smtp/intake", "sieve/account", "accounts", "jmap/api"],
     ["smtp/submission", "jmap/mailbox", "jmap/email", "scheduling", "lists"],
     ["smtp/server", "imap/server", "pop3/server", "managesieve/server", "deliver", "campaign", "retention", "discovery", "salvage",
-     "migration", "console", "jmap/query", "jmap/submission", "jmap/push", "jmap/webmail"],
+     "migration", "record_migrations", "console", "jmap/query", "jmap/submission", "jmap/push", "jmap/webmail"],
     ["backup", "jmap/server"],
     ["admin", "front", "dav/server"],
     ["node"],

@@ -11,7 +11,6 @@
 #include "accounts/role_addresses.h"
 #include "accounts/tenure.h"
 #include "accounts/used_address.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "routing/lookup.h"
 
 namespace accounts {
@@ -69,8 +68,6 @@ async::Task<base::Result<>> CheckNewPattern(const Site* site, std::string addres
   const base::Result<store::Account> account = co_await site->mail->FindAccount(address);
   if (account) co_return refusal("an account has this address");
   if (!IsNotFound(account)) co_return base::Error(account.error());
-  if (!site->mail->AllNodesHaveVersion(gateway::kVersionWithAliasPatterns))
-    co_return base::Error(base::Errc::kBusy, "alias patterns start when all nodes of the cluster are upgraded");
   co_return base::Result<>();
 }
 

@@ -25,8 +25,7 @@ bool HasPatternForm(std::string_view address);
 // Thread: any.
 bool IsPattern(const store::SiteTable& table, std::string_view address);
 
-// Before an alias becomes a pattern. Errors: kInvalid (it could match nothing), kBusy (an older node would take it
-// literally).
+// Before an alias becomes a pattern. Errors: kInvalid (it could match nothing).
 async::Task<base::Result<>> CheckNewPattern(const Site* site, std::string address);
 
 // The patterns that match an address without detail, in the order of precedence: those with the star at the end, then

@@ -229,7 +229,6 @@ Task<Result<std::optional<AccountName>>> ColleagueNames::NameAfter(Update update
 }
 
 Task<Result<>> ColleagueNames::Write(std::vector<Update> updates) {
-  if (!site_->may_write_rows()) co_return Result<>();
   for (int attempt = 1;; ++attempt) {
     Batch batch(site_->mail);
     for (const Update& update : updates) {

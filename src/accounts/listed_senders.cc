@@ -76,7 +76,7 @@ Task<Result<std::vector<ListedSenders::Entry>>> ListedSenders::List(std::optiona
 
 Task<Result<>> ListedSenders::Put(Entry entry) {
   const async::TaskLock::Held held = co_await changing_.Take();
-  if (entry.user.empty() || !world_.may_write_rows()) co_return co_await world_.keeper->PutListed(std::move(entry));
+  if (entry.user.empty()) co_return co_await world_.keeper->PutListed(std::move(entry));
   ASSIGN_OR_CO_RETURN(const std::vector<Entry> entries, co_await List(entry.user));
   if (entries.size() >= SenderLists::kOfOneMax && !Has(entries, entry.sender)) co_return SenderLists::Full();
   CO_RETURN_IF_ERROR(co_await Commit(world_.site, std::vector(1, PutRowOf(entry))));

@@ -47,8 +47,6 @@ class ListedSenders {
     const Site* site = nullptr;
     const filter::KnownSenders* senders = nullptr;
     filter::KnownKeeper* keeper = nullptr;
-    // False: the cluster has a node whose program does not read the rows.
-    std::function<bool()> may_write_rows;
   };
   explicit ListedSenders(World world) : world_(std::move(world)), changing_(world_.site->mail->home()) {}
 

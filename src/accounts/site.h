@@ -48,8 +48,6 @@ struct Site {
   // By the configuration, and never by a request. Empty: the console is not served.
   std::function<std::string()> console_url{};
   AccountEvents* events = nullptr;
-  // False: the cluster has a node whose program does not read this table.
-  std::function<bool()> may_write_rows = [] { return true; };
   // How long a removed account can be undeleted.
   std::function<std::chrono::days()> keep_removed = [] { return std::chrono::days(0); };
 };

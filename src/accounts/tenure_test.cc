@@ -1,4 +1,4 @@
-// Whose mail is whose, with wrong clocks and with the data of an earlier release.
+// Whose mail is whose, also with wrong clocks.
 #include "accounts/tenure.h"
 
 #include <gtest/gtest.h>
@@ -39,14 +39,6 @@ class TenureTest : public testing::Test {
   bool IsDelivered(const std::string& address, base::WallTime time) {
     return node_.Do(FindDeliveryAddress(&mail_, &clock_, address, time)).has_value();
   }
-  void AuditAndRecover(const std::function<void(AuditLog*)>& fill) {
-    AuditLog audit({.executor = node_.executor(), .mail = &mail_, .clock = &clock_, .may_write = [] { return true; }});
-    audit.Start();
-    fill(&audit);
-    for (int run = 0; run < 2; ++run) node_.Do(RecoverTenures(&site_, &audit));
-    node_.Run(audit.Stop());
-  }
-  void Audit(AuditLog* audit, AuditEntry entry) { EXPECT_TRUE(node_.Run(audit->Add(std::move(entry), seconds(60)))); }
 
   const std::string ann_ = "ann@example.test";
   store::TestNode node_;
@@ -132,38 +124,6 @@ TEST_F(TenureTest, MailFromBeforeTheClockWasSetBackIsNotShownWhenItCatchesUp) {
   Replace(ann_);
   node_.clock().Advance(days(1));
   EXPECT_EQ(OwnerOf(ann_, before), "");
-}
-
-TEST_F(TenureTest, TheAuditLogOfAnEarlierReleaseGivesRemovalsAndRenames) {
-  const store::Account last = node_.AddAccount("third@example.test");
-  std::vector<base::WallTime> times;
-  AuditAndRecover([&](AuditLog* audit) {
-    for (const AuditEntry& entry :
-         std::vector<AuditEntry>{{.action = "user.remove", .target = "Ann@Example.test"},
-                                 {.action = "user.rename", .target = "ann@example.test second@example.test"},
-                                 {.action = "user.rename", .target = "second@example.test third@example.test"},
-                                 {.action = "user.remove", .target = ann_, .error = "busy"}}) {
-      times.push_back(Stamp());
-      Audit(audit, entry);
-    }
-  });
-  EXPECT_EQ(OwnerOf(ann_, times[0]), "");
-  EXPECT_EQ(OwnerOf(ann_, times[1]), last.address);
-  EXPECT_EQ(OwnerOf("second@example.test", times[2]), last.address);
-  EXPECT_EQ(OwnerOf(ann_, times[3]), ann_);
-}
-
-TEST_F(TenureTest, TheAuditLogAddsNothingToARemovalThatWasRecordedAndUndone) {
-  const base::WallTime before = Stamp();
-  AuditAndRecover([&](AuditLog* audit) {
-    for (int removals = 0; removals < 2; ++removals) {
-      node_.Do(EndTenure(&site_, first_.id, ann_));
-      Stamp();
-      Audit(audit, {.action = "user.remove", .target = ann_});
-      Stamp();
-    }
-  });
-  EXPECT_EQ(OwnerOf(ann_, before), ann_);
 }
 
 TEST_F(TenureTest, OnlyOldTenuresExpireAndTheLastOneOnlyAfterAnErasure) {

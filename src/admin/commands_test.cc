@@ -73,9 +73,9 @@ class CommandsTest : public testing::Test {
              .clock = &clock_,
              .worker = &workers_,
              .addresses = [book = routing::AddressBook::Load({.domains = domains_}).value()] { return book; },
+             .spread = [](std::uint64_t /*revision*/) -> async::Task<void> { co_return; },
              .changes = &changes_,
-             .events = &events_,
-             .may_write_rows = [] { return false; }};
+             .events = &events_};
     commands_.emplace(executor(), NodeParts{.mail = &*mail_,
                                             .store = store_.get(),
                                             .volume = volume_.get(),

@@ -10,7 +10,6 @@
 #include "collections/reserved_names.h"
 #include "collections/saved_addresses.h"
 #include "gateway/account_records.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "store/collections/collection_change.h"
 
 namespace collections {
@@ -36,9 +35,6 @@ std::string ValueNameOf(const Key& key) {
 // Creates the mailbox and the record together.
 async::Task<base::Result<>> CreateFolder(gateway::Client* client, store::AccountId account, Key key,
                                          Properties properties) {
-  // An older node would show the mailbox as a folder.
-  if (!client->AllNodesHaveVersion(gateway::kVersionWithCollections))
-    co_return base::Error(base::Errc::kBusy, "calendars and contacts start when all nodes of the cluster are upgraded");
   std::vector<store::CollectionChange> changes{{.action = Action::kCreate, .name = MailboxNameOf(key)}};
   std::vector<store::ValueChange> values{{.name = ValueNameOf(key), .bytes = base::EncodeRecord(properties)}};
   co_return co_await client->ChangeCollections(account, std::move(changes), std::move(values), {});

@@ -4,7 +4,6 @@
 
 #include "collections/collections_testing.h"
 #include "gateway/account_records.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/router.h"
 #include "store/collections/collection_entry.h"
 #include "store/deleted/deleted_mail.h"
@@ -89,19 +88,6 @@ TEST_F(StorageTest, AnImportOfMailCannotTakeTheUidValidityOfAnEmptyCollection) {
   node_.Do(client_.CreateMailbox(ann_, "Imported"));
   const store::MailboxId folder = node_.Do(client_.FindMailbox(ann_, "Imported")).id;
   EXPECT_FALSE(node_.Run(client_.SetUids(folder, calendar_.mailbox.uid_validity, 0)));
-}
-
-TEST_F(StorageTest, NoCollectionIsCreatedBeforeAllNodesHideThem) {
-  const store::AccountId bob = node_.AddAccount("bob@example.test").id;
-  gateway::Router router({node_.executor(), &node_.log(), &node_.store(), &node_.clock(), nullptr});
-  gateway::Client client({node_.executor(), &node_.log(), &node_.store(), nullptr, &router});
-  Collections in_cluster(&client, &node_.clock());
-  router.SetVersion(gateway::kVersionWithCollections - 1);
-  EXPECT_EQ(node_.Run(in_cluster.ListWithDefaults(bob)).error().code(), base::Errc::kBusy);
-  EXPECT_THAT(node_.Do(in_cluster.List(bob)), testing::IsEmpty());
-  router.SetVersion(gateway::kVersionWithCollections);
-  EXPECT_EQ(node_.Do(in_cluster.ListWithDefaults(bob)).size(), 2u);
-  node_.Run(router.Stop());
 }
 
 TEST(CollectionEntry, IsNotReadIfItBreaksItsRules) {

@@ -262,7 +262,7 @@ RecipientJudge::Outcome RecipientJudge::Judge(const Mail& mail, std::span<const 
     outcome.has_impersonation = outcome.has_impersonation || group.impersonation;
     if (is_common) {
       *verdict = std::move(own);
-    } else if (in_force.settings->allows_personal_verdicts()) {
+    } else {
       outcome.personal_fields += mail::MakePersonalField(occasion.mail_id, group.accounts, own, occasion.suspect_from);
     }
   }

@@ -71,8 +71,6 @@ class RecipientJudge {
     // Of each domain with accounts: itself and its aliases.
     std::map<std::string, std::vector<DomainName>, std::less<>> own_domains{};
     std::function<bool(std::string_view domain)> is_served{};
-    // False while a cluster has a node that would show a personal verdict to all recipients.
-    std::function<bool()> allows_personal_verdicts = [] { return true; };
 
     FloodLimit FloodLimitOf(std::string_view account) const;
   };

@@ -88,19 +88,9 @@ TEST_F(RemoteValues, AChangeMakesTheCachedRecipientStale) {
   EXPECT_EQ(router_.far_accounts().Find(kAnn).value().values_revision, revision);
 }
 
-TEST_F(RemoteValues, AnOlderLeaderHasNoneAndTakesNone) {
-  fates_ = {Fate::kNotKnown};
-  EXPECT_FALSE(near_.Do(client_.GetValue(account_, "a")).has_value());
-  fates_ = {Fate::kNotKnown};
-  EXPECT_THAT(near_.Do(client_.ListValues(account_, "")).values, testing::IsEmpty());
+TEST_F(RemoteValues, ACallThatTheLeaderDoesNotKnowAsksForAnUpgrade) {
   fates_ = {Fate::kNotKnown};
   EXPECT_THAT(Change({"a", "1"}).error().message(), testing::HasSubstr("needs cluster version 4; upgrade all nodes"));
-}
-
-TEST_F(RemoteValues, ARefusalOfAnOlderNodeNeverHidesAValue) {
-  ChangeAtLeader({"lock", "1"});
-  fates_ = {Fate::kNotKnown};
-  EXPECT_EQ(near_.Run(client_.GetValue(account_, "lock")).error().code(), base::Errc::kBusy);
 }
 
 TEST_F(RemoteValues, RecordsWithKeysAreWrittenListedAndRemoved) {

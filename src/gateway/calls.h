@@ -13,6 +13,7 @@
 
 #include "async/given.h"
 #include "gateway/host.h"
+#include "gateway/mixed_versions/entry_versions.h"
 #include "store/account_admin.h"
 #include "store/blobs/blobs.h"
 #include "store/collections/collection_change.h"
@@ -44,9 +45,6 @@ enum class CachePolicy : std::uint8_t {
 // The cluster version (cluster::map::kNewestVersion) that brought RPCs: every leader knows the calls of this version.
 inline constexpr std::uint32_t kFirstRpcVersion = 2;
 
-// The answer of a call that the leader does not know, and that has no fallback.
-base::Error LeaderIsTooOld(std::uint32_t version_needed);
-
 // `method`: of the store or one of its parts, of the Host or of its QueueHost. Its first argument tells the partition.
 // `version`: the first cluster version in which every program knows the call. `repeat` is called in the place of
 // `method` when an earlier attempt may have taken effect.
@@ -75,7 +73,7 @@ struct Call<method, nature, cache, version, repeat> {
   static constexpr bool kNeedsSiteQueue = false;
   // Whether other nodes hear at once that their cached accounts are stale. Otherwise they do with the next batch.
   static bool IsUrgent(const Arguments& /*arguments*/) { return true; }
-  // What is done instead if the leader runs a program that does not know the call (mixed_versions/fallbacks.cc).
+  // What is done instead if the leader runs a program that does not know the call.
   static async::Task<Answer> Fallback(Router* /*router*/, const Arguments& /*arguments*/) {
     return async::Given<Answer>(LeaderIsTooOld(version));
   }
@@ -127,7 +125,6 @@ struct FindAccountById : Call<AccountFinder<store::AccountId>(&MailStore::FindAc
 struct FindRecipient : Call<&MailStore::FindRecipient, kReads, kFills, 4> {
   // That a recipient exists is cached for seconds anyway, and its mail goes through the log.
   static constexpr bool kNeedsConfirmation = false;
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
 };
 struct FindCredentials : Call<&MailStore::FindCredentials, kReads, kKeeps, 2> {};
 struct ListAccounts : Call<&Host::ListAccounts, kWaits, kKeeps, 2> {};
@@ -137,12 +134,8 @@ struct AddScramKeys : Call<&MailStore::AddScramKeys, kChanges, kInvalidates, 2> 
 struct SetQuota : Call<&MailStore::SetQuota, kChanges, kInvalidates, 2> {};
 struct RemoveAccount : Call<&MailStore::RemoveAccount, kChangesAgain, kInvalidates, 2> {};
 
-struct GetValue : Call<&MailStore::GetValue, kReads, kKeeps, 4> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
-struct ListValues : Call<&MailStore::ListValues, kReads, kKeeps, 4> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
+struct GetValue : Call<&MailStore::GetValue, kReads, kKeeps, 4> {};
+struct ListValues : Call<&MailStore::ListValues, kReads, kKeeps, 4> {};
 struct ChangeValues : Call<&MailStore::ChangeValues, kChanges, kInvalidates, 4, &MailStore::RetryChangeValues> {
   // Of all values, only Sieve scripts decide how a mail is delivered.
   static bool IsUrgent(const Arguments& arguments) {
@@ -184,7 +177,6 @@ struct ReadMany : Call<&MailStore::ReadMany, kReads, kKeeps, 2> {
 };
 struct Sift : Call<&Host::Sift, kReads, kKeeps, 3> {
   static constexpr bool kReadsAnyReplica = true;
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
 };
 struct ReadMessage : Call<&MailStore::ReadMessage, kReads, kKeeps, 2> {
   static constexpr bool kReadsAnyReplica = true;
@@ -209,9 +201,7 @@ struct FindOrigins : Call<&MailStore::FindOrigins, kReads, kKeeps, 2> {};
 struct File : Call<&MailStore::File, kChanges, kInvalidates, 4> {
   static bool IsUrgent(const Arguments& /*arguments*/) { return false; }
 };
-struct FindCandidates : Call<&MailStore::FindCandidates, kReads, kKeeps, 4> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
+struct FindCandidates : Call<&MailStore::FindCandidates, kReads, kKeeps, 4> {};
 struct FindCandidatesInAccount : Call<&MailStore::FindCandidatesInAccount, kReads, kKeeps, 5> {};
 struct FindInDocuments : Call<&MailStore::FindInDocuments, kReads, kKeeps, 6> {};
 
@@ -220,12 +210,8 @@ struct ReadDeletedFields : Call<&DeletedMail::ReadListFields, kReads, kKeeps, 4>
 struct RestoreDeleted : Call<&DeletedMail::Restore, kChangesAgain, kInvalidates, 4> {};
 struct ForgetDeleted : Call<&DeletedMail::Forget, kChanges, kKeeps, 4> {};
 
-struct SearchAccounts : Call<&Host::SearchAccounts, kWaits, kKeeps, 4> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
-struct ListValuePage : Call<&AccountAdmin::ListValuePage, kReads, kKeeps, 4> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
+struct SearchAccounts : Call<&Host::SearchAccounts, kWaits, kKeeps, 4> {};
+struct ListValuePage : Call<&AccountAdmin::ListValuePage, kReads, kKeeps, 4> {};
 struct SwapCredentials : Call<&AccountAdmin::SwapCredentials, kChanges, kKeeps, 4> {};
 struct RenameAccount : Call<&AccountAdmin::Rename, kChanges, kInvalidates, 4> {};
 struct ForgetAddress : Call<&AccountAdmin::ForgetAddress, kChanges, kKeeps, 4> {};
@@ -233,12 +219,8 @@ struct ForgetAddress : Call<&AccountAdmin::ForgetAddress, kChanges, kKeeps, 4> {
 namespace shared {
 struct List : Call<&SharedMail::List, kReads, kKeeps, 4> {};
 struct Find : Call<&SharedMail::Find, kReads, kKeeps, 4> {};
-struct Create : Call<&SharedMail::Create, kChangesAgain, kInvalidates, 4> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
-struct Delete : Call<&SharedMail::Delete, kChangesAgain, kInvalidates, 4> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
+struct Create : Call<&SharedMail::Create, kChangesAgain, kInvalidates, 4> {};
+struct Delete : Call<&SharedMail::Delete, kChangesAgain, kInvalidates, 4> {};
 struct Rename : Call<&SharedMail::Rename, kChangesAgain, kInvalidates, 4> {};
 struct ListGrants : Call<&SharedMail::ListGrants, kReads, kKeeps, 4> {};
 struct ChangeRights : Call<&SharedMail::ChangeRights, kChanges, kInvalidates, 4> {};
@@ -256,9 +238,7 @@ struct Copy : Call<&SharedMail::Copy, kChangesAgain, kInvalidates, 4> {};
 // A message that is staged twice is committed once.
 struct Stage : Call<&SharedMail::Stage, kChanges, kKeeps, 4> {};
 struct Commit : Call<&SharedMail::Commit, kChangesAgain, kInvalidates, 4> {};
-struct WaitForChange : Call<&SharedMail::WaitForChange, kWaits, kKeeps, 5> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
+struct WaitForChange : Call<&SharedMail::WaitForChange, kWaits, kKeeps, 5> {};
 struct ExpungeCopies : Call<&SharedMail::ExpungeCopies, kChangesAgain, kInvalidates, 5> {};
 struct Change : Call<&SharedMail::Change, kChangesAgain, kInvalidates, 5> {};
 }  // namespace shared
@@ -274,9 +254,7 @@ struct SizeOfBlob : Call<&store::Blobs::SizeOf, kReads, kKeeps, 5> {};
 struct ReadBlob : Call<&store::Blobs::Read, kReads, kKeeps, 5> {};
 struct RemoveBlob : Call<&store::Blobs::Remove, kChanges, kKeeps, 5> {};
 
-struct ListCollectionFolders : Call<&MailStore::ListCollectionFolders, kReads, kKeeps, 6> {
-  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
-};
+struct ListCollectionFolders : Call<&MailStore::ListCollectionFolders, kReads, kKeeps, 6> {};
 struct ChangeCollections
     : Call<&MailStore::ChangeCollections, kChanges, kInvalidates, 6, &MailStore::RetryChangeCollections> {
   static bool IsUrgent(const Arguments& /*arguments*/) { return false; }

@@ -88,7 +88,7 @@ class Client {
   // without regard to the size.
   base::Result<> Admit(mffs::Stream stream, std::uint64_t bytes) const;
   bool MayBeInCluster() const { return engine_.router != nullptr; }
-  // Of the cluster (mixed_versions/feature_versions.h). A node that is alone has all.
+  // Whether a feature of that cluster version may be used. A node that is alone has all versions.
   bool AllNodesHaveVersion(std::uint32_t version) const;
   // Changes when a node of a cluster sends its clients away.
   std::uint32_t era() const;

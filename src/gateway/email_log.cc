@@ -6,7 +6,6 @@
 
 #include "base/random.h"
 #include "gateway/client_ask.h"
-#include "gateway/mixed_versions/feature_versions.h"
 
 namespace gateway {
 namespace {
@@ -17,7 +16,6 @@ constexpr std::chrono::seconds kIndexingWaitMax{20};
 }  // namespace
 
 async::Task<base::Result<store::LogPage>> EmailLog::Read(store::LogCursor cursor, store::LogDetail detail) const {
-  CO_RETURN_IF_ERROR(CheckAllNodesHaveJmap(*client_));
   const auto end = std::chrono::steady_clock::now() + kIndexingWaitMax;
   for (bool has_caught_up = false;; has_caught_up = true) {
     ASSIGN_OR_CO_RETURN(std::optional<store::LogPage> page,
@@ -28,19 +26,16 @@ async::Task<base::Result<store::LogPage>> EmailLog::Read(store::LogCursor cursor
 }
 
 async::Task<base::Result<std::uint64_t>> EmailLog::Era() const {
-  CO_RETURN_IF_ERROR(CheckAllNodesHaveJmap(*client_));
   co_return co_await client_->Ask<call::OpenEmailLog>(account_);
 }
 
 async::Task<base::Result<>> EmailLog::Advance(store::LogAdvance advance) const {
-  CO_RETURN_IF_ERROR(CheckAllNodesHaveJmap(*client_));
   co_return co_await client_->Ask<call::AdvanceEmailLog>(account_, std::move(advance), base::SecureRandom64());
 }
 
 async::Task<base::Result<std::vector<store::MessageIds>>> EmailLog::FindIds(store::MailboxId mailbox, std::string user,
                                                                             std::vector<std::uint32_t> uids,
                                                                             bool wants_threads) const {
-  CO_RETURN_IF_ERROR(CheckAllNodesHaveJmap(*client_));
   const auto end = std::chrono::steady_clock::now() + kIndexingWaitMax;
   const auto lacks_thread = [](const store::MessageIds& ids) { return !ids.thread.has_value(); };
   std::vector<store::MessageIds> all;
@@ -67,12 +62,6 @@ async::Task<base::Result<>> EmailLog::CatchUp(std::chrono::steady_clock::time_po
     if (is_done) co_return base::Result<>();
   }
   co_return base::Error(base::Errc::kBusy, "the mail of this account is still being indexed; try again shortly");
-}
-
-base::Result<> CheckAllNodesHaveJmap(const Client& client) {
-  if (client.AllNodesHaveVersion(kVersionWithJmap)) return {};
-  return base::Error(base::Errc::kUnsupported,
-                     "a node of the cluster runs a version without JMAP: finish the upgrade of all nodes");
 }
 
 }  // namespace gateway

@@ -48,7 +48,4 @@ class EmailLog {
   store::AccountId account_;
 };
 
-// Whether the entries, rows and calls of JMAP may be used. Errors: kUnsupported, with a sentence for the operator.
-base::Result<> CheckAllNodesHaveJmap(const Client& client);
-
 }  // namespace gateway

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/router_testing.h"
 
 namespace gateway {
@@ -41,15 +40,6 @@ TEST_F(EmailLogTest, AnAdvanceWhoseAnswerWasLostTakesEffectOnceAndEndsAWait) {
   EXPECT_EQ(ReadFrom({}).next.state.number, state.number + 1);
   EXPECT_EQ(near_.Run(log_.Advance({.expected = state})).error().code(), base::Errc::kExists);
   EXPECT_NE(near_.Do(client_.WaitForAccountChange(account_, digest)), digest);
-}
-
-TEST_F(EmailLogTest, NothingIsAskedWhileANodeRunsAnOlderProgram) {
-  router_.SetVersion(kVersionWithJmap - 1);
-  EXPECT_EQ(near_.Run(log_.Read({}, store::LogDetail::kSummary)).error().code(), base::Errc::kUnsupported);
-  EXPECT_EQ(near_.Run(log_.Era()).error().code(), base::Errc::kUnsupported);
-  EXPECT_EQ(near_.Run(log_.Advance({})).error().code(), base::Errc::kUnsupported);
-  EXPECT_EQ(near_.Run(log_.FindIds(inbox_, "", {1}, true)).error().code(), base::Errc::kUnsupported);
-  EXPECT_THAT(questions_, testing::IsEmpty());
 }
 
 }  // namespace

@@ -5,7 +5,6 @@
 #include "gateway/client_ask.h"
 #include "gateway/copy_between_accounts.h"
 #include "gateway/email_log.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sifting.h"
 
 namespace gateway {
@@ -50,7 +49,6 @@ Task<Result<>> AccountAccess::Rename(std::string from, std::string to) const {
 }
 
 Task<Result<>> AccountAccess::Change(store::MailboxChange change) const {
-  CO_RETURN_IF_ERROR(CheckAllNodesHaveJmap(*client_));
   co_return co_await client_->Ask<call::shared::Change>(account_, user_, std::move(change));
 }
 
@@ -140,9 +138,7 @@ Task<Result<std::vector<std::optional<std::string>>>> MailboxAccess::ReadMany(Ui
 
 Task<Result<std::vector<store::SiftedMail>>> MailboxAccess::Sift(Uids uids,
                                                                  std::shared_ptr<const mail::TextFilter> texts) const {
-  // An older leader would rule out what only this node can find.
-  if (is_owner() && client()->AllNodesHaveVersion(kVersionWithVisibleText))
-    return client()->Sift(id_, std::move(uids), std::move(texts));
+  if (is_owner()) return client()->Sift(id_, std::move(uids), std::move(texts));
   return SiftShared(std::move(uids), std::move(texts));
 }
 

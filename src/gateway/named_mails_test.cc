@@ -20,7 +20,6 @@ class NamedMailsTest : public testing::TestWithParam<std::size_t> {
   static constexpr std::array kRecipients{"alice@example.test", "bob@example.test"};
 
   NamedMailsTest() {
-    near_router_.SetVersion(kNamedMailVersion);
     for (const replog::PartitionId partition : MailboxPartitions(near_.log())) {
       near_router_.leaders().Set(partition, kFar, false);
     }
@@ -46,7 +45,6 @@ class NamedMailsTest : public testing::TestWithParam<std::size_t> {
   }
   async::Task<base::Result<std::string>> Carry(NodeNumber to, std::string question) {
     bytes_sent_ += question.size();
-    if (to == kFar && is_far_older_ && DecodeQuestion(question)->named) co_return UnknownCallAnswer();
     if (to == kNear && is_pull_lost_) co_return base::Error(base::Errc::kClosed, "the link has ended");
     Router& router = to == kFar ? far_router_ : near_router_;
     const async::Executor there = (to == kFar ? far_ : near_).executor();
@@ -109,7 +107,6 @@ class NamedMailsTest : public testing::TestWithParam<std::size_t> {
   std::vector<store::AccountId> accounts_;
   std::string text_ = "Subject: for many\r\n\r\n";
   std::size_t bytes_sent_ = 0;
-  bool is_far_older_ = false;
   bool is_pull_lost_ = false;
 };
 
@@ -132,18 +129,6 @@ TEST_P(NamedMailsTest, OfAClientIsPulledBeforeItsCall) {
   ASSERT_TRUE(RunOnBothNodes(client_.DeliverDirectly(DeliveryTo(kRecipients[0], Share()), {})));
   EXPECT_TRUE(store::MailsOfInbox(far_, accounts_[0]) == std::vector{text_});
   EXPECT_EQ(Crossings(), 1U);
-}
-
-TEST_P(NamedMailsTest, IsSentWithEachCallToAnOlderNode) {
-  is_far_older_ = true;
-  ExpectDelivered(Share());
-  EXPECT_EQ(Crossings(), 2U);
-}
-
-TEST_P(NamedMailsTest, IsSentWithEachCallInAnOlderCluster) {
-  near_router_.SetVersion(kNamedMailVersion - 1);
-  ExpectDelivered(Share());
-  EXPECT_EQ(Crossings(), 2U);
 }
 
 TEST_P(NamedMailsTest, IsSentWithEachCallIfThePullFails) {

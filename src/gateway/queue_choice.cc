@@ -20,7 +20,6 @@ void QueueChoice::Set(std::span<const NodeQueue> queues) {
 
 replog::PartitionId QueueChoice::Choose(mail::Class cls, bool stays, std::string_view first_recipient) {
   const bool is_for_quarantine = cls == mail::Class::kHeld || cls == mail::Class::kUnjudged;
-  if (is_for_quarantine && !spreads_quarantine_) return replog::kFirstQueuePartition;
   return offers_.With([&](Offers& offers) {
     const Kind& kind = mail::IsParked(cls) ? offers.parked : offers.usual;
     if (is_for_quarantine) return QueueOfRecipient(kind, first_recipient);

@@ -30,8 +30,6 @@ class QueueChoice {
       : hold_ups_(hold_ups), offers_(Offers{.random = base::Random(seed)}) {}
 
   void Set(std::span<const NodeQueue> queues);
-  // False at first: older programs send digests only for the site's queue.
-  void SetSpreadsQuarantine(bool spreads) { spreads_quarantine_ = spreads; }
   // replog::kFirstQueuePartition stands for the site's. A mail that `stays` goes to no other node's queue.
   replog::PartitionId Choose(mail::Class cls, bool stays, std::string_view first_recipient = {});
 
@@ -56,7 +54,6 @@ class QueueChoice {
 
   const HoldUps* const hold_ups_;
   base::Guarded<Offers> offers_;
-  std::atomic<bool> spreads_quarantine_{false};
 };
 
 }  // namespace gateway

@@ -58,12 +58,9 @@ TEST_F(QueueChoiceTest, ANodeWithTimeKeepsItsMailAndPartsItByClass) {
   Offer(2, 0);
   EXPECT_THAT(Spread(Class::kNormal, false, 1), ElementsAre(Key(4), Key(5), Key(6)));
   EXPECT_THAT(Spread(Class::kSuspect, false, 1), ElementsAre(Key(7)));
-  EXPECT_THAT(Spread(Class::kHeld), ElementsAre(Key(0)));
-  EXPECT_THAT(Spread(Class::kUnjudged), ElementsAre(Key(0)));
 }
 
 TEST_F(QueueChoiceTest, ARecipientsQuarantineStaysInOnePartitionUnlessANewQueueTakesIt) {
-  choice_.SetSpreadsQuarantine(true);
   const auto places = [this] {
     std::vector<std::uint32_t> all(300);
     for (std::size_t n = 0; n < all.size(); ++n) {

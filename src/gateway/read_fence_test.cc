@@ -20,7 +20,6 @@ class ReadFenceTest : public RouterTest {
  protected:
   ReadFenceTest() {
     EXPECT_EQ(near_.AddAccount(kAnn).id, account_);
-    router_.SetVersion(kFencedVersion);
     router_.leaders().Set(partition(), kFar, true);
     router_.leaders().SetIsInStep(partition(), true);
     Leaders::Confirming confirming;
@@ -74,13 +73,6 @@ TEST_F(ReadFenceTest, AfterAChangeWhoseAnswerWasLostTheLeaderIsAskedAgain) {
   EXPECT_EQ(near_.Run(session_.ListUids(inbox_)).value().size(), 1U);
 }
 
-TEST_F(ReadFenceTest, ALeaderOfAnOlderVersionGetsPlainCalls) {
-  router_.SetVersion(kFencedVersion - 1);
-  EXPECT_EQ(near_.Run(session_.GuessMailbox(account_, "INBOX")), std::nullopt);
-  EXPECT_EQ(Read(2), 2U);
-  EXPECT_FALSE(DecodeQuestion(questions_.back()).value().fence.has_value());
-}
-
 TEST_F(ReadFenceTest, AWrongGuessStopsAChangeButNoRead) {
   fence_.Expect({.account = account_, .name = "Other", .id = inbox_});
   EXPECT_EQ(Read(1), 1U);
@@ -99,16 +91,6 @@ TEST_F(ReadFenceTest, AGuessIsCheckedHereIfTheLeadHasComeHere) {
   EXPECT_EQ(Append().error().code(), base::Errc::kNotFound);
   EXPECT_TRUE(fence_.TakeWrongGuess());
   EXPECT_TRUE(Append().has_value());
-}
-
-TEST_F(ReadFenceTest, AnOlderLeaderThatTheVersionDoesNotShowIsAskedAgainAndGetsNoGuess) {
-  fates_ = {Fate::kNotKnown};
-  EXPECT_EQ(Read(1), 1U);
-  fence_.Expect({.account = account_, .name = "INBOX", .id = inbox_});
-  fates_ = {Fate::kNotKnown};
-  EXPECT_EQ(Append().error().code(), base::Errc::kNotFound);
-  EXPECT_TRUE(fence_.TakeWrongGuess());
-  EXPECT_EQ(near_.Run(session_.GuessMailbox(account_, "INBOX")), std::nullopt);
 }
 
 TEST_F(ReadFenceTest, RecentIsClaimedOnceWithWhatTheChangeBrings) {

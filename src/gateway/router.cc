@@ -88,11 +88,6 @@ void Router::SetNodeQueues(std::span<const NodeQueue> queues) {
   queue_choice_.Set(queues);
 }
 
-void Router::SetVersion(std::uint32_t version) {
-  version_ = version;
-  queue_choice_.SetSpreadsQuarantine(version >= call::ChangeQuarantined::kVersion);
-}
-
 void Router::ForgetAccounts(PartitionId partition) {
   if (partition.value() < leaders_.count()) far_accounts_.Forget(partition);
 }
@@ -220,20 +215,13 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(PendingCall* pending)
 }
 
 Task<Result<std::string>> Router::Attempt(NodeNumber leader, const PendingCall* pending) {
-  const bool is_fenced =
-      pending->fence != nullptr && pending->call.nature != Nature::kWaits && version() >= kFencedVersion;
+  const bool is_fenced = pending->fence != nullptr && pending->call.nature != Nature::kWaits;
   return is_fenced ? AttemptFenced(leader, pending) : SendQuestion(leader, pending, std::nullopt);
 }
 
 Task<Result<std::string>> Router::AttemptFenced(NodeNumber leader, const PendingCall* pending) {
   const FenceRequest request = pending->fence->RequestFor(pending->partition, pending->call.is_change());
   Result<std::string> answer = co_await SendQuestion(leader, pending, request);
-  // An older node that is being removed no longer counts for the version, but may still lead. It can check no guess.
-  if (answer && *answer == UnknownCallAnswer()) {
-    if (!request.guess) co_return co_await SendQuestion(leader, pending, std::nullopt);
-    pending->fence->GiveUp();
-    answer = WithFenceReply(Refusal(WrongGuess()), {.commit = {}, .is_guess_wrong = true, .recent = {}});
-  }
   if (!Says(answer, Verdict::kFenced)) co_return answer;
   ASSIGN_OR_CO_RETURN(const FenceReply reply, TakeFenceReply(&*answer));
   pending->fence->Note(request, reply);
@@ -251,7 +239,7 @@ Task<Result<std::string>> Router::SendQuestion(NodeNumber leader, const PendingC
   rpcs_sent_ += 1;
   const replog::Body* const body = pending->mail.body;
   if (body == nullptr) return world_.send(leader, Encode(question));
-  const bool is_named = body->shared() != nullptr && world_.own_number && version() >= kNamedMailVersion;
+  const bool is_named = body->shared() != nullptr && world_.own_number;
   return is_named ? SendByName(leader, question, pending) : SendWithBytes(leader, question, pending);
 }
 

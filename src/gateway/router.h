@@ -67,7 +67,7 @@ class Router {
   SiteLease& site_lease() { return site_lease_; }
   RpcServer& server() { return server_; }
   void SetNodeQueues(std::span<const NodeQueue> queues);
-  void SetVersion(std::uint32_t version);
+  void SetVersion(std::uint32_t version) { version_ = version; }
   // Another node has had such a change.
   void ForgetAccounts(replog::PartitionId partition);
   // It may have been removed. From any thread.
@@ -203,7 +203,7 @@ async::Task<std::optional<typename Call::Answer::value_type>> Router::Guess(Read
                                                                             typename Call::Arguments arguments) {
   static_assert(Call::kNature == Nature::kReads);
   const replog::PartitionId partition = call::PartitionIn(*world_.store, std::get<0>(arguments));
-  if (version() < kFencedVersion || !co_await CatchUp(fence, partition)) co_return std::nullopt;
+  if (!co_await CatchUp(fence, partition)) co_return std::nullopt;
   typename Call::Answer answer = co_await Call::Make(&host_, false, &arguments);
   co_return answer ? std::optional(*std::move(answer)) : std::nullopt;
 }

@@ -334,16 +334,12 @@ TEST_F(RouterTest, AWaitThatNobodyCanAnswerEndsAtOnce) {
   EXPECT_TRUE(ended.has_value());
 }
 
-TEST_F(RouterTest, ARecipientIsFoundWithItsUsageAlsoByALeaderWithAnOlderProgram) {
+TEST_F(RouterTest, ARecipientIsFoundWithItsUsage) {
   ASSERT_TRUE(DeliverText("text").has_value());
-  for (const Fate fate : {Fate::kAnswered, Fate::kNotKnown}) {
-    router_.ForgetAccounts(partition());
-    fates_ = {fate};
-    EXPECT_EQ(near_.Do(client_.FindRecipient(kAnn)).usage.mails, 1U);
-    EXPECT_EQ(client_.FindKnownAccount(kAnn), account_);
-    fates_ = {fate};
-    EXPECT_EQ(near_.Run(client_.FindRecipient("nobody@example.test")).error().code(), Errc::kNotFound);
-  }
+  router_.ForgetAccounts(partition());
+  EXPECT_EQ(near_.Do(client_.FindRecipient(kAnn)).usage.mails, 1U);
+  EXPECT_EQ(client_.FindKnownAccount(kAnn), account_);
+  EXPECT_EQ(near_.Run(client_.FindRecipient("nobody@example.test")).error().code(), Errc::kNotFound);
   far_.Do(far_.store().RemoveAccount(kAnn));
   EXPECT_EQ(near_.Run(client_.FindRecipient(kAnn)).error().code(), Errc::kNotFound);
   EXPECT_EQ(client_.FindKnownAccount(kAnn), std::nullopt);
@@ -362,11 +358,6 @@ TEST_F(RouterTest, ASearchSendsOnlyTheMailsThatMayMatch) {
   EXPECT_EQ(std::ranges::count(sifted, true, &store::SiftedMail::is_ruled_out), 63);
   EXPECT_THAT(sifted.at(9).text.value(), testing::HasSubstr("needle"));
   EXPECT_LT(last_answer_.size(), 2000U);
-
-  fates_ = {Fate::kNotKnown};
-  const std::vector<store::SiftedMail> of_older_leader = near_.Do(client_.Sift(inbox_, uids, text_filter));
-  EXPECT_EQ(std::ranges::count(of_older_leader, true, &store::SiftedMail::is_ruled_out), 63);
-  EXPECT_EQ(of_older_leader.at(9).text, sifted.at(9).text);
 }
 
 TEST_F(RouterTest, TheBytesOfAMailComeFromTheOwnCopyIfThatIsInStepAndHasThem) {

@@ -22,12 +22,10 @@ namespace gateway {
 inline constexpr std::uint8_t kPieceOfMail = 0;
 // As the offset of such a piece: it fits to no mail, so the leader drops those before it.
 inline constexpr std::uint64_t kNoOffset = UINT64_MAX;
-// As the number of a call: a FenceRequest and the real question follow. Since this cluster version.
+// As the number of a call: a FenceRequest and the real question follow.
 inline constexpr std::uint8_t kFenced = 127;
-inline constexpr std::uint32_t kFencedVersion = 4;
-// As the number of a call: a NamedMail and the real question follow. Since this cluster version.
+// As the number of a call: a NamedMail and the real question follow.
 inline constexpr std::uint8_t kWithNamedMail = 126;
-inline constexpr std::uint32_t kNamedMailVersion = 5;
 // As the number of a call: the question asks for bytes of a message that the other node has named.
 inline constexpr std::uint8_t kReadOfSharedMail = 125;
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "gateway/account_records.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "mail/address/address_domain.h"
 #include "mail/shared_names.h"
 
@@ -57,10 +56,6 @@ async::Task<base::Result<>> IntroduceOwner(Client* client, std::string owner, st
 async::Task<base::Result<>> ChangeRightsOfAnyone(Client* client, store::Account owner, bool grants,
                                                  async::Task<base::Result<>> change) {
   if (grants) {
-    if (!client->AllNodesHaveVersion(kVersionWithAnyone)) {
-      co_return base::Error(base::Errc::kUnsupported,
-                            "folders can be shared with anyone when all nodes of the cluster are upgraded");
-    }
     CO_RETURN_IF_ERROR(CheckMayShare(owner.address));
     CO_RETURN_IF_ERROR(co_await SetIsOpen(client, owner.id, std::string(mail::DomainOf(owner.address)), true));
   }

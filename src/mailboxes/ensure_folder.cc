@@ -19,9 +19,6 @@ async::Task<base::Result<EnsuredFolder>> EnsureFolder(gateway::Client* client, s
     if (found && found->exists) co_return EnsuredFolder{*found};
     if (!found && found.error().code() != base::Errc::kNotFound) co_return base::Error(found.error());
   }
-  // An older node does not know this use, and mail must not wait for the end of an upgrade.
-  if (options.use == store::SpecialUse::kSnoozed && !gateway::CheckAllNodesHaveJmap(*client))
-    options.use = store::SpecialUse::kNone;
   const base::Result<> made =
       co_await (options.use == store::SpecialUse::kNone ? client->CreateMailbox(account, personal)
                                                         : client->CreateSpecialMailbox(account, personal, options.use));

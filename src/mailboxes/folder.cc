@@ -6,7 +6,6 @@
 #include "async/hop.h"
 #include "base/check.h"
 #include "gateway/email_log.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sharing.h"
 #include "mailboxes/mailboxes.h"
 
@@ -43,8 +42,6 @@ Task<Result<>> Folder::ChangeRights(store::RightsUpdate update) const {
 Task<Result<store::Candidates>> Folder::FindCandidates(std::vector<mail::TextFilter::Text> texts) const {
   // The index checks no rights, and without candidates no later call would. An empty result tells something too.
   if (!is_owner()) CO_RETURN_IF_ERROR(co_await ListStates(1, 1, 1));
-  // The index of an older node lacks words that this one finds.
-  if (!user_->client_.AllNodesHaveVersion(gateway::kVersionWithVisibleText)) co_return store::Candidates();
   // Without an answer all messages are read, which reports any fault of the store.
   co_return (co_await user_->client_.FindCandidates(id(), std::move(texts))).value_or(store::Candidates());
 }

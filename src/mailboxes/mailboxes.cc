@@ -88,34 +88,8 @@ Task<std::optional<store::Mailbox>> Mailboxes::GuessOwn(std::string name) {
   co_return guess && guess->exists ? std::move(guess) : std::nullopt;
 }
 
-// Older versions let rules and imports create personal folders with reserved names, which may be impossible to open.
-// They get their personal names here.
 Task<Result<std::vector<store::Mailbox>>> Mailboxes::ListOwn() {
-  ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> own, co_await client_.ListMailboxes(actor_.account));
-  std::set<std::string> roots;
-  for (const store::Mailbox& mailbox : own) {
-    const std::string& name = mailbox.name;
-    if (mailbox.exists && mail::LooksShared(name)) roots.insert(name.substr(0, name.find('/', name.find('/') + 1)));
-  }
-  if (roots.empty()) co_return own;
-  for (const std::string& root : roots) co_await RenameReservedTree(root, &own);
-  co_return co_await client_.ListMailboxes(actor_.account);
-}
-
-// Failures are ignored: listing must work on a full volume too, and the next listing tries again.
-Task<void> Mailboxes::RenameReservedTree(std::string root, const std::vector<store::Mailbox>* own) {
-  const auto is_in = [](const store::Mailbox& mailbox, const std::string& tree) {
-    return mailbox.exists && (mailbox.name == tree || store::IsBelow(mailbox.name, tree));
-  };
-  std::string to = mail::PersonalFolderName(root);
-  const auto is_in_the_way = [&](const store::Mailbox& mailbox) { return is_in(mailbox, to); };
-  for (int number = 2; std::ranges::any_of(*own, is_in_the_way); ++number)
-    to = mail::PersonalFolderName(root) + " (" + std::to_string(number) + ")";
-  // First, so that no crash leaves them unsubscribed. The old subscriptions stay: they may be a shared folder's.
-  for (const store::Mailbox& mailbox : *own) {
-    if (is_in(mailbox, root)) base::Ignore(co_await Subscribe(to + mailbox.name.substr(root.size()), true));
-  }
-  base::Ignore(co_await client_.RenameMailbox(actor_.account, std::move(root), std::move(to)));
+  return client_.ListMailboxes(actor_.account);
 }
 
 Task<Result<std::vector<FoundFolder>>> Mailboxes::ListShared() {

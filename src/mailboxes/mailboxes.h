@@ -108,7 +108,6 @@ class Mailboxes {
   async::Task<base::Result<store::MailboxId>> DeleteOnce(std::string name);
   // Whether the volume has space for bytes that the user is about to send.
   base::Result<> AdmitUpload(mffs::Stream stream, std::uint64_t size_bytes) const;
-  async::Task<void> RenameReservedTree(std::string root, const std::vector<store::Mailbox>* own);
 
   const Services* services_;
   const Actor actor_;

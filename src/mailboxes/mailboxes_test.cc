@@ -9,7 +9,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/router_testing.h"
 #include "mailboxes/destination.h"
 #include "mailboxes/ensure_folder.h"
@@ -120,15 +119,6 @@ TEST_F(MailService, ASearchCanNormalizeTheSpacingOfFields) {
   };
   EXPECT_THAT(SearchSubject("your bill", {}).numbers, IsEmpty());
   EXPECT_THAT(SearchSubject("your bill", {.normalize_field = with_spaces}).numbers, ElementsAre(1));
-}
-
-using MailServiceInCluster = gateway::RouterTest;
-
-TEST_F(MailServiceInCluster, AFolderForSnoozedMailIsMadeWithoutItsUseWhileANodeIsOlder) {
-  router_.SetVersion(gateway::kVersionWithJmap - 1);
-  const EnsuredFolder made = near_.Do(EnsureFolder(&client_, account_, "Later", {.use = store::SpecialUse::kSnoozed}));
-  EXPECT_TRUE(made.is_new);
-  EXPECT_EQ(made.mailbox.use, store::SpecialUse::kNone);
 }
 
 }  // namespace

@@ -35,10 +35,6 @@ void AddUidToKeys(const std::multimap<Id, imap::SearchKey*>& keys, const Id& id,
 
 }  // namespace
 
-bool HasObjectIds(const Services& services) {
-  return gateway::CheckAllNodesHaveJmap(*services.client).has_value();
-}
-
 std::string ObjectIdOf(const store::Mailbox& mailbox) {
   return FormatId(store::FolderId{mailbox.id, mailbox.uid_validity});
 }

@@ -11,9 +11,6 @@
 
 namespace mailboxes {
 
-// False while a node of the cluster runs an older program. Folder::FindIds() fails until then.
-bool HasObjectIds(const Services& services);
-
 std::string ObjectIdOf(const store::Mailbox& mailbox);
 
 // Finds the messages that the EMAILID and THREADID keys stand for, in one pass however many keys there are. `key`

@@ -8,7 +8,6 @@
 namespace mailboxes {
 
 base::Result<> Uploads::Admit(std::uint64_t size_bytes) const {
-  RETURN_IF_ERROR(gateway::CheckAllNodesHaveJmap(user_->client_));
   return user_->AdmitUpload(store::kBlobStream, size_bytes);
 }
 

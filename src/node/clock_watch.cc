@@ -4,14 +4,11 @@
 #include <chrono>
 #include <cstdint>
 #include <fstream>
-#include <set>
 #include <sstream>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "admin/control/control_client.h"
-#include "admin/operations/node.h"
 #include "admin/readable.h"
 #include "async/deadline.h"
 #include "base/checked_clock.h"
@@ -40,43 +37,6 @@ double LargestSkewSeconds(const Node::Parts& parts) {
   return std::chrono::duration<double>(largest).count();
 }
 
-async::Task<base::Result<boost::json::object>> ListKnownClocks(const base::Clock* clock) {
-  boost::json::array times;
-  for (const base::WallTime now : base::PossibleNows(*clock)) times.emplace_back(now.time_since_epoch().count());
-  co_return boost::json::object{{"times_us", std::move(times)}};
-}
-
-// False: the peer has to be asked again.
-async::Task<bool> LearnClocksFrom(Node::Parts* parts, raft::NodeId peer) {
-  const auto line = co_await parts->cluster->member()->AskToRun(peer, R"({"command":"node.clocks"})");
-  // A peer that runs an older release refuses the command.
-  if (!line) co_return !cluster::member::MayPass(line.error());
-  const base::Result<boost::json::object> answer = admin::ParseAnswer(*line);
-  if (!answer) co_return true;
-  for (const boost::json::value& time : answer->at("times_us").as_array())
-    base::NotePeerTime(parts->checked_clock, base::WallTime(std::chrono::microseconds(time.to_number<std::int64_t>())));
-  co_return true;
-}
-
-// A peer of an older release does not send the clocks that it knows, so it is asked for them whenever its link opens.
-async::Task<void> KeepLearningClocks(Node::Parts* parts) {
-  for (std::set<raft::NodeId> asked;;) {
-    co_await async::Sleep(std::chrono::seconds(1));
-    const cluster::member::Member* const member = parts->cluster->member();
-    if (member == nullptr) continue;
-    std::set<raft::NodeId> linked;
-    for (const auto& [id, described] : member->map().map().nodes) {
-      const bool is_older = described.version < cluster::map::kVersionWithSentClocks;
-      if (is_older && id != member->self() && member->IsLinkedTo(id)) linked.insert(id);
-    }
-    std::erase_if(asked, [&linked](raft::NodeId peer) { return !linked.contains(peer); });
-    for (const raft::NodeId peer : linked) {
-      if (asked.contains(peer) || parts->cluster->member() == nullptr) continue;
-      if (co_await LearnClocksFrom(parts, peer)) asked.insert(peer);
-    }
-  }
-}
-
 }  // namespace
 
 ClockWatch::ClockWatch(Node::Parts* parts)
@@ -97,10 +57,8 @@ ClockWatch::ClockWatch(Node::Parts* parts)
 
 async::Task<void> ClockWatch::Start() {
   is_started_ = true;
-  parts_->commands->table()->Add<admin::op::NodeClocks>(ListKnownClocks, &parts_->checked_clock);
   co_await Save();
   tasks_.Spawn(Run());
-  tasks_.Spawn(KeepLearningClocks(parts_));
 }
 
 async::Task<void> ClockWatch::Stop() {

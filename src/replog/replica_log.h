@@ -122,10 +122,6 @@ class ReplicaLog {
   // Puts the snapshots in force that are written.
   async::Task<base::Result<>> Checkpoint() { return context_->volume->Checkpoint(); }
   async::Task<base::Result<std::string>> ReadPiece(PartitionId partition, mffs::Location place);
-  // The mails in parts that its applied entries have brought, and that are still here.
-  std::vector<BodyId> LargeMailsOf(PartitionId partition) {
-    return context_->part_bodies.Of(partition, Of(partition)->applied);
-  }
   // While no snapshot of it is on its way.
   std::unique_ptr<StateInstall> Install(PartitionId partition, ChangeBodies change_bodies) {
     return std::make_unique<StateInstall>(context_, partition, std::move(change_bodies));

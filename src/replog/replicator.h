@@ -59,8 +59,6 @@ class Replicator {
   virtual bool Leads(PartitionId partition) const = 0;
   // Whether the programs of all nodes can apply entries of this type.
   virtual bool AllNodesKnow(PartitionId partition, std::uint8_t type) const = 0;
-  // Whether they can read packed mail. Until then this node packs none, so that it can still be downgraded.
-  virtual bool AllNodesKnowPacking() const = 0;
 
   // Whether the entries up to `applied` can go soon: not while another member still needs them, unless their room is
   // wanted (ReplicaLog::room_wanted).

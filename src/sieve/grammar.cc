@@ -202,13 +202,6 @@ bool Extensions::Add(std::string_view name) {
   return true;
 }
 
-bool Extensions::HasRecent() const {
-  using enum Extension;
-  return std::ranges::any_of(
-      std::array{kEditHeader, kEnvironment, kExtractText, kForEveryPart, kIhave, kDraftFlags, kMime, kDraftNotify},
-      [this](Extension extension) { return Has(extension); });
-}
-
 std::string_view NameOf(Extension extension) {
   return kExtensionNames[static_cast<std::size_t>(extension)];
 }

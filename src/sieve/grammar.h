@@ -49,8 +49,6 @@ class Extensions {
   // Also adds those that this one implies. False: there is no such extension.
   bool Add(std::string_view name);
   bool Has(Extension extension) const { return (bits_ >> static_cast<int>(extension) & 1) != 0; }
-  // Whether it has one that release fc27dab5 lacks.
-  bool HasRecent() const;
 
  private:
   std::uint64_t bits_ = 1;

@@ -20,9 +20,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-// An older node would deliver a marked copy to the archive's own account, and would not keep a held shard's mail.
-constexpr std::uint32_t kVersionWithShards = 6;
-
 std::string ShardAddressOf(store::AccountId archive, std::uint32_t number) {
   return fmt::format("{}.{}@{}", KeyOf(archive), number, mail::kShardDomain);
 }
@@ -167,8 +164,6 @@ Task<Result<std::vector<store::Account>>> ListShards(gateway::Client* mail, stor
 
 Task<Result<ArchiveShards>> SpreadArchive(const Site* site, store::Account archive) {
   gateway::Client* const mail = site->mail;
-  if (!mail->AllNodesHaveVersion(kVersionWithShards))
-    co_return Error(Errc::kUnsupported, "an archive can be spread only after all nodes have been upgraded");
   ASSIGN_OR_CO_RETURN(const bool is_archive, co_await IsOrWasArchive(site, archive));
   if (!is_archive) {
     co_return Error(

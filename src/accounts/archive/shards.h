@@ -49,7 +49,7 @@ async::Task<base::Result<ArchiveShards>> ReadShards(gateway::Client* mail, store
 async::Task<base::Result<std::vector<store::Account>>> ListShards(gateway::Client* mail, store::AccountId archive);
 
 // Creates the shards that are missing, and then sends new copies to them. It may be repeated. The caller holds
-// Site::changes. Errors: kInvalid (the account is no archive), kUnsupported (a node has an older program).
+// Site::changes. Errors: kInvalid (the account is no archive).
 async::Task<base::Result<ArchiveShards>> SpreadArchive(const Site* site, store::Account archive);
 
 // Registers the handlers of account_state.h with `site->events`. The site outlives them.

@@ -36,9 +36,7 @@ Task<Result<>> RenameFilterName(const Site* site, const AccountChange* change) {
   return MoveFilterName(site, change->account.id, change->old_address, change->account.address);
 }
 
-// Deleting an account must work in a cluster with an older node.
 Task<Result<>> DetachFilterName(const Site* site, const AccountChange* change) {
-  if (!site->may_write_rows()) co_return Result<>();
   const store::AccountId id = change->account.id;
   const std::string to = change->is_undoable ? RemovedAddressOf(id) : std::string();
   co_return co_await MoveFilterName(site, id, change->account.address, to);

@@ -113,12 +113,6 @@ Task<Result<>> RemoveRowsOfRemoval(const Site* site, store::AccountId id) {
   co_return co_await Commit(site, {RemoveRow<Removal>(KeyOf(id)), RemoveRow<store::Placement>(RemovedAddressOf(id))});
 }
 
-// Deleting an account must work in a cluster with an older node.
-Task<Result<>> EndTenureIfPossible(const Site* site, store::Account account) {
-  if (!site->may_write_rows()) co_return Result<>();
-  co_return co_await EndAllTenures(site, std::move(account));
-}
-
 Task<Result<Removal>> ReadSettledRemoval(const Site* site, store::AccountId id) {
   CO_RETURN_IF_ERROR(co_await ResumeRemoval(site, id));
   ASSIGN_OR_CO_RETURN(std::optional<Removal> row, co_await ReadRow<Removal>(site->mail, KeyOf(id)));
@@ -174,7 +168,7 @@ Task<Result<>> DeleteAccount(const Site* site, AccountChange* change) {
   const std::string address = change->account.address;
   if (mail::IsRemovedAddress(address)) co_return co_await PurgeAccount(site, change->account.id, change);
   CO_RETURN_IF_ERROR(co_await site->events->Check(Event::kPurge, change));
-  CO_RETURN_IF_ERROR(co_await EndTenureIfPossible(site, change->account));
+  CO_RETURN_IF_ERROR(co_await EndAllTenures(site, change->account));
   // Not SetLockOf(), whose log entry a cluster with an older node refuses.
   ASSIGN_OR_CO_RETURN(store::Credentials credentials, co_await site->mail->FindCredentials(address));
   LoginState state = LoginState::Of(credentials.password_hash);
@@ -191,7 +185,7 @@ Task<Result<>> DeleteAccount(const Site* site, AccountChange* change) {
     AccountChange late{.account = change->account};
     base::Ignore(co_await site->events->Run(Event::kRemoval, &late));
   }
-  CO_RETURN_IF_ERROR(co_await EndTenureIfPossible(site, change->account));
+  CO_RETURN_IF_ERROR(co_await EndAllTenures(site, change->account));
   co_return co_await RemoveRowsOfRemoval(site, change->account.id);
 }
 

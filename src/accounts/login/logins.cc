@@ -125,9 +125,8 @@ Task<Result<auth::Credentials>> Logins::Find(std::string address) {
         HashOfSqlUser(address, *user, world_.directories->SettingsOf(DomainOf(address)).password_scheme);
   } else {
     found.is_remote = true;
-    // All that rests on a password remembers this hash, and so ends with a new one. An older node would not compute
-    // the same, and would refuse the console's sessions from this one.
-    if (gateway::CheckAllNodesHaveJmap(*mail_)) found.password_hash += user->password_set_at;
+    // All that rests on a password remembers this hash, and so ends with a new one.
+    found.password_hash += user->password_set_at;
   }
   co_return found;
 }

@@ -78,7 +78,7 @@ Task<Result<HandoverStep>> CopySome(gateway::Client* mail, const Handover* hando
 Task<Result<>> RecordHandover(const Site* site, store::AccountId successor) {
   const base::WallTime now = site->clock->WallNow();
   const auto last = FindRow<LastHandover>(site->mail->site_table(), KeyOf(successor));
-  if (!site->may_write_rows() || (last && now < last->time + kHandoverRecordedEvery)) co_return Result<>();
+  if (last && now < last->time + kHandoverRecordedEvery) co_return Result<>();
   co_return co_await Commit(site, {PutRow(KeyOf(successor), LastHandover{now})});
 }
 

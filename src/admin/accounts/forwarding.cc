@@ -315,7 +315,6 @@ Task<Result<>> Forwarding::Guard(store::Account account, Caller caller, sieve::S
     return SendsReplies(*change.after) && !SendsReplies(*change.before);
   }));
   CO_RETURN_IF_ERROR(co_await change.commit());
-  paused_at_.erase(account.address);
   co_await ReportChange(account, caller, added, removed);
   if (starts_replies) {
     co_await world_.site->notices->Report(
@@ -437,25 +436,7 @@ Task<Result<std::string>> Forwarding::WhyNotForwarded(const sieve::Job* job, std
                             std::ranges::count(job->scripts->administrator_targets, target) > 0);
   if (state == Forward::State::kForbidden) co_return "the policy forbids forwarding to the outside";
   if (state != Forward::State::kLocked) co_return "";
-  if (job->scripts->has_legacy_rules) {
-    paused_at_[job->address] = world_.site->clock->SteadyNow();
-    if (paused_at_.size() > kPausedNamedMax)
-      paused_at_.erase(std::ranges::min_element(paused_at_, {}, [](const auto& entry) { return entry.second; }));
-  }
   co_return "the account is locked";
-}
-
-std::optional<std::string> Forwarding::WarningOfPausedRules() const {
-  const base::SteadyTime now = world_.site->clock->SteadyNow();
-  std::vector<std::string_view> addresses;
-  for (const auto& [address, time] : paused_at_) {
-    if (now - time < kPausedWarningLasts) addresses.push_back(address);
-  }
-  if (addresses.empty()) return std::nullopt;
-  return fmt::format(
-      "mail of locked accounts was kept and not forwarded to the outside, as it was before the upgrade: {}; "
-      "`posthorn forwarding set` resumes that, and `posthorn forwarding stop` removes it",
-      fmt::join(addresses, ", "));
 }
 
 }  // namespace admin

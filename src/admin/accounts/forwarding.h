@@ -97,15 +97,11 @@ class Forwarding {
 
   // For a delivery: see deliver::ScriptDelivery::World. `job` outlives the task.
   async::Task<base::Result<std::string>> WhyNotForwarded(const sieve::Job* job, std::string target, bool leads_outside);
-  // For `status`. Rules of an older release do not say who has set them, so a lock also pauses those of administrators.
-  std::optional<std::string> WarningOfPausedRules() const;
 
  private:
   // A user who keeps changing the forwarding must not flood the administrators. The audit log has every change.
   static constexpr std::uint32_t kReportsPerWindow = 5;
   static constexpr std::chrono::hours kReportWindow{1};
-  static constexpr std::size_t kPausedNamedMax = 10;
-  static constexpr std::chrono::hours kPausedWarningLasts{24};
   struct Reports {
     base::SteadyTime since;
     std::uint32_t count = 0;
@@ -121,7 +117,6 @@ class Forwarding {
 
   const World world_;
   std::map<store::AccountId, Reports> reports_;
-  std::map<std::string, base::SteadyTime> paused_at_;  // When such rules last kept a mail, by the account's address.
 };
 
 }  // namespace admin

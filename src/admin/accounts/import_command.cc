@@ -21,12 +21,10 @@
 #include "admin/operations/accounts.h"
 #include "async/side_by_side.h"
 #include "auth/foreign_hash.h"
-#include "auth/passlib_hash.h"
 #include "auth/password_hash.h"
 #include "auth/password_mistakes.h"
 #include "auth/prepared_password.h"
 #include "base/base64.h"
-#include "gateway/mixed_versions/feature_versions.h"
 
 namespace admin {
 namespace {
@@ -73,9 +71,6 @@ Result<> ReadNewAccount(const AccountParts* parts, const Arguments& given, NewAc
   ASSIGN_OR_RETURN(const op::AccountEntry entry, op::Parse<op::AccountEntry>(given));
   ASSIGN_OR_RETURN(account->address, parts->users->NewAddress(entry.address));
   RETURN_IF_ERROR(ReadImportedPassword(entry, account));
-  if (auth::IsPasslibHash(account->state.hash) &&
-      !parts->mail()->AllNodesHaveVersion(gateway::kVersionWithPasslibHashes))
-    return Error(Errc::kBusy, "a node runs a release that cannot check this kind of hash; upgrade it first");
   account->state.is_locked = entry.locked;
   account->profile = {.name = entry.name,
                       .given_name = entry.given_name,

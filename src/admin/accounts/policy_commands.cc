@@ -21,7 +21,6 @@
 #include "admin/control/json_values.h"
 #include "admin/operations/policies.h"
 #include "console/second_factor.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sharing.h"
 
 namespace admin {
@@ -132,17 +131,6 @@ Result<PolicyRow> EditedRow(const PolicyChain& chain, PolicyLevel level, const o
                  fmt::format("the texts of one policy may have {} KiB together", kAllTextsBytesMax >> 10));
   std::ranges::sort(row.entries, {}, &accounts::PolicyEntry::setting);
   return row;
-}
-
-// An older node would ignore the newer settings, so that they would hold only for a part of the mail and the logins.
-Result<> CheckAllNodesEnforce(const gateway::Client& mail, const PolicyEdit& edit) {
-  if (mail.AllNodesHaveVersion(gateway::kVersionWithMailPolicies)) return {};
-  for (const Setting setting : accounts::AllSettings()) {
-    if (setting < Setting::kReceiving || edit.after.Find(setting) == nullptr) continue;
-    return Error(Errc::kBusy,
-                 fmt::format("{} can be set when all nodes of the cluster are upgraded", admin::NameOf(setting)));
-  }
-  return {};
 }
 
 bool ConcernsLogins(const PolicyEdit& edit) {
@@ -276,7 +264,6 @@ Answer ChangePolicy(const AccountParts* parts, PolicyHolder holder, Policy confi
   ASSIGN_OR_CO_RETURN(PolicyChain chain, co_await ReadChain(parts->mail(), holder, configured));
   PolicyEdit edit{.holder = holder, .before = chain.RowOf(holder.level), .after = {}};
   ASSIGN_OR_CO_RETURN(edit.after, EditedRow(chain, holder.level, request));
-  CO_RETURN_IF_ERROR(CheckAllNodesEnforce(*parts->mail(), edit));
   CO_RETURN_IF_ERROR(co_await ResolveSentCopy(parts, holder.account, &request.caller(), &edit.before, &edit.after));
   chain.RowOf(holder.level) = edit.after;
   if (edit.Changes(Setting::kLoginNetworks))

@@ -23,6 +23,7 @@
 #include "gateway/mail_access.h"
 #include "gateway/sharing.h"
 #include "mail/address/removed_address.h"
+#include "record_migrations/migrations.h"
 
 namespace admin {
 namespace {
@@ -39,9 +40,8 @@ accounts::SavedIdentity SavedIdentityOf(const op::OfSavedAccount& request) {
           .address = request.address.text()};
 }
 
-// A purge must work on a full volume, and in a cluster with an older node.
+// A purge must work on a full volume.
 Task<Result<>> LeaveTombstone(const accounts::Site* site, const accounts::AccountChange* change) {
-  if (!site->may_write_rows()) co_return Result<>();
   const Result<store::Account> account = co_await site->mail->FindAccount(change->account.id);
   if (accounts::IsNotFound(account)) co_return Result<>();
   CO_RETURN_IF_ERROR(account);
@@ -130,6 +130,9 @@ Answer FinishRestore(const AccountParts* parts, op::UserFinishRestore request) {
       co_await accounts::ReturnRightsOfTombstone(site, SavedIdentityOf(request), std::move(folders), &change));
   CO_RETURN_IF_ERROR(co_await accounts::IndexUserName(site, change.account.id));
   held.reset();
+  if (const Result<> migrated = co_await record_migrations::MigrateAccount(site, change.account.id); !migrated)
+    change.Warn("records of an older release could not be converted, so repeat the restore: " +
+                migrated.error().message());
   if (change.purged && !co_await accounts::SyncGroupRights(site))
     change.Warn("rights that come from groups are not back yet; they follow within a minute");
   json::object answer = ResultOf(change);

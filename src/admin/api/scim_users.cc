@@ -102,35 +102,6 @@ Result<Naming> NamingAfterChange(const Naming& old, const json::object& wanted, 
   return naming;
 }
 
-// Whether the entry's target may name the account. An administrator can type an address in several ways.
-bool MayBeAboutAccount(const accounts::AuditEntry& entry, const std::string& address) {
-  const std::string target = mail::LowerAscii(entry.target);
-  return target.contains(address) || target.substr(0, target.find('@')) == address.substr(0, address.find('@'));
-}
-
-// Older releases did not note who locks an account, but their audit log tells. The lock is the actor's if nobody else
-// has changed the account since the actor locked it.
-Task<Result<bool>> IsUnnotedLockOf(gateway::Client* mail, std::string actor, std::string address) {
-  constexpr int kPagesMax = 200;
-  store::ValueQuery query{.limit = 1000};
-  for (int page = 0; page < kPagesMax; ++page) {
-    ASSIGN_OR_CO_RETURN(const auto rows,
-                        co_await accounts::ListRows<accounts::AuditEntry>(mail, query, store::kAuditLogAccount));
-    if (rows.empty()) break;
-    for (const auto& [key, entry] : rows) {
-      if (entry.actor != actor && MayBeAboutAccount(entry, address)) co_return false;
-      if (entry.actor != actor || !entry.error.empty()) continue;
-      if (entry.action == "user.rename" && entry.target.ends_with(' ' + address))
-        address = entry.target.substr(0, entry.target.find(' '));
-      if (entry.target != address || entry.action == "user.set" || entry.action == "user.passwd") continue;
-      const bool is_noted = entry.details.contains("by_provider");
-      if (entry.action != "user.unlock" || !is_noted) co_return entry.action == "user.lock" && !is_noted;
-    }
-    query.after = rows.back().first;
-  }
-  co_return false;
-}
-
 class ScimUsers final : public ScimResources {
  public:
   ScimUsers(const Access* access, const Actor* actor) : access_(access), actor_(actor), mail_(access->mail()) {}
@@ -187,7 +158,7 @@ class ScimUsers final : public ScimResources {
       co_return Error(Errc::kExists, free.error().message());
     CO_RETURN_IF_ERROR(made);
     ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail_->FindAccount(address));
-    if (!is_active) CO_RETURN_IF_ERROR(co_await Deactivate(address));
+    if (!is_active) CO_RETURN_IF_ERROR(co_await SetActive(address, false));
     CO_RETURN_IF_ERROR(co_await SetUserName(naming));
     CO_RETURN_IF_ERROR(co_await SetDetails(address, {}, std::move(wanted)));
     co_return co_await accounts::ReadPublicId(mail_, account.id);
@@ -198,7 +169,7 @@ class ScimUsers final : public ScimResources {
     const bool was_active = old.at("active").as_bool();
     ASSIGN_OR_CO_RETURN(const bool is_active, FlagAttribute(wanted, "active", was_active));
     // First, so that nothing else that is wrong with the request leaves a leaver's account open.
-    if (was_active && !is_active) CO_RETURN_IF_ERROR(co_await Deactivate(address));
+    if (was_active && !is_active) CO_RETURN_IF_ERROR(co_await SetActive(address, false));
     ASSIGN_OR_CO_RETURN(const auto offered, OfferedAddresses::Of(wanted, *access_->site()->addresses(), *actor_));
     ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindScimUser(mail_, actor_, StringIn(old, "id")));
     ASSIGN_OR_CO_RETURN(const Profile profile, co_await accounts::ReadProfile(mail_, account));
@@ -207,7 +178,7 @@ class ScimUsers final : public ScimResources {
     if (const std::string name = TextAttribute(wanted, "userName"); name != StringIn(old, "userName"))
       CO_RETURN_IF_ERROR(co_await CheckUserNameIsFree(name, address));
     CO_RETURN_IF_ERROR(co_await SetDetails(address, std::move(old), std::move(wanted)));
-    if (!was_active && is_active) CO_RETURN_IF_ERROR(co_await Reactivate(address, profile.is_locked_by_provider));
+    if (!was_active && is_active) CO_RETURN_IF_ERROR(co_await SetActive(address, true));
     // Before the name, so that a repeated request still sees that the name has changed.
     if (naming.address != address) CO_RETURN_IF_ERROR(co_await Rename(address, naming.address));
     if (naming.user_name != profile.user_name) CO_RETURN_IF_ERROR(co_await SetUserName(naming));
@@ -230,28 +201,16 @@ class ScimUsers final : public ScimResources {
     return profile.is_deprovisioned && IsLocked(listed);
   }
 
-  Task<Result<>> Deactivate(std::string address) {
-    CO_RETURN_IF_ERROR(co_await access_->Run(actor_, "user.lock", {{"address", address}, {"by_provider", true}}));
-    co_return Result<>();
-  }
-
-  Task<Result<>> Reactivate(std::string address, bool is_noted) {
-    bool is_unnoted = false;
-    if (!is_noted) {
-      ASSIGN_OR_CO_RETURN(is_unnoted, co_await IsUnnotedLockOf(mail_, actor_->name, address));
-    }
-    json::object arguments{{"address", address}};
-    if (!is_unnoted) arguments["by_provider"] = true;
-    const Result<json::object> unlocked = co_await access_->Run(actor_, "user.unlock", std::move(arguments));
-    CO_RETURN_IF_ERROR(unlocked);
+  Task<Result<>> SetActive(std::string address, bool is_active) {
+    CO_RETURN_IF_ERROR(co_await access_->Run(actor_, is_active ? "user.unlock" : "user.lock",
+                                             {{"address", address}, {"by_provider", true}}));
     co_return Result<>();
   }
 
   Task<Result<>> SetUserName(Naming naming) {
     if (naming.user_name.empty()) co_return Result<>();
-    const Result<json::object> set =
-        co_await access_->Run(actor_, "user.set", {{"address", naming.address}, {"user_name", naming.user_name}});
-    CO_RETURN_IF_ERROR(set);
+    CO_RETURN_IF_ERROR(
+        co_await access_->Run(actor_, "user.set", {{"address", naming.address}, {"user_name", naming.user_name}}));
     co_return Result<>();
   }
 

@@ -24,12 +24,6 @@ using State = cluster::map::Node::State;
 
 namespace {
 
-Result<> CheckThatAllAreUpgraded(const cluster::member::Member& member) {
-  if (member.map().map().VersionInUse() >= cluster::map::kVersionWithFiveVoters) return {};
-  return Error(Errc::kUnsupported,
-               "some nodes run an older Posthorn, which would ignore this; upgrade all nodes first");
-}
-
 // Under load some replica is often behind for a moment.
 async::Task<Result<>> AwaitReadyForMaintenance(const cluster::member::Member* member, raft::NodeId node) {
   for (int tries_left = 100;; --tries_left) {
@@ -210,7 +204,6 @@ Answer ClusterCommands::Check() {
 Answer ClusterCommands::Prefer(op::ClusterPrefer request) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, InformedMember());
   if (request.zone.empty() != request.none) co_return Error(Errc::kInvalid, "give either a zone or --none");
-  CO_RETURN_IF_ERROR(CheckThatAllAreUpgraded(*member));
   ASSIGN_OR_CO_RETURN(cluster::map::Set setting, cluster::map::PreferZone(member->map().map(), request.zone));
   CO_RETURN_IF_ERROR(co_await member->Set(std::move(setting)));
   ASSIGN_OR_CO_RETURN(json::object status, co_await Status());
@@ -223,7 +216,6 @@ Answer ClusterCommands::Prefer(op::ClusterPrefer request) {
 
 Answer ClusterCommands::BeginMaintenance(op::ClusterMaintenance request) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, InformedMember());
-  CO_RETURN_IF_ERROR(CheckThatAllAreUpgraded(*member));
   const raft::NodeId node(request.node);
   if (!request.force) CO_RETURN_IF_ERROR(co_await AwaitReadyForMaintenance(member, node));
   CO_RETURN_IF_ERROR(co_await member->SetMaintenance(node, std::chrono::seconds(request.seconds)));

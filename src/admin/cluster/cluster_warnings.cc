@@ -71,6 +71,12 @@ std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& me
   for (const cluster::member::BrokenLink link : member.broken_links()) warnings.push_back(DescribeBrokenLink(link));
   for (const auto& [id, node] : map.nodes) {
     const cluster::member::NodeFacts facts = member.FactsOf(id);
+    if (facts.is_too_old) {
+      warnings.push_back(fmt::format("{} runs a release that is too old for this node; {}",
+                                     NodeName(id.value(), cluster::map::HostNameOf(map, id)),
+                                     cluster::member::kRemedyForOldNode));
+      continue;
+    }
     if (const auto until = cluster::map::MaintenanceEndOf(map, id)) {
       warnings.push_back(fmt::format("{} is in maintenance until {}; `posthorn cluster resume {}` ends that",
                                      NodeName(id.value(), cluster::map::HostNameOf(map, id)),

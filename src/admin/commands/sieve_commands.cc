@@ -134,7 +134,7 @@ Answer GetScript(const NodeParts* parts, op::SieveGet request) {
 Answer PutScript(const NodeParts* parts, op::SievePut request) {
   ASSIGN_OR_CO_RETURN(std::string text, co_await ReadScript(request.given().body(), request.body_bytes));
   ASSIGN_OR_CO_RETURN(const sieve::AccountScripts scripts, co_await ScriptsOf(parts, request));
-  CO_RETURN_IF_ERROR(co_await sieve::CheckScript(parts->sieve_runner->worker(), parts->sieve_runner->client(), text));
+  CO_RETURN_IF_ERROR(co_await sieve::CheckScript(parts->sieve_runner->worker(), text));
   CO_RETURN_IF_ERROR(co_await scripts.Put(request.name, std::move(text), request.activate));
   co_return boost::json::object();
 }

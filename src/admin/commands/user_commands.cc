@@ -329,8 +329,7 @@ Answer UserCommands::Remove(op::UserRemove request) {
   accounts::AccountChange change{.actor = request.caller().actor};
   ASSIGN_OR_CO_RETURN(change.account, co_await FindNamedAccount(request.address));
   const std::string address = change.account.address;
-  std::chrono::days kept =
-      request.purge || !parts_.site->may_write_rows() ? std::chrono::days(0) : parts_.site->keep_removed();
+  std::chrono::days kept = request.purge ? std::chrono::days(0) : parts_.site->keep_removed();
   // Not under the lock, since it may wait for a directory.
   CO_RETURN_IF_ERROR(co_await parts_.site->events->Check(accounts::Event::kRemoval, &change));
   if (parts_.forwarding != nullptr) {

@@ -262,9 +262,8 @@ Result<RuleScript> MakeRuleScript(const json::object& settings) {
   if (commands.empty()) return script;
   // Spam stays in Junk: it is not forwarded, and a forged sender does not get it into a folder that the user trusts.
   // Mail with the verdict "held" gets here only if somebody has released it.
-  // "include" is for older nodes of a cluster, which run the active script that way (sieve::StoredRules).
   script.text = fmt::format(
-      "require [\"body\", \"comparator-i;ascii-numeric\", \"copy\", \"date\", \"fileinto\", \"imap4flags\", \"include\",\r\n"
+      "require [\"body\", \"comparator-i;ascii-numeric\", \"copy\", \"date\", \"fileinto\", \"imap4flags\",\r\n"
       "  \"mailbox\", \"relational\", \"spamtest\", \"vacation\"];\r\n"
       "if anyof (spamtest :value \"lt\" :comparator \"i;ascii-numeric\" \"6\",\r\n"
       "    header :matches \"x-posthorn-verdict\" \"held;*\") {{\r\n{}}}\r\n",

@@ -16,7 +16,6 @@
 #include "admin/lists/list_commands.h"
 #include "admin/lists/list_operations.h"
 #include "base/random.h"
-#include "gateway/mixed_versions/feature_versions.h"
 
 namespace admin {
 namespace {
@@ -246,9 +245,6 @@ Task<Result<>> ReadPostSettings(const AccountParts* parts, std::string address, 
                                 "then use `posthorn list manage --resubscribe`",
                                 accounts::NameSome(list->unsubscribed)));
   }
-  if (!parts->mail()->AllNodesHaveVersion(gateway::kVersionWithListPosts))
-    co_return Error(Errc::kBusy,
-                    "owners, moderation and list fields need this release on all nodes; upgrade them first");
   list->takes_posts = takes_posts;
   if (list->link_key.empty()) list->link_key = base::RandomHex(kLinkKeyBytes);
   co_return Result<>();

@@ -13,7 +13,6 @@
 #include "admin/migration/migration_json.h"
 #include "admin/migration/usual_login.h"
 #include "admin/operations/migration.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sharing.h"
 #include "migration/collection_progress.h"
 #include "migration/folder_progress.h"
@@ -34,11 +33,6 @@ bool IsLoginProven(const Migration& row) {
 
 bool IsOnlyChecked(const Migration& row) {
   return row.state == MigrationState::kChecking || row.state == MigrationState::kChecked;
-}
-
-Result<> CheckIsUpgraded(const MigrateParts& parts) {
-  if (parts.mail()->AllNodesHaveVersion(gateway::kVersionWithSiteLogin)) return {};
-  return Error(Errc::kUnsupported, "a master user or OAuth can be used when all nodes of the cluster are upgraded");
 }
 
 // Its round is a new one also if an earlier migration of the account has left its folders' records.
@@ -154,7 +148,6 @@ Result<> StartListed(const op::MigrateAdd& request, const std::string& address, 
 Answer StartWithSiteLogin(const MigrateParts* parts, std::string address, op::MigrateAdd request) {
   if (request.viewer.level != op::kAdmin)
     co_return Error(Errc::kDenied, "with a master user or OAuth, only the role admin can add a migration");
-  CO_RETURN_IF_ERROR(CheckIsUpgraded(*parts));
   ASSIGN_OR_CO_RETURN(const auto listed, co_await accounts::ReadRow<Migration>(parts->mail(), address));
   if (request.login.empty() && !(listed && IsLoginProven(*listed)))
     CO_RETURN_IF_ERROR(co_await CheckUsualLoginIsOwn(parts, address));
@@ -183,7 +176,7 @@ Answer AddMigration(MigrateParts parts, op::MigrateAdd request) {
 Result<> CheckCanRun(const MigrateParts& parts, const std::string& address, const Migration& row) {
   const bool has_site_login = parts.settings().has_site_login();
   if (row.is_running() && !IsOnlyChecked(row)) return {};
-  if (has_site_login && IsLoginProven(row)) return CheckIsUpgraded(parts);
+  if (has_site_login && IsLoginProven(row)) return {};
   if (has_site_login) return Error(Errc::kInvalid, fmt::format("start it with `posthorn migrate add {}`", address));
   if (row.state == MigrationState::kWaiting) return Error(Errc::kInvalid, address + " has not logged in yet");
   const bool has_failed = row.state == MigrationState::kFailed;

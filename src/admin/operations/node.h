@@ -335,10 +335,6 @@ struct NodeHealth : Request {
   static constexpr Declaration kDeclaration{"node.health", kReads, "List this node's warnings and its space", nullptr};
 };
 
-struct NodeClocks : Request {
-  static constexpr Declaration kDeclaration{"node.clocks", kReads, "List the clocks that this node knows", nullptr};
-};
-
 struct NodeOperations : Request {
   static constexpr Declaration kDeclaration{"node.operations", kReads, "Describe all operations, for the reference",
       nullptr};

@@ -57,7 +57,6 @@ void WithdrawalCommands::AddTo(CommandTable* table) const {
 }
 
 Answer WithdrawalCommands::Begin(op::WithdrawMessage request) const {
-  CO_RETURN_IF_ERROR(co_await CheckAllNodesHide());
   TracedMessages traced(parts_, request.viewer);
   ASSIGN_OR_CO_RETURN(WithdrawalSelection selection, co_await SelectForWithdrawal(&traced, &request));
   const TracedMessage& first = selection.messages.front();
@@ -93,22 +92,6 @@ Answer WithdrawalCommands::Begin(op::WithdrawMessage request) const {
   json::object answer = ToJson(id, row, request.viewer);
   if (!selection.warnings.empty()) answer["warnings"] = JsonTexts(selection.warnings);
   co_return answer;
-}
-
-// A node of an older release would list the hidden folders, and deliver what is queued. One that is down fails both
-// calls, and must not prevent a withdrawal.
-Task<Result<>> WithdrawalCommands::CheckAllNodesHide() const {
-  const EveryNode* const nodes = parts_->account_parts->every_node;
-  const std::vector<std::uint32_t> failed = co_await nodes->RunAndListFailed("node.hides_withdrawn", {});
-  if (failed.empty()) co_return Result<>();
-  const std::vector<std::uint32_t> down = co_await nodes->RunAndListFailed("node.await_table", {{"revision", 0}});
-  for (const std::uint32_t node : failed) {
-    if (std::ranges::count(down, node) > 0) continue;
-    co_return Error(Errc::kBusy, fmt::format("node {} cannot hide withdrawn mail; upgrade it, or try again if it has "
-                                             "just started",
-                                             node));
-  }
-  co_return Result<>();
 }
 
 Task<Result<std::string>> WithdrawalCommands::MergeWithEarlier(Withdrawal* row) const {

@@ -29,7 +29,6 @@ class WithdrawalCommands {
   Answer Undo(op::WithdrawUndo request) const;
   Answer Delete(op::WithdrawDelete request) const;
 
-  async::Task<base::Result<>> CheckAllNodesHide() const;
   // The id of a withdrawal in force that this one only repeats, whose messages `row` then gets too; else a new id.
   async::Task<base::Result<std::string>> MergeWithEarlier(campaign::Withdrawal* row) const;
   // Errors: kNotFound, also for one that the caller may not see.

@@ -43,11 +43,7 @@ boost::json::object JsonOfRun(const SiteBackupReport& report, bool is_encrypted)
           {"faults", admin::JsonTexts(report.faults)},
           {"files_missing", admin::JsonTexts(report.files_missing)},
           {"damage", admin::JsonTexts(report.written.damage)},
-          {"messages_damaged", sizes.bodies_incomplete},
-          // For scripts that were written for the segment format. Each damaged message has at least one bad sector.
-          {"segments", 0},
-          {"segments_recopied", report.written.damage.size()},
-          {"sectors_unreadable", sizes.bodies_incomplete}};
+          {"messages_damaged", sizes.bodies_incomplete}};
 }
 
 // `posthorn backup list` must not copy all mail into the working directory. Without a configured target the

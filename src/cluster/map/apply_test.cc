@@ -105,15 +105,20 @@ TEST(ApplyToMap, AProgramOlderThanWhatTheClusterWritesIsRefused) {
   EXPECT_EQ(Refusal(Join{kToken, 1, NodeIn("b")}, map), Errc::kUnsupported);
 }
 
-TEST(ApplyToMap, ARemovedOlderNodeHoldsPackingBackUntilItIsForgotten) {
+TEST(ApplyToMap, ARemovedOlderNodeHoldsANewVersionBackUntilItIsForgotten) {
   UserMap map = ClusterIn({"a", "b"}, 1);
-  map.nodes.at(NodeId(2)).version = kVersionWithOwners - 1;
-  EXPECT_EQ(map.VersionInUse(), kVersionWithOwners - 1);
+  map.nodes.at(NodeId(1)).version = kNewestVersion + 1;
   MustApply(SetState{NodeId(2), Node::State::kRemoved}, &map);
-  EXPECT_EQ(map.Version(), kNewestVersion);
-  EXPECT_EQ(map.VersionInUse(), kVersionWithPacking - 1);
-  map.nodes.erase(NodeId(2));
+  EXPECT_EQ(map.Version(), kNewestVersion + 1);
   EXPECT_EQ(map.VersionInUse(), kNewestVersion);
+  map.nodes.erase(NodeId(2));
+  EXPECT_EQ(map.VersionInUse(), kNewestVersion + 1);
+}
+
+TEST(ApplyToMap, TheStaleRowOfANodeThatWasStoppedForItsUpgradeHoldsNothingBack) {
+  UserMap map = ClusterIn({"a", "b"}, 1);
+  map.nodes.at(NodeId(2)).version = kOldestVersion - 1;
+  EXPECT_EQ(map.VersionInUse(), kOldestVersion);
 }
 
 TEST(ApplyToMap, SettingsHaveLimits) {

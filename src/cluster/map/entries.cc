@@ -15,7 +15,6 @@ using base::Result;
 
 namespace {
 
-// Version 2 is written only for a list of more than three replicas, which older programs would take for corruption.
 constexpr std::uint8_t kEntryVersion = 2;
 constexpr std::uint8_t kMapVersion = 2;
 // Of any list that no limit of the map holds for: what a message may have.
@@ -156,9 +155,7 @@ constexpr auto kReaders = ReadersOf(std::make_index_sequence<std::variant_size_v
 }  // namespace
 
 std::string Encode(const Entry& entry) {
-  const auto* const place = std::get_if<Place>(&entry);
-  const bool is_wide = place != nullptr && std::max(place->before.size(), place->copies.size()) > Limits::kCopiesMax;
-  std::string bytes{static_cast<char>(entry.index() + 1), static_cast<char>(is_wide ? kEntryVersion : 1)};
+  std::string bytes{static_cast<char>(entry.index() + 1), static_cast<char>(kEntryVersion)};
   Writer writer(bytes);
   std::visit([&](const auto& one) { Fields(writer, one); }, entry);
   return bytes;
@@ -177,8 +174,7 @@ Result<Entry> DecodeEntry(std::string_view in) {
 // --- The map ---
 
 std::string Encode(const UserMap& map) {
-  const auto is_wide = [](const auto& row) { return row.second.copies.size() > Limits::kCopiesMax; };
-  std::string bytes(1, static_cast<char>(std::ranges::any_of(map.partitions, is_wide) ? kMapVersion : 1));
+  std::string bytes(1, static_cast<char>(kMapVersion));
   Writer writer(bytes);
   Fields(writer, map);
   return bytes;

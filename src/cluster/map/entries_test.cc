@@ -50,9 +50,13 @@ TEST(MapEntries, OfANewerProgramStopTheNode) {
 }
 
 TEST(MapEntries, HaveTheBytesOfTheirPage) {
-  EXPECT_EQ(Encode(Forget{NodeId(300)}), std::string("\x07\x01\xac\x02", 4));
+  EXPECT_EQ(Encode(Forget{NodeId(300)}), std::string("\x07\x02\xac\x02", 4));
   EXPECT_EQ(Encode(Place{PartitionId(5), {NodeId(1)}, {NodeId(1), NodeId(2)}}),
-            std::string("\x08\x01\x05\x01\x01\x02\x01\x02", 8));
+            std::string("\x08\x02\x05\x01\x01\x02\x01\x02", 8));
+}
+
+TEST(MapEntries, OfVersion1AreRead) {
+  EXPECT_EQ(std::get<Forget>(DecodeEntry("\x07\x01\xac\x02").value()).node, NodeId(300));
 }
 
 TEST(MapEntries, NameFiveNodesOnlyForASitePartitionAndOnceAllNodesKnowThat) {
@@ -65,10 +69,8 @@ TEST(MapEntries, NameFiveNodesOnlyForASitePartitionAndOnceAllNodesKnowThat) {
   mixed.nodes[NodeId(3)].version = kVersionWithFiveVoters - 1;
   EXPECT_FALSE(Apply(widen, &mixed).has_value());
   MustApply(widen, &map);
-  EXPECT_EQ(Encode(map).front(), 2);
   EXPECT_FALSE(Apply(Place{PartitionId(0), five, {NodeId(1), NodeId(2)}}, &map).has_value());
   MustApply(Place{PartitionId(0), five, {NodeId(1), NodeId(2), NodeId(4)}}, &map);
-  EXPECT_EQ(Encode(map).front(), 1);
 }
 
 TEST(MapSnapshot, TheGoldenOneIsReadAndWritten) {

@@ -43,8 +43,8 @@ std::uint32_t UserMap::Version() const {
 
 std::uint32_t UserMap::VersionInUse() const {
   std::uint32_t version = Version();
-  for (const auto& [id, node] : nodes) version = std::min(version, std::max(node.version, kVersionWithPacking - 1));
-  return version;
+  for (const auto& [id, node] : nodes) version = std::min(version, node.version);
+  return std::max(version, kOldestVersion);
 }
 
 bool UserMap::Spreads() const {
@@ -65,7 +65,7 @@ std::size_t UserMap::CopiesMaxOf(PartitionId partition) const {
 bool UserMap::SpreadsLeaders() const {
   const auto first = partitions.find(PartitionId(0));
   const bool has_three_voters = first != partitions.end() && first->second.copies.size() >= Limits::kCopiesMax;
-  return Spreads() || (has_three_voters && Version() >= kVersionWithEvenLeaders);
+  return Spreads() || has_three_voters;
 }
 
 bool UserMap::HasOwnQueue(NodeId node) const {

@@ -39,25 +39,18 @@ inline std::string SettingThatOpens(PartitionId id) {
 }
 
 // Raised with each new RPC (gateway/calls.h), kind of entry and field, of the map or of a partition
-// (gateway/mixed_versions/entry_versions.cc). A node writes none that is newer than UserMap::Version().
+// (gateway/mixed_versions/entry_versions.cc). A node writes none that is newer than UserMap::VersionInUse().
 inline constexpr std::uint32_t kNewestVersion = 6;
+// No link opens to a program of an older version (member::Member::Meet).
+inline constexpr std::uint32_t kOldestVersion = 6;
 
+// The replay of an old log of the map depends on the next three.
 // From this one on nodes answer for the partitions that they lead, and know the entry Force.
 inline constexpr std::uint32_t kVersionThatSpreads = 2;
 // From this one on they run queues of their own, and know the entry GiveQueue.
 inline constexpr std::uint32_t kVersionWithNodeQueues = 3;
-// From this one on they spread the leaders of mailbox partitions as PlanLeaders() says.
-inline constexpr std::uint32_t kVersionWithEvenLeaders = 4;
-// From this one on all nodes run sessions and own a share of the deduplication, and all queues hold quarantined mail.
-inline constexpr std::uint32_t kVersionWithOwners = 4;
-// From this one on they pack mail, and send it to each other as it is packed.
-inline constexpr std::uint32_t kVersionWithPacking = 5;
-// From this one on they give each recipient only its own verdict.
-inline constexpr std::uint32_t kVersionWithPersonalVerdicts = 5;
-// From this one on they know groups of five voters, a preferred zone, maintenance and footprints.
+// From this one on a partition can have five voters.
 inline constexpr std::uint32_t kVersionWithFiveVoters = 6;
-// From this one on they send the clocks that they know as soon as a link opens.
-inline constexpr std::uint32_t kVersionWithSentClocks = 6;
 
 // The setting that names the node which is to make copies go on without their lost members. It is there until that is
 // done.
@@ -113,8 +106,9 @@ struct UserMap {
 
   // What all nodes understand.
   std::uint32_t Version() const;
-  // What nodes may write and send. From kVersionWithPacking on it also waits for removed nodes, which vote and deliver
-  // until their replicas have moved. Version() cannot, because older programs apply the map's entries by it.
+  // The version that nodes may write and send. Unlike Version(), it also waits for removed nodes, which vote until
+  // their replicas have moved. It is never below kOldestVersion: a node with such a row is upgraded before it gets a
+  // link.
   std::uint32_t VersionInUse() const;
   std::uint32_t MailboxPartitions() const;
   // Returns how many nodes the map may name for the partition.

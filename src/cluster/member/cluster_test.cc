@@ -68,9 +68,10 @@ class PausableClock final : public base::Clock {
 // A node as far as a cluster knows it: its port, its file, and its part.
 class TestNode {
  public:
-  TestNode(asio::io_context& context, std::string file)
+  TestNode(asio::io_context& context, std::string file, std::uint32_t version)
       : context_(context),
         file_(std::move(file)),
+        version_(version),
         sweep_(context.get_executor(), &clock_),
         services_(context.get_executor(), "services") {
     sweep_.Start();
@@ -91,7 +92,7 @@ class TestNode {
         .clock = &checked_clock_,
         .engine = POSTHORN_RAFT_ENGINE,
         .file = file_,
-        .self = {.addresses = {address()}},
+        .self = {.addresses = {address()}, .version = version_},
         .version = "test",
         .partitions = {.mailboxes = 8, .queues = 4},
         .serve_client = [this](const PassedClient& client) { return Serve(client.protocol + " " + client.address.ip); },
@@ -138,6 +139,7 @@ class TestNode {
 
   asio::io_context& context_;
   const std::string file_;
+  const std::uint32_t version_;
   PausableClock clock_;
   base::CheckedClock checked_clock_{&clock_};
   net::DeadlineSweep sweep_;
@@ -158,7 +160,7 @@ class ClusterTest : public raft::WithEngine {
   TestNode& Add() {
     std::filesystem::create_directories(folder_);
     return *nodes_.emplace_back(
-        std::make_unique<TestNode>(context_, folder_ + "/" + std::to_string(nodes_.size() + 1)));
+        std::make_unique<TestNode>(context_, folder_ + "/" + std::to_string(nodes_.size() + 1), version_));
   }
   // The first founds the cluster, the others join it.
   void Form(std::size_t count) {
@@ -197,6 +199,7 @@ class ClusterTest : public raft::WithEngine {
 
   asio::io_context context_;
   const std::string folder_ = testing::TempDir() + "/cluster-" + base::RandomHex(8);
+  std::uint32_t version_ = map::kNewestVersion;  // The cluster version of the nodes that Add() makes.
   std::vector<std::unique_ptr<TestNode>> nodes_;
 };
 
@@ -223,6 +226,30 @@ TEST_F(ClusterTest, AllHearAtOnceHowFarTheMapOfEachHasCome) {
     }
   }
   for (const auto& node : nodes_) node->clock().Resume();
+}
+
+TEST_F(ClusterTest, ANodeIsRefusedOnlyIfBothItsStreamAndItsRowInTheMapAreOld) {
+  constexpr std::uint32_t kOldStream = peer::kStreamVersionOfCluster6 - 1;
+  version_ = map::kOldestVersion - 1;
+  Form(2);  // The map's versions are stale, as after an upgrade of all nodes at once.
+  nodes_[1]->Stop();
+  Member& member = nodes_[0]->member();
+  const auto meet = [&](std::uint32_t stream) {
+    const peer::Hello hello{.version = stream,
+                            .cluster = member.cluster(),
+                            .greeting = {.volume = raft::VolumeId(7), .starts = {{.number = 1}}}};
+    return async::RunTask(context_, static_cast<LinksUser&>(member).Meet(NodeId(2), hello)).refusal;
+  };
+  EXPECT_EQ(meet(kOldStream),
+            "node 2 runs a release that is too old for node 1; stop all nodes, and start each with the new release");
+  EXPECT_TRUE(member.FactsOf(NodeId(2)).is_too_old);
+  EXPECT_EQ(meet(peer::kStreamVersion), "");
+  EXPECT_FALSE(member.FactsOf(NodeId(2)).is_too_old);
+
+  const map::Describe upgraded{
+      .node = NodeId(2), .addresses = {nodes_[1]->address()}, .zone = {}, .version = map::kOldestVersion};
+  ASSERT_TRUE(async::RunTask(context_, member.Change(upgraded)).value().done.has_value());
+  EXPECT_EQ(meet(kOldStream), "");
 }
 
 TEST_F(ClusterTest, ANodeThatWasAwayTakesUpWhatItMissed) {

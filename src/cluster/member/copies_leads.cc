@@ -76,8 +76,7 @@ bool Copies::MustShunLeads() const {
 bool Copies::HasPlannedLeader(PartitionId partition) const {
   if (partition == kFirstPartition || partition >= replog::kFirstQueuePartition) return false;
   const map::Partition* const row = RowOf(partition);
-  return row != nullptr && row->copies.size() == kVotersMax &&
-         peers_->UserMapNow().Version() >= map::kVersionWithEvenLeaders;
+  return row != nullptr && row->copies.size() == kVotersMax;
 }
 
 // The partition belongs with the coordinator, which this node does not reach and which cannot win an election against a

@@ -73,9 +73,7 @@ async::Task<void> Copies::NoteFootprints() {
   for (base::SteadyTime rested_at;;) {
     co_await async::Sleep(kBetweenTallies);
     const map::UserMap& map = peers_->UserMapNow();
-    // An older leader would let the notes of its partitions go stale.
-    if (is_stopping_ || IsForced() || map.nodes.size() < kVotersMax || map.Version() < map::kVersionWithFiveVoters)
-      continue;
+    if (is_stopping_ || IsForced() || map.nodes.size() < kVotersMax) continue;
     const base::SteadyTime began = clock_->SteadyNow();
     const std::uint64_t used_bytes = hosting_->load().volume_used_bytes;
     if (began < (used_bytes == measured_bytes ? rested_at + kFootprintsWhileIdle : rested_at)) continue;

@@ -117,7 +117,7 @@ bool AllowsFiveKeepers(const map::UserMap& map) {
   const auto has_three = [](const auto& row) {
     return map::IsOfNodeQueue(row.first) || row.second.copies.size() >= kVotersMax;
   };
-  return map.VersionInUse() >= map::kVersionWithFiveVoters && std::ranges::all_of(map.partitions, has_three);
+  return map.Version() >= map::kVersionWithFiveVoters && std::ranges::all_of(map.partitions, has_three);
 }
 
 bool IsAboutToHandOver(const std::vector<NodeId>& placed, std::span<const Host> hosts, NodeId self) {

@@ -131,10 +131,6 @@ Task<Result<>> JoinCluster(const MemberWorld* world, std::string address, peer::
                                                         .zone = world->self.zone,
                                                         .map_version = world->self.version,
                                                         .volume_bytes = volume_bytes});
-  // An older program hangs up on a request that has a size, and leaves the token unused.
-  if (!asked && asked.error().code() == Errc::kClosed && volume_bytes > 0) {
-    co_return co_await JoinCluster(world, std::move(address), std::move(token), 0);
-  }
   ASSIGN_OR_CO_RETURN(peer::JoinAnswer answer, std::move(asked));
   if (answer.mailbox_partitions == 0 || answer.mailbox_partitions > map::Limits::kMailboxPartitionsMax)
     co_return Error(Errc::kUnsupported, "the cluster has more partitions than this version of Posthorn supports");

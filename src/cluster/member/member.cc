@@ -4,6 +4,8 @@
 #include <ranges>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "async/deadline.h"
 #include "base/bytes.h"
 #include "base/checked_clock.h"
@@ -45,6 +47,13 @@ std::optional<NodeId> WhoServesClientsOf(NodeId self, const map::UserMap& map) {
     home = first;
   }
   return home;
+}
+
+// The map alone cannot tell, because its versions are stale after all nodes have stopped and begun with a new program.
+bool IsTooOld(const map::UserMap& map, NodeId node, const peer::Hello& hello) {
+  const auto row = map.nodes.find(node);
+  return hello.version < peer::kStreamVersionOfCluster6 && row != map.nodes.end() &&
+         row->second.version < map::kOldestVersion;
 }
 
 }  // namespace
@@ -139,6 +148,13 @@ std::string Member::WhyExcluded() const {
 Task<peer::Verdict> Member::Meet(NodeId node, peer::Hello hello) {
   peer::Verdict verdict{.refusal = WhyNotWelcome(node)};
   if (!verdict.refusal.empty()) co_return verdict;
+  if (IsTooOld(map_->map(), node, hello)) {
+    if (too_old_.insert(node).second)
+      base::LogError("cluster_node_too_old", {{"node", node.value()}, {"do", kRemedyForOldNode}});
+    co_return peer::Verdict{.refusal = fmt::format("node {} runs a release that is too old for node {}; {}",
+                                                   node.value(), self().value(), kRemedyForOldNode)};
+  }
+  too_old_.erase(node);
   switch (starts_.Meet(hello.greeting)) {
     case raft::StartList::Meeting::kTheyWereSetBack:
       co_return peer::Verdict{.refusal = "your data folder was rolled back to an older state", .was_set_back = true};
@@ -574,6 +590,7 @@ Task<void> Member::Describe() {
 NodeFacts Member::FactsOf(NodeId node) const {
   if (node == self()) return {.is_linked = true, .trouble = {}, .pulse = OwnPulse()};
   NodeFacts facts{.is_linked = links_->IsOpen(node), .trouble = {}, .pulse = {}};
+  facts.is_too_old = too_old_.contains(node);
   if (const std::optional<Error> trouble = links_->TroubleWith(node)) {
     facts.trouble = trouble->message();
     facts.is_refused = trouble->code() == Errc::kDenied;

@@ -34,12 +34,15 @@
 
 namespace cluster::member {
 
+inline constexpr std::string_view kRemedyForOldNode = "stop all nodes, and start each with the new release";
+
 // What is known of another node, or of this one.
 struct NodeFacts {
   bool is_linked = false;
   std::chrono::seconds silent_for{0};
   std::string trouble;      // Why there is no link.
   bool is_refused = false;  // A node answers at its address, but the two do not accept each other.
+  bool is_too_old = false;  // Its last hello came from a program below map::kOldestVersion.
   std::optional<Pulse> pulse;
   std::chrono::milliseconds clock_ahead{0};  // Of this node's, as far as a message's way lets tell.
 };
@@ -60,7 +63,7 @@ inline bool MayPass(const base::Error& error) {
 // stands if that needs it. No mail waits for any of this.
 //
 // Thread: the node's shard. Stop() before destruction.
-class Member final : private LinksUser, private MapPeers, private CopyPeers {
+class Member final : public LinksUser, private MapPeers, private CopyPeers {
  public:
   // Errors: kNotFound (the node is in no cluster), kCorrupt, kUnsupported, kIo.
   static async::Task<base::Result<std::unique_ptr<Member>>> Start(MemberWorld world);
@@ -79,8 +82,6 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   const std::string& authority_certificate() const { return journal_->memory().identity.keys.authority; }
   // As far as this node has heard of it.
   const MapGroup& map() const { return *map_; }
-  // The cluster version that all nodes know.
-  std::uint32_t ClusterVersion() const { return map_->map().Version(); }
   NodeFacts FactsOf(raft::NodeId node) const;
   bool IsLinkedTo(raft::NodeId other) const { return links_->IsOpen(other); }
   PeerLinks& links() const { return *links_; }
@@ -264,6 +265,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // In which term of a partition a node has said that it sends no mail of it.
   std::map<std::pair<replog::PartitionId, raft::NodeId>, raft::Term> sends_nothing_;
   std::map<raft::NodeId, raft::VolumeId> volumes_;  // Of the nodes that are linked.
+  std::set<raft::NodeId> too_old_;
   std::string told_;  // The last trouble of Tend(): it would come back three times a second.
   async::TaskGroup tasks_;
 };

@@ -88,8 +88,8 @@ Task<void> Member::GiveAndEndQueues() {
   for (const auto& [id, partition] : map.partitions) {
     if (!map::IsOfNodeQueue(id) || map.IsOpen(id)) continue;
     // Its only voter has died, or has lost its volume, while it began.
-    const bool is_unled = partition.copies.size() > 1 && map.Version() >= map::kVersionWithNodeQueues &&
-                          copies_->reports().Of(replog::PartitionId(id.value())).led == nullptr;
+    const bool is_unled =
+        partition.copies.size() > 1 && copies_->reports().Of(replog::PartitionId(id.value())).led == nullptr;
     if (partition.is_closing || is_unled) entries.emplace_back(map::End{id});
   }
   for (const auto& [id, node] : map.nodes) {
@@ -188,18 +188,16 @@ Task<Result<>> Member::Force(ForceMode mode) {
   if (copies_ == nullptr || map_->map().cluster == 0) {
     co_return Error(Errc::kInvalid, "this node has no replicas of the cluster's mail; run the command on another node");
   }
-  // Older programs can take no part. But then each node has all mail.
-  const bool is_understood = map_->map().Version() >= map::kVersionThatSpreads;
   map::Force force{.by = self(), .lost = {}};
   std::vector<NodeId> left;
   for (const member::Host& host : Hosts()) {
-    (host.id == self() || (host.is_there && is_understood) ? left : force.lost).push_back(host.id);
+    (host.id == self() || host.is_there ? left : force.lost).push_back(host.id);
   }
   if (mode == ForceMode::kRestored && !force.lost.empty()) co_return Error(Errc::kBusy, "a node cannot be reached");
   ASSIGN_OR_CO_RETURN(const std::vector<Survivors> survivors, co_await copies_->FindSurvivors(left));
   const bool is_stuck =
       std::ranges::any_of(survivors, &Survivors::lacks_majority) || map_->map().settings.contains(map::kForcedSetting);
-  if (!is_stuck || (!is_understood && Home() != NodeId())) {
+  if (!is_stuck) {
     co_return Error(Errc::kDenied,
                     "the cluster still has a quorum; `posthorn cluster remove` removes a node that is lost");
   }
@@ -213,7 +211,7 @@ Task<Result<>> Member::Force(ForceMode mode) {
                         " partitions; start another node, or give --begin-empty to give up their accounts and mail");
   }
   // Before the copies change: the lost nodes must not speak of them any more, whenever this one crashes.
-  if (is_understood && ReachesMajorityOfMap()) {
+  if (ReachesMajorityOfMap()) {
     CO_RETURN_IF_ERROR(co_await Enter(force));
     co_await AwaitNewestMap();
   } else {

@@ -14,7 +14,9 @@
 namespace cluster::peer {
 
 // The newest of the stream that this program speaks. Two nodes speak the lower one of theirs.
-inline constexpr std::uint32_t kStreamVersion = 2;
+inline constexpr std::uint32_t kStreamVersion = 3;
+// A program that speaks this version has at least cluster version 6. For an older stream only the cluster map tells.
+inline constexpr std::uint32_t kStreamVersionOfCluster6 = 3;
 
 struct Hello {
   std::uint32_t version = kStreamVersion;
@@ -40,7 +42,7 @@ struct JoinRequest {
 
 // Either the node is in, or it learns why not.
 struct JoinAnswer {
-  // The answer names only another number, which no cluster with a node of an older version has.
+  // The answer names only another number.
   static constexpr std::uint32_t kUsualPartitions = 256;
 
   std::string refusal;  // A sentence; empty: it is in.

@@ -119,7 +119,6 @@ struct Copy {
   std::optional<raft::FetchSnapshot> fetch;  // Entries are being brought here that the leader's engine has given up.
   std::deque<Fetched> fetched;
   bool is_its_turn = false;              // To fetch.
-  bool is_offered_parts = false;         // A leader has said that the cluster has kVersionWithStateParts.
   std::uint32_t leaving_until_tick = 0;  // No fetch begins before then, so that Leave() can be repeated.
   bool is_catching_up = false;
   bool writes_fetched = false;
@@ -129,7 +128,6 @@ struct Copy {
   std::optional<std::uint32_t> no_room_tick;  // The last fetch ended then, because the volume was full.
   bool is_taking_point = false;
   std::unique_ptr<replog::StateInstall> install;  // The state before those entries, as far as it has come.
-  std::uint64_t install_next = 0;                 // The number of the item that comes next.
   StateCursor cursor;                    // It takes the place of that number if the state is requested in parts.
   std::uint32_t install_idle_ticks = 0;  // The install has been without a fetch for so long since it last grew.
 

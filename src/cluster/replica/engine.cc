@@ -250,10 +250,8 @@ void Replicas::Engine::Send(raft::Frame frame) {
     // Who asked has the shorter log, and cannot win.
     const bool refuses = packet.message.type == raft::Message::Type::kPreVoteAnswer && packet.message.is_refusal;
     if (refuses && copy != nullptr && !Reaches(copy->lead.leader.node)) StandInsteadOf(copy, packet.message.to);
-    // A node that has just joined gets its first offers before the cluster map tells it the version.
-    if (packet.message.type == raft::Message::Type::kSnapshot && version_ >= kVersionWithStateParts) {
-      packet.message.hint = Index(version_);
-    }
+    // Release b5f4e977 requests a snapshot in parts only if the offer names the cluster version.
+    if (packet.message.type == raft::Message::Type::kSnapshot) packet.message.hint = Index(version_);
     // In one row with those that bring entries: if one of them came first, the member would refuse it.
     if (packet.message.type != raft::Message::Type::kAppend) {
       messages.push_back(std::move(packet));
@@ -607,8 +605,6 @@ bool Replicas::Engine::Screen(Copy* copy, raft::Message* message) {
     return true;
   }
   const replog::Partition& log = LogOf(*copy);
-  if (message->type == Type::kSnapshot && message->hint.value() >= kVersionWithStateParts)
-    copy->is_offered_parts = true;
   if (copy->IsWitness(log) && !ScreenAsWitness(*copy, message)) return false;
   // A heartbeat calls nothing committed that this member has not acknowledged.
   if (message->type == Type::kHeartbeat && message->commit.value() >= log.next.value()) {

@@ -64,7 +64,6 @@ class Replicas::Engine final : private NeighbourUser {
   bool LacksSecondCopy() const { return lacks_second_; }
   std::uint64_t elections() const { return elections_; }
   void SetVersion(std::uint32_t version) { version_ = version; }
-  std::uint32_t version() const { return version_; }
   void SetSlow(std::set<raft::NodeId> nodes) { slow_ = std::move(nodes); }
   // Errors: kBusy, kNoSpace.
   base::Result<> AdmitMail() const;
@@ -121,13 +120,6 @@ class Replicas::Engine final : private NeighbourUser {
     raft::MemberId member;
     raft::Index last;
     std::uint32_t until_tick = 0;  // Then it counts as lost.
-  };
-
-  // In a state that is being sent.
-  struct Position {
-    raft::Index reached;       // By the state.
-    raft::Term next_term;      // Of the entry behind it; 0: none is committed.
-    std::uint64_t number = 0;  // Of the item that comes next.
   };
 
   // --- A turn ---
@@ -254,7 +246,6 @@ class Replicas::Engine final : private NeighbourUser {
   void TellAllHave();
 
   // --- The state before those entries (engine_state.cc) ---
-  async::Task<base::Result<>> InstallItems(replog::PartitionId partition, Fetched fetched);
   async::Task<base::Result<>> InstallPart(Copy* copy, Fetched fetched);
   async::Task<base::Result<>> AddToPiece(Copy* copy, replog::ReplicaEntryPtr item);
   // Returns whether the copy's own log has made the state of that message needless.
@@ -265,12 +256,7 @@ class Replicas::Engine final : private NeighbourUser {
   // Returns when the partition has no snapshot but the one in force.
   async::Task<base::Result<>> AwaitSnapshot(replog::PartitionId partition);
   async::Task<void> SendState(raft::NodeId to, EntriesWanted wanted);
-  async::Task<base::Result<>> SendPieces(raft::NodeId to, EntriesWanted wanted);
   async::Task<base::Result<>> SendPart(raft::NodeId to, replog::PartitionId partition, StatePart part);
-  Position StartOfState(const Copy& copy) const;
-  // False: the link has ended.
-  async::Task<bool> SendItems(replog::PartitionId partition, raft::NodeId to, Position* position,
-                              std::vector<Sender::Load> items);
 
   // --- Mail that is damaged in one copy (engine_lend.cc) ---
   // Empty: that node does not have them, or has not answered.
@@ -326,7 +312,7 @@ class Replicas::Engine final : private NeighbourUser {
   Backpressure::Verdict refuses_for_ = Backpressure::Verdict::kTake;  // Of all new mail.
   std::uint32_t roomless_ticks_ = 0;                                  // Of this volume, in a row.
   std::uint32_t held_ticks_ = 0;                                      // In a row, in which it had to wait.
-  std::uint32_t version_ = 1;
+  std::uint32_t version_ = 0;
   std::uint64_t last_token_ = 0;
   std::uint64_t last_life_ = 0;
   std::uint64_t elections_ = 0;

@@ -97,8 +97,8 @@ void Replicas::Engine::BeginFetches() {
 
 // A replica gets a vote only after it has been complete. A new node serves no client without partition 0 and the queue.
 bool Replicas::Engine::IsRateLimited(const Copy& copy) const {
-  return move_rate_.is_limited() && copy.is_offered_parts && copy.note.points.empty() &&
-         copy.partition != PartitionId() && copy.partition < replog::kFirstQueuePartition;
+  return move_rate_.is_limited() && copy.note.points.empty() && copy.partition != PartitionId() &&
+         copy.partition < replog::kFirstQueuePartition;
 }
 
 std::uint64_t Replicas::Engine::RequestBytes(const Copy& copy) const {
@@ -121,16 +121,10 @@ void Replicas::Engine::SendRequest(Copy* copy) {
   Neighbour* const from = NeighbourAt(copy->fetch->from.node);
   if (from == nullptr) return;
   const Index after(LogOf(*copy).applied.value());
-  EntriesWanted wanted{.group = copy->fetch->group,
-                       .after = after,
-                       .upto = std::min(copy->fetch->snapshot.index, Index(after.value() + copy->fetch_entries))};
-  if (copy->is_offered_parts) {
-    wanted.part = copy->cursor.NextRequest(RequestBytes(*copy));
-  } else {
-    wanted.large_mails = log_->replicas().LargeMailsOf(copy->partition);
-    std::ranges::sort(wanted.large_mails);
-  }
-  from->Send(wanted);
+  from->Send(EntriesWanted{.group = copy->fetch->group,
+                           .after = after,
+                           .upto = std::min(copy->fetch->snapshot.index, Index(after.value() + copy->fetch_entries)),
+                           .part = copy->cursor.NextRequest(RequestBytes(*copy))});
 }
 
 void Replicas::Engine::GoOnFetching(Copy* copy) {
@@ -154,7 +148,6 @@ void Replicas::Engine::EndFetch(Copy* copy) {
   copy->fetched.clear();
   copy->is_catching_up = copy->is_its_turn = copy->fetch_ends = false;
   move_rate_.Forget(copy->partition);
-  if (!copy->is_offered_parts) copy->DropInstall();
   if (copy->install == nullptr || !copy->no_room_tick.has_value()) return;
   // Many unfinished installs could fill the volume so that none ends. Only that of the lowest partition stays.
   const auto goes_first = [copy](const auto& row) {
@@ -254,13 +247,12 @@ Task<Result<>> Replicas::Engine::WriteFetched(PartitionId partition, Fetched fet
     if (asks_for_more && is_short) AskForEntries(copy);
     co_return written;
   }
-  const bool is_part = brings == Brings::kStatePart;
-  Result<> installed =
-      co_await (is_part ? InstallPart(copy, std::move(fetched)) : InstallItems(partition, std::move(fetched)));
+  Result<> installed = co_await InstallPart(copy, std::move(fetched));
   if (installed.has_value()) co_return installed;
-  const bool lacks_room = installed.error().code() == Errc::kNoSpace;
-  if (!is_part || !lacks_room) copy->DropInstall();
-  if (!lacks_room) co_return installed;
+  if (installed.error().code() != Errc::kNoSpace) {
+    copy->DropInstall();
+    co_return installed;
+  }
   FetchLacksRoom(GroupId(partition.value()));
   co_return Result<>();
 }

@@ -24,15 +24,8 @@ using replog::ReplicaEntryPtr;
 
 namespace {
 
-constexpr std::uint64_t kStatePacketBytes = 1u << 20;
 // A node has one request open for each fetch. More answers than this wait only if the channel has stalled.
 constexpr std::size_t kWaitingPartsMax = 64;
-
-// A mail that was given up never comes back, and a small one is named by the index of the entry that brought it.
-bool HasAlready(const EntriesWanted& asker, replog::BodyId mail) {
-  if (!replog::IsInParts(mail)) return mail.value() <= asker.after.value();
-  return std::ranges::binary_search(asker.large_mails, mail);
-}
 
 // Each snapshot of a node has its own end record. If cleaning moves that, the pieces are sent again, but no mail.
 std::uint64_t SnapshotIdOf(NodeId node, const replog::Snapshot& snapshot) {
@@ -84,10 +77,7 @@ Task<Result<>> Replicas::Engine::AwaitSnapshot(PartitionId partition) {
 Task<void> Replicas::Engine::SendState(NodeId to, EntriesWanted wanted) {
   const PartitionId partition(wanted.group.value());
   Result<> sent = Error(Errc::kUnsupported, "this node cannot send the state before its log");
-  if (options_.change_bodies) {
-    sent =
-        co_await (wanted.part ? SendPart(to, partition, *std::move(wanted.part)) : SendPieces(to, std::move(wanted)));
-  }
+  if (options_.change_bodies) sent = co_await SendPart(to, partition, std::move(wanted.part));
   sending_.erase({partition, to});
   // A newer snapshot has taken its place, or the link has ended: the other node asks again.
   if (sent.has_value()) co_return;
@@ -95,12 +85,6 @@ Task<void> Replicas::Engine::SendState(NodeId to, EntriesWanted wanted) {
                                               {"node", to.value()},
                                               {"error", sent.error().message()},
                                               {"note", "that node asks again"}});
-}
-
-Replicas::Engine::Position Replicas::Engine::StartOfState(const Copy& copy) const {
-  const Index reached(LogOf(copy).in_force.reached.value());
-  const bool has_next = LogOf(copy).applied.value() > reached.value();
-  return {.reached = reached, .next_term = has_next ? copy.TermAt(reached.Next()) : raft::Term()};
 }
 
 Task<Result<>> Replicas::Engine::SendPart(NodeId to, PartitionId partition, StatePart part) {
@@ -121,10 +105,11 @@ Task<Result<>> Replicas::Engine::SendPart(NodeId to, PartitionId partition, Stat
   if (copy == nullptr || log->in_force.reached == replog::Index()) co_return Result<>();
   if (neighbour == nullptr || neighbour->WaitingOf(group) > kWaitingPartsMax) co_return Result<>();
 
-  const Position start = StartOfState(*copy);
+  const Index reached(log->in_force.reached.value());
+  const raft::Term next_term = log->applied.value() > reached.value() ? copy->TermAt(reached.Next()) : raft::Term();
   std::vector<Sender::Load> items;
   if (part.mails.empty()) {
-    items.push_back(part.piece < places.size() ? PieceItem(*std::move(piece)) : EndItem(start.reached));
+    items.push_back(part.piece < places.size() ? PieceItem(*std::move(piece)) : EndItem(reached));
   } else {
     CO_RETURN_IF_ERROR(options_.change_bodies(partition, *piece, [&](const replog::BodyRef& mail) {
       if (!std::ranges::binary_search(part.mails, mail.id)) return;
@@ -133,104 +118,16 @@ Task<Result<>> Replicas::Engine::SendPart(NodeId to, PartitionId partition, Stat
   }
   raft::Packet packet{.group = group,
                       .message = {.term = raft::Term(part.snapshot),
-                                  .log_term = start.next_term,
+                                  .log_term = next_term,
                                   .index = Index(part.piece),
-                                  .commit = start.reached,
+                                  .commit = reached,
                                   .context = {static_cast<std::uint8_t>(Brings::kStatePart)},
                                   .entries = std::vector<raft::Entry>(items.size())}};
   neighbour->Send(std::move(packet), std::move(items));
   co_return Result<>();
 }
 
-// Before kVersionWithStateParts, one request brings the whole snapshot.
-Task<Result<>> Replicas::Engine::SendPieces(NodeId to, EntriesWanted wanted) {
-  const PartitionId partition(wanted.group.value());
-  // A snapshot that is on its way would end the entries behind the one that is sent.
-  CO_RETURN_IF_ERROR(co_await AwaitSnapshot(partition));
-  const Copy* const copy = Find(partition);
-  if (copy == nullptr || LogOf(*copy).in_force.reached == replog::Index()) co_return Result<>();
-  Position position = StartOfState(*copy);
-  const replog::Partition* const log = log_->replicas().Of(partition);
-  const std::uint64_t moves_first = log->moves_first;
-  for (const mffs::Location place : log_->replicas().StateOf(partition)) {
-    ASSIGN_OR_CO_RETURN(std::string piece, co_await log_->replicas().ReadPiece(partition, place));
-    std::vector<replog::BodyRef> mails;
-    CO_RETURN_IF_ERROR(options_.change_bodies(partition, piece, [&](replog::BodyRef& mail) { mails.push_back(mail); }));
-    std::vector<Sender::Load> items;
-    std::uint64_t bytes = 0;
-    for (replog::BodyRef& mail : mails) {
-      if (mail.empty() || HasAlready(wanted, mail.id)) continue;
-      if (!log_->replicas().HasMail(mail)) {
-        // An entry that follows has given it up, unless it has moved and a newer snapshot has ended the note of that.
-        if (log->moves_first != moves_first) co_return Result<>();
-        continue;
-      }
-      bytes += mail.size_bytes;
-      items.push_back(MailItem(std::move(mail)));
-      if (bytes < kStatePacketBytes) continue;
-      bytes = 0;
-      if (!co_await SendItems(partition, to, &position, std::exchange(items, {}))) co_return Result<>();
-    }
-    items.push_back(PieceItem(std::move(piece)));
-    if (!co_await SendItems(partition, to, &position, std::move(items))) co_return Result<>();
-  }
-  std::vector<Sender::Load> last;
-  last.push_back(EndItem(position.reached));
-  co_await SendItems(partition, to, &position, std::move(last));
-  co_return Result<>();
-}
-
-Task<bool> Replicas::Engine::SendItems(PartitionId partition, NodeId to, Position* position,
-                                       std::vector<Sender::Load> items) {
-  const GroupId group(partition.value());
-  for (;;) {
-    if (Copy* const copy = Find(partition)) copy->fetching[to] = ticks_;
-    if (NeighbourAt(to) == nullptr || NeighbourAt(to)->WaitingOf(group) <= 2) break;
-    co_await changed_.Wait();
-  }
-  Neighbour* const neighbour = NeighbourAt(to);
-  if (neighbour == nullptr) co_return false;
-  raft::Packet packet{.group = group, .message = {}};
-  packet.message.context = {static_cast<std::uint8_t>(Brings::kState)};
-  packet.message.index = Index(position->number);
-  packet.message.commit = position->reached;
-  packet.message.log_term = position->next_term;
-  packet.message.entries.resize(items.size());
-  position->number += items.size();
-  neighbour->Send(std::move(packet), std::move(items));
-  co_return true;
-}
-
 // --- The member that lacks it ---
-
-Task<Result<>> Replicas::Engine::InstallItems(PartitionId partition, Fetched fetched) {
-  Copy* const copy = Find(partition);
-  const raft::Message& message = fetched.packet.message;
-  const std::uint64_t number = message.index.value();
-  // It was asked for twice.
-  if (message.commit.value() <= LogOf(*copy).applied.value()) co_return Result<>();
-  if (number == 0 && !SkipState(copy, message)) CO_RETURN_IF_ERROR(co_await BeginInstall(copy));
-  // Something before it found no room here: the state is asked for again.
-  if (copy->install == nullptr || number != copy->install_next) co_return Result<>();
-  copy->install_next += fetched.entries.size();
-  for (const ReplicaEntryPtr& item : fetched.entries) {
-    if (item == nullptr) co_return Error(Errc::kCorrupt, "a part of the state came without what it says");
-    replog::Draft& draft = item->pending.draft;
-    switch (static_cast<StateItem>(draft.type)) {
-      case StateItem::kMail:
-        CO_RETURN_IF_ERROR(co_await copy->install->AddMail(item->pending.body.id, draft.stream, std::move(draft.body)));
-        break;
-      case StateItem::kPiece:
-        CO_RETURN_IF_ERROR(co_await copy->install->AddPiece(std::move(draft.meta)));
-        break;
-      case StateItem::kEnd:
-        co_return co_await TakeEnd(copy, message.commit, std::move(draft.meta));
-      case StateItem::kGoneMail:
-        break;
-    }
-  }
-  co_return Result<>();
-}
 
 // Items that answer an earlier request are ignored.
 Task<Result<>> Replicas::Engine::InstallPart(Copy* copy, Fetched fetched) {
@@ -243,7 +140,6 @@ Task<Result<>> Replicas::Engine::InstallPart(Copy* copy, Fetched fetched) {
     if (is_mail || message.index != Index()) co_return Result<>();
     if (copy->install == nullptr) CO_RETURN_IF_ERROR(co_await BeginInstall(copy));
     copy->install->DropPieces();
-    copy->install_next = 0;
     copy->cursor = StateCursor(message.term.value());
   }
   const bool is_awaited = is_mail ? copy->cursor.Lacks(item->pending.body.id) : !copy->cursor.has_piece();
@@ -298,7 +194,6 @@ Task<Result<>> Replicas::Engine::BeginInstall(Copy* copy) {
   }
   copy->install = std::move(install);
   copy->install_idle_ticks = 0;
-  copy->install_next = 0;
   co_return Result<>();
 }
 

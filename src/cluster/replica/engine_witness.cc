@@ -14,7 +14,6 @@ using replog::PartitionId;
 
 namespace {
 
-constexpr std::uint32_t kVersionWithWitnesses = 6;
 // A new leader does not know at once how far its voters are, and a stored entry is better than a witnessed one.
 constexpr std::uint32_t kTicksBeforeWitness = 15;
 constexpr std::uint32_t kTicksBetweenReminders = 5;
@@ -82,8 +81,7 @@ bool Replicas::Engine::NeedsWitness(const Copy& copy) const {
     return std::ranges::any_of(voters, [&](MemberId voter) { return IsStuck(copy, voter); }) &&
            2 * std::ranges::count_if(voters, can_store) <= std::ssize(voters);
   };
-  return version_ >= kVersionWithWitnesses && copy.lead.leader == copy.note.member &&
-         (needs_one(copy.members.voters) || needs_one(copy.members.outgoing));
+  return copy.lead.leader == copy.note.member && (needs_one(copy.members.voters) || needs_one(copy.members.outgoing));
 }
 
 void Replicas::Engine::TendWitnesses(Copy* copy) {

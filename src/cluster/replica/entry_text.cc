@@ -142,15 +142,15 @@ Result<replog::StoredExtent> DecodeExtent(std::string_view in) {
   return replog::StoredExtent(std::move(packed));
 }
 
-std::string Encode(const EntriesWanted& wanted, const StatePart& part) {
+std::string Encode(const EntriesWanted& wanted) {
   std::string out;
   base::Encoder e(out);
   e.U32(wanted.group.value());
   e.U64(wanted.after.value());
   e.U64(wanted.upto.value());
-  e.U64(part.snapshot);
-  e.U64(part.piece);
-  for (const replog::BodyId mail : part.mails) e.U64(mail.value());
+  e.U64(wanted.part.snapshot);
+  e.U64(wanted.part.piece);
+  for (const replog::BodyId mail : wanted.part.mails) e.U64(mail.value());
   return out;
 }
 

@@ -50,7 +50,6 @@ struct EntryText {
 // A message of the engine has no context when it brings entries. These are ours, and the engine never sees them.
 enum class Brings : std::uint8_t {
   kEntries = 1,    // Committed ones, for a member that asked.
-  kState = 2,      // Of the entries before the log of who sends it: each entry is a StateItem.
   kStatePart = 3,  // The items that answer a request for a StatePart.
 };
 enum class StateItem : std::uint8_t {  // As the type of its text.
@@ -59,9 +58,6 @@ enum class StateItem : std::uint8_t {  // As the type of its text.
   kEnd,       // The meta is the index (u64) up to which the state goes.
   kGoneMail,  // A requested mail that an entry after the snapshot has removed.
 };
-
-// From this cluster version on, a replica requests a snapshot part by part.
-inline constexpr std::uint32_t kVersionWithStateParts = 6;
 
 // A piece of the sender's snapshot, or some of the mails that this piece names.
 struct StatePart {
@@ -78,10 +74,7 @@ struct EntriesWanted {
   raft::GroupId group;
   raft::Index after;
   raft::Index upto;
-  // This is sent instead if the entries lie before the sender's log. Without it, the whole snapshot is.
-  std::optional<StatePart> part{};
-  // A request without `part` names the mails in parts that the member has, as many as a message takes. They ascend.
-  std::vector<replog::BodyId> large_mails{};
+  StatePart part{};  // This is sent instead if the entries lie before the sender's log.
   friend bool operator==(const EntriesWanted&, const EntriesWanted&) = default;
 };
 
@@ -126,7 +119,7 @@ std::string Encode(const replog::StoredExtent& extent);
 // Errors: kCorrupt.
 base::Result<replog::StoredExtent> DecodeExtent(std::string_view in);
 
-std::string Encode(const EntriesWanted& wanted, const StatePart& part);
+std::string Encode(const EntriesWanted& wanted);
 // Errors: kCorrupt.
 base::Result<EntriesWanted> DecodePartWanted(std::string_view in);
 

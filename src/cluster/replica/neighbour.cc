@@ -73,24 +73,7 @@ void Neighbour::Send(raft::Packet packet, std::vector<Sender::Load> loads) {
 }
 
 void Neighbour::Send(const EntriesWanted& wanted) {
-  if (wanted.part.has_value()) {
-    Post(Kind::kPartWanted, Encode(wanted, *wanted.part));
-    return;
-  }
-  std::string bytes;
-  base::Encoder e(bytes);
-  if (!wanted.large_mails.empty()) {
-    e.U32(wanted.group.value());
-    for (std::size_t i = 0; i < wanted.large_mails.size() && bytes.size() < kPostBytes; ++i) {
-      e.U64(wanted.large_mails[i].value());
-    }
-    Post(Kind::kLargeMails, bytes);
-    bytes.clear();
-  }
-  e.U32(wanted.group.value());
-  e.U64(wanted.after.value());
-  e.U64(wanted.upto.value());
-  Post(Kind::kWanted, bytes);
+  Post(Kind::kPartWanted, Encode(wanted));
 }
 
 void Neighbour::Send(std::span<const AllHave> news) {
@@ -169,21 +152,6 @@ Result<> Neighbour::Read(Kind kind, std::string_view bytes) {
     case Kind::kWitness: {
       ASSIGN_OR_RETURN(const std::vector<raft::Packet> packets, DecodePackets(bytes));
       for (const raft::Packet& packet : packets) user_->TakeWitness(link_->peer(), packet);
-      return {};
-    }
-    case Kind::kLargeMails:
-      next_wanted_ = {.group = raft::GroupId(d.U32()), .after = {}, .upto = {}};
-      while (d.ok() && d.remaining() >= sizeof(std::uint64_t)) next_wanted_.large_mails.emplace_back(d.U64());
-      if (d.AtEnd() && std::ranges::is_sorted(next_wanted_.large_mails)) return {};
-      next_wanted_ = {};
-      break;
-    case Kind::kWanted: {
-      EntriesWanted before = std::exchange(next_wanted_, {});
-      EntriesWanted wanted{
-          .group = raft::GroupId(d.U32()), .after = raft::Index(d.U64()), .upto = raft::Index(d.U64())};
-      if (!d.AtEnd()) break;
-      if (before.group == wanted.group) wanted.large_mails = std::move(before.large_mails);
-      user_->Take(link_->peer(), wanted);
       return {};
     }
     case Kind::kPartWanted: {

@@ -75,10 +75,8 @@ class Neighbour {
   enum class Kind : std::uint8_t {
     kAlive = 1,
     kPackets,
-    kWanted,
-    kAllHave,
-    kLargeMails,
-    kPieceWanted,
+    kAllHave = 4,
+    kPieceWanted = 6,
     kPieceLent,
     kChunkWanted,
     kPartWanted,
@@ -99,7 +97,6 @@ class Neighbour {
   ChunkLender lender_;
   std::map<peer::ChannelId, std::unique_ptr<Receiver>> receivers_;
   std::set<peer::ChannelId> unknown_;  // Opened there, and nothing has come yet.
-  EntriesWanted next_wanted_;          // Its large mails come just before it.
   std::uint32_t silent_ticks_ = 0;
   async::TaskGroup tasks_;
 };

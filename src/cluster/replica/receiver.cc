@@ -28,7 +28,7 @@ bool IsOfKind(const raft::Message& message, Brings kind) {
 }
 
 bool IsState(const raft::Message& message) {
-  return IsOfKind(message, Brings::kState) || IsOfKind(message, Brings::kStatePart);
+  return IsOfKind(message, Brings::kStatePart);
 }
 
 }  // namespace

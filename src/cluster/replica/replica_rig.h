@@ -13,7 +13,6 @@
 #include "async/task_group.h"
 #include "async/testing.h"
 #include "base/clock.h"
-#include "cluster/map/user_map.h"
 #include "cluster/peer/link.h"
 #include "cluster/replica/replicas.h"
 #include "mffs/device/sim_device.h"
@@ -117,7 +116,6 @@ enum class Packs : std::uint8_t {
 struct Site {
   raft::NodeId id;
   Packs packs = Packs::kNothing;
-  std::uint32_t version = 1;
   std::map<std::uint32_t, std::uint64_t> received_bytes;  // On channels, by the number of the sender.
   std::unique_ptr<peer::Credentials> credentials;
   CountingCoordinator coordinator;
@@ -168,7 +166,7 @@ class ClusterRig {
   void Throttle(std::uint32_t from, std::uint32_t to, std::uint64_t bytes);
   void Unthrottle(std::uint32_t from, std::uint32_t to);
   // Restarts the node.
-  void SetPacks(std::uint32_t node, Packs packs, std::uint32_t version = map::kNewestVersion);
+  void SetPacks(std::uint32_t node, Packs packs);
 
   // The same group on these nodes, all voters.
   void Found(replog::PartitionId partition, const std::vector<std::uint32_t>& nodes);

@@ -10,7 +10,6 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/random.h"
-#include "cluster/map/user_map.h"
 #include "mffs/format/superblock.h"
 #include "replog/chunks/chunk_store.h"
 #include "replog/conversion/converter.h"
@@ -292,7 +291,7 @@ Task<Result<>> ClusterRig::StartTask(Site* site, bool is_new) {
   options.packs = true;
   options.converts_mail = site->packs == Packs::kAll;
   options.chunk_cache_bytes_max = 0;  // It would hide damage.
-  site->replicas->SetVersion(site->version);
+  site->replicas->SetVersion(1);
   auto log = std::make_unique<replog::Log>(context_.get_executor(), site->volume.get(), site->pool.get(),
                                            &site->coordinator, options);
   // A step of the rig takes about a millisecond.
@@ -358,8 +357,7 @@ void ClusterRig::Unthrottle(std::uint32_t from, std::uint32_t to) {
   cables_.at(std::minmax(from, to))->Throttle(&at(to), std::nullopt);
 }
 
-void ClusterRig::SetPacks(std::uint32_t node, Packs packs, std::uint32_t version) {
-  at(node).version = version;
+void ClusterRig::SetPacks(std::uint32_t node, Packs packs) {
   at(node).packs = packs;
   CutPower(node);
   Start(node);

@@ -3,7 +3,6 @@
 #include <string_view>
 #include <utility>
 
-#include "cluster/map/user_map.h"
 #include "cluster/replica/engine.h"
 #include "replog/pins/proposal_gate.h"
 
@@ -211,9 +210,6 @@ Result<> Replicas::Admit() const {
 }
 bool Replicas::AllNodesKnow(PartitionId partition, std::uint8_t type) const {
   return engine_->AllNodesKnow(partition, type, {});
-}
-bool Replicas::AllNodesKnowPacking() const {
-  return engine_->version() >= map::kVersionWithPacking;
 }
 bool Replicas::MayCut(PartitionId partition, replog::Index applied) {
   return engine_->MayCut(partition, applied);

@@ -149,7 +149,7 @@ class Replicas final : public replog::Replicator {
   // Limits how fast this node fetches new replicas, none of which a quorum needs. With 0, as at first, there is no
   // limit.
   void SetMoveRate(std::uint64_t bytes_per_second);
-  // That all nodes know. Entries of a later one are refused. 1 at first.
+  // That all nodes know. Entries of a later one are refused. It is 0 at first.
   void SetVersion(std::uint32_t version);
   // Nodes whose disks do not keep up. Entries that a majority can commit without them go there a few at a time, so that
   // those which need them do not wait behind all the others (docs/design/cluster.md, "Slow disks").
@@ -214,7 +214,6 @@ class Replicas final : public replog::Replicator {
   base::Result<> Admit() const override;
   bool Leads(replog::PartitionId partition) const override { return LeadOf(partition).is_ours; }
   bool AllNodesKnow(replog::PartitionId partition, std::uint8_t type) const override;
-  bool AllNodesKnowPacking() const override;
   bool MayCut(replog::PartitionId partition, replog::Index applied) override;
   async::Task<base::Result<>> BeforeSnapshot(replog::PartitionId partition, replog::Index index) override;
   void SnapshotInForce(replog::PartitionId partition, replog::Index index) override;

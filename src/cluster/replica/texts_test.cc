@@ -99,16 +99,22 @@ TEST(PartWanted, MatchesTheGoldenOneAndIsReadAsItWasWritten) {
                        .mails = {replog::BodyId(11), replog::BodyId(replog::kPartsBodyBit | 9)}};
   const EntriesWanted wanted{
       .group = raft::GroupId(7), .after = raft::Index(10), .upto = raft::Index(18), .part = part};
-  const std::string bytes = Encode(wanted, part);
+  const std::string bytes = Encode(wanted);
   EXPECT_EQ(base::ToHex(base::AsBytes(bytes)), GoldenOfVersion(6)["part_wanted"]);
   EXPECT_EQ(DecodePartWanted(bytes).value(), wanted);
 }
 
 TEST(PartWanted, IsRefusedIfItIsCutUnsortedOrTooLong) {
-  const std::string good = Encode({}, {.mails = {replog::BodyId(1)}});
-  for (const std::string& bad : {good.substr(0, 20), good.substr(0, good.size() - 1),
-                                 Encode({}, {.mails = {replog::BodyId(2), replog::BodyId(1)}}),
-                                 Encode({}, {.mails = std::vector<replog::BodyId>(StatePart::kMailsMax + 1)})}) {
+  const std::string good =
+      Encode(EntriesWanted{.group = {}, .after = {}, .upto = {}, .part = {.mails = {replog::BodyId(1)}}});
+  for (const std::string& bad :
+       {good.substr(0, 20), good.substr(0, good.size() - 1),
+        Encode(EntriesWanted{
+            .group = {}, .after = {}, .upto = {}, .part = {.mails = {replog::BodyId(2), replog::BodyId(1)}}}),
+        Encode(EntriesWanted{.group = {},
+                             .after = {},
+                             .upto = {},
+                             .part = {.mails = std::vector<replog::BodyId>(StatePart::kMailsMax + 1)}})}) {
     EXPECT_FALSE(DecodePartWanted(bad).has_value()) << bad.size();
   }
 }

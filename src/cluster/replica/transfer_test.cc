@@ -27,10 +27,10 @@ class Transfer : public ReplicasTest {
  protected:
   enum class Source : std::uint8_t { kLog, kSnapshot };
 
-  void Begin(Source source, const std::vector<std::uint32_t>& voters, std::uint32_t version = map::kNewestVersion) {
+  void Begin(Source source, const std::vector<std::uint32_t>& voters) {
     target_ = voters.back() + 1;
     rig_.emplace(target_, 1, [] { return MakeCore(); });
-    for (std::uint32_t node = 1; node <= target_; ++node) rig().SetPacks(node, Packs::kWhenWritten, version);
+    for (std::uint32_t node = 1; node <= target_; ++node) rig().SetPacks(node, Packs::kWhenWritten);
     rig().Found(kBox, voters);
     mails_.clear();
     PutMails(160);
@@ -113,23 +113,6 @@ TEST_F(Transfer, FiveInterruptionsCostAtMostAFifthMore) {
     EXPECT_LE(Received(), uninterrupted * 12 / 10);
     ExpectAllMailAfterRestart();
   }
-}
-
-TEST_F(Transfer, BeginsAgainInAClusterOfVersion5) {
-  Begin(Source::kSnapshot, {1}, map::kVersionWithPacking);
-  InterruptAfter(bytes_ / 2);
-  EXPECT_LT(LiveBytes(rig(), target_), 50'000u);
-  rig().Mend(1, target_);
-  ExpectAllMail();
-}
-
-TEST_F(Transfer, ResumesOnANodeThatDoesNotKnowTheClusterVersionYet) {
-  Begin(Source::kSnapshot, {1});
-  target().SetVersion(1);
-  InterruptAfter(bytes_ / 2);
-  rig().Mend(1, target_);
-  ExpectAllMail();
-  EXPECT_LE(Received(), bytes_ * 12 / 10);
 }
 
 TEST_F(Transfer, ResumesFromAnotherLeader) {

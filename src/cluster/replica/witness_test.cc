@@ -10,9 +10,9 @@ class FullVoter : public ReplicasTest {
  protected:
   static constexpr PartitionId kBallast{2};
 
-  void Begin(std::uint32_t version = map::kNewestVersion) {
+  void Begin() {
     rig_.emplace(3, 1, [] { return MakeCore(); });
-    for (const std::uint32_t node : {1u, 2u, 3u}) rig().SetPacks(node, Packs::kWhenWritten, version);
+    for (const std::uint32_t node : {1u, 2u, 3u}) rig().SetPacks(node, Packs::kWhenWritten);
     rig().Found(kBox, {1, 2, 3});
     old_ = PutNow(rig(), kBox, "on all", "x");
     ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox); }));
@@ -111,12 +111,6 @@ TEST_F(FullVoter, IsBehindWhileItAnswersAndSilentOnceItsReplicaIsGone) {
   while (!rig().Run(rig().at(full_).replicas->Leave(kBox, base::WallTime(std::chrono::seconds(1))))) rig().Step();
   Pass(220);
   EXPECT_EQ(health(), Health::kSilent);
-}
-
-TEST_F(FullVoter, IsNoWitnessInAClusterOfVersion5) {
-  ASSERT_NO_FATAL_FAILURE(Begin(map::kVersionWithPacking));
-  rig().CutPower(leader_);
-  ExpectNoLeader();
 }
 
 TEST_F(FullVoter, CountsWhatItWitnessesAsProgress) {

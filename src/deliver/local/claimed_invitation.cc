@@ -8,7 +8,6 @@
 #include "base/log.h"
 #include "deliver/local/script_note.h"
 #include "filter/reputation/known_identity.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "mail/envelope/sent_copy_mark.h"
 #include "mail/header/warnings.h"
 #include "mail/mime/calendar_part.h"
@@ -106,8 +105,6 @@ Task<Result<>> ClaimedInvitation::Apply(const queue::Claim* claim, std::uint32_t
 Task<Result<scheduling::Receipt>> ClaimedInvitation::Receive(const queue::Claim* claim, std::string account,
                                                              std::vector<store::Filing::Copy> copies) {
   CO_RETURN_IF_ERROR(reception_);
-  if (!world_->mail()->AllNodesHaveVersion(gateway::kVersionWithCollections))
-    co_return scheduling::Receipt{.note = "not all nodes have been upgraded"};
   ASSIGN_OR_CO_RETURN(const bool is_junk, co_await GoesOnlyToJunk(world_->mail(), claim->cls, std::move(copies)));
   if (is_junk) co_return scheduling::Receipt{.note = std::string(kIsJunk)};
   scheduling::Provenance provenance = provenance_;

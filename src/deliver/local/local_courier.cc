@@ -16,7 +16,6 @@
 #include "deliver/local/claimed_invitation.h"
 #include "deliver/local/local_courier_lookup.h"
 #include "deliver/local/sent_copy.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
 #include "mail/address/archive_shard.h"
@@ -506,7 +505,7 @@ async::Task<base::Result<>> LocalCourier::SendOn(const LocalClaim* claim, std::u
   mail::Envelope envelope = claim->envelope;
   envelope.recipients.clear();
   envelope.cls = ClassOfOnwardMail(*claim);
-  const std::string sent_to = mailboxes_->AllNodesHaveVersion(gateway::kVersionWithSentTo) ? mail::SentTo(before) : "";
+  const std::string sent_to = mail::SentTo(before);
   // A shard that is missing has led here, and would do so again.
   const std::string original = mail::ShardInMark(before.original).empty() ? before.original : std::string();
   for (const routing::Destination& destination : destinations) {

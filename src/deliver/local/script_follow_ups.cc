@@ -13,7 +13,6 @@
 #include "deliver/courier.h"
 #include "deliver/local/script_sending.h"
 #include "deliver/remote/script_limit.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
 #include "mail/envelope/sent_copy_mark.h"
@@ -286,9 +285,8 @@ Task<Result<std::string>> ScriptFollowUps::Reply(const sieve::Action* action, co
   if (std::string refusal = co_await Admit(action, 1); !refusal.empty()) co_return refusal;
   mail::Envelope envelope{.id = head.id, .recipients = std::move(recipients)};
   // The owner's trace then has the sender's alias, and not those whom it leads to.
-  const bool has_sent_to = world_->runner->client()->AllNodesHaveVersion(gateway::kVersionWithSentTo);
   for (mail::Recipient& recipient : envelope.recipients) {
-    if (has_sent_to && !mail::IsCopyByPolicy(recipient) && !mail::EqualsIgnoreCase(recipient.address, to.ToString()))
+    if (!mail::IsCopyByPolicy(recipient) && !mail::EqualsIgnoreCase(recipient.address, to.ToString()))
       recipient.sent_to = to.ToString();
   }
   std::string text = sieve::ComposeVacation(head, *vacation, to, evaluation_->message());

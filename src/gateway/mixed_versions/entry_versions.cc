@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include <fmt/format.h>
+
 #include "cluster/map/user_map.h"
 #include "store/log/entries.h"
 
@@ -45,6 +47,13 @@ std::uint32_t VersionOfEntry(replog::PartitionId partition, std::uint8_t type, s
     version += 1;
   }
   return version;
+}
+
+base::Error LeaderIsTooOld(std::uint32_t version_needed) {
+  return {base::Errc::kUnsupported,
+          fmt::format("the node that leads this partition runs an older Posthorn, and this needs cluster version {}; "
+                      "upgrade all nodes (`posthorn cluster status --json` lists their versions)",
+                      version_needed)};
 }
 
 }  // namespace gateway

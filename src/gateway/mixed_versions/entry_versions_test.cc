@@ -6,7 +6,6 @@
 #include <gtest/gtest.h>
 
 #include "cluster/map/user_map.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "queue/entry.h"
 #include "queue/ticket.h"
 #include "store/log/entries.h"
@@ -54,11 +53,6 @@ TEST(EntryVersions, AccountValuesAreWrittenOnlyWhenAllNodesHaveVersion4) {
   };
   EXPECT_EQ(version_of(store::EntryType::kSiteValue), 1U);
   EXPECT_EQ(version_of(store::EntryType::kChangeValues), 4U);
-}
-
-TEST(EntryVersions, CollectionsAreWrittenOnlyWhenAllNodesHideThem) {
-  const auto type = static_cast<std::uint8_t>(store::EntryType::kChangeCollections);
-  EXPECT_EQ(VersionOfEntry(replog::PartitionId(0), type, "\2"), kVersionWithCollections);
 }
 
 }  // namespace

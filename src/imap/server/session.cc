@@ -20,7 +20,6 @@
 #include "imap/server/search_command.h"
 #include "imap/server/small_commands.h"
 #include "imap/server/sort_commands.h"
-#include "mailboxes/object_ids.h"
 
 namespace imap {
 namespace {
@@ -273,8 +272,7 @@ void Session::EndWhenGone() {
 
 std::string Session::Capabilities() const {
   std::string out = "IMAP4rev1 IMAP4rev2 " + std::string(kExtensions) +
-                    " APPENDLIMIT=" + std::to_string(settings_->message_bytes_max);
-  if (mailboxes::HasObjectIds(services_->mail)) out += " OBJECTID";
+                    " APPENDLIMIT=" + std::to_string(settings_->message_bytes_max) + " OBJECTID";
   if (conversation_.logged_in()) return out;
   if (services_->tls != nullptr && !connection_->is_tls()) out += " STARTTLS";
   out += may_log_in()

@@ -6,7 +6,6 @@
 #include "base/format.h"
 #include "base/record.h"
 #include "collections/access.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "mail/digest.h"
 
 namespace jmap {
@@ -25,8 +24,7 @@ async::Task<base::Result<std::map<std::string, std::string>>> ReadCollectionStat
   for (const collections::Kind kind : {collections::Kind::kCalendar, collections::Kind::kAddressBook}) {
     if (types->has_value() && Includes(*types, TypeOfCollection(kind))) states.try_emplace(TypeOfCollection(kind));
   }
-  if (states.empty() || !client->AllNodesHaveVersion(gateway::kVersionWithCollections))
-    co_return std::map<std::string, std::string>();
+  if (states.empty()) co_return std::map<std::string, std::string>();
   // A listing opens no index, so it needs no share in the node's cache.
   collections::Collections all(client, api->services().clock);
   const collections::Access access(&all, login->user);

@@ -107,8 +107,6 @@ Task<std::expected<http::Response, Problem>> Server::Admit(const Endpoint* endpo
       co_await LogInRequest(&logins_, &request, settings().plaintext_on_loopback);
   if (!checked) co_return std::unexpected(checked.error());
   const Login* const login = *checked;
-  if (base::Result<> ready = gateway::CheckAllNodesHaveJmap(*api_->services().mail->client); !ready)
-    co_return std::unexpected(ProblemOf(*login, Failure(std::move(ready).error())));
   if (auto problem = CheckDeclaredSize(api_->limits(), endpoint->activity, request))
     co_return std::unexpected(*std::move(problem));
   std::expected<Api::Permit, Problem> permit = api_->Begin(login->user.account, endpoint->activity);

@@ -8,7 +8,6 @@ namespace mail {
 namespace {
 
 constexpr std::uint8_t kVersionWithoutAliases = 1;
-constexpr std::uint8_t kVersion = 2;
 constexpr std::uint8_t kVersionWithFields = 3;
 constexpr std::uint8_t kVersionWithSentTo = 4;
 constexpr std::uint8_t kVersionWithListRoles = 5;
@@ -18,15 +17,6 @@ constexpr std::size_t kRecipientBytesMin = 3;  // Two empty texts and the notify
 
 base::Error Corrupt(std::string_view what) {
   return base::Error(base::Errc::kCorrupt, "stored envelope: " + std::string(what));
-}
-
-// The oldest that can hold it, so that older programs read as much as possible.
-std::uint8_t VersionFor(const Envelope& envelope) {
-  const auto has_role = [](const Recipient& recipient) { return recipient.list_role != ListRole::kNone; };
-  if (std::ranges::any_of(envelope.recipients, has_role)) return kVersionWithListRoles;
-  const auto has_sent_to = [](const Recipient& recipient) { return !recipient.sent_to.empty(); };
-  if (std::ranges::any_of(envelope.recipients, has_sent_to)) return kVersionWithSentTo;
-  return envelope.fields.empty() ? kVersion : kVersionWithFields;
 }
 
 // The members of a list are neighbours, so its address is written once.
@@ -56,7 +46,7 @@ base::Result<> DecodeSentTo(base::Decoder* decoder, std::vector<Recipient>* reci
 void EncodeListRoles(const std::vector<Recipient>& recipients, base::Encoder* encoder) {
   for (const Recipient& recipient : recipients) {
     encoder->U8(static_cast<std::uint8_t>(recipient.list_role));
-    encoder->Text(recipient.list_note);
+    encoder->Text(recipient.list_role == ListRole::kNone ? std::string_view() : recipient.list_note);
   }
 }
 
@@ -75,8 +65,7 @@ base::Result<> DecodeListRoles(base::Decoder* decoder, std::vector<Recipient>* r
 
 void Encode(const Envelope& envelope, std::string& out) {
   base::Encoder encoder(out);
-  const std::uint8_t version = VersionFor(envelope);
-  encoder.U8(version);
+  encoder.U8(kVersionWithListRoles);
   encoder.U8(envelope.smtputf8 ? kFlagSmtpUtf8 : 0);
   encoder.U8(static_cast<std::uint8_t>(envelope.body));
   encoder.U8(static_cast<std::uint8_t>(envelope.cls));
@@ -97,9 +86,9 @@ void Encode(const Envelope& envelope, std::string& out) {
   }
   encoder.Varint(envelope.aliases.size());
   for (const std::string& alias : envelope.aliases) encoder.Text(alias);
-  if (version >= kVersionWithFields) encoder.Text(envelope.fields);
-  if (version >= kVersionWithSentTo) EncodeSentTo(envelope.recipients, &encoder);
-  if (version >= kVersionWithListRoles) EncodeListRoles(envelope.recipients, &encoder);
+  encoder.Text(envelope.fields);
+  EncodeSentTo(envelope.recipients, &encoder);
+  EncodeListRoles(envelope.recipients, &encoder);
 }
 
 base::Result<Envelope> DecodeEnvelope(std::string_view in) {

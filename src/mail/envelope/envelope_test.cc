@@ -66,25 +66,22 @@ TEST(Envelope, ReadsBackWhatWasWritten) {
   }
 }
 
-TEST(Envelope, OfTheFirstVersionHasNoAliases) {
+// Each version has added its bytes at the end.
+TEST(Envelope, OfEachEarlierVersionIsRead) {
   Envelope envelope = FullEnvelope();
+  envelope.recipients = {{.address = "ann@a.test"}};
   envelope.aliases.clear();
   envelope.fields.clear();
   std::string bytes;
   Encode(envelope, bytes);
-  bytes[0] = 1;
-  bytes.pop_back();  // Their count.
-  Envelope decoded = FullEnvelope();
-  ASSERT_TRUE(DecodeEnvelope(bytes, &decoded).has_value());
-  EXPECT_EQ(decoded, envelope);
-}
-
-TEST(Envelope, WithoutFieldsIsReadByOlderPrograms) {
-  Envelope envelope = FullEnvelope();
-  envelope.fields.clear();
-  std::string bytes;
-  Encode(envelope, bytes);
-  EXPECT_EQ(bytes[0], 2);
+  // Version 5 added a role and a note, 4 a count and an address, 3 the fields, and 2 the count of the aliases.
+  for (const std::size_t added_bytes : {2, 2, 1, 1}) {
+    bytes.resize(bytes.size() - added_bytes);
+    bytes[0] -= 1;
+    Envelope decoded = FullEnvelope();
+    ASSERT_TRUE(DecodeEnvelope(bytes, &decoded).has_value()) << +bytes[0];
+    EXPECT_EQ(decoded, envelope) << +bytes[0];
+  }
 }
 
 TEST(Envelope, TurnsEveryCutIntoAnError) {
@@ -133,7 +130,7 @@ TEST(Envelope, RefusesValuesThatDoNotExist) {
 TEST(Envelope, TakesNoMemoryForACountItCannotHold) {
   std::string bytes;
   Encode(Envelope{}, bytes);
-  bytes.resize(bytes.size() - 2);  // Both counts.
+  bytes.resize(bytes.size() - 3);  // Both counts, and the length of the fields.
   base::Encoder(bytes).Varint(~std::uint64_t{0} / 2);
   EXPECT_EQ(DecodeEnvelope(bytes).error().code(), base::Errc::kCorrupt);
 }

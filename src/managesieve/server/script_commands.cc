@@ -13,7 +13,7 @@ using base::Errc;
 using base::Result;
 
 Task<Result<>> PutScript(const Services* services, sieve::AccountScripts scripts, std::string name, std::string text) {
-  CO_RETURN_IF_ERROR(co_await sieve::CheckScript(services->worker, services->mail, text));
+  CO_RETURN_IF_ERROR(co_await sieve::CheckScript(services->worker, text));
   CO_RETURN_IF_ERROR(co_await scripts.Put(std::move(name), std::move(text), false));
   services->metrics.scripts_stored->Add();
   co_return Result<>();
@@ -48,7 +48,7 @@ Task<Result<>> Start(const Services* services, const sieve::AccountScripts& scri
     case Verb::kPutScript:
       return PutScript(services, scripts, strings[0], strings[1]);
     case Verb::kCheckScript:
-      return sieve::CheckScript(services->worker, services->mail, strings[0]);
+      return sieve::CheckScript(services->worker, strings[0]);
     case Verb::kGetScript:
       return GetScript(scripts, strings[0], lines);
     case Verb::kSetActive:

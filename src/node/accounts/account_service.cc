@@ -44,6 +44,7 @@
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
 #include "node/version.h"
+#include "record_migrations/migrations.h"
 #include "search/indexer.h"
 #include "smtp/submission/submission.h"
 
@@ -91,9 +92,19 @@ accounts::Notices::Sender SenderOfNotices(const Node::Parts* parts) {
   return {.address = PostmasterOf(parts->config), .host_name = parts->config.HostName()};
 }
 
-bool AllNodesReadRows(const Node::Parts* parts) {
-  const cluster::member::Member* const member = parts->replicas != nullptr ? parts->cluster->member() : nullptr;
-  return member == nullptr || member->ClusterVersion() >= gateway::call::ChangeValues::kVersion;
+// Returns when the site has finished all migrations. A node that has written anything cannot join a cluster, so an
+// empty one waits.
+Task<void> MigrateRecords(const AccountService* service, const accounts::Site* site) {
+  constexpr std::chrono::seconds kFirstPause{1};
+  constexpr std::chrono::seconds kPauseWithWarning{16};  // Just after a start, partitions may still lack their leaders.
+  constexpr std::chrono::seconds kPauseMax{600};
+  for (std::chrono::seconds pause = kFirstPause;; pause = std::min(2 * pause, kPauseMax)) {
+    while (!service->IsCoordinator() || !service->HasUsedLog()) co_await async::Sleep(kFirstPause);
+    const Result<> migrated = co_await record_migrations::MigrateSite(site);
+    if (migrated) co_return;
+    if (pause >= kPauseWithWarning) base::LogWarning("record_migration_failed", {{"why", migrated.error().message()}});
+    co_await async::Sleep(pause);
+  }
 }
 
 // A node that cannot read an account now tries again by itself.
@@ -124,7 +135,6 @@ AccountService::AccountService(Node::Parts* parts)
             .clock_lead = std::bind_front(LeadOfPeerClocks, parts),
             .console_url = [parts] { return ConsoleUrlOf(parts->config); },
             .events = &events_,
-            .may_write_rows = std::bind_front(AllNodesReadRows, parts),
             .keep_removed = [parts] { return std::chrono::days(parts->config.undelete_keep_days); }},
       directories_(&site_, [parts] { return parts->authenticator->scram_secret(); }),
       live_(
@@ -182,10 +192,8 @@ void AccountService::AddIdentityCommands(admin::CommandTable* table) {
 
 void AccountService::AddSenderCommands(admin::CommandTable* table) {
   if (parts_->known_senders == nullptr) return;
-  listed_senders_.emplace(accounts::ListedSenders::World{.site = &site_,
-                                                         .senders = parts_->known_senders.get(),
-                                                         .keeper = parts_->known_keeper.get(),
-                                                         .may_write_rows = site_.may_write_rows});
+  listed_senders_.emplace(accounts::ListedSenders::World{
+      .site = &site_, .senders = parts_->known_senders.get(), .keeper = parts_->known_keeper.get()});
   sender_commands_.emplace(&*listed_senders_, site_.mail).AddTo(table);
 }
 
@@ -285,7 +293,8 @@ void AccountService::Start() {
   tasks_.Spawn(WatchEnrolments());
   tasks_.Spawn(ExpireAuditLog());
   tasks_.Spawn(removal_expiry_.Run());
-  tasks_.Spawn(WatchTenures(parts_, &site_, &audit_));
+  tasks_.Spawn(WatchTenures(parts_, &site_));
+  tasks_.Spawn(MigrateRecords(this, &site_));
 }
 
 Task<void> AccountService::Stop() {

@@ -61,16 +61,12 @@ std::chrono::milliseconds LeadOfPeerClocks(const Node::Parts* parts) {
 }
 
 // What fails is tried again in the next round.
-Task<void> WatchTenures(Node::Parts* parts, const accounts::Site* site, accounts::AuditLog* audit) {
-  bool has_recovered = false;
+Task<void> WatchTenures(Node::Parts* parts, const accounts::Site* site) {
   std::string marked;
   base::SteadyTime expired_at = site->clock->SteadyNow();
   for (std::chrono::seconds wait{0};; wait = std::chrono::seconds(1)) {
     co_await async::Sleep(wait);
-    // The previous coordinator may have run an earlier release.
-    has_recovered = has_recovered && parts->accounts->IsCoordinator();
     if (!parts->accounts->IsCoordinator()) continue;
-    if (!has_recovered) has_recovered = (co_await accounts::RecoverTenures(site, audit)).has_value();
     for (const std::string& archive : site->addresses()->ArchivesOf({})) {
       if (archive != marked && co_await MarkConfiguredArchive(site, archive)) marked = archive;
     }

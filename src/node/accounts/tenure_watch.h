@@ -3,7 +3,6 @@
 
 #include <chrono>
 
-#include "accounts/audit_log.h"
 #include "accounts/site.h"
 #include "node/node.h"
 
@@ -13,6 +12,6 @@ namespace node {
 std::chrono::milliseconds LeadOfPeerClocks(const Node::Parts* parts);
 
 // Runs until it is cancelled. Thread: the engine's. Borrows all.
-async::Task<void> WatchTenures(Node::Parts* parts, const accounts::Site* site, accounts::AuditLog* audit);
+async::Task<void> WatchTenures(Node::Parts* parts, const accounts::Site* site);
 
 }  // namespace node

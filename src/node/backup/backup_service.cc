@@ -213,9 +213,9 @@ Task<Result<>> BackupService::Report(WorkOutcome outcome, pid_t process) {
     co_return Result<>();
   }
   LogOutcome(outcome);
-  // An empty node can join a cluster only while its log is empty too, and an older node may not read the record.
+  // An empty node can join a cluster only while its log is empty too.
   const bool is_empty = !parts_->accounts->HasUsedLog() && !(co_await HasAnyAccount(parts_)).value_or(true);
-  if (is_empty || !parts_->accounts->site()->may_write_rows()) {
+  if (is_empty) {
     const bool is_good_run = outcome.kind == WorkKind::kRun && outcome.result == WorkResult::kOk;
     if (is_good_run) CO_RETURN_IF_ERROR(co_await ReportUnrecordedRun());
     co_return Result<>();
@@ -239,8 +239,7 @@ Task<Result<>> BackupService::ReportDamage(BackupDamage damage, bool is_encrypte
   BackupRecord changed = rules.record;
   changed.NoteDamage(damage);
   // An empty node must write nothing, or it could not join a cluster.
-  const bool may_write = parts_->accounts->HasUsedLog() && parts_->accounts->site()->may_write_rows();
-  if (changed == rules.record || !may_write) co_return Result<>();
+  if (changed == rules.record || !parts_->accounts->HasUsedLog()) co_return Result<>();
   co_return co_await Change([&damage](BackupRecord* record) {
     record->NoteDamage(damage);
     return Result<>();

@@ -33,11 +33,8 @@ using cluster::member::PeerSession;
 // That their connections have ended. It puts a hand-over off.
 constexpr std::chrono::milliseconds kSessionsNoticeMax{20};
 
-// Until then older nodes would not understand this one, so the coordinator runs all sessions.
 bool MayBeFront(const Node::Parts* parts) {
-  const cluster::member::Member* const member = parts->cluster->member();
-  return parts->cluster->IsHosting() && member != nullptr &&
-         member->ClusterVersion() >= cluster::map::kVersionWithOwners;
+  return parts->cluster->IsHosting() && parts->cluster->member() != nullptr;
 }
 
 front::Parts PartsOf(Node::Parts* parts) {

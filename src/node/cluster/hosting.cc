@@ -223,8 +223,10 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
                                         .pass_on = std::bind_front(PassOutcomeOn, parts),
                                         .version_of = gateway::VersionOfEntry});
   parts->is_in_cluster = true;
-  // Until the map has been read, other nodes may have any version.
-  if (parts->router != nullptr && parts->router->version() == 0) parts->router->SetVersion(1);
+  // Until the map has been read, other nodes may have the oldest version.
+  if (parts->router != nullptr && parts->router->version() == 0)
+    parts->router->SetVersion(cluster::map::kOldestVersion);
+  parts->replicas->SetVersion(cluster::map::kOldestVersion);
   parts->replicas->SetCopiesMin(static_cast<std::uint32_t>(parts->config.cluster_copies_min));
   parts->replicas->SetMoveRate(parts->config.cluster_move_rate);
   co_return base::Result<>();

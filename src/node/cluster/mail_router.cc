@@ -21,7 +21,6 @@ using replog::PartitionId;
 
 static_assert(gateway::call::kVersionsOfCalls.back() <= cluster::map::kNewestVersion,
               "an RPC of a new version needs cluster::map::kNewestVersion raised");
-static_assert(gateway::kNamedMailVersion == cluster::map::kVersionWithPacking);
 
 async::Task<base::Result<std::string>> SendTo(Node::Parts* parts, gateway::NodeNumber node, std::string question) {
   cluster::member::Member* const member = parts->cluster->member();

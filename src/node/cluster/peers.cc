@@ -17,7 +17,6 @@
 #include "cluster/map/user_map.h"
 #include "front/front.h"
 #include "front/owners/peers.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/router.h"
 #include "node/accounts/account_service.h"
 #include "node/cluster/fronts.h"
@@ -35,7 +34,6 @@ std::vector<NodeNumber> LinkedPeers(const Node::Parts* parts) {
   const cluster::member::Member* const member = parts->cluster->member();
   std::vector<NodeNumber> nodes;
   if (member == nullptr || (parts->cluster->PassesOn() && !IsFront(*parts))) return nodes;
-  if (member->ClusterVersion() < cluster::map::kVersionWithOwners) return nodes;
   for (const auto& [id, row] : member->map().map().nodes) {
     if (id != member->self() && member->IsLinkedTo(id)) nodes.emplace_back(id.value());
   }
@@ -88,16 +86,12 @@ void ShareLogins(Node::Parts* parts) {
                                        }});
 }
 
-// Until all nodes are upgraded, each gives its own turns.
 void ShareBindTurns(Node::Parts* parts) {
   const auto grant = [parts](directory::PasswordTrial trial, std::chrono::seconds lasts) {
-    if (parts->mail->AllNodesHaveVersion(gateway::kVersionWithBindTurns))
-      return parts->peers->users().AskBindTurn(std::move(trial), lasts);
-    return async::Given(std::optional<directory::LockoutGuard::Turn>());
+    return parts->peers->users().AskBindTurn(std::move(trial), lasts);
   };
   const auto finish = [parts](const directory::PasswordTrial& trial, std::chrono::seconds refusal_lasts) {
-    if (parts->mail->AllNodesHaveVersion(gateway::kVersionWithBindTurns))
-      parts->peers->users().EndBindTurn(trial, refusal_lasts);
+    parts->peers->users().EndBindTurn(trial, refusal_lasts);
   };
   parts->accounts->directories()->lockout_guard()->SetLeader({.grant = grant, .finish = finish});
 }

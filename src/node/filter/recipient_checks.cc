@@ -57,10 +57,6 @@ Task<Result<>> UpdateSavedAddresses(collections::Collections* books, store::Acco
   co_return Result<>();
 }
 
-bool AllNodesResolvePersonalVerdicts(const Node::Parts* parts) {
-  return parts->mail->AllNodesHaveVersion(cluster::map::kVersionWithPersonalVerdicts);
-}
-
 // "example.net = example.org"
 std::pair<std::string, std::string> SplitDomainAlias(std::string_view line) {
   const std::string_view alias = base::TakeUntil(&line, '=');
@@ -120,7 +116,6 @@ void RecipientChecks::FollowDomains() {
   }
   settings.is_served = [listed = std::move(listed), is_managed = parts_->accounts->domains().Test()](
                            std::string_view domain) { return listed.contains(domain) || is_managed(domain); };
-  settings.allows_personal_verdicts = std::bind_front(AllNodesResolvePersonalVerdicts, parts_);
   judge_.SetSettings(std::move(settings));
 }
 

@@ -108,8 +108,6 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
     warnings.push_back({.key = "sieve", .text = *std::move(held)});
   if (auto held = parts_->notices->WarningOfHeldCopies())
     warnings.push_back({.key = "sent_copy", .text = *std::move(held)});
-  if (auto paused = parts_->account_forwarding->WarningOfPausedRules())
-    warnings.push_back({.key = "forwarding", .text = *std::move(paused)});
   if (parts_->decoders != nullptr && parts_->config.filter_enabled) {
     for (std::string& text : parts_->decoders->Warnings(DecoderSettingsOf(parts_->config))) {
       warnings.push_back({.key = "filter", .text = std::move(text)});

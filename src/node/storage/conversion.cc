@@ -79,10 +79,6 @@ admin::Answer ShowConversion(Node::Parts* parts, admin::op::VolumeConversion req
 }
 
 admin::Answer StartConversion(Node::Parts* parts, admin::op::VolumeConvert request) {
-  const replog::Replicator* const replicator = parts->replicas.get();
-  if (replicator != nullptr && !replicator->AllNodesKnowPacking()) {
-    co_return base::Error(base::Errc::kUnsupported, "a node of the cluster runs an older release; upgrade it first");
-  }
   if (!parts->config.volume_pack && EveryNodeOf(parts).nodes().size() == 1) {
     co_return base::Error(base::Errc::kUnsupported, "volume.pack is false; set it to true and restart the node first");
   }

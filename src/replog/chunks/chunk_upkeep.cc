@@ -10,8 +10,6 @@ namespace replog {
 namespace {
 
 constexpr std::chrono::milliseconds kUpkeepPause{1000};
-// While the other nodes of a cluster are not known to read packed mail.
-constexpr std::chrono::milliseconds kUpkeepPauseBeforePacking{100};
 constexpr std::size_t kUnwrittenRowsToSave = 8192;
 // With less free space every round of the loop sweeps.
 constexpr std::uint64_t kSweepAlwaysBelowFreePercent = 20;
@@ -72,7 +70,7 @@ async::Task<void> ChunkUpkeep::Stop() {
 }
 
 void ChunkUpkeep::FillState(OwnerState* state) {
-  packs_ = packs_ || WantsPacking();
+  packs_ = packs_ || context_->options.packs;
   state->packs = packs_;
   state->chunk_session = catalog_->session();
   state->taken_at = context_->volume->Status().durable_lsn;
@@ -124,7 +122,7 @@ async::Task<void> ChunkUpkeep::Loop() {
 }
 
 async::Task<void> ChunkUpkeep::UpdateCheckpoint() {
-  const bool begins_packing = WantsPacking() && !durable_.packs;
+  const bool begins_packing = context_->options.packs && !durable_.packs;
   const bool ends_trust = durable_.trusts_index && catalog_->session() == 0;
   // The volume logs a failure, and the next round tries again.
   if ((begins_packing || ends_trust) && !context_->volume->Status().read_only) {
@@ -147,18 +145,13 @@ async::Task<void> ChunkUpkeep::SweepIfDue() {
   swept_.NotifyAll();
 }
 
-bool ChunkUpkeep::WantsPacking() const {
-  const Replicator* const replicator = context_->options.replicator;
-  return context_->options.packs && (replicator == nullptr || replicator->AllNodesKnowPacking());
-}
-
 void ChunkUpkeep::UpdateMayPack() {
-  may_pack_.store(durable_.packs && WantsPacking() && !catalog_->error().has_value(), std::memory_order_relaxed);
+  may_pack_.store(durable_.packs && context_->options.packs && !catalog_->error().has_value(),
+                  std::memory_order_relaxed);
 }
 
 std::chrono::milliseconds ChunkUpkeep::Pause() const {
-  const bool awaits_cluster = context_->options.packs && !WantsPacking();
-  return std::min(awaits_cluster ? kUpkeepPauseBeforePacking : kUpkeepPause, context_->options.sweep_interval);
+  return std::min(kUpkeepPause, context_->options.sweep_interval);
 }
 
 }  // namespace replog

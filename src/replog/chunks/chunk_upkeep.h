@@ -47,7 +47,6 @@ class ChunkUpkeep {
   async::Task<void> Loop();
   async::Task<void> UpdateCheckpoint();
   async::Task<void> SweepIfDue();
-  bool WantsPacking() const;
   void UpdateMayPack();
   std::chrono::milliseconds Pause() const;
 

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "gateway/account_records.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "sieve/lexer.h"
 
 namespace sieve {
@@ -35,14 +34,10 @@ Result<> CheckRoomForScript(const ScriptListing& listing, std::string_view name,
                                          kScriptBytesPerAccountMax >> 20));
 }
 
-Task<Result<>> CheckScript(async::WorkerPool* worker, const gateway::Client* client, std::string text) {
-  const bool has_older_node = !client->AllNodesHaveVersion(gateway::kVersionWithSieveMime);
+Task<Result<>> CheckScript(async::WorkerPool* worker, std::string text) {
   const auto check = [&]() -> Result<> {
-    ASSIGN_OR_RETURN(const Script script, CompileNew(text));
-    if (!has_older_node || !script.extensions.HasRecent()) return {};
-    return Error(
-        Errc::kInvalid,
-        "a node of the cluster runs an older release, which lacks an extension of this script; upgrade it first");
+    RETURN_IF_ERROR(CompileNew(text));
+    return {};
   };
   ASSIGN_OR_CO_RETURN(Result<> checked, co_await worker->Run(check));
   co_return checked;

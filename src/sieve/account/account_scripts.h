@@ -31,9 +31,8 @@ using ScriptGuard = std::function<async::Task<base::Result<>>(ScriptChange)>;
 // Whether the account could store a script of this name and size. Errors: kInvalid (the name), kLimit.
 base::Result<> CheckRoomForScript(const ScriptListing& listing, std::string_view name, std::uint64_t size_bytes);
 
-// Compiles on the worker, since regular expressions can take long. Errors: those of CompileNew, kInvalid (an older
-// node of the cluster could not run it), and kBusy.
-async::Task<base::Result<>> CheckScript(async::WorkerPool* worker, const gateway::Client* client, std::string text);
+// Compiles on the worker, since regular expressions can take long. Errors: those of CompileNew, and kBusy.
+async::Task<base::Result<>> CheckScript(async::WorkerPool* worker, std::string text);
 
 // Each change is atomic, and durable when it returns. The active script exists, whatever other writers do meanwhile.
 //

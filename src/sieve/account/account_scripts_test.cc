@@ -50,15 +50,12 @@ TEST_F(SieveAccount, AScriptIsNotRemovedWhileAnotherWriterActivatesIt) {
   }
 }
 
-TEST_F(SieveAccount, AnOlderReleaseRunsTheRulesAndThenTheActiveScript) {
+TEST_F(SieveAccount, TheRulesAndTheActiveScriptAreStoredSideBySide) {
   node_.Do(scripts_.Change([](ScriptListing& listing) {
     listing.rules = {.settings = "{}", .script = "keep;\r\n"};
     return base::Result<>();
   }));
   node_.Do(scripts_.Put("my \"own\"", "discard;", true));
-  const std::string active = node_.Do(gateway::ReadRecord<ActiveScript>(&client_, account_))->name;
-  EXPECT_EQ(node_.Do(gateway::ReadRecord<StoredScript>(&client_, account_, active))->text,
-            "keep;\r\ninclude :personal :optional \"my \\\"own\\\"\";\r\n");
   const ScriptListing listing = node_.Do(scripts_.List());
   EXPECT_EQ(listing.texts.size(), 1u);
   EXPECT_EQ(listing.active, "my \"own\"");

@@ -222,7 +222,6 @@ Task<Result<Plan>> Evaluation::FollowRenames(Plan plan) {
 
 Task<Result<>> Evaluation::ListFolders() {
   if (inputs_.folders != nullptr) co_return Result<>();
-  // Not Mailboxes::ListOwn(), which may rename folders.
   ASSIGN_OR_CO_RETURN(const auto mailboxes, co_await runner_->client()->ListMailboxes(job_.account.id));
   for (const store::Mailbox& mailbox : mailboxes) {
     if (mailbox.exists) folders_.push_back(FolderOf(mailbox, false));

@@ -20,8 +20,7 @@ SharedScripts CompileListing(const ScriptListing& listing, bool wants_all) {
                            .active = listing.active,
                            .administrator_targets = listing.rules.administrator_targets,
                            .former_owners = listing.former_owners,
-                           .revision = listing.revision,
-                           .has_legacy_rules = listing.has_legacy_rules};
+                           .revision = listing.revision};
   if (!listing.rules.script.empty())
     compiled.rules = ScriptSet({{kConsoleScript, listing.rules.script}}, {kConsoleScript});
   return std::make_shared<const CompiledScripts>(std::move(compiled));

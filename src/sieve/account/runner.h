@@ -47,7 +47,6 @@ struct CompiledScripts {
   std::vector<std::string> administrator_targets{};  // As in ConsoleRules.
   std::vector<FormerOwner> former_owners{};          // As in ScriptListing.
   std::uint64_t revision = 0;                        // The same.
-  bool has_legacy_rules = false;                     // The same.
 };
 
 // The console's rules and the active script with those that it includes, or all scripts. It can take long.

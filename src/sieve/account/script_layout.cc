@@ -21,11 +21,8 @@ constexpr std::size_t kLegacyChecksumDigits = 8;
 
 StoredRules StoredRulesOf(const ScriptListing& listing) {
   const ConsoleRules& rules = listing.rules;
-  StoredRules stored{rules.script, rules.script.size(), rules.settings, rules.administrator_targets};
-  if (rules.script.empty() || listing.active.empty()) return stored;
-  stored.client_script = listing.active;
-  stored.text += fmt::format("{}{};\r\n", kIncludeOfClientScript, StringLiteral(listing.active));
-  return stored;
+  return {rules.script, rules.script.size(), rules.settings, rules.administrator_targets,
+          rules.script.empty() ? std::string() : listing.active};
 }
 
 // Their bytes by name.
@@ -38,18 +35,6 @@ std::map<std::string, std::string> ValuesOfListing(const ScriptListing& listing)
   if (!active.empty())
     values.emplace(ActiveScript::kName, base::EncodeRecord(ActiveScript{active, true, listing.former_owners}));
   return values;
-}
-
-// Only the listing changes. The next write stores that, and removes the old script in the same batch.
-void AdoptLegacyRules(ScriptListing* listing) {
-  const auto script = listing->texts.find(listing->active);
-  if (script == listing->texts.end()) return;
-  std::optional<LegacyRules> legacy = ReadLegacyRules(script->second);
-  if (!legacy) return;
-  listing->texts.erase(script);
-  listing->rules = std::move(legacy->rules);
-  listing->active = std::move(legacy->included);
-  listing->has_legacy_rules = true;
 }
 
 }  // namespace
@@ -75,8 +60,7 @@ base::Result<ScriptListing> DecodeListing(const store::ValueListing& values) {
                    std::move(rules.administrator_targets)};
   listing.former_owners = std::move(active.former_owners);
   listing.active = active.name == kStoredRulesKey ? rules.client_script : active.name;
-  if (!active.is_migrated && active.name != kStoredRulesKey) AdoptLegacyRules(&listing);
-  // An older release lets a client remove a script that is only included.
+  // Older releases let a client remove the script that the rules had included.
   if (!listing.texts.contains(listing.active)) listing.active.clear();
   return listing;
 }

@@ -41,9 +41,8 @@ struct ScriptListing {
   std::string active;  // Empty: none is.
   ConsoleRules rules{};
   std::vector<FormerOwner> former_owners{};
-  // These describe what was read, and are not stored.
-  std::uint64_t revision = 0;     // That of the last change, if anything is active. A restore is no change.
-  bool has_legacy_rules = false;  // They are still in the script of an older release.
+  // This describes what was read, and is not stored.
+  std::uint64_t revision = 0;  // That of the last change, if anything is active. A restore is no change.
 };
 
 struct StoredScript {
@@ -66,11 +65,11 @@ struct ActiveScript {
   }
 };
 
-// An older release takes this record for a StoredScript, and runs `text`. No client can use its name, which has a '/'.
+// No client can use the name of this record, which has a '/'.
 struct StoredRules {
   static constexpr std::string_view kName = "sieve/scripts//console";
   static constexpr std::uint8_t kRecordVersion = 1;
-  std::string text;  // ConsoleRules::script, and then an `include` of `client_script`.
+  std::string text;  // Its first `script_bytes` are ConsoleRules::script. Older releases stored more behind them.
   std::uint64_t script_bytes = 0;
   std::string settings{};
   std::vector<std::string> administrator_targets{};

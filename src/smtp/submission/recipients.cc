@@ -14,7 +14,6 @@
 #include "base/log.h"
 #include "deliver/quarantine/release_address.h"
 #include "gateway/current_table.h"
-#include "gateway/mixed_versions/feature_versions.h"
 #include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
 #include "mail/address/archive_shard.h"
@@ -421,7 +420,6 @@ Recipients::Added Recipients::Accept(const RcptTo& rcpt, routing::Expansion expa
 
 // Any client can write what it likes into ORCPT. Only a server that delivers by LMTP has resolved our own aliases.
 std::string Recipients::SentToOf(const RcptTo& rcpt) const {
-  if (!services()->mail->AllNodesHaveVersion(gateway::kVersionWithSentTo)) return {};
   if (settings()->lmtp && !rcpt.original.empty()) {
     const std::string named = mail::FromXtext(rcpt.original.substr(rcpt.original.find(';') + 1));
     if (const auto address = mail::Address::Parse(named, mail::kStoredAddress)) return address->ToString();

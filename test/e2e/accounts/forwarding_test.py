@@ -275,7 +275,7 @@ class ForwardingTest(ForwardingCase):
         self.leaves_to("late news")
         self.assertIn("late news", self.subjects_of(BOB, "News"))
 
-    def test_the_script_of_an_older_release_becomes_the_rules_and_acts_once(self) -> None:
+    def test_the_script_of_an_older_release_becomes_the_rules_when_its_account_is_restored(self) -> None:
         self.start_site()
         text = f"# posthorn-console 1 {crc32c(LEGACY.replace(chr(13), '').encode()):08x}{LEGACY}"
         self.put(BOB, 'fileinto :create "Mine";')
@@ -288,6 +288,10 @@ class ForwardingTest(ForwardingCase):
         self.assertEqual(self.leaves_to("suspended"), [])
 
         self.posthorn("user", "values", BOB, "--set", "sieve/active", stdin="\x01\x07console")
+        self.posthorn("backup", os.path.join(self.folder, "backup"))
+        self.posthorn("user", "remove", BOB, "--yes", "--purge")
+        self.posthorn("restore", os.path.join(self.folder, "backup"), "--account", BOB)
+        bob = self.log_in(BOB)
         for subject in ("before", "after"):
             self.assertEqual([(row["name"], row["active"]) for row in self.rows("sieve", "list", BOB)], [("mine", True)])
             self.assertEqual(bob.call("GET", route)["forward"]["to"], [HOME])
@@ -295,18 +299,6 @@ class ForwardingTest(ForwardingCase):
             self.put(BOB, f'fileinto :create "Mine"; # {subject}')
         self.assertEqual((self.subjects_of(BOB, "Mine"), self.subjects_of(BOB)), (["suspended", "before", "after"], []))
         self.assertNotIn("sieve/scripts/console", self.posthorn("user", "values", BOB))
-
-        # Such rules of a leaver pause, and the operator learns of it.
-        self.posthorn("sieve", "put", CAROL, "console", self.file("legacy", text))
-        self.posthorn("user", "values", CAROL, "--set", "sieve/active", stdin="\x01\x07console")
-        self.posthorn("user", "lock", CAROL)
-        self.assertEqual(self.leaves_to("kept", CAROL), [])
-        self.assertIn(f"upgrade: {CAROL}", json.dumps(self.node.call("status")))
-        self.posthorn("forwarding", "set", CAROL, HOME, "--no-copy")
-        self.assertNotIn(f"upgrade: {CAROL}", json.dumps(self.node.call("status")))
-        self.assertEqual(self.leaves_to("resumed", CAROL), [HOME])
-        self.posthorn("user", "unlock", CAROL)
-        self.assertEqual(self.subjects_of(CAROL), ["kept"])
 
     def test_rights_from_a_group_are_named_and_do_not_come_back(self) -> None:
         self.start_site()

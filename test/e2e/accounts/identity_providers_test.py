@@ -251,14 +251,6 @@ class ProvidersTest(ProviderCase):
         self.assertFalse(put(False))
         self.posthorn("user", "lock", address)
         self.assertFalse(put(True))
-        # An older release's SCIM locked as this route does, without a note.
-        self.posthorn("user", "unlock", address)
-        api = ApiClient(self, self.scim.token)
-        api.call("POST", f"/accounts/{address}/lock")
-        self.assertTrue(put(True))
-        api.call("POST", f"/accounts/{address}/lock")
-        self.posthorn("user", "lock", address)
-        self.assertFalse(put(True))
 
     def check_group_addresses(self) -> None:
         self.posthorn("alias", "add", "info@example.test", BOB)

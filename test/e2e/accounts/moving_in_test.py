@@ -193,6 +193,11 @@ class ReservedNames(MovingInCase):
 class AfterTheRelease(MovingInCase):
     def setUp(self):
         self.start(OLD_FOLDERS, {}, golden="moved-in.tar.xz")
+        wait_until(lambda: not any(f'"{name}"' in self.listed(ALICE) for name in HIDDEN), "the migration of the hidden folders", 60)
+
+    def listed(self, account):
+        with self.imap(account) as client:
+            return str(client.list()[1])
 
     def test_hidden_folders_open_and_come_back_from_a_backup(self):
         backups = os.path.join(self.node.folder, "backups")
@@ -205,10 +210,6 @@ class AfterTheRelease(MovingInCase):
                 self.assertEqual(client.delete(f'"{name}"')[0], "OK")
         self.node.run("restore", backups, "--account", ALICE)
         self.assertEqual(self.mail_of(ALICE), visible)
-
-    def test_a_hidden_folder_gets_a_number_if_its_new_name_is_taken(self):
-        file_into(self.node, f"Shared_{TEAM}/INBOX")
-        self.assertEqual(self.mail_of(ALICE)[f"Shared_{TEAM} (2)/INBOX"], [f"Shared/{TEAM}/INBOX"])
 
     def test_a_running_migration_fetches_what_it_had_skipped(self):
         self.node.run("migrate", "finish", CAROL)

@@ -38,7 +38,7 @@ class BackupTest(BackupCase):
             client.select("INBOX")
             client.store("1", "+FLAGS", "\\Flagged")
         first = self.posthorn("backup", self.backups)
-        self.assertEqual(first["sectors_unreadable"], 0)
+        self.assertEqual(first["messages_damaged"], 0)
         wait_until(lambda: len(load.sent) > 400, "200 more mails", 120)
         acknowledged = list(load.sent)
         second = self.posthorn("backup", self.backups)
@@ -189,7 +189,7 @@ class VolumeHistoryTest(BackupCase):
     def test_damage_in_the_folder_is_copied_again_and_heals_the_older_runs(self):
         damaged = self.back_up(["one"])["name"]
         damage_mail_in_backup(self.backups)
-        self.assertEqual(self.back_up()["segments_recopied"], 1)
+        self.assertEqual(len(self.back_up()["damage"]), 1)
         self.assertEqual(self.restored(), {"one"})
         self.assertEqual(self.restored("--run", damaged), {"one"})
 

@@ -100,7 +100,7 @@ class ClusterPackingTest(ClusterCase):
             node.stop()  # With a checkpoint, after which the damaged record no longer counts for the offline check.
 
     @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
-    def test_mail_is_packed_only_when_all_nodes_are_upgraded(self) -> None:
+    def test_mail_for_many_is_kept_once_while_the_nodes_are_upgraded(self) -> None:
         nodes = self.make_nodes(3, program=[OLDER], more=NO_FILTER)
         staff = STAFF[:20]
         nodes[0].add_accounts(staff)
@@ -122,7 +122,7 @@ class ClusterPackingTest(ClusterCase):
 
         home = settle(nodes)
         first, second = self.without(nodes, home)
-        # The first one goes back after it has stored mail, which it could not if it had packed any.
+        # The first one goes back after it has stored mail, so the release reads what this program has written.
         for node, program in ((first, POSTHORN), (second, POSTHORN), (first, OLDER), (first, POSTHORN), (home, POSTHORN)):
             restart(node, program)
         self.assert_kept(ledger, settle(nodes))
@@ -135,7 +135,7 @@ class ClusterPackingTest(ClusterCase):
             await_delivery(home)
             settle(nodes)
             return all(stored_bytes(node) - stored < 2 * len(mails[-1]) for node, stored in zip(nodes, before))
-        wait_until(is_kept_once, "that all nodes know the new version", PATIENCE)
+        wait_until(is_kept_once, "one copy of a mail for many", PATIENCE)
         home.call("volume.convert")
         await_packed(*nodes)
         for node in nodes:

@@ -546,8 +546,6 @@ class ClusterTest(ClusterCase):
 
     @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
     def test_addresses_that_any_node_adds_get_mail_at_each_while_they_are_upgraded(self):
-        if "alias" not in subprocess.run([OLDER, "--help"], capture_output=True, text=True, check=True).stdout.split():
-            self.skipTest("the older program has no commands for addresses")
         nodes = self.make_nodes(3, program=[OLDER])
         form(nodes).run("domain", "add", "second.test")
         subjects = []

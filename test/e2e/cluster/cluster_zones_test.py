@@ -157,12 +157,11 @@ class ZonesTest(ClusterCase):
         self.assertEqual(small.ask(*command, "--force")["node"], 2)
 
     @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
-    def test_an_upgraded_cluster_spreads_its_voters_by_itself(self):
+    def test_the_voters_stay_spread_while_the_nodes_are_upgraded(self):
         nodes = self.make_site("aabbc", program=(OLDER,))
         nodes.append(new := self.make_node(6, more='zone = "c"'))
         form(nodes)
-        self.assertIn("a", fatal(new))
-        self.refuses(new, "upgrade all nodes", "maintenance", "2", "--for", "1h")
+        wait_until(lambda: not fatal(new) and len(site_voters(new)) == 5, "spread voters", PATIENCE)
         ledger = self.start_clients([new], USERS, pause=0.3)
         for node in reversed(nodes[:5]):
             node.stop()

@@ -1,4 +1,4 @@
-"""A cluster with a node of an older release, which `make upgrade-test` builds, gets calendars only after its last upgrade."""
+"""Calendars work in a cluster with a node of the last release, which `make upgrade-test` builds, and outlast its upgrade."""
 
 import os
 import sys
@@ -14,10 +14,6 @@ from fixtures.posthorn_node import POSTHORN, wait_until
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import await_fronts, form, settle
 
-NO_MAIL_FOR_ALICE = ("policy", "set", "--account", ALICE, "--receiving", "forbidden")
-PATTERN = ("alias", "add", "shop-*@example.test", BOB, "--pattern")
-OWNED_LIST = ("list", "add", "team@example.test", BOB, "--run-by", ALICE)
-
 
 @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
 class MixedCluster(DavCase):
@@ -29,30 +25,24 @@ class MixedCluster(DavCase):
                 + meeting.replace("VERSION:2.0", "VERSION:2.0\r\nMETHOD:REQUEST"))
         self.assertEqual(self.deliver("", BOB, sender=ALICE, login=ALICE, text=text), 250)
 
-    def test_calendars_mail_policies_patterns_and_list_owners_begin_when_all_nodes_are_upgraded(self) -> None:
+    def test_invitations_arrive_before_and_after_the_last_node_is_upgraded(self) -> None:
         self.nodes = [self.make_node(number, program=[OLDER if number == 1 else POSTHORN],
                                      more=f'[public]\nlisten_tls = ["{self.network}.{number}:{self.https_port}"]')
                       for number in (1, 2, 3)]
         older, self.node = self.nodes[0], self.nodes[-1]
         await_fronts(self.without(self.nodes, form(self.nodes)))
-        self.assertEqual(self.dav().put(CALENDAR + "early.ics", event("early")).status, 503)
+        self.assertEqual(self.dav().put(CALENDAR + "early.ics", event("early")).status, 201)
         self.invite("before")
         self.await_subjects(BOB, "before")
 
         older.stop()
-        wait_until(lambda: "are upgraded" in self.node.run(*NO_MAIL_FOR_ALICE, check=False).stderr, "a new coordinator's refusal", PATIENCE)
-        wait_until(lambda: "are upgraded" in self.node.run(*PATTERN, check=False).stderr, "the refusal of a pattern", PATIENCE)
-        wait_until(lambda: "upgrade them first" in self.node.run(*OWNED_LIST, check=False).stderr, "the refusal of an owner", PATIENCE)
         older.program = [POSTHORN]
         older.start()
         await_fronts(self.without(self.nodes, settle(self.nodes)))
         wait_until(lambda: self.dav().put(CALENDAR + "late.ics", event("late")).status == 201, "the calendars", PATIENCE)
         self.invite("after")
         self.await_subjects(BOB, "before", "after")
-        self.assertEqual([b"UID:after" in one for one in self.dav(BOB, node=older).objects().values()], [True])
-        self.posthorn(*NO_MAIL_FOR_ALICE)
-        self.posthorn(*PATTERN)
-        self.posthorn(*OWNED_LIST)
+        self.assertCountEqual([b"UID:after" in one for one in self.dav(BOB, node=older).objects().values()], [False, True])
 
 
 if __name__ == "__main__":

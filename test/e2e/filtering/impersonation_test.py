@@ -10,18 +10,17 @@ import os
 import re
 import smtplib
 import sys
-import unittest
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.cluster_case import OLDER, PATIENCE, run_cluster_tests
+from fixtures.cluster_case import PATIENCE, run_cluster_tests
 from fixtures.dns_server import DnsServer
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
-from fixtures.posthorn_node import POSTHORN, free_port, wait_until
+from fixtures.posthorn_node import free_port, wait_until
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import ClusterNode, await_fronts, form, settle
+from cluster_nodes import ClusterNode, await_fronts, settle
 from node_process import CommandFailed
 
 TENANT = "tina@tenant.test"
@@ -395,39 +394,6 @@ class Cluster(SiteCase):
             self.expect(self.hand_in(private[0]), "INBOX")
         self.assertIn("no mail is being set aside", self.posthorn("filter", "end-flood", CAROL))
         wait_until(lambda: self.copy(self.sign_up(CAROL), CAROL).folder == "INBOX", "the end of the flood", PATIENCE)
-
-
-@unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
-class MixedCluster(SiteCase):
-    def test_verdicts_are_personal_only_when_all_nodes_are_upgraded(self) -> None:
-        """An older node would deliver the field with one recipient's verdict to all of them."""
-        self.dns, self.gateway, self.numbers = self.enterContext(DnsServer()), f"{self.network}.99", itertools.count()
-        self.verified = set()
-        more = f'[dns]\nservers = ["{self.dns.server}"]\n[filter]\nrelays_in_front = ["{self.gateway}"]\nafter_commit = "never"'
-        older = self.make_node(1, program=[OLDER], more=more)
-        self.nodes = [older, *(self.make_node(number, more=more) for number in (2, 3))]
-        self.node = self.nodes[-1]
-        await_fronts(self.without(self.nodes, form(self.nodes)))
-        self.posthorn("domain", "add", "tenant.test")
-        self.add(TENANT)
-        author = "Accounts <accounts@exarnple.test>"
-        wait_until(lambda: self.copy(self.hand_in(author)).warnings, "the verdict for a single recipient", PATIENCE)
-
-        def warnings_of_one_of_two() -> list[str]:
-            subject = self.hand_in(author, ALICE, TENANT)
-            copies = [self.copy(subject, account) for account in (ALICE, TENANT)]
-            self.assertEqual([copy.header["X-Posthorn-Personal"] for copy in copies], [None, None])
-            self.assertEqual(copies[1].warnings, [])
-            return copies[0].warnings
-        self.assertEqual(warnings_of_one_of_two(), [])
-        # That waits too. An older coordinator takes the word for an address.
-        self.assertRegex(self.node.run("acl", "grant", TENANT, "anyone", check=False).stderr, "are upgraded|has no domain")
-
-        older.stop()
-        older.program = [POSTHORN]
-        older.start()
-        await_fronts(self.without(self.nodes, settle(self.nodes)))
-        wait_until(warnings_of_one_of_two, "a personal verdict", PATIENCE)
 
 
 if __name__ == "__main__":

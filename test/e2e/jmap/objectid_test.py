@@ -3,18 +3,17 @@
 import os
 import re
 import sys
-import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.cluster_case import ALICE, OLDER, PATIENCE, ClusterCase
+from fixtures.cluster_case import ALICE, ClusterCase
 from fixtures.jmap_client import JmapNode
-from fixtures.posthorn_node import POSTHORN, message, wait_until
+from fixtures.posthorn_node import message
 from fixtures.raw_imap import RawImap
 from fixtures.run_tests import run_tests
 from jmap.push_clients import SharedNodeCase
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import PASSWORD, ClusterNode, form, settle
+from cluster_nodes import PASSWORD
 
 MAILS = (message("Plans", headers="Message-ID: <1@example.org>\r\n"),
          message("Re: Plans", headers="Message-ID: <2@example.org>\r\nReferences: <1@example.org>\r\n"),
@@ -113,34 +112,6 @@ class UpgradeTest(ClusterCase):
         self.assertFalse(is_indexed_after("CREATE New", "STATUS New (MAILBOXID)", "FETCH 1 EMAILID", f"SEARCH EMAILID M{'0' * 32}"))
         node.start()
         self.assertTrue(is_indexed_after("FETCH 1 THREADID"))
-
-    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
-    def test_the_capability_waits_for_all_nodes(self) -> None:
-        older, newer = self.make_node(1, "256MiB", (OLDER,)), self.make_node(2, "256MiB", (OLDER,))
-        form([older, newer])
-        self.send(older, ALICE, "one")
-
-        def upgrade(node: ClusterNode) -> None:
-            node.stop()
-            node.program = (POSTHORN,)
-            node.start()
-            settle([older, newer])
-
-        def select() -> tuple[bool, list[str], bool]:
-            """Whether there is the capability, the mailbox's id, and whether a message has one."""
-            with RawImap(newer.ports["imap"], ALICE, PASSWORD, newer.ip) as raw:
-                mailbox = ids("MAILBOXID", raw.do("SELECT INBOX"))
-                raw.send(b"tag FETCH 1 (EMAILID THREADID)\r\n")
-                has_ids = b"tag OK" in raw.read_through(b"tag ")
-                return b" OBJECTID" in raw.do("CAPABILITY"), mailbox, has_ids
-
-        upgrade(newer)
-        has_capability, mailbox, has_ids = select()
-        self.assertEqual((has_capability, has_ids), (False, False))
-        upgrade(older)
-        wait_until(lambda: select()[0], "the capability", PATIENCE)
-        has_capability, later, has_ids = select()
-        self.assertTrue(has_ids and later and mailbox in ([], later))
 
 
 if __name__ == "__main__":

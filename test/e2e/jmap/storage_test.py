@@ -12,7 +12,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from backup.full_restore_test import damage_bytes
 from fixtures.cluster_case import OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.full_volume import noise
-from fixtures.jmap_client import CORE, MAIL, JmapClient, JmapNode, Json
+from fixtures.jmap_client import JmapClient, JmapNode, Json
 from fixtures.mailbox_user import MailboxUser
 from fixtures.posthorn_node import POSTHORN, ROOT, free_port, message, wait_until
 from fixtures.run_tests import long_test
@@ -185,17 +185,6 @@ class StorageTest(unittest.TestCase):
             (thread,) = client.call("Thread/get", ids=[reply["threadId"]])["list"]
             self.assertCountEqual(thread["emailIds"], [self.emails["plan"]["id"], reply["id"]])
 
-    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
-    def test_an_older_program_refuses_the_volume_and_harms_nothing(self) -> None:
-        self.node.kill()
-        self.node.program = [OLDER]
-        with self.assertRaisesRegex(AssertionError, "newer version wrote|which this program does not know"):
-            self.node.start()
-        self.node.process.stdout.close()
-        self.node.program = [POSTHORN]
-        self.node.start()
-        self.assertEqual(self.read()[0], self.emails)
-
 
 class ClusterStorageTest(ClusterCase):
     def start(self, program: str) -> list[ClusterNode]:
@@ -223,7 +212,7 @@ class ClusterStorageTest(ClusterCase):
         return found
 
     @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
-    def test_nothing_is_stored_for_jmap_until_all_nodes_are_upgraded(self) -> None:
+    def test_emails_keep_their_ids_while_the_nodes_are_upgraded(self) -> None:
         def restart(node: ClusterNode, program: str) -> None:
             node.stop()
             node.program = [program]
@@ -233,21 +222,11 @@ class ClusterStorageTest(ClusterCase):
         assert OLDER
         nodes = self.start(OLDER)
         self.send(nodes[0], ALICE, "before")
-        for node in nodes[:2]:
+        before = self.await_emails(nodes[0], 1)["before"]["id"]
+        for count, node in enumerate(nodes, 2):
             restart(node, POSTHORN)
-        for node in nodes[:2]:
-            node.call("cluster.weight", node=node.number, weight=1000)
-        settle(nodes)
-        request = {"using": [CORE, MAIL], "methodCalls": [["Mailbox/get", {"accountId": "any"}, "0"]]}
-        answers = [self.client(node).post(request) for node in nodes[:2]]
-        self.assertIn(503, [answer.status for answer in answers])
-        self.assertNotIn(200, [answer.status for answer in answers])
-        # It could not go back if it had stored anything new.
-        restart(nodes[0], OLDER)
-        self.send(nodes[0], ALICE, "between")
-        for node in (nodes[0], nodes[2]):
-            restart(node, POSTHORN)
-        self.assertEqual(self.await_emails(nodes[2], 2).keys(), {"before", "between"})
+            self.send(node, ALICE, f"at {node.number}")
+            self.assertEqual([self.await_emails(one, count)["before"]["id"] for one in nodes], [before] * len(nodes))
 
     @long_test
     def test_the_next_leader_has_the_same_ids_and_goes_on_from_the_same_state(self) -> None:

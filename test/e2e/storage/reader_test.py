@@ -261,8 +261,8 @@ def rescued_values(folder):
 
 
 def kinds_of_site_values(result):
-    """What the names of the values of account 0 begin with."""
-    return {value["name"].split("/")[0] for value in result["values"] if not value["account"]}
+    """What the names of the values of account 0 begin with, except for the migrations, which end in the background."""
+    return {value["name"].split("/")[0] for value in result["values"] if not value["account"]} - {"migrated"}
 
 
 class Comparison(Folder):

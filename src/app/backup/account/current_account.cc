@@ -31,30 +31,16 @@ bool HasInboxHadMail(const store::SalvagedAccount& saved) {
   return inbox != saved.mailboxes.end() && inbox->uid_next > 1;
 }
 
-// The coordinator of an older release knows only of accounts that exist.
-Result<json::object> AskOlderCoordinator(TransferNode* node, store::AccountId id) {
-  const Result<json::object> found = node->Call("user.address", {{"id", std::to_string(id.value())}});
-  if (!found && (found.error().code() == Errc::kNotFound || found.error().code() == Errc::kInvalid))
-    return json::object();
-  RETURN_IF_ERROR(found);
-  const bool is_removed = found->contains("removed_as");
-  return json::object{{"state", is_removed ? "removed" : "present"},
-                      {"id", accounts::KeyOf(id)},
-                      {"address", TextOf(*found, is_removed ? "removed_as" : "address")}};
-}
-
 Result<CurrentAccount> AskFate(TransferNode* node, const backup::SavedAccount& saved) {
   constexpr std::array<std::string_view, 5> kStates{"unknown", "present", "removed", "purged", "erased"};
-  Result<json::object> fate = node->Call("user.fate", IdentityArguments(saved, saved.address));
-  if (!fate && fate.error().code() == Errc::kInvalid) fate = AskOlderCoordinator(node, saved.id);
-  RETURN_IF_ERROR(fate);
-  const auto* const state = std::ranges::find(kStates, TextOf(*fate, "state"));
+  ASSIGN_OR_RETURN(const json::object fate, node->Call("user.fate", IdentityArguments(saved, saved.address)));
+  const auto* const state = std::ranges::find(kStates, TextOf(fate, "state"));
   if (state == kStates.end()) return CurrentAccount();
-  ASSIGN_OR_RETURN(std::string digests, base::DecodeBase64(TextOf(*fate, "access_digests")));
+  ASSIGN_OR_RETURN(std::string digests, base::DecodeBase64(TextOf(fate, "access_digests")));
   return CurrentAccount{.state = static_cast<AccountFate>(state - kStates.begin()),
-                        .id = accounts::AccountOfKey(TextOf(*fate, "id")),
-                        .address = TextOf(*fate, "address"),
-                        .was_locked = FlagOf(*fate, "locked"),
+                        .id = accounts::AccountOfKey(TextOf(fate, "id")),
+                        .address = TextOf(fate, "address"),
+                        .was_locked = FlagOf(fate, "locked"),
                         .access_digests = std::move(digests)};
 }
 

@@ -1,0 +1,189 @@
+#include "record_migrations/migrations.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "accounts/audit_log.h"
+#include "accounts/login/login_state.h"
+#include "accounts/profile.h"
+#include "accounts/tenure.h"
+#include "base/bytes.h"
+#include "base/checked_clock.h"
+#include "base/crc32c.h"
+#include "gateway/account_records_testing.h"
+#include "record_migrations/steps.h"
+#include "sieve/account/account_scripts.h"
+#include "store/log/entries.h"
+#include "store/testing.h"
+
+namespace record_migrations {
+namespace {
+
+using accounts::AuditEntry;
+
+class Migrations : public testing::Test {
+ protected:
+  Migrations() { audit_.Start(); }
+  ~Migrations() override { node_.Run(audit_.Stop()); }
+
+  // Returns a time that is a millisecond apart from what comes before and after.
+  base::WallTime Stamp() {
+    node_.clock().Advance(std::chrono::milliseconds(1));
+    const base::WallTime now = clock_.WallNow();
+    node_.clock().Advance(std::chrono::milliseconds(1));
+    return now;
+  }
+  void Audit(AuditEntry entry) { EXPECT_TRUE(node_.Run(audit_.Add(std::move(entry), std::chrono::seconds(60)))); }
+  std::string OwnerOf(const std::string& address, base::WallTime time) {
+    return node_.Do(accounts::FindOwner(&mail_, &clock_, address, time)).address;
+  }
+  // Stores rules that include the script "mine", as release fc27dab5 did. Returns their revision.
+  std::uint64_t StoreLegacyRules(store::AccountId account) {
+    const std::string rest = " {}\n# rule:[x]\nkeep;\ninclude :personal :optional \"mine\";\n";
+    const std::string text = fmt::format("# posthorn-console 1 {:08x}{}", base::Crc32c(base::AsBytes(rest)), rest);
+    node_.Do(mail_.ChangeValues(account, {accounts::PutRow("console", sieve::StoredScript{text}),
+                                          accounts::PutRow("mine", sieve::StoredScript{"stop;"}),
+                                          accounts::PutRow("", sieve::ActiveScript{"console"})}));
+    return ScriptsOf(account).revision;
+  }
+  sieve::ScriptListing ScriptsOf(store::AccountId account) {
+    return node_.Do(sieve::AccountScripts(&mail_, account).List());
+  }
+
+  const std::string ann_ = "ann@example.test";
+  store::TestNode node_;
+  base::CheckedClock clock_{&node_.clock()};
+  gateway::Client mail_{{.executor = node_.executor(), .log = &node_.log(), .store = &node_.store()}};
+  async::TaskLock changes_{node_.executor()};
+  accounts::Site site_{.mail = &mail_,
+                       .clock = &clock_,
+                       .addresses = [] { return *routing::AddressBook::Load({}); },
+                       .spread = [](std::uint64_t /*revision*/) -> async::Task<void> { co_return; },
+                       .changes = &changes_};
+  accounts::AuditLog audit_{
+      {.executor = node_.executor(), .mail = &mail_, .clock = &clock_, .may_write = [] { return true; }}};
+  const store::AccountId id_ = node_.AddAccount(ann_).id;
+};
+
+TEST_F(Migrations, AnUpgradeTurnsTheOldScriptIntoRulesAndKeepsItsRevision) {
+  const std::uint64_t revision = StoreLegacyRules(id_);
+  node_.Do(MigrateSite(&site_));
+  const sieve::ScriptListing listing = ScriptsOf(id_);
+  EXPECT_EQ(listing.rules.script, "# rule:[x]\nkeep;\n");
+  EXPECT_EQ(listing.active, "mine");
+  EXPECT_EQ(listing.texts.size(), 1U);
+  EXPECT_EQ(listing.revision, revision);
+}
+
+TEST_F(Migrations, RunOnceForASiteAndAgainForARestoredAccount) {
+  node_.Do(MigrateSite(&site_));
+  StoreLegacyRules(id_);
+  node_.Do(MigrateSite(&site_));
+  EXPECT_EQ(ScriptsOf(id_).active, "console");
+  node_.Do(MigrateAccount(&site_, id_));
+  EXPECT_EQ(ScriptsOf(id_).active, "mine");
+}
+
+TEST_F(Migrations, RunAgainWhenAFullRestoreBringsASiteTableFromBeforeThem) {
+  node_.Do(MigrateSite(&site_));
+  StoreLegacyRules(id_);
+  node_.Do(accounts::Commit(&site_, {accounts::RemoveRow<FinishedMigration>("console-rules")}));
+  node_.Do(MigrateSite(&site_));
+  EXPECT_EQ(ScriptsOf(id_).active, "mine");
+}
+
+TEST_F(Migrations, AFailureAtOneAccountStopsNoOtherAndIsTriedAgain) {
+  const store::AccountId bob = node_.AddAccount("bob@example.test").id;
+  StoreLegacyRules(bob);
+  node_.Do(mail_.ChangeValues(id_, {{.name = std::string(store::kActiveScript), .bytes = "\xff"}}));
+  EXPECT_FALSE(node_.Run(MigrateSite(&site_)).has_value());
+  EXPECT_EQ(ScriptsOf(bob).active, "mine");
+  StoreLegacyRules(id_);
+  node_.Do(MigrateSite(&site_));
+  EXPECT_EQ(ScriptsOf(id_).active, "mine");
+}
+
+TEST_F(Migrations, AFolderWithAReservedNameGetsANumberIfItsPersonalNameIsTaken) {
+  node_.Do(mail_.CreateMailbox(id_, "Shared_team@example.test"));
+  // The store refuses such a name, so the entry goes straight to the log.
+  const store::CreateMailboxEntry entry{
+      .account = store::NumberOf(id_), .name = "Shared/team@example.test/Bills", .names_max = 100};
+  replog::Draft draft;
+  draft.type = static_cast<std::uint8_t>(store::EntryType::kCreateMailbox);
+  draft.meta = store::EncodeEntry(entry);
+  node_.Do(node_.log().Propose(store::PartitionOf(id_), std::move(draft)));
+  node_.Do(MigrateSite(&site_));
+  const std::vector<store::Mailbox> own = node_.Do(mail_.ListMailboxes(id_));
+  const auto renamed = std::ranges::find(own, "Shared_team@example.test (2)/Bills", &store::Mailbox::name);
+  EXPECT_TRUE(renamed != own.end() && renamed->exists && renamed->subscribed);
+}
+
+TEST_F(Migrations, ALockIsAProvidersOnlyIfNobodyElseHasTouchedTheAccountSince) {
+  const auto by = [](const char* actor, const char* action, const char* target, const char* details = "") {
+    return AuditEntry{.actor = actor, .action = action, .target = target, .details = details};
+  };
+  const char* const idp = "token idp";
+  const std::vector<std::tuple<std::string, std::vector<AuditEntry>, bool>> rows{
+      {"a@x.test",
+       {by("uid 0", "user.set", "a@x.test"), by(idp, "user.lock", "a@x.test"), by(idp, "user.set", "a@x.test")},
+       true},
+      {"b@x.test", {by(idp, "user.lock", "old@x.test"), by(idp, "user.rename", "old@x.test b@x.test")}, true},
+      {"c@x.test", {by(idp, "user.lock", "c@x.test"), by("uid 0", "user.lock", "C")}, false},
+      {"d@x.test", {by("token script", "user.lock", "d@x.test")}, false},
+      {"e@x.test", {by(idp, "user.lock", "e@x.test"), by(idp, "user.unlock", "e@x.test")}, false},
+      {"f@x.test", {by(idp, "user.lock", "was@x.test"), by("uid 0", "user.rename", "was@x.test f@x.test")}, false},
+      {"g@x.test",
+       {by("uid 0", "user.lock", "g@x.test"), by(idp, "user.lock", "g@x.test", R"({"by_provider":true})")},
+       false}};
+  accounts::LoginState locked = accounts::LoginState::Of("!");
+  locked.is_locked = true;
+  for (const auto& [address, entries, is_providers] : rows) {
+    const store::AccountId id = node_.Do(mail_.CreateAccount(address, {.password_hash = locked.ToStored()})).id;
+    Audit(by(idp, "user.set", address.c_str(), R"({"external_id":"7"})"));
+    for (const AuditEntry& entry : entries) {
+      Stamp();
+      Audit(entry);
+    }
+    node_.Do(NoteProviderLocks(&site_));
+    const auto profile = node_.Do(gateway::ReadRecord<accounts::Profile>(&mail_, id));
+    EXPECT_EQ(profile && profile->is_locked_by_provider, is_providers) << address;
+  }
+}
+
+TEST_F(Migrations, TheAuditLogGivesRemovalsAndRenames) {
+  const store::Account last = node_.AddAccount("third@example.test");
+  std::vector<base::WallTime> times;
+  for (const AuditEntry& entry :
+       std::vector<AuditEntry>{{.action = "user.remove", .target = "Ann@Example.test"},
+                               {.action = "user.rename", .target = "ann@example.test second@example.test"},
+                               {.action = "user.rename", .target = "second@example.test third@example.test"},
+                               {.action = "user.remove", .target = ann_, .error = "busy"}}) {
+    times.push_back(Stamp());
+    Audit(entry);
+  }
+  for (int run = 0; run < 2; ++run) node_.Do(RecoverTenures(&site_));
+  EXPECT_EQ(OwnerOf(ann_, times[0]), "");
+  EXPECT_EQ(OwnerOf(ann_, times[1]), last.address);
+  EXPECT_EQ(OwnerOf("second@example.test", times[2]), last.address);
+  EXPECT_EQ(OwnerOf(ann_, times[3]), ann_);
+}
+
+TEST_F(Migrations, TheAuditLogAddsNothingToARemovalThatWasRecordedAndUndone) {
+  const base::WallTime before = Stamp();
+  for (int removals = 0; removals < 2; ++removals) {
+    node_.Do(accounts::EndTenure(&site_, id_, ann_));
+    Stamp();
+    Audit({.action = "user.remove", .target = ann_});
+    Stamp();
+  }
+  node_.Do(RecoverTenures(&site_));
+  EXPECT_EQ(OwnerOf(ann_, before), ann_);
+}
+
+TEST(FinishedMigration, MatchesItsGoldenSample) {
+  EXPECT_TRUE(gateway::MatchesGoldenSample(FinishedMigration{base::WallTimeOf(1)},
+                                           {"test/golden/records/site", "docs/format/accounts.md"}));
+}
+
+}  // namespace
+}  // namespace record_migrations

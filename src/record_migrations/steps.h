@@ -1,0 +1,23 @@
+// The migrations, one in each file of this folder. migrations.cc lists them in their order.
+//
+// Each may be interrupted and repeated, and writes nothing if it finds no old record. Users work meanwhile.
+// Thread: the engine's.
+#pragma once
+
+#include "accounts/site.h"
+
+namespace record_migrations {
+
+// Records the removals and renames that releases up to fc27dab5 have written only to the audit log.
+async::Task<base::Result<>> RecoverTenures(const accounts::Site* site);
+
+// Notes which locks an identity provider has set, so that it can lift them. Older releases did not note that.
+async::Task<base::Result<>> NoteProviderLocks(const accounts::Site* site);
+
+// Gives personal names to the folders that releases up to fc27dab5 have created under the names of shared ones.
+async::Task<base::Result<>> RenameReservedFolders(const accounts::Site* site, store::AccountId account);
+
+// Turns the active script in which releases up to fc27dab5 have stored the console's rules into those rules.
+async::Task<base::Result<>> AdoptLegacyRules(const accounts::Site* site, store::AccountId account);
+
+}  // namespace record_migrations
