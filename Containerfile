@@ -3,8 +3,8 @@ ARG BASE=docker.io/library/debian:trixie-slim
 
 FROM ${BASE} AS build
 WORKDIR /src
-COPY scripts/install-dependencies.sh scripts/debian-release.sh scripts/
-RUN scripts/install-dependencies.sh build cluster deb
+COPY scripts/install/install-dependencies.sh scripts/install/debian-release.sh scripts/install/
+RUN scripts/install/install-dependencies.sh build cluster deb
 COPY . .
 RUN --mount=type=cache,target=/root/.cache/ccache make deb && mv build/deb /deb && rm -r build
 

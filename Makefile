@@ -2,8 +2,8 @@
 # Everything made lies under build/, var/ and bench-results/.
 
 # One job for each core, as far as memory and disk allow: the numbers are the GiB of each that a job needs.
-export JOBS := $(or $(JOBS),$(shell scripts/count-jobs.sh 2 0))
-export TEST_JOBS := $(or $(TEST_JOBS),$(shell scripts/count-jobs.sh 3 4))
+export JOBS := $(or $(JOBS),$(shell scripts/build/count-jobs.sh 2 0))
+export TEST_JOBS := $(or $(TEST_JOBS),$(shell scripts/build/count-jobs.sh 3 4))
 # So many tests of each lane run at once (cmake/test_lanes.cmake). With 1, one test at a time.
 lane = [{"id": "0", "slots": $(shell expr $(TEST_JOBS) + $(1))}]
 IN_LANES = -j $$(($(TEST_JOBS) > 1 ? 3 * $(TEST_JOBS) + 1 : 1)) --resource-spec-file $(CURDIR)/build/test-lanes.json
@@ -24,8 +24,8 @@ DATA ?=
 export DATA
 
 CONFIGURE := cmake -G Ninja -DCMAKE_C_COMPILER=clang-19 -DCMAKE_CXX_COMPILER=clang++-19 -DCMAKE_BUILD_TYPE=RelWithDebInfo
-BUILD := tools/build.py
-CTEST := scripts/run-ctest.sh $(SKIPS)
+BUILD := tools/build/build.py
+CTEST := scripts/test/run-ctest.sh $(SKIPS)
 # Makes the long tests run whole instead of a sample (docs/testing.md, "Long tests").
 WHOLE := POSTHORN_LONG_TESTS=1
 # Where debhelper leaves the files of the last package.
@@ -50,7 +50,7 @@ run: install-build configure-release ## install what is missing, build, start a 
 
 cluster: install-cluster configure-release ## run three nodes of one cluster on loopback addresses until Ctrl-C; their data stays in var/cluster
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
-	@tools/run_cluster.py
+	@tools/cluster/run_cluster.py
 
 # test_tier(PEERS,LABELS): builds while it unpacks those peers, and runs the tests that have none of those labels.
 define test_tier
@@ -67,11 +67,11 @@ test-all: install-test configure-release test-lanes ## the same, and every end-t
 
 test-record: ## the same; if it passes, record HEAD in .ci/last-tested-commit, from which CI counts changes (needs root)
 	@$(MAKE) --no-print-directory test-all SKIPS=fail
-	@tools/scenarios.py record
+	@tools/test/scenarios.py record
 
 scenarios: install-test configure-release test-lanes ## run the scenarios that make test leaves out, those of changed modules first
 	@$(MAKE) $(TOGETHER) build-tests peers
-	@tools/scenarios.py run $(SKIPS) $(IN_LANES)
+	@tools/test/scenarios.py run $(SKIPS) $(IN_LANES)
 
 test-long: install-test build peers test-lanes ## run all tests, the long ones whole
 	$(WHOLE) $(CTEST) build/release $(IN_LANES)
@@ -83,23 +83,23 @@ dev: install-test configure-dev ## build everything into build/dev, each file al
 	@$(BUILD) build/dev -j $(JOBS) --target all parser_tests bench/all
 
 bench: install-bench build peers ## run all benchmarks; ends with the bars that do not hold
-	@scripts/bench.sh
+	@scripts/test/bench.sh
 
 bench-warnings: build ## count the impersonation warnings in a simulated month of an office
 	@build/release/src/filter_test --gtest_filter='OfficeMonth.*'
 
 bench-%: install-bench build peers ## run one benchmark: bench/NAME; bench-real and bench-overload need DATA=FOLDER
-	@scripts/bench.sh $*
+	@scripts/test/bench.sh $*
 
 model: install-bench build ## train the general model of the spam classifier anew on DATA=FOLDER: src/filter/learn/general_model.bin
-	@tools/train_model.py
+	@tools/build/train_model.py
 
 profile: install-bench build peers configure-count ## count anew how often each branch is taken under load: cmake/posthorn.profdata (needs root)
 	@$(BUILD) build/count -j $(JOBS) --target posthorn raft_engine
-	@POSTHORN=$(CURDIR)/build/count/src/posthorn tools/train_profile.py
+	@POSTHORN=$(CURDIR)/build/count/src/posthorn tools/build/train_profile.py
 
 plots: ## draw docs/bench/*.svg from what the benchmarks last gave (bench-results/)
-	@tools/plot.py
+	@tools/docs/plot.py
 
 docs: build ## write the generated tables of docs/reference, and the console's API types
 	@POSTHORN_WRITE_DOCS=1 build/release/src/node_test --gtest_filter=Config.IsDocumentedKeyByKey --gtest_brief=1
@@ -108,20 +108,20 @@ docs: build ## write the generated tables of docs/reference, and the console's A
 
 format: install-lint ## format all sources in place
 	@clang-format-19 -i $(SOURCES)
-	@scripts/lint-web.sh --format
+	@scripts/test/lint-web.sh --format
 
 lint: install-build install-lint configure-release ## check format, layers, docs, scripts and the web console, and run clang-tidy on new code
-	@tools/lint.py --jobs $(JOBS)
+	@tools/lint/lint.py --jobs $(JOBS)
 
 lint-record: install-build install-lint configure-release ## the same; if it passes, record HEAD in .ci/last-linted-commit so that later runs are short
-	@tools/lint.py --jobs $(JOBS) --record
+	@tools/lint/lint.py --jobs $(JOBS) --record
 
 lint-all: install-build install-lint configure-release ## run clang-tidy on old code too (hours)
-	@tools/lint.py --jobs $(JOBS) --all
+	@tools/lint/lint.py --jobs $(JOBS) --all
 
 fuzz: install-build configure-fuzzers ## run each fuzz target on its corpus for FUZZ_SECONDS=60
 	@$(BUILD) build/fuzzers -j $(JOBS) --target fuzzers
-	@scripts/fuzz.sh $(FUZZ_SECONDS)
+	@scripts/test/fuzz.sh $(FUZZ_SECONDS)
 
 crash-matrix: install-test configure-release ## every power cut of every short workload, recovery cut again, in full (a few minutes)
 	@$(BUILD) build/release -j $(JOBS) --target mffs_test replog_test
@@ -133,7 +133,7 @@ test-html: install-build configure-release ## compare the HTML reader with an HT
 	POSTHORN_MAIL_DATA='$(DATA)' build/release/src/mail_test --gtest_filter='HtmlAgainstGumbo.*'
 
 mutants: install-test ## plant each fault of test/mutants in a copy of the engine; each must be caught by a test
-	@tools/mutants.py --jobs $(JOBS)
+	@tools/test/mutants.py --jobs $(JOBS)
 
 # Sanitizers leave out what explores thousands of power cuts on a simulated disk: the same code again and again, and most of the time.
 WITHOUT_EXPLORATIONS = *:-CrashTest.*:CrashMatrix.*:CrashRandom.*:*SyncFailures*:RecoveryFailures.*:*LyingDevice*:RotMatrix.*:*CrashLoops*:SuperblockCrash.*:LogCrash.*:ChunkCrash.*:PinsTest.*WheneverThePowerFails:NodePowerCut.*AtEveryOperation*
@@ -173,14 +173,14 @@ sanitizers: asan tsan ## run make asan and make tsan
 
 cyrus-test: install-test configure-release ## compare JMAP's and DAV's answers with those of Cyrus, with DATA=FOLDER also on real mail (needs root)
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
-	scripts/unpack-cyrus.sh
+	scripts/peers/unpack-cyrus.sh
 	DATA="$(DATA)" test/released/in_own_network.sh /usr/bin/python3 test/e2e/jmap/cyrus_differential_test.py
 	test/released/in_own_network.sh /usr/bin/python3 test/e2e/dav/cyrus_differential_test.py
 
 UPGRADE_TESTS = cluster cluster_queue cluster_packing cluster_zones ../dav/upgrade ../jmap/storage
 upgrade-test: install-test configure-release ## build the commit FROM=b5f4e977, and upgrade clusters of it node by node while clients go on
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
-	@[ -n "$(OLDER_POSTHORN)" ] || scripts/build-older.sh $(FROM) $(JOBS)
+	@[ -n "$(OLDER_POSTHORN)" ] || scripts/build/build-older.sh $(FROM) $(JOBS)
 	cd test/e2e/cluster && for test in $(UPGRADE_TESTS); do \
 	  OLDER_POSTHORN=$(abspath $(or $(OLDER_POSTHORN),build/older/build/release/src/posthorn)) \
 	  python3 $${test}_test.py -k upgraded || exit 1; done
@@ -190,15 +190,15 @@ man: install-build configure-release ## write the manual pages to build/man
 	build/release/src/posthorn man build/man
 
 deb: install-cluster configure-release ## make a Debian package for this Debian release in build/deb
-	@scripts/install-dependencies.sh deb
+	@scripts/install/install-dependencies.sh deb
 	@$(BUILD) build/release -j $(JOBS) --target posthorn-optimised raft_engine
-	@scripts/build-deb.sh build/release/src/posthorn-optimised
+	@scripts/build/build-deb.sh build/release/src/posthorn-optimised
 
 deb-test: deb install-systems ## install, start, upgrade, remove and purge that package in a Debian of its own (needs root)
 	$(CTEST) build/release -C deb -L deb --verbose
 
 image: ## build the container image IMAGE=posthorn with Docker, Podman or Buildah; works on any Linux
-	@scripts/build-image.sh $(IMAGE)
+	@scripts/build/build-image.sh $(IMAGE)
 
 image-test: install-test install-systems peers ## build the image with Buildah and run it as the README and the compose files do (needs root)
 	/usr/bin/python3 test/e2e/package/image_test.py
@@ -208,7 +208,7 @@ test-debian: install-systems ## make run, make test and make deb in a fresh Debi
 
 test-arm64: install-cluster configure-arm64 ## cross-compile for arm64; under qemu, run the tests of the CPU-specific modules and open the golden volumes
 	@$(BUILD) build/arm64 -j $(JOBS) --target posthorn raft_engine base_test mail_test mffs_device_test mffs_test filter_learn_test
-	@scripts/test-arm64.sh
+	@scripts/test/test-arm64.sh
 
 clean: ## remove build/ (not var/, which holds mail, nor bench-results/)
 	rm -rf build web/node_modules
@@ -223,26 +223,26 @@ build-parsers:
 	@chrt --idle 0 $(BUILD) build/asan -j $(JOBS) --target parsers
 
 install-build:
-	@scripts/install-dependencies.sh build
+	@scripts/install/install-dependencies.sh build
 install-cluster:
-	@scripts/install-dependencies.sh build cluster
+	@scripts/install/install-dependencies.sh build cluster
 install-test:
-	@scripts/install-dependencies.sh build test lint cluster
+	@scripts/install/install-dependencies.sh build test lint cluster
 install-lint:
-	@scripts/install-dependencies.sh lint
+	@scripts/install/install-dependencies.sh lint
 install-bench:
-	@scripts/install-dependencies.sh build test bench cluster
+	@scripts/install/install-dependencies.sh build test bench cluster
 install-systems:
-	@scripts/install-dependencies.sh systems
+	@scripts/install/install-dependencies.sh systems
 test-peers:
-	@scripts/unpack-peers.sh
-	@scripts/install-npm-packages.sh test/e2e/clients/npm build/peers/npm
+	@scripts/peers/unpack-peers.sh
+	@scripts/install/install-npm-packages.sh test/e2e/clients/npm build/peers/npm
 peers: test-peers
-	@scripts/unpack-backup-peers.sh
-	@scripts/unpack-roundcube.sh
-	@scripts/unpack-thunderbird.sh
-	@scripts/unpack-from-debian-13.sh build/peers/aerc-root aerc
-	@scripts/unpack-from-debian-13.sh build/peers/meli-root meli
+	@scripts/peers/unpack-backup-peers.sh
+	@scripts/peers/unpack-roundcube.sh
+	@scripts/peers/unpack-thunderbird.sh
+	@scripts/peers/unpack-from-debian-13.sh build/peers/aerc-root aerc
+	@scripts/peers/unpack-from-debian-13.sh build/peers/meli-root meli
 test-lanes:
 	@echo '{"version": {"major": 1, "minor": 0}, "local": [{"busy": $(call lane,0), "waiting": $(call lane,1), "spare": $(call lane,0)}]}' \
 	  > build/test-lanes.json
@@ -255,8 +255,8 @@ configure: ## let CMake look at all files anew, as after "redefinition" of a nam
 configure-dev:
 	@test -f build/dev/build.ninja || $(CONFIGURE) -S . -B build/dev -DPOSTHORN_UNITY=OFF -DPOSTHORN_PROFILE=off
 configure-arm64:
-	@scripts/install-dependencies.sh arm64
-	@scripts/unpack-arm64.sh
+	@scripts/install/install-dependencies.sh arm64
+	@scripts/install/unpack-arm64.sh
 	@test -f build/arm64/build.ninja || $(CONFIGURE) -S . -B build/arm64 --toolchain cmake/arm64_toolchain.cmake
 configure-count:
 	@test -f build/count/build.ninja || $(CONFIGURE) -S . -B build/count -DPOSTHORN_PROFILE=count

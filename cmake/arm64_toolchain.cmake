@@ -1,4 +1,4 @@
-# Cross-compiles for arm64 against the libraries that scripts/unpack-arm64.sh has unpacked (`make test-arm64`).
+# Cross-compiles for arm64 against the libraries that scripts/install/unpack-arm64.sh has unpacked (`make test-arm64`).
 get_filename_component(CMAKE_SYSROOT ${CMAKE_CURRENT_LIST_DIR}/../build/arm64-root ABSOLUTE)
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)

@@ -1,4 +1,4 @@
-# Only packages that Debian 12 and 13 both have; scripts/install-dependencies.sh installs them. A dependency stands here when the first code needs it.
+# Only packages that Debian 12 and 13 both have; scripts/install/install-dependencies.sh installs them. A dependency stands here when the first code needs it.
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
 if(POLICY CMP0167)

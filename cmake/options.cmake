@@ -20,7 +20,7 @@ set(POSTHORN_OPTIMISED_WITH_SANITIZER base async mail mffs/device mffs raft repl
 # Only `make fuzz` needs this. It slows down both the compiler and the tests.
 option(POSTHORN_FUZZ_COVERAGE "Tell libFuzzer which code an input reaches" OFF)
 
-# scripts/compile.sh adds -Werror for the developers' targets.
+# scripts/build/compile.sh adds -Werror for the developers' targets.
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough)
 # A designated initializer that leaves the defaults alone is the point of designated initializers.
 add_compile_options(-Wno-missing-designated-field-initializers)
@@ -44,4 +44,4 @@ if(POSTHORN_FUZZ_COVERAGE)
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
-set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/scripts/compile.sh)
+set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/scripts/build/compile.sh)

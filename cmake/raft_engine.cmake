@@ -3,13 +3,13 @@
 find_program(POSTHORN_GO go NO_CACHE)
 if(NOT POSTHORN_GO OR NOT EXISTS /usr/share/gocode/src/go.etcd.io/etcd/raft)
   message(STATUS "The Raft engine of a cluster's nodes is not built, for want of Go or etcd's Raft library; all else is. "
-                 "To have it: scripts/install-dependencies.sh cluster")
+                 "To have it: scripts/install/install-dependencies.sh cluster")
 endif()
 set(POSTHORN_RAFT_ENGINE ${CMAKE_BINARY_DIR}/src/posthorn-raft.so)
 file(GLOB raft_engine_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/raft/engine/*.go)
 add_custom_command(OUTPUT ${POSTHORN_RAFT_ENGINE}
-  COMMAND env ${POSTHORN_GO_ENVIRONMENT} ${CMAKE_SOURCE_DIR}/scripts/build-raft-engine.sh ${POSTHORN_RAFT_ENGINE}
-  DEPENDS ${raft_engine_sources} ${CMAKE_SOURCE_DIR}/scripts/build-raft-engine.sh
+  COMMAND env ${POSTHORN_GO_ENVIRONMENT} ${CMAKE_SOURCE_DIR}/scripts/build/build-raft-engine.sh ${POSTHORN_RAFT_ENGINE}
+  DEPENDS ${raft_engine_sources} ${CMAKE_SOURCE_DIR}/scripts/build/build-raft-engine.sh
   COMMENT "Building the Raft engine (Go)" VERBATIM)
 add_custom_target(raft_engine ALL DEPENDS ${POSTHORN_RAFT_ENGINE})
 

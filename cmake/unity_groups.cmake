@@ -5,7 +5,7 @@
 # pieces. The names are found by how they stand at the beginning of a line, as clang-format puts them. When a new name
 # collides, the compiler says "redefinition": run cmake again (`make configure`), which groups anew.
 set(POSTHORN_FILES_PER_PIECE 64)
-set(POSTHORN_FILES_APART "" CACHE STRING "Files to compile alone, by their full paths (tools/mutants.py)")
+set(POSTHORN_FILES_APART "" CACHE STRING "Files to compile alone, by their full paths (tools/test/mutants.py)")
 
 # The names that a file has for itself (`defined`), and those that others may have too (`taken`): of its public functions, and what a
 # using declaration brings. Type aliases are among the first, and also in `aliases` as NAME=TYPE.

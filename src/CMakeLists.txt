@@ -1,4 +1,4 @@
-# Lowest layer first; tools/check_layers.py checks that no include goes up, and none sideways inside a level.
+# Lowest layer first; tools/lint/check_layers.py checks that no include goes up, and none sideways inside a level.
 posthorn_module(base DEPS fmt::fmt spdlog::spdlog)
 posthorn_module(async DEPS posthorn_base posthorn_asio)
 posthorn_module(mail SUBFOLDERS address envelope footer header html mime text wrappers DEPS posthorn_base PkgConfig::GMIME PkgConfig::IDN2 PkgConfig::ICU PkgConfig::PSL PkgConfig::XML2 OpenSSL::Crypto ZLIB::ZLIB

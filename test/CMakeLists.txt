@@ -9,7 +9,7 @@ add_subdirectory(house)
 #   QUICK         `make test` runs it.
 #   LONG          Only `make test-long` runs it.
 #   MODULES ...   It is a scenario, as is any test with neither of the above: `make test-all` runs it, and CI runs it first when one
-#                 of these has changed (tools/scenarios.py). A module is a folder below src/, or else a path of the checkout.
+#                 of these has changed (tools/test/scenarios.py). A module is a folder below src/, or else a path of the checkout.
 #   OWN_NETWORK   It runs in a network namespace, in which a user who is not root can make further ones.
 #   ARGUMENTS ... The script gets these.
 function(posthorn_e2e name script)
@@ -25,7 +25,7 @@ function(posthorn_e2e name script)
   else()
     list(TRANSFORM ARG_MODULES PREPEND module: OUTPUT_VARIABLE modules)
     set(labels e2e scenario ${modules})
-    list(PREPEND command ${CMAKE_SOURCE_DIR}/scripts/start-in-time.sh)
+    list(PREPEND command ${CMAKE_SOURCE_DIR}/scripts/test/start-in-time.sh)
   endif()
   posthorn_test(e2e_${name} ${command})
   # 77: nothing of it could run, for want of root or of a peer (test/e2e/fixtures/run_tests.py).

@@ -1,4 +1,4 @@
-# What bench/overload.py and its neighbours load a server with.
+# What bench/filter/overload.py and its neighbours load a server with.
 add_executable(mail_load main.cc client_tls.cc hosts.cc ledger.cc mail_plan.cc mail_text.cc sender.cc)
 add_executable(ill_clients ill_clients.cc)
 add_executable(tls_sink tls_sink.cc)

@@ -1,6 +1,6 @@
 // ill_clients: clients of the server on this machine that are broken or mean no mail, as many as open files allow: some
 // keep silent, some stop in the middle of a mail, some talk nonsense, some hang up at once. Each comes again.
-// bench/flood.py runs it beside mail_load.
+// bench/protocols/flood.py runs it beside mail_load.
 #include <algorithm>
 #include <array>
 #include <cstdio>

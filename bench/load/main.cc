@@ -1,6 +1,6 @@
 // mail_load: mail for the server on this machine, in an open loop: each mail comes when it is due, whether the server
 // keeps up or not. With --sessions in a closed one: so many clients, each with its next mail when the last is answered.
-// bench/overload.py runs it and reads the ledger.
+// bench/filter/overload.py runs it and reads the ledger.
 #include <cstdio>
 #include <limits>
 #include <optional>

@@ -1,5 +1,5 @@
 // mffs_load: durable mails by W writers into MFFS or a peer of it, one run; a line of JSON is its answer.
-// bench/mffs.py runs it. Everything is kept below --folder, which is on the file system to be measured.
+// bench/storage/mffs.py runs it. Everything is kept below --folder, which is on the file system to be measured.
 #include <cstdio>
 #include <fstream>
 #include <map>

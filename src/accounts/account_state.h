@@ -3,7 +3,7 @@
 //
 // To add a kind of state, add its row to account_state.cc. For each cell that is `Handled` or `kRefuses`, register a
 // handler with AccountEvents::On() (account_events.h). A node does not start if cells and handlers differ, and
-// tools/check_account_state.py fails if a kind of record has no row.
+// tools/lint/check_account_state.py fails if a kind of record has no row.
 #pragma once
 
 #include <array>

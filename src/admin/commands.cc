@@ -13,7 +13,7 @@ async::Task<base::Result<boost::json::object>> TakeCheckpoint(mffs::Volume* volu
   co_return boost::json::object();
 }
 
-// tools/reference_tables.py makes the reference table of the control calls from this.
+// tools/docs/reference_tables.py makes the reference table of the control calls from this.
 Answer DescribeOperations(const CommandTable* table) {
   boost::json::object operations;
   boost::json::object schemas;

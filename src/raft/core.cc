@@ -53,7 +53,7 @@ Result<std::unique_ptr<Core>> Core::Load(const std::filesystem::path& object, Co
   if (handle == nullptr) {
     return Error(Errc::kNotFound, std::string("a node of a cluster needs the Raft engine: ") + dlerror() +
                                       ". The Debian package has it. In the sources, run "
-                                      "`scripts/install-dependencies.sh cluster`, then `make build`");
+                                      "`scripts/install/install-dependencies.sh cluster`, then `make build`");
   }
   auto calls = std::make_unique<Calls>();
   const bool has_all =

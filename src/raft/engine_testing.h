@@ -16,7 +16,7 @@ class WithEngine : public testing::Test {
  protected:
   void SetUp() override {
     ASSERT_TRUE(std::filesystem::exists(POSTHORN_RAFT_ENGINE))
-        << "The Raft engine is not built. Run 'scripts/install-dependencies.sh cluster', then build again.";
+        << "The Raft engine is not built. Run 'scripts/install/install-dependencies.sh cluster', then build again.";
   }
   static std::unique_ptr<Core> MakeCore(CoreOptions options = {}) {
     auto core = Core::Load(POSTHORN_RAFT_ENGINE, options);

@@ -16,7 +16,7 @@ set_tests_properties(house_scripts PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
 
 posthorn_test(house_libmffs ${CMAKE_CURRENT_SOURCE_DIR}/libmffs_test.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 set_tests_properties(house_libmffs PROPERTIES LABELS house TIMEOUT 120)
-posthorn_test(webmail_units ${CMAKE_SOURCE_DIR}/scripts/test-web.sh)
+posthorn_test(webmail_units ${CMAKE_SOURCE_DIR}/scripts/test/test-web.sh)
 set_tests_properties(webmail_units PROPERTIES LABELS unit TIMEOUT 300
   ENVIRONMENT NODE_PATH=${CMAKE_BINARY_DIR}/src/admin/console/npm/node_modules)
 house_test(operations operations_test.py unit)

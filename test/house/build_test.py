@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tools/build.py estimates the remaining time from the observed speed, stays calm, and passes errors through."""
+"""tools/build/build.py estimates the remaining time from the observed speed, stays calm, and passes errors through."""
 
 import io
 import pathlib
@@ -10,7 +10,7 @@ import unittest
 import unittest.mock
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(CHECKOUT / "tools"))
+sys.path.insert(0, str(CHECKOUT / "tools/build"))
 
 import build
 
@@ -93,7 +93,7 @@ class WithNinja(unittest.TestCase):
         (self.folder / "large.cc").write_text("#" * 100_000)
 
     def build(self, *arguments):
-        return subprocess.run([CHECKOUT / "tools/build.py", self.folder, *arguments], capture_output=True, text=True)
+        return subprocess.run([CHECKOUT / "tools/build/build.py", self.folder, *arguments], capture_output=True, text=True)
 
     def test_the_plan_weighs_the_steps_that_are_left(self):
         weights = build.plan(self.folder, [])

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# scripts/compile.sh in a checkout of its own: who changes a file again does not wait for the rest of its piece, and a second
+# scripts/build/compile.sh in a checkout of its own: who changes a file again does not wait for the rest of its piece, and a second
 # checkout compiles nothing.
 set -euo pipefail
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-mkdir "$work/scripts" "$work/src" "$work/Unity"
-cp "$(dirname "${BASH_SOURCE[0]}")/../../scripts/compile.sh" "$work/scripts"
+mkdir -p "$work/scripts/build" "$work/src" "$work/Unity"
+cp "$(dirname "${BASH_SOURCE[0]}")/../../scripts/build/compile.sh" "$work/scripts/build"
 cd "$work"
 unset CCACHE_DISABLE
 export CCACHE_DIR=$work/cache
@@ -14,7 +14,7 @@ fail() {
   echo "FAILED: $*"
   exit 1
 }
-compile() { "$work/scripts/compile.sh" clang++-19 -O2 -MD -MT piece.o -MF piece.o.d -o piece.o -c "$work/Unity/piece.cxx"; }
+compile() { "$work/scripts/build/compile.sh" clang++-19 -O2 -MD -MT piece.o -MF piece.o.d -o piece.o -c "$work/Unity/piece.cxx"; }
 # The program of the piece ends with this code.
 expect() {
   compile
@@ -73,8 +73,8 @@ build_in() {
   local options=(clang++-19 -g "-I$1/src" -Xclang -fno-pch-timestamp -MD)
   (
     cd "$1/build"
-    "$1/scripts/compile.sh" "${options[@]}" -x c++-header -MT ten.pch -MF ten.d -o ten.pch -c "$1/src/ten.h"
-    "$1/scripts/compile.sh" "${options[@]}" -Xclang -include-pch -Xclang "$1/build/ten.pch" -MT piece.o -MF piece.o.d -o piece.o \
+    "$1/scripts/build/compile.sh" "${options[@]}" -x c++-header -MT ten.pch -MF ten.d -o ten.pch -c "$1/src/ten.h"
+    "$1/scripts/build/compile.sh" "${options[@]}" -Xclang -include-pch -Xclang "$1/build/ten.pch" -MT piece.o -MF piece.o.d -o piece.o \
       -c "$1/build/Unity/piece.cxx"
   )
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tools/check_docs.py finds each planted fault in documents and in what the sources cite, and finds none in this checkout."""
+"""tools/lint/check_docs.py finds each planted fault in documents and in what the sources cite, and finds none in this checkout."""
 
 import pathlib
 import re
@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(CHECKOUT / "tools"))
+sys.path.insert(0, str(CHECKOUT / "tools/lint"))
 
 import check_docs  # noqa: E402 (the path is set above)
 
@@ -20,7 +20,7 @@ TREE = {
     "src/smtp/proto/command_fuzz.cc": "",
     "test/e2e/kill.py": "",
     "test/CMakeLists.txt": "add_test(NAME house_layers COMMAND x)\nposthorn_e2e(kill kill.py)\n",
-    "bench/smtp.py": "",
+    "bench/protocols/smtp.py": "",
 }
 
 # Label -> the second cell of a row that must pass.

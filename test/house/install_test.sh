@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# scripts/install-dependencies.sh: quick when nothing is missing, names each package once a group, and covers the CMake files.
+# scripts/install/install-dependencies.sh: quick when nothing is missing, names each package once a group, and covers the CMake files.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-script=scripts/install-dependencies.sh
+script=scripts/install/install-dependencies.sh
 
 fail() {
   echo "FAILED: $*"

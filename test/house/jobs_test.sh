@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# scripts/count-jobs.sh gives each core a job, as far as memory and disk allow.
+# scripts/build/count-jobs.sh gives each core a job, as far as memory and disk allow.
 set -euo pipefail
-count=$(dirname "${BASH_SOURCE[0]}")/../../scripts/count-jobs.sh
+count=$(dirname "${BASH_SOURCE[0]}")/../../scripts/build/count-jobs.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

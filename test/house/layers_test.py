@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tools/check_layers.py finds each planted violation, finds none in a clean tree, and finds none in src/."""
+"""tools/lint/check_layers.py finds each planted violation, finds none in a clean tree, and finds none in src/."""
 
 import pathlib
 import sys
@@ -7,7 +7,7 @@ import tempfile
 import unittest
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(CHECKOUT / "tools"))
+sys.path.insert(0, str(CHECKOUT / "tools/lint"))
 
 import check_layers  # noqa: E402 (the path is set above)
 

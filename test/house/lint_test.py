@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tools/lint.py gives clang-tidy the files with new code, and reports the findings on new lines."""
+"""tools/lint/lint.py gives clang-tidy the files with new code, and reports the findings on new lines."""
 
 import json
 import pathlib
@@ -10,7 +10,7 @@ import tempfile
 import unittest
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(CHECKOUT / "tools"))
+sys.path.insert(0, str(CHECKOUT / "tools/lint"))
 
 import lint
 import tidy

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Each planted fault of test/mutants fits the sources as they are, and tools/mutants.py counts only true catches."""
+"""Each planted fault of test/mutants fits the sources as they are, and tools/test/mutants.py counts only true catches."""
 
 import fnmatch
 import pathlib
@@ -11,7 +11,7 @@ import unittest
 from unittest import mock
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(CHECKOUT / "tools"))
+sys.path.insert(0, str(CHECKOUT / "tools/test"))
 
 import mutants
 

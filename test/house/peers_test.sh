@@ -9,7 +9,7 @@ sink=
 postfix=no
 stop() {
   if [ -n "$sink" ]; then kill "$sink"; fi
-  if [ $postfix = yes ]; then scripts/peer-postfix.sh stop "$work/postfix"; fi
+  if [ $postfix = yes ]; then scripts/peers/peer-postfix.sh stop "$work/postfix"; fi
   rm -rf "$work"
 }
 trap stop EXIT
@@ -20,7 +20,7 @@ fail() {
 }
 
 free_port() {
-  PYTHONPATH=tools python3 -c 'import ports; print(ports.free_port())'
+  PYTHONPATH=tools/cluster python3 -c 'import ports; print(ports.free_port())'
 }
 
 port=$(free_port)
@@ -41,14 +41,14 @@ if [ "$(id -u)" != 0 ]; then
   exit 0
 fi
 port=$(free_port)
-scripts/peer-postfix.sh start "$work/postfix" "$port" 10
+scripts/peers/peer-postfix.sh start "$work/postfix" "$port" 10
 postfix=yes
 "$bin/smtp-source" -s 5 -m 30 -N -f from@src.test -t user@bench.test "127.0.0.1:$port"
 "$bin/smtp-source" -s 1 -m 1 -f from@src.test -t user3@bench.test "127.0.0.1:$port"
 delivered() { find "$work"/postfix/mail/*/new -ignore_readdir_race -type f | wc -l; }
 # A mail is in its maildir a moment before it leaves the queue.
 for attempt in $(seq 200); do
-  if [ "$(delivered)" = 31 ] && [ "$(scripts/peer-postfix.sh left "$work/postfix")" = 0 ]; then break; fi
+  if [ "$(delivered)" = 31 ] && [ "$(scripts/peers/peer-postfix.sh left "$work/postfix")" = 0 ]; then break; fi
   [ "$attempt" -lt 200 ] || fail "$(delivered) of 31 mails delivered: $(tail -n 5 "$work/postfix/log/mail.log")"
   sleep 0.1
 done

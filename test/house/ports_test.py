@@ -7,7 +7,7 @@ import subprocess
 import sys
 import unittest
 
-TOOLS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../tools")
+TOOLS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../tools/cluster")
 sys.path.insert(0, TOOLS)
 from ports import automatic_ports, free_port, reserve  # pylint: disable=wrong-import-position
 

@@ -3,8 +3,8 @@
 # Usage: profile_test.sh PROGRAM
 set -euo pipefail
 bytes_min=$((700 << 10))  # Half of what a new profile gives.
-# shellcheck source=scripts/debian-release.sh
-source "$(dirname "${BASH_SOURCE[0]}")/../../scripts/debian-release.sh"
+# shellcheck source=scripts/install/debian-release.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../scripts/install/debian-release.sh"
 # The profile is made on Debian 12. With other versions of libstdc++ and Boost, half as much of it fits.
 [ "$debian_release" = 12 ] || bytes_min=$((bytes_min / 2))
 

@@ -7,7 +7,7 @@ import sys
 import unittest
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(CHECKOUT / "bench"))
+sys.path.insert(0, str(CHECKOUT / "bench/lib"))
 
 from made_mail_writer import reference_messages  # noqa: E402 (the path is set above)
 
@@ -17,9 +17,9 @@ class ReferenceMailTest(unittest.TestCase):
         frame = (CHECKOUT / "src/filter/learn/reference_mail.zst").read_bytes()
         built_in = subprocess.run(["zstd", "-d"], input=frame, capture_output=True, check=True).stdout.split(b"\0")[:-1]
         made = reference_messages()
-        self.assertEqual(len(built_in), len(made), "run tools/make_reference.py")
+        self.assertEqual(len(built_in), len(made), "run tools/build/make_reference.py")
         changed = [name for name, message in zip(made, built_in, strict=True) if made[name] != message]
-        self.assertEqual(changed, [], "run tools/make_reference.py")
+        self.assertEqual(changed, [], "run tools/build/make_reference.py")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tools/check_scripts.py finds each planted fault, in a folder without git, and leaves alone what it is told to."""
+"""tools/lint/check_scripts.py finds each planted fault, in a folder without git, and leaves alone what it is told to."""
 
 import pathlib
 import shutil
@@ -20,7 +20,7 @@ def check(files, unchecked=""):
             path = pathlib.Path(folder, name)
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text)
-        return subprocess.run([sys.executable, CHECKOUT / "tools/check_scripts.py", folder], capture_output=True, text=True)
+        return subprocess.run([sys.executable, CHECKOUT / "tools/lint/check_scripts.py", folder], capture_output=True, text=True)
 
 
 class Scripts(unittest.TestCase):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tools/check_skips.py finds each kind of skipped test in the report of a real ctest."""
+"""tools/test/check_skips.py finds each kind of skipped test in the report of a real ctest."""
 
 import pathlib
 import subprocess
@@ -29,7 +29,7 @@ def check(scripts, reason="", mode="fail"):
             f"add_test({name} {sys.executable} -c [=[{script.replace('REASON', reason)}]=])\n"
             f"set_tests_properties({name} PROPERTIES SKIP_RETURN_CODE 77)\n" for name, script in scripts.items()))
         subprocess.run(["ctest", "--output-junit", "report.xml"], cwd=folder, capture_output=True, check=True)
-        run = subprocess.run([sys.executable, CHECKOUT / "tools/check_skips.py", mode, f"{folder}/report.xml"],
+        run = subprocess.run([sys.executable, CHECKOUT / "tools/test/check_skips.py", mode, f"{folder}/report.xml"],
                              capture_output=True, text=True)
     return run.returncode, run.stdout
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tools/check_texts.py finds each planted fault, mends it with --add, and finds none in web/."""
+"""tools/lint/check_texts.py finds each planted fault, mends it with --add, and finds none in web/."""
 
 import json
 import pathlib
@@ -8,7 +8,7 @@ import tempfile
 import unittest
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(CHECKOUT / "tools"))
+sys.path.insert(0, str(CHECKOUT / "tools/lint"))
 
 from check_texts import Catalogue  # noqa: E402 (the path is set above)
 

@@ -2,7 +2,7 @@
 file(GLOB sim_test_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 add_executable(sim_test ${sim_test_sources})
 posthorn_compile_in_pieces(sim_test ${sim_test_sources})
-# Beside the modules' tests, where tools/mutants.py looks for it.
+# Beside the modules' tests, where tools/test/mutants.py looks for it.
 set_target_properties(sim_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/src)
 target_include_directories(sim_test PRIVATE ${CMAKE_SOURCE_DIR}/test)
 target_link_libraries(sim_test PRIVATE posthorn_cluster_map_testing posthorn_replog_testing posthorn_raft posthorn_cluster_map posthorn_replog GTest::gtest GTest::gtest_main)

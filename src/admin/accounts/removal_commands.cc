@@ -165,7 +165,7 @@ Answer PurgeRemoved(const AccountParts* parts, op::UserPurge request) {
   co_return answer;
 }
 
-// tools/reference_tables.py makes the manual's table from this.
+// tools/docs/reference_tables.py makes the manual's table from this.
 Answer DescribeAccountState(op::NodeAccountState /*request*/) {
   json::array rows;
   for (const accounts::StateRow& row : accounts::AccountStateTable()) {

@@ -9,7 +9,7 @@
 namespace filter::learn {
 namespace {
 
-// One zstd frame, in which a NUL byte ends each message. tools/make_reference.py writes it.
+// One zstd frame, in which a NUL byte ends each message. tools/build/make_reference.py writes it.
 const unsigned char kReferenceFrame[] = {
 #embed "reference_mail.zst"
 };

@@ -41,7 +41,7 @@ TEST(LargeVolume, StartsWithHardlyMoreReadsThanASmallOne) {
   const std::uint64_t small = ReadsOfAStart(16 * kGiB, 16u << 20);
   const std::uint64_t large = ReadsOfAStart(10'240 * kGiB, 64u << 20);
   std::printf("MEASURED %llu %llu\n", static_cast<unsigned long long>(small),
-              static_cast<unsigned long long>(large));  // For bench/size.py.
+              static_cast<unsigned long long>(large));  // For bench/storage/size.py.
   EXPECT_LE(large, small + 200);
 }
 

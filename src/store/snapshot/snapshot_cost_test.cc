@@ -60,7 +60,7 @@ double CostOfYoungMail(const Site& site, std::uint64_t young_bytes) {
          static_cast<double>(mails * kYoungMailBytes);
 }
 
-// bench/size.py runs it in full size.
+// bench/storage/size.py runs it in full size.
 TEST(SnapshotCost, OfMailDeletedYoungDoesNotGrowWithTheAccounts) {
   const bool is_full = std::getenv("POSTHORN_FULL_SIZE") != nullptr;
   const Site site = is_full ? Site{1000, 1000, 512u << 20} : Site{100, 50, 64u << 20};

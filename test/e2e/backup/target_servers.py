@@ -20,7 +20,7 @@ from fixtures.peer_server import HOST, PeerServer, run_peer
 from fixtures.posthorn_node import PEERS, free_port
 from storage.volume_text import flip
 
-SSHD_USER_ID = 65534  # If root runs the tests: scripts/unpack-backup-peers.sh.
+SSHD_USER_ID = 65534  # If root runs the tests: scripts/peers/unpack-backup-peers.sh.
 
 needs_garage = unittest.skipUnless(os.path.exists(os.path.join(PEERS, "garage")),
                                    "the S3 server Garage is missing: install micromamba, then run `make peers`")

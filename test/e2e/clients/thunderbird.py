@@ -1,4 +1,4 @@
-"""Debian's Thunderbird without a screen, with a profile of its own, for one account of a node. It needs `scripts/unpack-thunderbird.sh`."""
+"""Debian's Thunderbird without a screen, with a profile of its own, for one account of a node. It needs `scripts/peers/unpack-thunderbird.sh`."""
 
 import os
 import pathlib
@@ -89,7 +89,7 @@ TRUST = """
 def why_not():
     """Why there is no Thunderbird to test with; None: there is."""
     if not os.path.exists(PROGRAM):
-        return "NO THUNDERBIRD: run scripts/unpack-thunderbird.sh"
+        return "NO THUNDERBIRD: run scripts/peers/unpack-thunderbird.sh"
     said = subprocess.run([PROGRAM, "--version"], capture_output=True, text=True, check=False).stdout
     version = int(re.search(r"(\d+)\.", said).group(1))
     if version > KNOWN_UP_TO and "POSTHORN_ANY_THUNDERBIRD" not in os.environ:

@@ -21,7 +21,7 @@ class RunClusterTest(ClusterCase):
     @contextlib.contextmanager
     def running(self):
         """What it says."""
-        with subprocess.Popen([sys.executable, os.path.join(ROOT, "tools/run_cluster.py"), self.folder], stdout=subprocess.PIPE,
+        with subprocess.Popen([sys.executable, os.path.join(ROOT, "tools/cluster/run_cluster.py"), self.folder], stdout=subprocess.PIPE,
                               text=True, start_new_session=True) as script:
             try:
                 said = ""

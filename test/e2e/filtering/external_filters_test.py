@@ -51,7 +51,7 @@ def held_for(node):
 
 
 class OtherFilters(unittest.TestCase):
-    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/unpack-peers.sh")
+    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/peers/unpack-peers.sh")
     def test_rspamd_gives_points(self):
         with Rspamd() as rspamd, Node(top=f'filter.rspamd = "{rspamd.address}"') as node:
             send(node, good("hello"))
@@ -63,7 +63,7 @@ class OtherFilters(unittest.TestCase):
             self.assertGreaterEqual(held_for(node)["rspamd"]["weight"], 20)
             self.assertEqual(rows(node, "filter", "replay")[0]["judged"], 0)
 
-    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/unpack-peers.sh")
+    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/peers/unpack-peers.sh")
     def test_a_replay_counts_the_points_of_rspamd(self):
         with Rspamd() as rspamd, Node(top=f'filter.rspamd = "{rspamd.address}"\nfilter.held_at = 8') as node:
             send(node, spam(f"{SPAM} this"))
@@ -73,7 +73,7 @@ class OtherFilters(unittest.TestCase):
             node.run("reload")
             self.assertEqual(rows(node, "filter", "replay")[0]["to_junk"], 1)
 
-    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/unpack-peers.sh")
+    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/peers/unpack-peers.sh")
     def test_rspamd_that_greylists_and_never_rejects(self):
         dns = self.enterContext(DnsServer())
         dns.add("7.2.0.192.in-addr.arpa", "PTR", "mx.remote.test")
@@ -106,7 +106,7 @@ class OtherFilters(unittest.TestCase):
         self.assertEqual((deferred.exception.smtp_code, deferred.exception.smtp_error), (451, b"4.7.1 Try again later"))
         self.assertEqual(rspamd.log().count("TEST_NO_HOSTNAME("), 1, "as a milter it is told the client's name too")
 
-    @unittest.skipUnless(has("clamd"), "no clamd; run scripts/unpack-peers.sh")
+    @unittest.skipUnless(has("clamd"), "no clamd; run scripts/peers/unpack-peers.sh")
     def test_a_virus_is_held_or_refused(self):
         with Clamd() as clamd, Node(top=f'filter.clamd = "{clamd.address}"\nfilter.others_refuse = false') as node:
             send(node, good("hello"))
@@ -123,7 +123,7 @@ class OtherFilters(unittest.TestCase):
             self.assertEqual(refused.exception.smtp_code, 550)
             self.assertIn(b"Posthorn.Test", refused.exception.smtp_error)
 
-    @unittest.skipUnless(has("opendkim"), "no opendkim; run scripts/unpack-peers.sh")
+    @unittest.skipUnless(has("opendkim"), "no opendkim; run scripts/peers/unpack-peers.sh")
     def test_a_milter_adds_a_field(self):
         with Opendkim() as opendkim, Node(top=f'filter.milters = ["{opendkim.address}"]') as node:
             body = "a long line of text\r\n" * 50_000
@@ -195,7 +195,7 @@ class FiltersThatFail(unittest.TestCase):
                 self.deliver(node)
                 self.assertGreater(bad.visits, 0)
 
-    @unittest.skipUnless(has("rspamd") and has("clamd") and has("opendkim"), "no peers; run scripts/unpack-peers.sh")
+    @unittest.skipUnless(has("rspamd") and has("clamd") and has("opendkim"), "no peers; run scripts/peers/unpack-peers.sh")
     def test_that_are_stopped_and_killed_under_load(self):
         with Rspamd() as rspamd, Clamd() as clamd, Opendkim() as opendkim, Node(top=self.config(rspamd, clamd, opendkim)) as node:
 
@@ -210,7 +210,7 @@ class FiltersThatFail(unittest.TestCase):
 
             self.deliver(node, stop_and_kill)
 
-    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/unpack-peers.sh")
+    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/peers/unpack-peers.sh")
     def test_rspamd_that_is_killed_under_load(self):
         with Rspamd() as rspamd, Node(top=f'filter.rspamd = "{rspamd.address}"\nfilter.others_wait = {WAIT}') as node:
 

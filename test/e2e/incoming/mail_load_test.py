@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.posthorn_node import ROOT, Node, free_port
 from fixtures.run_tests import run_tests
 
-sys.path.insert(0, os.path.join(ROOT, "bench"))
+sys.path.insert(0, os.path.join(ROOT, "bench/lib"))
 from load_run import command_of, load, read_ledger  # pylint: disable=wrong-import-position
 from node import BenchNode  # pylint: disable=wrong-import-position
 from servers import ORACLE, PosthornServer  # pylint: disable=wrong-import-position

@@ -28,7 +28,7 @@ from cluster_nodes import form, settle
 HOST = "mx.example.test"
 NOWHERE = "127.0.0.2"  # Nothing listens there.
 SMALL = {"volume_size": "128MiB", "segment_size": "2MiB"}
-needs_pebble = unittest.skipUnless(PEBBLE, "Pebble is missing: run scripts/unpack-peers.sh")
+needs_pebble = unittest.skipUnless(PEBBLE, "Pebble is missing: run scripts/peers/unpack-peers.sh")
 
 
 def shown(context, port, name, ip="127.0.0.1"):

@@ -12,6 +12,7 @@ from fixtures.cluster_case import run_cluster_tests
 from fixtures.organisation import Json, OrganisationCase
 from fixtures.posthorn_node import ROOT
 
+sys.path.append(os.path.join(ROOT, "tools/docs"))
 from reference_tables import generated_files
 
 

@@ -1,6 +1,6 @@
 """Posthorn on each Debian release that it supports (`make test-debian`), and the way from one to the next.
 
-Each system is minimal at first (scripts/in-debian.sh) and stays in build/debian. They share this machine's loopback,
+Each system is minimal at first (scripts/test/in-debian.sh) and stays in build/debian. They share this machine's loopback,
 where the README's ports must be free.
 """
 
@@ -24,7 +24,7 @@ SYSTEMS = pathlib.Path(ROOT, "build/debian")
 
 
 def in_debian(release, name, *command):
-    return [os.path.join(ROOT, "scripts/in-debian.sh"), str(release), name, *command]
+    return [os.path.join(ROOT, "scripts/test/in-debian.sh"), str(release), name, *command]
 
 
 @contextlib.contextmanager

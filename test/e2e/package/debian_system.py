@@ -58,7 +58,7 @@ def make_system():
 def make_package(version):
     """Returns the package's name in the new system."""
     environment = dict(os.environ, DEB_VERSION=version)
-    path = run(os.path.join(ROOT, "scripts/build-deb.sh"), POSTHORN, env=environment).stdout.split()[-1]
+    path = run(os.path.join(ROOT, "scripts/build/build-deb.sh"), POSTHORN, env=environment).stdout.split()[-1]
     shutil.copy(os.path.join(ROOT, path), SYSTEM)
     return "/" + os.path.basename(path)
 

@@ -39,7 +39,7 @@ BASE = "posthorn-test-base"
 
 
 def make_base():
-    run(os.path.join(ROOT, "scripts/in-debian.sh"), "13", "base", "true")
+    run(os.path.join(ROOT, "scripts/test/in-debian.sh"), "13", "base", "true")
     base = run("buildah", "from", "scratch").stdout.strip()
     run("buildah", "add", base, os.path.join(ROOT, "build/debian/13.tar"), "/")
     run("buildah", "config", "--env", "PATH=/usr/sbin:/usr/bin", "--env", "NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt", base)

@@ -1,4 +1,4 @@
-"""Roundcube's filter and vacation pages in Chromium, with a node behind them. Needs root and scripts/unpack-roundcube.sh."""
+"""Roundcube's filter and vacation pages in Chromium, with a node behind them. Needs root and scripts/peers/unpack-roundcube.sh."""
 
 import datetime
 import os
@@ -85,5 +85,5 @@ class Roundcube(SieveCase):
 
 if __name__ == "__main__":
     if not os.path.exists(PHP) or dovecot_server.why_not():
-        skip("Roundcube needs root, mount namespaces and scripts/unpack-roundcube.sh")
+        skip("Roundcube needs root, mount namespaces and scripts/peers/unpack-roundcube.sh")
     run_tests()

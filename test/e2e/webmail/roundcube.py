@@ -1,4 +1,4 @@
-"""Debian's Roundcube under PHP's own web server. Needs root and scripts/unpack-roundcube.sh."""
+"""Debian's Roundcube under PHP's own web server. Needs root and scripts/peers/unpack-roundcube.sh."""
 
 import contextlib
 import dataclasses

@@ -1,6 +1,6 @@
 """What the browser tests of the webmail share.
 
-With POSTHORN_WEBMAIL_FOLDER, the browser gets the webmail that `tools/build_console.py --webmail FOLDER` has written, and
+With POSTHORN_WEBMAIL_FOLDER, the browser gets the webmail that `tools/build/build_console.py --webmail FOLDER` has written, and
 not the one in the program.
 """
 

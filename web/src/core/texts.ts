@@ -1,6 +1,6 @@
 // The texts in the chosen language. Each file in texts/ is one language of the console. For the webmail, the build
 // keeps only those that it uses, adds the ones in texts/mail/, and gives each English text to the script that names it.
-// So a key must stand in the source as a whole, or with its beginning (tools/web_texts.py).
+// So a key must stand in the source as a whole, or with its beginning (tools/build/web_texts.py).
 import english from "../../texts/en.json";
 import type calendar from "../../texts/mail/calendar.en.json";
 import type contacts from "../../texts/mail/contacts.en.json";

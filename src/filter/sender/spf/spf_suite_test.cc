@@ -1,4 +1,4 @@
-// The test suite of RFC 7208, all of it: test/spf/cases.txt, which tools/spf_cases.py makes of
+// The test suite of RFC 7208, all of it: test/spf/cases.txt, which tools/test/spf_cases.py makes of
 // test/spf/rfc7208-tests.yml.
 #include <algorithm>
 #include <charconv>
