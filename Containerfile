@@ -17,7 +17,7 @@ RUN --mount=type=bind,from=build,source=/deb,target=/mnt \
     groupadd --gid 10025 posthorn && \
     useradd --uid 10025 --gid 10025 --home-dir /var/lib/posthorn --shell /usr/sbin/nologin posthorn && \
     apt-get -qq update && \
-    DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends /mnt/posthorn_*.deb poppler-data pst-utils rclone tini >/dev/null && \
+    DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends /mnt/posthorn_*.deb pst-utils rclone tini >/dev/null && \
     install -d -o posthorn -g posthorn -m 0700 /backup && \
     apt-get clean && rm -r /var/lib/apt/lists/*
 COPY --chmod=644 packaging/container/posthorn.toml /etc/posthorn/posthorn.toml

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what Posthorn needs to be built, tested, linted and measured, on Debian 12 or 13.
+# Installs what Posthorn needs to be built, tested, linted and measured, on Debian 12 or 13. It also tries on derivatives of Debian.
 # With SKIP_INSTALL=1 it does nothing, for a system on which the user has installed the equivalents.
 # Idempotent: one dpkg-query call when nothing is missing. Needs root or sudo only when something is.
 # No server is installed: servers that tests use as peers are unpacked by scripts/peers/unpack-peers.sh, beside the system.
@@ -7,11 +7,25 @@
 set -euo pipefail
 # shellcheck source=scripts/install/debian-release.sh
 source "$(dirname "${BASH_SOURCE[0]}")/debian-release.sh"
-boost=1.83
-[ "$debian_release" != 12 ] || boost=1.81
+
+# Prints those of the named packages that are installed. dpkg-query exits 1 for an unknown one, which only means that it is missing.
+installed_among() {
+  dpkg-query -W -f '${Package} ${db:Status-Status}\n' "$@" 2>/dev/null | sed -n 's/ installed$//p' || true
+}
+
+# Prints the version of Boost that is installed, or else the oldest that apt offers, or nothing if apt knows none. Only versions
+# with Boost.URL count, which Debian 12's default one lacks.
+boost_version() {
+  local names
+  names=$(installed_among 'libboost-url[0-9]*-dev')
+  [ -n "$names" ] || names=$(apt-cache pkgnames libboost-url 2>/dev/null || true)
+  sed -n 's/^libboost-url\([0-9.]\+\)-dev$/\1/p' <<<"$names" | sort -V | sed -n 1p
+}
 
 # group  package  why. A library stands here when cmake/dependencies.cmake asks for it.
 packages() {
+  local boost
+  boost=$(boost_version)
   cat <<TABLE
 build  clang-19              the compiler (g++ 12 miscompiles coroutines)
 build  lld-19                the linker
@@ -36,6 +50,7 @@ build  liburing-dev          the disk (io_uring)
 build  librocksdb-dev        the mailbox index
 build  libsqlite3-dev        the search index (FTS5)
 build  libssl-dev            TLS and digests
+build  ca-certificates       the authorities of other servers' certificates
 build  libgmime-3.0-dev      MIME text and character sets
 build  libidn2-dev           international domain names
 build  libunbound-dev        DNS
@@ -45,12 +60,14 @@ build  libcctz-dev           time zones and dates
 build  tzdata                the rules of those time zones
 build  libxml2-dev           XML in Autodiscover requests and DMARC reports
 build  libpsl-dev            registrable domains (Public Suffix List)
+build  publicsuffix          the current state of that list
 build  libpng-dev            QR codes in mail: PNG
 build  libturbojpeg0-dev     QR codes in mail: JPEG
 build  libwebp-dev           QR codes in mail: WebP
 build  libstb-dev            QR codes in mail: GIF and BMP
 build  libzxing-dev          QR codes in mail: finds and reads them
 build  poppler-utils         links and text of attached PDFs; the node runs these programs
+build  poppler-data          the character maps of Chinese, Japanese and Korean PDFs
 build  libseccomp-dev        confines the decoders of PDFs and images
 build  libre2-dev            patterns of filter rules
 build  libgoogle-perftools-dev the allocator (tcmalloc)
@@ -123,7 +140,7 @@ cluster golang-etcd-server-dev etcd's Raft library
 deb    dpkg-dev             make deb
 deb    debhelper            make deb
 systems lintian              make deb-test: the package's rules
-systems debootstrap          make deb-test, image-test and test-debian: a Debian of their own
+systems debootstrap          make deb-test, image-test, test-fresh and test-debian: a Debian of their own
 systems buildah              make image-test: builds the image
 systems umoci                make image-test: unpacks it
 systems bubblewrap           make image-test: runs it
@@ -165,47 +182,59 @@ for argument in "$@"; do
 done
 [ ${#groups[@]} -gt 0 ] || groups=(build test lint bench deb cluster)
 
-if [ $list = no ]; then
-  [ -z "${SKIP_INSTALL:-}" ] || exit 0
-  [ -n "$debian_release" ] || fail "Posthorn builds on Debian 12 and 13 for x86-64 and arm64, so on this system use the container image \
-('make image', see README.md), or install the equivalents of '$0 --list' yourself and give make the argument SKIP_INSTALL=1"
+# Prints the rows of the chosen groups.
+rows() {
+  packages | while read -r group package why; do
+    case " ${groups[*]} " in *" $group "*) printf '%-7s %-24s %s\n' "$group" "$package" "$why" ;; esac
+  done
+}
+
+# Sets missing to the packages of the chosen groups that are not installed, and missing_rows to their rows.
+find_missing() {
+  local wanted names installed row package
+  wanted=$(rows | awk '!seen[$2]++')
+  mapfile -t names < <(awk '{print $2}' <<<"$wanted")
+  installed=$(installed_among "${names[@]}")
+  missing=()
+  missing_rows=()
+  while read -r row; do
+    read -r _ package _ <<<"$row"
+    # A nodejs that is not Debian's brings npm along, and cannot stand beside Debian's.
+    if [ "$package" = npm ] && command -v npm >/dev/null; then continue; fi
+    if [[ $'\n'$installed$'\n' == *$'\n'"$package"$'\n'* ]]; then continue; fi
+    missing+=("$package")
+    missing_rows+=("$row")
+  done <<<"$wanted"
+}
+
+if [ $list = yes ]; then
+  rows
+  exit
 fi
+[ -z "${SKIP_INSTALL:-}" ] || exit 0
+[ -n "$is_like_debian" ] || fail "Posthorn builds on Debian and its derivatives for x86-64 and arm64, so on this system use the container image \
+('make image', see README.md), or install the equivalents of '$0 --list' yourself and give make the argument SKIP_INSTALL=1"
 
-wanted=()
-declare -A row_of
-while read -r group package why; do
-  case " ${groups[*]} " in *" $group "*) ;; *) continue ;; esac
-  if [ $list = yes ]; then
-    printf '%-7s %-24s %s\n' "$group" "$package" "$why"
-  elif [ -z "${row_of[$package]:-}" ]; then
-    row_of[$package]=$(printf '%-7s %-24s %s' "$group" "$package" "$why")
-    wanted+=("$package")
-  fi
-done < <(packages)
-[ $list = no ] || exit 0
-
-# dpkg-query exits 1 when it does not know a package, which only means that it is missing.
-installed=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' "${wanted[@]}" 2>/dev/null | sed -n 's/ installed$//p' || true)
-missing=()
-for package in "${wanted[@]}"; do
-  # A nodejs that is not Debian's brings npm along, and cannot stand beside Debian's.
-  if [ "$package" = npm ] && command -v npm >/dev/null; then continue; fi
-  case $'\n'$installed$'\n' in *$'\n'"$package"$'\n'*) ;; *) missing+=("$package") ;; esac
-done
+find_missing
 [ ${#missing[@]} -gt 0 ] || exit 0
-
-echo "Posthorn needs ${#missing[@]} Debian packages that are not installed (${groups[*]}):"
-for package in "${missing[@]}"; do echo "  ${row_of[$package]}"; done
+echo "Posthorn needs ${#missing[@]} packages that are not installed (${groups[*]}):"
+printf '  %s\n' "${missing_rows[@]}"
+[ -n "$debian_release" ] || echo "Only Debian 12 and 13 are tested; this system may lack some of them."
 
 as_root=()
 if [ "$(id -u)" != 0 ]; then
-  command -v sudo >/dev/null || fail "installing needs root; run this as root: apt-get install ${missing[*]}"
+  command -v sudo >/dev/null || fail "installing needs root; run this as root: $0 ${groups[*]}"
   as_root=(sudo)
 fi
-apt() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 -o Dpkg::Use-Pty=0 "$@"; }
+apt() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 -o Dpkg::Use-Pty=0 "$@"; }
 
 echo "Reading the package lists, then installing."
-apt update || fail "apt-get update failed; check the network and /etc/apt/sources.list, then run this again"
-apt install -y --no-install-recommends "${missing[@]}" >/dev/null ||
-  fail "apt-get could not install the packages above; its own message stands before this line (the security updates must be among apt's sources)"
+apt -qq update || fail "apt-get update failed; check the network and /etc/apt/sources.list, then run this again"
+find_missing # The new lists may offer another version of Boost.
+# With -qq, apt would not say which dependencies are unmet.
+if ! said=$(apt -q install -y --no-install-recommends "${missing[@]}" 2>&1); then
+  tail -n 40 <<<"$said" >&2
+  fail "apt-get could not install the packages; its own message stands before this line (the updates and security updates must be \
+among apt's sources, and on Ubuntu also universe)"
+fi
 echo "Installed ${#missing[@]} packages."

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs a command as root in a Debian of its own, which has a clone of this checkout's last commit in /src.
-# The system is build/debian/RELEASE-NAME. The first call makes it, with nothing but git and make; remove it to start afresh.
+# The system is build/debian/RELEASE-NAME. The first call makes it, with nothing but git, make and all current updates;
+# remove it to start afresh.
 # It shares this machine's network, certificate authorities, package mirrors and compiler cache.
 # Usage: in-debian.sh 12|13 NAME COMMAND...
 set -euo pipefail
@@ -30,7 +31,6 @@ make_base() {
   rm -rf "$base.new"
   mkdir -p "$base.new"
   debootstrap --variant=minbase --include=ca-certificates,git,make "$codename" "$base.new" "$(mirror Debian)" >"$base.log"
-  echo "deb $(mirror Debian-Security) $codename-security main" >>"$base.new/etc/apt/sources.list"
   echo force-unsafe-io >"$base.new/etc/dpkg/dpkg.cfg.d/unsafe-io"
   # No package may start a service: it would take this machine's ports.
   printf '#!/bin/sh\nexit 101\n' | install -m 755 /dev/stdin "$base.new/usr/sbin/policy-rc.d"
@@ -43,30 +43,40 @@ make_base() {
   rm -rf "$base.new"
 }
 
+# enter COMMAND...: replaces this shell.
+# pivot_root and not chroot, in which the kernel allows no user namespaces: tests need them.
+enter() {
+  # shellcheck disable=SC2016  # The inner shell expands these.
+  exec unshare --mount --propagation private bash -ec '
+    mount --bind "$0" "$0"
+    cd "$0"
+    mount -t proc proc proc
+    mount --rbind /dev dev
+    mount --rbind /sys sys
+    mount --bind ~/.cache/ccache root/.cache/ccache
+    pivot_root . .outside
+    hash -r
+    umount --lazy /.outside
+    mount --bind /src "$1"
+    cd "$1"
+    shift
+    exec env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"' "$system" "$workdir" "$@"
+}
+
 if [ ! -d "$system/src" ]; then
   [ -e "$base" ] || make_base
   mkdir -p "$system"
   tar -C "$system" -xf "$base"
+  printf 'deb %s %s main\n' "$(mirror Debian)" "$codename" "$(mirror Debian)" "$codename-updates" \
+    "$(mirror Debian-Security)" "$codename-security" >"$system/etc/apt/sources.list"
   git clone -q "file://$PWD" "$system/src"
 fi
 git -C "$system/src" fetch -q "file://$PWD" HEAD
 git -C "$system/src" reset -q --hard FETCH_HEAD
 cp /etc/resolv.conf /etc/hosts "$system/etc/"
 mkdir -p "$system/root/.cache/ccache" "$system/.outside" "$system$workdir" ~/.cache/ccache
-
-# pivot_root and not chroot, in which the kernel allows no user namespaces: tests need them.
-# shellcheck disable=SC2016  # The inner shell expands these.
-exec unshare --mount --propagation private bash -ec '
-  mount --bind "$0" "$0"
-  cd "$0"
-  mount -t proc proc proc
-  mount --rbind /dev dev
-  mount --rbind /sys sys
-  mount --bind ~/.cache/ccache root/.cache/ccache
-  pivot_root . .outside
-  hash -r
-  umount --lazy /.outside
-  mount --bind /src "$1"
-  cd "$1"
-  shift
-  exec env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"' "$system" "$workdir" "$@"
+if [ ! -e "$system/.upgraded" ]; then
+  (enter sh -c 'apt-get -qq update --error-on=any && apt-get -qq full-upgrade -y' </dev/null >"$system.log")
+  touch "$system/.upgraded"
+fi
+enter "$@"
