@@ -1,6 +1,5 @@
 """Ten times the objects in a /set cost at most 15 times the node's CPU time."""
 
-import math
 import os
 import sys
 import time
@@ -14,7 +13,7 @@ from jmap.writing_case import Writer, WritingCase
 # A scenario yields the name, the method and the arguments of each call to measure, and gets its answer.
 Step = tuple[str, str, Json]
 Scenario = Callable[[Writer, int, list[Json]], Iterator[Step]]
-MEASUREMENTS_MAX = 12
+RUNS = 5
 
 
 def created_ids(answers: list[Json]) -> list[str]:
@@ -74,16 +73,14 @@ class SetCost(WritingCase):
         return costs
 
     def check(self, scenario: Scenario, count: int, new_user: Callable[[], Writer]) -> None:
-        """Other work on the machine can spoil one measurement, whereas a quadratic cost shows in each."""
+        """Other work on the machine only adds CPU time, so the least time of each size is the nearest to its cost."""
+        runs = [[self.measure(scenario, new_user(), size) for size in (count // 10, count)] for _ in range(RUNS)]
         ratios: dict[str, float] = {}
-        for _ in range(MEASUREMENTS_MAX):
-            few, many = (self.measure(scenario, new_user(), size) for size in (count // 10, count))
-            for name in few:
-                print(f"{name}: {few[name] * 1000:.0f} ms for {count // 10}, {many[name] * 1000:.0f} ms for {count}")
-                ratios[name] = min(ratios.get(name, math.inf), many[name] / few[name])
-            if max(ratios.values()) <= 15:
-                return
-        self.fail(ratios)
+        for name in runs[0][0]:
+            few, many = (min(costs[name] for costs in of_size) for of_size in zip(*runs))
+            print(f"{name}: {few * 1000:.1f} ms for {count // 10}, {many * 1000:.1f} ms for {count}")
+            ratios[name] = many / few
+        self.assertEqual({name: ratio for name, ratio in ratios.items() if ratio > 15}, {})
 
     def new_colleague(self) -> Writer:
         owner, colleague = self.new_user().address, self.new_user().address
