@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tools/test/scenarios.py with a small project and the real ctest: which scenarios start first, which are left out, and which fail the lint."""
+"""scenarios.py with a small project and the real ctest: which scenarios start first, which are left out, and which fail the lint."""
 
 import os
 import pathlib
@@ -11,7 +11,8 @@ import time
 import unittest
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
-COPIED = ("tools/test/scenarios.py", "tools/test/check_skips.py", "tools/lint/new_code.py", "scripts/test/run-ctest.sh", "scripts/test/start-in-time.sh",
+COPIED = ("tools/test/scenarios.py", "tools/test/check_skips.py", "tools/lint/new_code.py",
+          "scripts/test/run-ctest.sh", "scripts/test/start-in-time.sh",
           "test/expected-skips.txt")
 MODULES = {"mail/imap": ["imap"], "mail/pop3": ["pop3"], "web/console": ["web/src"], "life/life": ["imap", "pop3", "store"],
            "storage/index": ["store/index"]}
@@ -48,7 +49,8 @@ class Scenarios(unittest.TestCase):
             name, script = path.partition("/")[2], f"test/e2e/{path}_test.py"
             self.write(script, SCRIPT)
             labels = ";".join(["scenario", *(f"module:{module}" for module in of_path)])
-            lines += [f"add_test({name} {self.root}/scripts/test/start-in-time.sh {sys.executable} {self.root}/{script} {self.root} {name})",
+            lines += [f"add_test({name} {self.root}/scripts/test/start-in-time.sh {sys.executable} "
+                      f"{self.root}/{script} {self.root} {name})",
                       f'set_tests_properties({name} PROPERTIES LABELS "{labels}" SKIP_RETURN_CODE 77)']
         self.write("build/release/CTestTestfile.cmake", "\n".join(lines) + "\n")
 

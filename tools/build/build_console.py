@@ -173,7 +173,8 @@ def source_of(lists: dict[str, Files]) -> str:
 
 
 def write_source(folder: pathlib.Path, scratch: pathlib.Path) -> None:
-    subprocess.run([str(ROOT / "scripts/install/install-npm-packages.sh"), "web", str(folder / "npm"), "--omit=dev", "--omit=optional"], check=True)
+    subprocess.run([str(ROOT / "scripts/install/install-npm-packages.sh"), "web", str(folder / "npm"), "--omit=dev", "--omit=optional"],
+                   check=True)
     bundler = Bundler(folder / "npm" / "node_modules", scratch)
     (folder / "console_files.cc").write_text(source_of({"ConsoleFiles": console_files(bundler), "WebmailFiles": webmail_files(bundler)}))
 
