@@ -1,4 +1,4 @@
-# Posthorn: a new user's two commands are `make run` and `make test`. `make help` lists the others.
+# Posthorn: a new user's two commands are `make run` and `make test`. `make help` lists the daily ones.
 # Everything made lies under build/, var/ and bench-results/.
 
 # One job for each core, as far as memory and disk allow: the numbers are the GiB of each that a job needs.
@@ -19,6 +19,7 @@ NODES ?=
 FROM ?= b5f4e977
 CONFIG ?= config/dev.toml
 IMAGE ?= posthorn
+DEBIAN ?= 12 13
 # A folder of real mail, good/SOURCE/* and spam/SOURCE/*, for the benchmarks that need it and for `make model`.
 DATA ?=
 export DATA
@@ -37,12 +38,31 @@ TOGETHER := --no-print-directory -j2 IS_PARALLEL=1
 ifndef IS_PARALLEL
 .NOTPARALLEL:
 endif
+.PHONY: help-all test-fresh test-html
 .PHONY: help run cluster test test-all test-record test-long scenarios asan-parsers build dev bench bench-warnings model profile plots docs format lint lint-record lint-all fuzz asan tsan soak life-test mutants crash-matrix cyrus-test upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
         install-build install-cluster install-test install-lint install-bench install-systems peers test-peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan \
         configure-fuzzers build-tests run-tests build-parsers release-check packaged-test sanitizers
 
-help: ## list the targets
-	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
+# The help has the comment of each target, under these headings. "Others" takes every target that no list names.
+DAILY := run cluster build dev test test-all lint format docs clean help-all
+MORE_TESTS := scenarios test-long test-record test-html fuzz asan asan-parsers tsan sanitizers crash-matrix mutants soak life-test cyrus-test
+BENCHMARKS := bench bench-% bench-warnings plots model profile
+PACKAGES := deb image man
+RELEASE_CHECKS := release-check packaged-test upgrade-test deb-test image-test test-fresh test-debian test-arm64
+DESCRIBED = $(shell sed -n 's/^\([a-z0-9%-]*\):.* \#\# .*/\1/p' Makefile)
+OTHERS = $(filter-out $(subst %,\%,$(DAILY) $(MORE_TESTS) $(BENCHMARKS) $(PACKAGES) $(RELEASE_CHECKS)),$(DESCRIBED))
+describe = for target in $(1); do sed -n "s/^$$target:.* \#\# /  make $$target\t/p" Makefile; done | expand -t 23
+
+help: ## list the daily targets
+	@$(call describe,$(DAILY))
+
+help-all: ## list all targets
+	@echo 'Daily work'; $(call describe,$(DAILY))
+	@echo; echo 'More tests'; $(call describe,$(MORE_TESTS))
+	@echo; echo 'Benchmarks and training'; $(call describe,$(BENCHMARKS))
+	@echo; echo 'Packages'; $(call describe,$(PACKAGES))
+	@echo; echo 'Before a release'; $(call describe,$(RELEASE_CHECKS))
+	@echo; echo 'Others'; $(call describe,$(OTHERS))
 
 run: install-build configure-release ## install what is missing, build, start a node in the foreground (CONFIG=config/dev.toml)
 	@$(BUILD) build/release -j $(JOBS) --target posthorn
@@ -65,7 +85,7 @@ test: install-test configure-release test-lanes ## install what is missing, buil
 test-all: install-test configure-release test-lanes ## the same, and every end-to-end scenario; the long tests run a sample
 	$(call test_tier,peers,long)
 
-test-record: ## the same; if it passes, record HEAD in .ci/last-tested-commit, from which CI counts changes (needs root)
+test-record: ## make test-all; if it passes, record HEAD in .ci/last-tested-commit, from which CI counts changes (needs root)
 	@$(MAKE) --no-print-directory test-all SKIPS=fail
 	@tools/test/scenarios.py record
 
@@ -88,7 +108,7 @@ bench: install-bench build peers ## run all benchmarks; ends with the bars that 
 bench-warnings: build ## count the impersonation warnings in a simulated month of an office
 	@build/release/src/filter_test --gtest_filter='OfficeMonth.*'
 
-bench-%: install-bench build peers ## run one benchmark: bench/NAME; bench-real and bench-overload need DATA=FOLDER
+bench-%: install-bench build peers ## run one benchmark: bench/*/NAME; bench-real and bench-overload need DATA=FOLDER
 	@scripts/test/bench.sh $*
 
 model: install-bench build ## train the general model of the spam classifier anew on DATA=FOLDER: src/filter/learn/general_model.bin
@@ -113,7 +133,7 @@ format: install-lint ## format all sources in place
 lint: install-build install-lint configure-release ## check format, layers, docs, scripts and the web console, and run clang-tidy on new code
 	@tools/lint/lint.py --jobs $(JOBS)
 
-lint-record: install-build install-lint configure-release ## the same; if it passes, record HEAD in .ci/last-linted-commit so that later runs are short
+lint-record: install-build install-lint configure-release ## make lint; if it passes, record HEAD in .ci/last-linted-commit so that later runs are short
 	@tools/lint/lint.py --jobs $(JOBS) --record
 
 lint-all: install-build install-lint configure-release ## run clang-tidy on old code too (hours)
@@ -202,6 +222,9 @@ image: ## build the container image IMAGE=posthorn with Docker, Podman or Builda
 
 image-test: install-test install-systems peers ## build the image with Buildah and run it as the README and the compose files do (needs root)
 	/usr/bin/python3 test/e2e/package/image_test.py
+
+test-fresh: install-test install-systems test-peers ## make run in a new clone on a minimal, updated DEBIAN="12 13"; the webmail must show a mail, with DATA=FOLDER a real one (needs root)
+	/usr/bin/python3 test/e2e/package/fresh_clone_test.py $(DEBIAN:%=Debian%)
 
 test-debian: install-systems ## make run, make test and make deb in a fresh Debian 12 and 13, then upgrade from one to the other (needs root; hours)
 	python3 test/e2e/package/debian_releases_test.py

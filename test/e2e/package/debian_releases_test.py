@@ -4,12 +4,9 @@ Each system is minimal at first (scripts/test/in-debian.sh) and stays in build/d
 where the README's ports must be free.
 """
 
-import contextlib
 import imaplib
 import os
-import pathlib
 import shutil
-import signal
 import smtplib
 import subprocess
 import sys
@@ -19,30 +16,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.posthorn_node import ROOT, Node, message
 from fixtures.readme import send_and_read_first_mail
 from fixtures.run_tests import run_tests
-
-SYSTEMS = pathlib.Path(ROOT, "build/debian")
-
-
-def in_debian(release, name, *command):
-    return [os.path.join(ROOT, "scripts/test/in-debian.sh"), str(release), name, *command]
-
-
-@contextlib.contextmanager
-def serving(command):
-    """From the node's welcome until Ctrl-C."""
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, start_new_session=True) as process:
-        try:
-            for line in process.stdout:
-                print(line, end="", flush=True)
-                if line.startswith("Send a mail"):
-                    break
-            else:
-                raise AssertionError(f"{' '.join(command)} ended with {process.wait()}")
-            yield
-        finally:
-            if process.poll() is None:
-                os.killpg(process.pid, signal.SIGINT)
-            process.communicate(timeout=60)
+from package.debian_releases import SYSTEMS, in_debian, serving
 
 
 def installed_program(release):
