@@ -1,6 +1,6 @@
 # Posthorn. Folder = namespace = target: src/mffs is the library posthorn_mffs and the test binary mffs_test.
 cmake_minimum_required(VERSION 3.25)
-project(posthorn VERSION 0.1.0 LANGUAGES C CXX)
+project(posthorn VERSION 0.2.0 LANGUAGES C CXX)
 
 include(cmake/toolchain_check.cmake)
 include(cmake/options.cmake)

@@ -14,6 +14,9 @@ fail() {
 
 cmake --install "$build" --component mffs --prefix "$scratch/prefix" >/dev/null
 ! grep -rqF "$PWD" "$scratch/prefix/lib/cmake" || fail "the CMake package names the checkout"
+version=$(sed -n 's/^## \([0-9.]*\).*/\1/p' CHANGELOG.md | sed -n 1p)
+grep -qF "set(PACKAGE_VERSION \"$version\")" "$scratch"/prefix/lib*/cmake/mffs/mffs-config-version.cmake ||
+  fail "its version is not $version, the newest in CHANGELOG.md"
 symbols=$(nm --demangle --defined-only "$scratch"/prefix/lib*/libmffs.a)
 grep -q ' T mffs::SimDevice::CutPowerNow' <<<"$symbols" || fail "the library lacks the simulated device"
 # Copied, so that no header is found by way of the checkout.
