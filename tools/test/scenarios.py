@@ -84,7 +84,7 @@ def run(groups: list[list[Scenario]], build: pathlib.Path, skips: str, ctest_opt
         costs = [f"set_tests_properties({scenario.name} PROPERTIES COST {len(group) - index})\n" for index, scenario in enumerate(group)]
         (folder / "CTestTestfile.cmake").write_text('subdirs("..")\n' + "".join(costs))
         names = "|".join(scenario.name for scenario in group)
-        command = [ROOT / "scripts/test/run-ctest.sh", skips, folder, "-R", f"^({names})$", *ctest_options]
+        command = [str(ROOT / "scripts/test/run-ctest.sh"), skips, str(folder), "-R", f"^({names})$", *ctest_options]
         has_failed |= subprocess.run(command).returncode != 0
         report = ElementTree.parse(folder / "report.xml")
         left_out += [test.attrib["name"] for test in report.iter("testcase") if NO_TIME in reasons_of(test)]
