@@ -29,7 +29,7 @@ class Scenarios(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         for name in COPIED:
-            (self.root / name).parent.mkdir(exist_ok=True)
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(CHECKOUT / name, self.root / name)
         for name in ("src/imap/a.cc", "src/pop3/a.cc", "src/store/index/a.cc", "src/store/a.cc", "web/src/a.ts", ".ci/run"):
             self.write(name, "old")

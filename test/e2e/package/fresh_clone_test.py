@@ -56,11 +56,15 @@ class OnARelease:
         dns = self.enterContext(DnsServer())
         dns.add("partner.test", "TXT", "v=spf1 ip4:127.0.0.0/8 -all")
         self.enterContext(self.make_run(f"POSTHORN_DNS__SERVERS={dns.server}"))
-        with smtplib.SMTP("127.0.0.1", 2525, "mx.partner.test", 60) as smtp:
+        send_and_read_first_mail()
+        with JmapClient("127.0.0.1", 2443, ALICE, PASSWORD) as client, smtplib.SMTP("127.0.0.1", 2525, "mx.partner.test", 60) as smtp:
+            earlier = client.call("Email/query")["ids"]
+
+            def new_ids():
+                return [one for one in client.call("Email/query")["ids"] if one not in earlier]
             smtp.sendmail(SENDER, [ALICE], text)
-        with JmapClient("127.0.0.1", 2443, ALICE, PASSWORD) as client:
-            wait_until(lambda: client.call("Email/query")["ids"], "the mail", 60)
-            (stored,) = client.call("Email/get", ids=client.call("Email/query")["ids"], properties=["threadId", "mailboxIds"])["list"]
+            wait_until(new_ids, "the mail", 60)
+            (stored,) = client.call("Email/get", ids=new_ids(), properties=["threadId", "mailboxIds"])["list"]
 
         self.log_in()
         self.browser.evaluate(f"location.hash = '#/folder/me/{next(iter(stored['mailboxIds']))}/{stored['threadId']}'")
@@ -68,7 +72,6 @@ class OnARelease:
         beginning = " ".join(words[:10])
         wait_until(lambda: beginning in " ".join(self.browser.evaluate(SHOWN_TEXT).split()), f"the text '{beginning}'", 60)
         print(f"The webmail shows '{subject}': {beginning}", flush=True)
-        send_and_read_first_mail()
 
     def log_in(self):
         self.use_browser("--ignore-certificate-errors", "--host-resolver-rules=MAP localhost 127.0.0.1, MAP * ~NOTFOUND")
