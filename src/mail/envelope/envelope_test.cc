@@ -43,7 +43,8 @@ TEST(Envelope, TheGoldenOneIsReadAndWritten) {
   EXPECT_EQ(DecodeEnvelope(golden).value_or(Envelope()), EnvelopeOfList());
   std::string bytes;
   Encode(EnvelopeOfList(), bytes);
-  EXPECT_EQ(bytes, golden);
+  // Version 5 adds a role and an empty note for each recipient.
+  EXPECT_EQ(bytes, '\5' + golden.substr(1) + std::string(2 * EnvelopeOfList().recipients.size(), '\0'));
 }
 
 TEST(Envelope, KeepsNoAddressOfTheOneThatWasReadBefore) {
