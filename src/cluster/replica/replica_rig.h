@@ -107,7 +107,7 @@ struct MachineKind {
 
 // What a node does about packed mail.
 enum class Packs : std::uint8_t {
-  kNothing,      // Its cluster has an older node.
+  kNothing,      // As with `volume.pack = false`.
   kWhenWritten,  // Small mail and messages for many.
   kAll,          // Large mail too, in the background.
 };

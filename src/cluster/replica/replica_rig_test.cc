@@ -288,7 +288,7 @@ Task<Result<>> ClusterRig::StartTask(Site* site, bool is_new) {
   // Removed mail may take as little room as the log allows: a 64th of the volume.
   replog::LogOptions options{
       .mailbox_partitions = 4, .queue_partitions = 2, .releasable_bytes_max = 0, .replicator = site->replicas.get()};
-  options.packs = true;
+  options.packs = site->packs != Packs::kNothing;
   options.converts_mail = site->packs == Packs::kAll;
   options.chunk_cache_bytes_max = 0;  // It would hide damage.
   site->replicas->SetVersion(1);
