@@ -106,9 +106,8 @@ Answer CheckCluster(cluster::member::Member* member, const CountAccounts* count)
   for (const auto& [partition, number] : accounts) total += number;
   std::vector<std::string> warnings = WarningsOfLosses(*member);
   if (const std::size_t all = member->map().map().MailboxPartitions(); accounts.size() < all) {
-    warnings.push_back(
-        fmt::format("the accounts of {} partitions are not counted, because their nodes are down, busy or not upgraded",
-                    all - accounts.size()));
+    warnings.push_back(fmt::format(
+        "the accounts of {} partitions are not counted, because their nodes are down or busy", all - accounts.size()));
   }
   const auto is_survived = [](const cluster::member::LossForecast& forecast) { return forecast.outage.IsNone(); };
   co_return json::object{{"survives", std::ranges::all_of(forecasts, is_survived)},

@@ -56,7 +56,7 @@ async::Task<void> AskForHealth(cluster::member::Member* member, raft::NodeId nod
   if (!line)
     found->nodes_by_warning[{"the health check did not answer in time; run `posthorn status` there", false}].insert(
         node.value());
-  // A lost link has a warning of its own, and an older version lacks the command.
+  // A lost link has a warning of its own.
   if (!line || !*line) co_return;
   if (const base::Result<json::object> answer = ParseAnswer(**line)) found->Add(node, *answer);
 }

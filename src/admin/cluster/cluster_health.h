@@ -19,7 +19,7 @@ struct ClusterHealth {
   struct Collected {
     // Those of the site, and those of each reachable node. Nodes with the same warning share one that names them all.
     std::vector<StatusWarning> warnings;
-    std::map<std::uint32_t, boost::json::object> spaces;  // By node. Older versions report none.
+    std::map<std::uint32_t, boost::json::object> spaces;  // By node.
   };
 
   std::function<std::vector<StatusWarning>()> of_node;

@@ -121,11 +121,6 @@ Answer AddHold(const AccountParts* parts, op::HoldAdd request) {
     warnings.push_back(fmt::format(
         "a removed account had this address too, and this hold does not cover it; place one on its id, {}", other.key));
   }
-  const auto silent = co_await parts->every_node->FindOlderOrSilent();
-  for (const std::uint32_t node : silent) {
-    warnings.push_back(fmt::format(
-        "node {} did not confirm the hold; if it runs an older version, it ignores holds until it is upgraded", node));
-  }
   if (!warnings.empty()) answer["warnings"] = JsonTexts(warnings);
   co_return answer;
 }

@@ -27,11 +27,6 @@ async::Task<std::vector<std::uint32_t>> EveryNode::RunAndListFailed(std::string 
   co_return (co_await RunAtAll(std::move(name), std::move(arguments))).failed;
 }
 
-// That release lacks this command.
-async::Task<std::vector<std::uint32_t>> EveryNode::FindOlderOrSilent() const {
-  return RunAndListFailed("node.storage", {});
-}
-
 async::Task<EveryNode::Outcomes> EveryNode::RunAtAll(std::string name, json::object arguments) const {
   arguments["command"] = name;
   Outcomes outcomes;

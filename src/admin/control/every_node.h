@@ -22,8 +22,6 @@ class EveryNode {
   async::Task<std::vector<boost::json::object>> Run(std::string name, boost::json::object arguments) const;
   // The same, but returns the nodes where it has not succeeded.
   async::Task<std::vector<std::uint32_t>> RunAndListFailed(std::string name, boost::json::object arguments) const;
-  // The nodes that do not confirm that they are newer than release fc27dab5, which has the same cluster version.
-  async::Task<std::vector<std::uint32_t>> FindOlderOrSilent() const;
 
   // A node without a cluster is number 0.
   std::uint32_t self() const;

@@ -165,7 +165,7 @@ Task<Result<boost::json::object>> RunAtNode(cluster::member::Cluster* cluster, r
                               .body_bytes = body_bytes};
   const auto reached =
       co_await cluster->Offer(node, {.protocol = cluster::member::kNodeCommandProtocol, .address = {}});
-  if (!reached) co_return Error(Errc::kClosed, "it cannot be reached, or runs an older Posthorn");
+  if (!reached) co_return Error(Errc::kClosed, "it cannot be reached");
   const Result<std::string> answer = co_await AskOver(reached->session.get(), &command);
   reached->session->Close();
   if (!answer) co_return Error(Errc::kClosed, "the connection to it was lost");

@@ -115,11 +115,6 @@ Answer DomainUpkeep::Rename(op::DomainRename request) {
   Result<json::object> earlier = co_await Progress(from);
   if (!accounts::IsNotFound(earlier) && (!earlier || StringIn(*earlier, "to") == to)) co_return earlier;
   ASSIGN_OR_CO_RETURN(accounts::DomainRenamePlan plan, co_await accounts::PlanDomainRename(site_, from, to));
-  // An older node would reject mail for the old name, and as the coordinator it would not finish the rename.
-  for (const std::uint32_t node : co_await world_.parts->every_node->FindOlderOrSilent()) {
-    plan.obstacles.push_back(
-        fmt::format("node {} runs an older release or does not answer; upgrade, start or remove it first", node));
-  }
   if (request.dry_run) co_return co_await AddRemainingSteps(PreviewJson(from, to, plan));
   if (!plan.obstacles.empty()) co_return Error(Errc::kExists, plan.obstacles.front());
   if (site_->addresses()->TargetOf(to) != from) CO_RETURN_IF_ERROR(co_await ForgetDomainStatistics(world_.parts, to));

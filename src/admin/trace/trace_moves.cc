@@ -20,7 +20,6 @@ namespace json = boost::json;
 
 namespace {
 
-// No older node knows these members, so it refuses the question.
 constexpr std::string_view kMovesOf = "moves_of";
 constexpr std::string_view kMovesSince = "moves_since_us";
 // The clock of the node that moved a mail may be behind that of its arrival.

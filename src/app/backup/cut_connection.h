@@ -8,11 +8,7 @@
 
 namespace app {
 
-// Errors: those of ControlClient::Connect; kDenied (only root and the node's user may), kUnsupported (the node runs an
-// older program).
+// Errors: those of ControlClient::Connect; kDenied (only root and the node's user may).
 base::Result<backup::CutClient> ConnectForCut(const std::string& socket_path);
-
-// Whether the node has refused a call because it is an older version.
-bool IsUnknownCommand(const base::Error& error);
 
 }  // namespace app

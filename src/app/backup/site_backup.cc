@@ -79,7 +79,7 @@ Result<> SiteBackup::ReadPreviousRun(const backup::RunList& runs) {
 }
 
 void SiteBackup::AddDescent(const backup::RunList& runs, backup::ServerIdentity server) {
-  std::erase(header_.hosts, "");  // A node of an older release does not tell.
+  std::erase(header_.hosts, "");  // A node that has not answered has given no name.
   server.volumes = header_.volumes;
   const backup::Lineage& lineage = runs.lineage();
   const backup::Line line = lineage.LineOf(server);

@@ -10,7 +10,6 @@
 #include <CLI/App.hpp>
 
 #include "app/backup/credential_files.h"
-#include "app/backup/cut_connection.h"
 #include "app/cli/pages.h"
 #include "backup/target/address.h"
 #include "node/config/config_environment.h"
@@ -50,10 +49,9 @@ constexpr std::array<TargetOption, 8> kTargetOptions{{
 Result<> MergeKeysOfNode(const Invocation& invocation, NodeConfig* config) {
   const Result<boost::json::object> answer = invocation.CallNode("backup.keys_in_force");
   if (!answer) {
-    // No node runs, it is an older version, or this user may not take backups anyway.
+    // No node runs, or this user may not take backups anyway.
     const Errc code = answer.error().code();
-    if (code == Errc::kClosed || code == Errc::kNotFound || IsUnknownCommand(answer.error()) || code == Errc::kDenied)
-      return {};
+    if (code == Errc::kClosed || code == Errc::kNotFound || code == Errc::kDenied) return {};
     return Error(answer.error()).In("ask the node for the [backup] keys");
   }
   ASSIGN_OR_RETURN(const NodeConfig in_force, node::ParseConfig(TextOf(*answer, "toml"), "the node's configuration"));

@@ -219,7 +219,7 @@ Result<> CommandCall::Report(const json::object& result, const std::string& line
 }
 
 void CommandCall::PrintWarnings(const json::object& result) const {
-  // A node of an earlier release does not add them itself.
+  // A command that adds up several answers passes only the counts.
   json::object complete = result;
   op::AddImpliedWarnings(&complete);
   for (const std::string& warning : TextsOf(complete, "warnings"))

@@ -98,7 +98,7 @@ Result<> ImportFrom(CommandCall* call, transfer::MailSource* source, const Impor
   boost::json::object counts = ToJson(report);
   std::string text = SummaryOfImport(report, options.is_dry_run);
   if (!options.is_live) return call->Report(counts, text);
-  // A dry run needs no account, and a coordinator of an older release cannot tell the quota.
+  // A dry run needs no account, so there may be nothing to compare with.
   Result<boost::json::object> comparison = MakeImportReport(call, report.folders, options.is_dry_run);
   if (!comparison) {
     parts.warn("there is no comparison by folder: " + Printable(comparison.error().message()));

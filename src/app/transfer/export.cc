@@ -28,10 +28,8 @@ json::object ToJson(const ExportReport& report) {
 }
 
 Result<> AddShardFolders(TransferNode* node, AccountListing* account, ExportOptions* options) {
-  const Result<json::object> answer = node->Call("user.archive_shards", {{"address", options->address}});
-  // kInvalid: the coordinator runs an older release, which spreads no archive.
-  if (!answer) return answer.error().code() == Errc::kInvalid ? Result<>() : Error(answer.error());
-  const std::vector<std::string> shards = TextsOf(*answer, "shards");
+  ASSIGN_OR_RETURN(const json::object answer, node->Call("user.archive_shards", {{"address", options->address}}));
+  const std::vector<std::string> shards = TextsOf(answer, "shards");
   std::set<std::string> own_names;
   for (const AccountMailbox& folder : account->mailboxes) own_names.insert(folder.target.name);
   for (std::size_t index = 0; index < shards.size(); ++index) {
@@ -161,7 +159,7 @@ Result<ExportRun::Group> ExportRun::NextGroup(const std::vector<TargetMail>& mai
 }
 
 Result<> ExportRun::Write(const AccountMailbox& mailbox, const Group& group, Result<ReadMails> read) {
-  // A node of an older version does not know the request: each mail is read alone.
+  // If the group could not be read, each mail is read alone.
   if (!read && transfer::IsOfConnection(read.error())) return std::move(read).error();
   for (const TargetMail* mail : group) {
     std::string* text = nullptr;

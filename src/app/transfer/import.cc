@@ -241,15 +241,9 @@ Result<ImportRun::Target> ImportRun::Prepare(const SourceFolder& folder) {
   json::object request{{"address", options_.address}, {"mailbox", folder.mailbox}};
   if (folder.uid_validity != 0) request["uid_validity"] = folder.uid_validity;
   if (folder.subscribed) request["subscribed"] = true;
+  if (SkipsLostUids()) request["skips_lost_uids"] = true;
   auto answer = node_->Call("mailbox.prepare", request);
   if (!answer) return std::move(answer).error().In(folder.mailbox);
-  // In a second call, because a coordinator of an older release does not know this argument.
-  if (folder.uid_validity != 0 && !FlagOf(*answer, "uids_kept") && SkipsLostUids()) {
-    request["skips_lost_uids"] = true;
-    auto again = node_->Call("mailbox.prepare", request);
-    if (again || again.error().code() != Errc::kInvalid) answer = std::move(again);
-    if (!answer) return std::move(answer).error().In(folder.mailbox);
-  }
   Target target{.id = TextOf(*answer, "id"),
                 .uid_validity = static_cast<std::uint32_t>(NumberOf(*answer, "uid_validity")),
                 .uid_next = static_cast<std::uint32_t>(NumberOf(*answer, "uid_next")),

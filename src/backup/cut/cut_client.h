@@ -30,8 +30,8 @@ class CutClient final : public CutSource {
   ~CutClient() override;
 
   // Gives up the previous cut, and takes a new one, with the tokens of this repository. It waits some seconds for
-  // partitions without a leader. Errors: kBusy (another backup of the site is running), kUnsupported (a node runs an
-  // older program), kTimeout (the leaders keep changing), kClosed.
+  // partitions without a leader. Errors: kBusy (another backup of the site is running), kUnsupported (a linked node
+  // refuses), kTimeout (the leaders keep changing), kClosed.
   base::Result<Cut> Take(std::string_view repository) override;
   // Whether the cut has ended early: a node needed the space, was erasing an account, or was lost.
   bool is_broken() const override;

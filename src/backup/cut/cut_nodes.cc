@@ -94,9 +94,8 @@ Task<Result<std::unique_ptr<FrameStream>>> CutNodes::Open(std::uint32_t node) {
     reached = co_await cluster->Offer(id, client);
   }
   if (is_refusal(reached))
-    co_return Error(
-        Errc::kUnsupported,
-        fmt::format("node {} refuses to take part in the backup; upgrade it if it runs an older Posthorn", node));
+    co_return Error(Errc::kUnsupported,
+                    fmt::format("node {} refuses to take part in the backup; check its log, and try again", node));
   if (!reached) co_return Error(Errc::kClosed, reached.error().message());
   auto stream = std::make_unique<FrameStream>(std::move(reached->session), std::move(reached->said));
   const Result<std::string> greeting = co_await stream->Read();

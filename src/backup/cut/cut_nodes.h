@@ -26,7 +26,7 @@ class CutNodes {
   explicit CutNodes(CutHost* host) : host_(host) {}
 
   // Takes the lease of each node that can be reached, unless it has that already.
-  // Errors: kBusy (another backup is running), kUnsupported (a node runs an older program), kInvalid (this node cannot
+  // Errors: kBusy (another backup is running), kUnsupported (a linked node refuses), kInvalid (this node cannot
   // take part in its cluster).
   async::Task<base::Result<>> Connect();
   // Ends all holds, pins and leases. Not during a call.

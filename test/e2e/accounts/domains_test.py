@@ -352,9 +352,6 @@ class FailoverDuringRenameTest(InterruptedRenameTest):
     def interrupt(self) -> None:
         coordinator = settled_server(self.nodes)
         self.kill(coordinator, self.without(self.nodes, coordinator))
-        self.node, asked = self.without(self.nodes, coordinator)[0], self.node
-        self.fails("older release or does not answer", "domain", "rename", "example.test", "c.test", "--yes")
-        self.node = asked
         coordinator.start()
         settle(self.nodes)
 

@@ -348,10 +348,7 @@ Result<json::object> AccountRestore::Finish(const AccountListing& account) {
   arguments["selection"] = admin::JsonText(source_->DescribeSelection());
   arguments["mails"] = report_.mail.imported + report_.repaired;
   if (source_->selects_all()) arguments["folders"] = MapFoldersByName(saved(), account, restored_collections_);
-  Result<json::object> rights = node_->Call("user.finish_restore", arguments);
-  // kInvalid: the coordinator runs an older release, which keeps no tombstones.
-  if (!rights && rights.error().code() == Errc::kInvalid && !plan_.current.has_tombstone()) return json::object();
-  return rights;
+  return node_->Call("user.finish_restore", arguments);
 }
 
 // The store gives a use to a mailbox that is created under the default name, and the use follows a rename. So a user's

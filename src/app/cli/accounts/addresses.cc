@@ -116,7 +116,7 @@ node::NodeConfig WithManagedDomains(const Invocation& invocation, node::NodeConf
   base::Result<admin::ControlClient> node = invocation.ConnectToNode();
   if (!node) return config;
   const node::NodeConfig own = config;
-  // A node of an older version has none.
+  // If the node does not answer, the domains of the configuration remain.
   base::Ignore(ForEachRow(&*node, {.command = "domain.list", .rows = "domains", .page_size = 1000},
                           [&](const json::object& row) {
                             if (TextOf(row, "source") == "command")

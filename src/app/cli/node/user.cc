@@ -145,7 +145,7 @@ Result<> ShowOrSetQuota(CommandCall* call) {
   RETURN_IF_ERROR(call->Node());
   if (const std::string size = call->Text("bytes_max"); !size.empty() && size != "none" && size != "default") {
     ASSIGN_OR_RETURN(const std::uint64_t bytes, base::ParseSize(size));
-    call->arguments["bytes_max"] = std::to_string(bytes);  // An older node takes only a string.
+    call->arguments["bytes_max"] = std::to_string(bytes);
   }
   ASSIGN_OR_RETURN(const json::object account, call->Call());
   const std::string used = UsedText(account, "percent");

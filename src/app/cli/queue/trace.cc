@@ -80,7 +80,7 @@ void PrintTraces(const CommandCall& call, const json::object& answer) {
 Result<> TraceMail(CommandCall* call) {
   const std::string what = call->Text("what");
   if (!what.empty()) call->arguments[what.contains('@') ? "address" : "id"] = what;
-  // A node of an older version refuses the argument.
+  // A blank subject is no criterion.
   if (mail::Trim(call->Text("subject")).empty()) call->arguments.erase("subject");
   RETURN_IF_ERROR(ParseTimeArguments(call));
   ASSIGN_OR_RETURN(const json::object answer, call->Call());
