@@ -189,8 +189,7 @@ class Client {
   async::Task<base::Result<std::optional<store::AccountValue>>> GetValue(store::AccountId account, std::string name);
   async::Task<base::Result<store::ValueListing>> ListValues(store::AccountId account, std::string prefix);
   async::Task<base::Result<store::ValueListing>> ListValuePage(store::AccountId account, store::ValueQuery query);
-  // One batch, which takes effect at most once, also if it is retried after a failover. While a node of the cluster
-  // runs an older program it fails with kUnsupported (that node leads) or kBusy.
+  // One batch, which takes effect at most once, also if it is retried after a failover.
   async::Task<base::Result<std::uint64_t>> ChangeValues(store::AccountId account,
                                                         std::vector<store::ValueChange> changes);
 

@@ -15,8 +15,8 @@ namespace gateway {
 
 // A value. Thread: any. Borrows the client. It must outlive its calls. Only FindIds() checks rights.
 //
-// Errors of all calls, beside those of the client: kNotFound (no such account), kUnsupported (a node of the cluster
-// runs an older program), kBusy (the account is still being indexed, which goes on: try again).
+// Errors of all calls, beside those of the client: kNotFound (no such account), kBusy (the account is still
+// being indexed, which goes on: try again).
 class EmailLog {
  public:
   EmailLog(Client* client, store::AccountId account) : client_(client), account_(account) {}

@@ -30,7 +30,7 @@ bool IsChange(std::uint8_t call) {
   return call < kChanges.size() && kChanges.at(call);
 }
 
-// The caller sends the bytes of a named mail if it hears that the call is unknown, as it does for an older node.
+// The caller sends the bytes of a named mail if it hears that the call is unknown.
 std::string RefusalOfMail(const Question& question, Error error) {
   const bool wants_bytes = question.named && error.code() != Errc::kNoSpace && error.code() != Errc::kReadOnly;
   return wants_bytes ? UnknownCallAnswer() : Refusal(std::move(error));

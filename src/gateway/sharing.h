@@ -56,7 +56,7 @@ struct OpenAccounts {
 async::Task<base::Result<>> IntroduceOwner(Client* client, std::string owner, std::string user);
 
 // Runs `change`, which changes the rights of store::kAnyone on the owner's mailboxes, and keeps OpenAccounts in step.
-// `grants`: it may add rights. Errors: those of `change`, kInvalid, kLimit, kUnsupported (an older node runs).
+// `grants`: it may add rights. Errors: those of `change`, kInvalid, kLimit.
 async::Task<base::Result<>> ChangeRightsOfAnyone(Client* client, store::Account owner, bool grants,
                                                  async::Task<base::Result<>> change);
 // Puts the account into the OpenAccounts of `domain`, or takes it out. Errors: kLimit.

@@ -1,4 +1,4 @@
-// The parts of a search that the caller, the leader and the fallback for an older leader share.
+// The parts of a search that the caller and the leader share.
 #pragma once
 
 #include <memory>

@@ -19,8 +19,7 @@ class Uploads {
   explicit Uploads(Mailboxes* user)
       : user_(user), blobs_(&user->client_, user->actor().account, store::BlobUse::kUpload) {}
 
-  // Whether it can be stored, as far as is known before the bytes are sent. Errors: also kUnsupported (a node of the
-  // cluster runs an older program).
+  // Whether it can be stored, as far as is known before the bytes are sent.
   base::Result<> Admit(std::uint64_t size_bytes) const;
   replog::BodyWriter NewBody() const { return blobs_.NewBody(); }
   // Returns its id.

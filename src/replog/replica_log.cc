@@ -39,7 +39,6 @@ bool ReplicaLog::SetMailboxPartitions(std::uint32_t count) {
 async::Task<void> ReplicaLog::Begin(Replicator* replicator) {
   CHECK(context_->options.replicator == nullptr);
   context_->options.replicator = replicator;
-  context_->chunks->upkeep().ReplicationBegan();
   context_->partitions.AddNotes();
   const auto is_taken = [](const Partition* partition) { return partition->leading == Leading::kTaking; };
   while (proposals_->pending_count() > 0 || std::ranges::any_of(context_->partitions.All(), is_taken)) {

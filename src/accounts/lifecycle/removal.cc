@@ -169,7 +169,6 @@ Task<Result<>> DeleteAccount(const Site* site, AccountChange* change) {
   if (mail::IsRemovedAddress(address)) co_return co_await PurgeAccount(site, change->account.id, change);
   CO_RETURN_IF_ERROR(co_await site->events->Check(Event::kPurge, change));
   CO_RETURN_IF_ERROR(co_await EndAllTenures(site, change->account));
-  // Not SetLockOf(), whose log entry a cluster with an older node refuses.
   ASSIGN_OR_CO_RETURN(store::Credentials credentials, co_await site->mail->FindCredentials(address));
   LoginState state = LoginState::Of(credentials.password_hash);
   change->was_locked = std::exchange(state.is_locked, true);

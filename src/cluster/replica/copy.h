@@ -128,7 +128,7 @@ struct Copy {
   std::optional<std::uint32_t> no_room_tick;  // The last fetch ended then, because the volume was full.
   bool is_taking_point = false;
   std::unique_ptr<replog::StateInstall> install;  // The state before those entries, as far as it has come.
-  StateCursor cursor;                    // It takes the place of that number if the state is requested in parts.
+  StateCursor cursor;                             // The part of that state to request next.
   std::uint32_t install_idle_ticks = 0;  // The install has been without a fetch for so long since it last grew.
 
   // An install outlasts an interrupted fetch, but must go before the log changes.

@@ -55,11 +55,6 @@ async::Task<void> ChunkUpkeep::Start() {
   task_.Spawn(Loop());
 }
 
-void ChunkUpkeep::ReplicationBegan() {
-  UpdateMayPack();
-  wanted_.Set();
-}
-
 async::Task<void> ChunkUpkeep::Stop() {
   CHECK(context_->stopping);
   wanted_.Set();

@@ -26,8 +26,6 @@ class ChunkUpkeep {
   void Recovered(const OwnerState& state);
   async::Task<void> Start();
   async::Task<void> Stop();
-  // A node that has packed alone stops at once, because the cluster that it joins may have older nodes.
-  void ReplicationBegan();
 
   // The chunk store's fields of a checkpoint that is being taken, and that checkpoint has become durable.
   void FillState(OwnerState* state);

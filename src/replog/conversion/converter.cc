@@ -284,7 +284,7 @@ async::Task<base::Result<>> Converter::AwaitTurn(Purpose purpose) {
 base::Result<> Converter::CheckAllowed() const {
   if (context_->latched.has_value()) return base::Error(*context_->latched);
   if (!context_->chunks->MayPack()) {
-    return base::Error(base::Errc::kUnsupported, "a node runs an older release, or the chunk index cannot be written");
+    return base::Error(base::Errc::kUnsupported, "packing has not begun, or the chunk index cannot be written");
   }
   return {};
 }
