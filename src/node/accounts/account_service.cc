@@ -43,6 +43,7 @@
 #include "node/console/console_service.h"
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
+#include "node/storage/kept_state.h"
 #include "node/version.h"
 #include "record_migrations/migrations.h"
 #include "search/indexer.h"
@@ -94,13 +95,15 @@ accounts::Notices::Sender SenderOfNotices(const Node::Parts* parts) {
 
 // Returns when the site has finished all migrations. A node that has written anything cannot join a cluster, so an
 // empty one waits.
-Task<void> MigrateRecords(const AccountService* service, const accounts::Site* site) {
+Task<void> MigrateRecords(const Node::Parts* parts, const AccountService* service) {
   constexpr std::chrono::seconds kFirstPause{1};
   constexpr std::chrono::seconds kPauseWithWarning{16};  // Just after a start, partitions may still lack their leaders.
   constexpr std::chrono::seconds kPauseMax{600};
+  // After a restart or a restore the log may look unused, because all of it is in snapshots.
+  const bool began_empty = !(co_await HasAnyAccount(parts)).value_or(false);
   for (std::chrono::seconds pause = kFirstPause;; pause = std::min(2 * pause, kPauseMax)) {
-    while (!service->IsCoordinator() || !service->HasUsedLog()) co_await async::Sleep(kFirstPause);
-    const Result<> migrated = co_await record_migrations::MigrateSite(site);
+    while (!service->IsCoordinator() || (began_empty && !service->HasUsedLog())) co_await async::Sleep(kFirstPause);
+    const Result<> migrated = co_await record_migrations::MigrateSite(service->site());
     if (migrated) co_return;
     if (pause >= kPauseWithWarning) base::LogWarning("record_migration_failed", {{"why", migrated.error().message()}});
     co_await async::Sleep(pause);
@@ -294,7 +297,7 @@ void AccountService::Start() {
   tasks_.Spawn(ExpireAuditLog());
   tasks_.Spawn(removal_expiry_.Run());
   tasks_.Spawn(WatchTenures(parts_, &site_));
-  tasks_.Spawn(MigrateRecords(this, &site_));
+  tasks_.Spawn(MigrateRecords(parts_, this));
 }
 
 Task<void> AccountService::Stop() {
