@@ -20,6 +20,7 @@ from fixtures.full_volume import noise
 from fixtures.posthorn_node import POSTHORN, ROOT, free_port, message, wait_until
 from storage import golden_cluster_backup as golden
 from storage.packing import await_packed
+from storage.reader_test import read
 from storage.volume_text import flip
 
 # tools/ is on the path by posthorn_node.
@@ -137,6 +138,59 @@ class FullRestoreTest(RestoreCase):
         self.node.start()
         self.assertEqual(self.inbox(), before)
         self.send([message("new").encode()])
+
+
+class OlderBackupTest(BackupCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.node.change_config("[deliver]", f'[deliver]\nroutes = ["* smtp:127.0.0.1:{free_port()}"]')
+        self.config = pathlib.Path(self.node.config)
+        self.with_removed_key = self.config.read_text().replace("[http]\n", '[http]\nqueue_clients = "all"\n')
+
+    def unpack_released(self) -> pathlib.Path:
+        """Returns the folder of a backup in the segment format, which has no configuration."""
+        subprocess.run(["tar", "--zstd", "-xf", os.path.join(ROOT, "test/released/fc27dab5/backup.tar.zst"), "-C", self.folder], check=True)
+        return pathlib.Path(self.folder, "backup")
+
+    def check_configuration_comes_back_without_the_key(self, folder: str) -> None:
+        self.config.unlink()
+        self.posthorn("restore", folder)
+        self.assertEqual(self.config.read_text(), self.with_removed_key.replace("queue_clients", "# queue_clients"))
+        self.node.start()
+
+    def test_its_records_are_migrated_on_a_machine_that_had_finished_all_migrations(self) -> None:
+        def await_rows(*names: str) -> None:
+            def has_all() -> bool:
+                _, found, _ = read(os.path.join(self.node.folder, "volume.mffs"))
+                return found is not None and {value["name"] for value in found["values"]}.issuperset(names)
+            wait_until(has_all, f"the rows {names}", 120)
+
+        finished = [f"migrated/{name}" for name in ("tenures", "provider-locks", "reserved-folders", "console-rules")]
+        self.node.start()
+        await_rows(*finished)
+        self.lose_the_machine()
+        self.posthorn("restore", str(self.unpack_released()))
+        self.node.start()
+        # That release has noted the rename of this address only in its audit log.
+        await_rows("tenure/erin@example.test", *finished)
+
+    def test_a_removed_key_in_a_backup_of_segments_becomes_a_comment(self) -> None:
+        folder = self.unpack_released()
+        saved = folder / "configuration" / self.config.relative_to("/")
+        saved.parent.mkdir(parents=True)
+        saved.write_text(self.with_removed_key)
+        (run,) = folder.glob("*.backup.json")
+        run.write_text(json.dumps(json.loads(run.read_text()) | {"files": [self.node.config]}))
+        self.check_configuration_comes_back_without_the_key(str(folder))
+
+    def test_a_removed_key_in_a_repository_becomes_a_comment(self) -> None:
+        self.node.start()
+        # The node saves its file as it is now, and the command needs one that it accepts.
+        accepted = shutil.copy(self.config, self.folder)
+        self.config.write_text(self.with_removed_key)
+        subprocess.run([POSTHORN, "--config", accepted, "backup", self.backups], capture_output=True, check=True)
+        self.lose_the_machine()
+        self.check_configuration_comes_back_without_the_key(self.backups)
 
 
 class DamageTest(RestoreCase):
