@@ -36,7 +36,7 @@ using Converter = std::unique_ptr<UConverter, CloseConverter>;
 bool IsUtf8Name(std::string_view charset);
 // Null when ICU does not know the charset, or it says nothing: nearly everything is sent as us-ascii.
 Converter OpenConverter(std::string_view charset);
-std::string DecodeUnlabelled(std::string bytes);
+std::string DecodeUnlabelled(std::string_view bytes);
 
 }  // namespace
 
@@ -69,9 +69,9 @@ bool IsKnownCharset(std::string_view charset) {
 
 std::string ToUtf8(std::string_view bytes, std::string_view charset) {
   // Most header fields end here. The libraries would return the same bytes, but take many times as long.
-  const bool may_be_utf8 = charset.empty() || IsUtf8Name(charset);
-  if (may_be_utf8 && IsValidUtf8(bytes)) return std::string(bytes);
-  if (!IsKnownCharset(charset)) return DecodeUnlabelled(std::string(bytes));
+  const bool is_unlabelled = !IsUtf8Name(charset) && !IsKnownCharset(charset);
+  if ((is_unlabelled || IsUtf8Name(charset)) && IsValidUtf8(bytes)) return std::string(bytes);
+  if (is_unlabelled) return DecodeUnlabelled(bytes);
   Utf8Converter converter(charset);
   std::string text = converter.Add(bytes);
   text += converter.Finish();
@@ -237,14 +237,20 @@ Converter OpenConverter(std::string_view charset) {
   return U_SUCCESS(error) ? std::move(converter) : nullptr;
 }
 
-std::string DecodeUnlabelled(std::string bytes) {
-  // GMime returns a C string, in which a NUL would hide the rest of the text.
-  std::ranges::replace(bytes, '\0', ' ');
+std::string DecodeUnlabelled(std::string_view bytes) {
+  // GMime returns a C string, in which a NUL would hide the rest of the text. So each NUL passes through it as a space.
+  std::string spaced(bytes);
+  std::ranges::replace(spaced, '\0', ' ');
   SetUpGMime();
-  const std::unique_ptr<char, decltype(&g_free)> text(g_mime_utils_decode_8bit(nullptr, bytes.data(), bytes.size()),
-                                                      g_free);
+  const std::unique_ptr<char, decltype(&g_free)> decoded(
+      g_mime_utils_decode_8bit(nullptr, spaced.data(), spaced.size()), g_free);
   // GMime's iconv lets code points above U+10FFFF pass.
-  return ToUtf8(text.get(), "utf-8");
+  std::string text = ToUtf8(decoded.get(), "utf-8");
+  for (std::size_t from = spaced.find(' '), to = text.find(' '); from < spaced.size() && to < text.size();
+       from = spaced.find(' ', from + 1), to = text.find(' ', to + 1)) {
+    text[to] = bytes[from];
+  }
+  return text;
 }
 
 }  // namespace

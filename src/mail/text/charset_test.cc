@@ -51,7 +51,8 @@ TEST(ToUtf8, ReadsUnlabelledBytesAsUtf8OrWindows1252) {
                    "5 \x80\x94",
                    ""),
             "“5 €”");
-  EXPECT_EQ(ToUtf8("\xfc\0hidden"sv, ""), "ü hidden");
+  EXPECT_EQ(ToUtf8("M\xe4rz 1.exe\0\x81 rest\0"sv, ""), "März 1.exe\0? rest\0"sv);
+  EXPECT_EQ(ToUtf8("a\0b"sv, "us-ascii"), "a\0b"sv);
   EXPECT_TRUE(IsValidUtf8(ToUtf8("\xf4\x90\x80\x80 \xf8\x88\x80\x80\x80", "")));
 }
 
