@@ -102,7 +102,8 @@ std::string HeaderText(std::string_view body, TextRules rules) {
 }
 
 bool IsReadableCharset(std::string_view charset) {
-  return mail::EqualsIgnoreCase(charset, "us-ascii") || mail::IsKnownCharset(mail::WidestCharset(charset));
+  const std::string_view widest = mail::WidestCharset(charset);
+  return mail::EqualsIgnoreCase(widest, "us-ascii") || mail::IsKnownCharset(widest);
 }
 
 }  // namespace jmap

@@ -87,7 +87,8 @@ std::string Utf8ContentType(const MimePart& fields) {
 TextPart::TextPart(const RawPart* raw)
     : raw_(raw), encoded_(raw->body), label_(ValueOfParameter(raw->fields.parameters, "charset")) {
   if (raw->is_delimited && encoded_.ends_with("\r\n")) encoded_.remove_suffix(2);  // RFC 2046 §5.1.1.
-  if (IsKnownCharset(label_) && !EqualsIgnoreCase(label_, "utf-8")) charset_ = WidestCharset(label_);
+  const std::string_view widest = WidestCharset(label_);
+  if (IsKnownCharset(widest) && !EqualsIgnoreCase(label_, "utf-8")) charset_ = widest;
   bytes_ = TransferDecoder(raw->fields.transfer_encoding).Add(encoded_);
   text_ = charset_.empty() ? bytes_ : ToUtf8(bytes_, charset_);
 }

@@ -40,6 +40,8 @@ std::string_view WidestCharset(std::string_view charset) {
   // As browsers read these labels (WHATWG Encoding §4.2).
   static constexpr auto kSupersets = std::to_array<std::pair<std::string_view, std::string_view>>({
       {"utf8", "utf-8"},
+      {"ascii", "us-ascii"},
+      {"ansi_x3.4-1968", "us-ascii"},  // The C locale's name of ASCII, with which cron labels any output.
       {"latin1", kWestern},
       {"iso-8859-1", kWestern},
       {"iso-8859-9", "windows-1254"},

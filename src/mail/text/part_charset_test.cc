@@ -39,6 +39,8 @@ TEST(PartConverter, FollowsTheLabelsHoweverTheTextIsCut) {
       {"+/v8 is no mark", "us-ascii", ""},
       {japanese, "utf-8", ""},
       {japanese, "utf-8", "utf-8"},
+      {"● backup.service: Größe 5 GB", "utf-8", "ANSI_X3.4-1968"},
+      {western, "windows-1252", "ascii"},
       {japanese, "gb18030", "gb2312"},
       {western, "windows-1252", "unknown-8bit"},
       {western, "windows-1252", "iso-8859-1"},

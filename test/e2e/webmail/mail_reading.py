@@ -78,6 +78,8 @@ def content_of(part: email.message.Message) -> bytes:
 
 def text_of(part: email.message.Message) -> str:
     label = part.get_content_charset() or "us-ascii"
+    if label in ("ascii", "ansi_x3.4-1968"):
+        label = "us-ascii"
     if label == "us-ascii" and part.get_content_subtype() == "html":
         meta = re.search(rb"""<meta[^>]*charset\s*=["'\s]*([\w-]+)""", content_of(part)[:1024], re.I)
         label = meta[1].decode().lower() if meta else label
