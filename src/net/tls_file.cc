@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <fstream>
 #include <initializer_list>
 #include <iterator>
 #include <memory>
@@ -32,7 +31,6 @@ constexpr std::string_view kKeyAlone =
     "has a private key and no certificate: are the two files swapped? Name the certificate's here";
 constexpr std::string_view kCertificateAlone =
     "has a certificate and no private key: are the two files swapped? Name the key's here";
-constexpr std::size_t kBytesLooked = 1u << 20;  // A chain has some KiB, a bundle of authorities 200.
 
 std::string_view NameOf(TlsFileKind kind) {
   return kind == TlsFileKind::kCertificate ? "certificate" : "private key";
@@ -45,14 +43,6 @@ std::string Argument(const std::string& path) {
   std::string quoted = "'";
   for (const char c : path) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return quoted + "'";
-}
-
-std::string ReadBeginning(const std::string& path) {
-  std::string bytes(kBytesLooked, '\0');
-  std::ifstream file(path, std::ios::binary);
-  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  bytes.resize(static_cast<std::size_t>(file.gcount()));
-  return bytes;
 }
 
 // What OpenSSL makes of the bytes in DER, read by `read`.
@@ -181,7 +171,7 @@ Result<> CheckTlsFile(TlsFileKind kind, const std::string& path) {
 }
 
 Error TlsFileError(TlsFileKind kind, const std::string& path, std::string_view reason) {
-  const std::string bytes = ReadBeginning(path);
+  const std::string bytes = ReadPemFile(path).value_or("");
   const std::string file = Argument(path);
   Finding finding = InUtf16(bytes, file);
   if (!finding) finding = InDer(kind, bytes, file);
@@ -195,8 +185,8 @@ Error TlsFileError(TlsFileKind kind, const std::string& path, std::string_view r
 }
 
 Error TlsPairError(const std::string& certificate, const std::string& key) {
-  const auto keys = ParsePrivateKeys(ReadBeginning(key));
-  const auto chain = ParseCertificates(ReadBeginning(certificate)).value_or(std::vector<Owned<X509>>());
+  const auto keys = ParsePrivateKeys(ReadPemFile(key).value_or(""));
+  const auto chain = ParseCertificates(ReadPemFile(certificate).value_or("")).value_or(std::vector<Owned<X509>>());
   const auto own = std::ranges::find_if(chain, [&](const Owned<X509>& one) {
     return keys.has_value() && X509_check_private_key(one.get(), keys->front().get()) == 1;
   });
