@@ -11,7 +11,7 @@ namespace search {
 
 // The structure of a larger message comes from mail::StructureScanner.
 inline constexpr std::size_t kWholeMessageBytesMax = 256u << 10;
-// A text part is decoded in pieces of this size. Where a part does not name its charset, the pieces affect the guess.
+// A text part is decoded in pieces of this size.
 inline constexpr std::size_t kTextPieceBytes = 64u << 10;
 
 inline constexpr std::size_t kMessageTextBytesMax = 8u << 20;

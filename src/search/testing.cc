@@ -64,7 +64,7 @@ std::string RandomMail::Part(int depth) {
     case 0:
       return "Content-Type: text/html; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\n\r\n" +
              base::EncodeBase64("<p>" + Text(20)) + "\r\n";
-    case 1:  // The first word is "Größe" in Latin-1, which makes the rest Latin-1 too.
+    case 1:  // The first word is "Größe" in windows-1252, in which the rest may then be read too.
       texts_.emplace_back("Größe");
       return "\r\nGr\xf6\xdf"
              "e " +

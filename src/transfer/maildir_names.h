@@ -33,7 +33,7 @@ FolderLevels LevelsOfFolder(std::string_view folder, MaildirLayout layout);
 // have (too long, "cur") gets one of letters and digits, which does not lead back: LevelsOfFolder tells another name.
 std::string FolderOfMailbox(std::string_view mailbox, MaildirLayout layout);
 
-// One level of a name from modified UTF-7; what is none is taken as it is, in UTF-8 or Latin-1.
+// One level of a name from modified UTF-7; what is none is taken as it is, in UTF-8 or windows-1252.
 std::string DecodeLevel(std::string_view level);
 std::string EncodeLevel(std::string_view level);
 // As FolderOfMailbox makes it for names that cannot be files.

@@ -51,7 +51,8 @@ void ReadScriptFile(const base::Descriptor& folder, const std::filesystem::path&
                     SieveFolder* out) {
   auto bytes = ReadWhole(folder.get(), path.filename(), kScriptFileBytesMax);
   if (bytes) {
-    // Dovecot does not check the encoding, and old scripts are in Latin-1.
+    // Dovecot does not check the encoding, and old scripts are in Latin-1. TextOfFile would change CRLF,
+    // and an exported script would then differ from the stored one.
     out->scripts[name] = mail::ToUtf8(mail::SavedText(*std::move(bytes)), "");
   } else {
     out->faults.push_back(path.string() + ": " + bytes.error().message());

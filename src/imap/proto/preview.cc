@@ -89,9 +89,9 @@ void ReadUntilFull(const mail::MimePart& part, std::string_view body, const Prev
   for (std::size_t at = 0; at < body.size() && !preview.is_full(); at += kStepBytes) {
     reader->Add(decoder.Add(body.substr(at, kStepBytes)));
   }
-  // The decoder holds back much text while it chooses the charset. A character that is cut off becomes up to six bytes.
+  // The decoder may hold back several KiB. A character that is cut off becomes up to eight bytes as windows-1252.
   const std::string rest = decoder.Finish();
-  const std::size_t doubtful_bytes = body.size() == part.body.size ? 0 : std::min<std::size_t>(rest.size(), 6);
+  const std::size_t doubtful_bytes = body.size() == part.body.size ? 0 : std::min<std::size_t>(rest.size(), 8);
   reader->Add(base::CutText(rest, rest.size() - doubtful_bytes));
 }
 
