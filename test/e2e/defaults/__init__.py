@@ -1,0 +1,1 @@
+"""End-to-end tests of a site that changes no setting."""
