@@ -1,6 +1,7 @@
 """A site that changes no setting: the file of the installation guide, and then `posthorn setup`.
 
 Only its surroundings differ: the folder, the ports, the volume's size, the DNS, and the server that takes all outgoing mail.
+When root runs the tests, the node runs as nobody, who must be able to reach any file that a test names.
 """
 
 import contextlib
@@ -68,7 +69,7 @@ class DefaultSite(NodeProcess):
         guide = keys_of_the_guide()
         surroundings = {key: ["127.0.0.1:0"] for key in guide if ".listen" in key} | {
             "data_folder": folder, "volume.size": "256MiB", "mail.alias_files": [], "dns.servers": [self.dns.server],
-            "proxy.networks": [BALANCER], "deliver.routes": [f"* smtp:127.0.0.1:{self.far.port}"]}
+            "run_as": "nobody", "proxy.networks": [BALANCER], "deliver.routes": [f"* smtp:127.0.0.1:{self.far.port}"]}
         lines = [f"{key} = {json.dumps(value)}\n" for key, value in (guide | surroundings | (keys or {})).items()]
         super().__init__(folder, "".join(lines) + tables)
 
