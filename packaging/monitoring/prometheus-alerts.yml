@@ -326,7 +326,7 @@ groups:
         expr: sum without (outcome) (increase(posthorn_filter_others_total{outcome=~"failed|silent|not_asked"}[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: Mail at {{ $labels.instance }} was scored without an external filter ({{ $labels.filter }}).
+          summary: Mail at {{ $labels.instance }} was not checked by an external filter ({{ $labels.filter }}).
           description: Check that the filter is running and answers within `filter.others_wait`.
           guide: spam.md, "Add Rspamd, ClamAV or a milter"
 

@@ -11,7 +11,7 @@ namespace {
 using ::testing::HasSubstr;
 
 // A mail that nobody can read again is one of a command, and no client waits for it.
-TEST(OtherFilters, AreAskedAboutMailFromOutsideThatTheyCanReadAndMissedByNobody) {
+TEST(OtherFilters, AreAskedAboutMailFromOutsideThatTheyCanRead) {
   asio::io_context context{1};
   const base::SystemClock clock;
   base::MetricsRegistry registry;
@@ -29,7 +29,7 @@ TEST(OtherFilters, AreAskedAboutMailFromOutsideThatTheyCanReadAndMissedByNobody)
     guests::TextBytes mail(text);
     if (row.can_read) inspection->ReadFrom(&mail);
     const Judgement judgement = async::RunTask(context, inspection->End());
-    EXPECT_EQ(judgement.verdict.cls, mail::Class::kNormal);
+    EXPECT_EQ(judgement.is_deferred, row.asked > 0);
     EXPECT_THAT(registry.Render(), HasSubstr("posthorn_filter_others_total{filter=\"clamd\",outcome=\"failed\"} " +
                                              std::to_string(row.asked)));
   }

@@ -15,6 +15,7 @@
 #include "filter/attachments/attached_links.h"
 #include "filter/client_address.h"
 #include "filter/external/reasons.h"
+#include "filter/floor.h"
 #include "filter/inquiry.h"
 #include "filter/recipient_judge.h"
 #include "filter/reputation/campaign_copies.h"
@@ -91,6 +92,7 @@ class RunningInspection final : public Inspection {
         world_(world),
         guests_(std::move(guests)),
         id_(arrival.id),
+        is_of_user_(!arrival.account.empty()),
         is_queued_(arrival.is_queued),
         is_trial_(arrival.is_trial),
         is_judged_anew_(arrival.is_trial || (is_queued_ && arrival.cls != mail::Class::kUnjudged)),
@@ -228,7 +230,7 @@ class RunningInspection final : public Inspection {
     const Mail& mail = inquiry_->mail();
     mail::Verdict& verdict = judgement->verdict;
     guests::EnforceSpamMark(rules_->suspect_from, &verdict);
-    std::string refusal = RefusalOf(mail.known, verdict);
+    std::string refusal = RefusalOf(mail.known);
     // Who is in the queue can be refused by nobody any more.
     const bool is_refused_too_late = is_queued_ && !refusal.empty();
     verdict.cls = is_held || is_refused_too_late ? mail::Class::kHeld : ClassOf(verdict, mail.known);
@@ -238,10 +240,13 @@ class RunningInspection final : public Inspection {
     if (is_for_traps_only && verdict.cls == mail::Class::kHeld) verdict.cls = mail::Class::kSuspect;
     if (!is_queued_ && !refusal.empty()) judgement->refusal = std::move(refusal);
     // Reputation counts for all users, so what one of them knows must not worsen it. It only withholds a good one.
+    // The same holds for a floor, because an honest forwarder also passes on mail that fails DMARC.
     const bool is_spam_for_all = IsSpam(verdict.cls);
     if (is_spam_for_all) LearnReputation(verdict);
+    const std::vector<Floor> floors = is_of_user_ ? std::vector<Floor>() : FloorsOf(mail);
+    for (const Floor& floor : floors) RaiseToFloor(floor, rules_->suspect_from, &verdict);
     const RecipientJudge::Outcome personal = JudgeForRecipients(*judgement, &verdict);
-    if (!is_spam_for_all && !personal.has_impersonation) LearnReputation(verdict);
+    if (!is_spam_for_all && floors.empty() && !personal.has_impersonation) LearnReputation(verdict);
     judgement->fields = SenderFields(mail, rules_->server) + mail::MakeVerdictFields(verdict, rules_->suspect_from) +
                         personal.personal_fields;
     if (!judgement->changes.removed.empty()) judgement->fields_if_left = FieldsIfLeft(verdict);
@@ -297,13 +302,13 @@ class RunningInspection final : public Inspection {
   }
   // By a rule of the operator, or since he follows what domains ask for. With its name, so that whoever is refused by
   // mistake can say what to mend.
-  std::string RefusalOf(const Findings& known, const mail::Verdict& verdict) const {
+  std::string RefusalOf(const Findings& known) const {
     if (!known.refused_by.empty()) {
       return "5.7.1 This server refuses such mail, by its rule " + known.refused_by;
     }
     const bool is_unwanted = known.dmarc && known.dmarc->state == sender::Dmarc::State::kFail &&
                              known.dmarc->policy == sender::Dmarc::Policy::kReject;
-    if (!rules_->enforces_dmarc || !is_unwanted || PointsOfReason(verdict, kTrustedRelayReason) < 0) return {};
+    if (!rules_->enforces_dmarc || !is_unwanted || known.relay != Relay::kNone) return {};
     return fmt::format(
         "5.7.1 Neither SPF nor DKIM proves that this is from {}, whose policy is to reject such mail (DMARC)",
         known.dmarc->domain);
@@ -350,6 +355,7 @@ class RunningInspection final : public Inspection {
   const Filter::World* world_;
   std::shared_ptr<guests::ExternalFilters> guests_;
   std::string id_;
+  bool is_of_user_;
   bool is_queued_;
   bool is_trial_;
   bool is_judged_anew_;                       // Nothing is learned from a mail twice, and it is counted once.

@@ -1,5 +1,5 @@
 // Filter: the judge that looks at mail from strangers. Steps find reasons for and against a mail; their weights add up
-// to its score, and the score makes its class.
+// to its score, and the score makes its class, unless a proven fact sets a floor above it.
 #pragma once
 
 #include <chrono>

@@ -26,6 +26,13 @@
 
 namespace filter {
 
+// What explains a DMARC failure (trusted_relay.h).
+enum class Relay : std::uint8_t {
+  kNone,
+  kKnown,   // A list or forwarder that the recipients know has passed the mail on. Its author stays unverified.
+  kSealer,  // A trusted ARC sealer has seen it pass DMARC.
+};
+
 // What steps have found out.
 struct Findings {
   std::vector<mail::Reason> reasons{};
@@ -46,6 +53,13 @@ struct Findings {
   // By which the mail is found when its campaign becomes known. Nothing: other users' reports do not count against it.
   std::optional<learn::Sketch> sketch{};
 
+  // These decide the floors (floor.h).
+  std::vector<std::string> own_author_domains{};  // The domains in From that are ours, or below one of ours.
+  std::optional<std::string> program{};           // The name of an attachment that is a program or has one in it.
+  bool is_header_cut = false;                     // It goes on beyond Mail::kTextBytesMax.
+  bool is_known_to_a_recipient = false;           // The sender is proven, and allowlisted or a correspondent.
+  Relay relay = Relay::kNone;
+
   void Add(std::string_view name, double weight, std::string detail = {}) {
     reasons.push_back({.name = std::string(name), .weight = weight, .detail = std::move(detail)});
   }
@@ -61,6 +75,11 @@ struct Findings {
     is_sender_trusted = is_sender_trusted || others.is_sender_trusted;
     points_of_rules += others.points_of_rules;
     if (others.sketch) sketch = others.sketch;
+    std::ranges::move(others.own_author_domains, std::back_inserter(own_author_domains));
+    if (others.program) program = std::move(others.program);
+    is_header_cut = is_header_cut || others.is_header_cut;
+    is_known_to_a_recipient = is_known_to_a_recipient || others.is_known_to_a_recipient;
+    relay = std::max(relay, others.relay);
   }
 };
 

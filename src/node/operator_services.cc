@@ -47,6 +47,7 @@
 #include "node/filter/recipient_checks.h"
 #include "node/health/health_checks.h"
 #include "node/health/process_metrics.h"
+#include "node/health/virus_scanner.h"
 #include "node/node_parts.h"
 #include "node/sessions/services.h"
 #include "node/sieve/sieve_service.h"
@@ -145,7 +146,10 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
 }
 
 async::Task<std::vector<admin::StatusWarning>> LookupsForStatus(Node::Parts* parts) {
-  co_return AsWarnings(co_await FindWarnings(parts));
+  std::vector<admin::StatusWarning> warnings = AsWarnings(co_await FindWarnings(parts));
+  if (auto trouble = co_await FindVirusScannerTrouble(parts))
+    warnings.push_back({.key = "filter.clamd", .text = *std::move(trouble)});
+  co_return warnings;
 }
 
 async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts) {

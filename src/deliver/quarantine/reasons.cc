@@ -22,6 +22,7 @@ constexpr PlainWords kPlainWords[] = {
     {"script_attached", "Its attachment would run a program when you open it."},
     {"parts_unread", "Not all of its attachments can be checked."},
     {"attachment_unread", "One of its attachments cannot be checked for links."},
+    {"virus_scan_skipped", "It is too large to be checked for viruses."},
     {"text_unread", "It is too long to be checked completely."},
     {"own_domain", "It claims to be from one of our own users, but the sender did not log in."},
     {"dmarc_fail", "Its sender could not be verified."},

@@ -88,7 +88,7 @@ FileKind KindOfEntry(const decoder::ArchivedFile& file) {
   const bool is_in_folder = file.name.find_first_of("/\\") != std::string_view::npos;
   const bool runs = IsAmong(kRunNames, ending) || IsAmong(kDiskImageNames, ending);
   if (runs && !(is_in_folder && IsAmong(kSourceNames, ending))) {
-    return {"program_in_archive", kProgram, fmt::format("has \"{}\" in it", file.name)};
+    return {"program_in_archive", kProgram, fmt::format("has \"{}\" in it", file.name), true};
   }
   if (file.is_encrypted) return {"encrypted_archive", kPackedAgain, "has a password"};
   if (!is_in_folder && IsAmong(kArchiveNames, ending)) {
@@ -98,9 +98,9 @@ FileKind KindOfEntry(const decoder::ArchivedFile& file) {
 }
 
 FileKind KindOfArchive(const decoder::Archive& archive) {
-  if (HasMacros(archive)) return {"macros_attached", kMacros, "has macros"};
   FileKind worst;
   if (archive.hides_names) worst = {"encrypted_archive", kPackedAgain, "has a password"};
+  if (HasMacros(archive)) worst = {"macros_attached", kMacros, "has macros"};
   for (const decoder::ArchivedFile& file : archive.files) {
     FileKind kind = KindOfEntry(file);
     if (kind.points > worst.points) worst = std::move(kind);
@@ -111,11 +111,11 @@ FileKind KindOfArchive(const decoder::Archive& archive) {
 FileKind KindByBytes(std::string_view bytes) {
   for (const Magic& magic : kMagics) {
     if (bytes.size() <= magic.offset || !bytes.substr(magic.offset).starts_with(magic.bytes)) continue;
-    return {magic.reason, magic.points, std::string(magic.what)};
+    return {magic.reason, magic.points, std::string(magic.what), magic.points == kProgram};
   }
-  if (IsWindowsProgram(bytes)) return {"program_attached", kProgram, "is a Windows program"};
-  if (IsInstaller(bytes)) return {"program_attached", kProgram, "installs a Windows program"};
-  if (IsHtmlApplication(bytes)) return {"script_attached", kScript, "is a page that runs as a program"};
+  if (IsWindowsProgram(bytes)) return {"program_attached", kProgram, "is a Windows program", true};
+  if (IsInstaller(bytes)) return {"program_attached", kProgram, "installs a Windows program", true};
+  if (IsHtmlApplication(bytes)) return {"script_attached", kScript, "is a page that runs as a program", true};
   if (HasOldMacros(bytes)) return {"macros_attached", kMacros, "has macros"};
   if (const auto archive = decoder::ReadArchive(bytes)) return KindOfArchive(*archive);
   return {};
@@ -123,7 +123,8 @@ FileKind KindByBytes(std::string_view bytes) {
 
 FileKind KindByName(std::string_view name) {
   const std::string ending = mail::FileNameEnding(name);
-  if (IsAmong(kRunNames, ending)) return {"script_attached", kScript, "would run"};
+  // Harmless files are named after a domain or a Content-ID. A real program of that name is found by its bytes.
+  if (IsAmong(kRunNames, ending)) return {"script_attached", kScript, "would run", ending != "com"};
   if (IsAmong(kDiskImageNames, ending)) return {"disk_image_attached", kDiskImage, "is a disk image"};
   if (IsAmong(kMacroNames, ending)) return {"macros_attached", kMacros, "has macros"};
   return {};
@@ -134,6 +135,7 @@ FileKind KindByName(std::string_view name) {
 FileKind KindOfFile(std::string_view name, std::string_view bytes) {
   FileKind by_bytes = KindByBytes(bytes);
   FileKind by_name = KindByName(name);
+  by_name.is_program = by_bytes.is_program = by_name.is_program || by_bytes.is_program;
   return by_name.points > by_bytes.points ? std::move(by_name) : std::move(by_bytes);
 }
 

@@ -11,6 +11,8 @@ struct FileKind {
   std::string_view reason{};  // "program_attached".
   double points = 0;
   std::string what{};  // For people, behind the file's name: "is a Windows program".
+  // A double click runs it, or a file in it. This may be so although `reason` names something with more points.
+  bool is_program = false;
 };
 
 // `bytes` are the first ones of the file, as many as there are. Pure functions of hostile bytes, linear.

@@ -138,6 +138,7 @@ TEST(FileKind, OfAnArchiveIsThatOfItsWorstFile) {
       {Zip({{.name = "a.txt", .size_follows = true}, {.name = "b.iso"}}), "program_in_archive", "has \"b.iso\" in it"},
       {Zip({{.name = "bills/"}, {.name = "bills/may.scr"}}), "program_in_archive", "has \"bills/may.scr\" in it"},
       {Zip({{.name = "tool/src/index.js"}}), "", ""},
+      {Zip({{.name = "xl/vbaProject.bin"}, {.name = "a.exe"}}), "program_in_archive", "has \"a.exe\" in it"},
       {Zip({{.name = "a.txt", .is_encrypted = true}}), "encrypted_archive", "has a password"},
       {Zip({{.name = "a.exe", .is_encrypted = true}}), "program_in_archive", "has \"a.exe\" in it"},
       {Zip({{.name = "more.zip"}}), "archive_in_archive", "has \"more.zip\" in it"},
@@ -176,7 +177,7 @@ TEST(FileKind, IsKnownByTheNameWhereTheBytesSayNothing) {
   for (const auto& [name, reason] : rows) EXPECT_EQ(KindOfFile(name, "text").reason, reason) << name;
 }
 
-// A password, or macros, are as common in companies as elsewhere: without another reason the mail goes to the INBOX.
+// A password, or macros, are as common in companies as elsewhere, and correspondents send each other programs.
 TEST(FileKind, AloneMakesNoMailSuspect) {
   for (const std::string& bytes : {kRar5Program, kRar5Encrypted, "vhdxfile"s}) {
     EXPECT_LT(KindOfFile("a.exe", bytes).points, 6);

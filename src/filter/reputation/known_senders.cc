@@ -95,6 +95,11 @@ void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findi
     findings->is_sender_known = true;
   }
   AddRelay(mail, senders, findings);
+  if (mail.known.program) {
+    const Identity vouched{.address = author.address,
+                           .is_proven = author.is_proven || findings->relay == Relay::kSealer};
+    findings->is_known_to_a_recipient = IsKnownToAny({vouched, senders.back()}, mail.accounts);
+  }
   const std::string& domain = findings->proven_domain.emplace(ReputationNameOf(senders));
   const Origin origin =
       IsFromSharedServer(senders.back()) ? Origin{.domain = domain} : OriginOf(mail.client_ip, mail.helo, domain);
@@ -136,11 +141,14 @@ bool KnownSenders::IsCorrespondent(std::string_view account, const Identity& aut
          IsSavedContact(account, author);
 }
 
-// One recipient who knows the sender is enough: a mail has one verdict, and that recipient must not lose it.
 bool KnownSenders::IsTrusted(const Identities& senders, std::span<const std::string> accounts) const {
   const std::string_view domain = ReputationNameOf(senders);
   if (domain.empty()) return false;
-  if (known::HasGoodRecord(reputation_, domain, Now())) return true;
+  return known::HasGoodRecord(reputation_, domain, Now()) || IsKnownToAny(senders, accounts);
+}
+
+// One recipient who knows the sender is enough: a mail has one verdict, and that recipient must not lose it.
+bool KnownSenders::IsKnownToAny(const Identities& senders, std::span<const std::string> accounts) const {
   if (accounts.empty()) return FindFor({}, senders) == Listed::kGood;
   return std::ranges::any_of(accounts, [&](const std::string& account) {
     return FindFor(account, senders) == Listed::kGood || IsCorrespondent(account, senders.front());
@@ -197,8 +205,10 @@ void KnownSenders::AddRelay(const Mail& mail, const Identities& senders, Finding
   if (const std::string sealer = domain_lists_ ? FindVouchingSealer(mail, *domain_lists_) : ""; !sealer.empty()) {
     const double points = of_dmarc + points_of("spf_fail") + points_of("spf_softfail") + points_of("own_domain");
     findings->Add(kTrustedRelayReason, -points, "it passed DMARC at " + sealer);
+    findings->relay = Relay::kSealer;
   } else if (const std::string relay = of_dmarc > 0 ? FindKnownRelay(mail, senders) : ""; !relay.empty()) {
     findings->Add(kTrustedRelayReason, -of_dmarc, "it came through " + relay);
+    findings->relay = Relay::kKnown;
   }
 }
 

@@ -187,6 +187,7 @@ class KnownSenders {
   Listed FindFor(std::string_view user, const Identities& senders) const;
   std::optional<known::Opinion> FindInFiles(const std::string& address) const;
   bool IsTrusted(const Identities& senders, std::span<const std::string> accounts) const;
+  bool IsKnownToAny(const Identities& senders, std::span<const std::string> accounts) const;
   bool IsCorrespondent(std::string_view account, const Identity& author) const;
   std::size_t CountFriends(const Mail& mail, const Identity& author) const;
   void LearnDelivered(std::string_view message, bool is_spam, float weight,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <vector>
 
 #include "filter/sender/authentication_results.h"
 #include "mail/address/address.h"
@@ -22,6 +23,12 @@ std::string_view PropertyOf(const AuthenticationResults::Entry& entry, std::stri
 bool HaveOneOwner(std::string_view domain, std::string_view other) {
   const std::string registered = mail::RegistrableDomain(domain);
   return !registered.empty() && registered == mail::RegistrableDomain(other);
+}
+
+// The domain that an entry of SPF or DKIM is about. Empty for other entries.
+std::string_view CheckedDomainOf(const AuthenticationResults::Entry& entry) {
+  if (entry.method == "dkim") return PropertyOf(entry, "d");
+  return entry.method == "spf" ? mail::DomainOf(PropertyOf(entry, "mailfrom")) : std::string_view();
 }
 
 }  // namespace
@@ -50,10 +57,31 @@ bool IsSenderForged(std::string_view fields, std::string_view sender) {
 bool IsDomainVerified(std::string_view fields, std::string_view domain) {
   const auto results = ParseResults(mail::FindHeader(fields, "Authentication-Results").value_or(""));
   return results && std::ranges::any_of(results->entries, [domain](const AuthenticationResults::Entry& entry) {
-           if (entry.result != "pass") return false;
-           if (entry.method == "dkim") return HaveOneOwner(PropertyOf(entry, "d"), domain);
-           return entry.method == "spf" && HaveOneOwner(mail::DomainOf(PropertyOf(entry, "mailfrom")), domain);
+           return entry.result == "pass" && HaveOneOwner(CheckedDomainOf(entry), domain);
          });
+}
+
+PosterProof ProvePoster(std::string_view fields, std::string_view sender, std::string_view author) {
+  using Entry = AuthenticationResults::Entry;
+  const auto results = ParseResults(mail::FindHeader(fields, "Authentication-Results").value_or(""));
+  if (!results) return PosterProof::kNotChecked;
+  const std::vector<Entry>& entries = results->entries;
+  const auto spf = std::ranges::find(entries, "spf", &Entry::method);
+  if (spf == entries.end()) return PosterProof::kNotChecked;
+  const auto fails_dmarc = [](const Entry& entry) { return entry.method == "dmarc" && entry.result == "fail"; };
+  if (author.empty() || std::ranges::any_of(entries, fails_dmarc)) return PosterProof::kUnverified;
+  const auto is_proven_if = [&](std::string_view late_result) {
+    const auto passes = [late_result](const Entry& entry) {
+      return entry.result == "pass" || entry.result == late_result;
+    };
+    const auto vouches = [&](const Entry& entry) {
+      return passes(entry) && HaveOneOwner(CheckedDomainOf(entry), mail::DomainOf(author));
+    };
+    // No signature covers the envelope, so anybody at a member's provider could put the member's address there.
+    return (author == sender || passes(*spf)) && std::ranges::any_of(entries, vouches);
+  };
+  if (is_proven_if("pass")) return PosterProof::kVerified;
+  return is_proven_if("temperror") ? PosterProof::kUnknownForNow : PosterProof::kUnverified;
 }
 
 }  // namespace filter::sender

@@ -2,6 +2,7 @@
 // be backscatter (RFC 5321 §6.2, RFC 7208 §2.5). Pure.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 namespace filter::sender {
@@ -15,5 +16,16 @@ bool IsSenderForged(std::string_view fields, std::string_view sender);
 
 // Whether SPF or DKIM passes for a domain of the same owner, as DMARC would ask if this one had a record.
 bool IsDomainVerified(std::string_view fields, std::string_view domain);
+
+enum class PosterProof : std::uint8_t {
+  kNotChecked,  // SPF was not asked, as for a client in a private network.
+  kVerified,
+  kUnverified,
+  kUnknownForNow,  // A DNS answer is missing.
+};
+
+// Whether a mail comes from the envelope sender by which a members-only list has admitted it, and from the author that
+// the members will see. `author` is empty unless From has exactly one address. Both addresses are canonical.
+PosterProof ProvePoster(std::string_view fields, std::string_view sender, std::string_view author);
 
 }  // namespace filter::sender

@@ -33,5 +33,36 @@ TEST(ForgedSender, IsOneThatItsDomainDisowns) {
   EXPECT_FALSE(IsSenderForged("", "ann@example.org"));
 }
 
+TEST(Poster, IsProvenWithTheAuthorThatMembersSee) {
+  using enum PosterProof;
+  const struct {
+    std::string_view spf;
+    std::string_view more;
+    std::string_view author;
+    PosterProof proof;
+  } rows[] = {
+      {"pass", "dkim=none", "ann@example.org", kVerified},
+      {"pass", "dkim=none", "news@mail.example.org", kVerified},
+      {"pass", "dkim=pass header.d=example.net", "ann@example.net", kVerified},  // A service sends for her.
+      {"fail", "dkim=pass header.d=example.org", "ann@example.org", kVerified},  // It was forwarded.
+      {"fail", "dkim=pass header.d=example.org", "sam@example.org", kUnverified},
+      {"fail", "dkim=pass header.d=example.net", "ann@example.org", kUnverified},
+      {"none", "dkim=none", "ann@example.org", kUnverified},
+      {"pass", "dkim=none", "boss@example.net", kUnverified},
+      {"pass", "dkim=none", "", kUnverified},
+      {"pass", "dmarc=fail header.from=hr.example.org", "boss@hr.example.org", kUnverified},
+      {"temperror", "dkim=none", "ann@example.org", kUnknownForNow},
+      {"fail", "dkim=temperror header.d=example.org", "ann@example.org", kUnknownForNow},
+      {"fail", "dkim=temperror header.d=example.net", "ann@example.org", kUnverified},
+  };
+  for (const auto& row : rows) {
+    const std::string fields =
+        fmt::format("Authentication-Results: mx.test; spf={} smtp.mailfrom=ann@example.org; {}\r\n", row.spf, row.more);
+    EXPECT_EQ(ProvePoster(fields, "ann@example.org", row.author), row.proof) << fields << row.author;
+  }
+  for (const char* fields : {"", "Authentication-Results: mx.test; dkim=none\r\n"})
+    EXPECT_EQ(ProvePoster(fields, "ann@example.org", "ann@example.org"), kNotChecked);
+}
+
 }  // namespace
 }  // namespace filter::sender

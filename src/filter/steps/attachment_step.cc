@@ -1,5 +1,6 @@
 #include "filter/steps/attachment_step.h"
 
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -33,6 +34,7 @@ bool IsPlainText(std::string_view header) {
 struct Worst {
   FileKind kind{};
   std::string file{};
+  std::optional<std::string> program{};  // The name of the first.
 };
 
 Worst WorstOf(const MailParts& parts) {
@@ -41,7 +43,10 @@ Worst WorstOf(const MailParts& parts) {
     if (part.has_parts) continue;
     std::string name = mail::DecodeFileName(part.fields);
     FileKind kind = KindOfFile(name, part.bytes);
-    if (kind.points > worst.kind.points) worst = {.kind = std::move(kind), .file = std::move(name)};
+    if (kind.is_program && !worst.program) worst.program = name;
+    if (kind.points <= worst.kind.points) continue;
+    worst.kind = std::move(kind);
+    worst.file = std::move(name);
   }
   return worst;
 }
@@ -55,6 +60,7 @@ async::Task<void> AttachmentStep::Look(const Mail* mail, net::Resolver*, Finding
   const MailParts& parts = mail->parts;
   if (parts.is_whole() && IsPlainText(mail->header())) co_return;
   const Worst worst = WorstOf(parts);
+  findings->program = worst.program;
   // One is enough.
   if (!parts.is_whole() && worst.kind.points < kPointsOfUnread) {
     findings->Add("parts_unread", kPointsOfUnread, "the filter cannot read all its parts");

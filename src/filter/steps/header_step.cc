@@ -59,8 +59,8 @@ std::vector<std::string_view> HeaderStep::LookAtFields(const Mail& mail, Finding
     has_message_id = has_message_id || mail::EqualsIgnoreCase(field->name, "Message-ID");
   }
   // Whatever stands behind, another From field or the text, no step sees.
-  const bool is_cut = reader.position() == mail.text.size() && mail.size_bytes > mail.text.size();
-  if (is_cut) findings->Add("header_too_long", 6);
+  findings->is_header_cut = reader.position() == mail.text.size() && mail.size_bytes > mail.text.size();
+  if (findings->is_header_cut) findings->Add("header_too_long", 6);
   // RFC 5322 §3.6: Date and From have to be there, and one of each.
   if (!has_date) findings->Add("no_date", 1);
   if (authors.empty()) findings->Add("no_from", 1.5);
@@ -79,12 +79,24 @@ void HeaderStep::LookAtSender(const Mail& mail, const std::vector<std::string_vi
       if (author.mailbox && author.host) claimed.push_back(*author.mailbox + "@" + *author.host);
     }
   }
+  const std::string* ours = nullptr;
   for (const std::string& address : claimed) {
     const auto domain = mail::CanonicalDomain(mail::DomainOf(address), {.utf8 = true, .underscores = true});
-    if (!domain || !IsOurs(*domain)) continue;
-    findings->Add("own_domain", 2, address + " has not logged in");
-    return;
+    if (!domain) continue;
+    if (ours == nullptr && IsOurs(*domain)) ours = &address;
+    const bool is_author = &address != &claimed.front();
+    if (is_author && IsWithinOurs(*domain)) findings->own_author_domains.push_back(*domain);
   }
+  if (ours != nullptr) findings->Add("own_domain", 2, *ours + " has not logged in");
+}
+
+bool HeaderStep::IsWithinOurs(std::string domain) const {
+  while (!IsOurs(domain)) {
+    const std::size_t dot = domain.find('.');
+    if (dot == std::string::npos) return false;
+    domain.erase(0, dot + 1);
+  }
+  return true;
 }
 
 // RFC 5321 §4.1.1.1: a client says its own name.

@@ -28,6 +28,7 @@ class HeaderStep final : public Step {
   bool IsOurs(const std::string& domain) const {
     return options_.domains.contains(domain) || (options_.is_managed && options_.is_managed(domain));
   }
+  bool IsWithinOurs(std::string domain) const;
   // Returns what From fields say.
   static std::vector<std::string_view> LookAtFields(const Mail& mail, Findings* findings);
   void LookAtSender(const Mail& mail, const std::vector<std::string_view>& authors, Findings* findings) const;

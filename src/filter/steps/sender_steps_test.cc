@@ -74,7 +74,7 @@ class SenderStepsTest : public ::testing::Test {
 
 TEST_F(SenderStepsTest, ForgedMailOfADomainThatForbidsItIsSuspect) {
   const Judgement judgement = Judge("192.0.2.66", "ann@x.test", "ann@x.test");
-  EXPECT_EQ(Names(judgement), "own_domain spf_fail dmarc_fail");
+  EXPECT_EQ(Names(judgement), "own_domain spf_fail dmarc_fail own_domain_unverified");
   EXPECT_EQ(judgement.verdict.cls, mail::Class::kSuspect);
   const std::string results = mail::Unfold(*mail::FindHeader(judgement.fields, "Authentication-Results"));
   EXPECT_THAT(results, HasSubstr("mx.example.test;"));
@@ -91,11 +91,11 @@ TEST_F(SenderStepsTest, MailThatItsDomainVouchesForHasNothingAgainstIt) {
 }
 
 // Its text was changed, so no signature holds, and the sender is the list's.
-TEST_F(SenderStepsTest, MailOfAListIsNotSuspect) {
+TEST_F(SenderStepsTest, MailOfAnUnknownListIsSuspectOnlyByTheFloor) {
   const Judgement judgement = Judge("192.0.2.8", "bounces@list.test", "ann@x.test");
-  EXPECT_EQ(Names(judgement), "own_domain dmarc_fail");
-  EXPECT_EQ(judgement.verdict.score, 5);
-  EXPECT_EQ(judgement.verdict.cls, mail::Class::kNormal);
+  EXPECT_EQ(Names(judgement), "own_domain dmarc_fail own_domain_unverified floor");
+  EXPECT_EQ(judgement.verdict.reasons.back().weight, 1);
+  EXPECT_EQ(judgement.verdict.cls, mail::Class::kSuspect);
 }
 
 TEST_F(SenderStepsTest, AFromDomainThatDoesNotExistGetsPoints) {
@@ -138,10 +138,10 @@ TEST_F(SenderStepsTest, OnlyTheRecipientsOwnVerifiedDomainMayAskForAnswersToAFre
   EXPECT_THAT(names("192.0.2.8", "form@list.test"), HasSubstr("reply_to_freemail"));
 }
 
-TEST_F(SenderStepsTest, NothingIsSaidAgainstMailWhenTheDnsDoesNotAnswer) {
+TEST_F(SenderStepsTest, NoPointsAreGivenForSpfOrDmarcWhenTheDnsDoesNotAnswer) {
   dns_.Hang("x.test", net::DnsType::kTxt);
   const Judgement judgement = Judge("192.0.2.66", "ann@x.test", "ann@x.test");
-  EXPECT_EQ(Names(judgement), "own_domain");
+  EXPECT_EQ(Names(judgement), "own_domain own_domain_unverified");
 }
 
 TEST_F(SenderStepsTest, ANameServerThatDoesNotAnswerCostsOnlyTheResultsOfItsOwnDomain) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "filter/floor.h"
 #include "filter/learn/text/excerpt.h"
 #include "filter/reputation/known_senders.h"
 #include "filter/saved_mail.h"
@@ -10,6 +11,7 @@
 #include "mail/ascii.h"
 #include "mail/header/header.h"
 #include "mail/header/verdict_fields.h"
+#include "mail/header/warnings.h"
 
 namespace filter {
 namespace {
@@ -18,10 +20,11 @@ constexpr std::string_view kSpfPass = "spf_pass";
 constexpr std::string_view kDmarcPass = "dmarc_pass";
 
 // What the classifier itself has said is no news to it. What is known of the sender is found beside it, so it never
-// sees that when it judges.
+// sees that when it judges. Nor does it see the floors, which come after it.
 void AddReasons(const std::vector<mail::Reason>& reasons, std::vector<std::string>* facts) {
   for (const mail::Reason& reason : reasons) {
-    if (!IsOfClassifier(reason.name) && !IsOfKnownSenders(reason.name)) facts->push_back(reason.name);
+    const bool is_floor = reason.name == kFloorReason || reason.name == mail::kUnverifiedOwnDomainReason;
+    if (!IsOfClassifier(reason.name) && !IsOfKnownSenders(reason.name) && !is_floor) facts->push_back(reason.name);
   }
 }
 

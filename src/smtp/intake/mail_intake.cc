@@ -13,6 +13,8 @@
 #include "async/turn.h"
 #include "base/log.h"
 #include "filter/external/spam_mark.h"
+#include "filter/reputation/known_identity.h"
+#include "filter/sender/forged_sender.h"
 #include "filter/verdict_log.h"
 #include "mail/ascii.h"
 #include "mail/footer/footer.h"
@@ -107,10 +109,11 @@ void MailIntake::BeginInspection() {
   filter::Arrival arrival = ArrivalOf(transaction_, context_.client);
   if (arrival.account.empty() && arrival.is_trusted && !context_.settings->judges_trusted) return;
   arrival.cls = services_.judge->AtEnvelope(arrival);
-  // Two kinds of mail cannot be filtered later, from the queue. If an alias has an owner, the queue knows only the
-  // owner, whom the filter would take for a forged sender. And whether an expansion notice is sent depends on the
-  // verdict.
-  const bool may_filter_later = transaction_.return_path() == transaction_.sender() && transaction_.expanded().empty();
+  // Three kinds of mail cannot be filtered later, from the queue. If an alias has an owner, the queue knows only the
+  // owner, whom the filter would take for a forged sender. Whether an expansion notice is sent depends on the verdict.
+  // And a closed list must be able to refuse.
+  const bool may_filter_later = transaction_.return_path() == transaction_.sender() &&
+                                transaction_.expanded().empty() && !transaction_.is_for_closed_list();
   if (arrival.cls == mail::Class::kUnjudged && !may_filter_later) arrival.cls = mail::Class::kNormal;
   transaction_.set_cls(arrival.cls);
   inspection_ = services_.judge->Inspect(arrival);
@@ -226,6 +229,7 @@ MailIntake::Step MailIntake::Filter() {
   transaction_.set_verdict_fields(std::move(judgement.fields));
   filter::LogVerdict(transaction_.id(), judgement.verdict);
   if (!judgement.refusal.empty()) co_return RefusalOfFilter(judgement);
+  if (auto refusal = CheckPoster()) co_return refusal;
   const std::string judged_sender = transaction_.sender();
   if (!judgement.changes.empty()) {
     if (auto refusal = co_await ApplyChanges(&judgement)) co_return refusal;
@@ -236,6 +240,23 @@ MailIntake::Step MailIntake::Filter() {
         fmt::format("{}{}: <{}>\r\n", transaction_.verdict_fields(), filter::kJudgedSenderField, judged_sender));
   }
   co_return is_space_checked ? std::nullopt : CheckSpaceFor(body_->size_bytes());
+}
+
+// Such a list has nobody who could approve a post, and a refusal tells an honest member what to mend.
+std::optional<Refusal> MailIntake::CheckPoster() const {
+  using filter::sender::PosterProof;
+  if (!transaction_.is_for_closed_list()) return std::nullopt;
+  const std::string head = body_->CopyHead().substr(body_->trace_bytes());
+  const std::string_view header = std::string_view(head).substr(0, mail::HeaderSize(head));
+  // Another From field could follow the part that is in memory.
+  const bool is_cut = header.size() == head.size() && head.size() < body_->size_bytes();
+  const PosterProof proof =
+      filter::sender::ProvePoster(transaction_.verdict_fields(), filter::CanonicalAddress(transaction_.sender()),
+                                  is_cut ? "" : filter::AuthorIn(header));
+  if (proof == PosterProof::kUnknownForNow)
+    return Refusal{451, "4.4.3 Only members may write to this list, and the DNS does not answer; try again later"};
+  if (proof != PosterProof::kUnverified) return std::nullopt;
+  return Refusal{550, "5.7.2 Only members may write to this list, and neither SPF nor DKIM proves who sent this"};
 }
 
 // The server in front of us has filtered the mail and relies on us to file its spam into Junk.

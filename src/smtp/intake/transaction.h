@@ -120,6 +120,10 @@ class Transaction {
   // For those that may come in more than one way: aliases, and mailboxes elsewhere, which nobody keeps from doubles.
   bool HasRecipient(std::string_view address) const { return addresses_.contains(address); }
 
+  // A members-only list without moderators has taken the envelope sender for a member, which is yet to be proven.
+  bool is_for_closed_list() const { return is_for_closed_list_; }
+  void NoteClosedList() { is_for_closed_list_ = true; }
+
   // What the judge said; normal until then.
   mail::Class cls() const { return cls_; }
   void set_cls(mail::Class cls) { cls_ = cls; }
@@ -179,6 +183,7 @@ class Transaction {
   std::string sender_;
   mail::Class cls_ = mail::Class::kNormal;
   std::string verdict_fields_;
+  bool is_for_closed_list_ = false;
   std::size_t rcpts_ = 0;
   std::vector<Accepted> recipients_;
   Tally list_members_;

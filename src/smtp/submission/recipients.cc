@@ -391,6 +391,8 @@ Recipients::Added Recipients::Accept(const RcptTo& rcpt, routing::Expansion expa
   if (!HasPlaceFor(expansion, original, sent_to, archives)) return Refuse(rcpt, {452, std::string(kTooManyRecipients)});
   transaction_->set_archives(std::move(archives));
   transaction_->CountRcpt();
+  const auto lacks_moderators = [](const routing::Restriction& closed) { return !closed.list->takes_posts; };
+  if (std::ranges::any_of(expansion.restrictions, lacks_moderators)) transaction_->NoteClosedList();
   transaction_->CountOutsideSubscribers(routing::CountOutsideSubscribers(*services()->addresses, expansion));
   for (const routing::Destination& destination : expansion.destinations) {
     if (!IsNew(expansion, destination, *transaction_)) continue;

@@ -15,6 +15,7 @@ import ssl
 import time
 from typing import NamedTuple
 
+from fixtures.filter_servers import GTUBE
 from jmap.winmail import winmail
 from life.model import kind_of
 from storage.packing import MULTIPART, multipart_body
@@ -82,6 +83,8 @@ def body_of(mail):
         return multipart_body(random.Random(mail).randbytes(30).hex(), attachment_of(mail), line_length)
     if kind_of(mail) == "outlook":
         return base64.encodebytes(winmail(f"{mail}.bin", wrapped_file_of(mail))).replace(b"\n", b"\r\n")
+    if kind_of(mail) == "gtube":
+        return f"{GTUBE}\r\n".encode()
     if kind_of(mail) == "report":
         return b"".join(random.Random(f"{mail} {line}").randbytes(25).hex(" ").encode() + b"\r\n" for line in range(1200))
     size = {"photo": 150_000, "scan": 1_500_000}.get(kind_of(mail), 300)

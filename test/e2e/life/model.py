@@ -32,6 +32,7 @@ def kind_of(mail):
 
     An "offer" and a "film" have an attachment that other mails have too. A "scan" is larger than a "photo", and a "report" is a
     long text that a volume does not cut into chunks. An "outlook" is a winmail.dat with one file.
+    A "gtube" has no points, and goes to Junk by its floor.
     """
     return mail.partition("-")[0]
 
@@ -246,7 +247,7 @@ class Model:
 
     def deliver(self, mail, account):
         action, target = account.script if kind_of(mail) == "news" else Script()
-        account.store(mail, Copy(target if action == "fileinto" else "INBOX"))
+        account.store(mail, Copy(target if action == "fileinto" else "Junk" if kind_of(mail) == "gtube" else "INBOX"))
         if action == "discard":
             account.expunge(mail)
         elif action == "redirect":

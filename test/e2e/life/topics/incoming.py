@@ -34,6 +34,11 @@ def spam(life):
 
 
 @operation()
+def spam_by_a_floor(life):
+    life.step(*some_mail(life, "smtp", ["gtube"]))
+
+
+@operation()
 def release_from_quarantine(life):
     account, mail = life.one_of((account, mail) for account in life.model.accounts.values() for mail in account.quarantine)
     account.quarantine.remove(mail)

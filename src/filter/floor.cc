@@ -1,0 +1,97 @@
+#include "filter/floor.h"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "filter/impersonation/parties.h"
+#include "filter/reputation/known_identity.h"
+#include "filter/sender/dns_name.h"
+#include "mail/header/warnings.h"
+
+namespace filter {
+namespace {
+
+using sender::Dmarc;
+
+// The Generic Test for Unsolicited Bulk Email, which SpamAssassin has introduced.
+constexpr std::string_view kGtube = "XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X";
+// Rules that cancel all points of a DMARC failure or a program mean to let it pass. Smaller ones only weigh words.
+constexpr double kPointsOfExemptingRules = -5;
+
+// By DMARC. Where that has no result, by SPF or DKIM for the same registrable domain, as DMARC would ask by default.
+bool IsVerified(std::string_view domain, const Findings& known) {
+  if (known.dmarc && known.dmarc->state == Dmarc::State::kPass) return true;
+  if (known.dmarc && known.dmarc->state == Dmarc::State::kFail && known.dmarc->domain == domain) return false;
+  const std::string owner = OwnedDomainOf(domain);
+  const auto vouches = [&owner]<class Check>(const Check& check) {
+    return check.state == Check::State::kPass && OwnedDomainOf(sender::CanonicalName(check.domain)) == owner;
+  };
+  return (known.spf && vouches(*known.spf)) ||
+         (known.signatures && std::ranges::any_of(known.signatures->dkim, vouches));
+}
+
+std::optional<std::string> FindUnverifiedOwnDomain(const Findings& known) {
+  // Neither is checked for the site's own devices, which are in private networks.
+  if (!known.spf && !known.dmarc) return std::nullopt;
+  if (known.relay == Relay::kSealer) return std::nullopt;
+  for (const std::string& domain : known.own_author_domains) {
+    if (!IsVerified(domain, known))
+      return fmt::format("it comes from outside, and nothing proves that {} sent it", domain);
+  }
+  return std::nullopt;
+}
+
+// A message that keeps DMARC from checking its author must not fare better than one that fails the check.
+std::optional<std::string> FindDisownedAuthor(const Findings& known) {
+  if (known.relay != Relay::kNone || known.is_sender_known) return std::nullopt;
+  if (known.is_header_cut) return "its header is too long to check its author";
+  if (!known.dmarc) return std::nullopt;
+  if (known.dmarc->state == Dmarc::State::kPermError) return "it has too many authors to check";
+  if (known.dmarc->state != Dmarc::State::kFail || known.dmarc->policy == Dmarc::Policy::kNone) return std::nullopt;
+  return fmt::format("it fails DMARC, and {} asks to {} such mail", known.dmarc->domain, ToString(known.dmarc->policy));
+}
+
+std::optional<std::string> FindStrangersProgram(const Mail& mail) {
+  const Findings& known = mail.known;
+  if (!known.program || known.is_known_to_a_recipient) return std::nullopt;
+  const bool is_ours = !known.own_author_domains.empty() && AuthorOf(mail).is_proven;
+  return is_ours ? std::nullopt
+                 : std::optional(fmt::format("a stranger has attached the program \"{}\"", *known.program));
+}
+
+}  // namespace
+
+std::vector<Floor> FloorsOf(const Mail& mail) {
+  std::vector<Floor> floors;
+  const auto add = [&floors](Floor::Level level, std::string_view reason, std::optional<std::string> fact) {
+    if (fact) floors.push_back({.level = level, .reason = reason, .fact = *std::move(fact)});
+  };
+  add(Floor::Level::kWarning, mail::kUnverifiedOwnDomainReason, FindUnverifiedOwnDomain(mail.known));
+  if (mail.content().text.contains(kGtube)) add(Floor::Level::kJunk, kFloorReason, "it has the test string GTUBE");
+  if (mail.known.points_of_rules <= kPointsOfExemptingRules) return floors;
+  add(Floor::Level::kJunk, kFloorReason, FindDisownedAuthor(mail.known));
+  add(Floor::Level::kJunk, kFloorReason, FindStrangersProgram(mail));
+  return floors;
+}
+
+void RaiseToFloor(const Floor& floor, double suspect_from, mail::Verdict* verdict) {
+  mail::Reason reason{.name = std::string(floor.reason), .weight = 0, .detail = floor.fact};
+  switch (floor.level) {
+    case Floor::Level::kWarning:
+      if (verdict->cls == mail::Class::kKnown) verdict->cls = mail::Class::kNormal;
+      break;
+    case Floor::Level::kJunk:
+      if (verdict->cls == mail::Class::kSuspect || verdict->cls == mail::Class::kHeld) return;
+      reason.weight = std::round((suspect_from - verdict->score) * 10) / 10;
+      verdict->score = suspect_from;
+      verdict->cls = mail::Class::kSuspect;
+      break;
+  }
+  verdict->reasons.push_back(std::move(reason));
+}
+
+}  // namespace filter

@@ -1,0 +1,112 @@
+"""What is proven about a message outweighs its friendly words, on a site that changes no setting."""
+
+import os
+import smtplib
+import sys
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from defaults.default_site import ANN, BOB, PARTNER, STRANGER, TEXT, DefaultSite, message
+from fixtures.filter_servers import GTUBE, Clamd, has
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
+
+BOARD = "board@example.org"
+REPLY = "In-Reply-To: <1@example.org>\r\nReferences: <1@example.org>\r\n"
+
+
+def with_program(subject, author=PARTNER):
+    body = (f"--b\r\n\r\n{TEXT}--b\r\nContent-Type: application/octet-stream; name=viewer.exe\r\n"
+            f"Content-Transfer-Encoding: base64\r\n\r\nTVoA{'A' * 96}\r\n--b--\r\n")
+    return message(subject, author, fields="MIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=b\r\n", body=body)
+
+
+def answer_to(site, text, **envelope):
+    try:
+        site.receive(text, **envelope)
+    except smtplib.SMTPDataError as error:
+        return error.smtp_code
+    return 250
+
+
+class Floors(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.site = cls.enterClassContext(DefaultSite())
+        cls.site.add_domain("bank.test", dmarc="p=reject")
+        cls.site.add_domain("alumni.test")
+
+    def assert_in_junk_because(self, subject, fact):
+        self.assertEqual(self.site.folder_of(subject), "Junk")
+        self.assertRegex(self.site.run("trace", "--subject", subject).stdout, rf"floor \d+\.\d \({fact}")
+
+    def test_a_colleagues_forged_address_is_marked(self):
+        self.site.receive(message("Genuine", BOB), sender=BOB)
+        self.site.receive(message("Forged", BOB))
+        self.assertEqual([self.site.folder_of("Genuine"), self.site.folder_of("Forged")], ["INBOX", "INBOX"])
+        mails = self.site.mails()
+        self.assertIsNone(mails["Genuine"]["X-Posthorn-Warning"])
+        self.assertRegex(mails["Forged"]["X-Posthorn-Warning"] or "", "^own_domain_unverified;")
+        with self.site.imap() as client:
+            client.select("INBOX")
+            self.assertEqual(client.search(None, "KEYWORD $Impersonation"), client.search(None, "SUBJECT Forged"))
+
+    def test_a_dmarc_failure_goes_to_junk_until_the_recipient_trusts_the_forwarder(self):
+        def forward(subject):
+            text = message(subject, "eva@bank.test", "ann@alumni.test", REPLY, "> Shall we meet on Monday?\r\n\r\n" + TEXT)
+            self.site.receive(text, sender="forwarder@alumni.test")
+
+        forward("Re: our meeting")
+        self.assert_in_junk_because("Re: our meeting", "it fails DMARC, and bank.test asks to reject")
+        self.site.run("filter", "good", "ann@alumni.test", "--user", ANN)
+        forward("Re: our lunch")
+        self.assertEqual(self.site.folder_of("Re: our lunch"), "INBOX")
+
+    def test_a_program_goes_to_junk_until_the_recipient_has_written_to_its_sender(self):
+        self.site.receive(with_program("Notes", "dev@far.test"), sender="dev@far.test")
+        self.assert_in_junk_because("Notes", "a stranger has attached the program")
+        self.site.submit(message("Please send the viewer", ANN, "dev@far.test"), "dev@far.test")
+        self.site.receive(with_program("As promised", "dev@far.test"), sender="dev@far.test")
+        self.assertEqual(self.site.folder_of("As promised"), "INBOX")
+
+    def test_gtube_is_spam(self):
+        self.site.receive(message("Test", body=GTUBE + "\r\n"))
+        self.assert_in_junk_because("Test", "it has the test string GTUBE")
+
+
+class ClosedLists(unittest.TestCase):
+    def test_a_post_needs_a_verified_author_whenever_the_filter_runs(self):
+        lawyer = "lawyer@far.test"
+        for keys in ({}, {"filter.after_commit": "always"}):
+            with self.subTest(keys), DefaultSite(keys) as site:
+                site.run("list", "add", BOARD, ANN, lawyer, "--members-only")
+                site.run("alias", "add", "directors@example.org", BOARD)
+                for address in (BOARD, "directors@example.org"):
+                    self.assertEqual(answer_to(site, message("Forged", lawyer), to=address, sender=lawyer, client=STRANGER), 550)
+                self.assertEqual(answer_to(site, message("Posing", BOB), to=BOARD, sender=lawyer), 550)
+                site.receive(message("Real", lawyer), BOARD, lawyer)
+                site.submit(message("Ours", ANN), BOARD)
+                wait_until(lambda: set(site.mails()) == {"Real", "Ours"} and site.far.accepted(lawyer) == 2, "the two true posts")
+
+
+class VirusScanner(unittest.TestCase):
+    @unittest.skipUnless(has("clamd"), "no clamd; run scripts/peers/unpack-peers.sh")
+    def test_mail_waits_and_status_warns_while_it_is_down(self):
+        def warnings():
+            return [row["warning"] for row in site.call("status")["warnings"] if row["key"] == "filter.clamd"]
+
+        clamd = Clamd()
+        os.chmod(clamd.folder, 0o755)
+        with DefaultSite({"filter.clamd": clamd.address}) as site:
+            self.assertRegex(" ".join(warnings()), "ClamAV at .* does not answer")
+            report = message("Report")
+            self.assertEqual(answer_to(site, report), 451)
+            site.submit(message("From a colleague", BOB), ANN, login=BOB)
+            with clamd:
+                wait_until(lambda: not warnings(), "the warning ends")
+                site.receive(report)
+            wait_until(lambda: set(site.mails()) == {"Report", "From a colleague"}, "both are delivered")
+
+
+if __name__ == "__main__":
+    run_tests()
