@@ -76,14 +76,15 @@ class PartTexts {
     text->append(folded.Finish()) += '\n';
   }
 
-  void AppendDocuments(const mail::MimePart& part, std::vector<std::string>* files) const {
+  void AppendDocuments(const mail::MimePart& part, std::vector<AttachedDocument>* files) const {
     for (const mail::MimePart& child : part.children) AppendDocuments(child, files);
     if (!part.children.empty() || part.body.size == 0 || files->size() > kMessageDocumentsMax) return;
-    if (!filter::decoder::MayBeDocument(part.type + '/' + part.subtype, mail::DecodeFileName(part))) return;
+    std::string name = mail::DecodeFileName(part);
+    if (!filter::decoder::MayBeDocument(part.type + '/' + part.subtype, name)) return;
     const std::string_view body = files->size() < kMessageDocumentsMax ? unpacked_.BytesOf(part.body, message_) : "";
     mail::MimePart alone = part;
     alone.body = {.size = body.size()};
-    files->push_back(mail::DecodePartBytes(body, alone));
+    files->push_back({.digest = {}, .bytes = mail::DecodePartBytes(body, alone), .name = std::move(name)});
   }
 
  private:
@@ -132,17 +133,15 @@ std::optional<ShownText> ShownTextOf(std::string_view message) {
 }
 
 std::vector<AttachedDocument> DocumentsOf(std::optional<std::string_view> message) {
-  std::vector<std::string> files;
+  std::vector<AttachedDocument> files;
   if (message.has_value()) {
     const PartTexts texts(*message, ScanAsSearchDoes(*message));
     texts.AppendDocuments(texts.root(), &files);
   } else {
     files.emplace_back();
   }
-  std::vector<AttachedDocument> documents;
-  documents.reserve(files.size());
-  for (std::string& file : files) documents.push_back({.digest = mail::HexDigestOf(file), .bytes = std::move(file)});
-  return documents;
+  for (AttachedDocument& file : files) file.digest = mail::HexDigestOf(file.bytes);
+  return files;
 }
 
 std::string DecodeAddressText(std::string_view field_body) {

@@ -35,6 +35,7 @@ std::optional<ShownText> ShownTextOf(std::string_view message);
 struct AttachedDocument {
   std::string digest;
   std::string bytes;
+  std::string name{};  // As its sender gave it. May be empty.
 };
 inline constexpr std::size_t kMessageDocumentsMax = 100;
 // The parts that may be PDF or office files, also in wrappers and enclosed messages. One empty document stands for

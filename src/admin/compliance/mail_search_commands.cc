@@ -100,10 +100,7 @@ class SearchPage {
     cursor_.position = walk_->position();
     answer["accounts"] = cursor_.accounts;
     answer["accounts_searched"] = cursor_.position.accounts_searched;
-    if (!walk_->warnings().empty()) {
-      answer["warnings"] = JsonTexts(walk_->warnings());
-      answer["only_about_attachments"] = walk_->WarnsOnlyOfAttachments();
-    }
+    if (!walk_->warnings().empty()) answer["warnings"] = JsonTexts(walk_->warnings());
     if (!walk_->is_done())
       answer["next"] = base::EncodeBase64Url(auth::Seal(parts_->secret(), Purpose(), base::EncodeRecord(cursor_)));
     return answer;

@@ -12,13 +12,18 @@
 #include "accounts/archive/shards.h"
 #include "accounts/site.h"
 #include "async/deadline.h"
+#include "base/printable.h"
+#include "base/utc_time.h"
+#include "base/utf8.h"
 #include "campaign/withdrawn_copies.h"
 #include "collections/readable.h"
+#include "console/mail_preview.h"
 #include "imap/proto/search_evaluation.h"
 #include "mailboxes/mailboxes.h"
 #include "mailboxes/search/folder_search.h"
 #include "mailboxes/search/search_candidates.h"
 #include "search/documents/document_index.h"
+#include "search/documents/undecided_mail.h"
 #include "store/hidden_folders.h"
 
 namespace admin {
@@ -34,15 +39,19 @@ constexpr std::uint32_t kWalkedMailsAtOnce = 500;
 constexpr std::uint32_t kWalkedSinglyAtOnce = 20;
 constexpr std::chrono::milliseconds kFolderDeletionWait{50};
 constexpr const char* kWithdrawnFolderShown = "(withdrawn)";
-constexpr std::string_view kHasUnreadDocuments =
-    "may have attachments whose text is not extracted yet; see `posthorn search status`, and search again";
 constexpr std::string_view kDocumentsAreOff = "attached documents were not searched; see search.attachments";
-constexpr std::string_view kHasIncompleteDocuments =
-    "has attachments that could not be searched completely, such as encrypted, scanned or damaged files";
-constexpr std::chrono::milliseconds kDeletedStepTime{300};
+constexpr std::chrono::milliseconds kDecodingStepTime{300};
+constexpr std::size_t kShownFileNameBytesMax = 200;
 
 std::string ShownFolderName(std::string_view name) {
   return store::IsWithdrawnFolder(name) ? kWithdrawnFolderShown : collections::ReadableMailboxName(name);
+}
+
+std::string DescribeUnreadFile(const WalkHit& hit, std::string_view message, std::string_view name) {
+  return fmt::format(R"(may be missing: the file "{}" could not be read completely (message {} of {}, subject "{}"))",
+                     base::ReplaceUnprintable(base::CutText(name, kShownFileNameBytesMax), "?"), hit.number,
+                     base::FormatUtc(std::chrono::floor<std::chrono::seconds>(hit.received), "%Y-%m-%d"),
+                     console::ReadableField(message, "Subject"));
 }
 
 }  // namespace
@@ -72,13 +81,6 @@ Task<Result<std::optional<std::string>>> MailWalk::Read(std::uint64_t offset) {
   if (piece) co_return *std::move(piece);
   CO_RETURN_IF_ERROR(WarnOfSkipped(piece.error(), hit.folder));
   co_return std::nullopt;
-}
-
-bool MailWalk::WarnsOnlyOfAttachments() const {
-  return std::ranges::all_of(warnings_, [](const std::string& warning) {
-    return warning.ends_with(kHasUnreadDocuments) || warning.ends_with(kHasIncompleteDocuments) ||
-           warning == kDocumentsAreOff;
-  });
 }
 
 Task<Result<>> MailWalk::BeginAccount() {
@@ -160,13 +162,43 @@ Task<Result<>> MailWalk::SearchSome(store::Mailbox folder) {
   const mailboxes::Snapshot snapshot{&opened, &list, &turn_};
   ASSIGN_OR_CO_RETURN(const mailboxes::SearchResult found, co_await mailboxes::Search(snapshot, &query_, {}));
   if (found.unreadable) CO_RETURN_IF_ERROR(WarnOfSkipped(*found.unreadable, folder.name));
-  if (found.has_unread_documents && SearchesDocuments()) Warn(folder.name, kHasUnreadDocuments);
-  if (found.has_unread_documents && !SearchesDocuments()) WarnOnce(std::string(kDocumentsAreOff));
-  if (found.has_incomplete_documents) Warn(folder.name, kHasIncompleteDocuments);
   for (const std::uint32_t number : found.numbers) at_.matches.push_back(snapshot.uid(number));
-  std::ranges::reverse(at_.matches);
   const std::uint32_t after_these = uids.empty() ? at_.next : uids.back() + 1;
   at_.next = uids.size() == kWalkedMailsAtOnce ? after_these : std::max(after_these, folder.uid_next);
+  if (found.has_unread_documents || found.has_incomplete_documents) {
+    if (!SearchesDocuments()) WarnOnce(std::string(kDocumentsAreOff));
+    if (SearchesDocuments()) CO_RETURN_IF_ERROR(co_await SearchUndecided(&opened, uids));
+  }
+  std::erase_if(at_.matches, [this](std::uint32_t uid) { return uid >= at_.next; });
+  std::ranges::sort(at_.matches, std::greater());
+  co_return Result<>();
+}
+
+// The leader's index may be days behind, or failing. Decoding here makes the result independent of it.
+Task<Result<>> MailWalk::SearchUndecided(const mailboxes::Folder* folder, std::vector<std::uint32_t> uids) {
+  std::erase_if(uids, [this](std::uint32_t uid) { return std::ranges::binary_search(at_.matches, uid); });
+  search::UndecidedMail undecided(uids, kWalkedSinglyAtOnce);
+  store::DocumentQuery query = mailboxes::DocumentQueryOf(query_);
+  query.mailbox = at_.mailbox;
+  while (!undecided.is_done()) {
+    query.first_uid = undecided.next_range().front();
+    query.last_uid = undecided.next_range().back();
+    const std::vector<store::DocumentMatches> answers = co_await folder->FindInDocuments(query);
+    undecided.Add(answers.empty() ? store::DocumentMatches() : answers.front());
+  }
+  if (undecided.has_ended_early()) at_.next = undecided.found().back() + 1;
+  const auto end = std::chrono::steady_clock::now() + kDecodingStepTime;
+  for (const std::uint32_t uid : undecided.found()) {
+    ASSIGN_OR_CO_RETURN(const auto states, co_await reader_->mail->ListStates(at_.mailbox, uid, uid, 1));
+    Result<bool> matches = Error(Errc::kNotFound, "expunged");
+    if (!states.empty())
+      matches = co_await Matches({at_.folder, uid, states.front().internal_date, states.front().size_bytes});
+    if (!matches) CO_RETURN_IF_ERROR(WarnOfSkipped(matches.error(), at_.folder));
+    if (matches.value_or(false)) at_.matches.push_back(uid);
+    if (std::chrono::steady_clock::now() < end) continue;
+    at_.next = uid + 1;
+    break;
+  }
   co_return Result<>();
 }
 
@@ -194,10 +226,11 @@ Task<Result<>> MailWalk::SearchDeleted() {
     co_return Result<>();
   }
   at_.next = page.next;
-  const auto end = std::chrono::steady_clock::now() + kDeletedStepTime;
+  const auto end = std::chrono::steady_clock::now() + kDecodingStepTime;
   for (const store::DeletedItem& item : page.items) {
     if (!IsMessage(item.kind)) continue;
-    const Result<bool> matches = co_await Matches(item);
+    const Result<bool> matches =
+        co_await Matches({item.mailbox_name, item.number, item.internal_date, item.size_bytes});
     if (!matches) CO_RETURN_IF_ERROR(WarnOfSkipped(matches.error(), item.mailbox_name));
     if (matches.value_or(false)) at_.matches.push_back(item.number);
     // Decoding its attachments may have taken seconds.
@@ -209,38 +242,44 @@ Task<Result<>> MailWalk::SearchDeleted() {
   co_return Result<>();
 }
 
-Task<Result<bool>> MailWalk::Matches(store::DeletedItem item) {
-  if (store::IsCollectionFolder(item.mailbox_name)) co_return co_await ObjectMatches(item.number, item.internal_date);
+Task<Result<bool>> MailWalk::Matches(WalkHit candidate) {
+  if (store::IsCollectionFolder(candidate.folder))
+    co_return co_await ObjectMatches(candidate.number, candidate.received);
   const imap::FlagSet no_flags;
   const imap::Match by_date = imap::Matches(
-      query_, {.flags = &no_flags, .internal_date = std::chrono::floor<std::chrono::seconds>(item.internal_date)});
+      query_, {.flags = &no_flags, .internal_date = std::chrono::floor<std::chrono::seconds>(candidate.received)});
   if (by_date == imap::Match::kYes || by_date == imap::Match::kNo) co_return by_date == imap::Match::kYes;
   const bool needs_body = !imap::ContentTexts(query_).empty();
   std::string message;
-  while (message.size() < item.size_bytes && (message.empty() || needs_body)) {
-    ASSIGN_OR_CO_RETURN(const std::string piece, co_await reader_->Read(at_.account, item.number, message.size()));
+  while (message.size() < candidate.size_bytes && (message.empty() || needs_body)) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await ReadStored(candidate.number, message.size()));
     if (piece.empty()) co_return Error(Errc::kCorrupt, "the message is too short");
     message += piece;
   }
-  if (needs_body && SearchesDocuments()) co_return co_await MatchesWithDocuments(std::move(item), std::move(message));
+  if (needs_body && SearchesDocuments())
+    co_return co_await MatchesWithDocuments(std::move(candidate), std::move(message));
   if (needs_body) WarnOnce(std::string(kDocumentsAreOff));
-  co_return co_await mailboxes::MatchesText(&query_, std::move(message), item.internal_date, &turn_);
+  co_return co_await mailboxes::MatchesText(&query_, std::move(message), candidate.received, &turn_);
 }
 
-// The text of deleted mail's documents is not kept. So they are decoded now, but only if the result depends on them.
-Task<Result<bool>> MailWalk::MatchesWithDocuments(store::DeletedItem item, std::string message) {
+// Documents are decoded, and unreadable ones reported, only if the result depends on them.
+Task<Result<bool>> MailWalk::MatchesWithDocuments(WalkHit candidate, std::string message) {
   const auto matches_if = [&](std::vector<bool> in_documents) {
-    return mailboxes::MatchesText(&query_, message, item.internal_date, &turn_, std::move(in_documents));
+    return mailboxes::MatchesText(&query_, message, candidate.received, &turn_, std::move(in_documents));
   };
   const store::DocumentQuery query = mailboxes::DocumentQueryOf(query_);
   ASSIGN_OR_CO_RETURN(const bool may_match, co_await matches_if(std::vector<bool>(query.texts.size(), true)));
   if (!may_match) co_return false;
-  ASSIGN_OR_CO_RETURN(const bool matches, co_await matches_if({}));
+  ASSIGN_OR_CO_RETURN(bool matches, co_await matches_if({}));
   if (matches) co_return true;
   const auto documents = co_await reader_->documents->FindInMessage(message, query);
-  if (!documents.is_complete) Warn(item.mailbox_name, kHasIncompleteDocuments);
-  if (std::ranges::none_of(documents.found, std::identity())) co_return false;
-  co_return co_await matches_if(documents.found);
+  if (std::ranges::any_of(documents.found, std::identity())) {
+    ASSIGN_OR_CO_RETURN(matches, co_await matches_if(documents.found));
+  }
+  if (matches) co_return true;
+  for (const std::string& name : documents.unread_files)
+    Warn(candidate.folder, DescribeUnreadFile(candidate, message, name));
+  co_return false;
 }
 
 bool MailWalk::SearchesDocuments() const {

@@ -17,6 +17,10 @@
 #include "base/fields.h"
 #include "imap/proto/search_key.h"
 
+namespace mailboxes {
+class Folder;
+}
+
 namespace admin {
 
 // A match in the account that the walk is at.
@@ -64,7 +68,7 @@ struct WalkPosition {
 // Deleted mail comes last in each account, so a message that is deleted during the walk is still found. Events and
 // cards are searched and read as collections::ToReadableMail() shows them.
 //
-// Thread: the node's shard, in turns. Borrows the reader. Memory: one deleted message. Errors: those of the client.
+// Thread: the node's shard, in turns. Borrows the reader. Memory: one message. Errors: those of the client.
 class MailWalk {
  public:
   MailWalk(const DeletedReader* reader, SearchScope scope, imap::SearchKey query, WalkPosition position)
@@ -82,7 +86,6 @@ class MailWalk {
   const WalkPosition& position() const { return at_; }
   // About messages that the result may lack.
   const std::vector<std::string>& warnings() const { return warnings_; }
-  bool WarnsOnlyOfAttachments() const;
 
  private:
   async::Task<base::Result<>> BeginAccount();
@@ -91,10 +94,14 @@ class MailWalk {
   void EndAccount();
   async::Task<base::Result<>> SearchFolders();
   async::Task<base::Result<>> SearchSome(store::Mailbox folder);
+  // Reads those of `uids` that are no matches yet, and whose documents the index cannot rule out. If that takes long,
+  // it moves the position back to the first message that it has not decided.
+  async::Task<base::Result<>> SearchUndecided(const mailboxes::Folder* folder, std::vector<std::uint32_t> uids);
   async::Task<base::Result<>> SearchSomeObjects(store::Mailbox folder);
   async::Task<base::Result<>> SearchDeleted();
-  async::Task<base::Result<bool>> Matches(store::DeletedItem item);
-  async::Task<base::Result<bool>> MatchesWithDocuments(store::DeletedItem item, std::string message);
+  // `candidate.folder` is as the store names it.
+  async::Task<base::Result<bool>> Matches(WalkHit candidate);
+  async::Task<base::Result<bool>> MatchesWithDocuments(WalkHit candidate, std::string message);
   bool SearchesDocuments() const;
   async::Task<base::Result<bool>> ObjectMatches(std::uint32_t number, base::WallTime stored_at);
   async::Task<base::Result<>> TakeMatch();

@@ -70,8 +70,7 @@ struct ComplianceRights : Page {
 
 inline constexpr Shape kSearchProgress{"SearchProgress", {{kInteger, {"accounts_searched"}, "So far"},
     {kInteger, {"accounts"}, "All that are searched, as counted at the start"},
-    {Optional(kTexts), {"warnings"}, "Of this page"},
-    {Optional(kBool), {"only_about_attachments"}, "Those warnings are all about unsearched attachments"}, kNext}};
+    {Optional(kTexts), {"warnings"}, "Of this page. With any, the result may lack messages"}, kNext}};
 inline constexpr Shape kSearchHit{"SearchHit", {{kText, {"folder", "received", "from", "to", "subject"}},
     {kInteger, {"bytes"}}, {kBool, {"is_deleted", "is_of_removed_account"}}}, &kAddress};
 inline constexpr Shape kSearchHits{"SearchHits", {{List(kSearchHit), {"mails"}}}, &kSearchProgress};

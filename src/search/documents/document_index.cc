@@ -118,8 +118,9 @@ async::Task<DocumentIndex::MessageMatch> DocumentIndex::FindInMessage(std::strin
   MessageMatch match{.found = std::vector<bool>(query.texts.size())};
   const Time end = SteadyClock::now() + filter::decoder::kDocumentCpuTimeMax;
   for (AttachedDocument& file : co_await extractors_.front().ListDocuments(std::move(message))) {
+    std::string name = std::move(file.name);
     const ExtractedText extracted = co_await TextOf(std::move(file), end);
-    match.is_complete = match.is_complete && extracted.state == DocumentState::kComplete;
+    if (extracted.state != DocumentState::kComplete) match.unread_files.push_back(std::move(name));
     for (std::size_t i = 0; i < query.texts.size(); ++i)
       match.found[i] = match.found[i] || DocumentPattern(query.texts[i]).IsIn(extracted.text);
   }

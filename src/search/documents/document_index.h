@@ -75,10 +75,10 @@ class DocumentIndex {
   void Reset() { must_mark_all_ |= is_on(); }
 
   struct MessageMatch {
-    std::vector<bool> found;  // For each text.
-    bool is_complete = true;  // All its documents could be read.
+    std::vector<bool> found;                  // For each text.
+    std::vector<std::string> unread_files{};  // The names of the documents that could not be read completely.
   };
-  // For a message in no mailbox, such as a deleted one. It waits for the decoder unless the text is known.
+  // Searches any message, such as a deleted one, and waits for the decoder unless the text is known.
   async::Task<MessageMatch> FindInMessage(std::string message, store::DocumentQuery query);
 
  private:

@@ -350,7 +350,7 @@ TEST_F(DocumentIndexTest, ReadsAMessageThatIsInNoMailboxWithoutKeepingItsText) {
   const auto match = node_.Run(index().FindInMessage(MailWithDocuments("hello", {"nougat", "marzipan", "broken"}),
                                                      {.texts = {{"nougat"}, {"marzipan"}, {"hello"}}}));
   EXPECT_THAT(match.found, ElementsAre(true, true, false));
-  EXPECT_FALSE(match.is_complete);
+  EXPECT_EQ(match.unread_files.size(), 1u);
   EXPECT_EQ(decoded_, 3);
   EXPECT_FALSE(IsOnDisk("marzipan"));
 }
@@ -364,7 +364,7 @@ TEST_F(DocumentIndexTest, AFileThatExhaustsTheDecoderIsNotTriedAgainInDeletedMai
     const auto match = node_.Run(index().FindInMessage(MailWithDocuments("hello", {"endless nougat", "endless toffee"}),
                                                        {.texts = {{"nougat"}, {"toffee"}}}));
     EXPECT_THAT(match.found, ElementsAre(true, true));
-    EXPECT_FALSE(match.is_complete);
+    EXPECT_EQ(match.unread_files.size(), 2u);
   }
   EXPECT_EQ(decoded_, 2);
 }

@@ -112,15 +112,15 @@ class OneNodeTest(AttachmentCase):
         self.assertIn("warning: search.attachments: searches miss", self.node.run("status", check=False).stdout)
         subjects, warnings = self.across_mailboxes("marzipan")
         self.assertEqual(subjects, ["deleted"])
-        self.assertIn(f"mail of {ALICE} in INBOX may have attachments whose text is not extracted yet", warnings)
+        self.assertIn(f'mail of {ALICE} in INBOX may be missing: the file "file.pdf" could not be read', warnings)
 
         self.switch(f'poppler_folder = "{self.folder}"', "")
         self.await_state(state="current", documents=2, incomplete_documents=1)
         subjects, warnings = self.across_mailboxes("marzipan")
         self.assertEqual(subjects, ["deleted", "waiting"])
-        self.assertRegex(warnings, f"^mail of {BOB} in INBOX has attachments that could not be searched completely[^\n]*$")
+        self.assertRegex(warnings, f'^mail of {BOB} in INBOX may be missing: the file "file.pdf" [^\n]*"locked".$')
         exported = self.node.run("compliance", "export", os.path.join(self.folder, "export"), "--text", "marzipan", check=False)
-        self.assertEqual((exported.returncode, exported.stderr), (0, f"warning: {warnings}\n"))
+        self.assertEqual((exported.returncode, exported.stderr), (1, f"warning: {warnings}\n"))
 
 
 class ClusterTest(AttachmentCase):

@@ -74,15 +74,18 @@ async function exportMail(query: Query, progress: Progress, isWanted: () => bool
   };
   const manifest: string[] = [];
   const message: Bytes[] = [];
+  const warnings = new Set<string>();
   const fetchPage = (after?: string) => api.post("/accounts/{address}/compliance/export", { ...query, after });
   for await (const page of pagesOf(fetchPage, { progress, isWanted })) {
     manifest.push(page.manifest);
+    for (const warning of page.warnings ?? []) warnings.add(`${warning}\n`);
     for (const { file, base64, is_last } of page.pieces) {
       if (zip.isFull) throw new Error(t("mail_search.too_large"));
       message.push(Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)));
       if (is_last) await add(file, message.splice(0));
     }
   }
+  if (warnings.size > 0) await add("INCOMPLETE.txt", [...warnings]);
   await add("manifest.csv", manifest);
   zip.add("SHA256SUMS", new TextEncoder().encode(digests));
   return isWanted() ? zip.finish() : undefined;

@@ -644,7 +644,6 @@ export interface ExportPage {
   accounts_searched: number;
   accounts: number;
   warnings?: string[];
-  only_about_attachments?: boolean;
   next?: string;
   pieces: ExportPiece[];
   manifest: string;
@@ -1924,7 +1923,6 @@ export interface SearchHits {
   accounts_searched: number;
   accounts: number;
   warnings?: string[];
-  only_about_attachments?: boolean;
   next?: string;
   mails: SearchHit[];
 }

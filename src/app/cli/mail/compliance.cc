@@ -28,10 +28,10 @@ namespace {
 namespace json = boost::json;
 using base::Result;
 
-// Returns whether the result is complete, which it may not be after a warning.
-Result<bool> ForEachSearchPage(CommandCall* call, const std::function<Result<>(const json::object&)>& visit) {
+// Returns the warnings. The result is incomplete if there are any, and the command then fails.
+Result<std::set<std::string>> ForEachSearchPage(CommandCall* call,
+                                                const std::function<Result<>(const json::object&)>& visit) {
   ProgressBar bar(call->invocation, call->invocation.is_json());
-  bool is_complete = true;
   std::set<std::string> warned;  // Several pages may have the same warning.
   json::object page;
   do {
@@ -43,12 +43,11 @@ Result<bool> ForEachSearchPage(CommandCall* call, const std::function<Result<>(c
       for (const std::string& warning : TextsOf(page, "warnings")) {
         if (warned.insert(warning).second) call->PrintWarnings({{"warnings", json::array{warning}}});
       }
-      // Nearly every mailbox has a scan or an encrypted file, and that must not fail each export.
-      is_complete = is_complete && FlagOf(page, "only_about_attachments");
+      call->exit_code = kExitFailed;
     }
     bar.Update("accounts", ProgressUnit::kThings, NumberOf(page, "accounts_searched"), NumberOf(page, "accounts"));
   } while (page.contains("next"));
-  return is_complete;
+  return warned;
 }
 
 Result<> SearchAcrossMailboxes(CommandCall* call) {
@@ -95,7 +94,8 @@ class ExportFolder {
     return {};
   }
 
-  Result<> Finish() {
+  Result<> Finish(const std::set<std::string>& warnings) {
+    if (!warnings.empty()) RETURN_IF_ERROR(Write("INCOMPLETE.txt", fmt::format("{}\n", fmt::join(warnings, "\n"))));
     RETURN_IF_ERROR(Write("manifest.csv", manifest_));
     return transfer::ReplaceFile(path_ + "/SHA256SUMS", digests_);
   }
@@ -121,13 +121,12 @@ Result<> ExportAcrossMailboxes(CommandCall* call) {
   const std::string path = call->Text("folder");
   ExportFolder folder(path);
   RETURN_IF_ERROR(folder.Create());
-  ASSIGN_OR_RETURN(const bool is_complete, ForEachSearchPage(call, std::bind_front(&ExportFolder::Add, &folder)));
-  RETURN_IF_ERROR(folder.Finish());
-  if (!is_complete) call->exit_code = kExitFailed;
+  ASSIGN_OR_RETURN(const auto warnings, ForEachSearchPage(call, std::bind_front(&ExportFolder::Add, &folder)));
+  RETURN_IF_ERROR(folder.Finish(warnings));
   return call->Report(
-      {{"folder", path}, {"mails", folder.mails()}, {"is_complete", is_complete}},
-      fmt::format("messages exported to {}: {}; manifest.csv lists them, and SHA256SUMS has their digests", path,
-                  folder.mails()));
+      {{"folder", path}, {"mails", folder.mails()}, {"is_complete", warnings.empty()}},
+      fmt::format("messages exported to {}: {}; manifest.csv lists them, and SHA256SUMS has their digests{}", path,
+                  folder.mails(), warnings.empty() ? "" : "; INCOMPLETE.txt says what may be missing"));
 }
 
 std::string SearchedDomainsCell(const json::object& row, std::string_view name) {
@@ -152,7 +151,7 @@ Subcommand ComplianceSubcommand() {
   return Group("compliance", "Search and export mail across mailboxes, and grant the right to do so", {
       {"search", Of<op::ComplianceSearch>(),
        {"--domain example.test --text 'project heron'", "--account alice@example.test --since 2026-01-01 --json"},
-       SearchAcrossMailboxes},
+       SearchAcrossMailboxes, {}, "{}\nExit codes: 0 done, 1 failed, or messages may be missing."},
       {"export", Of<op::ComplianceExport>(), {"case-17 --from supplier.test --reason 'Case 2026-17'"},
        ExportAcrossMailboxes, {{"FOLDER", "folder", CommandOption::Kind::kText, "A new folder for the .eml files"}},
        "{}\nExit codes: 0 done, 1 failed, or written with warnings about messages that may be missing."},

@@ -1,0 +1,54 @@
+"""A legal search or export has every message, or fails and names the files that it could not read."""
+
+import email.message
+import email.policy
+import os
+import pathlib
+import sys
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from defaults.default_site import ANN, DefaultSite
+from fixtures.office_files import MAKERS, MEDIA_TYPES, encrypted_pdf
+
+
+def mail_with(subject, name, file, text="See the file."):
+    mail = email.message.EmailMessage(email.policy.SMTP)
+    mail["Subject"] = subject
+    mail.set_content(text)
+    mail.add_attachment(file, *MEDIA_TYPES[name.rpartition(".")[2]].split("/"), filename=name)
+    return mail.as_bytes()
+
+
+class LegalSearchTest(unittest.TestCase):
+    def setUp(self):
+        self.site = self.enterContext(DefaultSite())
+        self.case = pathlib.Path(self.site.folder, "case")
+
+    def store(self, mails):
+        with self.site.imap() as client:
+            for mail in mails:
+                self.assertEqual(client.append("INBOX", None, None, mail)[0], "OK")
+
+    def test_an_export_has_the_documents_that_have_just_come(self):
+        words = ["heron" if n % 5 else "egret" for n in range(50)]
+        self.store(mail_with(f"Plan {n}", "plan.docx", MAKERS["docx"]([f"Project {word} {n}"])) for n, word in enumerate(words))
+        self.site.run("compliance", "export", str(self.case), "--account", ANN, "--text", "heron")
+        found = [email.message_from_bytes(file.read_bytes())["Subject"] for file in self.case.glob("*.eml")]
+        self.assertCountEqual(found, [f"Plan {n}" for n, word in enumerate(words) if word == "heron"])
+        self.assertFalse((self.case / "INCOMPLETE.txt").exists())
+
+    def test_a_file_that_could_decide_a_match_and_cannot_be_read_is_named_and_fails_the_command(self):
+        self.store([mail_with("Offer", "offer.pdf", encrypted_pdf()), mail_with("Terms", "terms.docx", b"damaged"),
+                    mail_with("Known", "known.pdf", encrypted_pdf(), "About heron.")])
+        for command in (["search"], ["export", str(self.case)]):
+            result = self.site.run("compliance", *command, "--text", "heron", check=False)
+            self.assertEqual(result.returncode, 1)
+            self.assertRegex(result.stderr, f'^warning: mail of {ANN} in INBOX .*"offer.pdf".*"Offer".\n.*"terms.docx".*"Terms".\n$')
+        self.assertEqual((self.case / "INCOMPLETE.txt").read_text(), result.stderr.replace("warning: ", ""))
+        self.assertEqual(len(list(self.case.glob("*.eml"))), 1)
+        self.assertIn("messages found: 1", self.site.run("compliance", "search", "--text", "heron", "--subject", "Known").stdout)
+
+
+if __name__ == "__main__":
+    unittest.main()
