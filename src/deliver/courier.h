@@ -1,12 +1,19 @@
 // Courier: the seam to where mail goes. Here: mailboxes of this node; next hops come with outgoing mail.
 #pragma once
 
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "async/asio.h"
 #include "queue/mail_queue.h"
 
 namespace deliver {
+
+// The fields of smtp::RecordForCopies() for a queued mail, by recipient.
+using EnvelopeRecorder = std::function<std::map<std::uint32_t, std::string>(const mail::Envelope&)>;
 
 // Thread: the queue's shard.
 // Fault model: may be slow, may fail for some recipients and not for others; a second try for a recipient that had the

@@ -11,6 +11,7 @@
 #include "admin/accounts/parts.h"
 #include "base/utc_time.h"
 #include "mail/time_text.h"
+#include "smtp/submission/envelope_record.h"
 
 namespace admin {
 namespace {
@@ -41,16 +42,16 @@ Result<SearchScope> ScopeOfQuery(const op::MailQuery& request) {
 Result<SearchKey> KeyOfQuery(const op::MailQuery& request) {
   SearchKey all;
   std::size_t header_keys = 0;
-  const auto seek = [&](const std::string& text, std::initializer_list<const char*> fields) {
+  const auto seek = [&](const std::string& text, std::initializer_list<std::string_view> fields) {
     SearchKey any{.kind = SearchKey::Kind::kOr};
     if (text.empty()) return;
-    for (const char* const field : fields)
+    for (const std::string_view field : fields)
       any.children.push_back(
-          {.kind = SearchKey::Kind::kHeader, .field = field, .text = text, .text_index = header_keys++});
+          {.kind = SearchKey::Kind::kHeader, .field = std::string(field), .text = text, .text_index = header_keys++});
     all.children.push_back(std::move(any));
   };
   seek(request.from, {"From"});
-  seek(request.to, {"To", "Cc", "Bcc", "Delivered-To"});
+  seek(request.to, {"To", "Cc", "Bcc", "Delivered-To", smtp::kEnvelopeToField});
   seek(request.subject, {"Subject"});
   if (!request.text.empty()) all.children.push_back({.kind = SearchKey::Kind::kText, .text = request.text});
   if (!request.since.empty()) {

@@ -90,7 +90,7 @@ struct MailQuery : Request {
   std::vector<std::string> domains = Texts({"domains", "Search the accounts of this domain; by default all accounts",
       "--domain DOMAIN"}, kSoughtPlacesMax);
   std::string from = OptionalText({"from", "Text in the From field", "--from TEXT"}, kSoughtBytesMax);
-  std::string to = OptionalText({"to", "Text in To, Cc, Bcc or Delivered-To", "--to TEXT"}, kSoughtBytesMax);
+  std::string to = OptionalText({"to", "Text in To, Cc, Bcc or the envelope", "--to TEXT"}, kSoughtBytesMax);
   std::string subject = OptionalText({"subject", "Text in the subject", "--subject TEXT"}, kSoughtBytesMax);
   std::string text = OptionalText({"text", "Text anywhere in the header or the body", "--text TEXT"}, kSoughtBytesMax);
   std::string since = OptionalText({"since", "Received on this day or later, in UTC", "--since YYYY-MM-DD"}, 10);

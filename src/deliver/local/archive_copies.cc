@@ -9,6 +9,7 @@
 #include "mail/address/address_domain.h"
 #include "mail/envelope/sent_copy_mark.h"
 #include "mail/header/verdict_fields.h"
+#include "sieve/rule_mail.h"
 
 namespace deliver {
 
@@ -28,6 +29,17 @@ std::vector<std::uint32_t> ArchiveCopiesIn(const routing::AddressBook& book, con
     if (is_for_archive || mail::IsCopyByPolicy(envelope.recipients[i])) copies.push_back(i);
   }
   return copies;
+}
+
+smtp::RecordedEnvelope EnvelopeToRecord(const mail::Envelope& envelope, std::vector<std::uint32_t> archives,
+                                        bool is_ours) {
+  // A redirect keeps the envelope of its cause, but the rule's owner has chosen its recipients.
+  const std::string rule_owner = sieve::RuleOwnerOf(envelope);
+  return {.sender = envelope.sender,
+          .account = rule_owner.empty() ? envelope.auth_account : rule_owner,
+          .is_sender_ours = is_ours && rule_owner.empty() && !envelope.protocol.contains("LMTP"),
+          .recipients = envelope.recipients,
+          .archives = std::move(archives)};
 }
 
 bool IsFromBlockedSender(const mail::Envelope& envelope) {

@@ -138,7 +138,9 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
       invitation = std::make_unique<ClaimedInvitation>(scheduling_, base::Error(read.error()));
     }
   }
-  co_await DeliverByVerdict({std::move(claim), &bytes, invitation.get()}, outcomes);
+  LocalClaim local{std::move(claim), &bytes, invitation.get()};
+  if (recorder_) local.records = recorder_(local.envelope);
+  co_await DeliverByVerdict(std::move(local), outcomes);
 }
 
 std::size_t LocalCourier::CountCopies(const queue::Claim& claim) const {
@@ -198,6 +200,7 @@ async::Task<void> LocalCourier::DeliverAlike(LocalClaim claim, std::vector<queue
     const bool is_sent_copy = original == gateway::kSentCopy;
     Stop stop = is_sent_copy ? Stop{recipient, address, {}}
                              : Stop{recipient, AccountOf(address), PrefixFor(claim, recipient, address)};
+    if (const auto record = claim.records.find(recipient); record != claim.records.end()) stop.prefix += record->second;
     if (mailboxes_->site_table().MayHave(accounts::Tenures::kName) && !co_await FollowOwner(&claim, &stop, outcomes))
       continue;
     if (is_sent_copy) {

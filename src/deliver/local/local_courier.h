@@ -81,6 +81,8 @@ class LocalCourier final : public Courier {
   void SetScripts(ScriptDelivery* scripts) { scripts_ = scripts; }
   // Borrowed. Without it, an invitation is delivered like any other mail and changes no calendar.
   void SetScheduling(const scheduling::World* scheduling) { scheduling_ = scheduling; }
+  // Without it, no copy records the envelope.
+  void SetRecorder(EnvelopeRecorder recorder) { recorder_ = std::move(recorder); }
   // For attempts from now on; but `settled` stays as it was.
   void SetOptions(LocalCourierOptions options);
 
@@ -90,8 +92,9 @@ class LocalCourier final : public Courier {
  private:
   // A claim, or those of its recipients who get the mail alike.
   struct LocalClaim : queue::Claim {
-    ClaimedBytes* bytes = nullptr;            // Of the whole claim; in the frame of Deliver().
-    ClaimedInvitation* invitation = nullptr;  // Also there. Null: the mail has none.
+    ClaimedBytes* bytes = nullptr;                   // Of the whole claim; in the frame of Deliver().
+    ClaimedInvitation* invitation = nullptr;         // Also there. Null: the mail has none.
+    std::map<std::uint32_t, std::string> records{};  // See EnvelopeRecorder.
   };
   // One recipient, the account it stands for, and the fields that its copy begins with.
   struct Stop {
@@ -170,6 +173,7 @@ class LocalCourier final : public Courier {
   base::WallTime started_at_;
   std::map<std::string, base::WallTime, std::less<>> served_since_;  // Domains that came with a reload.
   SettledMarks settled_;
+  EnvelopeRecorder recorder_;
   ScriptDelivery* scripts_ = nullptr;
   const scheduling::World* scheduling_ = nullptr;
   ConcurrencyLimit* workplaces_ = nullptr;                     // Null: each delivery keeps its worker.

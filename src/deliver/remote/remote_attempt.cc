@@ -152,15 +152,26 @@ async::Task<void> RemoteCourier::Attempt::SendAs(Departure departure) {
     rewritten_ = claim_.envelope;
     rewritten_->sender = std::move(departure.sender);
   }
-  const Recipients& all = departure.recipients;
-  // Either all recipients of a mail have fields of their own, or none has.
-  const auto own_fields_of = [this](std::uint32_t one) { return mail::OwnFieldsOf(claim_.envelope.recipients[one]); };
-  const bool is_personal = !own_fields_of(all.front()).empty();
-  const std::size_t together = is_personal ? 1 : courier_->options_.recipients_max;
-  for (std::size_t at = 0; at < all.size(); at += together) {
-    const std::size_t end = std::min(all.size(), at + together);
-    if (is_personal) bytes_.SetOwnFields(own_fields_of(all[at]));
-    pending_.assign(all.begin() + static_cast<std::ptrdiff_t>(at), all.begin() + static_cast<std::ptrdiff_t>(end));
+  std::map<std::uint32_t, std::string> records;
+  if (courier_->world_.recorder) records = courier_->world_.recorder(claim_.envelope);
+  // A recipient with fields of its own gets the mail in a transaction of its own, since no other may see them.
+  Recipients alike;
+  for (const std::uint32_t recipient : departure.recipients) {
+    std::string own(mail::OwnFieldsOf(claim_.envelope.recipients[recipient]));
+    if (const auto record = records.find(recipient); record != records.end()) own += record->second;
+    if (own.empty()) {
+      alike.push_back(recipient);
+      continue;
+    }
+    bytes_.SetOwnFields(own);
+    pending_ = {recipient};
+    co_await SendTogether();
+  }
+  bytes_.SetOwnFields({});
+  const std::size_t together = courier_->options_.recipients_max;
+  for (std::size_t at = 0; at < alike.size(); at += together) {
+    const std::size_t end = std::min(alike.size(), at + together);
+    pending_.assign(alike.begin() + static_cast<std::ptrdiff_t>(at), alike.begin() + static_cast<std::ptrdiff_t>(end));
     co_await SendTogether();
   }
 }

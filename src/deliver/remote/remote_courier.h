@@ -48,6 +48,7 @@ struct RemoteCourierWorld {
   std::function<async::Task<base::Result<>>(const queue::Claim*)> confirm{};
   // Returns when `table` knows all domains that commands have added (gateway::Client::AwaitSiteRevision). May be empty.
   std::function<async::Task<base::Result<std::uint64_t>>()> await_domains{};
+  EnvelopeRecorder recorder{};  // Empty: no copy records the envelope.
 };
 
 // One attempt: a connection that is idle, else the next hop's addresses in their order until one of them has decided on

@@ -96,7 +96,8 @@ base::Result<> Outgoing::Prepare(const NodeConfig& config) {
           .signer = world_.signer,
           .forwarding = world_.forwarding,
           .confirm = world_.confirm,
-          .await_domains = [mail = world_.mail] { return mail->AwaitSiteRevision(); }},
+          .await_domains = [mail = world_.mail] { return mail->AwaitSiteRevision(); },
+          .recorder = world_.recorder},
       std::move(options));
   script_limit_.emplace(deliver::ScriptLimit::World{courier_.get(), world_.queue, world_.rate_limits, world_.clock});
   script_limit_->Set(OutgoingLimitsOf(config).scripts);

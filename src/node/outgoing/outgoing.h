@@ -63,6 +63,7 @@ class Outgoing {
     std::function<bool()> is_in_cluster{};  // These two as in OutgoingTls::World.
     std::string report_mark{};
     smtp::SubmissionLimit* rate_limits = nullptr;
+    deliver::EnvelopeRecorder recorder{};
   };
   // Errors: one sentence that names the key of the configuration, or says what is missing.
   static base::Result<std::unique_ptr<Outgoing>> Make(const NodeConfig& config, World world);

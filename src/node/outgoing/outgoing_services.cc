@@ -12,6 +12,7 @@
 #include "accounts/tenure.h"
 #include "admin/lists/unsubscribe_page.h"
 #include "async/hop.h"
+#include "deliver/local/archive_copies.h"
 #include "deliver/local/list_courier.h"
 #include "lists/post_watch.h"
 #include "mail/address/address.h"
@@ -129,6 +130,14 @@ std::vector<replog::PartitionId> RunningNodeQueues(const Node::Parts* parts) {
   return parts->queue_runner ? parts->queue_runner->Running() : std::vector<replog::PartitionId>();
 }
 
+smtp::EnvelopeRecords RecordQueuedEnvelope(Node::Parts* parts, const mail::Envelope& envelope) {
+  std::vector<std::uint32_t> copies = parts->health->archives()->FindCopies(envelope);
+  if (copies.empty()) return {};
+  const bool is_ours = parts->mail_signer->IsOurs(envelope);
+  return smtp::RecordForCopies(*parts->smtp_services.addresses,
+                               deliver::EnvelopeToRecord(envelope, std::move(copies), is_ours));
+}
+
 std::string UnsubscribeUrlOf(const NodeConfig& config) {
   return ServesSite(config) && config.api_enabled ? SiteOf(config).HttpsUrl(admin::kUnsubscribePath) : "";
 }
@@ -181,7 +190,8 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
                               .mail = parts->mail.get(),
                               .is_in_cluster = [parts] { return parts->cluster->IsHosting(); },
                               .report_mark = parts->router == nullptr ? "" : parts->volume->id().substr(0, 8),
-                              .rate_limits = &parts->submission_limit}));
+                              .rate_limits = &parts->submission_limit,
+                              .recorder = std::bind_front(RecordQueuedEnvelope, parts)}));
   parts->reloader.Add("routes", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(deliver::NextHopTable table, ReadRoutes(effective));
     return [parts, table = std::move(table)]() mutable {
@@ -246,6 +256,7 @@ void MakeHeldMail(Node::Parts* parts) {
 }
 
 deliver::Courier* MakeLocalCouriers(Node::Parts* parts) {
+  parts->courier->SetRecorder(std::bind_front(RecordQueuedEnvelope, parts));
   parts->list_courier = std::make_unique<deliver::ListCourier>(
       deliver::ListCourier::World{.mailboxes = parts->held_mail->Wrap(parts->courier.get()),
                                   .queue = parts->queue.get(),

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -62,12 +63,16 @@ struct ClientFacts {
   std::function<bool(const std::string& account)> may_be_marked_for{};
 };
 
+// The header fields that record the envelope, by the index of each recipient whose copy has them.
+using EnvelopeRecords = std::map<std::uint32_t, std::string>;
+
 // The pointers are borrowed and never null. A reload may change settings and services between two steps.
 struct IntakeContext {
   const IntakeSettings* settings = nullptr;
   const IntakeServices* services = nullptr;
   Transaction* transaction = nullptr;  // The envelope. Deduplication and the filter change it.
   ClientFacts client;
+  std::function<EnvelopeRecords()> record_envelope{};  // Of the transaction as it is then. Null: no copy has one.
 };
 
 }  // namespace smtp

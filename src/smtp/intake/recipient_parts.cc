@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <numeric>
+#include <set>
+#include <string_view>
 #include <tuple>
 #include <unordered_map>
 #include <utility>
@@ -17,12 +19,23 @@ namespace {
 constexpr std::size_t kPartRecipientsMax = Transaction::kRecipientsPerEntryMax * 9 / 10;
 constexpr std::size_t kPartRecipientBytesMax = Transaction::kRecipientBytesMax * 9 / 10;
 
-// The accounts of a mailbox partition are neighbours, because they can then share one copy of the body.
+// An archive's copy records the recipients of its part. So the first part gets the copies, and a recipient for each
+// address that the client has named. Apart from that, the accounts of a mailbox partition are neighbours, because they
+// can then share one copy of the body.
 std::vector<std::size_t> OrderByMailbox(const std::vector<Accepted>& recipients) {
   std::vector<std::size_t> order(recipients.size());
   std::iota(order.begin(), order.end(), 0);
-  std::ranges::sort(order, {}, [&recipients](std::size_t index) {
-    return std::tie(recipients[index].partition, recipients[index].account);
+  std::set<std::string_view> lists;
+  std::set<std::string_view> first_mailboxes;
+  const auto mailbox_of = [](const Accepted& one) -> std::string_view {
+    return one.is_local() ? one.account : one.recipient.address;
+  };
+  for (const Accepted& one : recipients) {
+    if (!one.is_list_member || lists.insert(one.alias).second) first_mailboxes.insert(mailbox_of(one));
+  }
+  std::ranges::sort(order, {}, [&](std::size_t index) {
+    const Accepted& one = recipients[index];
+    return std::tuple(!first_mailboxes.contains(mailbox_of(one)), one.partition, std::string_view(one.account));
   });
   return order;
 }

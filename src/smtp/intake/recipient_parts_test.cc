@@ -39,6 +39,15 @@ TEST(RecipientParts, EachPartFitsOneEntry) {
   }
 }
 
+TEST(RecipientParts, AnArchivesCopyIsWithThoseWhomTheClientHasNamed) {
+  Transaction transaction = TransactionForList(3000, "a.test");
+  transaction.Add({.recipient = {.address = "rival@far.test"}, .account = {}, .partition = std::nullopt});
+  for (const std::string account : {"zoe@a.test", "vault@a.test"})
+    transaction.Add({.recipient = {.address = account}, .account = account, .partition = replog::PartitionId(6)});
+  ASSERT_GT(AssignParts(&transaction), 1u);
+  for (const Accepted& accepted : transaction.recipients()) EXPECT_TRUE(accepted.is_list_member || accepted.part == 0);
+}
+
 TEST(RecipientParts, AnAccountThatIsAlsoNamedIsInOnePart) {
   Transaction transaction = TransactionForList(3000, "a.test");
   for (std::size_t i = 0; i < 900; ++i) {

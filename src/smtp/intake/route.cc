@@ -54,12 +54,19 @@ Route ChooseRoute(const IntakeContext& context, std::optional<BodyFacts> body) {
   if (!body->is_in_mailbox_stream) return {Route::Kind::kQueueFallback};
   // Only delivery from the queue applies an invitation to the calendar.
   if (body->may_have_invitation) return {Route::Kind::kQueueFallback};
+  const bool has_records = !transaction.archives().empty() && context.record_envelope;
+  const EnvelopeRecords records = has_records ? context.record_envelope() : EnvelopeRecords();
+  std::size_t record_bytes = 0;
+  for (const auto& [recipient, fields] : records) record_bytes += fields.size();
+  if (!transaction.HasRoomForPrefixes(record_bytes)) return {Route::Kind::kQueueFallback};
   Route route{Route::Kind::kDirect};
   for (const Accepted& accepted : transaction.recipients()) {
     store::DeliveryTarget target;
     const std::string_view shard = mail::ShardInMark(accepted.recipient.original);
     target.address = shard.empty() ? std::string_view(accepted.account) : shard;
     target.prefix = DirectPrefix(transaction, accepted);
+    const auto record = records.find(static_cast<std::uint32_t>(route.targets.size()));
+    if (record != records.end()) target.prefix += record->second;
     // A direct delivery succeeds for all recipients or for none, whereas the queue has an outcome for each.
     if (!mailboxes.TakesDirectly(target.address, body->size_bytes + target.prefix.size())) {
       return {Route::Kind::kQueueFallback};

@@ -101,10 +101,10 @@ class Transaction {
   }
   // The entry of a direct delivery has the fields of mail::DeliveryPrefix for each mailbox, the sender's address in
   // them, and those of the verdict.
-  bool HasRoomForPrefixes() const {
+  bool HasRoomForPrefixes(std::size_t more_bytes = 0) const {
     constexpr std::size_t kFieldNamesAndIds = 64;
     return FitsOneEntry(recipients_.size() * (return_path().size() + verdict_fields_.size() + kFieldNamesAndIds) +
-                        sent_to_field_bytes_);
+                        sent_to_field_bytes_ + more_bytes);
   }
   void SetPart(std::size_t recipient, std::uint32_t part) { recipients_.at(recipient).part = part; }
   const std::vector<Expanded>& expanded() const { return expanded_; }

@@ -18,6 +18,7 @@
 #include "mail/address/archive_shard.h"
 #include "mail/header/date.h"
 #include "routing/lookup.h"
+#include "smtp/submission/envelope_record.h"
 #include "smtp/submission/outside_mail.h"
 
 namespace smtp {
@@ -50,6 +51,18 @@ std::vector<std::string> UnknownShards(const Transaction& transaction, const gat
     if (!shard.empty() && !mailboxes.TakesDirectly(shard, 0)) shards.emplace_back(shard);
   }
   return shards;
+}
+
+RecordedEnvelope EnvelopeToRecord(const SubmissionContext& context, const Transaction& transaction) {
+  RecordedEnvelope envelope{.sender = transaction.sender(),
+                            .account = std::string(context.account),
+                            .is_sender_ours = context.is_trusted() && !context.settings->lmtp};
+  for (const Accepted& accepted : transaction.recipients()) {
+    if (transaction.archives().contains(accepted.recipient.address))
+      envelope.archives.push_back(static_cast<std::uint32_t>(envelope.recipients.size()));
+    envelope.recipients.push_back(accepted.recipient);
+  }
+  return envelope;
 }
 
 }  // namespace
@@ -202,7 +215,16 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
          .account = team_,
          .partition = context_.services->mail->PartitionOf(team_)});
   }
-  intake_.emplace(IntakeContext{context_.settings, context_.services, &transaction_, std::move(client)}, source);
+  intake_.emplace(IntakeContext{.settings = context_.settings,
+                                .services = context_.services,
+                                .transaction = &transaction_,
+                                .client = std::move(client),
+                                .record_envelope =
+                                    [this] {
+                                      return RecordForCopies(*context_.services->addresses,
+                                                             EnvelopeToRecord(context_, transaction_));
+                                    }},
+                  source);
   co_return refusal ? refusal : intake_->CheckSpace();
 }
 

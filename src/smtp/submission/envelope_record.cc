@@ -1,0 +1,87 @@
+#include "smtp/submission/envelope_record.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/printable.h"
+#include "gateway/sharing.h"
+#include "mail/address/address_domain.h"
+
+namespace smtp {
+namespace {
+
+struct RecordReader {
+  bool gets_sent_copy = false;
+  std::set<std::string> archives{};  // The addresses under which it is an archive.
+
+  bool Archives(const routing::AddressBook& book, std::string_view address) const {
+    const auto is_own = [this](const std::string& archive) { return archives.contains(archive); };
+    return !archives.empty() && std::ranges::any_of(book.ArchivesOf(mail::DomainOf(address)), is_own);
+  }
+};
+
+std::string ReaderKeyOf(const routing::AddressBook& book, const mail::Recipient& recipient) {
+  const auto address = mail::Address::Parse(recipient.address, mail::kStoredAddress);
+  const std::string account = address ? book.AccountOf(*address) : std::string();
+  return account.empty() ? recipient.address : account;
+}
+
+// The envelope does not mark an archive's copy, except that nobody is notified of it.
+bool IsAddedCopy(const RecordedEnvelope& envelope, std::uint32_t index) {
+  const mail::Recipient& recipient = envelope.recipients[index];
+  return gateway::IsCopyOfSentMail(recipient) ||
+         (recipient.notify == mail::kNotifyNever && std::ranges::binary_search(envelope.archives, index));
+}
+
+std::string InBrackets(std::string_view address) {
+  return fmt::format("<{}>", base::ReplaceUnprintable(address, "?"));
+}
+
+std::string RecordFor(const routing::AddressBook& book, const RecordedEnvelope& envelope, const RecordReader& reader) {
+  const bool is_of_sender = reader.gets_sent_copy ||
+                            (!envelope.account.empty() && reader.Archives(book, envelope.account)) ||
+                            (envelope.is_sender_ours && reader.Archives(book, envelope.sender));
+  std::set<std::string> shown;
+  for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
+    if (IsAddedCopy(envelope, i)) continue;
+    const mail::Recipient& recipient = envelope.recipients[i];
+    const bool archives_named = reader.Archives(book, mail::SentTo(recipient));
+    if (is_of_sender || archives_named) shown.insert(InBrackets(mail::SentTo(recipient)));
+    if (archives_named || reader.Archives(book, recipient.address)) shown.insert(InBrackets(recipient.address));
+  }
+  if (shown.empty()) shown.insert("undisclosed-recipients:;");
+  const bool shows_account = is_of_sender && !envelope.account.empty();
+  return fmt::format("X-Envelope-From: {}{}\r\n{}: {}\r\n", InBrackets(envelope.sender),
+                     shows_account ? fmt::format(" (account {})", InBrackets(envelope.account)) : "", kEnvelopeToField,
+                     fmt::join(shown, ",\r\n "));
+}
+
+}  // namespace
+
+EnvelopeRecords RecordForCopies(const routing::AddressBook& book, const RecordedEnvelope& envelope) {
+  std::map<std::string, RecordReader> readers;
+  for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
+    const mail::Recipient& recipient = envelope.recipients[i];
+    if (mail::IsCopyByPolicy(recipient)) {
+      readers[ReaderKeyOf(book, recipient)].gets_sent_copy = true;
+    } else if (std::ranges::binary_search(envelope.archives, i)) {
+      std::set<std::string>& archives = readers[ReaderKeyOf(book, recipient)].archives;
+      archives.insert({recipient.address, book.OtherAddressOf(recipient.address).value_or(recipient.address)});
+    }
+  }
+  std::map<std::string, std::string> fields;
+  for (const auto& [key, reader] : readers) fields[key] = RecordFor(book, envelope, reader);
+  // An account gets one copy, by whichever of its recipients comes first. All members read a team's Sent folder.
+  EnvelopeRecords records;
+  for (std::uint32_t i = 0; !fields.empty() && i < envelope.recipients.size(); ++i) {
+    const auto own = fields.find(ReaderKeyOf(book, envelope.recipients[i]));
+    if (own != fields.end() && envelope.recipients[i].original != gateway::kSentCopy) records[i] = own->second;
+  }
+  return records;
+}
+
+}  // namespace smtp
