@@ -78,6 +78,7 @@ posthorn_e2e(imap_sources accounts/imap_sources_test.py MODULES transfer migrati
 posthorn_e2e(ldap accounts/ldap_test.py MODULES directory accounts/login node/addresses routing)
 posthorn_e2e(legal_hold accounts/legal_hold_test.py MODULES accounts admin/compliance retention store/deleted)
 posthorn_e2e(legal_envelope defaults/legal_envelope_test.py MODULES smtp/submission smtp/intake deliver/local deliver/remote)
+posthorn_e2e(legal_copies defaults/legal_copies_test.py MODULES accounts/archive smtp/submission deliver/local scheduling store/deleted)
 posthorn_e2e(legal_search defaults/legal_search_test.py MODULES admin/compliance search/documents)
 posthorn_e2e(lifecycle accounts/lifecycle_test.py MODULES accounts/lifecycle admin/accounts node/accounts app/backup/account)
 posthorn_e2e(migrate_commands accounts/migrate_commands_test.py MODULES migration admin/migration app/cli/accounts)

@@ -1,6 +1,7 @@
 #include "scheduling/sending.h"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <memory>
 #include <span>
@@ -8,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/archive/hold_copies.h"
 #include "accounts/final_recipients.h"
 #include "accounts/policy.h"
 #include "base/printable.h"
@@ -57,12 +59,20 @@ Task<Result<>> StageDraft(const World* world, const accounts::Outbox* outbox, Dr
                           collections::Transaction* transaction) {
   replog::BodyWriter writer =
       gateway::BlobAccess(world->mail(), outbox->account(), store::BlobUse::kOutgoing).NewBody();
-  writer.Expect(draft.bytes.size());
-  CO_RETURN_IF_ERROR(co_await writer.Write(draft.bytes));
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await accounts::WriteText(std::move(draft.bytes), std::move(writer)));
   ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> changes, co_await outbox->Stage(&draft.entry, std::move(body)));
   std::ranges::move(changes, std::back_inserter(transaction->values));
   co_return Result<>();
+}
+
+// The outbox sends as the calendar's owner, and so keeps a copy only for a hold on that account.
+Task<Result<>> KeepForHeldWriter(const World* world, std::string writer, const Draft* draft) {
+  if (writer.empty() || !accounts::MayHaveHolds(*world->mail())) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await world->mail()->FindAccount(std::move(writer)));
+  accounts::HoldCopy copy{.account = std::move(account),
+                          .time = draft->entry.mail.created,
+                          .write_body = std::bind_front(accounts::WriteText, draft->bytes)};
+  co_return co_await accounts::KeepCopyIfHeld(world->mail(), std::move(copy));
 }
 
 // Adds the id of each mail to `ids` before it is staged.
@@ -73,6 +83,7 @@ Task<Result<>> StageMessages(const World* world, const accounts::Outbox* outbox,
     for (std::size_t at = 0; at < message.to.size(); at += kRecipientsOfMailMax) {
       const auto some = std::span(message.to).subspan(at, std::min(kRecipientsOfMailMax, message.to.size() - at));
       Draft draft = MakeDraft(invitation, some, *sending, world->collections->clock()->WallNow());
+      CO_RETURN_IF_ERROR(co_await KeepForHeldWriter(world, sending->writer, &draft));
       ids->push_back(draft.entry.id);
       CO_RETURN_IF_ERROR(co_await StageDraft(world, outbox, std::move(draft), transaction));
     }

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "store/deleted/deleted_mail.h"
+#include "store/deleted/hold_copy.h"
+#include "store/hidden_folders.h"
 #include "store/inbox_testing.h"
 
 namespace store {
@@ -71,6 +73,17 @@ TEST_F(Filings, DiscardedMailIsKeptOnce) {
   EXPECT_EQ(page.items[0].kind, DeletedKind::kDiscarded);
   node_.Do(node_.store().deleted()->Restore(lists_, {page.items[0].number}));
   EXPECT_THAT(MailsOf(node_, alice_, "Lists"), ElementsAre("Pmail"));
+}
+
+TEST_F(Filings, ACopyForAHoldIsListedInAHiddenFolder) {
+  Delivery delivery = DeliveryOf(1);
+  delivery.targets.front().prefix = std::string(kHoldCopyField) + "sent\r\n";
+  node_.Do(node_.store().File({std::move(delivery), {}, Revision()}));
+  ASSERT_TRUE(File(2, {}));
+  const DeletedPage page = node_.Do(node_.store().deleted()->List(alice_, {}));
+  ASSERT_EQ(page.items.size(), 2u);
+  EXPECT_EQ(page.items[0].mailbox_name, "INBOX");
+  EXPECT_TRUE(IsHiddenFolder(page.items[1].mailbox_name));
 }
 
 TEST_F(Filings, NoMailPassesTheCurrentScriptBy) {

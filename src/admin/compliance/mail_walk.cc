@@ -24,6 +24,7 @@
 #include "mailboxes/search/search_candidates.h"
 #include "search/documents/document_index.h"
 #include "search/documents/undecided_mail.h"
+#include "store/deleted/hold_copy.h"
 #include "store/hidden_folders.h"
 
 namespace admin {
@@ -44,6 +45,7 @@ constexpr std::chrono::milliseconds kDecodingStepTime{300};
 constexpr std::size_t kShownFileNameBytesMax = 200;
 
 std::string ShownFolderName(std::string_view name) {
+  if (name == store::kHoldCopyFolder) return "(legal hold)";
   return store::IsWithdrawnFolder(name) ? kWithdrawnFolderShown : collections::ReadableMailboxName(name);
 }
 

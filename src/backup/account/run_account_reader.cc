@@ -10,6 +10,7 @@
 #include "collections/readable.h"
 #include "salvage/account_settings.h"
 #include "store/blobs/blob_rows.h"
+#include "store/deleted/hold_copy.h"
 #include "store/flags.h"
 #include "store/hidden_folders.h"
 #include "store/index/account_values.h"
@@ -142,7 +143,7 @@ Result<> RunAccountReader::IncludeDeleted() {
     deleted.item.number = store::KeyU32(row.key, prefix.size());
     const store::DeletedKind kind = deleted.item.kind;
     if (store::IsMessage(kind) && kind != store::DeletedKind::kStaged &&
-        !store::IsHiddenFolder(deleted.item.mailbox_name))
+        !store::IsHiddenFolder(deleted.item.mailbox_name) && !store::IsHoldCopy(deleted.item, deleted.prefix))
       AddDeleted(std::move(deleted));
     return Result<>();
   }));

@@ -35,7 +35,6 @@ constexpr std::uint64_t kPieceBytes = replog::BodyWriter::kPartBytes;
 // settled mail.
 constexpr std::size_t kTargetBytesMax = 192u << 10;
 constexpr std::size_t kTargetIdBytes = 24;  // What a target takes beside its prefix, at most: docs/format/store.md.
-constexpr std::uint32_t kIdsPerGroup = 1u << 20;  // More than a mail has recipients.
 constexpr std::uint64_t kCopiesAtOnceMin = 8;
 constexpr std::uint64_t kCopiesAtOnceMax = 32;  // Of mails so small that all of them take no more than a piece.
 constexpr std::chrono::seconds kRestAfterFailure{1};
@@ -606,7 +605,7 @@ async::Task<base::Result<store::Delivery>> LocalCourier::MakeDelivery(const Loca
   std::vector<std::string> accounts;
   for (const Stop& stop : stops) {
     accounts.push_back(stop.account);
-    const std::uint32_t number = stop.recipient + stop.group * kIdsPerGroup;
+    const std::uint32_t number = stop.recipient + stop.group * CopyGroup::kIdsEach;
     delivery.targets.push_back(
         {.address = stop.account, .delivery_id = claim->DeliveryIdOf(number), .prefix = stop.prefix});
   }

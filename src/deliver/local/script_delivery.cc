@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <set>
 #include <vector>
 
@@ -90,6 +91,7 @@ class ScriptDelivery::Attempt {
     CO_RETURN_IF_ERROR(
         co_await (files ? File(MainGroup(), {.copies = std::move(copies), .script_revision = account_.script_revision})
                         : CheckRevision()));
+    if (!IsQuarantined() && !HasFiledOriginal(files)) CO_RETURN_IF_ERROR(co_await follow_ups_->KeepReceived());
     if (!IsQuarantined()) CO_RETURN_IF_ERROR(co_await FollowUp());
     queue::RecipientOutcome outcome = MakeOutcome();
     if (outcome.outcome == queue::Outcome::kDelivered) warned_.Explain(&outcome.answer);
@@ -317,6 +319,15 @@ class ScriptDelivery::Attempt {
     }
     const std::string_view answer = plan_.IsDiscarded() ? kDiscardedByScript : kDeliveredByScript;
     return {recipient, queue::Outcome::kDelivered, std::string(answer) + note};
+  }
+
+  // Whether the account has the mail as it came, in a folder or as discarded mail.
+  bool HasFiledOriginal(bool has_filed_main_group) const {
+    const auto is_original = [this](const CopyGroup& group) {
+      return group.owner == mail_->account && group.header == nullptr;
+    };
+    return (has_filed_main_group && is_original(MainGroup())) ||
+           std::ranges::any_of(std::views::keys(other_copies_), is_original);
   }
 
   // No rule has applied.

@@ -39,6 +39,8 @@ struct ScriptMetrics {
 
 // The copies of a recipient that are filed together: they have one owner and one header.
 struct CopyGroup {
+  static constexpr std::uint32_t kIdsEach = 1u << 20;  // Delivery ids: more than a mail has recipients.
+
   std::string owner;
   std::uint32_t number = 0;                     // Tells the groups of an owner apart, in each attempt alike.
   const sieve::EditedHeader* header = nullptr;  // Borrowed. Null: as it came.

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "deliver/courier.h"
+#include "deliver/local/archive_copies.h"
 #include "deliver/local/script_sending.h"
 #include "deliver/remote/script_limit.h"
 #include "mail/ascii.h"
@@ -35,6 +36,8 @@ constexpr std::uint8_t kFirstNotificationSlot = kLastRedirectSlot + 1;
 constexpr std::uint8_t kVacationSlot = kFirstNotificationSlot + sieve::kNotificationsMax;
 constexpr std::uint8_t kReportSlot = kVacationSlot + 1;
 static_assert(kReportSlot < queue::MailQueue::kFollowUpSlots);
+// The copies for a hold have the delivery ids of groups that no script's actions reach, one for each slot.
+constexpr std::uint32_t kFirstHoldGroup = UINT32_MAX / CopyGroup::kIdsEach - queue::MailQueue::kFollowUpSlots;
 
 // As a field of the envelope, which no sender can write.
 constexpr std::string_view kReportField = "X-Sieve-Report: failure\r\n";
@@ -257,7 +260,9 @@ Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, std::vector<mail::Re
     recipient.notify =
         before.notify == mail::kNotifySuccess ? mail::kNotifyNever : before.notify & ~mail::kNotifySuccess;
   }
-  ASSIGN_OR_CO_RETURN(notice.body, co_await mail_->bytes->Copy(claim.cls, world_->queue->NewNoticeBody(), header));
+  const auto copy = [&](replog::BodyWriter writer) { return mail_->bytes->Copy(claim.cls, std::move(writer), header); };
+  CO_RETURN_IF_ERROR(co_await KeepSent(slot, &envelope, copy));
+  ASSIGN_OR_CO_RETURN(notice.body, co_await copy(world_->queue->NewNoticeBody()));
   CO_RETURN_IF_ERROR(co_await world_->queue->FollowUp(claim.id, mail_->recipient, slot, std::move(notice)));
   world_->metrics.redirects->Add();
   co_return Result<>();
@@ -314,12 +319,40 @@ Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, mail::Envelope envelope
   envelope.smtputf8 = NeedsSmtpUtf8(envelope.recipients) || !mail::IsAscii(text.substr(0, mail::HeaderSize(text)));
   envelope.body = mail::IsAscii(text) ? mail::BodyType::k7Bit : mail::BodyType::k8BitMime;
   envelope.received = evaluation_->job().now;
-  if (!IsFailureReport(envelope)) MarkAsSentByScript(mail_->account, &envelope);
-  replog::BodyWriter writer = world_->queue->NewNoticeBody();
-  CO_RETURN_IF_ERROR(co_await writer.Write(text));
+  const auto write = std::bind_front(accounts::WriteText, std::move(text));
+  if (!IsFailureReport(envelope)) {
+    MarkAsSentByScript(mail_->account, &envelope);
+    CO_RETURN_IF_ERROR(co_await KeepSent(slot, &envelope, write));
+  }
   queue::Notice notice{.envelope = std::move(envelope)};
-  ASSIGN_OR_CO_RETURN(notice.body, co_await writer.Finish());
+  ASSIGN_OR_CO_RETURN(notice.body, co_await write(world_->queue->NewNoticeBody()));
   co_return co_await world_->queue->FollowUp(mail_->claim->id, mail_->recipient, slot, std::move(notice));
+}
+
+Task<Result<>> ScriptFollowUps::KeepReceived() const {
+  accounts::HoldCopy copy = HoldCopyFor(queue::MailQueue::kFollowUpSlots);
+  copy.direction = accounts::HoldCopy::Direction::kReceived;
+  copy.fields = mail_->prefix;
+  copy.write_body = [this](replog::BodyWriter writer) {
+    return mail_->bytes->Copy(mail_->claim->cls, std::move(writer));
+  };
+  return accounts::KeepCopyIfHeld(world_->runner->client(), std::move(copy));
+}
+
+Task<Result<>> ScriptFollowUps::KeepSent(std::uint8_t slot, const mail::Envelope* envelope,
+                                         accounts::HoldCopy::WriteBody write_body) const {
+  if (!accounts::MayHaveHolds(*world_->runner->client())) co_return Result<>();
+  accounts::HoldCopy copy = HoldCopyFor(slot);
+  copy.fields = smtp::RecordForSender(*world_->tables(), EnvelopeToRecord(*envelope, {}, /*is_ours=*/false));
+  copy.write_body = std::move(write_body);
+  co_return co_await accounts::KeepCopyIfHeld(world_->runner->client(), std::move(copy));
+}
+
+accounts::HoldCopy ScriptFollowUps::HoldCopyFor(std::uint32_t slot) const {
+  const sieve::Job& job = evaluation_->job();
+  return {.account = {.id = job.account.id, .address = job.address},
+          .time = job.now,
+          .delivery_id = mail_->claim->DeliveryIdOf(mail_->recipient + (kFirstHoldGroup + slot) * CopyGroup::kIdsEach)};
 }
 
 // We sign these mails, so the author can only be an address that the account could also send as.

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "accounts/archive/hold_copies.h"
 #include "async/asio.h"
 #include "base/result.h"
 #include "deliver/local/script_delivery.h"
@@ -40,12 +41,19 @@ class ScriptFollowUps {
   // Logs it, and tells the owner of the script once a day and after each change of the scripts.
   async::Task<base::Result<>> ReportFailure(const sieve::Failure* failure);
 
+  // Under a hold, keeps the mail as it came. For a script that leaves no such copy in the account.
+  async::Task<base::Result<>> KeepReceived() const;
+
  private:
   bool ReserveRoomInLastSlot(const std::vector<mail::Recipient>& recipients);
   // Why the redirect may not have the authors that the script has given it, or an empty text.
   async::Task<base::Result<std::string>> WhyAuthorsAreRefused(const sieve::EditedHeader* header) const;
   async::Task<std::optional<smtp::Refusal>> CheckSender(mail::Address sender) const;
   async::Task<base::Result<std::string>> RedirectOnce(const sieve::Action* action);
+  // Under a hold, keeps a copy of the mail that is about to be queued in `slot`. The envelope outlives the task.
+  async::Task<base::Result<>> KeepSent(std::uint8_t slot, const mail::Envelope* envelope,
+                                       accounts::HoldCopy::WriteBody write_body) const;
+  accounts::HoldCopy HoldCopyFor(std::uint32_t slot) const;
   async::Task<base::Result<>> Redirect(std::uint8_t slot, std::vector<mail::Recipient> recipients,
                                        const sieve::EditedHeader* header);
   // As AdmitScriptMail(). The site's scripts are exempt.

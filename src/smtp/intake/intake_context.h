@@ -20,6 +20,8 @@
 
 namespace smtp {
 
+class PendingBody;
+
 // kQueue: always through the queue, for site scripts and for a benchmark.
 enum class Path : std::uint8_t { kAuto, kQueue };
 
@@ -73,6 +75,8 @@ struct IntakeContext {
   Transaction* transaction = nullptr;  // The envelope. Deduplication and the filter change it.
   ClientFacts client;
   std::function<EnvelopeRecords()> record_envelope{};  // Of the transaction as it is then. Null: no copy has one.
+  // Runs last before the mail is stored, and an error defers the mail. May be null.
+  std::function<async::Task<base::Result<>>(PendingBody*)> keep_for_holds{};
 };
 
 }  // namespace smtp

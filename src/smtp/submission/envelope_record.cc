@@ -62,6 +62,22 @@ std::string RecordFor(const routing::AddressBook& book, const RecordedEnvelope& 
 
 }  // namespace
 
+RecordedEnvelope EnvelopeToRecord(const SubmissionContext& context, const Transaction& transaction) {
+  RecordedEnvelope envelope{.sender = transaction.sender(),
+                            .account = std::string(context.account),
+                            .is_sender_ours = context.is_trusted() && !context.settings->lmtp};
+  for (const Accepted& accepted : transaction.recipients()) {
+    if (transaction.archives().contains(accepted.recipient.address))
+      envelope.archives.push_back(static_cast<std::uint32_t>(envelope.recipients.size()));
+    envelope.recipients.push_back(accepted.recipient);
+  }
+  return envelope;
+}
+
+std::string RecordForSender(const routing::AddressBook& book, const RecordedEnvelope& envelope) {
+  return RecordFor(book, envelope, {.gets_sent_copy = true});
+}
+
 EnvelopeRecords RecordForCopies(const routing::AddressBook& book, const RecordedEnvelope& envelope) {
   std::map<std::string, RecordReader> readers;
   for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {

@@ -11,7 +11,7 @@
 
 #include "mail/envelope/envelope.h"
 #include "routing/address_book.h"
-#include "smtp/intake/intake_context.h"
+#include "smtp/submission/submission_context.h"
 
 namespace smtp {
 
@@ -24,6 +24,11 @@ struct RecordedEnvelope {
   std::vector<mail::Recipient> recipients{};
   std::vector<std::uint32_t> archives{};  // The indexes of the recipients that are archives, ascending.
 };
+
+RecordedEnvelope EnvelopeToRecord(const SubmissionContext& context, const Transaction& transaction);
+
+// The fields for a copy that is kept for the sender, with the addresses that it has named.
+std::string RecordForSender(const routing::AddressBook& book, const RecordedEnvelope& envelope);
 
 // The fields for each recipient that leads to an archive or to the receiver of a sent copy. Each reader learns only:
 // - for the sender's side, the addresses that the sender has named;

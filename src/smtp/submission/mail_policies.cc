@@ -13,10 +13,10 @@ using accounts::Setting;
 using async::Task;
 using base::Result;
 
-Task<Result<SenderRules>> FindSenderRules(const SubmissionContext* context, const MailFrom* from) {
-  SenderRules rules;
+Task<Result<std::vector<store::Account>>> FindSendingAccounts(const SubmissionContext* context, const MailFrom* from) {
+  std::vector<store::Account> found;
   // LMTP hands on mail that has been sent elsewhere.
-  if (!context->is_trusted() || context->settings->lmtp) co_return rules;
+  if (!context->is_trusted() || context->settings->lmtp) co_return found;
   gateway::Client* const mail = context->services->mail;
   std::set<std::string> senders{std::string(context->account)};
   if (!from->null_path) senders.insert(context->services->addresses->AccountOf(from->sender));
@@ -31,7 +31,17 @@ Task<Result<SenderRules>> FindSenderRules(const SubmissionContext* context, cons
     // A user's account that is between two addresses must not pass for one without a policy.
     if (accounts::IsNotFound(account) && sender != context->account) continue;
     CO_RETURN_IF_ERROR(account);
-    const accounts::Policy policy = accounts::PolicyOf(mail->site_table(), address, account->id);
+    found.push_back({.id = account->id, .address = std::move(address)});
+  }
+  co_return found;
+}
+
+Task<Result<SenderRules>> FindSenderRules(const SubmissionContext* context, const MailFrom* from) {
+  SenderRules rules;
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> senders, co_await FindSendingAccounts(context, from));
+  for (const store::Account& sender : senders) {
+    const accounts::Policy policy =
+        accounts::PolicyOf(context->services->mail->site_table(), sender.address, sender.id);
     if (policy.IsOn(Setting::kRecipients)) rules.writes_only_to_colleagues = true;
     if (policy.IsOn(Setting::kSentCopy)) rules.copy_to.emplace(policy[Setting::kSentCopy]);
   }

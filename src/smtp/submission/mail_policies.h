@@ -1,11 +1,12 @@
 // What the policies of a mail's senders and recipients say about it. docs/design/policies.md, "Rules for mail"
 //
-// Callers first ask accounts::MayHaveMailPolicies(). Thread: any. The pointers outlive the tasks. Errors: temporary
-// ones.
+// Callers that need only policies first ask accounts::MayHaveMailPolicies(). Thread: any. The pointers outlive the
+// tasks. Errors: temporary ones.
 #pragma once
 
 #include <optional>
 #include <set>
+#include <vector>
 
 #include "async/asio.h"
 #include "base/result.h"
@@ -19,8 +20,12 @@ struct SenderRules {
   std::set<store::AccountId> copy_to{};
 };
 
-// Those of the user and those of the account that is the envelope's sender, together. An untrusted client has none,
+// The user, and the account that is the envelope's sender, each with its id and address. An untrusted client has none,
 // since it can give any sender.
+async::Task<base::Result<std::vector<store::Account>>> FindSendingAccounts(const SubmissionContext* context,
+                                                                           const MailFrom* from);
+
+// The rules of these accounts, together.
 async::Task<base::Result<SenderRules>> FindSenderRules(const SubmissionContext* context, const MailFrom* from);
 
 // Takes the accounts that receive no mail out of the expansion. Returns a refusal if nobody else is left.

@@ -19,6 +19,7 @@
 #include "mail/header/date.h"
 #include "routing/lookup.h"
 #include "smtp/submission/envelope_record.h"
+#include "smtp/submission/hold_copies.h"
 #include "smtp/submission/outside_mail.h"
 
 namespace smtp {
@@ -51,18 +52,6 @@ std::vector<std::string> UnknownShards(const Transaction& transaction, const gat
     if (!shard.empty() && !mailboxes.TakesDirectly(shard, 0)) shards.emplace_back(shard);
   }
   return shards;
-}
-
-RecordedEnvelope EnvelopeToRecord(const SubmissionContext& context, const Transaction& transaction) {
-  RecordedEnvelope envelope{.sender = transaction.sender(),
-                            .account = std::string(context.account),
-                            .is_sender_ours = context.is_trusted() && !context.settings->lmtp};
-  for (const Accepted& accepted : transaction.recipients()) {
-    if (transaction.archives().contains(accepted.recipient.address))
-      envelope.archives.push_back(static_cast<std::uint32_t>(envelope.recipients.size()));
-    envelope.recipients.push_back(accepted.recipient);
-  }
-  return envelope;
 }
 
 }  // namespace
@@ -223,7 +212,8 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
                                     [this] {
                                       return RecordForCopies(*context_.services->addresses,
                                                              EnvelopeToRecord(context_, transaction_));
-                                    }},
+                                    },
+                                .keep_for_holds = std::bind_front(KeepCopiesForHolds, &context_, &transaction_)},
                   source);
   co_return refusal ? refusal : intake_->CheckSpace();
 }

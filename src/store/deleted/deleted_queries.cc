@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/checked_clock.h"
+#include "store/deleted/hold_copy.h"
 #include "store/index/account_rows.h"
 #include "store/index/index.h"
 #include "store/names.h"
@@ -79,6 +80,7 @@ base::Result<DeletedPage> QueryDeleted(const ReadView& view, AccountId account, 
       page.next = row.item.number + 1;
       break;
     }
+    if (IsHoldCopy(row.item, row.prefix)) row.item.mailbox_name = kHoldCopyFolder;
     if (!IsWanted(row.item, query)) continue;
     weight += 1 + row.item.moved_uids.size() / 16;
     page.items.push_back(row.item);

@@ -102,14 +102,14 @@ class AccountEventsTest(DavCase):
         self.alice.store(BOOK + "erika.vcf", card("erika", "NOTE:heron"))
         self.alice.delete(BOOK + "erika.vcf")
         self.assertEqual(list(self.deleted()), ["Erika Muster"])
-        found = self.rows("compliance", "search", "--account", ALICE)
+        found = [row for row in self.rows("compliance", "search", "--account", ALICE) if row["folder"] != "(legal hold)"]
         self.assertCountEqual([(row["folder"], row["subject"], row["is_deleted"]) for row in found],
                               [("(calendar) default", "Lunch", False), ("(calendar) default", "Deal", True),
                                ("(contacts) default", "Erika Muster", True)])
 
         folder = pathlib.Path(self.folder, "export")
         self.posthorn("compliance", "export", str(folder), "--account", ALICE, "--to", BOB, "--text", "heron", "--reason", "Case 17")
-        (row,) = csv.DictReader((folder / "manifest.csv").read_text().splitlines())
+        (row,) = (row for row in csv.DictReader((folder / "manifest.csv").read_text().splitlines()) if row["folder"] != "(legal hold)")
         self.assertEqual((row["from"].strip("<>"), row["subject"], row["complete"]), (ALICE, "Deal", "yes"))
         text, attachment = email.message_from_bytes((folder / row["file"]).read_bytes(), policy=email.policy.default).iter_parts()
         self.assertIn("DESCRIPTION: about the heron", text.get_content())

@@ -212,7 +212,7 @@ def deleted_mail(site, model):
 
 
 def holds(site, model):
-    """A search across mailboxes finds all that a held account has, or has deleted."""
+    """A search across mailboxes finds all that a held account has, has deleted, or has sent under the hold."""
     held = [account for account in model.accounts.values() if account.is_held]
     expected = [(account.address, "account") for account in held]
     expected += [(removal.account.address, "removed_account") for removal in model.removals.values() if removal.account.is_held]
@@ -220,7 +220,11 @@ def holds(site, model):
     assert sorted(found) == sorted(expected), f"the holds are {found}, and should be {expected}"
     for account in held:
         rows = site.rows("compliance.search", "mails", accounts=[account.address])
-        found = [(row["subject"], row["is_deleted"]) for row in rows if not row["is_of_removed_account"]]
+        rows = [row for row in rows if not row["is_of_removed_account"]]
+        # There may be more: invitations, and attempts that have failed.
+        if missing := set(account.kept) - {row["subject"] for row in rows if row["folder"] == "(legal hold)"}:
+            raise NotYet(f"the hold on {account.address} has no copy of {missing}")
+        found = [(row["subject"], row["is_deleted"]) for row in rows if row["folder"] != "(legal hold)"]
         objects = {one for one in found if kind_of(one[0]) in ("version", "meeting")}  # With the replaced versions.
         kept = {(item.version, uid not in account.objects) for uid, item in (account.objects | account.deleted_objects).items()}
         assert kept <= objects, f"the search in {account.address} finds {objects}, and should find {kept}"

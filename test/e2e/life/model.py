@@ -105,6 +105,7 @@ class Account:
     choice: str = ""  # The latest one that it has made in the webmail.
     mails: dict[str, Copy] = field(default_factory=dict)
     deleted: dict[str, Copy] = field(default_factory=dict)
+    kept: list[str] = field(default_factory=list)  # Copies that only a legal hold has made, and only its search finds.
     withdrawn: dict[str, Copy] = field(default_factory=dict)
     uploads: set[str] = field(default_factory=set)  # They stay for a day, also if they were imported into another account.
     quarantine: list[str] = field(default_factory=list)
@@ -233,6 +234,8 @@ class Model:
         return [address for address in self.addresses() if not all(one.receives_nothing for one in self.resolve(address, sender))]
 
     def accept(self, mail, recipients, sender=None):
+        if sender and sender.is_held:
+            sender.kept.append(mail)
         if OUTSIDER in recipients:
             self.outgoing.append(mail)
         reached = [account for address in recipients for account in self.resolve(address, sender)]
@@ -251,6 +254,7 @@ class Model:
         if action == "discard":
             account.expunge(mail)
         elif action == "redirect":
+            account.kept += [mail] * account.is_held
             self.deliver(mail, self.accounts[target])
 
     def remove(self, account):

@@ -3,6 +3,7 @@
 from life.driver import Site
 from life.model import require
 from life.plan import Call, Life, operation
+from life.topics.incoming import send
 
 from node_process import CommandFailed
 
@@ -12,7 +13,15 @@ def place_hold(life: Life) -> None:
     require(sum(account.is_held for account in life.model.accounts.values()) < 2)
     account = life.one_of(account for account in life.model.accounts.values() if not account.is_held)
     account.is_held = True
+    account.kept.clear()  # Those of an earlier hold may have expired.
     life.step(Call(Site.command, "hold.add", name=account.address, reason="Case 17"))
+
+
+@operation()
+def send_under_hold(life: Life) -> None:
+    user, mail = life.one_of(user for user in life.model.users() if user.is_held and not user.receives_nothing), life.new_name("note")
+    life.model.accept(mail, [user.address], user)
+    life.step(Call(send, "submission", mail, [user.address], user.address))
 
 
 @operation()
