@@ -49,9 +49,10 @@ std::string RecordFor(const routing::AddressBook& book, const RecordedEnvelope& 
   for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
     if (IsAddedCopy(envelope, i)) continue;
     const mail::Recipient& recipient = envelope.recipients[i];
-    const bool archives_named = reader.Archives(book, mail::SentTo(recipient));
-    if (is_of_sender || archives_named) shown.insert(InBrackets(mail::SentTo(recipient)));
-    if (archives_named || reader.Archives(book, recipient.address)) shown.insert(InBrackets(recipient.address));
+    const std::string_view named = mail::SentTo(recipient);
+    if (is_of_sender || reader.Archives(book, named)) shown.insert(InBrackets(named));
+    // An alias may lead through another company's alias, whose members are not for this archive to know.
+    if (reader.Archives(book, recipient.address)) shown.insert(InBrackets(recipient.address));
   }
   if (shown.empty()) shown.insert("undisclosed-recipients:;");
   const bool shows_account = is_of_sender && !envelope.account.empty();

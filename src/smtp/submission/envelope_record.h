@@ -32,7 +32,7 @@ std::string RecordForSender(const routing::AddressBook& book, const RecordedEnve
 
 // The fields for each recipient that leads to an archive or to the receiver of a sent copy. Each reader learns only:
 // - for the sender's side, the addresses that the sender has named;
-// - for a domain that it archives, the recipients there and the targets of the aliases there.
+// - for a domain that it archives, the recipients and the named aliases in that domain.
 EnvelopeRecords RecordForCopies(const routing::AddressBook& book, const RecordedEnvelope& envelope);
 
 }  // namespace smtp

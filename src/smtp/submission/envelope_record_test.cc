@@ -68,7 +68,7 @@ TEST_F(EnvelopeRecordTest, EachArchiveLearnsOnlyWhatConcernsItsDomains) {
             "X-Envelope-From: <ann@a.firm> (account <ann@a.firm>)\r\n"
             "X-Envelope-To: <bob@a.firm>,\r\n <otto@home.test>,\r\n <rival@far.test>,\r\n <sales@b.firm>\r\n");
   EXPECT_EQ(records[of_a], of_sender_);
-  EXPECT_EQ(records[of_b], "X-Envelope-From: <ann@a.firm>\r\nX-Envelope-To: <otto@home.test>,\r\n <sales@b.firm>\r\n");
+  EXPECT_EQ(records[of_b], "X-Envelope-From: <ann@a.firm>\r\nX-Envelope-To: <sales@b.firm>\r\n");
   EXPECT_EQ(records[of_subscriber], "X-Envelope-From: <ann@a.firm>\r\nX-Envelope-To: undisclosed-recipients:;\r\n");
 }
 
