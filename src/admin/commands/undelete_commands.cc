@@ -19,9 +19,7 @@
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
 #include "base/checked_clock.h"
-#include "campaign/withdrawal.h"
 #include "campaign/withdrawn_copies.h"
-#include "gateway/account_records.h"
 #include "mail/ascii.h"
 #include "mail/header/header.h"
 #include "mail/text/text.h"
@@ -65,7 +63,7 @@ Result<store::DeletedQuery> DeletedSince(const std::string& folder, std::uint64_
 // What undelete shows of an account's deleted mail.
 struct Undeletable {
   base::WallTime since{};
-  std::optional<store::Usage> total{};  // Nothing: all that is kept.
+  store::Usage total{};  // Only if it was asked for.
   std::set<std::uint32_t> withdrawn{};
 
   bool Hides(const store::DeletedItem& item) const {
@@ -76,29 +74,17 @@ struct Undeletable {
   }
 };
 
-// Whether the account's deleted mail may have items of collections, or the folders of a withdrawal.
-async::Task<Result<bool>> MayHaveDeletedHidden(gateway::Client* mail, store::AccountId account) {
-  ASSIGN_OR_CO_RETURN(const auto collections, co_await mail->ListCollectionFolders(account));
-  if (!collections.empty()) co_return true;
-  ASSIGN_OR_CO_RETURN(const auto records, co_await gateway::ListRecords<campaign::WithdrawnCopies>(mail, account));
-  for (const auto& [id, record] : records) {
-    const auto row = accounts::FindRow<campaign::Withdrawal>(mail->site_table(), id);
-    if (row && row->state >= campaign::Withdrawal::State::kDeleting) co_return true;
-  }
-  co_return false;
-}
-
 // What only a legal hold has kept is hidden, or undelete would tell a user of the hold. As in the expiry, an item's
-// age follows base::AgeOf().
-async::Task<Result<Undeletable>> FindUndeletable(const NodeParts* parts, store::Account account) {
+// age follows base::AgeOf(). The store's own total is of no use, because it counts the copies that a lifted hold has
+// left.
+async::Task<Result<Undeletable>> FindUndeletable(const NodeParts* parts, store::Account account,
+                                                 bool needs_total = false) {
   Undeletable shown;
   ASSIGN_OR_CO_RETURN(shown.withdrawn, co_await campaign::ListWithdrawnDeleted(parts->mail, account.id));
-  ASSIGN_OR_CO_RETURN(const bool has_hidden_folders, co_await MayHaveDeletedHidden(parts->mail, account.id));
   const bool is_held = accounts::IsHeld(parts->mail->site_table(), account);
-  if (!is_held && !has_hidden_folders && shown.withdrawn.empty()) co_return shown;
+  if (!is_held && !needs_total) co_return shown;
   const std::chrono::days keep(*parts->undelete_keep_days);
   base::WallTime since = base::WallTime::max();
-  store::Usage total;
   for (store::DeletedQuery query{.with_moves = true}; query.below != 0 && (!is_held || keep.count() > 0);) {
     ASSIGN_OR_CO_RETURN(const store::DeletedPage page, co_await parts->mail->ListDeleted(account.id, query));
     query.below = page.next;
@@ -108,11 +94,10 @@ async::Task<Result<Undeletable>> FindUndeletable(const NodeParts* parts, store::
         continue;
       }
       since = std::min(since, item.deleted_at);
-      if (!shown.Hides(item)) total += {item.size_bytes, IsMessage(item.kind) ? 1u : 0u};
+      if (!shown.Hides(item)) shown.total += {item.size_bytes, IsMessage(item.kind) ? 1u : 0u};
     }
   }
   if (is_held) shown.since = since;
-  shown.total = total;
   co_return shown;
 }
 
@@ -187,14 +172,13 @@ Answer ListDeleted(const NodeParts* parts, op::UndeleteList request) {
     co_return Error(Errc::kInvalid, R"("after" must be the "next" of the page before)");
   }
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account));
+  ASSIGN_OR_CO_RETURN(const Undeletable shown, co_await FindUndeletable(parts, account, /*needs_total=*/true));
   query.since = std::max(query.since, shown.since);
   // Who names a folder, or searches, gets every version of a draft.
   const bool lists_all = !(request.folder + request.from + request.subject + request.text).empty();
   ASSIGN_OR_CO_RETURN(store::DeletedPage page,
                       co_await (lists_all ? parts->mail->ListDeleted(account.id, query)
                                           : ListWithoutReplacedDrafts(parts->mail, account.id, query)));
-  page.total = shown.total.value_or(page.total);
   shown.RemoveHidden(&page.items);
   if (request.only_folders)
     std::erase_if(page.items, [](const store::DeletedItem& item) { return item.kind != store::DeletedKind::kMailbox; });
@@ -216,7 +200,7 @@ Answer ListDeleted(const NodeParts* parts, op::UndeleteList request) {
                          (has(sought_text, "From") || has(sought_text, "Subject"));
     if (matches) rows.push_back(DescribeDeleted(std::move(page.items[i]), fields.at(i)));
   }
-  json::object answer{{"items", std::move(rows)}, {"mails", page.total.mails}, {"bytes", page.total.bytes}};
+  json::object answer{{"items", std::move(rows)}, {"mails", shown.total.mails}, {"bytes", shown.total.bytes}};
   if (page.next != 0) answer["next"] = std::to_string(page.next);
   co_return answer;
 }

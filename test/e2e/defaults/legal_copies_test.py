@@ -50,6 +50,8 @@ class HoldCopiesTest(unittest.TestCase):
         wait_until(lambda: self.site.far.accepted(RIVAL), "the relayed mail")
         self.assertEqual([mail.recipients for mail in self.site.far.mails if b"X-Envelope" in mail.text], [])
         self.assertTrue(self.site.mails(self.site.folder_of("Lunch", BOB), BOB)["Lunch"].get_payload().endswith("The end.\r\n"))
+        self.site.run("hold", "lift", ANN, "--reason", "Case closed")
+        self.assertEqual(self.site.call("undelete.list", address=ANN), {"items": [], "mails": 0, "bytes": 0})
 
     def test_what_a_script_sends_or_does_not_store_is_kept(self):
         self.start()
