@@ -294,6 +294,15 @@ class SearchTest(HoldCase):
 class ClusterTest(HoldCase):
     node_count = 3
 
+    def test_a_large_mail_that_a_held_user_sends_through_any_node_is_kept_once(self) -> None:
+        self.start_site()
+        self.hold(ANN)
+        for node in self.nodes:
+            self.node = node
+            text = f"From: {ANN}\r\nSubject: at {node.number}\r\n\r\n{LINE.decode() * 20_000}The end.\r\n"
+            self.assertEqual(self.deliver("", OTTO, sender=ANN, login=ANN, text=text), 250)
+        self.assertEqual(self.found("--account", ANN, "--to", OTTO, "--text", "The end."), ["at 1", "at 2", "at 3"])
+
     def test_a_hold_and_a_search_survive_the_coordinator(self) -> None:
         self.start_site()
         self.hold("a.test")
