@@ -244,6 +244,7 @@ posthorn_e2e(outgoing_kill outgoing/outgoing_kill_test.py MODULES deliver/remote
 posthorn_e2e(outgoing outgoing/outgoing_test.py MODULES deliver/remote smtp/client queue node/outgoing)
 posthorn_e2e(relayhost outgoing/relayhost_test.py MODULES deliver/remote smtp/client oauth)
 posthorn_e2e(footer outgoing/footer_test.py MODULES mail accounts smtp/intake smtp/submission jmap/submission)
+posthorn_e2e(footer_defaults defaults/footers_test.py MODULES mail accounts smtp/submission)
 posthorn_e2e(footer_corpus outgoing/footer_corpus_test.py MODULES mail)
 posthorn_e2e(tls_policy outgoing/tls_policy_test.py MODULES deliver/tls_policy deliver/reports net)
 

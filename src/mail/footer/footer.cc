@@ -28,11 +28,16 @@ bool IsAttachedFile(const MimePart& part) {
          !ValueOfParameter(part.parameters, "name").empty();
 }
 
+// RFC 6047 §2.4 requires the method as a parameter. PUBLISH only announces a date (RFC 5546 §3.2.1).
+bool IsSchedulingPart(const MimePart& calendar, bool is_body) {
+  const std::string_view method = ValueOfParameter(calendar.parameters, "method");
+  return method.empty() ? is_body && !IsAttachedFile(calendar) : !EqualsIgnoreCase(method, "PUBLISH");
+}
+
 // Returns why a message with this entity must stay as it is.
 std::optional<FooterOutcome> ObstacleIn(std::string_view header, const MimePart& part, bool is_body) {
   const std::string type = part.type + '/' + part.subtype;
-  if (type == "text/calendar" && (!IsAttachedFile(part) || !ValueOfParameter(part.parameters, "method").empty()))
-    return FooterOutcome::kInvitation;
+  if (type == "text/calendar" && IsSchedulingPart(part, is_body)) return FooterOutcome::kInvitation;
   if (type == "application/pgp-encrypted") return FooterOutcome::kSigned;
   if (!is_body) return std::nullopt;
   if (type == "multipart/signed" || type == "multipart/encrypted" || type.ends_with("pkcs7-mime") ||
