@@ -113,9 +113,10 @@ std::optional<std::string> PartWithFooter(const Footer& footer, const RawPart& r
   const TextPart part(&raw);
   if (raw.fields.subtype != "html")
     return part.WithInsertion(offset, PlainAddition(footer, raw.fields, part.text(), offset));
-  // HTML that is cut off within a tag or a comment would hide the footer.
-  const ShownText probed = ShownText::OfHtml(part.text().substr(0, offset) + "\r\n<hr>");
-  if (probed.lines.empty() || probed.lines.back().text != ShownText::kRule) return std::nullopt;
+  // HTML that is cut off within a tag or a comment, or shows nothing here, would hide the footer like this letter.
+  const std::string probe = part.text().substr(0, offset) + "\r\n<hr>x";
+  const ShownText probed = ShownText::OfHtml(probe);
+  if (probed.lines.empty() || probed.lines.back().offset != probe.size() - 1) return std::nullopt;
   return part.WithInsertion(offset, HtmlAddition(footer));
 }
 
@@ -176,13 +177,15 @@ FooterPlan FooterSurvey::Finish(const Footer& footer) {
   if (!walk_.is_exact()) return {FooterOutcome::kMalformed};
   const std::array sought{LettersOf(ShownText::OfPlain(footer.text)), LettersOf(ShownText::OfHtml(footer.html))};
   FooterPlan plan;
+  bool is_present = false;
   for (const Text& text : texts_) {
-    // The alternatives must agree, so either all get the footer or none does.
+    // A reader sees only one alternative, so each must show the footer. If one cannot take it, none is changed.
     const FooterOutcome outcome = PlanText(footer, sought, text.fragments, &plan.splices);
-    if (outcome != FooterOutcome::kAdded) return {outcome};
+    if (outcome != FooterOutcome::kAdded && outcome != FooterOutcome::kPresent) return {outcome};
+    is_present = is_present || outcome == FooterOutcome::kPresent;
     if (GrowsTooMuch(plan.splices)) return {FooterOutcome::kTooLarge};
   }
-  if (plan.splices.empty()) plan.outcome = FooterOutcome::kNoText;
+  if (plan.splices.empty()) plan.outcome = is_present ? FooterOutcome::kPresent : FooterOutcome::kNoText;
   return plan;
 }
 

@@ -18,7 +18,7 @@ namespace mail {
 
 enum class FooterOutcome : std::uint8_t {
   kAdded,
-  kPresent,  // The text has the footer already, usually in its quotation.
+  kPresent,  // Each alternative shows the footer already, usually in its quotation.
   kSigned,   // Or encrypted.
   kInvitation,
   kReport,

@@ -96,6 +96,8 @@ TEST(Footer, GoesIntoEachAlternativeAndNoAttachment) {
   };
   const FooterCase cases[] = {
       {"usual", "Acme", usual("", ""), usual("\n\nAcme\n", html)},
+      {"only one alternative has it", "Acme", MultipartOf("alternative", {"\nAcme", EntityOf("text/html", "Hi")}),
+       MultipartOf("alternative", {"\nAcme", EntityOf("text/html", "Hi" + html)})},
       {"Apple's fragments", "Acme", cut("Hi", "Bye"), cut("Hi", "Bye\n\nAcme\n")},
       {"with a quotation", "Acme", cut("Hi\n> a", "> b"), cut("Hi\n\nAcme\n\n> a", "> b")},
   };
@@ -106,8 +108,8 @@ TEST(Footer, SaysWhyItIsNotAdded) {
   using enum FooterOutcome;
   const std::pair<FooterOutcome, std::string> cases[] = {
       {kPresent, "\nYes\n> > Acme\n> > Söhne, *www.acme.test\n> <http://www.acme.test/a>* Bonn\n"},
-      {kPresent, MultipartOf("alternative",
-                             {"\nYes", EntityOf("text/html", "<i>Acme</i>&nbsp;S&ouml;hne<br>www.acme.test Bonn")})},
+      {kPresent, EntityOf("text/html", "<i>Acme</i>&nbsp;S&ouml;hne<br>www.acme.test Bonn\n")},
+      {kAdded, EntityOf("text/html", "Hi<p hidden>Acme S&ouml;hne www.acme.test Bonn</p>\n")},
       {kSigned, MultipartOf("signed", {"\nHi", EntityOf("application/pgp-signature", "x")})},
       {kSigned, MultipartOf("mixed", {MultipartOf("encrypted", {"\nx"})})},
       {kSigned, MultipartOf("mixed", {"\n", EntityOf("application/pgp-encrypted", "Version: 1")})},
@@ -133,6 +135,9 @@ TEST(Footer, SaysWhyItIsNotAdded) {
       {kMalformed, EntityOf("text/plain", "SGk=\nmore\n", "base64")},
       {kMalformed, EntityOf("text/plain; charset=nonsense", "\xe4\n")},
       {kMalformed, EntityOf("text/html", "Hi <!-- cut off\n")},
+      {kMalformed, EntityOf("text/html", "Hi<hr><!-- cut off\n")},
+      {kMalformed, EntityOf("text/html", "<html><body style='display:none'>Hi</body></html>\n")},
+      {kAdded, EntityOf("text/html", "<body>Hi<div style='display:none'>preview</body>\n")},
   };
   const Footer footer = FillFooter({.text = "Acme Söhne\nwww.acme.test Bonn"}, {});
   for (const auto& [outcome, message] : cases)

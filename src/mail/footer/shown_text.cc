@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "mail/ascii.h"
+#include "mail/html/html_nesting.h"
 #include "mail/html/html_tags.h"
 #include "mail/html/html_tokenizer.h"
 
@@ -43,7 +44,8 @@ bool MarksQuotation(const HtmlAttribute& attribute) {
 }
 
 // A line's offset lies before all elements that open with it, so that nothing is inserted into a quotation's wrapper.
-class HtmlLineReader final : private HtmlTokenSink {
+// Hidden text is left out, and an offset in a hidden element moves back to the last place that is shown.
+class HtmlLineReader final : private HtmlTokenSink, private HtmlVisitor {
  public:
   explicit HtmlLineReader(std::string_view html) : html_(html) {}
 
@@ -51,7 +53,7 @@ class HtmlLineReader final : private HtmlTokenSink {
     tokenizer_.Add(html_);
     tokenizer_.Finish();
     EndLine(html_.size());
-    return {.lines = std::move(lines_), .end = end_of_body_.value_or(html_.size())};
+    return {.lines = std::move(lines_), .end = end_of_body_.value_or(ShownOffset(html_.size()))};
   }
 
  private:
@@ -59,50 +61,67 @@ class HtmlLineReader final : private HtmlTokenSink {
     const HtmlTag& tag = HtmlTag::Named(start.name);
     is_in_source_ = tag.IsIn(HtmlTag::kSource);
     if (BreaksLine(tag) && !line_.text.empty()) EndLine(tag_begin());
-    if (tag.name == "hr") line_.text = ShownText::kRule;
+    if (nesting_.ShowsText()) last_shown_offset_ = tag_begin();
+    const HtmlContent content = nesting_.OnStartTag(start);
+    // The style of <body> also applies to what stands before that tag.
+    if (tag.rule == HtmlTag::Rule::kRoot && !nesting_.ShowsText()) last_shown_offset_.reset();
+    if (tag.name == "hr" && nesting_.ShowsText()) line_.text = ShownText::kRule;
     if (tag.name == "hr" || tag.name == "br" || tag.rule == HtmlTag::Rule::kRoot) EndLine(tag_end());
     if (tag.rule == HtmlTag::Rule::kCell) AppendShownWords(" ", &line_.text);
     if (tag.name == "blockquote" && (quote_depth_ > 0 || std::ranges::any_of(start.attributes, MarksQuotation))) {
       quote_depth_ += 1;
-      lines_.push_back({.offset = line_.offset, .is_quoted = true});
+      if (nesting_.ShowsText()) lines_.push_back({.offset = line_.offset, .is_quoted = true});
     }
-    return tag.content;
+    return content;
   }
 
   void OnEndTag(std::string_view name) override {
     const HtmlTag& tag = HtmlTag::Named(name);
     const bool ends_source = std::exchange(is_in_source_, false);
+    if (nesting_.ShowsText()) last_shown_offset_ = tag_begin();
+    nesting_.OnEndTag(name);
     if (BreaksLine(tag) || tag.rule == HtmlTag::Rule::kRoot || (ends_source && line_.text.empty())) EndLine(tag_end());
     if (name == "blockquote" && quote_depth_ > 0) quote_depth_ -= 1;
-    if ((name == "body" || name == "html") && !end_of_body_) end_of_body_ = tag_begin();
+    if ((name == "body" || name == "html") && !end_of_body_) end_of_body_ = ShownOffset(tag_begin());
   }
 
   void OnCharacters(std::string_view text) override {
-    if (is_in_source_) return;
+    nesting_.OnCharacters(text);
+    if (is_in_source_ || !nesting_.ShowsText()) return;
     AppendShownWords(text, &line_.text);
     if (!line_.text.empty()) end_of_body_.reset();
   }
 
-  bool IsInForeignElement() const override { return false; }
+  bool IsInForeignElement() const override { return nesting_.IsInForeignElement(); }
+
+  // The lines are built from the tokens, which have offsets. `nesting_` is only asked what is shown.
+  void OnStart(const HtmlElement&) override {}
+  void OnEnd(std::string_view) override {}
+  void OnText(std::string_view, bool) override {}
 
   static bool BreaksLine(const HtmlTag& tag) { return tag.IsIn(HtmlTag::kClosesP) || tag.rule == HtmlTag::Rule::kRow; }
   std::size_t tag_begin() const { return html_.size() - tokenizer_.bytes_from_tag(); }
   std::size_t tag_end() const { return html_.size() - tokenizer_.bytes_after_tag(); }
+  std::size_t ShownOffset(std::size_t here) const {
+    return nesting_.ShowsText() ? here : last_shown_offset_.value_or(here);
+  }
 
   void EndLine(std::size_t next_offset) {
     if (line_.text.ends_with(' ')) line_.text.pop_back();
     line_.is_quoted = quote_depth_ > 0;
     if (!line_.text.empty()) lines_.push_back(std::move(line_));
-    line_ = {.offset = next_offset};
+    line_ = {.offset = ShownOffset(next_offset)};
   }
 
   const std::string_view html_;
   HtmlTokenizer tokenizer_{this};
+  HtmlNesting nesting_{this};
   std::vector<ShownLine> lines_;
   ShownLine line_;
   std::size_t quote_depth_ = 0;
   bool is_in_source_ = false;
   std::optional<std::size_t> end_of_body_;
+  std::optional<std::size_t> last_shown_offset_;
 };
 
 bool HasLabel(const ShownLine& line, std::span<const std::string_view> labels) {

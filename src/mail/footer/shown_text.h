@@ -19,7 +19,7 @@ struct ShownLine {
 struct ShownText {
   static constexpr std::string_view kRule = "---";  // The text of an <hr> element.
 
-  std::vector<ShownLine> lines{};  // Blank ones are left out, unless they are quoted.
+  std::vector<ShownLine> lines{};  // Hidden ones are left out, and so are blank ones unless they are quoted.
   std::size_t end = 0;             // Whatever is inserted here is shown below the last line.
 
   // Both take UTF-8, and tolerate other bytes.

@@ -82,5 +82,19 @@ TEST(ShownText, FindsTheQuotationInHtml) {
   for (const QuotingStyle& style : styles) ExpectEndOfOwnText(style, ShownText::OfHtml);
 }
 
+TEST(ShownText, EndsOwnTextWhereAReaderSeesIt) {
+  const QuotingStyle styles[] = {
+      {"an open hidden element", "<body><p>Hi</p>|<div style='display:none'><p>preview</p></body></html>"},
+      {"a closed one", "<body><div hidden>preview</div>Hi|</body>"},
+      {"without a body", "Hi|<span style='visibility:hidden'>preview"},
+      {"a template", "Hi|<template>preview"},
+      {"a hidden quotation", "<p>Hi</p><div hidden><blockquote type=cite>Well?</blockquote></div>|"},
+      {"a layout without a font size", "<body style='font-size:0'><div style='font-size:14px'>Hi|</div></body>"},
+      {"a quotation in such a layout",
+       "<div style='font-size:0'><p style='font-size:9pt'>Yes.|</p><blockquote type=cite style='font-size:9pt'>Well?"},
+  };
+  for (const QuotingStyle& style : styles) ExpectEndOfOwnText(style, ShownText::OfHtml);
+}
+
 }  // namespace
 }  // namespace mail

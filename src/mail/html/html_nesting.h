@@ -29,6 +29,9 @@ class HtmlNesting final : public HtmlTokenSink {
   bool IsInForeignElement() const override { return open_.current().is_foreign; }
   void Finish();
 
+  // Whether the open elements let a reader see text that follows the last token. False once they are too many to tell.
+  bool ShowsText() const { return !is_too_deep_ && open_.current().content_visibility.ShowsText(); }
+
  private:
   using Element = HtmlOpenElements::Element;
 

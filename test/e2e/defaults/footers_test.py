@@ -33,6 +33,17 @@ class FootersTest(unittest.TestCase):
         self.assertEqual([part.get_payload() for part in self.relayed("Fair").get_payload()],
                          ["Our offer.\r\n\r\nSent by Ann Assistant\r\n", date])
 
+    def test_the_trace_says_added_only_of_a_footer_that_is_shown(self):
+        def traced(subject):
+            return [mail.get("footer") for mail in self.site.call("trace.find", subject=subject)["mails"]]
+
+        self.start()
+        for subject, page in (("Preview", "<body><p>Hello</p><div hidden>preview</body>"), ("Blank", "<body hidden>Hello</body>")):
+            self.site.submit(message(subject, ANN, fields="Content-Type: text/html\r\n", body=page + "\r\n"))
+        self.assertRegex(self.relayed("Preview").get_payload(), r"Sent by Ann Assistant\s*</div>\s*<div hidden>")
+        self.assertNotIn("Sent by", self.relayed("Blank").get_payload())
+        wait_until(lambda: (traced("Preview"), traced("Blank")) == (["added"], ["malformed"]), "the trace has both outcomes")
+
 
 if __name__ == "__main__":
     unittest.main()
