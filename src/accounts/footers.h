@@ -25,7 +25,7 @@ inline constexpr std::array kTemplateSettings{Setting::kFooterText, Setting::kFo
 struct Author {
   std::string email{};    // What recipients see.
   std::string address{};  // Its canonical form, whose domain chooses the policy. Empty: the mail is not ours.
-  std::string user{};     // The account that has logged in, if any. It stands in if `address` is no account's.
+  std::string user{};     // The account that sends, if any. It stands in if `address` is no account's.
 
   // A sender outside the site's domains counts as `user`, so that nobody escapes a footer by choosing one.
   static Author Of(const routing::AddressBook& book, std::string_view sender, std::string_view user);

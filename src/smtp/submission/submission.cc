@@ -59,6 +59,7 @@ std::vector<std::string> UnknownShards(const Transaction& transaction, const gat
 accounts::Policy ConfiguredPolicyOf(const SubmissionSettings& settings) {
   accounts::Policy policy;
   policy[accounts::Setting::kFromCheck] = settings.check_from ? 1 : 0;
+  policy[accounts::Setting::kHideClientIp] = 1;
   policy[accounts::Setting::kMailsPerHour] = settings.submission_rates.mails_per_hour;
   policy[accounts::Setting::kRecipientsPerHour] = settings.submission_rates.recipients_per_hour;
   return policy;
@@ -91,10 +92,18 @@ Task<std::optional<Refusal>> Submission::CheckSender(bool needs_right) {
 
 // Also sets `team_`.
 Submission::Decision Submission::DecideSender(bool needs_right) {
-  const SubmissionServices* const services = context_.services;
   const mail::Address& sender = transaction_.from().sender;
-  const std::string account = services->addresses->AccountOf(sender);
   team_.clear();
+  ASSIGN_OR_CO_RETURN(const SendingRight right, co_await FindRight(&sender));
+  team_ = right.team;
+  if (right.is_granted || !needs_right) co_return std::nullopt;
+  co_return context_.RefusalOfRight(
+      fmt::format("5.7.1 {} may not send mail as {}", context_.account, sender.ToString()));
+}
+
+Task<base::Result<Submission::SendingRight>> Submission::FindRight(const mail::Address* address) const {
+  const SubmissionServices* const services = context_.services;
+  const std::string account = services->addresses->AccountOf(*address);
   // A team that is renamed may have either address, and can change it between two lookups.
   std::vector<std::string> teams;
   if (!account.empty()) teams.push_back(account);
@@ -102,16 +111,12 @@ Submission::Decision Submission::DecideSender(bool needs_right) {
   for (const std::string& team : teams) {
     ASSIGN_OR_CO_RETURN(const bool is_member,
                         co_await gateway::MaySendAsTeam(services->mail, team, std::string(context_.account)));
-    if (!is_member) continue;
-    team_ = team;
-    co_return std::nullopt;
+    if (is_member) co_return SendingRight{.is_granted = true, .team = team};
   }
-  ASSIGN_OR_CO_RETURN(const bool has_right, co_await MayUseAddress(&sender));
-  if (has_right) co_return std::nullopt;
-  ASSIGN_OR_CO_RETURN(team_, co_await FindTeamOfAlias(&sender));
-  if (!needs_right || !team_.empty()) co_return std::nullopt;
-  co_return context_.RefusalOfRight(
-      fmt::format("5.7.1 {} may not send mail as {}", context_.account, sender.ToString()));
+  ASSIGN_OR_CO_RETURN(const bool has_right, co_await MayUseAddress(address));
+  if (has_right) co_return SendingRight{.is_granted = true};
+  ASSIGN_OR_CO_RETURN(const std::string team, co_await FindTeamOfAlias(address));
+  co_return SendingRight{.is_granted = !team.empty(), .team = team};
 }
 
 Task<base::Result<bool>> Submission::MayUseAddress(const mail::Address* address) const {
@@ -197,13 +202,7 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
       refusal = co_await ApplyPolicyOfSender();
     }
   }
-  // The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
-  if (!team_.empty() && team_ != kept_.filed_in) {
-    transaction_.Add(
-        {.recipient = {.address = team_, .notify = mail::kNotifyNever, .original = std::string(gateway::kSentCopy)},
-         .account = team_,
-         .partition = context_.services->mail->PartitionOf(team_)});
-  }
+  AddTeamCopy();
   intake_.emplace(IntakeContext{.settings = context_.settings,
                                 .services = context_.services,
                                 .transaction = &transaction_,
@@ -216,6 +215,15 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
                                 .keep_for_holds = std::bind_front(KeepCopiesForHolds, &context_, &transaction_)},
                   source);
   co_return refusal ? refusal : intake_->CheckSpace();
+}
+
+// The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
+void Submission::AddTeamCopy() {
+  if (team_.empty() || team_ == kept_.filed_in || std::exchange(has_team_copy_, true)) return;
+  transaction_.Add(
+      {.recipient = {.address = team_, .notify = mail::kNotifyNever, .original = std::string(gateway::kSentCopy)},
+       .account = team_,
+       .partition = context_.services->mail->PartitionOf(team_)});
 }
 
 Task<std::optional<Refusal>> Submission::ApplyPolicy(bool counts) {
@@ -281,7 +289,7 @@ std::optional<MissingFields> Submission::FieldsToAdd() const {
       .message_id = fmt::format("<{:x}.{}@{}>", base::SecondsOf(now), transaction_.id(), settings.hostname),
       .author = !author.empty() ? author : "postmaster@" + settings.domain_of_names,
       .domain = settings.domain_of_names,
-      .reads_authors = checks_authors_,
+      .reads_authors = checks_authors_ || accounts::MayHaveMailPolicies(context_.services->mail->site_table()),
       .hides_client = hides_client_};
 }
 
@@ -306,12 +314,11 @@ std::string Submission::TraceFields(mail::Trace trace) const {
 Task<IntakeOutcome> Submission::Send(ReceivedMail received, const SubmissionHeader* header) {
   if (header != nullptr && checks_authors_) {
     if (auto refusal = co_await CheckAuthors(header)) co_return IntakeOutcome{.refusal = *std::move(refusal)};
+    AddTeamCopy();
   }
   base::Result<mail::Footer> footer;
   if (header != nullptr && accounts::MayHaveMailPolicies(context_.services->mail->site_table())) {
-    footer = co_await accounts::FindFooter(
-        context_.services->mail, accounts::kFooterSettings,
-        accounts::Author::Of(*context_.services->addresses, transaction_.sender(), context_.account));
+    footer = co_await FindFooter(header);
     if (!footer) co_return IntakeOutcome{.refusal = {451, std::string(kNotLookedUp)}};
     if (!footer->empty()) received.footer = &*footer;
   }
@@ -323,6 +330,24 @@ Task<IntakeOutcome> Submission::Send(ReceivedMail received, const SubmissionHead
   for (const std::string& shard : UnknownShards(transaction_, *context_.services->mail))
     base::Ignore(co_await context_.services->mail->FindRecipient(shard));
   co_return co_await intake_->Accept(std::move(received));
+}
+
+Task<base::Result<mail::Footer>> Submission::FindFooter(const SubmissionHeader* header) const {
+  const auto book = context_.services->addresses;
+  const MailFrom& envelope = transaction_.from();
+  const bool has_one_author = header->names_authors() && header->authors().size() == 1;
+  std::string from = has_one_author ? header->authors().front().ToString() : std::string();
+  std::string stand_in(context_.account);
+  if (context_.account.empty()) {
+    if (!envelope.null_path) stand_in = book->AccountOf(envelope.sender);
+  } else if (has_one_author && book->AccountOf(header->authors().front()) != context_.account) {
+    // Without the From check, a forged From would shed the user's footer or show a colleague's values.
+    ASSIGN_OR_CO_RETURN(const SendingRight right, co_await FindRight(&header->authors().front()));
+    if (!right.is_granted) from.clear();
+    if (!right.team.empty()) stand_in = right.team;
+  }
+  co_return co_await accounts::FindFooter(context_.services->mail, accounts::kFooterSettings,
+                                          accounts::Author::Of(*book, from, stand_in));
 }
 
 Task<std::optional<Refusal>> Submission::CheckAuthors(const SubmissionHeader* header) {
@@ -337,15 +362,16 @@ Task<std::optional<Refusal>> Submission::CheckAuthors(const SubmissionHeader* he
   co_return std::nullopt;
 }
 
+// Also sets `team_`, if the envelope has named no team.
 Submission::Decision Submission::DecideAuthor(const mail::Address* author) {
   const SubmissionServices* const services = context_.services;
   const std::string account = services->addresses->AccountOf(*author);
   if (!team_.empty() && (account == team_ || services->addresses->OtherAddressOf(account) == team_))
     co_return std::nullopt;
-  ASSIGN_OR_CO_RETURN(const bool has_right, co_await MayUseAddress(author));
-  if (has_right) co_return std::nullopt;
-  ASSIGN_OR_CO_RETURN(const std::string team, co_await FindTeamOfAlias(author));
-  if (!team.empty() && team == team_) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(const SendingRight right, co_await FindRight(author));
+  if (team_.empty()) team_ = right.team;
+  // Only one team gets a Sent copy, so a mail cannot be from two.
+  if (right.is_granted && (right.team.empty() || right.team == team_)) co_return std::nullopt;
   co_return context_.RefusalOfRight(fmt::format("5.7.1 {} may not send mail with this From field", context_.account));
 }
 

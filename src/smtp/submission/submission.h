@@ -74,14 +74,24 @@ class Submission {
 
  private:
   using Decision = async::Task<base::Result<std::optional<Refusal>>>;
+  struct SendingRight {
+    bool is_granted = false;
+    std::string team{};  // The team that gives the user this right. Empty: none does.
+  };
 
   Decision DecideSender(bool needs_right);
+  async::Task<base::Result<SendingRight>> FindRight(const mail::Address* address) const;
   // By a granted right, an alias or a sender login file. Under the policy's From check, getting copies of a colleague's
   // mail gives no right to that colleague's address or aliases.
   async::Task<base::Result<bool>> MayUseAddress(const mail::Address* address) const;
   // The first team that an alias leads to, of those that the user may send as; empty: none. A list gives no such right,
   // and neither does a colleague's forwarding.
   async::Task<base::Result<std::string>> FindTeamOfAlias(const mail::Address* address) const;
+  // Adds the copy for the Sent folder of `team_`, once.
+  void AddTeamCopy();
+  // Returns the footer of the address in From. If From names several, an outside one, or one that the user may not send
+  // as, returns that of the user, or that of the envelope's sender if nobody has logged in.
+  async::Task<base::Result<mail::Footer>> FindFooter(const SubmissionHeader* header) const;
   // Sets `checks_authors_` and `hides_client_`.
   async::Task<std::optional<Refusal>> ApplyPolicy(bool counts);
   // Sets `hides_client_` for a trusted client that has not logged in, by the policy of its sender.
@@ -95,6 +105,7 @@ class Submission {
   Transaction transaction_;
   Recipients recipients_;
   std::string team_;  // That the user sends this mail as; empty: none.
+  bool has_team_copy_ = false;
   bool checks_authors_ = false;
   bool hides_client_ = false;
   std::optional<MailIntake> intake_;

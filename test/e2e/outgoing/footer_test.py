@@ -126,7 +126,7 @@ class FooterTest(FooterCase):
 
     def test_the_author_chooses_the_template_and_the_fields(self) -> None:
         self.posthorn("alias", "add", "sales@example.test", CAROL)
-        self.send(letter("alias"), sender="sales@example.test")
+        self.send(letter("alias").replace(CAROL, "sales@example.test"))
         self.assertIn("Carol Cole, R&D\r\nsales@example.test", self.body_of("alias"))
         self.send(letter("no sender"), sender="")
         self.assertEqual(self.body_of("no sender"), "Hello.\r\n" + FOOTER)
