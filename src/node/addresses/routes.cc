@@ -11,6 +11,7 @@
 #include "mail/address/spam_trap.h"
 #include "mail/ascii.h"
 #include "net/ip_text.h"
+#include "net/public_address.h"
 #include "net/tls_context.h"
 #include "net/tls_session_cache.h"
 #include "node/config/password_file.h"
@@ -38,6 +39,27 @@ bool MustProveItself(std::string_view tls) {
   return tls == "required" || tls == "implicit";
 }
 
+bool IsOnThisMachine(const deliver::NextHop& hop) {
+  return hop.is_socket() || hop.host == "localhost" || net::IsLoopback(hop.host);
+}
+
+// A name is not resolved for this, because whoever forges the answer could then switch the verification off.
+bool IsPublicHost(std::string_view host) {
+  if (net::IsIpAddress(host)) return net::IsPublicAddress(host);
+  constexpr std::string_view kPrivateZones[] = {".home.arpa", ".internal",    ".lan",
+                                                ".local",     ".localdomain", ".localhost"};
+  return host.contains('.') &&
+         std::ranges::none_of(kPrivateZones, [host](std::string_view zone) { return host.ends_with(zone); });
+}
+
+base::Result<> VerifyServer(const deliver::NextHop& hop, const std::string& ca_file,
+                            deliver::NextHopSettings* settings) {
+  ASSIGN_OR_RETURN(settings->tls_context, net::TlsContext::ForVerifyingClient(hop.host, ca_file));
+  settings->tls_context->ResumeSessions(std::make_shared<net::TlsSessionCache>());
+  return {};
+}
+
+// Call it after AddSettings(), since a server without settings gets the default ones here.
 base::Result<> AddRoute(std::string_view text, deliver::NextHopTable* table) {
   const std::string_view route = mail::Trim(text);
   const std::size_t space = std::min(route.find_first_of(" \t"), route.size());
@@ -50,8 +72,14 @@ base::Result<> AddRoute(std::string_view text, deliver::NextHopTable* table) {
                     "the next hop has no kind: write smtp:HOST:PORT or lmtp:HOST:PORT for a server, mx:DOMAIN for "
                     "those that the DNS names");
   }
-  const auto added = table->Add(route.substr(0, space), *std::move(hop));
+  const auto added = table->Add(route.substr(0, space), *hop);
   if (!added) return BadRoute(route, added.error().message());
+  if (table->SettingsOf(*hop) != nullptr || !MustProveItself(DefaultTlsOf({.hop = hop->ToString()}))) return {};
+  deliver::NextHopSettings settings{
+      .tls = smtp::ClientTls::kRequired, .tls_context = {}, .username = {}, .password = {}};
+  if (const auto verified = VerifyServer(*hop, {}, &settings); !verified)
+    return BadRoute(route, verified.error().message());
+  table->SetSettings(*hop, std::move(settings));
   return {};
 }
 
@@ -59,8 +87,7 @@ base::Result<> AddRoute(std::string_view text, deliver::NextHopTable* table) {
 base::Result<std::shared_ptr<oauth::TokenClient>> TokenClientOf(const NextHopConfig& named,
                                                                 const deliver::NextHop& hop) {
   static const base::SystemClock kClock;  // The provider's time is real, whatever clock the node has.
-  const bool is_on_this_machine = hop.is_socket() || hop.host == "localhost" || net::IsLoopback(hop.host);
-  if (!MustProveItself(named.tls) && !is_on_this_machine) {
+  if (!MustProveItself(named.tls) && !IsOnThisMachine(hop)) {
     return base::Error(base::Errc::kInvalid, R"(OAuth needs tls = "required" or "implicit")");
   }
   return oauth::TokenClient::Make(named.oauth, &kClock);
@@ -77,8 +104,10 @@ base::Result<> AddSettings(const NextHopConfig& named, deliver::NextHopTable* ta
   }
   if (named.connections_max > 0 || named.messages_per_minute > 0) {
     table->SetLimits(*hop, {named.connections_max, named.messages_per_minute});
-    const NextHopConfig only_limits{
-        .hop = named.hop, .connections_max = named.connections_max, .messages_per_minute = named.messages_per_minute};
+    const NextHopConfig only_limits{.hop = named.hop,
+                                    .tls = DefaultTlsOf(named),
+                                    .connections_max = named.connections_max,
+                                    .messages_per_minute = named.messages_per_minute};
     if (named == only_limits) return {};
   }
   deliver::NextHopSettings settings{
@@ -94,10 +123,8 @@ base::Result<> AddSettings(const NextHopConfig& named, deliver::NextHopTable* ta
     settings.tokens = *std::move(tokens);
   }
   if (MustProveItself(named.tls)) {
-    auto context = net::TlsContext::ForVerifyingClient(hop->host, named.ca_file);
-    if (!context) return std::move(context).error().In(InHop(named));
-    settings.tls_context = *std::move(context);
-    settings.tls_context->ResumeSessions(std::make_shared<net::TlsSessionCache>());
+    auto verified = VerifyServer(*hop, named.ca_file, &settings);
+    if (!verified) return std::move(verified).error().In(InHop(named));
   }
   table->SetSettings(*hop, std::move(settings));
   return {};
@@ -113,12 +140,19 @@ base::Result<deliver::NextHop> ParseHop(std::string_view text) {
   return deliver::NextHop::Parse(kind + std::string(text.substr(colon)));
 }
 
+std::string DefaultTlsOf(const NextHopConfig& named) {
+  const auto hop = ParseHop(named.hop);
+  const bool is_remote = hop && !IsOnThisMachine(*hop);
+  const bool is_public = is_remote && hop->kind == deliver::NextHop::Kind::kSmtp && IsPublicHost(hop->host);
+  return is_public || (is_remote && !named.username.empty()) ? "required" : "opportunistic";
+}
+
 base::Result<deliver::NextHopTable> ReadRoutes(const NodeConfig& config) {
   deliver::NextHopTable table;
   for (const std::string& domain : config.domains) RETURN_IF_ERROR(table.AddLocal(domain));
   RETURN_IF_ERROR(table.AddLocal(mail::kSpamTrapDomain));
-  for (const std::string& route : config.routes) RETURN_IF_ERROR(AddRoute(route, &table));
   for (const NextHopConfig& hop : config.next_hops) RETURN_IF_ERROR(AddSettings(hop, &table));
+  for (const std::string& route : config.routes) RETURN_IF_ERROR(AddRoute(route, &table));
   return table;
 }
 

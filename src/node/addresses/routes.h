@@ -1,6 +1,7 @@
 // ReadRoutes: which way mail of each domain goes, and how the servers there are spoken to, as the configuration says.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "base/result.h"
@@ -12,6 +13,10 @@ namespace node {
 // As deliver::NextHop::Parse, also with Postfix's notation of a server, "[HOST]:PORT", and kinds in any case. Errors:
 // the same.
 base::Result<deliver::NextHop> ParseHop(std::string_view text);
+
+// The `tls` of a next hop that sets none: "required" for a login to another machine and for a public SMTP server, and
+// otherwise "opportunistic".
+std::string DefaultTlsOf(const NextHopConfig& named);
 
 // Of `mail.domains`, `deliver.routes` and [[next_hop]]; reads the files that the last one names, of certificate
 // authorities and passwords. The queue needs it before it reads its log. Thread: any. Errors: kInvalid or those of such

@@ -28,6 +28,7 @@
 #include "mail/text/typed_text.h"
 #include "net/resolver_settings.h"
 #include "node/accounts/account_keys.h"
+#include "node/addresses/routes.h"
 #include "node/backup/schedule.h"
 #include "node/cluster/shared_config/shared_keys.h"
 #include "node/config/config_environment.h"
@@ -195,6 +196,7 @@ base::Result<> ReadNextHops(const toml::node& node, NodeConfig& config) {
     if (table == nullptr) return Bad("next_hop", "must be written as [[next_hop]] with hop");
     NextHopConfig hop;
     for (const auto& [name, value] : *table) RETURN_IF_ERROR(ReadNextHopKey(name.str(), value, &hop));
+    if (!table->contains("tls")) hop.tls = DefaultTlsOf(hop);
     RETURN_IF_ERROR(CheckNextHop(hop));
     config.next_hops.push_back(std::move(hop));
   }
