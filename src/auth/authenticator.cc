@@ -91,9 +91,11 @@ struct Authenticator::State {
     base::SteadyTime last;
   };
   struct Memory {
-    explicit Memory(const AuthenticatorOptions& options) : guessing(options), refused(options.failures_tracked_max) {}
+    explicit Memory(const AuthenticatorOptions& options)
+        : guessing(options), refused(options.failures_tracked_max), found(options.failures_tracked_max) {}
     GuessingLimit guessing;
     base::BoundedTable<Refused> refused;  // By the keyed hash of account, network and password.
+    base::BoundedTable<bool> found;       // The accounts that recent logins have found to exist.
   };
 
   State(Directory* from, const base::Clock* with, AuthenticatorOptions by)
@@ -197,6 +199,12 @@ Task<Result<std::string>> Authenticator::Verify(std::string address, std::string
 
 std::string Authenticator::AccountOf(const std::string& name) const {
   return state_->AccountOf(name);
+}
+
+std::string Authenticator::NameForLog(std::string_view typed) const {
+  const std::string account = state_->AccountOf(std::string(typed));
+  const bool exists = state_->memory.With([&](State::Memory& memory) { return memory.found.Find(account) != nullptr; });
+  return exists ? account : "unknown";
 }
 
 Task<Result<std::string>> Authenticator::VerifyAs(std::string user, std::string administrator, std::string password,
@@ -459,8 +467,11 @@ bool Authenticator::State::CountHere(const Attempt& attempt, bool is_right) {
 }
 
 Task<Result<std::optional<Credentials>>> Authenticator::State::Find(std::string account) {
-  auto found = co_await directory->Find(std::move(account));
-  if (found.has_value()) co_return std::optional(*std::move(found));
+  auto found = co_await directory->Find(account);
+  if (found.has_value()) {
+    memory.With([&](Memory& m) { m.found.Touch(account) = true; });
+    co_return std::optional(*std::move(found));
+  }
   if (found.error().code() == Errc::kNotFound) co_return std::optional<Credentials>();
   co_return std::move(found).error().In("look up the account");
 }

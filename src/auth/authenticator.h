@@ -158,6 +158,9 @@ class Authenticator {
   async::Task<base::Result<std::string>> Verify(std::string address, std::string password, LoginClient client);
   // That canonical form of any name, whether or not an account has it.
   std::string AccountOf(const std::string& name) const;
+  // The account of a name that a login has just tried, or "unknown" if none was found. A typed name is never logged
+  // itself, because it may be a password in the wrong field.
+  std::string NameForLog(std::string_view typed) const;
   // As Verify(), for an administrator who logs in as `user`, with the administrator's own password or an app
   // password that opens other accounts. The session is registered under both accounts.
   async::Task<base::Result<std::string>> VerifyAs(std::string user, std::string administrator, std::string password,

@@ -60,6 +60,15 @@ TEST_F(AuthenticatorTest, TakesTheRightPasswordOnlyAndReturnsTheCanonicalAddress
   EXPECT_EQ(Verify("", ""), "denied");
 }
 
+TEST_F(AuthenticatorTest, OnlyTheNameOfAnAccountIsFitForTheLog) {
+  for (const char* typed : {"tr0ub4dor-and-3", "p@ss.word", "secret@example.test"}) {
+    EXPECT_EQ(Verify(typed, "alice@example.test"), "denied");
+    EXPECT_EQ(authenticator_->NameForLog(typed), "unknown");
+  }
+  EXPECT_EQ(Verify("Alice@Example.TEST", "wrong"), "denied");
+  EXPECT_EQ(authenticator_->NameForLog("Alice@Example.TEST"), "alice@example.test");
+}
+
 TEST_F(AuthenticatorTest, TakesAPasswordInEitherFormOfItsAccents) {
   const std::string composed = "Gr\u00fc\u00dfe";
   const std::string decomposed = "Gru\u0308\u00dfe";

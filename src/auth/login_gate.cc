@@ -40,13 +40,15 @@ void LogLogin(std::string_view protocol, std::string_view account, const net::Co
   }
 }
 
-LoginRefusal LogRefusal(std::string_view protocol, std::string_view name, const net::Connection& connection,
-                        const base::Error& error) {
+LoginRefusal LogRefusal(const Authenticator& authenticator, std::string_view protocol, std::string_view name,
+                        const net::Connection& connection, const base::Error& error) {
   const LoginRefusal refusal = RefusalOf(error);
   // These words are what filters look for.
   const std::string reason = refusal == LoginRefusal::kWrong ? "the address or the password is wrong" : error.message();
-  base::LogWarning("login_failed",
-                   {{"protocol", protocol}, {"account", name}, {"client", connection.peer().ip}, {"reason", reason}});
+  base::LogWarning("login_failed", {{"protocol", protocol},
+                                    {"account", authenticator.NameForLog(name)},
+                                    {"client", connection.peer().ip},
+                                    {"reason", reason}});
   return refusal;
 }
 

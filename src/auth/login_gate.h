@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "auth/authenticator.h"
 #include "base/log.h"
 #include "base/result.h"
 #include "net/connection.h"
@@ -27,8 +28,9 @@ enum class LoginRefusal : std::uint8_t {
   kNotNow,     // Nothing was checked: it must not throw its password away.
 };
 
-// `login_failed protocol=... account=... client=... reason=...`. `name` is what the client called itself.
-LoginRefusal LogRefusal(std::string_view protocol, std::string_view name, const net::Connection& connection,
-                        const base::Error& error);
+// `login_failed protocol=... account=... client=... reason=...`. `name` is what the client called itself,
+// and is logged as Authenticator::NameForLog() has it.
+LoginRefusal LogRefusal(const Authenticator& authenticator, std::string_view protocol, std::string_view name,
+                        const net::Connection& connection, const base::Error& error);
 
 }  // namespace auth

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "auth/testing.h"
 #include "base/clock.h"
 #include "net/memory_connection.h"
 
@@ -44,6 +45,8 @@ TEST_F(LoginGateTest, APasswordTravelsInTheClearWithinThisMachineOnlyIfAtAll) {
 // What packaging/fail2ban looks for, in every protocol.
 TEST_F(LoginGateTest, ARefusalIsOneKindOfLineWhateverTheProtocol) {
   const auto connection = Connect("192.0.2.1", false);
+  MapDirectory directory;
+  const Authenticator authenticator(&directory, &clock_, {});
   const struct {
     base::Errc code;
     LoginRefusal refusal;
@@ -56,9 +59,9 @@ TEST_F(LoginGateTest, ARefusalIsOneKindOfLineWhateverTheProtocol) {
       {base::Errc::kIo, LoginRefusal::kNotNow, "why"},
   };
   for (const auto& row : rows) {
-    EXPECT_EQ(LogRefusal("imap", "alice x", *connection, base::Error(row.code, "why")), row.refusal);
+    EXPECT_EQ(LogRefusal(authenticator, "imap", "alice x", *connection, base::Error(row.code, "why")), row.refusal);
     EXPECT_EQ(LastLine(),
-              "login_failed protocol=imap account=\"alice x\" client=192.0.2.1 reason=" + std::string(row.reason));
+              "login_failed protocol=imap account=unknown client=192.0.2.1 reason=" + std::string(row.reason));
   }
 }
 

@@ -63,7 +63,7 @@ Task<Result<LoginResult>> Login::WithPassword(Arguments arguments, std::string c
   ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kArgumentBytesMax));
   const auth::LoginClient client{.ip = client_ip, .service = auth::Service::kApi};
   const Result<std::string> address = co_await world_.authenticator->Verify(typed, password, client);
-  if (IsDenied(address)) LogFailedLogin(typed, client_ip);
+  if (IsDenied(address)) LogFailedLogin(world_.authenticator->NameForLog(typed), client_ip);
   CO_RETURN_IF_ERROR(address);
   ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(*address));
   // Once more, or the token could be bound to a password that was set a moment ago to lock this client out.

@@ -101,7 +101,7 @@ async::Task<Reply> Session::OpenAccount(std::string address) {
 
 // A store or directory that fails is no wrong password: the client must not throw its password away.
 Reply Session::RefuseLogin(const std::string& address, const base::Error& error) {
-  const auth::LoginRefusal refusal = auth::LogRefusal("imap", address, *connection_, error);
+  const auth::LoginRefusal refusal = auth::LogRefusal(*services_->authenticator, "imap", address, *connection_, error);
   if (refusal == auth::LoginRefusal::kForbidden) return No(kCodeContactAdmin, error.message());
   if (refusal != auth::LoginRefusal::kWrong) {
     return No(kCodeUnavailable, "logging in is not possible at the moment; try again later");

@@ -229,7 +229,7 @@ async::Task<base::Result<>> ConnectionLogin::Open(std::string address, std::stri
 
 // A store or directory that fails is no wrong password: the client must not throw its password away.
 Problem ConnectionLogin::Refuse(std::string_view name, const base::Error& error) {
-  const auth::LoginRefusal refusal = auth::LogRefusal(protocol_, name, *connection_, error);
+  const auth::LoginRefusal refusal = auth::LogRefusal(*services_->authenticator, protocol_, name, *connection_, error);
   if (refusal == auth::LoginRefusal::kForbidden) return {.status = 403, .detail = error.message()};
   if (refusal == auth::LoginRefusal::kNotNow)
     return {.status = 503, .detail = "Logging in is not possible at the moment; try again later."};

@@ -231,7 +231,7 @@ Task<Result<>> Session::OpenAccount(std::string address) {
 void Session::RefuseLogin(std::string_view name, const Error& error) {
   if (!end_.empty()) return;
   if (error.code() == Errc::kInvalid) return RefuseBadCommand("", error.message());
-  const auth::LoginRefusal refusal = auth::LogRefusal(kProtocol, name, *connection_, error);
+  const auth::LoginRefusal refusal = auth::LogRefusal(*services_->authenticator, kProtocol, name, *connection_, error);
   if (refusal == auth::LoginRefusal::kForbidden) return Respond("NO", "", error.message());
   if (refusal != auth::LoginRefusal::kWrong) {
     return Respond("NO", "TRYLATER", "logging in is not possible now, try again later");

@@ -154,7 +154,7 @@ Task<Session::Next> Session::LogIn(std::string address, std::string password) {
 }
 
 Session::Next Session::RefuseLogin(std::string_view address, const base::Error& error) {
-  const auth::LoginRefusal refusal = auth::LogRefusal("pop3", address, *connection_, error);
+  const auth::LoginRefusal refusal = auth::LogRefusal(*services_->authenticator, "pop3", address, *connection_, error);
   if (refusal == auth::LoginRefusal::kForbidden) {
     Refuse("[AUTH] " + error.message());
     return Next::kGoOn;

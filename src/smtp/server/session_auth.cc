@@ -146,7 +146,7 @@ void Session::ReplyEnded() {
 }
 
 void Session::RefuseLogin(std::string_view name, const base::Error& error) {
-  switch (auth::LogRefusal("smtp", name, *connection_, error)) {
+  switch (auth::LogRefusal(*services_->authenticator, "smtp", name, *connection_, error)) {
     case auth::LoginRefusal::kMalformed:
       bad_commands_ += 1;
       Reply(501, "5.5.2 " + error.message());
