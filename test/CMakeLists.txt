@@ -66,6 +66,7 @@ posthorn_e2e(account_reload accounts/account_reload_test.py MODULES node/account
 posthorn_e2e(active_directory accounts/active_directory_test.py MODULES directory accounts/identity node/addresses)
 posthorn_e2e(addresses accounts/addresses_test.py MODULES accounts routing admin/accounts node/addresses deliver/local)
 posthorn_e2e(api accounts/api_test.py MODULES admin/api admin/operations admin/control accounts/rights)
+posthorn_e2e(token_expiry defaults/token_expiry_test.py MODULES admin/accounts)
 posthorn_e2e(current_table accounts/current_table_test.py MODULES accounts routing node/addresses gateway smtp/submission)
 posthorn_e2e(domains accounts/domains_test.py MODULES accounts/domain accounts/import admin/identity admin/accounts)
 posthorn_e2e(erase accounts/erase_test.py MODULES node/accounts accounts/lifecycle mffs/space replog backup)

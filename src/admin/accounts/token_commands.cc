@@ -27,6 +27,8 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
+constexpr std::uint32_t kTokenDaysByDefault = 365;
+
 // Empty: the account is gone.
 async::Task<Result<std::string>> AddressForToken(const AccountParts* parts, store::AccountId id) {
   Result<store::Account> account = co_await parts->mail()->FindAccount(id);
@@ -101,7 +103,10 @@ Answer AddToken(const AccountParts* parts, op::TokenAdd request) {
   ASSIGN_OR_CO_RETURN(token.name, SecretName(request.name));
   ASSIGN_OR_CO_RETURN(token.role, accounts::Role::Parse(request.role, request.domains));
   CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, token.role));
-  if (request.days != 0) token.expires = token.created + std::chrono::days(request.days);
+  if (request.never_expires && request.days != 0)
+    co_return Error(Errc::kInvalid, "give a number of days or let the token never expire, not both");
+  if (!request.never_expires)
+    token.expires = token.created + std::chrono::days(request.days != 0 ? request.days : kTokenDaysByDefault);
   if (request.address.has_value() != (token.role.level == accounts::Level::kUser)) {
     co_return Error(Errc::kInvalid,
                     "a token with the role user needs an account's address, and other tokens take none");

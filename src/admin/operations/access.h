@@ -199,7 +199,8 @@ struct TokenAdd : OfToken {
   static constexpr Notice kNotice{"The API token \"{name}\" was created", kAboutLogins};
   std::string role = Word(Required({"role", "admin, domain-admin, helpdesk or user", "ROLE"}), kRoleName.choices);
   std::vector<std::string> domains = Texts(kRoleDomains, accounts::Role::kDomainsMax);
-  std::uint32_t days = Count({"days", "It expires after so many days; by default never", "--days NUMBER"}, 0, 36'500);
+  std::uint32_t days = Count({"days", "It expires after so many days; by default 365", "--days NUMBER"}, 0, 36'500);
+  bool never_expires = Flag({"never_expires", "It works until it is revoked", "--never-expires"});
 };
 
 struct TokenRevoke : OfToken {

@@ -3713,6 +3713,7 @@ export interface Routes {
         role: "user" | "helpdesk" | "domain-admin" | "admin";
         domains?: string[];
         days?: number;
+        never_expires?: boolean;
       };
       result: NewToken;
     };
