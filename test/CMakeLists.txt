@@ -184,6 +184,7 @@ posthorn_e2e(impersonation filtering/impersonation_test.py MODULES filter/impers
 posthorn_e2e(implicit_labels filtering/implicit_labels_test.py MODULES filter/training app/transfer)
 posthorn_e2e(known_senders filtering/known_senders_test.py MODULES filter/known filter/reputation)
 posthorn_e2e(outside_mail filtering/outside_mail_test.py MODULES deliver/local smtp/submission)
+posthorn_e2e(hidden_client defaults/hidden_client_test.py MODULES smtp/submission)
 posthorn_e2e(padded_mail filtering/padded_mail_test.py MODULES filter mail smtp/intake)
 posthorn_e2e(quarantine filtering/quarantine_test.py MODULES deliver/quarantine admin/queue)
 posthorn_e2e(rules filtering/rules_test.py MODULES filter/rules filter/steps)

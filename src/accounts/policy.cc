@@ -150,7 +150,9 @@ bool PolicyChain::IsLooser(const PolicyEntry& entry, PolicyLevel level, const Re
 
 // The bound is applied here and not only when a row is written, because the site's policy can be tightened later.
 PolicyChain::Resolved PolicyChain::Resolve(Setting setting, PolicyLevel level) const {
-  Resolved resolved{.value = configured[setting], .loosest = configured[setting]};
+  // No key requires that clients are hidden, so any row may switch that default off.
+  Resolved resolved{.value = configured[setting],
+                    .loosest = setting == Setting::kHideClientIp ? 0 : configured[setting]};
   PolicyLevel source_of_loosest = PolicyLevel::kConfiguration;
   for (const PolicyLevel at : kLevelsWithRows) {
     const std::optional<PolicyEntry> entry = at <= level ? FindWithImplied(RowOf(at), setting) : std::nullopt;

@@ -77,6 +77,17 @@ TEST(PolicyChain, TreatsNoLimitAsTheLoosestLimit) {
   EXPECT_EQ(chain.Effective()[kMails], 0);
 }
 
+TEST(PolicyChain, ShowingTheClientNeedsAnExceptionOnlyIfTheSiteHidesIt) {
+  constexpr Setting kHide = Setting::kHideClientIp;
+  PolicyChain chain;
+  chain.configured[kHide] = 1;
+  EXPECT_TRUE(chain.Effective().IsOn(kHide));
+  chain.account = RowWith(kHide, 0);
+  EXPECT_FALSE(chain.Effective().IsOn(kHide));
+  chain.site = RowWith(kHide, 1);
+  EXPECT_TRUE(chain.Effective().IsOn(kHide));
+}
+
 TEST(PolicyChain, OrdersNetworksButNoOtherTexts) {
   const auto resolve = [](Setting setting, const std::string& of_site, const std::string& of_account) {
     const auto row = [setting](const std::string& text) {
