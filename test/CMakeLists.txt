@@ -113,6 +113,7 @@ posthorn_e2e(backup_maintenance backup/maintenance_test.py MODULES app/backup/ma
 posthorn_e2e(shared_target backup/shared_target_test.py MODULES app/backup backup node/backup)
 posthorn_e2e(restored_access backup/restored_access_test.py MODULES app/backup/account accounts/lifecycle)
 posthorn_e2e(backup_schedule backup/schedule_test.py MODULES node/backup app/backup)
+posthorn_e2e(backup_warnings defaults/backup_warnings_test.py MODULES node/backup node/config)
 posthorn_e2e(backup_targets backup/targets_test.py MODULES backup/target backup/repository app/backup)
 
 posthorn_e2e(anyone clients/anyone_test.py MODULES store/sharing mailboxes accounts/domain)

@@ -40,6 +40,10 @@ minutes BackupRetryDelay(const WorkOutcome& last, std::size_t failures) {
   return std::min<minutes>(delay, kBackupRetryMax);
 }
 
+bool WarnsOfProblems(const BackupRules& rules) {
+  return rules.needs_backup || rules.target != kAnyTarget;
+}
+
 bool HasRestorableRun(const BackupRules& rules) {
   return std::ranges::any_of(rules.record.history, [&rules](const WorkOutcome& one) {
     return one.Is(WorkKind::kRun, rules.target) && one.result <= WorkResult::kIncomplete;
@@ -77,13 +81,14 @@ std::optional<BackupFinding> FindMissingRun(const BackupRules& rules) {
     const std::string_view what = is_in_future ? "the last backup is dated in the future, so its age is unknown"
                                                : "no backup of this site is recorded";
     return BackupFinding{is_overdue ? BackupProblem::kRunOverdue : BackupProblem::kNoBackup,
-                         fmt::format("{}: {}", what, AdviceOnRuns(rules)), is_overdue};
+                         fmt::format("{}: {}", what, AdviceOnRuns(rules)),
+                         is_overdue || (rules.needs_backup && !is_scheduled)};
   }
   if (*age < (is_scheduled ? rules.runs.LongestGap() : kUnscheduledRunGap) + kRunMayBeLateBy) return std::nullopt;
   return BackupFinding{BackupProblem::kRunOverdue,
                        fmt::format("the last complete backup is {} hours old: {}",
                                    std::chrono::floor<hours>(*age).count(), AdviceOnRuns(rules)),
-                       rules.target != kAnyTarget};
+                       WarnsOfProblems(rules)};
 }
 
 std::optional<std::string> DescribeMissingDrill(const BackupRules& rules) {
@@ -119,7 +124,7 @@ std::optional<BackupFinding> FindKeptDamage(const BackupRules& rules) {
       damage.is_loss ? "`posthorn backup verify` names the mail, and says what to do"
                      : "no mail is lost, but check the target's disk, and run `posthorn backup verify`";
   return BackupFinding{BackupProblem::kDamaged, fmt::format("{}; {}", damage.text, advice),
-                       damage.is_loss && rules.target != kAnyTarget};
+                       damage.is_loss && WarnsOfProblems(rules)};
 }
 
 }  // namespace
@@ -169,9 +174,8 @@ std::optional<std::chrono::seconds> BackupRules::AgeOfLastSuccess(WorkKind kind)
 std::vector<BackupFinding> BackupRules::Findings() const {
   using enum BackupProblem;
   std::vector<BackupFinding> findings;
-  // A site without a configured target may be backed up in ways of which the node knows nothing.
   const auto add = [this, &findings](BackupProblem problem, std::optional<std::string> text) {
-    if (text) findings.push_back({problem, *std::move(text), target != kAnyTarget});
+    if (text) findings.push_back({problem, *std::move(text), WarnsOfProblems(*this)});
   };
   if (record.is_paused && !runs.is_empty()) {
     add(kPaused, fmt::format("scheduled backups are paused, because this site was restored from backup {}; unless "

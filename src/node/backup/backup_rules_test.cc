@@ -69,6 +69,16 @@ TEST_F(BackupRulesTest, StartsAtOnceAndThenKeepsTheSchedule) {
   EXPECT_EQ(Warnings(), Problems());
 }
 
+TEST_F(BackupRulesTest, WarnsOfAMissingFailedOrOldBackupWithoutATarget) {
+  rules_ = {.record = {}, .clock = &clock_, .needs_backup = true};
+  EXPECT_EQ(Warnings(), Problems{BackupProblem::kNoBackup});
+  Record(kRun, kOk);
+  EXPECT_EQ(Warnings(), Problems());
+  Wait(27h);
+  Record(kRun, kFailed);
+  EXPECT_EQ(Warnings(), (Problems{BackupProblem::kRunFailed, BackupProblem::kRunOverdue}));
+}
+
 TEST_F(BackupRulesTest, WarnsOfAnotherServerUntilABackupFindsNone) {
   Record(kRun, kOk);
   rules_.record.history.back().problem = "two servers back up this site: a restored copy has replaced this server";

@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "mffs/format/format.h"
@@ -110,6 +111,19 @@ void WarnOfProxyNetworks(const NodeConfig& config, std::vector<Problem>* warning
                                    "name only the load balancer, and give one on this machine an address of its own "
                                    "(haproxy: `source 127.0.0.2`)",
                                    source)});
+}
+
+// A remote target is no path, and so cannot be found here.
+void WarnOfBackupBesideVolume(const NodeConfig& config, std::vector<Problem>* warnings) {
+  struct stat target{};
+  struct stat volume{};
+  if (config.dev || ::stat(config.backup_target.c_str(), &target) != 0 ||
+      ::stat(config.VolumePath().c_str(), &volume) != 0)
+    return;
+  if (!S_ISREG(volume.st_mode) || target.st_dev != volume.st_dev) return;
+  warnings->push_back(
+      {"backup.target", 0,
+       "it is on the same file system as the volume, so one failure loses both: choose another disk or machine"});
 }
 
 void WarnOfVolumeSize(const NodeConfig& config, std::vector<Problem>* warnings) {
@@ -276,6 +290,7 @@ std::vector<Problem> ReachWarnings(const NodeConfig& config) {
   WarnOfProxyNetworks(config, &warnings);
   std::ranges::move(SiteWarnings(config), std::back_inserter(warnings));
   WarnOfVolumeSize(config, &warnings);
+  WarnOfBackupBesideVolume(config, &warnings);
   WarnOfFiles(config, &warnings);
   WarnOfCertificates(config, &warnings);
   std::ranges::move(AcmeConfigWarnings(config), std::back_inserter(warnings));

@@ -180,7 +180,7 @@ class FirstMinutesTest(unittest.TestCase):
             print(f"from the package to mail in and out: {time.monotonic() - began:.0f} s")
             status = self.machine.run("posthorn", "status").stdout
             self.assertIn("domains   example.test; 1 account; self-signed certificate", status)
-            self.assertIn("warnings  none", status)
+            self.assertEqual([line.split(": ")[1] for line in status.splitlines() if line.startswith("warning: ")], ["backup"])
             self.restore_a_backup()
 
     def answer_questions(self):
