@@ -251,6 +251,7 @@ posthorn_e2e(relayhost_tls defaults/relayhost_tls_test.py MODULES node/addresses
 posthorn_e2e(footer outgoing/footer_test.py MODULES mail accounts smtp/intake smtp/submission jmap/submission)
 posthorn_e2e(footer_defaults defaults/footers_test.py MODULES mail accounts smtp/submission)
 posthorn_e2e(footer_corpus outgoing/footer_corpus_test.py MODULES mail)
+posthorn_e2e(dane_status defaults/dane_status_test.py MODULES node/outgoing)
 posthorn_e2e(tls_policy outgoing/tls_policy_test.py MODULES deliver/tls_policy deliver/reports net)
 
 posthorn_e2e(compose package/compose_test.py MODULES packaging Containerfile)

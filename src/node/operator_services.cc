@@ -163,6 +163,8 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
     notes.push_back({"volume.path", std::move(risk->text)});
   }
   if (auto note = parts->masked_clients.Note()) notes.push_back({"smtp.listen", *std::move(note)});
+  if (parts->outgoing != nullptr && !parts->outgoing->why_no_dane().empty() && SmarthostOf(parts->config).empty())
+    notes.push_back({"deliver.dane", parts->outgoing->why_no_dane()});
   std::ranges::move(BackupNotes(*parts), std::back_inserter(notes));
   co_return notes;
 }

@@ -83,6 +83,7 @@ class Outgoing {
   async::Task<void> Stop();
 
   deliver::tls_policy::Policies* tls_policies() { return tls_->policies(); }
+  const std::string& why_no_dane() const { return tls_->why_no_dane(); }
   const deliver::RemoteCourier& courier() const { return *courier_; }
   // The one that is in force, also after SetResolver().
   net::Resolver* resolver() { return resolver_.get(); }

@@ -69,6 +69,7 @@ OutgoingTls::OutgoingTls(const NodeConfig& config, World world)
     : world_(std::move(world)),
       contact_(ReportContactOf(config)),
       data_folder_(config.data_folder),
+      is_dev_(config.dev),
       voucher_({.worker = world_.worker, .clock = world_.clock}, VouchingServersOf(config)),
       https_{.resolver = world_.resolver, .connect = world_.connect, .refuses_loopback = !config.dev},
       policies_(
@@ -96,6 +97,7 @@ OutgoingTls::OutgoingTls(const NodeConfig& config, World world)
 
 void OutgoingTls::Start() {
   background_.Spawn(KeepPolicies());
+  if (!is_dev_) background_.Spawn(WatchDane());
 }
 
 async::Task<void> OutgoingTls::Stop() {
@@ -104,6 +106,15 @@ async::Task<void> OutgoingTls::Stop() {
   co_await policies_.Stop();
   co_await SavePolicies();
   co_await SaveReports();
+}
+
+async::Task<void> OutgoingTls::WatchDane() {
+  for (;;) {
+    base::Result<std::string> why = std::string();
+    if (policies_.options().dane) why = co_await WhyNoDaneWith(&voucher_);
+    why_no_dane_ = why.value_or("");
+    co_await async::Sleep(std::chrono::minutes(1));
+  }
 }
 
 async::Task<void> OutgoingTls::KeepPolicies() {

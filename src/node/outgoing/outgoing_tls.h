@@ -59,6 +59,8 @@ class OutgoingTls {
   }
 
   deliver::tls_policy::Policies* policies() { return &policies_; }
+  // As WhyNoDane(), at most a minute old. It does not wait.
+  const std::string& why_no_dane() const { return why_no_dane_; }
 
   // Where a node alone keeps something, and where one of a cluster does.
   struct Kept {
@@ -68,6 +70,7 @@ class OutgoingTls {
 
  private:
   async::Task<void> KeepPolicies();
+  async::Task<void> WatchDane();
   async::Task<void> SavePolicies();
   async::Task<base::Result<std::string>> Read(const Kept* kept);
   async::Task<base::Result<>> Write(const Kept* kept, std::string text);
@@ -78,6 +81,8 @@ class OutgoingTls {
   World world_;
   const std::string contact_;
   const std::string data_folder_;
+  const bool is_dev_;
+  std::string why_no_dane_;
   net::DnsVoucher voucher_;
   const net::http::HttpsTransport https_;
   deliver::tls_policy::Policies policies_;
