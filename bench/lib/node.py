@@ -24,6 +24,7 @@ level = "info"
 {log_keys}[volume]
 path = "{volume}"
 size = "{volume_size}"
+size_max = 0
 {volume_keys}[mail]
 domains = ["bench.test"]
 auto_create_accounts = ["bench.test"]

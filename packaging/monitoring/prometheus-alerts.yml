@@ -95,7 +95,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The volume of {{ $labels.instance }} is {{ $value | humanizePercentage }} full.
-          description: Grow it with `posthorn mffs grow SIZE` before the node starts to defer mail at 88 %.
+          description: Add disk space before the node starts to defer mail at 88 %.
           guide: backup.md, "Grow the volume"
 
       - alert: PosthornVolumeWillBeFull
@@ -104,7 +104,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: At its present growth the volume of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}.
-          description: Raise `volume.size_max`, or grow it with `posthorn mffs grow SIZE`. `posthorn status` shows the figures.
+          description: Add disk space. `posthorn status` shows the figures, and what limits the volume.
           guide: backup.md, "Grow the volume"
 
       - alert: PosthornVolumeCannotGrow

@@ -18,6 +18,7 @@ hostname = "node{number}.example.test"
 data_folder = "{folder}"
 [volume]
 size = "{volume_size}"
+size_max = 0
 {volume}
 [mail]
 domains = ["example.test"]

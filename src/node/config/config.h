@@ -61,8 +61,8 @@ struct NodeConfig {
   std::string volume_path;  // Empty: volume.mffs in data_folder.
   bool volume_must_exist = false;
   std::uint64_t volume_size = 16ull << 30;
-  std::uint64_t volume_size_max = 0;      // 0: it grows only by command.
-  std::uint64_t volume_segment_size = 0;  // By the size of the volume.
+  std::uint64_t volume_size_max = 1024ull << 40;  // 0: it grows only by command.
+  std::uint64_t volume_segment_size = 0;          // By the size of the volume.
   std::string volume_io = "auto";
   std::uint64_t volume_scrub_days = 14;  // 0: only by `posthorn mffs scrub`.
   bool volume_pack = true;

@@ -129,7 +129,8 @@ void WarnOfBackupBesideVolume(const NodeConfig& config, std::vector<Problem>* wa
 void WarnOfVolumeSize(const NodeConfig& config, std::vector<Problem>* warnings) {
   std::error_code unknown;
   const std::string path = config.VolumePath();
-  if (config.volume_size_max != 0 && std::filesystem::is_block_file(path, unknown)) {
+  const bool has_own_limit = config.volume_size_max != 0 && config.volume_size_max != NodeConfig().volume_size_max;
+  if (has_own_limit && std::filesystem::is_block_file(path, unknown)) {
     warnings->push_back(
         {"volume.size_max", 0, path + " is a block device, which cannot grow by itself: remove this key"});
   }

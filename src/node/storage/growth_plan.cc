@@ -8,7 +8,7 @@
 namespace node {
 namespace {
 
-// Growth begins at 75 %, well before deleted mail gives way at 85 % and mail is deferred at 88 %.
+// Growth begins at 75 %, well before mail is deferred at 88 %.
 constexpr std::uint64_t kHeadroomPercent = 13;
 // A small volume needs more than its share, to take a burst of mail while it grows.
 constexpr std::uint64_t kHeadroomBytesMin = 256 * mffs::kMiB;
@@ -60,11 +60,12 @@ GrowthPlan PlanGrowth(const mffs::SpaceStatus& volume, const VolumeSpace& file, 
   // The file is already longer than the volume if the node was stopped in the middle of a step.
   const std::uint64_t limit = std::clamp(LargestFileThatFits(file), file.file_bytes, size_max);
   GrowthPlan plan{.largest = GrownTo(volume, limit)};
+  plan.is_limited_by_file_system = GrownTo(volume, size_max).segments > plan.largest.segments;
   if (!IsShortOfHeadroom(volume)) return plan;
   if (plan.largest.segments > volume.segments) {
     plan.next_file_bytes = std::clamp(FileBytesAfterStep(volume), file.file_bytes, limit);
   } else {
-    plan.lacks_room = GrownTo(volume, size_max).segments > volume.segments;
+    plan.lacks_room = plan.is_limited_by_file_system;
   }
   return plan;
 }

@@ -13,6 +13,8 @@ struct GrowthPlan {
   mffs::SpaceStatus largest;
   std::uint64_t next_file_bytes = 0;  // The size to which it grows now. 0: it stays as it is.
   bool lacks_room = false;            // It should grow now and may, but its file system is too full.
+  // `largest` is smaller than the configuration allows.
+  bool is_limited_by_file_system = false;
 };
 
 // `size_max` is the limit for the file. 0: it does not grow.

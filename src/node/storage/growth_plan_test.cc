@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "node/config/config.h"
 #include "replog/spare_space.h"
 
 namespace node {
@@ -54,6 +55,15 @@ TEST(GrowthPlan, LeavesTheIndexesTheirSpace) {
   EXPECT_TRUE(blocked.lacks_room);
 }
 
+TEST(GrowthPlan, ByDefaultOnlyTheFileSystemLimitsIt) {
+  const mffs::SpaceStatus volume = VolumeInFile(16 * kPlanGiB, 13 * kPlanGiB);
+  const GrowthPlan plan = PlanGrowth(volume, WholeFile(16 * kPlanGiB, 1086 * kPlanGiB), NodeConfig().volume_size_max);
+  EXPECT_GT(plan.next_file_bytes, 16 * kPlanGiB);
+  EXPECT_EQ(plan.largest.capacity_bytes, 1000 * kPlanGiB - kPlanSegmentBytes);
+  EXPECT_TRUE(plan.is_limited_by_file_system);
+  EXPECT_FALSE(PlanGrowth(volume, WholeFile(16 * kPlanGiB, 1086 * kPlanGiB), 100 * kPlanGiB).is_limited_by_file_system);
+}
+
 TEST(GrowthPlan, CountsTheHolesOfASparseFileAsTaken) {
   const VolumeSpace file{.file_bytes = 16 * kPlanGiB, .allocated_bytes = 13 * kPlanGiB, .free_bytes = 6 * kPlanGiB};
   EXPECT_TRUE(PlanGrowth(VolumeInFile(16 * kPlanGiB, 13 * kPlanGiB), file, 100 * kPlanGiB).lacks_room);
@@ -64,7 +74,7 @@ TEST(GrowthPlan, FinishesAStepThatWasInterrupted) {
   EXPECT_EQ(PlanGrowth(volume, WholeFile(22 * kPlanGiB, 0), 100 * kPlanGiB).next_file_bytes, 22 * kPlanGiB);
 }
 
-TEST(GrowthPlan, KeepsEverySizeAwayFromTheRemovalOfDeletedMail) {
+TEST(GrowthPlan, KeepsEverySizeAwayFromDeferringMail) {
   std::uint64_t file_bytes = 512 * kPlanMiB;
   for (std::uint64_t live = 0; live < 2000 * kPlanGiB; live += 64 * kPlanMiB + live / 50) {
     const auto plan = [&] {

@@ -95,9 +95,8 @@ std::optional<std::string> SpaceMeter::Warning() const {
   const std::optional<std::chrono::seconds> left = TimeUntilFull();
   // A volume that is full already has a warning of its own.
   if (!left || *left >= kWarnedBeforeFull || RoomBytes() == 0) return std::nullopt;
-  return fmt::format(
-      "at its present growth the volume will be full in {}; run `posthorn mffs grow`, or raise volume.size_max",
-      admin::ReadableDuration(*left));
+  return fmt::format("at its present growth the volume will be full in {}; {}", admin::ReadableDuration(*left),
+                     parts_->volume_growth->HowToEnlarge());
 }
 
 void SpaceMeter::AddMetrics() {

@@ -68,6 +68,12 @@ async::Task<void> VolumeGrowth::Start() {
   task_.Spawn(Run());
 }
 
+std::string VolumeGrowth::HowToEnlarge() const {
+  if (!file_) return "enlarge the volume with `posthorn mffs grow`";
+  if (Plan().is_limited_by_file_system) return "free or add space in the volume's file system";
+  return "raise volume.size_max";
+}
+
 admin::Answer VolumeGrowth::GrowByCommand(admin::op::VolumeGrow request) {
   std::optional<std::uint64_t> file_bytes;
   if (!request.size.empty()) {
@@ -89,7 +95,7 @@ async::Task<void> VolumeGrowth::Run() {
     const bool is_inspection_due = parts_->world.clock->SteadyNow() >= next_inspection_;
     // After a failure it waits for the next inspection.
     if (is_inspection_due || (!trouble_ && Plan().next_file_bytes != 0)) NoteOutcome(co_await GrowIfDue());
-    co_await (size_max_ == 0 && !trouble_ ? size_max_set_.Wait() : size_max_set_.WaitFor(kGrowthCheckedEvery));
+    co_await size_max_set_.WaitFor(file_ ? kGrowthCheckedEvery : kFileSystemInspectedEvery);
   }
 }
 

@@ -36,6 +36,8 @@ class VolumeGrowth {
   mffs::SpaceStatus Largest() const { return Plan().largest; }
   // For `status`: why it has not grown although it should. Nothing: there is no such trouble.
   const std::optional<std::string>& trouble() const { return trouble_; }
+  // Returns the step that lets the volume become larger than Largest(), as advice for an operator.
+  std::string HowToEnlarge() const;
 
  private:
   admin::Answer GrowByCommand(admin::op::VolumeGrow request);

@@ -90,7 +90,7 @@ class SitePagesTest(ConsoleCase):
         used_bytes = await_space(self.node)["used_bytes"]
         self.node.stop()
         pretend_growth(self.node, used_bytes // 4, days=4)
-        self.edit(self.node, "[volume]", '[volume]\nsize_max = "1GiB"')
+        self.edit(self.node, "size_max = 0", 'size_max = "1GiB"')
         self.edit(self.node, "[retention]", "[search]\nattachments = false\n[retention]")
         self.node.start()
         self.open_page("space", "a day over the last 4 days")

@@ -27,6 +27,7 @@ data_folder = "{node.data}"
 control_socket = "{node.folder}/control.sock"
 session_threads = {threads}
 volume.size = "96MiB"
+volume.size_max = 0
 mail.domains = ["{domain}"]
 public.listen_tls = ["{node.ip}:{https_port}"]
 lmtp.networks = ["{network}.0/24"]

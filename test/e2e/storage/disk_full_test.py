@@ -114,7 +114,8 @@ class DiskFullTest(unittest.TestCase):
 
 class NoRoomToGrowTest(unittest.TestCase):
     def test_the_volume_leaves_the_index_its_space_and_grows_when_there_is_more(self):
-        node = Node(volume_size="64MiB", segment_size="1MiB", volume='size_max = "128MiB"')
+        node = Node(volume_size="64MiB", segment_size="1MiB")
+        node.change_config("size_max = 0", 'size_max = "128MiB"')
         self.addCleanup(shutil.rmtree, node.folder, True)
         disk = self.enterContext(mounted(os.path.join(node.folder, "disk.image"), 2560 << 20, os.path.join(node.folder, "disk")))
         node.change_config("[volume]", f'[volume]\npath = "{disk}/volume.mffs"')

@@ -68,7 +68,7 @@ class FiguresTest(SpaceCase):
         self.assertIn("forecast  full in about 9 days, at 96.0 MiB a day over the last 5 d\n", self.posthorn("status"))
         self.assertRegex(self.warnings_of("volume.size")[0], "will be full in 9 d")
 
-        self.edit(self.node, "[volume]", '[volume]\nsize_max = "2GiB"')
+        self.edit(self.node, "size_max = 0", 'size_max = "2GiB"')
         self.posthorn("reload")
         await_space(self.node, limit_bytes=2046 * MIB, capacity_bytes=1022 * MIB)
         self.assertRegex(self.posthorn("status"), r"full in about 19 days, .*; the volume can grow to 2\.0 GiB\n")
@@ -82,7 +82,7 @@ class FiguresInClusterTest(SpaceCase):
         self.start()
         self.append(ALICE, REPORT)
         grows = self.nodes[1]
-        self.edit(grows, "[volume]", '[volume]\nsize_max = "1GiB"')
+        self.edit(grows, "size_max = 0", 'size_max = "1GiB"')
         grows.run("reload")
 
         def figures() -> list[tuple[int, int]]:
@@ -107,7 +107,7 @@ class GrowthTest(SpaceCase):
         await_space(self.node, capacity_bytes=62 * MIB, limit_bytes=62 * MIB)
 
         # Its first step leaves less than the headroom that it keeps, once the mail is there.
-        self.edit(self.node, "[volume]", '[volume]\nsize_max = "450MiB"')
+        self.edit(self.node, "size_max = 0", 'size_max = "450MiB"')
         self.posthorn("reload")
         wait_until(lambda: self.node.call("status")["space"]["capacity_bytes"] > 62 * MIB, "the first step", PATIENCE)
         for mail in mails[1:]:
@@ -133,7 +133,7 @@ class GrowthTest(SpaceCase):
         self.append(ALICE, REPORT)
         self.node.kill()
         os.truncate(os.path.join(self.node.folder, "volume.mffs"), 100 * MIB + 4096)
-        self.edit(self.node, "[volume]", '[volume]\nsize_max = "128MiB"')
+        self.edit(self.node, "size_max = 0", 'size_max = "128MiB"')
         self.node.start()
         await_space(self.node, capacity_bytes=126 * MIB, mail_bytes=len(REPORT))
         self.assertEqual(self.warnings_of("volume.size_max"), [])

@@ -173,7 +173,7 @@ std::string ShortOutcome(const json::object& report) {
 
 std::string RoomText(const json::object& counts) {
   if (!counts.contains("room_bytes")) return "";
-  const char* const advice = "; unless it compresses enough, raise volume.size_max or add a disk";
+  const char* const advice = "; unless it compresses enough, add disk space";
   return fmt::format("disk: the missing mail has {}, and there is room for {}{}", BytesCell(counts, "missing_bytes"),
                      BytesCell(counts, "room_bytes"), HasRoomOnVolumes(counts) ? "" : advice);
 }

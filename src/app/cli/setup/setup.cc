@@ -119,7 +119,7 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
     command->add_option(name, *value, meaning)->type_name(type);
   };
   text("--hostname", &given_.hostname, "The fully qualified host name of this server", "NAME");
-  text("--volume-size", &given_.volume_size, "Disk space for all mail; the volume can grow later", "SIZE");
+  text("--volume-size", &given_.volume_size, "Disk space for mail at first; the volume grows later", "SIZE");
   text("--certificate", &given_.certificate, "TLS certificate with its chain, in PEM format", "FILE");
   text("--key", &given_.key, "Private key of the certificate, in PEM format", "FILE");
   command->add_flag("--certbot", uses_certbot_, "Get a certificate with certbot, once the host name is in the DNS")
