@@ -121,7 +121,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The node {{ $labels.instance }} defers mail because its volume is nearly full.
-          description: Grow the volume with `posthorn mffs grow SIZE`. Spam and bulk mail are deferred from 88 %, and all mail from 93 %.
+          description: Add disk space, or run `posthorn undelete purge`. Spam and bulk mail are deferred from 88 %, and all mail from 93 %.
           guide: backup.md, "Grow the volume"
 
       - alert: PosthornReplicasAreFull

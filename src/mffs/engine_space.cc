@@ -39,12 +39,12 @@ Notice NoticeOf(SpaceLevel level) {
       return {"all mail is accepted again", "nothing"};
     case SpaceLevel::kParkedRefused:
       return {"little space is left: suspected spam and bulk mail are deferred",
-              "let users remove mail, remove held and quarantined mail (posthorn queue), or make the volume larger "
-              "(posthorn mffs grow)"};
+              "make the volume larger, remove held and quarantined mail (posthorn queue), or purge deleted mail "
+              "(posthorn undelete purge)"};
     case SpaceLevel::kNewRefused:
       return {"almost no space is left: all new mail is deferred",
-              "remove mail at once, or make the volume larger (posthorn mffs grow); mail can still be read, flagged "
-              "and removed"};
+              "make the volume larger, or purge deleted mail (posthorn undelete purge); mail can still be read, "
+              "flagged and removed"};
   }
   return {"", ""};
 }

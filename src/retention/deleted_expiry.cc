@@ -1,11 +1,8 @@
 #include "retention/deleted_expiry.h"
 
-#include <algorithm>
-
 #include "async/deadline.h"
 #include "base/log.h"
 #include "gateway/host.h"
-#include "replog/chunks/chunk_store.h"
 #include "retention/folder_rules.h"
 
 namespace retention {
@@ -13,10 +10,9 @@ namespace {
 
 constexpr std::chrono::milliseconds kTendEvery{200};
 constexpr std::chrono::minutes kExpireEvery{10};
-// A replica sees space freed a moment after its leader. To look sooner would remove more than is needed.
-constexpr std::chrono::seconds kRoomEvery{1};
-// The time since the oldest deletion is given up in so many steps, each through all partitions.
-constexpr int kRoomSteps = 16;
+// The volume is short of space when less than this share of it can be filled before mail is deferred.
+constexpr std::uint64_t kShortMarginPercent = 3;
+constexpr std::chrono::seconds kRoundWhileShort{1};
 // Looking for old uploads reads the row of every blob.
 constexpr std::uint64_t kRoundsBetweenThinning = 60;
 
@@ -42,15 +38,12 @@ async::Task<void> DeletedExpiry::Run() {
 }
 
 async::Task<void> DeletedExpiry::Tend() {
-  if (const std::uint64_t bytes = world_.deleted->BytesToFree(); bytes > 0 && world_.clock->SteadyNow() >= next_room_) {
-    if (rounds_short_ % kRoundsBetweenThinning == 0) co_await RemoveDispensable();
-    // What earlier removals left in shared chunks may be room enough. If the sweep fails, new mail still goes first.
-    base::Ignore(co_await world_.log->chunks().SweepNow());
-    co_await MakeRoom(world_.deleted->BytesToFree());
-    next_room_ = world_.clock->SteadyNow() + kRoomEvery;
-    TellIfShort();
-  } else if (bytes == 0) {
+  if (world_.log->BytesOverMargin(kShortMarginPercent) == 0) {
     rounds_short_ = 0;
+  } else if (world_.clock->SteadyNow() >= next_round_short_) {
+    if (rounds_short_++ % kRoundsBetweenThinning == 0) co_await ExpireUploadsEarly();
+    co_await Survey();
+    next_round_short_ = world_.clock->SteadyNow() + kRoundWhileShort;
   }
   if (world_.clock->SteadyNow() >= next_expiry_) {
     next_expiry_ = world_.clock->SteadyNow() + kExpireEvery;
@@ -58,15 +51,33 @@ async::Task<void> DeletedExpiry::Tend() {
   }
 }
 
-void DeletedExpiry::TellIfShort() {
-  constexpr std::uint64_t kRoundsUntilTold = 60;
-  if (++rounds_short_ != kRoundsUntilTold || keep_.count() == 0) return;
-  base::LogWarning("deleted_mail_not_kept", {{"reason", "the volume is nearly full"}, {"do", "grow the volume"}});
+async::Task<base::Result<store::Usage>> DeletedExpiry::Purge(std::chrono::days age, std::uint64_t bytes_max) {
+  const base::WallTime before = TimeBefore(age);
+  store::Usage removed;
+  for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
+    if (removed.bytes >= bytes_max) break;
+    ASSIGN_OR_CO_RETURN(const store::Usage more,
+                        co_await world_.mail->ForgetDeleted(partition, before, bytes_max - removed.bytes));
+    removed += more;
+    removed_early_ += more.mails;
+  }
+  world_.log->WantRoom();
+  if (removed.mails > 0) {
+    base::LogInfo(
+        "deleted_mail_removed_early",
+        {{"mails", removed.mails}, {"bytes", removed.bytes}, {"hours_still_kept", std::chrono::hours(age).count()}});
+  }
+  co_await Survey();
+  co_return removed;
+}
+
+base::WallTime DeletedExpiry::TimeBefore(std::chrono::days age) const {
+  return age.count() == 0 ? base::WallTime::max() : world_.clock->WallNow() - age;
 }
 
 async::Task<void> DeletedExpiry::ExpireOld() {
   for (const auto& [partition, survey] : co_await Survey()) {
-    const base::WallTime before = keep_.count() == 0 ? base::WallTime::max() : world_.clock->WallNow() - keep_;
+    const base::WallTime before = TimeBefore(keep_);
     if (survey.oldest >= before || !world_.log->Leads(partition)) continue;
     // Not through the gateway: after a failover, another node would compare `before` with its own clock.
     const base::Result<store::Usage> removed = co_await world_.deleted->Forget(partition, before, UINT64_MAX);
@@ -80,37 +91,13 @@ async::Task<void> DeletedExpiry::ExpireOld() {
   }
 }
 
-// What fails here is only left to MakeRoom().
-async::Task<void> DeletedExpiry::RemoveDispensable() {
+// What fails here is due again a minute later.
+async::Task<void> DeletedExpiry::ExpireUploadsEarly() {
   for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
     if (!world_.log->Leads(partition)) continue;
     base::Ignore(co_await world_.blobs->ExpireUploads(partition, store::kUploadsKeptAtLeast));
   }
   world_.log->WantRoom();
-}
-
-async::Task<void> DeletedExpiry::MakeRoom(std::uint64_t bytes) {
-  const Surveys surveys = co_await Survey();
-  const base::WallTime now = world_.clock->WallNow();
-  base::WallTime oldest = now;
-  for (const auto& [partition, survey] : surveys) oldest = std::min(oldest, survey.oldest.value_or(now));
-  store::Usage removed;
-  base::WallTime before = oldest;
-  for (int step = 1; step <= kRoomSteps && removed.bytes < bytes; ++step) {
-    before = step == kRoomSteps ? base::WallTime::max() : oldest + (now - oldest) * step / kRoomSteps;
-    for (const auto& [partition, survey] : surveys) {
-      if (survey.oldest < before && removed.bytes < bytes)
-        removed += co_await Forget(partition, before, bytes - removed.bytes);
-    }
-  }
-  if (removed.mails == 0) co_return;
-  world_.log->WantRoom();
-  removed_for_space_ += removed.mails;
-  base::LogWarning("deleted_mail_removed_early",
-                   {{"mails", removed.mails},
-                    {"bytes", removed.bytes},
-                    {"hours_still_kept", std::chrono::floor<std::chrono::hours>(now - std::min(now, before)).count()},
-                    {"do", "grow the volume to keep deleted mail for all of undelete.keep_days"}});
 }
 
 async::Task<DeletedExpiry::Surveys> DeletedExpiry::Survey() {
@@ -139,15 +126,6 @@ async::Task<void> DeletedExpiry::CountHeldAndBlobs() {
   }
   held_ = held;
   blob_bytes_ = blob_bytes;
-}
-
-async::Task<store::Usage> DeletedExpiry::Forget(replog::PartitionId partition, base::WallTime before,
-                                                std::uint64_t bytes_max) {
-  // What fails now, as during a failover, is due again in the next round.
-  const store::Usage removed =
-      (co_await world_.mail->ForgetDeleted(partition, before, bytes_max)).value_or(store::Usage());
-  kept_ -= removed;
-  co_return removed;
 }
 
 }  // namespace retention

@@ -1,4 +1,4 @@
-// DeletedExpiry: removes deleted mail and uploads when their time is over, or when the volume needs their space.
+// DeletedExpiry: removes deleted mail and uploads when their time is over, or when an administrator says so.
 // docs/design/storage.md, "Undelete"
 #pragma once
 
@@ -16,8 +16,8 @@
 
 namespace retention {
 
-// Each node expires the partitions that it leads. A node whose volume is short of space has the oldest deleted mail of
-// all its replicas removed, whoever leads them. The store leaves out the accounts that are under a legal hold.
+// Each node expires the partitions that it leads. A shortage of space shortens only the time of uploads. The store
+// leaves out the accounts that are under a legal hold.
 //
 // Thread: the engine's. Borrows what the world names. Start() once, and await Stop() before the store stops.
 class DeletedExpiry {
@@ -41,6 +41,9 @@ class DeletedExpiry {
 
   // Does what is due now. Run() calls it several times a second.
   async::Task<void> Tend();
+  // Removes the whole site's mail that was deleted at least `age` ago, whoever leads its partition, and stops once
+  // `bytes_max` are gone. Returns how much that was.
+  async::Task<base::Result<store::Usage>> Purge(std::chrono::days age, std::uint64_t bytes_max);
 
   // In this node's replicas, as of the last round: what may expire, and what holds keep.
   const store::Usage& kept() const { return kept_; }
@@ -48,35 +51,31 @@ class DeletedExpiry {
   std::uint64_t blob_bytes() const { return blob_bytes_; }
   // Brings them up to date.
   async::Task<void> Count() { co_await Survey(); }
-  // Whether the volume is short of space, and only holds keep deleted mail from making room.
-  bool AreHoldsInTheWay() const { return rounds_short_ > 1 && held_.bytes > 0; }
-  // Messages that were removed before their time, since the start.
-  std::uint64_t removed_for_space() const { return removed_for_space_; }
+  // Whether the volume is short of space, and holds keep deleted mail that Purge() cannot remove.
+  bool AreHoldsInTheWay() const { return rounds_short_ > 0 && held_.bytes > 0; }
+  // Messages that Purge() has removed since the start.
+  std::uint64_t removed_early() const { return removed_early_; }
 
  private:
   using Surveys = std::map<replog::PartitionId, store::DeletedSurvey>;
 
   async::Task<void> Run();
   async::Task<void> ExpireOld();
-  // Uploads go before any deleted mail does.
-  async::Task<void> RemoveDispensable();
-  async::Task<void> MakeRoom(std::uint64_t bytes);
-  // Warns once if making room does not end the shortage.
-  void TellIfShort();
+  async::Task<void> ExpireUploadsEarly();
+  base::WallTime TimeBefore(std::chrono::days age) const;
   // Of the replicas that have deleted items which are not held.
   async::Task<Surveys> Survey();
   async::Task<void> CountHeldAndBlobs();
-  async::Task<store::Usage> Forget(replog::PartitionId partition, base::WallTime before, std::uint64_t bytes_max);
 
   World world_;
   std::chrono::days keep_{0};
   base::SteadyTime next_expiry_{};
-  base::SteadyTime next_room_{};
+  base::SteadyTime next_round_short_{};
   std::uint64_t rounds_short_ = 0;
   store::Usage kept_;
   store::Usage held_;
   std::uint64_t blob_bytes_ = 0;
-  std::uint64_t removed_for_space_ = 0;
+  std::uint64_t removed_early_ = 0;
   async::TaskGroup tasks_;
 };
 

@@ -91,34 +91,29 @@ TEST_F(Expiry, NoRuleReachesACalendar) {
   EXPECT_THAT(node_.Do(node_.store().ListUids(calendar.id)), ElementsAre(1));
 }
 
-TEST_F(Expiry, TheOldestDeletedMailYieldsToNewMail) {
-  const std::string large(1u << 20, 'x');
-  for (int mail = 0; mail < 16; ++mail) {
-    node_.Do(node_.store().Expunge(Find("INBOX"), {Append("INBOX", large)}, false));
-    Pass(hours(6));
-  }
-  ASSERT_EQ(Deleted().total.mails, 16u);
-  while (node_.store().deleted()->BytesToFree() == 0) Append("INBOX", large);
-  Pass(hours(6));
-  const store::DeletedPage left = Deleted();
-  EXPECT_THAT(left.total.mails, testing::AllOf(testing::Ge(12u), testing::Lt(16u)));
-  EXPECT_EQ(left.items.back().number, deleted_.removed_for_space() + 1);
-}
-
-// The first draft may be another text than the second, discarded just before that was begun.
-TEST_F(Expiry, ADraftThatLooksReplacedYieldsOnlyInItsTurn) {
+TEST_F(Expiry, AFullVolumeKeepsDeletedMailForAllItsDays) {
   const std::string large(1u << 20, 'x');
   for (int n = 0; n < 16; ++n) node_.Do(node_.store().Expunge(Find("INBOX"), {Append("INBOX", large)}, false));
-  for (int n = 0; n < 2; ++n) {
-    node_.clock().Advance(std::chrono::seconds(5));
-    const auto saved = node_.Do(node_.store().Append(Find("Drafts"), {}, node_.clock().WallNow(), node_.MakeBody("a")));
-    node_.Do(node_.store().Expunge(Find("Drafts"), {saved.uid}, false));
+  std::uint32_t last = 0;
+  while (node_.log().BytesOverMargin(1) == 0) last = Append("INBOX", large);
+  node_.Do(node_.store().Expunge(Find("INBOX"), {last}, false));
+  Pass(days(13));
+  EXPECT_EQ(Deleted().total.mails, 17u);
+  Pass(days(2));
+  EXPECT_EQ(Deleted().total.mails, 0u);
+}
+
+TEST_F(Expiry, APurgeTakesOnlyWhatIsOldEnoughAndStopsAtItsLimit) {
+  for (int day = 0; day < 5; ++day) {
+    node_.Do(node_.store().Expunge(Find("INBOX"), {Append("INBOX", "ten bytes.")}, false));
+    Pass(days(1));
   }
-  while (node_.store().deleted()->BytesToFree() == 0) Append("INBOX", large);
   Pass(hours(6));
-  EXPECT_GT(deleted_.removed_for_space(), 0u);
-  const store::DeletedPage left = Deleted();
-  EXPECT_EQ(std::ranges::count(left.items, "Drafts", &store::DeletedItem::mailbox_name), 2);
+  EXPECT_EQ(node_.Do(deleted_.Purge(days(3), 15)).mails, 2u);
+  EXPECT_EQ(node_.Do(deleted_.Purge(days(3), UINT64_MAX)).mails, 1u);
+  EXPECT_EQ(Deleted().total.mails, 2u);
+  EXPECT_EQ(node_.Do(deleted_.Purge(days(0), UINT64_MAX)).mails, 2u);
+  EXPECT_EQ(deleted_.removed_early(), 5u);
 }
 
 TEST_F(Expiry, AnUploadGoesAfterADayAndOutgoingMailStays) {

@@ -329,7 +329,7 @@ Answer UserCommands::Remove(op::UserRemove request) {
   accounts::AccountChange change{.actor = request.caller().actor};
   ASSIGN_OR_CO_RETURN(change.account, co_await FindNamedAccount(request.address));
   const std::string address = change.account.address;
-  std::chrono::days kept = request.purge ? std::chrono::days(0) : parts_.site->keep_removed();
+  const std::chrono::days kept = request.purge ? std::chrono::days(0) : parts_.site->keep_removed();
   // Not under the lock, since it may wait for a directory.
   CO_RETURN_IF_ERROR(co_await parts_.site->events->Check(accounts::Event::kRemoval, &change));
   if (parts_.forwarding != nullptr) {
@@ -343,12 +343,11 @@ Answer UserCommands::Remove(op::UserRemove request) {
     // Through the API the caller may be a domain administrator, who is not told of holds.
     if (change.actor.empty()) change.Warn("it is under a legal hold, so it is kept with its mail until that is lifted");
   }
-  Result<> removed = co_await RemoveUnderLock(purges, &change);
-  // The expiry would purge it for its space within seconds anyway.
+  const Result<> removed = co_await RemoveUnderLock(purges, &change);
   if (!removed && removed.error().code() == Errc::kNoSpace && !purges) {
-    kept = std::chrono::days(0);
-    change.Warn("the volume is full, so it is purged at once and cannot be undeleted");
-    removed = co_await RemoveUnderLock(/*purges=*/true, &change);
+    co_return Error(Errc::kNoSpace,
+                    "the volume is too full to set the account aside; make room with `posthorn undelete purge`, or "
+                    "delete it for good with --purge");
   }
   if (!removed) co_return OfAccount(removed.error(), address);
   change.account.address = address;

@@ -15,6 +15,8 @@ inline constexpr Shape kRemovedAccounts{"RemovedAccounts", {{List(kRemovedAccoun
 inline constexpr Shape kPurged{"Purged", {{kText, {"id"}}, {Optional(kTexts), {"warnings"}}}, &kAddress};
 inline constexpr Shape kReturnedAccount{"ReturnedAccount", {{kText, {"id"}}, {kBool, {"locked"}},
     {kInteger, {"mails"}}, {Optional(kTexts), {"warnings"}}}, &kAddress};
+inline constexpr Shape kPurgedEarly{"PurgedEarly", {{kInteger, {"accounts", "mails"}},
+    {kBool, {"more"}, "Repeat the call until it is false"}}};
 inline constexpr Shape kStateRow{"StateRow", {{kText, {"name", "note"}}, {kTexts, {"records"}},
     {kTexts, {"outcomes"}, "One for each event"}}};
 inline constexpr Shape kStateTable{"StateTable", {{kTexts, {"events"}}, {List(kStateRow), {"rows"}}}};
@@ -44,6 +46,14 @@ struct UserPurge : OfRemovedAccount {
   static constexpr Declaration kDeclaration{"user.purge", kChanges,
       "Delete a removed account and all its mail now, for good", &kPurged,
       {{"DELETE", "/removed-accounts/{account}", kDomainAdmin}}, {"{account}"}};
+};
+
+struct UndeletePurge : Request {
+  static constexpr Declaration kDeclaration{"undelete.purge", kChanges,
+      "Purge deleted mail and removed accounts before their time, except what is held", &kPurgedEarly, {},
+      {.text = "{older_than_days}"}};
+  std::uint64_t older_than_days = Number(Required({"older_than_days", "Only what was deleted so long ago; 0: all",
+      "--older-than DAYS"}), 36'500);
 };
 
 struct NodeAccountState : Request {

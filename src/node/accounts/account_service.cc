@@ -252,6 +252,7 @@ void AccountService::AddCommands() {
   admin::AddImportCommand(&command_parts_, table);
   admin::AddPersonCommands(&command_parts_, table);
   admin::AddRemovalCommands(&command_parts_, table);
+  removal_expiry_.AddTo(table);
   admin::AddRestoreCommands(&command_parts_, table);
   admin::AddAccessCommands(&command_parts_, table);
   admin::AddTokenCommands(&command_parts_, table);

@@ -1,24 +1,28 @@
-// RemovalExpiry: purges removed accounts when their time is over, or when the volume needs their space.
+// RemovalExpiry: purges removed accounts when their time is over, or when an administrator says so.
 // docs/design/accounts.md, "Removing"
 #pragma once
 
-#include <cstdint>
+#include <chrono>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "accounts/lifecycle/removal.h"
+#include "admin/control/command_table.h"
+#include "admin/operations/removals.h"
 #include "node/node.h"
 
 namespace node {
 
-// The coordinator purges by age, and completes what a crash has interrupted. Any node purges for its own volume.
+// The coordinator purges by age, and completes what a crash has interrupted.
 //
 // Thread: the engine's. Borrows both arguments.
 class RemovalExpiry {
  public:
   RemovalExpiry(Node::Parts* node, const accounts::Site* site) : node_(node), site_(site) {}
 
+  // Adds `undelete.purge`, which also takes deleted mail.
+  void AddTo(admin::CommandTable* table);
   // Ends only when it is cancelled.
   async::Task<void> Run();
 
@@ -26,11 +30,9 @@ class RemovalExpiry {
   using Rows = std::vector<std::pair<std::string, accounts::Removal>>;
 
   async::Task<void> Expire();
-  async::Task<void> MakeRoom(std::uint64_t bytes);
-  // The oldest first.
-  async::Task<Rows> ListRemovals() const;
-  bool MayExpire(const std::string& key, const accounts::Removal& row) const;
-  async::Task<base::Result<>> Purge(std::string key) const;
+  admin::Answer PurgeEarly(admin::op::UndeletePurge request);
+  bool MayPurge(const std::string& key, const accounts::Removal& row, std::chrono::days age) const;
+  async::Task<base::Result<>> Purge(std::string key, admin::Caller caller) const;
 
   Node::Parts* node_;
   const accounts::Site* site_;

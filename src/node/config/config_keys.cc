@@ -99,8 +99,7 @@ std::vector<ConfigKey> ResourceKeys() {
             kReload, kPerNode}),
       {"undelete.keep_days", &C::undelete_keep_days,
        "Number of days for which `posthorn undelete` can bring back expunged mail and deleted folders (Dovecot: "
-       "`lazy_expunge`), and `user undelete` a removed account. They count for no quota, and the oldest go early if "
-       "the volume is short of space. 0: off.",
+       "`lazy_expunge`), and `user undelete` a removed account. They count for no quota. 0: off.",
        kReload},
       {"retention.trash_days", &C::retention_trash_days,
        "Expunges mail after it has been in Trash for this many days (Dovecot: `autoexpunge`). 0: never.", kReload},

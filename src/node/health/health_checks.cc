@@ -81,8 +81,8 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
     warnings.push_back(
         {.key = "hold",
          .text = fmt::format(
-             "the volume is short of space, and legal holds keep {} MiB of deleted mail; deleting held mail frees nothing, so run `posthorn mffs grow`",
-             (deleted->held().bytes + (1u << 20) - 1) >> 20)});
+             "the volume is short of space, and legal holds keep {} MiB of deleted mail; deleting held mail frees nothing, so {}",
+             (deleted->held().bytes + (1u << 20) - 1) >> 20, parts_->volume_growth->HowToEnlarge())});
   }
   if (const auto failure = parts_->store->index_failure()) {
     warnings.push_back(
@@ -135,12 +135,12 @@ async::Task<std::vector<admin::StatusWarning>> HealthChecks::All() const {
 }
 
 std::optional<std::string> HealthChecks::WhyMailIsDeferredForSpace() const {
-  const std::string remedy = "; remove mail, or run `posthorn mffs grow`";
+  const std::string remedy = "; " + parts_->space_meter->HowToMakeRoom();
   const mffs::SpaceLevel level = parts_->volume->Status().space_level;
   if (level == mffs::SpaceLevel::kNewRefused) return "the volume is full, and new mail is deferred" + remedy;
   const base::Result<> admitted = parts_->log->Admit(mffs::Stream::kTransit, 0);
   if (!admitted && admitted.error().code() == base::Errc::kNoSpace) {
-    return "new mail is deferred, because " + admitted.error().message();
+    return "new mail is deferred, because " + admitted.error().message() + remedy;
   }
   if (level == mffs::SpaceLevel::kAllWelcome) return std::nullopt;
   return "the volume is nearly full, and bulk mail and suspected spam are deferred" + remedy;

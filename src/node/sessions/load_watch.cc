@@ -42,7 +42,7 @@ std::string_view WhatToDo(Scarce what) {
     case Scarce::kWorkers:
       return "raise deliver.workers, and see in `posthorn queue list --by sender` who sends so much";
     case Scarce::kSpace:
-      return "let users remove mail, or make the volume larger with `posthorn mffs grow`";
+      return "make the volume larger, or run `posthorn undelete purge`";
   }
   return "";
 }

@@ -73,8 +73,8 @@ Retention::Retention(Node::Parts* parts)
       "Size of the JMAP uploads and scheduled messages that this node keeps, counted every ten minutes.",
       [this] { return static_cast<double>(deleted_.blob_bytes()); });
   parts->metrics.AddCounterCallback("posthorn_deleted_mails_removed_early",
-                                    "Deleted messages that were removed before their time, for their space.",
-                                    [this] { return static_cast<double>(deleted_.removed_for_space()); });
+                                    "Deleted messages that were removed before their time, by `undelete purge`.",
+                                    [this] { return static_cast<double>(deleted_.removed_early()); });
 }
 
 void Retention::Set(const RetentionKeys& keys) {

@@ -99,6 +99,11 @@ std::optional<std::string> SpaceMeter::Warning() const {
                      parts_->volume_growth->HowToEnlarge());
 }
 
+std::string SpaceMeter::HowToMakeRoom() const {
+  return parts_->volume_growth->HowToEnlarge() +
+         ", or give up deleted mail and removed accounts with `posthorn undelete purge --older-than DAYS`";
+}
+
 void SpaceMeter::AddMetrics() {
   base::MetricsRegistry& metrics = parts_->metrics;
   metrics.AddCallback(

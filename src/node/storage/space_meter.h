@@ -33,6 +33,8 @@ class SpaceMeter {
   async::Task<boost::json::object> Report();
   // For `status`. Nothing: the volume will not be full soon.
   std::optional<std::string> Warning() const;
+  // Returns what an operator can do about a full volume.
+  std::string HowToMakeRoom() const;
   MailTally& tally() { return tally_; }
 
  private:

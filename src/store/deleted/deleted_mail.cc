@@ -26,10 +26,6 @@ void DeletedMail::SetHolds(const Holds* holds) {
   engine_->SetHolds(holds);
 }
 
-std::uint64_t DeletedMail::BytesToFree() const {
-  return engine_->BytesToFree();
-}
-
 async::Task<base::Result<DeletedPage>> DeletedMail::List(AccountId account, DeletedQuery query) {
   return engine_->Scan(PartitionOf(account), [account, query = std::move(query)](const ReadView& view) {
     return QueryDeleted(view, account, query);

@@ -16,8 +16,8 @@
 namespace store {
 
 // Deleted messages keep their bodies and count for no quota. They stay until Forget() or the removal of their account.
-// Nothing is kept while the volume is short of space, or while a node of the cluster runs a program that cannot. The
-// mail of an account under a hold is always kept, and Forget() passes it over.
+// Nothing is kept while a node of the cluster runs a program that cannot. The mail of an account under a hold is always
+// kept, and Forget() passes it over.
 //
 // Thread: the store's shard. Owned by the store (MailStore::deleted). Durability and errors: as MailStore.
 class DeletedMail {
@@ -28,8 +28,6 @@ class DeletedMail {
   void SetKeeping(bool is_keeping);
   // Borrowed until the store stops.
   void SetHolds(const Holds* holds);
-  // How much deleted mail should go so that new mail has room. 0: the volume is not short of space.
-  std::uint64_t BytesToFree() const;
 
   // kNotFound: there is no such account.
   async::Task<base::Result<DeletedPage>> List(AccountId account, DeletedQuery query);

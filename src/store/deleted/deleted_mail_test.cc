@@ -171,12 +171,9 @@ TEST_F(Undelete, NothingStaysOfARemovedAccount) {
   EXPECT_THAT(List().items, IsEmpty());
 }
 
-TEST_F(Undelete, NothingIsKeptWhenItIsOffOrTheVolumeIsShortOfSpace) {
+TEST_F(Undelete, NothingIsKeptWhenItIsOff) {
   deleted().SetKeeping(false);
   node_.Do(store().Expunge(inbox_, {Append(inbox_, "a")}, false));
-  deleted().SetKeeping(true);
-  while (deleted().BytesToFree() == 0) Append(inbox_, std::string(2u << 20, 'x'));
-  node_.Do(store().Expunge(inbox_, {2}, false));
   EXPECT_THAT(List().items, IsEmpty());
 }
 

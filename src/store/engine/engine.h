@@ -163,8 +163,6 @@ class MailStore::Engine {
   void SetHolds(const Holds* holds) { holds_ = holds; }
   // Null: no account is held.
   const Holds* holds() const { return holds_; }
-  // As DeletedMail::BytesToFree.
-  std::uint64_t BytesToFree() const;
   // For an entry that removes mail. Nothing: it is not kept.
   std::optional<EntryKeep> KeepOfNow(replog::PartitionId partition) const;
   // For one that KeepOfNow() would not keep. The mail is kept if its account is held, or if that cannot be known.

@@ -9,11 +9,6 @@
 namespace store {
 namespace {
 
-// Deleted mail gives way while this much of the volume can still be filled before mail is deferred.
-constexpr std::uint64_t kMarginPercent = 3;
-// More is freed then, so that the next few mails do not make the volume short again.
-constexpr std::uint64_t kMarginAfterPercent = 5;
-
 base::Result<bool> QueryIsHeld(const ReadView& view, const Holds* holds, std::variant<AccountId, MailboxId> owner) {
   if (const MailboxId* const mailbox = std::get_if<MailboxId>(&owner)) {
     ASSIGN_OR_RETURN(const MailboxRow row, ExistingMailbox(view, *mailbox));
@@ -24,13 +19,9 @@ base::Result<bool> QueryIsHeld(const ReadView& view, const Holds* holds, std::va
 
 }  // namespace
 
-std::uint64_t MailStore::Engine::BytesToFree() const {
-  return log_->BytesOverMargin(kMarginPercent) == 0 ? 0 : log_->BytesOverMargin(kMarginAfterPercent);
-}
-
 std::optional<EntryKeep> MailStore::Engine::KeepOfNow(replog::PartitionId partition) const {
-  const bool keeps = options_.keeps_deleted && BytesToFree() == 0 &&
-                     log_->AllNodesKnow(partition, static_cast<std::uint8_t>(EntryType::kForget));
+  const bool keeps =
+      options_.keeps_deleted && log_->AllNodesKnow(partition, static_cast<std::uint8_t>(EntryType::kForget));
   if (!keeps) return std::nullopt;
   return EntryKeep{.time_us = base::MicrosOf(clock_->WallNow())};
 }

@@ -7,6 +7,7 @@
 
 #include "admin/operations/calendars/deleted_objects.h"
 #include "admin/operations/mail.h"
+#include "admin/operations/removals.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/queue/trace.h"
 #include "app/cli/subcommands.h"
@@ -155,6 +156,22 @@ Result<> UndeleteObjects(CommandCall* call) {
                                  NumberOf(total, "damaged")));
 }
 
+// Repeats the call until nothing is left.
+Result<> PurgeDeleted(CommandCall* call) {
+  RETURN_IF_ERROR(call->Node());
+  RETURN_IF_ERROR(
+      call->Confirm(fmt::format("Purge all mail and accounts that were deleted {} or more days ago, for good?",
+                                NumberOf(call->arguments, "older_than_days"))));
+  json::object total;
+  for (bool has_more = true; has_more;) {
+    ASSIGN_OR_RETURN(const json::object answer, call->Call());
+    for (const char* const name : {"accounts", "mails"}) total[name] = NumberOf(total, name) + NumberOf(answer, name);
+    has_more = FlagOf(answer, "more");
+  }
+  return call->Report(total, fmt::format("purged removed accounts: {}; deleted messages: {}",
+                                         NumberOf(total, "accounts"), NumberOf(total, "mails")));
+}
+
 CommandOption DeletedSinceOption() {
   return {"--since TIME", "time", kText,
           "Only what was deleted since: 2h (ago), 3d, 2026-11-20, 2026-11-20T08:30 (local time)"};
@@ -185,8 +202,9 @@ Subcommand UndeleteSubcommand() {
        {DeletedSinceOption()}},
       {"account", Of<op::UndeleteAccount>(), {"alice@example.test --at 2026-11-20T08:30 --dry-run"}, RestoreDeleted,
        {at}},
+      {"purge", Of<op::UndeletePurge>(), {"--older-than 3"}, PurgeDeleted, {YesOption()}},
   }, {"list alice@example.test", "folder alice@example.test Projects"},
-      "{}\nDeleted mail is kept for undelete.keep_days, unless the volume needs its space.");
+      "{}\nDeleted mail is kept for undelete.keep_days.");
 }
 // clang-format on
 

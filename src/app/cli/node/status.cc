@@ -58,7 +58,7 @@ std::string VolumeLine(const json::object& volume) {
       fmt::format("{} of {} used ({:.1f} %), {} of {} segments free", ReadableBytes(live), ReadableBytes(capacity),
                   percent, NumberOf(volume, "free_segments"), NumberOf(volume, "segments"));
   if (TextOf(volume, "space_level") == "parked_refused") line += "; SUSPECTED SPAM IS DEFERRED";
-  if (TextOf(volume, "space_level") == "new_refused") line += "; NEW MAIL IS DEFERRED: remove mail";
+  if (TextOf(volume, "space_level") == "new_refused") line += "; NEW MAIL IS DEFERRED";
   if (FlagOf(volume, "read_only")) line += "; READ-ONLY: " + TextOf(volume, "read_only_reason");
   return line;
 }

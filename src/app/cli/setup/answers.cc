@@ -78,7 +78,7 @@ Result<> AskForVolume(const Questions& questions, const SetupOptions& given, Set
   };
   ASSIGN_OR_RETURN(
       const std::string size,
-      questions.Ask({.text = fmt::format("Disk space for all mail, {} are free", ReadableBytes(free_bytes)),
+      questions.Ask({.text = fmt::format("Disk space for mail at first, {} are free", ReadableBytes(free_bytes)),
                      .proposal = node::FormatBytes(proposal),
                      .given = given.volume_size,
                      .check = check}));
