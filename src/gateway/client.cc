@@ -13,6 +13,7 @@
 #include "gateway/router.h"
 #include "gateway/sifting.h"
 #include "mail/text/text_filter.h"
+#include "queue/own_notice.h"
 #include "store/cache/known_mailboxes.h"
 
 namespace gateway {
@@ -280,7 +281,9 @@ Task<Result<queue::QueueId>> Client::EnqueueInto(replog::PartitionId queue, mail
 Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
                                              std::optional<base::WallTime> date) {
   if (engine_.router != nullptr) {
-    return AskPart(engine_.router, admission_->is_front ? &Router::Bring<call::Enqueue> : &Router::EnqueueHere,
+    // A full node is no front, and must still be able to tell the administrators.
+    const bool may_travel = admission_->is_front || queue::IsOwnNotice(envelope);
+    return AskPart(engine_.router, may_travel ? &Router::Bring<call::Enqueue> : &Router::EnqueueHere,
                    std::tuple(std::move(envelope), std::move(body), std::move(mark), date));
   }
   return AskPart(engine_.queue, &queue::MailQueue::Enqueue, std::move(envelope), std::move(body), std::move(mark),

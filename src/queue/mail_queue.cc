@@ -12,6 +12,7 @@
 #include "queue/decision.h"
 #include "queue/delivery_log.h"
 #include "queue/mail_queue_state.h"
+#include "queue/own_notice.h"
 #include "queue/ticket.h"
 
 namespace queue {
@@ -86,6 +87,7 @@ async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId pa
   draft.type = static_cast<std::uint8_t>(EntryType::kEnqueue);
   draft.cls = envelope.cls;
   draft.stream = StreamOf(envelope.cls);
+  if (IsOwnNotice(envelope)) draft.need = mffs::Need::kAccepted;
   const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
   // The date may be from a node whose clock has jumped since its last heartbeat.
   if (date) base::NotePeerTime(*state_->clock, *date);

@@ -8,30 +8,14 @@
 
 #include <fmt/format.h>
 
-#include "accounts/notices.h"
-#include "accounts/role.h"
-#include "accounts/site.h"
 #include "base/log.h"
 #include "base/printable.h"
-#include "node/accounts/account_service.h"
 #include "node/backup/backup_service.h"
-#include "node/config/settings.h"
+#include "node/health/administrator_mail.h"
 #include "node/node_parts.h"
 
 namespace node {
 namespace {
-
-async::Task<base::Result<std::vector<std::string>>> FindBackupContacts(Node::Parts* parts) {
-  ASSIGN_OR_CO_RETURN(const auto roles, co_await accounts::ListAllRows<accounts::Role>(parts->mail.get()));
-  std::vector<std::string> addresses;
-  for (const auto& [key, role] : roles) {
-    if (role.level != accounts::Level::kAdministrator) continue;
-    base::Result<store::Account> account = co_await parts->mail->FindAccount(accounts::AccountOfKey(key));
-    if (account) addresses.push_back(std::move(account->address));
-  }
-  if (addresses.empty()) addresses.push_back(PostmasterOf(parts->config));
-  co_return addresses;
-}
 
 async::Task<base::Result<>> MailBackupProblems(Node::Parts* parts, std::vector<BackupFinding> findings) {
   std::string text = "The backups of this site need attention:\n\n";
@@ -39,14 +23,8 @@ async::Task<base::Result<>> MailBackupProblems(Node::Parts* parts, std::vector<B
   text +=
       "\nThe console's page \"Backups\" and `posthorn backup status` show the details.\n"
       "This mail is not repeated while the problem lasts.\n";
-  const std::string subject = "Backups need attention on " + parts->config.HostName();
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> addresses, co_await FindBackupContacts(parts));
-  base::Result<> all_sent;
-  for (const std::string& address : addresses) {
-    base::Result<> sent = co_await parts->accounts->site()->notices->Send(address, subject, text);
-    if (!sent) all_sent = std::move(sent);
-  }
-  co_return all_sent;
+  co_return co_await MailAdministrators(parts, "Backups need attention on " + parts->config.HostName(),
+                                        std::move(text));
 }
 
 double UnixTimeOfLastSuccess(const Node::Parts* parts, WorkKind kind) {

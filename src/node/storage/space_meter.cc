@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "base/replace_file.h"
 #include "node/node_parts.h"
+#include "node/storage/space_mail.h"
 #include "node/storage/volume_growth.h"
 #include "replog/spare_space.h"
 
@@ -56,6 +57,7 @@ void SpaceMeter::Start() {
   measured_until_ = parts_->world.clock->SteadyNow();
   tally_.Start();
   task_.Spawn(Run());
+  task_.Spawn(MailSpaceShortages(parts_));
 }
 
 async::Task<void> SpaceMeter::Stop() {
