@@ -130,9 +130,10 @@ class CommandsTest : public testing::Test {
   bool LogsIn(std::string address, std::string password) {
     return Run(authenticator_->Verify(std::move(address), std::move(password), {.ip = "127.0.0.1"})).has_value();
   }
-  std::string Enqueue(std::vector<std::string> recipients) {
+  std::string Enqueue(std::vector<std::string> recipients, mail::Class cls = mail::Class::kNormal) {
     mail::Envelope envelope{
         .id = "m1", .sender = "s\xff@example.org", .client_ip = "192.0.2.1", .received = clock_.WallNow()};
+    envelope.cls = cls;
     for (std::string& recipient : recipients) envelope.recipients.push_back({.address = std::move(recipient)});
     return Must(Run(queue::EnqueueText(&*queue_, std::move(envelope), "Subject: hi\r\n\r\nhello\r\n"))).ToString();
   }
@@ -403,6 +404,25 @@ TEST_F(CommandsTest, TheQueueIsCountedByDestination) {
   EXPECT_EQ(senders.at("groups").at(0).at("mails").to_number<int>(), 1);
   EXPECT_EQ(Fail({{"command", "queue.tally"}, {"by", "colour"}}),
             "invalid: the queue is counted by destination, sender or class");
+}
+
+TEST_F(CommandsTest, AReleaseTakesQuarantinedMailOnlyByItsIdOrClass) {
+  const auto held = [this] { return Do({{"command", "status"}}).at("queue").at("recipients_held").to_number<int>(); };
+  const std::string first = Enqueue({"a@x.test"}, mail::Class::kHeld);
+  Enqueue({"a@x.test"}, mail::Class::kHeld);
+  Enqueue({"a@x.test"});
+  for (json::object criteria : {json::object{{"all", true}}, {{"recipient", "@x.test"}}, {{"state", "held"}}}) {
+    Do({{"command", "queue.hold"}, {"all", true}});
+    criteria["command"] = "queue.release";
+    const json::object answer = Do(criteria);
+    EXPECT_EQ(answer.at("changed"), 1);
+    EXPECT_EQ(answer.at("quarantined"), 2);
+    EXPECT_EQ(held(), 2);
+  }
+  Do({{"command", "queue.release"}, {"id", first}});
+  EXPECT_EQ(held(), 1);
+  Do({{"command", "queue.release"}, {"class", "held"}});
+  EXPECT_EQ(held(), 0);
 }
 
 TEST_F(CommandsTest, ManyMailsAreChangedInStepsAndCounted) {

@@ -39,6 +39,7 @@ inline constexpr Shape kQueueChange{"QueueChange", {{Optional(kText), {"id"}},
      "In this batch, of a change by criteria"},
     {Optional(kInteger), {"under_hold"}, "Mails of this batch that a legal hold keeps from being removed"},
     {Optional(kInteger), {"waiting_posts"}, "Mails of this batch that are left to the owners of their lists"},
+    {Optional(kInteger), {"quarantined"}, "Mails of this batch that a release leaves in quarantine"},
     kNext, kMissing}};
 
 struct Criteria : Request {
@@ -102,7 +103,7 @@ struct QueueHold : QueueTargets {
 
 struct QueueRelease : QueueTargets {
   static constexpr Declaration kDeclaration{"queue.release", kChanges,
-      "Release messages from hold or quarantine, and deliver them now", &kQueueChange,
+      "Release messages from hold, or by id from quarantine", &kQueueChange,
       {{"POST", "/queue/release", kAdmin}}, kQueueAudit};
 };
 

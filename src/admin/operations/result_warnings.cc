@@ -44,6 +44,10 @@ Sentences WarnOfWaitingPosts(const json::value& /*count*/, const json::object& /
   return {"posts that wait for a list's moderator are left as they are; see `posthorn list posts`"};
 }
 
+Sentences WarnOfQuarantined(const json::value& /*count*/, const json::object& /*result*/) {
+  return {"quarantined mail is left as it is; review it with `posthorn queue list --state held`, and release it by id"};
+}
+
 Sentences WarnOfQuota(const json::value& is_over, const json::object& result) {
   if (is_over != json::value(true)) return {};
   return {StringIn(result, "to") + " is over quota now and gets no mail; see `posthorn user quota`"};
@@ -72,6 +76,7 @@ constexpr std::array kWarningCauses = std::to_array<WarningCause>({
     {"missing", WarnOfMissingQueues},
     {"under_hold", WarnOfHeldMail},
     {"waiting_posts", WarnOfWaitingPosts},
+    {"quarantined", WarnOfQuarantined},
     {"over_quota", WarnOfQuota},
     {"without_key", WarnOfStrayKeys},
 });

@@ -14,6 +14,7 @@
 #include "admin/queue/queue_json.h"
 #include "admin/queue/queue_walk.h"
 #include "async/notifier.h"
+#include "deliver/quarantine/quarantine.h"
 #include "lists/moderation.h"
 
 namespace admin {
@@ -38,16 +39,36 @@ struct Found {
   std::uint64_t left = 0;         // Mails that match, but have other recipients too.
   std::uint64_t with_others = 0;  // Of `ids`.
   std::uint64_t waiting_posts = 0;
+  std::uint64_t quarantined = 0;
 };
 
-// The held recipients, but for the lists at which the mail waits. To release those would approve the post.
-std::vector<std::uint32_t> HeldBesideWaitingPosts(const QueuedMail& mail) {
+// Returns the held recipients that a release takes. It never takes the lists at which the mail waits, because that
+// would approve the post.
+std::vector<std::uint32_t> ReleasableRecipients(const QueuedMail& mail, bool takes_quarantine) {
   std::vector<std::uint32_t> held;
   for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
-    if (mail.recipients[i].state == RecipientState::kHeld) held.push_back(i);
+    const RecipientStatus& recipient = mail.recipients[i];
+    if (recipient.state == RecipientState::kHeld && (takes_quarantine || !deliver::held::AwaitsReview(mail, recipient)))
+      held.push_back(i);
   }
   for (const lists::WaitingPost& post : lists::WaitingPostsIn(mail)) std::erase(held, post.recipient);
   return held;
+}
+
+// Counts what the change must leave of this mail, and returns whether that is all of it.
+bool IsSpared(gateway::QueueChange verb, const QueueSelection& selection, const QueuedMail& mail, Found* found) {
+  const bool has_posts = !lists::WaitingPostsIn(mail).empty();
+  if (verb == gateway::QueueChange::kRelease) {
+    const std::size_t taken = ReleasableRecipients(mail, selection.NamesQuarantine()).size();
+    found->waiting_posts += has_posts ? 1 : 0;
+    found->quarantined += taken < ReleasableRecipients(mail, true).size() ? 1 : 0;
+    return taken == 0;
+  }
+  // Whoever empties the quarantine does not mean the posts of lists, but whoever names a spammer does.
+  const bool is_spared =
+      verb == gateway::QueueChange::kRemove && has_posts && selection.sender.empty() && selection.account.empty();
+  found->waiting_posts += is_spared ? 1 : 0;
+  return is_spared;
 }
 
 }  // namespace
@@ -95,7 +116,7 @@ Answer QueueChanges::ChangeOne(Verb verb, op::QueueTargets request) {
     co_await EndPauses(std::move(pauses), false);
   }
   if (verb == Verb::kRemove) CO_RETURN_IF_ERROR(co_await CheckRemovalOf(id));
-  const auto changed = co_await Apply(verb, id, NameOf(request.caller()));
+  const auto changed = co_await Apply({.verb = verb, .by = NameOf(request.caller()), .takes_quarantine = true}, id);
   if (!changed && changed.error().code() == Errc::kNotFound) co_return NoSuchQueuedMail(id);
   CO_RETURN_IF_ERROR(changed);
   json::object answer;
@@ -111,9 +132,6 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
                                                 : "select mail by an id, by criteria, or with \"all\"");
   }
   const base::WallTime now = clock_->WallNow();
-  // Whoever empties the quarantine does not mean the posts of lists, but whoever names a spammer does.
-  const bool spares_posts =
-      verb == Verb::kRelease || (verb == Verb::kRemove && selection.sender.empty() && selection.account.empty());
   QueueWalk walk(queues_, after);
   Pauses pauses;
   Found found;
@@ -124,11 +142,7 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
     for (const QueuedMail& mail : mails) {
       if (!selection.Matches(mail, now)) continue;
       if (verb == Verb::kRequeue) AddPauses(mail, selection, now, &pauses);
-      if (!Changes(verb, mail, now)) continue;
-      if (spares_posts && !lists::WaitingPostsIn(mail).empty()) {
-        found.waiting_posts += 1;
-        if (verb == Verb::kRemove || HeldBesideWaitingPosts(mail).empty()) continue;
-      }
+      if (!Changes(verb, mail, now) || IsSpared(verb, selection, mail, &found)) continue;
       const bool has_others = !selection.MatchesAllRecipients(mail);
       if (has_others && verb == Verb::kRemove && !whole_mail) {
         found.left += 1;
@@ -146,7 +160,8 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
   }
   std::uint64_t changed = found.ids.size();
   if (!request.dry_run) {
-    ASSIGN_OR_CO_RETURN(changed, co_await ApplyToAll(verb, std::move(found.ids), NameOf(request.caller())));
+    const Order order{.verb = verb, .by = NameOf(request.caller()), .takes_quarantine = selection.NamesQuarantine()};
+    ASSIGN_OR_CO_RETURN(changed, co_await ApplyToAll(order, std::move(found.ids)));
   }
   answer["examined"] = walk.examined();
   answer["changed"] = changed;
@@ -154,6 +169,7 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
   answer["with_others"] = found.with_others;
   answer["pauses_ended"] = pauses_ended;
   if (found.waiting_posts > 0) answer["waiting_posts"] = found.waiting_posts;
+  if (found.quarantined > 0) answer["quarantined"] = found.quarantined;
   AddMissing(walk.missing(), &answer);
   if (!is_end) answer["next"] = JsonText(walk.reached().ToString());
   co_return answer;
@@ -195,12 +211,12 @@ Task<std::uint64_t> QueueChanges::EndPauses(Pauses pauses, bool dry_run) {
   co_return ended.size();
 }
 
-Task<Result<std::uint64_t>> QueueChanges::ApplyToAll(Verb verb, std::vector<QueueId> ids, std::string by) {
+Task<Result<std::uint64_t>> QueueChanges::ApplyToAll(Order order, std::vector<QueueId> ids) {
   const async::Executor executor = co_await asio::this_coro::executor;
   const auto batch = std::make_shared<Batch>(executor);
   for (const QueueId id : ids) {
     batch->running += 1;
-    changes_.Spawn(ApplyInBatch(verb, id, by, batch));
+    changes_.Spawn(ApplyInBatch(order, id, batch));
   }
   while (batch->running > 0) co_await batch->ended.Wait();
   if (batch->error.has_value()) {
@@ -210,8 +226,8 @@ Task<Result<std::uint64_t>> QueueChanges::ApplyToAll(Verb verb, std::vector<Queu
   co_return batch->changed;
 }
 
-Task<void> QueueChanges::ApplyInBatch(Verb verb, QueueId id, std::string by, std::shared_ptr<Batch> batch) {
-  auto changed = co_await Apply(verb, id, std::move(by));
+Task<void> QueueChanges::ApplyInBatch(Order order, QueueId id, std::shared_ptr<Batch> batch) {
+  auto changed = co_await Apply(std::move(order), id);
   if (changed.has_value()) {
     batch->changed += 1;
   } else if (changed.error().code() != Errc::kNotFound) {
@@ -222,16 +238,22 @@ Task<void> QueueChanges::ApplyInBatch(Verb verb, QueueId id, std::string by, std
   batch->ended.NotifyAll();
 }
 
-Task<Result<>> QueueChanges::Apply(Verb verb, QueueId id, std::string by) {
-  if (verb != Verb::kRelease) co_return co_await queues_.Change(id, verb, std::move(by));
+Task<Result<>> QueueChanges::Apply(Order order, QueueId id) {
+  if (order.verb != Verb::kRelease) co_return co_await queues_.Change(id, order.verb, std::move(order.by));
   ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
-  const bool has_posts = mail && !lists::WaitingPostsIn(*mail).empty();
-  std::vector<std::uint32_t> others = has_posts ? HeldBesideWaitingPosts(*mail) : std::vector<std::uint32_t>();
-  if (has_posts && others.empty())
+  if (!mail) co_return NoSuchQueuedMail(id);
+  std::vector<std::uint32_t> taken = ReleasableRecipients(*mail, order.takes_quarantine);
+  const bool takes_all =
+      std::ssize(taken) == std::ranges::count(mail->recipients, RecipientState::kHeld, &RecipientStatus::state);
+  if (!takes_all && taken.empty()) {
+    // The filter may have quarantined it since a release by criteria has chosen it.
+    if (!order.takes_quarantine) co_return NoSuchQueuedMail(id);
     co_return Error(Errc::kInvalid, "this mail waits for a list's moderator; use `posthorn list approve`");
-  if (before_release_) co_await before_release_(id);
-  if (has_posts) co_return co_await queues_.Release(id, std::move(others), mail->cls);
-  co_return co_await queues_.Change(id, verb, std::move(by));
+  }
+  // The end of a hold says nothing about the mail or its sender.
+  if (before_release_ && order.takes_quarantine) co_await before_release_(id);
+  if (!takes_all) co_return co_await queues_.Release(id, std::move(taken), mail->cls);
+  co_return co_await queues_.Change(id, order.verb, std::move(order.by));
 }
 
 bool QueueChanges::Changes(Verb verb, const QueuedMail& mail, base::WallTime now) {

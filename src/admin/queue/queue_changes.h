@@ -21,7 +21,8 @@ namespace admin {
 //
 // Hold, release and requeue change whole mails: all that have a recipient in the selection. Remove takes only mails all
 // of whose remaining recipients are in it, unless it is told otherwise: what others wait for is not thrown away by the
-// way. Requeue also ends the pauses of the destinations that are selected.
+// way. Requeue also ends the pauses of the destinations that are selected. A release takes quarantined mail only by
+// its id, or if the criteria name the quarantine.
 //
 // Thread: the node's shard. The changes of a step wait for the disk together. Await Stop() before destruction, and
 // before the log stops.
@@ -49,6 +50,11 @@ class QueueChanges {
   // Each node pauses for itself: a partition stands for the one that leads it.
   using Pauses = std::set<std::pair<std::string, replog::PartitionId>>;
   struct Batch;
+  struct Order {
+    Verb verb;
+    std::string by;
+    bool takes_quarantine;  // Of a release.
+  };
 
   Answer Remove(const op::QueueRemove& request);
   // Takes those out of `ids` that must not be removed, and returns how many they were.
@@ -57,9 +63,9 @@ class QueueChanges {
   Answer Change(Verb verb, bool whole_mail, const op::QueueTargets& request);
   Answer ChangeOne(Verb verb, op::QueueTargets request);
   Answer ChangeMany(Verb verb, bool whole_mail, op::QueueTargets request);
-  async::Task<base::Result<>> Apply(Verb verb, queue::QueueId id, std::string by);
-  async::Task<void> ApplyInBatch(Verb verb, queue::QueueId id, std::string by, std::shared_ptr<Batch> batch);
-  async::Task<base::Result<std::uint64_t>> ApplyToAll(Verb verb, std::vector<queue::QueueId> ids, std::string by);
+  async::Task<base::Result<>> Apply(Order order, queue::QueueId id);
+  async::Task<void> ApplyInBatch(Order order, queue::QueueId id, std::shared_ptr<Batch> batch);
+  async::Task<base::Result<std::uint64_t>> ApplyToAll(Order order, std::vector<queue::QueueId> ids);
   // They are tried now; gives how many destinations. A dry run only counts.
   async::Task<std::uint64_t> EndPauses(Pauses pauses, bool dry_run);
   static void AddPauses(const queue::QueuedMail& mail, const QueueSelection& selection, base::WallTime now,

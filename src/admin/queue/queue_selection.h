@@ -39,6 +39,7 @@ struct QueueSelection {
 
   // There is no criterion: everything matches.
   bool IsEverything() const;
+  bool NamesQuarantine() const { return cls == mail::Class::kHeld; }
   bool Matches(const queue::QueuedMail& mail, base::WallTime now) const;
   // The criteria of recipients; one for whom it is over (delivered, bounced) never matches.
   bool MatchesRecipient(const queue::RecipientStatus& recipient) const;

@@ -15,6 +15,7 @@
 #include "deliver/local/script_note.h"
 #include "deliver/local/script_sending.h"
 #include "deliver/local/warned_filing.h"
+#include "deliver/quarantine/quarantine.h"
 #include "mail/address/archive_shard.h"
 #include "mail/address/spam_trap.h"
 #include "mail/shared_names.h"
@@ -35,7 +36,6 @@ using base::Result;
 using MaybeOutcome = std::optional<queue::RecipientOutcome>;
 
 constexpr int kAttemptsWithChangedScriptMax = 3;
-constexpr std::string_view kQuarantinedByScript = "5.7.1 quarantined by a site script";
 constexpr std::string_view kReleasedFromScript = "released from quarantine";
 
 // Only a release from a site script's quarantine gets past that script. One from the spam filter's, which users can
@@ -45,8 +45,8 @@ bool WasReleasedFromScript(const queue::MailQueue& queue, queue::QueueId id, std
   if (!queued) return false;
   const queue::RecipientStatus& status = queued->recipients[recipient];
   const std::string& answer = status.last_answer;
-  return status.was_released &&
-         (answer.starts_with(kQuarantinedByScript) || answer.ends_with(ScriptNote({std::string(kReleasedFromScript)})));
+  return status.was_released && (answer.starts_with(held::kQuarantinedByScript) ||
+                                 answer.ends_with(ScriptNote({std::string(kReleasedFromScript)})));
 }
 
 store::Flags StoredFlagsOf(const std::vector<std::string>& names) {
@@ -311,7 +311,8 @@ class ScriptDelivery::Attempt {
       parts.push_back(sieve::Describe(plan_.actions[i]) + (remarks_[i].empty() ? "" : " ") + remarks_[i]);
     }
     const std::string note = ScriptNote(parts);
-    if (IsQuarantined()) return {recipient, queue::Outcome::kQuarantined, std::string(kQuarantinedByScript) + note};
+    if (IsQuarantined())
+      return {recipient, queue::Outcome::kQuarantined, std::string(held::kQuarantinedByScript) + note};
     if (const sieve::Action* const reject = plan_.Find<sieve::Reject>()) {
       const bool is_silent = !reject->origin.is_site && !MayGiveReason(client_->site_table(), evaluation_->job());
       const std::string reason = is_silent ? "" : ": " + sieve::OneLine(std::get<sieve::Reject>(reject->what).reason);

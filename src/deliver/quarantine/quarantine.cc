@@ -7,6 +7,7 @@
 
 #include "base/random.h"
 #include "mail/header/verdict_fields.h"
+#include "queue/ticket.h"
 
 namespace deliver::held {
 namespace {
@@ -20,6 +21,13 @@ constexpr std::string_view kVirusReason = "virus_found";  // As in docs/referenc
 bool IsForUsers(const queue::QueuedMail& mail) {
   const auto verdict = mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields));
   return !verdict || std::ranges::find(verdict->reasons, kVirusReason, &mail::Reason::name) == verdict->reasons.end();
+}
+
+bool AwaitsReview(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) {
+  if (recipient.state != queue::RecipientState::kHeld) return false;
+  const std::string& answer = recipient.last_answer;
+  return (mail.cls == mail::Class::kHeld && !recipient.was_released) || answer.starts_with(kQuarantinedByScript) ||
+         answer == kWithdrawnAnswer || answer == queue::kNoTicket;
 }
 
 std::vector<std::uint32_t> QuarantinedRecipientsOf(const queue::QueuedMail& mail,

@@ -37,6 +37,13 @@ using WithdrawnRecipients = std::function<std::vector<std::uint32_t>(const mail:
 // The last answer of a recipient who is held for that reason.
 inline constexpr std::string_view kWithdrawnAnswer = "withdrawn by an administrator";
 
+// The last answer of a recipient for whom a site's Sieve script holds the mail begins with these words.
+inline constexpr std::string_view kQuarantinedByScript = "5.7.1 quarantined by a site script";
+
+// Whether the recipient is held because somebody must look at this very mail first: by the filter, a site script or a
+// withdrawal, or because it may have been sent already. Mail that an operator has stopped, or that has failed, is not.
+bool AwaitsReview(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient);
+
 // The positions of those who may decide about it: IsHeldFor(), and not withdrawn.
 std::vector<std::uint32_t> QuarantinedRecipientsOf(const queue::QueuedMail& mail, const WithdrawnRecipients& withdrawn);
 

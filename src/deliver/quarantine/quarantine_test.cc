@@ -17,6 +17,7 @@
 #include "mail/header/header.h"
 #include "mail/header/verdict_fields.h"
 #include "queue/testing.h"
+#include "queue/ticket.h"
 #include "store/testing.h"
 
 namespace deliver::held {
@@ -318,6 +319,30 @@ TEST_F(HeldMailTest, NobodyIsToldWhenDigestsAreOff) {
   EXPECT_THAT(NextDay(), IsEmpty());
   SetRules({.at = minutes(0)});
   EXPECT_THAT(RunDigests(), SizeIs(1));
+}
+
+TEST(AwaitsReview, IsTrueOfEachQuarantineAndFalseOfAHoldOrAFailure) {
+  const struct {
+    mail::Class cls;
+    std::string_view answer;
+    bool was_released;
+    bool awaits;
+  } rows[] = {{mail::Class::kHeld, "", false, true},
+              {mail::Class::kNormal, kQuarantinedByScript, false, true},
+              {mail::Class::kNormal, kWithdrawnAnswer, false, true},
+              {mail::Class::kNormal, queue::kNoTicket, false, true},
+              {mail::Class::kHeld, "451 later", true, false},
+              {mail::Class::kSuspect, "", false, false},
+              {mail::Class::kNormal, "550 no such user", false, false}};
+  for (const auto& row : rows) {
+    queue::QueuedMail mail;
+    mail.cls = row.cls;
+    queue::RecipientStatus recipient;
+    recipient.state = queue::RecipientState::kHeld;
+    recipient.last_answer = row.answer;
+    recipient.was_released = row.was_released;
+    EXPECT_EQ(AwaitsReview(mail, recipient), row.awaits) << row.answer;
+  }
 }
 
 }  // namespace

@@ -138,7 +138,7 @@ class OneNodeTest(ListCase):
         self.start_site("--run-by", ALICE, "--moderation", "everybody")
         self.post("prize", STRANGER, TEAM, DAVE)
         post = self.await_posts(1)["prize"]["id"]
-        self.posthorn("queue", "release", "--all")
+        self.posthorn("queue", "release", post)
         self.await_subjects(DAVE, "prize")
         self.assertEqual(self.await_posts(1)["prize"]["id"], post)
         self.assertIn("removed 1 mail", self.posthorn("queue", "remove", "--sender", STRANGER, "--yes"))

@@ -31,6 +31,7 @@ struct QueueChanged {
   std::uint64_t pauses_ended = 0;
   std::uint64_t under_hold = 0;
   std::uint64_t waiting_posts = 0;
+  std::uint64_t quarantined = 0;
   std::string warning;
 };
 
@@ -57,6 +58,7 @@ Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, boo
     changed.mails += NumberOf(*step, "changed");
     changed.under_hold += NumberOf(*step, "under_hold");
     changed.waiting_posts += NumberOf(*step, "waiting_posts");
+    changed.quarantined += NumberOf(*step, "quarantined");
     changed.left += NumberOf(*step, "left");
     changed.with_others += NumberOf(*step, "with_others");
     changed.pauses_ended += NumberOf(*step, "pauses_ended");
@@ -94,6 +96,7 @@ Result<> ChangeMatching(CommandCall* call, const QueueVerb& verb) {
   call->invocation.Warn(changed.warning);
   if (changed.under_hold > 0) call->PrintWarnings({{"under_hold", changed.under_hold}});
   if (changed.waiting_posts > 0) call->PrintWarnings({{"waiting_posts", changed.waiting_posts}});
+  if (changed.quarantined > 0) call->PrintWarnings({{"quarantined", changed.quarantined}});
   const json::object result{{"changed", changed.mails},
                             {"left", changed.left},
                             {"with_others", changed.with_others},
