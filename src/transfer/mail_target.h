@@ -30,8 +30,8 @@ struct TargetMailbox {
 
 // Thread: one; calls block. Durability: what a run that was cut short leaves is whole, and the same run started again
 // writes only what is missing. One mailbox at a time: Begin, then for each mail that NeedsMail(), which may be asked of
-// many mails ahead, an Add() in the order of UIDs, then End. What an earlier run wrote and the account has no more goes
-// last, in Finish: then all that was moved lies in its new place.
+// many mails ahead, an Add() in the order of UIDs, then End. Mail that an earlier run wrote stays, also if its
+// mailbox has lost it since, because the export may be the only copy.
 class MailTarget {
  public:
   virtual ~MailTarget() = default;
@@ -47,12 +47,9 @@ class MailTarget {
 
   // What the target cannot say, a sentence each; taken once.
   std::vector<std::string> TakeFaults() { return std::exchange(faults_, {}); }
-  // Mails that an earlier run wrote and Finish() has removed.
-  std::uint64_t removed() const { return removed_; }
 
  protected:
   void AddFault(std::string sentence) { faults_.push_back(std::move(sentence)); }
-  std::uint64_t removed_ = 0;
 
  private:
   std::vector<std::string> faults_;
@@ -62,12 +59,12 @@ class MailTarget {
 struct ExportScope {
   std::string account;
   std::string id;         // Of this very account on this very volume. Empty: the node does not tell.
-  bool is_whole = false;  // All mailboxes: one that is in an earlier export only is gone.
+  bool is_whole = false;  // All mailboxes.
   std::uint64_t era = 0;  // store::EraOf() the INBOX, which each restore changes. 0: that INBOX was never restored.
 };
 
 // The mailbox was exported when it had UIDs up to `uid_last`, which it has not given: the node has an older state of
-// it. Nothing of the export may be taken for deleted then. A sentence for the operator.
+// it. A sentence for the operator.
 std::string OlderThanExport(const TargetMailbox& mailbox, std::uint32_t uid_last);
 
 // Bytes with LF in the place of CRLF, as files of mail have them.

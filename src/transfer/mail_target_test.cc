@@ -53,7 +53,7 @@ class RepeatedExport : public testing::TestWithParam<Kind> {
     auto target = Open(scope);
     EXPECT_NE(target, nullptr);
     std::size_t written = 0;
-    std::uint32_t validity = 5;
+    std::uint32_t validity = first_uid_validity_;
     for (const auto& [name, uids] : account) {
       TargetMailbox mailbox{.name = name, .uid_validity = validity++, .uid_next = uid_next_, .mails = {}};
       for (const std::uint32_t uid : uids) {
@@ -103,13 +103,14 @@ class RepeatedExport : public testing::TestWithParam<Kind> {
   }
 
   std::string path_;
+  std::uint32_t first_uid_validity_ = 5;
   std::uint32_t uid_next_ = 100;
   std::vector<std::string> faults_;
 };
 
 INSTANTIATE_TEST_SUITE_P(Kinds, RepeatedExport, testing::Values(Kind::kMaildir, Kind::kDirectories, Kind::kMboxes));
 
-TEST_P(RepeatedExport, IsTheAccountAsItIsNow) {
+TEST_P(RepeatedExport, AddsNewMailAndKeepsWhatTheAccountHasLost) {
   const Account monday{{"INBOX", {1, 2, 3}}, {"Work", {1}}, {"Work/Old", {7}}, {"\xc3\x84/b.c", {}}};
   EXPECT_EQ(Export(monday), 5u);
   EXPECT_EQ(Import(), monday);
@@ -117,7 +118,26 @@ TEST_P(RepeatedExport, IsTheAccountAsItIsNow) {
   const Account tuesday{{"INBOX", {2, 3, 4}}, {"Work", {1}}, {"\xc3\x84/b.c", {1}}};
   EXPECT_GT(Export(tuesday), 0u);
   EXPECT_EQ(faults_, std::vector<std::string>{});
-  EXPECT_EQ(Import(), tuesday);
+  const Account both{{"INBOX", {1, 2, 3, 4}}, {"Work", {1}}, {"Work/Old", {7}}, {"\xc3\x84/b.c", {1}}};
+  EXPECT_EQ(Import(), both);
+  EXPECT_EQ(Export(tuesday), 0u);
+  Export({{"INBOX", {}}});
+  EXPECT_EQ(Import(), both);
+}
+
+TEST_P(RepeatedExport, KeepsTheMailOfAFormerMailboxOfTheSameName) {
+  Export({{"INBOX", {1, 2}}});
+  first_uid_validity_ += 1;
+  Export({{"INBOX", {2}}});
+  Export({{"INBOX", {2, 3}}});
+  std::string all;
+  for (const auto& entry : fs::recursive_directory_iterator(path_)) {
+    if (entry.is_regular_file()) all.append(std::istreambuf_iterator<char>(std::ifstream(entry.path()).rdbuf()), {});
+  }
+  std::string subjects;
+  for (std::size_t at = 0; (at = all.find("Subject: INBOX ", at)) != std::string::npos; ++at) subjects += all[at + 15];
+  std::ranges::sort(subjects);
+  EXPECT_EQ(subjects, "1223");
 }
 
 TEST_P(RepeatedExport, OfSomeMailboxesLeavesTheOthers) {
@@ -125,8 +145,8 @@ TEST_P(RepeatedExport, OfSomeMailboxesLeavesTheOthers) {
   Export(all);
   ExportScope some = kWhole;
   some.is_whole = false;
-  Export({{"INBOX", {2}}}, some);
-  EXPECT_EQ(Import(), (Account{{"INBOX", {2}}, {"Work", {1}}}));
+  Export({{"INBOX", {2, 3}}}, some);
+  EXPECT_EQ(Import(), (Account{{"INBOX", {1, 2, 3}}, {"Work", {1}}}));
 }
 
 // After a disk was put back from a copy, say.
@@ -159,17 +179,6 @@ TEST_P(RepeatedExport, KeepsTheNamesOfAllMailboxes) {
   EXPECT_EQ(Import(), account);
   Export(account);
   EXPECT_EQ(Import(), account);
-}
-
-// What others keep in the folder is theirs.
-TEST_P(RepeatedExport, RemovesNoFilesOfOthers) {
-  Export({{"INBOX", {1}}, {"Work", {1}}});
-  const std::string folder = GetParam() == Kind::kMaildir ? path_ + "/.Work" : path_ + "/Work";
-  fs::create_directories(folder);
-  std::ofstream(folder + "/notes") << "x";
-  Export({{"INBOX", {1}}});
-  EXPECT_TRUE(fs::exists(folder + "/notes"));
-  EXPECT_EQ(Import(), (Account{{"INBOX", {1}}}));
 }
 
 }  // namespace

@@ -4,7 +4,6 @@
 #include <cerrno>
 #include <charconv>
 #include <filesystem>
-#include <ranges>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -62,7 +61,6 @@ Result<> MaildirTarget::Begin(const TargetMailbox& mailbox) {
                  "another mailbox has the same folder on this disk, which ignores case in file names; its mail is not "
                  "exported. Rename it, or export to another disk");
   }
-  folders_.insert(name);
   RETURN_IF_ERROR(KeepName(name));
   RETURN_IF_ERROR(FindWritten());
   if (mailbox.subscribed) {
@@ -181,17 +179,14 @@ Result<> MaildirTarget::NamePending() {
 
 Result<> MaildirTarget::End() {
   RETURN_IF_ERROR(NamePending());
+  const std::map<std::uint32_t, std::string> lines = UidListLines();
+  if (!lines.empty() && lines.rbegin()->first >= mailbox_->uid_next) {
+    AddFault(OlderThanExport(*mailbox_, lines.rbegin()->first));
+    return {};
+  }
   std::string list =
       FormatUidListHead(mailbox_->uid_validity, mailbox_->uid_next, GuidOf(mailbox_->name, mailbox_->uid_validity));
-  for (const TargetMail& mail : mailbox_->mails) {
-    const auto written = written_.find(StemOf(mail));
-    // Expunged on the node while it was exported.
-    if (written == written_.end()) continue;
-    list += FormatUidListLine(mail.uid, mail.uidl, MaildirBaseName(written->second));
-    written_.erase(written);
-  }
-  // An older state has no UIDs for what the export has.
-  if (!NoteGone()) return {};
+  for (const auto& [uid, line] : lines) list += line;
   RETURN_IF_ERROR(ReplaceFile(folder_ + "/dovecot-uidlist", list));
   if (lost_keywords_ > 0) {
     AddFault(fmt::format("{}: a Maildir has letters for 26 keywords of a folder; {} further ones of its mails are lost",
@@ -200,21 +195,20 @@ Result<> MaildirTarget::End() {
   return {};
 }
 
-// What is left in written_ was deleted or moved since an earlier run. False: the node has gone back.
-bool MaildirTarget::NoteGone() {
-  std::uint32_t uid_last = 0;
+std::map<std::uint32_t, std::string> MaildirTarget::UidListLines() const {
+  std::map<std::uint32_t, std::string> lines;
   const std::string ours = fmt::format(".V{}U", mailbox_->uid_validity);
   for (const auto& [stem, name] : written_) {
+    // Otherwise the file is from a former mailbox of this name.
     const std::size_t at = stem.find(ours);
+    if (at == std::string::npos) continue;
     std::uint32_t uid = 0;
-    if (at != std::string::npos) std::from_chars(stem.data() + at + ours.size(), stem.data() + stem.size(), uid);
-    uid_last = std::max(uid_last, uid);
-    gone_.push_back(folder_ + "/cur/" + name);
+    std::from_chars(stem.data() + at + ours.size(), stem.data() + stem.size(), uid);
+    const auto mail = std::ranges::lower_bound(mailbox_->mails, uid, {}, &TargetMail::uid);
+    const bool is_there = mail != mailbox_->mails.end() && mail->uid == uid;
+    lines[uid] = FormatUidListLine(uid, is_there ? mail->uidl : "", MaildirBaseName(name));
   }
-  if (uid_last < mailbox_->uid_next) return true;
-  is_older_ = true;
-  AddFault(OlderThanExport(*mailbox_, uid_last));
-  return false;
+  return lines;
 }
 
 Result<> MaildirTarget::Finish() {
@@ -227,37 +221,7 @@ Result<> MaildirTarget::Finish() {
   }
   // The names too: who reads that the export is done may delete the mail.
   if (::syncfs(root_.get()) != 0) return WriteError("write", path_, errno);
-  return RemoveGone();
-}
-
-Result<> MaildirTarget::RemoveGone() {
-  if (is_older_) return {};
-  for (const std::string& path : gone_) {
-    if (::unlink(path.c_str()) != 0 && errno != ENOENT) return WriteError("remove", path, errno);
-    removed_ += 1;
-  }
-  if (!is_whole_) return {};
-  ASSIGN_OR_RETURN(const MaildirFolders found, FindMaildirFolders(path_, layout_));
-  // Those within others first.
-  for (const MaildirFolder& folder : std::views::reverse(found.folders)) {
-    if (!folders_.contains(folder.path)) RemoveFolder(folder.path);
-  }
   return {};
-}
-
-// Of a mailbox that the account has no more. What others have put there stays, and the folder with it.
-void MaildirTarget::RemoveFolder(const std::string& name) {
-  const std::string folder = path_ + "/" + name;
-  std::error_code failed;
-  for (const auto& entry : fs::directory_iterator(folder + "/cur", failed)) {
-    if (!entry.path().filename().string().contains(kOurs)) continue;
-    removed_ += fs::remove(entry.path(), failed) ? 1 : 0;
-  }
-  for (const std::string_view file : {std::string_view("dovecot-uidlist"), std::string_view("dovecot-keywords"),
-                                      std::string_view("maildirfolder"), kMailboxNameFile}) {
-    ::unlink((folder + "/" + std::string(file)).c_str());
-  }
-  for (const char* sub : {"/tmp", "/new", "/cur", ""}) ::rmdir((folder + sub).c_str());
 }
 
 }  // namespace transfer

@@ -21,7 +21,6 @@ namespace transfer {
 
 // A mail's file gets its place in cur when its bytes are durable; many get theirs together, since one flush costs as
 // much as many. Its name is made of UIDVALIDITY and UID, so another run knows it. dovecot-uidlist is written last.
-// After Finish() the Maildir is what the account was in this run; files of others stay.
 class MaildirTarget final : public MailTarget {
  public:
   // Makes the folder; one that is there must be empty, or the export of the same account. Errors: kExists,
@@ -42,9 +41,8 @@ class MaildirTarget final : public MailTarget {
   base::Result<> FindWritten();
   base::Result<> ChooseKeywords(const TargetMailbox& mailbox);
   base::Result<> NamePending();
-  bool NoteGone();
-  base::Result<> RemoveGone();
-  void RemoveFolder(const std::string& name);
+  // Returns the lines of dovecot-uidlist by UID, also for the files of mail that the mailbox has lost.
+  std::map<std::uint32_t, std::string> UidListLines() const;
   // "1700000000.V5U12.posthorn": before the sizes and flags.
   std::string StemOf(const TargetMail& mail) const;
 
@@ -53,10 +51,7 @@ class MaildirTarget final : public MailTarget {
   bool is_whole_;
   base::Descriptor root_;
   std::vector<std::string> subscribed_;
-  std::set<std::string> folders_;             // Of this run, below path_.
-  std::set<std::pair<dev_t, ino_t>> inodes_;  // Of these.
-  std::vector<std::string> gone_;             // Files of mail that is no longer in its mailbox.
-  bool is_older_ = false;                     // Than the export is the node: nothing is gone.
+  std::set<std::pair<dev_t, ino_t>> inodes_;  // Of the folders of this run.
 
   // Of the mailbox at work.
   const TargetMailbox* mailbox_ = nullptr;

@@ -89,7 +89,8 @@ std::string FormatOwnFields(const MboxFields& fields) {
                        imap::EncodeMailboxName(fields.mark.mailbox));
   }
   if (!fields.base.empty()) out += fmt::format("X-IMAPbase: {}\n", fields.base);
-  out += fmt::format("X-UID: {}\n", fields.uid) + JoinFlags(fields);
+  if (fields.uid != 0) out += fmt::format("X-UID: {}\n", fields.uid);
+  out += JoinFlags(fields);
   if (!fields.uidl.empty()) out += fmt::format("X-UIDL: {}\n", fields.uidl);
   return out;
 }

@@ -80,7 +80,6 @@ bool MboxTarget::NeedsFile(const TargetMailbox& mailbox) {
   if (fs::file_size(path_, failed) == 0) return !mailbox.mails.empty();
   const MboxMail before = ReadHead(path_);
   if (before.uid_validity == mailbox.uid_validity && before.uid_last >= mailbox.uid_next) {
-    is_older_ = true;
     AddFault(OlderThanExport(mailbox, before.uid_last));
     return false;
   }
@@ -98,10 +97,13 @@ Result<> MboxTarget::Begin(const TargetMailbox& mailbox) {
                  "another mailbox has the same file on this disk, which ignores case in file names; its mail is not "
                  "exported. Rename it, or export to another disk");
   }
-  paths_.insert(path_);
   if (is_there && !NeedsFile(mailbox)) {
     inodes_.insert({status.st_dev, status.st_ino});
     return {};
+  }
+  earlier_.reset();
+  if (is_there && status.st_size > 0) {
+    ASSIGN_OR_RETURN(earlier_, EarlierMbox::Open(path_, mailbox.uid_validity));
   }
   if (!folder_.empty()) {
     std::error_code failed;
@@ -123,22 +125,37 @@ Result<bool> MboxTarget::NeedsMail(const TargetMail&) {
 }
 
 Result<> MboxTarget::Add(const TargetMail& mail, std::string_view bytes) {
+  RETURN_IF_ERROR(KeepEarlierMail(mail.uid));
+  missing_ -= 1;
+  return Write(mail, WithLineFeeds(bytes));
+}
+
+Result<> MboxTarget::KeepEarlierMail(std::optional<std::uint32_t> uid) {
+  while (earlier_) {
+    ASSIGN_OR_RETURN(const std::optional<EarlierMbox::Mail> kept, earlier_->TakeBefore(uid));
+    if (!kept) break;
+    RETURN_IF_ERROR(Write(kept->mail, kept->bytes_with_lf));
+  }
+  return {};
+}
+
+Result<> MboxTarget::Write(const TargetMail& mail, std::string_view bytes_with_lf) {
   const MboxFields fields{.flags = mail.flags,
                           .uid = mail.uid,
                           .uidl = mail.uidl,
                           .base = std::exchange(base_, {}),
                           .mark = std::exchange(mark_, {})};
-  const std::string text = FormatMboxMail(WithLineFeeds(bytes), mail.date_us, fields);
+  const std::string text = FormatMboxMail(bytes_with_lf, mail.date_us, fields);
   // Of the first mail, which alone has a mark.
   if (!fields.mark.id.empty()) {
     state_offset_ = text.find(fields.mark.id + " " + fields.mark.state) + fields.mark.id.size() + 1;
   }
-  missing_ -= 1;
   return WriteAll(file_.get(), text, path_);
 }
 
 Result<> MboxTarget::End() {
   if (!file_.is_open()) return {};
+  RETURN_IF_ERROR(KeepEarlierMail(std::nullopt));
   // A mail that could not be read is tried again by the next run.
   if (missing_ == 0 && mark_.id.empty() && !scope_.id.empty()) {
     const ssize_t written = ::pwrite(file_.get(), state_.data(), state_.size(), static_cast<off_t>(state_offset_));
@@ -149,30 +166,6 @@ Result<> MboxTarget::End() {
   inodes_.insert({status.st_dev, status.st_ino});
   file_ = base::Descriptor();
   return NameDurably(path_ + std::string(kUnfinishedMbox), path_);
-}
-
-// Files of mailboxes that the account has no more.
-Result<> MboxTarget::Finish() {
-  if (folder_.empty() || !scope_.is_whole || is_older_) return {};
-  std::vector<std::string> gone;
-  std::error_code failed;
-  // The root of a file system has a lost+found that only root may read.
-  constexpr auto kOptions = fs::directory_options::skip_permission_denied;
-  for (fs::recursive_directory_iterator at(folder_, kOptions, failed), end; !failed && at != end;
-       at.increment(failed)) {
-    const std::string path = at->path().string();
-    const bool is_unfinished = path.ends_with(std::string(kMboxEnding) + std::string(kUnfinishedMbox));
-    const bool is_export = path.ends_with(kMboxEnding) && at->is_regular_file(failed) && !paths_.contains(path) &&
-                           (at->file_size(failed) == 0 || ReadHead(path).uid != 0);
-    if (is_unfinished || is_export) gone.push_back(path);
-  }
-  if (failed) return base::ErrnoError("read " + folder_, failed.value());
-  for (const std::string& path : gone) {
-    if (::unlink(path.c_str()) != 0 && errno != ENOENT) return WriteError("remove", path, errno);
-    // Its folder, if nothing else is in it.
-    ::rmdir(fs::path(path).parent_path().c_str());
-  }
-  return {};
 }
 
 }  // namespace transfer

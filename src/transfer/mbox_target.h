@@ -2,6 +2,7 @@
 // docs/reference/migration.md.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -11,6 +12,7 @@
 
 #include "base/descriptor.h"
 #include "base/result.h"
+#include "transfer/earlier_mbox.h"
 #include "transfer/files.h"
 #include "transfer/mail_target.h"
 #include "transfer/mbox.h"
@@ -31,7 +33,7 @@ class MboxTarget final : public MailTarget {
   base::Result<bool> NeedsMail(const TargetMail& mail) override;
   base::Result<> Add(const TargetMail& mail, std::string_view bytes) override;
   base::Result<> End() override;
-  base::Result<> Finish() override;
+  base::Result<> Finish() override { return {}; }
 
  private:
   MboxTarget(std::string folder, std::string file, ExportScope scope)
@@ -39,16 +41,18 @@ class MboxTarget final : public MailTarget {
   std::string PathOf(const std::string& mailbox) const;
   // Whether the file that is there has to be written again.
   bool NeedsFile(const TargetMailbox& mailbox);
+  // Copies the mail that only the earlier file has, up to this UID or to its end.
+  base::Result<> KeepEarlierMail(std::optional<std::uint32_t> uid);
+  base::Result<> Write(const TargetMail& mail, std::string_view bytes_with_lf);
 
   std::string folder_;     // Or empty:
   std::string only_file_;  // the one file.
   ExportScope scope_;
-  std::set<std::string> paths_;               // Of this run.
-  std::set<std::pair<dev_t, ino_t>> inodes_;  // Of these.
-  bool is_older_ = false;                     // Than the export is the node: nothing is gone.
+  std::set<std::pair<dev_t, ino_t>> inodes_;  // Of the files of this run.
 
   // Of the mailbox at work.
   std::string path_;
+  std::optional<EarlierMbox> earlier_;
   base::Descriptor file_;           // Not open: an earlier run has written it.
   std::string base_;                // For the first mail.
   MboxMark mark_;                   // The same, with zeros for the state.

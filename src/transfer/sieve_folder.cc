@@ -104,10 +104,6 @@ base::Result<> WriteSieveFolder(const std::string& maildir, const SieveFolder& f
   if (!folder.scripts.empty()) std::filesystem::create_directories(scripts, error);
   if (error) return WriteError("create", scripts, error.value());
   for (const auto& [name, text] : folder.scripts) RETURN_IF_ERROR(ReplaceFile(scripts / (name + kScriptEnding), text));
-  for (const std::filesystem::path& file : ScriptFilesIn(scripts)) {
-    if (!folder.scripts.contains(file.stem())) std::filesystem::remove(file, error);
-    if (error) return WriteError("remove", file, error.value());
-  }
   std::filesystem::remove(link, error);
   if (!error && !folder.active.empty()) {
     std::filesystem::create_symlink(std::filesystem::path(kScriptFolder) / (folder.active + kScriptEnding), link,

@@ -25,7 +25,7 @@ std::optional<std::string> FindSieveHome(const std::string& maildir);
 // come in UTF-8. Errors: kNotFound, kDenied, kIo.
 base::Result<SieveFolder> ReadSieveFolder(const std::string& home);
 
-// Writes a home into the Maildir, and removes the scripts of an earlier export that are not among these.
+// Writes a home into the Maildir. Other scripts of an earlier export stay, inactive.
 // Errors: those of the disk.
 base::Result<> WriteSieveFolder(const std::string& maildir, const SieveFolder& folder);
 

@@ -278,7 +278,6 @@ Result<> ExportTo(CommandCall* call) {
   std::string text = fmt::format("exported {} ({}) of {}", base::Counted(report.exported, "mail"),
                                  ReadableBytes(report.bytes), base::Counted(report.mailboxes, "mailbox"));
   if (report.were_there > 0) text += fmt::format("; {} were there already", report.were_there);
-  if (report.removed > 0) text += fmt::format("; {} that are no longer there were removed", report.removed);
   if (report.failed > 0) text += fmt::format("; {} could not be written", report.failed);
   if (report.failed > 0) call->exit_code = kExitFailed;
   return call->Report(ToJson(report), text);

@@ -23,8 +23,11 @@ using transfer::TargetMail;
 using transfer::TargetMailbox;
 
 json::object ToJson(const ExportReport& report) {
-  return {{"mailboxes", report.mailboxes},   {"exported", report.exported}, {"bytes", report.bytes},
-          {"were_there", report.were_there}, {"removed", report.removed},   {"failed", report.failed}};
+  return {{"mailboxes", report.mailboxes},
+          {"exported", report.exported},
+          {"bytes", report.bytes},
+          {"were_there", report.were_there},
+          {"failed", report.failed}};
 }
 
 Result<> AddShardFolders(TransferNode* node, AccountListing* account, ExportOptions* options) {
@@ -68,7 +71,6 @@ Result<ExportReport> ExportRun::Run() {
   }
   progress_->Finish();
   RETURN_IF_ERROR(target_->Finish());
-  report_.removed = target_->removed();
   return report_;
 }
 

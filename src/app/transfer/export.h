@@ -26,7 +26,6 @@ struct ExportReport {
   std::uint64_t exported = 0;
   std::uint64_t bytes = 0;
   std::uint64_t were_there = 0;  // Written by an earlier run.
-  std::uint64_t removed = 0;     // Written by an earlier run, and deleted or moved since.
   std::uint64_t failed = 0;      // Mails and mailboxes that could not be written, each with its sentence.
 };
 boost::json::object ToJson(const ExportReport& report);

@@ -581,7 +581,7 @@ exit 3;
             node.run("import", "maildir", ALICE, maildir.path, *options)
         self.assertEqual(self.subjects(node), {"INBOX": ["mail 1", "mail 2"]})
 
-    def test_a_nightly_export_is_what_the_account_was_last(self):
+    def test_a_nightly_export_has_all_that_the_account_has_had(self):
         node = self.node()
         for kind in ("maildir", "mbox"):
             account = {"maildir": ALICE, "mbox": BOB}[kind]
@@ -594,10 +594,9 @@ exit 3;
             client.select("INBOX")
             client.uid("MOVE", "2", "Archive")
             client.logout()
-            expected = self.subjects(node, account)
-            self.assertEqual(expected, {"INBOX": ["new", "stays"], "Archive": ["is moved"]})
+            self.assertEqual(self.subjects(node, account), {"INBOX": ["new", "stays"], "Archive": ["is moved"]})
+            expected = {"INBOX": ["is deleted", "is moved", "new", "stays"], "Archive": ["is moved"]}
             node.run("export", kind, account, backup)
-            # Another node gets what this one has.
             other = self.node()
             for _ in range(2):
                 other.run("import", kind, account, backup)
