@@ -21,6 +21,7 @@
 #include "node/addresses/routes.h"
 #include "node/allocator.h"
 #include "node/backup/backup_service.h"
+#include "node/backup/carry_over.h"
 #include "node/backup/target_files.h"
 #include "node/clock_watch.h"
 #include "node/cluster/cluster.h"
@@ -111,6 +112,8 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   times.accounts = watch.Lap();
   if (started) started = OpenServices(parts.get());
   if (started && is_alone) started = co_await LoadKeptState(parts.get());
+  // A node that cannot write must still start. It tries again in the background.
+  if (started && is_alone) base::Ignore(co_await CarryOverHoldsAndLocks(parts.get()));
   times.services = watch.Lap();
   if (!started) {
     base::Ignore(co_await StopParts(parts.get()));  // The first error is the one to tell.

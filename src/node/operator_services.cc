@@ -27,6 +27,7 @@
 #include "node/backup/backup_notices.h"
 #include "node/backup/backup_service.h"
 #include "node/backup/restore_commands.h"
+#include "node/backup/set_aside_volumes.h"
 #include "node/backup/site_id.h"
 #include "node/backup/status_commands.h"
 #include "node/cluster/cluster.h"
@@ -141,6 +142,9 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
     warnings.push_back(
         {"jmap", fmt::format("accounts whose scheduled mail is held: {}; see `posthorn scheduled list`", held)});
   }
+  const auto copies =
+      co_await parts->file_worker.Run([path = parts->config.VolumePath()] { return DescribeSetAsideVolumes(path); });
+  if (copies && *copies) warnings.push_back({"restore", **copies});
   std::ranges::move(AsWarnings(parts->accounts->Warnings()), std::back_inserter(warnings));
   co_return warnings;
 }

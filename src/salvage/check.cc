@@ -182,6 +182,7 @@ async::Task<base::Result<>> CheckLogs(CheckJob* job) {
   CO_RETURN_IF_ERROR(CheckMailboxes(job, source));
   CheckQueues(job, source);
   CheckChunks(job);
+  if (job->options.inspect) CO_RETURN_IF_ERROR(job->options.inspect(job->state.get()));
   job->state.reset();
   co_return base::Result<>();
 }

@@ -9,11 +9,15 @@
 
 namespace salvage {
 
+class MailState;
+
 struct MailCheckOptions {
   std::string scratch_folder;  // For the index that the logs are replayed into; must be empty or missing.
   std::uint64_t records_max = 20'000'000;
   // What is being done ("blocks", "chunks", "logs", "mails"), and how far it is; may be empty.
   std::function<void(std::string_view step, std::uint64_t done, std::uint64_t total)> progress{};
+  // Sees what the logs say, after the check. Its error becomes that of CheckMail(). May be empty.
+  std::function<base::Result<>(MailState*)> inspect{};
 };
 
 struct MailCheck {

@@ -28,14 +28,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-Task<Result<>> SetLockOf(const Site* site, std::string address, bool is_locked) {
-  CO_RETURN_IF_ERROR(co_await EditLogin(site->mail, std::move(address), [is_locked](LoginState* state, std::string*) {
-    state->is_locked = is_locked;
-    return Result<>();
-  }));
-  co_return Result<>();
-}
-
 Task<Result<Removal>> PlanRemoval(const Site* site, const AccountChange* change) {
   const store::Account& account = change->account;
   ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await site->mail->FindCredentials(account.address));
@@ -121,6 +113,14 @@ Task<Result<Removal>> ReadSettledRemoval(const Site* site, store::AccountId id) 
 }
 
 }  // namespace
+
+Task<Result<>> SetLockOf(const Site* site, std::string address, bool is_locked) {
+  CO_RETURN_IF_ERROR(co_await EditLogin(site->mail, std::move(address), [is_locked](LoginState* state, std::string*) {
+    state->is_locked = is_locked;
+    return Result<>();
+  }));
+  co_return Result<>();
+}
 
 std::string RemovedAddressOf(store::AccountId account) {
   return fmt::format("{}@{}", KeyOf(account), mail::kRemovedDomain);

@@ -43,6 +43,9 @@ struct Removal {
   }
 };
 
+// Changes only the mark in its credentials, and runs no event.
+async::Task<base::Result<>> SetLockOf(const Site* site, std::string address, bool is_locked);
+
 // The address that the account has while it is removed. It gets no mail, and no listing shows it.
 std::string RemovedAddressOf(store::AccountId account);
 // The account's own address: for a removed account, the one that it had. Thread: any.

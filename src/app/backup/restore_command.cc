@@ -31,10 +31,10 @@ void SetHeadingsOfRestore(CLI::App* restore) {
   const std::vector<HelpTopic> topics{
       {"Choosing and browsing a backup",
        {"--run", "--site", "--list", "--accounts", "--messages", "--search", "--after", "--limit"}},
-      {"Restoring one account", {"--account", "--mailbox", "--mail", "--uid", "--deleted", "--confirm-erased"}},
+      {"Restoring one account", {"--account", "--mailbox", "--mail", "--uid", "--deleted"}},
       {"Restoring a node or a cluster",
-       {"--cluster", "--nodes", "--node", "--standalone", "--volume-size", "--allow-damage"}},
-      {"Any restore", {"--force", "--quiet"}},
+       {"--cluster", "--nodes", "--node", "--standalone", "--volume-size", "--allow-damage", "--allow-newer-mail"}},
+      {"Any restore", {"--force", "--confirm-erased", "--quiet"}},
       {"Access to the target",
        {"--key-file", "--s3-endpoint", "--s3-region", "--s3-credentials-file", "--s3-ca-file", "--sftp-key-file",
         "--sftp-known-hosts-file", "--retry-for"}},
@@ -81,8 +81,11 @@ RestoreCommand::RestoreCommand(CLI::App* root, Invocation* invocation) : invocat
   restore->add_flag(
       "--force", options_.force,
       "Overwrite a block device that holds a volume; with --account, restore into a later account that has the same address");
+  restore->add_flag("--confirm-erased", options_.confirms_erased, "Also restore what was erased after the backup");
   restore->add_flag("--allow-damage", options_.allows_damage,
                     "Replace an existing volume even from a damaged backup; the exit code is 1");
+  restore->add_flag("--allow-newer-mail", options_.allows_newer_mail,
+                    "Replace an existing volume although it has mail that the backup lacks");
   restore->add_flag("--quiet", options_.is_quiet, "Show no progress");
   target_.AddTo(restore);
   SetHeadingsOfRestore(restore);

@@ -13,10 +13,12 @@ struct RestoreOptions {
   std::string site;  // The beginning of its id. Empty: that of this node or machine, or the only one.
   bool lists = false;
   bool force = false;
+  bool confirms_erased = false;
   bool is_quiet = false;
 
   // --- Of the whole site ---
   bool allows_damage = false;
+  bool allows_newer_mail = false;
   bool restores_cluster = false;
   bool is_standalone = false;
   std::vector<std::string> nodes;  // The addresses of a new cluster.
@@ -29,7 +31,6 @@ struct RestoreOptions {
   std::vector<std::string> mailboxes;
   std::vector<std::uint32_t> uids;
   bool includes_deleted = false;
-  bool confirms_erased = false;
 
   // --- Of --list ---
   bool lists_accounts = false;

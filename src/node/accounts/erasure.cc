@@ -31,6 +31,7 @@
 #include "node/accounts/account_service.h"
 #include "node/accounts/erased_spans.h"
 #include "node/accounts/local_traces.h"
+#include "node/backup/set_aside_volumes.h"
 #include "node/node_parts.h"
 
 namespace node {
@@ -254,9 +255,11 @@ Task<void> Erasure::Watch() {
       base::LogWarning("erase_failed", {{"error", trouble}, {"do", "remove the cause; it is tried again by itself"}});
     }
     trouble_ = trouble;
-    const bool is_blocked = !done && (done.error().code() == Errc::kNoSpace || done.error().code() == Errc::kCorrupt);
+    const bool waits_for_copy = !done && done.error().code() == Errc::kExists;
+    const bool is_blocked =
+        waits_for_copy || (!done && (done.error().code() == Errc::kNoSpace || done.error().code() == Errc::kCorrupt));
     blocked_at_ = is_blocked ? std::optional(parts_->site->clock->WallNow()) : std::nullopt;
-    co_await async::Sleep(std::chrono::seconds(done || is_waiting ? 1 : 30));
+    co_await async::Sleep(std::chrono::seconds(done || is_waiting || waits_for_copy ? 1 : 30));
   }
 }
 
@@ -348,11 +351,19 @@ Task<Result<>> Erasure::Close(std::string id, std::string address, std::string a
 
 // One pass over the volume serves all erasures that wait for it.
 Task<Result<>> Erasure::Overwrite(Rows rows) {
-  percent_ = 0;
-  for (const auto& [id, row] : rows) CO_RETURN_IF_ERROR(co_await ReleaseTraces(node_, &row));
-  CO_RETURN_IF_ERROR(co_await WipeVolume(node_, [this](std::uint64_t done, std::uint64_t total) {
-    percent_ = 100 * done / std::max<std::uint64_t>(total, 1);
-  }));
+  if (!std::ranges::all_of(rows, [this](const auto& one) { return overwritten_.contains(one.first); })) {
+    percent_ = 0;
+    for (const auto& [id, row] : rows) CO_RETURN_IF_ERROR(co_await ReleaseTraces(node_, &row));
+    CO_RETURN_IF_ERROR(co_await WipeVolume(node_, [this](std::uint64_t done, std::uint64_t total) {
+      percent_ = 100 * done / std::max<std::uint64_t>(total, 1);
+    }));
+    for (const auto& [id, row] : rows) overwritten_.insert(id);
+  }
+  ASSIGN_OR_CO_RETURN(
+      const std::optional<std::string> copies,
+      co_await node_->file_worker.Run([path = node_->config.VolumePath()] { return DescribeSetAsideVolumes(path); }));
+  if (copies) co_return Error(Errc::kExists, *copies);
+  overwritten_.clear();
   for (const auto& [id, row] : rows) {
     CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<ErasureRow>(
         parts_->site, id, [self = parts_->every_node->self()](std::optional<ErasureRow>& stored) {

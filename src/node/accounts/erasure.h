@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -86,6 +87,7 @@ class Erasure {
   accounts::AuditLog* audit_;
   std::string trouble_;
   std::optional<base::WallTime> blocked_at_;  // Of the last attempt, if only an operator can end its trouble.
+  std::set<std::string> overwritten_;         // The erasures that only wait for a copy of the volume to be deleted.
   std::uint64_t percent_ = 0;                 // Of the volume, while it is being wiped.
   async::TaskGroup task_;
 };

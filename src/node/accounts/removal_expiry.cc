@@ -11,6 +11,7 @@
 #include "base/checked_clock.h"
 #include "base/log.h"
 #include "node/accounts/account_service.h"
+#include "node/backup/carry_over.h"
 #include "node/node_parts.h"
 #include "node/storage/retention.h"
 
@@ -25,6 +26,8 @@ void RemovalExpiry::AddTo(admin::CommandTable* table) {
 }
 
 Task<void> RemovalExpiry::Run() {
+  // A hold from before a restore may cover an account that looks expired.
+  co_await CarryOverAll(node_);
   constexpr int kSecondsBetweenExpiries = 60;
   int seconds_to_expiry = 0;
   // It grows, because just after a failover the partition of an interrupted removal may have no leader yet.

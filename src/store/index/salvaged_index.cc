@@ -353,6 +353,25 @@ base::Result<SalvagedAccount> SalvagedIndex::FindAccount(const std::string& addr
   return base::Error(base::Errc::kNotFound, "there is no account " + address);
 }
 
+base::Result<std::vector<ListedAccount>> SalvagedIndex::Accounts() const {
+  const ReadView view(&parts_->index->db());
+  ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
+  std::vector<ListedAccount> accounts;
+  const auto rows = view.Iterate();
+  for (const replog::PartitionId partition : partitions) {
+    const RowKey prefix(partition, RowKind::kAccount);
+    for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text()); rows->Next()) {
+      AccountRow row;
+      const bool is_own_row = rows->key().size() == kFieldsOffset + sizeof(std::uint32_t);
+      if (!is_own_row || !row.DecodeFrom(rows->value().ToStringView())) continue;
+      const auto id = MakeId<AccountId>(partition, KeyU32(rows->key().ToStringView(), kFieldsOffset));
+      accounts.push_back({.account = {.id = id, .address = row.address}, .password_hash = row.password_hash});
+    }
+    if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  }
+  return accounts;
+}
+
 std::string SalvagedIndex::AddressOf(AccountId account) const {
   const auto row = parts_->Find<AccountRow>(RowKey(PartitionOf(account), RowKind::kAccount).U32(NumberOf(account)));
   return row.has_value() ? row->address : std::string();

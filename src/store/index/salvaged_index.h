@@ -13,6 +13,7 @@
 
 #include "base/result.h"
 #include "replog/types.h"
+#include "store/account_admin.h"
 #include "store/account_value.h"
 #include "store/log/gap_replay.h"
 #include "store/site_value.h"
@@ -89,6 +90,8 @@ class SalvagedIndex {
 
   // By its canonical address; without mailboxes if one of their rows is lost. Errors: kNotFound.
   base::Result<SalvagedAccount> FindAccount(const std::string& address) const;
+  // Also the removed ones.
+  base::Result<std::vector<ListedAccount>> Accounts() const;
   // Empty: the account's row is lost.
   std::string AddressOf(AccountId account) const;
 

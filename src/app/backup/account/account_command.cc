@@ -134,10 +134,6 @@ void AddAccountOptions(CLI::App* restore, RestoreOptions* options) {
       ->add_flag("--deleted", options->includes_deleted,
                  "Include the mail that was deleted but still kept at the backup")
       ->needs(account);
-  restore
-      ->add_flag("--confirm-erased", options->confirms_erased,
-                 "Restore the account although it was erased after the backup")
-      ->needs(account);
   restore->add_flag("--accounts", options->lists_accounts, "With --list: the accounts in a backup")
       ->needs("--list")
       ->excludes(account);

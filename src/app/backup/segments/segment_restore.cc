@@ -11,6 +11,7 @@
 
 #include "app/backup/segments/backup_holders.h"
 #include "app/backup/segments/segment_verification.h"
+#include "app/backup/site/replaced_volume.h"
 #include "app/backup/site/volume_replacement.h"
 #include "app/cli/progress_bar.h"
 #include "app/mffs/image.h"
@@ -123,8 +124,10 @@ Result<int> SegmentRestore::RestoreVolume() {
   ASSIGN_OR_RETURN(const auto is_intact, VerifySegments(*invocation_, options_.folder, name, options_.is_quiet));
   if (!is_intact && !options_.allows_damage) return Error(Errc::kCorrupt, kDamagedRunWasNotRestored);
   RETURN_IF_ERROR(CheckMayOverwrite(config, options_.force));
+  const BackupReach reach{.time = backup->run().taken, .volume = backup->run().volume.superblock.geometry.uuid};
+  ASSIGN_OR_RETURN(const auto carried, ReviewReplacedVolume(*invocation_, options_, config, reach));
   const auto write = [&](const std::string& to) { return WriteVolume(&shard, backup.get(), to); };
-  ASSIGN_OR_RETURN(const auto aside, ReplaceVolume(*invocation_, config, backup->size_bytes(), write));
+  ASSIGN_OR_RETURN(const auto aside, ReplaceVolume(config, backup->size_bytes(), carried, write));
   const std::string path = config.VolumePath();
   ASSIGN_OR_RETURN(const auto is_of_cluster, RestorePartInCluster(backup->run(), config));
   RETURN_IF_ERROR(MarkRestored(config, backup->run(), options_.restores_cluster));
@@ -135,7 +138,7 @@ Result<int> SegmentRestore::RestoreVolume() {
                             {"volume", path},
                             {"files", files.size()},
                             {"kept", aside},
-                            {"warnings", boost::json::array{kAccessIsAsInBackup}}});
+                            {"warnings", boost::json::array{DescribeRestoredAccess(carried)}}});
     return exit_code;
   }
   invocation_->Print(fmt::format("restored {} to {}; start the node: it will rebuild its index first\n", name, path));
@@ -150,7 +153,7 @@ Result<int> SegmentRestore::RestoreVolume() {
   }
   if (!aside.empty()) invocation_->Print(fmt::format("the previous volume was renamed to {}\n", aside));
   if (!config.backup_schedule.empty()) invocation_->Print(fmt::format("{}\n", node::kScheduleIsPaused));
-  invocation_->Print(fmt::format("{}\n", kAccessIsAsInBackup));
+  invocation_->Print(fmt::format("{}\n", DescribeRestoredAccess(carried)));
   return exit_code;
 }
 

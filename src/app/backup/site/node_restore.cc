@@ -12,6 +12,7 @@
 
 #include "admin/control/json_values.h"
 #include "app/backup/damage_report.h"
+#include "app/backup/site/replaced_volume.h"
 #include "app/backup/site/volume_replacement.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
@@ -21,6 +22,7 @@
 #include "base/size.h"
 #include "mffs/device/image/image_device.h"
 #include "node/backup/restored_site.h"
+#include "node/backup/set_aside_volumes.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/hosting.h"
 #include "node/cluster/restored_cluster.h"
@@ -83,6 +85,10 @@ Result<int> NodeRestore::Run() {
   RETURN_IF_ERROR(CheckMayOverwrite(config, options.force));
   ASSIGN_OR_RETURN(const std::uint64_t bytes, ChooseVolumeSize(config));
   RETURN_IF_ERROR(files_.ReadDataFiles());
+  const BackupReach reach{.time = world_.run->stored.header.time,
+                          .site = world_.run->stored.header.site,
+                          .read_uid_nexts = std::bind_front(ReadUidNexts, world_.run->repository, world_.manifest)};
+  ASSIGN_OR_RETURN(const auto carried, ReviewReplacedVolume(*world_.invocation, options, config, reach));
 
   std::error_code unknown;
   const bool refuses_damage = !options.allows_damage && fs::exists(config.VolumePath(), unknown);
@@ -99,8 +105,9 @@ Result<int> NodeRestore::Run() {
     RETURN_IF_ERROR(written);
     return refuses_damage && !IsOnBlockDevice(config) ? RefuseDamage(damage_) : Result<>();
   };
-  ASSIGN_OR_RETURN(const std::string aside, ReplaceVolume(*world_.invocation, config, bytes, write));
+  ASSIGN_OR_RETURN(const std::string aside, ReplaceVolume(config, bytes, carried, write));
   RETURN_IF_ERROR(FinishDataFolder(config));
+  warnings_.push_back(DescribeRestoredAccess(carried));
   Report(config, aside);
   if (damage_.empty()) return kExitOk;
   return options.allows_damage ? kExitFailed : kExitRestoredWithDamage;
@@ -215,7 +222,7 @@ void NodeRestore::Report(const node::NodeConfig& config, const std::string& asid
     warnings_.push_back(record + " has the keys that environment variables had set, until the next start");
   for (std::string& sentence : files_.DescribeSkipped()) warnings_.push_back(std::move(sentence));
   if (!config.backup_schedule.empty()) warnings_.emplace_back(node::kScheduleIsPaused);
-  warnings_.emplace_back(kAccessIsAsInBackup);
+  if (auto copies = node::DescribeSetAsideVolumes(config.VolumePath())) warnings_.push_back(*std::move(copies));
   if (invocation.is_json()) {
     invocation.PrintJson({{"name", admin::JsonText(world_.run->name)},
                           {"volume", admin::JsonText(config.VolumePath())},

@@ -13,7 +13,7 @@
 #include "app/privileges.h"
 #include "base/clock.h"
 #include "mffs/device/preallocate.h"
-#include "node/storage/new_volume.h"
+#include "node/backup/set_aside_volumes.h"
 
 namespace app {
 
@@ -24,10 +24,9 @@ using base::Result;
 
 namespace {
 
-void WarnOfMailSetAside(const Invocation& invocation, const std::string& volume) {
-  invocation.Warn(fmt::format(
-      "posthorn: if this node has accepted mail while it lacked its data, `posthorn mffs rescue {} DIRECTORY` gets it back\n",
-      volume));
+// Before the old volume goes, so that no crash loses its locks.
+Result<> LeaveCarriedState(const node::NodeConfig& config, const std::optional<node::CarriedState>& carried) {
+  return carried ? node::WriteCarriedState(config, *carried) : node::RemoveCarriedState(config);
 }
 
 // Removes what describes the volume that is being replaced.
@@ -54,18 +53,20 @@ Result<> CheckMayOverwrite(const node::NodeConfig& config, bool force) {
   return Error(Errc::kExists, config.VolumePath() + " is a block device; give --force to overwrite what is on it");
 }
 
-Result<std::string> ReplaceVolume(const Invocation& invocation, const node::NodeConfig& config, std::uint64_t bytes,
+Result<std::string> ReplaceVolume(const node::NodeConfig& config, std::uint64_t bytes,
+                                  const std::optional<node::CarriedState>& carried,
                                   const std::function<Result<>(const std::string& path)>& write) {
   const std::string path = config.VolumePath();
   std::error_code failed;
   if (fs::is_block_file(path, failed)) {
+    RETURN_IF_ERROR(LeaveCarriedState(config, carried));
     ForgetOldVolume(config);
     RETURN_IF_ERROR(write(path));
     return std::string();
   }
   // The node's files change only when the new volume is complete. After a failure the next start would otherwise find
   // neither volume nor index, and begin without accounts.
-  const std::string unfinished = path + ".restoring";
+  const std::string unfinished = path + std::string(node::kRestoringSuffix);
   fs::create_directories(fs::path(path).parent_path(), failed);
   fs::remove(unfinished, failed);
   RETURN_IF_ERROR(mffs::PreallocateFile(unfinished, bytes, {}));
@@ -73,17 +74,17 @@ Result<std::string> ReplaceVolume(const Invocation& invocation, const node::Node
     fs::remove(unfinished, failed);
     return std::move(written).error();
   }
+  RETURN_IF_ERROR(LeaveCarriedState(config, carried));
   ForgetOldVolume(config);
   ASSIGN_OR_RETURN(std::string aside, SetAside(path));
   RETURN_IF_ERROR(mffs::NameFile(unfinished, path));
-  if (!aside.empty() && node::ReadNewVolumeMark(config).has_value()) WarnOfMailSetAside(invocation, aside);
   return aside;
 }
 
 Result<std::string> SetAside(const std::string& path) {
   std::error_code failed;
   if (!fs::exists(path, failed)) return std::string();
-  const std::string dated = fmt::format("{}.before-{}", path, NameOfRun(base::SystemClock().WallNow()));
+  const std::string dated = fmt::format("{}{}{}", path, node::kSetAsideInfix, NameOfRun(base::SystemClock().WallNow()));
   std::string aside = dated;
   // Two restores can end in the same second.
   for (int number = 2; fs::exists(aside, failed); ++number) aside = fmt::format("{}.{}", dated, number);

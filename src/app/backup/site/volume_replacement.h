@@ -3,19 +3,16 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "app/cli/invocation.h"
 #include "base/result.h"
+#include "node/backup/carried_state.h"
 #include "node/config/config.h"
 
 namespace app {
-
-inline constexpr const char* kAccessIsAsInBackup =
-    "accounts, passwords, tokens, roles, locks, forwarding and legal holds are those of the backup's time; repeat every "
-    "later revocation, removal, erasure and hold, and check `posthorn token list`, `role list`, `forwarding list` and "
-    "`hold list`";
 
 inline constexpr const char* kDamagedRunWasNotRestored =
     "the volume was not restored; choose another backup with --run, or add --allow-damage to restore this one as it is";
@@ -27,9 +24,9 @@ base::Result<> CheckNodeIsStopped(const Invocation& invocation);
 base::Result<> CheckMayOverwrite(const node::NodeConfig& config, bool force);
 
 // `write` gets the block device, or a new file of `bytes` that becomes the volume if it succeeds. Returns the name that
-// the previous file has now; empty if there was none.
-base::Result<std::string> ReplaceVolume(const Invocation& invocation, const node::NodeConfig& config,
-                                        std::uint64_t bytes,
+// the previous file has now; empty if there was none. `carried` is left for the node.
+base::Result<std::string> ReplaceVolume(const node::NodeConfig& config, std::uint64_t bytes,
+                                        const std::optional<node::CarriedState>& carried,
                                         const std::function<base::Result<>(const std::string& path)>& write);
 
 // Renames the file, and returns its new name; empty if there is no such file.

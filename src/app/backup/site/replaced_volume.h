@@ -1,0 +1,46 @@
+// What a full restore learns from the volume that it is about to replace. docs/design/backup.md, "The replaced volume"
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "app/backup/restore_options.h"
+#include "app/cli/invocation.h"
+#include "backup/run.h"
+#include "base/result.h"
+#include "mffs/format/format.h"
+#include "node/backup/carried_state.h"
+#include "node/config/config.h"
+#include "store/types.h"
+
+namespace app {
+
+using UidNexts = std::map<store::MailboxId, std::uint32_t>;
+
+// How far a backup reaches.
+struct BackupReach {
+  base::WallTime time;
+  // One of these two recognises a volume of the backup's site.
+  std::string site{};
+  std::optional<mffs::Uuid> volume{};
+  // Null: the format does not tell, and a message's date decides whether the backup has it.
+  std::function<base::Result<UidNexts>()> read_uid_nexts{};
+};
+
+base::Result<UidNexts> ReadUidNexts(backup::Repository* repository, const backup::Manifest* manifest);
+
+// Reads the whole volume, and changes nothing. Returns what the node must carry over from it, or nothing if there is
+// no readable volume of this site. Blocks.
+// Errors, unless the options allow newer mail: kExists (it has some), and those that keep it from being read.
+base::Result<std::optional<node::CarriedState>> ReviewReplacedVolume(const Invocation& invocation,
+                                                                     const RestoreOptions& options,
+                                                                     const node::NodeConfig& config,
+                                                                     const BackupReach& reach);
+
+// Returns the sentence that tells the operator which access the restored site has.
+std::string DescribeRestoredAccess(const std::optional<node::CarriedState>& carried);
+
+}  // namespace app

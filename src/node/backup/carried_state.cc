@@ -1,0 +1,70 @@
+#include "node/backup/carried_state.h"
+
+#include <filesystem>
+#include <fstream>
+#include <optional>
+#include <sstream>
+#include <system_error>
+
+#include "accounts/legal_hold.h"
+#include "accounts/lifecycle/tombstone.h"
+#include "base/record.h"
+#include "base/replace_file.h"
+#include "node/accounts/erasure.h"
+#include "node/backup/site_id.h"
+
+namespace node {
+namespace {
+
+std::string CarriedStatePath(const NodeConfig& config) {
+  return config.data_folder + "/carried-state";
+}
+
+// Returns nothing if the row is of another kind.
+template <class Row>
+std::optional<Row> DecodeRowOfKind(const store::AccountValue& row) {
+  if (!row.name.starts_with(Row::kName)) return std::nullopt;
+  auto decoded = base::DecodeRecord<Row>(row.bytes);
+  return decoded ? std::optional(std::move(decoded->record)) : std::nullopt;
+}
+
+}  // namespace
+
+void CarriedState::AddRow(const store::AccountValue& row) {
+  using accounts::LegalHold;
+  using accounts::Tombstone;
+  if (const auto id = DecodeRowOfKind<SiteId>(row)) site = id->id;
+  if (DecodeRowOfKind<LegalHold>(row)) holds.emplace_back(row.name.substr(LegalHold::kName.size()), row.bytes);
+  if (const auto tombstone = DecodeRowOfKind<Tombstone>(row)) {
+    locked.push_back(accounts::AccountOfKey(row.name.substr(Tombstone::kName.size())));
+    if (tombstone->is_erased) erased.push_back(locked.back());
+  }
+  if (const auto erasure = DecodeRowOfKind<ErasureRow>(row); erasure && erasure->account != store::AccountId()) {
+    locked.push_back(erasure->account);
+    erased.push_back(erasure->account);
+  }
+}
+
+base::Result<CarriedState> ReadCarriedState(const NodeConfig& config) {
+  const std::string path = CarriedStatePath(config);
+  const std::ifstream file(path, std::ios::binary);
+  if (!file) return base::ErrnoError("read " + path, errno);
+  std::ostringstream bytes;
+  bytes << file.rdbuf();
+  auto decoded = base::DecodeRecord<CarriedState>(bytes.view());
+  if (!decoded) return std::move(decoded).error().In(path);
+  return std::move(decoded->record);
+}
+
+base::Result<> WriteCarriedState(const NodeConfig& config, const CarriedState& state) {
+  return base::ReplaceFile(CarriedStatePath(config), base::EncodeRecord(state));
+}
+
+base::Result<> RemoveCarriedState(const NodeConfig& config) {
+  std::error_code failed;
+  std::filesystem::remove(CarriedStatePath(config), failed);
+  if (failed) return base::ErrnoError("remove " + CarriedStatePath(config), failed.value());
+  return {};
+}
+
+}  // namespace node

@@ -1,0 +1,39 @@
+// The file `carried-state`, by which a full restore hands the node the locks, erasures and legal holds of the volume
+// that it has replaced. docs/design/backup.md, "The replaced volume"
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/fields.h"
+#include "base/result.h"
+#include "node/config/config.h"
+#include "store/account_value.h"
+#include "store/types.h"
+
+namespace node {
+
+struct CarriedState {
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  std::string site{};                                        // As SiteId. Empty: the volume had none.
+  std::vector<store::AccountId> locked{};                    // Also the removed, purged and erased accounts.
+  std::vector<store::AccountId> erased{};                    // Also those whose erasure was under way.
+  std::vector<std::pair<std::string, std::string>> holds{};  // The key and the bytes of each accounts::LegalHold.
+
+  // Takes what a row of the replaced volume's site table says.
+  void AddRow(const store::AccountValue& row);
+
+  friend bool operator==(const CarriedState&, const CarriedState&) = default;
+  friend auto Fields(base::Of<CarriedState> auto& v) { return std::tie(v.site, v.locked, v.erased, v.holds); }
+};
+
+// All of these block. Errors of the first: kNotFound (nothing waits), kCorrupt.
+base::Result<CarriedState> ReadCarriedState(const NodeConfig& config);
+base::Result<> WriteCarriedState(const NodeConfig& config, const CarriedState& state);
+base::Result<> RemoveCarriedState(const NodeConfig& config);
+
+}  // namespace node
