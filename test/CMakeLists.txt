@@ -278,6 +278,7 @@ posthorn_e2e(scrub storage/scrub_test.py MODULES mffs app/mffs)
 posthorn_e2e(shared_chunks storage/shared_chunks_test.py MODULES replog/chunks salvage app/mffs)
 posthorn_e2e(space storage/space_test.py MODULES node/storage mffs/space)
 posthorn_e2e(transfer storage/transfer_test.py MODULES transfer app/transfer admin/commands store pop3 filter/decoder)
+posthorn_e2e(keeping defaults/keeping_test.py MODULES retention transfer admin/queue node/storage node/backup app/backup)
 posthorn_e2e(undelete storage/undelete_test.py MODULES retention store/deleted)
 
 posthorn_e2e(dav_logins dav/logins_test.py MODULES auth accounts dav/server jmap/server node/dav)

@@ -97,10 +97,12 @@ class NodeFullDisk : public testing::Test {
                                                 .folder = folder_.path(),
                                                 .volume = Volume(),
                                                 .judge = std::make_unique<JudgeBySender>(),
-                                                .packs = false});
+                                                .packs = false,
+                                                .keeps_deleted = false});
     ASSERT_EQ(rig_->start_error(), "");
     for (const std::string& account : kSmtpAccounts) rig_->AddAccount(account);
     rig_->AddAccount(std::string(kCarol));
+    rig_->AddAccount("postmaster@example.test");  // For the node's warnings.
     Client imap(rig_->port("imap"));
     ASSERT_TRUE(BeginImap(&imap, kCarol));
     ledger_.imap = {.address = std::string(kCarol), .acknowledged = {{"INBOX", FetchBox(&imap, "INBOX").value()}}};

@@ -114,6 +114,7 @@ NodeRig::NodeRig(RigOptions options) : folder_(std::move(options.folder)) {
   node::NodeConfig config = ConfigFor(folder_);
   config.dns_servers = std::move(options.dns_servers);
   config.volume_pack = options.packs;
+  if (!options.keeps_deleted) config.undelete_keep_days = 0;
   config.routes = std::move(options.routes);
   config.deliver_tls_reports = options.tls_reports;
   config.filter_after_commit = std::move(options.filter_after_commit);

@@ -84,6 +84,7 @@ struct RigOptions {
   bool tls_reports = false;                     // As in deliver.tls_reports.
   const base::Clock* clock = nullptr;           // Null: the system's.
   bool packs = true;                            // As in volume.pack.
+  bool keeps_deleted = true;                    // False: undelete.keep_days is 0.
 };
 
 // Thread: the test's; the node runs on a shard of its own. A failed CHECK names what did not work.

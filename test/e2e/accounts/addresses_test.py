@@ -219,7 +219,7 @@ class AddressesStayTest(OrganisationCase):
                 path = os.path.join(self.node.folder, name)
                 (shutil.rmtree if os.path.isdir(path) else os.remove)(path)
             if "volume.mffs" in lost:
-                self.posthorn("restore", backups)
+                self.posthorn("restore", "--allow-newer-mail", backups)
             self.node.start()
             self.assertEqual(self.deliver(f"round {round_number}", STAFF, BOB), 250)
             wait_until(lambda: queue_is_empty(self.node), "the delivery")

@@ -205,11 +205,15 @@ class EraseOnFullVolumeTest(OrganisationCase):
                 for _ in range(4):
                     others.append("INBOX", None, None, heavy_mail("large", 200_000))
         fill_volume(self.node, ALICE)
-        subjects = self.subjects_of(ALICE)
+
+        def stored():
+            """Without the node's warnings, which may come at any time."""
+            return [subject for subject in self.subjects_of(ALICE) if subject == "large"]
+        subjects = stored()
         # It can empty only one segment at a time, which may take longer than other commands are given.
         subprocess.run([*self.node.program, "--config", self.node.config, "user", "erase", CAROL, "--yes"], check=True, timeout=300)
         self.assertEqual(self.files_with([SECRETS["appended"]]), [])
-        self.assertEqual(self.subjects_of(ALICE), subjects)
+        self.assertEqual(stored(), subjects)
         with self.imap(ALICE) as client:
             client.select()
             wait_until(lambda: client.store("1", "+FLAGS", "\\Flagged")[0] == "OK", "room for a flag", PATIENCE)

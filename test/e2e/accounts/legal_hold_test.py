@@ -195,6 +195,7 @@ class HoldTest(HoldCase):
         wait_until(is_reported, "the warning", 60)
         self.assertEqual(self.found(), ["large"] * count)
         self.lift(ANN)
+        self.posthorn("undelete", "purge", "--older-than", "0", "--yes")
         wait_until(lambda: not is_reported() and len(self.found()) < count, "room", 60)
 
 

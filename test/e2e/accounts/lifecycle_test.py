@@ -13,7 +13,6 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.api_client import ApiClient, client_with_role
 from fixtures.authenticator_app import totp
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
-from fixtures.full_volume import heavy_mail
 from fixtures.monitoring import complete_status
 from fixtures.organisation import ALICE, BOB, CAROL, Json, OrganisationCase
 from fixtures.posthorn_node import wait_until
@@ -226,24 +225,19 @@ class RemovalTest(LifecycleCase):
         self.assertEqual([now[STAFF]["members"], now[PAYROLL]["targets"], now[kept]["members"]], [[ALICE], [ALICE], [CAROL]])
         self.assertEqual([self.readers_of(HR), self.readers_of(INFO)], [set(), {BOB}])
 
-    def test_it_expires_unless_it_is_held_and_yields_to_new_mail(self) -> None:
+    def test_it_expires_or_is_purged_early_unless_it_is_held(self) -> None:
         self.start(volume_size="64MiB", more="[undelete]\nkeep_days = 7")
         self.add(CAROL, MAIDEN)
         self.node.call("hold.add", name=MAIDEN, reason="a case")
-        for address, count in ((MAIDEN, 1), (BOB, 12)):
-            with self.imap(address) as client:
-                for _ in range(count):
-                    client.append("INBOX", None, None, heavy_mail("large", 1_000_000))
-        for address in (MAIDEN, BOB, CAROL):
+        for address in (MAIDEN, BOB):
             self.remove(address)
         self.fails("hold", "user", "purge", MAIDEN, "--yes")
 
         def removed() -> set[str]:
             return {row["address"] for row in self.rows("user", "removed")}
-        with self.imap(ALICE) as client:
-            while BOB in removed() and client.append("INBOX", None, None, heavy_mail("large", 1_000_000))[0] == "OK":
-                pass
-        wait_until(lambda: removed() == {MAIDEN, CAROL}, "the purge for space", PATIENCE)
+        self.posthorn("undelete", "purge", "--older-than", "0", "--yes")
+        self.remove(CAROL)
+        self.assertEqual(removed(), {MAIDEN, CAROL})
         self.edit(self.node, "keep_days = 7", "keep_days = 0")
         self.posthorn("reload")
         wait_until(lambda: removed() == {MAIDEN}, "the expiry", PATIENCE)
@@ -425,7 +419,7 @@ class RestoreTest(LifecycleCase):
         self.add("zoe@example.test")  # Its partition is empty in the backup.
         undone = self.shown("zoe@example.test")["id"]
         self.node.stop()
-        self.assertIn("repeat every later revocation", self.posthorn("restore", backup))
+        self.assertIn("repeat every later revocation", self.posthorn("restore", "--allow-newer-mail", backup))
         self.node.start()
         self.add("zoe@example.test")
         self.assertGreater(self.shown("zoe@example.test")["id"], undone)
@@ -441,7 +435,7 @@ class RestoreTest(LifecycleCase):
         (undone,) = scim.call("GET", "/Users", {"filter": 'userName eq "zoe@example.test"'})["Resources"]
         self.assertEqual(scim.call("GET", f"/Users/{undone['id']}")["userName"], "zoe@example.test")
         self.node.stop()
-        self.posthorn("restore", backup)
+        self.posthorn("restore", "--allow-newer-mail", backup)
         self.node.start()
         scim = client_with_role(self, "admin", prefix="/scim/v2")
         self.assertNotEqual(scim.call("POST", "/Users", {"userName": "zoe@example.test"}, 201)["id"], undone["id"])

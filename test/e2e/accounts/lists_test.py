@@ -300,7 +300,7 @@ class OneNodeTest(ListCase):
         self.await_posts(1)
         self.posthorn("backup", f"{self.folder}/backups")
         self.node.stop()
-        self.posthorn("restore", f"{self.folder}/backups")
+        self.posthorn("restore", "--allow-newer-mail", f"{self.folder}/backups")
         self.node.start()
         self.assertEqual(self.follow("POST", mail)[0], 200)
         self.posthorn("list", "approve", TEAM, self.await_posts(1)["second"]["id"])

@@ -269,7 +269,7 @@ class AccountRestoreTest(BackupCase):
         expect_replaced("Archive")
 
         self.node.stop()
-        self.node.run("restore", damaged, "--allow-damage", check=False)
+        self.node.run("restore", "--allow-newer-mail", damaged, "--allow-damage", check=False)
         self.node.start()
         expect_replaced("INBOX")
 

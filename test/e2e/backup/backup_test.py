@@ -47,7 +47,7 @@ class BackupTest(BackupCase):
         before = self.mails()
 
         self.lose_the_machine()
-        restored = self.posthorn("restore", self.backups)
+        restored = self.posthorn("restore", "--allow-newer-mail", self.backups)
         self.assertEqual(restored["name"], second["name"])
         self.node.start()
         after = self.mails()
@@ -73,7 +73,7 @@ class BackupTest(BackupCase):
             names.append(self.posthorn("backup", self.backups, "--keep", "2")["name"])
         self.assertEqual(self.posthorn("restore", self.backups, "--list")["runs"], names[1:])
         self.lose_the_machine()
-        self.posthorn("restore", self.backups, "--run", names[1])
+        self.posthorn("restore", "--allow-newer-mail", self.backups, "--run", names[1])
         self.node.start()
         self.assertEqual(set(self.mails()), {"one", "two"})
 
@@ -136,7 +136,7 @@ class VolumeHistoryTest(BackupCase):
 
     def restored(self, *options):
         self.lose_the_machine()
-        self.posthorn("restore", self.backups, *options)
+        self.posthorn("restore", "--allow-newer-mail", self.backups, *options)
         self.node.start()
         return set(self.mails())
 
@@ -175,7 +175,7 @@ class VolumeHistoryTest(BackupCase):
         self.assertEqual(self.restored(), COMMON | CURRENT)
         os.remove(f"{self.backups}/{repaired}.backup.json")
         self.node.stop()
-        self.assertIn(f"{corrupt} is damaged", self.posthorn("restore", self.backups, code=1))
+        self.assertIn(f"{corrupt} is damaged", self.posthorn("restore", "--allow-newer-mail", self.backups, code=1))
         self.node.start()
         self.back_up()
         self.assertEqual(self.restored(), COMMON | CURRENT)
@@ -184,7 +184,7 @@ class VolumeHistoryTest(BackupCase):
         # What that release writes when two histories have the same layout: all checksums fit, but the mail is the other one's.
         shutil.copy(f"{self.backups}/{good}.backup.json", f"{self.backups}/{corrupt}.backup.json")
         self.node.stop()
-        self.assertIn("is damaged", self.posthorn("restore", self.backups, "--run", corrupt, code=1))
+        self.assertIn("is damaged", self.posthorn("restore", "--allow-newer-mail", self.backups, "--run", corrupt, code=1))
 
     def test_damage_in_the_folder_is_copied_again_and_heals_the_older_runs(self):
         damaged = self.back_up(["one"])["name"]

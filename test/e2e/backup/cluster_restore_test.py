@@ -35,7 +35,7 @@ class ClusterRestoreTest(ClusterCase):
     def restore(self, node: ClusterNode, *options: str, target: str = "", code: int = 0) -> None:
         if node.process is not None:
             node.kill()
-        done = node.run("restore", target or self.target, *options, check=False)
+        done = node.run("restore", "--allow-newer-mail", target or self.target, *options, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         for replaced in pathlib.Path(node.folder).glob("*.before-*"):
             replaced.unlink()
@@ -115,7 +115,7 @@ class ClusterRestoreTest(ClusterCase):
         self.send(first, ALICE, "of the first restore")
         third.kill()
         second.kill()
-        self.assertIn("join an empty node", second.run("restore", self.target, check=False).stderr)
+        self.assertIn("join an empty node", second.run("restore", "--allow-newer-mail", self.target, check=False).stderr)
         for node in (first, second, third):
             self.restore(node, "--cluster")
         self.send(settle(nodes), ALICE, "of the second restore")

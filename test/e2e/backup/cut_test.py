@@ -220,7 +220,7 @@ class ClusterCutTest(ClusterCase):
         node = ClusterNode(9, os.path.join(self.folder, run), self.ports, volume_size="128MiB", network=self.network)
         with node:
             node.stop()
-            node.run("restore", self.backups, "--run", run, "--standalone", "--force")
+            node.run("restore", "--allow-newer-mail", self.backups, "--run", run, "--standalone", "--force")
             node.start()
             wait_until(lambda: queue_is_empty(node), "an empty queue", PATIENCE)
             yield node

@@ -270,7 +270,7 @@ class FullVolumeTest(DamageCase):
         self.assertEqual(os.path.getsize(volume), size)
         self.node.start()
         with self.imap() as client:
-            self.assertEqual(int(client.select()[1][0]), count)
+            self.assertIn(int(client.select()[1][0]) - count, (0, 1, 2))  # The node warns of its full volume.
 
 
 class LargerFullVolumeTest(FullVolumeTest):

@@ -96,7 +96,7 @@ class FullRestoreTest(RestoreCase):
             self.volume.unlink(missing_ok=True)
             os.remove(self.node.config)
             shutil.rmtree(aliases.parent)
-            self.assertEqual(self.posthorn("restore", folder, *options)["damage"]["count"], 0)
+            self.assertEqual(self.posthorn("restore", "--allow-newer-mail", folder, *options)["damage"]["count"], 0)
             self.assertEqual({name: pathlib.Path(self.node.folder, name).read_bytes() for name in names}, kept)
             self.assertEqual((aliases.stat().st_mode & 0o777, included.exists(), key.exists()), (0o644, True, bool(options)))
 
@@ -107,7 +107,7 @@ class FullRestoreTest(RestoreCase):
         self.node.change_config(f'data_folder = "{self.node.folder}"', f'data_folder = "{data}"')
         data.mkdir()
         (data / "scram.secret").write_text("of a node that started empty")
-        self.posthorn("restore", self.backups)
+        self.posthorn("restore", "--allow-newer-mail", self.backups)
         self.assertEqual((moved.exists(), aliases.exists(), (data / "scram.secret").read_bytes()), (True, False, kept["scram.secret"]))
         self.assertEqual(len(list(data.glob("scram.secret.before-*"))), 1)
         self.node.start()
@@ -128,10 +128,10 @@ class FullRestoreTest(RestoreCase):
 
         refusal = self.posthorn("restore", self.backups, "--volume-size", "18MiB", code=1)
         self.assertTrue(refusal.startswith("posthorn: a volume of"), "it was not refused at once: " + refusal)
-        self.posthorn("restore", self.backups)
+        self.posthorn("restore", "--allow-newer-mail", self.backups)
         self.assertEqual(self.volume.stat().st_size, 96 << 20)
         advised = refusal.split("--volume-size ")[1].strip()
-        self.assertTrue(os.path.exists(self.posthorn("restore", self.backups, "--volume-size", advised)["kept"]))
+        self.assertTrue(os.path.exists(self.posthorn("restore", "--allow-newer-mail", self.backups, "--volume-size", advised)["kept"]))
         self.assertLess(self.volume.stat().st_size, 64 << 20)
         check = self.posthorn("mffs", "check", str(self.volume))
         self.assertLess(check["live_bytes"], 12_000_000 + 2 * len(attachment))
@@ -217,12 +217,12 @@ class DamageTest(RestoreCase):
         rescued = self.posthorn("mffs", "rescue", self.backups, os.path.join(self.folder, "rescued"), code=1)
         self.assertEqual(rescued["damaged"], 4)
         inode = self.volume.stat().st_ino
-        expect_named(self.posthorn("restore", self.backups, code=1))
+        expect_named(self.posthorn("restore", "--allow-newer-mail", self.backups, code=1))
         self.assertEqual([path.stat().st_ino for path in self.volume.parent.glob("volume.mffs*")], [inode])
-        self.assertIn(f"{ALICE}, INBOX, UID 3", self.node.run("restore", self.backups, check=False).stderr)
-        self.assertTrue(self.posthorn("restore", self.backups, "--allow-damage", code=1)["kept"])
+        self.assertIn(f"{ALICE}, INBOX, UID 3", self.node.run("restore", "--allow-newer-mail", self.backups, check=False).stderr)
+        self.assertTrue(self.posthorn("restore", "--allow-newer-mail", self.backups, "--allow-damage", code=1)["kept"])
         self.volume.unlink()
-        expect_named(self.posthorn("restore", self.backups, code=3))
+        expect_named(self.posthorn("restore", "--allow-newer-mail", self.backups, code=3))
 
         self.posthorn("mffs", "check", str(self.volume))
         self.node.start()
@@ -244,7 +244,7 @@ class DamageTest(RestoreCase):
         pack = max(files_below(self.backups), key=lambda path: path.stat().st_size)
         pack.unlink()
         pack.symlink_to(pack.name)
-        self.assertNotIn("damaged", self.posthorn("restore", self.backups, "--allow-damage", code=1))
+        self.assertNotIn("damaged", self.posthorn("restore", "--allow-newer-mail", self.backups, "--allow-damage", code=1))
         self.assertFalse(list(self.volume.parent.glob("volume*")))
 
     def test_accounts_whose_metadata_is_lost_twice_are_named_and_their_mail_is_deferred(self) -> None:
@@ -292,7 +292,7 @@ class ClusterBackupOntoOneNodeTest(ClusterCase):
 
         node = nodes[3]
         os.remove(node.config)
-        self.assertIn("in no cluster", node.run("restore", folder, "--standalone", "--node", "4").stdout)
+        self.assertIn("in no cluster", node.run("restore", "--allow-newer-mail", folder, "--standalone", "--node", "4").stdout)
         self.assertIn("shared.test", pathlib.Path(node.config).read_text())
         node.start()
         self.assertFalse(node.is_member())
@@ -317,7 +317,7 @@ class ClusterBackupOntoOneNodeTest(ClusterCase):
         found = []
         for number in range(1, 5):
             os.remove(volume)
-            node.run("restore", folder, "--cluster", "--node", str(number), "--allow-damage", check=False)
+            node.run("restore", "--allow-newer-mail", folder, "--cluster", "--node", str(number), "--allow-damage", check=False)
             check = json.loads(node.run("mffs", "check", volume, "--json", check=False).stdout)
             found.append((check["mails_in_mailboxes"], check["mails_damaged"]))
         os.remove(volume)

@@ -59,7 +59,7 @@ class MaintenanceTest(BackupCase):
         self.assertEqual(self.posthorn("backup", "verify", self.backups)["result"], "clean")
         self.assertEqual(self.files("*/retired/*"), [])
         self.lose_the_machine()
-        self.posthorn("restore", self.backups, "--run", names[0])
+        self.posthorn("restore", "--allow-newer-mail", self.backups, "--run", names[0])
         self.node.start()
         self.assertEqual(set(self.mails()), {"one"})
 
@@ -113,7 +113,7 @@ class MaintenanceTest(BackupCase):
         released = self.runs()
         self.assertFalse(self.posthorn("backup", "prune", self.backups, "--keep", "1")["finished"])
         self.lose_the_machine()
-        self.posthorn("restore", self.backups)
+        self.posthorn("restore", "--allow-newer-mail", self.backups)
         self.node.start()
         first = self.back_up("--keep", "2")
         self.assertEqual(self.runs(), [released[-1], first])

@@ -211,7 +211,7 @@ class OneNodeTest(ScheduleCase):
 
         self.node.stop()
         config.write_text(text)
-        self.assertIn("backup start --resume", self.posthorn("restore", self.target, "--force"))
+        self.assertIn("backup start --resume", self.posthorn("restore", "--allow-newer-mail", self.target, "--force"))
         self.node.start()
         self.assertEqual((self.problems(), [row["run"] for row in self.state()["history"]]), (["paused"], [run]))
         self.assertNotIn("next_backup", self.state())

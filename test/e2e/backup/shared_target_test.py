@@ -151,7 +151,7 @@ class SharedTargetTest(BackupCase):
         self.node.change_config("dev = true", "dev = true\nundelete.keep_days = 0")
         self.node.start()
         with self.imap() as client:
-            self.assertEqual(int(client.select("INBOX")[1][0]), count)
+            self.assertIn(int(client.select("INBOX")[1][0]) - count, (0, 1, 2))  # The node warns of its full volume.
             client.store("1:*", "+FLAGS.SILENT", "\\Deleted")
             self.assertEqual(client.expunge()[0], "OK")
         wait_until(lambda: self.node.call("status")["volume"]["space_level"] == "all_welcome", "free space", 120)

@@ -92,7 +92,7 @@ class SharedMailboxesTest(Comparison):
         self.node.kill()
         os.remove(os.path.join(self.node.folder, "volume.mffs"))
         shutil.rmtree(os.path.join(self.node.folder, "index"))
-        self.node.run("restore", os.path.join(self.folder, "backup"))
+        self.node.run("restore", "--allow-newer-mail", os.path.join(self.folder, "backup"))
         self.node.start()
         with MailboxUser(self.node, BOB) as bob:
             self.assertEqual(flags_in(bob, shared), {"old": ["\\Seen"]})

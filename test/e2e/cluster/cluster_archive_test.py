@@ -93,7 +93,7 @@ class ClusterArchiveTest(ArchiveCase):
 
         for node in nodes:
             node.kill()
-        home.run("restore", target, "--standalone")
+        home.run("restore", "--allow-newer-mail", target, "--standalone")
         home.start()
         self.deliver(home, [BOB], "after")
         self.assert_archived(home, {*subjects, "after"}, VAULT)

@@ -90,7 +90,7 @@ class ClusterBackupTest(ClusterCase):
         for node in nodes:
             add_test_defaults(node)
             self.addCleanup(self.end_and_check, node)
-            self.assertIn(f"this is node {node.number}", node.run("restore", folder, "--cluster").stdout)
+            self.assertIn(f"this is node {node.number}", node.run("restore", "--allow-newer-mail", folder, "--cluster").stdout)
         for node in nodes:
             node.start()
         home = settle(nodes)
@@ -112,7 +112,7 @@ class ClusterBackupTest(ClusterCase):
             node.kill()
             os.remove(os.path.join(node.folder, "volume.mffs"))
             os.remove(os.path.join(node.folder, "cluster-memory"))
-            node.run("restore", folder, "--cluster", "--run", name)
+            node.run("restore", "--allow-newer-mail", folder, "--cluster", "--run", name)
             node.start()
             return set(self.inbox(settle([node])))
 
@@ -188,13 +188,13 @@ class ClusterBackupTest(ClusterCase):
         config = pathlib.Path(front.config)
         text = config.read_text()
         config.unlink()
-        front.run("restore", folder, "--cluster", "--run", incomplete, "--node", str(front.number))
+        front.run("restore", "--allow-newer-mail", folder, "--cluster", "--run", incomplete, "--node", str(front.number))
         self.assertEqual(config.read_text(), text)
         # It restores whole all the same, also the node of which that folder has no files.
         for node in nodes:
             for name in set(os.listdir(node.folder)) - ({"posthorn.toml"} if node is front else set()):
                 subprocess.run(["rm", "-r", os.path.join(node.folder, name)], check=True)
-            self.assertIn(f"this is node {node.number}", node.run("restore", fresh, "--cluster").stdout)
+            self.assertIn(f"this is node {node.number}", node.run("restore", "--allow-newer-mail", fresh, "--cluster").stdout)
             node.start()
         home = settle(nodes)
         self.assert_restored(home, known)
@@ -218,7 +218,7 @@ class ClusterBackupTest(ClusterCase):
         for node in nodes:
             node.kill()
         for node in nodes:
-            node.run("restore", folder, "--cluster", "--run", second["name"])
+            node.run("restore", "--allow-newer-mail", folder, "--cluster", "--run", second["name"])
             node.start()
         home = settle(nodes)
         self.assert_restored(home, known)

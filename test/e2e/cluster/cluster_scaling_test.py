@@ -267,7 +267,7 @@ class SpreadTest(SpreadCase):
         def restore(node):
             for name in set(os.listdir(node.folder)) - {"posthorn.toml"}:
                 subprocess.run(["rm", "-r", os.path.join(node.folder, name)], check=True)
-            self.assertIn("cluster force", node.run("restore", node.folder + ".backup").stdout)
+            self.assertIn("cluster force", node.run("restore", "--allow-newer-mail", node.folder + ".backup").stdout)
             node.start()
 
         for user in USERS:

@@ -140,7 +140,7 @@ class ClusterTest(ClusterCase):
 
     @long_test
     def test_a_node_that_was_away_for_long_or_set_back_catches_up_by_itself(self):
-        nodes = self.make_nodes(3, volume_size="128MiB")
+        nodes = self.make_nodes(3, volume_size="128MiB", more="[undelete]\nkeep_days = 0")
         home = form(nodes)
         self.give_all_leaders_to(home, nodes)  # A former leader's newer index would not fit the older volume.
         away, other = self.without(nodes, home)
@@ -242,8 +242,8 @@ class ClusterTest(ClusterCase):
 
     @long_test
     def test_mail_is_refused_for_now_while_only_the_node_that_serves_has_room(self):
-        first = self.make_node(1)
-        nodes = [first, self.make_node(2, volume_size="128MiB"), self.make_node(3, volume_size="128MiB")]
+        first = self.make_node(1, more="[undelete]\nkeep_days = 0")
+        nodes = [first, *(self.make_node(number, volume_size="128MiB", more="[undelete]\nkeep_days = 0") for number in (2, 3))]
         form(nodes)
 
         def answer_to_large():

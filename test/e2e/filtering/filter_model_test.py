@@ -76,7 +76,7 @@ class ModelTest(OrganisationCase):
                 shutil.rmtree(path)
             elif str(path) != self.node.config and path.suffix != ".log":
                 path.unlink()
-        self.posthorn("restore", backups)
+        self.posthorn("restore", "--allow-newer-mail", backups)
         self.node.start()
 
         for topic in (SEMINARS, LOANS):

@@ -301,7 +301,7 @@ class SendingTest(SendingCase):
         was_waiting = [row["state"] for row in self.rows("scheduled", "list", CAROL)] == ["scheduled"]
         carol.await_end(waiting)
         self.node.stop()
-        self.node.run("restore", backups, "--force")
+        self.node.run("restore", "--allow-newer-mail", backups, "--force")
         self.node.start()
         carol = self.writer(CAROL)
         if was_waiting:

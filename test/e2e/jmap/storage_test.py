@@ -66,7 +66,7 @@ class StorageTest(unittest.TestCase):
 
     def restore(self, code: int = 0) -> None:
         os.remove(self.volume)
-        done = self.node.run("restore", self.backups, check=False)
+        done = self.node.run("restore", "--allow-newer-mail", self.backups, check=False)
         self.assertEqual(done.returncode, code, done.stderr)
         self.node.start()
 

@@ -403,7 +403,7 @@ class OwnNodeTest(unittest.TestCase):
         for entry in pathlib.Path(node.folder).iterdir():
             if str(entry) != node.config:
                 shutil.rmtree(entry) if entry.is_dir() else entry.unlink()  # pylint: disable=expression-not-assigned
-        node.run("restore", backups)
+        node.run("restore", "--allow-newer-mail", backups)
         node.start()
         with node.client() as client:
             self.assertEqual((subscriptions(client), client.session["capabilities"][VAPID]), ([], key))

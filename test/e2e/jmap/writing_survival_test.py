@@ -49,7 +49,7 @@ class OneNode(BackupCase):
         leaver.snooze(leaver.add("snoozed"), 3600, moveToMailboxId=leaver.mailboxes()["Archive"])
         self.posthorn("backup", self.backups)
         self.lose_the_machine()
-        self.posthorn("restore", self.backups)
+        self.posthorn("restore", "--allow-newer-mail", self.backups)
         user = self.start()
         self.assertEqual(user.download(blob).body, LARGE)
         self.node.run("user", "remove", LEAVER, "--purge", "--yes")

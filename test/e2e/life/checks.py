@@ -11,7 +11,7 @@ from life.originals import added_fields_of
 
 
 def check_all(site):
-    run_checks(site, yielded_space, queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, jmap_clients,
+    run_checks(site, queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, jmap_clients,
                deleted_mail, forbidden_folders, ended_access, tokens, browsers, logins_as_users, rules_and_delegates, holds,
                filter_model, allowlists, webmail_choices, migrations, dav_clients, deleted_objects, recipients, warnings)
 
@@ -53,19 +53,6 @@ def check_unchanged(site, mail, copy, **properties):
     """A mail that may be there twice may have two traces and dates."""
     if mail not in site.resent | site.expected.discarded_twice and not is_left_out(mail):
         site.originals.check_unchanged(mail, copy, **properties)
-
-
-def yielded_space(site, model):
-    """Full volumes give up deleted mail and removed accounts in the background, so the other checks wait for that."""
-    if not model.hoarder:
-        return
-    if len(removed := site.rows("user.removed", "accounts")) > len(model.removals):
-        raise NotYet(f"full volumes keep {removed}")
-    for account in model.accounts.values():
-        if not account.is_held and (deleted := site.rows("undelete.list", "items", address=account.address)):
-            raise NotYet(f"full volumes keep {deleted}")
-        if not account.is_held and (deleted := site.rows("calendar.deleted", "items", address=account.address)):
-            raise NotYet(f"full volumes keep {deleted}")
 
 
 def warnings(site, model):

@@ -169,6 +169,7 @@ class Model:
     aliases: dict[str, Alias] = field(default_factory=dict)  # By address, including the former addresses of accounts.
     retired: list[str] = field(default_factory=list)  # Addresses that once were an account or an alias.
     removed: set[str] = field(default_factory=set)  # The last addresses of removed accounts.
+    left: set[str] = field(default_factory=set)  # The ids of the accounts that are removed, purged or erased.
     removals: dict[str, Removal] = field(default_factory=dict)  # By id.
     outgoing: list[str] = field(default_factory=list)  # Mail for OUTSIDER.
     old_mails: list[str] = field(default_factory=list)  # At the server that accounts move in from.
@@ -261,6 +262,7 @@ class Model:
         del self.accounts[account.id]
         self.retired.append(account.address)
         self.removed.add(account.address)
+        self.left.add(account.id)
         removal = self.removals[account.id] = Removal(account)
         removal.held = {owner.id: owner.grants.pop(account.id) for owner in self.accounts.values() if account.id in owner.grants}
         for address, alias in list(self.aliases.items()):
@@ -275,6 +277,7 @@ class Model:
     def undelete(self, removal):
         """A grant whose other side is removed too waits for that."""
         account = self.accounts[removal.account.id] = self.removals.pop(removal.account.id).account
+        self.left.discard(account.id)
         for reader in account.grants.keys() - self.accounts.keys():
             grant = account.grants.pop(reader)
             if reader in self.removals:
@@ -287,8 +290,17 @@ class Model:
         for address in filter(self.is_free, removal.own_aliases):
             self.aliases[address] = Alias("alias", (account.id,))
 
-    def give_up_deleted_mail(self):
-        """A full volume keeps only what is under a legal hold."""
+    def carry_over(self, replaced):
+        """What a full restore takes from the model of the volumes that it replaces."""
+        later = replaced.accounts | {key: removal.account for key, removal in replaced.removals.items()}
+        for account in [*self.accounts.values(), *(removal.account for removal in self.removals.values())]:
+            account.is_held |= account.id in later and later[account.id].is_held
+        for account in self.accounts.values():
+            account.is_locked |= account.id in replaced.left or (account.id in later and later[account.id].is_locked)
+        self.end_lapsed_tokens()
+
+    def purge_deleted_mail(self):
+        """`undelete purge` leaves only what is under a legal hold."""
         self.removals = {key: removal for key, removal in self.removals.items() if removal.account.is_held}
         for account in self.accounts.values():
             if not account.is_held:

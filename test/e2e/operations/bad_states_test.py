@@ -142,7 +142,7 @@ class BadStatesTest(unittest.TestCase):
         self.node.stop()
 
     def test_a_full_volume(self):
-        self.node = Node(volume_size="64MiB", segment_size="1MiB")
+        self.node = Node(volume_size="64MiB", segment_size="1MiB", top="undelete.keep_days = 0")
         self.addCleanup(shutil.rmtree, self.node.folder)
         self.node.start()
         accepted = 0

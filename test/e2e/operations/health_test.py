@@ -45,6 +45,7 @@ class HealthCase(unittest.TestCase):
             client.select()
             self.assertEqual(client.store("1:*", "+FLAGS.SILENT", r"(\Deleted)")[0], "OK")
             self.assertEqual(client.expunge()[0], "OK")
+        node.run("undelete", "purge", "--older-than", "0", "--yes")
 
 
 class OneNodeTest(HealthCase):

@@ -126,7 +126,7 @@ class DkimTest(unittest.TestCase):
             path = os.path.join(self.node.folder, name)
             if path not in (self.node.config, self.node.log_path):
                 shutil.rmtree(path) if os.path.isdir(path) else os.remove(path)
-        self.node.run("restore", os.path.join(folder, "backups"))
+        self.node.run("restore", "--allow-newer-mail", os.path.join(folder, "backups"))
         self.node.start()
         self.assertEqual(self.signers(), before)
 

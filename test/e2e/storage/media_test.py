@@ -226,7 +226,7 @@ def with_copy_on_write(target, backup):
         expect(volume_advice(node) == ("", ""), f"a converted volume: {volume_advice(node)}")
         node.stop()
         os.unlink(path)
-        node.run("restore", backup)
+        node.run("restore", "--allow-newer-mail", backup)
         node.start()
         expect(volume_advice(node) == ("", ""), f"a restored volume: {volume_advice(node)}")
     print("btrfs: overwrites take no space, and the node warns where they would", flush=True)

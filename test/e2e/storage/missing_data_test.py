@@ -87,7 +87,7 @@ class MissingDataTest(unittest.TestCase):
         node.run("user", "remove", BOB, "--yes")
         node.run("backup", os.path.join(node.folder, "backups"))
         node.stop()
-        node.run("restore", os.path.join(node.folder, "backups"))
+        node.run("restore", "--allow-newer-mail", os.path.join(node.folder, "backups"))
         node.start()
         self.assertEqual(self.answers(UNKNOWN), [550])
 
@@ -100,7 +100,7 @@ class MissingDataTest(unittest.TestCase):
         self.assertIn(json.loads(runs[0].stdout)["name"], node.run("restore", backups, "--list").stdout)
         node.stop()
         os.remove(os.path.join(node.folder, "new-volume"))
-        node.run("restore", backups)
+        node.run("restore", "--allow-newer-mail", backups)
         node.start()
         self.assertEqual(self.answers(ALICE), [451])
 
@@ -121,7 +121,7 @@ class MissingDataTest(unittest.TestCase):
                 node.stop()
                 self.lose_data()
                 os.remove(os.path.join(node.folder, "new-volume"))
-                node.run("restore", backups, "--run", partial)
+                node.run("restore", "--allow-newer-mail", backups, "--run", partial)
                 node.start()
             self.assertEqual((self.answers(ALICE, BOB), self.readiness()), ([250, 451], "200 ready\n"))
             with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
@@ -143,7 +143,7 @@ class MissingDataTest(unittest.TestCase):
         backups = os.path.join(node.folder, "backups")
         node.run("backup", backups)
         node.stop()
-        node.run("restore", backups)
+        node.run("restore", "--allow-newer-mail", backups)
         node.start()
         self.assertEqual(self.answers(ALICE, BOB), [250, 451])
         mark.unlink()
@@ -158,7 +158,7 @@ class MissingDataTest(unittest.TestCase):
         # Whenever the restore runs, an earlier one seems to have run in the same second.
         for ahead in range(120):
             pathlib.Path(node.folder, time.strftime("volume.mffs.before-%Y-%m-%dT%H%M%SZ", time.gmtime(time.time() + ahead))).touch()
-        kept = [json.loads(node.run("restore", backups, "--json").stdout)["kept"] for _ in range(2)]
+        kept = [json.loads(node.run("restore", "--allow-newer-mail", backups, "--json").stdout)["kept"] for _ in range(2)]
         self.assertNotEqual(*kept)
         self.assertTrue(all(os.path.getsize(path) > 0 for path in kept))
 
@@ -192,13 +192,13 @@ class MissingDataTest(unittest.TestCase):
         self.assertIn("started without its data", node.run("restore", backups, "--account", ALICE, check=False).stderr)
         node.run("backup", backups)
         node.stop()
-        self.assertRegex(node.run("restore", backups, check=False).stderr, f"{good}.*started without its data.*--run")
-        self.assertIn("mffs rescue", node.run("restore", backups, "--run", good).stderr)
+        self.assertRegex(node.run("restore", "--allow-newer-mail", backups, check=False).stderr, f"{good}.*started without its data.*--run")
+        self.assertIn("mffs rescue", node.run("restore", "--allow-newer-mail", backups, "--run", good).stdout)
         node.start()
         self.assertEqual(self.answers("sales@other.test", "nobody@other.test"), [250, 550])
         node.run("backup", backups, "--keep", "1")
         node.stop()
-        self.assertEqual(node.run("restore", backups).stderr, "")
+        self.assertEqual(node.run("restore", "--allow-newer-mail", backups).stderr, "")
 
     def test_a_site_that_serves_counts_as_new_after_five_days(self):
         node = self.make_node(top=FIRST_ACCOUNT)

@@ -194,7 +194,7 @@ class User:
 class Soak:
     def __init__(self, options):
         self.options, self.random = options, random.Random(options.seed)
-        self.node = Node(volume_size="4GiB", segment_size="8MiB")
+        self.node = Node(volume_size="4GiB", segment_size="8MiB", top="undelete.keep_days = 0")
         self.ledger = crash_test.Ledger()
         self.users = [User(address, options.seed + n) for n, address in enumerate(USERS)]
         self.removed = set()  # Numbers of mails that were compared and removed.

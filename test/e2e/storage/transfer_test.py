@@ -616,7 +616,7 @@ exit 3;
             self.send(node, account, "after the backup")
             node.run("export", kind, account, self.path(kind))
         node.stop()
-        node.run("restore", self.path("backup"))
+        node.run("restore", "--allow-newer-mail", self.path("backup"))
         node.start()
         for kind, account in kinds.items():
             self.send(node, account, "after the restore")

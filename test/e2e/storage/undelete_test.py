@@ -72,7 +72,7 @@ class UndeleteTest(Comparison):
         self.node.kill()
         os.remove(os.path.join(self.node.folder, "volume.mffs"))
         shutil.rmtree(os.path.join(self.node.folder, "index"))
-        self.node.run("restore", os.path.join(self.folder, "backup"))
+        self.node.run("restore", "--allow-newer-mail", os.path.join(self.folder, "backup"))
         self.node.start()
         self.assertIn("below Trash", self.refusal("folder", ALICE, "Work"))
         self.assertRegex(self.undelete("folder", "Trash/Work", "--into", "Work"), r"Work/2026 +1 +0 +folder created")
@@ -133,12 +133,13 @@ class UndeleteTest(Comparison):
         self.node.kill()
         self.assertEqual(self.compare(os.path.join(self.node.folder, "volume.mffs"))[:2], (5, 0))
 
-    def test_deleted_mail_yields_to_new_mail(self):
+    def test_a_purge_makes_room_for_new_mail(self):
         alice = self.start(volume_size="64MiB", segment_size="1MiB")
         for _ in range(25):
             alice.append(heavy_mail("large", 960_000))
         alice.expunge("INBOX", "large")
         self.assertIn("has 25 deleted messages", self.undelete("list"))
+        self.node.run("undelete", "purge", "--older-than", "0", "--yes")
 
         def is_taken():
             """A burst may be deferred until the freed space shows."""

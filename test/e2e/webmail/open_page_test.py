@@ -35,7 +35,7 @@ class OpenPageTest(WritingCase):
 
     def restore_site(self, backups: str) -> None:
         self.node.kill()
-        self.node.run("restore", backups, "--force")
+        self.node.run("restore", "--allow-newer-mail", backups, "--force")
         self.node.start()
         self.bob = self.jmap(BOB)
 

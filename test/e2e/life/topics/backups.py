@@ -93,7 +93,9 @@ def plan_restore(life, run, disks):
     """`disks`: the nodes "keep" or "lose" their data, or "hand over" that to the machines of the replaced server."""
     ensure_health(life)
     known, is_chosen = life.model.addresses(), life.target.choice() == run.name
-    life.model = run.saved.copy()
+    replaced, life.model = life.model, run.saved.copy()
+    if disks == "keep":
+        life.model.carry_over(replaced)
     life.model.retired = known + life.model.retired
     life.target.restore(run)
     life.step(Call(go_back_to, run.name, disks, is_chosen))
@@ -171,6 +173,11 @@ def go_back_to(site, run, disks, is_chosen):
         shutil.rmtree(node.data)
     restore(site, site, run, is_chosen)
 
+    def await_carry_over():
+        if any(pathlib.Path(node.data, "carried-state").exists() for node in site.nodes):
+            raise NotYet("the locks and holds of the replaced volumes")
+    site.persist(await_carry_over)
+
 
 def scope_of(site, origin):
     if not site.is_cluster:
@@ -183,9 +190,10 @@ def scope_of(site, origin):
 def restore(site, origin, run, is_chosen):
     """Onto the nodes of `site`, from a backup of `origin`. `is_chosen`: the first node must find that run by itself."""
     site.restores += 1
+    going_back = ["--allow-newer-mail", "--confirm-erased", "--json"]  # Erased accounts come back locked.
     for node in site.nodes:
         naming = [] if is_chosen and node.number == 1 else ["--run", site.target.names[run]]
-        taken = site.target.run_named(json.loads(node.posthorn("restore", *scope_of(site, origin), *naming, "--json"))["name"])
+        taken = site.target.run_named(json.loads(node.posthorn("restore", *scope_of(site, origin), *naming, *going_back))["name"])
         assert taken == run, f"the restore has taken {taken}, and should take {run}"
         for replaced in pathlib.Path(node.data).glob("*.before-*"):
             replaced.unlink()

@@ -18,16 +18,13 @@ def fill_volumes(life):
     """In a cluster this takes 40 seconds, which is too long for the fixed tour."""
     ensure_health(life)
     life.model.hoarder = hoarder = name_hoarder(life)
-    life.model.give_up_deleted_mail()
     life.step(Call(fill, hoarder))
     user, owner, mail, path = writable_mail(life)
     owner.expunge(mail)
     deletions = [plan_deletion(life)] if deletable_objects(life) else []
-    life.model.give_up_deleted_mail()
     life.step(Call(restart, life.one_of(life.nodes), after_ms=life.one_of(range(30))), Call(expunge, user.address, path, mail), *deletions)
     life.model.hoarder = None
-    # A script could discard "news", and the model would not know whether there is room to keep that.
-    life.step(Call(purge_and_await_room, hoarder), *some_mail(life, kinds=["note", "photo"]))
+    life.step(Call(purge_and_await_room, hoarder), *some_mail(life))
 
 
 def name_hoarder(life):

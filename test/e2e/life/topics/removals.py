@@ -46,6 +46,12 @@ def purge(life: Life) -> None:
     life.step(Call(command_on_removed, "user.purge", account.address, account.id))
 
 
+@operation()
+def purge_deleted(life: Life) -> None:
+    life.model.purge_deleted_mail()
+    life.step(Call(Site.command, "undelete.purge", older_than_days=0))
+
+
 def one_removal(life: Life) -> Removal:
     """A tour has each operation once, so an earlier removal may be used up."""
     if not life.model.removals:

@@ -1,0 +1,58 @@
+#include "node/backup/carried_state.h"
+
+#include <fstream>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "accounts/legal_hold.h"
+#include "accounts/lifecycle/tombstone.h"
+#include "node/accounts/erasure.h"
+#include "node/backup/set_aside_volumes.h"
+#include "node/backup/site_id.h"
+#include "store/testing.h"
+
+namespace node {
+namespace {
+
+using store::AccountId;
+using testing::ElementsAre;
+
+TEST(CarriedState, TakesHoldsPurgesAndErasuresFromTheSiteTableAndSurvivesItsFile) {
+  CarriedState state;
+  for (const store::ValueChange& row :
+       {accounts::PutRow(SiteId::kKey, SiteId{.id = "ours"}),
+        accounts::PutRow("@x.test", accounts::LegalHold{.name = "x.test"}),
+        accounts::PutRow(accounts::KeyOf(AccountId(1)), accounts::HoldOrigins()),
+        accounts::PutRow(accounts::KeyOf(AccountId(2)), accounts::Tombstone()),
+        accounts::PutRow(accounts::KeyOf(AccountId(3)), accounts::Tombstone{.is_erased = true}),
+        accounts::PutRow("under way", ErasureRow{.account = AccountId(4)})}) {
+    state.AddRow({.name = row.name, .bytes = row.bytes.value_or("")});
+  }
+  EXPECT_EQ(state.site, "ours");
+  EXPECT_THAT(state.holds, ElementsAre(testing::Pair("@x.test", testing::_)));
+  EXPECT_THAT(state.locked, ElementsAre(AccountId(2), AccountId(3), AccountId(4)));
+  EXPECT_THAT(state.erased, ElementsAre(AccountId(3), AccountId(4)));
+
+  const store::TestFolder folder;
+  NodeConfig config;
+  config.data_folder = (folder / "").string();
+  EXPECT_TRUE(accounts::IsNotFound(ReadCarriedState(config)));
+  ASSERT_TRUE(WriteCarriedState(config, state));
+  EXPECT_TRUE(ReadCarriedState(config).value() == state);
+}
+
+TEST(SetAsideVolumes, AreOnlyThoseOfThisVolume) {
+  const store::TestFolder folder;
+  const std::string volume = (folder / "volume.mffs").string();
+  for (const char* const name : {"volume.mffs", "other.mffs.before-1", "scram.secret.before-1"})
+    std::ofstream(folder / name) << "x";
+  EXPECT_EQ(DescribeSetAsideVolumes(volume), std::nullopt);
+  for (const char* const ending : {".before-1", ".restoring"}) {
+    std::ofstream(volume + ending) << "x";
+    EXPECT_THAT(DescribeSetAsideVolumes(volume).value_or(""), testing::HasSubstr(volume + ending));
+  }
+}
+
+}  // namespace
+}  // namespace node

@@ -1,0 +1,151 @@
+"""A site that changes no setting destroys nothing that nobody has asked it to: on a full volume, in a release of the queue, in an
+export and in a full restore."""
+
+import contextlib
+import imaplib
+import json
+import os
+import pathlib
+import smtplib
+import sys
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from defaults.default_site import ADMIN, ANN, BOB, PASSWORD, DefaultSite, message
+from fixtures.full_volume import UNPACKED_SIZE, heavy_mail
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
+
+CAROL, DAVE = "carol@example.org", "dave@example.org"
+
+
+def append(site, account, *subjects):
+    with site.imap(account) as client:
+        for subject in subjects:
+            assert client.append("INBOX", None, None, message(subject).encode())[0] == "OK"
+
+
+def expunge_first(site, account):
+    with site.imap(account) as client:
+        client.select()
+        client.store("1", "+FLAGS", r"(\Deleted)")
+        assert client.expunge()[0] == "OK"
+
+
+def warnings_of(site):
+    return " ".join(row["text"] for row in site.call("status")["warnings"])
+
+
+class VolumeTest(unittest.TestCase):
+    def test_it_grows_as_far_as_its_file_system_allows(self):
+        site = self.enterContext(DefaultSite())
+        wait_until(lambda: site.call("status")["space"]["capacity_bytes"] > 256 << 20, "the first step")
+        space = site.call("status")["space"]
+        self.assertGreater(space["limit_bytes"], space["capacity_bytes"])
+
+    def test_a_full_one_defers_mail_tells_the_administrator_and_keeps_what_was_deleted(self):
+        # The limit stands for a full file system.
+        site = self.enterContext(DefaultSite({"volume.size_max": 0}))
+        append(site, ANN, "of the removed account")
+        site.run("user", "remove", ANN, "--yes")
+        append(site, BOB, "deleted before", "deleted afterwards")
+        expunge_first(site, BOB)
+
+        def is_full():
+            with site.imap(BOB) as client, contextlib.suppress(imaplib.IMAP4.error):
+                while client.append("INBOX", None, None, heavy_mail("large", UNPACKED_SIZE))[0] == "OK":
+                    pass
+            return site.call("status")["volume"]["space_level"] == "new_refused"
+
+        def letters():
+            return [mail for subject, mail in site.mails(account=ADMIN).items() if subject.endswith(" is full")]
+        wait_until(is_full, "a full volume", 120)
+        wait_until(letters, "the administrator's mail", 60)
+        for text in (letters()[0].get_payload(decode=True).decode(), warnings_of(site)):
+            self.assertIn("posthorn undelete purge", text)
+        with self.assertRaisesRegex(smtplib.SMTPException, r"\b45\d\b"):
+            site.receive(message("new"), BOB)
+        expunge_first(site, BOB)
+
+        def purge(days):
+            return json.loads(site.run("undelete", "purge", "--older-than", days, "--yes", "--json").stdout)
+        self.assertEqual(purge("1"), {"accounts": 0, "mails": 0})
+        self.assertEqual([row["address"] for row in site.call("user.removed")["accounts"]], [ANN])
+        self.assertEqual(purge("0"), {"accounts": 1, "mails": 2})
+
+
+class CommandsTest(unittest.TestCase):
+    def setUp(self):
+        self.site = self.enterContext(DefaultSite({"volume.size_max": 0}))
+        self.folder = pathlib.Path(self.site.folder)
+
+    def test_a_repeated_export_keeps_what_the_account_has_lost(self):
+        append(self.site, ANN, "lost", "kept")
+        for kind in ("maildir", "mbox"):
+            self.site.run("export", kind, ANN, self.folder / kind)
+        expunge_first(self.site, ANN)
+        for kind, reader in (("maildir", ADMIN), ("mbox", BOB)):
+            self.site.run("export", kind, ANN, self.folder / kind)
+            self.site.run("import", kind, reader, self.folder / kind)
+            self.assertLessEqual({"lost", "kept"}, self.site.mails(account=reader).keys(), kind)
+
+    def test_a_full_restore_stops_before_newer_mail(self):
+        site, backups = self.site, self.folder / "backups"
+        append(site, ANN, "older")
+        site.run("backup", backups)
+        append(site, ANN, "newer")
+        site.stop()
+        refused = site.run("restore", backups, check=False)
+        self.assertEqual(refused.returncode, 1)
+        self.assertRegex(refused.stderr, "has 1 message that .*--allow-newer-mail")
+        site.start()
+        self.assertCountEqual(site.mails(), ["older", "newer"])
+        site.stop()
+        site.run("restore", backups, "--allow-newer-mail")
+        site.start()
+        self.assertCountEqual(site.mails(), ["older"])
+
+    def test_a_full_restore_keeps_later_locks_erasures_and_holds_and_forgets_no_copy(self):
+        site, backups = self.site, self.folder / "backups"
+        for address in (CAROL, DAVE):
+            site.call("user.add", address=address, password=PASSWORD)
+        site.run("backup", backups)
+        site.run("user", "lock", ANN)
+        site.call("hold.add", name=BOB, reason="Case 17")
+        site.run("user", "erase", CAROL, "--yes")
+        site.run("user", "remove", DAVE, "--yes")
+        site.stop()
+        # The second one must not lose what the first has left for the node.
+        copies = [json.loads(site.run("restore", backups, "--allow-newer-mail", "--json").stdout)["kept"] for _ in range(2)]
+        site.start()
+
+        def locks():
+            return {row["address"]: row["locked"] for row in site.call("user.list")["accounts"]}
+        self.assertEqual([locks().get(address, True) for address in (ANN, BOB, CAROL, DAVE)], [True, False, True, True])
+        self.assertEqual([row["reason"] for row in site.call("hold.list")["holds"]], ["Case 17"])
+        wait_until(lambda: copies[0] in str(site.call("user.erasures")["erasures"]), "that the erasure names the copy", 60)
+        self.assertNotIn(CAROL, locks())
+        self.assertIn(copies[0], warnings_of(site))
+        for copy in copies:
+            pathlib.Path(copy).unlink()
+        wait_until(lambda: not site.call("user.erasures")["erasures"], "the end of the erasure")
+        self.assertNotIn("copy of the mail", warnings_of(site))
+
+
+class QueueTest(unittest.TestCase):
+    def test_a_release_of_all_leaves_the_quarantine(self):
+        site = self.enterContext(DefaultSite({"volume.size_max": 0}))
+        rules = pathlib.Path(site.folder, "rules")
+        rules.write_text("unwanted 60 Subject: unwanted\n")
+        site.stop()
+        config = pathlib.Path(site.config)
+        config.write_text(f'filter.rules = "{rules}"\n{config.read_text()}')
+        site.start()
+        site.receive(message("unwanted"))
+        site.run("queue", "hold", "--all")
+        self.assertIn("quarantined mail is left", site.run("queue", "release", "--all").stderr)
+        self.assertEqual(len(site.call("quarantine.list", address=ANN)["mails"]), 1)
+
+
+if __name__ == "__main__":
+    run_tests()
