@@ -45,6 +45,7 @@ base::Error NoRoomToGrow(const VolumeSpace& file) {
 
 VolumeGrowth::VolumeGrowth(Node::Parts* parts)
     : parts_(parts),
+      size_max_(parts->config.volume_size_max),
       lock_(parts->executor()),
       size_max_set_(parts->executor()),
       task_(parts->executor(), "volume growth") {

@@ -50,7 +50,7 @@ class VolumeGrowth {
   void NoteOutcome(const base::Result<>& outcome);
 
   Node::Parts* parts_;
-  std::uint64_t size_max_ = 0;
+  std::uint64_t size_max_;
   std::optional<VolumeSpace> file_;  // As last seen. Nothing: it is no file, or it does not grow by itself.
   base::SteadyTime next_inspection_{};
   std::optional<std::string> trouble_;
