@@ -14,11 +14,11 @@ class CutNodesTest : public cluster::member::ClusterTest {
  protected:
   // Begins a backup at node 1.
   base::Result<> ConnectAll() {
-    CutWorld world;
-    world.executor = context_.get_executor();
-    world.log = &mail_.log();
-    world.cluster = &nodes_[0]->cluster();
-    CutHost host(std::move(world));
+    CutHost host(CutWorld{.executor = context_.get_executor(),
+                          .log = &mail_.log(),
+                          .cluster = &nodes_[0]->cluster(),
+                          .replicas = {},
+                          .omitted_setting = {}});
     CutNodes nodes(&host);
     return async::RunTask(context_, nodes.Connect());
   }
