@@ -245,7 +245,7 @@ MailIntake::Step MailIntake::Filter() {
 // Such a list has nobody who could approve a post, and a refusal tells an honest member what to mend.
 std::optional<Refusal> MailIntake::CheckPoster() const {
   using filter::sender::PosterProof;
-  if (!transaction_.is_for_closed_list()) return std::nullopt;
+  if (!transaction_.is_for_closed_list() || !context_.client.account.empty()) return std::nullopt;
   const std::string head = body_->CopyHead().substr(body_->trace_bytes());
   const std::string_view header = std::string_view(head).substr(0, mail::HeaderSize(head));
   // Another From field could follow the part that is in memory.

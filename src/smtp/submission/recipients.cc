@@ -121,6 +121,23 @@ std::string ShardForCopy(const store::SiteTable& table, const Transaction& trans
   return std::ranges::any_of(recipients, is_own) ? std::string() : shard;
 }
 
+bool LeadsToClosedList(const routing::Expansion& expansion) {
+  return std::ranges::any_of(expansion.restrictions,
+                             [](const routing::Restriction& closed) { return !closed.list->takes_posts; });
+}
+
+// A closed list refuses an unverified post from outside after its text, and that reply is for all recipients. The
+// others must still get the mail, so they come in another transaction (RFC 5321 §4.5.3.1.10).
+std::optional<Refusal> KeepClosedListsApart(const SubmissionContext& context, const Transaction& transaction,
+                                            const routing::Expansion& expansion) {
+  if (!context.account.empty() || transaction.recipients().empty() || expansion.destinations.empty() ||
+      LeadsToClosedList(expansion) == transaction.is_for_closed_list())
+    return std::nullopt;
+  if (context.is_trusted() && !routing::Networks::Of(context.settings->gateways).Contains(context.client_ip))
+    return std::nullopt;
+  return Refusal{452, "4.5.3 A members-only list needs a mail of its own; send this one in another transaction"};
+}
+
 }  // namespace
 
 std::optional<Recipients::Added> Recipients::TryAdd(const RcptTo& rcpt) {
@@ -128,6 +145,7 @@ std::optional<Recipients::Added> Recipients::TryAdd(const RcptTo& rcpt) {
   if (transaction_->Reaches(settings()->recipients_max)) return Refuse(rcpt, {452, std::string(kTooManyRecipients)});
   std::optional<Resolution> resolution = ResolveAtOnce(rcpt);
   if (!resolution) return std::nullopt;
+  if (!resolution->refusal) resolution->refusal = KeepClosedListsApart(*context_, *transaction_, resolution->expansion);
   return resolution->refusal ? Refuse(rcpt, *std::move(resolution->refusal))
                              : Accept(rcpt, std::move(resolution->expansion));
 }
@@ -159,6 +177,8 @@ async::Task<Recipients::Added> Recipients::Add(const RcptTo* rcpt) {
   if (!co_await services()->mail->AwaitSiteRevision()) co_return Refuse(*rcpt, {451, std::string(kNotLookedUp)});
   if (IsForRelease(*rcpt)) co_return co_await AddRelease(rcpt);
   auto resolution = co_await gateway::DecideByCurrentTable(services()->mail, [&] { return Resolve(rcpt); });
+  if (resolution && !resolution->refusal)
+    resolution->refusal = KeepClosedListsApart(*context_, *transaction_, resolution->expansion);
   co_return co_await Conclude(rcpt, std::move(resolution));
 }
 
@@ -391,8 +411,7 @@ Recipients::Added Recipients::Accept(const RcptTo& rcpt, routing::Expansion expa
   if (!HasPlaceFor(expansion, original, sent_to, archives)) return Refuse(rcpt, {452, std::string(kTooManyRecipients)});
   transaction_->set_archives(std::move(archives));
   transaction_->CountRcpt();
-  const auto lacks_moderators = [](const routing::Restriction& closed) { return !closed.list->takes_posts; };
-  if (std::ranges::any_of(expansion.restrictions, lacks_moderators)) transaction_->NoteClosedList();
+  if (LeadsToClosedList(expansion)) transaction_->NoteClosedList();
   transaction_->CountOutsideSubscribers(routing::CountOutsideSubscribers(*services()->addresses, expansion));
   for (const routing::Destination& destination : expansion.destinations) {
     if (!IsNew(expansion, destination, *transaction_)) continue;

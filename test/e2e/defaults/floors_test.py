@@ -88,6 +88,18 @@ class ClosedLists(unittest.TestCase):
                 site.submit(message("Ours", ANN), BOARD)
                 wait_until(lambda: set(site.mails()) == {"Real", "Ours"} and site.far.accepted(lawyer) == 2, "the two true posts")
 
+    def test_a_refused_post_costs_no_other_recipient_the_mail(self):
+        lawyer = "lawyer@far.test"
+        with DefaultSite() as site:
+            site.run("list", "add", BOARD, ANN, lawyer, "--members-only")
+            site.receive(message("Unverified", lawyer), [BOB, BOARD], lawyer, STRANGER)
+            site.folder_of("Unverified", BOB)
+            site.receive(message("Verified", lawyer), [BOARD, BOB], lawyer)
+            site.submit(message("Ours", ANN), [BOARD, BOB])
+            wait_until(lambda: set(site.mails()) == {"Verified", "Ours"}, "the list has the two true posts")
+            self.assertEqual(site.folder_of("Ours", BOB), "INBOX")
+            self.assertNotIn("Verified", site.mails(account=BOB), "he was deferred to another transaction")
+
 
 class VirusScanner(unittest.TestCase):
     @unittest.skipUnless(has("clamd"), "no clamd; run scripts/peers/unpack-peers.sh")

@@ -5,7 +5,6 @@ import itertools
 import os
 import random
 import signal
-import subprocess
 import smtplib
 import sys
 import threading
@@ -181,7 +180,7 @@ class FiltersThatFail(unittest.TestCase):
 
     def test_that_hang_are_waited_for_side_by_side(self):
         with BadFilter("hangs", 0) as bad, Node(top=f'{self.config(bad, bad, wait=240)}\nfilter.clamd = "{bad.address}"') as node:
-            sender = threading.Thread(target=self.assertRaises, args=(subprocess.CalledProcessError, send, node, GOOD))
+            sender = threading.Thread(target=self.assertRaises, args=(smtplib.SMTPDataError, send, node, GOOD))
             sender.start()
             wait_until(lambda: len(bad.clients) == 3, "that all are asked before any has timed out", 50)
             for client in bad.clients:
