@@ -1570,6 +1570,7 @@ export interface QueueChange {
   under_hold?: number;
   warnings?: string[];
   waiting_posts?: number;
+  quarantined?: number;
   next?: string;
   missing?: number;
 }
