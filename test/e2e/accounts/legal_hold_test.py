@@ -193,10 +193,13 @@ class HoldTest(HoldCase):
                 count += 1
                 client.expunge()
         wait_until(is_reported, "the warning", 60)
-        self.assertEqual(self.found(), ["large"] * count)
+        self.assertEqual(self.found("--domain", "a.test"), ["large"] * count + ["not held"])
+        self.posthorn("undelete", "purge", "--older-than", "0", "--yes")
+        wait_until(lambda: not self.found("--account", ART), "the purge", 60)
+        self.assertEqual(self.found("--domain", "a.test"), ["large"] * count)
         self.lift(ANN)
         self.posthorn("undelete", "purge", "--older-than", "0", "--yes")
-        wait_until(lambda: not is_reported() and len(self.found()) < count, "room", 60)
+        wait_until(lambda: not is_reported() and not self.found("--domain", "a.test"), "room", 60)
 
 
 class SearchTest(HoldCase):
