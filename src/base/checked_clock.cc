@@ -57,14 +57,17 @@ class Timelines {
 
   void Restore(SavedClock saved) {
     const Duration gap = wall_ - saved.wall;
-    const Duration downtime = std::max(Duration(0), std::min(gap, Duration(saved.allowance_us)));
+    const Duration allowed = std::max(Duration(0), std::min(gap, Duration(saved.allowance_us)));
+    const bool is_jump = std::chrono::abs(gap - allowed) >= kJumpMin;
+    // A small excess counts too. Several would add up to a jump that moves older timestamps past newer ones.
+    const Duration downtime = is_jump ? allowed : std::max(allowed, gap);
     const Duration counted = Duration(saved.counted_us) + downtime;
     counted_at_start_ += counted - std::exchange(counted_, counted);
-    allowance_ = Duration(saved.allowance_us) - downtime;
+    allowance_ = Duration(saved.allowance_us) - allowed;
     origin_ = wall_ - counted_;
     timelines_ = std::move(saved.timelines);
     jump_ = {Duration(saved.jump_by_us), Duration(saved.jump_at_us), saved.may_be_downtime};
-    if (std::chrono::abs(gap - downtime) >= kJumpMin) {
+    if (is_jump) {
       Note(saved.wall + downtime, kUnsavedMax);
       NoteJump({.by = gap, .at = counted_, .may_be_downtime = gap > Duration(0)});
     }

@@ -107,6 +107,18 @@ TEST_F(CheckedClockTest, ExpiryResumesAfterALongDowntime) {
   EXPECT_EQ(EarliestPossibleNow(*checked_), now);
 }
 
+TEST_F(CheckedClockTest, ShortRestartsAfterALongDowntimeKeepTheOrderOfTimestamps) {
+  RunFor(days(30));
+  Restart(days(100));
+  const WallTime first = RunFor(seconds(1));
+  for (int start = 0; start < 10; ++start) {
+    Restart(seconds(25));
+    const WallTime later = RunFor(seconds(1));
+    EXPECT_EQ(CorrectedTime(*checked_, first), first) << start;
+    EXPECT_EQ(CorrectedTime(*checked_, later), later) << start;
+  }
+}
+
 TEST_F(CheckedClockTest, AMachineThatIsOffEveryNightIsBelieved) {
   const WallTime stamp = clock_.WallNow();
   for (int day = 0; day < 30; ++day) {
