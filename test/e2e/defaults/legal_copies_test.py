@@ -35,7 +35,7 @@ class HoldCopiesTest(unittest.TestCase):
         wait_until(lambda: not self.site.call("queue.list")["mails"], "an empty queue")
 
     def test_mail_that_no_client_saves_is_kept_with_its_bcc_and_hidden_from_the_user(self):
-        self.start()
+        self.start({"smtp.listen": [f"127.0.0.1:{free_port()}"]})  # sendmail takes the port from the configuration.
         self.site.call("user.quota", address=ANN, bytes_max=1)
         large = ("x" * 70 + "\r\n") * 40_000 + "The end.\r\n"
         self.site.submit(message("Prices", ANN, PARTNER, body=large), [PARTNER, RIVAL])
@@ -67,6 +67,7 @@ class HoldCopiesTest(unittest.TestCase):
     def test_mail_that_an_alias_leads_past_the_account_is_kept(self):
         aliases = self.enterContext(tempfile.NamedTemporaryFile("w"))
         print(f"ann: {HOME}", file=aliases, flush=True)
+        os.chmod(aliases.name, 0o644)
         self.start({"mail.alias_files": [aliases.name]})
         self.site.receive(message("Offer"))
         self.assertEqual(self.kept(), ["Offer"])
