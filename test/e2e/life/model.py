@@ -305,6 +305,7 @@ class Model:
         for account in self.accounts.values():
             if not account.is_held:
                 account.deleted.clear()
+                account.kept.clear()
                 account.deleted_objects.clear()
 
     def is_free(self, address):

@@ -45,7 +45,8 @@ def add_token(site: Site, bearer: str, name: str) -> None:
     if any(row["name"] == name for row in site.command("token.list")["tokens"]):
         site.command("token.revoke", name=name)
         raise NotYet("an earlier attempt has created the token, and its answer was lost")
-    site.tokens[name] = call_api(site.node, bearer, "POST", "/tokens", name=name, role="admin")["token"]
+    # A clock may jump by more than the year that a token lasts by default.
+    site.tokens[name] = call_api(site.node, bearer, "POST", "/tokens", name=name, role="admin", never_expires=True)["token"]
 
 
 def open_session(site: Site, administrator: str, user: str) -> None:

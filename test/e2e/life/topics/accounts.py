@@ -53,7 +53,7 @@ def erase(life):
     require(not account.is_held)
     del life.model.removals[account.id]
     others = [*life.model.accounts.values(), *(removal.account for removal in life.model.removals.values())]
-    kept = {mail for other in others for mail in [*other.mails, *other.deleted, *other.withdrawn, *other.uploads]}
+    kept = {mail for other in others for mail in [*other.mails, *other.deleted, *other.kept, *other.withdrawn, *other.uploads]}
     kept |= set(life.model.outgoing)
     # Released spam may still be in the queue for a recipient that was removed.
     private = [mail for mail in account.mails | account.deleted | account.withdrawn if mail not in kept and kind_of(mail) != "spam"]

@@ -13,7 +13,6 @@ def place_hold(life: Life) -> None:
     require(sum(account.is_held for account in life.model.accounts.values()) < 2)
     account = life.one_of(account for account in life.model.accounts.values() if not account.is_held)
     account.is_held = True
-    account.kept.clear()  # Those of an earlier hold may have expired.
     life.step(Call(Site.command, "hold.add", name=account.address, reason="Case 17"))
 
 

@@ -73,6 +73,7 @@ def sieve_into_shared_folder(life):
     life.step(Call(put_script, user.address, f'fileinto "{owner.path_for(user, folder)}"'))
     mail = life.new_name("news")
     owner.store(mail, Copy(folder))
+    user.kept += [mail] * user.is_held
     life.step(Call(send, "smtp", mail, [user.address]))
     user.script = Script()
     life.step(Call(put_script, user.address, "keep"))
