@@ -65,6 +65,7 @@ class Life:
         self.nodes = range(1, node_count + 1)
         self.model = Model()
         self.impaired = []  # These nodes may be dead, cut off or paused.
+        self.has_clock_jumped = False
         self.zones = dict.fromkeys(self.nodes, "")
         self.target = TargetModel()
         self.names_used = 0

@@ -52,6 +52,7 @@ def recover_node(life):
 @operation()
 def clock_jump(life):
     ensure_health(life)
+    life.has_clock_jumped = True
     numbers = life.one_of([list(life.nodes), [life.one_of(life.nodes)]])
     life.step(Call(set_clocks, numbers, life.one_of(["+400d", "+400d", "-400d", "+2h", "-2h", "+200d"])), *some_mail(life))
 

@@ -81,6 +81,7 @@ def jmap_send(life):
 @operation()
 def jmap_send_later_across_a_kill(life):
     """The kill comes at about the time when the mail is due. It must arrive once."""
+    require(not life.has_clock_jumped)  # After a jump, the downtime may not count, and the mail is late by as much.
     ensure_health(life)
     user, mail, recipients = draft(life)
     life.model.accept(mail, recipients, user)
