@@ -180,6 +180,7 @@ class Model:
     browsers: dict[str, str] = field(default_factory=dict)  # The id of the user who has logged in to the webmail, and not out.
     undisturbed_browsers: set[str] = field(default_factory=set)  # Nothing has happened to their users that may end a session.
     backup_warnings: set[str] = field(default_factory=set)  # The problems of `backup status` that are warnings.
+    restores: int = 0  # Of the whole site, in the life so far.
     hoarder: str | None = None  # The volumes are full while this address has an account, which is not among `accounts`.
 
     def __repr__(self):

@@ -98,7 +98,15 @@ def plan_restore(life, run, disks):
         life.model.carry_over(replaced)
     life.model.retired = known + life.model.retired
     life.target.restore(run)
-    life.step(Call(go_back_to, run.name, disks, is_chosen))
+    life.model.restores = replaced.restores + 1
+    forgetting = [Call(forget_sync_states)] * (run.saved.restores < replaced.restores)
+    life.step(Call(go_back_to, run.name, disks, is_chosen), *forgetting)
+
+
+def forget_sync_states(site):
+    """A restore that undoes another within minutes may repeat its era (docs/design/storage.md, "UIDs after a restore")."""
+    site.dav_copies.clear()
+    site.jmap_copies.clear()
 
 
 def report_of(site, node, words, codes):
