@@ -119,6 +119,9 @@ class SingleNodeCutTest(BackupCase):
                 return bool(stream.read_states(cut))
             return False
 
+        # Only mail that is not kept for undelete frees the space for which a cut gives way.
+        self.node.change_config("dev = true", "dev = true\nundelete.keep_days = 0")
+        self.node.run("reload")
         fill_volume(self.node, ALICE)
         with log_in(self.node, ALICE) as client:
             messages = int(client.select("INBOX")[1][0])
