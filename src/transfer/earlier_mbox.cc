@@ -7,6 +7,8 @@ namespace transfer {
 base::Result<EarlierMbox> EarlierMbox::Open(const std::string& path, std::uint32_t uid_validity) {
   MboxSourceOptions options;
   options.path = path;
+  // Only an INBOX is read with its UIDLs. Lost mail needs none, and a mail that has come back may have the same one.
+  options.mailbox = "earlier";
   ASSIGN_OR_RETURN(MboxSource source, MboxSource::Open(std::move(options)));
   ASSIGN_OR_RETURN(const std::vector<SourceFolder> folders, source.Folders());
   ASSIGN_OR_RETURN(std::vector<SourceMail> mails, source.Mails(folders.front()));
@@ -15,10 +17,7 @@ base::Result<EarlierMbox> EarlierMbox::Open(const std::string& path, std::uint32
   EarlierMbox earlier(std::move(source), folders.front());
   std::vector<SourceMail> without_uids;
   for (SourceMail& mail : mails) {
-    if (folders.front().uid_validity != uid_validity) {
-      mail.uid = 0;
-      mail.uidl.clear();
-    }
+    if (folders.front().uid_validity != uid_validity) mail.uid = 0;
     if (mail.uid == 0) without_uids.push_back(mail);
     if (mail.uid != 0) earlier.left_.push_back(mail);
   }

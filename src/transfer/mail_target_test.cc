@@ -61,7 +61,7 @@ class RepeatedExport : public testing::TestWithParam<Kind> {
                                  .flags = {"\\Seen"},
                                  .date_us = 1'700'000'000'000'000 + uid * 1'000'000,
                                  .size_bytes = Text(name, uid).size(),
-                                 .uidl = {}});
+                                 .uidl = uidl_});
       }
       EXPECT_TRUE(target->Begin(mailbox).has_value());
       for (const TargetMail& mail : mailbox.mails) {
@@ -105,6 +105,7 @@ class RepeatedExport : public testing::TestWithParam<Kind> {
   std::string path_;
   std::uint32_t first_uid_validity_ = 5;
   std::uint32_t uid_next_ = 100;
+  std::string uidl_;
   std::vector<std::string> faults_;
 };
 
@@ -138,6 +139,12 @@ TEST_P(RepeatedExport, KeepsTheMailOfAFormerMailboxOfTheSameName) {
   for (std::size_t at = 0; (at = all.find("Subject: INBOX ", at)) != std::string::npos; ++at) subjects += all[at + 15];
   std::ranges::sort(subjects);
   EXPECT_EQ(subjects, "1223");
+}
+
+TEST_P(RepeatedExport, GoesOnAfterAMailHasComeBackWithItsUidl) {
+  uidl_ = "imported";
+  for (const std::uint32_t uid : {1, 2, 3}) EXPECT_EQ(Export({{"INBOX", {uid}}}), 1u);
+  EXPECT_EQ(faults_, std::vector<std::string>{});
 }
 
 TEST_P(RepeatedExport, OfSomeMailboxesLeavesTheOthers) {
