@@ -43,9 +43,7 @@ async::Task<void> MailSpaceShortages(Node::Parts* parts) {
   bool has_failed = false;
   for (;;) {
     co_await async::Sleep(kShortageCheckedEvery);
-    const mffs::VolumeStatus volume = parts->volume->Status();
-    const VolumeGrowth& growth = *parts->volume_growth;
-    const SpaceShortage shortage = ShortageOf(volume.space_level, growth.trouble() ? volume.space : growth.Largest());
+    const SpaceShortage shortage = ShortageOf(parts->volume->Status().space_level, parts->volume_growth->Largest());
     const base::SteadyTime now = parts->world.clock->SteadyNow();
     if (!alarm.IsDue(shortage, now)) continue;
     const base::Result<> mailed = co_await MailShortage(parts, shortage);

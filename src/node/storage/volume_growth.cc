@@ -88,7 +88,11 @@ admin::Answer VolumeGrowth::GrowByCommand(admin::op::VolumeGrow request) {
 
 GrowthPlan VolumeGrowth::Plan() const {
   const mffs::SpaceStatus volume = parts_->volume->Status().space;
-  return file_ ? PlanGrowth(volume, *file_, size_max_) : GrowthPlan{.largest = volume};
+  if (!file_) return {.largest = volume};
+  GrowthPlan plan = PlanGrowth(volume, *file_, size_max_);
+  // A quota or a limit on file sizes can stop it although the file system has room. A cluster must not count on that.
+  if (trouble_) plan.largest = volume;
+  return plan;
 }
 
 async::Task<void> VolumeGrowth::Run() {
