@@ -72,18 +72,22 @@ admin::Answer RemovalExpiry::PurgeEarly(admin::op::UndeletePurge request) {
   const std::chrono::days age(request.older_than_days);
   ASSIGN_OR_CO_RETURN(const Rows rows, co_await accounts::ListAllRows<Removal>(site_->mail));
   std::uint64_t purged = 0;
+  Result<> all_purged;
   for (const auto& [key, row] : rows) {
     if (purged == kAccountsPerCall) break;
     if (!MayPurge(key, row, age)) continue;
-    const Result<> done = co_await Purge(key, request.caller());
-    if (accounts::IsNotFound(done)) continue;
-    CO_RETURN_IF_ERROR(done);
+    if (Result<> done = co_await Purge(key, request.caller()); !done) {
+      if (!accounts::IsNotFound(done)) all_purged = std::move(done);
+      continue;
+    }
     base::LogInfo("removed_account_purged_early", {{"account", row.address}});
     purged += 1;
   }
   ASSIGN_OR_CO_RETURN(const store::Usage mail, co_await node_->retention->deleted()->Purge(age, kBytesPerCall));
-  co_return boost::json::object{
-      {"accounts", purged}, {"mails", mail.mails}, {"more", purged == kAccountsPerCall || mail.bytes >= kBytesPerCall}};
+  const bool has_more = purged == kAccountsPerCall || mail.bytes >= kBytesPerCall;
+  // An account that cannot be purged must not keep the rest from making room.
+  if (!has_more) CO_RETURN_IF_ERROR(all_purged);
+  co_return boost::json::object{{"accounts", purged}, {"mails", mail.mails}, {"more", has_more}};
 }
 
 // The purge checks for a legal hold itself. This only keeps its refusals out of the audit log.
