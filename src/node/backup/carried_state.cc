@@ -37,11 +37,13 @@ void CarriedState::AddRow(const store::AccountValue& row) {
   if (DecodeRowOfKind<LegalHold>(row)) holds.emplace_back(row.name.substr(LegalHold::kName.size()), row.bytes);
   if (const auto tombstone = DecodeRowOfKind<Tombstone>(row)) {
     locked.push_back(accounts::AccountOfKey(row.name.substr(Tombstone::kName.size())));
-    if (tombstone->is_erased) erased.push_back(locked.back());
+    if (tombstone->is_erased) erased.emplace_back(locked.back(), tombstone->inbox_uid_validity);
   }
-  if (const auto erasure = DecodeRowOfKind<ErasureRow>(row); erasure && erasure->account != store::AccountId()) {
+  // An erasure that has removed its account has left a tombstone, which says more.
+  const auto erasure = DecodeRowOfKind<ErasureRow>(row);
+  if (erasure && !erasure->is_removed() && erasure->account != store::AccountId()) {
     locked.push_back(erasure->account);
-    erased.push_back(erasure->account);
+    erased.emplace_back(erasure->account, 0);
   }
 }
 

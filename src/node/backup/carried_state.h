@@ -19,10 +19,11 @@ namespace node {
 struct CarriedState {
   static constexpr std::uint8_t kRecordVersion = 1;
 
-  std::string site{};                                        // As SiteId. Empty: the volume had none.
+  std::string site{};                                        // As SiteId, or the id of a segment backup's volume.
   std::vector<store::AccountId> locked{};                    // Also the removed, purged and erased accounts.
-  std::vector<store::AccountId> erased{};                    // Also those whose erasure was under way.
   std::vector<std::pair<std::string, std::string>> holds{};  // The key and the bytes of each accounts::LegalHold.
+  // Also those whose erasure was under way. Each has the UIDVALIDITY of its INBOX, or 0 if that is not known.
+  std::vector<std::pair<store::AccountId, std::uint32_t>> erased{};
 
   // Takes what a row of the replaced volume's site table says.
   void AddRow(const store::AccountValue& row);

@@ -25,14 +25,15 @@ TEST(CarriedState, TakesHoldsPurgesAndErasuresFromTheSiteTableAndSurvivesItsFile
         accounts::PutRow("@x.test", accounts::LegalHold{.name = "x.test"}),
         accounts::PutRow(accounts::KeyOf(AccountId(1)), accounts::HoldOrigins()),
         accounts::PutRow(accounts::KeyOf(AccountId(2)), accounts::Tombstone()),
-        accounts::PutRow(accounts::KeyOf(AccountId(3)), accounts::Tombstone{.is_erased = true}),
+        accounts::PutRow(accounts::KeyOf(AccountId(3)),
+                         accounts::Tombstone{.inbox_uid_validity = 7, .is_erased = true}),
         accounts::PutRow("under way", ErasureRow{.account = AccountId(4)})}) {
     state.AddRow({.name = row.name, .bytes = row.bytes.value_or("")});
   }
   EXPECT_EQ(state.site, "ours");
   EXPECT_THAT(state.holds, ElementsAre(testing::Pair("@x.test", testing::_)));
   EXPECT_THAT(state.locked, ElementsAre(AccountId(2), AccountId(3), AccountId(4)));
-  EXPECT_THAT(state.erased, ElementsAre(AccountId(3), AccountId(4)));
+  EXPECT_THAT(state.erased, ElementsAre(testing::Pair(AccountId(3), 7U), testing::Pair(AccountId(4), 0U)));
 
   const store::TestFolder folder;
   NodeConfig config;

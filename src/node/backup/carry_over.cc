@@ -1,6 +1,7 @@
 #include "node/backup/carry_over.h"
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <utility>
 
@@ -13,6 +14,7 @@
 #include "node/accounts/account_service.h"
 #include "node/backup/carried_state.h"
 #include "node/node_parts.h"
+#include "store/names.h"
 
 namespace node {
 namespace {
@@ -49,12 +51,16 @@ Task<Result<>> CarryOverLock(Node::Parts* parts, store::AccountId id) {
 }
 
 // Errors: the same, and those by which `user erase` refuses.
-Task<Result<>> CarryOverErasure(Node::Parts* parts, store::AccountId id) {
+Task<Result<>> CarryOverErasure(Node::Parts* parts, store::AccountId id, std::uint32_t inbox_uid_validity) {
   const store::SiteTable& table = parts->mail->site_table();
   const Result<store::Account> account = co_await parts->mail->FindAccount(id);
   if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
   boost::json::object request;
   if (account) {
+    // Two restores of one backup give the same ids to the accounts that are created after them.
+    ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await parts->mail->FindMailbox(id, std::string(store::kInbox)));
+    if (inbox_uid_validity != 0 && inbox.uid_validity != inbox_uid_validity)
+      co_return base::Error(base::Errc::kExists, account->address + " has its id, but may be another account");
     request["address"] = accounts::OwnAddressOf(table, *account);
     if (request["address"].as_string() != account->address) {
       request["removed"] = true;
@@ -78,8 +84,8 @@ Task<Result<>> CarryOverErasure(Node::Parts* parts, store::AccountId id) {
 
 Task<Result<>> CarryOverErasures(Node::Parts* parts) {
   ASSIGN_OR_CO_RETURN(const CarriedState state, co_await LoadCarriedState(parts));
-  for (const store::AccountId id : state.erased) {
-    const Result<> begun = co_await CarryOverErasure(parts, id);
+  for (const auto& [id, inbox_uid_validity] : state.erased) {
+    const Result<> begun = co_await CarryOverErasure(parts, id, inbox_uid_validity);
     if (begun || accounts::IsNotFound(begun)) continue;
     // A refusal is final: lifting a hold, perhaps years later, must not erase anybody.
     const base::Errc code = begun.error().code();

@@ -2,12 +2,14 @@
 export and in a full restore."""
 
 import contextlib
+import fcntl
 import imaplib
 import json
 import os
 import pathlib
 import smtplib
 import sys
+import time
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -130,6 +132,41 @@ class CommandsTest(unittest.TestCase):
             pathlib.Path(copy).unlink()
         wait_until(lambda: not site.call("user.erasures")["erasures"], "the end of the erasure")
         self.assertNotIn("copy of the mail", warnings_of(site))
+
+    def test_a_full_restore_keeps_the_locks_of_a_volume_that_has_to_make_room_for_it(self):
+        site, backups, volume = self.site, self.folder / "backups", self.folder / "volume.mffs"
+        site.run("backup", backups)
+        site.run("user", "lock", ANN)
+        site.stop()
+        restore = ("restore", backups, "--allow-newer-mail")
+        with volume.open("rb") as in_use:
+            fcntl.flock(in_use, fcntl.LOCK_EX)
+            self.assertIn("stop the node first", site.run(*restore, check=False).stderr)
+        self.assertIn(f"move {volume} elsewhere", site.run(*restore, "--volume-size", "1000TiB", check=False).stderr)
+        volume.unlink()
+        site.run(*restore)
+        site.start()
+        self.assertEqual([row["address"] for row in site.call("user.list")["accounts"] if row["locked"]], [ANN])
+
+    def test_a_full_restore_erases_no_other_account_that_has_got_the_same_id(self):
+        site, first, second = self.site, self.folder / "first", self.folder / "second"
+
+        def restore(backups):
+            site.stop()
+            pathlib.Path(json.loads(site.run("restore", backups, "--allow-newer-mail", "--json").stdout)["kept"]).unlink()
+            site.start()
+        site.run("backup", first)
+        restore(first)
+        site.call("user.add", address=CAROL, password=PASSWORD)
+        created = time.time()
+        site.run("backup", second)
+        wait_until(lambda: time.time() > created + 2, "the second that gives the next account another UIDVALIDITY")
+        restore(first)
+        site.call("user.add", address=CAROL, password=PASSWORD)
+        site.run("user", "erase", CAROL, "--yes")
+        restore(second)
+        wait_until(lambda: not (self.folder / "carried-state").exists(), "that the node has taken the state over")
+        self.assertIn(CAROL, [row["address"] for row in site.call("user.list")["accounts"]])
 
 
 class QueueTest(unittest.TestCase):

@@ -42,8 +42,8 @@ Result<> SurveyAccess(const store::SalvagedIndex& index, node::CarriedState* sta
   return {};
 }
 
-Result<> SurveyMail(salvage::MailState* volume, const BackupReach& reach, VolumeSurvey* survey) {
-  ASSIGN_OR_RETURN(UidNexts uid_nexts, reach.read_uid_nexts ? reach.read_uid_nexts() : UidNexts());
+Result<> SurveyMail(salvage::MailState* volume, const BackupReach& reach, const UidNexts& uid_nexts,
+                    VolumeSurvey* survey) {
   const auto count = [survey](bool is_newer) {
     survey->mails += 1;
     survey->newer_mails += is_newer ? 1 : 0;
@@ -53,7 +53,9 @@ Result<> SurveyMail(salvage::MailState* volume, const BackupReach& reach, Volume
     ASSIGN_OR_RETURN(const std::optional<store::SalvagedMessage> message, volume->mailboxes().Next());
     if (!message) break;
     const auto mailbox = store::MakeId<store::MailboxId>(message->partition, message->mailbox);
-    count(reach.read_uid_nexts ? message->uid >= uid_nexts[mailbox] : message->internal_date > reach.time);
+    const auto saved = uid_nexts.find({mailbox, message->uid_validity});
+    const bool has_later_uid = saved == uid_nexts.end() || message->uid >= saved->second;
+    count(reach.read_uid_nexts ? has_later_uid : message->internal_date > reach.time);
   }
   const salvage::QueueReplay& queues = volume->queues();
   for (auto mail = queues.Next({}, {}); mail; mail = queues.Next(mail->first, mail->second.index))
@@ -62,7 +64,7 @@ Result<> SurveyMail(salvage::MailState* volume, const BackupReach& reach, Volume
 }
 
 Result<VolumeSurvey> SurveyVolume(const Invocation& invocation, bool is_quiet, const node::NodeConfig& config,
-                                  const BackupReach& reach) {
+                                  const BackupReach& reach, const UidNexts& uid_nexts) {
   const node::ScratchFolder scratch(config.data_folder);
   ProgressBar bar(invocation, is_quiet);
   VolumeSurvey survey;
@@ -72,7 +74,7 @@ Result<VolumeSurvey> SurveyVolume(const Invocation& invocation, bool is_quiet, c
   };
   options.inspect = [&](salvage::MailState* state) -> Result<> {
     RETURN_IF_ERROR(SurveyAccess(state->mailboxes(), &survey.state));
-    return SurveyMail(state, reach, &survey);
+    return SurveyMail(state, reach, uid_nexts, &survey);
   };
   mffs::Findings findings(0);
   const auto check = [&](mffs::BlockDevice* device) { return salvage::CheckMail(device, options, &findings); };
@@ -81,11 +83,33 @@ Result<VolumeSurvey> SurveyVolume(const Invocation& invocation, bool is_quiet, c
   return survey;
 }
 
-// An earlier restore may have left its state to a node that has not run since, or have failed on a block device.
+// Returns an empty survey if there is no volume, or if the restore may go on without reading it.
+Result<VolumeSurvey> SurveyIfReadable(const Invocation& invocation, const RestoreOptions& options,
+                                      const node::NodeConfig& config, const BackupReach& reach) {
+  const std::string path = config.VolumePath();
+  std::error_code unknown;
+  if (!std::filesystem::exists(path, unknown)) return VolumeSurvey();
+  // Before the survey, so that an error of the backup's target is never taken for one of the volume.
+  const bool needs_uids = reach.read_uid_nexts && !options.allows_newer_mail;
+  ASSIGN_OR_RETURN(const UidNexts uid_nexts, needs_uids ? reach.read_uid_nexts() : UidNexts());
+  Result<VolumeSurvey> survey = SurveyVolume(invocation, options.is_quiet, config, reach, uid_nexts);
+  if (survey || survey.error().code() == Errc::kBusy) return survey;
+  const std::string why = survey.error().message();
+  if (survey.error().code() != Errc::kCorrupt && !options.allows_newer_mail) {
+    return Error(survey.error().code(),
+                 fmt::format("{} may have mail that the backup lacks, but cannot be read: {}; to "
+                             "replace it all the same, add --allow-newer-mail",
+                             path, why));
+  }
+  invocation.Warn(fmt::format("posthorn: no locks, erasures or legal holds can be read from {}: {}\n", path, why));
+  return VolumeSurvey();
+}
+
+// An earlier restore may have left its state to a node that has not run since, or have failed.
 void AddWaitingState(const node::NodeConfig& config, const std::string& site,
                      std::optional<node::CarriedState>* state) {
   const Result<node::CarriedState> waiting = node::ReadCarriedState(config);
-  if (!waiting || (!*state && (site.empty() || waiting->site != site))) return;
+  if (!waiting || (!*state && waiting->site != site)) return;
   node::CarriedState& all = *state ? **state : state->emplace(node::CarriedState{.site = site});
   all.locked.insert(all.locked.end(), waiting->locked.begin(), waiting->locked.end());
   all.erased.insert(all.erased.end(), waiting->erased.begin(), waiting->erased.end());
@@ -99,8 +123,10 @@ Result<UidNexts> ReadUidNexts(backup::Repository* repository, const backup::Mani
   for (const backup::SavedPartition& partition : manifest->partitions) {
     if (partition.is_queue()) continue;
     const auto note = [&](const backup::Row& row) {
-      if (store::MailboxRow mailbox; row.key.size() == backup::kRowNumberEnd && mailbox.DecodeFrom(row.value))
-        uid_nexts[store::MakeId<store::MailboxId>(partition.id, backup::NumberOfRow(row))] = mailbox.uid_next;
+      if (store::MailboxRow mailbox; row.key.size() == backup::kRowNumberEnd && mailbox.DecodeFrom(row.value)) {
+        const auto id = store::MakeId<store::MailboxId>(partition.id, backup::NumberOfRow(row));
+        uid_nexts[{id, mailbox.uid_validity}] = mailbox.uid_next;
+      }
       return Result<>();
     };
     const std::string prefix(1, static_cast<char>(store::RowKind::kMailbox));
@@ -113,29 +139,20 @@ Result<std::optional<node::CarriedState>> ReviewReplacedVolume(const Invocation&
                                                                const RestoreOptions& options,
                                                                const node::NodeConfig& config,
                                                                const BackupReach& reach) {
-  const std::string path = config.VolumePath();
-  std::error_code unknown;
-  Result<VolumeSurvey> survey = std::filesystem::exists(path, unknown)
-                                    ? SurveyVolume(invocation, options.is_quiet, config, reach)
-                                    : VolumeSurvey();
-  if (!survey && (survey.error().code() == Errc::kCorrupt || options.allows_newer_mail)) survey = VolumeSurvey();
-  if (!survey) {
-    return Error(survey.error().code(),
-                 fmt::format("{} may have mail that the backup lacks, but cannot be read: {}; to "
-                             "replace it all the same, add --allow-newer-mail",
-                             path, survey.error().message()));
-  }
-  const std::uint64_t newer = survey->is_of_site ? survey->newer_mails : survey->mails;
+  ASSIGN_OR_RETURN(VolumeSurvey survey, SurveyIfReadable(invocation, options, config, reach));
+  const std::uint64_t newer = survey.is_of_site ? survey.newer_mails : survey.mails;
   if (newer > 0 && !options.allows_newer_mail) {
     return Error(Errc::kExists,
                  fmt::format("{} has {} that came or moved after the backup, so it was not replaced. `posthorn restore "
                              "--account` adds what is missing to the running site. To replace it all the same, save "
                              "that mail with `posthorn mffs rescue`, and add --allow-newer-mail",
-                             path, base::Counted(newer, "message")));
+                             config.VolumePath(), base::Counted(newer, "message")));
   }
   std::optional<node::CarriedState> carried;
-  if (survey->is_of_site) carried = std::move(survey->state);
-  AddWaitingState(config, reach.site, &carried);
+  if (survey.is_of_site) carried = std::move(survey.state);
+  const std::string site = reach.volume ? mffs::ToString(*reach.volume) : reach.site;
+  if (carried) carried->site = site;
+  AddWaitingState(config, site, &carried);
   if (carried && options.confirms_erased) carried->erased.clear();
   return carried;
 }

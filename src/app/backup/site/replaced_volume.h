@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "app/backup/restore_options.h"
 #include "app/cli/invocation.h"
@@ -18,7 +19,8 @@
 
 namespace app {
 
-using UidNexts = std::map<store::MailboxId, std::uint32_t>;
+// The UIDNEXT of each mailbox, by its id and its UIDVALIDITY. The id alone may be given again after a restore.
+using UidNexts = std::map<std::pair<store::MailboxId, std::uint32_t>, std::uint32_t>;
 
 // How far a backup reaches.
 struct BackupReach {
@@ -34,7 +36,8 @@ base::Result<UidNexts> ReadUidNexts(backup::Repository* repository, const backup
 
 // Reads the whole volume, and changes nothing. Returns what the node must carry over from it, or nothing if there is
 // no readable volume of this site. Blocks.
-// Errors, unless the options allow newer mail: kExists (it has some), and those that keep it from being read.
+// Errors: kBusy (a node has it open). Unless the options allow newer mail: kExists (it has some), and those that keep
+// it or the backup from being read.
 base::Result<std::optional<node::CarriedState>> ReviewReplacedVolume(const Invocation& invocation,
                                                                      const RestoreOptions& options,
                                                                      const node::NodeConfig& config,

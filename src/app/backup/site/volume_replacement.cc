@@ -29,6 +29,18 @@ Result<> LeaveCarriedState(const node::NodeConfig& config, const std::optional<n
   return carried ? node::WriteCarriedState(config, *carried) : node::RemoveCarriedState(config);
 }
 
+// A volume that has grown may leave no room for a second one. Its state must then outlive its removal by the operator.
+Error ExplainFailedReservation(const node::NodeConfig& config, const std::optional<node::CarriedState>& carried,
+                               Error error) {
+  std::error_code unknown;
+  if (error.code() != Errc::kNoSpace || !fs::exists(config.VolumePath(), unknown)) return error;
+  const bool is_noted = carried && node::WriteCarriedState(config, *carried) && GiveToNode(config, {});
+  return {Errc::kNoSpace,
+          fmt::format("{}. Or move {} elsewhere, run this again, and then delete it, because no erasure reaches it{}",
+                      error.message(), config.VolumePath(),
+                      is_noted ? "; its locks, erasures and legal holds have been saved" : "")};
+}
+
 // Removes what describes the volume that is being replaced.
 void ForgetOldVolume(const node::NodeConfig& config) {
   std::error_code failed;
@@ -69,7 +81,8 @@ Result<std::string> ReplaceVolume(const node::NodeConfig& config, std::uint64_t 
   const std::string unfinished = path + std::string(node::kRestoringSuffix);
   fs::create_directories(fs::path(path).parent_path(), failed);
   fs::remove(unfinished, failed);
-  RETURN_IF_ERROR(mffs::PreallocateFile(unfinished, bytes, {}));
+  if (auto reserved = mffs::PreallocateFile(unfinished, bytes, {}); !reserved)
+    return ExplainFailedReservation(config, carried, std::move(reserved).error());
   if (auto written = write(unfinished); !written) {
     fs::remove(unfinished, failed);
     return std::move(written).error();
