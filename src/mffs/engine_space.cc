@@ -136,7 +136,7 @@ base::Result<> Volume::Engine::Admit(Stream stream, std::uint64_t bytes, Need ne
   if (KeepsShare(stream, bytes, need) && has_segment) return {};
   return base::Error(
       base::Errc::kNoSpace,
-      fmt::format("{} has no space for stream {}: {} of {} bytes are live, {} segments can be taken; remove mail, or "
+      fmt::format("{} has no space for stream {}: {} of {} bytes are live, {} segments can be taken; purge mail, or "
                   "make the volume larger with `posthorn mffs grow`",
                   device_->name(), ToString(stream), table_.live_bytes(), geometry_.CapacityBytes(), available));
 }

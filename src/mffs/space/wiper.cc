@@ -42,7 +42,7 @@ class SegmentHold {
 base::Error WipeIsStuck(std::size_t segments, bool lacks_space) {
   if (lacks_space) {
     return {base::Errc::kNoSpace,
-            fmt::format("the volume is too full to overwrite {} of its segments; remove mail, or make the volume "
+            fmt::format("the volume is too full to overwrite {} of its segments; purge mail, or make the volume "
                         "larger with `posthorn mffs grow`",
                         segments)};
   }
