@@ -225,7 +225,7 @@ void ExpectOnlyThisNo(const std::vector<Heard>& heard, const std::string& no) {
 void NodeFullDisk::ExpectTheFullDiskIsTold() {
   const std::string ready = Readyz();
   EXPECT_TRUE(ready.starts_with("HTTP/1.1 503")) << ready;
-  EXPECT_THAT(ready, HasSubstr("the volume is full"));
+  EXPECT_THAT(ready, HasSubstr("purge mail"));
   EXPECT_TRUE(HttpGet(rig_->port("http"), "/healthz").starts_with("HTTP/1.1 200"));
   EXPECT_EQ(Metric("posthorn_volume_refuses{mail=\"suspect\"}"), 1);
   EXPECT_EQ(Metric("posthorn_volume_refuses{mail=\"all\"}"), 1);

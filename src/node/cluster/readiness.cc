@@ -92,7 +92,7 @@ std::optional<std::string> WhyStorageIsNotReady(const Node::Parts& parts) {
   const auto admitted = parts.log->Admit(mffs::Stream::kTransit, 0);
   if (!admitted) return admitted.error().message();
   if (status.space_level == mffs::SpaceLevel::kNewRefused) {
-    return fmt::format("the volume is full: {} of {} bytes are in use, and new mail is refused; see `posthorn status`",
+    return fmt::format("the volume is full: {} of {} bytes are in use, and new mail is refused; purge mail",
                        status.space.live_bytes, status.space.capacity_bytes);
   }
   return std::nullopt;
