@@ -497,14 +497,15 @@ class ClusterTest(ClusterCase):
         home = form(nodes)
         watched, victim = self.without(nodes, home)
 
-        def await_status(*texts):
-            for text in texts:
-                wait_until(lambda text=text: text in watched.run("cluster", "status", check=False).stdout, f"'{text}'", PATIENCE)
-        await_status("coordinator", "room", "260 of 260")
+        def await_status(*patterns):
+            for pattern in patterns:
+                wait_until(lambda one=pattern: re.search(one, watched.run("cluster", "status", check=False).stdout), pattern, PATIENCE)
+        row = rf"node{victim.number}.example.test +\S+ +room"
+        await_status(r"node \d is the coordinator", f"{row} +active +100 +260 +260 ")
         self.kill(victim, [home, watched])
         self.edit(home, "[mail]", '[mail]\nrelay_domains = ["far.test"]')
         home.run("reload")
-        await_status("unreachable for", "Mail is safe on two nodes", f"node{victim.number}.example.test", "mail.relay_domains")
+        await_status(f"{row} .* unreachable for", "Mail is safe on two nodes", "warning: .*mail.relay_domains")
 
     @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
     def test_nodes_are_upgraded_one_at_a_time_while_clients_go_on(self):
