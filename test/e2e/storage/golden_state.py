@@ -58,7 +58,7 @@ def values_of(node, accounts):
     values = {}
     for account, name in names:
         if not name.startswith(left_out):
-            values.setdefault(account, {})[name] = rows(node, "user", "values", account, "--get", name)[0]
+            values.setdefault(account, {})[name] = without(rows(node, "user", "values", account, "--get", name), "preview")[0]
     return values
 
 

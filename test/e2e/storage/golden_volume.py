@@ -577,7 +577,11 @@ def write_volume(name, node, before_kill=None):
 def expected_of(name):
     """What write_volume has seen."""
     with open(os.path.join(GOLDEN, source_of(name), "expected.json")) as file:
-        return json.load(file)
+        state = json.load(file)
+    for values in state.get("values", {}).values():
+        for value in values.values():
+            value.pop("preview", None)  # Derived for display. The member "base64" has the bytes.
+    return state
 
 
 def main():
