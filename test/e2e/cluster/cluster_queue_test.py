@@ -113,7 +113,7 @@ class QueueTest(ClusterCase):
         self.assertEqual(len({queue_of(mail) for mail in mails} - {0}), len(nodes))
         for node in (home, anywhere):
             self.assertEqual(json.loads(node.run("status", "--json").stdout)["queue"]["mails"], len(mails))
-            self.assertEqual(json.loads(self.page(node, "/queue/data"))["tally"]["total"]["mails"], len(mails))
+            self.assertEqual(node.call("queue.tally")["total"]["mails"], len(mails))
         for mail in mails:
             self.assertIn("Greylisted", anywhere.run("queue", "show", mail["id"]).stdout)
             self.assertIn("A line of a mail.", anywhere.run("queue", "cat", mail["id"]).stdout)
