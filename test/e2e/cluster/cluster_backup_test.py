@@ -221,6 +221,12 @@ class ClusterBackupTest(ClusterCase):
             node.run("restore", "--allow-newer-mail", folder, "--cluster", "--run", second["name"])
             node.start()
         home = settle(nodes)
+        # The replaced volumes tell which accounts were removed after that run, and those come back locked.
+        wait_until(lambda: not any(os.path.exists(os.path.join(node.folder, "carried-state")) for node in nodes), "the locks", PATIENCE)
+        accounts = [json.loads(line) for line in home.run("user", "list", "--json").stdout.splitlines()]
+        self.assertCountEqual([account["address"] for account in accounts if account.get("locked")], USERS[:4])
+        for user in USERS[:4]:
+            home.run("user", "unlock", user)
         self.assert_restored(home, known)
 
 
