@@ -1,6 +1,7 @@
 """Ten times the objects in a /set cost at most 15 times the node's CPU time."""
 
 import os
+import statistics
 import sys
 import time
 from collections.abc import Callable, Iterator
@@ -13,7 +14,7 @@ from jmap.writing_case import Writer, WritingCase
 # A scenario yields the name, the method and the arguments of each call to measure, and gets its answer.
 Step = tuple[str, str, Json]
 Scenario = Callable[[Writer, int, list[Json]], Iterator[Step]]
-RUNS = 5
+RUNS = 3 if IS_LONG_RUN else 4  # The long run has five times the folders.
 
 
 def created_ids(answers: list[Json]) -> list[str]:
@@ -61,23 +62,37 @@ class SetCost(WritingCase):
         """The id is that of clock_getcpuclockid(3), whose clock also counts threads that have ended."""
         return time.clock_gettime((~self.node.process.pid << 3) | 2)
 
-    def measure(self, scenario: Scenario, user: Writer, count: int) -> dict[str, float]:
+    def measure(self, scenario: Scenario, user: Writer, count: int) -> Iterator[tuple[str, float]]:
+        """Makes one call at a time, and yields its name and its CPU seconds."""
         user.mailboxes()
-        costs: dict[str, float] = {}
         answers: list[Json] = []
         for name, method, arguments in scenario(user, count, answers):
             before = self.cpu_seconds()
             answers.append(user.call(method, **arguments))
-            costs[f"{method} {name}"] = self.cpu_seconds() - before
+            seconds = self.cpu_seconds() - before
             self.assertFalse(any(answers[-1][key] for key in ("notCreated", "notUpdated", "notDestroyed")), (name, answers[-1]))
+            yield f"{method} {name}", seconds
+
+    def measure_both(self, scenario: Scenario, count: int, new_user: Callable[[], Writer]) -> dict[str, tuple[float, float]]:
+        """Returns by name the mean time of ten small calls, and the time of a large one that is made in their midst.
+
+        On a busy machine the same call costs up to four times as much from one second to the next. A single small call
+        would often fall into a quiet moment that is too short for a large one, so both sizes do the same work at the same time.
+        """
+        sizes = [count // 10] * 5 + [count] + [count // 10] * 5
+        costs = {}
+        for calls in zip(*(self.measure(scenario, new_user(), size) for size in sizes)):
+            seconds = [one for _, one in calls]
+            many = seconds.pop(sizes.index(count))
+            costs[calls[0][0]] = (statistics.mean(seconds), many)
         return costs
 
     def check(self, scenario: Scenario, count: int, new_user: Callable[[], Writer]) -> None:
         """Other work on the machine only adds CPU time, so the least time of each size is the nearest to its cost."""
-        runs = [[self.measure(scenario, new_user(), size) for size in (count // 10, count)] for _ in range(RUNS)]
+        runs = [self.measure_both(scenario, count, new_user) for _ in range(RUNS)]
         ratios: dict[str, float] = {}
-        for name in runs[0][0]:
-            few, many = (min(costs[name] for costs in of_size) for of_size in zip(*runs))
+        for name in runs[0]:
+            few, many = map(min, zip(*(run[name] for run in runs)))
             print(f"{name}: {few * 1000:.1f} ms for {count // 10}, {many * 1000:.1f} ms for {count}")
             ratios[name] = many / few
         self.assertEqual({name: ratio for name, ratio in ratios.items() if ratio > 15}, {})
