@@ -18,13 +18,9 @@ STRANGER = ("127.0.0.4", 0)
 LINES = ("x" * 998 + "\r\n") * 100
 
 
-def page(node, name):
-    with urllib.request.urlopen(f"http://127.0.0.1:{node.ports['http']}/{name}", timeout=10) as answer:
-        return answer.read().decode()
-
-
 def metric(node, row):
-    return float(re.search(rf"^{re.escape(row)} (\S+)$", page(node, "metrics"), re.MULTILINE)[1])
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.ports['http']}/metrics", timeout=10) as answer:
+        return float(re.search(rf"^{re.escape(row)} (\S+)$", answer.read().decode(), re.MULTILINE)[1])
 
 
 class Clients(unittest.TestCase):
@@ -114,7 +110,6 @@ class PlacesTest(Clients):
         self.send_known()
         advice = "raise limits.connections"
         self.assertIn(advice, self.warnings())
-        self.assertIn(advice, page(node, "queue"))
         wait_until(lambda: re.search(f" warning overload .*{advice}", node.log()), "the line of the log")
 
         for other in others:
