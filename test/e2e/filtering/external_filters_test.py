@@ -10,6 +10,7 @@ import sys
 import threading
 import unittest
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.dns_server import DnsServer
@@ -180,12 +181,13 @@ class FiltersThatFail(unittest.TestCase):
 
     def test_that_hang_are_waited_for_side_by_side(self):
         with BadFilter("hangs", 0) as bad, Node(top=f'{self.config(bad, bad, wait=240)}\nfilter.clamd = "{bad.address}"') as node:
-            sender = threading.Thread(target=self.assertRaises, args=(smtplib.SMTPDataError, send, node, GOOD))
-            sender.start()
+            sent = self.enterContext(ThreadPoolExecutor()).submit(send, node, GOOD)
             wait_until(lambda: len(bad.clients) == 3, "that all are asked before any has timed out", 50)
             for client in bad.clients:
                 client.close()
-            sender.join()
+            with self.assertRaises(smtplib.SMTPDataError) as deferred:
+                sent.result()
+            self.assertEqual(deferred.exception.smtp_code, 451)
 
     def test_that_break_off_or_answer_garbage(self):
         seed = random.randrange(1 << 32)
