@@ -321,7 +321,9 @@ Result<int> LdapSession::Begin(Search search) {
     code = ldap_search_ext(handle_, search.base.c_str(), search.scope, search.filter.c_str(), names.data(), 0,
                            controls.data(), nullptr, nullptr, page ? LDAP_NO_LIMIT : kSearchEntriesMax, &id);
   }
-  if (code != LDAP_SUCCESS) return Failure("search for " + search.filter, code);
+  if (code == LDAP_FILTER_ERROR) return Failure("search for " + search.filter, code);
+  // An outage is logged without the filter, which may hold a password that was typed as the user name.
+  if (code != LDAP_SUCCESS) return Failure("search", code);
   return id;
 }
 
