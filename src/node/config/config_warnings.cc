@@ -60,6 +60,17 @@ void WarnOfNextHops(const NodeConfig& config, std::vector<Problem>* warnings) {
   }
 }
 
+// The value may be nobody's choice: shared and backed up configurations spell out the default of their time.
+void WarnOfUnverifiedLogins(const NodeConfig& config, std::vector<Problem>* warnings) {
+  for (const NextHopConfig& named : config.next_hops) {
+    if (named.username.empty() || named.tls != "opportunistic" || DefaultTlsOf(named) == named.tls) continue;
+    warnings->push_back(
+        {"next_hop", 0,
+         fmt::format(R"(the password for "{}" goes to a server with any certificate: set tls = "required")",
+                     named.hop)});
+  }
+}
+
 // It may come later: with a lease, or from the machine that failed.
 void WarnOfSourceAddresses(const NodeConfig& config, std::vector<Problem>* warnings) {
   const auto here = net::InterfaceAddresses();
@@ -289,6 +300,7 @@ std::vector<Problem> ReachWarnings(const NodeConfig& config) {
   std::vector<Problem> warnings;
   WarnOfListeners(config, &warnings);
   WarnOfProxyNetworks(config, &warnings);
+  WarnOfUnverifiedLogins(config, &warnings);
   std::ranges::move(SiteWarnings(config), std::back_inserter(warnings));
   WarnOfVolumeSize(config, &warnings);
   WarnOfBackupBesideVolume(config, &warnings);

@@ -51,6 +51,15 @@ TEST(ConfigWarnings, NameAProxyNetworkThatSendmailConnectsFrom) {
   EXPECT_THAT(warnings("0.0.0.0:25", "127.0.0.2"), Not(Contains(HasSubstr("proxy.networks"))));
 }
 
+TEST(ConfigWarnings, NameALoginToAnotherMachineWithOpportunisticTls) {
+  const auto warnings = [](std::string_view host, std::string_view keys) {
+    return WarningsOf(fmt::format("dev = true\n[[next_hop]]\nhop = 'smtp:{}'\nusername = 'site'\n{}\n", host, keys));
+  };
+  EXPECT_THAT(warnings("relay.example.org", "tls = 'opportunistic'"), Contains(HasSubstr("any certificate")));
+  EXPECT_THAT(warnings("relay.example.org", ""), Not(Contains(HasSubstr("any certificate"))));
+  EXPECT_THAT(warnings("127.0.0.1", ""), Not(Contains(HasSubstr("any certificate"))));
+}
+
 // A node whose files are in a folder of their own.
 class FilesTest : public testing::Test {
  protected:
