@@ -220,7 +220,8 @@ class OneNodeTest(ScheduleCase):
         self.assertEqual(self.runs(), [run])
         self.posthorn("backup", "start", "--resume", "--wait")
         self.restart()
-        self.assertEqual((self.problems(), len(self.runs())), ([], 2))
+        wait_until(lambda: not self.problems(), "the restarted node has found its accounts, and is not paused")
+        self.assertEqual(len(self.runs()), 2)
 
     def test_a_new_key_gets_a_backup_at_once(self) -> None:
         self.start()
