@@ -147,13 +147,14 @@ class HeldMail(unittest.TestCase):
             self.assertEqual(mails(node, "INBOX"), {})
 
     def test_a_replay_gives_waiting_mail_another_class(self):
-        with Node(top="filter.suspect_at = 6", smtp='path = "queue"', deliver="workers = 0") as node:
-            send(node, spam("parked"))
-            self.assertEqual([row["class"] for row in rows(node, "queue", "list")], ["suspect"])
-            node.change_config("filter.suspect_at = 6", "filter.suspect_at = 19")
+        with Node(top="filter.suspect_at = 2", smtp='path = "queue"', deliver="workers = 0") as node:
+            send(node, "Subject: no date and no author\r\n\r\nHello\r\n")
+            send(node, spam("a program, which keeps its floor"))
+            self.assertEqual([row["class"] for row in rows(node, "queue", "list")], ["suspect", "suspect"])
+            node.change_config("filter.suspect_at = 2", "filter.suspect_at = 19")
             node.run("reload")
             self.assertEqual(rows(node, "filter", "replay")[0]["reclassed"], 1)
-            self.assertEqual([row["class"] for row in rows(node, "queue", "list")], ["normal"])
+            self.assertCountEqual([row["class"] for row in rows(node, "queue", "list")], ["normal", "suspect"])
 
     def test_a_replay_judges_the_sender_and_not_the_owner_of_an_alias(self):
         node = Node()
