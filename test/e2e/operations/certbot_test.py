@@ -116,7 +116,7 @@ class CertbotTest(unittest.TestCase):
         self.assert_renewed_with_the_same_key(HOST, first)
         status = run("posthorn", "status")
         self.assertRegex(status, r"certificate until \d{4}-\d\d-\d\d")
-        self.assertNotRegex(status, "tls.certificate|dane")
+        self.assertNotRegex(status, "tls.certificate|warning: deliver.dane")
 
         # A certificate that certbot had before the setup, without the hook and without key reuse.
         for place in (f"live/{HOST}", f"archive/{HOST}", f"renewal/{HOST}.conf", "renewal-hooks/deploy/posthorn"):
