@@ -1,5 +1,6 @@
 #include "app/cli/setup/answers.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 #include <utility>
@@ -47,7 +48,7 @@ Result<std::string> CheckSmarthost(const std::string& text) {
   return hop.ToString();
 }
 
-// A volume keeps the size that it was made with.
+// Returns the size of the existing volume file, or 0.
 std::uint64_t VolumeThere() {
   std::error_code error;
   const std::uint64_t bytes = std::filesystem::file_size(node::NodeConfig().VolumePath(), error);
@@ -72,6 +73,8 @@ Result<> AskForVolume(const Questions& questions, const SetupOptions& given, Set
   const std::uint64_t before = answers->volume_bytes;
   std::uint64_t proposal = VolumeThere();
   if (proposal == 0) proposal = before != 0 ? before : ProposeVolumeBytes(free_bytes);
+  // A volume that has grown since is no reason to rewrite the configuration.
+  if (before != 0) proposal = std::min(proposal, before);
   const auto check = [&](const std::string& text) {
     return before != 0 && text == node::FormatBytes(before) ? Result<std::string>(text)
                                                             : CheckVolumeSize(text, free_bytes);
