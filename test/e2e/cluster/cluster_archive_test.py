@@ -97,6 +97,8 @@ class ClusterArchiveTest(ArchiveCase):
         home.start()
         self.deliver(home, [BOB], "after")
         self.assert_archived(home, {*subjects, "after"}, VAULT)
+        await_log(home, f"restore_lock_carried_over account={VAULT}")  # It was purged after the backup.
+        home.run("user", "unlock", VAULT)
         self.assertNotIn("after", self.subjects(home, VAULT), "the former address in mail.archive leads to the shards")
 
     def assert_spread(self, node: ClusterNode) -> None:
