@@ -202,7 +202,8 @@ class SitePagesTest(ConsoleCase):
         with zipfile.ZipFile(io.BytesIO(base64.b64decode(self.browser.evaluate(READ_DOWNLOAD)))) as archive:
             downloaded = {name: archive.read(name) for name in archive.namelist()}
         folder = pathlib.Path(self.folder, "export")
-        self.posthorn("compliance", "export", str(folder), "--account", BOB, "--text", "heron")
+        self.fails("see search.attachments", "compliance", "export", str(folder), "--account", BOB, "--text", "heron")
+        self.assertIn("INCOMPLETE.txt", downloaded, "an earlier step has switched the search of documents off")
         self.assertEqual(downloaded, {path.name: path.read_bytes() for path in folder.iterdir()})
         self.assertIn(hashlib.sha256(downloaded["manifest.csv"]).hexdigest().encode(), downloaded["SHA256SUMS"])
         self.assertEqual([row["action"] for row in self.rows("audit") if row["actor"] == CAROL and "heron" in row["details"]],
