@@ -51,10 +51,12 @@ class BadStatesTest(unittest.TestCase):
             client.sendmail("you@example.org", [ALICE], message(subject).encode() + noise(size))
 
     def mails(self):
+        """Counts the messages of send(), without the node's notices about a full volume."""
         import imaplib  # pylint: disable=import-outside-toplevel
         client = imaplib.IMAP4("127.0.0.1", self.node.ports["imap"])
         client.login(ALICE, "posthorn")
-        count = int(client.select("INBOX")[1][0])
+        client.select("INBOX")
+        count = len(client.search(None, "HEADER", "Return-Path", "you@example.org")[1][0].split())
         client.logout()
         return count
 
