@@ -55,7 +55,11 @@ class FootersTest(unittest.TestCase):
         for subject, author, sender in cases:
             self.site.submit(message(subject, author), sender=sender)
             self.assertEqual(self.footer_of(subject), f"Sales, {author}")
-        wait_until(lambda: self.site.call("team.list")["teams"][0]["mails"] == len(cases), "the team has its copies")
+
+        def sent_copies():
+            return next(row["mails"] for row in self.site.call("mailbox.list", address=TEAM)["mailboxes"] if row["name"] == "Sent")
+
+        wait_until(lambda: sent_copies() == len(cases), "the team has its copies")
         with self.assertRaisesRegex(smtplib.SMTPDataError, "may not send mail with this From"):
             self.site.submit(message("No member", TEAM), login=BOB)
 
