@@ -173,7 +173,6 @@ class OneNodeTest(unittest.TestCase):
         for account in readers:
             self.node.call("quarantine.release", id=row["id"], address=account)
             wait_until(lambda account=account: copies_of(mail, self.node, account, "INBOX"), "the release", PATIENCE)
-        self.node.call("queue.release", id=row["id"])
         await_delivery(self.node)
         self.check_kept_once(mail)
         check_copies(mail, self.node, readers)
