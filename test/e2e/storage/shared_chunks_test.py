@@ -197,7 +197,8 @@ class SharedChunksTest(Comparison):
         self.node.stop()
         later_index = shutil.move(index, os.path.join(self.folder, "later"))
         shutil.copytree(later_index, index)
-        self.node.run("restore", "--allow-newer-mail", backup)
+        os.remove(self.volume)  # Or the restore would carry the erasure over.
+        self.node.run("restore", backup)
         self.assertFalse(os.path.exists(index))
         shutil.move(later_index, index)
         self.node.start()
