@@ -35,7 +35,7 @@ def expunge_first(site, account):
 
 
 def warnings_of(site):
-    return " ".join(row["text"] for row in site.call("status")["warnings"])
+    return " ".join(row["warning"] for row in site.call("status")["warnings"])
 
 
 class VolumeTest(unittest.TestCase):
