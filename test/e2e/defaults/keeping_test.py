@@ -1,6 +1,7 @@
 """A site that changes no setting destroys nothing that nobody has asked it to: on a full volume, in a release of the queue, in an
 export and in a full restore."""
 
+import base64
 import contextlib
 import fcntl
 import imaplib
@@ -66,7 +67,8 @@ class VolumeTest(unittest.TestCase):
         for text in (letters()[0].get_payload(decode=True).decode(), warnings_of(site)):
             self.assertIn("posthorn undelete purge", text)
         with self.assertRaisesRegex(smtplib.SMTPException, r"\b45\d\b"):
-            site.receive(message("new"), BOB)
+            for _ in range(100):  # A volume that has just filled is cleaned, which may free a segment.
+                site.receive(message("new") + base64.encodebytes(os.urandom(90_000)).decode().replace("\n", "\r\n"), BOB)
         expunge_first(site, BOB)
 
         def purge(days):
