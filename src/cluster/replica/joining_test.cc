@@ -72,11 +72,11 @@ TEST_F(ReplicasTest, MailsForANewMemberAreReadManyAtATime) {
     rig.CutPower(1);
     rig.Start(1);
     rig.AwaitLeader(kBox);
-    // But for the first, which may be that of the snapshot.
+    // The first two reads may be of the snapshot's piece: once to send it, and once to find the requested mails.
     mffs::SimDevice& disk = *rig.at(1).device;
     disk.Plant({.kind = mffs::PlantedFault::Kind::kHang,
                 .on = mffs::SimOperation::kRead,
-                .skip = 1,
+                .skip = 2,
                 .times = mffs::PlantedFault::kAlways});
 
     const raft::MemberId learner{raft::NodeId(2), 1};
