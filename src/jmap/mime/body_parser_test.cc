@@ -113,7 +113,7 @@ TEST(BodyParser, AsksOnlyForTheBytesThatItNeeds) {
     read += bytes.size();
     parser.Step(bytes);
   }
-  EXPECT_EQ(read, 200u);
+  EXPECT_EQ(read, 1100u);  // The first KiB, in which the converter looks for a label, in whole pieces.
 }
 
 TEST(BodyValue, IsDecodedAndTruncatedHoweverItIsCut) {
