@@ -48,7 +48,7 @@ class ListedSenders {
     const filter::KnownSenders* senders = nullptr;
     filter::KnownKeeper* keeper = nullptr;
   };
-  explicit ListedSenders(World world) : world_(std::move(world)), changing_(world_.site->mail->home()) {}
+  explicit ListedSenders(World world) : world_(world), changing_(world_.site->mail->home()) {}
 
   // By account, then by sender. `user`: nothing for all entries, empty for those that hold for the whole site.
   // Errors: kLimit, those of the store.

@@ -10,7 +10,9 @@ namespace base {
 namespace {
 
 // Returns what ioprio_get(2) says of the calling thread: its class times 8192, plus its level.
-long DiskPriorityOfThisThread() { return ::syscall(SYS_ioprio_get, 1, 0); }
+long DiskPriorityOfThisThread() {
+  return ::syscall(SYS_ioprio_get, 1, 0);
+}
 
 TEST(DiskPriority, ChangesOnlyTheCallingThread) {
   const long before = DiskPriorityOfThisThread();

@@ -43,8 +43,9 @@ std::string DecodeUnlabelled(std::string_view bytes);
 ByteOrderMark ByteOrderMarkOf(std::string_view bytes) {
   UErrorCode error = U_ZERO_ERROR;
   std::int32_t size = 0;
+  const std::string_view start = bytes.substr(0, 4);
   const char* const charset =
-      ucnv_detectUnicodeSignature(bytes.data(), static_cast<std::int32_t>(bytes.substr(0, 4).size()), &size, &error);
+      ucnv_detectUnicodeSignature(start.data(), static_cast<std::int32_t>(start.size()), &size, &error);
   // ICU also knows marks of UTF-7, SCSU and others, which no browser or mail client follows.
   constexpr std::string_view kFollowed[] = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"};
   if (charset == nullptr || std::ranges::count(kFollowed, charset) == 0) return {};
@@ -106,6 +107,7 @@ struct Utf8Converter::Icu {
   }
 
   // Writes U+FFFD for malformed bytes, and sets the flag that `context` points to.
+  // NOLINTNEXTLINE(readability-function-size): ICU prescribes the parameters.
   static void Replace(const void* context, UConverterToUnicodeArgs* arguments, const char*, std::int32_t,
                       UConverterCallbackReason reason, UErrorCode* error) {
     if (reason > UCNV_IRREGULAR) return;
@@ -170,6 +172,7 @@ std::string Utf8Converter::Finish() {
   return text;
 }
 
+// NOLINTNEXTLINE(readability-function-size): the nesting is that of ICU's macro.
 std::string Utf8Converter::ConvertWholeCharacters() {
   std::size_t whole = block_.size();
   U8_TRUNCATE_IF_INCOMPLETE(block_.data(), 0, whole);
