@@ -174,9 +174,10 @@ std::string Utf8Converter::Finish() {
 
 // NOLINTNEXTLINE(readability-function-size): the nesting is that of ICU's macro.
 std::string Utf8Converter::ConvertWholeCharacters() {
-  std::size_t whole = block_.size();
+  // With an unsigned length, the macro would read before the start of a short block.
+  auto whole = static_cast<std::int32_t>(block_.size());
   U8_TRUNCATE_IF_INCOMPLETE(block_.data(), 0, whole);
-  return ConvertBlock(whole);
+  return ConvertBlock(static_cast<std::size_t>(whole));
 }
 
 std::string Utf8Converter::ConvertBlock(std::size_t size_bytes) {
