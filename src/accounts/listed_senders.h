@@ -19,16 +19,6 @@
 #include "filter/reputation/known_senders.h"
 #include "store/site_table.h"
 
-#pragma once
-
-#include <cstddef>
-#include <functional>
-#include <optional>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
-
 namespace accounts {
 
 // What the account has said of exactly this address or domain, by this node's replica. From any thread.

@@ -49,7 +49,7 @@ struct Letter {
   std::string_view client = kPermittedClient;
   std::string rest = "\r\nHello\r\n";  // Further fields, and the body.
   std::string signer{};
-  std::string sealer{};  // It has seen DMARC pass.
+  std::string sealer{};  // The ARC sealer that has seen DMARC pass.
   std::string_view login{};
   std::vector<std::string_view> accounts{"ann@own.test"};
 };

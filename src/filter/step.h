@@ -56,7 +56,7 @@ struct Findings {
   // These decide the floors (floor.h).
   std::vector<std::string> own_author_domains{};  // The domains in From that are ours, or below one of ours.
   std::optional<std::string> program{};           // The name of an attachment that is a program or has one in it.
-  bool is_header_cut = false;                     // It goes on beyond Mail::kTextBytesMax.
+  bool is_header_cut = false;                     // The header goes on beyond Mail::kTextBytesMax.
   bool is_known_to_a_recipient = false;           // The sender is proven, and allowlisted or a correspondent.
   Relay relay = Relay::kNone;
 

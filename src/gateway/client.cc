@@ -8,7 +8,6 @@
 #include "async/given.h"
 #include "async/side_by_side.h"
 #include "gateway/client_ask.h"
-#include "gateway/email_log.h"
 #include "gateway/mail_parts.h"
 #include "gateway/router.h"
 #include "gateway/sifting.h"
@@ -520,11 +519,6 @@ Task<Result<>> Client::CreateMailbox(AccountId account, std::string name) {
 }
 
 Task<Result<>> Client::CreateSpecialMailbox(AccountId account, std::string name, store::SpecialUse use) {
-  // An older program would pass over this use, with its entry. It stops at the one that opens the account's log.
-  if (use == store::SpecialUse::kSnoozed) {
-    const EmailLog log(this, account);
-    CO_RETURN_IF_ERROR(co_await log.Era());
-  }
   co_return co_await Ask<call::CreateSpecialMailbox>(account, std::move(name), use);
 }
 

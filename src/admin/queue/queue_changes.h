@@ -53,7 +53,7 @@ class QueueChanges {
   struct Order {
     Verb verb;
     std::string by;
-    bool takes_quarantine;  // Of a release.
+    bool takes_quarantine;  // A release takes quarantined mail too.
   };
 
   Answer Remove(const op::QueueRemove& request);

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "base/log.h"
-#include "filter/learn/packed_model.h"
 #include "filter/learn/site_model.h"
 #include "filter/training/kept_excerpt.h"
 #include "filter/training/learn_sample.h"
@@ -30,11 +29,6 @@ void Count(base::Counter* counter, std::uint64_t by = 1) {
 
 std::uint32_t NumberInUse(const learn::ProvenModels& proven) {
   return proven.in_use == nullptr ? 0 : proven.in_use->number;
-}
-
-bool HasProvenModels(std::string_view copy) {
-  const auto model = learn::Unpack(copy);
-  return model && model->appendix.starts_with(learn::kProvenMark);
 }
 
 void LogComparison(const learn::ProvenModels& proven) {
@@ -386,11 +380,8 @@ async::Task<base::Result<std::string>> Trainer::Copy() {
 async::Task<base::Result<>> Trainer::Adopt(std::string copy) {
   ASSIGN_OR_CO_RETURN(auto read, co_await world_.worker->Run([&copy] { return learn::Classifier::Read(copy); }));
   if (!read) co_return std::move(read).error();
-  ASSIGN_OR_CO_RETURN(const bool has_models, co_await world_.worker->Run([&copy] { return HasProvenModels(copy); }));
   const async::TaskLock::Held turn = co_await saving_.Take();
   world_.classifier->With([&read](learn::Classifier& classifier) { std::swap(classifier, *read); });
-  // An older coordinator sends only the training data, which must count here too.
-  if (!has_models && classifier().HasEnoughLabels()) base::Ignore(co_await Prove({}));
   lessons_saved_ = lessons_;
   unproven_ = 0;
   is_proven_unsaved_ = false;

@@ -268,13 +268,11 @@ TEST(Trainer, ACrashBeforeTheFirstProofPutsNoUntestedModelInUse) {
   EXPECT_EQ(school.classifier().proven().latest.outcome, learn::Outcome::kTooFewHeldOut);
 }
 
-TEST(Trainer, MakesItsOwnModelOnlyUnderAnOlderCoordinator) {
+TEST(Trainer, MakesAndStoresNoModelOfItsOwnFromACopy) {
   School school;
   const learn::Classifier trained = TrainedByOlderVersion();
   ASSERT_TRUE(school.node().Run(school.teacher().Adopt(trained.WriteCopy())).has_value());
   EXPECT_EQ(school.classifier().proven().in_use, nullptr);
-  ASSERT_TRUE(school.node().Run(school.teacher().Adopt(trained.Write())).has_value());
-  EXPECT_NE(school.classifier().proven().in_use, nullptr);
   ASSERT_TRUE(school.node().Run(school.teacher().Save()).has_value());
   EXPECT_EQ(school.saved_bytes(), 0) << "only the coordinator stores models";
 }

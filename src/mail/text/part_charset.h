@@ -16,7 +16,7 @@ namespace mail {
 std::string_view WidestCharset(std::string_view charset);
 
 // A Utf8Converter for the first of these labels: a byte order mark, the MIME charset if it is known, and HTML's <meta>.
-// It holds back the first KiB, in which it looks for them.
+// The converter holds back the first KiB of the part, and looks for the labels there.
 class PartConverter {
  public:
   // `label` may be empty.

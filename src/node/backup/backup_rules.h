@@ -62,7 +62,7 @@ struct BackupRules {
 
   // When the last success at that target ended.
   std::optional<base::WallTime> LastSuccess(WorkKind kind, std::uint32_t at_target) const;
-  // Nothing: there is none, or it is unrecorded and dated in the future.
+  // Returns nothing if no run has succeeded, or if the last success is unrecorded and dated in the future.
   std::optional<std::chrono::seconds> AgeOfLastSuccess(WorkKind kind) const;
   std::vector<BackupFinding> Findings() const;
 };

@@ -10,8 +10,8 @@
 
 namespace search {
 
-// Those are the messages that the index has not scanned, and those with a document that matches, still waits for its
-// text or has only part of it. The index only counts such documents, so this halves each range that has some.
+// Finds the messages that the index has not scanned, and those with a document that matches, still waits for its text
+// or has only part of it. The index only counts such documents, so the search halves each range that has some.
 //
 // The caller asks the index about next_range() and passes the answer to Add(), until is_done(). Borrows the UIDs. Pure.
 class UndecidedMail {
