@@ -31,14 +31,15 @@ bool HasDoubledEnds(std::string_view text) {
   return end != std::string_view::npos && text.substr(0, end).ends_with("\r\r"sv);
 }
 
-// Returns the charset of a mail in two or four bytes a character, by its mark or the NULs beside its first letters.
-// Empty for other mails.
+// Returns the charset of a mail in two or four bytes a character, or nothing for other mails. Without a byte order mark
+// the NULs beside the first letters tell it: read as bytes, such a mail would be stored without a header.
 std::string_view WideCharsetOf(std::string_view text) {
-  // Before the shorter mark, with which it begins.
-  if (text.starts_with("\xff\xfe\0\0"sv) || HasLettersOf(text, 4, 0)) return "utf-32le";
-  if (text.starts_with("\0\0\xfe\xff"sv) || HasLettersOf(text, 4, 3)) return "utf-32be";
-  if (text.starts_with("\xff\xfe"sv) || HasLettersOf(text, 2, 0)) return "utf-16le";
-  if (text.starts_with("\xfe\xff"sv) || HasLettersOf(text, 2, 1)) return "utf-16be";
+  if (const std::string_view marked = ByteOrderMarkOf(text).charset; !marked.empty())
+    return marked == "UTF-8" ? std::string_view() : marked;
+  if (HasLettersOf(text, 4, 0)) return "utf-32le";
+  if (HasLettersOf(text, 4, 3)) return "utf-32be";
+  if (HasLettersOf(text, 2, 0)) return "utf-16le";
+  if (HasLettersOf(text, 2, 1)) return "utf-16be";
   return {};
 }
 
