@@ -40,10 +40,6 @@ minutes BackupRetryDelay(const WorkOutcome& last, std::size_t failures) {
   return std::min<minutes>(delay, kBackupRetryMax);
 }
 
-bool WarnsOfProblems(const BackupRules& rules) {
-  return rules.needs_backup || rules.target != kAnyTarget;
-}
-
 bool HasRestorableRun(const BackupRules& rules) {
   return std::ranges::any_of(rules.record.history, [&rules](const WorkOutcome& one) {
     return one.Is(WorkKind::kRun, rules.target) && one.result <= WorkResult::kIncomplete;
@@ -81,14 +77,13 @@ std::optional<BackupFinding> FindMissingRun(const BackupRules& rules) {
     const std::string_view what = is_in_future ? "the last backup is dated in the future, so its age is unknown"
                                                : "no backup of this site is recorded";
     return BackupFinding{is_overdue ? BackupProblem::kRunOverdue : BackupProblem::kNoBackup,
-                         fmt::format("{}: {}", what, AdviceOnRuns(rules)),
-                         is_overdue || (rules.needs_backup && !is_scheduled)};
+                         fmt::format("{}: {}", what, AdviceOnRuns(rules)), is_overdue || !is_scheduled};
   }
   if (*age < (is_scheduled ? rules.runs.LongestGap() : kUnscheduledRunGap) + kRunMayBeLateBy) return std::nullopt;
   return BackupFinding{BackupProblem::kRunOverdue,
                        fmt::format("the last complete backup is {} hours old: {}",
                                    std::chrono::floor<hours>(*age).count(), AdviceOnRuns(rules)),
-                       WarnsOfProblems(rules)};
+                       true};
 }
 
 std::optional<std::string> DescribeMissingDrill(const BackupRules& rules) {
@@ -123,8 +118,7 @@ std::optional<BackupFinding> FindKeptDamage(const BackupRules& rules) {
   const std::string_view advice =
       damage.is_loss ? "`posthorn backup verify` names the mail, and says what to do"
                      : "no mail is lost, but check the target's disk, and run `posthorn backup verify`";
-  return BackupFinding{BackupProblem::kDamaged, fmt::format("{}; {}", damage.text, advice),
-                       damage.is_loss && WarnsOfProblems(rules)};
+  return BackupFinding{BackupProblem::kDamaged, fmt::format("{}; {}", damage.text, advice), damage.is_loss};
 }
 
 }  // namespace
@@ -174,8 +168,8 @@ std::optional<std::chrono::seconds> BackupRules::AgeOfLastSuccess(WorkKind kind)
 std::vector<BackupFinding> BackupRules::Findings() const {
   using enum BackupProblem;
   std::vector<BackupFinding> findings;
-  const auto add = [this, &findings](BackupProblem problem, std::optional<std::string> text) {
-    if (text) findings.push_back({problem, *std::move(text), WarnsOfProblems(*this)});
+  const auto add = [&findings](BackupProblem problem, std::optional<std::string> text) {
+    if (text) findings.push_back({problem, *std::move(text), true});
   };
   if (record.is_paused && !runs.is_empty()) {
     add(kPaused, fmt::format("scheduled backups are paused, because this site was restored from backup {}; unless "

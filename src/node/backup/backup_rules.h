@@ -53,7 +53,6 @@ struct BackupRules {
   // The node may have started without its data, and its backups would be taken for those of the site.
   bool may_lack_data = false;
   std::chrono::seconds scheduled_for{};  // How long this node has known of the schedule.
-  bool needs_backup = false;             // Problems are warnings even without a target. False only for development.
 
   // It may be in the past. Nothing: it is not scheduled, is held back, or has no run to drill.
   std::optional<base::WallTime> NextTime(WorkKind kind) const;

@@ -70,7 +70,7 @@ TEST_F(BackupRulesTest, StartsAtOnceAndThenKeepsTheSchedule) {
 }
 
 TEST_F(BackupRulesTest, WarnsOfAMissingFailedOrOldBackupWithoutATarget) {
-  rules_ = {.record = {}, .clock = &clock_, .needs_backup = true};
+  rules_ = {.record = {}, .clock = &clock_};
   EXPECT_EQ(Warnings(), Problems{BackupProblem::kNoBackup});
   Record(kRun, kOk);
   EXPECT_EQ(Warnings(), Problems());
