@@ -147,6 +147,10 @@ std::string DefaultTlsOf(const NextHopConfig& named) {
   return is_public || (is_remote && !named.username.empty()) ? "required" : "opportunistic";
 }
 
+bool HasWeakenedTls(const NextHopConfig& named) {
+  return named.tls == "opportunistic" && DefaultTlsOf(named) != named.tls;
+}
+
 base::Result<deliver::NextHopTable> ReadRoutes(const NodeConfig& config) {
   deliver::NextHopTable table;
   for (const std::string& domain : config.domains) RETURN_IF_ERROR(table.AddLocal(domain));

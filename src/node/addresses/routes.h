@@ -17,6 +17,8 @@ base::Result<deliver::NextHop> ParseHop(std::string_view text);
 // The `tls` of a next hop that sets none: "required" for a login to another machine and for a public SMTP server, and
 // otherwise "opportunistic".
 std::string DefaultTlsOf(const NextHopConfig& named);
+// Returns whether the hop is "opportunistic" although its default is "required".
+bool HasWeakenedTls(const NextHopConfig& named);
 
 // Of `mail.domains`, `deliver.routes` and [[next_hop]]; reads the files that the last one names, of certificate
 // authorities and passwords. The queue needs it before it reads its log. Thread: any. Errors: kInvalid or those of such

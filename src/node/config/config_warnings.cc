@@ -60,10 +60,9 @@ void WarnOfNextHops(const NodeConfig& config, std::vector<Problem>* warnings) {
   }
 }
 
-// The value may be nobody's choice: shared and backed up configurations spell out the default of their time.
 void WarnOfUnverifiedLogins(const NodeConfig& config, std::vector<Problem>* warnings) {
   for (const NextHopConfig& named : config.next_hops) {
-    if (named.username.empty() || named.tls != "opportunistic" || DefaultTlsOf(named) == named.tls) continue;
+    if (named.username.empty() || !HasWeakenedTls(named)) continue;
     warnings->push_back(
         {"next_hop", 0,
          fmt::format(R"(the password for "{}" goes to a server with any certificate: set tls = "required")",

@@ -14,6 +14,7 @@
 #include "base/replace_file.h"
 #include "cluster/member/large_setting.h"
 #include "mail/digest.h"
+#include "node/addresses/routes.h"
 #include "node/config/config_files.h"
 #include "node/config/config_text.h"
 #include "node/config/next_hop_keys.h"
@@ -43,6 +44,23 @@ bool IsKeptOwn(const NodeConfig& config, const std::string& item) {
   return std::ranges::count(config.cluster_own_keys, item) > 0;
 }
 
+// Release b5f4e977 writes its default `tls = "opportunistic"` into every hop. The same value in single quotes is the
+// operator's choice. docs/format/cluster-config.md
+constexpr std::string_view kChosenOpportunistic = "tls = 'opportunistic'";
+
+// Returns the hops that were read from the shared `item`, with today's default for an older release's.
+std::vector<NextHopConfig> WithSafeDefaults(std::vector<NextHopConfig> hops, std::string_view item,
+                                            const NodeConfig& own) {
+  if (item.contains(kChosenOpportunistic)) return hops;
+  for (NextHopConfig& hop : hops) {
+    const auto is_own_choice = [&hop](const NextHopConfig& mine) {
+      return mine.hop == hop.hop && HasWeakenedTls(mine);
+    };
+    if (HasWeakenedTls(hop) && std::ranges::none_of(own.next_hops, is_own_choice)) hop.tls = DefaultTlsOf(hop);
+  }
+  return hops;
+}
+
 // A value as TOML has it.
 struct AsToml {
   std::string operator()(bool value) const { return value ? "true" : "false"; }
@@ -52,8 +70,11 @@ struct AsToml {
   // Newer keys appear only if they are set, so that older nodes can read the rest, and have the same text for it.
   std::string operator()(const NextHopConfig& hop) const {
     std::vector<std::string> keys;
-    for (const auto& [name, member] : kNextHopTextKeys)
-      keys.push_back(fmt::format("{} = {}", name, TomlString(hop.*member)));
+    for (const auto& [name, member] : kNextHopTextKeys) {
+      const bool is_chosen = member == &NextHopConfig::tls && HasWeakenedTls(hop);
+      keys.push_back(is_chosen ? std::string(kChosenOpportunistic)
+                               : fmt::format("{} = {}", name, TomlString(hop.*member)));
+    }
     for (const auto& [name, member, kind] : oauth::kKeys) {
       if (!(hop.oauth.*member).empty()) keys.push_back(fmt::format("{} = {}", name, TomlString(hop.oauth.*member)));
     }
@@ -195,7 +216,8 @@ Result<NodeConfig> WithSharedKeys(NodeConfig own, const SharedKeys& shared, cons
     if (!IsShared(key) || !is_taken(ItemOf(key.name))) continue;
     std::visit([&](auto member) { own.*member = std::move(read.*member); }, key.member);
   }
-  if (is_taken(std::string(kNextHops))) own.next_hops = std::move(read.next_hops);
+  if (const std::string item(kNextHops); is_taken(item))
+    own.next_hops = WithSafeDefaults(std::move(read.next_hops), shared.items.at(item), own);
   if (is_taken(std::string(kDirectories))) own.directories = std::move(read.directories);
   if (!IsKeptOwn(own, kAliases)) {
     ASSIGN_OR_RETURN(own.included_copies, IncludedCopies(shared, folder));

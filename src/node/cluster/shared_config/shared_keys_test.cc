@@ -37,6 +37,18 @@ class SharedKeysTest : public testing::Test {
   ScratchFolder scratch_{""};
 };
 
+TEST_F(SharedKeysTest, KeepOpportunisticTlsForARelayhostOnlyIfSomebodyHasChosenIt) {
+  NodeConfig chosen;
+  chosen.next_hops = {{.hop = "smtp:relay.example.org:587", .tls = "opportunistic"}};
+  EXPECT_EQ(Take(chosen, {})->next_hops.at(0).tls, "opportunistic");
+  const SharedKeys released{
+      .items = {{"next_hop", R"(next_hop = [{hop = "smtp:relay.example.org:587", tls = "opportunistic"}])"
+                             "\n"}},
+      .files = {}};
+  EXPECT_EQ(WithSharedKeys({}, released, "/folder")->next_hops.at(0).tls, "required");
+  EXPECT_EQ(WithSharedKeys(chosen, released, "/folder")->next_hops.at(0).tls, "opportunistic");
+}
+
 TEST_F(SharedKeysTest, BringValuesAndFilesToAnotherNodeAndLeaveItWhatIsItsOwn) {
   NodeConfig theirs;
   theirs.domains = {"example.org"};
