@@ -64,6 +64,11 @@ std::optional<TokenName> TokenName::Parse(std::string_view text) {
   return TokenName{.owner = AccountOfKey(text.substr(0, kOwnerDigits)), .id = std::string(text.substr(kOwnerDigits))};
 }
 
+bool ApiToken::IsNearExpiry(base::WallTime now) const {
+  constexpr base::WallTime::duration kMarginMax = std::chrono::days(30);
+  return expires != base::WallTime() && std::chrono::abs(expires - now) < std::min(kMarginMax, (expires - created) / 4);
+}
+
 async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store::AccountId owner, ApiToken token,
                                                    const base::Clock* clock, std::string replaced) {
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ListRecords<ApiToken>(mail, owner));

@@ -40,6 +40,8 @@ struct ApiToken {
   static bool MayBeCreatedBy(const Role& role) { return role.level == Level::kAdministrator; }
   bool is_login() const { return !login_digest.empty(); }
   bool IsExpired(base::WallTime now) const { return expires != base::WallTime() && expires <= now; }
+  // Whether `now` is within 30 days of the expiry, before or after it, or within a quarter of a shorter lifetime.
+  bool IsNearExpiry(base::WallTime now) const;
   friend bool operator==(const ApiToken&, const ApiToken&) = default;
   friend auto Fields(base::Of<ApiToken> auto& v) {
     return std::tie(v.name, v.role, v.digest, v.created, v.expires, v.login_digest, v.creator, v.is_from_command_line,

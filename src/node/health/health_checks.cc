@@ -8,10 +8,12 @@
 
 #include <fmt/format.h>
 
+#include "accounts/login/api_tokens.h"
 #include "admin/accounts/forwarding.h"
 #include "async/deadline.h"
 #include "filter/decoder/decoders.h"
 #include "lists/post_watch.h"
+#include "net/certificate_facts.h"
 #include "node/accounts/account_service.h"
 #include "node/backup/status_commands.h"
 #include "node/clock_watch.h"
@@ -28,6 +30,7 @@ namespace {
 
 constexpr std::chrono::seconds kSiteCheckWaitMax{1};
 constexpr std::chrono::milliseconds kStrandedWaitMax{300};
+constexpr std::chrono::milliseconds kTokensWaitMax{300};
 // An operator can still review a smaller quarantine.
 constexpr std::uint64_t kLargeQuarantineRecipients = 1000;
 // Expiry waits for a digest, and for a day after it.
@@ -37,6 +40,23 @@ async::Task<std::vector<admin::StatusWarning>> CheckSite(const ArchiveWatch* arc
   std::vector<admin::StatusWarning> warnings = co_await archives->FindUnusable();
   if (std::string stuck = co_await migrator->FindStuck(); !stuck.empty()) {
     warnings.push_back({.key = "migration", .text = std::move(stuck), .is_critical = true});
+  }
+  co_return warnings;
+}
+
+// Returns nothing if the tokens cannot be read now, which has a warning of its own.
+async::Task<std::vector<admin::StatusWarning>> CheckSiteTokens(gateway::Client* mail, base::WallTime now) {
+  std::vector<admin::StatusWarning> warnings;
+  const auto tokens = co_await async::WithDeadline(
+      gateway::ListRecords<accounts::ApiToken>(mail, store::kSiteTableAccount), kTokensWaitMax);
+  if (!tokens || !*tokens) co_return warnings;
+  for (const auto& [id, token] : **tokens) {
+    if (!token.IsNearExpiry(now)) continue;
+    warnings.push_back({.key = "token",
+                        .text = fmt::format("the API token \"{}\" {} on {}: give its program a new one from `posthorn "
+                                            "token add`, and revoke this one",
+                                            token.name, token.IsExpired(now) ? "expired" : "expires",
+                                            net::CalendarDayOf(token.expires))});
   }
   co_return warnings;
 }
@@ -124,6 +144,8 @@ async::Task<std::vector<admin::StatusWarning>> HealthChecks::OfSite() const {
   std::vector<admin::StatusWarning> warnings = std::move(found).value_or(std::vector<admin::StatusWarning>{
       {.key = "status", .text = "archives and migrations could not be checked in time"}});
   if (auto stranded = stranded_.Warning()) warnings.push_back({.key = "forwarding", .text = *std::move(stranded)});
+  std::ranges::move(co_await CheckSiteTokens(parts_->mail.get(), parts_->world.clock->WallNow()),
+                    std::back_inserter(warnings));
   std::ranges::move(BackupWarnings(*parts_), std::back_inserter(warnings));
   co_return warnings;
 }
