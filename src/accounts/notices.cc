@@ -78,7 +78,6 @@ async::Task<void> Notices::SendLast() {
 }
 
 async::Task<void> Notices::Report(std::string address, ReportedChange change) {
-  if (!MayHavePolicies(world_.mail->site_table())) co_return;
   co_await async::RunOn(world_.executor, [&] { return ReportHere(address, change); });
 }
 

@@ -67,6 +67,18 @@ std::uint8_t Policy::AllowedServices() const {
   return services;
 }
 
+Policy BuiltInPolicy() {
+  constexpr std::uint64_t kPasswordLength = 10;
+  Policy policy;
+  policy[Setting::kSecondFactor] = std::to_underlying(SecondFactorRule::kEnrolled);
+  policy[Setting::kPasswordLength] = kPasswordLength;
+  policy[Setting::kGuessablePasswords] = 1;
+  policy[Setting::kNotices] = 1;
+  policy[Setting::kForwarding] = std::to_underlying(ForwardingRule::kReported);
+  policy[Setting::kFromCheck] = 1;
+  return policy;
+}
+
 const PolicyEntry* PolicyRow::Find(Setting setting) const {
   const auto found = std::ranges::find(entries, std::to_underlying(setting), &PolicyEntry::setting);
   return found == entries.end() ? nullptr : &*found;
@@ -150,12 +162,13 @@ bool PolicyChain::IsLooser(const PolicyEntry& entry, PolicyLevel level, const Re
 
 // The bound is applied here and not only when a row is written, because the site's policy can be tightened later.
 PolicyChain::Resolved PolicyChain::Resolve(Setting setting, PolicyLevel level) const {
-  // No key requires that clients are hidden, so any row may switch that default off.
-  Resolved resolved{.value = configured[setting],
-                    .loosest = setting == Setting::kHideClientIp ? 0 : configured[setting]};
+  Resolved resolved{.value = defaults.values[setting], .loosest = defaults.required[setting]};
   PolicyLevel source_of_loosest = PolicyLevel::kConfiguration;
   for (const PolicyLevel at : kLevelsWithRows) {
-    const std::optional<PolicyEntry> entry = at <= level ? FindWithImplied(RowOf(at), setting) : std::nullopt;
+    if (at > level) break;
+    const std::optional<PolicyEntry> entry = FindWithImplied(RowOf(at), setting);
+    // A default that the site keeps binds like its own value, but any row may show its users' addresses.
+    if (!entry && at == PolicyLevel::kSite && setting != Setting::kHideClientIp) resolved.loosest = resolved.value;
     if (!entry) continue;
     const bool counts = entry->is_exception || !IsLooser(*entry, at, resolved);
     resolved.value = counts ? entry->value : resolved.loosest;
@@ -184,21 +197,21 @@ bool MayHavePolicies(const store::SiteTable& table) {
 }
 
 Policy PolicyOf(const store::SiteTable& table, std::string_view address, std::optional<store::AccountId> id,
-                const Policy& configured) {
-  if (!MayHavePolicies(table)) return configured;
+                const PolicyDefaults& defaults) {
+  if (!MayHavePolicies(table)) return defaults.values;
   PolicyChain chain = PolicyChainOfAddress(table, address, id);
-  chain.configured = configured;
+  chain.defaults = defaults;
   return chain.Effective();
 }
 
-async::Task<base::Result<Policy>> FindPolicy(gateway::Client* mail, std::string address, Policy configured) {
+async::Task<base::Result<Policy>> FindPolicy(gateway::Client* mail, std::string address, PolicyDefaults defaults) {
   std::optional<store::AccountId> id;
   if (mail->site_table().MayHave(AccountPolicyRow::kName)) {
     const base::Result<store::Recipient> account = co_await mail->FindRecipient(address);
     if (!IsNotFound(account)) CO_RETURN_IF_ERROR(account);
     if (account) id = account->id;
   }
-  co_return PolicyOf(mail->site_table(), address, id, configured);
+  co_return PolicyOf(mail->site_table(), address, id, defaults);
 }
 
 PolicyChain::Resolved PolicyTextOf(const store::SiteTable& table, Setting setting, std::string_view address,
@@ -216,16 +229,13 @@ routing::Networks LoginNetworksOf(std::string_view text) {
   return networks;
 }
 
-// None of these keeps a new user's mail client from logging in. docs/design/policies.md, "A new site"
-PolicyRow PolicyOfNewSite() {
-  constexpr std::uint64_t kPasswordLength = 10;
-  const auto entry = [](Setting setting, std::uint64_t value) {
-    return PolicyEntry{std::to_underlying(setting), value};
-  };
-  return {{entry(Setting::kSecondFactor, std::to_underlying(SecondFactorRule::kEnrolled)),
-           entry(Setting::kPasswordLength, kPasswordLength), entry(Setting::kGuessablePasswords, 1),
-           entry(Setting::kNotices, 1), entry(Setting::kForwarding, std::to_underlying(ForwardingRule::kReported)),
-           entry(Setting::kFromCheck, 1)}};
+PolicyRow UnrestrictedPolicy() {
+  PolicyRow row;
+  const Policy built_in = BuiltInPolicy();
+  for (const Setting setting : AllSettings()) {
+    if (built_in.IsOn(setting)) row.entries.push_back({.setting = std::to_underlying(setting)});
+  }
+  return row;
 }
 
 }  // namespace accounts

@@ -87,6 +87,15 @@ struct Policy {
   friend bool operator==(const Policy&, const Policy&) = default;
 };
 
+// The policy of a site that sets none. docs/design/policies.md, "The built-in policy"
+Policy BuiltInPolicy();
+
+// What the rows start from.
+struct PolicyDefaults {
+  Policy values = BuiltInPolicy();
+  Policy required{};  // By the keys of [submission]. Even the site's row needs an exception to be looser.
+};
+
 struct PolicyEntry {
   std::uint8_t setting = 0;  // A Setting, perhaps one of a newer program.
   std::uint64_t value = 0;
@@ -149,7 +158,7 @@ struct PolicyChain {
     std::string loosest_text{};
   };
 
-  Policy configured{};  // By the keys of [submission].
+  PolicyDefaults defaults{};
   PolicyRow site{};
   PolicyRow domain{};
   PolicyRow account{};
@@ -173,11 +182,13 @@ struct PolicyChain {
   // Without the rows that are more specific than `level`.
   Resolved Resolve(Setting setting, PolicyLevel level = PolicyLevel::kAccount) const;
   Policy Effective() const;
+  // Whether no row decides the setting.
+  bool IsDefault(Setting setting) const { return Resolve(setting).source == PolicyLevel::kConfiguration; }
 };
 
 std::string PolicyKeyOfDomain(const store::SiteTable& table, std::string_view domain);
 
-// False: nobody has one. Takes no lock.
+// False: everybody has the defaults. Takes no lock.
 bool MayHavePolicies(const store::SiteTable& table);
 // False: the settings from kReceiving on are 0 for everybody. Takes no lock, so the paths of all mail ask it first.
 inline bool MayHaveMailPolicies(const store::SiteTable& table) {
@@ -186,17 +197,17 @@ inline bool MayHaveMailPolicies(const store::SiteTable& table) {
 // The policy of an account, or without an id that of a new account at this address. By this node's replica, at once
 // and from any thread. It costs two atomic loads on a site without policies.
 Policy PolicyOf(const store::SiteTable& table, std::string_view address, std::optional<store::AccountId> id,
-                const Policy& configured = {});
+                const PolicyDefaults& defaults = {});
 // The same for a caller that lacks the id. It looks the account up only if some account has a policy of its own.
 // Errors: temporary ones.
-async::Task<base::Result<Policy>> FindPolicy(gateway::Client* mail, std::string address, Policy configured = {});
+async::Task<base::Result<Policy>> FindPolicy(gateway::Client* mail, std::string address, PolicyDefaults defaults = {});
 // One of kTextSettings as it is in force for an account, like PolicyOf(). The text is empty if there is none.
 PolicyChain::Resolved PolicyTextOf(const store::SiteTable& table, Setting setting, std::string_view address,
                                    std::optional<store::AccountId> id);
 // The networks in a text of kLoginNetworks, where ", " separates them.
 routing::Networks LoginNetworksOf(std::string_view text);
 
-// What `posthorn setup` and [first_account] choose.
-PolicyRow PolicyOfNewSite();
+// Returns a site's row that turns the built-in policy off, for development and tests.
+PolicyRow UnrestrictedPolicy();
 
 }  // namespace accounts

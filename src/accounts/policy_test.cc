@@ -41,7 +41,10 @@ TEST(PolicyChain, TakesTheMostSpecificValueThatIsNotLooserThanTheSites) {
     std::uint64_t value;
     PolicyLevel source;
   } cases[] = {
-      {"nothing is set", {}, 0, kConfiguration},
+      {"nothing is set", {}, 10, kConfiguration},
+      {"the site relaxes the built-in value", {.site = RowWith(kLength, 0)}, 0, kSite},
+      {"a domain cannot", {.domain = RowWith(kLength, 6)}, 10, kConfiguration},
+      {"unless by an exception", {.domain = RowWith(kLength, 6, true)}, 6, kDomain},
       {"inherited", {.site = RowWith(kLength, 10)}, 10, kSite},
       {"a domain tightens", {.site = RowWith(kLength, 10), .domain = RowWith(kLength, 12)}, 12, kDomain},
       {"the site has overtaken the domain", {.site = RowWith(kLength, 14), .domain = RowWith(kLength, 12)}, 14, kSite},
@@ -68,7 +71,7 @@ TEST(PolicyChain, TakesTheMostSpecificValueThatIsNotLooserThanTheSites) {
 TEST(PolicyChain, TreatsNoLimitAsTheLoosestLimit) {
   constexpr Setting kMails = Setting::kMailsPerHour;
   PolicyChain chain;
-  chain.configured[kMails] = 1000;
+  chain.defaults.values[kMails] = chain.defaults.required[kMails] = 1000;
   for (const auto& [own, effective] : {std::pair(0u, 1000u), std::pair(5000u, 1000u), std::pair(20u, 20u)}) {
     chain.account = RowWith(kMails, own);
     EXPECT_EQ(chain.Effective()[kMails], effective) << own;
@@ -80,7 +83,7 @@ TEST(PolicyChain, TreatsNoLimitAsTheLoosestLimit) {
 TEST(PolicyChain, ShowingTheClientNeedsAnExceptionOnlyIfTheSiteHidesIt) {
   constexpr Setting kHide = Setting::kHideClientIp;
   PolicyChain chain;
-  chain.configured[kHide] = 1;
+  chain.defaults.values[kHide] = 1;
   EXPECT_TRUE(chain.Effective().IsOn(kHide));
   chain.account = RowWith(kHide, 0);
   EXPECT_FALSE(chain.Effective().IsOn(kHide));
@@ -104,7 +107,20 @@ TEST(PolicyChain, OrdersNetworksButNoOtherTexts) {
 }
 
 TEST(PolicyChain, IgnoresASettingOfANewerProgram) {
-  EXPECT_EQ(PolicyChain{.site = RowWith(static_cast<Setting>(200), 1)}.Effective(), Policy());
+  EXPECT_EQ(PolicyChain{.site = RowWith(static_cast<Setting>(200), 1)}.Effective(), BuiltInPolicy());
+}
+
+TEST(PolicyChain, RestrictsNothingWithTheRowForDevelopment) {
+  EXPECT_EQ(PolicyChain{.site = UnrestrictedPolicy()}.Effective(), Policy());
+}
+
+TEST(PolicyChain, HasTheBuiltInPolicyOnASiteWithoutRows) {
+  const store::SiteTable table;
+  const Policy policy = PolicyOf(table, "ann@example.test", std::nullopt);
+  EXPECT_EQ(policy.second_factor(), SecondFactorRule::kEnrolled);
+  EXPECT_EQ(policy.forwarding(), ForwardingRule::kReported);
+  for (const Setting setting : {Setting::kGuessablePasswords, Setting::kNotices, Setting::kFromCheck})
+    EXPECT_TRUE(policy.IsOn(setting));
 }
 
 TEST(LoginState, KeepsATemporaryPasswordUnderALock) {

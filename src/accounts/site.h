@@ -48,6 +48,8 @@ struct Site {
   // By the configuration, and never by a request. Empty: the console is not served.
   std::function<std::string()> console_url{};
   AccountEvents* events = nullptr;
+  // From any thread.
+  std::function<async::Task<base::Result<bool>>(store::AccountId account)> has_second_factor{};
   // How long a removed account can be undeleted.
   std::function<std::chrono::days()> keep_removed = [] { return std::chrono::days(0); };
 };

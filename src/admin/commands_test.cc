@@ -13,6 +13,7 @@
 #include <boost/json/value.hpp>
 #include <gtest/gtest.h>
 
+#include "accounts/policy.h"
 #include "async/testing.h"
 #include "base/base64.h"
 #include "base/log.h"
@@ -69,6 +70,8 @@ class CommandsTest : public testing::Test {
     authenticator_.emplace(&*directory_, &clock_, auth::AuthenticatorOptions{});
     mail_.emplace(
         gateway::Client::Engine{.executor = executor(), .log = &*log_, .store = store_.get(), .queue = &*queue_});
+    Must(Run(mail_->ChangeValues(store::kSiteTableAccount,
+                                 {accounts::PutRow(accounts::PolicyRow::kSiteKey, accounts::UnrestrictedPolicy())})));
     site_ = {.mail = &*mail_,
              .clock = &clock_,
              .worker = &workers_,

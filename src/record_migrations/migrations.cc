@@ -21,7 +21,10 @@ struct Migration {
   Task<Result<>> (*of_account)(const accounts::Site* site, store::AccountId account) = nullptr;
 };
 
+constexpr std::string_view kPolicyMigration = "built-in-policy";
+
 constexpr std::array kMigrations{
+    Migration{.name = kPolicyMigration, .of_site = PreventPolicyLockouts},
     Migration{.name = "tenures", .of_site = RecoverTenures},
     Migration{.name = "provider-locks", .of_site = NoteProviderLocks},
     Migration{.name = "reserved-folders", .of_account = RenameReservedFolders},
@@ -75,6 +78,10 @@ Task<Result<>> MigrateSite(const accounts::Site* site) {
     if (outcome && !migrated) outcome = base::Error(migrated.error()).In(std::string(migration.name));
   }
   co_return outcome;
+}
+
+bool IsPolicyMigrated(const store::SiteTable& table) {
+  return table.Find(FinishedMigration::kName, kPolicyMigration).has_value();
 }
 
 Task<Result<>> MigrateAccount(const accounts::Site* site, store::AccountId account) {

@@ -27,6 +27,9 @@ struct FinishedMigration {
 // first one is returned, and its migration stays due.
 async::Task<base::Result<>> MigrateSite(const accounts::Site* site);
 
+// Returns whether the migration to the built-in policy has ended, by this node's replica. Thread: any.
+bool IsPolicyMigrated(const store::SiteTable& table);
+
 // Runs all migrations of an account's own records, which a restore of that account may have brought back.
 async::Task<base::Result<>> MigrateAccount(const accounts::Site* site, store::AccountId account);
 

@@ -1,10 +1,15 @@
 #include "record_migrations/migrations.h"
 
+#include <functional>
+#include <set>
+
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "accounts/audit_log.h"
+#include "accounts/login/app_passwords.h"
 #include "accounts/login/login_state.h"
+#include "accounts/policy.h"
 #include "accounts/profile.h"
 #include "accounts/tenure.h"
 #include "base/bytes.h"
@@ -50,6 +55,21 @@ class Migrations : public testing::Test {
     return node_.Do(sieve::AccountScripts(&mail_, account).List());
   }
 
+  async::Task<base::Result<bool>> HasFactor(store::AccountId account) const { co_return enrolled_.contains(account); }
+  void EnrolAnn() {
+    enrolled_.insert(id_);
+    // A real factor is a value of its account, and accounts without values are not asked.
+    node_.Do(mail_.ChangeValues(id_, {accounts::PutRow("mine", sieve::StoredScript{"stop;"})}));
+  }
+  // Returns the policy of Ann after the site's migration.
+  accounts::Policy MigratedPolicy() {
+    EXPECT_FALSE(IsPolicyMigrated(mail_.site_table()));
+    node_.Do(MigrateSite(&site_));
+    EXPECT_TRUE(IsPolicyMigrated(mail_.site_table()));
+    return accounts::PolicyOf(mail_.site_table(), ann_, id_);
+  }
+
+  std::set<store::AccountId> enrolled_;
   const std::string ann_ = "ann@example.test";
   store::TestNode node_;
   base::CheckedClock clock_{&node_.clock()};
@@ -59,7 +79,8 @@ class Migrations : public testing::Test {
                        .clock = &clock_,
                        .addresses = [] { return *routing::AddressBook::Load({}); },
                        .spread = [](std::uint64_t /*revision*/) -> async::Task<void> { co_return; },
-                       .changes = &changes_};
+                       .changes = &changes_,
+                       .has_second_factor = std::bind_front(&Migrations::HasFactor, this)};
   accounts::AuditLog audit_{
       {.executor = node_.executor(), .mail = &mail_, .clock = &clock_, .may_write = [] { return true; }}};
   const store::AccountId id_ = node_.AddAccount(ann_).id;
@@ -73,6 +94,38 @@ TEST_F(Migrations, AnUpgradeTurnsTheOldScriptIntoRulesAndKeepsItsRevision) {
   EXPECT_EQ(listing.active, "mine");
   EXPECT_EQ(listing.texts.size(), 1U);
   EXPECT_EQ(listing.revision, revision);
+}
+
+TEST_F(Migrations, AnUpgradedSiteGetsTheBuiltInPolicy) {
+  EXPECT_EQ(MigratedPolicy(), accounts::BuiltInPolicy());
+}
+
+TEST_F(Migrations, AUserWithASecondFactorKeepsThePasswordInMailClients) {
+  EnrolAnn();
+  accounts::Policy expected = accounts::BuiltInPolicy();
+  expected[accounts::Setting::kSecondFactor] = 0;
+  EXPECT_EQ(MigratedPolicy(), expected);
+}
+
+TEST_F(Migrations, AUserWhoHasChosenAppPasswordsLoosensNothing) {
+  EnrolAnn();
+  node_.Do(accounts::Commit(&site_, {accounts::PutRow(accounts::KeyOf(id_), accounts::AppPasswordsOnly())}));
+  EXPECT_EQ(MigratedPolicy(), accounts::BuiltInPolicy());
+}
+
+TEST_F(Migrations, ASitesOwnRuleForSecondFactorsStays) {
+  EnrolAnn();
+  const accounts::PolicyRow row{{{.setting = std::to_underlying(accounts::Setting::kSecondFactor), .value = 1}}};
+  node_.Do(accounts::Commit(&site_, {accounts::PutRow(accounts::PolicyRow::kSiteKey, row)}));
+  EXPECT_EQ(MigratedPolicy(), accounts::BuiltInPolicy());
+}
+
+TEST_F(Migrations, AnAccountThatWasAllowedAnyFromKeepsThat) {
+  const accounts::AccountPolicyRow row{{{{.setting = std::to_underlying(accounts::Setting::kFromCheck)}}}};
+  node_.Do(accounts::Commit(&site_, {accounts::PutRow(accounts::KeyOf(id_), row)}));
+  accounts::Policy expected = accounts::BuiltInPolicy();
+  expected[accounts::Setting::kFromCheck] = 0;
+  EXPECT_EQ(MigratedPolicy(), expected);
 }
 
 TEST_F(Migrations, RunOnceForASiteAndAgainForARestoredAccount) {

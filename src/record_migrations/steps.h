@@ -8,6 +8,10 @@
 
 namespace record_migrations {
 
+// Turns `second-factor` or `from-check` off for the site if its built-in value would lock an account out. Releases up
+// to b5f4e977 had no built-in policy.
+async::Task<base::Result<>> PreventPolicyLockouts(const accounts::Site* site);
+
 // Records the removals and renames that releases up to fc27dab5 have written only to the audit log.
 async::Task<base::Result<>> RecoverTenures(const accounts::Site* site);
 

@@ -129,7 +129,7 @@ Task<Result<std::size_t>> EnrolmentWatch::Sweep() {
 Task<Result<>> EnrolmentWatch::TellUser(store::Account account, base::WallTime deadline) const {
   if (account.values_revision != store::kNoRevision) {
     ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(world_.site->mail, account.id));
-    ASSIGN_OR_CO_RETURN(const bool has_factor, co_await world_.has_second_factor(account.id));
+    ASSIGN_OR_CO_RETURN(const bool has_factor, co_await world_.site->has_second_factor(account.id));
     if (list.is_team || has_factor) co_return Result<>();
   }
   const std::string time = base::FormatUtc(std::chrono::floor<std::chrono::seconds>(deadline), "%Y-%m-%d %H:%M UTC");

@@ -64,7 +64,6 @@ class EnrolmentWatch {
   struct World {
     const Site* site = nullptr;
     std::function<bool()> is_coordinator;
-    std::function<async::Task<base::Result<bool>>(store::AccountId account)> has_second_factor;
     std::function<async::Task<void>()> recheck_sessions;  // On all nodes.
   };
 

@@ -48,13 +48,13 @@ class Enrolment : public testing::Test {
              .clock = &node_.clock(),
              .spread = [](std::uint64_t) { return Nothing(); },
              .notices = &notices_,
-             .console_url = [] { return std::string("https://mx.example.test/console/"); }};
+             .console_url = [] { return std::string("https://mx.example.test/console/"); },
+             .has_second_factor = std::bind_front(&Enrolment::HasFactor, this)};
   std::set<store::AccountId> enrolled_;
   store::AccountId unreachable_{};
   int rechecks_ = 0;
   EnrolmentWatch watch_{{.site = &site_,
                          .is_coordinator = [] { return true; },
-                         .has_second_factor = std::bind_front(&Enrolment::HasFactor, this),
                          .recheck_sessions =
                              [this] {
                                rechecks_ += 1;

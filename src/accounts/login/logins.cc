@@ -110,7 +110,7 @@ Task<Result<auth::Credentials>> Logins::Find(std::string address) {
   found.must_change_password = state.is_temporary;
   found.needs_app_password = mail_->site_table().MayHave(AppPasswordsOnly::kName) &&
                              mail_->site_table().Find(AppPasswordsOnly::kName, KeyOf(account.id)).has_value();
-  if (MayHavePolicies(mail_->site_table())) CO_RETURN_IF_ERROR(co_await ApplyPolicy(address, account, &found));
+  CO_RETURN_IF_ERROR(co_await ApplyPolicy(address, account, &found));
   if (!state.is_in_directory()) {
     found.is_remote = state.hash == kNoPassword && world_.is_migrating(address);
     co_return found;
@@ -141,9 +141,12 @@ Task<Result<>> Logins::ApplyPolicy(std::string address, store::Recipient account
   if (FactorDuty::Of(mail_->site_table(), policy, account.id, clock_->WallNow()).is_enforced)
     found->needs_app_password = true;
   const bool may_have_factor = account.values_revision != store::kNoRevision;
-  if (!found->needs_app_password && may_have_factor && policy.second_factor() >= SecondFactorRule::kEnrolled) {
-    ASSIGN_OR_CO_RETURN(found->needs_app_password, co_await world_.has_second_factor(account.id));
-  }
+  if (found->needs_app_password || !may_have_factor || policy.second_factor() < SecondFactorRule::kEnrolled)
+    co_return Result<>();
+  if (!world_.is_policy_migrated() &&
+      PolicyChain::Of(mail_->site_table(), DomainOf(address), account.id).IsDefault(Setting::kSecondFactor))
+    co_return Result<>();
+  ASSIGN_OR_CO_RETURN(found->needs_app_password, co_await world_.site->has_second_factor(account.id));
   co_return Result<>();
 }
 
@@ -272,7 +275,7 @@ Task<Result<>> Logins::CheckAdministratorHere(auth::Impersonation impersonation)
     co_return base::Error(base::Errc::kDenied, "the address or the password is wrong");
   if (impersonation.is_by_app_password) co_return Result<>();
   // A mail protocol cannot ask for a second factor, so a password alone must not get past that of either account.
-  ASSIGN_OR_CO_RETURN(const bool has_second_factor, co_await world_.has_second_factor(own.id));
+  ASSIGN_OR_CO_RETURN(const bool has_second_factor, co_await world_.site->has_second_factor(own.id));
   ASSIGN_OR_CO_RETURN(const auth::Credentials user, co_await Find(impersonation.user));
   if (!has_second_factor && !user.needs_app_password) co_return Result<>();
   co_return base::Error(base::Errc::kLimit,

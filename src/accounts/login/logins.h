@@ -34,7 +34,8 @@ class Logins final : public auth::Directory, public auth::LoginMethods {
     // Whether the account's password is still at the old server, and the check of one there.
     std::function<bool(std::string_view address)> is_migrating;
     std::function<async::Task<base::Result<bool>>(std::string address, std::string password)> check_at_old_server;
-    std::function<async::Task<base::Result<bool>>(store::AccountId account)> has_second_factor;
+    // False until an upgrade has looked for users whom the built-in policy would lock out.
+    std::function<bool()> is_policy_migrated;
   };
 
   explicit Logins(World world) : world_(std::move(world)), mail_(world_.site->mail), clock_(world_.site->clock) {}

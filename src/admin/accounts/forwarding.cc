@@ -414,8 +414,7 @@ Task<Result<>> Forwarding::NotifyAdministrators(store::Account account, std::str
 }
 
 Task<void> Forwarding::ReportAlias(std::string address, Caller caller) const {
-  if (!accounts::MayHavePolicies(world_.site->mail->site_table()) || !co_await world_.site->mail->FindAccount(address))
-    co_return;
+  if (!co_await world_.site->mail->FindAccount(address)) co_return;
   const Result<std::vector<Forward>> forwards = co_await FindAliasForwards(world_.site, address);
   std::string what = "The alias that forwards your mail was changed";
   if (forwards) {

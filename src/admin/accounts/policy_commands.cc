@@ -29,6 +29,7 @@ namespace {
 namespace json = boost::json;
 using accounts::Policy;
 using accounts::PolicyChain;
+using accounts::PolicyDefaults;
 using accounts::PolicyLevel;
 using accounts::PolicyRow;
 using accounts::Setting;
@@ -86,11 +87,11 @@ async::Task<Result<PolicyHolder>> FindHolder(const AccountParts* parts, Op reque
   co_return PolicyHolder{PolicyLevel::kAccount, std::string(accounts::DomainOf(account.address)), account};
 }
 
-async::Task<Result<PolicyChain>> ReadChain(gateway::Client* mail, PolicyHolder holder, Policy configured) {
+async::Task<Result<PolicyChain>> ReadChain(gateway::Client* mail, PolicyHolder holder, PolicyDefaults defaults) {
   CO_RETURN_IF_ERROR(co_await mail->AwaitSiteRevision());
   PolicyChain chain = PolicyChain::Of(mail->site_table(), holder.domain,
                                       holder.account ? std::optional(holder.account->id) : std::nullopt);
-  chain.configured = configured;
+  chain.defaults = defaults;
   for (const Setting setting : accounts::kTextSettings) chain.LoadText(mail->site_table(), setting);
   CO_RETURN_IF_ERROR(co_await LoadSentCopyAddress(mail, &chain.account));
   co_return chain;
@@ -102,7 +103,7 @@ Error LooserThanAllowed(Setting setting, const PolicyChain& chain, PolicyLevel a
           fmt::format("{} cannot be looser than {}, which the {} requires; the role admin can make an exception",
                       admin::NameOf(setting),
                       json::serialize(SettingJson(setting, inherited.loosest, inherited.loosest_text)),
-                      inherited.loosest == chain.configured[setting] ? "configuration" : "site")};
+                      inherited.loosest == chain.defaults.required[setting] ? "configuration" : "site")};
 }
 
 // The row of `level` with the request's changes.
@@ -258,10 +259,10 @@ json::array WarningsOfPolicy(const accounts::Site* site, const Policy& policy) {
       "public.listen_tls"};
 }
 
-Answer ChangePolicy(const AccountParts* parts, PolicyHolder holder, Policy configured, op::PolicyChange request) {
+Answer ChangePolicy(const AccountParts* parts, PolicyHolder holder, PolicyDefaults defaults, op::PolicyChange request) {
   async::TaskLock::Held held;
   if (!request.dry_run) held = co_await parts->site->changes->Take();
-  ASSIGN_OR_CO_RETURN(PolicyChain chain, co_await ReadChain(parts->mail(), holder, configured));
+  ASSIGN_OR_CO_RETURN(PolicyChain chain, co_await ReadChain(parts->mail(), holder, defaults));
   PolicyEdit edit{.holder = holder, .before = chain.RowOf(holder.level), .after = {}};
   ASSIGN_OR_CO_RETURN(edit.after, EditedRow(chain, holder.level, request));
   CO_RETURN_IF_ERROR(co_await ResolveSentCopy(parts, holder.account, &request.caller(), &edit.before, &edit.after));

@@ -8,8 +8,8 @@
 
 namespace admin {
 
-// What the configuration file requires now.
-using ConfiguredPolicy = std::function<accounts::Policy()>;
+// Returns the defaults by the configuration that is in force.
+using ConfiguredPolicy = std::function<accounts::PolicyDefaults()>;
 
 void AddPolicyCommands(const AccountParts* parts, const ConfiguredPolicy& configured, CommandTable* table);
 // user.recovery, user.set_recovery and user.invite. It also makes the table send the notices that operations declare.

@@ -138,6 +138,7 @@ AccountService::AccountService(Node::Parts* parts)
             .clock_lead = std::bind_front(LeadOfPeerClocks, parts),
             .console_url = [parts] { return ConsoleUrlOf(parts->config); },
             .events = &events_,
+            .has_second_factor = std::bind_front(console::HasSecondFactor, parts->mail.get()),
             .keep_removed = [parts] { return std::chrono::days(parts->config.undelete_keep_days); }},
       directories_(&site_, [parts] { return parts->authenticator->scram_secret(); }),
       live_(
@@ -151,13 +152,14 @@ AccountService::AccountService(Node::Parts* parts)
                  .is_coordinator = std::bind_front(&AccountService::IsCoordinator, this),
                  .metrics = &parts->metrics,
                  .collections = parts->collections.get()}),
-      logins_({.site = &site_,
-               .directories = &directories_,
-               .audit = &audit_,
-               .check_ready = std::bind_front(CheckReadyForLogins, parts),
-               .is_migrating = std::bind_front(&migration::Migrator::IsMigrating, &migrator_),
-               .check_at_old_server = std::bind_front(&migration::Migrator::CheckPassword, &migrator_),
-               .has_second_factor = std::bind_front(console::HasSecondFactor, site_.mail)}),
+      logins_(
+          {.site = &site_,
+           .directories = &directories_,
+           .audit = &audit_,
+           .check_ready = std::bind_front(CheckReadyForLogins, parts),
+           .is_migrating = std::bind_front(&migration::Migrator::IsMigrating, &migrator_),
+           .check_at_old_server = std::bind_front(&migration::Migrator::CheckPassword, &migrator_),
+           .is_policy_migrated = [parts] { return record_migrations::IsPolicyMigrated(parts->mail->site_table()); }}),
       domains_(parts),
       tasks_(parts->executor(), "accounts") {}
 
@@ -446,7 +448,6 @@ Task<void> AccountService::WatchAdministratorSessions() {
 Task<void> AccountService::WatchEnrolments() {
   accounts::EnrolmentWatch watch({.site = &site_,
                                   .is_coordinator = std::bind_front(&AccountService::IsCoordinator, this),
-                                  .has_second_factor = std::bind_front(console::HasSecondFactor, site_.mail),
                                   .recheck_sessions = std::bind_front(RecheckSessionsOfAllNodes, &*every_node_)});
   co_await watch.Run();
 }

@@ -33,7 +33,8 @@ ConfigKey OneOf(std::vector<std::string_view> words, ConfigKey key) {
 // What the node is, and what it keeps where.
 std::vector<ConfigKey> StorageKeys() {
   return {
-      {"dev", &C::dev, "Enables development-only settings: `mail.auto_create_accounts` and `[[account]]`."},
+      {"dev", &C::dev,
+       "Enables development-only settings: `mail.auto_create_accounts` and `[[account]]`. It omits the warnings about DNS, certificates, listeners and the backups' place."},
       {"hostname", &C::hostname,
        "The node's name in SMTP greetings and Received fields (Postfix: `myhostname`). Empty: the machine's name."},
       {"data_folder", &C::data_folder,
@@ -51,7 +52,7 @@ std::vector<ConfigKey> StorageKeys() {
       OneOf({"stderr", "stdout"}, {"log.output", &C::log_output, "The stream that the log is written to."}),
       {"first_account.address", &C::first_account_address,
        "Account that a standalone node creates at its start if it has no accounts, for containers and other "
-       "unattended installations. It becomes the administrator, and the site gets the policy of a new site. It cannot be used with `cluster.listen`."},
+       "unattended installations. It becomes the administrator. It cannot be used with `cluster.listen`."},
       {"first_account.password", &C::first_account_password,
        "That account's first password. It is not needed once the account exists, and never changes a password."},
       {"first_account.password_file", &C::first_account_password_file,
@@ -236,7 +237,7 @@ std::vector<ConfigKey> SubmissionKeys() {
        "addresses granted in `submission.sender_login_files` (Postfix: `reject_sender_login_mismatch`).",
        kReload},
       {"submission.check_from", &C::submission_check_from,
-       "Applies the same restriction to the addresses in the From field. A policy can require that too.", kReload},
+       "Makes the policy `from-check` mandatory. Otherwise its default follows `submission.check_sender`.", kReload},
       {"submission.sender_login_files", &C::sender_login_files,
        "Files that map an address or `@domain` to further accounts that may send as it: `news@example.org  alice, bob` "
        "(Postfix: `smtpd_sender_login_maps`).",
@@ -614,7 +615,7 @@ std::vector<ConfigKey> OutgoingKeys() {
        kReload, kPerNode},
       {"deliver.dane", &C::deliver_dane,
        "Enforces DANE: if an MX host has signed TLSA records, its certificate must match them. Needs a validating "
-       "resolver on this machine, `dns.validate` or `dns.from_root`.",
+       "resolver on this machine, `dns.validate` or `dns.from_root`; `status` says if it has no effect.",
        kReload},
       {"deliver.mta_sts", &C::deliver_mta_sts, "Enforces the MTA-STS policies of recipient domains.", kReload},
       {"deliver.tls_reports", &C::deliver_tls_reports,

@@ -17,7 +17,7 @@
 namespace node {
 namespace {
 
-// The first account's password hash until it has its role and the site its policy. No password fits it.
+// The first account's password hash until it has its role. No password fits it.
 constexpr std::string_view kUnfinishedFirstAccount = "!first-account";
 
 async::Task<base::Result<store::Credentials>> CredentialsOfPassword(Node::Parts* parts, std::string password) {
@@ -42,6 +42,19 @@ async::Task<bool> IsFirstAccountUnfinished(Node::Parts* parts) {
   co_return stored && stored->password_hash == kUnfinishedFirstAccount;
 }
 
+// Gives a development site without a policy one that allows passwords such as those of its [[account]] tables.
+async::Task<base::Result<>> SetDevPolicy(Node::Parts* parts) {
+  const std::string key(accounts::PolicyRow::kSiteKey);
+  if (parts->mail->site_table().Find(accounts::PolicyRow::kName, key)) co_return base::Result<>();
+  // This node's replica may be behind.
+  const auto stored = co_await accounts::ReadRow<accounts::PolicyRow>(parts->mail.get(), key);
+  if (stored ? stored->has_value() : stored.error().code() == base::Errc::kBusy) co_return base::Result<>();
+  CO_RETURN_IF_ERROR(stored);
+  std::vector row{accounts::PutRow(key, accounts::UnrestrictedPolicy())};
+  CO_RETURN_IF_ERROR(co_await parts->mail->ChangeValues(store::kSiteTableAccount, std::move(row)));
+  co_return base::Result<>();
+}
+
 }  // namespace
 
 async::Task<base::Result<bool>> HasAnyAccount(const Node::Parts* parts) {
@@ -60,11 +73,8 @@ async::Task<base::Result<>> MakeFirstAccount(Node::Parts* parts) {
         parts, first.address, {.password_hash = std::string(kUnfinishedFirstAccount), .scram_keys = {}}));
   }
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->mail->FindAccount(first.address));
-  const store::SiteTable& table = parts->mail->site_table();
   std::vector<store::ValueChange> rows{
       accounts::PutRow(accounts::KeyOf(account.id), accounts::Role{.level = accounts::Level::kAdministrator})};
-  if (!accounts::FindRow<accounts::PolicyRow>(table, accounts::PolicyRow::kSiteKey))
-    rows.push_back(accounts::PutRow(accounts::PolicyRow::kSiteKey, accounts::PolicyOfNewSite()));
   CO_RETURN_IF_ERROR(co_await parts->mail->ChangeValues(store::kSiteTableAccount, std::move(rows)));
   CO_RETURN_IF_ERROR(co_await parts->mail->SetCredentials(first.address, std::move(credentials)));
   // It is not refused, because a container that does not start tells its operator less than this line.
@@ -97,6 +107,7 @@ async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {
     const accounts::Role role{.level = accounts::Level::kAdministrator};
     CO_RETURN_IF_ERROR(co_await parts->mail->ChangeValues(store::kSiteTableAccount, {accounts::PutRow(row, role)}));
   }
+  if (!parts->config.dev_accounts.empty()) CO_RETURN_IF_ERROR(co_await SetDevPolicy(parts));
   co_return base::Result<>();
 }
 

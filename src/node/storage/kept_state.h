@@ -9,10 +9,9 @@ namespace node {
 
 // In this node's own store.
 async::Task<base::Result<bool>> HasAnyAccount(const Node::Parts* parts);
-// Creates the account of [first_account] on a standalone node that has none. It becomes the administrator, and
-// the site gets the policy of a new one.
+// Creates the account of [first_account] on a standalone node that has none. It becomes the administrator.
 async::Task<base::Result<>> MakeFirstAccount(Node::Parts* parts);
-// Accounts of the configuration that do not exist yet (dev).
+// Creates the missing accounts of [[account]], and gives their site a policy that restricts nothing unless it has one.
 async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts);
 
 // What services keep in memory: keys, secrets, what was learned. In a cluster also each time that the node begins to

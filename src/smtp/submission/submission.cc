@@ -56,13 +56,17 @@ std::vector<std::string> UnknownShards(const Transaction& transaction, const gat
 
 }  // namespace
 
-accounts::Policy ConfiguredPolicyOf(const SubmissionSettings& settings) {
-  accounts::Policy policy;
-  policy[accounts::Setting::kFromCheck] = settings.check_from ? 1 : 0;
-  policy[accounts::Setting::kHideClientIp] = 1;
-  policy[accounts::Setting::kMailsPerHour] = settings.submission_rates.mails_per_hour;
-  policy[accounts::Setting::kRecipientsPerHour] = settings.submission_rates.recipients_per_hour;
-  return policy;
+accounts::PolicyDefaults ConfiguredPolicyOf(const SubmissionSettings& settings) {
+  using enum accounts::Setting;
+  accounts::PolicyDefaults defaults;
+  // A site that allows any envelope sender has senders that need any From too.
+  defaults.values[kFromCheck] = settings.check_sender || settings.check_from ? 1 : 0;
+  defaults.required[kFromCheck] = settings.check_from ? 1 : 0;
+  defaults.values[kHideClientIp] = 1;
+  defaults.values[kMailsPerHour] = defaults.required[kMailsPerHour] = settings.submission_rates.mails_per_hour;
+  defaults.values[kRecipientsPerHour] = defaults.required[kRecipientsPerHour] =
+      settings.submission_rates.recipients_per_hour;
+  return defaults;
 }
 
 Submission::Submission(SubmissionContext context, MailFrom from)
@@ -135,8 +139,7 @@ Task<base::Result<bool>> Submission::MayUseAddress(const mail::Address* address)
     co_return co_await MayUseAddress(&*pattern);
   }
   if (book->MaySendAs(user, *address, routing::Expansion())) co_return true;
-  // The right comes only from an alias. The key submission.check_from is left out here, since a site that has set it
-  // may rely on such rights.
+  // The right comes only from an alias, which gives no right to a colleague's address unless a row turns the check off.
   ASSIGN_OR_CO_RETURN(const accounts::Policy policy, co_await accounts::FindPolicy(mail, user));
   if (!policy.IsOn(accounts::Setting::kFromCheck)) co_return true;
   for (const std::string& owner : owners) {

@@ -14,13 +14,13 @@
 #include "smtp/submission/submission_header.h"
 
 namespace accounts {
-struct Policy;
+struct PolicyDefaults;
 }
 
 namespace smtp {
 
 // What the policies of the site, its domains and its accounts start from.
-accounts::Policy ConfiguredPolicyOf(const SubmissionSettings& settings);
+accounts::PolicyDefaults ConfiguredPolicyOf(const SubmissionSettings& settings);
 
 // Of a mail that the server has kept for a user, and now submits.
 struct KeptMail {

@@ -61,7 +61,7 @@ const SECTIONS: Record<string, Partial<Record<Name, Kind>>> = {
 
 /** The keys of the configuration file that the site's policy inherits from. */
 const KEYS: Partial<Record<Name, string>> = {
-  from_check: "submission.check_from",
+  from_check: "submission.check_sender",
   mails_per_hour: "submission.mails_per_hour",
   recipients_per_hour: "submission.recipients_per_hour",
 };

@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "accounts/login/password_rules.h"
-#include "admin/accounts/policy_text.h"
 #include "app/backup/key_command.h"
 #include "app/cli/dns/dns.h"
 #include "app/cli/dns/dns_dkim.h"
@@ -180,7 +179,7 @@ Result<> SetupSubcommand::SetUp() {
   if (by_systemd) RETURN_IF_ERROR(AllowUnitToWriteBackups(BackupFolderIn(text)));
   if (!starts_not_ && by_systemd && !(is_written && is_running)) RETURN_IF_ERROR(StartNode(is_running));
   if (needs_account) RETURN_IF_ERROR(AddAccount(password));
-  if (will_run) RETURN_IF_ERROR(FinishNewSite(password));
+  if (will_run) RETURN_IF_ERROR(FinishNewSite());
   if (will_run) AddSigningKey();
   if (!is_written && will_run && !by_systemd) Say("The node must be restarted to use the new configuration.");
   ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(path));
@@ -319,6 +318,10 @@ Result<std::string> SetupSubcommand::Password() const {
     auto password =
         password_stdin_ ? node::ReadPasswordLine(invocation_->terminal().in) : AskForPassword(Printable(account_));
     if (password) password = node::CheckNewPassword(*std::move(password));
+    if (password) {
+      const Result<> checked = accounts::CheckPasswordRules(*password, {account_}, accounts::BuiltInPolicy());
+      if (!checked) password = Error(checked.error());
+    }
     if (password) WarnOfBlanks(*invocation_, *password);
     const bool can_retry = !password_stdin_ && ::isatty(STDIN_FILENO) == 1;
     if (password || !can_retry || tried == kTries) return password;
@@ -408,33 +411,16 @@ Result<> SetupSubcommand::MarkNewSite(bool is_new) const {
   return {};
 }
 
-Result<> SetupSubcommand::FinishNewSite(const std::string& password) const {
+Result<> SetupSubcommand::FinishNewSite() const {
   if (!IsThere(NewSiteMarkPath())) return {};
   ASSIGN_OR_RETURN(const std::string marked, node::ReadConfigText(NewSiteMarkPath()));
   if (marked != account_ + '\n') return {};
   ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
-  if (Result<> started = StartSite(&node, password); !started)
-    return std::move(started).error().In("run this again to finish the setup");
-  return MarkNewSite(false);
-}
-
-Result<> SetupSubcommand::StartSite(admin::ControlClient* node, const std::string& password) const {
-  RETURN_IF_ERROR(node->Call("role.set", {{"address", account_}, {"role", "admin"}}));
-  ASSIGN_OR_RETURN(const boost::json::object present, node->Call("policy.show", {}));
-  const accounts::PolicyChain chain{.site = accounts::PolicyOfNewSite()};
-  boost::json::object chosen;
-  for (const accounts::PolicyEntry& entry : chain.site.entries) {
-    const auto setting = static_cast<accounts::Setting>(entry.setting);
-    const std::string_view name = admin::NameOf(setting);
-    if (TextOf(present, name) == admin::kInherit) chosen[name] = admin::SettingJson(setting, entry.value);
-  }
-  RETURN_IF_ERROR(node->Call("policy.set", std::move(chosen)));
+  if (auto set = node.Call("role.set", {{"address", account_}, {"role", "admin"}}); !set)
+    return std::move(set).error().In("run this again to finish the setup");
   Say("It is the administrator. `posthorn policy show` lists the rules for passwords, second factors, forwarding and "
       "the From field that this site starts with.");
-  if (password.empty()) return {};  // An earlier run has asked for it.
-  if (const Result<> checked = accounts::CheckPasswordRules(password, {account_}, chain.Effective()); !checked)
-    Say("warning: " + checked.error().message() + "; change it with `posthorn user passwd " + account_ + "`");
-  return {};
+  return MarkNewSite(false);
 }
 
 // Without one mail leaves all the same, so a failure does not end the setup.

@@ -57,12 +57,11 @@ class SetupSubcommand {
   base::Result<> CheckCandidate(const std::string& path) const;
   base::Result<> StartNode(bool is_running) const;
   base::Result<> AddAccount(const std::string& password) const;
-  // A file beside the configuration names the first account from before its creation until StartSite() is done.
+  // A file beside the configuration names the first account from before its creation until FinishNewSite() is done.
   std::string NewSiteMarkPath() const;
   base::Result<> MarkNewSite(bool is_new) const;
-  base::Result<> FinishNewSite(const std::string& password) const;
-  // Makes the first account the administrator, and chooses the policy.
-  base::Result<> StartSite(admin::ControlClient* node, const std::string& password) const;
+  // Makes the first account the administrator.
+  base::Result<> FinishNewSite() const;
   void AddSigningKey() const;
   bool GetsMailToRoot() const;
   void TellWarnings() const;
