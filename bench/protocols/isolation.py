@@ -41,7 +41,7 @@ POPULAR_SECONDS = 50  # At least: with more than 2,000 of its mails a second the
 
 def fill(server):
     """The mailbox has no room from its first mail on."""
-    server.run("user", "add", f"{ILL_MAILBOX}user@bench.test", "--password-stdin", stdin="posthorn\n")
+    server.run("user", "add", f"{ILL_MAILBOX}user@bench.test", "--no-password")
     server.run("user", "quota", f"{ILL_MAILBOX}user@bench.test", "--mails", "1")
 
 

@@ -59,6 +59,10 @@ DEFAULT_PARTITIONS = 256
 PASSWORD = "posthorn"
 CHEAP_HASH = "$5$rounds=1000$bench$wXSfZXKBZvtmBjnIYOy.7qkHoPhRhIWYdeJbEP4rMJ1"  # Of that.
 
+# The arguments of policy.set for the policy that a site with [[account]] gets by itself.
+UNRESTRICTED_POLICY = {"second_factor": "nobody", "password_length": "none", "guessable_passwords": "allowed", "notices": "off",
+                       "forwarding": "allowed", "from_check": "off"}
+
 Json = dict[str, Any]
 
 

@@ -292,19 +292,18 @@ class VolumeHistoryTest(BackupCase):
         self.assertEqual(self.runs(), names[2:])
         self.assertIn("+1d", self.restored())
 
-    def test_status_notes_that_there_is_no_recent_backup(self):
-        def note():
-            return "".join(row["note"] for row in self.posthorn("status")["notes"] if row["key"] == "backup")
-        self.assertIn("no backup", note())
-        health = self.posthorn("status")["health"]
+    def test_status_warns_that_there_is_no_recent_backup(self):
+        def warning():
+            return "".join(row["warning"] for row in self.posthorn("status")["warnings"] if row["key"] == "backup")
+        self.assertIn("no backup", warning())
         pathlib.Path(self.node.folder, "last-backup").touch()  # As a node notes a run while it is empty.
         for hours, expected in ((25, "^$"), (27, "27 hours old"), (-48, "in the future")):
             self.node.stop()
             os.utime(os.path.join(self.node.folder, "last-backup"), (0, time.time() - hours * 3600))
             self.node.start()
-            self.assertRegex(note(), expected)
+            self.assertRegex(warning(), expected)
         self.back_up()
-        self.assertEqual((note(), self.posthorn("status")["health"]), ("", health))
+        self.assertEqual(warning(), "")
 
 
 if __name__ == "__main__":

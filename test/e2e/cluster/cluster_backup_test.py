@@ -117,9 +117,9 @@ class ClusterBackupTest(ClusterCase):
             return set(self.inbox(settle([node])))
 
         node = found()
-        self.assertRegex(node.run("cluster", "status").stdout, "note: no backup .* backup.schedule")
+        self.assertRegex(node.run("cluster", "status").stdout, "warning: no backup .* backup.schedule")
         first = back_up("common")
-        self.assertEqual(node.ask("status")["notes"], [])
+        self.assertNotIn("no backup", str(node.ask("status")["warnings"]))
         names = {}
         for subject in ("one", "two"):
             self.assertEqual(restored(first), {"common"})

@@ -180,7 +180,7 @@ class CommandsTest(ClusterCase):
                    "a leader and two replicas for each partition", PATIENCE)
         for command in (["status"], ["cluster", "status"]):
             self.assertRegex(second.run(*command).stdout, r"^Mail is safe on two nodes, but node 3 \(node3\.example\.test\) is unreachable")
-        self.assertIn("has been unreachable", first.ask("status")["warnings"][0])
+        self.assertIn("has been unreachable", str(first.ask("status")["warnings"]))
 
         third = self.make_node(3, "128MiB")
         self.assertEqual(self.answer_to(third, ALICE), 451)

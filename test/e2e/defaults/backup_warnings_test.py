@@ -6,7 +6,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from defaults.default_site import DefaultSite
-from fixtures.posthorn_node import ROOT
+from fixtures.posthorn_node import ROOT, Node
 from fixtures.run_tests import run_tests
 
 
@@ -14,6 +14,10 @@ class BackupWarningsTest(unittest.TestCase):
     def test_no_backup_is_a_warning(self):
         with DefaultSite() as site:
             self.assertIn("warning: backup: no backup of this site is recorded", site.run("status").stdout)
+
+    def test_a_development_node_warns_too(self):
+        with Node() as node:
+            self.assertIn("warning: backup: no backup of this site is recorded", node.run("status").stdout)
 
     def test_a_target_beside_the_volume_is_a_warning(self):
         with DefaultSite({"backup.target": os.path.join(ROOT, "build/e2e"), "backup.schedule": ""}) as site:

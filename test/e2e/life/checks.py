@@ -58,7 +58,7 @@ def check_unchanged(site, mail, copy, **properties):
 def warnings(site, model):
     """`backup status` and `status` warn exactly of what is wrong with the backups, and neither tells of damaged mail."""
     problems = [one for one in site.command("backup.status")["problems"] if one["is_warning"]]
-    found = {one["problem"] for one in problems} - ({"run_overdue"} if site.has_clock_jumped else set())
+    found = {one["problem"] for one in problems} - {"no_backup"} - ({"run_overdue"} if site.has_clock_jumped else set())
     if found != model.backup_warnings:
         # A node of a cluster may answer from a replica that is behind.
         report = f"`backup status` warns of {problems}, and should warn of {sorted(model.backup_warnings)}"

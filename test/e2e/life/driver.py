@@ -13,7 +13,7 @@ from life.old_server import OldServer, migration_keys
 from life.originals import Originals
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import settled_server
+from cluster_nodes import UNRESTRICTED_POLICY, settled_server
 from node_process import CommandFailed
 from wired_nodes import NETWORK, WiredNode, bridge
 
@@ -137,6 +137,7 @@ class Site(contextlib.ExitStack):
         for node in others:
             node.posthorn("cluster", "join", first.cluster_address, "--token", self.command("cluster.token")["token"], "--json")
         self.await_health()
+        self.command("policy.set", **UNRESTRICTED_POLICY)
 
     def await_health(self):
         def attempt():

@@ -78,15 +78,11 @@ class WithoutAFile(unittest.TestCase):
 
     def test_the_first_account_is_the_administrator_of_a_safe_site_even_with_a_weak_password(self):
         self.secret.write_text("posthorn\n")
-        node = self.start()
+        self.start()
         self.assertEqual(self.count_mails("posthorn"), 0)
         self.assertIn("first_password_weak", self.output.read_text())
         self.assertRegex(self.command("role", "list").stdout, f"{ALICE} +admin")
-        self.assertRegex(self.command("policy", "show").stdout, "password-length +10 +site")
-        self.command("policy", "set", "--password-length", "inherit")
-        self.stop(node)
-        self.start()
-        self.assertRegex(self.command("policy", "show").stdout, "password-length +none")
+        self.assertRegex(self.command("policy", "show").stdout, "password-length +10 +default")
 
     def test_a_start_that_ended_after_creating_the_first_account_is_finished_by_the_next(self):
         complete = self.variables
@@ -101,7 +97,6 @@ class WithoutAFile(unittest.TestCase):
         self.start()
         self.assertEqual(self.count_mails("first password"), 0)
         self.assertRegex(self.command("role", "list").stdout, f"{ALICE} +admin")
-        self.assertRegex(self.command("policy", "show").stdout, "password-length +10 +site")
 
     def test_a_backup_has_the_keys_but_not_the_password(self):
         del self.variables["POSTHORN_FIRST_ACCOUNT__PASSWORD_FILE"]

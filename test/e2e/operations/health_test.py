@@ -119,7 +119,7 @@ class OneNodeTest(HealthCase):
         self.assertIn("copies for an archive are held", str(status(node)["warnings"]))
         set_archive(vault)
         node.run("queue", "release", "--all")
-        wait_until(lambda: stored() == 1 and not status(node)["warnings"], "the copy in the archive")
+        wait_until(lambda: stored() == 1 and "archive" not in str(status(node)["warnings"]), "the copy in the archive")
 
     def test_the_copy_of_a_post_for_the_archive_of_a_subscriber_is_held(self):
         node = self.start()

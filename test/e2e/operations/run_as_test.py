@@ -104,7 +104,7 @@ class RunAsTest(unittest.TestCase):
         self.addCleanup(node.stop)
         for _ in range(2):
             node.start()
-            node.run("user", "add", "alice@example.test", "--password-stdin", stdin="secret\n", check=False)
+            node.run("user", "add", "alice@example.test", "--password-stdin", stdin="seven green kettles\n", check=False)
             with smtplib.SMTP("127.0.0.77", 25) as client:
                 client.sendmail("you@example.org", ["alice@example.test"], message("hello"))
             os.kill(node.pid, signal.SIGHUP)

@@ -38,10 +38,10 @@ MAIL = f"""import imaplib, smtplib, ssl
 context = ssl._create_unverified_context()
 smtplib.SMTP("127.0.0.1", 25).sendmail("you@example.org", "{ADDRESS}", "Subject: in\\r\\n\\r\\nText.\\r\\n")
 with smtplib.SMTP_SSL("127.0.0.1", 465, context=context) as client:
-    client.login("{ADDRESS}", "secret word")
+    client.login("{ADDRESS}", "seven green kettles")
     client.sendmail("{ADDRESS}", "postmaster@example.test", "Subject: out\\r\\n\\r\\nText.\\r\\n")
 client = imaplib.IMAP4_SSL("127.0.0.1", 993, ssl_context=context)
-client.login("{ADDRESS}", "secret word")
+client.login("{ADDRESS}", "seven green kettles")
 print(client.select("INBOX")[1][0].decode())
 """
 # At port 53 of the machine, until its input ends.
@@ -166,12 +166,12 @@ class SetupTest(Folder):
         with subprocess.Popen(self.enter(POSTHORN, "serve", "--config", self.config), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as node:
             try:
                 self.assertTrue(any(line.startswith("  http") for line in node.stdout), "the node did not start")
-                again = self.set_up("--password-stdin", stdin="secret word\r\n")
+                again = self.set_up("--password-stdin", stdin="seven green kettles\r\n")
                 self.assertEqual(again.returncode, 0, again.stdout + again.stderr)
                 self.assertIn(f"login            {ADDRESS}", again.stdout)
                 self.assertIn("The web console", again.stdout)
                 self.assertRegex(self.inside(POSTHORN, "--config", self.config, "role", "list").stdout, f"{ADDRESS} +admin")
-                self.assertRegex(self.inside(POSTHORN, "--config", self.config, "policy", "show").stdout, "second-factor +enrolled +site")
+                self.assertRegex(self.inside(POSTHORN, "--config", self.config, "policy", "show").stdout, "second-factor +enrolled +default")
                 self.assertRegex(again.stdout, r'_domainkey\.example\.test\. TXT\n +"v=DKIM1; ', "a key to sign with, and its record")
                 self.assertLess(again.stdout.index("v=DKIM1"), again.stdout.index("warning: mail.domains"), "the record, then the warning")
                 self.assertEqual(self.read(), written)
@@ -188,11 +188,10 @@ class SetupTest(Folder):
 
     def check_an_interrupted_setup_is_finished(self):
         def state():
-            return [self.inside(POSTHORN, "--config", self.config, *words).stdout for words in (("role", "list"), ("policy", "show"))]
+            return self.inside(POSTHORN, "--config", self.config, "role", "list").stdout
         finished, mark = state(), self.config + ".unfinished"
         self.assertFalse(os.path.exists(mark))
-        for words in (("role", "set", ADDRESS, "user"), ("policy", "set", "--second-factor", "inherit")):
-            self.inside(POSTHORN, "--config", self.config, *words)
+        self.inside(POSTHORN, "--config", self.config, "role", "set", ADDRESS, "user")
         older = state()
         self.assertEqual((self.set_up().returncode, state()), (0, older), "an older site keeps its behaviour")
         with open(mark, "w", encoding="utf-8") as file:

@@ -34,11 +34,11 @@ SEND_IN = f"""import smtplib
 smtplib.SMTP("{MACHINE}", 25, "mx.far.test").sendmail("you@far.test", "alice@example.test", "Subject: from far\\r\\n\\r\\nText.\\r\\n")"""
 SEND_OUT = f"""import smtplib, ssl
 with smtplib.SMTP_SSL("{MACHINE}", 465, context=ssl._create_unverified_context()) as client:
-    client.login("alice@example.test", "secret word")
+    client.login("alice@example.test", "seven green kettles")
     client.sendmail("alice@example.test", "you@far.test", "Subject: to far\\r\\n\\r\\nText.\\r\\n")"""
 READ = f"""import imaplib, ssl
 client = imaplib.IMAP4_SSL("{MACHINE}", 993, ssl_context=ssl._create_unverified_context())
-client.login("alice@example.test", "secret word")
+client.login("alice@example.test", "seven green kettles")
 if int(client.select("INBOX")[1][0]):
     print(client.fetch("1:*", "(UID BODY[HEADER.FIELDS (SUBJECT)])")[1])"""
 
@@ -97,7 +97,7 @@ class DebTest(unittest.TestCase):
         inside("posthorn", "setup", "alice@example.test", "--no-start", *options)
         with InstalledNode() as node:
             self.assertEqual(node.user_id(), posthorn_user().pw_uid)
-            said = node.run("posthorn", "setup", "alice@example.test", "--password-stdin", stdin="secret\n").stdout
+            said = node.run("posthorn", "setup", "alice@example.test", "--password-stdin", stdin="seven green kettles\n").stdout
             self.assertIn("Created the account alice@example.test", said)
             node.run(SENDMAIL, "-t", stdin="To: alice@example.test\nSubject: first\n\nText.\n")
             node.run(SENDMAIL, "-i", "root", stdin="Subject: from cron\n\nText.\n")
@@ -191,7 +191,7 @@ class FirstMinutesTest(unittest.TestCase):
                                      (r"free/busy times\? \[yes\]: ?$", ""),
                                      (r"Target for backups \[none\]: ?$", "/srv/scheduled backups"), (r"Time of the daily backup.*: ?$", ""),
                                      (r"Have you saved the key\? \[no\]: ?$", "yes"),
-                                     (r"^Password for alice@example\.test: ?$", "secret word"), (r"^Repeat the password: ?$", "secret word")):
+                                     (r"^Password for alice@example\.test: ?$", "seven green kettles"), (r"^Repeat the password: ?$", "seven green kettles")):
                 terminal.wait_for(question)
                 terminal.press(answer, "Enter")
             self.assertEqual(terminal.wait_for_end(), 0, terminal.screen())

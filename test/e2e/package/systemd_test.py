@@ -87,7 +87,7 @@ class SystemdTest(unittest.TestCase):
         print(judged.splitlines()[-1])
 
     def check_mail(self):
-        self.system.run("posthorn", "user", "add", "alice@example.test", "--password-stdin", stdin="secret\n")
+        self.system.run("posthorn", "user", "add", "alice@example.test", "--password-stdin", stdin="seven green kettles\n")
         self.system.run("/usr/sbin/sendmail", "-t", stdin="To: alice@example.test\nSubject: by sendmail\n\nText.\n")
         run("nsenter", f"--net=/proc/{self.system.process_1()}/ns/net", sys.executable, "-c", SEND)
         self.assertEqual(self.mails(), 2)

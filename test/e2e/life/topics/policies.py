@@ -34,7 +34,7 @@ def switch_site_policy(life: Life) -> None:
     ensure_health(life)
     life.model.second_factors_protect_mail = is_on = not life.model.second_factors_protect_mail
     require(life.model.users())
-    life.step(Call(set_policy, "policy.set", second_factor="enrolled" if is_on else "inherit"))
+    life.step(Call(set_policy, "policy.set", second_factor="enrolled" if is_on else "nobody"))
 
 
 @operation()

@@ -4,7 +4,7 @@ import json
 import os
 import shutil
 
-from life.clients import PASSWORD, NotYet
+from life.clients import NotYet
 from life.model import DOMAIN, require
 from life.plan import Call, operation
 from life.target_model import OTHER_SITE
@@ -60,7 +60,7 @@ def back_up_other_site(site, run, kept):
         is_new = not os.path.exists(other.node.data)
         other.start()
         if is_new:
-            other.command("user.add", address=f"neighbour@{DOMAIN}", password=PASSWORD)
+            other.command("user.add", address=f"neighbour@{DOMAIN}", password="seven green kettles")
         back_up(other, run, 1, 1, kept)
 
 

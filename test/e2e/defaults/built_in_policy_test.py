@@ -1,0 +1,54 @@
+"""A site that `posthorn setup` has never seen has the safe policy."""
+
+import os
+import smtplib
+import sys
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from defaults.default_site import ADMIN, ANN, BOB, DefaultSite, message
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
+
+from cluster_nodes import CHEAP_HASH
+
+
+class BuiltInPolicyTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.site = cls.enterClassContext(DefaultSite(setup=False))
+
+    def test_a_guessable_password_is_refused(self):
+        for words in ("user", "add"), ("setup",):
+            refused = self.site.run(*words, "carol@example.org", "--password-stdin", stdin="Summer2027!!\n", check=False)
+            self.assertIn("easy to guess", refused.stderr)
+
+    def test_an_existing_weak_password_keeps_working(self):
+        self.site.call("user.restore", address="dave@example.org", password_hash=CHEAP_HASH)
+        with smtplib.SMTP("127.0.0.1", self.site.ports["submission"]) as smtp:
+            smtp.starttls()
+            self.assertEqual(smtp.login("dave@example.org", "posthorn")[0], 235)
+
+    def test_a_colleagues_address_in_from_is_refused(self):
+        with self.assertRaisesRegex(smtplib.SMTPDataError, "may not send mail with this From"):
+            self.site.submit(message("Pay", author=ADMIN))
+
+    def test_forwarding_to_the_outside_is_reported(self):
+        self.site.call("role.set", address=ADMIN, role="admin")
+        self.site.run("forwarding", "set", BOB, "bob@far.test")
+        wait_until(lambda: f"{BOB} forwards mail to the outside" in self.site.mails(account=ADMIN), "the report")
+
+    def test_a_user_is_told_of_a_new_app_password(self):
+        self.site.call("app_password.add", address=ANN, name="phone")
+        wait_until(lambda: any("app password" in subject for subject in self.site.mails()), "the notice")
+
+
+class FreeSendersTest(unittest.TestCase):
+    def test_a_site_that_allows_any_envelope_sender_allows_any_from(self):
+        with DefaultSite({"submission.check_sender": False}, setup=False) as site:
+            site.submit(message("A form", author="visitor@far.test"), to=BOB)
+            self.assertEqual(site.folder_of("A form", BOB), "INBOX")
+
+
+if __name__ == "__main__":
+    run_tests()
