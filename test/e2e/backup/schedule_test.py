@@ -106,7 +106,8 @@ class OneNodeTest(ScheduleCase):
     def test_it_backs_up_and_drills_once_and_makes_up_for_a_missed_night(self) -> None:
         self.start()
         self.deliver("hello", BOB)
-        self.assertIn("warning: no backup of this site is recorded: set backup.target", self.node.run("backup", "status", check=False).stdout)
+        self.assertIn("warning: no backup of this site is recorded: set backup.target",
+                      self.node.run("backup", "status", check=False).stdout)
         self.fails("set backup.target", "backup", "start")
         self.configure(target=self.target, schedule=far_from_now(), drill_schedule=far_from_now())
         self.await_history(("run", "ok"), ("drill", "ok"))
