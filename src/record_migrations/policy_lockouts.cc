@@ -7,6 +7,7 @@
 
 #include "accounts/login/app_passwords.h"
 #include "accounts/policy.h"
+#include "base/log.h"
 #include "record_migrations/steps.h"
 
 namespace record_migrations {
@@ -28,7 +29,8 @@ Task<Result<bool>> LosesPasswordLogin(const accounts::Site* site, const PolicyCh
   co_return has_factor;
 }
 
-// Returns whether the built-in policy would overrule a row that allows any From.
+// Returns whether the built-in policy would overrule a row that allows any From. Only such a row can exist and not
+// decide the setting.
 bool LosesFreeFrom(const PolicyChain& chain) {
   return chain.IsDefault(Setting::kFromCheck) &&
          (chain.domain.Find(Setting::kFromCheck) != nullptr || chain.account.Find(Setting::kFromCheck) != nullptr);
@@ -65,7 +67,13 @@ Task<Result<>> PreventPolicyLockouts(const accounts::Site* site) {
     if (row.Find(setting) == nullptr) row.entries.push_back({.setting = std::to_underlying(setting)});
   }
   std::ranges::sort(row.entries, {}, &accounts::PolicyEntry::setting);
-  co_return co_await accounts::Commit(site, {accounts::PutRow(key, row)});
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(site, {accounts::PutRow(key, row)}));
+  for (const Setting setting : settings) {
+    base::LogWarning("policy_kept_loose",
+                     {{"setting", setting == Setting::kSecondFactor ? "second-factor" : "from-check"},
+                      {"do", "prepare its users, then set it to inherit with `posthorn policy set`"}});
+  }
+  co_return Result<>();
 }
 
 }  // namespace record_migrations

@@ -34,7 +34,8 @@ ConfigKey OneOf(std::vector<std::string_view> words, ConfigKey key) {
 std::vector<ConfigKey> StorageKeys() {
   return {
       {"dev", &C::dev,
-       "Enables development-only settings: `mail.auto_create_accounts` and `[[account]]`. It omits the warnings about DNS, certificates, listeners and the backups' place."},
+       "Enables development-only settings: `mail.auto_create_accounts` and `[[account]]`. It omits the warnings "
+       "about DNS, certificates, listeners and the backups' place."},
       {"hostname", &C::hostname,
        "The node's name in SMTP greetings and Received fields (Postfix: `myhostname`). Empty: the machine's name."},
       {"data_folder", &C::data_folder,

@@ -139,8 +139,9 @@ Task<base::Result<bool>> Submission::MayUseAddress(const mail::Address* address)
     co_return co_await MayUseAddress(&*pattern);
   }
   if (book->MaySendAs(user, *address, routing::Expansion())) co_return true;
-  // The right comes only from an alias, which gives no right to a colleague's address unless a row turns the check off.
-  ASSIGN_OR_CO_RETURN(const accounts::Policy policy, co_await accounts::FindPolicy(mail, user));
+  // The right comes only from an alias, which gives no right to a colleague's address while From is checked.
+  ASSIGN_OR_CO_RETURN(const accounts::Policy policy,
+                      co_await accounts::FindPolicy(mail, user, ConfiguredPolicyOf(*context_.settings)));
   if (!policy.IsOn(accounts::Setting::kFromCheck)) co_return true;
   for (const std::string& owner : owners) {
     ASSIGN_OR_CO_RETURN(const bool is_colleague, co_await IsColleagueOf(mail, user, owner));

@@ -51,6 +51,7 @@ constexpr std::string_view kChosenOpportunistic = "tls = 'opportunistic'";
 // Returns the hops that were read from the shared `item`, with today's default for an older release's.
 std::vector<NextHopConfig> WithSafeDefaults(std::vector<NextHopConfig> hops, std::string_view item,
                                             const NodeConfig& own) {
+  // One writer has written all hops, so one such mark shows that it was no older release.
   if (item.contains(kChosenOpportunistic)) return hops;
   for (NextHopConfig& hop : hops) {
     const auto is_own_choice = [&hop](const NextHopConfig& mine) {
