@@ -4,6 +4,7 @@ namespace filter {
 
 void Mail::EndReading() {
   parsed = reader.Finish(header(), &parts);
+  parts.EndPart();
   if (!reader.has_found_all_parts()) parts.NoteLostParts();
 }
 

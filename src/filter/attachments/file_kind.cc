@@ -139,4 +139,16 @@ FileKind KindOfFile(std::string_view name, std::string_view bytes) {
   return by_name.points > by_bytes.points ? std::move(by_name) : std::move(by_bytes);
 }
 
+bool HasArchiveName(std::string_view name) {
+  return IsAmong(kArchiveNames, mail::FileNameEnding(name));
+}
+
+std::optional<FileKind> FindProgramInZip(std::string_view ending) {
+  const decoder::Archive archive = decoder::ReadZipEnding(ending);
+  for (const decoder::ArchivedFile& file : archive.files) {
+    if (FileKind kind = KindOfEntry(file); kind.is_program) return kind;
+  }
+  return std::nullopt;
+}
+
 }  // namespace filter

@@ -1,6 +1,7 @@
 // What an attached file would do to who opens it, by its bytes first and by its name where these say nothing.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -17,5 +18,11 @@ struct FileKind {
 
 // `bytes` are the first ones of the file, as many as there are. Pure functions of hostile bytes, linear.
 FileKind KindOfFile(std::string_view name, std::string_view bytes);
+
+// Whether a double click on a file of this name opens it as an archive.
+bool HasArchiveName(std::string_view name);
+
+// Returns the first program that the directory of a ZIP archive lists. `ending` is the last bytes of the archive.
+std::optional<FileKind> FindProgramInZip(std::string_view ending);
 
 }  // namespace filter

@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::size_t kParameterBytesMax = 512u << 10;  // Of all parts.
 constexpr std::size_t kBeginningBytesMax = 48u << 10;
+constexpr std::size_t kEndingBytes = 256u << 10;  // The directory of about 2,500 files.
 
 std::size_t BytesOf(const mail::Parameters& parameters) {
   std::size_t bytes = 0;
@@ -52,6 +53,7 @@ void MailParts::ShortenDocuments() {
 }
 
 void MailParts::OnPart(const mail::EntityWalk::Entity& entity, const mail::MimePart& fields) {
+  EndPart();
   parameter_bytes_ += BytesOf(fields.parameters) + BytesOf(fields.disposition_parameters) + fields.type.size() +
                       fields.subtype.size() + fields.transfer_encoding.size() + fields.disposition.size();
   if (all_.size() == kPartsMax || parameter_bytes_ > kParameterBytesMax) return NoteLostParts();
@@ -67,10 +69,19 @@ void MailParts::OnPart(const mail::EntityWalk::Entity& entity, const mail::MimeP
   }
   if (!all_.empty()) earlier_bytes_ += std::min(all_.back().bytes.size(), BeginningBytes());
   all_.push_back({.fields = fields, .has_parts = entity.has_parts, .is_enclosed = entity.is_enclosed});
+  if (HasArchiveName(mail::DecodeFileName(fields))) archive_ending_.emplace();
+}
+
+bool MailParts::WantsBody() const {
+  if (!is_whole_) return false;
+  // The reader holds a wrapper in memory for as long as its body is wanted.
+  return !all_.back().is_cut || (archive_ending_ && !mail::MayBeWrapper(all_.back().fields));
 }
 
 void MailParts::OnBody(std::string_view bytes) {
   MailPart& part = all_.back();
+  if (archive_ending_) KeepEnding(bytes);
+  if (part.is_cut) return;
   if (part.bytes.size() <= BeginningBytes()) {
     const std::string_view kept = bytes.substr(0, BeginningBytes() - part.bytes.size());
     part.bytes += kept;
@@ -86,6 +97,18 @@ void MailParts::OnBody(std::string_view bytes) {
   part.lacked_memory = size < wanted;
   lent_bytes += size;
   loan_->bytes_left -= size;
+}
+
+void MailParts::EndPart() {
+  if (!archive_ending_) return;
+  all_.back().zipped_program = FindProgramInZip(*archive_ending_);
+  archive_ending_.reset();
+}
+
+void MailParts::KeepEnding(std::string_view bytes) {
+  std::string& ending = *archive_ending_;
+  if (ending.size() > 2 * kEndingBytes) ending.erase(0, ending.size() - kEndingBytes);
+  ending += bytes;
 }
 
 // 48 KiB show a disk image and the first files of an archive, and 512 bytes show a program.

@@ -3,10 +3,12 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "filter/attachments/file_kind.h"
 #include "filter/learn/text/attached_format.h"
 #include "mail/mime/mime.h"
 #include "mail/mime/part_stream.h"
@@ -16,10 +18,11 @@ namespace filter {
 struct MailPart {
   mail::MimePart fields;  // Its type, encoding and disposition. Without offsets and children.
   bool has_parts = false;
-  bool is_enclosed = false;    // It belongs to an enclosed mail.
-  std::string bytes{};         // How its body begins, with the transfer encoding undone.
-  bool is_cut = false;         // The body goes on.
-  bool lacked_memory = false;  // It is cut because other mails had used up DocumentMemory.
+  bool is_enclosed = false;                  // It belongs to an enclosed mail.
+  std::string bytes{};                       // How its body begins, with the transfer encoding undone.
+  bool is_cut = false;                       // The body goes on.
+  bool lacked_memory = false;                // It is cut because other mails had used up DocumentMemory.
+  std::optional<FileKind> zipped_program{};  // Found in the directory at the end of a ZIP archive.
 
   // Not the text of a mail, and no container.
   bool IsAttachment() const;
@@ -31,7 +34,7 @@ struct DocumentMemory {
   std::size_t bytes_left = 64u << 20;
 };
 
-// Collects them while the mail comes, wherever in it they lie. Memory: about 2 MiB at most, and
+// Collects them while the mail comes, wherever in it they lie. Memory: about 3 MiB at most, and
 // kDocumentBytesMax.
 class MailParts final : public mail::PartVisitor {
  public:
@@ -45,8 +48,10 @@ class MailParts final : public mail::PartVisitor {
   void ShortenDocuments();
 
   void OnPart(const mail::EntityWalk::Entity& entity, const mail::MimePart& fields) override;
-  bool WantsBody() const override { return is_whole_ && !all_.back().is_cut; }
+  bool WantsBody() const override;
   void OnBody(std::string_view bytes) override;
+  // Called after the last bytes of the mail.
+  void EndPart();
   void NoteLostParts() { is_whole_ = false; }
 
   // The mail itself, then its parts and theirs in the order of the text.
@@ -61,11 +66,13 @@ class MailParts final : public mail::PartVisitor {
     void operator()(DocumentMemory* lender) const { lender->bytes_left += bytes; }
   };
 
+  void KeepEnding(std::string_view bytes);
   std::size_t BeginningBytes() const;
   bool IsDocument(const MailPart& part) const;
 
   std::vector<MailPart> all_;
-  std::size_t earlier_bytes_ = 0;  // Of the beginnings of the bodies before the last.
+  std::size_t earlier_bytes_ = 0;              // Of the beginnings of the bodies before the last.
+  std::optional<std::string> archive_ending_;  // The latest bytes of the present part, if that is named as an archive.
   std::unique_ptr<DocumentMemory, Loan> loan_;
   bool keeps_pdfs_ = false;
   bool keeps_images_ = false;

@@ -14,6 +14,8 @@ using namespace std::string_view_literals;
 
 constexpr std::size_t kFilesMax = 200;
 constexpr std::string_view kZipFile = "PK\x03\x04"sv;
+constexpr std::string_view kZipDirectoryEntry = "PK\x01\x02"sv;
+constexpr std::string_view kZipEnd = "PK\x05\x06"sv;
 constexpr std::string_view kRar4 = "Rar!\x1a\x07\0"sv;
 constexpr std::string_view kRar5 = "Rar!\x1a\x07\x01\0"sv;
 
@@ -23,9 +25,15 @@ ArchivedFile ZippedFile(std::string_view name, std::uint16_t flags, std::uint16_
   return {.name = name, .is_encrypted = (flags & kIsEncrypted) != 0, .is_deflated = method == kDeflate};
 }
 
+struct DirectoryEntry {
+  ArchivedFile file;
+  std::uint32_t offset = 0;  // Of its local header.
+  std::uint32_t packed_bytes = 0;
+};
+
 // APPNOTE.TXT 4.3.12, "Central directory structure".
-std::optional<ArchivedFile> TakeDirectoryEntry(base::Decoder* in, std::string_view archive) {
-  if (in->Raw(4) != "PK\x01\x02") return std::nullopt;
+std::optional<DirectoryEntry> TakeDirectoryEntry(base::Decoder* in) {
+  if (in->Raw(4) != kZipDirectoryEntry) return std::nullopt;
   in->Raw(4);  // Versions.
   const std::uint16_t flags = in->U16();
   const std::uint16_t method = in->U16();
@@ -36,16 +44,23 @@ std::optional<ArchivedFile> TakeDirectoryEntry(base::Decoder* in, std::string_vi
   const std::uint16_t extra_bytes = in->U16();
   const std::uint16_t comment_bytes = in->U16();
   in->Raw(8);  // Disk and attributes.
-  base::Decoder local(archive);
-  local.Raw(in->U32());
-  ArchivedFile file = ZippedFile(in->Raw(name_bytes), flags, method);
+  const std::uint32_t offset = in->U32();
+  const ArchivedFile file = ZippedFile(in->Raw(name_bytes), flags, method);
   in->Raw(extra_bytes + comment_bytes);
+  if (!in->ok()) return std::nullopt;
+  return DirectoryEntry{.file = file, .offset = offset, .packed_bytes = packed_bytes};
+}
+
+std::optional<ArchivedFile> FindFileOfEntry(const DirectoryEntry& entry, std::string_view archive) {
+  base::Decoder local(archive);
+  local.Raw(entry.offset);
   if (!local.Raw(26).starts_with(kZipFile)) return std::nullopt;
   const std::uint16_t local_name_bytes = local.U16();
   local.Raw(local_name_bytes + local.U16());
+  ArchivedFile file = entry.file;
   // ZIP64 has 0xffffffff for the size here, but deflated data marks its own end.
-  file.packed = local.Rest().substr(0, packed_bytes);
-  return in->ok() && local.ok() ? std::optional(file) : std::nullopt;
+  file.packed = local.Rest().substr(0, entry.packed_bytes);
+  return local.ok() ? std::optional(file) : std::nullopt;
 }
 
 // APPNOTE.TXT 4.3.7, "Local file header".
@@ -172,7 +187,7 @@ std::optional<Archive> ReadArchive(std::string_view bytes) {
 
 // APPNOTE.TXT 4.3.16, "End of central directory record".
 std::optional<Archive> ReadZipDirectory(std::string_view bytes) {
-  const std::size_t end = bytes.rfind("PK\x05\x06");
+  const std::size_t end = bytes.rfind(kZipEnd);
   if (end == std::string_view::npos) return std::nullopt;
   base::Decoder record(bytes.substr(end));
   record.Raw(10);  // Signature and disks.
@@ -183,9 +198,30 @@ std::optional<Archive> ReadZipDirectory(std::string_view bytes) {
   if (!record.ok()) return std::nullopt;
   Archive archive;
   while (archive.files.size() < count) {
-    const std::optional<ArchivedFile> file = TakeDirectoryEntry(&directory, bytes);
+    const std::optional<DirectoryEntry> entry = TakeDirectoryEntry(&directory);
+    const std::optional<ArchivedFile> file = entry ? FindFileOfEntry(*entry, bytes) : std::nullopt;
     if (!file) return std::nullopt;
     archive.files.push_back(*file);
+  }
+  return archive;
+}
+
+Archive ReadZipEnding(std::string_view ending) {
+  // APPNOTE.TXT 4.3.14 and 4.3.15: the two records of ZIP64 lie between the directory and the last record.
+  constexpr std::size_t kZip64Bytes = 56 + 20;
+  Archive archive;
+  std::size_t end = ending.rfind(kZipEnd);
+  if (end == std::string_view::npos) return archive;
+  base::Decoder record(ending.substr(end));
+  record.Raw(12);  // Signature, disks and counts.
+  const std::size_t directory_bytes = record.U32();
+  if (end >= kZip64Bytes && ending.substr(end - kZip64Bytes).starts_with("PK\x06\x06")) end -= kZip64Bytes;
+  // The bytes before the directory may be those of a stored archive, whose entries are not ours.
+  const std::size_t begin = ending.find(kZipDirectoryEntry, end - std::min(end, directory_bytes));
+  if (begin >= end) return archive;
+  base::Decoder directory(ending.substr(begin, end - begin));
+  while (const std::optional<DirectoryEntry> entry = TakeDirectoryEntry(&directory)) {
+    archive.files.push_back(entry->file);
   }
   return archive;
 }

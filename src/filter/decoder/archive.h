@@ -29,6 +29,10 @@ std::optional<Archive> ReadArchive(std::string_view bytes);
 // `bytes`, which may overlap. Linear.
 std::optional<Archive> ReadZipDirectory(std::string_view bytes);
 
+// The files that the last bytes of a ZIP archive list, without their `packed` bytes. Of a directory that is longer than
+// `ending`, these are the last ones. Views into `ending`. Linear.
+Archive ReadZipEnding(std::string_view ending);
+
 // The beginning of a file of a ZIP archive: up to a broken or missing end, and at most `bytes_max`.
 std::string Unpack(const ArchivedFile& file, std::size_t bytes_max);
 

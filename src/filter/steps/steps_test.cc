@@ -127,6 +127,52 @@ TEST(AttachmentStep, KnowsProgramsByTheirBytesAndScriptsByTheirNames) {
   }
 }
 
+// A whole archive of stored files, by their names and bytes.
+std::string ZipWithDirectory(const std::vector<std::pair<std::string, std::string>>& files, bool is_zip64 = false) {
+  std::string bytes;
+  std::string directory;
+  base::Encoder local(bytes);
+  base::Encoder listed(directory);
+  for (const auto& [name, content] : files) {
+    directory += "PK\x01\x02"s + std::string(24, '\0');
+    listed.U16(static_cast<std::uint16_t>(name.size()));
+    directory += std::string(16, '\0') + name;
+    bytes += "PK\x03\x04"s + std::string(14, '\0');
+    local.U32(static_cast<std::uint32_t>(content.size()));
+    local.U32(static_cast<std::uint32_t>(content.size()));
+    local.U32(static_cast<std::uint32_t>(name.size()));  // With the size of no extra field.
+    bytes += name + content;
+  }
+  bytes += directory;
+  if (is_zip64) bytes += "PK\x06\x06"s + std::string(52, '\0') + "PK\x06\x07" + std::string(16, '\0');
+  bytes += "PK\x05\x06"s + std::string(8, '\0');
+  local.U32(static_cast<std::uint32_t>(directory.size()));
+  return bytes + std::string(6, '\0');
+}
+
+TEST(AttachmentStep, FindsAProgramAnywhereInAZip) {
+  const std::string photo(1u << 20, 'x');
+  std::vector<std::pair<std::string, std::string>> many(10'000, {"notes/of/a/long/meeting.txt", ""});
+  many.emplace_back("invoice.exe", "MZ");
+  const std::string library = ZipWithDirectory({{"a.js", "x"}});
+  const struct {
+    std::string_view what;
+    std::string bytes;
+    bool has_program;
+  } rows[] = {
+      {"behind a large file", ZipWithDirectory({{"a.jpg", photo}, {"invoice.exe", "MZ"}, {"b.jpg", photo}}), true},
+      {"in ZIP64", ZipWithDirectory({{"a.jpg", photo}, {"invoice.exe", "MZ"}}, true), true},
+      {"behind many files", ZipWithDirectory(many), true},
+      {"only photos", ZipWithDirectory({{"a.jpg", photo}, {"b.jpg", photo}}), false},
+      {"sources", ZipWithDirectory({{"a.jpg", photo}, {"src/a.js", "x"}, {"lib/a.jar", library}}), false},
+  };
+  for (const auto& [what, bytes, has_program] : rows) {
+    const Findings found = Look(AttachmentStep(), MailOf(Attachment("files.zip", bytes)));
+    EXPECT_EQ(found.program.has_value(), has_program) << what;
+    EXPECT_EQ(Names(found), has_program ? "program_in_archive" : "") << what;
+  }
+}
+
 TEST(AttachmentStep, KnowsAMailThatIsAScriptItself) {
   EXPECT_EQ(Names(Look(AttachmentStep(), MailOf("Content-Type: text/plain; name=a.vbs\r\n\r\nx\r\n"))),
             "script_attached");
