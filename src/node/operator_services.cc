@@ -46,9 +46,9 @@
 #include "node/filter/known_senders.h"
 #include "node/filter/mail_filter.h"
 #include "node/filter/recipient_checks.h"
+#include "node/health/external_filters.h"
 #include "node/health/health_checks.h"
 #include "node/health/process_metrics.h"
-#include "node/health/virus_scanner.h"
 #include "node/node_parts.h"
 #include "node/sessions/services.h"
 #include "node/sieve/sieve_service.h"
@@ -151,8 +151,7 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
 
 async::Task<std::vector<admin::StatusWarning>> LookupsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings = AsWarnings(co_await FindWarnings(parts));
-  if (auto trouble = co_await FindVirusScannerTrouble(parts))
-    warnings.push_back({.key = "filter.clamd", .text = *std::move(trouble)});
+  std::ranges::move(co_await FindSilentFilters(parts), std::back_inserter(warnings));
   co_return warnings;
 }
 

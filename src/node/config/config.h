@@ -174,7 +174,7 @@ struct NodeConfig {
   std::string filter_rspamd;  // Addresses, or paths of sockets; empty: it is not asked.
   std::string filter_clamd;
   std::vector<std::string> filter_milters;
-  bool filter_milters_defer = false;
+  bool filter_milters_defer = true;
   std::chrono::seconds filter_others_wait{20};
   bool filter_others_refuse = false;
   std::string filter_good_senders;  // Files; empty: none.

@@ -360,11 +360,10 @@ std::vector<ConfigKey> FilterPolicyKeys() {
        "Milters such as OpenDKIM, in order: socket paths, or hosts with ports (Postfix: `smtpd_milters`).", kReload,
        kPerNode},
       {"filter.milters_defer", &C::filter_milters_defer,
-       "Defers a message with `451` when a milter asks for that, as a greylisting milter does. Otherwise the message "
+       "Defers a message with `451` when a milter asks for that or does not answer. Otherwise the message "
        "is scored without that milter.",
        kReload, kPerNode},
-      {"filter.others_wait", &C::filter_others_wait,
-       "Timeout for the external filters (Rspamd, ClamAV, milters); without ClamAV the message is then deferred.",
+      {"filter.others_wait", &C::filter_others_wait, "Timeout for the external filters (Rspamd, ClamAV, milters).",
        kReload},
       {"filter.others_refuse", &C::filter_others_refuse,
        "Rejects a message that an external filter rejects. Otherwise it is quarantined.", kReload},

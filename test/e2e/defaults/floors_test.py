@@ -1,13 +1,16 @@
 """What is proven about a message outweighs its friendly words, on a site that changes no setting."""
 
+import base64
+import io
 import os
 import smtplib
 import sys
 import unittest
+import zipfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from defaults.default_site import ANN, BOB, PARTNER, STRANGER, TEXT, DefaultSite, message
-from fixtures.filter_servers import GTUBE, Clamd, has
+from fixtures.filter_servers import GTUBE, Clamd, Opendkim, has
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
 
@@ -15,9 +18,10 @@ BOARD = "board@example.org"
 REPLY = "In-Reply-To: <1@example.org>\r\nReferences: <1@example.org>\r\n"
 
 
-def with_program(subject, author=PARTNER):
-    body = (f"--b\r\n\r\n{TEXT}--b\r\nContent-Type: application/octet-stream; name=viewer.exe\r\n"
-            f"Content-Transfer-Encoding: base64\r\n\r\nTVoA{'A' * 96}\r\n--b--\r\n")
+def with_program(subject, author=PARTNER, name="viewer.exe", content=b"MZ" + bytes(73)):
+    encoded = base64.encodebytes(content).decode().replace("\n", "\r\n")
+    body = (f"--b\r\n\r\n{TEXT}--b\r\nContent-Type: application/octet-stream; name={name}\r\n"
+            f"Content-Transfer-Encoding: base64\r\n\r\n{encoded}--b--\r\n")
     return message(subject, author, fields="MIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=b\r\n", body=body)
 
 
@@ -69,6 +73,14 @@ class Floors(unittest.TestCase):
         self.site.receive(with_program("As promised", "dev@far.test"), sender="dev@far.test")
         self.assertEqual(self.site.folder_of("As promised"), "INBOX")
 
+    def test_a_program_behind_a_large_file_in_a_zip_goes_to_junk(self):
+        packed = io.BytesIO()
+        with zipfile.ZipFile(packed, "w") as archive:
+            archive.writestr("scan.jpg", bytes(700_000))
+            archive.writestr("invoice.exe", "MZ")
+        self.site.receive(with_program("Scans", name="scans.zip", content=packed.getvalue()))
+        self.assert_in_junk_because("Scans", "a stranger has attached the program")
+
     def test_gtube_is_spam(self):
         self.site.receive(message("Test", body=GTUBE + "\r\n"))
         self.assert_in_junk_because("Test", "it has the test string GTUBE")
@@ -104,17 +116,25 @@ class ClosedLists(unittest.TestCase):
 class VirusScanner(unittest.TestCase):
     @unittest.skipUnless(has("clamd"), "no clamd; run scripts/peers/unpack-peers.sh")
     def test_mail_waits_and_status_warns_while_it_is_down(self):
-        def warnings():
-            return [row["warning"] for row in site.call("status")["warnings"] if row["key"] == "filter.clamd"]
-
         clamd = Clamd()
-        os.chmod(clamd.folder, 0o755)
-        with DefaultSite({"filter.clamd": clamd.address}) as site:
-            self.assertRegex(" ".join(warnings()), "ClamAV at .* does not answer")
+        self.check_outage(clamd, "filter.clamd", clamd.address, "ClamAV")
+
+    @unittest.skipUnless(has("opendkim"), "no opendkim; run scripts/peers/unpack-peers.sh")
+    def test_the_same_holds_for_a_milter(self):
+        milter = Opendkim()
+        self.check_outage(milter, "filter.milters", [milter.address], "the milter")
+
+    def check_outage(self, server, key, value, name):
+        def warnings():
+            return [row["warning"] for row in site.call("status")["warnings"] if row["key"] == key]
+
+        os.chmod(server.folder, 0o755)
+        with DefaultSite({key: value}) as site:
+            self.assertRegex(" ".join(warnings()), f"{name} at .* does not answer")
             report = message("Report")
             self.assertEqual(answer_to(site, report), 451)
             site.submit(message("From a colleague", BOB), ANN, login=BOB)
-            with clamd:
+            with server:
                 wait_until(lambda: not warnings(), "the warning ends")
                 site.receive(report)
             wait_until(lambda: set(site.mails()) == {"Report", "From a colleague"}, "both are delivered")

@@ -98,7 +98,7 @@ class OtherFilters(unittest.TestCase):
         self.assertRegex(filed(f"{SPAM} in {GREYLISTED}"), r"^Junk: .*add header")
         self.assertRegex(filed(f"{SPAM} by the site's settings", fields="X-Wanted: yes\r\n"), "^INBOX")
 
-        node.change_config(by_http, f"{as_milter}\nfilter.milters_defer = true")
+        node.change_config(by_http, as_milter)
         node.run("reload")
         self.assertRegex(filed("plain", fields="X-Spam: Yes\r\n"), "^INBOX")
         self.assertRegex(filed(f"{SPAM} what is liked, too"), r"^Junk: suspect; score 6\.0; milter_spam \S+ \(.*X-Spam\)")
@@ -138,7 +138,7 @@ class OtherFilters(unittest.TestCase):
 
 
 class FiltersThatFail(unittest.TestCase):
-    """Many mails at once, with Rspamd and a milter. Each that got a 250 must be there, and none waits until its client's timeout."""
+    """Many mails at once, with Rspamd and a milter that may not defer them. Each that got a 250 must be there, and none waits until its client's timeout."""
 
     def deliver(self, node, meanwhile=lambda: None):
         """Ten mails of each sender, and more until `meanwhile` is over. Checks that all arrive, and returns their number."""
@@ -169,7 +169,7 @@ class FiltersThatFail(unittest.TestCase):
         return len(sent)
 
     def config(self, rspamd, milter, wait=WAIT):
-        return f'filter.rspamd = "{rspamd.address}"\nfilter.milters = ["{milter.address}"]\nfilter.others_wait = {wait}'
+        return f'filter.rspamd = "{rspamd.address}"\nfilter.milters = ["{milter.address}"]\nfilter.others_wait = {wait}\nfilter.milters_defer = false'
 
     def test_that_hang_hold_up_few_mails_and_not_for_long(self):
         with BadFilter("hangs", 0) as bad, Node(top=self.config(bad, bad)) as node:

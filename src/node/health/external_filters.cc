@@ -1,0 +1,54 @@
+#include "node/health/external_filters.h"
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "async/deadline.h"
+#include "async/side_by_side.h"
+#include "filter/external/clamd.h"
+#include "filter/external/endpoint.h"
+#include "filter/external/milter.h"
+#include "net/deadline_sweep.h"
+
+namespace node {
+namespace {
+
+constexpr std::chrono::milliseconds kPingWaitMax{900};
+
+async::Task<void> WarnUnlessAnswered(async::Task<base::Result<>> ping, std::string key, std::string name,
+                                     std::vector<admin::StatusWarning>* warnings) {
+  const auto in_time = co_await async::WithDeadline(std::move(ping), kPingWaitMax);
+  const base::Result<> answered = in_time ? *in_time : base::Result<>(base::Error(in_time.error()));
+  if (answered) co_return;
+  warnings->push_back({.key = std::move(key),
+                       .text = fmt::format("{} does not answer ({}); mail from outside is deferred until it does", name,
+                                           answered.error().message())});
+}
+
+}  // namespace
+
+async::Task<std::vector<admin::StatusWarning>> FindSilentFilters(const Node::Parts* parts) {
+  namespace guests = filter::guests;
+  std::vector<admin::StatusWarning> warnings;
+  if (!parts->config.filter_enabled) co_return warnings;
+  net::DeadlineSweep sweep(co_await asio::this_coro::executor, parts->world.clock);
+  const guests::Dial dial = guests::DialSockets(&sweep, std::chrono::ceil<std::chrono::seconds>(kPingWaitMax));
+  std::vector<async::Task<void>> pings;
+  if (const auto clamd = guests::Endpoint::Parse(parts->config.filter_clamd)) {
+    pings.push_back(WarnUnlessAnswered(guests::PingClamd(dial, *clamd), "filter.clamd",
+                                       "ClamAV at " + clamd->ToString(), &warnings));
+  }
+  for (const std::string& address : parts->config.filter_milters) {
+    const auto milter = guests::Endpoint::Parse(address);
+    if (!milter || !parts->config.filter_milters_defer) continue;
+    pings.push_back(WarnUnlessAnswered(guests::PingMilter(dial, *milter), "filter.milters",
+                                       "the milter at " + milter->ToString(), &warnings));
+  }
+  co_await async::SideBySide(std::move(pings));
+  co_return warnings;
+}
+
+}  // namespace node
