@@ -450,6 +450,8 @@ std::unique_ptr<Inspection> Filter::Inspect(const Arrival& arrival) {
   auto inquiry = std::make_shared<Inquiry>(world_.executor, world, rules_, MailOf(arrival, world_.clock->WallNow()));
   if (arrival.found != nullptr) inquiry->mail().known.reasons = *arrival.found;
   inquiry->mail().known.is_sender_trusted = !arrival.account.empty();
+  inquiry->mail().known.is_client_masked =
+      rules_->masking_ip == arrival.client_ip && !IsInFront(*rules_, arrival.client_ip);
   const bool is_decoded = IsDecoded(*rules_, inquiry->mail());
   inquiry->mail().parts.KeepDocuments(&document_memory_, is_decoded && rules_->decoding.decodes_pdfs,
                                       is_decoded && rules_->decoding.decodes_images);

@@ -36,7 +36,7 @@ bool IsVerified(std::string_view domain, const Findings& known) {
 
 std::optional<std::string> FindUnverifiedOwnDomain(const Findings& known) {
   // Neither is checked for the site's own devices, which are in private networks.
-  if (!known.spf && !known.dmarc) return std::nullopt;
+  if (!known.spf && !known.dmarc && !known.is_client_masked) return std::nullopt;
   if (known.relay == Relay::kSealer) return std::nullopt;
   for (const std::string& domain : known.own_author_domains) {
     if (!IsVerified(domain, known))

@@ -25,6 +25,7 @@ using ::testing::HasSubstr;
 
 constexpr std::string_view kPermittedClient = "192.0.2.7";  // By the SPF record of each domain.
 constexpr std::string_view kForgingClient = "192.0.2.66";
+constexpr std::string_view kMaskedClient = "172.17.0.1";
 constexpr std::string_view kGtubeBody = "\r\nXJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X\r\n";
 
 class FriendlyStep final : public Step {
@@ -93,7 +94,8 @@ class Floors : public ::testing::Test {
         .steps = {std::make_shared<HeaderStep>(HeaderStep::Options{.domains = {"own.test", "plain.test"}}),
                   std::make_shared<AttachmentStep>(), std::make_shared<SpfStep>("mx.own.test"),
                   std::make_shared<DkimStep>(), std::make_shared<DmarcStep>(),
-                  std::make_shared<KnownStep>(&senders_, 6), std::make_shared<FriendlyStep>(points_of_rules_)}};
+                  std::make_shared<KnownStep>(&senders_, 6), std::make_shared<FriendlyStep>(points_of_rules_)},
+        .masking_ip = std::string(kMaskedClient)};
     Filter filter({.executor = context_.get_executor(), .clock = &clock_, .resolver = &resolver_, .senders = &senders_},
                   rules);
     const auto inspection = filter.Inspect({.client_ip = letter.client,
@@ -142,6 +144,12 @@ TEST_F(Floors, UnverifiedMailFromAnOwnDomainIsMarkedAndStaysOutOfJunk) {
   points_of_rules_ = -10;
   EXPECT_EQ(FateOf({.author = "boss@own.test"}), "inbox marked");
   EXPECT_EQ(Judge({.author = "boss@own.test"}).verdict.cls, mail::Class::kNormal) << "no invitation is taken on trust";
+}
+
+TEST_F(Floors, AClientBehindTheAddressOfAContainerEngineIsNotInside) {
+  EXPECT_EQ(FateOf({.author = "boss@own.test", .client = kMaskedClient}), "inbox marked");
+  EXPECT_EQ(FateOf({.author = "boss@own.test", .client = kMaskedClient, .signer = "own.test"}), "inbox");
+  EXPECT_EQ(FateOf({.client = kMaskedClient}), "inbox");
 }
 
 TEST_F(Floors, OwnMailThatIsVerifiedOrFromInsideIsNotMarked) {

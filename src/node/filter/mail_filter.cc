@@ -216,7 +216,8 @@ void MakeJudgesOfSessionThreads(Node::Parts* parts) {
 }
 
 void SetFilterRules(Node::Parts* parts, const FilterKeys& keys) {
-  const filter::Rules rules = keys.Rules(KnowledgeOf(parts));
+  filter::Rules rules = keys.Rules(KnowledgeOf(parts));
+  rules.masking_ip = parts->masked_clients.gateway_ip();
   if (parts->recipient_checks) {
     filter::RecipientJudge* const judge = parts->recipient_checks->judge();
     judge->SetDomainLists(parts->domain_lists);

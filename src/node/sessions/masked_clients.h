@@ -16,6 +16,7 @@ class MaskedClients {
   // Reads the IPv4 default route. Without one, no client counts.
   MaskedClients();
 
+  const std::optional<std::string>& gateway_ip() const { return gateway_ip_; }
   void Observe(std::string_view client_ip);
   // For `posthorn status`. Nothing until such a client has connected.
   std::optional<std::string> Note() const;
