@@ -126,7 +126,7 @@ Result<> FileSource::AddMbox(const FoundFile& file) {
   for (std::string& note : mbox.TakeNotes()) AddNote(std::move(note));
   RETURN_IF_ERROR(read);
   ASSIGN_OR_RETURN(std::vector<SourceMail> mails, mbox.Mails(read->front()));
-  const std::map<std::string, GmailPlace> places = PlaceLabelled(file, mbox);
+  ASSIGN_OR_RETURN(const auto places, PlaceLabelled(file, mbox));
   if (is_file_) export_id_ = mbox.ExportId();
   // An export tells the name of a mailbox that its file cannot have.
   FolderLevels levels = mbox.mark().mailbox.empty() ? file.levels : LevelsOfName(mbox.mark().mailbox);
@@ -156,18 +156,21 @@ Result<> FileSource::AddMbox(const FoundFile& file) {
 }
 
 // Empty: labels do not count in this file.
-std::map<std::string, GmailPlace> FileSource::PlaceLabelled(const FoundFile& file, const MboxSource& mbox) {
+Result<std::map<std::string, GmailPlace>> FileSource::PlaceLabelled(const FoundFile& file,
+                                                                    const MboxSource& mbox) const {
   std::map<std::string, std::uint64_t> bodies;
   for (const MboxSource::GmailFields& fields : mbox.gmail_fields()) {
     if (fields.size_bytes > 0) bodies[fields.labels] += 1;
   }
   if (bodies.empty() || bodies.rbegin()->first.empty()) return {};
   if (auto places = PlaceByGmailLabels(bodies)) return *std::move(places);
-  AddNote(fmt::format(
-      "{} is from Google Takeout, but the language of its labels, such as \"{}\", is not known: all its mail goes "
-      "into one mailbox, unread and with spam and trash; to keep folders, set Gmail to English and export again",
-      file.path, fmt::join(SplitGmailLabels(bodies.rbegin()->first), ",")));
-  return {};
+  if (has_target()) return {};
+  return Error(
+      Errc::kInvalid,
+      fmt::format(
+          "{} is from Google Takeout, but the language of its labels, such as \"{}\", is not known; set Gmail to English "
+          "and export again, or give --mailbox to put it all into one folder, unread and with spam and trash",
+          file.path, fmt::join(SplitGmailLabels(bodies.rbegin()->first), ",")));
 }
 
 Result<> FileSource::AddMessage(const FoundFile& file) {

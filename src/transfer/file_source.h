@@ -60,7 +60,7 @@ class FileSource final : public MailSource {
   base::Result<> FindFile();
   base::Result<> FindFiles();
   base::Result<> AddMbox(const FoundFile& file);
-  std::map<std::string, GmailPlace> PlaceLabelled(const FoundFile& file, const MboxSource& mbox);
+  base::Result<std::map<std::string, GmailPlace>> PlaceLabelled(const FoundFile& file, const MboxSource& mbox) const;
   base::Result<> AddMessage(const FoundFile& file);
   Folder* FolderAt(FolderLevels levels);
   static void AddMail(SourceMail mail, bool may_be_copy, Folder* folder);

@@ -163,10 +163,10 @@ TEST_F(FileSourceTest, KnowsAMailOfTakeoutAgainWhenItsLabelsChange) {
       << "as released versions have stored it";
 }
 
-TEST_F(FileSourceTest, PutsTakeoutInAnUnknownLanguageIntoOneMailboxAndSaysSo) {
+TEST_F(FileSourceTest, PutsTakeoutInAnUnknownLanguageOnlyIntoANamedMailbox) {
   Write("a.mbox", TakeoutMail("1", "Saapuneet"));
-  EXPECT_EQ(Subjects("/a.mbox"), (Found{{"INBOX", "1"}}));
-  EXPECT_THAT(notes_, testing::ElementsAre(testing::HasSubstr("\"Saapuneet\", is not known")));
+  EXPECT_THAT(Subjects("/a.mbox")["error"], testing::HasSubstr("\"Saapuneet\", is not known"));
+  EXPECT_EQ(Subjects("/a.mbox", "Gmail"), (Found{{"Gmail", "1"}}));
   EXPECT_THAT(bytes_, testing::HasSubstr("X-Gmail-Labels: Saapuneet"));
 }
 

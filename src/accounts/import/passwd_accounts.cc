@@ -27,7 +27,10 @@ Result<> ReadExtraField(std::string_view field, AccountCollector* collector, Acc
   } else if (name == "nologin" || name == "fail") {
     account->is_locked = true;
   } else if (name == "allow_nets" || name == "allow_real_nets") {
-    collector->Note("allow_nets is ignored, so these accounts can log in from any network", account->address);
+    account->is_locked = true;
+    collector->Note(
+        "accounts with allow_nets arrive locked; run `policy set --login-networks` for each, then `user unlock`",
+        account->address);
   } else if (!name.empty()) {
     collector->Ignore(name);
   }

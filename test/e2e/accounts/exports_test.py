@@ -81,8 +81,9 @@ class ExportsTest(OrganisationCase):
         self.assertEqual(self.accounts("dms-"), {"dms-one": (False, 0), "dms-two": (False, 1 << 30)})
         self.assertTrue(self.logs_in("dms-two@example.test", OLD_PASSWORD))
         self.import_sample("dovecot")
-        self.assertRegex(self.warnings, r"(?s)ignored: userdb_mail.*any network: dc-des@")
-        self.assertEqual(self.accounts("dc-"), {"dc-des": (False, 0), "dc-fail": (True, 0)})
+        self.assertRegex(self.warnings, r"(?s)ignored: userdb_mail.*allow_nets arrive locked.*: dc-des@")
+        self.assertEqual(self.accounts("dc-"), {"dc-des": (True, 0), "dc-fail": (True, 0)})
+        self.posthorn("user", "unlock", "dc-des@example.test")
         self.assertTrue(self.logs_in("dc-des@example.test", "old one"))
 
     def aliases(self) -> None:
