@@ -16,7 +16,6 @@ from webmail.other_sites import PNG
 from webmail.writing_case import CAROL, EDITOR, TEAM, WINDOW, WritingCase, content_of, shape_of
 
 UNFOLD = "Show the quoted message"
-SHOWS_BCC = "shows who got a blind copy"
 PLAN = """<style>td { color: #006600 } button, .toolbar { display: none }</style>
 <center><table width=900><tr><td class=toolbar style="display: table-cell; position: fixed; inset: 0"><table><tr><td>Inner cell</table>
 <img src="cid:logo" alt=Logo><img src="https://tracker.test/pixel.png?a=1&b=2"><img src="cid:figures"></table></center>"""
@@ -481,7 +480,6 @@ class ComposerTest(WritingCase):
         self.until("!document.querySelector('.write-window')")
         self.choose("More for this message", "Forward as attachment")
         self.see("Styled.eml", WINDOW)
-        self.assertNotIn(SHOWS_BCC, self.browser.text(WINDOW))
         self.enter({"To": CAROL})
         self.send_now()
         (attached,) = self.received(CAROL, "Fwd: Styled").iter_attachments()
@@ -492,11 +490,11 @@ class ComposerTest(WritingCase):
         self.store([f"Bcc: {CAROL}\r\n".encode() + bytes(letter("Discreet", BOB, ALICE))])
         self.read("Discreet")
         self.choose("More for this message", "Forward as attachment")
-        self.see(SHOWS_BCC, WINDOW)
-        self.press("Remove Discreet.eml")
-        self.until(f"!document.querySelector('{WINDOW} .notice')")
-        self.press("Discard draft")
-        self.until("!document.querySelector('.write-window')")
+        self.see("Discreet.eml", WINDOW)
+        self.enter({"To": ALICE})
+        self.send_now()
+        (attached,) = self.received(ALICE, "Fwd: Discreet").iter_attachments()
+        self.assertEqual((attached.get_content()["Subject"], attached.get_content()["Bcc"]), ("Discreet", None))
 
     def check_a_large_logo(self) -> None:
         self.browser.evaluate("location.hash = '#/settings'")

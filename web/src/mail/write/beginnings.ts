@@ -1,8 +1,9 @@
 // What a composer starts with: nothing, a mailto link, a reply, a forward, a copy, or a draft from the server.
 import { locale, t } from "../../core/texts";
-import { Batch, JmapError } from "../jmap/client";
+import { Batch, JmapError, patiently, uploadUrl } from "../jmap/client";
 import type { Email, EmailAddress, EmailBody, Id } from "../jmap/types";
 import { asChosen } from "../read/alternative";
+import { fetchPart } from "../read/downloads";
 import { asText, fileName, otherPartsOf, partWithCid, piecesOf, textsOf } from "../read/parts";
 import { unflowed } from "../read/plain_text";
 import { cidOf, hold, isSafeImageType } from "../read/references";
@@ -11,8 +12,10 @@ import { ownAccount } from "../store/accounts";
 import { BODY_ARGUMENTS } from "../store/bodies";
 import { withoutBidiControls } from "../ui/people";
 import { displayAddress, distinct, exactIdentity, identityFor, isCatchAll, keyOf, parseMailto } from "./addresses";
+import { withoutBlindCopies } from "./blind_copies";
 import { htmlToText, textToHtml } from "./conversion";
 import { withoutDirection } from "./direction";
+import { post } from "./draft_server";
 import { foreignHtml, ownFragment, safeSignatureOf, serialised, swapHtmlSignature } from "./html";
 import { identities } from "./identities";
 import { MARK_PROPERTIES, type MarkFields, marksOf } from "./marks";
@@ -193,12 +196,17 @@ function headingOf(mail: Original, isForward: boolean): string {
   return [`---------- ${t("write.forwarded")} ----------`, ...lines].join("\n");
 }
 
-function asAttachment({ subject, blobId, size, bcc }: Original, from: Id, accountId: Id): Attachment {
+async function uploadWithoutBlindCopies(blobId: Id, from: Id, accountId: Id): Promise<{ blobId: Id; size: number }> {
+  const message = await withoutBlindCopies(await fetchPart(from, blobId));
+  const upload = () => post(uploadUrl(accountId), message, () => undefined, new AbortController().signal);
+  return { blobId: await patiently(upload), size: message.size };
+}
+
+async function asAttachment({ subject, blobId, size, bcc }: Original, from: Id, accountId: Id): Promise<Attachment> {
   const words = withoutBidiControls(subject ?? "").replace(/[\p{Cc}\s\\/:*?"<>|]+/gu, " ");
   const name = `${[...words].slice(0, NAME_LENGTH_MAX).join("").trim() || "message"}.eml`;
-  const place = placeOf(blobId, from, accountId);
-  const showsBcc = !!bcc?.length;
-  return { key: crypto.randomUUID(), name, type: "message/rfc822", size, isInline: false, showsBcc, ...place };
+  const place = bcc ? await uploadWithoutBlindCopies(blobId, from, accountId) : placeOf(blobId, from, accountId);
+  return { key: crypto.randomUUID(), name, type: "message/rfc822", size, isInline: false, ...place };
 }
 
 /** The draft is always in the user's own account, where colleagues do not see it. */
@@ -208,7 +216,7 @@ export async function answerContent(kind: Answer, account: MailAccount, email: E
   const [isForward, isRich] = [kind === "forward" || kind === "attach", prefersRichText()];
   const { body, attachments } =
     kind === "attach"
-      ? { body: undefined, attachments: [asAttachment(mail, account.id, accountId)] }
+      ? { body: undefined, attachments: [await asAttachment(mail, account.id, accountId)] }
       : takeOver(asChosen(mail), account.id, accountId, isRich);
   const quoted = body === undefined ? "" : quotation({ heading: headingOf(mail, isForward), body, isForward }, isRich);
   const place = whereaboutsOf(account, email);

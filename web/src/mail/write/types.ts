@@ -59,8 +59,6 @@ export interface Attachment {
   size: number;
   /** Such a part is sent only while the body refers to it. */
   isInline: boolean;
-  /** Whether it is a message that names those who got a blind copy. */
-  showsBcc?: boolean;
   /** Absent until the draft's account has the bytes. */
   blobId?: Id;
   /** Where to copy the bytes from. */

@@ -210,11 +210,6 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
           <ChosenMarks draft={draft} />
           <Body key={bodyVersion} draft={draft} files={files} />
           <Attachments draft={draft} />
-          {content.attachments.some(({ showsBcc }) => showsBcc) && (
-            <p class="notice warning" role="alert">
-              {t("write.shows_bcc")}
-            </p>
-          )}
           {draft.isOutdated && <OutdatedNotice draft={draft} />}
           {draft.hasConflict && !draft.isOutdated && (
             <p class="notice warning" role="alert">

@@ -1,0 +1,14 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { binaryOf, fromBinary } from "../files/binary";
+import { withoutBlindCopies } from "./blind_copies";
+
+test("a forwarded message loses its blind copies and nothing else", async () => {
+  for (const [message, expected] of [
+    ["Bcc: a@x\r\nTo: b@x\r\n\r\nBcc: text \xfc\r\n", "To: b@x\r\n\r\nBcc: text \xfc\r\n"],
+    ["To: b@x\r\nBCC : a@x,\r\n\tc@x\r\n\r\nbody", "To: b@x\r\n\r\nbody"],
+    ["Resent-Bcc: a@x\nSubject: \xfc\n Bcc: word\nbcc: c@x\n\nbody", "Subject: \xfc\n Bcc: word\n\nbody"],
+    ["To: b@x\r\nBcc: a@x", "To: b@x\r\n"],
+  ] as const)
+    assert.equal(await binaryOf(await withoutBlindCopies(new Blob([fromBinary(message)]))), expected);
+});
