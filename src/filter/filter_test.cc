@@ -323,7 +323,7 @@ TEST(ForgedFields, AreThoseThatReadersWouldTakeForOurs) {
       {"Authentication-Results: mx.remote.test; x=mx.example.test\r\n\r\n", 0},
   };
   for (const auto& [header, count] : rows) {
-    EXPECT_EQ(FindForgedFields(header, "mx.example.test").size(), count) << header;
+    EXPECT_EQ(FindForgedFields(header, {"mx.example.test"}).size(), count) << header;
   }
 }
 

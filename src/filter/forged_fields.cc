@@ -1,6 +1,7 @@
 #include "filter/forged_fields.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <string>
 
@@ -24,9 +25,12 @@ std::set<std::string> FindSignedFields(std::string_view header) {
   return names;
 }
 
-std::vector<mail::HeaderField> FindForgedFields(std::string_view header, std::string_view server,
+std::vector<mail::HeaderField> FindForgedFields(std::string_view header, const std::vector<std::string>& servers,
                                                 SpamFields spam_fields) {
-  std::vector<mail::HeaderField> forged = sender::FindForgedResults(header, server);
+  std::vector<mail::HeaderField> forged;
+  for (const std::string& server : servers) {
+    std::ranges::copy(sender::FindForgedResults(header, server), std::back_inserter(forged));
+  }
   // The signature need not be valid: the mail is stored before that is known, and our own fields stand above these.
   std::set<std::string> signed_names;
   if (spam_fields == SpamFields::kForgedUnlessSigned) signed_names = FindSignedFields(header);
@@ -39,6 +43,7 @@ std::vector<mail::HeaderField> FindForgedFields(std::string_view header, std::st
     if (is_forged) forged.push_back(*field);
   }
   std::ranges::sort(forged, {}, &mail::HeaderField::offset);
+  forged.erase(std::ranges::unique(forged, {}, &mail::HeaderField::offset).begin(), forged.end());
   return forged;
 }
 

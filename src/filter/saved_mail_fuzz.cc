@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   CHECK(bytes.ends_with(filter::ReadSavedMail(bytes).text));
   std::uint64_t end = 0;
-  for (const mail::HeaderField& field : filter::FindForgedFields(bytes, "mx.example.test")) {
+  for (const mail::HeaderField& field : filter::FindForgedFields(bytes, {"mx.example.test"})) {
     CHECK(field.offset >= end && !field.raw.empty());
     end = field.offset + field.raw.size();
   }

@@ -96,9 +96,23 @@ void ShareBindTurns(Node::Parts* parts) {
   parts->accounts->directories()->lockout_guard()->SetLeader({.grant = grant, .finish = finish});
 }
 
+Task<std::vector<std::string>> HostNamesOfNodes(const Node::Parts* parts) {
+  std::vector<std::string> names;
+  const cluster::member::Member* const member = parts->cluster->member();
+  if (member == nullptr) co_return names;
+  const cluster::map::UserMap& map = member->map().map();
+  for (const auto& [id, row] : map.nodes) {
+    if (std::string name = cluster::map::HostNameOf(map, id); !name.empty()) names.push_back(std::move(name));
+  }
+  co_return names;
+}
+
 void ShareMailState(Node::Parts* parts) {
   using Limit = smtp::SubmissionLimit;
   parts->smtp_services.far_answers = [parts] { return parts->peers->has_list() ? parts->peers->answers() : nullptr; };
+  parts->smtp_services.find_node_names = [parts] {
+    return async::RunOn(parts->executor(), [parts] { return HostNamesOfNodes(parts); });
+  };
   parts->submission_limit.SetAskLeader([parts](std::string account, std::uint64_t recipients, Limit::Rates rates) {
     const front::word::AskAllowance question{std::move(account), recipients, rates};
     return AskOtherLeader<std::optional<Limit::Verdict>>(

@@ -159,9 +159,11 @@ async::Task<base::Result<>> IncomingBody::WriteForeignHeader() {
   std::vector<mail::HeaderField> removed;
   if (options_.removes_delivery_fields) removed = mail::FindDeliveryFields(header);
   if (options_.forged_server != nullptr) {
+    std::vector<std::string> servers;
+    if (options_.find_node_names && header_.has_verdict()) servers = co_await options_.find_node_names();
+    servers.push_back(*options_.forged_server);
     // These come after the delivery fields, which stand at the top.
-    std::ranges::copy(filter::FindForgedFields(header, *options_.forged_server, options_.spam_fields),
-                      std::back_inserter(removed));
+    std::ranges::copy(filter::FindForgedFields(header, servers, options_.spam_fields), std::back_inserter(removed));
   }
   for (const mail::HeaderField& field : removed) {
     honest.append(held, from, field.offset - from);

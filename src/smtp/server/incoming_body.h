@@ -1,11 +1,13 @@
 // IncomingBody: the bytes of one mail as DATA or BDAT bring them, on their way into the store's buffers.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "async/asio.h"
 #include "base/result.h"
@@ -39,6 +41,8 @@ class IncomingBody {
     // Our name, when the header is held back and fields that claim to be our filter's are taken out. Null: it stays as
     // it is.
     const std::string* forged_server = nullptr;
+    // Gives the names of the cluster's nodes, which count like `forged_server`. May be empty.
+    std::function<async::Task<std::vector<std::string>>()> find_node_names{};
     filter::SpamFields spam_fields = filter::SpamFields::kForged;
     // The header is held back, and loses what mail::FindDeliveryFields() finds, because we write those fields too.
     bool removes_delivery_fields = false;

@@ -97,6 +97,7 @@ async::Task<void> Session::BeginBody(DataScanner::Framing framing) {
                                       .takes_long_header = account_.empty(),
                                       .inspection = intake->inspection(),
                                       .forged_server = removes_our_fields ? &settings_->hostname : nullptr,
+                                      .find_node_names = services_->find_node_names,
                                       .spam_fields = SpamFieldsOfClient(),
                                       .removes_delivery_fields = settings_->lmtp});
   if (refusal) co_return body_->Refuse(*std::move(refusal));

@@ -64,6 +64,8 @@ struct Services : SubmissionServices {
   Answers* answers = nullptr;
   // In a cluster they count instead, for a session that begins while this gives any.
   std::function<Answers*()> far_answers{};
+  // Gives the host names of the cluster's nodes. Empty without a cluster.
+  std::function<async::Task<std::vector<std::string>>()> find_node_names{};
   // These hear of each mail, on the session's thread. `account` has logged in, or is empty. Null: nobody does.
   std::function<void(std::string_view account, const std::vector<Accepted>& recipients)> on_accepted{};
   std::function<void(const RefusedDelivery&)> on_refused{};

@@ -53,6 +53,16 @@ class FrontTest(ClusterCase):
         kept = 'posthorn_filter_implicit_learned_mails_total{source="kept"}'
         wait_until(lambda: self.metric(home, kept) == 2, "that both are learned", PATIENCE)
 
+    def check_forged_results(self, door, nodes):
+        """A stranger cannot write Authentication-Results in the name of any node."""
+        names = ["far.test"] + [f"node{node.number}.example.test" for node in nodes]
+        self.hand_in(door, [BOB], message("forged", headers="".join(f"Authentication-Results: {name}; bimi=pass\r\n" for name in names)))
+        uid = self.inbox(door, BOB)["forged"]
+        client, _ = open_inbox(door, BOB)
+        header = client.uid("FETCH", str(uid), "(BODY.PEEK[HEADER])")[1][0][1].decode()
+        close(client)
+        self.assertEqual(re.findall(r"(\S+); bimi=pass", header), ["far.test"])
+
     def send_and_read_no_answer(self, node, home, recipients, subject):
         """Returns the connection when the mail is there."""
         client = self.connect(node)
@@ -282,6 +292,7 @@ class FrontTest(ClusterCase):
             self.hand_in(node, [ALICE], parcel(number))
         self.assertEqual(self.subjects(home, mailbox="Junk"), ["parcel 1", "parcel 2", "parcel 3"])
         self.check_kept_mail(home, fronts)
+        self.check_forged_results(one, nodes)
 
         # The answer is thrown away, or the node dies that has given it.
         for subject, recipients in (("again", [ALICE]), ("again for two", [ALICE, BOB])):

@@ -16,7 +16,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.dns_server import DnsServer
 from fixtures.filter_servers import GREYLISTED, GTUBE, SPAM, VIRUS, BadFilter, Clamd, Opendkim, Rspamd, has
 from filtering.filter_test import ALICE, GOOD, mails, received_from, rows, spam
-from fixtures.posthorn_node import Node, await_log, message, wait_until
+from fixtures.posthorn_node import Node, await_log, wait_until
 from fixtures.run_tests import run_tests
 
 WAIT = 2  # Seconds: filter.others_wait.
@@ -138,7 +138,10 @@ class OtherFilters(unittest.TestCase):
 
 
 class FiltersThatFail(unittest.TestCase):
-    """Many mails at once, with Rspamd and a milter that may not defer them. Each that got a 250 must be there, and none waits until its client's timeout."""
+    """Many mails at once, with Rspamd and a milter that may not defer them.
+
+    Each that got a 250 must be there, and none waits until its client's timeout.
+    """
 
     def deliver(self, node, meanwhile=lambda: None):
         """Ten mails of each sender, and more until `meanwhile` is over. Checks that all arrive, and returns their number."""
@@ -169,7 +172,8 @@ class FiltersThatFail(unittest.TestCase):
         return len(sent)
 
     def config(self, rspamd, milter, wait=WAIT):
-        return f'filter.rspamd = "{rspamd.address}"\nfilter.milters = ["{milter.address}"]\nfilter.others_wait = {wait}\nfilter.milters_defer = false'
+        return (f'filter.rspamd = "{rspamd.address}"\nfilter.milters = ["{milter.address}"]\nfilter.others_wait = {wait}\n'
+                "filter.milters_defer = false")
 
     def test_that_hang_hold_up_few_mails_and_not_for_long(self):
         with BadFilter("hangs", 0) as bad, Node(top=self.config(bad, bad)) as node:
