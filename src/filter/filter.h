@@ -41,7 +41,7 @@ struct Rules {
   // Whether a server of ours in front of this one has the address: it hands on what strangers have sent. Null: there is
   // none.
   std::function<bool(const std::string& ip)> is_in_front{};
-  // The private address under which a container engine or NAT shows clients from anywhere.
+  // The address under which a container engine or NAT may show clients from anywhere.
   std::optional<std::string> masking_ip{};
   guests::GuestRules guests{};       // Other filters.
   bool judges_after_commit = false;  // Mail gets its `250` before the steps run, and is judged from the queue.

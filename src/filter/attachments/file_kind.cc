@@ -59,7 +59,7 @@ constexpr std::string_view kRunNames =
 constexpr std::string_view kSourceNames = " bat cmd com jar js mjs ps1 reg url vb ";
 constexpr std::string_view kDiskImageNames = " dmg img iso vhd vhdx ";
 constexpr std::string_view kMacroNames = " docm dotm potm ppam ppsm pptm sldm xlam xlsm xltm ";
-constexpr std::string_view kArchiveNames = " 7z ace arj gz lzh rar tgz xz z zip ";
+constexpr std::string_view kArchiveNames = " 7z ace arj gz lzh rar tgz xz z zip zipx ";
 
 bool IsAmong(std::string_view names, const std::string& ending) {
   return !ending.empty() && names.contains(' ' + ending + ' ');

@@ -69,7 +69,7 @@ void MailParts::OnPart(const mail::EntityWalk::Entity& entity, const mail::MimeP
   }
   if (!all_.empty()) earlier_bytes_ += std::min(all_.back().bytes.size(), BeginningBytes());
   all_.push_back({.fields = fields, .has_parts = entity.has_parts, .is_enclosed = entity.is_enclosed});
-  if (HasArchiveName(mail::DecodeFileName(fields))) archive_ending_.emplace();
+  if (fields.subtype.contains("zip") || HasArchiveName(mail::DecodeFileName(fields))) archive_ending_.emplace();
 }
 
 bool MailParts::WantsBody() const {

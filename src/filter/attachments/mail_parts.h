@@ -50,7 +50,7 @@ class MailParts final : public mail::PartVisitor {
   void OnPart(const mail::EntityWalk::Entity& entity, const mail::MimePart& fields) override;
   bool WantsBody() const override;
   void OnBody(std::string_view bytes) override;
-  // Called after the last bytes of the mail.
+  // Reads the directory of the present part, if that is an archive. The last part needs this call.
   void EndPart();
   void NoteLostParts() { is_whole_ = false; }
 
@@ -72,7 +72,7 @@ class MailParts final : public mail::PartVisitor {
 
   std::vector<MailPart> all_;
   std::size_t earlier_bytes_ = 0;              // Of the beginnings of the bodies before the last.
-  std::optional<std::string> archive_ending_;  // The latest bytes of the present part, if that is named as an archive.
+  std::optional<std::string> archive_ending_;  // The latest bytes of the present part, if it is labelled as an archive.
   std::unique_ptr<DocumentMemory, Loan> loan_;
   bool keeps_pdfs_ = false;
   bool keeps_images_ = false;
