@@ -487,14 +487,15 @@ class ComposerTest(WritingCase):
         self.assertIn("Styled", self.subjects_of(BOB, "Sent"))
 
     def check_an_attached_forward_with_blind_copies(self) -> None:
-        self.store([f"Bcc: {CAROL}\r\n".encode() + bytes(letter("Discreet", BOB, ALICE))])
-        self.read("Discreet")
-        self.choose("More for this message", "Forward as attachment")
-        self.see("Discreet.eml", WINDOW)
-        self.enter({"To": ALICE})
-        self.send_now()
-        (attached,) = self.received(ALICE, "Fwd: Discreet").iter_attachments()
-        self.assertEqual((attached.get_content()["Subject"], attached.get_content()["Bcc"]), ("Discreet", None))
+        for subject, field in (("Discreet", "Bcc"), ("Recorded", "X-Envelope-To")):
+            self.store([f"{field}: {CAROL}\r\n".encode() + bytes(letter(subject, BOB, ALICE))])
+            self.read(subject)
+            self.choose("More for this message", "Forward as attachment")
+            self.see(f"{subject}.eml", WINDOW)
+            self.enter({"To": ALICE})
+            self.send_now()
+            (attached,) = self.received(ALICE, f"Fwd: {subject}").iter_attachments()
+            self.assertEqual((attached.get_content()["Subject"], attached.get_content()[field]), (subject, None))
 
     def check_a_large_logo(self) -> None:
         self.browser.evaluate("location.hash = '#/settings'")

@@ -34,7 +34,10 @@ import {
 import { answeringAddress, replyRecipients, type Whereabouts } from "./replies";
 import type { Answer, Attachment, Content, Identity } from "./types";
 
-type Original = Email & EmailBody & MarkFields;
+/** An archive's or a policy's copy names all recipients there. */
+const ENVELOPE = "header:X-Envelope-To";
+
+type Original = Email & EmailBody & MarkFields & { [ENVELOPE]?: string | null };
 
 const NAME_LENGTH_MAX = 60;
 
@@ -119,7 +122,7 @@ const PROPERTIES =
 /** Unlike the store's, its text is never cut off. */
 function addWhole(batch: Batch, accountId: Id, id: Id): () => Original {
   const values = { ...BODY_ARGUMENTS, maxBodyValueBytes: undefined };
-  const properties = [...PROPERTIES.split(" "), ...MARK_PROPERTIES];
+  const properties = [...PROPERTIES.split(" "), ...MARK_PROPERTIES, ENVELOPE];
   const get = batch.add("Email/get", { accountId, ids: [id], properties, ...values });
   return () => {
     if (!get.result.list[0]) throw new JmapError("notFound");
@@ -202,17 +205,20 @@ async function uploadWithoutBlindCopies(blobId: Id, from: Id, accountId: Id): Pr
   return { blobId: await patiently(upload), size: message.size };
 }
 
-async function asAttachment({ subject, blobId, size, bcc }: Original, from: Id, accountId: Id): Promise<Attachment> {
+async function asAttachment(mail: Original, from: Id, accountId: Id): Promise<Attachment> {
+  const { subject, blobId, size } = mail;
   const words = withoutBidiControls(subject ?? "").replace(/[\p{Cc}\s\\/:*?"<>|]+/gu, " ");
   const name = `${[...words].slice(0, NAME_LENGTH_MAX).join("").trim() || "message"}.eml`;
-  const place = bcc ? await uploadWithoutBlindCopies(blobId, from, accountId) : placeOf(blobId, from, accountId);
+  const hasBcc = !!(mail.bcc ?? mail[ENVELOPE]);
+  const place = hasBcc ? await uploadWithoutBlindCopies(blobId, from, accountId) : placeOf(blobId, from, accountId);
   return { key: crypto.randomUUID(), name, type: "message/rfc822", size, isInline: false, ...place };
 }
 
 /** The draft is always in the user's own account, where colleagues do not see it. */
 export async function answerContent(kind: Answer, account: MailAccount, email: Email): Promise<Content> {
   const accountId = ownAccount().id;
-  const [all, mail] = await Promise.all([ownIdentities(), loadOriginal(account, email)]);
+  const load = kind === "attach" ? fetchWhole : loadOriginal;
+  const [all, mail] = await Promise.all([ownIdentities(), load(account, email)]);
   const [isForward, isRich] = [kind === "forward" || kind === "attach", prefersRichText()];
   const { body, attachments } =
     kind === "attach"
