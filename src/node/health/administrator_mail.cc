@@ -19,7 +19,9 @@ async::Task<base::Result<std::vector<std::string>>> FindAdministratorAddresses(N
   for (const auto& [key, role] : roles) {
     if (role.level != accounts::Level::kAdministrator) continue;
     base::Result<store::Account> account = co_await parts->mail->FindAccount(accounts::AccountOfKey(key));
-    if (account) addresses.push_back(std::move(account->address));
+    if (accounts::IsNotFound(account)) continue;
+    CO_RETURN_IF_ERROR(account);
+    addresses.push_back(std::move(account->address));
   }
   if (addresses.empty()) addresses.push_back(PostmasterOf(parts->config));
   co_return addresses;

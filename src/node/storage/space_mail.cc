@@ -18,8 +18,8 @@
 namespace node {
 namespace {
 
-constexpr std::chrono::milliseconds kShortageCheckedEvery{200};
-constexpr std::chrono::seconds kSpaceMailRetriedAfter{5};
+// The shortage also depends on the file system, which sends no event.
+constexpr std::chrono::seconds kShortageCheckedEvery{5};
 
 async::Task<base::Result<>> MailShortage(Node::Parts* parts, SpaceShortage shortage) {
   const bool is_full = shortage == SpaceShortage::kFull;
@@ -49,11 +49,7 @@ async::Task<void> MailSpaceShortages(Node::Parts* parts) {
     const base::Result<> mailed = co_await MailShortage(parts, shortage);
     if (!mailed && !has_failed) base::LogWarning("space_notice_failed", {{"why", mailed.error().message()}});
     has_failed = !mailed;
-    if (mailed) {
-      alarm.NoteMailed(shortage, now);
-    } else {
-      co_await async::Sleep(kSpaceMailRetriedAfter);
-    }
+    if (mailed) alarm.NoteMailed(shortage, now);
   }
 }
 
