@@ -8,7 +8,6 @@
 namespace imap {
 namespace {
 
-using ::testing::EndsWith;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
@@ -54,7 +53,7 @@ TEST(SessionQuota, RefusesAnAppendThatDoesNotFit) {
   // With a synchronising literal the message need not be sent.
   client.Send("x APPEND INBOX {150}\r\n");
   EXPECT_THAT(client.ReadLineBeginning("x "), StartsWith("x NO [OVERQUOTA]"));
-  EXPECT_THAT(client.Append("INBOX", kSimple), EndsWith("delete mail, and empty the trash\r\n"));
+  EXPECT_THAT(client.Append("INBOX", kSimple), HasSubstr("delete mail, and empty the trash"));
   EXPECT_THAT(client.Do("STATUS INBOX (MESSAGES)"), HasSubstr("MESSAGES 1)"));
   client.Do("STORE 1 +FLAGS.SILENT (\\Deleted)");
   EXPECT_THAT(client.Do("STATUS INBOX (DELETED DELETED-STORAGE)"),

@@ -104,6 +104,8 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
              "the volume is short of space, and legal holds keep {} MiB of deleted mail; deleting held mail frees nothing, so {}",
              (deleted->held().bytes + (1u << 20) - 1) >> 20, parts_->volume_growth->HowToEnlarge())});
   }
+  for (std::string& text : parts_->retention->deleted_limit().Warnings())
+    warnings.push_back({.key = "undelete", .text = std::move(text)});
   if (const auto failure = parts_->store->index_failure()) {
     warnings.push_back(
         {.key = "index", .text = "mailboxes cannot be served: " + failure->message(), .is_critical = true});

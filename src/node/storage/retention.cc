@@ -59,7 +59,8 @@ Retention::Retention(Node::Parts* parts)
                     [parts](replog::PartitionId partition) {
                       return parts->replicas == nullptr || parts->router->leaders().HasCopy(partition);
                     }}),
-      folders_(FolderWorldOf(parts)) {
+      folders_(FolderWorldOf(parts)),
+      limit_(parts) {
   parts->store->deleted()->SetHolds(&holds_);
   parts->metrics.AddCallback(
       "posthorn_deleted_mail_bytes",
@@ -89,9 +90,11 @@ void Retention::Set(const RetentionKeys& keys) {
 void Retention::Start() {
   deleted_.Start();
   folders_.Start();
+  limit_.Start();
 }
 
 async::Task<void> Retention::Stop() {
+  co_await limit_.Stop();
   co_await folders_.Stop();
   co_await deleted_.Stop();
 }

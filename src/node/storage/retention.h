@@ -9,6 +9,7 @@
 #include "async/asio.h"
 #include "node/config/config.h"
 #include "node/node.h"
+#include "node/storage/deleted_limit.h"
 #include "retention/deleted_expiry.h"
 #include "retention/folder_expiry.h"
 
@@ -34,11 +35,13 @@ class Retention {
   async::Task<void> Stop();
 
   retention::DeletedExpiry* deleted() { return &deleted_; }
+  const DeletedLimit& deleted_limit() const { return limit_; }
 
  private:
   accounts::SiteHolds holds_;
   retention::DeletedExpiry deleted_;
   retention::FolderExpiry folders_;
+  DeletedLimit limit_;
 };
 
 }  // namespace node

@@ -1,5 +1,8 @@
 #include "store/cache/quota_ledger.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace store {
 
 namespace {
@@ -63,8 +66,12 @@ std::optional<Recipient> QuotaLedger::Describe(AccountId account) const {
   return books_.With([account](const Books& books) -> std::optional<Recipient> {
     const Known* const known = books.Find(account);
     if (known == nullptr) return std::nullopt;
+    Usage usage = known->usage + known->set_aside;
+    // Other nodes answer RCPT by this usage.
+    if (books.treated_as_full.contains(account))
+      usage.bytes = std::max(usage.bytes, LimitsOf(known->own, books.rule.limits).bytes);
     return Recipient{.id = account,
-                     .usage = known->usage + known->set_aside,
+                     .usage = usage,
                      .own_quota = known->own,
                      .values_revision = known->values_revision,
                      .script_revision = known->script_revision};
@@ -79,8 +86,17 @@ std::uint64_t QuotaLedger::full_accounts() const {
   return books_.With([](const Books& books) { return books.full_accounts; });
 }
 
+void QuotaLedger::TreatAsFull(std::set<AccountId> accounts) {
+  books_.With([&accounts](Books& books) { books.treated_as_full = std::move(accounts); });
+}
+
+std::set<AccountId> QuotaLedger::treated_as_full() const {
+  return books_.With([](const Books& books) { return books.treated_as_full; });
+}
+
 bool QuotaLedger::HasRoom(AccountId account, const Usage& more) const {
   return books_.With([&](const Books& books) {
+    if (books.treated_as_full.contains(account)) return false;
     const Known* const known = books.Find(account);
     return known == nullptr ||
            store::HasRoom(known->usage + known->set_aside, more, LimitsOf(known->own, books.rule.limits));

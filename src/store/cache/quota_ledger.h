@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <unordered_map>
 
 #include "base/guarded.h"
@@ -41,6 +42,11 @@ class QuotaLedger {
   void Forget(replog::PartitionId partition);
   // Known accounts that have no room for any mail.
   std::uint64_t full_accounts() const;
+
+  // ---- Accounts with too much deleted mail (DeletedMail::TreatAsFull) ----
+  // HasRoom() and Describe() show exactly these as full. SurelyTakes() ignores it, so accepted mail is delivered.
+  void TreatAsFull(std::set<AccountId> accounts);
+  std::set<AccountId> treated_as_full() const;
 
   // ---- Room ----
   // By what is applied or set aside: what RCPT is told. An account that is not known has room.
@@ -96,6 +102,7 @@ class QuotaLedger {
     std::unordered_map<std::uint64_t, Known> accounts;   // By AccountId.
     base::HashVictim victim;                             // Of those.
     std::unordered_map<std::uint32_t, Passing> passing;  // By partition.
+    std::set<AccountId> treated_as_full;
     std::uint64_t evictions = 0;
     std::uint64_t full_accounts = 0;
   };

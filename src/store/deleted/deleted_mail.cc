@@ -83,6 +83,18 @@ async::Task<base::Result<DeletedSurvey>> DeletedMail::SurveyHeld(replog::Partiti
   });
 }
 
+async::Task<base::Result<std::vector<ExcessiveAccount>>> DeletedMail::FindExcessive(replog::PartitionId partition,
+                                                                                    std::uint64_t bytes_allowed) {
+  const ExcessLimits limits{
+      .bytes_allowed = bytes_allowed, .configured = engine_->ledger().rule().limits, .holds = engine_->holds()};
+  return engine_->Scan(partition,
+                       [partition, limits](const ReadView& view) { return QueryExcessive(view, partition, limits); });
+}
+
+void DeletedMail::TreatAsFull(std::set<AccountId> accounts) {
+  engine_->ledger().TreatAsFull(std::move(accounts));
+}
+
 async::Task<base::Result<Usage>> DeletedMail::Forget(replog::PartitionId partition, base::WallTime before,
                                                      std::uint64_t bytes_max) {
   const base::WallTime now = engine_->clock().WallNow();

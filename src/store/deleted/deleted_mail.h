@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,15 @@
 #include "store/mail_store.h"
 
 namespace store {
+
+// Emptying a full account by copies into the trash deletes twice its quota, so this leaves room to do that twice.
+inline constexpr std::uint64_t kDeletedQuotasMax = 4;
+
+struct ExcessiveAccount {
+  AccountId id;
+  std::string address;
+  std::uint64_t deleted_bytes = 0;
+};
 
 // Deleted messages keep their bodies and count for no quota. They stay until Forget() or the removal of their account.
 // Nothing is kept while a node of the cluster runs a program that cannot. The mail of an account under a hold is always
@@ -47,6 +57,12 @@ class DeletedMail {
   // Of this node's replica: the accounts that are not held, and those that are.
   async::Task<base::Result<DeletedSurvey>> Survey(replog::PartitionId partition);
   async::Task<base::Result<DeletedSurvey>> SurveyHeld(replog::PartitionId partition);
+  // Returns the accounts of this node's replica whose deleted mail exceeds both `bytes_allowed` and kDeletedQuotasMax
+  // times their quota. Held accounts are left out: no purge would help them, and a refusal would reveal the hold.
+  async::Task<base::Result<std::vector<ExcessiveAccount>>> FindExcessive(replog::PartitionId partition,
+                                                                         std::uint64_t bytes_allowed);
+  // Until the next call, exactly these accounts are refused as recipients and take no uploads, as if they were full.
+  void TreatAsFull(std::set<AccountId> accounts);
   // Removes for good what was deleted before that time, and stops once `bytes_max` are gone. Returns how much that was.
   // Errors: also those of Holds::AwaitCurrent().
   async::Task<base::Result<Usage>> Forget(replog::PartitionId partition, base::WallTime before,

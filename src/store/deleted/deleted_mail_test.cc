@@ -116,6 +116,47 @@ TEST_F(Undelete, WhatDoesNotFitTheQuotaStaysDeleted) {
   EXPECT_EQ(List().total.mails, 2u);
 }
 
+TEST_F(Undelete, OnlyDeletedMailFarBeyondTheQuotaAndTheAllowanceIsExcessive) {
+  const auto count = [this](std::uint64_t bytes_allowed) {
+    return node_.Do(deleted().FindExcessive(PartitionOf(alice_), bytes_allowed)).size();
+  };
+  const auto churn = [this] { node_.Do(store().Expunge(inbox_, {Append(inbox_, std::string(100, 'x'))}, false)); };
+  for (std::uint64_t i = 0; i < kDeletedQuotasMax; ++i) churn();
+  EXPECT_EQ(count(0), 0u) << "it has no quota";
+  node_.Do(store().SetQuota(kAddress, {.bytes = 100}));
+  EXPECT_EQ(count(0), 0u);
+  churn();
+  EXPECT_EQ(count(499), 1u);
+  EXPECT_EQ(count(500), 0u);
+
+  FakeHolds holds;
+  holds.address = kAddress;
+  deleted().SetHolds(&holds);
+  EXPECT_EQ(count(0), 0u);
+  deleted().SetHolds(nullptr);
+}
+
+TEST_F(Undelete, AnAccountThatIsTreatedAsFullTakesNothingNewButGetsAcceptedMail) {
+  node_.Do(store().SetQuota(kAddress, {.bytes = 10'000}));
+  node_.Do(store().Expunge(inbox_, {Append(inbox_, "deleted")}, false));
+  const MailboxId of_bob = node_.Do(store().FindMailbox(node_.AddAccount("bob@example.test").id, "INBOX")).id;
+  node_.Do(store().FindAccount(kAddress));
+  deleted().TreatAsFull({alice_});
+  EXPECT_FALSE(store().HasRoom(kAddress, 1));
+  EXPECT_EQ(node_.Do(store().FindRecipient(kAddress)).usage.bytes, 10'000u);
+  EXPECT_EQ(node_.Run(store().Append(inbox_, {}, {}, node_.MakeBody("a"))).error().code(), base::Errc::kOverQuota);
+  EXPECT_EQ(node_.Run(store().shared()->Stage(inbox_, "", {}, node_.MakeBody("a"))).error().code(),
+            base::Errc::kOverQuota);
+  Append(of_bob, "a");
+  node_.Deliver(kAddress, "Subject: accepted\r\n\r\n");
+  node_.Do(deleted().Restore(inbox_, {1}));
+  EXPECT_EQ(node_.Do(store().FindAccount(kAddress)).usage.mails, 2u);
+
+  deleted().TreatAsFull({});
+  EXPECT_TRUE(store().HasRoom(kAddress, 1));
+  Append(inbox_, "a");
+}
+
 TEST_F(Undelete, ALargeMailboxIsKeptWholeAndListedInPages) {
   const MailboxId large = Open("a/large");
   Append(large, "a");

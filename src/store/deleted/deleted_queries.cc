@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/checked_clock.h"
+#include "mail/address/removed_address.h"
 #include "store/deleted/hold_copy.h"
 #include "store/index/account_rows.h"
 #include "store/index/index.h"
@@ -145,6 +146,30 @@ base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::Par
   }
   RETURN_IF_ERROR(StatusOf(*rows));
   return survey;
+}
+
+base::Result<std::vector<ExcessiveAccount>> QueryExcessive(const ReadView& view, replog::PartitionId partition,
+                                                           const ExcessLimits& limits) {
+  const RowKey prefix(partition, RowKind::kDeleted);
+  const auto rows = view.Iterate();
+  std::vector<ExcessiveAccount> found;
+  for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text());) {
+    const std::uint32_t number = KeyU32(rows->key().ToStringView(), kFieldsOffset);
+    const RowKey key = DeletedKey(partition, number);
+    rows->Seek(EndOfPrefix(key.text()));
+    ASSIGN_OR_RETURN(const auto summary, RowOrDefault<DeletedSummaryRow>(view, key));
+    if (summary.usage.bytes <= limits.bytes_allowed) continue;
+    const base::Result<Account> account = QueryAccountById(view, MakeId<AccountId>(partition, number));
+    if (!account && account.error().code() == base::Errc::kNotFound) continue;
+    RETURN_IF_ERROR(account);
+    const std::uint64_t quota = LimitsOf(account->own_quota, limits.configured).bytes;
+    if (quota == 0 || summary.usage.bytes / kDeletedQuotasMax <= quota) continue;
+    if (mail::IsRemovedAddress(account->address) || (limits.holds != nullptr && limits.holds->IsHeld(*account)))
+      continue;
+    found.push_back({.id = account->id, .address = account->address, .deleted_bytes = summary.usage.bytes});
+  }
+  RETURN_IF_ERROR(StatusOf(*rows));
+  return found;
 }
 
 base::Result<ForgetEntry> QueryForgettable(const ReadView& view, replog::PartitionId partition,

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "store/deleted/deleted_mail.h"
 #include "store/deleted/deleted_rows.h"
 #include "store/deleted/holds.h"
 #include "store/engine/stored_bytes.h"
@@ -36,6 +37,15 @@ struct HoldFilter {
 // Here and in ForgetLimits, an item's time is its base::AgeOf() before now.
 base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::PartitionId partition,
                                                const base::Clock& clock, const HoldFilter& filter);
+
+// See DeletedMail::FindExcessive().
+struct ExcessLimits {
+  std::uint64_t bytes_allowed = 0;
+  QuotaLimits configured;
+  const Holds* holds = nullptr;  // As in HoldFilter.
+};
+base::Result<std::vector<ExcessiveAccount>> QueryExcessive(const ReadView& view, replog::PartitionId partition,
+                                                           const ExcessLimits& limits);
 
 struct ForgetLimits {
   const base::Clock* clock = nullptr;

@@ -167,6 +167,9 @@ class MailStore::Engine {
   std::optional<EntryKeep> KeepOfNow(replog::PartitionId partition) const;
   // For one that KeepOfNow() would not keep. The mail is kept if its account is held, or if that cannot be known.
   async::Task<std::optional<EntryKeep>> KeepIfHeld(std::variant<AccountId, MailboxId> owner);
+  // Called before an upload is proposed. The apply cannot decide this, because older replicas would decide otherwise.
+  // Errors: kOverQuota (DeletedMail::TreatAsFull), kNotFound.
+  async::Task<base::Result<>> CheckTakesUploads(std::variant<AccountId, MailboxId> owner);
   // Any number of messages, in as many entries as they need. Their UIDs ascend.
   async::Task<base::Result<std::vector<std::uint32_t>>> Expunge(replog::PartitionId partition, ExpungeEntry all);
   async::Task<base::Result<Copied>> Restore(replog::PartitionId partition, RestoreEntry entry);

@@ -1,20 +1,26 @@
 // MailStore::Engine: when removed mail is kept for undelete, and the entries that remove and restore it.
+#include <set>
 #include <utility>
 
 #include "store/deleted/deleted_queries.h"
 #include "store/engine/engine.h"
 #include "store/index/query_rows.h"
+#include "store/index/quota_rows.h"
 #include "store/log/results.h"
 
 namespace store {
 namespace {
 
+base::Result<AccountId> QueryOwner(const ReadView& view, std::variant<AccountId, MailboxId> owner) {
+  const MailboxId* const mailbox = std::get_if<MailboxId>(&owner);
+  if (mailbox == nullptr) return std::get<AccountId>(owner);
+  ASSIGN_OR_RETURN(const MailboxRow row, ExistingMailbox(view, *mailbox));
+  return MakeId<AccountId>(PartitionOf(*mailbox), row.account);
+}
+
 base::Result<bool> QueryIsHeld(const ReadView& view, const Holds* holds, std::variant<AccountId, MailboxId> owner) {
-  if (const MailboxId* const mailbox = std::get_if<MailboxId>(&owner)) {
-    ASSIGN_OR_RETURN(const MailboxRow row, ExistingMailbox(view, *mailbox));
-    owner = MakeId<AccountId>(PartitionOf(*mailbox), row.account);
-  }
-  return HoldFilter{.holds = holds, .wants_held = true}.Selects(view, std::get<AccountId>(owner));
+  ASSIGN_OR_RETURN(const AccountId account, QueryOwner(view, owner));
+  return HoldFilter{.holds = holds, .wants_held = true}.Selects(view, account);
 }
 
 }  // namespace
@@ -37,6 +43,16 @@ async::Task<std::optional<EntryKeep>> MailStore::Engine::KeepIfHeld(std::variant
     if (!is_held.value_or(true)) co_return std::nullopt;
   }
   co_return EntryKeep{.time_us = base::MicrosOf(clock_->WallNow())};
+}
+
+async::Task<base::Result<>> MailStore::Engine::CheckTakesUploads(std::variant<AccountId, MailboxId> owner) {
+  const std::set<AccountId> full = ledger_.treated_as_full();
+  if (full.empty()) co_return base::Result<>();
+  const replog::PartitionId partition = std::visit([](auto id) { return store::PartitionOf(id); }, owner);
+  ASSIGN_OR_CO_RETURN(const AccountId account,
+                      co_await Read(partition, [owner](const ReadView& view) { return QueryOwner(view, owner); }));
+  if (full.contains(account)) co_return OverQuota();
+  co_return base::Result<>();
 }
 
 async::Task<base::Result<std::vector<std::uint32_t>>> MailStore::Engine::Expunge(replog::PartitionId partition,

@@ -102,6 +102,7 @@ async::Task<base::Result<std::string>> MailStore::ReadMessage(MailboxId mailbox,
 async::Task<base::Result<Appended>> MailStore::Append(MailboxId mailbox, Flags flags, base::WallTime internal_date,
                                                       replog::Body body) {
   ASSIGN_OR_CO_RETURN(const Flags normal, NormalizeFlags(std::move(flags)));
+  CO_RETURN_IF_ERROR(co_await engine_->CheckTakesUploads(mailbox));
   const AppendEntry entry{.mailbox = NumberOf(mailbox),
                           .flags = FlagsOfEntry(normal),
                           .date_us = internal_date.time_since_epoch().count(),

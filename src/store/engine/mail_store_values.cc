@@ -140,6 +140,7 @@ async::Task<base::Result<>> MailStore::ProposeCollections(AccountId account, std
   ASSIGN_OR_CO_RETURN(ChangeValuesEntry values, EntryOfBatch(account, batch));
   values.is_retry = is_retry;
   CO_RETURN_IF_ERROR(CheckRoomFor(&engine_->log(), batch, values));
+  if (body.size_bytes() > 0) CO_RETURN_IF_ERROR(co_await engine_->CheckTakesUploads(account));
   const bool is_held = (co_await engine_->KeepIfHeld(account)).has_value();
   const ChangeCollectionsEntry entry{.values = std::move(values),
                                      .time = engine_->clock().WallNow(),

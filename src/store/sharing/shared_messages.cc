@@ -166,6 +166,7 @@ SharedMail::Answer<Copied> SharedMail::Copy(MailboxId from, std::string user, Ui
 SharedMail::Answer<std::uint32_t> SharedMail::Stage(MailboxId mailbox, std::string user, StagedMessage message,
                                                     replog::Body body) {
   ASSIGN_OR_CO_RETURN(const Rights rights, co_await Require(mailbox, user, right::kInsert));
+  CO_RETURN_IF_ERROR(co_await engine_->CheckTakesUploads(mailbox));
   // A copy from a mailbox that its owner shares must not bring the seen marks of others along.
   std::erase_if(message.flags.keywords, IsSeenMark);
   ASSIGN_OR_CO_RETURN(const Flags flags,
