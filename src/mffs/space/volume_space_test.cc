@@ -82,6 +82,23 @@ TEST(Space, AFullVolumeCanBeWipedAndThenStillTakesChanges) {
   EXPECT_TRUE(opened.machine.volume->Admit(Stream::kMeta, 1000, Need::kAccepted));
 }
 
+TEST(Space, AWipeAlsoOverwritesTheVolumeThatTheDeviceHadBefore) {
+  const auto has_secret = [](const SimImage& image) {
+    std::string bytes(image.size_bytes(), '\0');
+    image.Read(0, std::as_writable_bytes(std::span(bytes)));
+    return bytes.contains(std::string(100, 's'));
+  };
+  OpenVolume earlier;
+  for (std::uint64_t index = 1; index <= 20; ++index)
+    earlier.Append(index, std::string(400'000, 's'), Stream::kMailbox);
+  TestMachine formatting{SimImage(earlier.machine.device.Snapshot())};
+  ASSERT_TRUE(formatting.Format(1u << 20));
+  OpenVolume opened(TestMachine::Options(), {}, formatting.device.Snapshot());
+  ASSERT_TRUE(has_secret(opened.machine.device.Snapshot()));
+  ASSERT_TRUE(async::RunTask(opened.machine.context, opened.machine.volume->Wipe({})));
+  EXPECT_FALSE(has_secret(opened.machine.device.Snapshot()));
+}
+
 // Until the volume has no segment left for the stream.
 void FillBeyondAdmission(OpenVolume& opened, Stream stream) {
   for (std::size_t body_bytes = 400'000; body_bytes >= 1000;) {

@@ -56,9 +56,7 @@ base::Error WipeIsStuck(std::size_t segments, bool lacks_space) {
 
 Wiper::Wiper(BlockDevice* device, SegmentTable* table, const Geometry& geometry, IoDeadline deadline, WiperHooks hooks)
     : device_(device), table_(table), geometry_(geometry), deadline_(deadline), hooks_(std::move(hooks)) {
-  for (std::uint32_t number = 0; number < table->size(); ++number) {
-    if ((*table)[number].generation > 0) left_.emplace(number, (*table)[number].generation);
-  }
+  for (std::uint32_t number = 0; number < table->size(); ++number) left_.emplace(number, (*table)[number].generation);
 }
 
 async::Task<base::Result<>> Wiper::Run(std::function<void(std::uint64_t done, std::uint64_t total)> progress) {
@@ -111,10 +109,22 @@ async::Task<base::Result<>> Wiper::WipeUnused(std::uint32_t number) {
     ASSIGN_OR_CO_RETURN(const std::uint32_t end, co_await FindEndOfGap(number));
     co_return co_await Zero(number, (*table_)[number].end_sector, end);
   }
+  if ((*table_)[number].generation == 0) co_return co_await WipeIfUsedByEarlierVolume(number);
   IoMemory mark(kSectorBytes);
   std::ranges::copy(base::AsBytes(kWipedMagic), mark.data());
   CO_RETURN_IF_ERROR(co_await WriteDurably(device_, geometry_.SegmentOffset(number), std::move(mark), deadline_));
   co_return co_await Zero(number, 1, geometry_.sectors_per_segment());
+}
+
+// Formatting a block device, as a restore does, leaves the segments of the volume that was on it. The first sector
+// shows that, so it is zeroed last.
+async::Task<base::Result<>> Wiper::WipeIfUsedByEarlierVolume(std::uint32_t number) {
+  const base::Result<IoMemory> first =
+      co_await ReadSectors(device_, geometry_.SegmentOffset(number), kSectorBytes, deadline_);
+  if (first && base::AsText(first->span()).find_first_not_of('\0') == std::string_view::npos)
+    co_return base::Result<>();
+  CO_RETURN_IF_ERROR(co_await Zero(number, 1, geometry_.sectors_per_segment()));
+  co_return co_await Zero(number, 0, 1);
 }
 
 // The first sector of the summary or of the footer, if this generation has them.

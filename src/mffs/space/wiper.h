@@ -51,6 +51,7 @@ class Wiper {
   async::Task<base::Result<Step>> Advance(std::uint32_t number);
   bool HasOldDeadRecords(std::uint32_t number) const;
   async::Task<base::Result<>> WipeUnused(std::uint32_t number);
+  async::Task<base::Result<>> WipeIfUsedByEarlierVolume(std::uint32_t number);
   async::Task<base::Result<std::uint32_t>> FindEndOfGap(std::uint32_t number);
   async::Task<base::Result<>> Zero(std::uint32_t number, std::uint32_t first_sector, std::uint32_t end_sector);
 
