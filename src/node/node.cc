@@ -48,6 +48,7 @@
 #include "node/sessions/welcome.h"
 #include "node/storage/conversion.h"
 #include "node/storage/kept_state.h"
+#include "node/storage/replaced_modseq.h"
 #include "node/storage/retention.h"
 #include "node/storage/space_meter.h"
 #include "node/storage/volume_growth.h"
@@ -112,8 +113,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   times.accounts = watch.Lap();
   if (started) started = OpenServices(parts.get());
   if (started && is_alone) started = co_await LoadKeptState(parts.get());
-  // A node that cannot write must still start. It tries again in the background.
-  if (started && is_alone) base::Ignore(co_await CarryOverHoldsAndLocks(parts.get()));
+  if (started) co_await BeginCarryOver(parts.get());
   times.services = watch.Lap();
   if (!started) {
     base::Ignore(co_await StopParts(parts.get()));  // The first error is the one to tell.
@@ -308,6 +308,7 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   store_options.mailbox_memory_bytes = config.memory_mailboxes;
   store_options.keeps_deleted = config.undelete_keep_days > 0;
   store_options.quota = QuotaRuleOf(config);
+  store_options.replaced_modseq = ReadReplacedModseq(config);
   ASSIGN_OR_CO_RETURN(parts->store, store::MailStore::Open(parts->executor(), parts->log.get(), parts->world.clock,
                                                            std::move(store_options)));
   ASSIGN_OR_CO_RETURN(parts->next_hops, ReadRoutes(config));

@@ -157,6 +157,9 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<Retention> retention;
   std::unique_ptr<SpaceMeter> space_meter;
   std::unique_ptr<JoinGate> join_gate;
+  // Logins wait while either is set (backup/carry_over.h).
+  std::atomic<bool> has_locks_to_carry{false};
+  std::atomic<bool> awaits_locks_of_others{false};
   std::unique_ptr<AccountService> accounts;
   std::unique_ptr<auth::Authenticator> authenticator;
   std::unique_ptr<ConsoleService> console;

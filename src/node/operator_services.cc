@@ -143,7 +143,7 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
         {"jmap", fmt::format("accounts whose scheduled mail is held: {}; see `posthorn scheduled list`", held)});
   }
   const auto copies =
-      co_await parts->file_worker.Run([path = parts->config.VolumePath()] { return DescribeSetAsideVolumes(path); });
+      co_await parts->file_worker.Run([config = parts->config] { return DescribeSetAsideVolumes(config); });
   if (copies && *copies) warnings.push_back({"restore", **copies});
   std::ranges::move(AsWarnings(parts->accounts->Warnings()), std::back_inserter(warnings));
   co_return warnings;

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <system_error>
 
 #include <sys/stat.h>
@@ -15,12 +16,14 @@ namespace node {
 // lies in one that only we may enter: an index has the hashes of all passwords, and its files the rights of the umask.
 class ScratchFolder {
  public:
+  static constexpr std::string_view kPrefix = "posthorn-check-";
+
   explicit ScratchFolder(const std::string& parent) {
     std::error_code unset;
     std::filesystem::path base(parent);
     if (parent.empty()) base = std::filesystem::temp_directory_path(unset);
     if (base.empty()) base = "/tmp";
-    closed_ = (base / ("posthorn-check-" + base::RandomHex(8))).string();
+    closed_ = (base / (std::string(kPrefix) + base::RandomHex(8))).string();
     path_ = closed_ + "/index";
     // What fails here fails again, with a sentence, when the folder below is made.
     std::filesystem::create_directories(base, unset);

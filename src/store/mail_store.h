@@ -54,6 +54,7 @@ struct MailStoreOptions {
   bool special_mailboxes = true;             // New accounts get Drafts, Sent, Junk, Trash and Archive.
   bool keeps_deleted = false;                // At first; DeletedMail::SetKeeping changes it.
   QuotaRule quota{};                         // At first; SetQuotaRule changes it.
+  std::uint64_t replaced_modseq = 0;         // Clients have seen it on a volume that a restore has replaced.
 };
 
 // One copy of a mail for one mailbox.

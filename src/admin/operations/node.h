@@ -327,6 +327,11 @@ struct NodeResolve : OfAddress {
   static constexpr Declaration kDeclaration{"node.resolve", kReads, "Show where this node routes an address", nullptr};
 };
 
+struct NodeCarryOver : Request {
+  static constexpr Declaration kDeclaration{"node.carry_over", kReads,
+      "Report whether the locks from before a restore are in force", nullptr};
+};
+
 struct NodeErasure : Request {
   static constexpr Declaration kDeclaration{"node.erasure", kReads, "Report the progress of an erasure", nullptr};
 };

@@ -16,8 +16,9 @@ Reply ReplyTo(const base::Error& error) {
     case Errc::kDenied:
       return No(kCodeNoPermission, error.message());
     case Errc::kOverQuota:  // RFC 9208 §4.3.3.
-      return No(kCodeOverQuota, "the mailbox is over quota; delete mail, and empty the trash. If that does not help, "
-                                "ask the administrator");
+      return No(kCodeOverQuota,
+                "the mailbox is over quota; delete mail, and empty the trash. If that does not help, "
+                "ask the administrator");
     case Errc::kUnsupported:
       return No(kCodeCannot, error.message());
     case Errc::kLimit:

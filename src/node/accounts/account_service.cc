@@ -39,6 +39,7 @@
 #include "gateway/router.h"
 #include "node/accounts/tenure_watch.h"
 #include "node/addresses/address_resolution.h"
+#include "node/backup/carry_over.h"
 #include "node/config/settings.h"
 #include "node/console/console_service.h"
 #include "node/node_parts.h"
@@ -75,6 +76,7 @@ Task<Result<>> HoldLeaseForLogin(gateway::Router* router) {
 // The site table says where renamed accounts are, and who may use only app passwords.
 Task<Result<>> CheckReadyForLogins(Node::Parts* parts) {
   CO_RETURN_IF_ERROR(co_await CheckJoinGate(parts->join_gate.get()));
+  CO_RETURN_IF_ERROR(co_await AwaitCarriedLocks(parts));
   if (parts->router == nullptr || parts->router->site_lease().IsFresh()) co_return Result<>();
   co_return co_await async::WaitOn(parts->executor(), std::bind_front(HoldLeaseForLogin, parts->router.get()));
 }
@@ -255,6 +257,7 @@ void AccountService::AddCommands() {
   admin::AddPersonCommands(&command_parts_, table);
   admin::AddRemovalCommands(&command_parts_, table);
   removal_expiry_.AddTo(table);
+  AddCarryOverCommand(parts_, table);
   admin::AddRestoreCommands(&command_parts_, table);
   admin::AddAccessCommands(&command_parts_, table);
   admin::AddTokenCommands(&command_parts_, table);
@@ -298,7 +301,7 @@ void AccountService::Start() {
   tasks_.Spawn(WatchAdministratorSessions());
   tasks_.Spawn(WatchEnrolments());
   tasks_.Spawn(ExpireAuditLog());
-  tasks_.Spawn(removal_expiry_.Run());
+  tasks_.Spawn(removal_expiry_.Run(&*every_node_));
   tasks_.Spawn(WatchTenures(parts_, &site_));
   tasks_.Spawn(MigrateRecords(parts_, this));
 }

@@ -361,7 +361,7 @@ Task<Result<>> Erasure::Overwrite(Rows rows) {
   }
   ASSIGN_OR_CO_RETURN(
       const std::optional<std::string> copies,
-      co_await node_->file_worker.Run([path = node_->config.VolumePath()] { return DescribeSetAsideVolumes(path); }));
+      co_await node_->file_worker.Run([config = node_->config] { return DescribeSetAsideVolumes(config); }));
   if (copies) co_return Error(Errc::kExists, *copies);
   overwritten_.clear();
   for (const auto& [id, row] : rows) {

@@ -25,9 +25,9 @@ void RemovalExpiry::AddTo(admin::CommandTable* table) {
   table->Add<admin::op::UndeletePurge>(&RemovalExpiry::PurgeEarly, this);
 }
 
-Task<void> RemovalExpiry::Run() {
+Task<void> RemovalExpiry::Run(const admin::EveryNode* every_node) {
   // A hold from before a restore may cover an account that looks expired.
-  co_await CarryOverAll(node_);
+  co_await CarryOverAll(node_, every_node);
   constexpr int kSecondsBetweenExpiries = 60;
   int seconds_to_expiry = 0;
   // It grows, because just after a failover the partition of an interrupted removal may have no leader yet.

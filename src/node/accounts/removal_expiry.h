@@ -9,6 +9,7 @@
 
 #include "accounts/lifecycle/removal.h"
 #include "admin/control/command_table.h"
+#include "admin/control/every_node.h"
 #include "admin/operations/removals.h"
 #include "node/node.h"
 
@@ -23,8 +24,8 @@ class RemovalExpiry {
 
   // Adds `undelete.purge`, which also takes deleted mail.
   void AddTo(admin::CommandTable* table);
-  // Ends only when it is cancelled.
-  async::Task<void> Run();
+  // First carries over what a full restore has left. Ends only when it is cancelled.
+  async::Task<void> Run(const admin::EveryNode* every_node);
 
  private:
   using Rows = std::vector<std::pair<std::string, accounts::Removal>>;

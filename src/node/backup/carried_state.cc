@@ -58,6 +58,11 @@ base::Result<CarriedState> ReadCarriedState(const NodeConfig& config) {
   return std::move(decoded->record);
 }
 
+std::string NameOfHold(const std::string& key, const std::string& bytes) {
+  const auto hold = base::DecodeRecord<accounts::LegalHold>(bytes);
+  return hold ? hold->record.name : key;
+}
+
 base::Result<> WriteCarriedState(const NodeConfig& config, const CarriedState& state) {
   return base::ReplaceFile(CarriedStatePath(config), base::EncodeRecord(state));
 }

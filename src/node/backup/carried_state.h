@@ -22,7 +22,7 @@ struct CarriedState {
   std::string site{};                                        // As SiteId, or the id of a segment backup's volume.
   std::vector<store::AccountId> locked{};                    // Also the removed, purged and erased accounts.
   std::vector<std::pair<std::string, std::string>> holds{};  // The key and the bytes of each accounts::LegalHold.
-  // Also those whose erasure was under way. Each has the UIDVALIDITY of its INBOX, or 0 if that is not known.
+  // Also those whose erasure was under way. Each has the UIDVALIDITY of its INBOX, or 0 if its id is in doubt.
   std::vector<std::pair<store::AccountId, std::uint32_t>> erased{};
 
   // Takes what a row of the replaced volume's site table says.
@@ -31,6 +31,9 @@ struct CarriedState {
   friend bool operator==(const CarriedState&, const CarriedState&) = default;
   friend auto Fields(base::Of<CarriedState> auto& v) { return std::tie(v.site, v.locked, v.erased, v.holds); }
 };
+
+// Returns the account or domain that an element of CarriedState::holds names.
+std::string NameOfHold(const std::string& key, const std::string& bytes);
 
 // All of these block. Errors of the first: kNotFound (nothing waits), kCorrupt.
 base::Result<CarriedState> ReadCarriedState(const NodeConfig& config);

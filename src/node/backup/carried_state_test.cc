@@ -45,13 +45,17 @@ TEST(CarriedState, TakesHoldsPurgesAndErasuresFromTheSiteTableAndSurvivesItsFile
 
 TEST(SetAsideVolumes, AreOnlyThoseOfThisVolume) {
   const store::TestFolder folder;
-  const std::string volume = (folder / "volume.mffs").string();
+  NodeConfig config;
+  config.data_folder = (folder / "").parent_path().string();
+  const std::string volume = config.VolumePath();
   for (const char* const name : {"volume.mffs", "other.mffs.before-1", "scram.secret.before-1"})
     std::ofstream(folder / name) << "x";
-  EXPECT_EQ(DescribeSetAsideVolumes(volume), std::nullopt);
-  for (const char* const ending : {".before-1", ".restoring"}) {
-    std::ofstream(volume + ending) << "x";
-    EXPECT_THAT(DescribeSetAsideVolumes(volume).value_or(""), testing::HasSubstr(volume + ending));
+  std::filesystem::create_symlink(folder / "elsewhere", volume + ".before-link");
+  EXPECT_EQ(DescribeSetAsideVolumes(config), std::nullopt);
+  for (const char* const name :
+       {"volume.mffs.before-1", "volume.mffs.restoring", "volume.mffs.moved", "posthorn-check-1", "elsewhere"}) {
+    std::ofstream(folder / name) << "x";
+    EXPECT_THAT(DescribeSetAsideVolumes(config).value_or(""), testing::HasSubstr(name));
   }
 }
 

@@ -3,28 +3,54 @@
 #include <filesystem>
 #include <set>
 #include <system_error>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-namespace node {
+#include "node/scratch_folder.h"
 
-std::optional<std::string> DescribeSetAsideVolumes(const std::string& volume_path) {
-  namespace fs = std::filesystem;
+namespace node {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Adds the files whose path begins with `prefix`. For a symbolic link it adds the target, which has the mail.
+void AddFilesBeginning(const std::string& prefix, std::set<std::string>* found) {
   std::error_code failed;
-  const fs::path volume = fs::absolute(volume_path, failed);
-  std::set<std::string> found;
-  for (fs::directory_iterator at(volume.parent_path(), failed), end; !failed && at != end; at.increment(failed)) {
-    const std::string path = at->path().string();
-    if (!path.starts_with(volume.string())) continue;
-    const std::string_view rest = std::string_view(path).substr(volume.string().size());
-    if (rest.starts_with(kSetAsideInfix) || rest == kRestoringSuffix) found.insert(path);
+  const fs::path start = fs::absolute(prefix, failed);
+  for (fs::directory_iterator at(start.parent_path(), failed), end; !failed && at != end; at.increment(failed)) {
+    if (!at->path().filename().string().starts_with(start.filename().string())) continue;
+    std::error_code unknown;
+    const fs::path file = at->is_symlink(unknown) ? fs::canonical(at->path(), unknown) : at->path();
+    if (unknown != std::errc::no_such_file_or_directory) found->insert((unknown ? at->path() : file).string());
   }
-  if (found.empty()) return std::nullopt;
-  return fmt::format(
-      "a restore has left a copy of the mail in {}, and no erasure ends while that is there; save what you need with "
-      "`posthorn mffs rescue`, and delete it",
-      fmt::join(found, ", "));
+}
+
+}  // namespace
+
+std::optional<std::string> DescribeSetAsideVolumes(const NodeConfig& config) {
+  std::set<std::string> copies;
+  AddFilesBeginning(config.VolumePath() + std::string(kSetAsideInfix), &copies);
+  AddFilesBeginning(config.VolumePath() + std::string(kRestoringSuffix), &copies);
+  // A restore that was killed leaves its temporary index, which has addresses and subjects.
+  AddFilesBeginning(config.data_folder + "/" + std::string(ScratchFolder::kPrefix), &copies);
+  std::vector<std::string> sentences;
+  if (!copies.empty()) {
+    sentences.push_back(fmt::format(
+        "a restore has left a copy of the mail in {}, and no erasure ends while that is there; save what you need with "
+        "`posthorn mffs rescue`, and delete it",
+        fmt::join(copies, ", ")));
+  }
+  std::error_code unknown;
+  if (const std::string note = config.VolumePath() + std::string(kMovedSuffix); fs::exists(note, unknown)) {
+    sentences.push_back(fmt::format(
+        "the volume that a restore has replaced was moved away, and no erasure ends until you delete that copy of the "
+        "mail and then {}",
+        note));
+  }
+  if (sentences.empty()) return std::nullopt;
+  return fmt::format("{}", fmt::join(sentences, "; "));
 }
 
 }  // namespace node

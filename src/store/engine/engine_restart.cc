@@ -278,7 +278,9 @@ async::Task<base::Result<>> MailStore::Engine::RaiseIds(replog::PartitionId part
   });
   if (!state && state.error().code() != base::Errc::kNotFound) co_return base::Error(state.error());
   const FreshIds ids = AboveEarlierRaises(IdsOfNow(), state.value_or(PartitionRow()));
-  RaiseIdsEntry entry{.uid_validity = ids.uid_validity, .uid_next = ids.uid_next, .modseq = ids.modseq};
+  // The clock gives the same era for minutes, so a restore that undoes another needs to know that one's.
+  const std::uint64_t modseq = std::min(RaisedModseq(options_.replaced_modseq, ids.modseq), kRaisedModseqMax);
+  RaiseIdsEntry entry{.uid_validity = ids.uid_validity, .uid_next = ids.uid_next, .modseq = modseq};
   do {
     ASSIGN_OR_CO_RETURN(const std::string next, co_await Propose(partition, EntryType::kRaiseIds, entry));
     ASSIGN_OR_CO_RETURN(entry.mailbox, DecodeNextMailbox(next));

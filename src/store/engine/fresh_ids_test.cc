@@ -182,6 +182,17 @@ TEST_F(PutBackVolume, GivesNoIdAgainWhenTheSameCopyComesTwice) {
   EXPECT_GT(Inbox().highest_modseq, seen.highest_modseq);
 }
 
+TEST_F(PutBackVolume, BeginsAnEraAboveThatOfTheReplacedVolumeWhileTheClockStandsStill) {
+  const mffs::SimImage copy = Copy();
+  Deliver(1);
+  node_.RestartOn(mffs::SimImage(copy));
+  Deliver(1);
+  const std::uint64_t seen = Inbox().highest_modseq;
+  node_.options().store.replaced_modseq = seen;
+  node_.RestartOn(mffs::SimImage(copy));
+  EXPECT_GT(EraOf(Inbox().highest_modseq), seen);
+}
+
 TEST_F(PutBackVolume, TellsAllFlagsAndUidsToWhoHasSeenMore) {
   const Account alice = node_.Do(node_.store().FindAccount(std::string(kAlice)));
   const MailboxId inbox = Inbox().id;

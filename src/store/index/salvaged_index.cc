@@ -28,6 +28,21 @@ constexpr std::size_t kCachedMailboxesMax = 10'000;
 // Keys of rows in snapshots have no partition in front.
 constexpr std::size_t kPartitionBytes = 4;
 
+base::Result<> VisitDeletedRows(const ReadView& view, const std::function<void(AccountId, const DeletedRow&)>& visit) {
+  ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
+  const auto rows = view.Iterate();
+  for (const replog::PartitionId partition : partitions) {
+    const RowKey prefix(partition, RowKind::kDeleted);
+    for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text()); rows->Next()) {
+      DeletedRow row;
+      if (rows->key().size() == kDeletedNumberOffset || !row.DecodeFrom(rows->value().ToStringView())) continue;
+      visit(MakeId<AccountId>(partition, KeyU32(rows->key().ToStringView(), kFieldsOffset)), row);
+    }
+    if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  }
+  return {};
+}
+
 bool IsWatermark(std::string_view value) {
   base::Decoder in(value);
   Watermark watermark;
@@ -309,19 +324,33 @@ base::Result<std::optional<SalvagedMessage>> SalvagedIndex::Next() {
 
 base::Result<> SalvagedIndex::VisitDeletedBodies(const BodyVisitor& visit) const {
   const ReadView view(&parts_->index->db());
+  return VisitDeletedRows(view, [&](AccountId account, const DeletedRow& row) {
+    const replog::PartitionId partition = PartitionOf(account);
+    if (const auto body = view.GetRow<BodyRow>(RowKey(partition, RowKind::kBody).U64(row.body)))
+      visit(partition, body->body);
+  });
+}
+
+base::Result<> SalvagedIndex::VisitDeletedItems(const std::function<void(AccountId, const DeletedItem&)>& visit) const {
+  return VisitDeletedRows(ReadView(&parts_->index->db()),
+                          [&visit](AccountId account, const DeletedRow& row) { visit(account, row.item); });
+}
+
+base::Result<std::uint64_t> SalvagedIndex::HighestModseq() const {
+  const ReadView view(&parts_->index->db());
   ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
   const auto rows = view.Iterate();
+  std::uint64_t highest = 0;
   for (const replog::PartitionId partition : partitions) {
-    const RowKey prefix(partition, RowKind::kDeleted);
-    for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text()); rows->Next()) {
-      DeletedRow row;
-      if (rows->key().size() == kDeletedNumberOffset || !row.DecodeFrom(rows->value().ToStringView())) continue;
-      if (const auto body = view.GetRow<BodyRow>(RowKey(partition, RowKind::kBody).U64(row.body)))
-        visit(partition, body->body);
+    const RowKey prefix(partition, RowKind::kMailbox);
+    for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text());) {
+      const RowKey key = RowKey(prefix).U32(KeyU32(rows->key().ToStringView(), kFieldsOffset));
+      if (const auto row = view.GetRow<MailboxRow>(key)) highest = std::max(highest, row->highest_modseq);
+      rows->Seek(EndOfPrefix(key.text()));
     }
     if (!rows->status().ok()) return ToError(rows->status(), "read the index");
   }
-  return {};
+  return highest;
 }
 
 base::Result<> SalvagedIndex::VisitBlobBodies(const BodyVisitor& visit) const {

@@ -15,6 +15,7 @@
 #include "replog/types.h"
 #include "store/account_admin.h"
 #include "store/account_value.h"
+#include "store/deleted/deleted_item.h"
 #include "store/log/gap_replay.h"
 #include "store/site_value.h"
 #include "store/types.h"
@@ -113,6 +114,10 @@ class SalvagedIndex {
   using BodyVisitor = std::function<void(replog::PartitionId, const replog::BodyRef&)>;
   base::Result<> VisitDeletedBodies(const BodyVisitor& visit) const;
   base::Result<> VisitBlobBodies(const BodyVisitor& visit) const;
+  // Each item that is kept for undelete, account by account.
+  base::Result<> VisitDeletedItems(const std::function<void(AccountId, const DeletedItem&)>& visit) const;
+  // The highest MODSEQ of any mailbox.
+  base::Result<std::uint64_t> HighestModseq() const;
 
  private:
   struct Parts;

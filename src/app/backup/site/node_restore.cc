@@ -87,6 +87,7 @@ Result<int> NodeRestore::Run() {
   RETURN_IF_ERROR(files_.ReadDataFiles());
   const BackupReach reach{.time = world_.run->stored.header.time,
                           .site = world_.run->stored.header.site,
+                          .volumes = world_.run->stored.header.volumes,
                           .read_uid_nexts = std::bind_front(ReadUidNexts, world_.run->repository, world_.manifest)};
   ASSIGN_OR_RETURN(const auto carried, ReviewReplacedVolume(*world_.invocation, options, config, reach));
 
@@ -222,7 +223,7 @@ void NodeRestore::Report(const node::NodeConfig& config, const std::string& asid
     warnings_.push_back(record + " has the keys that environment variables had set, until the next start");
   for (std::string& sentence : files_.DescribeSkipped()) warnings_.push_back(std::move(sentence));
   if (!config.backup_schedule.empty()) warnings_.emplace_back(node::kScheduleIsPaused);
-  if (auto copies = node::DescribeSetAsideVolumes(config.VolumePath())) warnings_.push_back(*std::move(copies));
+  if (auto copies = node::DescribeSetAsideVolumes(config)) warnings_.push_back(*std::move(copies));
   if (invocation.is_json()) {
     invocation.PrintJson({{"name", admin::JsonText(world_.run->name)},
                           {"volume", admin::JsonText(config.VolumePath())},

@@ -1,12 +1,17 @@
 #include "app/backup/site/replaced_volume.h"
 
+#include <algorithm>
 #include <filesystem>
+#include <memory>
+#include <set>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "accounts/legal_hold.h"
 #include "accounts/login/login_state.h"
 #include "app/cli/progress_bar.h"
 #include "app/mffs/image.h"
@@ -14,8 +19,10 @@
 #include "backup/restore/row_keys.h"
 #include "base/counted.h"
 #include "node/scratch_folder.h"
+#include "node/storage/replaced_modseq.h"
 #include "salvage/check.h"
 #include "salvage/mail_state.h"
+#include "store/engine/fresh_ids.h"
 #include "store/index/rows.h"
 
 namespace app {
@@ -30,6 +37,8 @@ struct VolumeSurvey {
   bool is_of_site = false;
   std::uint64_t mails = 0;
   std::uint64_t newer_mails = 0;  // If it is of the backup's site.
+  bool is_origin = false;         // The backup was taken of this very volume.
+  std::uint64_t highest_modseq = 0;
 };
 
 Result<> SurveyAccess(const store::SalvagedIndex& index, node::CarriedState* state) {
@@ -63,23 +72,62 @@ Result<> SurveyMail(salvage::MailState* volume, const BackupReach& reach, const 
   return {};
 }
 
+Result<std::set<store::AccountId>> FindHeldAccounts(const store::SalvagedIndex& index) {
+  const auto table = std::make_unique<store::SiteTable>();
+  ASSIGN_OR_RETURN(const std::vector<store::AccountValue> rows, index.ValuesOf(store::kSiteTableAccount));
+  for (const store::AccountValue& row : rows) table->Put(row.name, row.bytes);
+  ASSIGN_OR_RETURN(const std::vector<store::ListedAccount> all, index.Accounts());
+  std::set<store::AccountId> held;
+  for (const store::ListedAccount& one : all) {
+    if (accounts::IsHeld(*table, one.account)) held.insert(one.account.id);
+  }
+  return held;
+}
+
+// What was deleted before the backup is in it, and so is what a mailbox had then.
+bool IsNewerThanBackup(const store::DeletedItem& item, const BackupReach& reach, const UidNexts& uid_nexts) {
+  if (item.deleted_at <= reach.time) return false;
+  if (item.uid == 0) return true;  // It was never in a mailbox.
+  if (!reach.read_uid_nexts) return item.internal_date > reach.time;
+  const auto saved = uid_nexts.lower_bound({item.mailbox, 0});
+  return saved == uid_nexts.end() || saved->first.first != item.mailbox || item.uid >= saved->second;
+}
+
+// Deleted mail that a hold keeps must not be lost, so it counts like that in mailboxes.
+Result<> SurveyHeldMail(const store::SalvagedIndex& index, const BackupReach& reach, const UidNexts& uid_nexts,
+                        VolumeSurvey* survey) {
+  if (survey->state.holds.empty()) return {};
+  ASSIGN_OR_RETURN(const std::set<store::AccountId> held, FindHeldAccounts(index));
+  return index.VisitDeletedItems([&](store::AccountId account, const store::DeletedItem& item) {
+    if (!held.contains(account) || !store::IsMessage(item.kind)) return;
+    survey->mails += 1;
+    survey->newer_mails += IsNewerThanBackup(item, reach, uid_nexts) ? 1 : 0;
+  });
+}
+
 Result<VolumeSurvey> SurveyVolume(const Invocation& invocation, bool is_quiet, const node::NodeConfig& config,
                                   const BackupReach& reach, const UidNexts& uid_nexts) {
   const node::ScratchFolder scratch(config.data_folder);
   ProgressBar bar(invocation, is_quiet);
   VolumeSurvey survey;
-  salvage::MailCheckOptions options{.scratch_folder = scratch.path()};
+  // No limit but the memory: beyond one, nothing could be carried over.
+  salvage::MailCheckOptions options{.scratch_folder = scratch.path(), .records_max = UINT32_MAX};
   options.progress = [&bar](std::string_view /*step*/, std::uint64_t done, std::uint64_t total) {
     bar.Update("reading the present volume", ProgressUnit::kThings, done, total);
   };
   options.inspect = [&](salvage::MailState* state) -> Result<> {
     RETURN_IF_ERROR(SurveyAccess(state->mailboxes(), &survey.state));
+    ASSIGN_OR_RETURN(survey.highest_modseq, state->mailboxes().HighestModseq());
+    RETURN_IF_ERROR(SurveyHeldMail(state->mailboxes(), reach, uid_nexts, &survey));
     return SurveyMail(state, reach, uid_nexts, &survey);
   };
   mffs::Findings findings(0);
   const auto check = [&](mffs::BlockDevice* device) { return salvage::CheckMail(device, options, &findings); };
   ASSIGN_OR_RETURN(const auto checked, WithImage<salvage::MailCheck>(config.VolumePath(), check));
-  survey.is_of_site = reach.volume ? checked.volume.geometry.uuid == *reach.volume : survey.state.site == reach.site;
+  const mffs::Uuid& uuid = checked.volume.geometry.uuid;
+  survey.is_of_site = reach.volume ? uuid == *reach.volume : survey.state.site == reach.site;
+  // A restore from the segment format keeps the volume's id, so there the id proves nothing.
+  survey.is_origin = std::ranges::count(reach.volumes, mffs::ToString(uuid)) > 0;
   return survey;
 }
 
@@ -95,6 +143,11 @@ Result<VolumeSurvey> SurveyIfReadable(const Invocation& invocation, const Restor
   Result<VolumeSurvey> survey = SurveyVolume(invocation, options.is_quiet, config, reach, uid_nexts);
   if (survey || survey.error().code() == Errc::kBusy) return survey;
   const std::string why = survey.error().message();
+  if (survey.error().code() == Errc::kNoSpace) {
+    return Error(Errc::kNoSpace,
+                 fmt::format("the locks, erasures and legal holds of {} cannot be read: {}; make room in {}", path, why,
+                             config.data_folder));
+  }
   if (survey.error().code() != Errc::kCorrupt && !options.allows_newer_mail) {
     return Error(survey.error().code(),
                  fmt::format("{} may have mail that the backup lacks, but cannot be read: {}; to "
@@ -105,11 +158,21 @@ Result<VolumeSurvey> SurveyIfReadable(const Invocation& invocation, const Restor
   return VolumeSurvey();
 }
 
+// Two restores of one backup give the same ids to the accounts that are created after them, and an import can make
+// their UIDVALIDITYs equal too. Only an id from before the first restore means one account in all the site's volumes.
+// The node erases no account whose UIDVALIDITY it is not told.
+void DoubtRepeatableIds(node::CarriedState* state) {
+  for (auto& [account, inbox_uid_validity] : state->erased) {
+    if (store::NumberOf(account) >= store::Raised(0, 0)) inbox_uid_validity = 0;
+  }
+}
+
 // An earlier restore may have left its state to a node that has not run since, or have failed.
 void AddWaitingState(const node::NodeConfig& config, const std::string& site,
                      std::optional<node::CarriedState>* state) {
-  const Result<node::CarriedState> waiting = node::ReadCarriedState(config);
+  Result<node::CarriedState> waiting = node::ReadCarriedState(config);
   if (!waiting || (!*state && waiting->site != site)) return;
+  DoubtRepeatableIds(&*waiting);
   node::CarriedState& all = *state ? **state : state->emplace(node::CarriedState{.site = site});
   all.locked.insert(all.locked.end(), waiting->locked.begin(), waiting->locked.end());
   all.erased.insert(all.erased.end(), waiting->erased.begin(), waiting->erased.end());
@@ -148,6 +211,8 @@ Result<std::optional<node::CarriedState>> ReviewReplacedVolume(const Invocation&
                              "that mail with `posthorn mffs rescue`, and add --allow-newer-mail",
                              config.VolumePath(), base::Counted(newer, "message")));
   }
+  RETURN_IF_ERROR(node::RaiseReplacedModseq(config, survey.highest_modseq));
+  if (!survey.is_origin) DoubtRepeatableIds(&survey.state);
   std::optional<node::CarriedState> carried;
   if (survey.is_of_site) carried = std::move(survey.state);
   const std::string site = reach.volume ? mffs::ToString(*reach.volume) : reach.site;
@@ -163,9 +228,18 @@ std::string DescribeRestoredAccess(const std::optional<node::CarriedState>& carr
            "repeat every later revocation, removal, erasure and hold, and check `posthorn token list`, `role list`, "
            "`forwarding list` and `hold list`";
   }
-  return "the node takes over the locks, erasures and legal holds of the replaced volume when it starts, and locks the "
-         "accounts that were removed; passwords, tokens, roles and forwarding are those of the backup's time, so "
-         "repeat every later revocation, and check `posthorn token list`, `role list` and `forwarding list`";
+  std::string text =
+      "the node takes over the locks, erasures and legal holds of the replaced volume when it starts, locks the "
+      "accounts that were removed, and logs what it cannot take over; passwords, tokens, roles and forwarding are those "
+      "of the backup's time, so repeat every later revocation, and check `posthorn token list`, `role list` and "
+      "`forwarding list`";
+  std::set<std::string> held;
+  for (const auto& [key, bytes] : carried->holds) held.insert(node::NameOfHold(key, bytes));
+  if (!held.empty()) {
+    text += fmt::format(". The legal holds on {} cover only the accounts and the mail that the backup has",
+                        fmt::join(held, ", "));
+  }
+  return text;
 }
 
 }  // namespace app

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "app/backup/restore_options.h"
 #include "app/cli/invocation.h"
@@ -28,16 +29,17 @@ struct BackupReach {
   // One of these two recognises a volume of the backup's site.
   std::string site{};
   std::optional<mffs::Uuid> volume{};
+  std::vector<std::string> volumes{};  // The ids of those that a backup with a `site` was taken of.
   // Null: the format does not tell, and a message's date decides whether the backup has it.
   std::function<base::Result<UidNexts>()> read_uid_nexts{};
 };
 
 base::Result<UidNexts> ReadUidNexts(backup::Repository* repository, const backup::Manifest* manifest);
 
-// Reads the whole volume, and changes nothing. Returns what the node must carry over from it, or nothing if there is
-// no readable volume of this site. Blocks.
-// Errors: kBusy (a node has it open). Unless the options allow newer mail: kExists (it has some), and those that keep
-// it or the backup from being read.
+// Reads the whole volume, and notes its highest MODSEQ for the node. Returns what the node must carry over from it, or
+// nothing if there is no readable volume of this site. Blocks.
+// Errors: kBusy (a node has it open), kNoSpace (for a temporary index). Unless the options allow newer mail: kExists
+// (it has some), and those that keep it or the backup from being read.
 base::Result<std::optional<node::CarriedState>> ReviewReplacedVolume(const Invocation& invocation,
                                                                      const RestoreOptions& options,
                                                                      const node::NodeConfig& config,

@@ -12,6 +12,7 @@
 #include "app/cli/text.h"
 #include "app/privileges.h"
 #include "base/clock.h"
+#include "base/replace_file.h"
 #include "mffs/device/preallocate.h"
 #include "node/backup/set_aside_volumes.h"
 
@@ -88,6 +89,9 @@ Result<std::string> ReplaceVolume(const node::NodeConfig& config, std::uint64_t 
     return std::move(written).error();
   }
   RETURN_IF_ERROR(LeaveCarriedState(config, carried));
+  // State without a volume was saved by an earlier attempt, which has asked the operator to move the volume away.
+  if (carried && !fs::exists(path, failed))
+    RETURN_IF_ERROR(base::ReplaceFile(path + std::string(node::kMovedSuffix), ""));
   ForgetOldVolume(config);
   ASSIGN_OR_RETURN(std::string aside, SetAside(path));
   RETURN_IF_ERROR(mffs::NameFile(unfinished, path));
