@@ -1,5 +1,6 @@
 """Restores onto several machines that do not go as planned: other runs, other lists, damage, and old nodes that come back."""
 
+import imaplib
 import json
 import os
 import pathlib
@@ -127,6 +128,24 @@ class ClusterRestoreTest(ClusterCase):
         self.await_warning(first, second.cluster_address, "newer data")
         self.restore(second, "--cluster")
         self.assertEqual(self.bodies(settle(nodes)), known)
+
+    def test_no_node_lets_in_a_user_whose_lock_only_another_node_carries_over(self) -> None:
+        nodes = self.make_small_cluster(3, volume_size=SIZE)
+        self.back_up(nodes[0])
+        nodes[2].kill()
+        settle(nodes[:2]).call("user.lock", address=ALICE)
+        for node in nodes[:2]:
+            node.kill()
+        for node in nodes:
+            self.restore(node, "--cluster")
+
+        def is_refused() -> bool:
+            try:
+                close(open_inbox(nodes[2], ALICE)[0])
+            except (imaplib.IMAP4.error, OSError) as error:
+                return "AUTHENTICATIONFAILED" in str(error)
+            self.fail("the locked user has logged in")
+        wait_until(is_refused, "the refusal", PATIENCE)
 
     def test_restored_members_do_not_roll_a_survivor_back(self) -> None:
         nodes = self.make_small_cluster(3, volume_size=SIZE)

@@ -8,9 +8,9 @@ import imaplib
 import json
 import os
 import pathlib
+import re
 import smtplib
 import sys
-import time
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -77,6 +77,30 @@ class VolumeTest(unittest.TestCase):
         self.assertEqual([row["address"] for row in site.call("user.removed")["accounts"]], [ANN])
         self.assertEqual(purge("0"), {"accounts": 1, "mails": 2})
 
+    def test_an_account_cannot_fill_it_with_deleted_mail(self):
+        site = self.enterContext(DefaultSite({"volume.size_max": 0, "quota.bytes": "3MiB"}))
+
+        def churn():
+            with site.imap(BOB) as client:
+                is_taken = client.append("INBOX", None, None, heavy_mail("large", 2_000_000))[0] == "OK"
+            if is_taken:
+                expunge_first(site, BOB)
+            return is_taken
+        for _ in range(12):  # Many quotas, but less than a tenth of the volume.
+            self.assertTrue(churn())
+        for _ in range(4):
+            churn()
+        wait_until(lambda: f"{BOB} counts as full" in warnings_of(site), "the warning")
+        self.assertFalse(churn())
+        with self.assertRaisesRegex(smtplib.SMTPRecipientsRefused, "452"):
+            site.receive(message("deferred"), BOB)
+        append(site, ANN, "of another account")
+        self.assertEqual(site.folder_of(f"Mail for {BOB} is deferred", ADMIN), "INBOX")
+        self.assertGreater(site.call("undelete.list", address=BOB)["mails"], 12)
+        site.run("undelete", "purge", "--older-than", "0", "--yes")
+        wait_until(lambda: "counts as full" not in warnings_of(site), "the end of the warning")
+        self.assertTrue(churn())
+
 
 class CommandsTest(unittest.TestCase):
     def setUp(self):
@@ -108,6 +132,44 @@ class CommandsTest(unittest.TestCase):
         site.run("restore", backups, "--allow-newer-mail")
         site.start()
         self.assertCountEqual(site.mails(), ["older"])
+
+    def test_a_full_restore_stops_before_newer_held_mail_and_names_a_hold_that_it_drops(self):
+        site, backups = self.site, self.folder / "backups"
+        append(site, BOB, "in the backup")
+        site.run("backup", backups)
+        site.call("user.add", address=CAROL, password=PASSWORD)
+        for account in (ANN, CAROL):
+            append(site, account, "newer")
+        for account in (BOB, CAROL):
+            site.call("hold.add", name=account, reason="Case 17")
+        for account in (ANN, BOB, CAROL):
+            expunge_first(site, account)
+        site.stop()
+        self.assertIn("has 1 message that", site.run("restore", backups, check=False).stderr)
+        self.assertIn(f"holds on {BOB}, {CAROL} cover only", site.run("restore", backups, "--allow-newer-mail").stdout)
+        site.start()
+        self.assertRegex(site.log(), f"restore_hold_dropped.*{CAROL}")
+
+    def test_a_full_restore_that_undoes_another_begins_a_later_era(self):
+        site, backups, eras = self.site, self.folder / "backups", []
+        site.run("backup", backups)
+        for _ in range(3):  # The clock starts an era every two minutes, which may separate two of them.
+            site.stop()
+            site.run("restore", backups, "--allow-newer-mail")
+            site.start()
+            with site.imap() as client:
+                eras.append(int(re.findall(rb"\d+", client.status("INBOX", "(HIGHESTMODSEQ)")[1][0])[-1]) >> 28)
+        self.assertEqual(eras, sorted(set(eras)))
+
+    def test_no_login_is_checked_until_the_locks_of_a_full_restore_are_in_force(self):
+        site, state = self.site, self.folder / "carried-state"
+        site.stop()
+        state.write_text("damaged")
+        site.start()
+        with self.assertRaisesRegex(imaplib.IMAP4.error, "UNAVAILABLE"):
+            site.mails()
+        state.unlink()
+        self.assertEqual(site.mails(), {})
 
     def test_a_full_restore_keeps_later_locks_erasures_and_holds_and_forgets_no_copy(self):
         site, backups = self.site, self.folder / "backups"
@@ -149,6 +211,7 @@ class CommandsTest(unittest.TestCase):
         site.run(*restore)
         site.start()
         self.assertEqual([row["address"] for row in site.call("user.list")["accounts"] if row["locked"]], [ANN])
+        self.assertIn(f"{volume}.moved", warnings_of(site))
 
     def test_a_full_restore_erases_no_other_account_that_has_got_the_same_id(self):
         site, first, second = self.site, self.folder / "first", self.folder / "second"
@@ -157,18 +220,28 @@ class CommandsTest(unittest.TestCase):
             site.stop()
             pathlib.Path(json.loads(site.run("restore", backups, "--allow-newer-mail", "--json").stdout)["kept"]).unlink()
             site.start()
+
+        def add_carol():
+            """A migration can give two accounts the same UIDVALIDITY."""
+            site.call("user.add", address=CAROL, password=PASSWORD)
+            site.run("import", "maildir", CAROL, self.folder / "maildir")
+            with site.imap(CAROL) as client:
+                self.assertIn(b"UIDVALIDITY 7)", client.status("INBOX", "(UIDVALIDITY)")[1][0])
+        for name in ("cur", "new", "tmp"):
+            (self.folder / "maildir" / name).mkdir(parents=True)
+        (self.folder / "maildir/cur/1.mail:2,").write_text(message("migrated"))
+        (self.folder / "maildir/dovecot-uidlist").write_text("3 V7 N2\n1 :1.mail\n")
         site.run("backup", first)
         restore(first)
-        site.call("user.add", address=CAROL, password=PASSWORD)
-        created = time.time()
+        add_carol()
         site.run("backup", second)
-        wait_until(lambda: time.time() > created + 2, "the second that gives the next account another UIDVALIDITY")
         restore(first)
-        site.call("user.add", address=CAROL, password=PASSWORD)
+        add_carol()
         site.run("user", "erase", CAROL, "--yes")
         restore(second)
         wait_until(lambda: not (self.folder / "carried-state").exists(), "that the node has taken the state over")
         self.assertIn(CAROL, [row["address"] for row in site.call("user.list")["accounts"]])
+        self.assertRegex(site.log(), f"restore_erasure_refused.*{CAROL}")
 
 
 class QueueTest(unittest.TestCase):

@@ -99,12 +99,12 @@ def plan_restore(life, run, disks):
     life.model.retired = known + life.model.retired
     life.target.restore(run)
     life.model.restores = replaced.restores + 1
-    forgetting = [Call(forget_sync_states)] * (run.saved.restores < replaced.restores)
+    forgetting = [Call(forget_sync_states)] * (disks != "keep" and run.saved.restores < replaced.restores)
     life.step(Call(go_back_to, run.name, disks, is_chosen), *forgetting)
 
 
 def forget_sync_states(site):
-    """A restore that undoes another within minutes may repeat its era (docs/design/storage.md, "UIDs after a restore")."""
+    """A volume that is lost within minutes of its restore may share its era (docs/design/storage.md, "UIDs after a restore")."""
     site.dav_copies.clear()
     site.jmap_copies.clear()
 
