@@ -53,13 +53,16 @@ async::Task<base::Result<>> AskForKeys(Questions* questions, std::vector<std::st
 
 // Each round learns at least one more key and forgets none, and a walk has limits of depth and size. So it ends.
 async::Task<base::Result<Expansion>> LookUp(std::shared_ptr<const AddressBook> book, mail::Address address,
-                                            LookupOf kind) {
+                                            LookupOf kind, std::set<std::string>* followed) {
   Questions questions{.live = book->live()};
   for (;;) {
     Walk walk(book.get(), &questions.answers);
     if (kind == LookupOf::kOwnDomain) walk.StayWithin(book->TargetOf(address.domain));
     if (kind == LookupOf::kMembers) walk.OpenList();
     Expansion expansion = kind == LookupOf::kUnknown ? walk.ResolveUnknown(address) : walk.Resolve(address);
+    if (followed != nullptr) {
+      for (const std::string_view key : walk.followed()) followed->emplace(key);
+    }
     if (expansion.outcome != Outcome::kPending) co_return expansion;
     CO_RETURN_IF_ERROR(co_await AskForKeys(&questions, std::move(expansion.unasked)));
   }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "async/asio.h"
@@ -23,9 +24,11 @@ enum class LookupOf : std::uint8_t {
   kMembers,
 };
 
-// The outcome is never kPending. Thread: any. Errors: those of LiveEntries::AskDirectory, which are temporary.
+// The outcome is never kPending. Adds the keys of the aliases and lists on the way to `followed`, which may be null and
+// outlives the task. Thread: any. Errors: those of LiveEntries::AskDirectory, which are temporary.
 async::Task<base::Result<Expansion>> LookUp(std::shared_ptr<const AddressBook> book, mail::Address address,
-                                            LookupOf kind = LookupOf::kRecipient);
+                                            LookupOf kind = LookupOf::kRecipient,
+                                            std::set<std::string>* followed = nullptr);
 
 using EntryTest = std::function<async::Task<base::Result<bool>>(std::string key)>;
 
