@@ -75,7 +75,9 @@ struct IntakeContext {
   Transaction* transaction = nullptr;  // The envelope. Deduplication and the filter change it.
   ClientFacts client;
   std::function<EnvelopeRecords()> record_envelope{};  // Of the transaction as it is then. Null: no copy has one.
-  // Runs last before the mail is stored, and an error defers the mail. May be null.
+  // Runs just before a mail is stored in several parts, and may add recipients to them. May be null.
+  std::function<void()> complete_parts{};
+  // Runs before any part of the mail is stored, and an error defers the mail. May be null.
   std::function<async::Task<base::Result<>>(PendingBody*)> keep_for_holds{};
 };
 

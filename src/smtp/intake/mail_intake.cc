@@ -361,6 +361,7 @@ MailIntake::Step MailIntake::Store() {
 
 // Deduplication or a milter may have left a part without recipients.
 async::Task<base::Result<Disposition>> MailIntake::CommitParts() {
+  if (answers_.size() > 1 && context_.complete_parts) context_.complete_parts();
   const std::vector<Accepted>& recipients = transaction_.recipients();
   const std::uint32_t last = std::ranges::max_element(recipients, {}, &Accepted::part)->part;
   // A direct delivery would name the recipients of all parts.

@@ -19,9 +19,9 @@ namespace {
 constexpr std::size_t kPartRecipientsMax = Transaction::kRecipientsPerEntryMax * 9 / 10;
 constexpr std::size_t kPartRecipientBytesMax = Transaction::kRecipientBytesMax * 9 / 10;
 
-// An archive's copy records the recipients of its part. So the first part gets the copies, and a recipient for each
-// address that the client has named. Apart from that, the accounts of a mailbox partition are neighbours, because they
-// can then share one copy of the body.
+// A copy records the recipients of its part. So the first part gets the copies, and a recipient for each address that
+// the client has named. Apart from that, the accounts of a mailbox partition are neighbours, because they can then
+// share one copy of the body.
 std::vector<std::size_t> OrderByMailbox(const std::vector<Accepted>& recipients) {
   std::vector<std::size_t> order(recipients.size());
   std::iota(order.begin(), order.end(), 0);
@@ -47,6 +47,11 @@ std::uint32_t AssignParts(Transaction* transaction) {
   const std::vector<Accepted>& recipients = transaction->recipients();
   const std::vector<std::size_t> order = OrderByMailbox(recipients);
   std::unordered_map<std::uint32_t, std::uint32_t> part_of_checksum;
+  // Each part may get a copy for each archive. An entry has 600 bytes at most for the address and the shard of one.
+  constexpr std::size_t kCopyBytesMax = 600;
+  const std::size_t copies = transaction->archives().size();
+  const std::size_t count_max = kPartRecipientsMax - std::min(copies, kPartRecipientsMax / 2);
+  const std::size_t bytes_max = kPartRecipientBytesMax - std::min(copies * kCopyBytesMax, kPartRecipientBytesMax / 2);
   std::uint32_t part = 0;
   std::size_t count = 0;
   std::size_t bytes = 0;
@@ -60,7 +65,7 @@ std::uint32_t AssignParts(Transaction* transaction) {
     for (auto next = first; next != last; ++next)
       more_bytes += Transaction::BytesOfRecipient(recipients[*next].recipient, nullptr);
     const auto more = static_cast<std::size_t>(last - first);
-    if (count > 0 && (count + more > kPartRecipientsMax || bytes + more_bytes > kPartRecipientBytesMax)) {
+    if (count > 0 && (count + more > count_max || bytes + more_bytes > bytes_max)) {
       part += 1;
       count = bytes = 0;
     }

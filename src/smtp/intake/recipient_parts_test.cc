@@ -39,6 +39,17 @@ TEST(RecipientParts, EachPartFitsOneEntry) {
   }
 }
 
+TEST(RecipientParts, EachPartLeavesRoomForTheArchives) {
+  Transaction transaction = TransactionForList(3000, "a.test");
+  std::set<std::string> archives;
+  while (archives.size() < 300) archives.insert(fmt::format("vault@{}.test", archives.size()));
+  transaction.set_archives(archives);
+  AssignParts(&transaction);
+  std::map<std::uint32_t, std::size_t> counts;
+  for (const Accepted& accepted : transaction.recipients()) counts[accepted.part] += 1;
+  for (const auto& [part, count] : counts) EXPECT_LE(count + archives.size(), Transaction::kRecipientsPerEntryMax);
+}
+
 TEST(RecipientParts, AnArchivesCopyIsWithThoseWhomTheClientHasNamed) {
   Transaction transaction = TransactionForList(3000, "a.test");
   transaction.Add({.recipient = {.address = "rival@far.test"}, .account = {}, .partition = std::nullopt});

@@ -1,6 +1,7 @@
 #include "smtp/submission/recipients.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -471,6 +472,26 @@ std::set<std::string> Recipients::ArchivesWith(const RcptTo& rcpt, const routing
 void Recipients::AddArchiveCopies() {
   for (const std::string& archive : transaction_->archives()) {
     if (!transaction_->HasRecipient(archive)) AddCopy(archive, {});
+  }
+}
+
+void Recipients::AddArchiveCopiesToParts() {
+  if (transaction_->archives().empty()) return;
+  std::map<std::uint32_t, std::set<std::string>> lacking;
+  for (const Accepted& one : transaction_->recipients()) {
+    if (one.is_archive) continue;
+    std::set<std::string>& archives = lacking[one.part];
+    // The sender's archive records each address that the client has named, in any domain.
+    if (!one.is_list_member) archives = transaction_->archives();
+    for (std::string& archive : services()->addresses->ArchivesOf(mail::DomainOf(one.recipient.address))) {
+      if (transaction_->archives().contains(archive)) archives.insert(std::move(archive));
+    }
+  }
+  for (const Accepted& one : transaction_->recipients()) lacking[one.part].erase(one.recipient.address);
+  for (const auto& [part, archives] : lacking) {
+    const std::size_t first_copy = transaction_->recipients().size();
+    for (const std::string& archive : archives) AddCopy(archive, {});
+    for (std::size_t i = first_copy; i < transaction_->recipients().size(); ++i) transaction_->SetPart(i, part);
   }
 }
 

@@ -41,6 +41,9 @@ class Recipients {
   // The same for the accounts that get a copy by the sender's policy. Errors: temporary ones.
   bool has_sent_copies() const { return !sender_rules_.copy_to.empty(); }
   async::Task<base::Result<>> AddSentCopies();
+  // A copy records only the recipients of its part (recipient_parts.h), so each part gets one for the archives of its
+  // recipients. Deduplication does not know these copies, which are stored with their parts or not at all.
+  void AddArchiveCopiesToParts();
   // For mail that somebody else has written in the sender's name, whose policy names this account. Before Add().
   void AlsoCopyTo(store::AccountId receiver) { further_copy_ = receiver; }
   // For the mail of a Sieve script, to which its caller applies the policy on forwarding instead.
