@@ -48,6 +48,25 @@ void AppendAddressFields(std::string_view header, std::string* text) {
   }
 }
 
+// Software writes these parts about a message, so they hold nothing that a person has attached.
+bool IsSignatureOrStatus(std::string_view type) {
+  constexpr auto kTypes = std::to_array<std::string_view>(
+      {"application/pgp-signature", "application/pkcs7-signature", "application/x-pkcs7-signature",
+       "message/delivery-status", "message/global-delivery-status", "message/disposition-notification",
+       "message/global-disposition-notification"});
+  return std::ranges::find(kTypes, type) != kTypes.end();
+}
+
+void AppendOpaqueFiles(const mail::MimePart& part, std::vector<std::string>* names) {
+  for (const mail::MimePart& child : part.children) AppendOpaqueFiles(child, names);
+  if (!part.children.empty() || part.body.size == 0 || mail::HasSearchText(part) || mail::IsUnpackedWrapper(part))
+    return;
+  const std::string type = part.type + '/' + part.subtype;
+  const std::string name = mail::DecodeFileName(part);
+  if (!IsSignatureOrStatus(type) && !filter::decoder::MayBeDocument(type, name))
+    names->push_back(name.empty() ? type : name);
+}
+
 // Of a message and of what its wrappers hold. Borrows the message.
 class PartTexts {
  public:
@@ -142,6 +161,13 @@ std::vector<AttachedDocument> DocumentsOf(std::optional<std::string_view> messag
   }
   for (AttachedDocument& file : files) file.digest = mail::HexDigestOf(file.bytes);
   return files;
+}
+
+std::vector<std::string> OpaqueFilesOf(std::string_view message) {
+  const PartTexts texts(message, ScanAsSearchDoes(message));
+  std::vector<std::string> names;
+  AppendOpaqueFiles(texts.root(), &names);
+  return names;
 }
 
 std::string DecodeAddressText(std::string_view field_body) {

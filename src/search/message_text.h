@@ -41,6 +41,9 @@ inline constexpr std::size_t kMessageDocumentsMax = 100;
 // The parts that may be PDF or office files, also in wrappers and enclosed messages. One empty document stands for
 // those beyond the limit, and for those of a message that could not be read. Pure.
 std::vector<AttachedDocument> DocumentsOf(std::optional<std::string_view> message);
+// Returns the names of the parts that are neither text nor documents, such as images and ZIP files, and the media type
+// of each that has no name. Detached signatures and the status parts of reports are left out. Pure.
+std::vector<std::string> OpaqueFilesOf(std::string_view message);
 
 // What FROM, TO, CC and BCC look into: "Ann <ann@x.test>, team: <bob@x.test>, ;". That is the field as the ENVELOPE
 // shows it (RFC 3501 §6.4.4), so that neither a comment nor a space within an address hides the address.

@@ -82,9 +82,9 @@ class SearchPage {
     co_return Result<>();
   }
 
-  // Nothing: the page's time is over, or the search is done.
+  // Returns nothing if the search is done, or the page has used up its time or its room for warnings.
   Task<Result<std::optional<WalkHit>>> NextHit() {
-    while (!walk_->is_done() && site_->clock->SteadyNow() < ends_at_) {
+    while (!walk_->is_done() && !walk_->has_many_warnings() && site_->clock->SteadyNow() < ends_at_) {
       if (walk_->position().hit) co_return walk_->position().hit;
       const bool begins_account = walk_->position().account == store::AccountId();
       CO_RETURN_IF_ERROR(co_await walk_->Step());

@@ -171,6 +171,8 @@ Task<Result<>> MailWalk::SearchSome(store::Mailbox folder) {
     if (!SearchesDocuments()) WarnOnce(std::string(kDocumentsAreOff));
     if (SearchesDocuments()) CO_RETURN_IF_ERROR(co_await SearchUndecided(&opened, uids));
   }
+  if (SearchesDocuments() && !imap::ContentTexts(query_).empty())
+    CO_RETURN_IF_ERROR(co_await WarnOfOpaqueFilesIn(snapshot, states));
   std::erase_if(at_.matches, [this](std::uint32_t uid) { return uid >= at_.next; });
   std::ranges::sort(at_.matches, std::greater());
   co_return Result<>();
@@ -201,6 +203,32 @@ Task<Result<>> MailWalk::SearchUndecided(const mailboxes::Folder* folder, std::v
     at_.next = uid + 1;
     break;
   }
+  co_return Result<>();
+}
+
+// No index knows these files, so each such message is read.
+Task<Result<>> MailWalk::WarnOfOpaqueFilesIn(mailboxes::Snapshot snapshot, std::vector<store::MessageState> states) {
+  imap::SearchKey others = query_;
+  std::erase_if(others.children, [](const imap::SearchKey& key) { return key.kind == imap::SearchKey::Kind::kText; });
+  ASSIGN_OR_CO_RETURN(const mailboxes::SearchResult found, co_await mailboxes::Search(snapshot, &others, {}));
+  const auto end = std::chrono::steady_clock::now() + kDecodingStepTime;
+  for (const std::uint32_t number : found.numbers) {
+    const store::MessageState& state = states[number - 1];
+    if (state.uid >= at_.next || std::ranges::count(at_.matches, state.uid) > 0) continue;
+    const WalkHit candidate{at_.folder, state.uid, state.internal_date, state.size_bytes};
+    Result<std::string> message = co_await ReadAtLeast(state.uid, state.size_bytes);
+    if (!message) CO_RETURN_IF_ERROR(WarnOfSkipped(message.error(), at_.folder));
+    if (message) CO_RETURN_IF_ERROR(co_await WarnOfOpaqueFiles(candidate, *std::move(message)));
+    if (std::chrono::steady_clock::now() < end && !has_many_warnings()) continue;
+    at_.next = state.uid + 1;
+    break;
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> MailWalk::WarnOfOpaqueFiles(WalkHit candidate, std::string message) {
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> names, co_await reader_->documents->ListOpaqueFiles(message));
+  for (const std::string& name : names) Warn(candidate.folder, DescribeUnreadFile(candidate, message, name));
   co_return Result<>();
 }
 
@@ -236,7 +264,7 @@ Task<Result<>> MailWalk::SearchDeleted() {
     if (!matches) CO_RETURN_IF_ERROR(WarnOfSkipped(matches.error(), item.mailbox_name));
     if (matches.value_or(false)) at_.matches.push_back(item.number);
     // Decoding its attachments may have taken seconds.
-    if (std::chrono::steady_clock::now() < end) continue;
+    if (std::chrono::steady_clock::now() < end && !has_many_warnings()) continue;
     at_.next = item.number;
     break;
   }
@@ -252,12 +280,9 @@ Task<Result<bool>> MailWalk::Matches(WalkHit candidate) {
       query_, {.flags = &no_flags, .internal_date = std::chrono::floor<std::chrono::seconds>(candidate.received)});
   if (by_date == imap::Match::kYes || by_date == imap::Match::kNo) co_return by_date == imap::Match::kYes;
   const bool needs_body = !imap::ContentTexts(query_).empty();
-  std::string message;
-  while (message.size() < candidate.size_bytes && (message.empty() || needs_body)) {
-    ASSIGN_OR_CO_RETURN(const std::string piece, co_await ReadStored(candidate.number, message.size()));
-    if (piece.empty()) co_return Error(Errc::kCorrupt, "the message is too short");
-    message += piece;
-  }
+  const std::uint64_t needed_bytes =
+      needs_body ? candidate.size_bytes : std::min<std::uint64_t>(candidate.size_bytes, 1);
+  ASSIGN_OR_CO_RETURN(std::string message, co_await ReadAtLeast(candidate.number, needed_bytes));
   if (needs_body && SearchesDocuments())
     co_return co_await MatchesWithDocuments(std::move(candidate), std::move(message));
   if (needs_body) WarnOnce(std::string(kDocumentsAreOff));
@@ -281,6 +306,8 @@ Task<Result<bool>> MailWalk::MatchesWithDocuments(WalkHit candidate, std::string
   if (matches) co_return true;
   for (const std::string& name : documents.unread_files)
     Warn(candidate.folder, DescribeUnreadFile(candidate, message, name));
+  // In a folder, WarnOfOpaqueFilesIn() comes to this message.
+  if (at_.is_in_deleted) CO_RETURN_IF_ERROR(co_await WarnOfOpaqueFiles(std::move(candidate), std::move(message)));
   co_return false;
 }
 
@@ -322,6 +349,16 @@ Task<Result<>> MailWalk::TakeMatch() {
 Task<Result<std::string>> MailWalk::ReadStored(std::uint32_t number, std::uint64_t offset) {
   return at_.is_in_deleted ? reader_->Read(at_.account, number, offset)
                            : reader_->mail->ReadMessage(at_.mailbox, number, offset, DeletedReader::kPieceBytes);
+}
+
+Task<Result<std::string>> MailWalk::ReadAtLeast(std::uint32_t number, std::uint64_t size_bytes) {
+  std::string message;
+  while (message.size() < size_bytes) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await ReadStored(number, message.size()));
+    if (piece.empty()) co_return Error(Errc::kCorrupt, "the message is too short");
+    message += piece;
+  }
+  co_return message;
 }
 
 Task<Result<std::string>> MailWalk::ReadObject(std::uint32_t number, base::WallTime stored_at) {

@@ -19,7 +19,8 @@
 
 namespace mailboxes {
 class Folder;
-}
+struct Snapshot;
+}  // namespace mailboxes
 
 namespace admin {
 
@@ -86,8 +87,12 @@ class MailWalk {
   const WalkPosition& position() const { return at_; }
   // About messages that the result may lack.
   const std::vector<std::string>& warnings() const { return warnings_; }
+  // True: the caller should pass them on, and continue with a new walk from position().
+  bool has_many_warnings() const { return warnings_.size() >= kWarningsAtOnce; }
 
  private:
+  static constexpr std::size_t kWarningsAtOnce = 200;
+
   async::Task<base::Result<>> BeginAccount();
   // Or ends the account, if it has no further shard.
   async::Task<base::Result<>> BeginNextShard();
@@ -97,6 +102,11 @@ class MailWalk {
   // Reads those of `uids` that are no matches yet, and whose documents the index cannot rule out. If that takes long,
   // it moves the position back to the first message that it has not decided.
   async::Task<base::Result<>> SearchUndecided(const mailboxes::Folder* folder, std::vector<std::uint32_t> uids);
+  // Names the files without a decoder in the messages of the snapshot that meet all criteria but the text. If that
+  // takes long, it moves the position back likewise.
+  async::Task<base::Result<>> WarnOfOpaqueFilesIn(mailboxes::Snapshot snapshot,
+                                                  std::vector<store::MessageState> states);
+  async::Task<base::Result<>> WarnOfOpaqueFiles(WalkHit candidate, std::string message);
   async::Task<base::Result<>> SearchSomeObjects(store::Mailbox folder);
   async::Task<base::Result<>> SearchDeleted();
   // `candidate.folder` is as the store names it.
@@ -105,8 +115,10 @@ class MailWalk {
   bool SearchesDocuments() const;
   async::Task<base::Result<bool>> ObjectMatches(std::uint32_t number, base::WallTime stored_at);
   async::Task<base::Result<>> TakeMatch();
-  // These two read in the folder that the walk is at, or in the deleted mail.
+  // These three read in the folder that the walk is at, or in the deleted mail.
   async::Task<base::Result<std::string>> ReadStored(std::uint32_t number, std::uint64_t offset);
+  // Reads whole pieces from the beginning, until it has `size_bytes`.
+  async::Task<base::Result<std::string>> ReadAtLeast(std::uint32_t number, std::uint64_t size_bytes);
   // An event or a card as a mail. Empty: the message is no object.
   async::Task<base::Result<std::string>> ReadObject(std::uint32_t number, base::WallTime stored_at);
   // Passes other errors on.

@@ -10,6 +10,7 @@
 #include <set>
 #include <stop_token>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "async/asio.h"
@@ -80,6 +81,10 @@ class DocumentIndex {
   };
   // Searches any message, such as a deleted one, and waits for the decoder unless the text is known.
   async::Task<MessageMatch> FindInMessage(std::string message, store::DocumentQuery query);
+  // Returns the names of the message's files that are not searched at all (OpaqueFilesOf()). The index ignores them.
+  async::Task<base::Result<std::vector<std::string>>> ListOpaqueFiles(std::string message) {
+    return extractors_.front().ListOpaqueFiles(std::move(message));
+  }
 
  private:
   using Time = std::chrono::steady_clock::time_point;

@@ -38,6 +38,10 @@ async::Task<Extraction> Extractor::Extract(AttachedDocument file, std::string po
   co_return (co_await thread_.Run([&] { return Decode(file, poppler_folder); })).value_or(Extraction());
 }
 
+async::Task<base::Result<std::vector<std::string>>> Extractor::ListOpaqueFiles(std::string message) {
+  co_return co_await thread_.Run([&] { return OpaqueFilesOf(message); });
+}
+
 Extraction Extractor::Decode(const AttachedDocument& file, const std::string& poppler_folder) {
   using filter::decoder::TextOutcome;
   if (file.bytes.empty()) return {.extracted = {.digest = file.digest, .state = DocumentState::kIncomplete}};

@@ -38,6 +38,8 @@ class Extractor {
   // The same in two steps, for a message that is in memory.
   async::Task<std::vector<AttachedDocument>> ListDocuments(std::string message);
   async::Task<Extraction> Extract(AttachedDocument file, std::string poppler_folder);
+  // Runs OpaqueFilesOf() on this thread.
+  async::Task<base::Result<std::vector<std::string>>> ListOpaqueFiles(std::string message);
 
  private:
   Extraction Decode(const AttachedDocument& file, const std::string& poppler_folder);
