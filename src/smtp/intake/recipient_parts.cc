@@ -47,8 +47,8 @@ std::uint32_t AssignParts(Transaction* transaction) {
   const std::vector<Accepted>& recipients = transaction->recipients();
   const std::vector<std::size_t> order = OrderByMailbox(recipients);
   std::unordered_map<std::uint32_t, std::uint32_t> part_of_checksum;
-  // Each part may get a copy for each archive. An entry has 600 bytes at most for the address and the shard of one.
-  constexpr std::size_t kCopyBytesMax = 600;
+  // Each part may get a copy for each archive. Its address and the mark of its shard fit into so many bytes.
+  constexpr std::size_t kCopyBytesMax = 400;
   const std::size_t copies = transaction->archives().size();
   const std::size_t count_max = kPartRecipientsMax - std::min(copies, kPartRecipientsMax / 2);
   const std::size_t bytes_max = kPartRecipientBytesMax - std::min(copies * kCopyBytesMax, kPartRecipientBytesMax / 2);
