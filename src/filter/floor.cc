@@ -45,6 +45,26 @@ std::optional<std::string> FindUnverifiedOwnDomain(const Findings& known) {
   return std::nullopt;
 }
 
+// A missing DNS answer proves nothing, so the message is only marked where the answer could have put it into Junk.
+// Deferring it would stop all mail during an outage, and lose that of a domain whose name servers stay broken.
+std::optional<std::string> FindUncheckedSender(const Mail& mail) {
+  const Findings& known = mail.known;
+  const auto fact = [](std::string_view domain) {
+    return fmt::format("the DNS did not answer, so nothing proves that {} sent it", domain);
+  };
+  if (known.relay == Relay::kUnchecked) return fact("the list or forwarder");
+  if (known.dmarc && known.dmarc->state == Dmarc::State::kTempError && !IsVerified(known.dmarc->domain, known)) {
+    const Dmarc& dmarc = *known.dmarc;
+    const bool is_policy_unknown = dmarc.policy_domain.empty();
+    // DMARC also stays open if the operator has disabled SPF or DKIM.
+    if (is_policy_unknown || (dmarc.policy != Dmarc::Policy::kNone && IsUnchecked(dmarc.domain, known)))
+      return fact(dmarc.domain);
+  }
+  if (!known.program) return std::nullopt;
+  const Identity author = AuthorOf(mail);
+  return IsUnchecked(author.domain(), known) ? std::optional(fact(author.domain())) : std::nullopt;
+}
+
 // A message that keeps DMARC from checking its author must not fare better than one that fails the check.
 std::optional<std::string> FindDisownedAuthor(const Findings& known) {
   if (known.relay != Relay::kNone || known.is_sender_known) return std::nullopt;
@@ -58,7 +78,8 @@ std::optional<std::string> FindDisownedAuthor(const Findings& known) {
 std::optional<std::string> FindStrangersProgram(const Mail& mail) {
   const Findings& known = mail.known;
   if (!known.program || known.is_known_to_a_recipient) return std::nullopt;
-  const bool is_ours = !known.own_author_domains.empty() && AuthorOf(mail).is_proven;
+  const Identity author = AuthorOf(mail);
+  const bool is_ours = !known.own_author_domains.empty() && (author.is_proven || IsUnchecked(author.domain(), known));
   return is_ours ? std::nullopt
                  : std::optional(fmt::format("a stranger has attached the program \"{}\"", *known.program));
 }
@@ -71,6 +92,7 @@ std::vector<Floor> FloorsOf(const Mail& mail) {
     if (fact) floors.push_back({.level = level, .reason = reason, .fact = *std::move(fact)});
   };
   add(Floor::Level::kWarning, mail::kUnverifiedOwnDomainReason, FindUnverifiedOwnDomain(mail.known));
+  if (floors.empty()) add(Floor::Level::kWarning, mail::kUncheckedSenderReason, FindUncheckedSender(mail));
   if (mail.content().text.contains(kGtube)) add(Floor::Level::kJunk, kFloorReason, "it has the test string GTUBE");
   if (mail.known.points_of_rules <= kPointsOfExemptingRules) return floors;
   add(Floor::Level::kJunk, kFloorReason, FindDisownedAuthor(mail.known));

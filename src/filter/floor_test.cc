@@ -235,6 +235,38 @@ TEST_F(Floors, AProgramPassesIfARecipientKnowsItsProvenSender) {
   EXPECT_EQ(FateOf({.rest = program, .accounts = {"bob@own.test"}}), "inbox");
 }
 
+TEST_F(Floors, MailIsMarkedIfAMissingDnsAnswerCouldHavePutItIntoJunk) {
+  for (const char* name : {"bank.test", "far.test", "_dmarc.shop.test", "own.test"})
+    dns_.Fail(name, net::DnsType::kTxt);
+  EXPECT_EQ(FateOf({.author = "eva@bank.test", .sender = "eva@bank.test"}), "inbox marked");
+  EXPECT_EQ(FateOf({.author = "eva@bank.test", .sender = "eva@bank.test", .signer = "bank.test"}), "inbox");
+  EXPECT_EQ(FateOf({.author = "eva@bank.test"}), "junk") << "the answer for far.test could not have proven it";
+  EXPECT_EQ(FateOf({}), "inbox") << "its policy is none";
+  EXPECT_EQ(FateOf({.author = "eva@shop.test"}), "inbox marked") << "its policy is unknown";
+  EXPECT_EQ(FateOf({.author = "eva@shop.test", .sender = "eva@shop.test"}), "inbox") << "SPF verifies it";
+  dns_.Fail("_dmarc.own.test", net::DnsType::kTxt);
+  const auto warnings = mail::FindWarnings(Judge({.author = "boss@own.test", .sender = "boss@own.test"}).fields);
+  ASSERT_EQ(warnings.size(), 1u);
+  EXPECT_EQ(warnings.front().reason, mail::kUnverifiedOwnDomainReason);
+}
+
+TEST_F(Floors, AMissingDnsAnswerKeepsAKnownSendersProgramOutOfJunk) {
+  const std::string program = Attaching("tool", "\177ELF");
+  for (const char* name : {"far.test", "own.test"}) dns_.Fail(name, net::DnsType::kTxt);
+  EXPECT_EQ(FateOf({.rest = program}), "junk marked") << "a stranger gains nothing by breaking his own DNS";
+  WriteTo("pat@far.test");
+  EXPECT_EQ(FateOf({.rest = program}), "inbox marked");
+  EXPECT_EQ(FateOf({.author = "build@own.test", .sender = "build@own.test", .rest = program}), "inbox marked");
+}
+
+TEST_F(Floors, AMissingDnsAnswerKeepsMailOfAKnownRelayOutOfJunk) {
+  const Letter forwarded{.author = "eva@bank.test", .sender = "srs@list.test"};
+  dns_.Fail("list.test", net::DnsType::kTxt);
+  EXPECT_EQ(FateOf(forwarded), "junk");
+  Allow("list.test");
+  EXPECT_EQ(FateOf(forwarded), "inbox marked");
+}
+
 TEST_F(Floors, GtubeIsSpamFromAnybodyOutside) {
   Allow("far.test");
   points_of_rules_ = -10;

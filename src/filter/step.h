@@ -29,8 +29,9 @@ namespace filter {
 // What explains a DMARC failure (trusted_relay.h).
 enum class Relay : std::uint8_t {
   kNone,
-  kKnown,   // A list or forwarder that the recipients know has passed the mail on. Its author stays unverified.
-  kSealer,  // A trusted ARC sealer has seen it pass DMARC.
+  kUnchecked,  // As kKnown, but the DNS answer that would prove the relay is missing.
+  kKnown,      // A list or forwarder that the recipients know has passed the mail on. Its author stays unverified.
+  kSealer,     // A trusted ARC sealer has seen it pass DMARC.
 };
 
 // What steps have found out.
@@ -58,7 +59,7 @@ struct Findings {
   std::vector<std::string> own_author_domains{};  // The domains in From that are ours, or below one of ours.
   std::optional<std::string> program{};           // The name of an attachment that is a program or has one in it.
   bool is_header_cut = false;                     // The header goes on beyond Mail::kTextBytesMax.
-  bool is_known_to_a_recipient = false;           // The sender is proven, and allowlisted or a correspondent.
+  bool is_known_to_a_recipient = false;           // Allowlisted or a correspondent, and proven or IsUnchecked().
   Relay relay = Relay::kNone;
 
   void Add(std::string_view name, double weight, std::string detail = {}) {

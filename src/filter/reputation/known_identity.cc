@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "filter/impersonation/parties.h"
 #include "filter/saved_mail.h"
 #include "filter/sender/dns_name.h"
 #include "mail/address/address.h"
@@ -85,6 +86,17 @@ Identity EnvelopeSenderOf(const Mail& mail) {
   const bool lets_send = spf && spf->state == Spf::State::kPass && !spf->is_of_helo && spf->domain == sender.domain();
   sender.is_proven = !sender.address.empty() && lets_send;
   return sender;
+}
+
+bool IsUnchecked(std::string_view domain, const Findings& known) {
+  const bool has_failed = known.dmarc && known.dmarc->domain == domain && known.dmarc->state == Dmarc::State::kFail;
+  if (domain.empty() || has_failed || IsProven(domain, known)) return false;
+  const auto is_missing = [domain]<class Check>(const Check& check) {
+    return check.state == Check::State::kTempError &&
+           OwnedDomainOf(sender::CanonicalName(check.domain)) == OwnedDomainOf(domain);
+  };
+  return (known.spf && is_missing(*known.spf)) ||
+         (known.signatures && std::ranges::any_of(known.signatures->dkim, is_missing));
 }
 
 // Our fields may have the name of any node of a cluster, so they are known by their place: no client writes before our

@@ -96,8 +96,8 @@ void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findi
   }
   AddRelay(mail, senders, findings);
   if (mail.known.program) {
-    const Identity vouched{.address = author.address,
-                           .is_proven = author.is_proven || findings->relay == Relay::kSealer};
+    const bool is_excused = findings->relay == Relay::kSealer || IsUnchecked(author.domain(), mail.known);
+    const Identity vouched{.address = author.address, .is_proven = author.is_proven || is_excused};
     findings->is_known_to_a_recipient = IsKnownToAny({vouched, senders.back()}, mail.accounts);
   }
   const std::string& domain = findings->proven_domain.emplace(ReputationNameOf(senders));
@@ -208,7 +208,7 @@ void KnownSenders::AddRelay(const Mail& mail, const Identities& senders, Finding
     findings->relay = Relay::kSealer;
   } else if (const std::string relay = of_dmarc > 0 ? FindKnownRelay(mail, senders) : ""; !relay.empty()) {
     findings->Add(kTrustedRelayReason, -of_dmarc, "it came through " + relay);
-    findings->relay = Relay::kKnown;
+    findings->relay = CameThrough(mail, relay) ? Relay::kKnown : Relay::kUnchecked;
   }
 }
 
@@ -227,13 +227,15 @@ std::string KnownSenders::FindKnownRelay(const Mail& mail, const Identities& sen
   for (const std::string& relay : relays) {
     // Otherwise an allowlisted address would excuse its own forgery from a subdomain.
     if (mail::DomainOf(relay) == senders.front().domain()) continue;
-    if (!CameThrough(mail, relay) || HasMailboxesOfMany(mail::DomainOf(relay))) continue;
+    const bool is_proven = CameThrough(mail, relay);
+    if (!is_proven && !IsUnchecked(mail::DomainOf(relay), mail.known)) continue;
+    if (HasMailboxesOfMany(mail::DomainOf(relay))) continue;
     const auto allows = [&](const std::string& account) {
       return FindFor(account, {Identity{.address = relay, .is_proven = true}, Identity()}) == Listed::kGood;
     };
     if (is_half(static_cast<std::size_t>(std::ranges::count_if(mail.accounts, allows)))) return relay;
     if (relay == list && is_half(CountFriends(mail, {.address = list, .is_proven = true})) &&
-        known::HasGoodRecord(reputation_, ReputationNameOf(senders), Now()))
+        known::HasGoodRecord(reputation_, is_proven ? ReputationNameOf(senders) : ReputationNameOf(relay), Now()))
       return relay;
   }
   return {};

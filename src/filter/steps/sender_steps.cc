@@ -145,6 +145,12 @@ async::Task<void> DmarcStep::Look(const Mail* mail, net::Resolver* resolver, Fin
   }
 }
 
+void DmarcStep::OnTimeout(const Mail& mail, Findings* findings) const {
+  const sender::Authors authors = sender::FindAuthors(mail.header());
+  if (findings->dmarc || authors.domains.empty()) return;
+  findings->dmarc = Dmarc{.state = Dmarc::State::kTempError, .domain = authors.domains.front()};
+}
+
 bool IsUnauthenticated(const Mail& mail, const Dmarc& dmarc) {
   if (dmarc.state != Dmarc::State::kNone) return dmarc.state == Dmarc::State::kFail;
   // Without a record there is no tree walk to tell the organisation, so the list of public suffixes does.

@@ -43,6 +43,7 @@ class DmarcStep final : public Step {
   bool asks_dns() const override { return true; }
   bool MayWait(const Mail& mail) const override;
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
+  void OnTimeout(const Mail& mail, Findings* findings) const override;
 };
 
 // Whether the DNS has answered, and neither SPF nor DKIM vouches for the author's domain, with or without a DMARC

@@ -144,6 +144,19 @@ TEST_F(SenderStepsTest, NoPointsAreGivenForSpfOrDmarcWhenTheDnsDoesNotAnswer) {
   EXPECT_EQ(Names(judgement), "own_domain own_domain_unverified");
 }
 
+TEST_F(SenderStepsTest, ADmarcPolicyThatComesTooLateLeavesAWarning) {
+  dns_.Hang("_dmarc.y.test", net::DnsType::kTxt);
+  const Judgement judgement = Judge("192.0.2.66", "a@y.test", "a@y.test");
+  EXPECT_EQ(Names(judgement), "sender_unchecked");
+  EXPECT_THAT(judgement.fields, HasSubstr("dmarc=temperror"));
+}
+
+TEST_F(SenderStepsTest, AStepThatIsOffLeavesNoWarning) {
+  dns_.Add("_dmarc.y.test", net::DnsType::kTxt, net::EncodeTxt("v=DMARC1; p=reject"));
+  step_off_ = "spf";
+  EXPECT_EQ(Names(Judge("192.0.2.66", "a@y.test", "a@y.test")), "");
+}
+
 TEST_F(SenderStepsTest, ANameServerThatDoesNotAnswerCostsOnlyTheResultsOfItsOwnDomain) {
   dns_.Add("one._domainkey.x.test", net::DnsType::kTxt, net::EncodeTxt(sender::TestEd25519Key().RecordText()));
   dns_.Hang("slow.test", net::DnsType::kTxt);

@@ -23,7 +23,8 @@ constexpr std::string_view kDmarcPass = "dmarc_pass";
 // sees that when it judges. Nor does it see the floors, which come after it.
 void AddReasons(const std::vector<mail::Reason>& reasons, std::vector<std::string>* facts) {
   for (const mail::Reason& reason : reasons) {
-    const bool is_floor = reason.name == kFloorReason || reason.name == mail::kUnverifiedOwnDomainReason;
+    const bool is_floor = reason.name == kFloorReason || reason.name == mail::kUnverifiedOwnDomainReason ||
+                          reason.name == mail::kUncheckedSenderReason;
     if (!IsOfClassifier(reason.name) && !IsOfKnownSenders(reason.name) && !is_floor) facts->push_back(reason.name);
   }
 }

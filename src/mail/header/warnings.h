@@ -20,6 +20,7 @@ inline constexpr std::string_view kLookalikeDomainReason = "lookalike_domain";
 inline constexpr std::string_view kNameOfColleagueReason = "name_of_colleague";
 inline constexpr std::string_view kNameOfCorrespondentReason = "name_of_correspondent";
 inline constexpr std::string_view kUnverifiedOwnDomainReason = "own_domain_unverified";
+inline constexpr std::string_view kUncheckedSenderReason = "sender_unchecked";
 inline constexpr std::string_view kFloodReason = "subscription_flood";
 
 // The IMAP keyword of all but the last, and the folder of that one.
@@ -27,9 +28,9 @@ inline constexpr std::string_view kImpersonationKeyword = "$Impersonation";
 inline constexpr std::string_view kFloodFolder = "Mail flood";
 
 inline bool IsWarningReason(std::string_view name) {
-  constexpr std::array kWarningReasons{kImpersonationReason,   kReplyToLookalikeReason,   kReplyToChangedReason,
-                                       kFloodReason,           kNameOfColleagueReason,    kNameOfCorrespondentReason,
-                                       kLookalikeDomainReason, kUnverifiedOwnDomainReason};
+  constexpr std::array kWarningReasons{kImpersonationReason,   kReplyToLookalikeReason,    kReplyToChangedReason,
+                                       kFloodReason,           kNameOfColleagueReason,     kNameOfCorrespondentReason,
+                                       kLookalikeDomainReason, kUnverifiedOwnDomainReason, kUncheckedSenderReason};
   return std::ranges::find(kWarningReasons, name) != kWarningReasons.end();
 }
 
