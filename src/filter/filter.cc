@@ -249,6 +249,8 @@ class RunningInspection final : public Inspection {
     if (!is_spam_for_all && floors.empty() && !personal.has_impersonation) LearnReputation(verdict);
     judgement->fields = SenderFields(mail, rules_->server) + mail::MakeVerdictFields(verdict, rules_->suspect_from) +
                         personal.personal_fields;
+    judgement->checks = {.spf = mail.known.spf, .dmarc = mail.known.dmarc};
+    if (mail.known.signatures) judgement->checks.dkim = mail.known.signatures->dkim;
     if (!judgement->changes.removed.empty()) judgement->fields_if_left = FieldsIfLeft(verdict);
     if (is_judged_anew_) return;
     if (judgement->refusal.empty()) RememberCopy(mail, verdict);

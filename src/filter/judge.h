@@ -10,6 +10,7 @@
 #include "filter/arrival.h"
 #include "filter/external/changed_mail.h"
 #include "filter/external/mail_bytes.h"
+#include "filter/sender/sender_checks.h"
 #include "mail/envelope/class.h"
 #include "mail/envelope/verdict.h"
 
@@ -27,6 +28,7 @@ struct Judgement {
   // In place of `fields`, should the changes leave the mail to nobody. Empty unless they remove recipients.
   std::string fields_if_left{};
   bool is_deferred = false;  // The refusal is temporary: the client shall try again.
+  sender::SenderChecks checks{};
 };
 
 // One mail that is looked at, from its envelope to its last byte.

@@ -61,27 +61,23 @@ bool IsDomainVerified(std::string_view fields, std::string_view domain) {
          });
 }
 
-PosterProof ProvePoster(std::string_view fields, std::string_view sender, std::string_view author) {
-  using Entry = AuthenticationResults::Entry;
-  const auto results = ParseResults(mail::FindHeader(fields, "Authentication-Results").value_or(""));
-  if (!results) return PosterProof::kNotChecked;
-  const std::vector<Entry>& entries = results->entries;
-  const auto spf = std::ranges::find(entries, "spf", &Entry::method);
-  if (spf == entries.end()) return PosterProof::kNotChecked;
-  const auto fails_dmarc = [](const Entry& entry) { return entry.method == "dmarc" && entry.result == "fail"; };
-  if (author.empty() || std::ranges::any_of(entries, fails_dmarc)) return PosterProof::kUnverified;
-  const auto is_proven_if = [&](std::string_view late_result) {
-    const auto passes = [late_result](const Entry& entry) {
-      return entry.result == "pass" || entry.result == late_result;
+PosterProof ProvePoster(const SenderChecks& checks, std::string_view sender, std::string_view author) {
+  if (!checks.spf) return PosterProof::kNotChecked;
+  if (author.empty() || (checks.dmarc && checks.dmarc->state == Dmarc::State::kFail)) return PosterProof::kUnverified;
+  const Spf& spf = *checks.spf;
+  const auto is_proven = [&](bool do_missing_answers_pass) {
+    const auto passes = [do_missing_answers_pass]<class Check>(const Check& check) {
+      return check.state == Check::State::kPass || (do_missing_answers_pass && check.state == Check::State::kTempError);
     };
-    const auto vouches = [&](const Entry& entry) {
-      return passes(entry) && HaveOneOwner(CheckedDomainOf(entry), mail::DomainOf(author));
+    const auto vouches = [&](const auto& check) {
+      return passes(check) && HaveOneOwner(check.domain, mail::DomainOf(author));
     };
     // No signature covers the envelope, so anybody at a member's provider could put the member's address there.
-    return (author == sender || passes(*spf)) && std::ranges::any_of(entries, vouches);
+    if (author != sender && !passes(spf)) return false;
+    return (!spf.is_of_helo && vouches(spf)) || std::ranges::any_of(checks.dkim, vouches);
   };
-  if (is_proven_if("pass")) return PosterProof::kVerified;
-  return is_proven_if("temperror") ? PosterProof::kUnknownForNow : PosterProof::kUnverified;
+  if (is_proven(false)) return PosterProof::kVerified;
+  return is_proven(true) ? PosterProof::kUnknownForNow : PosterProof::kUnverified;
 }
 
 }  // namespace filter::sender

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "filter/sender/sender_checks.h"
+
 namespace filter::sender {
 
 // `fields` are the header fields that our filter put before the mail. The sender is forged if no valid DKIM signature
@@ -26,6 +28,6 @@ enum class PosterProof : std::uint8_t {
 
 // Whether a mail comes from the envelope sender by which a members-only list has admitted it, and from the author that
 // the members will see. `author` is empty unless From has exactly one address. Both addresses are canonical.
-PosterProof ProvePoster(std::string_view fields, std::string_view sender, std::string_view author);
+PosterProof ProvePoster(const SenderChecks& checks, std::string_view sender, std::string_view author);
 
 }  // namespace filter::sender

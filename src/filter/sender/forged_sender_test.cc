@@ -35,33 +35,42 @@ TEST(ForgedSender, IsOneThatItsDomainDisowns) {
 
 TEST(Poster, IsProvenWithTheAuthorThatMembersSee) {
   using enum PosterProof;
+  using enum Spf::State;
+  const auto signed_by = [](std::string domain, DkimResult::State state = DkimResult::State::kPass) {
+    DkimResult signature;
+    signature.state = state;
+    signature.domain = std::move(domain);
+    return SenderChecks{.dkim = {signature}};
+  };
+  SenderChecks failing_dmarc;
+  failing_dmarc.dmarc.emplace().state = Dmarc::State::kFail;
   const struct {
-    std::string_view spf;
-    std::string_view more;
+    Spf::State spf;
+    SenderChecks more;
     std::string_view author;
     PosterProof proof;
   } rows[] = {
-      {"pass", "dkim=none", "ann@example.org", kVerified},
-      {"pass", "dkim=none", "news@mail.example.org", kVerified},
-      {"pass", "dkim=pass header.d=example.net", "ann@example.net", kVerified},  // A service sends for her.
-      {"fail", "dkim=pass header.d=example.org", "ann@example.org", kVerified},  // It was forwarded.
-      {"fail", "dkim=pass header.d=example.org", "sam@example.org", kUnverified},
-      {"fail", "dkim=pass header.d=example.net", "ann@example.org", kUnverified},
-      {"none", "dkim=none", "ann@example.org", kUnverified},
-      {"pass", "dkim=none", "boss@example.net", kUnverified},
-      {"pass", "dkim=none", "", kUnverified},
-      {"pass", "dmarc=fail header.from=hr.example.org", "boss@hr.example.org", kUnverified},
-      {"temperror", "dkim=none", "ann@example.org", kUnknownForNow},
-      {"fail", "dkim=temperror header.d=example.org", "ann@example.org", kUnknownForNow},
-      {"fail", "dkim=temperror header.d=example.net", "ann@example.org", kUnverified},
+      {kPass, {}, "ann@example.org", kVerified},
+      {kPass, {}, "news@mail.example.org", kVerified},
+      {kPass, signed_by("example.net"), "ann@example.net", kVerified},  // A service sends for her.
+      {kFail, signed_by("example.org"), "ann@example.org", kVerified},  // It was forwarded.
+      {kFail, signed_by("example.org"), "sam@example.org", kUnverified},
+      {kFail, signed_by("example.net"), "ann@example.org", kUnverified},
+      {kNone, {}, "ann@example.org", kUnverified},
+      {kPass, {}, "boss@example.net", kUnverified},
+      {kPass, {}, "", kUnverified},
+      {kPass, failing_dmarc, "boss@hr.example.org", kUnverified},
+      {kTempError, {}, "ann@example.org", kUnknownForNow},
+      {kFail, signed_by("example.org", DkimResult::State::kTempError), "ann@example.org", kUnknownForNow},
+      {kFail, signed_by("example.net", DkimResult::State::kTempError), "ann@example.org", kUnverified},
   };
   for (const auto& row : rows) {
-    const std::string fields =
-        fmt::format("Authentication-Results: mx.test; spf={} smtp.mailfrom=ann@example.org; {}\r\n", row.spf, row.more);
-    EXPECT_EQ(ProvePoster(fields, "ann@example.org", row.author), row.proof) << fields << row.author;
+    SenderChecks checks = row.more;
+    checks.spf.emplace().state = row.spf;
+    checks.spf->domain = "example.org";
+    EXPECT_EQ(ProvePoster(checks, "ann@example.org", row.author), row.proof) << "row " << &row - rows;
   }
-  for (const char* fields : {"", "Authentication-Results: mx.test; dkim=none\r\n"})
-    EXPECT_EQ(ProvePoster(fields, "ann@example.org", "ann@example.org"), kNotChecked);
+  EXPECT_EQ(ProvePoster(signed_by("example.org"), "ann@example.org", "ann@example.org"), kNotChecked);
 }
 
 }  // namespace

@@ -229,7 +229,7 @@ MailIntake::Step MailIntake::Filter() {
   transaction_.set_verdict_fields(std::move(judgement.fields));
   filter::LogVerdict(transaction_.id(), judgement.verdict);
   if (!judgement.refusal.empty()) co_return RefusalOfFilter(judgement);
-  if (auto refusal = CheckPoster()) co_return refusal;
+  if (auto refusal = CheckPoster(judgement.checks)) co_return refusal;
   const std::string judged_sender = transaction_.sender();
   if (!judgement.changes.empty()) {
     if (auto refusal = co_await ApplyChanges(&judgement)) co_return refusal;
@@ -243,16 +243,15 @@ MailIntake::Step MailIntake::Filter() {
 }
 
 // Such a list has nobody who could approve a post, and a refusal tells an honest member what to mend.
-std::optional<Refusal> MailIntake::CheckPoster() const {
+std::optional<Refusal> MailIntake::CheckPoster(const filter::sender::SenderChecks& checks) const {
   using filter::sender::PosterProof;
   if (!transaction_.is_for_closed_list() || !context_.client.account.empty()) return std::nullopt;
   const std::string head = body_->CopyHead().substr(body_->trace_bytes());
   const std::string_view header = std::string_view(head).substr(0, mail::HeaderSize(head));
   // Another From field could follow the part that is in memory.
   const bool is_cut = header.size() == head.size() && head.size() < body_->size_bytes();
-  const PosterProof proof =
-      filter::sender::ProvePoster(transaction_.verdict_fields(), filter::CanonicalAddress(transaction_.sender()),
-                                  is_cut ? "" : filter::AuthorIn(header));
+  const PosterProof proof = filter::sender::ProvePoster(checks, filter::CanonicalAddress(transaction_.sender()),
+                                                        is_cut ? "" : filter::AuthorIn(header));
   if (proof == PosterProof::kUnknownForNow)
     return Refusal{451, "4.4.3 Only members may write to this list, and the DNS does not answer; try again later"};
   if (proof != PosterProof::kUnverified) return std::nullopt;

@@ -95,7 +95,7 @@ class MailIntake {
   std::optional<Refusal> CheckSpaceFor(std::uint64_t size_bytes) const;
   Step FinishBody();
   std::optional<Refusal> FollowSpamMark();
-  std::optional<Refusal> CheckPoster() const;
+  std::optional<Refusal> CheckPoster(const filter::sender::SenderChecks& checks) const;
   Step ApplyChanges(filter::Judgement* judgement);
   Step Rewrite(std::vector<mail::Splice> splices);
   Step WriteHeldBody();
