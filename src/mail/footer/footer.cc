@@ -91,8 +91,8 @@ std::string PlainAddition(const Footer& footer, const MimePart& fields, std::str
 }
 
 // Character references fit every charset, and cannot contradict a <meta> element.
-std::string HtmlAddition(const Footer& footer) {
-  std::string addition = "\n<div style=\"margin:1em 0\">\n";
+std::string HtmlAddition(const Footer& footer, std::string_view start_tag) {
+  std::string addition = "\n" + std::string(start_tag) + "\n";
   for (std::string_view rest = footer.html; !rest.empty();) {
     const base::Utf8Character character = base::DecodeUtf8(rest);
     addition += IsHighByte(rest.front()) ? "&#" + std::to_string(static_cast<std::uint32_t>(character.code)) + ';'
@@ -113,11 +113,21 @@ std::optional<std::string> PartWithFooter(const Footer& footer, const RawPart& r
   const TextPart part(&raw);
   if (raw.fields.subtype != "html")
     return part.WithInsertion(offset, PlainAddition(footer, raw.fields, part.text(), offset));
+  const HidingRules rules = HidingRules::Of(part.text());
+  // An important declaration of the element itself overrides every style sheet.
+  const std::string start_tag =
+      rules.empty() ? R"(<div style="margin:1em 0">)" : R"(<div style="margin:1em 0;display:block!important">)";
+  const std::string before = part.text().substr(0, offset);
   // HTML that is cut off within a tag or a comment, or shows nothing here, would hide the footer like this letter.
-  const std::string probe = part.text().substr(0, offset) + "\r\n<hr>x";
-  const ShownText probed = ShownText::OfHtml(probe);
+  const std::string probe = before + (rules.empty() ? "\r\n" : "\r\n" + start_tag) + "<hr>x";
+  const ShownText probed = ShownText::OfHtmlUnder(rules, probe);
   if (probed.lines.empty() || probed.lines.back().offset != probe.size() - 1) return std::nullopt;
-  return part.WithInsertion(offset, HtmlAddition(footer));
+  const std::string addition = HtmlAddition(footer, start_tag);
+  // A rule may also hide elements of the footer itself.
+  if (!rules.empty() &&
+      !LettersOf(ShownText::OfHtmlUnder(rules, before + addition)).ends_with(LettersOf(ShownText::OfHtml(addition))))
+    return std::nullopt;
+  return part.WithInsertion(offset, addition);
 }
 
 // Adds the splice for one text: in its first fragment with a quotation, or else in the last one that shows anything.

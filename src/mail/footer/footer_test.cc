@@ -144,6 +144,48 @@ TEST(Footer, SaysWhyItIsNotAdded) {
     EXPECT_EQ(NameOf(CheckFooter(footer, WithCrlf(message), 4096)), NameOf(outcome)) << message.substr(0, 200);
 }
 
+TEST(Footer, IsShownDespiteAStyleSheetOrIsNotAdded) {
+  // "@" stands where the footer goes. Without one, no place can show it.
+  const std::pair<std::string, std::string> pages[] = {
+      {".Preview{display:none}", "Hi@<div class='a preview'>text"},
+      {"<!-- /* } */ @import 'a.css'; b, #p {visibility: hidden} -->", "Hi@<div id=p>text"},
+      {"@media (max-width:600px){td,.sm\\:gone{font-size:0}}", "Hi@<div class='sm:gone'>text"},
+      {"[data-x='a,b']{opacity:0", "Hi@<div data-x='a,b'>text"},
+      {"body .a > span:not(.b, .c){display:none}", "<div class=a>Hi@<span>text"},
+      {".a span{display:none}", "<div class=a>Hi</div><span>text@"},
+      {".a + span{display:none}", "<b class=a>Hi</b>@<span>text"},
+      {"img + div{display:none!important}", "Hi<img src=a>@"},
+      {"div{display:none}", "Hi@"},
+      {".a{display:none}", "<div class=a style='display:block'>Hi@"},
+      {".a{display:none} p::after, ::-webkit-scrollbar, p:empty{display:none}", "<p>Hi@"},
+      {".a{display:none}", "Hi<p class=a>Acme</p>@"},
+      {"body{display:none}", "Hi"},
+      {"body.a{display:none}", "<body class=a>Hi"},
+      {"div{visibility:hidden}", "Hi"},
+      {"p{display:none}", "Hi"},
+  };
+  const Footer footer{.text = "Acme", .html = "<p>Acme</p>"};
+  const std::string addition = "\n<div style=\"margin:1em 0;display:block!important\">\n<p>Acme</p>\n</div>\n";
+  for (auto [sheet, page] : pages) {
+    const auto message_with = [start = "<style>" + sheet + "</style>"](const std::string& body) {
+      return WithCrlf(EntityOf("text/html", start + body));
+    };
+    const std::size_t place = page.find('@');
+    const bool is_shown = place != std::string::npos;
+    if (is_shown) page.erase(place, 1);
+    std::string message = message_with(page);
+    EXPECT_EQ(NameOf(CheckFooter(footer, message, 7)), is_shown ? "added" : "malformed") << sheet;
+    AddFooter(footer, &message);
+    EXPECT_EQ(message, message_with(is_shown ? page.insert(place, addition) : page));
+  }
+}
+
+TEST(Footer, HeedsAStyleSheetBelowItsPlace) {
+  const std::string page = "Hi<blockquote type=cite>text</blockquote><style>div{opacity:0}</style>\n";
+  EXPECT_EQ(CheckFooter(FillFooter({.text = "Acme"}, {}), WithCrlf(EntityOf("text/html", page)), 7),
+            FooterOutcome::kMalformed);
+}
+
 TEST(Footer, BoundsWhatAMessageGrowsBy) {
   const Footer footer{.text = std::string(FooterSurvey::kHeldBytesMax / 2, 'x'), .html = "x"};
   EXPECT_EQ(CheckFooter(footer, "\r\nHi\r\n", 4096), FooterOutcome::kAdded);

@@ -47,9 +47,12 @@ bool MarksQuotation(const HtmlAttribute& attribute) {
 // Hidden text is left out, and an offset in a hidden element moves back to the last place that is shown.
 class HtmlLineReader final : private HtmlTokenSink, private HtmlVisitor {
  public:
-  explicit HtmlLineReader(std::string_view html) : html_(html) {}
+  HtmlLineReader(std::string_view html, HidingRules rules) : html_(html), rules_(std::move(rules)) {}
 
   ShownText Read() {
+    // Both elements exist even without their tags. Only the first <body> counts, so <html> stands in for it.
+    for (const std::string_view root : {"html", "body"})
+      nesting_.OnStartTag({.name = "html", .attributes = rules_.Apply(root, {})});
     tokenizer_.Add(html_);
     tokenizer_.Finish();
     EndLine(html_.size());
@@ -62,7 +65,8 @@ class HtmlLineReader final : private HtmlTokenSink, private HtmlVisitor {
     is_in_source_ = tag.IsIn(HtmlTag::kSource);
     if (BreaksLine(tag) && !line_.text.empty()) EndLine(tag_begin());
     if (nesting_.ShowsText()) last_shown_offset_ = tag_begin();
-    const HtmlContent content = nesting_.OnStartTag(start);
+    const std::vector<HtmlAttribute> styled = rules_.Apply(start.name, start.attributes);
+    const HtmlContent content = nesting_.OnStartTag({start.name, styled, start.closes_itself});
     // The style of <body> also applies to what stands before that tag.
     if (tag.rule == HtmlTag::Rule::kRoot && !nesting_.ShowsText()) last_shown_offset_.reset();
     if (tag.name == "hr" && nesting_.ShowsText()) line_.text = ShownText::kRule;
@@ -94,9 +98,9 @@ class HtmlLineReader final : private HtmlTokenSink, private HtmlVisitor {
 
   bool IsInForeignElement() const override { return nesting_.IsInForeignElement(); }
 
+  void OnStart(const HtmlElement& element) override { rules_.Start(element); }
+  void OnEnd(std::string_view) override { rules_.End(); }
   // The lines are built from the tokens, which have offsets. `nesting_` is only asked what is shown.
-  void OnStart(const HtmlElement&) override {}
-  void OnEnd(std::string_view) override {}
   void OnText(std::string_view, bool) override {}
 
   static bool BreaksLine(const HtmlTag& tag) { return tag.IsIn(HtmlTag::kClosesP) || tag.rule == HtmlTag::Rule::kRow; }
@@ -114,6 +118,7 @@ class HtmlLineReader final : private HtmlTokenSink, private HtmlVisitor {
   }
 
   const std::string_view html_;
+  HidingRules rules_;
   HtmlTokenizer tokenizer_{this};
   HtmlNesting nesting_{this};
   std::vector<ShownLine> lines_;
@@ -201,7 +206,11 @@ ShownText ShownText::OfPlain(std::string_view text) {
 }
 
 ShownText ShownText::OfHtml(std::string_view html) {
-  return HtmlLineReader(html).Read();
+  return OfHtmlUnder(HidingRules::Of(html), html);
+}
+
+ShownText ShownText::OfHtmlUnder(HidingRules rules, std::string_view html) {
+  return HtmlLineReader(html, std::move(rules)).Read();
 }
 
 std::size_t ShownText::FindEndOfOwnText() const {

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "mail/footer/hiding_rules.h"
+
 namespace mail {
 
 struct ShownLine {
@@ -25,6 +27,8 @@ struct ShownText {
   // Both take UTF-8, and tolerate other bytes.
   static ShownText OfPlain(std::string_view text);
   static ShownText OfHtml(std::string_view html);
+  // The same with these rules in place of its own, as for a part of a document.
+  static ShownText OfHtmlUnder(HidingRules rules, std::string_view html);
 
   // The offset of the quoted or forwarded mail that follows all of the author's own text, with the line that introduces
   // it. It is `end` if there is none, as in a reply below the quotation.
