@@ -161,6 +161,7 @@ TEST(Footer, IsShownDespiteAStyleSheetOrIsNotAdded) {
       {".a{display:none}", "Hi<p class=a>Acme</p>@"},
       {"body{display:none}", "Hi"},
       {"body.a{display:none}", "<body class=a>Hi"},
+      {".a div{opacity:0}", "<body class=a>Hi"},
       {"div{visibility:hidden}", "Hi"},
       {"p{display:none}", "Hi"},
   };

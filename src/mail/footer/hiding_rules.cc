@@ -14,6 +14,8 @@ namespace {
 
 // Leaving out the rest of a longer selector or compound only makes it match more.
 constexpr std::size_t kSelectorPartsMax = 8;
+// No descendant can undo this, and neither can the property `display`.
+constexpr std::string_view kTransparent = "opacity:0!important";
 
 // Collects the text of all <style> elements, without CSS comments.
 class StyleSheetReader final : public HtmlTokenSink {
@@ -57,9 +59,20 @@ class StyleSheetReader final : public HtmlTokenSink {
   std::string sheets_;
 };
 
-bool HidesText(std::string_view declarations) {
-  const std::array attributes{HtmlAttribute{.name = "style", .value = declarations}};
-  return !HtmlVisibility().OfChild(HtmlStyle::Of(attributes)).ShowsText();
+HtmlStyle StyleOfBlock(std::string_view declarations, std::string_view further = {}) {
+  return HtmlStyle::Of(std::array{HtmlAttribute{.name = "style", .value = declarations},
+                                  HtmlAttribute{.name = "style", .value = further}});
+}
+
+// Returns one of a few short declarations that hides text as the block does, or an empty one if it hides nothing.
+std::string_view HidingDeclarationOf(std::string_view block) {
+  const HtmlStyle style = StyleOfBlock(block, "display:block!important");
+  std::string_view hiding;
+  if (StyleOfBlock(block).removes) hiding = "display:none!important";
+  if (style.font_size == HtmlStyle::Shows::kNo) hiding = hiding.empty() ? "font-size:0!important" : kTransparent;
+  if (style.visibility == HtmlStyle::Shows::kNo) hiding = hiding.empty() ? "visibility:hidden!important" : kTransparent;
+  if (style.removes) hiding = kTransparent;
+  return block.contains('!') ? hiding : hiding.substr(0, hiding.find('!'));
 }
 
 std::string TakeCssName(std::string_view* text) {
@@ -101,15 +114,17 @@ HidingRules HidingRules::Of(std::string_view html) {
   HidingRules rules;
   rules.AddSheet(reader.Finish());
   if (rules.selectors_.size() > kSelectorsMax)
-    rules.selectors_ = {Selector{.compounds = {Compound()}, .declarations = "display:none!important"}};
+    rules.selectors_ = {Selector{.compounds = {Compound()}, .declaration = kTransparent}};
   return rules;
 }
 
 std::vector<HtmlAttribute> HidingRules::Apply(std::string_view name, std::span<const HtmlAttribute> attributes) const {
   std::vector<HtmlAttribute> applied;
   for (const Selector& selector : selectors_) {
-    if (selector.matched.size() + 1 == selector.compounds.size() && selector.compounds.back().Matches(name, attributes))
-      applied.push_back({.name = "style", .value = selector.declarations});
+    if (selector.matched.size() + 1 < selector.compounds.size() || !selector.compounds.back().Matches(name, attributes))
+      continue;
+    if (std::ranges::count(applied, selector.declaration, &HtmlAttribute::value) == 0)
+      applied.push_back({.name = "style", .value = selector.declaration});
   }
   applied.insert(applied.end(), attributes.begin(), attributes.end());
   return applied;
@@ -117,10 +132,12 @@ std::vector<HtmlAttribute> HidingRules::Apply(std::string_view name, std::span<c
 
 void HidingRules::Start(const HtmlElement& element) {
   depth_ += 1;
+  // These two end at once for a visitor, but contain the whole document.
+  const bool is_root = element.name == "html" || element.name == "body";
   for (Selector& selector : selectors_) {
     const Compound& next = selector.compounds[selector.matched.size()];
     if (&next != &selector.compounds.back() && next.Matches(element.name, element.attributes))
-      selector.matched.push_back(next.is_followed_by_sibling ? depth_ - 1 : depth_);
+      selector.matched.push_back(next.is_followed_by_sibling || is_root ? depth_ - 1 : depth_);
   }
 }
 
@@ -145,22 +162,19 @@ bool HidingRules::Compound::Matches(std::string_view element, std::span<const Ht
 
 // Only the innermost blocks have declarations, so those of @media and the like need no handling.
 void HidingRules::AddSheet(std::string_view sheet) {
-  // Only the properties that hide matter, and each element that matches reads the block again.
-  constexpr std::size_t kDeclarationBytesMax = 512;
   while (!sheet.empty() && selectors_.size() <= kSelectorsMax) {
     const std::string_view rule = base::TakeUntil(&sheet, '}');
     const std::size_t open = rule.rfind('{');
     if (open == std::string_view::npos) continue;
-    std::string_view declarations = rule.substr(open + 1);
-    if (!HidesText(declarations)) continue;
-    if (declarations.size() > kDeclarationBytesMax) declarations = "display:none";
+    const std::string_view declaration = HidingDeclarationOf(rule.substr(open + 1));
+    if (declaration.empty()) continue;
     std::string_view list = rule.substr(0, open);
     list.remove_prefix(list.rfind('{') + 1);
     // A statement such as @import may come first.
-    while (Trim(list).starts_with('@')) base::TakeUntil(&list, ';');
+    for (list = Trim(list); list.starts_with('@'); list = Trim(list)) base::TakeUntil(&list, ';');
     while (!list.empty() && selectors_.size() <= kSelectorsMax) {
       std::vector<Compound> compounds = TakeSelector(&list);
-      if (!compounds.empty()) selectors_.push_back({std::move(compounds), std::string(declarations)});
+      if (!compounds.empty()) selectors_.push_back({std::move(compounds), declaration});
     }
   }
 }

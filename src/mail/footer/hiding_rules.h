@@ -19,13 +19,12 @@ namespace mail {
 class HidingRules {
  public:
   // With more selectors, all elements count as hidden.
-  static constexpr std::size_t kSelectorsMax = 256;
+  static constexpr std::size_t kSelectorsMax = 128;
 
   static HidingRules Of(std::string_view html);
 
   bool empty() const { return selectors_.empty(); }
-  // Returns the attributes of the element that starts next, behind a `style` attribute for each rule that hides it.
-  // They point into this object and into `attributes`.
+  // Returns the attributes of the element that starts next, behind `style` attributes for the rules that hide it.
   std::vector<HtmlAttribute> Apply(std::string_view name, std::span<const HtmlAttribute> attributes) const;
   void Start(const HtmlElement& element);
   void End();
@@ -43,7 +42,7 @@ class HidingRules {
   };
   struct Selector {
     std::vector<Compound> compounds{};
-    std::string declarations{};
+    std::string_view declaration{};  // Of a string literal.
     // For each leading compound that has matched, the depth below which it stops applying.
     std::vector<std::size_t> matched{};
   };
