@@ -66,12 +66,18 @@ class HoldCopiesTest(unittest.TestCase):
 
     def test_mail_that_an_alias_leads_past_the_account_is_kept(self):
         aliases = self.enterContext(tempfile.NamedTemporaryFile("w"))
-        print(f"ann: {HOME}", file=aliases, flush=True)
+        print(f"ann: {HOME}\nsales: desk\ndesk: ann, bob", file=aliases, flush=True)
         os.chmod(aliases.name, 0o644)
         self.start({"mail.alias_files": [aliases.name]})
-        self.site.receive(message("Offer"))
-        self.assertEqual(self.kept(), ["Offer"])
-        wait_until(lambda: self.site.far.accepted(HOME), "the forwarded mail")
+        self.site.run("hold", "add", BOB, "--reason", "Case 17")
+        self.site.run("alias", "add", "@example.org", ANN)
+        self.site.run("list", "add", "club@example.org", ANN, BOB, "--run-by", BOB)
+        addresses = [ANN, "club@example.org", "sales@example.org", "unknown@example.org"]
+        for address in addresses:
+            self.site.submit(message(address, BOB, address), address, login=BOB)
+        self.assertEqual(self.kept(), addresses)
+        self.assertEqual(self.kept(BOB), addresses, "he has the copies of a sender, and none of a recipient")
+        wait_until(lambda: self.site.far.accepted(HOME) == len(addresses), "the forwarded mail")
 
     def test_submissions_by_jmap_and_invitations_from_any_calendar_are_kept(self):
         port = free_port()

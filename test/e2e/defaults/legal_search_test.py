@@ -4,6 +4,7 @@ import email.message
 import email.policy
 import os
 import pathlib
+import re
 import sys
 import unittest
 
@@ -16,7 +17,7 @@ def mail_with(subject, name, file, text="See the file."):
     mail = email.message.EmailMessage(email.policy.SMTP)
     mail["Subject"] = subject
     mail.set_content(text)
-    mail.add_attachment(file, *MEDIA_TYPES[name.rpartition(".")[2]].split("/"), filename=name)
+    mail.add_attachment(file, *MEDIA_TYPES.get(name.rpartition(".")[2], "application/octet-stream").split("/"), filename=name)
     return mail.as_bytes()
 
 
@@ -48,6 +49,19 @@ class LegalSearchTest(unittest.TestCase):
         self.assertEqual((self.case / "INCOMPLETE.txt").read_text(), result.stderr.replace("warning: ", ""))
         self.assertEqual(len(list(self.case.glob("*.eml"))), 1)
         self.assertIn("messages found: 1", self.site.run("compliance", "search", "--text", "heron", "--subject", "Known").stdout)
+
+    def test_each_file_without_a_decoder_is_named_in_stored_and_deleted_mail(self):
+        names = ["books.zip", *(f"scan{n}.png" for n in range(250))]  # More than one page has room for.
+        self.store([*(mail_with("Unread", name, b"bytes") for name in names), mail_with("Known", "known.zip", b"bytes", "A heron.")])
+        with self.site.imap() as client:
+            client.select("INBOX")
+            client.store("2", "+FLAGS", "\\Deleted")
+            client.expunge()
+        result = self.site.run("compliance", "search", "--text", "heron", check=False)
+        self.assertEqual(result.returncode, 1)
+        self.assertCountEqual(re.findall('the file "(.*?)"', result.stderr), names)
+        for query in (["--text", "heron", "--subject", "Known"], ["--subject", "Unread"]):
+            self.assertEqual(self.site.run("compliance", "search", *query).stderr, "")
 
 
 if __name__ == "__main__":

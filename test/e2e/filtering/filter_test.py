@@ -273,7 +273,9 @@ class FromOutside(unittest.TestCase):
         self.dns.drop("*")
         self.send("192.0.2.66", GOOD)
         self.assertGreater(read_metric(self.node, "posthorn_filter_unanswered_total"), 0, "the filter gave up before the resolver")
-        self.assertIn("good", mails(self.node, "INBOX"))
+        wait_until(lambda: "good" in mails(self.node, "INBOX"), "the mail")
+        (traced,) = rows(self.node, "trace", ALICE)
+        self.assertIn("sender_unchecked", [reason["name"] for reason in traced["verdict"]["reasons"]])
 
 
 if __name__ == "__main__":

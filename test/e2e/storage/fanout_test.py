@@ -1,6 +1,7 @@
 """A message for many is kept once on each node and crosses each link once, whichever way it takes to the mailboxes."""
 
 import base64
+import email
 import imaplib
 import os
 import pathlib
@@ -222,6 +223,9 @@ class OneNodeTest(unittest.TestCase):
         await_delivery(self.node)
         self.check_kept_once(mail)
         check_copies(mail, self.node, [SCRIPTED[0], *members[::600]])
+        archived = [email.message_from_bytes(copy) for copy in copies_of(mail, self.node, ARCHIVE, "INBOX")]
+        recorded = {address for copy in archived for address in re.findall("<(.*?)>", copy["X-Envelope-To"])}
+        self.assertEqual((len(archived), {*members, *STAFF} - recorded), (3, set()))
 
 
 class ClusterTest(ClusterCase):
