@@ -140,8 +140,8 @@ Task<Result<store::Mailbox>> AccountWithdrawal::OpenSource(const WithdrawnCopies
   if (const auto same = std::ranges::find(folders, folder->source, &store::Mailbox::id); same != folders.end())
     co_return *same;
   ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail_, account_, folder->source_name));
-  if (ensured.is_new)
-    CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(mail_, account_, ensured.mailbox.uid_validity));
+  CO_RETURN_IF_ERROR(
+      co_await gateway::RestrictRecreated(mail_, account_, ensured.created, gateway::MailboxPast::kPossible));
   co_return ensured.mailbox;
 }
 

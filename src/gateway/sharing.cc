@@ -155,10 +155,18 @@ async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner,
       });
 }
 
-async::Task<base::Result<>> RestrictRecreated(Client* client, store::AccountId owner, std::uint32_t uid_validity) {
-  return UpdateRecord<store::AccessList>(client, owner, {}, [uid_validity](std::optional<store::AccessList>& list) {
-    return list.has_value() ? list->Inherit(store::kDeletedMailboxes, uid_validity) : base::Result<>();
-  });
+async::Task<base::Result<>> RestrictRecreated(Client* client, store::AccountId owner,
+                                              std::vector<store::MailboxId> mailboxes, MailboxPast past) {
+  for (const store::MailboxId id : mailboxes) {
+    ASSIGN_OR_CO_RETURN(const store::Mailbox mailbox, co_await client->MailboxState(id));
+    const auto edit = [past, which = mailbox.uid_validity](std::optional<store::AccessList>& list) -> base::Result<> {
+      if (!list.has_value()) return {};
+      if (past == MailboxPast::kPossible) RETURN_IF_ERROR(list->DropAddedRights(which));
+      return list->ApplyKeptRestrictions(which);
+    };
+    CO_RETURN_IF_ERROR(co_await UpdateRecord<store::AccessList>(client, owner, {}, edit));
+  }
+  co_return base::Result<>();
 }
 
 async::Task<base::Result<bool>> MaySendAsTeam(Client* client, std::string team, std::string user) {

@@ -82,8 +82,12 @@ async::Task<base::Result<store::AccessList>> ReadAccessList(Client* client, stor
 // Takes all rights on the owner's mailboxes away from the user.
 async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner, std::string user);
 
-// For a mailbox that an administrator's command has just made, before it gets mail: see store::kDeletedMailboxes.
-async::Task<base::Result<>> RestrictRecreated(Client* client, store::AccountId owner, std::uint32_t uid_validity);
+// Whether the account may have had such a mailbox before, with fewer rights than its parent gives.
+enum class MailboxPast : std::uint8_t { kNone, kPossible };
+// For mailboxes that an undelete, a restore or an import has just created, before they get mail. It applies
+// store::kDeletedMailboxes, and after a possible past it also takes back the rights that the parent has added.
+async::Task<base::Result<>> RestrictRecreated(Client* client, store::AccountId owner,
+                                              std::vector<store::MailboxId> mailboxes, MailboxPast past);
 
 // Whether `team` is a team account on all of whose mailboxes the user has the right to post.
 async::Task<base::Result<bool>> MaySendAsTeam(Client* client, std::string team, std::string user);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "async/asio.h"
 #include "base/result.h"
@@ -16,12 +17,11 @@ struct EnsureOptions {
 
 struct EnsuredFolder {
   store::Mailbox mailbox;
-  bool is_new = false;
+  std::vector<store::MailboxId> created{};  // Its new parents, and itself. Empty: it was there.
 };
 
 // Finds or creates a folder of the account's own. A name that is reserved for shared folders becomes
-// mail::PersonalFolderName(). A new folder does not inherit the rights on its parent, because nobody has decided to
-// share that mail. Borrows the client. Errors: those of the store.
+// mail::PersonalFolderName(). Borrows the client. Errors: those of the store.
 async::Task<base::Result<EnsuredFolder>> EnsureFolder(gateway::Client* client, store::AccountId account,
                                                       std::string name, EnsureOptions options = {});
 

@@ -93,13 +93,14 @@ TEST_F(MailService, AMoveWithoutTheRightToRemoveCopiesNothing) {
   EXPECT_EQ(Find(&bob_, "INBOX").listing.mailbox.messages, 0u);
 }
 
-TEST_F(MailService, AFolderThatTheSystemCreatesIsNotSharedByItsParent) {
+TEST_F(MailService, AFolderThatTheSystemCreatesInheritsLikeAnyOther) {
   GrantToBob("INBOX", store::right::kAll);
   node_.Do(ann_.Create("INBOX/By hand"));
-  EXPECT_TRUE(node_.Do(EnsureFolder(&client_, ann_.actor().account, "INBOX/By rule")).is_new);
+  EXPECT_EQ(node_.Do(EnsureFolder(&client_, ann_.actor().account, "INBOX/By rule")).created.size(), 1u);
   std::vector<std::string> names;
   for (const FoundFolder& found : node_.Do(bob_.ListShared())) names.push_back(found.listing.mailbox.name);
-  EXPECT_THAT(names, ElementsAre("Other Users/ann@example.test/INBOX", "Other Users/ann@example.test/INBOX/By hand"));
+  EXPECT_THAT(names, ElementsAre("Other Users/ann@example.test/INBOX", "Other Users/ann@example.test/INBOX/By hand",
+                                 "Other Users/ann@example.test/INBOX/By rule"));
 }
 
 TEST_F(MailService, ASearchCanBeLimitedToTheNewestMessages) {

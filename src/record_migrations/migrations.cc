@@ -19,6 +19,7 @@ struct Migration {
   std::string_view name;  // The key of its FinishedMigration. It never changes.
   Task<Result<>> (*of_site)(const accounts::Site* site) = nullptr;
   Task<Result<>> (*of_account)(const accounts::Site* site, store::AccountId account) = nullptr;
+  std::uint32_t cluster_version = 0;  // It waits for this version, because older nodes still write such records.
 };
 
 constexpr std::string_view kPolicyMigration = "built-in-policy";
@@ -29,6 +30,7 @@ constexpr std::array kMigrations{
     Migration{.name = "provider-locks", .of_site = NoteProviderLocks},
     Migration{.name = "reserved-folders", .of_account = RenameReservedFolders},
     Migration{.name = "console-rules", .of_account = AdoptLegacyRules},
+    Migration{.name = "open-subfolders", .of_account = CloseFoldersBelowHidden, .cluster_version = 7},
 };
 
 // Removed accounts are included, because they can be undeleted. They are read last, so that no removal hides an
@@ -59,6 +61,7 @@ Task<Result<>> MigrateAllAccounts(const accounts::Site* site, Migration migratio
 }
 
 Task<Result<>> RunIfDue(const accounts::Site* site, Migration migration) {
+  if (!site->mail->AllNodesHaveVersion(migration.cluster_version)) co_return Result<>();
   ASSIGN_OR_CO_RETURN(const auto finished,
                       co_await accounts::ReadRow<FinishedMigration>(site->mail, std::string(migration.name)));
   if (finished) co_return Result<>();

@@ -24,7 +24,8 @@ struct FinishedMigration {
 };
 
 // Runs each migration that the site has not finished. A failure stops neither other accounts nor other migrations: the
-// first one is returned, and its migration stays due.
+// first one is returned, and its migration stays due. So does one that waits for the upgrade of other nodes, without an
+// error.
 async::Task<base::Result<>> MigrateSite(const accounts::Site* site);
 
 // Returns whether the migration to the built-in policy has ended, by this node's replica. Thread: any.

@@ -24,4 +24,7 @@ async::Task<base::Result<>> RenameReservedFolders(const accounts::Site* site, st
 // Turns the active script in which releases up to fc27dab5 have stored the console's rules into those rules.
 async::Task<base::Result<>> AdoptLegacyRules(const accounts::Site* site, store::AccountId account);
 
+// Hides the folders that releases up to b5f4e977 have created or moved below a hidden one, and tells their owner.
+async::Task<base::Result<>> CloseFoldersBelowHidden(const accounts::Site* site, store::AccountId account);
+
 }  // namespace record_migrations

@@ -85,7 +85,8 @@ Task<Result<store::Mailbox>> Undeleter::OpenFolder(FolderRef folder) {
   if (!options_.is_dry_run) {
     ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail_, account_, folder.name));
     made = ensured.mailbox;
-    CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(mail_, account_, made.uid_validity));
+    const auto past = folder.id == store::MailboxId() ? gateway::MailboxPast::kNone : gateway::MailboxPast::kPossible;
+    CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(mail_, account_, ensured.created, past));
   }
   report_.folders[made.name].is_made = true;
   folders_.push_back(made);

@@ -242,10 +242,12 @@ async::Task<base::Result<>> MailStore::CreateSpecialMailbox(AccountId account, s
 }
 
 async::Task<base::Result<>> MailStore::ProposeMailbox(AccountId account, std::string canonical_name, SpecialUse use) {
+  ASSIGN_OR_CO_RETURN(const auto grants, co_await engine_->GrantsForName(account, canonical_name));
   const CreateMailboxEntry entry{.account = NumberOf(account),
                                  .name = canonical_name,
                                  .names_max = engine_->options().mailboxes_per_account_max,
-                                 .use = use};
+                                 .use = use,
+                                 .grants = grants};
   CO_RETURN_IF_ERROR(co_await engine_->Propose(store::PartitionOf(account), EntryType::kCreateMailbox, entry));
   co_return base::Result<>();
 }
@@ -272,11 +274,13 @@ async::Task<base::Result<>> MailStore::RenameMailbox(AccountId account, std::str
     co_return co_await engine_->MoveAll(inbox.id, target.id);
   }
   CO_RETURN_IF_ERROR(co_await CheckRenameIsNotReserved(this, account, old_name, new_name));
+  ASSIGN_OR_CO_RETURN(const auto grants, co_await engine_->GrantsForName(account, new_name));
   const RenameMailboxEntry entry{.account = NumberOf(account),
                                  .from = old_name,
                                  .to = new_name,
                                  .names_max = options.mailboxes_per_account_max + 1,  // The old name leaves.
-                                 .name_bytes_max = options.mailbox_name_bytes_max};
+                                 .name_bytes_max = options.mailbox_name_bytes_max,
+                                 .grants = grants};
   CO_RETURN_IF_ERROR(co_await engine_->Propose(store::PartitionOf(account), EntryType::kRenameMailbox, entry));
   co_return base::Result<>();
 }

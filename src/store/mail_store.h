@@ -308,7 +308,8 @@ class MailStore final : public replog::StateMachine {
   async::Task<base::Result<Mailbox>> MailboxState(MailboxId mailbox);  // kNotFound.
   async::Task<base::Result<AccountId>> FindOwner(MailboxId mailbox);   // kNotFound.
   async::Task<base::Result<Usage>> DeletedUsage(MailboxId mailbox);    // Of messages with \Deleted. kNotFound.
-  async::Task<base::Result<>> CreateMailbox(AccountId account, std::string name);  // kExists; makes parents.
+  // Creates missing parents too. Each new mailbox inherits the grants of its parent. Errors: kExists, kLimit.
+  async::Task<base::Result<>> CreateMailbox(AccountId account, std::string name);
   // The same, for a special use. kDenied: another mailbox has it. Of two calls at once, only the first assigns it.
   async::Task<base::Result<>> CreateSpecialMailbox(AccountId account, std::string name, SpecialUse use);
   async::Task<base::Result<>> DeleteMailbox(AccountId account, std::string name);  // kNotFound, kDenied (INBOX).

@@ -17,6 +17,7 @@
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/rights/anyone_rights.h"
 #include "accounts/rights/group_rights.h"
+#include "accounts/rights/open_subfolders.h"
 #include "gateway/sharing.h"
 #include "mail/address/removed_address.h"
 #include "store/sharing/access_list.h"
@@ -194,13 +195,16 @@ Result<> AddGrantsOfUser(const std::string& user, const AccessList& detached, Ac
   return {};
 }
 
-Task<Result<>> StoreGrantsOfUser(gateway::Client* mail, store::AccountId owner, std::string user,
+// Folders that were created while the grants were detached could not inherit them.
+Task<Result<>> StoreGrantsOfUser(const Site* site, store::AccountId owner, std::string user,
                                  const AccessList* detached) {
-  co_return co_await gateway::UpdateRecord<AccessList>(mail, owner, {},
-                                                       [&](std::optional<AccessList>& list) -> Result<> {
-                                                         if (!list) list.emplace();
-                                                         return AddGrantsOfUser(user, *detached, &*list);
-                                                       });
+  const auto add = [&](std::optional<AccessList>& list) -> Result<> {
+    if (!list) list.emplace();
+    return AddGrantsOfUser(user, *detached, &*list);
+  };
+  CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, add));
+  // The exceptions of single users to kAnyone count only from now on.
+  co_return co_await CloseOpenSubfolders(site, owner, user == store::kAnyone ? std::string() : user);
 }
 
 Task<Result<>> ReturnGrantsToAnyone(const Site* site, AccountChange* change, const AccessList* detached) {
@@ -210,15 +214,16 @@ Task<Result<>> ReturnGrantsToAnyone(const Site* site, AccountChange* change, con
   }
   const Result<> returned = co_await gateway::ChangeRightsOfAnyone(
       site->mail, change->account, /*grants=*/true,
-      StoreGrantsOfUser(site->mail, change->account.id, std::string(store::kAnyone), detached));
+      StoreGrantsOfUser(site, change->account.id, std::string(store::kAnyone), detached));
   if (returned || returned.error().code() != base::Errc::kLimit) co_return returned;
   change->Warn("its folders are not shared with anyone again: " + returned.error().message());
   co_return Result<>();
 }
 
-Task<Result<>> GrantAgain(gateway::Client* mail, store::Account owner, std::string user, const AccessList* detached) {
+Task<Result<>> GrantAgain(const Site* site, store::Account owner, std::string user, const AccessList* detached) {
+  gateway::Client* const mail = site->mail;
   CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(mail, owner.address, user));
-  CO_RETURN_IF_ERROR(co_await StoreGrantsOfUser(mail, owner.id, user, detached));
+  CO_RETURN_IF_ERROR(co_await StoreGrantsOfUser(site, owner.id, user, detached));
   ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(owner.id));
   co_return co_await gateway::AdjustSubscriptions(mail, std::move(owner), std::move(user), std::move(folders));
 }
@@ -227,8 +232,7 @@ Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange*
                             const AccessList* grants) {
   const store::Account& account = change->account;
   if (!mail::IsRemovedAddress(other.address)) {
-    co_return co_await GrantAgain(site->mail, is_held ? other : account, is_held ? account.address : other.address,
-                                  grants);
+    co_return co_await GrantAgain(site, is_held ? other : account, is_held ? account.address : other.address, grants);
   }
   // The other account is removed too, so the grants wait for its undelete.
   CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(

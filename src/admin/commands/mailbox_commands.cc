@@ -86,14 +86,15 @@ Answer MailboxCommands::Prepare(op::MailboxPrepare request) {
       set = co_await accounts::CheckUidValidityIsUnused(parts_.mail, account, uid_validity);
     if (set)
       set = co_await parts_.mail->SetUids(mailbox->id, uid_validity, static_cast<std::uint32_t>(request.uid_next));
-    const bool is_refused = !set && (set.error().code() == Errc::kExists || set.error().code() == Errc::kInvalid);
-    if (!set && !is_refused) co_return Error(set.error());
   }
+  // The UIDVALIDITY of a folder that the account has deleted is refused.
+  const auto past = set && !request.skips_lost_uids ? gateway::MailboxPast::kNone : gateway::MailboxPast::kPossible;
+  CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(parts_.mail, account, ensured.created, past));
+  if (!set && set.error().code() != Errc::kExists && set.error().code() != Errc::kInvalid) co_return Error(set.error());
   if (request.subscribed && *request.subscribed != mailbox->subscribed) {
     CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, mailbox->name, *request.subscribed));
   }
   ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.mail->MailboxState(mailbox->id));
-  if (ensured.is_new) CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(parts_.mail, account, state.uid_validity));
   json::object answer = ToJson(state);
   answer["message_bytes_max"] = *parts_.message_bytes_max;
   answer["uids_kept"] = set.has_value();

@@ -40,7 +40,7 @@ inline std::string SettingThatOpens(PartitionId id) {
 
 // Raised with each new RPC (gateway/calls.h), kind of entry and field, of the map or of a partition
 // (gateway/mixed_versions/entry_versions.cc). A node writes none that is newer than UserMap::VersionInUse().
-inline constexpr std::uint32_t kNewestVersion = 6;
+inline constexpr std::uint32_t kNewestVersion = 7;
 // No link opens to a program of an older version (member::Member::Meet).
 inline constexpr std::uint32_t kOldestVersion = 6;
 

@@ -103,10 +103,16 @@ Task<void> MigrateRecords(const Node::Parts* parts, const AccountService* servic
   constexpr std::chrono::seconds kPauseMax{600};
   // After a restart or a restore the log may look unused, because all of it is in snapshots.
   const bool began_empty = !(co_await HasAnyAccount(parts)).value_or(false);
+  const auto is_upgraded = [parts] { return parts->mail->AllNodesHaveVersion(cluster::map::kNewestVersion); };
   for (std::chrono::seconds pause = kFirstPause;; pause = std::min(2 * pause, kPauseMax)) {
     while (!service->IsCoordinator() || (began_empty && !service->HasUsedLog())) co_await async::Sleep(kFirstPause);
+    const bool was_upgraded = is_upgraded();
     const Result<> migrated = co_await record_migrations::MigrateSite(service->site());
-    if (migrated) co_return;
+    if (migrated && was_upgraded) co_return;
+    if (migrated) {
+      while (!is_upgraded()) co_await async::Sleep(kFirstPause);
+      continue;
+    }
     if (pause >= kPauseWithWarning) base::LogWarning("record_migration_failed", {{"why", migrated.error().message()}});
     co_await async::Sleep(pause);
   }

@@ -158,6 +158,13 @@ class MailStore::Engine {
   // Moves all messages of one mailbox into another, in steps.
   async::Task<base::Result<>> MoveAll(MailboxId from, MailboxId to);
 
+  // ---- Grants that follow mailboxes (engine_grants.cc). Both return nothing if the entry needs no EntryGrants. ----
+  // For an entry that gives a mailbox this canonical name.
+  async::Task<base::Result<std::optional<EntryGrants>>> GrantsForName(AccountId account, std::string name);
+  // For an entry that gives the mailbox this UIDVALIDITY.
+  async::Task<base::Result<std::optional<EntryGrants>>> GrantsForUidValidity(MailboxId mailbox,
+                                                                             std::uint32_t uid_validity);
+
   // ---- Deleted and staged mail (engine_deleted.cc) ----
   void SetKeepsDeleted(bool keeps) { options_.keeps_deleted = keeps; }
   void SetHolds(const Holds* holds) { holds_ = holds; }

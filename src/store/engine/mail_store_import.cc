@@ -86,7 +86,9 @@ async::Task<base::Result<>> MailStore::SetUids(MailboxId mailbox, std::uint32_t 
     co_return base::Error(base::Errc::kInvalid,
                           "a UIDNEXT above " + std::to_string(kImportedUidMax) + " would leave no UIDs for new mail");
   }
-  const SetUidsEntry entry{.mailbox = NumberOf(mailbox), .uid_validity = uid_validity, .uid_next = uid_next};
+  ASSIGN_OR_CO_RETURN(const auto grants, co_await engine_->GrantsForUidValidity(mailbox, uid_validity));
+  const SetUidsEntry entry{
+      .mailbox = NumberOf(mailbox), .uid_validity = uid_validity, .uid_next = uid_next, .grants = grants};
   CO_RETURN_IF_ERROR(co_await engine_->Propose(store::PartitionOf(mailbox), EntryType::kSetUids, entry));
   co_return base::Result<>();
 }

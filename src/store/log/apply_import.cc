@@ -1,11 +1,13 @@
 // Applies of entries that bring mail in from another mail system. docs/format/store.md "Apply".
 #include <algorithm>
+#include <utility>
 
 #include "store/flags.h"
 #include "store/index/account_rows.h"
 #include "store/index/message_rows.h"
 #include "store/log/apply.h"
 #include "store/log/results.h"
+#include "store/sharing/grant_rows.h"
 
 namespace store {
 
@@ -74,21 +76,31 @@ void ImportFlags(Changeset& changes, const OpenMailbox& mailbox, const ImportFla
 // others of the account have had: so only a UIDVALIDITY above all that the account has used, of a mailbox without a
 // past.
 base::Result<> TakeUidValidity(Changeset& changes, replog::PartitionId partition, MailboxRow* mailbox,
-                               std::uint32_t uid_validity) {
+                               const SetUidsEntry& entry) {
+  const std::uint32_t uid_validity = entry.uid_validity;
   if (mailbox->uid_next != 1) {
     return base::Error(base::Errc::kExists, "the mailbox " + mailbox->name + " has had mail: its UIDVALIDITY stays " +
                                                 std::to_string(mailbox->uid_validity));
   }
   auto tree = NameTree::Open(&changes, partition, mailbox->account);
   if (!tree.has_value()) return NoAccount();
+  const std::uint32_t fresh = tree->account().uid_validity_next;
   if (!tree->RaiseUidValidity(uid_validity)) {
     return base::Error(base::Errc::kExists, "the account has used UIDVALIDITY " + std::to_string(uid_validity) +
                                                 " or a greater one: " + mailbox->name + " keeps " +
                                                 std::to_string(mailbox->uid_validity));
   }
   tree->Write();
-  mailbox->uid_validity = uid_validity;
-  return {};
+  const std::uint32_t former = std::exchange(mailbox->uid_validity, uid_validity);
+  changes.MailboxChanged(partition, entry.mailbox);
+  if (!entry.grants.has_value()) return {};
+  // An unused mailbox that had this UIDVALIDITY has got a fresh one.
+  const bool has_displaced = uid_validity < fresh && tree->account().uid_validity_next > fresh;
+  return EditGrants(changes, MakeId<AccountId>(partition, mailbox->account), *entry.grants, [&](AccessList& list) {
+    if (has_displaced) list.Renumber(uid_validity, fresh);
+    list.Renumber(former, uid_validity);
+    return base::Result<>();
+  });
 }
 
 }  // namespace
@@ -124,7 +136,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   MailboxRow* mailbox = changes.FindMailbox(partition, entry.mailbox);
   if (mailbox == nullptr) return NoMailbox();
   if (entry.uid_validity != 0 && entry.uid_validity != mailbox->uid_validity) {
-    RETURN_IF_ERROR(TakeUidValidity(changes, partition, mailbox, entry.uid_validity));
+    RETURN_IF_ERROR(TakeUidValidity(changes, partition, mailbox, entry));
   }
   mailbox->uid_next = std::max(mailbox->uid_next, entry.uid_next);
   changes.MailboxChanged(partition, entry.mailbox);

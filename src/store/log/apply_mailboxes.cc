@@ -5,6 +5,7 @@
 #include "store/deleted/folder_properties.h"
 #include "store/index/account_rows.h"
 #include "store/log/apply.h"
+#include "store/sharing/grant_rows.h"
 
 namespace store {
 
@@ -95,6 +96,7 @@ base::Result<std::string> CreateName(Changeset& changes, replog::PartitionId par
     return base::Error(base::Errc::kExists, "the mailbox " + std::string(entry.name) + " exists already");
   }
   if (!HasRoomFor(*tree, entry.name, entry.names_max)) return TooManyNames(entry.names_max);
+  RETURN_IF_ERROR(InheritGrants(changes, partition, *tree, entry));
   tree->AddParents(entry.name);
   const NameRow made = tree->AddMailbox(entry.name, 0, IfFree(entry.use, *tree));
   if (change != nullptr) tree->Put(entry.name, made, Amended(made, *change));
@@ -149,6 +151,7 @@ base::Result<std::string> RenameName(Changeset& changes, replog::PartitionId par
     return child.first.size() - entry.from.size() + entry.to.size() <= entry.name_bytes_max;
   });
   if (!fits) return base::Error(base::Errc::kInvalid, "the name of a mailbox below would be too long");
+  RETURN_IF_ERROR(InheritGrants(changes, partition, *tree, entry));
   tree->AddParents(entry.to);
   const NameMover mover{&changes, partition, &*tree, change != nullptr};
   mover.Move({std::string(entry.from), change == nullptr ? *from : Amended(*from, *change)}, std::string(entry.to));
@@ -182,9 +185,11 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   const SpecialUse use = entry.use.value_or(SpecialUse::kNone);
   if (use != row.use && IfFree(use, *tree) != use)
     return base::Error(base::Errc::kDenied, "another mailbox has this special use");
-  if (entry.action == MailboxChange::Action::kCreate)
-    return CreateName(changes, partition, {.account = entry.account, .name = entry.name, .names_max = entry.names_max},
-                      &entry);
+  if (entry.action == MailboxChange::Action::kCreate) {
+    const CreateMailboxEntry create{
+        .account = entry.account, .name = entry.name, .names_max = entry.names_max, .grants = entry.grants};
+    return CreateName(changes, partition, create, &entry);
+  }
   if (!row.in_tree() || row.mailbox != entry.mailbox) return NoName(entry.name);
   if (entry.destroys()) {
     const MailboxRow* const mailbox = row.mailbox == 0 ? nullptr : changes.FindMailbox(partition, row.mailbox);
@@ -196,9 +201,12 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   if (use != SpecialUse::kNone && (row.no_select || entry.name == kInbox))
     return base::Error(base::Errc::kDenied, "this mailbox cannot have a special use");
   if (!entry.new_name.empty()) {
-    // The old name leaves.
-    const RenameMailboxEntry rename{entry.account, entry.name, entry.new_name, entry.names_max + 1,
-                                    entry.name_bytes_max};
+    const RenameMailboxEntry rename{.account = entry.account,
+                                    .from = entry.name,
+                                    .to = entry.new_name,
+                                    .names_max = entry.names_max + 1,  // The old name leaves.
+                                    .name_bytes_max = entry.name_bytes_max,
+                                    .grants = entry.grants};
     return RenameName(changes, partition, rename, &entry);
   }
   tree->Put(entry.name, row, Amended(row, entry));

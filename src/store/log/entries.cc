@@ -273,10 +273,25 @@ bool CreateMailboxEntry::Read(base::Decoder& in) {
   return ReadU32(in, account) && ReadText(in, name) && ReadU32(in, names_max);
 }
 
+void WriteGrantsPrefix(const std::optional<EntryGrants>& grants, base::Encoder& out) {
+  if (!grants.has_value()) return;
+  out.U8(kEntryVersionWithGrants);
+  out.U64(grants->batch_id);
+  out.U64(grants->created_us);
+}
+
+std::uint8_t ReadGrantsPrefix(std::uint8_t version, base::Decoder& in, std::optional<EntryGrants>& grants) {
+  grants.reset();
+  if (version != kEntryVersionWithGrants) return version;
+  grants = EntryGrants{.batch_id = in.U64(), .created_us = in.U64()};
+  return in.ok() && grants->created_us <= static_cast<std::uint64_t>(kBatchTimeMax) ? in.U8() : 0;
+}
+
 std::string EncodeEntry(const CreateMailboxEntry& entry) {
   std::string text;
   base::Encoder out(text);
   const bool has_use = entry.use != SpecialUse::kNone;
+  WriteGrantsPrefix(entry.grants, out);
   out.U8(has_use ? kEntryVersionWithUse : kEntryVersionPlain);
   entry.Write(out);
   if (has_use) out.U8(static_cast<std::uint8_t>(entry.use));
@@ -285,7 +300,7 @@ std::string EncodeEntry(const CreateMailboxEntry& entry) {
 
 bool DecodeEntry(std::string_view text, CreateMailboxEntry& entry) {
   base::Decoder in(text);
-  const std::uint8_t version = in.U8();
+  const std::uint8_t version = ReadGrantsPrefix(in.U8(), in, entry.grants);
   entry.use = SpecialUse::kNone;
   if ((version != kEntryVersionPlain && version != kEntryVersionWithUse) || !entry.Read(in)) return false;
   if (version == kEntryVersionPlain) return in.AtEnd();

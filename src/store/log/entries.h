@@ -67,7 +67,7 @@ enum class EntryType : std::uint8_t {
 inline constexpr EntryType kNewestEntryType = EntryType::kChangeCollections;
 // The newest. A new version is this and 1, whichever entry it is of: a program stops at what is above its own newest
 // one, and leaves out what it cannot read below that.
-inline constexpr std::uint8_t kEntryVersion = 9;
+inline constexpr std::uint8_t kEntryVersion = 10;
 inline constexpr std::uint8_t kEntryVersionPlain = 1;  // Of all entries without an EntryQuota.
 inline constexpr std::uint8_t kEntryVersionWithQuota = 2;
 inline constexpr std::uint8_t kEntryVersionMadeBefore = 2;   // Of CredentialsEntry with a UIDVALIDITY. Only read.
@@ -80,6 +80,8 @@ inline constexpr std::uint8_t kEntryVersionDirectWithMailboxes = 7;  // Of Deliv
 inline constexpr std::uint8_t kEntryVersionWithUidValidity = 8;      // Of CredentialsEntry. The same.
 // An EntryKeep follows, and then the entry with the version that it has without.
 inline constexpr std::uint8_t kEntryVersionWithKeep = 9;
+// An EntryGrants follows, and then the entry with the version that it has without.
+inline constexpr std::uint8_t kEntryVersionWithGrants = 10;
 
 // The entry keeps what it removes for undelete (deleted/deleted_mail.h).
 struct EntryKeep {
@@ -87,6 +89,12 @@ struct EntryKeep {
   bool is_expiry = false;  // A retention rule removes the mail, and not its user.
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
+};
+
+// The entry also changes the account's access list (sharing/grant_rows.h), as the ValueBatch with this id and time.
+struct EntryGrants {
+  std::uint64_t batch_id = 0;
+  std::uint64_t created_us = 0;  // kBatchTimeMax at most.
 };
 
 // How the account's quota counts for an entry that brings mail: what is configured travels with it, so that nodes with
@@ -206,6 +214,7 @@ struct CreateMailboxEntry {
   std::string_view name;
   std::uint32_t names_max = 0;
   SpecialUse use = SpecialUse::kNone;  // The mailbox gets it if no other of the account has it.
+  std::optional<EntryGrants> grants{};
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };
@@ -226,6 +235,7 @@ struct RenameMailboxEntry {
   std::uint32_t names_max = 0;
   std::uint32_t name_bytes_max = 0;  // For the children, whose names grow with their parent's.
   bool drops_bare_parents = true;    // As with DeleteMailboxEntry.
+  std::optional<EntryGrants> grants{};
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };
@@ -244,6 +254,7 @@ struct ChangeMailboxEntry {
   std::uint32_t name_bytes_max = 0;
   std::uint64_t modseq = 0;  // Of kDestroy: the mailbox must not have changed since.
   std::optional<EntryKeep> keep{};
+  std::optional<EntryGrants> grants{};
   bool destroys() const { return action >= MailboxChange::Action::kDestroy; }
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
@@ -423,6 +434,7 @@ struct SetUidsEntry {
   std::uint32_t mailbox = 0;
   std::uint32_t uid_validity = 0;  // 0: stays.
   std::uint32_t uid_next = 0;      // Smaller than what it is: stays.
+  std::optional<EntryGrants> grants{};
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };
@@ -529,6 +541,14 @@ template <class Entry>
 concept MayKeepDeleted = requires(const Entry& entry) { entry.keep.has_value(); };
 
 template <class Entry>
+concept MayChangeGrants = requires(const Entry& entry) { entry.grants.has_value(); };
+
+// Writes nothing for an entry without grants.
+void WriteGrantsPrefix(const std::optional<EntryGrants>& grants, base::Encoder& out);
+// `version` has just been read. Returns the version that follows the prefix, if there is one, or 0 if it is damaged.
+std::uint8_t ReadGrantsPrefix(std::uint8_t version, base::Decoder& in, std::optional<EntryGrants>& grants);
+
+template <class Entry>
 std::uint8_t VersionOf(const Entry& entry) {
   bool is_amended = false;
   if constexpr (TakesNamesAway<Entry>) is_amended = entry.drops_bare_parents;
@@ -543,6 +563,7 @@ template <class Entry>
 std::string EncodeEntry(const Entry& entry) {
   std::string text;
   base::Encoder out(text);
+  if constexpr (MayChangeGrants<Entry>) WriteGrantsPrefix(entry.grants, out);
   if constexpr (MayKeepDeleted<Entry>) {
     if (entry.keep.has_value()) {
       out.U8(kEntryVersionWithKeep);
@@ -562,6 +583,7 @@ template <class Entry>
 bool DecodeEntry(std::string_view text, Entry& entry) {
   base::Decoder in(text);
   std::uint8_t version = in.U8();
+  if constexpr (MayChangeGrants<Entry>) version = ReadGrantsPrefix(version, in, entry.grants);
   if constexpr (MayKeepDeleted<Entry>) {
     entry.keep.reset();
     if (version == kEntryVersionWithKeep) version = entry.keep.emplace().Read(in) ? in.U8() : 0;

@@ -7,6 +7,18 @@
 #include "store/sharing/revocation.h"
 
 namespace store {
+namespace {
+
+// Those of kAnyone come first, because Set() keeps an exception only after the grant that it overrides.
+std::vector<Grant> OwnGrantsOf(const AccessList& list, std::uint32_t uid_validity) {
+  std::vector<Grant> own;
+  for (const Grant& grant : list.grants) {
+    if (grant.uid_validity == uid_validity) own.insert(grant.user == kAnyone ? own.begin() : own.end(), grant);
+  }
+  return own;
+}
+
+}  // namespace
 
 // A grant to "@domain" on all mailboxes stands for that of each user there who has none.
 Rights AccessList::RightsOf(std::string_view user, std::uint32_t uid_validity) const {
@@ -30,6 +42,10 @@ Rights AccessList::RightsOfColleague(std::string_view user, std::uint32_t uid_va
 
 bool AccessList::HasGrantToAnyone() const {
   return std::ranges::any_of(grants, [](const Grant& grant) { return grant.user == kAnyone && grant.rights != 0; });
+}
+
+bool AccessList::HasOwnGrants(std::uint32_t uid_validity) const {
+  return std::ranges::find(grants, uid_validity, &Grant::uid_validity) != grants.end();
 }
 
 bool AccessList::IsExceptionToAnyone(const Grant& grant) const {
@@ -69,11 +85,20 @@ base::Result<> AccessList::Set(const Grant& grant) {
 }
 
 base::Result<> AccessList::Inherit(std::uint32_t parent, std::uint32_t child) {
-  std::vector<Grant> before = grants;
-  // Set() keeps an exception only after the grant that it overrides.
-  std::ranges::partition(before, [](const Grant& grant) { return grant.user == kAnyone; });
-  for (const Grant& grant : before) {
-    if (grant.uid_validity == parent) RETURN_IF_ERROR(Set({grant.user, child, grant.rights}));
+  for (const Grant& grant : OwnGrantsOf(*this, parent)) RETURN_IF_ERROR(Set({grant.user, child, grant.rights}));
+  return {};
+}
+
+base::Result<> AccessList::HideLike(std::uint32_t parent, std::uint32_t child) {
+  const std::vector<Grant> decided = OwnGrantsOf(*this, child);
+  for (const Grant& grant : OwnGrantsOf(*this, parent)) {
+    const auto covers_user = [&grant](const Grant& own) {
+      return own.user == grant.user || (own.user == kAnyone && own.rights != 0);
+    };
+    if (HasAll(grant.rights, right::kRead) || std::ranges::any_of(decided, covers_user)) continue;
+    const Rights so_far = RightsOf(grant.user, child);
+    if (grant.rights == 0 || !HasAll(grant.rights, so_far))
+      RETURN_IF_ERROR(Set({grant.user, child, so_far & grant.rights}));
   }
   return {};
 }
@@ -87,6 +112,34 @@ base::Result<> AccessList::KeepRestrictions(std::uint32_t uid_validity) {
     }
   }
   return {};
+}
+
+base::Result<> AccessList::ApplyKeptRestrictions(std::uint32_t uid_validity) {
+  for (const Grant& kept : OwnGrantsOf(*this, kDeletedMailboxes))
+    RETURN_IF_ERROR(Set({kept.user, uid_validity, RightsOf(kept.user, uid_validity) & kept.rights}));
+  return {};
+}
+
+base::Result<> AccessList::DropAddedRights(std::uint32_t uid_validity) {
+  for (const Grant& grant : OwnGrantsOf(*this, uid_validity)) {
+    const Rights on_all = RightsOf(grant.user, kAllMailboxes);
+    if (grant.rights != 0 && HasAll(grant.rights, on_all)) {
+      std::erase(grants, grant);
+    } else {
+      RETURN_IF_ERROR(Set({grant.user, uid_validity, grant.rights & on_all}));
+    }
+  }
+  return {};
+}
+
+void AccessList::Renumber(std::uint32_t from, std::uint32_t to) {
+  const std::vector<Grant> moved = OwnGrantsOf(*this, from);
+  std::erase_if(grants, [&](const Grant& grant) {
+    return grant.uid_validity == to && std::ranges::count(moved, grant.user, &Grant::user) > 0;
+  });
+  for (Grant& grant : grants) {
+    if (grant.uid_validity == from) grant.uid_validity = to;
+  }
 }
 
 }  // namespace store

@@ -18,7 +18,7 @@ namespace store {
 // A mailbox is named by its UIDVALIDITY, which a rename and a restore from a backup keep. This one stands for all.
 inline constexpr std::uint32_t kAllMailboxes = 0;
 // This one stands for the deleted mailboxes on which a user had fewer rights than on all. A mailbox that an undelete or
-// a restore brings back inherits from it, so that it shows nothing that was hidden.
+// a restore brings back gets no more, so that it shows nothing that was hidden.
 inline constexpr std::uint32_t kDeletedMailboxes = UINT32_MAX;
 
 // In the place of a user: every account in the domain that the owner has at the moment (RFC 4314 §2).
@@ -37,6 +37,9 @@ struct Grant {
 
 // An account record. A user's grant for one mailbox takes the place of that user's grant for all mailboxes. The owner
 // has all rights, and needs no grant.
+//
+// Log entries are applied with Set(), Inherit(), HideLike() and Renumber(), so a change of what those do needs a new
+// entry version.
 struct AccessList {
   static constexpr std::string_view kName = kAccessListName;
   static constexpr std::uint8_t kRecordVersion = 1;
@@ -50,6 +53,7 @@ struct AccessList {
   // For a user in the owner's domain. Those of kAnyone are added, unless the user's grant for the mailbox is empty.
   Rights RightsOfColleague(std::string_view user, std::uint32_t uid_validity) const;
   bool HasGrantToAnyone() const;
+  bool HasOwnGrants(std::uint32_t uid_validity) const;
   // Whether it keeps a user out of a mailbox that is open to kAnyone.
   bool IsExceptionToAnyone(const Grant& grant) const;
   // Everybody who has a right on the mailbox, by address.
@@ -57,12 +61,21 @@ struct AccessList {
 
   // Removes the user's grants, but not the exceptions to kAnyone: the user would gain rights.
   void Revoke(std::string_view user);
-  // Errors of all three: kLimit.
+  // Errors of these: kLimit.
   base::Result<> Set(const Grant& grant);
   // A new mailbox gets the grants that its parent has of its own (RFC 4314 §4).
   base::Result<> Inherit(std::uint32_t parent, std::uint32_t child);
+  // Hides `child` from those whom a grant on `parent` keeps from reading that, unless `child` has a grant of its own
+  // for them. Nobody gains a right.
+  base::Result<> HideLike(std::uint32_t parent, std::uint32_t child);
   // Before the mailbox is deleted: see kDeletedMailboxes.
   base::Result<> KeepRestrictions(std::uint32_t uid_validity);
+  // Leaves nobody more rights on the mailbox than on kDeletedMailboxes.
+  base::Result<> ApplyKeptRestrictions(std::uint32_t uid_validity);
+  // Leaves nobody more rights on the mailbox than on all mailboxes.
+  base::Result<> DropAddedRights(std::uint32_t uid_validity);
+  // The grants follow a mailbox that gets another UIDVALIDITY.
+  void Renumber(std::uint32_t from, std::uint32_t to);
 
   friend bool operator==(const AccessList&, const AccessList&) = default;
   friend auto Fields(base::Of<AccessList> auto& v) { return std::tie(v.is_team, v.grants); }

@@ -19,7 +19,8 @@ SharedMail::Answer<> SharedMail::Change(AccountId account, std::string user, Mai
     co_return base::Error(base::Errc::kDenied, "only its owner can change the special use of a mailbox");
   if (change.action == Action::kCreate) {
     CO_RETURN_IF_ERROR(CheckIsNotReserved(change.name));
-    co_return co_await CreateBy(ProposeChange(account, change), account, std::move(user), change.name);
+    CO_RETURN_IF_ERROR(co_await RequireToCreate(account, std::move(user), change.name));
+    co_return co_await ProposeChange(account, std::move(change));
   }
   if (change.action != Action::kUpdate) {
     // The refusal would tell whether the mailbox has mail.
@@ -33,8 +34,9 @@ SharedMail::Answer<> SharedMail::Change(AccountId account, std::string user, Mai
   }
   ASSIGN_OR_CO_RETURN(change.new_name, CanonicalMailboxName(change.new_name, name_bytes_max));
   CO_RETURN_IF_ERROR(co_await CheckRenameIsNotReserved(store_, account, change.name, change.new_name));
-  if (user.empty()) co_return co_await ProposeChange(account, std::move(change));
-  co_return co_await RenameBy(ProposeChange(account, change), account, std::move(user), change.name, change.new_name);
+  if (!user.empty())
+    CO_RETURN_IF_ERROR(co_await RequireToRename(account, std::move(user), change.name, change.new_name));
+  co_return co_await ProposeChange(account, std::move(change));
 }
 
 SharedMail::Answer<> SharedMail::RequireOnName(AccountId account, std::string user, std::string name, Rights needed) {
@@ -67,6 +69,9 @@ SharedMail::Answer<> SharedMail::ProposeChange(AccountId account, MailboxChange 
   if (entry.destroys()) {
     entry.keep = engine_->KeepOfNow(PartitionOf(account));
     if (!entry.keep.has_value()) entry.keep = co_await engine_->KeepIfHeld(account);
+  } else {
+    const std::string& new_name = change.action == Action::kCreate ? change.name : change.new_name;
+    ASSIGN_OR_CO_RETURN(entry.grants, co_await engine_->GrantsForName(account, new_name));
   }
   CO_RETURN_IF_ERROR(co_await engine_->Propose(PartitionOf(account), EntryType::kChangeMailbox, entry));
   co_return base::Result<>();

@@ -84,7 +84,7 @@ class SharedMail {
   Answer<SharedMailboxes> List(AccountId account, std::string user);
   Answer<SharedMailbox> Find(AccountId account, std::string user, std::string name, MailboxDetail detail);
   Answer<> Rename(AccountId account, std::string user, std::string from, std::string to);
-  // These four also serve the owner, and keep the access list in step with the mailboxes.
+  // These four also serve the owner.
   Answer<> Create(AccountId account, std::string user, std::string name);
   Answer<> Delete(AccountId account, std::string user, std::string name);
   Answer<std::vector<Grant>> ListGrants(AccountId account, std::string user, std::string name);
@@ -131,15 +131,13 @@ class SharedMail {
   // Returns all rights that the user has.
   Answer<Rights> Require(MailboxId mailbox, std::string user, Rights needed);
   Answer<> RequireOnName(AccountId account, std::string user, std::string name, Rights needed);
-  // These three check the rights, run `act`, and keep the access list in step.
-  Answer<> CreateBy(Answer<> act, AccountId account, std::string user, std::string name);
+  Answer<> RequireToCreate(AccountId account, std::string user, std::string name);
+  Answer<> RequireToRename(AccountId account, std::string user, std::string from, std::string to);
+  // Checks the rights, runs `act`, and keeps the access list in step.
   Answer<> DeleteBy(Answer<> act, AccountId account, std::string user, std::string name);
-  Answer<> RenameBy(Answer<> act, AccountId account, std::string user, std::string from, std::string to);
   Answer<> ProposeChange(AccountId account, MailboxChange change);
   Answer<UserAccess> ReadAccess(AccountId account, std::string user);
   Answer<> EditAccessList(AccountId account, AccessListEdit edit);
-  // For the mailboxes at and above `name` that are not among those `before`.
-  Answer<> InheritGrants(AccountId account, std::string name, std::vector<Mailbox> before);
   Answer<> CountUnseen(std::string user, MailboxListing* listing);
 
   MailStore* store_;

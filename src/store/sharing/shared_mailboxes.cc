@@ -198,31 +198,16 @@ SharedMail::Answer<> SharedMail::CountUnseen(std::string user, MailboxListing* l
 }
 
 SharedMail::Answer<> SharedMail::Create(AccountId account, std::string user, std::string name) {
-  Answer<> act = store_->CreateMailbox(account, name);
-  return CreateBy(std::move(act), account, std::move(user), std::move(name));
+  CO_RETURN_IF_ERROR(co_await RequireToCreate(account, std::move(user), name));
+  co_return co_await store_->CreateMailbox(account, std::move(name));
 }
 
-SharedMail::Answer<> SharedMail::CreateBy(Answer<> act, AccountId account, std::string user, std::string name) {
-  ASSIGN_OR_CO_RETURN(const UserAccess access, co_await ReadAccess(account, user));
-  if (user.empty() && access.list.grants.empty()) co_return co_await std::move(act);
+SharedMail::Answer<> SharedMail::RequireToCreate(AccountId account, std::string user, std::string name) {
+  if (user.empty()) co_return base::Result<>();
+  ASSIGN_OR_CO_RETURN(const UserAccess access, co_await ReadAccess(account, std::move(user)));
   ASSIGN_OR_CO_RETURN(name, CanonicalMailboxName(name, engine_->options().mailbox_name_bytes_max));
-  ASSIGN_OR_CO_RETURN(std::vector<Mailbox> before, co_await FindLineage(store_, account, name));
-  CO_RETURN_IF_ERROR(CheckMayCreate(access, ParentOf(before, name)));
-  CO_RETURN_IF_ERROR(co_await std::move(act));
-  co_return co_await InheritGrants(account, std::move(name), std::move(before));
-}
-
-SharedMail::Answer<> SharedMail::InheritGrants(AccountId account, std::string name, std::vector<Mailbox> before) {
-  const std::uint32_t parent = ParentOf(before, name);
-  if (parent == kAllMailboxes) co_return base::Result<>();
-  ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> after, co_await FindLineage(store_, account, name));
-  co_return co_await EditAccessList(account, [&](AccessList& edited) -> base::Result<> {
-    for (const Mailbox& mailbox : after) {
-      const bool is_made = std::ranges::find(before, mailbox.id, &Mailbox::id) == before.end();
-      if (is_made) RETURN_IF_ERROR(edited.Inherit(parent, mailbox.uid_validity));
-    }
-    return {};
-  });
+  ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> lineage, co_await FindLineage(store_, account, name));
+  co_return CheckMayCreate(access, ParentOf(lineage, name));
 }
 
 SharedMail::Answer<> SharedMail::Delete(AccountId account, std::string user, std::string name) {
@@ -253,12 +238,12 @@ SharedMail::Answer<> SharedMail::DeleteBy(Answer<> act, AccountId account, std::
 }
 
 SharedMail::Answer<> SharedMail::Rename(AccountId account, std::string user, std::string from, std::string to) {
-  Answer<> act = store_->RenameMailbox(account, from, to);
-  return RenameBy(std::move(act), account, std::move(user), std::move(from), std::move(to));
+  CO_RETURN_IF_ERROR(co_await RequireToRename(account, std::move(user), from, to));
+  co_return co_await store_->RenameMailbox(account, std::move(from), std::move(to));
 }
 
-SharedMail::Answer<> SharedMail::RenameBy(Answer<> act, AccountId account, std::string user, std::string from,
-                                          std::string to) {
+SharedMail::Answer<> SharedMail::RequireToRename(AccountId account, std::string user, std::string from,
+                                                 std::string to) {
   ASSIGN_OR_CO_RETURN(from, CanonicalMailboxName(from, engine_->options().mailbox_name_bytes_max));
   ASSIGN_OR_CO_RETURN(to, CanonicalMailboxName(to, engine_->options().mailbox_name_bytes_max));
   ASSIGN_OR_CO_RETURN(const UserAccess access, co_await ReadAccess(account, std::move(user)));
@@ -278,8 +263,7 @@ SharedMail::Answer<> SharedMail::RenameBy(Answer<> act, AccountId account, std::
   // To rename the INBOX would move all its mail.
   if (takes_others_along || from == kInbox)
     co_return base::Error(base::Errc::kDenied, "only its owner can rename this mailbox");
-  CO_RETURN_IF_ERROR(co_await std::move(act));
-  co_return co_await InheritGrants(account, std::move(to), mailboxes);
+  co_return base::Result<>();
 }
 
 SharedMail::Answer<std::vector<Grant>> SharedMail::ListGrants(AccountId account, std::string user, std::string name) {
