@@ -9,6 +9,7 @@
 #include "accounts/audit_log.h"
 #include "accounts/login/app_passwords.h"
 #include "accounts/login/login_state.h"
+#include "accounts/notices.h"
 #include "accounts/policy.h"
 #include "accounts/profile.h"
 #include "accounts/tenure.h"
@@ -16,6 +17,7 @@
 #include "base/checked_clock.h"
 #include "base/crc32c.h"
 #include "gateway/account_records_testing.h"
+#include "gateway/sharing.h"
 #include "record_migrations/steps.h"
 #include "sieve/account/account_scripts.h"
 #include "store/log/entries.h"
@@ -169,6 +171,35 @@ TEST_F(Migrations, AFolderWithAReservedNameGetsANumberIfItsPersonalNameIsTaken) 
   const std::vector<store::Mailbox> own = node_.Do(mail_.ListMailboxes(id_));
   const auto renamed = std::ranges::find(own, "Shared_team@example.test (2)/Bills", &store::Mailbox::name);
   EXPECT_TRUE(renamed != own.end() && renamed->exists && renamed->subscribed);
+}
+
+TEST_F(Migrations, FoldersBelowAHiddenOneAreClosedUnlessGrantedAndTheOwnerIsToldOnce) {
+  accounts::Notices notices(
+      {.executor = node_.executor(), .site = &site_, .mail = &mail_, .clock = &clock_, .sender = [] {
+         return accounts::Notices::Sender{"postmaster@example.test", "mx.example.test"};
+       }});
+  site_.notices = &notices;
+  for (const char* const name : {"Private/Doctor/Results", "Private/Granted/Below", "Private-Open"})
+    node_.Do(mail_.CreateMailbox(id_, name));
+  const auto number_of = [this](const char* name) { return node_.Do(mail_.FindMailbox(id_, name)).uid_validity; };
+  const std::string bob = "bob@example.test";
+  const store::Rights reads = store::right::kLookup | store::right::kRead;
+  const store::AccessList old{.grants = {{bob, store::kAllMailboxes, reads},
+                                         {bob, number_of("Private"), 0},
+                                         {bob, number_of("Private/Granted"), reads}}};
+  node_.Do(mail_.ChangeValues(id_, {accounts::PutRow("", old)}));
+  node_.Do(MigrateSite(&site_));
+  node_.Do(MigrateAccount(&site_, id_));
+  const store::AccessList list = node_.Do(gateway::ReadAccessList(&mail_, id_));
+  for (const char* const name : {"Private/Doctor", "Private/Doctor/Results"})
+    EXPECT_EQ(list.RightsOf(bob, number_of(name)), 0U) << name;
+  for (const char* const name : {"Private/Granted", "Private/Granted/Below", "Private-Open"})
+    EXPECT_EQ(list.RightsOf(bob, number_of(name)), reads) << name;
+  const store::Mailbox inbox = node_.Do(mail_.FindMailbox(id_, "INBOX"));
+  ASSERT_EQ(inbox.messages, 1U);
+  const std::string text = node_.Do(mail_.ReadMessage(inbox.id, 1, 0, 10'000));
+  EXPECT_TRUE(text.contains("\r\n\r\n  Private/Doctor\r\n  Private/Doctor/Results\r\n\r\n")) << text;
+  node_.Run(notices.Stop());
 }
 
 TEST_F(Migrations, ALockIsAProvidersOnlyIfNobodyElseHasTouchedTheAccountSince) {

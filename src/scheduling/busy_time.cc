@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scheduling/roster.h"
+#include "vobject/itip/meeting.h"
 
 namespace scheduling {
 
@@ -21,10 +22,27 @@ Task<Result<bool>> HasDeclined(Roster* roster, store::AccountId account, const v
   co_return std::ranges::any_of(addresses, [&](const std::string& one) { return roster->IdOfOwner(one) == account; });
 }
 
+Task<Result<bool>> IsMovedByItsUser(const World* world, collections::IndexPtr calendar, const MovedMeeting* moved) {
+  collections::ObjectPtr object = moved->uid.empty() ? nullptr : calendar->FindByUid(moved->uid);
+  if (object == nullptr) co_return false;
+  if (calendar->account() == moved->user) co_return true;
+  const auto contents = co_await world->collections->Read(std::move(calendar), std::vector(1, std::move(object)));
+  if (!contents && contents.error().code() == base::Errc::kCorrupt) co_return false;
+  CO_RETURN_IF_ERROR(contents);
+  const vobject::Component root = vobject::Parse(contents->front().bytes).value_or(vobject::Component());
+  const auto event = std::ranges::find_if(root.components, [](const auto& one) { return one.Find("ORGANIZER"); });
+  if (event == root.components.end()) co_return false;
+  const std::string organizer = vobject::itip::AddressOf(event->Find("ORGANIZER"));
+  Roster roster(world);
+  CO_RETURN_IF_ERROR(co_await roster.Add({organizer}));
+  co_return roster.IdOfOwner(organizer) == moved->user;
+}
+
 Task<Result<std::vector<BusyPeriod>>> FindBusyTimeIn(const World* world, collections::IndexPtr calendar,
-                                                     vobject::Query* query, std::string masked_uid) {
+                                                     vobject::Query* query, const MovedMeeting* moved) {
+  ASSIGN_OR_CO_RETURN(const bool is_moved, co_await IsMovedByItsUser(world, calendar, moved));
   const auto is_near = [&](const collections::Object& one) {
-    return one.summary.schedule.span().Overlaps(query->range) && one.summary.uid != masked_uid;
+    return one.summary.schedule.span().Overlaps(query->range) && !(is_moved && one.summary.uid == moved->uid);
   };
   Roster roster(world);
   std::vector<BusyPeriod> periods;
@@ -48,14 +66,14 @@ Task<Result<std::vector<BusyPeriod>>> FindBusyTimeIn(const World* world, collect
 }  // namespace
 
 Task<Result<std::vector<BusyPeriod>>> FindBusyTime(const World* world, std::vector<collections::Collection> calendars,
-                                                   vobject::Query* query, std::string masked_uid) {
+                                                   vobject::Query* query, MovedMeeting moved) {
   std::vector<BusyPeriod> all;
   for (collections::Collection& calendar : calendars) {
     if (calendar.properties.is_transparent) continue;
     query->floating = vobject::ParseZone(calendar.properties.time_zone).value_or(vobject::Zone());
     ASSIGN_OR_CO_RETURN(collections::IndexPtr index, co_await world->collections->Open(std::move(calendar)));
     ASSIGN_OR_CO_RETURN(const std::vector<BusyPeriod> periods,
-                        co_await FindBusyTimeIn(world, std::move(index), query, masked_uid));
+                        co_await FindBusyTimeIn(world, std::move(index), query, &moved));
     all.insert(all.end(), periods.begin(), periods.end());
   }
   co_return all;

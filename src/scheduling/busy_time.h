@@ -1,4 +1,4 @@
-// When an account is busy (RFC 4791 §7.10, RFC 6638 §5). The answers come from the indexes, and no object is read.
+// When an account is busy (RFC 4791 §7.10, RFC 6638 §5). The answers come from the indexes.
 //
 // It checks no rights. An instance that the calendar's owner has declined leaves its time free.
 // Thread: any. Errors: those of Collections, and kLimit (the query has used up its steps).
@@ -12,10 +12,17 @@
 
 namespace scheduling {
 
-// Covers those that are not transparent, each in its own time zone. An object with `masked_uid` does not count.
+// A meeting that `user` is about to move.
+struct MovedMeeting {
+  std::string uid{};  // Empty: there is none.
+  store::AccountId user{};
+};
+
+// Covers those that are not transparent, each in its own time zone. The moved meeting does not count if its user
+// organizes it or owns the calendar. Anybody else could otherwise find out who attends a meeting.
 async::Task<base::Result<std::vector<vobject::BusyPeriod>>> FindBusyTime(const World* world,
                                                                          std::vector<collections::Collection> calendars,
                                                                          vobject::Query* query,
-                                                                         std::string masked_uid = {});
+                                                                         MovedMeeting moved = {});
 
 }  // namespace scheduling

@@ -47,7 +47,8 @@ Task<base::Result<BusyPeriods>> FindBusyTimeOf(const Call* call, std::string add
   ASSIGN_OR_CO_RETURN(
       std::vector<collections::Collection> calendars,
       co_await call->access.ListBusyCalendars(std::move(account), call->services->colleagues_see_each_other()));
-  co_return co_await scheduling::FindBusyTime(world, std::move(calendars), query, std::move(masked_uid));
+  co_return co_await scheduling::FindBusyTime(world, std::move(calendars), query,
+                                              {std::move(masked_uid), call->user().account});
 }
 
 // RFC 5546 §3.6.

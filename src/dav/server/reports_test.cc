@@ -35,10 +35,11 @@ class DavReports : public ServerFixture {
     *token = ParseDocument(response.body).value()["sync-token"].text;
     return ListedIn(response);
   }
-  std::string AskFreeBusy(std::string_view attendee) {
+  std::string AskFreeBusy(std::string_view attendee, std::string_view masked_uid = "none") {
     const std::string request = TestCalendar(fmt::format(
-        "METHOD:REQUEST|BEGIN:VFREEBUSY|UID:1|DTSTART:20270104T000000Z|DTEND:20270105T000000Z|ATTENDEE:MAILTO:{}|END:VFREEBUSY",
-        attendee));
+        "METHOD:REQUEST|BEGIN:VFREEBUSY|UID:1|DTSTART:20270104T000000Z|DTEND:20270105T000000Z|ATTENDEE:MAILTO:{}|"
+        "X-CALENDARSERVER-MASK-UID:{}|END:VFREEBUSY",
+        attendee, masked_uid));
     return Send("POST", "/dav/calendars/me/outbox/", request).body;
   }
   void PutLargeCards(std::size_t bytes) {
@@ -236,6 +237,19 @@ TEST_F(DavReports, FreeBusyNeedsARight) {
   ShareWithBob(collections::Level::kFreeBusy);
   EXPECT_THAT(AskFreeBusy("ann@example.test"), HasSubstr(busy));
   EXPECT_EQ(BriefOf(Send("POST", "/dav/calendars/me/outbox/", TestEvent("a"))), "403 C:valid-scheduling-message");
+}
+
+TEST_F(DavReports, FreeBusyLeavesOutAMovedMeetingOnlyForItsOrganizerAndTheOwner) {
+  const std::string busy = "20270104T090000Z/20270104T100000Z";
+  const std::string people =
+      "ORGANIZER;SCHEDULE-AGENT=CLIENT:mailto:bob@example.test\r\nATTENDEE:mailto:ann@example.test\r\n";
+  ASSERT_EQ(Send("PUT", calendar_ + "a", TestEvent("a", "Interview", people)).status, 201u);
+  EXPECT_THAT(AskFreeBusy("ann@example.test", "a"), testing::Not(HasSubstr(busy)));
+  user_ = {"bob@example.test", bob_};
+  EXPECT_THAT(AskFreeBusy("ann@example.test", "a"), testing::Not(HasSubstr(busy)));
+  EXPECT_THAT(AskFreeBusy("ann@example.test", "another"), HasSubstr(busy));
+  user_ = {"cyd@example.test", node_.AddAccount("cyd@example.test").id};
+  EXPECT_THAT(AskFreeBusy("ann@example.test", "a"), HasSubstr(busy));
 }
 
 }  // namespace

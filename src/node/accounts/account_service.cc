@@ -33,6 +33,7 @@
 #include "async/hop.h"
 #include "base/log.h"
 #include "campaign/withdrawal.h"
+#include "cluster/map/user_map.h"
 #include "console/second_factor.h"
 #include "gateway/account_records.h"
 #include "gateway/calls.h"

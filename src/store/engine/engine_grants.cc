@@ -22,7 +22,7 @@ base::Result<bool> QueryIsBelowOwnGrants(const ReadView& view, AccountId account
   ASSIGN_OR_RETURN(const UserAccess owner, QueryAccess(view, account, {}));
   if (owner.list.grants.empty()) return false;
   for (const std::string_view parent : ParentNames(name)) {
-    const base::Result<Mailbox> found = QueryMailboxByName(view, account, parent);
+    const base::Result<Mailbox> found = QueryMailboxByName(view, account, std::string(parent));
     if (!found.has_value() && found.error().code() != base::Errc::kNotFound) return base::Error(found.error());
     if (found.has_value() && found->exists && owner.list.HasOwnGrants(found->uid_validity)) return true;
   }

@@ -186,6 +186,18 @@ TEST(Entries, OfFilingSharingAndUndeleteAreReadBackAsWritten) {
   ExpectRoundTrip("forget", ForgetEntry{.items = {{1, {2, 3}}, {5, {1}}}});
 }
 
+TEST(Entries, ThatChangeGrantsAreReadBackAsWrittenAndOnlyThoseHaveTheNewVersion) {
+  const EntryGrants grants{.batch_id = 7, .created_us = 8};
+  CreateMailboxEntry create{.account = 1, .name = "a/b", .names_max = 9, .use = SpecialUse::kTrash, .grants = grants};
+  ExpectRoundTrip("create", create);
+  ExpectRoundTrip("rename", RenameMailboxEntry{.account = 1, .from = "a", .to = "b/a", .grants = grants});
+  ExpectRoundTrip("change", ChangeMailboxEntry{.account = 1, .name = "a", .new_name = "b/a", .grants = grants});
+  ExpectRoundTrip("set UIDs", SetUidsEntry{.mailbox = 3, .uid_validity = 4, .grants = grants});
+  EXPECT_EQ(EncodeEntry(create)[0], kEntryVersionWithGrants);
+  create.grants.reset();
+  EXPECT_EQ(EncodeEntry(create)[0], kEntryVersionWithUse);
+}
+
 TEST(Entries, NameNoDeletedMessageTwice) {
   RestoreEntry restore{.mailbox = 3, .numbers = {9, 2, 9}};
   EXPECT_FALSE(DecodeEntry(EncodeEntry(restore), restore));
