@@ -123,6 +123,7 @@ posthorn_e2e(autoconfig clients/autoconfig_test.py MODULES discovery node/public
 posthorn_e2e(imap_clients clients/imap_clients_test.py MODULES imap mailboxes)
 posthorn_e2e(imap_extensions clients/imap_extensions_test.py MODULES imap mailboxes)
 posthorn_e2e(login clients/login_test.py MODULES auth accounts/login)
+posthorn_e2e(hidden_folders clients/hidden_folders_test.py MODULES store/sharing mailboxes retention accounts/rights imap/server jmap/query)
 posthorn_e2e(mail_rules clients/mail_rules_test.py MODULES mailboxes imap/server pop3 jmap/email sieve/account)
 posthorn_e2e(nodemailer clients/nodemailer_test.py MODULES smtp/server smtp/submission imap/server smtp/proto)
 posthorn_e2e(notify clients/notify_test.py MODULES imap/server mailboxes)

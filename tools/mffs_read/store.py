@@ -4,8 +4,9 @@ import collections
 import dataclasses
 import itertools
 import struct
+from collections.abc import Callable
 
-from mffs_read import calendars, deleted
+from mffs_read import calendars, deleted, grants
 from mffs_read.queue import read_aliases
 from mffs_read.replog import Body, Entry, read_body_reference
 from mffs_read.wire import Cursor, Damaged
@@ -44,9 +45,10 @@ BATCH_CHANGES_MAX = 1000
 BATCHES_REMEMBERED = 32
 PURGED_AT_ONCE = 1000
 WITH_KEEP = 9       # The version of an entry that keeps what it removes.
-NEWEST_VERSIONS = {CREATE_MAILBOX: 4, DELIVER_DIRECT: 7, COPY: WITH_KEEP, DELETE_MAILBOX: WITH_KEEP, EXPUNGE: WITH_KEEP, RENAME_MAILBOX: 3,
-                   DELIVER: 6, APPEND: 2, CREDENTIALS: 8, FILE: 2, STAGE: 2, RESTORE: 2, EXPUNGE_COPIES: WITH_KEEP, CHANGE_MAILBOX: WITH_KEEP,
-                   CHANGE_COLLECTIONS: 2}
+WITH_GRANTS = 10    # The version of an entry that also changes the access list.
+NEWEST_VERSIONS = {CREATE_MAILBOX: WITH_GRANTS, DELIVER_DIRECT: 7, COPY: WITH_KEEP, DELETE_MAILBOX: WITH_KEEP, EXPUNGE: WITH_KEEP,
+                   DELIVER: 6, APPEND: 2, CREDENTIALS: 8, FILE: 2, STAGE: 2, RESTORE: 2, EXPUNGE_COPIES: WITH_KEEP,
+                   RENAME_MAILBOX: WITH_GRANTS, SET_UIDS: WITH_GRANTS, CHANGE_MAILBOX: WITH_GRANTS, CHANGE_COLLECTIONS: 2}
 
 
 @dataclasses.dataclass
@@ -280,6 +282,7 @@ class StoreState:
         # Deleted mailboxes whose messages are kept: the account, and the mailbox unless a snapshot has left it in `mailboxes`.
         self._purging: dict[int, tuple[int, Mailbox | None]] = {}
         self._keeps_as: int | None = None       # The kind that the entry at work keeps expunged messages as.
+        self._grants_batch: tuple[int, int] | None = None       # The id and the time, if the entry at work changes grants.
         self._pieces = {}           # (put, number) -> bytes, of a snapshot.
         self._version = 1           # Of the entry at work.
         self._messages, self._bodies = [], {}
@@ -409,12 +412,48 @@ class StoreState:
         if handler is None:
             raise Damaged(f"{cursor.what} has type {entry.type}, which a newer program wrote")
         self._version = cursor.version(1, NEWEST_VERSIONS.get(entry.type, 1))
-        self._keeps_as = None
+        self._keeps_as = self._grants_batch = None
+        if self._version == WITH_GRANTS:
+            self._grants_batch = cursor.u64(), cursor.u64()
+            self._version = cursor.version(1, WITH_KEEP)
         if self._version == WITH_KEEP:
             cursor.i64()
             self._keeps_as = deleted.EXPIRED if cursor.u8() else deleted.EXPUNGED
             self._version = cursor.version(1, 3)
         handler(self, cursor, entry)
+
+    # Grants
+
+    def _edit_grants(self, owner: Account, edit: Callable[[grants.AccessList], None]) -> bool:
+        """Returns False if the list has no room, and the entry is refused."""
+        if self._grants_batch is None or grants.NAME not in owner.values:
+            return True
+        before = owner.values[grants.NAME][1]
+        access = grants.AccessList(before)
+        edit(access)
+        after = access.encode()
+        if after is not None and after != before:
+            batch, created = self._grants_batch
+            revision = max(owner.batches[-1][1] + 1, created)
+            owner.values[grants.NAME] = revision, after
+            owner.values_usage, owner.batches = usage_of(owner.values), [*owner.batches, (batch, revision)][-BATCHES_REMEMBERED:]
+        return after is not None
+
+    def _inherit_grants(self, owner: Account, name: str, source: str = "") -> bool:
+        """For a name that is about to be created, or with a `source` to be moved there. Returns as _edit_grants()."""
+        def uid_validities(names: list[str]) -> dict[str, int]:
+            return {one: self.mailboxes[owner.names[one].mailbox].uid_validity for one in names if one in owner.names and owner.names[one].mailbox}
+
+        def edit(access: grants.AccessList) -> None:
+            nearest, parent = above.popitem()
+            for step in range(sum(not owner.in_tree(one) for one in parents_of(name)) + (not source)):
+                access.inherit(parent, owner.uid_validity_next + step)
+            if source and not source.startswith(nearest + "/"):
+                for moved in uid_validities(sorted([source, *owner.below(source)])).values():
+                    access.hide_like(parent, moved)
+
+        above = uid_validities(parents_of(name)) if self._grants_batch else {}
+        return not above or self._edit_grants(owner, edit)
 
     # Quotas
 
@@ -655,6 +694,8 @@ class StoreState:
         owner = self.accounts.get(account)
         if owner is None or (name in owner.names and owner.names[name].mailbox) or not owner.has_room_for(name, names_max):
             return
+        if not self._inherit_grants(owner, name):
+            return
         use = cursor.u8() if self._version >= 4 else 0
         is_taken = any(other.use == use for other in owner.names.values())
         self._add_parents(account, name)
@@ -705,6 +746,8 @@ class StoreState:
         longest = max((len((target + name[len(source):]).encode("utf-8", "surrogateescape")) for name in below), default=0)
         if target.startswith(source + "/") or not owner.has_room_for(target, names_max) or longest > name_bytes_max:
             return []
+        if not self._inherit_grants(owner, target, source):
+            return []
         self._add_parents(account, target)
         moved = [source] + [name for name in below if owner.in_tree(name)]
         for name in moved:
@@ -719,7 +762,7 @@ class StoreState:
         if owner is None or (use > 1 and any(other.use == use - 1 and other is not row for other in owner.names.values())):
             return
         if action == CREATES:
-            if row.mailbox or not owner.has_room_for(name, names_max):
+            if row.mailbox or not owner.has_room_for(name, names_max) or not self._inherit_grants(owner, name):
                 return
             self._add_parents(account, name)
             self._add_mailbox(account, name)
@@ -803,9 +846,19 @@ class StoreState:
             return
         if uid_validity not in (0, mailbox.uid_validity):
             owner = self.accounts.get(mailbox.account)
-            if mailbox.uid_next != 1 or owner is None or not self._take_along(owner, uid_validity):
+            if mailbox.uid_next != 1 or owner is None:
+                return
+            former, fresh = mailbox.uid_validity, owner.uid_validity_next
+            if not self._take_along(owner, uid_validity):
                 return
             mailbox.uid_validity = uid_validity
+
+            def renumber(access: grants.AccessList) -> None:
+                if uid_validity < fresh < owner.uid_validity_next:
+                    access.renumber(uid_validity, fresh)
+                access.renumber(former, uid_validity)
+
+            self._edit_grants(owner, renumber)
         mailbox.uid_next = max(mailbox.uid_next, uid_next)
 
     def _take_along(self, owner, uid_validity):

@@ -549,6 +549,25 @@ def write_lists(name):
         write_volume(name, node)
 
 
+def write_grants(name):
+    """Each type of entry that changes the access list, and then a revocation that expects the revision which they have left."""
+    with golden_node() as node:
+        serve_jmap(node)
+        start(node)
+        node.call("mailbox.prepare", address=ALICE, mailbox="Private")
+        node.run("acl", "grant", ALICE, BOB, "--rights", "read")
+        node.run("acl", "revoke", ALICE, BOB, "--folder", "Private")
+        node.call("mailbox.prepare", address=ALICE, mailbox="Private/Imported/2026", uid_validity=4000000000)
+        node.call("mailbox.prepare", address=ALICE, mailbox="Old/Letters")
+        node.call("mailbox.rename", address=ALICE, mailbox="Old", to="Private/Moved/Old")
+        with jmap_client(node) as alice:
+            assert alice.call("Mailbox/set", create={"new": {"name": "Doctor", "parentId": alice.mailboxes()["Private"]}})["created"]
+        node.run("acl", "revoke", ALICE, BOB, "--folder", "Trash")
+        send(node, message("shared"))
+        wait_until(lambda: mails(node, "INBOX"), "the mail")
+        write_volume(name, node)
+
+
 def secrets_of(name):
     with open(os.path.join(GOLDEN, name, "secrets.json")) as file:
         return json.load(file)
@@ -595,7 +614,8 @@ def main():
             start(node)
             write_backup(name, node)
         return
-    writers = {"-accounts": write_accounts, "-dav": write_dav, "-jmap": write_jmap, "-lists": write_lists, "-packed": write_packed}
+    writers = {"-accounts": write_accounts, "-dav": write_dav, "-grants": write_grants, "-jmap": write_jmap,
+               "-lists": write_lists, "-packed": write_packed}
     for ending, write_one in writers.items():
         if name.endswith(ending):
             write_one(name)

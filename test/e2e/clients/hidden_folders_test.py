@@ -1,0 +1,274 @@
+"""Alice shares her mailbox with Bob, and hides some folders. A folder inherits by every way in, and no answer to Bob depends on what is hidden."""
+
+import json
+import os
+import re
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.jmap_client import JmapClient
+from fixtures.posthorn_node import free_port
+from fixtures.raw_imap import RawImap
+from fixtures.run_tests import run_tests
+from fixtures.sieve_node import ALICE, BOB, SieveCase, mail_text
+
+CAROL = "carol@example.test"
+ALICES = f"Other Users/{ALICE}/"
+WRITE = "lrswipkxte"
+MARKER = "zebrafish"
+
+
+class HiddenCase(SieveCase):
+    def setUp(self):
+        self.https_port = free_port()
+        self.start(top=f'public.listen_tls = ["127.0.0.1:{self.https_port}"]')
+        self.alice = self.enterContext(RawImap(self.node.ports["imap"], ALICE, "posthorn"))
+        self.bob = self.enterContext(RawImap(self.node.ports["imap"], BOB, "posthorn"))
+        self.alice.do("CREATE Private")
+        self.node.run("acl", "grant", ALICE, BOB, "--rights", "write")
+        self.node.run("acl", "revoke", ALICE, BOB, "--folder", "Private")
+
+    def jmap(self, account=ALICE):
+        return self.enterContext(JmapClient("127.0.0.1", self.https_port, account))
+
+    def append(self, folder, subject, flags="", client=None, **parts):
+        text = mail_text(subject, **parts)
+        (client or self.alice).do(f'APPEND "{folder}" ({flags}) {{{len(text)}+}}\r\n{text}')
+
+    def rights(self, folder):
+        """Returns the letters by user, without the owner and the obsolete letters."""
+        words = self.alice.do(f'GETACL "{folder}"').decode().replace('"', "").split()[3:]
+        return {user: re.sub("[cd]", "", letters) for user, letters in zip(words[::2], words[1::2]) if user != ALICE}
+
+
+class WaysIn(HiddenCase):
+    """Each way gets a name such as Private/by_imap/Sub, of which only the first level exists."""
+
+    def setUp(self):
+        super().setUp()
+        self.node.run("user", "add", CAROL, "--password-stdin", stdin="posthorn\n")
+        self.alice.do("CREATE Team")
+        self.node.run("acl", "grant", ALICE, CAROL, "--folder", "Team", "--rights", "read")
+
+    def by_imap(self, name):
+        self.alice.do(f"CREATE {name}")
+
+    def by_imap_with_a_special_use(self, name):
+        use = "Archive" if name.startswith("Private") else "Drafts"
+        self.alice.do(f"DELETE {use}")
+        self.alice.do(f"CREATE {name} (USE (\\{use}))")
+
+    def by_renaming_the_inbox(self, name):
+        self.alice.do(f"RENAME INBOX {name}")
+
+    def by_jmap(self, name):
+        client = self.jmap()
+        top, middle, last = name.split("/")
+        records = {"a": {"name": middle, "parentId": client.mailboxes()[top]}, "b": {"name": last, "parentId": "#a"}}
+        self.assertEqual(len(client.call("Mailbox/set", create=records)["created"]), 2)
+
+    def by_sieve(self, name):
+        self.put(f'fileinto :create "{name}";')
+        self.send("filed")
+        self.settle()
+        self.node.run("sieve", "activate", ALICE, "--none")
+
+    def by_subaddress(self, name):
+        self.put('if envelope :detail :matches "to" "*" { fileinto :create "${1}"; }')
+        self.send("detail", to=ALICE.replace("@", f"+{name}@"))
+        self.settle()
+        self.node.run("sieve", "activate", ALICE, "--none")
+
+    def by_undelete(self, name):
+        self.alice.do("CREATE Scrap")
+        self.append("Scrap", name, "\\Deleted")
+        for command in ("SELECT Scrap", "CLOSE"):
+            self.alice.do(command)
+        newest = self.node.call("undelete.list", address=ALICE, folder="Scrap")["items"][0]
+        self.node.run("undelete", "mail", ALICE, str(newest["id"]), "--into", name)
+        self.alice.do("DELETE Scrap")
+
+    def by_import(self, name):
+        """The folder brings a UIDVALIDITY along, which is how the access list names it."""
+        path = "/".join(("maildir", name.replace("/", "-"), "." + name.replace("/", ".")))
+        self.write(f"{path}/cur/1.a.host:2,S", mail_text("imported"))
+        uid_validity = 4_000_000_000 + (1000 if name.startswith("Team") else 0)
+        uidlist = self.write(f"{path}/dovecot-uidlist", f"3 V{uid_validity} N2\n1 :1.a.host\n")
+        maildir = os.path.dirname(os.path.dirname(uidlist))
+        for part in ("cur", "new"):
+            os.mkdir(os.path.join(maildir, part))
+        self.node.run("import", "maildir", ALICE, maildir)
+        self.assertIn(f"UIDVALIDITY {uid_validity}".encode(), self.alice.do(f"STATUS {name} (UIDVALIDITY)"))
+
+    def by_the_control_socket(self, name):
+        self.node.call("mailbox.prepare", address=ALICE, mailbox=name)
+
+    def by_a_handover(self, name):
+        with RawImap(self.node.ports["imap"], CAROL, "posthorn") as carol:
+            self.append("INBOX", name, client=carol)
+        self.node.run("user", "handover", CAROL, ALICE, "--folder", name)
+
+    def test_a_new_folder_and_its_new_parent_have_the_rights_of_the_folder_above(self):
+        self.assertEqual((self.rights("Private"), self.rights("Team")), ({}, {BOB: WRITE, CAROL: "lrs"}))
+        for way in [name for name in dir(self) if name.startswith("by_")]:
+            for top in ("Private", "Team"):
+                with self.subTest(way=way, below=top):
+                    getattr(self, way)(f"{top}/{way}/Sub")
+                    self.assertEqual([self.rights(f"{top}/{way}"), self.rights(f"{top}/{way}/Sub")], [self.rights(top)] * 2)
+
+    def test_a_folder_that_is_moved_below_a_hidden_one_is_hidden(self):
+        client = self.jmap()
+        moves = {"imap": lambda: self.alice.do("RENAME imap Private/imap"),
+                 "jmap": lambda: client.call("Mailbox/set", update={client.mailboxes()["jmap"]: {"parentId": client.mailboxes()["Private"]}}),
+                 "control": lambda: self.node.call("mailbox.rename", address=ALICE, mailbox="control", to="Private/control")}
+        for way, move in moves.items():
+            with self.subTest(way=way):
+                self.alice.do(f"CREATE {way}/Sub")
+                move()
+                self.assertEqual([self.rights(f"Private/{way}"), self.rights(f"Private/{way}/Sub")], [{}, {}])
+
+    def test_a_folder_that_comes_back_is_no_more_open_than_it_was(self):
+        """Carol has rights only on single folders, so nothing remembers that she could not read Team/Secret."""
+        tops = "Team/Secret", "Private/Doctor"
+        for top in tops:
+            self.alice.do(f"CREATE {top}/Sub")
+            for name in (top, f"{top}/Sub"):
+                self.append(name, name)
+        self.node.run("acl", "revoke", ALICE, CAROL, "--folder", "Team/Secret")
+        backup = os.path.join(self.node.folder, "backup")
+        self.node.run("backup", backup)
+        for top, rights in zip(tops, ({BOB: WRITE}, {})):
+            for command in (("undelete", "folder", ALICE, top), ("restore", backup, "--account", ALICE, "--mailbox", top)):
+                with self.subTest(folder=top, way=command[0]):
+                    self.alice.do(f"DELETE {top}/Sub")
+                    self.alice.do(f"DELETE {top}")
+                    self.node.run(*command)
+                    self.assertEqual([self.rights(top), self.rights(f"{top}/Sub")], [rights] * 2)
+
+    def test_a_folder_that_was_created_while_its_reader_was_removed_is_hidden_when_he_is_back(self):
+        self.node.run("user", "remove", "--yes", BOB)
+        self.alice.do("CREATE Private/Meanwhile")
+        self.node.run("user", "undelete", BOB)
+        self.assertEqual((self.rights("Private/Meanwhile"), self.rights("INBOX")), ({}, {BOB: WRITE}))
+
+    def test_the_restore_of_an_account_closes_what_is_open_below_a_hidden_folder_and_tells_the_owner(self):
+        self.alice.do("CREATE Diary/2026")
+        self.append("Diary/2026", "secret")
+        self.alice.do(f'SETACL Diary {BOB} ""')
+        self.assertEqual(self.rights("Diary/2026"), {BOB: WRITE})
+        backup = os.path.join(self.node.folder, "backup")
+        self.node.run("backup", backup)
+        self.node.run("restore", backup, "--account", ALICE)
+        self.assertEqual(self.rights("Diary/2026"), {})
+        (notice,) = [mail for mail in self.mails() if "folders" in mail["Subject"]]
+        self.assertIn("  Diary/2026", notice.get_content())
+
+
+class Answers(HiddenCase):
+    def setUp(self):
+        super().setUp()
+        self.alice.do("CREATE Work")
+        self.append("INBOX", "plan", "\\Flagged")
+        self.append("Work", "Re: plan", headers="References: <plan@outside.test>\r\n")
+        self.append("Work", "other")
+        self.client = self.jmap(BOB)
+        self.account = self.client.account_of(ALICE)
+
+    def hide_things(self):
+        """Mail with the marker, also in the threads that Bob sees, and copies of his mail with other flags."""
+        self.alice.do(f"CREATE Private/{MARKER}")
+        self.alice.do("CREATE Work/Hidden")
+        self.node.run("acl", "revoke", ALICE, BOB, "--folder", "Work/Hidden")
+        for folder in ("Private", f"Private/{MARKER}", "Work/Hidden"):
+            self.append(folder, MARKER, MARKER, body=MARKER + "\r\n")
+            self.append(folder, "Re: Re: plan", f"\\Flagged \\Answered {MARKER}", headers="References: <plan@outside.test>\r\n", body=MARKER)
+        for command in ("SELECT Work", "COPY 1:* Private", "SELECT Private", f"STORE 1:* +FLAGS (\\Flagged \\Seen {MARKER})",
+                        "STORE 1 +FLAGS (\\Deleted)", "CLOSE"):
+            self.alice.do(command)
+
+    def ask(self, method, **arguments):
+        return self.client.request((method, {"accountId": self.account, **arguments}))[0][:2]
+
+    def ask_imap(self, command):
+        self.bob.send(f"tag {command}\r\n".encode())
+        return self.bob.read_through(b"tag ").decode()
+
+    def jmap_questions(self):
+        emails, mailboxes = self.ask("Email/query")[1]["ids"], list(self.client.mailboxes(self.account).values())
+        threads = [email["threadId"] for email in self.ask("Email/get", ids=emails)[1]["list"]]
+        filters = [None, *({name: MARKER} for name in ("text", "subject", "body", "hasKeyword", "notKeyword")),
+                   *({name: keyword} for name in ("someInThreadHaveKeyword", "allInThreadHaveKeyword", "noneInThreadHaveKeyword")
+                     for keyword in (MARKER, "$flagged", "$answered", "$seen")),
+                   {"inMailboxOtherThan": mailboxes}, {"operator": "NOT", "conditions": [{"text": MARKER}]}]
+        sorts = [None, [{"property": "size"}], *([{"property": name, "keyword": MARKER}] for name in ("hasKeyword", "someInThreadHaveKeyword"))]
+        queries = [("Email/query", {"filter": one, "sort": sort, "collapseThreads": collapses, "calculateTotal": True})
+                   for one in filters for sort in sorts for collapses in (False, True)]
+        queries += [("Mailbox/query", {"filter": one, "calculateTotal": True}) for one in (None, {"name": MARKER}, {"hasAnyRole": False})]
+        yield from queries
+        for method, query in queries:
+            yield f"{method}Changes", query | {"sinceQueryState": self.ask(method, **query)[1]["queryState"]}
+        for window in ({"position": -1}, {"position": 3}, {"anchor": emails[-1], "anchorOffset": -1}, {"limit": 1}):
+            yield "Email/query", window
+        for kind, ids in (("Email", emails), ("Thread", threads), ("Mailbox", None)):
+            yield f"{kind}/get", {"ids": ids}
+            yield f"{kind}/changes", {"sinceState": self.ask(f"{kind}/get", ids=[])[1]["state"], "maxChanges": 1}
+        yield "SearchSnippet/get", {"emailIds": emails, "filter": {"text": MARKER}}
+        yield "Quota/get", {}
+
+    def test_no_answer_changes_with_what_is_hidden(self):
+        commands = ['LIST "" * RETURN (CHILDREN STATUS (MESSAGES UNSEEN UIDNEXT HIGHESTMODSEQ SIZE))', 'LIST "" "Other Users/%/%"', 'LSUB "" *',
+                    f'GETQUOTAROOT "{ALICES}INBOX"', f'EXAMINE "{ALICES}Work"', "FETCH 1:* (FLAGS EMAILID THREADID)",
+                    f"SEARCH OR TEXT {MARKER} KEYWORD {MARKER}", "THREAD REFERENCES UTF-8 ALL", "UNSELECT"]
+        self.node.run("user", "quota", ALICE, "--bytes", "10MiB")
+        questions = list(self.jmap_questions())
+
+        def answers():
+            return [self.ask(method, **arguments) for method, arguments in questions] + [self.ask_imap(command) for command in commands]
+
+        before = answers()
+        self.assertEqual([question for question, answer in zip(questions, before) if answer[0] == "error"], [("Quota/get", {})])
+        self.assertEqual([answer for answer in before[len(questions):] if "tag OK" not in answer], [])
+        self.hide_things()
+        for question, earlier, later in zip(questions + commands, before, answers()):
+            with self.subTest(question=question):
+                self.assertEqual(later, earlier)
+
+    def test_what_is_hidden_is_refused_like_what_is_gone(self):
+        self.hide_things()
+        folder = f"Private/{MARKER}"
+        alice = self.jmap()
+        mailbox, inbox = alice.mailboxes()[MARKER], alice.mailboxes()["Inbox"]
+        found = alice.call("Email/query", filter={"inMailbox": mailbox, "subject": MARKER})["ids"]
+        (email,) = alice.call("Email/get", ids=found)["list"]
+        shown = self.ask("Email/query")[1]["ids"][0]
+        own = next(iter(self.client.mailboxes().values()))
+        questions = [
+            ("Email/get", {"ids": found}), ("Thread/get", {"ids": [email["threadId"]]}), ("Mailbox/get", {"ids": [mailbox]}),
+            ("Email/query", {"anchor": email["id"]}), ("Email/query", {"filter": {"inMailbox": mailbox}, "calculateTotal": True}),
+            ("Email/query", {"filter": {"inMailboxOtherThan": [mailbox]}}), ("Mailbox/query", {"filter": {"parentId": mailbox}}),
+            ("Mailbox/query", {"anchor": mailbox}), ("SearchSnippet/get", {"emailIds": found, "filter": {"text": MARKER}}),
+            ("Email/parse", {"blobIds": [email["blobId"]]}),
+            ("Blob/copy", {"fromAccountId": self.account, "accountId": self.client.account, "blobIds": [email["blobId"]]}),
+            ("Email/set", {"update": {email["id"]: {"keywords/x": True}, shown: {f"mailboxIds/{mailbox}": True}}}), ("Email/set", {"destroy": found}),
+            ("Email/import", {"emails": {"a": {"blobId": email["blobId"], "mailboxIds": {inbox: True}}}}),
+            ("Email/copy", {"fromAccountId": self.account, "accountId": self.client.account, "create": {"a": {"id": email["id"], "mailboxIds": {own: True}}}}),
+            ("Mailbox/set", {"create": {"a": {"name": "a", "parentId": mailbox}}, "update": {mailbox: {"name": "b"}}}), ("Mailbox/set", {"destroy": [mailbox]})]
+        commands = [command.format(f'"{ALICES}{folder}"') for command in (
+            "SELECT {}", "STATUS {} (MESSAGES)", "MYRIGHTS {}", "GETACL {}", f"LISTRIGHTS {{}} {BOB}", f"SETACL {{}} {BOB} lr", "GETQUOTAROOT {}",
+            "GETMETADATA {} /shared/comment", "CREATE {}", "DELETE {}", f'RENAME {{}} "{ALICES}Mine"', "APPEND {} {{1+}}\r\nx", 'LIST "" {}')]
+
+        def answers():
+            download = self.client.download(email["blobId"], account=self.account)
+            return ([json.dumps(self.ask(method, **arguments)) for method, arguments in questions] + [self.ask_imap(command) for command in commands]
+                    + [(download.status, download.body)])
+
+        hidden = answers()
+        for command in (f"DELETE {folder}", "DELETE Work/Hidden", "SELECT Private", "STORE 1:* +FLAGS (\\Deleted)", "CLOSE"):
+            self.alice.do(command)
+        for question, of_hidden, of_gone in zip([*questions, *commands, "download"], hidden, answers()):
+            with self.subTest(question=question):
+                self.assertEqual(of_hidden, of_gone)
+
+
+if __name__ == "__main__":
+    run_tests()
