@@ -442,7 +442,8 @@ class StoreState:
     def _inherit_grants(self, owner: Account, name: str, source: str = "") -> bool:
         """For a name that is about to be created, or with a `source` to be moved there. Returns as _edit_grants()."""
         def uid_validities(names: list[str]) -> dict[str, int]:
-            return {one: self.mailboxes[owner.names[one].mailbox].uid_validity for one in names if one in owner.names and owner.names[one].mailbox}
+            numbers = {one: owner.names.get(one, Name()).mailbox for one in names}
+            return {one: self.mailboxes[number].uid_validity for one, number in numbers.items() if number in self.mailboxes}
 
         def edit(access: grants.AccessList) -> None:
             nearest, parent = above.popitem()

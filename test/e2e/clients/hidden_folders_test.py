@@ -1,4 +1,7 @@
-"""Alice shares her mailbox with Bob, and hides some folders. A folder inherits by every way in, and no answer to Bob depends on what is hidden."""
+"""Alice shares her mailbox with Bob, and hides some folders.
+
+A folder inherits by every way in, and no answer to Bob depends on what is hidden.
+"""
 
 import json
 import os
@@ -16,6 +19,7 @@ CAROL = "carol@example.test"
 ALICES = f"Other Users/{ALICE}/"
 WRITE = "lrswipkxte"
 MARKER = "zebrafish"
+REPLY = "References: <plan@outside.test>\r\n"
 
 
 class HiddenCase(SieveCase):
@@ -118,8 +122,9 @@ class WaysIn(HiddenCase):
 
     def test_a_folder_that_is_moved_below_a_hidden_one_is_hidden(self):
         client = self.jmap()
+        private = client.mailboxes()["Private"]
         moves = {"imap": lambda: self.alice.do("RENAME imap Private/imap"),
-                 "jmap": lambda: client.call("Mailbox/set", update={client.mailboxes()["jmap"]: {"parentId": client.mailboxes()["Private"]}}),
+                 "jmap": lambda: client.call("Mailbox/set", update={client.mailboxes()["jmap"]: {"parentId": private}}),
                  "control": lambda: self.node.call("mailbox.rename", address=ALICE, mailbox="control", to="Private/control")}
         for way, move in moves.items():
             with self.subTest(way=way):
@@ -169,7 +174,7 @@ class Answers(HiddenCase):
         super().setUp()
         self.alice.do("CREATE Work")
         self.append("INBOX", "plan", "\\Flagged")
-        self.append("Work", "Re: plan", headers="References: <plan@outside.test>\r\n")
+        self.append("Work", "Re: plan", headers=REPLY)
         self.append("Work", "other")
         self.client = self.jmap(BOB)
         self.account = self.client.account_of(ALICE)
@@ -181,7 +186,7 @@ class Answers(HiddenCase):
         self.node.run("acl", "revoke", ALICE, BOB, "--folder", "Work/Hidden")
         for folder in ("Private", f"Private/{MARKER}", "Work/Hidden"):
             self.append(folder, MARKER, MARKER, body=MARKER + "\r\n")
-            self.append(folder, "Re: Re: plan", f"\\Flagged \\Answered {MARKER}", headers="References: <plan@outside.test>\r\n", body=MARKER)
+            self.append(folder, "Re: Re: plan", f"\\Flagged \\Answered {MARKER}", headers=REPLY, body=MARKER)
         for command in ("SELECT Work", "COPY 1:* Private", "SELECT Private", f"STORE 1:* +FLAGS (\\Flagged \\Seen {MARKER})",
                         "STORE 1 +FLAGS (\\Deleted)", "CLOSE"):
             self.alice.do(command)
@@ -200,7 +205,8 @@ class Answers(HiddenCase):
                    *({name: keyword} for name in ("someInThreadHaveKeyword", "allInThreadHaveKeyword", "noneInThreadHaveKeyword")
                      for keyword in (MARKER, "$flagged", "$answered", "$seen")),
                    {"inMailboxOtherThan": mailboxes}, {"operator": "NOT", "conditions": [{"text": MARKER}]}]
-        sorts = [None, [{"property": "size"}], *([{"property": name, "keyword": MARKER}] for name in ("hasKeyword", "someInThreadHaveKeyword"))]
+        sorts = [None, [{"property": "size"}],
+                 *([{"property": name, "keyword": MARKER}] for name in ("hasKeyword", "someInThreadHaveKeyword"))]
         queries = [("Email/query", {"filter": one, "sort": sort, "collapseThreads": collapses, "calculateTotal": True})
                    for one in filters for sort in sorts for collapses in (False, True)]
         queries += [("Mailbox/query", {"filter": one, "calculateTotal": True}) for one in (None, {"name": MARKER}, {"hasAnyRole": False})]
@@ -216,8 +222,8 @@ class Answers(HiddenCase):
         yield "Quota/get", {}
 
     def test_no_answer_changes_with_what_is_hidden(self):
-        commands = ['LIST "" * RETURN (CHILDREN STATUS (MESSAGES UNSEEN UIDNEXT HIGHESTMODSEQ SIZE))', 'LIST "" "Other Users/%/%"', 'LSUB "" *',
-                    f'GETQUOTAROOT "{ALICES}INBOX"', f'EXAMINE "{ALICES}Work"', "FETCH 1:* (FLAGS EMAILID THREADID)",
+        commands = ['LIST "" * RETURN (CHILDREN STATUS (MESSAGES UNSEEN UIDNEXT HIGHESTMODSEQ SIZE))', 'LIST "" "Other Users/%/%"',
+                    'LSUB "" *', f'GETQUOTAROOT "{ALICES}INBOX"', f'EXAMINE "{ALICES}Work"', "FETCH 1:* (FLAGS EMAILID THREADID)",
                     f"SEARCH OR TEXT {MARKER} KEYWORD {MARKER}", "THREAD REFERENCES UTF-8 ALL", "UNSELECT"]
         self.node.run("user", "quota", ALICE, "--bytes", "10MiB")
         questions = list(self.jmap_questions())
@@ -249,18 +255,22 @@ class Answers(HiddenCase):
             ("Mailbox/query", {"anchor": mailbox}), ("SearchSnippet/get", {"emailIds": found, "filter": {"text": MARKER}}),
             ("Email/parse", {"blobIds": [email["blobId"]]}),
             ("Blob/copy", {"fromAccountId": self.account, "accountId": self.client.account, "blobIds": [email["blobId"]]}),
-            ("Email/set", {"update": {email["id"]: {"keywords/x": True}, shown: {f"mailboxIds/{mailbox}": True}}}), ("Email/set", {"destroy": found}),
+            ("Email/set", {"update": {email["id"]: {"keywords/x": True}, shown: {f"mailboxIds/{mailbox}": True}}}),
+            ("Email/set", {"destroy": found}),
             ("Email/import", {"emails": {"a": {"blobId": email["blobId"], "mailboxIds": {inbox: True}}}}),
-            ("Email/copy", {"fromAccountId": self.account, "accountId": self.client.account, "create": {"a": {"id": email["id"], "mailboxIds": {own: True}}}}),
-            ("Mailbox/set", {"create": {"a": {"name": "a", "parentId": mailbox}}, "update": {mailbox: {"name": "b"}}}), ("Mailbox/set", {"destroy": [mailbox]})]
+            ("Email/copy", {"fromAccountId": self.account, "accountId": self.client.account,
+                            "create": {"a": {"id": email["id"], "mailboxIds": {own: True}}}}),
+            ("Mailbox/set", {"create": {"a": {"name": "a", "parentId": mailbox}}, "update": {mailbox: {"name": "b"}}}),
+            ("Mailbox/set", {"destroy": [mailbox]})]
         commands = [command.format(f'"{ALICES}{folder}"') for command in (
-            "SELECT {}", "STATUS {} (MESSAGES)", "MYRIGHTS {}", "GETACL {}", f"LISTRIGHTS {{}} {BOB}", f"SETACL {{}} {BOB} lr", "GETQUOTAROOT {}",
-            "GETMETADATA {} /shared/comment", "CREATE {}", "DELETE {}", f'RENAME {{}} "{ALICES}Mine"', "APPEND {} {{1+}}\r\nx", 'LIST "" {}')]
+            "SELECT {}", "STATUS {} (MESSAGES)", "MYRIGHTS {}", "GETACL {}", f"LISTRIGHTS {{}} {BOB}", f"SETACL {{}} {BOB} lr",
+            "GETQUOTAROOT {}", "GETMETADATA {} /shared/comment", "CREATE {}", "DELETE {}", f'RENAME {{}} "{ALICES}Mine"',
+            "APPEND {} {{1+}}\r\nx", 'LIST "" {}')]
 
         def answers():
             download = self.client.download(email["blobId"], account=self.account)
-            return ([json.dumps(self.ask(method, **arguments)) for method, arguments in questions] + [self.ask_imap(command) for command in commands]
-                    + [(download.status, download.body)])
+            return ([json.dumps(self.ask(method, **arguments)) for method, arguments in questions]
+                    + [self.ask_imap(command) for command in commands] + [(download.status, download.body)])
 
         hidden = answers()
         for command in (f"DELETE {folder}", "DELETE Work/Hidden", "SELECT Private", "STORE 1:* +FLAGS (\\Deleted)", "CLOSE"):
