@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "accounts/lifecycle/removal.h"
+#include "accounts/rights/open_subfolders.h"
 #include "record_migrations/steps.h"
 
 namespace record_migrations {
@@ -30,7 +31,7 @@ constexpr std::array kMigrations{
     Migration{.name = "provider-locks", .of_site = NoteProviderLocks},
     Migration{.name = "reserved-folders", .of_account = RenameReservedFolders},
     Migration{.name = "console-rules", .of_account = AdoptLegacyRules},
-    Migration{.name = "open-subfolders", .of_account = CloseFoldersBelowHidden, .cluster_version = 7},
+    Migration{.name = "open-subfolders", .of_account = accounts::CloseOpenSubfolders, .cluster_version = 7},
 };
 
 // Removed accounts are included, because they can be undeleted. They are read last, so that no removal hides an

@@ -1,4 +1,4 @@
-// The migrations, one in each file of this folder. migrations.cc lists them in their order.
+// The migrations of this folder, one in each file. migrations.cc lists all in their order.
 //
 // Each may be interrupted and repeated, and writes nothing if it finds no old record. Users work meanwhile.
 // Thread: the engine's.
@@ -23,8 +23,5 @@ async::Task<base::Result<>> RenameReservedFolders(const accounts::Site* site, st
 
 // Turns the active script in which releases up to fc27dab5 have stored the console's rules into those rules.
 async::Task<base::Result<>> AdoptLegacyRules(const accounts::Site* site, store::AccountId account);
-
-// Hides the folders that releases up to b5f4e977 have created or moved below a hidden one, and tells their owner.
-async::Task<base::Result<>> CloseFoldersBelowHidden(const accounts::Site* site, store::AccountId account);
 
 }  // namespace record_migrations

@@ -121,9 +121,9 @@ bool Log::Leads(PartitionId partition) const {
   return context->options.replicator == nullptr || context->options.replicator->Leads(partition);
 }
 
-bool Log::AllNodesKnow(PartitionId partition, std::uint8_t type) const {
+bool Log::AllNodesKnow(PartitionId partition, std::uint8_t type, std::uint8_t version) const {
   const Replicator* const replicator = engine_->context()->options.replicator;
-  return replicator == nullptr || replicator->AllNodesKnow(partition, type);
+  return replicator == nullptr || replicator->AllNodesKnow(partition, type, version);
 }
 
 std::uint64_t Log::BytesOverMargin(std::uint64_t percent) const {

@@ -175,8 +175,8 @@ class Log final : private mffs::RecordOwner {
   // Whether what is to be done for the partition in the background is this node's to do, and can be written.
   bool Leads(PartitionId partition) const;
 
-  // False during a rolling upgrade, while a node cannot apply entries of this type. They are refused then.
-  bool AllNodesKnow(PartitionId partition, std::uint8_t type) const;
+  // False during a rolling upgrade, while a node cannot apply entries of this type and version. They are refused then.
+  bool AllNodesKnow(PartitionId partition, std::uint8_t type, std::uint8_t version = 1) const;
 
   // How many bytes would have to go so that another `percent` of the volume can be filled before it defers any mail.
   // What the next snapshots, or the end of a pin, will release counts as gone.

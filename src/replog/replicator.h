@@ -57,8 +57,8 @@ class Replicator {
   // Whether this node takes new mail and hands out what waits. Errors: kReadOnly (another node does, or none now).
   virtual base::Result<> Admit() const = 0;
   virtual bool Leads(PartitionId partition) const = 0;
-  // Whether the programs of all nodes can apply entries of this type.
-  virtual bool AllNodesKnow(PartitionId partition, std::uint8_t type) const = 0;
+  // Whether the programs of all nodes can apply entries of this type and version.
+  virtual bool AllNodesKnow(PartitionId partition, std::uint8_t type, std::uint8_t version) const = 0;
 
   // Whether the entries up to `applied` can go soon: not while another member still needs them, unless their room is
   // wanted (ReplicaLog::room_wanted).

@@ -195,16 +195,16 @@ Result<> AddGrantsOfUser(const std::string& user, const AccessList& detached, Ac
   return {};
 }
 
-// Folders that were created while the grants were detached could not inherit them.
-Task<Result<>> StoreGrantsOfUser(const Site* site, store::AccountId owner, std::string user,
-                                 const AccessList* detached) {
+// `folders` are hidden from the user if they lie below one that is.
+Task<Result<>> StoreGrantsOfUser(gateway::Client* mail, store::AccountId owner, std::string user,
+                                 const AccessList* detached, std::vector<store::Mailbox> folders = {}) {
   const auto add = [&](std::optional<AccessList>& list) -> Result<> {
     if (!list) list.emplace();
-    return AddGrantsOfUser(user, *detached, &*list);
+    RETURN_IF_ERROR(AddGrantsOfUser(user, *detached, &*list));
+    RETURN_IF_ERROR(HideSubfolders(folders, user, &*list));
+    return {};
   };
-  CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, add));
-  // The exceptions of single users to kAnyone count only from now on.
-  co_return co_await CloseOpenSubfolders(site, owner, user == store::kAnyone ? std::string() : user);
+  co_return co_await gateway::UpdateRecord<AccessList>(mail, owner, {}, add);
 }
 
 Task<Result<>> ReturnGrantsToAnyone(const Site* site, AccountChange* change, const AccessList* detached) {
@@ -214,17 +214,19 @@ Task<Result<>> ReturnGrantsToAnyone(const Site* site, AccountChange* change, con
   }
   const Result<> returned = co_await gateway::ChangeRightsOfAnyone(
       site->mail, change->account, /*grants=*/true,
-      StoreGrantsOfUser(site, change->account.id, std::string(store::kAnyone), detached));
+      StoreGrantsOfUser(site->mail, change->account.id, std::string(store::kAnyone), detached));
   if (returned || returned.error().code() != base::Errc::kLimit) co_return returned;
   change->Warn("its folders are not shared with anyone again: " + returned.error().message());
   co_return Result<>();
 }
 
-Task<Result<>> GrantAgain(const Site* site, store::Account owner, std::string user, const AccessList* detached) {
-  gateway::Client* const mail = site->mail;
+// If the user was away, the owner may have created folders meanwhile, which could not inherit the detached grants.
+Task<Result<>> GrantAgain(gateway::Client* mail, store::Account owner, std::string user, const AccessList* detached,
+                          bool was_user_away) {
   CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(mail, owner.address, user));
-  CO_RETURN_IF_ERROR(co_await StoreGrantsOfUser(site, owner.id, user, detached));
   ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(owner.id));
+  std::vector<store::Mailbox> checked = was_user_away ? folders : std::vector<store::Mailbox>();
+  CO_RETURN_IF_ERROR(co_await StoreGrantsOfUser(mail, owner.id, user, detached, std::move(checked)));
   co_return co_await gateway::AdjustSubscriptions(mail, std::move(owner), std::move(user), std::move(folders));
 }
 
@@ -232,7 +234,8 @@ Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange*
                             const AccessList* grants) {
   const store::Account& account = change->account;
   if (!mail::IsRemovedAddress(other.address)) {
-    co_return co_await GrantAgain(site, is_held ? other : account, is_held ? account.address : other.address, grants);
+    co_return co_await GrantAgain(site->mail, is_held ? other : account, is_held ? account.address : other.address,
+                                  grants, is_held);
   }
   // The other account is removed too, so the grants wait for its undelete.
   CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(
@@ -318,8 +321,9 @@ Task<Result<>> ReturnRights(const Site* site, std::string_view side, AccountChan
     }
   }
   // Last, so that the exceptions are in force by then.
-  if (to_anyone != nullptr) co_return co_await ReturnGrantsToAnyone(site, change, to_anyone);
-  co_return Result<>();
+  if (to_anyone != nullptr) CO_RETURN_IF_ERROR(co_await ReturnGrantsToAnyone(site, change, to_anyone));
+  // The migration at an upgrade finds no grants in an account that is removed.
+  co_return is_held || all.empty() ? Result<>() : co_await CloseOpenSubfolders(site, change->account.id);
 }
 
 Task<Result<>> DetachGroupRights(const Site* site, AccountChange* change) {

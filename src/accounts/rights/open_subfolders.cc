@@ -32,24 +32,6 @@ std::optional<std::uint32_t> FindNearestParent(const FoldersByName& folders, std
   return nearest;
 }
 
-// Returns the names of the folders that it has changed.
-Result<std::vector<std::string>> HideSubfolders(const FoldersByName& folders, const std::string& user,
-                                                store::AccessList* list) {
-  std::vector<std::string> closed;
-  for (const auto& [name, uid_validity] : folders) {
-    const std::optional<std::uint32_t> parent = FindNearestParent(folders, name);
-    if (!parent) continue;
-    // Hiding only appends grants.
-    const std::size_t count = list->grants.size();
-    RETURN_IF_ERROR(list->HideLike(*parent, uid_validity));
-    const auto is_of_another = [&user](const store::Grant& grant) { return !user.empty() && grant.user != user; };
-    const auto added = list->grants.begin() + static_cast<std::ptrdiff_t>(count);
-    list->grants.erase(std::remove_if(added, list->grants.end(), is_of_another), list->grants.end());
-    if (list->grants.size() > count) closed.push_back(name);
-  }
-  return closed;
-}
-
 std::string DescribeClosedFolders(const std::vector<std::string>& names) {
   return fmt::format(
       "These folders of yours lie below a folder that is hidden from some of the\r\n"
@@ -61,21 +43,38 @@ std::string DescribeClosedFolders(const std::vector<std::string>& names) {
 
 }  // namespace
 
-async::Task<Result<>> CloseOpenSubfolders(const Site* site, store::AccountId owner, std::string user) {
-  ASSIGN_OR_CO_RETURN(store::AccessList trial, co_await gateway::ReadAccessList(site->mail, owner));
-  if (trial.grants.empty()) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> mailboxes, co_await site->mail->ListMailboxes(owner));
+Result<std::vector<std::string>> HideSubfolders(const std::vector<store::Mailbox>& mailboxes, std::string_view user,
+                                                store::AccessList* list) {
   FoldersByName folders;
   for (const store::Mailbox& mailbox : mailboxes) {
     if (mailbox.exists) folders.emplace(mailbox.name, mailbox.uid_validity);
   }
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> closed, HideSubfolders(folders, user, &trial));
+  std::vector<std::string> closed;
+  for (const auto& [name, uid_validity] : folders) {
+    const std::optional<std::uint32_t> parent = FindNearestParent(folders, name);
+    if (!parent) continue;
+    // Hiding only appends grants.
+    const std::size_t count = list->grants.size();
+    RETURN_IF_ERROR(list->HideLike(*parent, uid_validity));
+    const auto is_of_another = [user](const store::Grant& grant) { return !user.empty() && grant.user != user; };
+    const auto added = list->grants.begin() + static_cast<std::ptrdiff_t>(count);
+    list->grants.erase(std::remove_if(added, list->grants.end(), is_of_another), list->grants.end());
+    if (list->grants.size() > count) closed.push_back(name);
+  }
+  return closed;
+}
+
+async::Task<Result<>> CloseOpenSubfolders(const Site* site, store::AccountId owner) {
+  ASSIGN_OR_CO_RETURN(store::AccessList trial, co_await gateway::ReadAccessList(site->mail, owner));
+  if (trial.grants.empty()) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> mailboxes, co_await site->mail->ListMailboxes(owner));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> closed, HideSubfolders(mailboxes, {}, &trial));
   if (closed.empty()) co_return Result<>();
   // The mail comes first, because after the change a repetition would find nothing to tell.
   const std::string text = DescribeClosedFolders(closed);
   CO_RETURN_IF_ERROR(co_await site->notices->PutOnce(owner, text, "Some of your folders are no longer shared", text));
-  const auto edit = [&folders, &user](std::optional<store::AccessList>& list) -> Result<> {
-    if (list) RETURN_IF_ERROR(HideSubfolders(folders, user, &*list));
+  const auto edit = [&mailboxes](std::optional<store::AccessList>& list) -> Result<> {
+    if (list) RETURN_IF_ERROR(HideSubfolders(mailboxes, {}, &*list));
     return {};
   };
   co_return co_await gateway::UpdateRecord<store::AccessList>(site->mail, owner, {}, edit);

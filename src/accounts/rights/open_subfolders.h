@@ -2,14 +2,21 @@
 #pragma once
 
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "accounts/site.h"
+#include "store/sharing/access_list.h"
 
 namespace accounts {
 
-// Hides those folders of the account as store::AccessList::HideLike() does, and names them to the owner in a mail. With
-// a `user`, which is a canonical address, only that user's rights change. It may be interrupted and
-// repeated. Thread: the engine's. Errors: those of the store, and kLimit (the access list is full).
-async::Task<base::Result<>> CloseOpenSubfolders(const Site* site, store::AccountId owner, std::string user = {});
+// Hides such folders as store::AccessList::HideLike() does, from `user` or, if that is empty, from everybody. Returns
+// their names. Errors: kLimit (the list is full).
+base::Result<std::vector<std::string>> HideSubfolders(const std::vector<store::Mailbox>& mailboxes,
+                                                      std::string_view user, store::AccessList* list);
+
+// Hides all those of the account, which releases up to b5f4e977 have left open, and names them to the owner in a mail.
+// It may be interrupted and repeated. Thread: the engine's. Errors: also those of the store.
+async::Task<base::Result<>> CloseOpenSubfolders(const Site* site, store::AccountId owner);
 
 }  // namespace accounts

@@ -315,6 +315,11 @@ Answer RevokeRights(const NodeParts* parts, op::AclRevoke request) {
   // The introduction is how an exception follows a rename of the user.
   if (makes_exception) CO_RETURN_IF_ERROR(co_await IntroduceOwner(parts, &subject));
   CO_RETURN_IF_ERROR(co_await SetRights(parts, &subject, 0));
+  if (!subject.folder.empty()) {
+    // A subfolder that was created since the first listing had no exception to inherit.
+    ASSIGN_OR_CO_RETURN(const Subject later, co_await FindSubject(parts, request));
+    CO_RETURN_IF_ERROR(co_await SetRights(parts, &later, 0));
+  }
   const Result<> adjusted = co_await AdjustSubscriptions(parts, &subject);
   if (!adjusted && adjusted.error().code() != Errc::kNotFound) co_return Error(adjusted.error());
   json::object answer{{"user", JsonText(subject.user)}};

@@ -208,8 +208,8 @@ Result<> Replicas::Admit() const {
   return base::Error(base::Errc::kReadOnly,
                      "another node of the cluster is the coordinator now; see `posthorn cluster status`");
 }
-bool Replicas::AllNodesKnow(PartitionId partition, std::uint8_t type) const {
-  return engine_->AllNodesKnow(partition, type, {});
+bool Replicas::AllNodesKnow(PartitionId partition, std::uint8_t type, std::uint8_t version) const {
+  return engine_->AllNodesKnow(partition, type, std::string(1, static_cast<char>(version)));
 }
 bool Replicas::MayCut(PartitionId partition, replog::Index applied) {
   return engine_->MayCut(partition, applied);

@@ -213,7 +213,7 @@ class Replicas final : public replog::Replicator {
                                                        replog::Until until) override;
   base::Result<> Admit() const override;
   bool Leads(replog::PartitionId partition) const override { return LeadOf(partition).is_ours; }
-  bool AllNodesKnow(replog::PartitionId partition, std::uint8_t type) const override;
+  bool AllNodesKnow(replog::PartitionId partition, std::uint8_t type, std::uint8_t version) const override;
   bool MayCut(replog::PartitionId partition, replog::Index applied) override;
   async::Task<base::Result<>> BeforeSnapshot(replog::PartitionId partition, replog::Index index) override;
   void SnapshotInForce(replog::PartitionId partition, replog::Index index) override;

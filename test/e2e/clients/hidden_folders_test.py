@@ -155,6 +155,15 @@ class WaysIn(HiddenCase):
         self.alice.do("CREATE Private/Meanwhile")
         self.node.run("user", "undelete", BOB)
         self.assertEqual((self.rights("Private/Meanwhile"), self.rights("INBOX")), ({}, {BOB: WRITE}))
+        self.assertEqual(self.subjects(), [], "a mail would tell him the name")
+
+    def test_the_undelete_of_the_owner_closes_what_the_upgrade_could_not(self):
+        self.alice.do("CREATE Diary/2026")
+        self.alice.do(f'SETACL Diary {BOB} ""')
+        self.node.run("user", "remove", "--yes", ALICE)
+        self.node.run("user", "undelete", ALICE)
+        self.alice = self.enterContext(RawImap(self.node.ports["imap"], ALICE, "posthorn"))
+        self.assertEqual((self.rights("Diary/2026"), self.subjects()), ({}, ["Some of your folders are no longer shared"]))
 
     def test_the_restore_of_an_account_closes_what_is_open_below_a_hidden_folder_and_tells_the_owner(self):
         self.alice.do("CREATE Diary/2026")
