@@ -157,6 +157,7 @@ posthorn_e2e(attachment_search cluster/attachment_search_test.py MODULES search 
 
 posthorn_e2e(console_access_pages console/access_pages_test.py MODULES ${console} admin/accounts)
 posthorn_e2e(console_admin_week console/admin_week_test.py MODULES ${console} admin/api admin/console)
+posthorn_e2e(visibility console/visibility_test.py MODULES admin/api admin/trace admin/operations)
 posthorn_e2e(console_backups console/backups_test.py MODULES ${console} node/backup)
 posthorn_e2e(browser console/browser_test.py MODULES ${console})
 posthorn_e2e(console_cluster_page console/cluster_page_test.py MODULES ${console} admin/cluster cluster/map)

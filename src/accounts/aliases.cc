@@ -17,6 +17,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "accounts/actor_role.h"
 #include "accounts/domains.h"
 #include "accounts/profile.h"
 #include "mail/address/address.h"
@@ -222,13 +223,16 @@ async::Task<base::Result<Memberships>> FindMemberships(const Site* site, store::
   });
 }
 
-async::Task<std::vector<std::string>> WarnOfEarlierMentions(const Site* site, std::set<std::string> accounts) {
+async::Task<std::vector<std::string>> WarnOfEarlierMentions(const Site* site, std::set<std::string> accounts,
+                                                            std::string actor) {
   constexpr std::size_t kWarningsMax = 20;
   const store::SiteTable& table = site->mail->site_table();
   std::vector<std::string> warnings;
   if (accounts.empty() || (!table.MayHave(Alias::kName) && !table.MayHave(MailingList::kName))) co_return warnings;
   const auto mentions = co_await site->worker->Run([&] { return FindMentions(table, accounts); });
   if (!mentions) co_return std::vector<std::string>{"the aliases and lists cannot be searched for the new address now"};
+  if (mentions->empty()) co_return warnings;
+  const Role viewer = co_await FindViewerOfWarnings(site->mail, std::move(actor));
   for (const auto& [account, rows] : *mentions) {
     if (warnings.size() == kWarningsMax) {
       warnings.push_back(fmt::format("the same holds for {} more accounts", mentions->size() - kWarningsMax));
@@ -236,7 +240,7 @@ async::Task<std::vector<std::string>> WarnOfEarlierMentions(const Site* site, st
     }
     warnings.push_back(
         fmt::format("{} is in these aliases or lists already: {}; check that they are meant for this person", account,
-                    NameSome({rows.begin(), rows.end()})));
+                    NameSomeTo(viewer, {rows.begin(), rows.end()})));
   }
   co_return warnings;
 }

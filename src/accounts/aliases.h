@@ -108,7 +108,9 @@ struct Memberships {
 // It reads the whole table, on the worker.
 async::Task<base::Result<Memberships>> FindMemberships(const Site* site, store::Account account);
 // For new accounts: a warning for each one that aliases or lists name already, as a target, an owner or a sender.
-async::Task<std::vector<std::string>> WarnOfEarlierMentions(const Site* site, std::set<std::string> accounts);
+// `actor` is as in AccountChange.
+async::Task<std::vector<std::string>> WarnOfEarlierMentions(const Site* site, std::set<std::string> accounts,
+                                                            std::string actor);
 // Puts `to` in the place of `from` in all of them. Without `to` it is taken out, and an alias that is left without a
 // target is removed.
 async::Task<base::Result<>> ReplaceInAliases(const Site* site, std::string from, std::optional<std::string> to);

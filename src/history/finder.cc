@@ -62,6 +62,11 @@ std::uint32_t HashOfRecipient(std::string_view sought) {
 
 }  // namespace
 
+bool MatchesAddresses(const Query& query, const Arrival& arrival) {
+  return (query.address.empty() || IsOfAddress(arrival, query.address)) &&
+         (query.from.empty() || IsFrom(arrival, query.from)) && (query.to.empty() || IsTo(arrival, query.to));
+}
+
 async::Task<base::Result<FoundMails>> Finder::Find(Query query) {
   co_await keeper_->AwaitKeys();
   const auto shared = std::make_shared<const Sought>(Prepare(std::move(query)));
@@ -137,9 +142,7 @@ bool Finder::IsSought(const Sought& sought, const Event& event) {
   const Query& query = sought.query;
   if (sought.queue_id.has_value() && event.QueueIdOf() != sought.queue_id) return false;
   if (!query.id.empty() && !sought.queue_id && !mail::EqualsIgnoreCase(arrival->mail_id, query.id)) return false;
-  if (!query.address.empty() && !IsOfAddress(*arrival, query.address)) return false;
-  if (!query.from.empty() && !IsFrom(*arrival, query.from)) return false;
-  if (!query.to.empty() && !IsTo(*arrival, query.to)) return false;
+  if (!MatchesAddresses(query, *arrival)) return false;
   if ((query.since && event.time < *query.since) || (query.until && event.time >= *query.until)) return false;
   return query.subject.empty() || mail::ContainsText(mail::DecodeHeaderText(arrival->headline.subject), query.subject);
 }

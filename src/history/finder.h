@@ -33,6 +33,9 @@ struct Query {
   std::uint32_t limit = 100;  // Mails.
 };
 
+// Whether the arrival meets the query's `address`, `from` and `to`.
+bool MatchesAddresses(const Query& query, const Arrival& arrival);
+
 // The life of one mail as far as it was kept.
 struct TracedMail {
   std::optional<Event> arrival;  // Nothing: older than what is kept.

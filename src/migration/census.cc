@@ -45,15 +45,15 @@ store::Usage TotalOf(const Migration& row) {
 }
 
 async::Task<base::Result<Census>> TakeCensus(const accounts::Site* site, std::vector<std::string> domains,
-                                             bool has_server) {
+                                             bool has_server, std::set<std::string, std::less<>> left_out) {
   const store::SiteTable& table = site->mail->site_table();
   if (!table.MayHave(Migration::kName)) co_return Census();
   const store::AccountQuery wanted{.domains = std::move(domains)};
-  const auto count = [&table, wanted, has_server, now = site->clock->WallNow()] {
+  const auto count = [&table, wanted, has_server, left_out = std::move(left_out), now = site->clock->WallNow()] {
     Census census;
     table.ForEach(Migration::kName, [&](std::string_view address, std::string_view bytes) {
       const auto decoded = base::DecodeRecord<Migration>(bytes);
-      if (decoded && wanted.Matches(address))
+      if (decoded && wanted.Matches(address) && !left_out.contains(address))
         AddToCensus(address, decoded->record, WhyStuck(decoded->record, has_server, now), &census);
     });
     return census;

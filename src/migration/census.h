@@ -3,6 +3,8 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,8 +31,8 @@ bool IsPaused(const accounts::Migration& row, base::WallTime now);
 // What the old server has, as far as it is counted. It is never less than what has been copied.
 store::Usage TotalOf(const accounts::Migration& row);
 
-// By this node's replica of the site table, on the site's worker. Empty `domains`: all.
+// By this node's replica of the site table, on the site's worker. Empty `domains`: all. `left_out` has addresses.
 async::Task<base::Result<Census>> TakeCensus(const accounts::Site* site, std::vector<std::string> domains,
-                                             bool has_server);
+                                             bool has_server, std::set<std::string, std::less<>> left_out = {});
 
 }  // namespace migration

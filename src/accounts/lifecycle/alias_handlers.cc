@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/actor_role.h"
 #include "accounts/aliases.h"
 #include "accounts/domain/rename.h"
 #include "accounts/domains.h"
@@ -113,8 +114,9 @@ Task<Result<>> DetachFromAliases(const Site* site, AccountChange* change) {
     co_return Result<>();
   }
   CO_RETURN_IF_ERROR(committed);
-  if (!plan.emptied.empty())
-    change->Warn(fmt::format("these aliases led only to it, and are removed too: {}", NameSome(plan.emptied)));
+  if (plan.emptied.empty()) co_return Result<>();
+  const Role viewer = co_await FindViewerOfWarnings(site->mail, change->actor);
+  change->Warn(fmt::format("these aliases led only to it, and are removed too: {}", NameSomeTo(viewer, plan.emptied)));
   co_return Result<>();
 }
 
@@ -131,8 +133,9 @@ class AliasReturn {
     ASSIGN_OR_CO_RETURN(const auto lists, co_await ListDetached<MailingList>(site_, change_));
     for (const auto& [key, taken] : lists) CO_RETURN_IF_ERROR(co_await Rejoin(key, &taken));
     if (!lost_.empty()) {
-      change_->Warn(
-          fmt::format("these aliases or lists have changed or gone, and do not lead to it again: {}", NameSome(lost_)));
+      const Role viewer = co_await FindViewerOfWarnings(site_->mail, change_->actor);
+      change_->Warn("these aliases or lists have changed or gone, and do not lead to it again: " +
+                    NameSomeTo(viewer, lost_));
     }
     co_return co_await Commit(site_, std::move(changes_));
   }

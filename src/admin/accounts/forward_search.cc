@@ -76,15 +76,6 @@ Task<Result<Referrers>> FindReferrers(const accounts::Site* site, const Forwardi
   }
 }
 
-std::string NameReferrers(std::vector<std::string> names, const store::Account& account, const Caller& caller) {
-  const auto is_foreign = [&](const std::string& name) {
-    return !caller.actor.empty() && accounts::DomainOf(name) != accounts::DomainOf(account.address);
-  };
-  if (const std::size_t count = std::erase_if(names, is_foreign); count > 0)
-    names.push_back(fmt::format("{} in other domains", count));
-  return accounts::NameSome(names);
-}
-
 // Whether somebody may see mail that is sent to the account: there, or where it is forwarded. An account that is in
 // `seen` has been asked already, and so leads to nobody new.
 Task<Result<bool>> ReachesReader(const accounts::Site* site, const Forwarding* forwarding, std::string address,
@@ -194,15 +185,17 @@ Task<std::vector<std::string>> WarnOfRulesFor(const accounts::Site* site, const 
     co_return warnings;
   }
   const Referrers& referrers = **found;
+  if (referrers.forwarding.empty() && referrers.filing.empty()) co_return warnings;
+  const accounts::Role viewer = co_await accounts::FindViewerOfWarnings(site->mail, caller.actor);
   if (!referrers.forwarding.empty() && !has_successor) {
     warnings.push_back(
         fmt::format("these accounts forward mail to {}, and need another target (`posthorn forwarding set`): {}",
-                    account.address, NameReferrers(referrers.forwarding, account, caller)));
+                    account.address, accounts::NameSomeTo(viewer, referrers.forwarding)));
   }
   if (!referrers.filing.empty()) {
     warnings.push_back(
         fmt::format("these accounts file mail into folders of {}, and get it in their INBOX once it is removed: {}",
-                    account.address, NameReferrers(referrers.filing, account, caller)));
+                    account.address, accounts::NameSomeTo(viewer, referrers.filing)));
   }
   co_return warnings;
 }

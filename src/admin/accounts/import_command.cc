@@ -169,7 +169,8 @@ Answer ImportAccounts(const AccountParts* parts, op::UserImport request) {
   json::object answer{{"created", created},
                       {"existing", std::ranges::count_if(batch, &NewAccount::exists)},
                       {"errors", std::move(errors)}};
-  const std::vector<std::string> warnings = co_await accounts::WarnOfEarlierMentions(parts->site, std::move(addresses));
+  const std::vector<std::string> warnings =
+      co_await accounts::WarnOfEarlierMentions(parts->site, std::move(addresses), request.caller().actor);
   if (!warnings.empty()) answer["warnings"] = JsonTexts(warnings);
   co_return answer;
 }

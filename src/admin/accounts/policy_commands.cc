@@ -61,12 +61,6 @@ struct PolicyEdit {
   }
 };
 
-// A caller of the API.
-struct PolicyEditor {
-  std::optional<store::AccountId> account;  // Its login networks hold for the caller. Nothing: those of the site do.
-  accounts::Role role;
-};
-
 async::Task<Result<PolicyHolder>> FindHolder(const AccountParts* /*parts*/, op::Request /*request*/) {
   co_return PolicyHolder();
 }
@@ -201,18 +195,6 @@ async::Task<Result<>> Preview(const accounts::Site* site, const PolicyEdit* edit
   co_return Result<>();
 }
 
-async::Task<Result<PolicyEditor>> FindPolicyEditor(gateway::Client* mail, Caller caller) {
-  if (caller.is_token()) {
-    ASSIGN_OR_CO_RETURN(const auto token,
-                        co_await accounts::FindSiteToken(mail, caller.actor.substr(Caller::kTokenPrefix.size())));
-    if (!token) co_return Error(Errc::kDenied, "the caller's own access has ended meanwhile");
-    co_return PolicyEditor{token->token.creator, token->token.role};
-  }
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail->FindAccount(caller.actor));
-  ASSIGN_OR_CO_RETURN(accounts::Role role, co_await accounts::ReadRole(mail, account.id));
-  co_return PolicyEditor{account.id, std::move(role)};
-}
-
 // No other setting of a domain closes the console, where a higher role could undo it.
 async::Task<Result<>> CheckHigherRolesStayIn(gateway::Client* mail, accounts::Role role, const PolicyChain* edited) {
   ASSIGN_OR_CO_RETURN(const auto others, co_await accounts::ListAllRows<accounts::Role>(mail));
@@ -236,7 +218,7 @@ async::Task<Result<>> CheckHigherRolesStayIn(gateway::Client* mail, accounts::Ro
 async::Task<Result<>> CheckNoLockout(gateway::Client* mail, Caller caller, const PolicyChain* edited,
                                      PolicyLevel level) {
   if (caller.actor.empty()) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const PolicyEditor editor, co_await FindPolicyEditor(mail, caller));
+  ASSIGN_OR_CO_RETURN(const accounts::ActorRole editor, co_await accounts::FindActorRole(mail, caller.actor));
   if (level == PolicyLevel::kDomain && editor.role.level < accounts::Level::kAdministrator)
     CO_RETURN_IF_ERROR(co_await CheckHigherRolesStayIn(mail, editor.role, edited));
   ASSIGN_OR_CO_RETURN(PolicyChain own, co_await accounts::FindLoginPolicy(mail, editor.account));

@@ -71,13 +71,13 @@ Answer DescribeRemoved(const AccountParts* parts, store::Account account, Remova
   co_return out;
 }
 
-// A page has the matches among `limit` rows, so it may be empty although more follow.
 Answer ListRemoved(const AccountParts* parts, op::UserRemoved request) {
-  const store::ValueQuery page{.after = request.after, .limit = request.limit};
-  ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<Removal>(parts->mail(), page));
+  const store::ValueQuery rest{.after = request.after, .limit = store::kSiteRowsMax};
+  ASSIGN_OR_CO_RETURN(auto rows, co_await accounts::ListRows<Removal>(parts->mail(), rest));
+  std::erase_if(rows, [&](const auto& one) { return !MaySeeRemoved(parts, request.domains, one.second); });
+  rows.resize(std::min<std::size_t>(rows.size(), request.limit));
   json::array listed;
   for (const auto& [key, row] : rows) {
-    if (!MaySeeRemoved(parts, request.domains, row)) continue;
     const Result<store::Account> account = co_await parts->mail()->FindAccount(accounts::AccountOfKey(key));
     if (accounts::IsNotFound(account)) continue;
     CO_RETURN_IF_ERROR(account);
@@ -86,7 +86,7 @@ Answer ListRemoved(const AccountParts* parts, op::UserRemoved request) {
     listed.push_back(std::move(described));
   }
   json::object answer{{"accounts", std::move(listed)}, {"keep_days", parts->site->keep_removed().count()}};
-  if (rows.size() == page.limit) answer["next"] = rows.back().first;
+  if (rows.size() == request.limit) answer["next"] = rows.back().first;
   co_return answer;
 }
 

@@ -26,8 +26,7 @@
 #include "admin/accounts/parts.h"
 #include "admin/api/mail_viewer.h"
 #include "admin/api/messages.h"
-#include "admin/api/trace_view.h"
-#include "admin/api/visible_traces.h"
+#include "admin/api/visible_answers.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/queue.h"
 #include "base/log.h"
@@ -383,24 +382,16 @@ Answer Access::Run(const Actor* actor, const op::Operation* operation, const op:
   if ((route->own_account & (op::kNeedsPassword | op::kNeedsPasswordInConsole)) != 0)
     CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, route, address, &arguments));
   MailViewer viewer(site(), actor->address, actor->role);
-  if (!has_all && operation->name == op::TraceFind::kDeclaration.name) {
-    ASSIGN_OR_CO_RETURN(VisibleTraces found, co_await FindVisibleTraces(table(), &viewer, std::move(arguments)));
-    co_return std::move(found).ToJson();
-  }
   const Caller caller{.actor = actor->name, .client_ip = actor->client_ip};
-  Result<json::object> result = co_await world_.table->Run(std::string(operation->name), std::move(arguments), caller);
+  Result<json::object> result =
+      co_await (has_all ? table()->Run(std::string(operation->name), std::move(arguments), caller)
+                        : RunForViewer(table(), operation, &viewer, std::move(arguments), caller));
   if (!has_all && !result && accounts::IsRefusalForHold(result.error()))
     co_return NotPermitted(*actor, "this now; ask an administrator");
   ASSIGN_OR_CO_RETURN(json::object answer, std::move(result));
   // Whoever has logged in with a stolen password must not stay in.
   if ((route->own_account & op::kEndsOtherLogins) != 0 && actor->login && address == actor->address)
     CO_RETURN_IF_ERROR(co_await accounts::RemoveLoginTokens(mail(), actor->login->owner, actor->login->id));
-  if (has_all) co_return answer;
-  if (!route->hides.list.empty())
-    CO_RETURN_IF_ERROR(co_await HideUnmanaged(actor, route->hides.member, &answer.at(route->hides.list).as_array()));
-  if (operation->Find(op::kTraced) == nullptr) co_return answer;
-  ASSIGN_OR_CO_RETURN(auto visible, co_await CutMailsDown(std::move(answer.at("mails").as_array()), &viewer));
-  answer["mails"] = RowsOfVisible(std::move(visible));
   co_return answer;
 }
 
@@ -508,26 +499,6 @@ Task<Result<>> Access::PermitUserName(const Actor* actor, std::string name) cons
     ASSIGN_OR_CO_RETURN(const bool may_manage, co_await accounts::MayManage(site(), actor->role, holder));
     if (!may_manage) co_return Error(Errc::kExists, "the user name " + name + " is in use; ask an administrator");
   }
-  co_return Result<>();
-}
-
-Task<Result<>> Access::HideUnmanaged(const Actor* actor, std::string_view member, json::array* rows) const {
-  MailViewer viewer(site(), actor->address, actor->role);
-  json::array shown;
-  for (json::value& value : *rows) {
-    const json::object& row = value.as_object();
-    const std::string text = StringIn(row, member);
-    const Result<std::string> address = CanonicalAddress(text.substr(0, text.find(' ')));
-    Result<bool> is_shown = true;
-    if (address && row.contains("time_us")) {
-      is_shown = co_await viewer.SeesOwner(*address, base::WallTimeOf(row.at("time_us").to_number<std::int64_t>()));
-    } else if (address) {
-      is_shown = co_await viewer.SeesAccount(*address);
-    }
-    CO_RETURN_IF_ERROR(is_shown);
-    if (*is_shown) shown.push_back(std::move(value));
-  }
-  *rows = std::move(shown);
   co_return Result<>();
 }
 

@@ -103,10 +103,6 @@ class Access {
                                               const op::Route* route, boost::json::object* arguments) const;
   async::Task<base::Result<>> PermitAddress(const Actor* actor, const op::Route* route,
                                             boost::json::value* address) const;
-  // Removes the rows whose `member` begins with the address of an account that the actor may not manage. A row
-  // with "time_us" is about the account that had the address then.
-  async::Task<base::Result<>> HideUnmanaged(const Actor* actor, std::string_view member,
-                                            boost::json::array* rows) const;
   async::Task<base::Result<>> CheckCurrentPassword(const Actor* actor, const op::Route* route, std::string address,
                                                    boost::json::object* arguments) const;
 

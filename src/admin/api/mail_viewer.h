@@ -3,6 +3,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "accounts/role.h"
@@ -25,11 +26,14 @@ class MailViewer {
   async::Task<base::Result<bool>> SeesAddress(std::string text, base::WallTime time);
   // Of the account that has this canonical address now. True also for an unused address of the role's domains.
   async::Task<base::Result<bool>> SeesAccount(std::string address);
+  // Whether the domain is the role's or that of the viewer's own address, under this or another name.
+  bool SeesDomain(std::string_view domain) const;
 
   // The canonical address that an address of a mail stood for at that time. Empty: it is remote.
   std::string AccountAddressOf(const std::string& text, base::WallTime time) const;
 
   const accounts::Site* site() const { return site_; }
+  const std::string& own_address() const { return own_address_; }
 
  private:
   const accounts::Site* site_;

@@ -178,7 +178,8 @@ Answer UserCommands::Add(op::UserAdd request) {
   }
   parts_.authenticator->Forget(address);
   json::object answer = ToJson(*account);
-  std::vector<std::string> warnings = co_await accounts::WarnOfEarlierMentions(parts_.site, {address});
+  std::vector<std::string> warnings =
+      co_await accounts::WarnOfEarlierMentions(parts_.site, {address}, request.caller().actor);
   if (const std::string_view blanks = auth::WarningOfBlanks(request.password.value_or("")); !blanks.empty())
     warnings.emplace_back(blanks);
   if (IsBypassed(address)) {
@@ -358,6 +359,7 @@ Answer UserCommands::Remove(op::UserRemove request) {
   // The account is gone, whether or not they can be found.
   auto aliases = co_await parts_.aliases_of(address);
   if (!aliases) co_return answer;
+  const accounts::Role viewer = co_await accounts::FindViewerOfWarnings(parts_.mail, change.actor);
   if (!aliases->empty()) {
     answer.emplace("warnings", json::array())
         .first->value()
@@ -365,8 +367,9 @@ Answer UserCommands::Remove(op::UserRemove request) {
         .push_back(JsonText(fmt::format(
             "these addresses still lead to it: {}; change the tables or mail.postmaster, and reload (`posthorn config "
             "check` names the lines)",
-            accounts::NameSome(*aliases))));
+            accounts::NameSomeTo(viewer, *aliases))));
   }
+  std::erase_if(*aliases, [&viewer](const std::string& one) { return !viewer.HasDomain(accounts::DomainOf(one)); });
   answer["alias_count"] = aliases->size();
   aliases->resize(std::min(aliases->size(), kAliasesNamedMax));
   answer["aliases"] = JsonTexts(*aliases);

@@ -13,13 +13,13 @@
 
 #include <fmt/format.h>
 
-#include "admin/api/visible_traces.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
 #include "admin/operations/queue.h"
 #include "admin/queue/queue_commands.h"
 #include "admin/queue/queue_list.h"
 #include "admin/queue/queue_selection.h"
+#include "admin/trace/visible_traces.h"
 #include "console/folder_search.h"
 #include "console/mail_preview.h"
 #include "mailboxes/destination.h"
@@ -103,7 +103,8 @@ Task<Result<bool>> MailCommands::AddTraces(std::string account, std::string text
                                            Whereabouts* found) const {
   api::MailViewer viewer(site_, account, {});
   constexpr int kLimit = kFoundMailsMax;  // Arguments reads only signed numbers.
-  std::vector<json::object> questions{{{"address", account}, {"limit", is_narrowed ? 1000 : 2 * kLimit}}};
+  constexpr int kOnePage = 999;           // The search asks the history for one more.
+  std::vector<json::object> questions{{{"address", account}, {"limit", is_narrowed ? kOnePage : 2 * kLimit}}};
   if (!text.empty()) questions.push_back({{"address", account}, {"subject", text}, {"limit", kLimit}});
   bool has_all_nodes = true;
   for (const json::object& question : questions) {

@@ -13,7 +13,7 @@
 
 #include <boost/json.hpp>
 
-#include "admin/api/trace_view.h"
+#include "admin/trace/trace_view.h"
 #include "console/activity.h"
 #include "console/folder_search.h"
 #include "mail/text/text.h"

@@ -9,6 +9,7 @@
 
 #include <boost/json/object.hpp>
 
+#include "accounts/actor_role.h"
 #include "admin/control/request_body.h"
 #include "base/result.h"
 
@@ -24,7 +25,7 @@ struct Caller {
   std::string client_ip{};
 
   // The actor is a token with a name, and no person who has logged in.
-  static constexpr std::string_view kTokenPrefix = "token ";
+  static constexpr std::string_view kTokenPrefix = accounts::kTokenActorPrefix;
   bool is_token() const { return actor.starts_with(kTokenPrefix); }
 };
 

@@ -7,7 +7,7 @@
 // clang-format off
 namespace admin::op {
 
-inline constexpr Shape kOwnedLists{"OwnedLists", {{List(kMailingList), {"lists"}}}};
+inline constexpr Shape kOwnedLists{"OwnedLists", {{ForManagersAndUser(List(kMailingList), "address"), {"lists"}}}};
 inline constexpr Shape kWaitingPost{"WaitingPost", {{kText, {"id", "queued_at", "from", "subject"}},
     {OneOf("loop|automatic|spam|unverified|non_member|moderated"), {"reason"}}}};
 inline constexpr Shape kWaitingPosts{"WaitingPosts", {{List(kWaitingPost), {"posts"}}, kNext, kMissing}};

@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,6 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "admin/api/mail_viewer.h"
 #include "admin/control/json_values.h"
 #include "admin/migration/migrate_parts.h"
 #include "admin/migration/migration_json.h"
@@ -60,10 +63,29 @@ Answer ListMigrations(MigrateParts parts, op::MigrateStatus request) {
   co_return answer;
 }
 
+// Returns the accounts of the wanted domains that the caller's listing leaves out.
+async::Task<Result<std::set<std::string, std::less<>>>> FindHiddenMigrations(const accounts::Site* site,
+                                                                             const op::MigrateSummary* request) {
+  std::set<std::string, std::less<>> hidden;
+  ASSIGN_OR_CO_RETURN(const accounts::ActorRole caller,
+                      co_await accounts::FindActorRole(site->mail, request->caller().actor));
+  if (caller.role.level == op::kAdmin) co_return hidden;
+  api::MailViewer viewer(site, request->caller().actor, caller.role);
+  const store::AccountQuery wanted{.domains = request->domains};
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListAllRows<Migration>(site->mail));
+  for (const auto& [address, row] : rows) {
+    if (!wanted.Matches(address)) continue;
+    ASSIGN_OR_CO_RETURN(const bool is_seen, co_await viewer.SeesAccount(address));
+    if (!is_seen) hidden.insert(address);
+  }
+  co_return hidden;
+}
+
 Answer SummariseMigrations(MigrateParts parts, op::MigrateSummary request) {
+  ASSIGN_OR_CO_RETURN(auto hidden, co_await FindHiddenMigrations(parts.accounts->site, &request));
   ASSIGN_OR_CO_RETURN(const migration::Census census,
                       co_await migration::TakeCensus(parts.accounts->site, std::move(request.domains),
-                                                     !parts.settings().server.empty()));
+                                                     !parts.settings().server.empty(), std::move(hidden)));
   json::object states;
   for (std::size_t state = 0; state < census.accounts_by_state.size(); ++state) {
     if (const std::uint64_t count = census.accounts_by_state.at(state); count > 0)

@@ -160,7 +160,7 @@ inline constexpr Shape kTokens{"Tokens", {{List(kToken), {"tokens"}}}};
 inline constexpr Shape kAuditEntry{"AuditEntry", {{kText, {"time", "actor", "source", "action", "target", "details"}},
     {Optional(kText), {"summary"}, "The action in words"}, {Optional(kInteger), {"time_us"}},
     {Optional(kText), {"error"}}}};
-inline constexpr Shape kAudit{"Audit", {{List(kAuditEntry), {"entries"}}, kNext}};
+inline constexpr Shape kAudit{"Audit", {{ForManagers(List(kAuditEntry), "target"), {"entries"}}, kNext}};
 
 struct RoleSet : OfAccount {
   static constexpr Declaration kDeclaration{"role.set", kChanges,
@@ -213,7 +213,7 @@ struct TokenRevoke : OfToken {
 struct AuditList : Page {
   static constexpr Declaration kDeclaration{"audit.list", kReads,
       "Show who has changed what, when and from where, the newest first", &kAudit,
-      {{"GET", "/audit", kDomainAdmin, 0, nullptr, {"entries", "target"}}}};
+      {{"GET", "/audit", kDomainAdmin}}};
   std::string text = OptionalText({"text", "Only the entries that contain this", "[TEXT]"});
   std::uint64_t since = Number({"since", "Unix time"}, kUnixSecondsMax);
   std::optional<std::uint64_t> until = IfGiven(Number({"until", "Unix time"}, kUnixSecondsMax));

@@ -10,11 +10,12 @@ inline constexpr Shape kAccountForwarding{"AccountForwarding", {{List(kForwardTa
 inline constexpr Shape kStoppedForwarding{"StoppedForwarding", {{List(kForwardTarget), {"stopped"}},
     {kTexts, {"warnings"}}}, &kAccountForwarding};
 inline constexpr Shape kListedForward{"ListedForward", {{kText, {"address"}}}, &kForwardTarget};
-inline constexpr Shape kListedForwards{"ListedForwards", {{List(kListedForward), {"forwarding"}}, kNext}};
+inline constexpr Shape kListedForwards{"ListedForwards", {
+    {ForManagers(List(kListedForward), "address"), {"forwarding"}}, kNext}};
 
 struct ForwardingList : Request {
   static constexpr Declaration kDeclaration{"forwarding.list", kReads, "List who forwards mail, and where to",
-      &kListedForwards, {{"GET", "/forwarding", kHelpDesk, 0, nullptr, {"forwarding", "address"}}}};
+      &kListedForwards, {{"GET", "/forwarding", kHelpDesk}}};
   bool outside = Flag({"outside", "Only forwarding that leaves the site", "--outside"});
   std::vector<std::string> domains = Domains(kDomainsOption);
   std::string after = OptionalText(kAfter);
@@ -74,7 +75,7 @@ struct VacationSet : OfAccount {
 
 inline constexpr Shape kSendAs{"SendAs", {{kText, {"address"}, "The account whose address may be used"},
     {kText, {"user"}, "Who may use it"}}};
-inline constexpr Shape kSendAsRights{"SendAsRights", {{List(kSendAs), {"rights"}}}};
+inline constexpr Shape kSendAsRights{"SendAsRights", {{ForManagersAndUser(List(kSendAs), "address"), {"rights"}}}};
 
 struct OfSendAs : Request {
   ScopedAddress address = Address({"address", "The account whose address may be used", "ADDRESS"}, kAccount);

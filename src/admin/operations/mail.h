@@ -205,7 +205,7 @@ inline constexpr Shape kTeam{"Team", {{kInteger, {"mails", "bytes"}}, {kTexts, {
 inline constexpr Shape kTeams{"Teams", {{List(kTeam), {"teams"}}, kNext}};
 inline constexpr Shape kMembership{"Membership", {{kText, {"team"}}, {kBool, {"may_search"}, "It reads all folders"},
     {kBool, {"may_send"}, "It may also set the team's out-of-office reply"}}};
-inline constexpr Shape kMemberships{"Memberships", {{List(kMembership), {"teams"}}}};
+inline constexpr Shape kMemberships{"Memberships", {{ForManagersAndUser(List(kMembership), "team"), {"teams"}}}};
 inline constexpr Shape kGrantee{"Grantee", {{kText, {"user"}}, {Optional(kText), {"rights"}},
     {Optional(kText), {"folder"}, "Absent: all"}}};
 inline constexpr Shape kGrant{"Grant", {{kText, {"rights"}},

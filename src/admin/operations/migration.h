@@ -18,7 +18,7 @@ inline constexpr Shape kMigration{"Migration", {{kText, {"login"}},
     {Optional(kText), {"first_login", "last_round"}},
     {Optional(kText), {"paused_until"}, "The old server throttles it, or its downloads for the day are used up"},
     {Optional(kBool), {"fits"}, "In a listing, after a dry run: whether its quota has room"}}, &kAddress};
-inline constexpr Shape kMigrations{"Migrations", {{List(kMigration), {"accounts"}}, kNext}};
+inline constexpr Shape kMigrations{"Migrations", {{ForManagers(List(kMigration), "address"), {"accounts"}}, kNext}};
 inline constexpr Shape kMigrationSummary{"MigrationSummary", {
     {kBool, {"site_login"}, "A master user or OAuth is configured, so no user's password is needed"},
     {kCounts, {"states"}, "Accounts by state"},
@@ -88,7 +88,7 @@ struct MigrateRemove : OfAccount {
 
 struct MigrateStatus : Page {
   static constexpr Declaration kDeclaration{"migrate.status", kReads, "Show how far the listed accounts are",
-      &kMigrations, {{.method = "GET", .path = "/migrations", .level = kHelpDesk, .hides = {"accounts", "address"}}}};
+      &kMigrations, {{"GET", "/migrations", kHelpDesk}}};
   std::vector<std::string> domains = Domains(kDomainsOption);
 };
 

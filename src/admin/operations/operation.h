@@ -40,12 +40,6 @@ inline constexpr unsigned kOrTeamSender = 128;
 inline constexpr unsigned kOrListOwner = 256;
 
 struct Route {
-  // A list in the result, and the member of its rows that begins with an address.
-  struct AccountRows {
-    std::string_view list;
-    std::string_view member;
-  };
-
   std::string_view method;
   std::string_view path;  // Below /api/v1. A segment in braces is the argument of that name.
   accounts::Level level;  // The lowest role.
@@ -53,7 +47,6 @@ struct Route {
   // What GET returns for the same resource. If the body is a whole object of that shape, its read-only members are
   // ignored.
   const Shape* accepts = nullptr;
-  AccountRows hides{};  // Callers do not see the rows of accounts that they may not manage.
 };
 
 // The target of an entry in the log and in the audit log.

@@ -38,7 +38,8 @@ inline constexpr Shape kAffected{"Affected", {
     {List(OneOf("must_enrol|needs_app_password|loses_protocol|loses_network")), {"effects"}},
     {Optional(kText), {"enrol_by"}, "With `must_enrol`: the end of the period for that"}}, &kAddress};
 inline constexpr Shape kChangedPolicy{"ChangedPolicy", {
-    {List(kAffected), {"affected"}, "Of a dry run: the accounts whose logins would change"}, kNext,
+    {ForManagers(List(kAffected), "address"), {"affected"},
+        "Of a dry run: the accounts whose logins would change"}, kNext,
     {kTexts, {"warnings"}}, {kInteger, {"silent_nodes"}}}, &kPolicy};
 
 inline constexpr std::size_t kPolicyTextBytesMax = 16u << 10;
@@ -99,8 +100,6 @@ struct PolicyChange : Request {
   std::string after = OptionalText({"after", "The `next` of the previous dry run"});
 };
 
-inline constexpr Route::AccountRows kAffectedRows{"affected", "address"};
-
 struct PolicyShow : Request {
   static constexpr Declaration kDeclaration{"policy.show", kReads, "Show the site's policy", &kPolicy,
       {{"GET", "/policy", kAdmin}}};
@@ -119,7 +118,7 @@ struct PolicyShowDomain : Request {
 
 struct PolicySetDomain : PolicyChange {
   static constexpr Declaration kDeclaration{"policy.set_domain", kChanges, "Change a domain's policy", &kChangedPolicy,
-      {{"PATCH", "/domains/{domain}/policy", kDomainAdmin, 0, &kPolicy, kAffectedRows}}, {"{domain}"}};
+      {{"PATCH", "/domains/{domain}/policy", kDomainAdmin, 0, &kPolicy}}, {"{domain}"}};
   std::string domain = Domain(Required("domain"));
 };
 

@@ -14,6 +14,13 @@ namespace admin::op {
 
 struct Shape;
 
+// Who gets an item of a list in a result from the HTTP API. An item is an address, or a row that is about one.
+enum class Audience : std::uint8_t {
+  kAll,              // Whoever may call the route.
+  kManagers,         // Those who may manage the address. A caller's own account also shows the items of its domain.
+  kManagersAndUser,  // The same, but a caller's own account shows all items, since its user works with them.
+};
+
 struct Type {
   // kLimit is an integer or a string. kCounts is an object with any names and integer values.
   enum class Kind : std::uint8_t { kString, kInteger, kNumber, kBoolean, kLimit, kCounts, kObject };
@@ -26,6 +33,8 @@ struct Type {
   const Shape* shape = nullptr;  // Only of kObject.
   int list_depth = 0;            // 1: a list of that kind; 2: a list of such lists.
   bool is_optional = false;
+  Audience audience = Audience::kAll;  // Only of a list that is a member of the result itself.
+  std::string_view address_member;     // Of the rows of such a list: the member that begins with the address.
 };
 
 constexpr Type OneOf(std::string_view choices) {
@@ -38,6 +47,17 @@ constexpr Type List(Type type) {
 constexpr Type Optional(Type type) {
   type.is_optional = true;
   return type;
+}
+
+constexpr Type ForManagers(Type list, std::string_view address_member = {}) {
+  list.audience = Audience::kManagers;
+  list.address_member = address_member;
+  return list;
+}
+constexpr Type ForManagersAndUser(Type list, std::string_view address_member = {}) {
+  list = ForManagers(list, address_member);
+  list.audience = Audience::kManagersAndUser;
+  return list;
 }
 
 inline constexpr Type kText{Type::Kind::kString};

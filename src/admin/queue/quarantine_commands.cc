@@ -1,6 +1,7 @@
 #include "admin/queue/quarantine_commands.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -41,7 +42,7 @@ json::object QuarantinedJson(const queue::QueuedMail& mail, const std::string& a
 }
 
 // One page of quarantine.list. It ends with a whole mail, so it may have more rows than `limit`; and it may be empty
-// although more follow. Mail that the caller may not see has no effect on where it ends.
+// although more follow. Mail that the caller may not see ends it only after kExaminedMax mails.
 class QuarantinePage {
  public:
   QuarantinePage(const accounts::Site* site, const deliver::held::Releases* releases, const op::QuarantineList& request,
@@ -57,14 +58,19 @@ class QuarantinePage {
 
   Answer Read(queue::QueueId after) {
     QueueWalk walk(queues_, after);
-    bool is_end = false;
-    while (rows_.size() < limit_ && walk.examined() < kExaminedMax && headers_read_ < kHeadersSearchedMax && !is_end) {
-      const auto mails = co_await walk.Next(limit_ - rows_.size());
+    // The cursor is the id of the last mail that was listed or searched, since that of a hidden one would tell of it.
+    std::optional<queue::QueueId> next;
+    for (bool is_end = false; !is_end && !next;) {
+      const auto mails = co_await walk.Next(kExaminedMax - walk.examined());
       is_end = mails.empty();
-      for (const queue::QueuedMail& mail : mails) CO_RETURN_IF_ERROR(co_await Add(&mail));
+      for (std::size_t i = 0; i < mails.size() && !next; ++i) {
+        CO_RETURN_IF_ERROR(co_await Add(&mails[i]));
+        if (rows_.size() >= limit_ || headers_read_ == kHeadersSearchedMax) next = mails[i].id;
+      }
+      if (!next && walk.examined() >= kExaminedMax) next = walk.reached();
     }
     json::object answer{{"mails", std::move(rows_)}};
-    if (!is_end) answer["next"] = walk.reached().ToString();
+    if (next) answer["next"] = next->ToString();
     AddMissing(walk.missing(), &answer);
     co_return answer;
   }

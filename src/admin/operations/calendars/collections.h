@@ -13,7 +13,7 @@ inline constexpr Shape kCollectionGrant{"CollectionGrant", {{kText, {"user"}},
 inline constexpr Shape kCollection{"Collection", {{OneOf("calendar|contacts"), {"kind"}}, {kText, {"title", "owner"}},
     {kBool, {"team", "hidden"}}, {OneOf("read|write|admin|owner"), {"level"}},
     {List(kCollectionGrant), {"grants"}, "Empty below the level admin. A team's members need none"}}, &kName};
-inline constexpr Shape kCollections{"Collections", {{List(kCollection), {"collections"}}}};
+inline constexpr Shape kCollections{"Collections", {{ForManagersAndUser(List(kCollection), "owner"), {"collections"}}}};
 
 struct OfCollection : OfAccount {
   std::string kind = Word(Required("kind"), "calendar|contacts");

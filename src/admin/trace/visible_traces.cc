@@ -1,17 +1,21 @@
-#include "admin/api/visible_traces.h"
+#include "admin/trace/visible_traces.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "accounts/profile.h"
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/queue.h"
+#include "admin/queue/queue_selection.h"
+#include "admin/trace/trace_query.h"
 
 namespace admin::api {
 namespace {
@@ -45,6 +49,30 @@ Task<Result<std::vector<json::object>>> WithFormerAddresses(MailViewer* viewer, 
   co_return questions;
 }
 
+// The addresses that a row of trace.find shows.
+history::Arrival ShownArrivalOf(const json::object& mail) {
+  history::Arrival arrival;
+  // A sender that is hidden must not pass for the null sender. No query can name a line end.
+  arrival.sender = mail.contains("sender") ? StringIn(mail, "sender") : "\n";
+  arrival.headline.from = StringIn(mail, "header_from");
+  arrival.auth_account = SendingAccountOf(mail);
+  for (const json::value& row : ListIn(mail, "recipients"))
+    arrival.recipients.push_back({StringIn(row.as_object(), "address"), StringIn(row.as_object(), "original")});
+  for (const json::value& alias : ListIn(mail, "aliases")) arrival.aliases.emplace_back(alias.as_string());
+  return arrival;
+}
+
+// As the selection of trace.queued, on what the row shows.
+bool IsShownAsQueuedFor(const json::object& mail, std::string_view sought) {
+  constexpr std::array<std::string_view, 5> kEnded{"delivered", "bounced", "discarded", "removed", "expired"};
+  const bool is_from = MatchesPattern(sought, StringIn(mail, "sender"));
+  return std::ranges::any_of(ListIn(mail, "recipients"), [&](const json::value& row) {
+    const std::string now = StringIn(row.as_object(), "now");
+    return std::ranges::count(kEnded, now) == 0 &&
+           (is_from || (now != "expanded" && MatchesPattern(sought, StringIn(row.as_object(), "address"))));
+  });
+}
+
 class TraceSearch {
  public:
   TraceSearch(const CommandTable* table, MailViewer* viewer, std::size_t limit)
@@ -52,9 +80,11 @@ class TraceSearch {
 
   // Goes back in time until it has one visible mail more than the limit.
   Task<Result<>> Ask(json::object question) {
-    const std::size_t wanted = std::min(limit_ + 1, kTracePageMailsMax);
+    ASSIGN_OR_CO_RETURN(const op::TraceFind request, op::Parse<op::TraceFind>(Arguments(question)));
+    ASSIGN_OR_CO_RETURN(const history::Query query, QueryOf(request));
+    const std::size_t wanted = limit_ + 1;
     const std::size_t before = found_.size();
-    question["limit"] = wanted;
+    question["limit"] = std::min(wanted, kTracePageMailsMax);
     for (int page = 0; page < kTracePagesMax && found_.size() - before < wanted; ++page) {
       ASSIGN_OR_CO_RETURN(json::object traced, co_await table_->Run("trace.find", question, {}));
       if (traced.contains("silent_nodes")) result_.silent_nodes = ListIn(traced, "silent_nodes");
@@ -62,6 +92,10 @@ class TraceSearch {
       const bool is_last = !traced.at("more").as_bool() || mails.empty();
       if (!is_last) GoOnBefore(mails.back().as_object(), &question);
       ASSIGN_OR_CO_RETURN(std::vector<VisibleMail> visible, co_await CutMailsDown(std::move(mails), viewer_));
+      // The history has matched the whole envelope, with the recipients who had a Bcc and the members of lists.
+      std::erase_if(visible, [&query](const VisibleMail& one) {
+        return !history::MatchesAddresses(query, ShownArrivalOf(one.mail));
+      });
       for (VisibleMail& one : visible) Add(std::move(one));
       if (is_last) co_return Result<>();
     }
@@ -113,6 +147,12 @@ Task<Result<VisibleTraces>> FindVisibleTraces(const CommandTable* table, MailVie
   TraceSearch search(table, viewer, request.limit);
   for (json::object& one : questions) CO_RETURN_IF_ERROR(co_await search.Ask(std::move(one)));
   co_return std::move(search).Take();
+}
+
+Task<Result<json::array>> CutQueuedMailsDown(json::array mails, MailViewer* viewer, std::string address) {
+  ASSIGN_OR_CO_RETURN(std::vector<VisibleMail> visible, co_await CutMailsDown(std::move(mails), viewer));
+  std::erase_if(visible, [&address](const VisibleMail& one) { return !IsShownAsQueuedFor(one.mail, address); });
+  co_return RowsOfVisible(std::move(visible));
 }
 
 }  // namespace admin::api

@@ -1,4 +1,4 @@
-#include "admin/api/trace_view.h"
+#include "admin/trace/trace_view.h"
 
 #include <algorithm>
 #include <functional>
@@ -15,6 +15,7 @@
 #include "admin/trace/trace_json.h"
 #include "async/turn.h"
 #include "deliver/local/script_note.h"
+#include "mail/ascii.h"
 #include "mail/delivery_status.h"
 #include "queue/delivery_log.h"
 
@@ -37,6 +38,12 @@ bool KeepOnly(json::object* object, std::string_view name, const std::function<b
 
 std::string AddressOfRow(const json::value& row) {
   return row.is_string() ? std::string(row.get_string()) : StringIn(row.as_object(), "address");
+}
+
+// The address by which the sender has reached this recipient.
+std::string NamedAddressOf(const json::value& recipient) {
+  const std::string original = StringIn(recipient.as_object(), "original");
+  return original.empty() ? AddressOfRow(recipient) : mail::FromXtext(original.substr(original.find(';') + 1));
 }
 
 std::set<std::string> AddressesOfMail(const json::object& mail) {
@@ -75,8 +82,7 @@ bool CutMailDown(json::object* mail, const std::set<std::string>& seen, const st
   std::set<std::string> shown;
   const bool has_recipient = KeepOnly(mail, "recipients", [&](json::value* row) {
     const std::string address = AddressOfRow(*row);
-    const std::string original = StringIn(row->as_object(), "original");
-    const std::string named = original.empty() ? address : mail::FromXtext(original.substr(original.find(';') + 1));
+    const std::string named = NamedAddressOf(*row);
     const bool is_visible = is_sender && !archives.contains(address);
     if (seen.contains(address) || (is_visible && named == address)) {
       shown.insert(address);
@@ -98,6 +104,40 @@ bool CutMailDown(json::object* mail, const std::set<std::string>& seen, const st
     return KeepOnly(&event->as_object(), "recipients", is_shown) && KeepOnly(&event->as_object(), "accounts", is_shown);
   });
   return has_recipient;
+}
+
+// A recipient learns the addresses that a mail was sent with, but not whose login or rule has sent it, nor from where.
+void HideSendingAccount(const std::set<std::string>& seen, json::object* mail) {
+  const std::string account = SendingAccountOf(*mail);
+  if (account.empty()) return;
+  // The client of a rule's mail is that of the mail which has set the rule off.
+  if (!seen.contains(StringIn(*mail, "account"))) {
+    mail->erase("helo");
+    // The empty text still tells the mail from the server's own notices, which have no client.
+    if (mail->contains("client_ip")) (*mail)["client_ip"] = "";
+  }
+  if (seen.contains(account) || account == StringIn(*mail, "sender") || account == StringIn(*mail, "header_from"))
+    return;
+  mail->erase("account");
+  mail->erase("rule_of");
+}
+
+// The copies for the members of a list go out with the list's bounce address, which their author does not know.
+void HideBounceAddress(const std::set<std::string>& seen, json::object* mail) {
+  const std::string sender = StringIn(*mail, "sender");
+  const auto is_expanded = [](const json::value& row) { return StringIn(row.as_object(), "now") == "expanded"; };
+  if (!seen.contains(sender) && sender != StringIn(*mail, "header_from") &&
+      std::ranges::all_of(ListIn(*mail, "recipients"), is_expanded))
+    mail->erase("sender");
+}
+
+// Only the sender and the recipient learn through which alias or list of another domain a mail has come.
+void HideForeignAliases(const MailViewer& viewer, base::WallTime time, json::object* mail) {
+  for (json::value& row : mail->at("recipients").as_array()) {
+    const std::string domain = mail::LowerAscii(accounts::DomainOf(NamedAddressOf(row)));
+    if (!viewer.site()->addresses()->IsOwnDomain(domain) || viewer.SeesDomain(domain)) continue;
+    if (viewer.AccountAddressOf(AddressOfRow(row), time) != viewer.own_address()) row.as_object().erase("original");
+  }
 }
 
 }  // namespace
@@ -127,7 +167,11 @@ async::Task<base::Result<std::vector<VisibleMail>>> CutMailsDown(json::array mai
     };
     if (std::ranges::any_of(ListIn(one.mail, "recipients"), is_other))
       std::ranges::set_intersection(addresses, domain_archives, std::inserter(archives, archives.end()));
-    if (CutMailDown(&one.mail, one.seen, archives)) visible.push_back(std::move(one));
+    if (!CutMailDown(&one.mail, one.seen, archives)) continue;
+    if (!one.seen.contains(SendingAccountOf(one.mail))) HideForeignAliases(*viewer, time, &one.mail);
+    HideSendingAccount(one.seen, &one.mail);
+    HideBounceAddress(one.seen, &one.mail);
+    visible.push_back(std::move(one));
   }
   co_return visible;
 }

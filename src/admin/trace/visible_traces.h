@@ -1,13 +1,14 @@
 // Searches the history for somebody who may see only a part of it.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include <boost/json.hpp>
 
 #include "admin/api/mail_viewer.h"
-#include "admin/api/trace_view.h"
 #include "admin/control/command_table.h"
+#include "admin/trace/trace_view.h"
 
 namespace admin::api {
 
@@ -20,11 +21,16 @@ struct VisibleTraces {
   boost::json::object ToJson() &&;
 };
 
-// `question` has the arguments of trace.find. An account is also sought under its former addresses. Hidden mails do not
-// count toward the limit: they would crowd out the others, and "more" would tell that one of them matches.
+// `question` has the arguments of trace.find. An account is also sought under its former addresses. A mail is found
+// only by what the viewer sees of it. Hidden mails do not count toward the limit: they would crowd out the others, and
+// "more" would tell that one of them matches.
 //
 // Thread: the node's shard. Borrows table and viewer. Errors: those of trace.find and of the store.
 async::Task<base::Result<VisibleTraces>> FindVisibleTraces(const CommandTable* table, MailViewer* viewer,
                                                            boost::json::object question);
+
+// Cuts the rows of trace.queued for `address` down, and leaves out those that are queued only for hidden recipients.
+async::Task<base::Result<boost::json::array>> CutQueuedMailsDown(boost::json::array mails, MailViewer* viewer,
+                                                                 std::string address);
 
 }  // namespace admin::api
