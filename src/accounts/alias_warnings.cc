@@ -47,6 +47,15 @@ class PlannedAliases final : public routing::LiveEntries {
   std::map<std::string, routing::SharedEntry, std::less<>> planned_;
 };
 
+// The reason names entries on the way, and a domain's administrator must not learn those of another domain.
+async::Task<std::string> WarnOfDeferral(SharedBook book, mail::Address address) {
+  const auto own = co_await routing::LookUp(std::move(book), address, routing::LookupOf::kOwnDomain);
+  if (own && !own->reason.empty()) co_return "mail for it is deferred: " + own->reason;
+  co_return fmt::format(
+      "mail for it is deferred by an alias or a list of another domain; see `posthorn config resolve {}`",
+      address.CanonicalKey());
+}
+
 async::Task<std::vector<std::string>> WarningsOfRoute(const Site* site, SharedBook book, std::string address) {
   std::vector<std::string> warnings;
   if (site->addresses()->IsInFiles(address))
@@ -54,7 +63,7 @@ async::Task<std::vector<std::string>> WarningsOfRoute(const Site* site, SharedBo
   const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
   if (!parsed) co_return warnings;
   const routing::Expansion expansion = (co_await routing::LookUp(book, *parsed)).value_or(routing::Expansion());
-  if (!expansion.reason.empty()) warnings.push_back("mail for it is deferred: " + expansion.reason);
+  if (!expansion.reason.empty()) warnings.push_back(co_await WarnOfDeferral(book, *parsed));
   const bool is_reached = std::ranges::count(expansion.destinations, address, &routing::Destination::account) > 0;
   if (!is_reached && co_await site->mail->FindAccount(address))
     warnings.emplace_back("the account of this address gets no more mail; name it as a target too, to keep a copy");

@@ -124,6 +124,10 @@ class VisibilityTest(HistoryCase):
                          [["open.own@a.test"], ["open.alias@a.test"], ["open.list@a.test"]])
         self.assertIn("secret.own@b.test", self.log_in(BOSS).call("GET", f"/accounts/{ANN}/overview")["aliases"])
 
+        self.node.call("alias.add", address="ring@b.test", targets=["secret.ring@b.test"])
+        self.node.call("alias.add", address="secret.ring@b.test", targets=["ring@b.test"])
+        added = self.deputy.call("POST", "/aliases", {"address": "open.ring@a.test", "targets": ["ring@b.test"]})
+        self.assertEqual((shows(added), "deferred" in added["warnings"][0]), ((True, False), True))
         self.assertEqual(shows(self.desk.call("POST", f"/accounts/{ANN}/secure", {"dry_run": True})), (True, False))
         self.assertEqual(shows(self.deputy.call("POST", f"/accounts/{ANN}/offboard", {"dry_run": True, "remove": True})), (True, False))
         self.assertEqual(shows(self.deputy.call("POST", "/accounts", {"address": "new@a.test", "no_password": True})), (True, False))
