@@ -91,9 +91,9 @@ std::uint64_t SortNumberOf(const PersonRow& row, const PeopleQuery& query, std::
     case Order::kLastLogin:
       return query.MayManage(row) ? static_cast<std::uint64_t>(row.details.last_login.time_since_epoch().count()) : 0;
     case Order::kSize:
-      return row.account.usage.bytes;
+      return query.UsageOf(row).bytes;
     case Order::kQuotaUse:
-      return store::PercentOf(row.account.usage, store::LimitsOf(row.account.own_quota, query.configured_quota));
+      return store::PercentOf(query.UsageOf(row), store::LimitsOf(row.account.own_quota, query.configured_quota));
   }
   std::unreachable();
 }

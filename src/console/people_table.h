@@ -65,6 +65,8 @@ struct PeopleQuery {
   bool may_be_old = false;  // On a large site, rows from a few minutes ago will do.
 
   bool MayManage(const PersonRow& row) const;
+  // Zero if the viewer may not manage the account. An archive's size would tell of the mail of other domains.
+  store::Usage UsageOf(const PersonRow& row) const { return MayManage(row) ? row.account.usage : store::Usage(); }
 };
 
 struct PeoplePage {

@@ -66,6 +66,7 @@ TEST_F(PeopleSearch, RevealsNothingOfAccountsThatTheViewerMayNotManage) {
   Add("archive@a.test").details.is_archive = true;
   PersonRow& boss = Add("boss@a.test");
   boss.role.level = Level::kAdministrator;
+  boss.account.usage.bytes = 1000;
   boss.details.last_login = base::WallTime(std::chrono::days(2));
   Add("team@a.test").details.is_team = true;
   Add("user@a.test").details.last_login = base::WallTime(std::chrono::days(1));
@@ -73,6 +74,8 @@ TEST_F(PeopleSearch, RevealsNothingOfAccountsThatTheViewerMayNotManage) {
   EXPECT_EQ(Find({.role = Level::kAdministrator, .viewer = help_desk}), Addresses{});
   EXPECT_EQ(Find({.viewer = help_desk, .order = PeopleQuery::Order::kLastLogin}).back(), "user@a.test");
   EXPECT_EQ(Find({.order = PeopleQuery::Order::kLastLogin}).back(), "boss@a.test");
+  EXPECT_EQ(Find({.viewer = help_desk, .order = PeopleQuery::Order::kSize}).back(), "user@a.test");
+  EXPECT_EQ(Find({.order = PeopleQuery::Order::kSize}).back(), "boss@a.test");
 }
 
 }  // namespace

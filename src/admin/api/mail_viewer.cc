@@ -51,10 +51,10 @@ async::Task<base::Result<bool>> MailViewer::SeesAccount(std::string address) {
   co_return may;
 }
 
-bool MailViewer::SeesDomain(std::string_view domain) const {
+bool MailViewer::IsOtherDomain(std::string_view domain) const {
   const std::string target = site_->addresses()->TargetOf(domain);
-  return role_.HasDomain(domain) || role_.HasDomain(target) ||
-         (!own_address_.empty() && target == accounts::DomainOf(own_address_));
+  return site_->addresses()->IsLocalDomain(target) && !role_.HasDomain(domain) && !role_.HasDomain(target) &&
+         target != accounts::DomainOf(own_address_);
 }
 
 }  // namespace admin::api

@@ -26,8 +26,8 @@ class MailViewer {
   async::Task<base::Result<bool>> SeesAddress(std::string text, base::WallTime time);
   // Of the account that has this canonical address now. True also for an unused address of the role's domains.
   async::Task<base::Result<bool>> SeesAccount(std::string address);
-  // Whether the domain is the role's or that of the viewer's own address, under this or another name.
-  bool SeesDomain(std::string_view domain) const;
+  // Whether the site has this domain, and it is neither the role's nor that of the viewer's address, under any name.
+  bool IsOtherDomain(std::string_view domain) const;
 
   // The canonical address that an address of a mail stood for at that time. Empty: it is remote.
   std::string AccountAddressOf(const std::string& text, base::WallTime time) const;

@@ -7,16 +7,23 @@
 #include <string_view>
 #include <utility>
 
+#include <boost/json/parse.hpp>
+
 #include "accounts/audit_log.h"
 #include "accounts/legal_hold.h"
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
+#include "admin/operations/accounts.h"
+#include "admin/operations/addresses.h"
+#include "admin/operations/mail.h"
 #include "admin/operations/migration.h"
 #include "admin/operations/queue.h"
 #include "admin/queue/queue_list.h"
 #include "admin/trace/trace_json.h"
 #include "admin/trace/visible_traces.h"
+#include "mail/ascii.h"
+#include "mail/shared_names.h"
 
 namespace admin::api {
 namespace {
@@ -44,6 +51,10 @@ std::string CursorBehindMigration(const json::object& row, const std::string& /*
   return StringIn(row, "address");
 }
 
+std::string CursorBehindFolder(const json::object& folder, const std::string& /*after*/) {
+  return StringIn(folder, "name");
+}
+
 // A mail that is older than the history has no time.
 std::string CursorBehindQueuedMail(const json::object& mail, const std::string& after) {
   const auto id = queue::QueueId::Parse(StringIn(mail, "queue_id"));
@@ -55,16 +66,52 @@ std::string CursorBehindQueuedMail(const json::object& mail, const std::string& 
 
 constexpr auto kPagedListings = std::to_array<PagedListing>({
     {op::AuditList::kDeclaration.name, "entries", CursorBehindAuditEntry},
+    {op::MailboxList::kDeclaration.name, "mailboxes", CursorBehindFolder},
     {op::MigrateStatus::kDeclaration.name, "accounts", CursorBehindMigration},
     {op::TraceQueued::kDeclaration.name, "mails", CursorBehindQueuedMail},
 });
 
-// Only an administrator may know of a legal hold.
-void HideRefusalsForHolds(json::array* entries) {
+// Returns the address that an item of a list is about, or a text without "@" if there is none.
+std::string AddressOfItem(const op::Type& list, const json::value& item) {
+  std::string text =
+      item.is_object() ? StringIn(item.get_object(), list.address_member) : std::string(item.as_string());
+  // An account's folders include its subscriptions to those of others.
+  if (list.shape == &op::kFolder) return std::string(mail::OwnerInSharedName(text));
+  return text.substr(0, text.find(' ', text.find('@')));
+}
+
+bool HasArchiveInOtherDomain(const MailViewer& viewer, const json::object& settings) {
+  return viewer.IsOtherDomain(mail::LowerAscii(accounts::DomainOf(StringIn(settings, "archive"))));
+}
+
+void HideArchiveInOtherDomain(const MailViewer& viewer, json::object* domain) {
+  if (HasArchiveInOtherDomain(viewer, *domain)) domain->erase("archive");
+}
+
+// An entry that names a hidden archive is left out as a whole, because `text` has matched its details.
+void HideInAuditEntries(const MailViewer& viewer, json::array* entries) {
+  json::array shown;
   for (json::value& entry : *entries) {
+    json::error_code is_cut_off;
+    const json::value details = json::parse(StringIn(entry.as_object(), "details"), is_cut_off);
+    if (details.is_object() && HasArchiveInOtherDomain(viewer, details.get_object())) continue;
+    // Only an administrator may know of a legal hold.
     if (accounts::IsRefusalForHold({base::Errc::kDenied, StringIn(entry.as_object(), "error")}))
       entry.at("error") = "it is not permitted now; ask an administrator";
+    shown.push_back(std::move(entry));
   }
+  *entries = std::move(shown);
+}
+
+// An archive's size would tell of the mail of other domains.
+Task<Result<>> HideUsageOfUnmanaged(MailViewer* viewer, json::array* accounts) {
+  for (json::value& row : *accounts) {
+    if (CountIn(row.as_object(), "mails") + CountIn(row.as_object(), "bytes") == 0) continue;
+    ASSIGN_OR_CO_RETURN(const bool is_seen, co_await viewer->SeesAccount(StringIn(row.as_object(), "address")));
+    if (is_seen) continue;
+    for (const char* const name : {"mails", "bytes", "percent"}) row.at(name) = 0;
+  }
+  co_return Result<>();
 }
 
 // One request. Borrows all that it is given.
@@ -85,6 +132,7 @@ class VisibleCall {
  private:
   Task<Result<>> HideItems(op::Type list, json::array* items);
   Task<Result<bool>> IsVisible(op::Type list, const json::value* item);
+  Task<Result<>> HideWithinRows(json::object* answer);
   bool IsForOwnAccount() const;
 
   const CommandTable* table_;
@@ -101,12 +149,24 @@ Answer VisibleCall::Run() {
     if (type == nullptr || type->audience == op::Audience::kAll) continue;
     CO_RETURN_IF_ERROR(co_await HideItems(*type, &member.value().as_array()));
   }
-  if (operation_->result == &op::kAudit) HideRefusalsForHolds(&answer.at("entries").as_array());
-  if (operation_->name == op::TraceQueued::kDeclaration.name) {
-    json::array& mails = answer.at("mails").as_array();
+  CO_RETURN_IF_ERROR(co_await HideWithinRows(&answer));
+  co_return answer;
+}
+
+Task<Result<>> VisibleCall::HideWithinRows(json::object* answer) {
+  const op::Shape* const shape = operation_->result;
+  if (shape == &op::kAudit) HideInAuditEntries(*viewer_, &answer->at("entries").as_array());
+  if (shape == &op::kAccounts) co_return co_await HideUsageOfUnmanaged(viewer_, &answer->at("accounts").as_array());
+  if (shape == &op::kDomainDetails) HideArchiveInOtherDomain(*viewer_, answer);
+  if (shape == &op::kDomainRows) {
+    for (json::value& domain : answer->at("domains").as_array())
+      HideArchiveInOtherDomain(*viewer_, &domain.as_object());
+  }
+  if (shape == &op::kTrace) {
+    json::array& mails = answer->at("mails").as_array();
     ASSIGN_OR_CO_RETURN(mails, co_await CutQueuedMailsDown(std::move(mails), viewer_, StringIn(arguments_, "address")));
   }
-  co_return answer;
+  co_return Result<>();
 }
 
 Answer VisibleCall::ReadPage(const PagedListing* listing) {
@@ -153,16 +213,14 @@ Task<Result<>> VisibleCall::HideItems(op::Type list, json::array* items) {
 
 Task<Result<bool>> VisibleCall::IsVisible(op::Type list, const json::value* item) {
   const json::object* const row = item->if_object();
-  std::string text = row == nullptr ? std::string(item->as_string()) : StringIn(*row, list.address_member);
-  text.resize(std::min(text.size(), text.find(' ', text.find('@'))));
-  // An audit entry may be about a domain, and its operation has selected those.
+  const std::string text = AddressOfItem(list, *item);
   if (!text.contains('@')) co_return true;
   const std::string domain(accounts::DomainOf(text));
   if (IsForOwnAccount() &&
       (list.audience == op::Audience::kManagersAndUser || domain == accounts::DomainOf(viewer_->own_address())))
     co_return true;
   const Result<std::string> address = CanonicalAddress(text);
-  if (!address) co_return viewer_->SeesDomain(domain);
+  if (!address) co_return !viewer_->IsOtherDomain(domain);
   // A row with a time is about the account that had the address then.
   if (row != nullptr && row->contains("time_us")) co_return co_await viewer_->SeesOwner(*address, TracedTime(*row));
   co_return co_await viewer_->SeesAccount(*address);

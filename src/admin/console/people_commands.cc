@@ -70,11 +70,11 @@ json::object ListedPersonJson(const accounts::Site& site, const PersonRow& row, 
                       {"name", JsonText(row.details.name)},
                       {"locked", row.is_locked},
                       {"team", row.details.is_team},
-                      {"mails", row.account.usage.mails},
-                      {"bytes", row.account.usage.bytes},
+                      {"mails", query.UsageOf(row).mails},
+                      {"bytes", query.UsageOf(row).bytes},
                       {"mails_max", limits.mails},
                       {"bytes_max", limits.bytes},
-                      {"percent", store::PercentOf(row.account.usage, limits)}};
+                      {"percent", store::PercentOf(query.UsageOf(row), limits)}};
   if (!query.MayManage(row)) return person;
   person["role"] = row.role.name();
   person["second_factor"] = row.details.has_second_factor;

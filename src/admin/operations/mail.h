@@ -46,8 +46,8 @@ struct ClientSettingsShow : OfAccount {
 inline constexpr Shape kFolder{"Folder", {{kBool, {"exists", "subscribed"}}, {Optional(kText), {"id", "use"}},
     {Optional(kInteger), {"uid_validity", "uid_next", "mails", "bytes"}},
     {Optional(kInteger), {"era"}, "Changes with each restore or rollback of the volume"}}, &kName};
-inline constexpr Shape kFolders{"Folders", {{List(kFolder), {"mailboxes"}}, {kText, {"uidl_format", "export_id"}},
-    kNext}};
+inline constexpr Shape kFolders{"Folders", {{ForManagersAndUser(List(kFolder), "name"), {"mailboxes"}},
+    {kText, {"uidl_format", "export_id"}}, kNext}};
 inline constexpr Shape kPreparedFolder{"PreparedFolder", {{kInteger, {"message_bytes_max"}}, {kBool, {"uids_kept"}},
     {Optional(kText), {"why"}, "Why the UIDs are not kept"}}, &kFolder};
 inline constexpr Shape kMessage{"Message", {{kInteger, {"uid", "size", "modseq"}}, {kTexts, {"flags"}},

@@ -34,7 +34,7 @@ struct Type {
   int list_depth = 0;            // 1: a list of that kind; 2: a list of such lists.
   bool is_optional = false;
   Audience audience = Audience::kAll;  // Only of a list that is a member of the result itself.
-  std::string_view address_member;     // Of the rows of such a list: the member that begins with the address.
+  std::string_view address_member;     // Of the rows of such a list: the member that has the address.
 };
 
 constexpr Type OneOf(std::string_view choices) {

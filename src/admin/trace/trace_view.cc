@@ -135,7 +135,7 @@ void HideBounceAddress(const std::set<std::string>& seen, json::object* mail) {
 void HideForeignAliases(const MailViewer& viewer, base::WallTime time, json::object* mail) {
   for (json::value& row : mail->at("recipients").as_array()) {
     const std::string domain = mail::LowerAscii(accounts::DomainOf(NamedAddressOf(row)));
-    if (!viewer.site()->addresses()->IsOwnDomain(domain) || viewer.SeesDomain(domain)) continue;
+    if (!viewer.IsOtherDomain(domain)) continue;
     if (viewer.AccountAddressOf(AddressOfRow(row), time) != viewer.own_address()) row.as_object().erase("original");
   }
 }

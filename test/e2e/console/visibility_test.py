@@ -80,6 +80,11 @@ class VisibilityTest(HistoryCase):
         self.assertEqual(self.pages(self.desk, "/trace/queued", "mails", "subject", address="@a.test"), [["First"], ["Second"]])
         self.assertEqual(self.desk.call("GET", "/trace/queued", {"address": BOSS, "limit": 1}), {"mails": [], "more": False})
 
+        self.receive("Salaries", BOSS)
+        self.await_mail(BOSS, "Salaries")
+        sizes = {row["address"]: row["bytes"] for row in self.desk.call("GET", "/accounts")["accounts"]}
+        self.assertEqual((sizes[ANN] > 0, sizes[BOSS]), (True, 0))
+
         for account in (OTTO, ANN, BOSS, OTTO, ART, BOSS):
             self.node.call("user.kick", address=account)
         self.assertEqual(self.pages(self.deputy, "/audit", "entries", "target", text="user.kick"), [[ART], [ANN]])
@@ -115,10 +120,14 @@ class VisibilityTest(HistoryCase):
 
         def shows(answer: Any) -> tuple[bool, bool]:
             return "open." in json.dumps(answer), "secret." in json.dumps(answer)
-        for route in (*(f"/accounts/{ANN}/{part}" for part in ("overview", "lists", "teams", "collections")), f"/send-as?address={ANN}"):
+        for route in (*(f"/accounts/{ANN}/{part}" for part in ("overview", "lists", "teams", "collections", "folders")),
+                      f"/send-as?address={ANN}"):
             self.assertEqual(shows(self.desk.call("GET", route)), (True, False), route)
             self.assertEqual(shows(self.ann.call("GET", route)), (True, True), route)
         self.assertEqual(shows(self.desk.call("GET", "/send-as")), (True, False))
+        self.node.call("domain.set", domain="a.test", archive="secret.person@b.test")
+        for route in ("/domains", "/domains/a.test", "/audit?text=domain.set", "/audit?text=secret.person"):
+            self.assertNotIn("archive", json.dumps(self.deputy.call("GET", route)), route)
         own = self.ann.call("GET", f"/accounts/{ANN}/overview")
         self.assertEqual([own[kind] for kind in ("aliases", "shared_aliases", "lists")],
                          [["open.own@a.test"], ["open.alias@a.test"], ["open.list@a.test"]])

@@ -137,10 +137,10 @@ export function PeopleList() {
     [t("account.role"), roleText, "short"],
     [t("factor.title"), secondFactorText, "short"],
     [t("people.last_login"), lastLoginText, "short", "last-login"],
-    [t("folders.space"), usageText, "number", "size"],
+    [t("folders.space"), (person) => person.role && usageText(person), "number", "size"],
     [
       t("people.quota_use"),
-      ({ percent, bytes_max, mails_max }) => bytes_max + mails_max > 0 && formatShare(percent / 100),
+      ({ role, percent, bytes_max, mails_max }) => role && bytes_max + mails_max > 0 && formatShare(percent / 100),
       "number",
       "quota-use",
     ],
