@@ -16,7 +16,7 @@ async::Task<base::Result<ActorRole>> FindActorRole(gateway::Client* mail, std::s
     if (!token) co_return base::Error(base::Errc::kDenied, "the caller's own access has ended meanwhile");
     co_return ActorRole{token->token.creator, token->token.role};
   }
-  if (!actor.contains('@')) co_return ActorRole{.role = {.level = Level::kAdministrator}};
+  if (actor.empty()) co_return ActorRole{.role = {.level = Level::kAdministrator}};
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail->FindAccount(std::move(actor)));
   ASSIGN_OR_CO_RETURN(Role role, co_await ReadRole(mail, account.id));
   co_return ActorRole{account.id, std::move(role)};
@@ -31,8 +31,8 @@ std::string NameSomeTo(const Role& viewer, std::vector<std::string> addresses) {
   const std::size_t hidden =
       std::erase_if(addresses, [&viewer](const std::string& one) { return !viewer.HasDomain(DomainOf(one)); });
   if (hidden == 0) return NameSome(addresses);
-  return fmt::format("{}{}{} hidden address{}", NameSome(addresses), addresses.empty() ? "" : " and ", hidden,
-                     hidden == 1 ? "" : "es");
+  return fmt::format("{}{}addresses that your role may not see", NameSome(addresses),
+                     addresses.empty() ? "" : ", and ");
 }
 
 }  // namespace accounts

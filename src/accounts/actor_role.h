@@ -19,13 +19,14 @@ struct ActorRole {
   Role role;
 };
 
-// An actor that is neither an account nor a token is an operator or the node itself, and has the role `admin`.
+// An empty actor is an operator at the control socket, and has the role `admin`.
 // Errors: kDenied (it is no token of the site), kNotFound; others are temporary.
 async::Task<base::Result<ActorRole>> FindActorRole(gateway::Client* mail, std::string actor);
 // The same role, or `user` if it cannot be read: a warning must not fail the change that it is about.
 async::Task<Role> FindViewerOfWarnings(gateway::Client* mail, std::string actor);
 
-// As NameSome(), for aliases, lists and accounts of the site. Those outside the viewer's domains are only counted.
+// As NameSome(), for aliases, lists and accounts of the site. It names only those in the viewer's domains, and
+// says whether there are others.
 std::string NameSomeTo(const Role& viewer, std::vector<std::string> addresses);
 
 }  // namespace accounts

@@ -25,8 +25,8 @@ async::Task<base::Result<bool>> LeadsOutside(const accounts::Site* site, std::st
 async::Task<base::Result<bool>> IsDeliverable(const accounts::Site* site, std::string address);
 
 // For an account that is locked or removed: warnings that name the accounts whose rules or scripts forward to it alone
-// or file into its folders, or one that says that the search has failed. Of those outside its domains, a caller gets
-// only the number. With a successor, who gets the mail for the address, forwarding needs no warning.
+// or file into its folders, or one that says that the search has failed. They name only accounts of the caller's
+// domains. With a successor, who gets the mail for the address, forwarding needs no warning.
 async::Task<std::vector<std::string>> WarnOfRulesFor(const accounts::Site* site, const Forwarding* forwarding,
                                                      store::Account account, Caller caller, bool has_successor);
 

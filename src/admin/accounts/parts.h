@@ -98,7 +98,25 @@ boost::json::object PageOf(std::string_view name, const std::vector<std::pair<st
   return answer;
 }
 
-// The same without the rows that `is_left_out`. "next" follows the last row that was looked at.
+// Reads the site's rows behind `page.after` until it has `page.limit` that are not left out. So the cursor of PageOf()
+// is never the key of a row that the caller may not see.
+template <class Row, class Predicate>
+async::Task<base::Result<std::vector<std::pair<std::string, Row>>>> ListRowsExcept(gateway::Client* mail,
+                                                                                   store::ValueQuery page,
+                                                                                   Predicate is_left_out) {
+  constexpr std::uint32_t kRowsPerRead = 1000;
+  std::vector<std::pair<std::string, Row>> kept;
+  for (store::ValueQuery query{.after = page.after, .limit = kRowsPerRead};;) {
+    ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<Row>(mail, query));
+    for (const auto& row : rows) {
+      if (kept.size() < page.limit && !is_left_out(row)) kept.push_back(row);
+    }
+    if (rows.size() < query.limit || kept.size() == page.limit) co_return kept;
+    query.after = rows.back().first;
+  }
+}
+
+// As PageOf(), without the rows that `is_left_out`. "next" follows the last row that was looked at.
 template <class Row>
 boost::json::object PageOfMatches(std::string_view name, std::vector<std::pair<std::string, Row>> rows,
                                   std::uint32_t limit, const auto& is_left_out, const auto& to_json) {

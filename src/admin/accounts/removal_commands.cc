@@ -72,10 +72,9 @@ Answer DescribeRemoved(const AccountParts* parts, store::Account account, Remova
 }
 
 Answer ListRemoved(const AccountParts* parts, op::UserRemoved request) {
-  const store::ValueQuery rest{.after = request.after, .limit = store::kSiteRowsMax};
-  ASSIGN_OR_CO_RETURN(auto rows, co_await accounts::ListRows<Removal>(parts->mail(), rest));
-  std::erase_if(rows, [&](const auto& one) { return !MaySeeRemoved(parts, request.domains, one.second); });
-  rows.resize(std::min<std::size_t>(rows.size(), request.limit));
+  const store::ValueQuery page{.after = request.after, .limit = request.limit};
+  const auto is_hidden = [&](const auto& one) { return !MaySeeRemoved(parts, request.domains, one.second); };
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await ListRowsExcept<Removal>(parts->mail(), page, is_hidden));
   json::array listed;
   for (const auto& [key, row] : rows) {
     const Result<store::Account> account = co_await parts->mail()->FindAccount(accounts::AccountOfKey(key));
@@ -86,7 +85,7 @@ Answer ListRemoved(const AccountParts* parts, op::UserRemoved request) {
     listed.push_back(std::move(described));
   }
   json::object answer{{"accounts", std::move(listed)}, {"keep_days", parts->site->keep_removed().count()}};
-  if (rows.size() == request.limit) answer["next"] = rows.back().first;
+  if (rows.size() == page.limit) answer["next"] = rows.back().first;
   co_return answer;
 }
 

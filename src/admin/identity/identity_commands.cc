@@ -102,15 +102,13 @@ Answer IdentityCommands::Settle(op::DirectorySettle request) {
 }
 
 Answer IdentityCommands::ListWaiting(op::UserWaiting request) {
-  ASSIGN_OR_CO_RETURN(auto rows, co_await accounts::ListRows<IdentityDoubt>(
-                                     parts_->mail(), {.after = request.after, .limit = store::kSiteRowsMax}));
+  const store::ValueQuery page{.after = request.after, .limit = request.limit};
   const auto is_left_out = [&](const std::pair<std::string, IdentityDoubt>& row) {
     const std::string_view domain = accounts::DomainOf(row.first);
     return !identity_.directories->Has(domain) ||
            (!request.domains.empty() && std::ranges::count(request.domains, domain) == 0);
   };
-  std::erase_if(rows, is_left_out);
-  rows.resize(std::min<std::size_t>(rows.size(), request.limit));
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await ListRowsExcept<IdentityDoubt>(parts_->mail(), page, is_left_out));
   co_return PageOf("accounts", rows, request.limit, WaitingJson);
 }
 

@@ -202,7 +202,7 @@ struct UndeleteAccount : OfAccount {
 
 inline constexpr Label kRights = Required({"rights", "read, write, admin, or letters of lrswipkxtea"});
 inline constexpr Shape kTeam{"Team", {{kInteger, {"mails", "bytes"}}, {kTexts, {"members"}}}, &kAddress};
-inline constexpr Shape kTeams{"Teams", {{List(kTeam), {"teams"}}, kNext}};
+inline constexpr Shape kTeams{"Teams", {{ForManagers(List(kTeam), "address"), {"teams"}}, kNext}};
 inline constexpr Shape kMembership{"Membership", {{kText, {"team"}}, {kBool, {"may_search"}, "It reads all folders"},
     {kBool, {"may_send"}, "It may also set the team's out-of-office reply"}}};
 inline constexpr Shape kMemberships{"Memberships", {{ForManagersAndUser(List(kMembership), "team"), {"teams"}}}};

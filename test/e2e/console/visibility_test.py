@@ -125,6 +125,9 @@ class VisibilityTest(HistoryCase):
             self.assertEqual(shows(self.desk.call("GET", route)), (True, False), route)
             self.assertEqual(shows(self.ann.call("GET", route)), (True, True), route)
         self.assertEqual(shows(self.desk.call("GET", "/send-as")), (True, False))
+        self.node.call("team.add", address="secret.vault@a.test")
+        self.node.call("domain.set", domain="b.test", archive="secret.vault@a.test")
+        self.assertEqual(shows(self.desk.call("GET", "/teams")), (True, False))
         self.node.call("domain.set", domain="a.test", archive="secret.person@b.test")
         for route in ("/domains", "/domains/a.test", "/audit?text=domain.set", "/audit?text=secret.person"):
             self.assertNotIn("archive", json.dumps(self.deputy.call("GET", route)), route)
