@@ -49,7 +49,7 @@ class ListsTest : public routing::Book {
  protected:
   ListsTest() {
     routing::Sources sources;
-    sources.domains = {"a.test"};
+    sources.domains = {"a.test", "b.test"};
     sources.live = live_;
     book_ = Load(sources);
     SetList("team@a.test", {"ann@a.test", "pat@far.test"});
@@ -105,6 +105,75 @@ TEST_F(ListsTest, ListsThatLeadToEachOtherTakeNoMail) {
   SetList("team@a.test", {"inner@a.test"});
   SetList("inner@a.test", {"team@a.test"});
   EXPECT_EQ(book_->Resolve(Parse("team@a.test")).outcome, routing::Outcome::kLoop);
+}
+
+class ClosedLists : public ListsTest {
+ protected:
+  ClosedLists() { SetClosed("board@b.test", {"bob@b.test", "both@a.test", "pat@far.test"}); }
+
+  void SetClosed(const std::string& key, std::vector<std::string> targets) {
+    Set({.kind = routing::LiveEntry::Kind::kList,
+         .key = key,
+         .targets = std::move(targets),
+         .is_for_members_only = true});
+  }
+  void Set(const routing::LiveEntry& entry) {
+    live_->entries[entry.key] = std::make_shared<const routing::LiveEntry>(entry);
+  }
+  bool MayPost(std::string_view account, const std::string& list) const {
+    return book_->MayPost(book_->Resolve(Parse(list)), {.account = account, .sender = account, .is_trusted = true});
+  }
+};
+
+TEST_F(ClosedLists, AListOfAnotherDomainJudgesTheAuthorItselfOnEveryWay) {
+  Set({.key = "hop@a.test", .targets = {"board@b.test"}});
+  Set({.key = "hop@b.test", .targets = {"board@b.test"}});
+  SetList("open@b.test", {"board@b.test"}, false);
+  for (const char* const way : {"board@b.test", "hop@a.test", "hop@b.test", "open@b.test"}) {
+    SetClosed("mine@a.test", {way, "dom@a.test", "both@a.test"});
+    EXPECT_FALSE(MayPost("dom@a.test", "mine@a.test")) << way;
+    EXPECT_TRUE(MayPost("both@a.test", "mine@a.test")) << way;
+    EXPECT_FALSE(MayPost("bob@b.test", "mine@a.test")) << way;
+  }
+}
+
+TEST_F(ClosedLists, AnAliasOfAnotherDomainOpensNoListOfTheFirst) {
+  Set({.key = "guests@a.test", .targets = {"dom@a.test", "board@b.test"}});
+  SetClosed("all@b.test", {"guests@a.test"});
+  EXPECT_FALSE(MayPost("dom@a.test", "all@b.test"));
+}
+
+TEST_F(ClosedLists, ListsOfOneDomainShareTheirMembersAlsoAcrossARename) {
+  Set({.key = "board@a.test", .targets = {"board@b.test"}, .is_of_rename = true});
+  for (const char* const way : {"board@b.test", "board@a.test"}) {
+    SetClosed("all@b.test", {way, "eve@b.test"});
+    EXPECT_TRUE(MayPost("eve@b.test", "all@b.test")) << way;
+    EXPECT_TRUE(MayPost("bob@b.test", "all@b.test")) << way;
+    EXPECT_FALSE(MayPost("dom@a.test", "all@b.test")) << way;
+  }
+}
+
+TEST_F(ClosedLists, AListOfAnotherDomainGetsAPostOfItsOwn) {
+  SetClosed("inner@a.test", {"cat@a.test"});
+  SetList("team@a.test", {"ann@a.test", "board@b.test", "inner@a.test"});
+  const routing::Expansion members = Members();
+  EXPECT_EQ(Describe(members), "ann@a.test, ->board@b.test, cat@a.test");
+  EXPECT_TRUE(members.destinations.at(1).is_list);
+  EXPECT_THAT(members.restrictions, SizeIs(1));
+}
+
+TEST_F(ClosedLists, APassedOnPostIsJudgedByItsVerifiedAuthor) {
+  const routing::Expansion board = book_->Resolve(Parse("board@b.test"));
+  const auto takes = [&](const std::string& account, std::string_view header, bool is_ours) {
+    mail::Envelope envelope;
+    envelope.sender = "bob@b.test";
+    envelope.auth_account = account;
+    return ClosedListsTake(*book_, board, {.envelope = &envelope, .header = header, .is_ours = is_ours});
+  };
+  EXPECT_TRUE(takes("both@a.test", "From: both@a.test\r\n", true));
+  EXPECT_TRUE(takes("", "From: pat@far.test\r\n", true));
+  EXPECT_FALSE(takes("dom@a.test", "From: bob@b.test\r\n", true));
+  EXPECT_FALSE(takes("", "From: pat@far.test\r\n", false));
 }
 
 TEST_F(ListsTest, APostWaitsForItsReason) {

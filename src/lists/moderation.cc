@@ -62,6 +62,11 @@ std::optional<HoldReason> WhyHeld(const routing::AddressBook& book, const List& 
   return post.is_ours || !VerifiedAuthorOf(post).empty() ? std::nullopt : std::optional(HoldReason::kUnverified);
 }
 
+bool ClosedListsTake(const routing::AddressBook& book, const routing::Expansion& expansion, const Post& post) {
+  const std::string author = VerifiedAuthorOf(post);
+  return book.MayPost(expansion, {.account = post.envelope->auth_account, .sender = author, .is_trusted = true});
+}
+
 std::string VerifiedAuthorOf(const Post& post) {
   const std::optional<Author> author = AuthorOf(post.header);
   if (!author) return {};

@@ -28,6 +28,9 @@ enum class HoldReason : std::uint8_t { kLoop, kAutomatic, kSpam, kUnverified, kN
 // `members` is the list's expansion by routing::LookupOf::kMembers. Nothing: the post goes to them at once.
 std::optional<HoldReason> WhyHeld(const routing::AddressBook& book, const List& list, const routing::Expansion& members,
                                   const Post& post);
+// Returns whether the members-only lists of the expansion take a post that another list passes on. They judge its
+// author, because the envelope sender is that list's.
+bool ClosedListsTake(const routing::AddressBook& book, const routing::Expansion& expansion, const Post& post);
 // The address in its From field, if the post is known to come from there or from that domain. Otherwise empty.
 std::string VerifiedAuthorOf(const Post& post);
 

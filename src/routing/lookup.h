@@ -20,7 +20,7 @@ enum class LookupOf : std::uint8_t {
   // not followed. They are destinations without an account, and the member "@domain" is "*@domain".
   kOwnDomain,
   // Of a list that takes posts: its members are the destinations, and its restriction is there even if anybody may
-  // post.
+  // post. That is the only restriction: a members-only list of another domain is a destination.
   kMembers,
 };
 

@@ -1,6 +1,7 @@
 #include "routing/walk.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -77,8 +78,9 @@ Expansion Walk::Finish() {
 }
 
 void Walk::Visit(const mail::Address& address) {
-  if (is_in_restricted_list_) {
-    out_.restrictions.back().members.insert(book_.InOwnDomain(address).WithoutDetail(book_.delimiter_).CanonicalKey());
+  if (closed_) {
+    out_.restrictions[closed_->restriction].members.insert(
+        book_.InOwnDomain(address).WithoutDetail(book_.delimiter_).CanonicalKey());
   }
   if (IsInOtherDomain(address.domain)) return AddDestination({.address = address, .account = {}});
   if (const auto found = FindEntry(address)) return Follow(address, *found);
@@ -213,20 +215,39 @@ void Walk::Follow(const mail::Address& address, const Found& found) {
 void Walk::FollowEntry(const mail::Address& address, const Found& found) {
   const bool is_list = found.live != nullptr && found.live->kind == LiveEntry::Kind::kList;
   const bool is_opened = opens_list_ && path_.empty();
-  if (is_list && found.live->takes_posts && !is_opened && !is_behind_post_) return FollowPost(address, found);
-  const bool restricts = is_list && (found.live->is_for_members_only || is_opened) && !is_in_restricted_list_;
+  const bool has_own_rule = is_list && !IsPartOfClosedList(found.entry.key);
+  const bool restricts = has_own_rule && (found.live->is_for_members_only || is_opened);
+  // The owners of an opened list cannot approve a post for a list with a rule of its own, so that gets its own post.
+  const bool is_judged_later = restricts && opens_list_ && !is_opened;
+  if (is_list && (found.live->takes_posts || is_judged_later) && !is_opened && !is_behind_post_)
+    return FollowPost(address, found);
   if (path_.empty() && found.live != nullptr) out_.owner = found.live->owner;
   out_.has_list = out_.has_list || is_list;
-  if (restricts) {
+  const std::optional<ClosedList> outer = closed_;
+  if (has_own_rule) closed_.reset();
+  if (restricts && !is_judged_later) {
+    closed_ = ClosedList{.restriction = out_.restrictions.size(), .step = path_.size()};
     out_.restrictions.push_back({.list = found.live});
-    is_in_restricted_list_ = true;
   }
   // A detail would choose the folder of each member of a list.
   const bool keeps_detail = found.entry.value.front() == AddressBook::kVirtual && !is_list;
   path_.push_back({found.entry.key, NamesItself(found.entry)});
   FollowTargets(address, found.entry.value.substr(1), keeps_detail ? found.detail : std::string_view());
   path_.pop_back();
-  if (restricts) is_in_restricted_list_ = false;
+  closed_ = outer;
+}
+
+// A list within a members-only list takes what that takes, and its members may post there. This holds only within a
+// domain, because a domain's administrator can name any list as a member. The entries of files and directories are the
+// operator's, and those of a rename are ours, so they may lead across domains.
+bool Walk::IsPartOfClosedList(std::string_view list) const {
+  if (!closed_) return false;
+  const std::string domain = book_.TargetOf(mail::DomainOf(list));
+  return std::ranges::none_of(std::span(path_).subspan(closed_->step), [&](const Step& step) {
+    if (book_.TargetOf(mail::DomainOf(step.key)) == domain || !step.key.contains('@')) return false;
+    const SharedEntry managed = book_.live_->FindManaged(step.key);
+    return managed != nullptr && !managed->is_of_rename;
+  });
 }
 
 // The list itself is the destination. Its members are still visited, for its restriction and for the sender's limits.

@@ -49,6 +49,11 @@ class Walk {
     std::string_view key;
     bool keeps_copy = false;  // It names itself: its own mailbox gets the mail too.
   };
+  // The members-only list whose members are being visited.
+  struct ClosedList {
+    std::size_t restriction = 0;  // Its index in Expansion::restrictions.
+    std::size_t step = 0;         // Its index in path_.
+  };
   bool IsInOtherDomain(std::string_view domain) const;
   std::optional<Found> FindEntry(const mail::Address& address);
   std::optional<Found> FindInTables(const std::string& key);
@@ -60,6 +65,7 @@ class Walk {
   Found Keep(SharedEntry entry);
   std::optional<Found> FindFallback(const mail::Address& address);
   void FollowEntry(const mail::Address& address, const Found& found);
+  bool IsPartOfClosedList(std::string_view list) const;
   void FollowPost(const mail::Address& address, const Found& found);
   void Visit(const mail::Address& address);
   void Follow(const mail::Address& address, const Found& found);
@@ -79,7 +85,7 @@ class Walk {
   std::string only_domain_;                                      // Empty: all are followed.
   // These join Expansion::unasked, and do not make the outcome kPending. Mail is not accepted without their answers.
   std::vector<std::string> unchecked_;
-  bool is_in_restricted_list_ = false;
+  std::optional<ClosedList> closed_;
   bool opens_list_ = false;
   bool is_behind_post_ = false;  // What is reached now is a subscriber.
   Expansion out_;

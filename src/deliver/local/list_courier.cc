@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "accounts/final_recipients.h"
 #include "accounts/policy.h"
 #include "deliver/local/script_sending.h"
 #include "lists/batch.h"
@@ -58,7 +59,7 @@ class ListCourier::Attempt {
                       : claim_.envelope.recipients[recipient_].list_note;
     const std::optional<lists::List> list =
         lists::FindList(world_.mail->site_table(), claim_.envelope.recipients[recipient_].address);
-    if (!list && is_first_) co_return std::nullopt;
+    if (!list && is_first_) co_return co_await JudgeForClosedLists();
     if (!list)
       co_return Outcome(queue::Outcome::kRejected, "5.1.1 the list was removed before all members had the post");
     ASSIGN_OR_CO_RETURN(mail::Address address, mail::Address::Parse(list->address, mail::kStoredAddress));
@@ -66,12 +67,9 @@ class ListCourier::Attempt {
                         co_await routing::LookUp(book_, std::move(address), routing::LookupOf::kMembers));
     if (members.is_misconfigured()) co_return base::Error(base::Errc::kInvalid, members.reason);
 
-    ASSIGN_OR_CO_RETURN(header_, co_await bytes_.ReadStart(kPostHeaderBytesMax));
-    mail::HeaderReader reader(header_);
-    while (reader.Next()) continue;
-    if (reader.position() == kPostHeaderBytesMax)
+    CO_RETURN_IF_ERROR(co_await ReadHeader());
+    if (header_.size() == kPostHeaderBytesMax)
       co_return Outcome(queue::Outcome::kRejected, "5.3.4 the header is too large for a list");
-    header_.resize(reader.position());
 
     const lists::Post post{&claim_.envelope, claim_.cls, header_, IsOurs()};
     if (const auto reason = is_first_ && !is_approved_ ? lists::WhyHeld(*book_, *list, members, post) : std::nullopt)
@@ -84,9 +82,49 @@ class ListCourier::Attempt {
       co_return has_readers ? Outcome(queue::Outcome::kDelivered, "2.0.0 no other member is to get the post")
                             : Outcome(queue::Outcome::kRejected, "5.2.1 no member of this list receives the post");
     }
+    CO_RETURN_IF_ERROR(co_await MarkClosedFallbacks(&batch));
     CO_RETURN_IF_ERROR(co_await Queue(&*list, std::move(batch)));
     co_return Outcome(queue::Outcome::kDelivered,
                       is_approved_ ? "2.0.0 approved, and queued for the members" : "2.0.0 queued for the members");
+  }
+
+  async::Task<base::Result<>> ReadHeader() {
+    ASSIGN_OR_CO_RETURN(header_, co_await bytes_.ReadStart(kPostHeaderBytesMax));
+    mail::HeaderReader reader(header_);
+    while (reader.Next()) continue;
+    header_.resize(reader.position());
+    co_return base::Result<>();
+  }
+
+  // For an address that is no list with posts, but may lead to members-only lists. What RCPT has checked does not
+  // count, because the members may have changed while the post waited. Returns nothing if the post may go on.
+  async::Task<base::Result<std::optional<queue::RecipientOutcome>>> JudgeForClosedLists() {
+    ASSIGN_OR_CO_RETURN(mail::Address address,
+                        mail::Address::Parse(claim_.envelope.recipients[recipient_].address, mail::kStoredAddress));
+    ASSIGN_OR_CO_RETURN(const routing::Expansion expansion,
+                        co_await accounts::FindFinalRecipients(book_, world_.mail, std::move(address)));
+    if (expansion.restrictions.empty() || is_approved_) co_return std::nullopt;
+    CO_RETURN_IF_ERROR(co_await ReadHeader());
+    if (lists::ClosedListsTake(*book_, expansion, {&claim_.envelope, claim_.cls, header_, IsOurs()}))
+      co_return std::nullopt;
+    co_return Outcome(queue::Outcome::kRejected, "5.7.2 only members may write to this list");
+  }
+
+  // A member without an account may lead to a members-only list through a pattern or a catch-all. Its copy becomes a
+  // post, so that it is judged.
+  async::Task<base::Result<>> MarkClosedFallbacks(lists::Batch* batch) const {
+    for (mail::Recipient& member : batch->recipients) {
+      if (batch->is_outside || member.list_role != mail::ListRole::kMember) continue;
+      ASSIGN_OR_CO_RETURN(mail::Address address, mail::Address::Parse(member.address, mail::kStoredAddress));
+      const std::string account = book_->AccountOf(address);
+      if (account.empty() || world_.mail->IsKnownRecipient(account)) continue;
+      ASSIGN_OR_CO_RETURN(const routing::Expansion fallback,
+                          co_await routing::LookUp(book_, std::move(address), routing::LookupOf::kUnknown));
+      if (fallback.restrictions.empty() || co_await world_.mail->FindRecipient(account)) continue;
+      member.list_role = mail::ListRole::kPost;
+      member.list_note.clear();
+    }
+    co_return base::Result<>();
   }
 
   // The members pass no RCPT, so the policies about mail are applied here.
