@@ -108,7 +108,7 @@ Answer InviteOneOfMany(const AccountParts* parts, const CommandTable* table, con
   // The route of user.invite asks for the password there, so that a stolen session cannot take the account over.
   if (IsUserOf(request->caller(), account.address))
     co_return base::Error(base::Errc::kDenied, "this is your own account");
-  json::object arguments{{"address", account.address}, {"to", invitee.to}, {"days", request->days}};
+  json::object arguments{{"address", account.address}, {"to", invitee.to.text()}, {"days", request->days}};
   co_return co_await table->Run(std::string(op::UserInvite::kDeclaration.name), std::move(arguments),
                                 request->caller());
 }

@@ -72,7 +72,7 @@ async::Task<Result<>> ChangeRecovery(const accounts::Site* site, store::Account 
 
 Answer SetRecovery(const AccountParts* parts, op::UserSetRecovery request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
-  CO_RETURN_IF_ERROR(co_await ChangeRecovery(parts->site, account, request.recovery_address, request.caller()));
+  CO_RETURN_IF_ERROR(co_await ChangeRecovery(parts->site, account, request.recovery_address.text(), request.caller()));
   CO_RETURN_IF_ERROR(co_await accounts::AskForConfirmation(parts->site, account));
   co_return co_await ShowRecovery(parts, request);
 }
@@ -82,8 +82,8 @@ Answer InviteUser(const AccountParts* parts, op::UserInvite request) {
   CO_RETURN_IF_ERROR(co_await accounts::CheckMayGetLink(parts->site, account));
   ASSIGN_OR_CO_RETURN(const accounts::Grantor inviter,
                       co_await FindGrantor(parts->mail(), request.caller(), account.address));
-  if (!request.to.empty())
-    CO_RETURN_IF_ERROR(co_await ChangeRecovery(parts->site, account, request.to, request.caller()));
+  if (!request.to.text().empty())
+    CO_RETURN_IF_ERROR(co_await ChangeRecovery(parts->site, account, request.to.text(), request.caller()));
   ASSIGN_OR_CO_RETURN(const accounts::SentLink link,
                       co_await accounts::Invite(parts->site, account, inviter, std::chrono::days(request.days)));
   json::object answer{{"address", JsonText(account.address)}, {"link", link.url}, {"expires", JsonTime(link.expires)}};

@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -163,9 +164,31 @@ json::array ViewerOf(const accounts::Role& role) {
   return words;
 }
 
+// Returns the elements of a list, or else the value itself.
+std::span<json::value> ElementsOf(json::value* value) {
+  json::array* const list = value->if_array();
+  return list == nullptr ? std::span(value, 1) : std::span(list->data(), list->size());
+}
+
+// Returns whether the value is one of the words that clear a setting.
+bool NamesNobody(const op::Argument& setting, const json::value& value) {
+  if (setting.shown_by.empty() || !value.is_string()) return false;
+  return value == "none" || (setting.type.list_depth == 0 && (value.get_string().empty() || value == "inherit"));
+}
+
+// What a higher role has set must not keep a lower one from sending the settings back with another change.
+Task<bool> IsSetAlready(const CommandTable* table, const op::Argument* setting, std::string subject,
+                        json::value address) {
+  if (setting->shown_by.empty() || subject.empty()) co_return false;
+  json::object question{{"address", subject}};
+  Result<json::object> shown = co_await table->Run(std::string(setting->shown_by), std::move(question), {});
+  json::value* const present = shown ? shown->if_contains(setting->name) : nullptr;
+  co_return present != nullptr&& std::ranges::count(ElementsOf(present), address) > 0;
+}
+
 // What is no list of addresses is left to the command, which refuses it.
 Result<> PermitMembers(const Actor& actor, const json::value* argument) {
-  if (argument == nullptr || !argument->is_array()) return {};
+  if (!argument->is_array()) return {};
   for (const json::value& member : argument->get_array()) {
     if (!member.is_string()) continue;
     const std::string text = CanonicalAddressOrDomain(std::string(member.get_string())).value_or("");
@@ -438,20 +461,20 @@ Task<Result<>> Access::Permit(const Actor* actor, const op::Operation* operation
 
 Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argument> declared, const op::Route* route,
                                        json::object* arguments) const {
-  bool is_own = false;
+  // What is acted on comes first, because the uses of other addresses depend on it.
+  const auto account = std::ranges::find(declared, op::kAccount, &op::Argument::scope);
+  if (account != declared.end()) std::rotate(declared.begin(), account, account + 1);
+  std::string subject;
   for (const op::Argument& argument : declared) {
     json::value* const value = arguments->if_contains(argument.name);
     if (value != nullptr && actor->role.level < argument.level)
       co_return NotPermitted(*actor, fmt::format("the argument \"{}\"", argument.name));
     if (argument.scope == op::kAccount) {
       CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, value));
-      is_own = (route->own_account & op::kOrOwn) != 0 && StringIn(*arguments, argument.name) == actor->address;
+      subject = StringIn(*arguments, argument.name);
     }
-    // Users share their own folders with whom they like, as they can over IMAP.
-    if (argument.scope == op::kPeer && value != nullptr && !is_own && !IsGrantToAnyone(*route, *value))
-      CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, value));
+    if (value != nullptr) CO_RETURN_IF_ERROR(co_await PermitUse(actor, &argument, route, subject, value));
     if (argument.scope == op::kDomain) CO_RETURN_IF_ERROR(PermitDomain(*actor, value));
-    if (argument.scope == op::kMembers) CO_RETURN_IF_ERROR(PermitMembers(*actor, value));
     if (argument.scope == op::kDomains) CO_RETURN_IF_ERROR(NarrowListing(*actor, argument.name, arguments));
     if (argument.scope == op::kViewer) (*arguments)[argument.name] = ViewerOf(actor->role);
     if (argument.of_entry == nullptr || value == nullptr || !value->is_array()) continue;
@@ -460,6 +483,23 @@ Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argum
       CO_RETURN_IF_ERROR(
           co_await PermitArguments(actor, argument.of_entry(), route, entry.is_object() ? &entry.get_object() : &none));
     }
+  }
+  co_return Result<>();
+}
+
+// `subject` is the address that is acted on, which has been permitted. It is empty if the operation has none.
+Task<Result<>> Access::PermitUse(const Actor* actor, const op::Argument* argument, const op::Route* route,
+                                 std::string subject, json::value* value) const {
+  if (argument->scope == op::kMembers) co_return PermitMembers(*actor, value);
+  if (!op::IsManagedPeer(argument->scope)) co_return Result<>();
+  // Users share their own folders with whom they like, as they can over IMAP.
+  const bool is_own = (route->own_account & op::kOrOwn) != 0 && !subject.empty() && subject == actor->address;
+  if (argument->scope == op::kGetsRights && (is_own || IsGrantToAnyone(*route, *value))) co_return Result<>();
+  for (json::value& address : ElementsOf(value)) {
+    const bool is_caller = !actor->address.empty() && address == json::value(actor->address);
+    if (NamesNobody(*argument, address) || (argument->scope == op::kSentAs && is_caller)) continue;
+    Result<> permitted = co_await PermitAddress(actor, route, &address);
+    if (!permitted && !co_await IsSetAlready(table(), argument, subject, address)) co_return permitted;
   }
   co_return Result<>();
 }

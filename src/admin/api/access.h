@@ -101,6 +101,9 @@ class Access {
                                      boost::json::object* arguments) const;
   async::Task<base::Result<>> PermitArguments(const Actor* actor, std::vector<op::Argument> declared,
                                               const op::Route* route, boost::json::object* arguments) const;
+  // Checks an address, or each one in a list, for the use that its argument declares.
+  async::Task<base::Result<>> PermitUse(const Actor* actor, const op::Argument* argument, const op::Route* route,
+                                        std::string subject, boost::json::value* value) const;
   async::Task<base::Result<>> PermitAddress(const Actor* actor, const op::Route* route,
                                             boost::json::value* address) const;
   async::Task<base::Result<>> CheckCurrentPassword(const Actor* actor, const op::Route* route, std::string address,

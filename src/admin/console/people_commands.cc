@@ -146,7 +146,8 @@ void NoteNamedAccount(const PeopleParts* parts, const json::object& members, std
 void NoteNamedAccounts(const PeopleParts* parts, const std::vector<op::Argument>& declared, const json::object& given) {
   for (const op::Argument& argument : declared) {
     if (!given.contains(argument.name)) continue;
-    if (argument.scope == op::kAccount || argument.scope == op::kPeer) NoteNamedAccount(parts, given, argument.name);
+    if (argument.scope == op::kAccount || op::IsManagedPeer(argument.scope))
+      NoteNamedAccount(parts, given, argument.name);
     if (argument.scope == op::kDomain) parts->index->NoteChangeOfAll();
     if (argument.of_entry == nullptr) continue;
     const std::vector<op::Argument> of_entry = argument.of_entry();

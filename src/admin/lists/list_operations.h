@@ -21,18 +21,18 @@ struct ListManage : OfList {
   static constexpr Declaration kDeclaration{"list.manage", kChanges,
       "Change the members or the moderation of a list, as its owners may", &kMailingList,
       {{"POST", "/lists/{address}/changes", kDomainAdmin, kOrListOwner}}};
-  std::vector<ScopedAddress> add = Addresses({"add", "A new member", "--add ADDRESS"}, kAnywhere,
+  std::vector<ScopedAddress> add = Addresses({"add", "A new member", "--add ADDRESS"}, kReceivesMail,
       accounts::kTargetsMax);
   std::vector<ScopedAddress> resubscribe = Addresses({"resubscribe", "Somebody who asks for the posts again",
-      "--resubscribe ADDRESS"}, kAnywhere, accounts::kTargetsMax);
-  std::vector<ScopedAddress> remove = Addresses({"remove", "A member", "--remove ADDRESS"}, kAnywhere,
+      "--resubscribe ADDRESS"}, kReceivesMail, accounts::kTargetsMax);
+  std::vector<ScopedAddress> remove = Addresses({"remove", "A member", "--remove ADDRESS"}, kCompared,
       accounts::kTargetsMax);
   std::optional<std::string> moderation = IfGiven(Word(kModerationLabel, kModerations));
 };
 
 struct ListUnsubscribe : OfList {
   static constexpr Declaration kDeclaration{"list.unsubscribe", kChanges, "Follow a member's unsubscribe link", nullptr};
-  std::string member = Text("member");
+  ScopedAddress member = Address("member", kCompared);
 };
 
 struct ListPosts : OfList {

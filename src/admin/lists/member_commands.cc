@@ -186,8 +186,8 @@ Answer UnsubscribeMember(const AccountParts* parts, op::ListUnsubscribe request)
   const std::string address = request.address.text();
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
   ASSIGN_OR_CO_RETURN(MailingList list, co_await ReadListWithPosts(parts, address));
-  if (std::ranges::count(list.unsubscribed, request.member) > 0) co_return json::object();
-  list.unsubscribed.push_back(request.member);
+  if (std::ranges::count(list.unsubscribed, request.member.text()) > 0) co_return json::object();
+  list.unsubscribed.push_back(request.member.text());
   CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(accounts::AliasKey(address), list)}));
   co_return json::object();
 }

@@ -230,7 +230,7 @@ struct UserHandover : OfAccount {
   static constexpr Declaration kDeclaration{"user.handover", kChanges,
       "Copy all mail of an account into a folder of another one", &kHandover,
       {{"POST", "/accounts/{address}/handover", kDomainAdmin}}, {.text = "{address} {to}", .is_batch = true}};
-  ScopedAddress to = Address({"to", "The account that gets the mail", "COLLEAGUE"}, kPeer);
+  ScopedAddress to = Address({"to", "The account that gets the mail", "COLLEAGUE"}, kGetsCopies);
   std::string folder = OptionalText({"folder", "The folder for it; by default the first account's address",
       "--folder NAME"});
   std::string after = OptionalText({"after", "The `next` of the previous batch"}, 2 * kArgumentBytesMax);

@@ -45,7 +45,7 @@ struct DomainSettings : OfDomain {
   std::optional<std::uint64_t> aliases_max = IfGiven(Number({"aliases_max", "The most aliases and lists, or `none`",
       "--aliases-max NUMBER"}));
   std::optional<ScopedAddress> archive = IfGiven(OptionalAddress({"archive",
-      "Gets a copy of all its mail, sent and received; or `none`", "--archive ADDRESS"}, kAnywhere));
+      "Gets a copy of all its mail, sent and received; or `none`", "--archive ADDRESS"}, kGetsCopies));
 };
 
 struct DomainList : Page {
@@ -176,7 +176,7 @@ struct AliasSearch : Page {
 
 struct AliasEntry : OfAlias {
   std::vector<ScopedAddress> targets = Addresses({"targets",
-      "Where its mail goes: addresses here or elsewhere", "TARGET"}, kAnywhere, accounts::kTargetsMax);
+      "Where its mail goes: addresses here or elsewhere", "TARGET"}, kReceivesMail, accounts::kTargetsMax);
   bool pattern = Flag({"pattern", "A * at the start or the end of the name stands for any text", "--pattern"});
 };
 
@@ -189,7 +189,7 @@ struct AliasAdd : AliasEntry {
   static constexpr Declaration kDeclaration{"alias.add", kChanges,
       "Create an alias or a forwarding, or add targets to one", &kAlias, {{"POST", "/aliases", kDomainAdmin}}};
   bool replace = Flag({"replace", "Remove the targets that it had", "--replace"});
-  std::vector<ScopedAddress> without = Addresses({"without", "Remove these targets, if it has them"}, kAnywhere,
+  std::vector<ScopedAddress> without = Addresses({"without", "Remove these targets, if it has them"}, kCompared,
       accounts::kTargetsMax);
   bool only_if_new = Flag(kOnlyIfNew);
 };
@@ -217,7 +217,7 @@ struct AliasRemove : OfAlias {
   static constexpr Declaration kDeclaration{"alias.remove", kChanges, "Remove an alias, or some of its targets",
       &kAlias, {{"DELETE", "/aliases/{address}", kDomainAdmin}}};
   std::optional<std::vector<ScopedAddress>> targets = IfGiven(Addresses({"targets",
-      "Only these targets", "[TARGET]"}, kAnywhere, accounts::kTargetsMax));
+      "Only these targets", "[TARGET]"}, kCompared, accounts::kTargetsMax));
 };
 
 struct ListList : AliasSearch {
@@ -234,16 +234,17 @@ struct ListAdd : OfList {
   std::optional<bool> members_only = IfGiven(Flag({"members_only", "Refuse mail from anybody else", "--members-only"}));
   std::optional<std::vector<ScopedAddress>> senders = IfGiven(Addresses({"senders",
       "All who may write to a members-only list beside its members: addresses or @domain", "--sender ADDRESS"},
-      kAnywhere, accounts::kTargetsMax));
-  std::optional<ScopedAddress> owner = IfGiven(OptionalAddress({"owner",
-      "Gets the bounces in place of the sender; or `none`", "--owner ADDRESS"}, kAnywhere));
-  std::optional<std::vector<ScopedAddress>> owners = IfGiven(Addresses({"owners",
-      "All accounts that manage its members and moderate its posts; or `none`", "--run-by ADDRESS"}, kAnywhere, 20));
+      kCompared, accounts::kTargetsMax));
+  std::optional<ScopedAddress> owner = IfGiven(OptionalAddress(ShownBy("list.show", {"owner",
+      "Gets the bounces in place of the sender; or `none`", "--owner ADDRESS"}), kSentAs));
+  // They get rights too, and the first one stands in for a missing `owner`.
+  std::optional<std::vector<ScopedAddress>> owners = IfGiven(Addresses(ShownBy("list.show", {"owners",
+      "All accounts that manage its members and moderate its posts; or `none`", "--run-by ADDRESS"}), kSentAs, 20));
   std::optional<std::string> moderation = IfGiven(Word(kModerationLabel, kModerations));
   std::optional<bool> list_fields = IfGiven(Flag({"list_fields",
       "Give posts the List- fields and a From that passes DMARC, as owners and moderation also do", "--list-fields"}));
   bool replace = Flag({"replace", "Remove the members that it had", "--replace"});
-  std::vector<ScopedAddress> without = Addresses({"without", "Remove these members, if it has them"}, kAnywhere,
+  std::vector<ScopedAddress> without = Addresses({"without", "Remove these members, if it has them"}, kCompared,
       accounts::kTargetsMax);
   bool only_if_new = Flag(kOnlyIfNew);
   std::optional<std::string> name = IfGiven(OptionalText("name", accounts::Profile::kTextBytesMax));
@@ -259,7 +260,7 @@ struct ListRemove : OfList {
   static constexpr Declaration kDeclaration{"list.remove", kChanges, "Remove a list, or some of its members",
       &kMailingList, {{"DELETE", "/lists/{address}", kDomainAdmin}}};
   std::optional<std::vector<ScopedAddress>> targets = IfGiven(Addresses({"members",
-      "Only these members", "[MEMBER]"}, kAnywhere, accounts::kTargetsMax));
+      "Only these members", "[MEMBER]"}, kCompared, accounts::kTargetsMax));
 };
 
 }  // namespace admin::op

@@ -33,7 +33,7 @@ struct ForwardingSet : OfAccount {
       "Forward all mail of an account, also while it is locked", &kAccountForwarding,
       {{"POST", "/accounts/{address}/forwarding", kDomainAdmin}}};
   std::vector<ScopedAddress> to = Addresses(Required({"to", "Up to four addresses, here or elsewhere", "TARGET"}),
-      kAnywhere, 4);
+      kReceivesMail, 4);
   bool no_copy = Flag({"no_copy", "Keep no copy in the account", "--no-copy"});
 };
 
@@ -79,7 +79,7 @@ inline constexpr Shape kSendAsRights{"SendAsRights", {{ForManagersAndUser(List(k
 
 struct OfSendAs : Request {
   ScopedAddress address = Address({"address", "The account whose address may be used", "ADDRESS"}, kAccount);
-  ScopedAddress user = Address({"user", "Who may use it", "USER"}, kPeer);
+  ScopedAddress user = Address({"user", "Who may use it", "USER"}, kGetsRights);
 };
 
 struct SendAsList : Request {

@@ -23,14 +23,14 @@ struct UserOffboard : GuidedStepRequest {
       "Somebody leaves: end all access, and pass the mail on", &kOffboarded,
       {{"POST", "/accounts/{address}/offboard", kDomainAdmin}}, {.is_batch = true}};
   std::optional<ScopedAddress> hand_over_to = IfGiven(OptionalAddress({"hand_over_to",
-      "Copy all mail into a folder of this colleague", "--hand-over-to ADDRESS"}, kPeer));
+      "Copy all mail into a folder of this colleague", "--hand-over-to ADDRESS"}, kGetsCopies));
   std::optional<ScopedAddress> share_with = IfGiven(OptionalAddress({"share_with",
-      "Let this colleague read all folders", "--share-with ADDRESS"}, kPeer));
+      "Let this colleague read all folders", "--share-with ADDRESS"}, kGetsRights));
   std::optional<ScopedAddress> forward_to = IfGiven(OptionalAddress({"forward_to",
-      "Forward new mail to this successor", "--forward-to ADDRESS"}, kPeer));
+      "Forward new mail to this successor", "--forward-to ADDRESS"}, kGetsCopies));
   std::string reply = OptionalText(Secret({"reply", "Answer new mail with this text", "--reply TEXT"}), 8000);
   std::optional<ScopedAddress> meetings_to = IfGiven(OptionalAddress({"meetings_to",
-      "Make this colleague the organizer of its meetings that have not ended", "--meetings-to ADDRESS"}, kPeer));
+      "Make this colleague the organizer of its meetings that have not ended", "--meetings-to ADDRESS"}, kSentAs));
   bool cancel_meetings = Flag({"cancel_meetings", "Cancel its meetings that have not ended", "--cancel-meetings"});
   bool remove = Flag({"remove", "Remove the account at the end", "--remove"});
   std::string after = OptionalText({"after", "The `next` of the previous call"}, 2 * kArgumentBytesMax);

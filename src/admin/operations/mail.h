@@ -224,13 +224,13 @@ struct OfOwner : Request {
 };
 
 struct OfGrant : OfOwner {
-  ScopedAddress user = Address("user", kPeer);
+  ScopedAddress user = Address("user", kGetsRights);
   std::string folder = OptionalText({"folder", "Only this folder and those below it; else all, also future ones",
       "--folder NAME"});
 };
 
 struct OfGroupGrant : OfOwner {
-  ScopedAddress group = Address("group", kPeer);
+  ScopedAddress group = Address("group", kGetsRights);
 };
 
 struct TeamList : Request {
@@ -335,8 +335,8 @@ struct RulesSet : OfAccount {
       "Change out-of-office reply, forwarding and filing rules", &kRules,
       {{"PATCH", "/accounts/{address}/rules", kDomainAdmin, kOrOwn, &kRules}}};
   boost::json::value vacation = Value(Secret("vacation"), kVacationSettings);
-  boost::json::value forward = Value("forward", kForwardSettings);
-  boost::json::value rules = Value("rules", List(kRuleSettings));
+  boost::json::value forward = Value("forward", kForwardSettings, kReceivesMail);
+  boost::json::value rules = Value("rules", List(kRuleSettings), kReceivesMail);
   std::optional<std::string> rules_version = IfGiven(OptionalText({"rules_version",
       "Refuse the change if the rules have another version"}));
   bool include_own_script = Flag({"include_own_script", "Resume rules that are `suspended`"});
@@ -375,8 +375,8 @@ struct SieveTry : OfAccount {
   static constexpr Declaration kDeclaration{"sieve.try", kReads,
       "Show what the scripts would do with a saved mail; nothing is changed", &kScriptRun};
   ScopedAddress from = OptionalAddress({"from",
-      "The envelope sender (default: Return-Path, else From); <> for a bounce", "--from ADDRESS"}, kAnywhere);
-  ScopedAddress to = SoughtAddress({"to", "The envelope recipient (default: the account)", "--to ADDRESS"}, kAnywhere);
+      "The envelope sender (default: Return-Path, else From); <> for a bounce", "--from ADDRESS"}, kCompared);
+  ScopedAddress to = SoughtAddress({"to", "The envelope recipient (default: the account)", "--to ADDRESS"}, kCompared);
   std::uint64_t body_bytes = Body("A script of `script_bytes`, then the message");
   std::optional<std::uint64_t> script_bytes = IfGiven(Number("script_bytes", body_bytes));
 };

@@ -159,7 +159,7 @@ struct ClusterRemove : CheckedChange {
 };
 
 struct OfAddress : Request {
-  ScopedAddress address = OptionalAddress(Required("address"), kAnywhere, 4096);
+  ScopedAddress address = OptionalAddress(Required("address"), kCompared, 4096);
 };
 
 struct ClusterResolve : OfAddress {

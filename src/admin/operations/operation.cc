@@ -43,6 +43,32 @@ std::string FillInArguments(std::string_view text, const Arguments& given) {
   return filled += text;
 }
 
+std::string_view NameOfScope(Scope scope) {
+  switch (scope) {
+    case kNoAddress:
+      return "";
+    case kAccount:
+    case kPeer:
+    case kTraced:
+    case kDomain:
+    case kDomains:
+    case kViewer:
+      return "subject";
+    case kCompared:
+      return "compared";
+    case kReceivesMail:
+    case kMembers:
+      return "receives-mail";
+    case kSentAs:
+      return "sent-as";
+    case kGetsCopies:
+      return "gets-copies";
+    case kGetsRights:
+      return "gets-rights";
+  }
+  std::unreachable();
+}
+
 }  // namespace
 
 const Argument* Operation::Find(std::string_view argument) const {
@@ -63,10 +89,14 @@ base::Result<> Operation::Validate() const {
   const bool has_scope = has_account || Find(kDomain) != nullptr || Find(kDomains) != nullptr ||
                          Find(kViewer) != nullptr ||
                          std::ranges::any_of(arguments, [](const Argument& one) { return one.of_entry != nullptr; });
+  const bool has_checked_use = std::ranges::any_of(
+      arguments, [](const Argument& one) { return IsManagedPeer(one.scope) || one.scope == kMembers; });
   for (const Route& route : routes) {
     if (result == nullptr) return wrong("a route needs a declared result");
     if (route.level < kAdmin && !has_scope) return wrong("a route for a lower role needs an argument with a scope");
     if (route.own_account != 0 && !has_account) return wrong("a route for the own account needs its address");
+    if ((route.own_account & (kOrTeamReader | kOrTeamSender | kOrListOwner)) != 0 && has_checked_use)
+      return wrong("a route for members or owners cannot have an address that needs a role");
     for (std::string_view path = route.path; path.contains('{');) {
       if (Find(TakePlaceholder(&path)) == nullptr) return wrong("the path names an unknown argument");
     }
@@ -114,6 +144,7 @@ json::object Operation::SchemaOfArguments(json::object* schemas) const {
     if (argument.type.kind == Type::Kind::kInteger && argument.type.list_depth == 0) schema["minimum"] = argument.min;
     if (argument.max != 0 && argument.max < INT32_MAX) schema["maximum"] = argument.max;
     if (argument.fallback != 0) schema["default"] = argument.fallback;
+    if (argument.scope != kNoAddress) schema["x-use"] = NameOfScope(argument.scope);
     if (argument.is_password) schema["format"] = "password";
     if (argument.is_required) required.emplace_back(argument.name);
     properties[argument.name] = std::move(schema);

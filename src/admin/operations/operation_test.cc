@@ -101,7 +101,7 @@ TEST(Operation, RefusesADeclarationThatIsUnsafeOrContradictsItself) {
     return valid ? "" : valid.error().message();
   };
   EXPECT_EQ(fault_after([](Operation*) {}), "");
-  EXPECT_EQ(fault_after([](Operation* one) { one->arguments.front().scope = kAnywhere; }),
+  EXPECT_EQ(fault_after([](Operation* one) { one->arguments.front().scope = kNoAddress; }),
             "forward: a route for a lower role needs an argument with a scope");
   EXPECT_EQ(fault_after([](Operation* one) { one->arguments.front().scope = kDomain; }),
             "forward: a route for the own account needs its address");
@@ -110,6 +110,18 @@ TEST(Operation, RefusesADeclarationThatIsUnsafeOrContradictsItself) {
   EXPECT_EQ(fault_after([](Operation* one) { one->audit.text = "{pin}"; }),
             "forward: the audit text names a secret or an unknown argument");
   EXPECT_EQ(fault_after([](Operation* one) { one->result = nullptr; }), "forward: a route needs a declared result");
+}
+
+struct OwnersSetSender : OfAccount {
+  static constexpr Declaration kDeclaration{
+      "sender", kChanges, "", &kSample, {{"PUT", "/sender/{address}", kDomainAdmin, kOrListOwner}}};
+  ScopedAddress sender = Address("sender", kSentAs);
+};
+
+TEST(Operation, RefusesAUseThatNeedsARoleOnARouteThatNeedsNone) {
+  const base::Result<> valid = Describe<OwnersSetSender>().Validate();
+  EXPECT_EQ(valid ? "" : valid.error().message(),
+            "sender: a route for members or owners cannot have an address that needs a role");
 }
 
 TEST(Operation, DescribesItsArgumentsAsASchema) {

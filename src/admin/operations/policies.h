@@ -79,8 +79,9 @@ struct PolicyChange : Request {
           "inherit|allowed|forbidden"),
       Word({"recipients", "To whom the account may send: anybody, or only colleagues, who are the site's addresses",
           "--recipients WHO"}, "inherit|anybody|colleagues"),
-      OptionalText({"sent_copy", "The account that gets a copy of all that one account sends, or `none`",
-          "--sent-copy ADDRESS"}),
+      OptionalAddress(ShownBy("policy.show_account", {"sent_copy",
+          "The account that gets a copy of all that one account sends, or `none`", "--sent-copy ADDRESS"}),
+          kGetsCopies).text(),
       OptionalText({"login_networks", "Logins only from these networks, such as 192.0.2.0/24,2001:db8::/32, or `none` "
           "for no restriction", "--login-networks LIST"}, kPolicyTextBytesMax),
       Limit({"enrolment_days", "The days that a user has to add a required second factor", "--enrolment-days NUMBER"}),
@@ -161,12 +162,12 @@ struct UserSetRecovery : OfAccount {
   static constexpr Declaration kDeclaration{"user.set_recovery", kChanges,
       "Set the address outside the site that gets an account's password links, and end the links that it has",
       &kRecoveryAddress, {{"PUT", "/accounts/{address}/recovery", kHelpDesk, kOrOwn | kNeedsPassword, &kRecoveryAddress}}};
-  std::string recovery_address = Text({"recovery_address", "An address at another provider; empty removes it",
-      "RECOVERY_ADDRESS"}, 254);
+  ScopedAddress recovery_address = OptionalAddress(Required({"recovery_address",
+      "An address at another provider; empty removes it", "RECOVERY_ADDRESS"}), kReceivesMail, 254);
 };
 
 struct Invitee : OfAccount {
-  std::string to = OptionalText({"to", "Make this the recovery address first", "--to ADDRESS"}, 254);
+  ScopedAddress to = OptionalAddress({"to", "Make this the recovery address first", "--to ADDRESS"}, kReceivesMail, 254);
 };
 
 inline constexpr Label kInvitationDays{"days", "The link expires after so many days; by default 7", "--days NUMBER"};

@@ -43,9 +43,9 @@ inline constexpr Shape kQueueChange{"QueueChange", {{Optional(kText), {"id"}},
     kNext, kMissing}};
 
 struct Criteria : Request {
-  ScopedAddress sender = SoughtAddress("sender", kAnywhere, kPatternBytesMax);
-  ScopedAddress account = SoughtAddress({"account", "The account that has logged in to send it"}, kAnywhere);
-  ScopedAddress recipient = SoughtAddress("recipient", kAnywhere, kPatternBytesMax);
+  ScopedAddress sender = SoughtAddress("sender", kCompared, kPatternBytesMax);
+  ScopedAddress account = SoughtAddress({"account", "The account that has logged in to send it"}, kCompared);
+  ScopedAddress recipient = SoughtAddress("recipient", kCompared, kPatternBytesMax);
   std::string destination = OptionalText("destination", kPatternBytesMax);
   std::string state = Word("state", "waiting|claimed|held");
   std::string cls = Word("class", kMailClass.choices);
@@ -251,7 +251,7 @@ struct OfSenders : Request {
 };
 
 struct OfSender : OfSenders {
-  ScopedAddress sender = Address({"sender", "An address or a whole domain", "ADDRESS"}, kAnywhere);
+  ScopedAddress sender = Address({"sender", "An address or a whole domain", "ADDRESS"}, kCompared);
 };
 
 struct SendersList : OfSenders {
@@ -290,8 +290,8 @@ struct FilterCheck : Request {
   static constexpr Declaration kDeclaration{"filter.check", kReads, "Score a message", &kVerdict};
   std::string client = OptionalText("client");
   std::string helo = OptionalText("helo");
-  ScopedAddress from = OptionalAddress("from", kAnywhere);
-  ScopedAddress to = SoughtAddress("to", kAnywhere);
+  ScopedAddress from = OptionalAddress("from", kCompared);
+  ScopedAddress to = SoughtAddress("to", kCompared);
   bool dns = Flag("dns");
   std::uint64_t body_bytes = Body("The message");
 };

@@ -53,12 +53,12 @@ bool Request::DryRun(Label label) {
 }
 
 std::uint32_t Request::Count(Label label, std::uint32_t fallback, std::uint32_t max) {
-  Declare({label, kInteger, Scope::kAnywhere, 1, max, fallback});
+  Declare({label, kInteger, Scope::kNoAddress, 1, max, fallback});
   return Take(given_.Count(label.name, fallback, max));
 }
 
 std::uint64_t Request::Number(Label label, std::uint64_t max) {
-  Declare({label, kInteger, Scope::kAnywhere, 0, max});
+  Declare({label, kInteger, Scope::kNoAddress, 0, max});
   return Take(NumberIn(given_.members(), label.name, max));
 }
 
@@ -78,8 +78,10 @@ std::uint64_t Request::Body(const char* meaning) {
   return Number({kBodyBytesArgument, meaning}, kRequestBodyBytesMax);
 }
 
-boost::json::value Request::Value(Label label, Type type) {
-  return Declare({label, type}) ? given_.members().at(label.name) : boost::json::value();
+boost::json::value Request::Value(Label label, Type type, Scope scope) {
+  // The HTTP API does not look into such a value, so its addresses must be allowed anywhere.
+  CHECK(scope == Scope::kNoAddress || scope == Scope::kCompared || scope == Scope::kReceivesMail);
+  return Declare({label, type, scope}) ? given_.members().at(label.name) : boost::json::value();
 }
 
 std::vector<Arguments> Request::Entries(Label label, std::size_t count_max, const Shape& shape,
@@ -90,17 +92,19 @@ std::vector<Arguments> Request::Entries(Label label, std::size_t count_max, cons
 }
 
 ScopedAddress Request::OptionalAddress(Label label, Scope scope, std::size_t bytes_max) {
+  CHECK(scope != Scope::kNoAddress);
   return ScopedAddress(ReadText({label, kText, scope}, bytes_max));
 }
 
 ScopedAddress Request::SoughtAddress(Label label, Scope scope, std::size_t bytes_max) {
+  CHECK(scope != Scope::kNoAddress);
   Declare({label, kText, scope});
   return ScopedAddress(Take(given_.SoughtAddress(label.name, bytes_max)));
 }
 
 std::vector<ScopedAddress> Request::Addresses(Label label, Scope scope, std::size_t count_max) {
-  // The HTTP API checks only single addresses against a role.
-  CHECK(scope == Scope::kAnywhere || scope == Scope::kMembers);
+  // The HTTP API checks a list of addresses only by their use.
+  CHECK(scope >= Scope::kCompared);
   std::vector<ScopedAddress> addresses;
   Declare({label, List(kText), scope});
   for (std::string& text : Take(given_.Texts(label.name, count_max, kArgumentBytesMax)))

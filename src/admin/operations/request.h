@@ -14,17 +14,32 @@
 
 namespace admin::op {
 
-// How the HTTP API checks an address or a domain against the role of a caller who is not an administrator.
+// What an operation does with an address or a domain. From that follows what api::Access requires of a caller who is
+// not an administrator.
 enum class Scope : std::uint8_t {
-  kAnywhere,  // Not at all, as the target of an alias.
-  kAccount,   // The address that is acted on: the caller must manage it, or own it if the route allows that.
-  kPeer,      // A second address: the caller must manage it too, unless the first is the caller's own.
-  kTraced,    // One of the arguments with this scope must be the caller's, and the result is cut down.
-  kDomain,    // A domain that the caller must have.
-  kMembers,   // Addresses anywhere, but "@domain" only of a domain that the caller has.
-  kDomains,   // The domains of a listing. By default they are all of the caller's.
-  kViewer,    // The API replaces it by the caller's role and domains.
+  kNoAddress,  // The argument is neither.
+
+  // What is acted on or looked at.
+  kAccount,  // The address that is acted on: the caller must manage it, or own it if the route allows that.
+  kPeer,     // A second one, such as the new address of an account: the caller must manage it too.
+  kTraced,   // One of the arguments with this scope must be the caller's, and the result is cut down.
+  kDomain,   // A domain that the caller must have.
+  kDomains,  // The domains of a listing. By default they are all of the caller's.
+  kViewer,   // The API replaces it by the caller's role and domains.
+
+  // The uses of an address in a value.
+  kCompared,      // It is only compared with mail or with stored entries, so it may be anywhere.
+  kReceivesMail,  // It may be anywhere, because its own rules judge each mail and its author.
+  kMembers,       // As kReceivesMail, but "@domain" must be a domain that the caller has.
+  kSentAs,        // Mail leaves in its name: the caller must manage it, or own it.
+  kGetsCopies,    // It gets the mail of others, which it cannot refuse: the caller must manage it.
+  kGetsRights,    // The caller must manage it, unless the rights are on the caller's own account.
 };
+
+// Returns whether an address with this scope is one beside the kAccount that the caller must manage.
+constexpr bool IsManagedPeer(Scope scope) {
+  return scope == Scope::kPeer || scope == Scope::kSentAs || scope == Scope::kGetsCopies || scope == Scope::kGetsRights;
+}
 
 // The name of an argument, and what a declaration says about it apart from its type.
 struct Label {
@@ -39,6 +54,8 @@ struct Label {
   bool is_secret = false;                          // Left out of the audit log, as bulk data is.
   bool is_password = false;                        // Also refused in a URL.
   accounts::Level level = accounts::Level::kUser;  // The HTTP API refuses it from lower roles.
+  // The operation that shows this setting under the same name. A caller may send back an address that it shows.
+  std::string_view shown_by;
 };
 
 constexpr Label Required(Label label) {
@@ -59,10 +76,15 @@ constexpr Label Needs(accounts::Level level, Label label) {
   return label;
 }
 
+constexpr Label ShownBy(std::string_view operation, Label label) {
+  label.shown_by = operation;
+  return label;
+}
+
 // The run-time description of one argument.
 struct Argument : Label {
   Type type;
-  Scope scope = Scope::kAnywhere;
+  Scope scope = Scope::kNoAddress;
   std::uint64_t min = 0;  // These three are of an integer.
   std::uint64_t max = 0;
   std::uint64_t fallback = 0;
@@ -117,8 +139,8 @@ class Request {
   std::string Limit(Label label);
   // The size of the body that follows the request, which given().body() reads.
   std::uint64_t Body(const char* meaning);
-  // A value that the handler takes apart and checks; null if it is absent.
-  boost::json::value Value(Label label, Type type);
+  // A value that the handler takes apart and checks; null if it is absent. `scope` is the use of the addresses in it.
+  boost::json::value Value(Label label, Type type, Scope scope = Scope::kNoAddress);
   // A required batch. The handler parses each entry, so that it can report all errors.
   std::vector<Arguments> Entries(Label label, std::size_t count_max, const Shape& shape,
                                  std::vector<Argument> (*of_entry)());

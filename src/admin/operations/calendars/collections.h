@@ -45,7 +45,7 @@ struct CollectionUnhide : OfCollection {
 };
 
 struct OfCollectionGrant : OfCollection {
-  ScopedAddress user = Address({"user", "An account; anyone stands for all in the owner's domain", "USER"}, kPeer);
+  ScopedAddress user = Address({"user", "An account; anyone stands for all in the owner's domain", "USER"}, kGetsRights);
 };
 
 struct CollectionShare : OfCollectionGrant {
