@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/domain/row_scan.h"
 #include "routing/lookup.h"
 
 namespace accounts {
@@ -79,6 +80,37 @@ async::Task<bool> IsUnknownTarget(const Site* site, std::string target) {
   co_return IsNotFound(co_await site->mail->FindAccount(book->AccountOf(*parsed)));
 }
 
+bool ChoosesPosters(const MailingList& list) {
+  return list.is_for_members_only || list.moderation == MailingList::Moderation::kNonMembers;
+}
+
+// Returns nothing if the list takes posts from somebody in the domain, which shows that this has been thought of.
+std::optional<std::string> StepToAdmit(const std::string& address, const MailingList& list, std::string_view domain) {
+  const auto is_in_domain = [domain](const std::string& sender) { return DomainOf(sender) == domain; };
+  if (!ChoosesPosters(list) || std::ranges::any_of(list.senders, is_in_domain)) return std::nullopt;
+  std::string step = "`posthorn list add " + address;
+  for (const std::string& sender : list.senders) step += " --sender " + sender;
+  return fmt::format("{} --sender @{}`", step, domain);
+}
+
+void AddNotesOnMembers(const store::SiteTable& table, const std::string& address, const MailingList& outer,
+                       std::vector<std::string>* notes) {
+  for (const std::string& member : outer.targets) {
+    if (member.starts_with('@') || DomainOf(member) == DomainOf(address)) continue;
+    const std::optional<MailingList> inner = FindRow<MailingList>(table, AliasKey(member));
+    if (!inner) continue;
+    if (const auto step = StepToAdmit(address, outer, DomainOf(member))) {
+      notes->push_back(fmt::format(
+          "the members of {} do not count as members of {}, which is another domain's list; {} lets their domain post",
+          member, address, *step));
+    }
+    if (const auto step = StepToAdmit(member, *inner, DomainOf(address))) {
+      notes->push_back(fmt::format("{} takes a post to {} only from its own members; {} lets that list's domain post",
+                                   member, address, *step));
+    }
+  }
+}
+
 }  // namespace
 
 base::Result<> CheckIsNoPattern(std::string_view address) {
@@ -102,6 +134,19 @@ async::Task<std::vector<std::string>> WarningsOfAlias(const Site* site, std::str
     if (co_await IsUnknownTarget(site, target)) warnings.push_back("there is no account " + target);
   }
   co_return warnings;
+}
+
+async::Task<base::Result<std::vector<std::string>>> NotesOnNestedLists(const Site* site) {
+  const store::SiteTable& table = site->mail->site_table();
+  if (!table.MayHave(MailingList::kName)) co_return std::vector<std::string>();
+  co_return co_await site->worker->Run([&table] {
+    std::vector<std::string> notes;
+    ForEachRow<MailingList>(table, "", [&](std::string_view key, const MailingList& list) {
+      if (ChoosesPosters(list)) AddNotesOnMembers(table, AddressOfAliasKey(key), list, &notes);
+    });
+    std::ranges::sort(notes);
+    return notes;
+  });
 }
 
 async::Task<ImportWarnings> WarningsOfImport(const Site* site, std::map<std::string, Alias> aliases, bool are_stored) {

@@ -1,4 +1,4 @@
-// What an operator may not have meant by an alias, for `alias add`, `list add` and `alias import`.
+// What an operator may not have meant by an alias, for `alias add`, `list add`, `alias import` and `status`.
 #pragma once
 
 #include <map>
@@ -18,6 +18,10 @@ base::Result<> CheckIsNoPattern(std::string_view address);
 // A sentence each, of an alias that is stored. Only the first few of the `added` targets are checked.
 async::Task<std::vector<std::string>> WarningsOfAlias(const Site* site, std::string address,
                                                       std::vector<std::string> added);
+
+// For `status`: a sentence for each list with a member that is another domain's list, if one of the two refuses or
+// holds the posts of the other's domain. It reads the whole table, on the worker.
+async::Task<base::Result<std::vector<std::string>>> NotesOnNestedLists(const Site* site);
 
 struct ImportWarnings {
   std::vector<std::string> sentences{};  // Each begins with its alias.

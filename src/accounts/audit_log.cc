@@ -45,7 +45,7 @@ async::Task<bool> AuditLog::Add(AuditEntry entry, std::chrono::milliseconds most
   entry.time = world_.clock->WallNow();
   for (std::string* const text : {&entry.target, &entry.details, &entry.error})
     text->resize(std::min(text->size(), kTextBytesMax));
-  waiting_.push_back(PutRow(KeyOfTime(entry.time) + base::RandomHex(4), entry));
+  waiting_.push_back(RowOf(entry));
   const std::uint64_t position = written_ + waiting_.size();
   changed_.NotifyAll();
   const auto end = std::chrono::steady_clock::now() + most;
@@ -53,6 +53,10 @@ async::Task<bool> AuditLog::Add(AuditEntry entry, std::chrono::milliseconds most
     co_await changed_.WaitFor(end - std::chrono::steady_clock::now());
   }
   co_return written_ >= position;
+}
+
+store::ValueChange AuditLog::RowOf(const AuditEntry& entry) {
+  return PutRow(KeyOfTime(entry.time) + base::RandomHex(4), entry);
 }
 
 bool AuditLog::IsRepeated(const AuditEntry& entry) {

@@ -65,6 +65,8 @@ class AuditLog {
 
   // Sets the entry's time. True when it is durable; false when that has failed, or takes longer than `most`.
   async::Task<bool> Add(AuditEntry entry, std::chrono::milliseconds most);
+  // Returns the change of store::kAuditLogAccount that stores an entry with its time set.
+  static store::ValueChange RowOf(const AuditEntry& entry);
   // For a command that is given once for each batch of a long job: whether the last minute had an equal entry.
   bool IsRepeated(const AuditEntry& entry);
   // Up to `limit` entries with their keys, the newest first.

@@ -13,6 +13,7 @@
 #include <boost/json/object.hpp>
 #include <fmt/format.h>
 
+#include "accounts/alias_warnings.h"
 #include "accounts/aliases.h"
 #include "accounts/outbox.h"
 #include "admin/control/forwarded_commands.h"
@@ -169,6 +170,9 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
   if (parts->outgoing != nullptr && !parts->outgoing->why_no_dane().empty() && SmarthostOf(parts->config).empty())
     notes.push_back({"deliver.dane", parts->outgoing->why_no_dane()});
   std::ranges::move(BackupNotes(*parts), std::back_inserter(notes));
+  if (auto nested = co_await accounts::NotesOnNestedLists(parts->accounts->site())) {
+    for (std::string& text : *nested) notes.push_back({"lists", std::move(text)});
+  }
   co_return notes;
 }
 

@@ -7,6 +7,7 @@
 
 #include "accounts/lifecycle/removal.h"
 #include "accounts/rights/open_subfolders.h"
+#include "record_migrations/address_uses.h"
 #include "record_migrations/steps.h"
 
 namespace record_migrations {
@@ -29,6 +30,7 @@ constexpr std::array kMigrations{
     Migration{.name = kPolicyMigration, .of_site = PreventPolicyLockouts},
     Migration{.name = "tenures", .of_site = RecoverTenures},
     Migration{.name = "provider-locks", .of_site = NoteProviderLocks},
+    Migration{.name = "address-uses", .of_site = EndRefusedSettings},
     Migration{.name = "reserved-folders", .of_account = RenameReservedFolders},
     Migration{.name = "console-rules", .of_account = AdoptLegacyRules},
     Migration{.name = "open-subfolders", .of_account = accounts::CloseOpenSubfolders, .cluster_version = 7},

@@ -20,6 +20,7 @@
 #include "node/dns/dns_records.h"
 #include "node/filter/dnsbl.h"
 #include "node/node_parts.h"
+#include "record_migrations/address_uses.h"
 #include "routing/existing_accounts.h"
 #include "routing/lookup.h"
 
@@ -200,6 +201,9 @@ async::Task<std::vector<routing::Problem>> FindWarnings(Node::Parts* parts) {
   Accounts lost_postmasters = co_await FindPostmastersLostInDirectories(parts);
   std::ranges::move(co_await FindPostmasterWarnings(parts, std::move(lost_postmasters)), std::back_inserter(warnings));
   std::ranges::move(co_await FindAliasWarnings(parts), std::back_inserter(warnings));
+  if (auto ended = co_await record_migrations::WarningsOfEndedSettings(parts->accounts->site())) {
+    for (std::string& text : *ended) warnings.push_back({.where = "upgrade", .text = std::move(text)});
+  }
   if (auto risk = co_await FindSpaceRisk(parts); risk && risk->needs_action) {
     warnings.push_back({.where = "volume.path", .text = std::move(risk->text)});
   }
