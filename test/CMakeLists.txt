@@ -97,6 +97,7 @@ posthorn_e2e(people_list accounts/people_list_test.py MODULES console admin/acco
 posthorn_e2e(people accounts/people_test.py MODULES accounts admin/accounts admin/commands app/cli/accounts auth)
 posthorn_e2e(mail_policies outgoing/mail_policies_test.py MODULES accounts admin/accounts admin/compliance smtp/submission deliver/local)
 posthorn_e2e(lists accounts/lists_test.py MODULES lists routing admin/lists deliver/local deliver/remote deliver/signing)
+posthorn_e2e(address_uses defaults/address_uses_test.py MODULES routing admin/api admin/operations deliver/local)
 posthorn_e2e(policy accounts/policy_test.py MODULES accounts admin/accounts admin/api)
 posthorn_e2e(round_trip accounts/round_trip_test.py MODULES admin/api admin/operations)
 posthorn_e2e(scim accounts/scim_test.py MODULES admin/api accounts/identity)
