@@ -161,17 +161,18 @@ class UseReview {
 
   // One author who may make the setting is enough, because anybody may send it back unchanged.
   Task<Result<bool>> IsRefused(AddressSetting use, std::set<std::string> authors) const {
+    const std::string domain = site_->addresses()->TargetOf(accounts::DomainOf(use.holder));
     bool has_limited_author = false;
     for (const std::string& author : authors) {
       if (author == use.address && use.kind != AddressSetting::Kind::kSentCopy) co_return false;
       ASSIGN_OR_CO_RETURN(const Role role, co_await FindRoleOfAuthor(mail_, author));
-      if (role.level < accounts::Level::kDomainAdministrator) continue;
+      // An offboarding writes the remaining owners of any domain's list in the name of its caller.
+      if (role.level < accounts::Level::kDomainAdministrator || !role.HasDomain(domain)) continue;
       ASSIGN_OR_CO_RETURN(const bool may_use, co_await MayUse(role, use.address));
       if (may_use) co_return false;
       has_limited_author = true;
     }
     if (has_limited_author) co_return true;
-    const std::string domain = site_->addresses()->TargetOf(accounts::DomainOf(use.holder));
     const std::string used_domain = site_->addresses()->TargetOf(accounts::DomainOf(use.address));
     if (domain == used_domain) co_return false;
     // An author who has lost the role may have been a domain's administrator.

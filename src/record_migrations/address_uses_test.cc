@@ -89,6 +89,13 @@ TEST_F(SettingsAcrossDomains, ASiteWithoutDomainAdministratorsKeepsAll) {
   EXPECT_TRUE(Warnings().empty());
 }
 
+TEST_F(SettingsAcrossDomains, AnEntryOfAnotherDomainsAdministratorIsNoEvidence) {
+  MakeDomainAdministrator(id_, {"example.test"});
+  SetOwner("club@b.test", boss_, ann_);
+  node_.Do(EndRefusedSettings(&site_));
+  EXPECT_EQ(ListAt("club@b.test").owner, boss_);
+}
+
 TEST_F(SettingsAcrossDomains, WhatAFormerDomainAdministratorHasSetGoes) {
   Audit({.action = "role.set", .target = ann_, .details = R"({"role":"domain-admin"})"});
   SetOwner("news@example.test", boss_, ann_);
