@@ -49,19 +49,20 @@ struct Profile {
   std::string user_name{};  // At the identity provider; empty: the address. See identity/user_name.h.
   base::WallTime user_name_since{};
   bool is_locked_by_provider = false;  // Its lock is SCIM's `active: false`, and no administrator's.
-  bool is_offboarded = false;          // Its lock, if it still has one, is that of a finished `user offboard`.
+  bool is_offboarded = false;          // Its lock, if it still has one, is that of `user offboard`.
   bool is_room = false;                // It is a team account that answers invitations by itself.
   std::string title{};
   std::string department{};
   std::string company{};
   std::string phone{};
   std::string mobile{};
+  bool is_offboarding_unfinished = false;  // What its user has set up may still be in force.
 
   friend bool operator==(const Profile&, const Profile&) = default;
   friend auto Fields(base::Of<Profile> auto& v) {
     return std::tie(v.name, v.given_name, v.family_name, v.external_id, v.is_deprovisioned, v.former_addresses,
                     v.administrator_logins, v.user_name, v.user_name_since, v.is_locked_by_provider, v.is_offboarded,
-                    v.is_room, v.title, v.department, v.company, v.phone, v.mobile);
+                    v.is_room, v.title, v.department, v.company, v.phone, v.mobile, v.is_offboarding_unfinished);
   }
 };
 

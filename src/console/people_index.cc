@@ -50,7 +50,8 @@ Task<Result<PersonDetails>> ReadPersonDetails(gateway::Client* mail, store::Acco
                           .has_second_factor = RecordAmong<SecondFactor>(values).value_or(SecondFactor()).is_on(),
                           .is_team = RecordAmong<store::AccessList>(values).value_or(store::AccessList()).is_team,
                           .is_archive = RecordAmong<accounts::ArchiveMark>(values).has_value(),
-                          .is_room = profile.is_room};
+                          .is_room = profile.is_room,
+                          .has_offboarding_mark = profile.is_offboarded};
 }
 
 Task<Result<store::ListedAccount>> ReadListedAccount(gateway::Client* mail, std::string address) {

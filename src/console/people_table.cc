@@ -75,6 +75,7 @@ bool MatchesPrivateCriteria(const PersonRow& row, const PeopleQuery& query) {
 bool MatchesCriteria(const PersonRow& row, const PeopleQuery& query) {
   const std::string& address = row.account.address;
   if (query.only_locked && !row.is_locked) return false;
+  if (query.only_offboarded && !row.is_offboarded()) return false;
   if (query.only_colleagues && (row.is_locked || row.details.is_archive)) return false;
   if (!query.domains.empty() && !std::ranges::binary_search(query.domains, mail::DomainOf(address), std::less<>()))
     return false;

@@ -29,6 +29,7 @@ struct PersonDetails {
   bool is_team = false;
   bool is_archive = false;
   bool is_room = false;
+  bool has_offboarding_mark = false;
 };
 
 // The text in which a search looks for its words. It begins with the name, or with the address if there is none.
@@ -39,6 +40,8 @@ struct PersonRow {
   PersonDetails details{};
   accounts::Role role{};
   bool is_locked = false;
+
+  bool is_offboarded() const { return is_locked && details.has_offboarding_mark; }
 };
 
 struct PeopleQuery {
@@ -49,6 +52,7 @@ struct PeopleQuery {
   std::string address_part{};
   std::vector<std::string> domains{};  // Sorted. Empty: all.
   bool only_locked = false;
+  bool only_offboarded = false;
   bool only_colleagues = false;  // Leaves out locked accounts and archives.
 
   // These three match only accounts that `viewer` may manage. The last two match no teams, which never log in.

@@ -29,6 +29,7 @@ constexpr std::string_view kPolicyMigration = "built-in-policy";
 constexpr std::array kMigrations{
     Migration{.name = kPolicyMigration, .of_site = PreventPolicyLockouts},
     Migration{.name = "tenures", .of_site = RecoverTenures},
+    Migration{.name = "leavers", .of_site = NoteLeavers},
     Migration{.name = "provider-locks", .of_site = NoteProviderLocks},
     Migration{.name = "address-uses", .of_site = EndRefusedSettings},
     Migration{.name = "reserved-folders", .of_account = RenameReservedFolders},

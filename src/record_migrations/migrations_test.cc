@@ -234,6 +234,54 @@ TEST_F(Migrations, ALockIsAProvidersOnlyIfNobodyElseHasTouchedTheAccountSince) {
   }
 }
 
+TEST_F(Migrations, ALockedAccountIsALeaverIfNobodyHasOpenedItSinceItsOffboarding) {
+  struct Row {
+    std::string address;
+    std::vector<AuditEntry> entries;
+    bool is_leaver;
+    const char* hash = "!locked:!";
+  };
+  const AuditEntry lock{.action = "user.lock"};
+  const AuditEntry unlock{.action = "user.unlock"};
+  const AuditEntry offboard{.action = "user.offboard"};
+  const std::vector<Row> rows{
+      {"a@x.test", {lock, {.action = "user.offboard", .target = "A@x.test"}}, true},
+      {"b@x.test", {lock}, false},
+      {"c@x.test", {lock, offboard, unlock, lock}, false},
+      {"d@x.test", {lock, offboard, unlock, lock, offboard, offboard, lock}, true},
+      {"e@x.test", {lock, offboard, {.action = "user.unlock", .details = R"({"by_provider":true})"}}, true},
+      {"f@x.test", {lock, offboard, {.action = "user.unlock", .error = "busy"}}, true},
+      {"g@x.test", {lock, {.action = "user.offboard", .error = "no such colleague"}}, false},
+      {"h@x.test", {lock, {.action = "user.offboard", .details = R"({"dry_run":true})"}}, false},
+      {"i@x.test", {lock, offboard, {.action = "team.add"}, lock}, false},
+      {"j@x.test", {lock, offboard}, false, "!"}};
+  for (const Row& row : rows) {
+    const store::AccountId id = node_.Do(mail_.CreateAccount(row.address, {.password_hash = row.hash})).id;
+    for (AuditEntry entry : row.entries) {
+      if (entry.target.empty()) entry.target = row.address;
+      Stamp();
+      Audit(entry);
+    }
+    node_.Do(NoteLeavers(&site_));
+    const auto profile = node_.Do(gateway::ReadRecord<accounts::Profile>(&mail_, id)).value_or(accounts::Profile());
+    EXPECT_EQ(profile.is_offboarded, row.is_leaver) << row.address;
+    EXPECT_EQ(profile.is_offboarding_unfinished, row.is_leaver) << row.address;
+  }
+}
+
+TEST_F(Migrations, ALeaverIsTheAccountThatHadTheAddressAtTheLock) {
+  const store::Account renamed = node_.Do(mail_.CreateAccount("gone@x.test", {.password_hash = "!locked:!"}));
+  const store::Account next = node_.Do(mail_.CreateAccount("desk@x.test", {.password_hash = "!locked:!"}));
+  Audit({.action = "user.lock", .target = "desk@x.test"});
+  Stamp();
+  node_.Do(accounts::EndTenure(&site_, renamed.id, "desk@x.test"));
+  Stamp();
+  Audit({.action = "user.offboard", .target = "desk@x.test"});
+  node_.Do(MigrateSite(&site_));
+  EXPECT_TRUE(node_.Do(gateway::ReadRecord<accounts::Profile>(&mail_, renamed.id)).value().is_offboarded);
+  EXPECT_FALSE(node_.Do(gateway::ReadRecord<accounts::Profile>(&mail_, next.id)).has_value());
+}
+
 TEST_F(Migrations, TheAuditLogGivesRemovalsAndRenames) {
   const store::Account last = node_.AddAccount("third@example.test");
   std::vector<base::WallTime> times;

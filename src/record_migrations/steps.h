@@ -18,6 +18,9 @@ async::Task<base::Result<>> RecoverTenures(const accounts::Site* site);
 // Notes which locks an identity provider has set, so that it can lift them. Older releases did not note that.
 async::Task<base::Result<>> NoteProviderLocks(const accounts::Site* site);
 
+// Marks the accounts whose offboarding has left no mark, because it was one of release cc23cf4b or had failed in part.
+async::Task<base::Result<>> NoteLeavers(const accounts::Site* site);
+
 // Gives personal names to the folders that releases up to fc27dab5 have created under the names of shared ones.
 async::Task<base::Result<>> RenameReservedFolders(const accounts::Site* site, store::AccountId account);
 

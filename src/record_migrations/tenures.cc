@@ -5,8 +5,6 @@
 
 #include "accounts/lifecycle/filter_name.h"
 #include "accounts/tenure.h"
-#include "mail/address/address.h"
-#include "mail/text/typed_text.h"
 #include "record_migrations/audit_pages.h"
 #include "record_migrations/steps.h"
 
@@ -15,12 +13,6 @@ namespace {
 
 using async::Task;
 using base::Result;
-
-// Empty: the text is no address.
-std::string CanonicalTarget(std::string_view typed) {
-  const auto address = mail::Address::Parse(mail::TypedAddress(std::string(typed)), {.utf8 = true});
-  return address ? address->CanonicalKey() : std::string();
-}
 
 bool EndsTenure(const accounts::AuditEntry& entry) {
   // With "removed" an erasure is of an account that was gone before.

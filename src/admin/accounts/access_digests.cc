@@ -342,7 +342,7 @@ RevokedAccess RemoveRevokedAccess(std::string_view digests, AccountAccess* acces
     return true;
   });
   if (facts.Has("team", {})) SetMark(&store::AccessList::is_team, &access->values);
-  if (facts.Has("offboarded", {})) SetMark(&accounts::Profile::is_offboarded, &access->values);
+  if (WasOffboarded(digests)) SetMark(&accounts::Profile::is_offboarded, &access->values);
   return revoked;
 }
 
@@ -358,6 +358,10 @@ RevokedSettings RemoveRevokedSettings(std::string_view digests, AccountAccess* a
       revoked.has_sender_text = true;
   }
   return revoked;
+}
+
+bool WasOffboarded(std::string_view digests) {
+  return AccessFacts(digests).Has("offboarded", {});
 }
 
 bool HasOwner(const std::vector<store::AccountValue>& values) {

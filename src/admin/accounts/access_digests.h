@@ -43,6 +43,9 @@ struct RevokedSettings {
 // The same for the rest of what a thief or a leaver may have set up. The digests of an older release revoke none of it.
 RevokedSettings RemoveRevokedSettings(std::string_view digests, AccountAccess* access);
 
+// Whether the digests are those of a leaver.
+bool WasOffboarded(std::string_view digests);
+
 // False for a team, and for an account that is offboarded.
 bool HasOwner(const std::vector<store::AccountValue>& values);
 

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/lifecycle/offboarding.h"
 #include "accounts/login/login_state.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/accounts.h"
@@ -21,6 +22,7 @@ using base::Result;
 struct BulkOutcome {
   std::uint64_t changed = 0;
   std::uint64_t skipped = 0;
+  json::array leavers{};
   json::array errors{};
   json::array warnings{};
 
@@ -34,9 +36,31 @@ struct BulkOutcome {
     for (const json::value& warning : ListIn(*result, "warnings")) warnings.push_back(warning);
   }
   json::object ToJson() const {
-    return {{"changed", changed}, {"skipped", skipped}, {"errors", errors}, {"warnings", warnings}};
+    json::object result{{"changed", changed}, {"skipped", skipped}, {"errors", errors}, {"warnings", warnings}};
+    if (!leavers.empty()) result["offboarded"] = leavers;
+    return result;
   }
 };
+
+// Returns the account if a bulk step may change it. Otherwise `outcome` gets the error, or the skipped leaver.
+async::Task<std::optional<store::Account>> FindChangeable(const AccountParts* parts, op::ScopedAddress address,
+                                                          BulkOutcome* outcome) {
+  const auto from_leaders = parts->mail()->ReadFromLeaders();
+  Result<store::Account> account = co_await parts->users->FindNamedAccount(address);
+  if (!account) {
+    outcome->Add(address, base::Error(account.error()));
+    co_return std::nullopt;
+  }
+  const Result<bool> is_leaver = co_await accounts::IsOffboarded(parts->mail(), *account);
+  if (!is_leaver) {
+    outcome->Add(address, base::Error(is_leaver.error()));
+    co_return std::nullopt;
+  }
+  if (!*is_leaver) co_return *std::move(account);
+  outcome->skipped += 1;
+  outcome->leavers.push_back(JsonText(account->address));
+  co_return std::nullopt;
+}
 
 Result<std::vector<op::ScopedAddress>> AddressesOfBulk(const op::OfAccounts& request) {
   std::vector<op::ScopedAddress> addresses;
@@ -60,11 +84,10 @@ Answer SetQuotaOfMany(const AccountParts* parts, const CommandTable* table, op::
   CO_RETURN_IF_ERROR(ReadQuotaLimit("bytes_max", request.bytes_max, &wanted));
   BulkOutcome outcome;
   for (const op::ScopedAddress& address : addresses) {
-    const Result<store::Account> account = co_await parts->users->FindNamedAccount(address);
-    if (!account) {
-      outcome.Add(address, base::Error(account.error()));
-    } else if (request.only_raise &&
-               IsAsHighAs(store::LimitsOf(account->own_quota, configured).bytes, wanted.value_or(configured.bytes))) {
+    const std::optional<store::Account> account = co_await FindChangeable(parts, address, &outcome);
+    if (!account) continue;
+    if (request.only_raise &&
+        IsAsHighAs(store::LimitsOf(account->own_quota, configured).bytes, wanted.value_or(configured.bytes))) {
       outcome.skipped += 1;
     } else {
       json::object arguments{{"address", address.text()}, {"bytes_max", request.bytes_max}};
@@ -75,11 +98,12 @@ Answer SetQuotaOfMany(const AccountParts* parts, const CommandTable* table, op::
   co_return outcome.ToJson();
 }
 
-Answer LockMany(const CommandTable* table, op::UserLockMany request) {
+Answer LockMany(const AccountParts* parts, const CommandTable* table, op::UserLockMany request) {
   ASSIGN_OR_CO_RETURN(const std::vector<op::ScopedAddress> addresses, AddressesOfBulk(request));
   const std::string command(request.unlock ? op::UserUnlock::kDeclaration.name : op::UserLock::kDeclaration.name);
   BulkOutcome outcome;
   for (const op::ScopedAddress& address : addresses) {
+    if (!co_await FindChangeable(parts, address, &outcome)) continue;
     json::object arguments{{"address", address.text()}};
     outcome.Add(address, co_await table->Run(command, std::move(arguments), request.caller()));
   }
@@ -98,8 +122,7 @@ async::Task<Result<bool>> HasPasswordOrInvitation(const AccountParts* parts, con
 
 // The result is empty if the account is skipped.
 Answer InviteOneOfMany(const AccountParts* parts, const CommandTable* table, const op::UserInviteMany* request,
-                       op::Invitee invitee) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(invitee.address));
+                       op::Invitee invitee, store::Account account) {
   if (request->only_new) {
     ASSIGN_OR_CO_RETURN(const bool is_skipped,
                         co_await HasPasswordOrInvitation(parts, table, account.address, request->caller()));
@@ -122,7 +145,9 @@ Answer InviteMany(const AccountParts* parts, const CommandTable* table, op::User
   BulkOutcome outcome;
   json::array invitations;
   for (const op::Invitee& invitee : invitees) {
-    const Result<json::object> invitation = co_await InviteOneOfMany(parts, table, &request, invitee);
+    const std::optional<store::Account> account = co_await FindChangeable(parts, invitee.address, &outcome);
+    if (!account) continue;
+    const Result<json::object> invitation = co_await InviteOneOfMany(parts, table, &request, invitee, *account);
     if (invitation && invitation->empty()) {
       outcome.skipped += 1;
       continue;
@@ -139,7 +164,7 @@ Answer InviteMany(const AccountParts* parts, const CommandTable* table, op::User
 
 void AddBulkCommands(const AccountParts* parts, CommandTable* table) {
   table->Add<op::UserQuotaMany>(SetQuotaOfMany, parts, table);
-  table->Add<op::UserLockMany>(LockMany, table);
+  table->Add<op::UserLockMany>(LockMany, parts, table);
   table->Add<op::UserInviteMany>(InviteMany, parts, table);
 }
 

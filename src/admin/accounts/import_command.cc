@@ -15,6 +15,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/domains.h"
+#include "accounts/lifecycle/offboarding.h"
 #include "accounts/login/login_state.h"
 #include "accounts/profile.h"
 #include "admin/control/json_values.h"
@@ -43,6 +44,7 @@ struct NewAccount {
   store::OwnQuota quota{};
   accounts::Profile profile{};
   bool exists = false;
+  bool is_leaver = false;
   Result<> outcome{};
 };
 
@@ -88,6 +90,11 @@ Result<> ReadNewAccount(const AccountParts* parts, const Arguments& given, NewAc
 async::Task<void> FindImported(gateway::Client* mail, NewAccount* account) {
   const Result<store::Account> found = co_await mail->FindAccount(account->address);
   account->exists = found.has_value();
+  if (found) {
+    const Result<bool> is_leaver = co_await accounts::IsOffboarded(mail, *found);
+    account->is_leaver = is_leaver.value_or(false);
+    if (!is_leaver) account->outcome = Error(is_leaver.error());
+  }
   if (!found && !accounts::IsNotFound(found)) account->outcome = Error(found.error());
   if (accounts::IsNotFound(found))
     account->outcome = accounts::CheckIsNotDiverted(mail->site_table(), account->address);
@@ -172,6 +179,11 @@ Answer ImportAccounts(const AccountParts* parts, op::UserImport request) {
   const std::vector<std::string> warnings =
       co_await accounts::WarnOfEarlierMentions(parts->site, std::move(addresses), request.caller().actor);
   if (!warnings.empty()) answer["warnings"] = JsonTexts(warnings);
+  std::vector<std::string> leavers;
+  for (const NewAccount& account : batch) {
+    if (account.is_leaver) leavers.push_back(account.address);
+  }
+  if (!leavers.empty()) answer["offboarded"] = JsonTexts(leavers);
   co_return answer;
 }
 

@@ -66,6 +66,7 @@ class OverviewReader {
 Answer OverviewReader::Read() {
   ASSIGN_OR_CO_RETURN(const json::object person, co_await Ask("user.show"));
   Copy(person, {"address", "role", "domains", "locked"});
+  if (person.contains("offboarded")) Copy(person, {"offboarded"});
   CO_RETURN_IF_ERROR(co_await ReadCredentials());
   CO_RETURN_IF_ERROR(co_await ReadTokens());
   CO_RETURN_IF_ERROR(co_await ReadAliases());
@@ -118,6 +119,8 @@ async::Task<Result<>> OverviewReader::ReadAliases() {
     if (alias) kind = alias->targets.size() == targets.size() ? "aliases" : "shared_aliases";
     overview_[kind].as_array().push_back(JsonText(address));
   }
+  json::array& owned = overview_["owned_lists"].emplace_array();
+  for (const auto& [address, list] : found.owned) owned.push_back(JsonText(address));
   ASSIGN_OR_CO_RETURN(
       const std::vector<std::string> configured,
       co_await parts_->site->worker->Run(

@@ -36,7 +36,7 @@ Answer ShowPerson(const AccountParts* parts, op::OfAccount request) {
   ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await parts->mail()->FindCredentials(account.address));
   ASSIGN_OR_CO_RETURN(const Profile profile, co_await accounts::ReadProfile(parts->mail(), account));
   ASSIGN_OR_CO_RETURN(const accounts::Role role, co_await accounts::ReadRole(parts->mail(), account.id));
-  json::object answer = parts->users->ToJson(store::ListedAccount{account, credentials.password_hash});
+  ASSIGN_OR_CO_RETURN(json::object answer, co_await parts->users->Describe({account, credentials.password_hash}));
   ASSIGN_OR_CO_RETURN(const auto shards, co_await accounts::ListShards(parts->mail(), account.id));
   store::Usage usage = account.usage;
   for (const store::Account& shard : shards) usage += shard.usage;
@@ -83,6 +83,7 @@ async::Task<Result<>> NoteWhoLocks(const AccountParts* parts, store::AccountId a
   return accounts::EditProfile(parts->mail(), account, [is_provider](Profile* profile) {
     profile->is_locked_by_provider = is_provider;
     profile->is_offboarded = false;
+    profile->is_offboarding_unfinished = false;
   });
 }
 

@@ -17,12 +17,12 @@
 #include "accounts/domain/rename.h"
 #include "accounts/identity/user_name.h"
 #include "accounts/legal_hold.h"
+#include "accounts/lifecycle/offboarding.h"
 #include "accounts/login/created_tokens.h"
 #include "accounts/login/enrolment.h"
 #include "accounts/login/login_networks.h"
 #include "accounts/login/login_state.h"
 #include "accounts/policy.h"
-#include "accounts/profile.h"
 #include "accounts/rights/team_member.h"
 #include "admin/accounts/parts.h"
 #include "admin/api/mail_viewer.h"
@@ -204,26 +204,9 @@ Task<Result<>> PermitUnlock(gateway::Client* mail, const Actor* actor, std::stri
   const Result<store::Account> account = co_await mail->FindAccount(address);
   if (accounts::IsNotFound(account)) co_return Result<>();
   CO_RETURN_IF_ERROR(account);
-  ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(mail, *account));
-  ASSIGN_OR_CO_RETURN(const store::Credentials stored, co_await mail->FindCredentials(address));
-  if (!profile.is_offboarded || !accounts::LoginState::Of(stored.password_hash).is_locked) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(const bool is_leaver, co_await accounts::IsOffboarded(mail, *account));
+  if (!is_leaver) co_return Result<>();
   co_return NotPermitted(*actor, fmt::format("unlocking {}, which was offboarded", address));
-}
-
-// After PermitArguments(), which has made the addresses canonical.
-Task<Result<>> PermitUnlocks(gateway::Client* mail, const Actor* actor, std::string_view operation,
-                             const json::object* arguments) {
-  if (operation == "user.unlock") co_return co_await PermitUnlock(mail, actor, StringIn(*arguments, "address"));
-  const json::value* const unlock = arguments->if_contains("unlock");
-  const json::value* const entries = arguments->if_contains("accounts");
-  if (operation != "user.lock_many" || unlock == nullptr || *unlock == false || entries == nullptr ||
-      !entries->is_array())
-    co_return Result<>();
-  for (const json::value& entry : entries->get_array()) {
-    if (entry.is_object())
-      CO_RETURN_IF_ERROR(co_await PermitUnlock(mail, actor, StringIn(entry.get_object(), "address")));
-  }
-  co_return Result<>();
 }
 
 Result<> NarrowListing(const Actor& actor, std::string_view name, json::object* arguments) {
@@ -456,7 +439,8 @@ Task<Result<>> Access::Permit(const Actor* actor, const op::Operation* operation
     std::erase_if(declared, [unused](const op::Argument& one) { return one.scope == unused; });
   }
   CO_RETURN_IF_ERROR(co_await PermitArguments(actor, std::move(declared), route, arguments));
-  co_return co_await PermitUnlocks(mail(), actor, operation->name, arguments);
+  if (operation->name != "user.unlock") co_return Result<>();
+  co_return co_await PermitUnlock(mail(), actor, StringIn(*arguments, "address"));
 }
 
 Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argument> declared, const op::Route* route,

@@ -17,6 +17,7 @@
 #include "accounts/import/migration_row.h"
 #include "accounts/legal_hold.h"
 #include "accounts/lifecycle/handlers.h"
+#include "accounts/lifecycle/offboarding.h"
 #include "accounts/lifecycle/removal.h"
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/login/api_tokens.h"
@@ -478,13 +479,15 @@ json::object UserCommands::ToJson(const store::Account& account) const {
   return out;
 }
 
-json::object UserCommands::ToJson(const store::ListedAccount& listed) const {
+Answer UserCommands::Describe(store::ListedAccount listed) const {
   const accounts::LoginState state = accounts::LoginState::Of(listed.password_hash);
   json::object out = ToJson(listed.account);
   out["locked"] = state.is_locked;
   out["password"] = state.has_password() ? "own" : "none";
   if (state.is_in_directory()) out["password"] = "directory";
-  return out;
+  ASSIGN_OR_CO_RETURN(const bool is_offboarded, co_await accounts::IsOffboarded(parts_.mail, std::move(listed)));
+  if (is_offboarded) out["offboarded"] = true;
+  co_return out;
 }
 
 Answer UserCommands::List(op::UserList request) {
@@ -492,7 +495,12 @@ Answer UserCommands::List(op::UserList request) {
   query.text = mail::LowerAscii(mail::Trim(request.text));
   ASSIGN_OR_CO_RETURN(const auto page, co_await parts_.mail->SearchAccounts(query));
   json::array rows;
-  for (const store::ListedAccount& listed : page) rows.push_back(ToJson(listed));
+  for (const store::ListedAccount& listed : page) {
+    Result<json::object> row = co_await Describe(listed);
+    if (accounts::IsNotFound(row)) continue;  // It has been purged since it was listed.
+    CO_RETURN_IF_ERROR(row);
+    rows.push_back(*std::move(row));
+  }
   json::object answer;
   answer["accounts"] = std::move(rows);
   if (page.size() == query.limit) answer["next"] = JsonText(page.back().account.address);

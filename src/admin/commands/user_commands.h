@@ -71,8 +71,8 @@ class UserCommands {
   // After an attempt to change or remove the account, whose outcome is `changed`.
   Answer EndSessions(std::string address, base::Result<> changed, auth::EndReason reason);
   boost::json::object ToJson(const store::Account& account) const;
-  // With "locked" and "password".
-  boost::json::object ToJson(const store::ListedAccount& listed) const;
+  // Returns the account as op::kListedAccount.
+  Answer Describe(store::ListedAccount listed) const;
 
  private:
   Answer Add(op::UserAdd request);

@@ -43,6 +43,7 @@ Result<PeopleQuery> PeopleQueryOf(const PeopleParts& parts, const op::UserSearch
                     .address_part = SearchText(request.text),
                     .domains = request.domains,
                     .only_locked = request.locked,
+                    .only_offboarded = request.offboarded,
                     .only_without_second_factor = request.no_second_factor,
                     .viewer = request.viewer,
                     .is_descending = request.descending,
@@ -69,6 +70,7 @@ json::object ListedPersonJson(const accounts::Site& site, const PersonRow& row, 
   json::object person{{"address", JsonText(row.account.address)},
                       {"name", JsonText(row.details.name)},
                       {"locked", row.is_locked},
+                      {"offboarded", row.is_offboarded()},
                       {"team", row.details.is_team},
                       {"mails", query.UsageOf(row).mails},
                       {"bytes", query.UsageOf(row).bytes},
@@ -92,8 +94,8 @@ std::string PersonCsvCell(const json::value* value) {
 }
 
 std::string PeopleCsv(const json::array& people, bool has_titles) {
-  const std::vector<std::string> titles{"address",    "name",  "role",  "locked",    "team",   "second_factor",
-                                        "last_login", "mails", "bytes", "bytes_max", "percent"};
+  const std::vector<std::string> titles{"address",    "name",  "role",  "locked",    "team",    "second_factor",
+                                        "last_login", "mails", "bytes", "bytes_max", "percent", "offboarded"};
   // Without the byte order mark, Excel reads the file in the computer's legacy encoding.
   std::string csv = has_titles ? std::string(mail::kByteOrderMark) + mail::FormatCsvRow(titles) : "";
   for (const json::value& person : people) {

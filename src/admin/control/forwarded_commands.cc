@@ -124,7 +124,8 @@ Task<Result<std::string>> AskOver(PeerSession* session, const PassedCommand* com
 }
 
 Task<std::optional<std::string>> PassToHome(cluster::member::Cluster* cluster, PassedCommand command) {
-  if (IsAboutOwnNode(command.name)) co_return std::nullopt;
+  // A bulk unlock passes on each single one instead, because a coordinator of release b5f4e977 would not skip leavers.
+  if (IsAboutOwnNode(command.name) || command.name == "user.lock_many") co_return std::nullopt;
   const bool reads = command.effect == op::kReads;
   const auto reached = co_await cluster->Reach({.protocol = cluster::member::kCommandProtocol, .address = {}},
                                                reads ? kReadWaitsMax : kChangeWaitsMax);

@@ -16,8 +16,8 @@ inline constexpr Shape kUsage{"Usage", {{kInteger, {"mails", "bytes"}},
     {kBool, {"scram"}, "It has keys for SCRAM"}}, &kAddress};
 inline constexpr Shape kCreatedAccount{"CreatedAccount", {
     {Optional(kBool), {"bypassed"}, "An alias diverts all its mail"}, {Optional(kTexts), {"warnings"}}}, &kUsage};
-inline constexpr Shape kListedAccount{"Account", {{kBool, {"locked"}}, {OneOf("own|directory|none"), {"password"}}},
-    &kUsage};
+inline constexpr Shape kListedAccount{"Account", {{kBool, {"locked"}}, kIsOffboarded,
+    {OneOf("own|directory|none"), {"password"}}}, &kUsage};
 inline constexpr Shape kAccounts{"Accounts", {{List(kListedAccount), {"accounts"}}, kNext}};
 inline constexpr Shape kAdministratorLogin{"AdministratorLogin", {
     {kText, {"time", "administrator", "protocol", "client"}}}};
@@ -162,7 +162,8 @@ struct UserLock : OfAccount {
 };
 
 struct UserUnlock : OfAccount {
-  static constexpr Declaration kDeclaration{"user.unlock", kChanges, "Let a locked account log in again", &kUnlocked,
+  static constexpr Declaration kDeclaration{"user.unlock", kChanges,
+      "Let a locked account log in again, or bring a leaver back", &kUnlocked,
       {{"POST", "/accounts/{address}/unlock", kHelpDesk}}};
   bool by_provider = Flag(kByProvider);
 };
@@ -180,7 +181,8 @@ inline constexpr Shape kNewAccount{"NewAccount", {{Optional(kText), {"password",
     {Optional(kText), {"given_name", "family_name", "title", "department", "company", "phone", "mobile"}},
     {Optional(kInteger), {"quota_bytes"}}, {Optional(kBool), {"locked"}}}, &kAddress};
 inline constexpr Shape kLineError{"LineError", {{kInteger, {"line"}}, {kText, {"error"}}}};
-inline constexpr Shape kImportedAccounts{"ImportedAccounts", {{Optional(kTexts), {"warnings"}}}, &kImported};
+inline constexpr Shape kImportedAccounts{"ImportedAccounts", {kSkippedLeavers, {Optional(kTexts), {"warnings"}}},
+    &kImported};
 inline constexpr Shape kAliasOfFile{"AliasOfFile", {{kTexts, {"targets"}}, {kInteger, {"line"}}}, &kAddress};
 inline constexpr Shape kAccountFile{"AccountFile", {{List(kNewAccount), {"accounts"}}, {List(kInteger), {"lines"}},
     {List(kLineError), {"errors"}}, {kTexts, {"ignored_columns"}}, {Optional(List(kAliasOfFile)), {"aliases"}},

@@ -32,6 +32,9 @@ inline constexpr Shape::Members kNext{Optional(kText), {"next"}, "Pass it as `af
 inline constexpr Shape::Members kMissing{Optional(kInteger), {"missing"},
     "Queue partitions that did not answer, and whose mail is left out"};
 
+inline constexpr Shape::Members kIsOffboarded{Optional(kBool), {"offboarded"}, "It is locked, because its user has left"};
+inline constexpr Shape::Members kSkippedLeavers{Optional(kTexts), {"offboarded"}, "The leavers that were skipped"};
+
 inline constexpr Shape kEmpty{"Empty", {}};
 inline constexpr Shape kAddress{"Address", {{kText, {"address"}}}};
 inline constexpr Shape kName{"Name", {{kText, {"name"}}}};
@@ -47,7 +50,7 @@ inline constexpr Shape kStepAction{"StepAction", {
     {OneOf("lock|password|sessions|console_logins|app_passwords|tokens|created_tokens|role|queue|second_factors|"
            "recovery_codes|recovery_address|rules|forwarding|lists|aliases|rights_held|rights_given|send_as|share|"
            "forward|reply|handover|remove|invitations|scheduled|identities|senders|convert|feeds|"
-           "calendars_given|calendars_held|meetings|cancel_meetings"), {"action"}},
+           "calendars_given|calendars_held|meetings|cancel_meetings|list_members"), {"action"}},
     {kTexts, {"items"}, "The names of what it concerns"}, {Optional(kInteger), {"count"}},
     {Optional(kText), {"error"}, "It has failed; repeat the step"}}};
 inline constexpr Shape kContent{"Content", {{kText, {"base64"}, "At most 256 KiB of the message; empty at its end"}}};

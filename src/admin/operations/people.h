@@ -12,7 +12,7 @@ inline constexpr std::string_view kPeopleOrders = "name|address|match|last-login
 
 inline constexpr Shape kColleague{"Colleague", {{kText, {"name"}}}, &kAddress};
 inline constexpr Shape kColleagues{"Colleagues", {{List(kColleague), {"colleagues"}}}};
-inline constexpr Shape kListedPerson{"ListedPerson", {{kBool, {"locked", "team"}},
+inline constexpr Shape kListedPerson{"ListedPerson", {{kBool, {"locked", "team"}}, kIsOffboarded,
     {kInteger, {"mails", "bytes", "percent"}}, {kInteger, {"mails_max", "bytes_max"}, "0: no limit"},
     {Optional(kRoleName), {"role"}, "This and what follows only if the caller may manage the account"},
     {Optional(kBool), {"second_factor"}},
@@ -24,8 +24,8 @@ inline constexpr Shape kPeople{"People", {{List(kListedPerson), {"accounts"}}, {
 inline constexpr Shape kInvitee{"Invitee", {{Optional(kText), {"to"}, "A recovery address"}}, &kAddress};
 inline constexpr Shape kBulkError{"BulkError", {{kText, {"error"}}}, &kAddress};
 inline constexpr Shape kBulkChange{"BulkChange", {{kInteger, {"changed"}},
-    {kInteger, {"skipped"}, "Accounts that `only_raise` or `only_new` has left as they are"}, {List(kBulkError), {"errors"}},
-    {kTexts, {"warnings"}}}};
+    {kInteger, {"skipped"}, "Leavers, and accounts that `only_raise` or `only_new` has left as they are"},
+    kSkippedLeavers, {List(kBulkError), {"errors"}}, {kTexts, {"warnings"}}}};
 
 struct UserSearch : Page {
   static constexpr Declaration kDeclaration{"user.search", kReads,
@@ -36,6 +36,7 @@ struct UserSearch : Page {
       "--search WORDS"}, kSearchBytesMax);
   std::string role = Word({"role", "Only those with this role", "--role ROLE"}, kRoleName.choices);
   bool locked = Flag({"locked", "Only locked ones", "--locked"});
+  bool offboarded = Flag({"offboarded", "Only leavers", "--offboarded"});
   bool no_second_factor = Flag({"no_second_factor", "Only those without a second factor", "--no-second-factor"});
   bool never_logged_in = Flag({"never_logged_in", "Only those of which no login is recorded", "--never-logged-in"});
   std::uint64_t inactive_days = Number({"inactive_days", "Only those without a login for so many days",

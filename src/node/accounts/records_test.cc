@@ -145,7 +145,8 @@ TEST_F(GoldenRecords, OfAnAccount) {
                                                 "Finance",
                                                 "Acme",
                                                 "1",
-                                                "2"}));
+                                                "2",
+                                                true}));
   EXPECT_TRUE(IsAccountRecord(
       accounts::AppPasswords{{auth::AppPassword{"phone", 5, "digest", "keys", first_, second_, "192.0.2.1"}}}));
   EXPECT_TRUE(IsAccountRecord(accounts::ApiToken{"backup", role_, "digest", first_, second_, "login",

@@ -8,6 +8,8 @@
 
 #include "accounts/legal_hold.h"
 #include "accounts/lifecycle/tombstone.h"
+#include "accounts/profile.h"
+#include "admin/accounts/access_digests.h"
 #include "base/record.h"
 #include "base/replace_file.h"
 #include "node/accounts/erasure.h"
@@ -37,6 +39,7 @@ void CarriedState::AddRow(const store::AccountValue& row) {
   if (DecodeRowOfKind<LegalHold>(row)) holds.emplace_back(row.name.substr(LegalHold::kName.size()), row.bytes);
   if (const auto tombstone = DecodeRowOfKind<Tombstone>(row)) {
     locked.push_back(accounts::AccountOfKey(row.name.substr(Tombstone::kName.size())));
+    if (tombstone->was_locked && admin::WasOffboarded(tombstone->access_digests)) offboarded.push_back(locked.back());
     if (tombstone->is_erased) erased.emplace_back(locked.back(), tombstone->inbox_uid_validity);
   }
   // An erasure that has removed its account has left a tombstone, which says more.
@@ -44,6 +47,14 @@ void CarriedState::AddRow(const store::AccountValue& row) {
   if (erasure && !erasure->is_removed() && erasure->account != store::AccountId()) {
     locked.push_back(erasure->account);
     erased.emplace_back(erasure->account, 0);
+  }
+}
+
+void CarriedState::AddLocked(store::AccountId account, const std::vector<store::AccountValue>& values) {
+  locked.push_back(account);
+  for (const store::AccountValue& value : values) {
+    const auto profile = DecodeRowOfKind<accounts::Profile>(value);
+    if (profile && profile->is_offboarded) offboarded.push_back(account);
   }
 }
 

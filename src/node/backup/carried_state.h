@@ -1,5 +1,5 @@
-// The file `carried-state`, by which a full restore hands the node the locks, erasures and legal holds of the volume
-// that it has replaced. docs/design/backup.md, "The replaced volume"
+// The file `carried-state`, by which a full restore hands the node the locks, leavers, erasures and legal holds of the
+// volume that it has replaced. docs/design/backup.md, "The replaced volume"
 #pragma once
 
 #include <cstdint>
@@ -24,12 +24,17 @@ struct CarriedState {
   std::vector<std::pair<std::string, std::string>> holds{};  // The key and the bytes of each accounts::LegalHold.
   // Also those whose erasure was under way. Each has the UIDVALIDITY of its INBOX, or 0 if its id is in doubt.
   std::vector<std::pair<store::AccountId, std::uint32_t>> erased{};
+  std::vector<store::AccountId> offboarded{};  // The leavers among `locked`.
 
   // Takes what a row of the replaced volume's site table says.
   void AddRow(const store::AccountValue& row);
+  // Takes a locked account of that volume, with its values.
+  void AddLocked(store::AccountId account, const std::vector<store::AccountValue>& values);
 
   friend bool operator==(const CarriedState&, const CarriedState&) = default;
-  friend auto Fields(base::Of<CarriedState> auto& v) { return std::tie(v.site, v.locked, v.erased, v.holds); }
+  friend auto Fields(base::Of<CarriedState> auto& v) {
+    return std::tie(v.site, v.locked, v.erased, v.holds, v.offboarded);
+  }
 };
 
 // Returns the account or domain that an element of CarriedState::holds names.

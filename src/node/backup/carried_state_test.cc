@@ -7,6 +7,8 @@
 
 #include "accounts/legal_hold.h"
 #include "accounts/lifecycle/tombstone.h"
+#include "accounts/profile.h"
+#include "admin/accounts/access_digests.h"
 #include "node/accounts/erasure.h"
 #include "node/backup/set_aside_volumes.h"
 #include "node/backup/site_id.h"
@@ -18,7 +20,7 @@ namespace {
 using store::AccountId;
 using testing::ElementsAre;
 
-TEST(CarriedState, TakesHoldsPurgesAndErasuresFromTheSiteTableAndSurvivesItsFile) {
+TEST(CarriedState, TakesHoldsPurgesErasuresAndLeaversAndSurvivesItsFile) {
   CarriedState state;
   for (const store::ValueChange& row :
        {accounts::PutRow(SiteId::kKey, SiteId{.id = "ours"}),
@@ -34,6 +36,14 @@ TEST(CarriedState, TakesHoldsPurgesAndErasuresFromTheSiteTableAndSurvivesItsFile
   EXPECT_THAT(state.holds, ElementsAre(testing::Pair("@x.test", testing::_)));
   EXPECT_THAT(state.locked, ElementsAre(AccountId(2), AccountId(3), AccountId(4)));
   EXPECT_THAT(state.erased, ElementsAre(testing::Pair(AccountId(3), 7U), testing::Pair(AccountId(4), 0U)));
+
+  const std::string leaver = base::EncodeRecord(accounts::Profile{.is_offboarded = true});
+  state.AddLocked(AccountId(5), {{.name = "profile", .bytes = leaver}});
+  state.AddLocked(AccountId(6), {{.name = "profile", .bytes = base::EncodeRecord(accounts::Profile())}});
+  const std::string digests = admin::DigestAccess({.values = {{.name = "profile", .bytes = leaver}}});
+  state.AddRow({.name = std::string(accounts::Tombstone::kName) + accounts::KeyOf(AccountId(7)),
+                .bytes = base::EncodeRecord(accounts::Tombstone{.was_locked = true, .access_digests = digests})});
+  EXPECT_THAT(state.offboarded, ElementsAre(AccountId(5), AccountId(7)));
 
   const store::TestFolder folder;
   NodeConfig config;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "accounts/legal_hold.h"
+#include "accounts/lifecycle/offboarding.h"
 #include "accounts/lifecycle/removal.h"
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/login/login_state.h"
@@ -127,6 +128,10 @@ Task<Result<>> CarryOverHoldsAndLocks(Node::Parts* parts) {
   for (const store::AccountId id : state->locked) {
     if (const Result<> locked = co_await CarryOverLock(parts, id); !locked && !accounts::IsNotFound(locked))
       co_return locked;
+  }
+  for (const store::AccountId id : state->offboarded) {
+    const Result<> marked = co_await accounts::MarkAsOffboarded(parts->mail.get(), id);
+    if (!marked && !accounts::IsNotFound(marked)) co_return marked;
   }
   co_return Result<>();
 }

@@ -116,6 +116,7 @@ def accounts(site, model):
     indexed = {row["address"]: row["locked"] for row in site.rows("user.search", "accounts")}
     assert indexed == expected, f"the list of people has {indexed}, and should have {expected}"
     for account in model.accounts.values():
+        assert rows[account.address].get("offboarded") or not account.is_leaver, f"{account.address} is not shown as a leaver"
         count = rows[account.address]["mails"]
         if count < len(account.mails):
             is_late = count >= len(account.mails.keys() - site.in_transit)

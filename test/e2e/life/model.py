@@ -91,6 +91,7 @@ class Account:
     address: str
     is_team: bool = False
     is_locked: bool = False
+    is_leaver: bool = False
     is_held: bool = False
     has_name: bool = False
     has_second_factor: bool = False
@@ -298,6 +299,7 @@ class Model:
             account.is_held |= account.id in later and later[account.id].is_held
         for account in self.accounts.values():
             account.is_locked |= account.id in replaced.left or (account.id in later and later[account.id].is_locked)
+            account.is_leaver |= account.id in later and later[account.id].is_leaver
         self.end_lapsed_tokens()
 
     def purge_deleted_mail(self):

@@ -46,7 +46,9 @@ Result<> SurveyAccess(const store::SalvagedIndex& index, node::CarriedState* sta
   for (const store::AccountValue& row : rows) state->AddRow(row);
   ASSIGN_OR_RETURN(const std::vector<store::ListedAccount> all, index.Accounts());
   for (const store::ListedAccount& one : all) {
-    if (accounts::LoginState::Of(one.password_hash).is_locked) state->locked.push_back(one.account.id);
+    if (!accounts::LoginState::Of(one.password_hash).is_locked) continue;
+    ASSIGN_OR_RETURN(const std::vector<store::AccountValue> values, index.ValuesOf(one.account.id));
+    state->AddLocked(one.account.id, values);
   }
   return {};
 }
@@ -175,6 +177,7 @@ void AddWaitingState(const node::NodeConfig& config, const std::string& site,
   DoubtRepeatableIds(&*waiting);
   node::CarriedState& all = *state ? **state : state->emplace(node::CarriedState{.site = site});
   all.locked.insert(all.locked.end(), waiting->locked.begin(), waiting->locked.end());
+  all.offboarded.insert(all.offboarded.end(), waiting->offboarded.begin(), waiting->offboarded.end());
   all.erased.insert(all.erased.end(), waiting->erased.begin(), waiting->erased.end());
   all.holds.insert(all.holds.end(), waiting->holds.begin(), waiting->holds.end());
 }

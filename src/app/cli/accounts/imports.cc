@@ -61,6 +61,7 @@ struct FileImport {
   std::unordered_set<std::string> addresses{};  // That the file will create, so they are no unknown targets.
   std::vector<std::string> warnings{};
   std::set<std::string> unknown_targets{};
+  std::set<std::string> leavers{};
 
   // Into the last job.
   void Add(std::uint32_t line, const json::object& entry) {
@@ -107,6 +108,7 @@ Result<> SendBatches(const Invocation& invocation, admin::ControlClient* node, b
     job->created += NumberOf(*answer, "created");
     job->existing += NumberOf(*answer, "existing");
     std::ranges::move(TextsOf(*answer, "warnings"), std::back_inserter(file->warnings));
+    for (std::string& leaver : TextsOf(*answer, "offboarded")) file->leavers.insert(std::move(leaver));
     for (std::string& target : TextsOf(*answer, "unknown_targets")) {
       if (!file->addresses.contains(target)) file->unknown_targets.insert(std::move(target));
     }
@@ -126,6 +128,7 @@ Result<> SendJobs(const Invocation& invocation, admin::ControlClient* node, bool
 }
 
 void PrintImportWarnings(const Invocation& invocation, FileImport* file) {
+  for (const std::string& leaver : file->leavers) NameSkippedLeaver(invocation, leaver);
   std::vector<std::string>& warnings = file->warnings;
   for (const std::string& target : file->unknown_targets) warnings.push_back("there is no account " + target);
   if (warnings.size() > kWarningsShownMax && !invocation.is_json()) {

@@ -32,6 +32,7 @@ std::string QuotaUseCell(const json::object& person, std::string_view name) {
 }
 
 std::string PersonNotesCell(const json::object& person, std::string_view /*name*/) {
+  if (FlagOf(person, "offboarded")) return "offboarded";
   if (FlagOf(person, "locked")) return "locked";
   if (person.contains("enrol_by")) return "second factor due " + TimeCell(person, "enrol_by");
   return FlagOf(person, "team") ? "team" : "";
@@ -77,8 +78,11 @@ Result<std::vector<std::string>> SelectAccounts(CommandCall* call) {
   std::vector<std::string> addresses = TextsOf(call->arguments, "addresses");
   if (!addresses.empty()) return addresses;
   ASSIGN_OR_RETURN(admin::ControlClient* const node, call->Node());
-  RETURN_IF_ERROR(ForEachRow(node, PagedUserSearch(*call), [&addresses](const json::object& person) {
-    addresses.push_back(TextOf(person, "address"));
+  RETURN_IF_ERROR(ForEachRow(node, PagedUserSearch(*call), [&](const json::object& person) {
+    const std::string address = TextOf(person, "address");
+    // A preview sends nothing to the node, which otherwise skips and names the leavers.
+    if (call->Flag("dry_run") && FlagOf(person, "offboarded")) return NameSkippedLeaver(call->invocation, address);
+    addresses.push_back(address);
   }));
   return addresses;
 }
@@ -129,6 +133,7 @@ Result<> SendBulkRequest(CommandCall* call, BulkRequest request, std::span<const
     changed += NumberOf(*answer, "changed");
     skipped += NumberOf(*answer, "skipped");
     call->PrintWarnings(*answer);
+    for (const std::string& leaver : TextsOf(*answer, "offboarded")) NameSkippedLeaver(call->invocation, leaver);
     for (const json::object& invitation : RowsOf(*answer, "invitations"))
       RETURN_IF_ERROR(call->Report(invitation, InvitationLine(invitation)));
     for (const json::object& error : RowsOf(*answer, "errors")) {
@@ -162,6 +167,11 @@ Result<> ChangeManyAccounts(CommandCall* call) {
 
 }  // namespace
 
+void NameSkippedLeaver(const Invocation& invocation, const std::string& address) {
+  invocation.Warn(
+      Printable(fmt::format("skipped: {0} was offboarded; `posthorn user unlock {0}` brings it back", address)) + '\n');
+}
+
 Result<> InviteNewUsers(CommandCall* call, const json::array& invitees) {
   return SendBulkRequest(call, RequestToInvite(/*only_new=*/true, 0), invitees);
 }
@@ -186,7 +196,8 @@ Subcommand UserListSubcommand(Subcommand::Run by_address) {
 Subcommand ChangeManySubcommand() {
   op::Operation criteria = Of<op::UserSearch>("Change the quota of many accounts, or lock, unlock or invite them");
   std::erase_if(criteria.arguments, [](const op::Argument& one) {
-    return one.name == "text" || one.name == "sort" || one.name == "descending" || one.name == "csv";
+    return one.name == "text" || one.name == "sort" || one.name == "descending" || one.name == "csv" ||
+           one.name == "offboarded";
   });
   return {"change-many", std::move(criteria),
       {"alice@example.test bob@example.test --bytes 10GiB", "--domain example.test --bytes 10GiB --only-raise --yes",

@@ -11,4 +11,7 @@ Subcommand ChangeManySubcommand();
 // Invites those of these op::kInvitee that have neither a password nor an open invitation, and prints a line for each.
 base::Result<> InviteNewUsers(CommandCall* call, const boost::json::array& invitees);
 
+// Prints the warning with which a bulk step names a leaver that it leaves out.
+void NameSkippedLeaver(const Invocation& invocation, const std::string& address);
+
 }  // namespace app

@@ -160,6 +160,7 @@ std::string ScramCell(const json::object& account, std::string_view name) {
 }
 
 std::string LockedCell(const json::object& account, std::string_view name) {
+  if (FlagOf(account, "offboarded")) return "offboarded";
   return FlagOf(account, name) ? "locked" : "";
 }
 

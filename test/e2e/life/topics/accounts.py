@@ -31,8 +31,14 @@ def lock(life):
 @operation(weight=2)
 def unlock(life):
     person = life.one_of(person for person in life.model.people() if person.is_locked)
-    person.is_locked = False
+    person.is_locked = person.is_leaver = False
     life.step(Call(Site.command, "user.unlock", address=person.address))
+
+
+@operation()
+def unlock_leaver_among_many(life):
+    leaver = life.one_of(person for person in life.model.people() if person.is_leaver)
+    life.step(Call(Site.command, "user.lock_many", accounts=[{"address": leaver.address}], unlock=True))
 
 
 @operation(weight=2)

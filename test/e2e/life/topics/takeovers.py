@@ -32,7 +32,7 @@ def offboard(life: Life) -> None:
     require(all(alias.kind == "alias" or len(alias.targets) > 1 for alias in memberships.values()))
     require(not any(user.id in one.account.delegates or memberships.keys() & one.memberships for one in model.removals.values()))
     take_over(life, user)
-    user.is_locked, user.role = True, "user"
+    user.is_locked, user.is_leaver, user.role = True, True, "user"
     for address, alias in memberships.items():
         model.aliases[address] = alias._replace(targets=tuple(one for one in alias.targets if one != user.id) or alias.targets)
     for owner in model.accounts.values():
