@@ -22,6 +22,7 @@
 #include "accounts/login/app_passwords.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
+#include "admin/accounts/audited_change.h"
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
@@ -188,6 +189,7 @@ json::object AuditJson(const CommandTable* table, const std::string& /*key*/, co
   out["time_us"] = base::MicrosOf(entry.time);
   if (const std::string_view summary = SummaryOfAction(*table, entry.action); !summary.empty())
     out["summary"] = summary;
+  if (const std::string change = AuditedChange::Of(entry).Describe(); !change.empty()) out["change"] = JsonText(change);
   if (!entry.error.empty()) out["error"] = JsonText(entry.error);
   return out;
 }

@@ -85,9 +85,11 @@ Task<Result<>> EndCalendarsHeld(GuidedStep* step) {
                       co_await gateway::ListSharingAccounts(mail, step->account().id));
   std::vector<std::string> owners;
   for (const store::Account& owner : sharing) {
-    ASSIGN_OR_CO_RETURN(const auto held,
-                        co_await FindCollectionGrants(mail, owner.id, step->account().address, !step->is_dry_run()));
-    if (!held.empty()) owners.push_back(owner.address);
+    const std::string& user = step->account().address;
+    ASSIGN_OR_CO_RETURN(const auto held, co_await FindCollectionGrants(mail, owner.id, user, /*removes=*/false));
+    if (held.empty() || !step->MayTouch(owner.address)) continue;
+    if (!step->is_dry_run()) CO_RETURN_IF_ERROR(co_await FindCollectionGrants(mail, owner.id, user, /*removes=*/true));
+    owners.push_back(owner.address);
   }
   if (!owners.empty()) step->Report({"calendars_held", std::move(owners)});
   co_return Result<>();

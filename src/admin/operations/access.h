@@ -159,6 +159,7 @@ inline constexpr Shape kNewToken{"NewToken", {{kText, {"token"}}}, &kToken};
 inline constexpr Shape kTokens{"Tokens", {{List(kToken), {"tokens"}}}};
 inline constexpr Shape kAuditEntry{"AuditEntry", {{kText, {"time", "actor", "source", "action", "target", "details"}},
     {Optional(kText), {"summary"}, "The action in words"}, {Optional(kInteger), {"time_us"}},
+    {Optional(kText), {"change"}, "Of a list or an alias: the members that were added or removed, in words"},
     {Optional(kText), {"error"}}}};
 inline constexpr Shape kAudit{"Audit", {{ForManagers(List(kAuditEntry), "target"), {"entries"}}, kNext}};
 

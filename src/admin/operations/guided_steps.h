@@ -40,10 +40,11 @@ struct UserSecure : GuidedStepRequest {
   static constexpr Declaration kDeclaration{"user.secure", kChanges,
       "An account was stolen: shut the thief out, and stop what the thief has set up", &kSecured,
       {{"POST", "/accounts/{address}/secure", kHelpDesk}}};
-  std::uint32_t days = Count({"days", "Remove the second factors that were added in so many days; by default 30",
+  std::uint32_t days = Count({"days", "Second factors and shared changes of so many days are suspect; by default 30",
       "--days NUMBER"}, 30, 36'500);
   bool lock = Flag({"lock", "Also lock the account", "--lock"});
-  bool keep_sharing = Flag({"keep_sharing", "Leave the rights of others on its folders", "--keep-sharing"});
+  bool keep_sharing = Flag({"keep_sharing", "Leave the rights of others on its folders, and new members of its lists",
+      "--keep-sharing"});
 };
 
 }  // namespace admin::op

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/actor_role.h"
 #include "accounts/aliases.h"
 #include "accounts/profile.h"
 #include "admin/control/json_values.h"
@@ -38,6 +39,17 @@ Task<Result<GuidedStep>> GuidedStep::Begin(const AccountParts* parts, const Comm
         "this cannot be done to your own account; ask another administrator, or use the command line");
   }
   co_return GuidedStep(parts->site, table, std::move(account), request.caller(), request.dry_run);
+}
+
+bool GuidedStep::MayTouch(std::string_view address) {
+  if (viewer_.HasDomain(accounts::DomainOf(address))) return true;
+  Warn("this leaves out what concerns other domains; ask an administrator to repeat the step for those");
+  return false;
+}
+
+std::vector<std::string> GuidedStep::Touchable(std::vector<std::string> addresses) {
+  std::erase_if(addresses, [this](const std::string& address) { return !MayTouch(address); });
+  return addresses;
 }
 
 GuidedStep::Call GuidedStep::CallOf(const char* operation, json::object arguments) const {
@@ -97,9 +109,10 @@ void GuidedStep::AddWarningsOf(const json::object& result) {
 }
 
 Task<Result<>> GuidedStep::ReadBefore() {
+  viewer_ = co_await accounts::FindViewerOfWarnings(site_->mail, caller_.actor);
   ASSIGN_OR_CO_RETURN(before_, co_await ReadOverview());
   ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(site_->mail, account_));
-  was_offboarded_ = profile.is_offboarded && before_.at("locked") == true;
+  was_offboarded_ = before_.contains("offboarded") && !profile.is_offboarding_unfinished;
   co_return Result<>();
 }
 

@@ -41,7 +41,7 @@ class GuidedStep {
 
   // Those of securing.
   struct Choices {
-    std::chrono::days factors_added_in{};
+    std::chrono::days suspect_days{};
     bool keeps_sharing = false;
   };
 
@@ -57,6 +57,12 @@ class GuidedStep {
   const Caller& caller() const { return caller_; }
   bool is_dry_run() const { return is_dry_run_; }
   bool has_failed() const { return has_failed_; }
+
+  // After ReadBefore(): whether the step may change the list, alias or other mailbox that has this address. That
+  // depends on the caller's domains. If it may not, the report warns that something is left out.
+  bool MayTouch(std::string_view address);
+  // Returns those of the addresses that it may touch.
+  std::vector<std::string> Touchable(std::vector<std::string> addresses);
 
   // A call whose "address" is the account's.
   Call CallOf(const char* operation, boost::json::object arguments = {}) const;
@@ -74,6 +80,8 @@ class GuidedStep {
   // For what the step has done by other means.
   void Report(const Action& action, const base::Result<>& outcome = {});
   void Warn(std::string_view sentence);
+  // After ReadBefore(): the role for which a warning names aliases, lists and mailboxes, by accounts::NameSomeTo().
+  const accounts::Role& viewer() const { return viewer_; }
 
   // Before the step ends the account's logins, which takes away some of what the report names.
   async::Task<base::Result<>> ReadBefore();
@@ -99,6 +107,7 @@ class GuidedStep {
   const CommandTable* table_;
   store::Account account_;
   Caller caller_;
+  accounts::Role viewer_;
   bool is_dry_run_;
   bool has_failed_ = false;
   bool was_offboarded_ = false;
@@ -129,6 +138,7 @@ async::Task<base::Result<>> NameRightsGiven(GuidedStep* step);
 void AddAccessStepHandlers(const accounts::Site* site);
 void AddSettingStepHandlers(const AccountParts* parts);
 void AddOffboardCommand(const AccountParts* parts, CommandTable* table);
+void AddSharedChangeHandler(const AccountParts* parts);
 void AddSecureCommand(const AccountParts* parts, CommandTable* table);
 
 }  // namespace admin

@@ -13,6 +13,7 @@
 
 #include "accounts/account_events.h"
 #include "accounts/aliases.h"
+#include "accounts/lifecycle/offboarding.h"
 #include "accounts/outbox.h"
 #include "accounts/profile.h"
 #include "admin/accounts/forward_search.h"
@@ -88,10 +89,12 @@ Task<Result<>> EndMemberships(const AccountParts* parts, GuidedStep* step) {
   const auto lacks_leaver = [&found](const std::string& address) { return !found.targets.contains(address); };
   std::vector<std::string> lists = NamesIn(*overview, "lists");
   std::erase_if(lists, lacks_leaver);
+  lists = step->Touchable(std::move(lists));
   std::vector<GuidedStep::Call> calls;
   for (const std::string& list : lists)
     calls.push_back({"list.remove", {{"address", list}, {"members", JsonTexts(found.targets.at(list))}}});
   for (const auto& [address, list] : found.owned) {
+    if (!step->MayTouch(address)) continue;
     std::vector<std::string> others = list.owners;
     std::erase(others, step->account().address);
     if (others.empty())
@@ -101,7 +104,7 @@ Task<Result<>> EndMemberships(const AccountParts* parts, GuidedStep* step) {
     if (std::ranges::count(lists, address) == 0) lists.push_back(address);
   }
   co_await step->TakeAway({"lists", lists}, std::exchange(calls, {}));
-  std::vector<std::string> aliases = NamesIn(*overview, "shared_aliases");
+  std::vector<std::string> aliases = step->Touchable(NamesIn(*overview, "shared_aliases"));
   std::erase_if(aliases, lacks_leaver);
   for (const std::string& alias : aliases)
     calls.push_back({"alias.remove", {{"address", alias}, {"targets", JsonTexts(found.targets.at(alias))}}});
@@ -117,7 +120,7 @@ Task<Result<>> EndRightsHeld(GuidedStep* step) {
   ASSIGN_OR_CO_RETURN(const json::object now, co_await step->ReadOverviewAgain());
   const std::string& leaver = step->account().address;
   const std::vector<std::string> lists = NamesIn(now, "lists");
-  std::vector<std::string> owners = NamesIn(step->before(), "reaches", "owner");
+  std::vector<std::string> owners = step->Touchable(NamesIn(step->before(), "reaches", "owner"));
   std::vector<GuidedStep::Call> calls;
   for (const json::value& row : ListIn(now, "reaches")) {
     const std::string owner = StringIn(row.as_object(), "owner");
@@ -130,7 +133,7 @@ Task<Result<>> EndRightsHeld(GuidedStep* step) {
   }
   for (const std::string& owner : owners) calls.push_back({"acl.revoke", {{"address", owner}, {"user", leaver}}});
   co_await step->TakeAway({"rights_held", owners}, std::exchange(calls, {}));
-  const std::vector<std::string> senders = NamesIn(now, "send_as");
+  const std::vector<std::string> senders = step->Touchable(NamesIn(now, "send_as"));
   for (const std::string& owner : senders) calls.push_back({"send_as.revoke", {{"address", owner}, {"user", leaver}}});
   co_await step->TakeAway({"send_as", senders}, std::move(calls));
   co_return Result<>();
@@ -240,13 +243,18 @@ Task<Result<>> EndLeaversAccess(const AccountParts* parts, GuidedStep* step) {
   CO_RETURN_IF_ERROR(co_await step->ReadBefore());
   if (!step->is_dry_run()) CO_RETURN_IF_ERROR(co_await step->Ask(step->CallOf("user.lock")));
   step->Report({"lock"});
+  Result<> marked;
+  if (!step->is_dry_run()) marked = co_await accounts::MarkAsOffboarded(parts->mail(), step->account().id);
   CO_RETURN_IF_ERROR(co_await step->RunHandlers(accounts::Event::kOffboarding, {}));
-  if (step->is_dry_run() || step->has_failed()) co_return Result<>();
-  const Result<> noted = co_await accounts::EditProfile(
-      parts->mail(), step->account().id, [](accounts::Profile* profile) { profile->is_offboarded = true; });
+  if (marked && !step->is_dry_run() && !step->has_failed()) {
+    marked = co_await accounts::EditProfile(parts->mail(), step->account().id, [](accounts::Profile* profile) {
+      profile->is_offboarding_unfinished = false;
+    });
+  }
   // A full volume must not keep the account from being removed.
-  if (!noted)
-    step->Warn("it could not be marked as offboarded, so the help desk can unlock it: " + noted.error().message());
+  if (!marked)
+    step->Warn("it could not be marked as offboarded; repeat this step, or a bulk unlock may open it: " +
+               marked.error().message());
   co_return Result<>();
 }
 
@@ -281,6 +289,7 @@ Task<void> RemoveLeaver(GuidedStep* step, const Succession* succession) {
   const Result<json::object> overview = co_await step->ReadOverview();
   GuidedStep::Action action{"remove", overview ? NamesIn(*overview, "aliases") : std::vector<std::string>()};
   std::erase_if(action.items, [&](const std::string& alias) { return FollowsForward(*step, *succession, alias); });
+  action.items = step->Touchable(std::move(action.items));
   if (step->has_failed())
     co_return step->Report(action, Error(Errc::kBusy, "not done, because an earlier action has failed"));
   GuidedStep::Call call = step->CallOf("user.remove");

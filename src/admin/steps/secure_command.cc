@@ -107,7 +107,7 @@ Task<Result<>> RemoveRecentFactors(const AccountParts* parts, GuidedStep* step) 
   const store::AccountId id = step->account().id;
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<SecondFactor>(parts->mail(), id));
   const SecondFactor factor = stored.value_or(SecondFactor());
-  const base::WallTime since = parts->site->clock->WallNow() - step->choices().factors_added_in;
+  const base::WallTime since = parts->site->clock->WallNow() - step->choices().suspect_days;
   GuidedStep::Action removed{"second_factors"};
   std::vector<GuidedStep::Call> calls;
   const bool has_totp = !factor.totp_secret.empty();
@@ -182,7 +182,7 @@ Answer Secure(const AccountParts* parts, const CommandTable* table, op::UserSecu
   const std::string password = co_await ShutThiefOut(parts, &step, StringIn(person, "password"), request.lock);
   CO_RETURN_IF_ERROR(co_await step.RunHandlers(
       accounts::Event::kSecuring,
-      {.factors_added_in = std::chrono::days(request.days), .keeps_sharing = request.keep_sharing}));
+      {.suspect_days = std::chrono::days(request.days), .keeps_sharing = request.keep_sharing}));
   json::object report = step.Finish();
   if (!password.empty()) report["password"] = password;
   co_return report;
@@ -198,6 +198,7 @@ void AddSecureCommand(const AccountParts* parts, CommandTable* table) {
   OnStep(parts->site, "role", securing, "role", NameStolenRole);
   OnStep(parts->site, "rights held", securing, "rights_held", NameRightsHeld);
   OnStep(parts->site, "rights given", securing, "rights_given", RevokeRightsGiven);
+  AddSharedChangeHandler(parts);
   OnStep(parts->site, "queued mail", securing, "queue", std::bind_front(HoldSubmittedMail, parts));
 }
 

@@ -50,6 +50,7 @@ constexpr auto kActionTexts = std::to_array<std::pair<std::string_view, std::str
     {"rules", "deactivate its rules and automatic reply; `posthorn sieve get` shows them as the scripts {0}"},
     {"forwarding", "stop the forwarding to {0}"},
     {"lists", "take it off the lists {0}"},
+    {"list_members", "remove the outside members that it has lately added to lists: {0}"},
     {"aliases", "take it out of the aliases {0}"},
     {"rights_held", "take its rights away on {0}"},
     {"rights_given", "revoke the rights of {0}"},
@@ -160,8 +161,10 @@ void PrintStepReport(const Invocation& invocation, const json::object& report) {
 void AppendGuidedStepSubcommands(std::vector<Subcommand>* commands) {
   commands->insert(commands->end(), {
       {"overview", Of<op::UserOverview>(), {"alice@example.test"}, Show({{"address", "address"}, {"locked", "locked"},
+       {"offboarded", "offboarded"},
        {"role", "role"}, {"domains", "domains"}, {"second factor", "second_factor"}, {"aliases", "aliases"},
        {"shared aliases", "shared_aliases"}, {"aliases in files", "configured_aliases"}, {"lists", "lists"},
+       {"runs the lists", "owned_lists"},
        {"has rights on", "reaches", JoinedRowsCell<RightsOfRow>}, {"shared with", "grants", JoinedRowsCell<RightsOfRow>},
        {"shared with groups", "groups", JoinedRowsCell<RightsOfRow>}, {"search right", "search_right"},
        {"may send as", "send_as"},

@@ -53,6 +53,7 @@ base::Result<> DeleteQuarantinedMail(CommandCall* call) {
 // The entries about copied and forwarded mail have its receivers only among their details.
 std::string AuditTargetCell(const json::object& row, std::string_view name) {
   const std::string action = TextOf(row, "action");
+  if (row.contains("change")) return fmt::format("{} ({})", TextOf(row, name), TextOf(row, "change"));
   if (action != "policy.sent_copy" && action != "forwarding.outside") return TextOf(row, name);
   json::error_code ignored;
   const json::value details = json::parse(TextOf(row, "details"), ignored);
@@ -92,7 +93,7 @@ std::string WaitingReasonCell(const boost::json::object& row, std::string_view n
 // clang-format off
 void AppendPersonSubcommands(std::vector<Subcommand>* commands) {
   const std::vector<ListColumn> person = {{"address", "address"}, {"id", "id"}, {"name", "name"}, {"locked", "locked"},
-      {"user name", "user_name"}, {"title", "title"}, {"department", "department"}, {"company", "company"},
+      {"offboarded", "offboarded"}, {"user name", "user_name"}, {"title", "title"}, {"department", "department"}, {"company", "company"},
       {"phone", "phone"}, {"mobile", "mobile"},
       {"password", "password"}, {"role", "role"}, {"domains", "domains"}, {"mails", "mails"},
       {"size", "bytes", SizeCell}, {"quota", "bytes_max", SizeCell}, {"former addresses", "former_addresses"},
