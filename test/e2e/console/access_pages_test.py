@@ -31,7 +31,8 @@ class AccessPagesTest(ConsoleCase):
         self.start_site()
         self.add(CAROL, DAVE)
         self.log_in(ALICE)
-        for part in (self.tokens, self.app_passwords, self.lost_second_factor, self.stolen_account, self.leaver):
+        for part in (self.tokens, self.app_passwords, self.lost_second_factor, self.stolen_account, self.leaver,
+                     self.kept_leaver):
             part()
 
     def tokens(self) -> None:
@@ -128,6 +129,30 @@ class AccessPagesTest(ConsoleCase):
         self.assertEqual(self.subjects_of(BOB, f"{CAROL}/INBOX"), ["contract"])
         program.call("GET", "/me", status=401)
         self.fails("no account", "user", "show", CAROL)
+
+    def kept_leaver(self) -> None:
+        self.posthorn("user", "offboard", BOB, "--yes")
+        self.posthorn("user", "lock", DAVE)
+        self.posthorn("list", "add", "board@example.test", ALICE, "--run-by", BOB)
+        self.browser.open(f"{self.url}#/accounts")
+        self.see("Has left", "main table")
+        self.enter({"Show": "Locked"})
+        wait_until(lambda: ALICE not in self.browser.text("main table"), "the list to be narrowed")
+        self.press("Select all")
+        self.do_dialog("Unlock", {}, "Unlock")
+        self.see(f"Skipped, because they have left: {BOB}", "#warnings")
+        self.judge_sizes("access-leaver-skipped")
+        self.assertEqual([row["address"] for row in self.rows("user", "list", "--locked")], [BOB])
+        self.press("Dismiss")
+        self.browser.open(f"{self.url}#/accounts/{BOB}")
+        self.see("Runs the lists")
+        self.see("Has left")
+        self.judge_sizes("access-leaver")
+        self.do_dialog("Bring back", {}, "Bring back")
+        self.see_no_more("Has left")
+        self.assertTrue(self.logs_in(BOB))
+        self.browser.open(f"{self.url}#/audit")
+        self.see(f"(added {ALICE})")
 
 
 if __name__ == "__main__":

@@ -161,6 +161,16 @@ function setLocked({ address, locked }: Person): void {
   });
 }
 
+function bringBack({ address }: Person): void {
+  ask({
+    title: t("account.bring_back_title", { address }),
+    text: t("account.bring_back_text"),
+    submit: t("account.bring_back"),
+    isDangerous: true,
+    run: () => api.post("/accounts/{address}/unlock", { address }),
+  });
+}
+
 function AccountFacts({ person }: { person: Person }) {
   const logins = useGet("/accounts/{address}/logins", { address: person.address }).data;
   const space = (
@@ -264,6 +274,8 @@ function Tabs({ address, current }: { address: string; current: string }) {
 }
 
 function MainActions({ person }: { person: Person }) {
+  if (person.offboarded)
+    return hasRole("domain-admin") && <button onClick={() => bringBack(person)}>{t("account.bring_back")}</button>;
   // One's own password is changed under Security, which asks for the current one.
   const mayReset = person.password !== "directory" && person.address !== myAddress();
   return (

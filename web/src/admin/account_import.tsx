@@ -9,6 +9,7 @@ import { warn } from "../core/warnings";
 import { ask } from "../ui/dialog";
 import { Input } from "../ui/form";
 import { askToInvite } from "./invitations";
+import { warnOfLeavers } from "./people_bulk";
 import { type Progress, ProgressBar } from "./progress";
 
 const FILE_BYTES_MAX = 350 * 1024; // In base64 it has to fit into one request.
@@ -20,7 +21,7 @@ const COLUMNS_SHOWN_MAX = 5; // Google's export has thirty.
 async function sendBatches(file: AccountFile, isDryRun: boolean, progress?: Progress) {
   const { accounts, aliases = [] } = file;
   const total = accounts.length + aliases.length;
-  const sum = { created: 0, existing: 0, aliases: 0, unknownTargets: new Set<string>() };
+  const sum = { created: 0, existing: 0, aliases: 0, unknownTargets: new Set<string>(), leavers: [] as string[] };
   const errors = [...file.errors];
   for (let done = 0; done < accounts.length; done += BATCH_ENTRIES) {
     progress?.set({ done, total });
@@ -28,6 +29,7 @@ async function sendBatches(file: AccountFile, isDryRun: boolean, progress?: Prog
     const answer = await api.post("/account-imports", batch);
     sum.created += answer.created;
     sum.existing += answer.existing;
+    sum.leavers.push(...(answer.offboarded ?? []));
     errors.push(...answer.errors.map(({ index, error }) => ({ line: file.lines[done + index] ?? 0, error })));
   }
   for (let done = 0; done < aliases.length && (isDryRun || errors.length === 0); done += BATCH_ENTRIES) {
@@ -78,8 +80,9 @@ export function importAccounts(): void {
       const base64 = toBase64(await values.file("file").arrayBuffer());
       const file = await api.post("/account-files", { base64, domain: values.text("domain") });
       await sendBatches(file, true);
-      const { created, existing, aliases, unknownTargets } = await sendBatches(file, false, progress);
+      const { created, existing, aliases, unknownTargets, leavers } = await sendBatches(file, false, progress);
       warn([...(file.notes ?? []), ...[...unknownTargets].map((address) => t("import.no_account", { address }))]);
+      warnOfLeavers(leavers);
       const ofAliases = aliases > 0 ? [t("import.aliases", { count: aliases })] : [];
       const summary = [t("import.done", { created, existing }), ...ofAliases, ...notesOn(file)].join(" ");
       if (!file.invitees?.length) return summary;

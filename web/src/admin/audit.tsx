@@ -42,6 +42,7 @@ function Change({ entry }: { entry: AuditEntry }) {
     <details>
       <summary>
         {actionText(entry)} <span class="muted">{entry.target}</span>{" "}
+        {entry.change && <span lang="en">({entry.change}) </span>}
         {entry.error && <Badge tone="bad" text={t("audit.failed")} />}
       </summary>
       <div class="small">

@@ -16,6 +16,7 @@ const BATCH_INVITEES = 25;
 /** One with none of the three last members was skipped. */
 interface Outcome {
   address: string;
+  isLeaver?: boolean;
   error?: string;
   link?: string;
   sent_to?: string;
@@ -24,15 +25,20 @@ interface Outcome {
 /** A request that fails becomes the error of its users, so that the links of the earlier ones are still shown. */
 async function inviteBatch(accounts: Invitee[], only_new: boolean): Promise<Outcome[]> {
   try {
-    const { errors, invitations } = await api.post("/account-invitations", { accounts, only_new });
-    const answered: Outcome[] = [...errors, ...invitations];
+    const { errors, invitations, offboarded = [] } = await api.post("/account-invitations", { accounts, only_new });
+    const answered: Outcome[] = [
+      ...errors,
+      ...invitations,
+      ...offboarded.map((address) => ({ address, isLeaver: true })),
+    ];
     return accounts.map(({ address }) => answered.find((one) => one.address === address) ?? { address });
   } catch (error) {
     return accounts.map(({ address }) => ({ address, error: error instanceof Error ? error.message : String(error) }));
   }
 }
 
-function outcomeText({ error, link, sent_to }: Outcome) {
+function outcomeText({ isLeaver, error, link, sent_to }: Outcome) {
+  if (isLeaver) return t("invite.leaver");
   if (sent_to) return t("invite.mailed", { address: sent_to });
   return link ? <Copyable text={link} /> : (error ?? t("invite.skipped"));
 }

@@ -37,16 +37,34 @@ export async function exportPeople(query: PeopleQuery): Promise<void> {
 
 type SendBatch = (accounts: { address: string }[]) => Promise<ResultOf<"POST", "/account-locks">>;
 
+/** Names the leavers that a bulk step has left out. */
+export function warnOfLeavers(leavers: string[]): void {
+  if (leavers.length > 0) warn([t("people.leavers_skipped", { names: leavers.join(", ") })]);
+}
+
 async function changeAll(addresses: string[], progress: Progress, send: SendBatch): Promise<string | undefined> {
   const sum = { changed: 0, skipped: 0 };
   const failures: string[] = [];
+  const leavers: string[] = [];
   for (let done = 0; done < addresses.length; done += BATCH_ACCOUNTS) {
     progress.set({ done, total: addresses.length });
-    const answer = await send(addresses.slice(done, done + BATCH_ACCOUNTS).map((address) => ({ address })));
-    sum.changed += answer.changed;
-    sum.skipped += answer.skipped;
-    failures.push(...answer.errors.map(({ address, error }) => `${address}: ${error}`));
+    const batch = addresses.slice(done, done + BATCH_ACCOUNTS);
+    try {
+      const { changed, skipped, errors, offboarded = [] } = await send(batch.map((address) => ({ address })));
+      sum.changed += changed;
+      sum.skipped += skipped - offboarded.length;
+      leavers.push(...offboarded);
+      failures.push(...errors.map(({ address, error }) => `${address}: ${error}`));
+    } catch (error) {
+      // An error of the first request is probably one of the form, which then stays open.
+      if (done === 0) {
+        progress.set({ done: 0, total: 0 });
+        throw error;
+      }
+      failures.push(...batch.map((address) => `${address}: ${error instanceof Error ? error.message : String(error)}`));
+    }
   }
+  warnOfLeavers(leavers);
   if (failures.length === 0) return t(sum.skipped > 0 ? "people.changed_and_skipped" : "people.changed", sum);
   warn([t("people.failed", { ...sum, failed: failures.length }), ...failures.slice(0, FAILURES_SHOWN_MAX)]);
 }

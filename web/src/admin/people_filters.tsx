@@ -11,6 +11,7 @@ export type PeopleQuery = ArgumentsOf<"GET", "/people">;
 const CONDITIONS: Record<string, PeopleQuery> = {
   any: {},
   locked: { locked: true },
+  offboarded: { offboarded: true },
   no_second_factor: { no_second_factor: true },
   never: { never_logged_in: true },
   month: { inactive_days: 30 },

@@ -25,10 +25,11 @@ import {
 const NEARLY_FULL_PERCENT = 90;
 
 /** Nothing for an account that is as it should be. */
-export function AccountBadges({ account }: { account: { locked: boolean; percent: number } }) {
+export function AccountBadges({ account }: { account: Pick<ListedPerson, "locked" | "offboarded" | "percent"> }) {
   return (
     <>
-      {account.locked && <Badge tone="bad" text={t("accounts.locked")} />}
+      {account.offboarded && <Badge tone="plain" text={t("accounts.offboarded")} />}
+      {account.locked && !account.offboarded && <Badge tone="bad" text={t("accounts.locked")} />}
       {account.percent >= NEARLY_FULL_PERCENT && <Badge tone="warning" text={t("accounts.full")} />}
     </>
   );

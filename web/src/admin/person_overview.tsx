@@ -53,12 +53,15 @@ export function Addresses({ overview }: { overview: Overview }) {
     ...overview.shared_aliases.map(alias(t("person.shared_alias"))),
     ...overview.configured_aliases.map((text) => ({ text, note: t("person.configured_alias") })),
   ];
+  const lists = (addresses: string[]) => listed(addresses.map((text) => ({ text, href: path`#/lists/${text}` })));
+  const { owned_lists: owned = [] } = overview;
   return (
     <Card title={t("person.addresses")}>
       <Facts
         facts={[
           [t("page.aliases"), listed(aliases)],
-          [t("page.lists"), listed(overview.lists.map((text) => ({ text, href: path`#/lists/${text}` })))],
+          [t("page.lists"), lists(overview.lists)],
+          [t("person.owned_lists"), owned.length > 0 && lists(owned)],
         ]}
       />
     </Card>
