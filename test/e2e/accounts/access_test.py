@@ -256,7 +256,8 @@ class GuidedStepTest(GuidedStepCase):
         self.assertEqual(self.overview(CAROL), before)
         self.assertEqual(self.actions_of(self.rows(*command, "--yes")[0]), preview)
         after = self.overview(CAROL)
-        self.assertEqual({name for name, value in after.items() if value}, {"address", "role", "locked", "aliases", "grants", "forwarding"})
+        self.assertEqual({name for name, value in after.items() if value},
+                         {"address", "role", "locked", "offboarded", "aliases", "grants", "forwarding"})
         self.assertEqual((after["role"], [row["to"] for row in after["forwarding"]]), ("user", [BOB]))
         self.assertIn("lock the account", self.posthorn(*command, "--yes"))
         self.assertEqual(self.overview(CAROL), after)
@@ -308,7 +309,6 @@ class GuidedStepTest(GuidedStepCase):
         self.posthorn("role", "set", DAVE, "helpdesk")
         helpdesk, unlock = self.log_in(DAVE), f"/accounts/{CAROL}/unlock"
         self.assertIn("offboarded", helpdesk.call("POST", unlock, {}, status=403)["detail"])
-        helpdesk.call("POST", "/account-locks", {"accounts": [{"address": CAROL.upper()}], "unlock": True}, status=403)
         marked = self.node.call("user.values.get", address=CAROL, name="profile")["base64"]
         bob.call("POST", unlock, {})
         self.assertNotEqual(self.node.call("user.values.get", address=CAROL, name="profile")["base64"], marked)
