@@ -5,14 +5,15 @@ import csv
 import io
 import os
 import sys
+import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.api_client import ApiClient
-from fixtures.cluster_case import run_cluster_tests
+from fixtures.cluster_case import OLDER, run_cluster_tests
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
-from fixtures.posthorn_node import wait_until
+from fixtures.posthorn_node import POSTHORN, wait_until
 
-from cluster_nodes import PASSWORD
+from cluster_nodes import PASSWORD, await_fronts, form, settle
 
 DAVE, EVE, BOARD, TEAM = (f"{name}@example.test" for name in ("dave", "eve", "board", "sales"))
 OTTO, OTHER_LIST, OTHER_TEAM, OTHER_ALIAS = (f"{name}@other.test" for name in ("otto", "club", "desk", "both"))
@@ -175,6 +176,24 @@ class LeaverInClusterTest(LeaverCase):
 
     def test_a_node_that_is_not_the_coordinator_skips_a_leaver(self):
         self.check_bulk_unlock_skips_leaver()
+
+
+@unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+class MixedClusterTest(OrganisationCase):
+    node_count = 2
+
+    def test_an_upgraded_node_skips_the_leaver_of_an_older_coordinator(self):
+        older, self.node = self.nodes = [self.make_node(1, program=[OLDER]), self.make_node(2)]
+        await_fronts(self.without(self.nodes, form(self.nodes)))
+        older.call("user.offboard", address=BOB)
+        older.call("user.lock", address=ALICE)
+        self.assertIn("changed: 1, skipped: 1", self.posthorn("user", "change-many", "--locked", "--unlock", "--yes"))
+        self.assertEqual([self.logs_in(ALICE), self.logs_in(BOB)], [True, False])
+        older.stop()
+        older.program = [POSTHORN]
+        older.start()
+        await_fronts(self.without(self.nodes, settle(self.nodes)))
+        self.assertEqual([row["address"] for row in self.rows("user", "list", "--offboarded")], [BOB])
 
 
 if __name__ == "__main__":
