@@ -8,12 +8,12 @@
 
 namespace accounts {
 
-// It reads the profile only if the account is locked.
+// Returns whether the account is a leaver. The profile is read only if the account is locked.
 async::Task<base::Result<bool>> IsOffboarded(gateway::Client* mail, store::ListedAccount listed);
 async::Task<base::Result<bool>> IsOffboarded(gateway::Client* mail, store::Account account);
 
-// Makes a locked account a leaver, whose settings are still its user's. It changes nothing for one that is a leaver
-// already.
+// Makes a locked account a leaver, whose settings are still its user's. One that is a leaver already stays as
+// it is.
 async::Task<base::Result<>> MarkAsOffboarded(gateway::Client* mail, store::AccountId account);
 
 }  // namespace accounts

@@ -36,6 +36,7 @@ using base::Result;
 struct SharedChanges {
   std::vector<std::string> described{};  // The newest first.
   std::set<std::string> added_as_owner{};
+  bool may_have_added_more = false;  // A request was too long for the audit log.
 };
 using ChangesBySubject = std::map<std::string, SharedChanges>;
 
@@ -59,6 +60,7 @@ void NoteSharedChange(const GuidedStep& step, const accounts::AuditEntry& entry,
   std::string text = members.empty() ? entry.action : fmt::format("{} ({})", entry.action, members);
   if (std::ranges::count(changes.described, text) == 0) changes.described.push_back(std::move(text));
   if (entry.action != "list.manage") return;
+  changes.may_have_added_more = changes.may_have_added_more || change.is_cut_off;
   for (const std::string& member : change.added) changes.added_as_owner.insert(CanonicalAddress(member).value_or(""));
 }
 
@@ -90,23 +92,40 @@ void NameSharedChanges(const ChangesBySubject& all, GuidedStep* step) {
     step->Warn(fmt::format("it has lately changed {} more; the audit log names them", count - kSubjectsNamedMax));
 }
 
+// Returns the outside members of a list that the account has added, or may have.
+Task<Result<std::vector<std::string>>> FindSuspectMembers(const accounts::Site* site, std::string address,
+                                                          const SharedChanges* changes) {
+  std::vector<std::string> suspects;
+  ASSIGN_OR_CO_RETURN(const auto list,
+                      co_await accounts::ReadRow<accounts::MailingList>(site->mail, accounts::AliasKey(address)));
+  if (!list) co_return suspects;
+  for (const std::string& member : list->targets) {
+    if (member.starts_with('@') || (!changes->may_have_added_more && !changes->added_as_owner.contains(member)))
+      continue;
+    ASSIGN_OR_CO_RETURN(const bool is_outside, co_await LeadsOutside(site, member));
+    if (is_outside) suspects.push_back(member);
+  }
+  co_return suspects;
+}
+
 // An outside member gets the posts without any login here. A colleague is only named, since most additions are the
 // user's.
 Task<Result<>> RemoveOutsideMembers(const ChangesBySubject* all, GuidedStep* step) {
   GuidedStep::Action removed{"list_members"};
   std::vector<GuidedStep::Call> calls;
   for (const auto& [address, changes] : *all) {
-    if (changes.added_as_owner.empty() || !step->MayTouch(address)) continue;
-    ASSIGN_OR_CO_RETURN(const auto list, co_await accounts::ReadRow<accounts::MailingList>(
-                                             step->site()->mail, accounts::AliasKey(address)));
-    if (!list) continue;
-    for (const std::string& member : list->targets) {
-      if (!changes.added_as_owner.contains(member)) continue;
-      ASSIGN_OR_CO_RETURN(const bool is_outside, co_await LeadsOutside(step->site(), member));
-      if (!is_outside) continue;
+    if ((changes.added_as_owner.empty() && !changes.may_have_added_more) || !step->MayTouch(address)) continue;
+    ASSIGN_OR_CO_RETURN(const auto suspects, co_await FindSuspectMembers(step->site(), address, &changes));
+    std::vector<std::string> kept;
+    for (const std::string& member : suspects) {
+      if (step->choices().keeps_sharing || !changes.added_as_owner.contains(member)) {
+        kept.push_back(member);
+        continue;
+      }
       removed.items.push_back(fmt::format("{} ({})", member, address));
       calls.push_back({"list.remove", {{"address", address}, {"members", JsonTexts({member})}}});
     }
+    if (!kept.empty()) step->Warn(fmt::format("check these outside members of {}: {}", address, fmt::join(kept, ", ")));
   }
   co_await step->TakeAway(std::move(removed), std::move(calls));
   co_return Result<>();
@@ -142,7 +161,7 @@ Task<Result<>> NameGrantsItCouldMake(GuidedStep* step) {
 Task<Result<>> ReviewSharedChanges(const AccountParts* parts, GuidedStep* step) {
   ASSIGN_OR_CO_RETURN(const ChangesBySubject all, co_await ReadSharedChanges(parts, step));
   NameSharedChanges(all, step);
-  if (!step->choices().keeps_sharing) CO_RETURN_IF_ERROR(co_await RemoveOutsideMembers(&all, step));
+  CO_RETURN_IF_ERROR(co_await RemoveOutsideMembers(&all, step));
   co_return co_await NameGrantsItCouldMake(step);
 }
 

@@ -158,6 +158,12 @@ class SharedChangesTest(LeaverCase):
         self.posthorn("user", "secure", EVE, "--yes")
         self.assertEqual(self.list_of(OTHER_LIST)["members"], [OTTO])
 
+    def test_securing_names_all_outside_members_after_a_change_that_is_too_long_for_the_audit_log(self):
+        self.posthorn("list", "add", BOARD, CAROL, "--run-by", BOB)
+        self.log_in(BOB).call("POST", f"/lists/{BOARD}/changes", {"add": [CAROL] * 200 + [THIEF]})
+        self.posthorn("user", "secure", BOB, "--yes")
+        self.assertIn(f"outside members of {BOARD}: {THIEF}\n", self.warnings)
+
     def test_securing_names_what_a_stolen_administrator_has_set_up_in_a_team(self):
         self.posthorn("team", "add", TEAM)
         self.posthorn("calendar", "create", TEAM, "plans")
