@@ -15,6 +15,8 @@ from fixtures.run_tests import run_tests
 VISIBLE = NAMES | {"address": ANN, "user": ART, "group": "nest@a.test", "domain": "a.test"}
 ID_ARGUMENTS = ("id", "mail_id", "account")
 ACCOUNT_ARGUMENTS = ("address", "user", "group")
+# These arguments hold a scope, and get one that the caller lacks instead of a marker.
+WIDER_SCOPES = {"domains": ["b.test"], "domain": "b.test", "viewer": ["admin"]}
 # Users may share with any account of the site, so these routes tell them whether one exists, as RCPT TO does.
 TELLS_ACCOUNTS = ("/acl/{user}", "/send-as/{user}", "/grants/{user}")
 # These changes end Ann's token or her account, so they come last, in this order.
@@ -59,21 +61,29 @@ class Route:
         yield from self.subjects()
         if "address" in self.schemas:
             yield from ({"address": address} for address in (COLLEAGUE, BOSS, ARCHIVE))
+        yield from ({name: value} for name, value in WIDER_SCOPES.items() if name in self.schemas)
         for name, schema in self.schemas.items():
             values = schema.get("enum") or ([True if self.method != "GET" else "true"] if schema.get("type") == "boolean" else [])
             yield from ({name: value} for value in ([1] if name == "limit" else values))
 
     def filters(self, marker):
-        """Each argument that can hold the marker, and a function that puts a text there. Of a change, only its path."""
+        """Each argument that can hold the marker, and a function that puts a text there."""
         for name, schema in self.schemas.items():
             is_list = schema.get("type") == "array" and schema["items"].get("type") == "string"
             is_text = schema.get("type") == "string" and "enum" not in schema
-            is_in_path = f"{{{name}}}" in self.path
-            is_tried = self.changes_nothing or is_in_path
-            if is_in_path and name in ACCOUNT_ARGUMENTS and not marker.text.endswith(("@a.test", "@b.test")):
-                continue
-            if (is_text or is_list) and is_tried and (name in ID_ARGUMENTS or not marker.is_id):
+            if (is_text or is_list) and self.looks_up(name, marker):
                 yield name, (lambda text, name=name, is_list=is_list: {name: [text] if is_list else text})
+
+    def looks_up(self, name, marker):
+        """A query gets every word and address. A dry run gets the site's addresses, and another change only a path."""
+        is_in_path = f"{{{name}}}" in self.path
+        if name in WIDER_SCOPES:
+            return False
+        if marker.is_id or name in ID_ARGUMENTS:
+            return marker.is_id and name in ID_ARGUMENTS
+        if self.method == "GET" and not is_in_path or is_in_path and name not in ACCOUNT_ARGUMENTS:
+            return True
+        return (is_in_path or self.changes_nothing) and marker.text.endswith(("@a.test", "@b.test"))
 
 
 def facts(value, name=""):
