@@ -6,9 +6,9 @@ import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from access.hidden_markers import ARCHIVE, BOSS, COLLEAGUE, FOREIGNER, LIMITED, MarkedSite
 from accounts.api_routes import DOMAIN_ADMIN, HELPDESK, REQUESTS, ROLES, USER
 from accounts.api_test import ANN, ART, NAMES
-from accounts.hidden_markers import ARCHIVE, BOSS, COLLEAGUE, FOREIGNER, LIMITED, MarkedSite
 from fixtures.api_client import ApiClient, client_with_role
 from fixtures.run_tests import run_tests
 
