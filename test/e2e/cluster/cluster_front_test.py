@@ -329,7 +329,7 @@ class FrontTest(ClusterCase):
             self.assertEqual(writer.append("INBOX", None, None, message("saved").encode())[0], "OK")
         self.hand_in(self.without(fronts, next_home)[0], [BOB], message("news"))
         for reader in readers:
-            self.assertEqual(reader.readline(), b"* 7 EXISTS\r\n")
+            self.assertEqual(reader.readline(), b"* 8 EXISTS\r\n")
         self.hand_in(self.without(fronts, next_home)[0], [ALICE], parcel(4))
         self.assertIn("parcel 4", self.subjects(next_home, mailbox="Junk"))
 
