@@ -19,7 +19,7 @@ inline constexpr Shape kOverview{"Overview", {{kRoleName, {"role"}}, {kTexts, {"
     {ForManagersAndUser(kTexts), {"send_as"}, "The accounts that it may send as; for a team that is the right p"},
     {kTexts, {"sent_as_by"}, "The accounts that may send as it"}, {List(kForwardTarget), {"forwarding"}},
     {Optional(kBool), {"search_right"}, "It may search across mailboxes"},
-    kIsOffboarded, {Optional(kTexts), {"owned_lists"}, "It runs them"},
+    kIsOffboarded, {ForManagersAndUser(Optional(kTexts)), {"owned_lists"}, "It runs them"},
     {List(kAppPassword), {"app_passwords"}}, {List(kFeed), {"feeds"}},
     {List(kSession), {"sessions"}, "The first 1000"},
     {kInteger, {"console_logins"}, "Also those to the HTTP API"}, {List(kToken), {"tokens"}, "They act as this account"},
