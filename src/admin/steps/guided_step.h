@@ -80,8 +80,6 @@ class GuidedStep {
   // For what the step has done by other means.
   void Report(const Action& action, const base::Result<>& outcome = {});
   void Warn(std::string_view sentence);
-  // After ReadBefore(): the role for which a warning names aliases, lists and mailboxes, by accounts::NameSomeTo().
-  const accounts::Role& viewer() const { return viewer_; }
 
   // Before the step ends the account's logins, which takes away some of what the report names.
   async::Task<base::Result<>> ReadBefore();

@@ -109,7 +109,7 @@ Task<Result<>> EndMemberships(const AccountParts* parts, GuidedStep* step) {
   for (const std::string& alias : aliases)
     calls.push_back({"alias.remove", {{"address", alias}, {"targets", JsonTexts(found.targets.at(alias))}}});
   co_await step->TakeAway({"aliases", aliases}, std::move(calls));
-  if (const std::vector<std::string> in_files = NamesIn(*overview, "configured_aliases"); !in_files.empty())
+  if (const auto in_files = step->Touchable(NamesIn(*overview, "configured_aliases")); !in_files.empty())
     step->Warn(
         fmt::format("alias files lead to this account, and no command changes them: {}", fmt::join(in_files, ", ")));
   co_return Result<>();
@@ -124,6 +124,7 @@ Task<Result<>> EndRightsHeld(GuidedStep* step) {
   std::vector<GuidedStep::Call> calls;
   for (const json::value& row : ListIn(now, "reaches")) {
     const std::string owner = StringIn(row.as_object(), "owner");
+    if (!step->MayTouch(owner)) continue;
     for (const std::string& group : NamesIn(row.as_object(), "groups")) {
       if (std::ranges::count(lists, group) > 0) continue;
       step->Warn(fmt::format("{} keeps rights on {} as a member of {}, but cannot use them while locked", leaver, owner,

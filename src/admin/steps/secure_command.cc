@@ -162,7 +162,7 @@ Task<Result<>> NameStolenRole(GuidedStep* step) {
 
 // The thief could use them too, for example to set a team's automatic reply.
 Task<Result<>> NameRightsHeld(GuidedStep* step) {
-  if (const std::vector<std::string> owners = NamesIn(step->now(), "reaches", "owner"); !owners.empty())
+  if (const auto owners = step->Touchable(NamesIn(step->now(), "reaches", "owner")); !owners.empty())
     step->Warn("it has rights on other mailboxes; check their mail, rights and replies: " + accounts::NameSome(owners));
   co_return Result<>();
 }
