@@ -13,15 +13,15 @@
 
 #include <fmt/format.h>
 
+#include "accounts/actor_role.h"
 #include "accounts/aliases.h"
 #include "accounts/archive/sent_copies.h"
 #include "accounts/domain/rename.h"
-#include "accounts/login/created_tokens.h"
+#include "accounts/login/api_tokens.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
 #include "base/text.h"
 #include "mail/address/removed_address.h"
-#include "mail/ascii.h"
 #include "record_migrations/audit_pages.h"
 #include "record_migrations/migrations.h"
 
@@ -87,7 +87,9 @@ Task<Result<AuthorsOfUses>> ListAddressSettings(gateway::Client* mail) {
 }
 
 std::string AddressAfterRenames(const store::SiteTable& table, std::string_view logged) {
-  return accounts::CurrentAddress(table, accounts::AddressAfterDomainRename(table, mail::LowerAscii(logged)));
+  std::string address = CanonicalTarget(logged);
+  if (address.empty()) return std::string(logged);
+  return accounts::CurrentAddress(table, accounts::AddressAfterDomainRename(table, std::move(address)));
 }
 
 // The details are searched and not parsed, because those of a long list are cut off.
@@ -106,16 +108,12 @@ void NoteAuthorOfUses(const store::SiteTable& table, const accounts::AuditEntry&
 
 // Returns the role `user` for an author that is gone.
 Task<Result<Role>> FindRoleOfAuthor(gateway::Client* mail, std::string author) {
-  constexpr std::string_view kToken = "token ";
-  if (author.empty()) co_return Role{.level = accounts::Level::kAdministrator};
-  if (author.starts_with(kToken)) {
-    ASSIGN_OR_CO_RETURN(const auto found, co_await accounts::FindSiteToken(mail, author.substr(kToken.size())));
-    co_return found ? found->token.role : Role();
-  }
-  const Result<store::Account> account = co_await mail->FindAccount(AddressAfterRenames(mail->site_table(), author));
-  if (accounts::IsNotFound(account)) co_return Role();
-  CO_RETURN_IF_ERROR(account);
-  co_return co_await accounts::ReadRole(mail, account->id);
+  if (!author.empty() && !author.starts_with(accounts::kTokenActorPrefix))
+    author = AddressAfterRenames(mail->site_table(), author);
+  const Result<accounts::ActorRole> found = co_await accounts::FindActorRole(mail, std::move(author));
+  if (accounts::IsNotFound(found) || (!found && found.error().code() == base::Errc::kDenied)) co_return Role();
+  CO_RETURN_IF_ERROR(found);
+  co_return found->role;
 }
 
 // Decides which settings were made by somebody who could not make them today.

@@ -31,7 +31,7 @@ constexpr std::array kMigrations{
     Migration{.name = "tenures", .of_site = RecoverTenures},
     Migration{.name = "leavers", .of_site = NoteLeavers},
     Migration{.name = "provider-locks", .of_site = NoteProviderLocks},
-    Migration{.name = "address-uses", .of_site = EndRefusedSettings},
+    Migration{.name = "address-uses", .of_site = EndRefusedSettings, .cluster_version = 7},
     Migration{.name = "reserved-folders", .of_account = RenameReservedFolders},
     Migration{.name = "console-rules", .of_account = AdoptLegacyRules},
     Migration{.name = "open-subfolders", .of_account = accounts::CloseOpenSubfolders, .cluster_version = 7},

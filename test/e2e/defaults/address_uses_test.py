@@ -22,6 +22,7 @@ NO_ADDRESSES = {
     "mobile", "name", "password", "phone", "reason", "reply", "rights", "rules_version", "search", "selector", "signature_html",
     "signature_text", "starts", "subject", "text", "title", "vacation", "zone",
     "undelete.list from",  # A part of a header field.
+    "user.purge account", "user.undelete account",  # A removed account, which is looked up among those of the caller's role.
     "migrate.add login", "user.set user_name",  # Login names, which have checks of their own.
     "alias.import aliases", "user.import accounts", "user.invite_many accounts", "user.lock_many accounts", "user.quota_many accounts",
 }
