@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "accounts/domain/row_scan.h"
+#include "base/shell_word.h"
 #include "routing/lookup.h"
 
 namespace accounts {
@@ -88,8 +89,8 @@ bool ChoosesPosters(const MailingList& list) {
 std::optional<std::string> StepToAdmit(const std::string& address, const MailingList& list, std::string_view domain) {
   const auto is_in_domain = [domain](const std::string& sender) { return DomainOf(sender) == domain; };
   if (!ChoosesPosters(list) || std::ranges::any_of(list.senders, is_in_domain)) return std::nullopt;
-  std::string step = "`posthorn list add " + address;
-  for (const std::string& sender : list.senders) step += " --sender " + sender;
+  std::string step = "`posthorn list add " + base::ShellWord(address);
+  for (const std::string& sender : list.senders) step += " --sender " + base::ShellWord(sender);
   return fmt::format("{} --sender @{}`", step, domain);
 }
 

@@ -20,6 +20,7 @@
 #include "accounts/login/api_tokens.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
+#include "base/shell_word.h"
 #include "base/text.h"
 #include "mail/address/removed_address.h"
 #include "record_migrations/audit_pages.h"
@@ -216,19 +217,21 @@ Task<Result<>> EndUse(const accounts::Site* site, AddressSetting use) {
 
 // Returns the command that makes the setting again. It is empty if the setting has a value again, or its list is gone.
 Task<Result<std::string>> CommandToRestore(gateway::Client* mail, AddressSetting use) {
+  const std::string holder = base::ShellWord(use.holder);
+  const std::string address = base::ShellWord(use.address);
   if (use.kind == AddressSetting::Kind::kSentCopy) {
     ASSIGN_OR_CO_RETURN(const accounts::Policy policy, co_await accounts::FindPolicy(mail, use.holder));
     if (policy.IsOn(accounts::Setting::kSentCopy)) co_return std::string();
-    co_return fmt::format("policy set --account {} --sent-copy {}", use.holder, use.address);
+    co_return fmt::format("policy set --account {} --sent-copy {}", holder, address);
   }
   const auto list = accounts::FindRow<MailingList>(mail->site_table(), accounts::AliasKey(use.holder));
   if (!list) co_return std::string();
   if (use.kind == AddressSetting::Kind::kOwner)
-    co_return list->owner.empty() ? fmt::format("list add {} --owner {}", use.holder, use.address) : std::string();
+    co_return list->owner.empty() ? fmt::format("list add {} --owner {}", holder, address) : std::string();
   if (std::ranges::count(list->owners, use.address) > 0) co_return std::string();
-  std::string command = "list add " + use.holder;
-  for (const std::string& owner : list->owners) command += " --run-by " + owner;
-  co_return command + " --run-by " + use.address;
+  std::string command = "list add " + holder;
+  for (const std::string& owner : list->owners) command += " --run-by " + base::ShellWord(owner);
+  co_return command + " --run-by " + address;
 }
 
 }  // namespace

@@ -96,6 +96,14 @@ TEST_F(SettingsAcrossDomains, AnEntryOfAnotherDomainsAdministratorIsNoEvidence) 
   EXPECT_EQ(ListAt("club@b.test").owner, boss_);
 }
 
+TEST_F(SettingsAcrossDomains, TheCommandQuotesWhatAShellWouldInterpret) {
+  MakeDomainAdministrator(id_, {"example.test"});
+  SetOwner("r&d@example.test", "o'neil@b.test", ann_);
+  node_.Do(EndRefusedSettings(&site_));
+  EXPECT_THAT(Warnings(),
+              testing::ElementsAre(testing::HasSubstr(R"(list add 'r&d@example.test' --owner 'o'\''neil@b.test')")));
+}
+
 TEST_F(SettingsAcrossDomains, WhatAFormerDomainAdministratorHasSetGoes) {
   Audit({.action = "role.set", .target = ann_, .details = R"({"role":"domain-admin"})"});
   SetOwner("news@example.test", boss_, ann_);
