@@ -333,6 +333,8 @@ Task<Result<std::optional<Actor>>> Access::FindActorOfBrowser(accounts::TokenNam
 Task<Result<std::optional<Actor>>> Access::ActorOfToken(accounts::TokenName name, accounts::ApiToken token,
                                                         std::string client_ip) const {
   if (token.creator && token.creator != name.owner) {
+    // After a restore, the creator's lock may not be in force yet.
+    CO_RETURN_IF_ERROR(co_await world_.check_ready());
     ASSIGN_OR_CO_RETURN(const bool has_access, co_await accounts::CreatorHasAccess(site(), *token.creator));
     if (!has_access) co_return std::nullopt;
   }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/clock.h"
 #include "base/fields.h"
 #include "base/result.h"
 #include "node/config/config.h"
@@ -25,6 +26,7 @@ struct CarriedState {
   // Also those whose erasure was under way. Each has the UIDVALIDITY of its INBOX, or 0 if its id is in doubt.
   std::vector<std::pair<store::AccountId, std::uint32_t>> erased{};
   std::vector<store::AccountId> offboarded{};  // The leavers among `locked`.
+  base::WallTime backup_time{};                // Identifies the backup for which the ids in `erased` have been judged.
 
   // Takes what a row of the replaced volume's site table says.
   void AddRow(const store::AccountValue& row);
@@ -33,7 +35,7 @@ struct CarriedState {
 
   friend bool operator==(const CarriedState&, const CarriedState&) = default;
   friend auto Fields(base::Of<CarriedState> auto& v) {
-    return std::tie(v.site, v.locked, v.erased, v.holds, v.offboarded);
+    return std::tie(v.site, v.locked, v.erased, v.holds, v.offboarded, v.backup_time);
   }
 };
 

@@ -158,7 +158,9 @@ Task<void> RepeatUntilDone(std::function<Task<Result<>>()> step) {
     if (tries == kTriesUntilWarning) {
       base::LogWarning("restore_carry_over_waits",
                        {{"why", done.error().message()},
-                        {"do", "remove the cause, or give them up by deleting `carried-state` in data_folder"}});
+                        {"do",
+                         "remove the cause; deleting `carried-state` in data_folder gives up that node's locks, "
+                         "erasures and holds"}});
     }
     co_await async::Sleep(kRetriedEvery);
   }
@@ -172,7 +174,8 @@ admin::Answer ReportCarryOver(const Node::Parts* parts, admin::op::NodeCarryOver
 
 Task<void> BeginCarryOver(Node::Parts* parts) {
   if (parts->replicas == nullptr) {
-    parts->has_locks_to_carry = !co_await CarryOverHoldsAndLocks(parts);
+    const Result<> placed = co_await CarryOverHoldsAndLocks(parts);
+    parts->has_locks_to_carry = !placed.has_value();
     co_return;
   }
   parts->has_locks_to_carry = !accounts::IsNotFound(co_await LoadCarriedState(parts));

@@ -45,8 +45,8 @@ std::optional<std::string> DescribeSetAsideVolumes(const NodeConfig& config) {
   std::error_code unknown;
   if (const std::string note = config.VolumePath() + std::string(kMovedSuffix); fs::exists(note, unknown)) {
     sentences.push_back(fmt::format(
-        "the volume that a restore has replaced was moved away, and no erasure ends until you delete that copy of the "
-        "mail and then {}",
+        "the volume that a restore has replaced was moved away; if you still have that copy of the mail, delete it, and "
+        "then delete {}, or no erasure ends",
         note));
   }
   if (sentences.empty()) return std::nullopt;

@@ -17,7 +17,7 @@
 namespace node {
 namespace {
 
-// Both are of the size to which the volume can grow. The first spares a small quota with much traffic, as by POP3.
+// Percentages are of the size to which the volume can grow. This allowance spares busy accounts with a small quota.
 constexpr std::uint64_t kDeletedAllowedPercent = 10;
 // A review of all accounts reads a row of each, so it waits until the volume has filled by this much more.
 constexpr std::uint64_t kFillBetweenReviewsPercent = 1;
@@ -47,19 +47,19 @@ async::Task<void> DeletedLimit::Run() {
     const std::uint64_t live_bytes = parts_->volume->Status().space.live_bytes;
     const std::uint64_t percent_bytes = parts_->volume_growth->Largest().capacity_bytes / 100;
     lowest_since_review = std::min(lowest_since_review, live_bytes);
-    std::vector<replog::PartitionId> due;
+    std::set<replog::PartitionId> due;
     if (live_bytes - lowest_since_review >= kFillBetweenReviewsPercent * percent_bytes) {
-      due = gateway::MailboxPartitions(*parts_->log);
+      for (const replog::PartitionId partition : gateway::MailboxPartitions(*parts_->log)) due.insert(partition);
       lowest_since_review = live_bytes;
     } else {
-      for (const auto& [id, account] : excessive_) due.push_back(store::PartitionOf(id));
+      for (const auto& [id, account] : excessive_) due.insert(store::PartitionOf(id));
     }
     co_await Review(std::move(due), kDeletedAllowedPercent * percent_bytes);
-    co_await MailNewCases();
+    co_await MailWhatIsDue();
   }
 }
 
-async::Task<void> DeletedLimit::Review(std::vector<replog::PartitionId> partitions, std::uint64_t bytes_allowed) {
+async::Task<void> DeletedLimit::Review(std::set<replog::PartitionId> partitions, std::uint64_t bytes_allowed) {
   store::DeletedMail* const deleted = parts_->store->deleted();
   for (const replog::PartitionId partition : partitions) {
     // A failure of the index is logged where it happens.
@@ -76,12 +76,14 @@ async::Task<void> DeletedLimit::Review(std::vector<replog::PartitionId> partitio
 }
 
 // Only Run() changes `excessive_`, so the loop may wait. A mail that fails is due again in the next round.
-async::Task<void> DeletedLimit::MailNewCases() {
+async::Task<void> DeletedLimit::MailWhatIsDue() {
+  const base::SteadyTime now = parts_->world.clock->SteadyNow();
+  std::erase_if(mailed_at_, [now](const auto& one) { return now - one.second >= std::chrono::days(1); });
   for (const auto& [id, account] : excessive_) {
-    if (mailed_.contains(id) || !parts_->log->Leads(store::PartitionOf(id))) continue;
+    if (mailed_at_.contains(id) || !parts_->log->Leads(store::PartitionOf(id))) continue;
     if (co_await MailAdministrators(parts_, "Mail for " + account.address + " is deferred",
-                                    DescribeExcess(account) + ".\n"))
-      mailed_.insert(id);
+                                    DescribeExcess(account) + ".\n\nIts senders give up after a few days.\n"))
+      mailed_at_.emplace(id, now);
   }
 }
 

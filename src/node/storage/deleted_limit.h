@@ -10,13 +10,14 @@
 
 #include "async/asio.h"
 #include "async/task_group.h"
+#include "base/clock.h"
 #include "node/node.h"
 #include "store/deleted/deleted_mail.h"
 
 namespace node {
 
-// Has the store treat such accounts as full, and tells the administrators. Each node looks at its own replicas, so a
-// new leader already knows them.
+// Makes accounts with excessive deleted mail count as full, and tells the administrators. Each node looks at its own
+// replicas, so a new leader already knows these accounts.
 //
 // Thread: the engine's. Borrows the parts. Start() once, and await Stop() before the store stops.
 class DeletedLimit {
@@ -31,12 +32,13 @@ class DeletedLimit {
 
  private:
   async::Task<void> Run();
-  async::Task<void> Review(std::vector<replog::PartitionId> partitions, std::uint64_t bytes_allowed);
-  async::Task<void> MailNewCases();
+  async::Task<void> Review(std::set<replog::PartitionId> partitions, std::uint64_t bytes_allowed);
+  async::Task<void> MailWhatIsDue();
 
   Node::Parts* parts_;
   std::map<store::AccountId, store::ExcessiveAccount> excessive_;
-  std::set<store::AccountId> mailed_;  // Since the start, so that an account that hovers at the limit causes one mail.
+  std::map<store::AccountId, base::SteadyTime>
+      mailed_at_;  // Of the last day, so that an account causes one mail a day.
   async::TaskGroup task_;
 };
 

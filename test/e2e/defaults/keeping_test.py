@@ -197,12 +197,18 @@ class CommandsTest(unittest.TestCase):
         wait_until(lambda: not site.call("user.erasures")["erasures"], "the end of the erasure")
         self.assertNotIn("copy of the mail", warnings_of(site))
 
-    def test_a_full_restore_keeps_the_locks_of_a_volume_that_has_to_make_room_for_it(self):
+    def test_a_full_restore_keeps_the_locks_and_erasures_of_a_volume_that_has_to_make_room_for_it(self):
         site, backups, volume = self.site, self.folder / "backups", self.folder / "volume.mffs"
+        restore = ("restore", backups, "--allow-newer-mail")
+        site.run("backup", backups)
+        site.stop()
+        pathlib.Path(json.loads(site.run(*restore, "--json").stdout)["kept"]).unlink()
+        site.start()
+        site.call("user.add", address=CAROL, password=PASSWORD)  # Her id is certain only for a backup of this volume.
         site.run("backup", backups)
         site.run("user", "lock", ANN)
+        site.run("user", "erase", CAROL, "--yes")
         site.stop()
-        restore = ("restore", backups, "--allow-newer-mail")
         with volume.open("rb") as in_use:
             fcntl.flock(in_use, fcntl.LOCK_EX)
             self.assertIn("stop the node first", site.run(*restore, check=False).stderr)
@@ -210,6 +216,7 @@ class CommandsTest(unittest.TestCase):
         volume.unlink()
         site.run(*restore)
         site.start()
+        wait_until(lambda: not (self.folder / "carried-state").exists(), "that the node has taken the state over")
         self.assertEqual([row["address"] for row in site.call("user.list")["accounts"] if row["locked"]], [ANN])
         self.assertIn(f"{volume}.moved", warnings_of(site))
 

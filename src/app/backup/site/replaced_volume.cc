@@ -170,11 +170,11 @@ void DoubtRepeatableIds(node::CarriedState* state) {
 }
 
 // An earlier restore may have left its state to a node that has not run since, or have failed.
-void AddWaitingState(const node::NodeConfig& config, const std::string& site,
+void AddWaitingState(const node::NodeConfig& config, const std::string& site, base::WallTime backup_time,
                      std::optional<node::CarriedState>* state) {
   Result<node::CarriedState> waiting = node::ReadCarriedState(config);
   if (!waiting || (!*state && waiting->site != site)) return;
-  DoubtRepeatableIds(&*waiting);
+  if (waiting->backup_time != backup_time) DoubtRepeatableIds(&*waiting);
   node::CarriedState& all = *state ? **state : state->emplace(node::CarriedState{.site = site});
   all.locked.insert(all.locked.end(), waiting->locked.begin(), waiting->locked.end());
   all.offboarded.insert(all.offboarded.end(), waiting->offboarded.begin(), waiting->offboarded.end());
@@ -220,7 +220,8 @@ Result<std::optional<node::CarriedState>> ReviewReplacedVolume(const Invocation&
   if (survey.is_of_site) carried = std::move(survey.state);
   const std::string site = reach.volume ? mffs::ToString(*reach.volume) : reach.site;
   if (carried) carried->site = site;
-  AddWaitingState(config, site, &carried);
+  AddWaitingState(config, site, reach.time, &carried);
+  if (carried) carried->backup_time = reach.time;
   if (carried && options.confirms_erased) carried->erased.clear();
   return carried;
 }
