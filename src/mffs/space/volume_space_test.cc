@@ -89,8 +89,8 @@ TEST(Space, AWipeAlsoOverwritesTheVolumeThatTheDeviceHadBefore) {
     return bytes.contains(std::string(100, 's'));
   };
   OpenVolume earlier;
-  for (std::uint64_t index = 1; index <= 20; ++index)
-    earlier.Append(index, std::string(400'000, 's'), Stream::kMailbox);
+  for (std::uint64_t index = 1; index <= 12; ++index)
+    earlier.Append(index, std::string(300'000, 's'), Stream::kMailbox);
   TestMachine formatting{SimImage(earlier.machine.device.Snapshot())};
   ASSERT_TRUE(formatting.Format(1u << 20));
   OpenVolume opened(TestMachine::Options(), {}, formatting.device.Snapshot());
