@@ -167,19 +167,21 @@ Task<Result<>> MailWalk::SearchSome(store::Mailbox folder) {
   for (const std::uint32_t number : found.numbers) at_.matches.push_back(snapshot.uid(number));
   const std::uint32_t after_these = uids.empty() ? at_.next : uids.back() + 1;
   at_.next = uids.size() == kWalkedMailsAtOnce ? after_these : std::max(after_these, folder.uid_next);
-  if (found.has_unread_documents || found.has_incomplete_documents) {
-    if (!SearchesDocuments()) WarnOnce(std::string(kDocumentsAreOff));
-    if (SearchesDocuments()) CO_RETURN_IF_ERROR(co_await SearchUndecided(&opened, uids));
+  const bool lacks_text = found.has_unread_documents || found.has_incomplete_documents;
+  if (lacks_text && !SearchesDocuments()) WarnOnce(std::string(kDocumentsAreOff));
+  if (SearchesDocuments() && !imap::ContentTexts(query_).empty()) {
+    std::vector<std::uint32_t> undecided;
+    if (lacks_text) undecided = co_await FindUndecided(&opened, uids);
+    CO_RETURN_IF_ERROR(co_await SearchFiles(snapshot, states, std::move(undecided)));
   }
-  if (SearchesDocuments() && !imap::ContentTexts(query_).empty())
-    CO_RETURN_IF_ERROR(co_await WarnOfOpaqueFilesIn(snapshot, states));
   std::erase_if(at_.matches, [this](std::uint32_t uid) { return uid >= at_.next; });
   std::ranges::sort(at_.matches, std::greater());
   co_return Result<>();
 }
 
-// The leader's index may be days behind, or failing. Decoding here makes the result independent of it.
-Task<Result<>> MailWalk::SearchUndecided(const mailboxes::Folder* folder, std::vector<std::uint32_t> uids) {
+// The leader's index may be days behind, or failing. Decoding the undecided mail here makes up for that.
+Task<std::vector<std::uint32_t>> MailWalk::FindUndecided(const mailboxes::Folder* folder,
+                                                         std::vector<std::uint32_t> uids) {
   std::erase_if(uids, [this](std::uint32_t uid) { return std::ranges::binary_search(at_.matches, uid); });
   search::UndecidedMail undecided(uids, kWalkedSinglyAtOnce);
   store::DocumentQuery query = mailboxes::DocumentQueryOf(query_);
@@ -191,23 +193,12 @@ Task<Result<>> MailWalk::SearchUndecided(const mailboxes::Folder* folder, std::v
     undecided.Add(answers.empty() ? store::DocumentMatches() : answers.front());
   }
   if (undecided.has_ended_early()) at_.next = undecided.found().back() + 1;
-  const auto end = std::chrono::steady_clock::now() + kDecodingStepTime;
-  for (const std::uint32_t uid : undecided.found()) {
-    ASSIGN_OR_CO_RETURN(const auto states, co_await reader_->mail->ListStates(at_.mailbox, uid, uid, 1));
-    Result<bool> matches = Error(Errc::kNotFound, "expunged");
-    if (!states.empty())
-      matches = co_await Matches({at_.folder, uid, states.front().internal_date, states.front().size_bytes});
-    if (!matches) CO_RETURN_IF_ERROR(WarnOfSkipped(matches.error(), at_.folder));
-    if (matches.value_or(false)) at_.matches.push_back(uid);
-    if (std::chrono::steady_clock::now() < end) continue;
-    at_.next = uid + 1;
-    break;
-  }
-  co_return Result<>();
+  co_return undecided.found();
 }
 
-// No index knows these files, so each such message is read.
-Task<Result<>> MailWalk::WarnOfOpaqueFilesIn(mailboxes::Snapshot snapshot, std::vector<store::MessageState> states) {
+// No index knows the files that have no decoder, so each message must be read.
+Task<Result<>> MailWalk::SearchFiles(mailboxes::Snapshot snapshot, std::vector<store::MessageState> states,
+                                     std::vector<std::uint32_t> undecided) {
   imap::SearchKey others = query_;
   std::erase_if(others.children, [](const imap::SearchKey& key) { return key.kind == imap::SearchKey::Kind::kText; });
   ASSIGN_OR_CO_RETURN(const mailboxes::SearchResult found, co_await mailboxes::Search(snapshot, &others, {}));
@@ -216,13 +207,20 @@ Task<Result<>> MailWalk::WarnOfOpaqueFilesIn(mailboxes::Snapshot snapshot, std::
     const store::MessageState& state = states[number - 1];
     if (state.uid >= at_.next || std::ranges::count(at_.matches, state.uid) > 0) continue;
     const WalkHit candidate{at_.folder, state.uid, state.internal_date, state.size_bytes};
-    Result<std::string> message = co_await ReadAtLeast(state.uid, state.size_bytes);
-    if (!message) CO_RETURN_IF_ERROR(WarnOfSkipped(message.error(), at_.folder));
-    if (message) CO_RETURN_IF_ERROR(co_await WarnOfOpaqueFiles(candidate, *std::move(message)));
+    const Result<> searched = co_await SearchFilesOf(candidate, std::ranges::binary_search(undecided, state.uid));
+    if (!searched) CO_RETURN_IF_ERROR(WarnOfSkipped(searched.error(), at_.folder));
     if (std::chrono::steady_clock::now() < end && !has_many_warnings()) continue;
     at_.next = state.uid + 1;
     break;
   }
+  co_return Result<>();
+}
+
+Task<Result<>> MailWalk::SearchFilesOf(WalkHit candidate, bool is_undecided) {
+  ASSIGN_OR_CO_RETURN(std::string message, co_await ReadAtLeast(candidate.number, candidate.size_bytes));
+  if (!is_undecided) co_return co_await WarnOfOpaqueFiles(std::move(candidate), std::move(message));
+  ASSIGN_OR_CO_RETURN(const bool matches, co_await MatchesWithDocuments(candidate, std::move(message)));
+  if (matches) at_.matches.push_back(candidate.number);
   co_return Result<>();
 }
 
@@ -306,8 +304,7 @@ Task<Result<bool>> MailWalk::MatchesWithDocuments(WalkHit candidate, std::string
   if (matches) co_return true;
   for (const std::string& name : documents.unread_files)
     Warn(candidate.folder, DescribeUnreadFile(candidate, message, name));
-  // In a folder, WarnOfOpaqueFilesIn() comes to this message.
-  if (at_.is_in_deleted) CO_RETURN_IF_ERROR(co_await WarnOfOpaqueFiles(std::move(candidate), std::move(message)));
+  CO_RETURN_IF_ERROR(co_await WarnOfOpaqueFiles(std::move(candidate), std::move(message)));
   co_return false;
 }
 

@@ -99,13 +99,15 @@ class MailWalk {
   void EndAccount();
   async::Task<base::Result<>> SearchFolders();
   async::Task<base::Result<>> SearchSome(store::Mailbox folder);
-  // Reads those of `uids` that are no matches yet, and whose documents the index cannot rule out. If that takes long,
-  // it moves the position back to the first message that it has not decided.
-  async::Task<base::Result<>> SearchUndecided(const mailboxes::Folder* folder, std::vector<std::uint32_t> uids);
-  // Names the files without a decoder in the messages of the snapshot that meet all criteria but the text. If that
-  // takes long, it moves the position back likewise.
-  async::Task<base::Result<>> WarnOfOpaqueFilesIn(mailboxes::Snapshot snapshot,
-                                                  std::vector<store::MessageState> states);
+  // Returns those of `uids` that are no matches yet, and whose documents the index cannot rule out. If they are many,
+  // it moves the position back to behind the last one that it returns.
+  async::Task<std::vector<std::uint32_t>> FindUndecided(const mailboxes::Folder* folder,
+                                                        std::vector<std::uint32_t> uids);
+  // Reads the messages that meet all criteria but the text, and decodes the documents of the undecided ones. If that
+  // takes long, it moves the position back to the first message that it has not read.
+  async::Task<base::Result<>> SearchFiles(mailboxes::Snapshot snapshot, std::vector<store::MessageState> states,
+                                          std::vector<std::uint32_t> undecided);
+  async::Task<base::Result<>> SearchFilesOf(WalkHit candidate, bool is_undecided);
   async::Task<base::Result<>> WarnOfOpaqueFiles(WalkHit candidate, std::string message);
   async::Task<base::Result<>> SearchSomeObjects(store::Mailbox folder);
   async::Task<base::Result<>> SearchDeleted();

@@ -51,7 +51,7 @@ class LegalSearchTest(unittest.TestCase):
         self.assertIn("messages found: 1", self.site.run("compliance", "search", "--text", "heron", "--subject", "Known").stdout)
 
     def test_each_file_without_a_decoder_is_named_in_stored_and_deleted_mail(self):
-        names = ["books.zip", *(f"scan{n}.png" for n in range(250))]  # More than one page has room for.
+        names = ["books.zip", *(f"file{n}.{'png' if n % 5 else 'docx'}" for n in range(250))]  # These need several pages.
         self.store([*(mail_with("Unread", name, b"bytes") for name in names), mail_with("Known", "known.zip", b"bytes", "A heron.")])
         with self.site.imap() as client:
             client.select("INBOX")
@@ -60,6 +60,10 @@ class LegalSearchTest(unittest.TestCase):
         result = self.site.run("compliance", "search", "--text", "heron", check=False)
         self.assertEqual(result.returncode, 1)
         self.assertCountEqual(re.findall('the file "(.*?)"', result.stderr), names)
+        pages = [self.site.call("compliance.search", text="heron")]
+        while "next" in pages[-1]:
+            pages.append(self.site.call("compliance.search", text="heron", after=pages[-1]["next"]))
+        self.assertEqual(sum(len(page.get("warnings", [])) for page in pages), len(names), "no page repeats a warning")
         for query in (["--text", "heron", "--subject", "Known"], ["--subject", "Unread"]):
             self.assertEqual(self.site.run("compliance", "search", *query).stderr, "")
 
