@@ -57,7 +57,7 @@ std::optional<std::string> FindUncheckedSender(const Mail& mail) {
     const Dmarc& dmarc = *known.dmarc;
     const bool is_policy_unknown = dmarc.policy_domain.empty();
     // DMARC also stays open if the operator has disabled SPF or DKIM.
-    if (is_policy_unknown || (dmarc.policy != Dmarc::Policy::kNone && IsUnchecked(dmarc.domain, known)))
+    if (is_policy_unknown || (dmarc.policy != Dmarc::Policy::kNone && known.spf && known.signatures))
       return fact(dmarc.domain);
   }
   if (!known.program) return std::nullopt;

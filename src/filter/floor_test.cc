@@ -256,6 +256,8 @@ TEST_F(Floors, AMissingDnsAnswerKeepsAKnownSendersProgramOutOfJunk) {
   EXPECT_EQ(FateOf({.rest = program}), "junk marked") << "a stranger gains nothing by breaking his own DNS";
   WriteTo("pat@far.test");
   EXPECT_EQ(FateOf({.rest = program}), "inbox marked");
+  dns_.Fail("broken.far.test", net::DnsType::kTxt);
+  EXPECT_EQ(FateOf({.sender = "pat@broken.far.test", .rest = program}), "junk");
   EXPECT_EQ(FateOf({.author = "build@own.test", .sender = "build@own.test", .rest = program}), "inbox marked");
 }
 

@@ -4,7 +4,6 @@
 #include <optional>
 #include <vector>
 
-#include "filter/impersonation/parties.h"
 #include "filter/saved_mail.h"
 #include "filter/sender/dns_name.h"
 #include "mail/address/address.h"
@@ -91,12 +90,11 @@ Identity EnvelopeSenderOf(const Mail& mail) {
 bool IsUnchecked(std::string_view domain, const Findings& known) {
   const bool has_failed = known.dmarc && known.dmarc->domain == domain && known.dmarc->state == Dmarc::State::kFail;
   if (domain.empty() || has_failed || IsProven(domain, known)) return false;
-  const auto is_missing = [domain]<class Check>(const Check& check) {
-    return check.state == Check::State::kTempError &&
-           OwnedDomainOf(sender::CanonicalName(check.domain)) == OwnedDomainOf(domain);
+  const auto lacks_answer = [domain]<class Check>(const Check& check) {
+    return check.state == Check::State::kTempError && SpeaksFor(sender::CanonicalName(check.domain), domain);
   };
-  return (known.spf && is_missing(*known.spf)) ||
-         (known.signatures && std::ranges::any_of(known.signatures->dkim, is_missing));
+  return (known.spf && !known.spf->is_of_helo && lacks_answer(*known.spf)) ||
+         (known.signatures && std::ranges::any_of(known.signatures->dkim, lacks_answer));
 }
 
 // Our fields may have the name of any node of a cluster, so they are known by their place: no client writes before our

@@ -26,8 +26,8 @@ std::string AuthorIn(std::string_view header);
 Identity AuthorOf(const Mail& mail);          // The address in its From field, which people see.
 Identity EnvelopeSenderOf(const Mail& mail);  // That of MAIL FROM, which stays the same in mail of a list.
 
-// Whether the domain is not proven, and a DNS answer is missing that could have proven it. A forger cannot bring that
-// about with name servers of his own.
+// Whether the domain is not proven, and a DNS answer is missing that could have proven it. Subdomains do not count,
+// because a forger could pick one whose name servers are broken.
 bool IsUnchecked(std::string_view domain, const Findings& known);
 
 using Identities = std::array<Identity, 2>;  // The author, then the envelope sender.
