@@ -27,7 +27,7 @@ struct ShownText {
   // Both take UTF-8, and tolerate other bytes.
   static ShownText OfPlain(std::string_view text);
   static ShownText OfHtml(std::string_view html);
-  // The same with these rules in place of its own, as for a part of a document.
+  // Reads a part of a document under the rules of the whole document.
   static ShownText OfHtmlUnder(HidingRules rules, std::string_view html);
 
   // The offset of the quoted or forwarded mail that follows all of the author's own text, with the line that introduces

@@ -65,7 +65,8 @@ class BypassedAccounts {
     for (const routing::Destination& destination : expansion.destinations) {
       if (destination.is_list) AddLookup(destination.address, routing::LookupOf::kMembers);
       if (!destination.is_local() || !reached_.insert(destination.account).second) continue;
-      if (mail_->IsKnownRecipient(destination.account)) continue;
+      // A list must not cost a call to the store for each member.
+      if (lookup.kind == routing::LookupOf::kMembers) continue;
       // Mail for a missing account goes on by a rename, a pattern or a catch-all.
       const base::Result<store::Recipient> account = co_await mail_->FindRecipient(destination.account);
       if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);

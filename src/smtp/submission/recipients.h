@@ -42,7 +42,7 @@ class Recipients {
   bool has_sent_copies() const { return !sender_rules_.copy_to.empty(); }
   async::Task<base::Result<>> AddSentCopies();
   // A copy records only the recipients of its part (recipient_parts.h), so each part gets one for the archives of its
-  // recipients. Deduplication does not know these copies, which are stored with their parts or not at all.
+  // recipients. A retry repeats such a copy only if it repeats its part.
   void AddArchiveCopiesToParts();
   // For mail that somebody else has written in the sender's name, whose policy names this account. Before Add().
   void AlsoCopyTo(store::AccountId receiver) { further_copy_ = receiver; }
