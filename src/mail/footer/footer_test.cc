@@ -169,7 +169,7 @@ TEST(Footer, IsShownDespiteAStyleSheetOrIsNotAdded) {
   const std::string addition = "\n<div style=\"margin:1em 0;display:block!important\">\n<p>Acme</p>\n</div>\n";
   for (auto [sheet, page] : pages) {
     const auto message_with = [start = "<style>" + sheet + "</style>"](const std::string& body) {
-      return WithCrlf(EntityOf("text/html", start + body));
+      return WithCrlf(EntityOf("text/html", start + body + "</body>"));
     };
     const std::size_t place = page.find('@');
     const bool is_shown = place != std::string::npos;
