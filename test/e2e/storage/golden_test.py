@@ -156,6 +156,14 @@ class GoldenPackedMail(Comparison):
                                       [mail["sha256"] for box in boxes for mail in box["mails"].values()])
 
 
+class GoldenGrants(Comparison):
+    def test_the_second_reader_arrives_at_the_same_access_list(self):
+        with golden_node() as node:
+            unpack(next(name for name in VOLUMES if name.endswith("-grants")), node)
+            values = self.compare(os.path.join(node.folder, "volume.mffs"))[2]["values"]
+            self.assertIn("acl", [value["name"] for value in values])
+
+
 class GoldenJmap(unittest.TestCase):
     def test_clients_keep_their_ids_and_their_state(self):
         names = [name for name in VOLUMES if name.endswith("-jmap")]

@@ -554,16 +554,18 @@ def write_grants(name):
     with golden_node() as node:
         serve_jmap(node)
         start(node)
-        node.call("mailbox.prepare", address=ALICE, mailbox="Private")
-        node.run("acl", "grant", ALICE, BOB, "--rights", "read")
-        node.run("acl", "revoke", ALICE, BOB, "--folder", "Private")
-        node.call("mailbox.prepare", address=ALICE, mailbox="Private/Imported/2026", uid_validity=4000000000)
-        node.call("mailbox.prepare", address=ALICE, mailbox="Old/Letters")
-        node.call("mailbox.rename", address=ALICE, mailbox="Old", to="Private/Moved/Old")
-        with jmap_client(node) as alice:
-            assert alice.call("Mailbox/set", create={"new": {"name": "Doctor", "parentId": alice.mailboxes()["Private"]}})["created"]
-        node.run("acl", "revoke", ALICE, BOB, "--folder", "Trash")
-        send(node, message("shared"))
+        # With a collection, the state leaves out CHANGING_VALUES.
+        node.call("collection.create", address=BOB, kind="calendar", name="plans")
+        node.call("mailbox.prepare", address=BOB, mailbox="Private")
+        node.run("acl", "grant", BOB, ALICE, "--rights", "read")
+        node.run("acl", "revoke", BOB, ALICE, "--folder", "Private")
+        node.call("mailbox.prepare", address=BOB, mailbox="Private/Imported/2026", uid_validity=4000000000)
+        node.call("mailbox.prepare", address=BOB, mailbox="Old/Letters")
+        node.call("mailbox.rename", address=BOB, mailbox="Old", to="Private/Moved/Old")
+        with JmapClient("127.0.0.1", node.ports["public-https"], BOB) as bob:
+            assert bob.call("Mailbox/set", create={"new": {"name": "Doctor", "parentId": bob.mailboxes()["Private"]}})["created"]
+        node.run("acl", "revoke", BOB, ALICE, "--folder", "Trash")
+        send(node, message("own"))
         wait_until(lambda: mails(node, "INBOX"), "the mail")
         write_volume(name, node)
 
