@@ -109,7 +109,9 @@ void GuidedStep::AddWarningsOf(const json::object& result) {
 }
 
 Task<Result<>> GuidedStep::ReadBefore() {
-  viewer_ = co_await accounts::FindViewerOfWarnings(site_->mail, caller_.actor);
+  // The role decides what is done, so the step must not begin without it.
+  ASSIGN_OR_CO_RETURN(const accounts::ActorRole actor, co_await accounts::FindActorRole(site_->mail, caller_.actor));
+  viewer_ = actor.role;
   ASSIGN_OR_CO_RETURN(before_, co_await ReadOverview());
   ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(site_->mail, account_));
   was_offboarded_ = before_.contains("offboarded") && !profile.is_offboarding_unfinished;
