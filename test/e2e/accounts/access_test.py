@@ -359,8 +359,8 @@ class TakeoverTest(GuidedStepCase):
 
     EVENTS = {"securing": ("user", "secure", "--yes"), "offboarding": ("user", "offboard", "--yes"),
               "conversion": ("team", "add", "--convert"), "factor reset": ("user", "reset-second-factor")}
-    # These need a push service, an old server or a second administrator, and have their tests beside those.
-    NOT_SET_UP = {"last administrator", "push subscriptions", "search right", "migration"}
+    # These need a push service, an old server, a list or a second administrator, and have their tests beside those.
+    NOT_SET_UP = {"last administrator", "push subscriptions", "search right", "migration", "shared changes"}
     # What a warning must say of a row that is "named".
     NAMES = {"app passwords": "phone", "tokens": "script", "role": "admin", "rights held": BOB, "rights given": DAVE,
              "calendar rights given": "reader-of-", "meetings": "handed over or cancelled"}
