@@ -359,11 +359,11 @@ class TakeoverTest(GuidedStepCase):
 
     EVENTS = {"securing": ("user", "secure", "--yes"), "offboarding": ("user", "offboard", "--yes"),
               "conversion": ("team", "add", "--convert"), "factor reset": ("user", "reset-second-factor")}
-    # These need a push service, an old server, a list or a second administrator, and have their tests beside those.
-    NOT_SET_UP = {"last administrator", "push subscriptions", "search right", "migration", "shared changes"}
+    # These need a push service, an old server or a second administrator, and have their tests beside those.
+    NOT_SET_UP = {"last administrator", "push subscriptions", "search right", "migration"}
     # What a warning must say of a row that is "named".
     NAMES = {"app passwords": "phone", "tokens": "script", "role": "admin", "rights held": BOB, "rights given": DAVE,
-             "calendar rights given": "reader-of-", "meetings": "handed over or cancelled"}
+             "calendar rights given": "reader-of-", "meetings": "handed over or cancelled", "shared changes": "added " + DAVE}
 
     def change_everything(self, user: str) -> dict[str, Callable[[], object]]:
         """Returns for each row of the table whether its state is still in force."""
@@ -417,6 +417,7 @@ class TakeoverTest(GuidedStepCase):
         api.call("PUT", route + "/senders", {"sender": "bank.test", "opinion": "bad"})
         api.call("PUT", route + "/senders", {"sender": "thief@far.test", "opinion": "good"})
         api.call("PUT", route + "/recovery", {"recovery_address": "rescue@far.test"} | proof)
+        api.call("POST", "/lists", {"address": "by-" + user, "members": [DAVE]})
         phone = api.call("POST", route + "/app-passwords", {"name": "phone"})["password"]
         created = self.token_by(api, "by " + user)
         self.add("guest-of-" + user)
@@ -433,6 +434,7 @@ class TakeoverTest(GuidedStepCase):
             "app password rule": lambda: show("second_factor.show")["app_passwords_only"],
             "role": lambda: show("user.overview")["role"] == "admin", "aliases and lists": lambda: show("user.overview")["lists"],
             "rights held": lambda: show("user.overview")["reaches"], "rights given": lambda: show("user.overview")["grants"],
+            "shared changes": lambda: self.node.call("list.show", address="by-" + user)["members"] == [DAVE],
             "send-as rights": lambda: show("user.overview")["send_as"],
             "calendar feeds": lambda: show("feed.list")["feeds"], "meetings": has_meeting,
             "calendar rights held": lambda: BOB in json.dumps(show("collection.list")),
