@@ -271,12 +271,12 @@ TEST_F(Migrations, ALockedAccountIsALeaverIfNobodyHasOpenedItSinceItsOffboarding
 
 TEST_F(Migrations, ALeaverIsTheAccountThatHadTheAddressAtTheLock) {
   const store::Account renamed = node_.Do(mail_.CreateAccount("gone@x.test", {.password_hash = "!locked:!"}));
-  const store::Account next = node_.Do(mail_.CreateAccount("desk@x.test", {.password_hash = "!locked:!"}));
   Audit({.action = "user.lock", .target = "desk@x.test"});
   Stamp();
   node_.Do(accounts::EndTenure(&site_, renamed.id, "desk@x.test"));
   Stamp();
   Audit({.action = "user.offboard", .target = "desk@x.test"});
+  const store::Account next = node_.Do(mail_.CreateAccount("desk@x.test", {.password_hash = "!locked:!"}));
   node_.Do(MigrateSite(&site_));
   EXPECT_TRUE(node_.Do(gateway::ReadRecord<accounts::Profile>(&mail_, renamed.id)).value().is_offboarded);
   EXPECT_FALSE(node_.Do(gateway::ReadRecord<accounts::Profile>(&mail_, next.id)).has_value());
