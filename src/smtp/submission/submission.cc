@@ -295,7 +295,8 @@ std::optional<MissingFields> Submission::FieldsToAdd() const {
       .author = !author.empty() ? author : "postmaster@" + settings.domain_of_names,
       .domain = settings.domain_of_names,
       .reads_authors = checks_authors_ || accounts::MayHaveMailPolicies(context_.services->mail->site_table()),
-      .hides_client = hides_client_};
+      .hides_client = hides_client_,
+      .allows_utf8 = transaction_.from().smtputf8};
 }
 
 std::string Submission::TraceFields(mail::Trace trace) const {

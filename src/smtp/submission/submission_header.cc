@@ -9,6 +9,7 @@
 #include "mail/ascii.h"
 #include "mail/header/header.h"
 #include "mail/header/submitted_field.h"
+#include "mail/header/valid_header.h"
 #include "mail/long_line_watch.h"
 #include "mail/text/charset.h"
 #include "smtp/submission/client_fields.h"
@@ -21,6 +22,13 @@ constexpr std::string_view kLineEnd = "\r\n";
 
 std::string_view WithoutByteOrderMark(std::string_view text) {
   return text.substr(text.starts_with(mail::kByteOrderMark) ? mail::kByteOrderMark.size() : 0);
+}
+
+void RepairInvalidFields(const MissingFields& missing, std::string& fields) {
+  std::optional<std::string> repaired = mail::RepairHeader(
+      fields, {.date = missing.date, .message_id = missing.message_id, .allows_utf8 = missing.allows_utf8});
+  // Encoding makes a header longer, and those who read it later have limits too.
+  if (repaired && repaired->size() <= SubmissionHeader::kBytesMax) fields = *std::move(repaired);
 }
 
 }  // namespace
@@ -90,8 +98,6 @@ std::string SubmissionHeader::Mend() {
     if (is_from && missing_.reads_authors) ReadAuthors(std::string_view(fields).substr(fields.find(':', begin) + 1));
   }
   if (missing_.hides_client) fields = WithoutClientFields(fields);
-  const std::string_view rest = bytes.substr(header_end);
-  if (!rest.empty() && !rest.starts_with(kLineEnd)) fields.append(kLineEnd);
   std::string mended;
   if (!has_from) {
     mended += fmt::format("From: {}\r\n", missing_.author);
@@ -99,7 +105,11 @@ std::string SubmissionHeader::Mend() {
   }
   if (!has_date) mended += fmt::format("Date: {}\r\n", missing_.date);
   if (!has_message_id) mended += fmt::format("Message-ID: {}\r\n", missing_.message_id);
-  mended.append(fields).append(rest);
+  mended.append(fields);
+  if (!is_signed_) RepairInvalidFields(missing_, mended);
+  const std::string_view rest = bytes.substr(header_end);
+  if (!rest.empty() && !rest.starts_with(kLineEnd)) mended.append(kLineEnd);
+  mended.append(rest);
   return mended;
 }
 

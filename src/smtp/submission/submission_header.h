@@ -20,6 +20,7 @@ struct MissingFields {
   std::string domain{};       // Of addresses without one; empty: they stay so.
   bool reads_authors = true;  // False: nobody will ask for authors().
   bool hides_client = false;  // Fields that tell where the client is are removed (client_fields.h).
+  bool allows_utf8 = false;   // The client said SMTPUTF8, so fields in UTF-8 are valid.
 };
 
 // Fed a mail from its first byte, however it is cut, with CRLF line ends. Memory: the header, and the piece of the body
@@ -39,8 +40,8 @@ class SubmissionHeader {
   bool is_too_long() const { return header_bytes_ > kBytesMax; }
 
   // All bytes so far, with what was missing before them, and without Bcc and Resent-Bcc (RFC 5322 §3.6.3). Addresses
-  // without a domain have one (RFC 6409 §4.2). An empty line is put before the first line that is no field. Of a signed
-  // mail each field stays as it is. Once.
+  // without a domain have one (RFC 6409 §4.2). An empty line is put before the first line that is no field. What is
+  // still invalid then is repaired (mail/header/valid_header.h). Of a signed mail each field stays as it is. Once.
   std::string Mend();
   // All bytes so far as they came, in place of Mend().
   std::string TakeUnmended() { return std::exchange(bytes_, {}); }

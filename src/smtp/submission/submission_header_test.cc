@@ -9,7 +9,7 @@
 namespace smtp {
 namespace {
 
-const MissingFields kMissing{.date = "D", .message_id = "<m@x.test>"};
+const MissingFields kMissing{.date = "2 Feb 26 9:00", .message_id = "<m@x.test>"};
 
 TEST(SubmissionHeader, IsMendedOnceItIsWhole) {
   struct Row {
@@ -18,29 +18,31 @@ TEST(SubmissionHeader, IsMendedOnceItIsWhole) {
     std::string_view mended;
   };
   for (const Row& row : {
-           Row{"Subject: s\r\n\r\nb", true, "Date: D\r\nMessage-ID: <m@x.test>\r\nSubject: s\r\n\r\nb"},
-           Row{"date:d\r\nmessage-id : i\r\n\r\n", true, "date:d\r\nmessage-id : i\r\n\r\n"},
-           Row{"Date: d\r\n\r\n", true, "Message-ID: <m@x.test>\r\nDate: d\r\n\r\n"},
-           Row{"Date: d\r\nBcc: a\r\n b\r\n\tc\r\nMessage-ID: i\r\n\r\nBcc: a\r\n", true,
-               "Date: d\r\nMessage-ID: i\r\n\r\nBcc: a\r\n"},
-           Row{"Date: d\r\nMessage-ID: i\r\nBCC : a\r\nResent-Bcc:\r\nBcc-List: b\r\n\r\n", true,
-               "Date: d\r\nMessage-ID: i\r\nBcc-List: b\r\n\r\n"},
-           Row{"Bcc: a\r\n\r\n", true, "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\n"},
-           Row{"\r\nb", true, "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\nb"},
-           Row{"Date: d\r\nMessage-ID: i\r\nno field\r\n\r\n", true,
-               "Date: d\r\nMessage-ID: i\r\n\r\nno field\r\n\r\n"},
-           Row{"Done.\r\nDate: d\r\n", true, "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\nDone.\r\nDate: d\r\n"},
-           Row{" 3 disks\r\n", true, "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\n 3 disks\r\n"},
-           Row{"Date: d\r\n e\r\nDisk 2: bad\r\n", true,
-               "Message-ID: <m@x.test>\r\nDate: d\r\n e\r\n\r\nDisk 2: bad\r\n"},
+           Row{"Subject: s\r\n\r\nb", true, "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\nSubject: s\r\n\r\nb"},
+           Row{"date:1 Jan 26 9:00\r\nmessage-id : <i>\r\n\r\n", true,
+               "date:1 Jan 26 9:00\r\nmessage-id : <i>\r\n\r\n"},
+           Row{"Date: 1 Jan 26 9:00\r\n\r\n", true, "Message-ID: <m@x.test>\r\nDate: 1 Jan 26 9:00\r\n\r\n"},
+           Row{"Date: 1 Jan 26 9:00\r\nBcc: a\r\n b\r\n\tc\r\nMessage-ID: <i>\r\n\r\nBcc: a\r\n", true,
+               "Date: 1 Jan 26 9:00\r\nMessage-ID: <i>\r\n\r\nBcc: a\r\n"},
+           Row{"Date: 1 Jan 26 9:00\r\nMessage-ID: <i>\r\nBCC : a\r\nResent-Bcc:\r\nBcc-List: b\r\n\r\n", true,
+               "Date: 1 Jan 26 9:00\r\nMessage-ID: <i>\r\nBcc-List: b\r\n\r\n"},
+           Row{"Bcc: a\r\n\r\n", true, "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\n\r\n"},
+           Row{"\r\nb", true, "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\n\r\nb"},
+           Row{"Date: 1 Jan 26 9:00\r\nMessage-ID: <i>\r\nno field\r\n\r\n", true,
+               "Date: 1 Jan 26 9:00\r\nMessage-ID: <i>\r\n\r\nno field\r\n\r\n"},
+           Row{"Done.\r\nDate: 1 Jan 26 9:00\r\n", true,
+               "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\n\r\nDone.\r\nDate: 1 Jan 26 9:00\r\n"},
+           Row{" 3 disks\r\n", true, "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\n\r\n 3 disks\r\n"},
+           Row{"Date: 1 Jan 26 9:00\r\n e\r\nDisk 2: bad\r\n", true,
+               "Message-ID: <m@x.test>\r\nDate: 1 Jan 26 9:00\r\n e\r\n\r\nDisk 2: bad\r\n"},
            Row{"From now on\r\nall is well\r\n", true,
-               "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\nFrom now on\r\nall is well\r\n"},
-           Row{"From a Mon\r\nDate: d\r\n\r\n", true,
-               "Message-ID: <m@x.test>\r\nX-Mailbox-Line: From a Mon\r\nDate: d\r\n\r\n"},
-           Row{"DKIM-Signature: v=1\r\nno field\r\nDate: d\r\n\r\n", true,
-               "Message-ID: <m@x.test>\r\nDKIM-Signature: v=1\r\nno field\r\nDate: d\r\n\r\n"},
-           Row{"Subject: s\r\n", false, "Date: D\r\nMessage-ID: <m@x.test>\r\nSubject: s\r\n"},
-           Row{"", false, "Date: D\r\nMessage-ID: <m@x.test>\r\n"},
+               "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\n\r\nFrom now on\r\nall is well\r\n"},
+           Row{"From a Mon\r\nDate: 1 Jan 26 9:00\r\n\r\n", true,
+               "Message-ID: <m@x.test>\r\nX-Mailbox-Line: From a Mon\r\nDate: 1 Jan 26 9:00\r\n\r\n"},
+           Row{"DKIM-Signature: v=1\r\nno field\r\nDate: 1 Jan 26 9:00\r\n\r\n", true,
+               "Message-ID: <m@x.test>\r\nDKIM-Signature: v=1\r\nno field\r\nDate: 1 Jan 26 9:00\r\n\r\n"},
+           Row{"Subject: s\r\n", false, "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\nSubject: s\r\n"},
+           Row{"", false, "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\n"},
        }) {
     SubmissionHeader header(kMissing);
     header.Add(row.mail);
@@ -70,11 +72,31 @@ TEST(SubmissionHeader, GetsAnAuthorAndWholeAddresses) {
        "DKIM-Signature: v=1\r\nFrom: a@b.test\r\nTo: root\r\n"},
   };
   for (const auto& row : rows) {
-    SubmissionHeader header({.date = "D", .message_id = "<m>", .author = "app@own.test", .domain = "own.test"});
-    header.Add(fmt::format("{}Date: d\r\nMessage-ID: i\r\n\r\nTo: root\r\n", row.fields));
-    EXPECT_EQ(header.Mend(), fmt::format("{}Date: d\r\nMessage-ID: i\r\n\r\nTo: root\r\n", row.mended)) << row.label;
+    SubmissionHeader header(
+        {.date = "2 Feb 26 9:00", .message_id = "<m>", .author = "app@own.test", .domain = "own.test"});
+    header.Add(fmt::format("{}Date: 1 Jan 26 9:00\r\nMessage-ID: <i>\r\n\r\nTo: root\r\n", row.fields));
+    EXPECT_EQ(header.Mend(), fmt::format("{}Date: 1 Jan 26 9:00\r\nMessage-ID: <i>\r\n\r\nTo: root\r\n", row.mended))
+        << row.label;
     EXPECT_TRUE(header.names_authors()) << row.label;
   }
+}
+
+TEST(SubmissionHeader, IsRepairedUnlessItIsSignedOrValid) {
+  const auto mend = [](const std::string& mail, bool allows_utf8) {
+    MissingFields missing = kMissing;
+    missing.allows_utf8 = allows_utf8;
+    SubmissionHeader header(missing);
+    header.Add(mail);
+    return header.Mend();
+  };
+  const std::string added = "Date: 2 Feb 26 9:00\r\nMessage-ID: <m@x.test>\r\n";
+  const std::string mail = "Date:\r\nMessage-ID:\r\nSubject: Köln\r\n\r\nKöln";
+  EXPECT_EQ(mend(mail, false), added + "Subject: =?UTF-8?B?S8O2bG4=?=\r\n\r\nKöln");
+  EXPECT_EQ(mend(mail, true), added + "Subject: Köln\r\n\r\nKöln");
+  EXPECT_EQ(mend("DKIM-Signature: v=1\r\n" + mail, false), "DKIM-Signature: v=1\r\n" + mail);
+  std::string too_long_if_encoded = added + "Subject:";
+  while (too_long_if_encoded.size() < SubmissionHeader::kBytesMax - 100) too_long_if_encoded += " öööööööööö\r\n";
+  EXPECT_TRUE(mend(too_long_if_encoded, false) == too_long_if_encoded);
 }
 
 TEST(SubmissionHeader, IsTheSameHoweverItIsCut) {

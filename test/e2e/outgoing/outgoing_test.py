@@ -180,6 +180,25 @@ class Outgoing(unittest.TestCase):
             for server in (plain, remote):
                 self.assertEqual(texts(server.mails[0].text), texts(mail.as_bytes()))
 
+    def test_an_invalid_header_is_repaired_and_a_valid_one_is_kept(self):
+        people = [f"reader{n}@far.test" for n in range(80)]
+        text = (f"From: alice@example.test\r\nTo: {','.join(people)}\r\nDate:\r\nMessage-ID: \r\n"
+                "Subject: Maße für Zoë\r\n\r\nhello\r\n").encode()
+        with RemoteServer() as remote, node_with({"far.test": hop(remote)}) as node:
+            submit(node, ["ascii@far.test"], text)
+            wait_until(lambda: remote.accepted("ascii@far.test") == 1, "the mail arrives")
+            submit(node, ["utf8@far.test"], text, options=["SMTPUTF8"])
+            wait_until(lambda: remote.accepted("utf8@far.test") == 1, "the mail with SMTPUTF8 arrives")
+            repaired, kept = (mail.text for mail in remote.mails)
+        self.assertTrue(repaired.isascii())
+        self.assertLessEqual(max(map(len, repaired.splitlines())), 998)
+        mail = email.message_from_bytes(repaired, policy=email.policy.SMTP)
+        self.assertEqual(mail["Subject"], "Maße für Zoë")
+        self.assertEqual([one.addr_spec for one in mail["To"].addresses], people)
+        self.assertEqual([bool(date.datetime) for date in mail.get_all("Date")], [True])
+        self.assertRegex("".join(mail.get_all("Message-ID")), r"^<[^<>]+@[^<>]+>$")
+        self.assertIn("Subject: Maße für Zoë\r\n".encode(), kept)
+
     def test_an_alias_leads_to_an_address_that_is_not_ascii(self):
         with tempfile.NamedTemporaryFile("w", encoding="utf-8") as table, RemoteServer(takes_8bit=False) as plain, RemoteServer() as remote:
             table.write("uni: grün@far.test, ascii@plain.test, grün@plain.test\n")
