@@ -24,6 +24,7 @@
 #include "base/record.h"
 #include "console/mail_preview.h"
 #include "mail/text/csv.h"
+#include "store/deleted/hold_copy.h"
 
 namespace admin {
 namespace {
@@ -187,6 +188,11 @@ class SearchPage {
   base::SteadyTime ends_at_;
 };
 
+// A hold's own copies are stored among the deleted mail, but nobody has deleted them.
+bool WasHitDeleted(const WalkPosition& at) {
+  return at.is_in_deleted && at.folder != store::kHoldCopyFolder;
+}
+
 json::object HitJson(const WalkPosition& at, const WalkHit& hit, std::string_view head) {
   return {{"address", JsonText(at.address)},
           {"folder", JsonText(hit.folder)},
@@ -195,7 +201,7 @@ json::object HitJson(const WalkPosition& at, const WalkHit& hit, std::string_vie
           {"to", console::ReadableField(head, "To")},
           {"subject", console::ReadableField(head, "Subject")},
           {"bytes", hit.size_bytes},
-          {"is_deleted", at.is_in_deleted},
+          {"is_deleted", WasHitDeleted(at)},
           {"is_of_removed_account", at.is_removed}};
 }
 
@@ -218,7 +224,9 @@ std::string ExportFileName(const WalkPosition& at, const WalkHit& hit) {
   std::string name = at.address.substr(0, kExportNameBytesMax);
   const auto is_unsafe = [](char c) { return !std::string_view("abcdefghijklmnopqrstuvwxyz0123456789@.").contains(c); };
   std::ranges::replace_if(name, is_unsafe, '_');
-  if (at.is_in_deleted) return fmt::format("{}-deleted-{:x}-{}.eml", name, at.account.value(), hit.number);
+  if (at.is_in_deleted)
+    return fmt::format("{}-{}-{:x}-{}.eml", name, WasHitDeleted(at) ? "deleted" : "hold", at.account.value(),
+                       hit.number);
   return fmt::format("{}-{:x}-{}.eml", name, at.mailbox.value(), hit.number);
 }
 
@@ -231,7 +239,7 @@ std::string ManifestLine(const WalkPosition& at, const WalkHit& hit, std::string
   const auto word = [](bool is_so) { return is_so ? "yes" : "no"; };
   const auto field = [head](std::string_view name) { return console::ReadableField(head, name); };
   return mail::FormatCsvRow({ExportFileName(at, hit), at.address, accounts::KeyOf(at.owner()), word(at.is_removed),
-                             hit.folder, word(at.is_in_deleted), std::string(JsonTime(hit.received)), field("From"),
+                             hit.folder, word(WasHitDeleted(at)), std::string(JsonTime(hit.received)), field("From"),
                              field("To"), field("Subject"), field("Message-ID"), std::to_string(hit.size_bytes),
                              word(is_complete)});
 }

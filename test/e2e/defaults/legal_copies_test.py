@@ -1,6 +1,8 @@
 """A legal hold keeps what its account sends at each entrance, and what it receives without storing it."""
 
+import csv
 import os
+import pathlib
 import sys
 import tempfile
 import unittest
@@ -52,6 +54,16 @@ class HoldCopiesTest(unittest.TestCase):
         self.assertTrue(self.site.mails(self.site.folder_of("Lunch", BOB), BOB)["Lunch"].get_payload().endswith("The end.\r\n"))
         self.site.run("hold", "lift", ANN, "--reason", "Case closed")
         self.assertEqual(self.site.call("undelete.list", address=ANN), {"items": [], "mails": 0, "bytes": 0})
+
+    def test_an_export_does_not_call_a_copy_deleted(self):
+        self.start()
+        self.site.submit(message("Prices", ANN, PARTNER))
+        self.assertEqual([row["is_deleted"] for row in self.site.rows("compliance.search", "mails", accounts=[ANN])], [False])
+        case = pathlib.Path(self.site.folder, "case")
+        self.site.run("compliance", "export", str(case), "--account", ANN)
+        (row,) = csv.DictReader((case / "manifest.csv").read_text().splitlines())
+        self.assertEqual((row["folder"], row["deleted"]), ("(legal hold)", "no"))
+        self.assertNotIn("deleted", row["file"])
 
     def test_what_a_script_sends_or_does_not_store_is_kept(self):
         self.start()
