@@ -19,6 +19,7 @@
 #include "app/mffs/image.h"
 #include "backup/repository/inventory.h"
 #include "node/backup/backup_record.h"
+#include "node/config/config_warnings.h"
 #include "node/storage/new_volume.h"
 
 namespace app {
@@ -126,6 +127,10 @@ Result<int> BackupCommand::BackUpSite(const TargetChoice& choice, BackupOutcome*
   outcome->messages = sizes.messages;
   outcome->problems = report.faults;
   PrintReport(choice, report);
+  // `status` judges only the configured target, whereas `choice.config` names the one that was used.
+  for (const routing::Problem& warning : node::ReachWarnings(choice.config)) {
+    if (warning.where == "backup.target") Warn(choice.name + ": " + warning.text);
+  }
   if (!report.rivals.empty()) {
     // The node warns of the problem of a good run, although that run has not failed.
     outcome->problems.insert(outcome->problems.begin(), "two servers back up this site: " + report.rivals);

@@ -23,6 +23,11 @@ class BackupWarningsTest(unittest.TestCase):
         with DefaultSite({"backup.target": os.path.join(ROOT, "build/e2e"), "backup.schedule": ""}) as site:
             self.assertIn("warning: backup.target: it is on the same file system", site.run("status").stdout)
 
+    def test_a_backup_into_another_folder_beside_the_volume_warns(self):
+        with DefaultSite() as site:
+            folder = os.path.join(site.folder, "backups")
+            self.assertIn(f"{folder}: it is on the same file system", site.run("backup", folder, "--quiet").stderr)
+
 
 if __name__ == "__main__":
     run_tests()
