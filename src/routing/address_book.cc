@@ -151,7 +151,11 @@ bool AddressBook::IsKnownToRelay(const mail::Address& address) const {
 
 Destination AddressBook::LocalDestination(const mail::Address& address) const {
   if (address.IsPostmaster() && !postmaster_.empty()) {
-    return {.address = ParseKey(postmaster_).value_or(address), .account = postmaster_};
+    const base::Result<mail::Address> configured = ParseKey(postmaster_);
+    if (!configured) return {.address = address, .account = postmaster_};
+    // The configuration keeps the former name of a renamed domain until somebody edits it.
+    const mail::Address current = InOwnDomain(*configured);
+    return {.address = current, .account = current.CanonicalKey()};
   }
   return {.address = address, .account = address.WithoutDetail(delimiter_).CanonicalKey()};
 }

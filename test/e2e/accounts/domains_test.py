@@ -83,6 +83,13 @@ class DomainTest(DomainCase):
         configure(one, two)
         self.assertNotEqual(self.domain("c.test")["id"], first)
 
+    def test_the_postmaster_gets_mail_after_the_rename_of_its_domain(self) -> None:
+        self.start()
+        self.posthorn("domain", "rename", "example.test", "new.test", "--yes")
+        for domain in ("example.test", "new.test"):
+            self.assertEqual(self.deliver(domain, f"postmaster@{domain}"), 250)
+        self.await_subjects("alice@new.test", "example.test", "new.test")
+
     def test_a_token_works_throughout_the_rename_of_its_domain(self) -> None:
         self.start(more="[api]\nrequests_per_second = 10000\n")
         token = self.posthorn("token", "add", "own", "user", "--account", ALICE).strip()
