@@ -143,7 +143,7 @@ async::Task<base::Result<std::vector<std::string>>> NotesOnNestedLists(const Sit
   co_return co_await site->worker->Run([&table] {
     std::vector<std::string> notes;
     ForEachRow<MailingList>(table, "", [&](std::string_view key, const MailingList& list) {
-      if (ChoosesPosters(list)) AddNotesOnMembers(table, AddressOfAliasKey(key), list, &notes);
+      AddNotesOnMembers(table, AddressOfAliasKey(key), list, &notes);
     });
     std::ranges::sort(notes);
     return notes;

@@ -186,6 +186,28 @@ Task<bool> IsSetAlready(const CommandTable* table, const op::Argument* setting, 
   co_return present != nullptr&& std::ranges::count(ElementsOf(present), address) > 0;
 }
 
+// `listing` is an access list or a collection, as an operation shows it.
+bool HasGrantTo(const json::object& listing, const json::value& user) {
+  return std::ranges::any_of(listing.at("grants").as_array(),
+                             [&user](const json::value& grant) { return grant.at("user") == user; });
+}
+
+// Returns whether the route takes away a grant that `owner` has given to `user`. Users can share with any domain, and
+// whoever manages their account must be able to end that. Only a listed grant counts, so that the answer does not tell
+// which accounts another domain has.
+Task<bool> RevokesListedGrant(const CommandTable* table, const op::Route* route, std::string owner, json::value user) {
+  const bool is_of_folders = route->path.ends_with("/acl/{user}");
+  if (route->method != "DELETE" || !(is_of_folders || route->path.ends_with("/grants/{user}"))) co_return false;
+  json::object question{{"address", owner}};
+  const Result<json::object> shown =
+      co_await table->Run(is_of_folders ? "acl.list" : "collection.list", std::move(question), {});
+  if (!shown) co_return false;
+  if (is_of_folders) co_return HasGrantTo(*shown, user);
+  co_return std::ranges::any_of(shown->at("collections").as_array(), [&](const json::value& collection) {
+    return StringIn(collection.as_object(), "owner") == owner && HasGrantTo(collection.as_object(), user);
+  });
+}
+
 // What is no list of addresses is left to the command, which refuses it.
 Result<> PermitMembers(const Actor& actor, const json::value* argument) {
   if (!argument->is_array()) return {};
@@ -485,7 +507,9 @@ Task<Result<>> Access::PermitUse(const Actor* actor, const op::Argument* argumen
     const bool is_caller = !actor->address.empty() && address == json::value(actor->address);
     if (NamesNobody(*argument, address) || (argument->scope == op::kSentAs && is_caller)) continue;
     Result<> permitted = co_await PermitAddress(actor, route, &address);
-    if (!permitted && !co_await IsSetAlready(table(), argument, subject, address)) co_return permitted;
+    if (permitted || co_await IsSetAlready(table(), argument, subject, address)) continue;
+    const bool is_foreign = address.is_string() && !actor->role.HasDomain(accounts::DomainOf(address.get_string()));
+    if (!is_foreign || !co_await RevokesListedGrant(table(), route, subject, address)) co_return permitted;
   }
   co_return Result<>();
 }

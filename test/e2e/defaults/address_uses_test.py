@@ -101,6 +101,20 @@ class UsesTest(OrganisationCase):
         self.own.call("PATCH", policy, {"sent_copy": "none"})
         self.own.call("PATCH", policy, {"sent_copy": BOSS}, 403)
 
+    def test_a_grant_to_another_domain_can_be_revoked(self):
+        self.posthorn("acl", "grant", ALICE, BOSS, "--rights", "read")
+        self.posthorn("calendar", "share", ALICE, "default", BOSS, "read")
+        for grants in (f"/accounts/{ALICE}/acl", f"/accounts/{ALICE}/collections/calendar/default/grants"):
+            with self.subTest(grants=grants):
+                self.own.call("DELETE", f"{grants}/nobody@b.test", status=403)
+                self.own.call("DELETE", f"{grants}/{BOSS}")
+                self.own.call("DELETE", f"{grants}/{BOSS}", status=403)
+
+    def test_status_names_a_closed_list_that_stops_posts_to_an_open_one(self):
+        self.own.call("POST", "/lists", {"address": MINE, "members": [ALICE, BOARD]})
+        self.assertEqual(self.submit("refused", ALICE, MINE), 550)
+        self.assertEqual([note.split("`")[1] for note in self.notes()], [f"posthorn list add {BOARD} --sender @example.test"])
+
     def test_a_closed_list_in_another_domains_list_judges_the_author(self):
         self.own.call("POST", "/lists", {"address": MINE, "members": [ALICE, BOB, BOARD], "members_only": True})
         self.assertEqual([self.submit(f"of {one}", one, MINE) for one in (ALICE, BOSS, BOB)], [550, 550, 250])
