@@ -11,6 +11,7 @@ export interface Account {
   own_bytes_max: boolean;
   scram: boolean;
   locked: boolean;
+  offboarded?: boolean;
   password: "own" | "directory" | "none";
 }
 
@@ -143,6 +144,7 @@ export interface AuditEntry {
   details: string;
   summary?: string;
   time_us?: number;
+  change?: string;
   error?: string;
 }
 
@@ -289,6 +291,7 @@ export interface BlockedMove {
 export interface BulkChange {
   changed: number;
   skipped: number;
+  offboarded?: string[];
   errors: BulkError[];
   warnings: string[];
 }
@@ -301,6 +304,7 @@ export interface BulkError {
 export interface BulkInvitation {
   changed: number;
   skipped: number;
+  offboarded?: string[];
   errors: BulkError[];
   warnings: string[];
   invitations: Invitation[];
@@ -863,6 +867,7 @@ export interface ImportedAccounts {
   created: number;
   existing: number;
   errors: ImportError[];
+  offboarded?: string[];
   warnings?: string[];
 }
 
@@ -994,6 +999,7 @@ export interface ListedPerson {
   name: string;
   locked: boolean;
   team: boolean;
+  offboarded?: boolean;
   mails: number;
   bytes: number;
   percent: number;
@@ -1293,6 +1299,8 @@ export interface Overview {
   sent_as_by: string[];
   forwarding: ForwardTarget[];
   search_right?: boolean;
+  offboarded?: boolean;
+  owned_lists?: string[];
   app_passwords: AppPassword[];
   feeds: Feed[];
   sessions: Session[];
@@ -1375,6 +1383,7 @@ export interface Person {
   own_bytes_max: boolean;
   scram: boolean;
   locked: boolean;
+  offboarded?: boolean;
   password: "own" | "directory" | "none";
   id?: string;
   name: string;
@@ -2112,7 +2121,8 @@ export interface StepAction {
     | "calendars_given"
     | "calendars_held"
     | "meetings"
-    | "cancel_meetings";
+    | "cancel_meetings"
+    | "list_members";
   items: string[];
   count?: number;
   error?: string;
@@ -2834,6 +2844,7 @@ export interface Routes {
         search?: string;
         role?: "user" | "helpdesk" | "domain-admin" | "admin";
         locked?: boolean;
+        offboarded?: boolean;
         no_second_factor?: boolean;
         never_logged_in?: boolean;
         inactive_days?: number;
