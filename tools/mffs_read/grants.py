@@ -3,6 +3,7 @@
 from mffs_read.wire import Cursor
 
 NAME = b"acl"
+VACATED_NAMES = b"vacated-names"
 ALL_MAILBOXES = 0
 ANYONE = b"anyone"
 READ = 2
@@ -12,6 +13,13 @@ VALUE_BYTES_MAX = 128 << 10
 
 def varint(number: int) -> bytes:
     return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
+
+
+def read_successors(value: bytes) -> dict[bytes, int]:
+    """Returns the successor of each vacated name."""
+    cursor = Cursor(value, "the vacated names")
+    cursor.version()
+    return {cursor.text(): cursor.varint() for _ in range(cursor.count(VALUE_BYTES_MAX, 2))}
 
 
 class AccessList:
@@ -39,6 +47,14 @@ class AccessList:
             so_far = self._rights_of(user, child)
             if not (rights & READ or user in decided or decided.get(ANYONE)) and (rights == 0 or so_far & ~rights):
                 self._set(user, child, so_far & rights)
+
+    def limit(self, mailbox: int, successor: int) -> None:
+        own = [(user, rights) for (user, which), rights in self._grants.items() if which in (mailbox, successor)]
+        for user, rights in sorted(own, key=lambda grant: grant[0] != ANYONE):
+            so_far = self._rights_of(user, mailbox)
+            left = so_far & self._rights_of(user, successor)
+            if rights == 0 or left != so_far:
+                self._set(user, mailbox, left)
 
     def renumber(self, old: int, new: int) -> None:
         moved = self._own(old)

@@ -446,15 +446,38 @@ class StoreState:
             return {one: self.mailboxes[number].uid_validity for one, number in numbers.items() if number in self.mailboxes}
 
         def edit(access: grants.AccessList) -> None:
-            nearest, parent = above.popitem()
-            for step in range(sum(not owner.in_tree(one) for one in parents_of(name)) + (not source)):
+            nearest, parent = above.popitem() if above else ("", 0)
+            for step in range(sum(not owner.in_tree(one) for one in parents_of(name)) + (not source) if nearest else 0):
                 access.inherit(parent, owner.uid_validity_next + step)
-            if source and not source.startswith(nearest + "/"):
+            for mailbox, successor in limits:
+                access.limit(mailbox, successor)
+            if source and nearest and not source.startswith(nearest + "/"):
                 for moved in uid_validities(sorted([source, *owner.below(source)])).values():
                     access.hide_like(parent, moved)
 
         above = uid_validities(parents_of(name)) if self._grants_batch else {}
-        return not above or self._edit_grants(owner, edit)
+        limits = self._rights_limits(owner, name, is_created=not source) if self._grants_batch else []
+        return not (above or limits) or self._edit_grants(owner, edit)
+
+    @staticmethod
+    def _rights_limits(owner: Account, name: str, is_created: bool) -> list[tuple[int, int]]:
+        """Returns the UIDVALIDITY of each new mailbox with the successor of each vacated name at or above it."""
+        if grants.VACATED_NAMES not in owner.values:
+            return []
+        vacated = grants.read_successors(owner.values[grants.VACATED_NAMES][1])
+        limits: list[tuple[int, int]] = []
+        successors: list[int] = []
+        following = owner.uid_validity_next
+        for level in [*parents_of(name), *([name] if is_created else [])]:
+            if owner.names.get(level, Name()).mailbox:
+                successors = []
+                continue
+            if level.encode() in vacated:
+                successors.append(vacated[level.encode()])
+            if level == name or not owner.in_tree(level):
+                limits += [(following, successor) for successor in successors]
+                following += 1
+        return limits
 
     # Quotas
 

@@ -16,6 +16,7 @@
 #include "deliver/local/script_sending.h"
 #include "deliver/local/warned_filing.h"
 #include "deliver/quarantine/quarantine.h"
+#include "gateway/account_records.h"
 #include "mail/address/archive_shard.h"
 #include "mail/address/spam_trap.h"
 #include "mail/shared_names.h"
@@ -26,6 +27,7 @@
 #include "sieve/lexer.h"
 #include "sieve/replies.h"
 #include "store/names.h"
+#include "store/sharing/vacated_names.h"
 
 namespace deliver {
 namespace {
@@ -179,12 +181,16 @@ class ScriptDelivery::Attempt {
     // A personal folder takes the place of a shared one only for as long as that cannot be created.
     const bool is_substitute = folder && store.folder && mail::LooksShared(*store.folder) &&
                                folder->name == mail::PersonalFolderName(*store.folder);
-    if (store.creates && (!folder || is_substitute)) {
+    bool creates = store.creates;
+    if (!folder && !creates) {
+      ASSIGN_OR_CO_RETURN(creates, co_await WasHiddenFolder(*store.folder));
+    }
+    if (creates && (!folder || is_substitute)) {
       ASSIGN_OR_CO_RETURN(folder, co_await CreateFolder(&store));
     }
     if (!folder) {
-      KeepInstead(action, "the folder " + sieve::Quoted(*store.folder) +
-                              (store.creates ? " cannot be created" : " does not exist"));
+      KeepInstead(action,
+                  "the folder " + sieve::Quoted(*store.folder) + (creates ? " cannot be created" : " does not exist"));
       co_return Result<>();
     }
     if (folder->is_shared) {
@@ -200,6 +206,12 @@ class ScriptDelivery::Attempt {
     if (folder->id == 0 && mail_->claim->cls == mail::Class::kSuspect) remarks_[action] = "in Junk";
     if (folder->id != 0 && folder->name != store.folder) remarks_[action] = "in " + sieve::Quoted(folder->name);
     co_return Result<>();
+  }
+
+  // Such a folder is created again, and is then hidden too. The INBOX may have readers from whom its mail was hidden.
+  Task<Result<bool>> WasHiddenFolder(std::string name) {
+    ASSIGN_OR_CO_RETURN(const auto vacated, co_await gateway::ReadRecord<store::VacatedNames>(client_, account_.id));
+    co_return vacated && vacated->Find(name) != nullptr;
   }
 
   // The store gives a folder one copy of a filing, and this keeps a second header from making that two.

@@ -33,6 +33,7 @@ class InheritedGrants : public testing::Test {
   void Rename(std::string from, std::string to) {
     node_.Do(store().RenameMailbox(ann_, std::move(from), std::move(to)));
   }
+  void Delete(std::string name) { node_.Do(store().shared()->Delete(ann_, "", std::move(name))); }
   AccessList ReadGrants() {
     return DecodeValue<AccessList>(node_.Do(store().GetValue(ann_, std::string(AccessList::kName))).value())->record;
   }
@@ -114,6 +115,50 @@ TEST_F(InheritedGrants, ANewNameBelowTheSameParentChangesNothing) {
   AddGrant("bob", "Top", 0);
   Rename("Top/Open", "Top/Still open");
   EXPECT_EQ(ReadersOf("Top/Still open"), "bc");
+}
+
+TEST_F(InheritedGrants, TheNameThatAHiddenMailboxLeavesStaysHidden) {
+  Rename("Private", "People");
+  Create("Private/Pay");
+  EXPECT_EQ(ReadersOf("Private"), "c");
+  EXPECT_EQ(ReadersOf("Private/Pay"), "c");
+  Delete("Private");  // The name stays as a parent.
+  Create("Private/New");
+  EXPECT_EQ(ReadersOf("Private/New"), "c");
+  node_.Do(store().shared()->Change(ann_, "", {.name = "People", .mailbox = Find("People").id, .new_name = "Staff"}));
+  Delete("Staff");
+  Create("Other");
+  EXPECT_EQ(ReadersOf("Other"), "bc");
+  Rename("Other", "People/Other");
+  EXPECT_EQ(ReadersOf("People"), "c");
+}
+
+TEST_F(InheritedGrants, AVacatedNameDoesNotInheritWhatItsMailboxLacked) {
+  Create("Secret");
+  Rename("Secret", "Team/Secret");
+  Rename("Team/Secret", "Elsewhere");
+  Create("Team/Secret");
+  EXPECT_EQ(ReadersOf("Team/Secret"), "bc");
+}
+
+TEST_F(InheritedGrants, AVacatedNameBelowAnOpenMailboxHidesOnlyItself) {
+  Create("Top/Pay");
+  AddGrant("bob", "Top/Pay", 0);
+  Rename("Top", "Moved");
+  Create("Top/Pay");
+  EXPECT_EQ(ReadersOf("Top"), "bc");
+  EXPECT_EQ(ReadersOf("Top/Pay"), "c");
+}
+
+TEST_F(InheritedGrants, ANameIsOpenAgainOnceAnOpenMailboxHasLeftIt) {
+  Delete("Private");
+  Create("Private");
+  EXPECT_EQ(ReadersOf("Private"), "c");
+  node_.Do(store().shared()->ChangeRights(ann_, "", "Private",
+                                          {.user = "bob", .change = FlagsChange::kReplace, .rights = kReads}));
+  Delete("Private");
+  Create("Private");
+  EXPECT_EQ(ReadersOf("Private"), "bc");
 }
 
 TEST_F(InheritedGrants, FollowTheUidValidityThatAnImportSets) {

@@ -7,6 +7,7 @@
 #include "store/names.h"
 #include "store/sharing/reserved_names.h"
 #include "store/sharing/shared_mail.h"
+#include "store/sharing/vacated_names.h"
 
 namespace store {
 
@@ -36,6 +37,7 @@ SharedMail::Answer<> SharedMail::Change(AccountId account, std::string user, Mai
   CO_RETURN_IF_ERROR(co_await CheckRenameIsNotReserved(store_, account, change.name, change.new_name));
   if (!user.empty())
     CO_RETURN_IF_ERROR(co_await RequireToRename(account, std::move(user), change.name, change.new_name));
+  CO_RETURN_IF_ERROR(co_await RecordVacatedNames(store_, account, change.name, Vacating::kByRename));
   co_return co_await ProposeChange(account, std::move(change));
 }
 

@@ -14,6 +14,7 @@
 #include "store/sharing/shared_mail.h"
 #include "store/sharing/user_access.h"
 #include "store/sharing/user_view.h"
+#include "store/sharing/vacated_names.h"
 
 namespace store {
 namespace {
@@ -228,6 +229,7 @@ SharedMail::Answer<> SharedMail::DeleteBy(Answer<> act, AccountId account, std::
   const std::uint32_t gone = doomed->uid_validity;
   CO_RETURN_IF_ERROR(
       co_await EditAccessList(account, [gone](AccessList& edited) { return edited.KeepRestrictions(gone); }));
+  CO_RETURN_IF_ERROR(co_await RecordVacatedNames(store_, account, doomed->name, Vacating::kByDeletion));
   CO_RETURN_IF_ERROR(co_await std::move(act));
   // Grants that are left behind do no harm: no other mailbox gets this UIDVALIDITY.
   base::Ignore(co_await EditAccessList(account, [gone](AccessList& edited) {

@@ -132,6 +132,24 @@ class WaysIn(HiddenCase):
                 move()
                 self.assertEqual([self.rights(f"Private/{way}"), self.rights(f"Private/{way}/Sub")], [{}, {}])
 
+    def test_a_rule_recreates_a_hidden_folder_hidden(self):
+        vacate = {"renamed": ["RENAME {0} {0}2"], "deleted": ["DELETE {0}/Pay", "DELETE {0}"]}
+        for how, commands in vacate.items():
+            for option in (":create", ""):
+                with self.subTest(how=how, option=option):
+                    top = how + option.strip(":")
+                    self.alice.do(f"CREATE {top}/Pay")
+                    self.node.run("acl", "revoke", ALICE, BOB, "--folder", top)
+                    self.put(f'fileinto {option} "{top}/Pay";')
+                    for command in commands:
+                        self.alice.do(command.format(top))
+                    self.send(top)
+                    self.settle()
+                    self.assertNotIn(top, self.subjects())
+                    self.assertEqual((self.subjects(f"{top}/Pay"), self.rights(top), self.rights(f"{top}/Pay")), ([top], {}, {}))
+        self.by_sieve("Fresh")
+        self.assertEqual(self.rights("Fresh"), {BOB: WRITE})
+
     def test_a_folder_that_comes_back_is_no_more_open_than_it_was(self):
         """Carol has rights only on single folders, so nothing remembers that she could not read Team/Secret."""
         tops = "Team/Secret", "Private/Doctor"
