@@ -131,7 +131,10 @@ TEST_F(ClosedLists, AListOfAnotherDomainJudgesTheAuthorItselfOnEveryWay) {
   SetList("open@b.test", {"board@b.test"}, false);
   for (const char* const way : {"board@b.test", "hop@a.test", "hop@b.test", "open@b.test"}) {
     SetClosed("mine@a.test", {way, "dom@a.test", "both@a.test"});
-    EXPECT_FALSE(MayPost("dom@a.test", "mine@a.test")) << way;
+    const routing::Expansion expansion = book_->Resolve(Parse("mine@a.test"));
+    EXPECT_EQ(Describe(expansion), "->board@b.test, dom@a.test, both@a.test") << way;
+    EXPECT_TRUE(expansion.destinations.front().is_list) << way;
+    EXPECT_TRUE(MayPost("dom@a.test", "mine@a.test")) << way;
     EXPECT_TRUE(MayPost("both@a.test", "mine@a.test")) << way;
     EXPECT_FALSE(MayPost("bob@b.test", "mine@a.test")) << way;
   }
@@ -140,7 +143,26 @@ TEST_F(ClosedLists, AListOfAnotherDomainJudgesTheAuthorItselfOnEveryWay) {
 TEST_F(ClosedLists, AnAliasOfAnotherDomainOpensNoListOfTheFirst) {
   Set({.key = "guests@a.test", .targets = {"dom@a.test", "board@b.test"}});
   SetClosed("all@b.test", {"guests@a.test"});
-  EXPECT_FALSE(MayPost("dom@a.test", "all@b.test"));
+  const routing::Expansion expansion = book_->Resolve(Parse("all@b.test"));
+  EXPECT_EQ(Describe(expansion), "dom@a.test, ->board@b.test");
+  EXPECT_TRUE(expansion.destinations.back().is_list);
+}
+
+TEST_F(ClosedLists, OnlyAListOfTheSameDomainStopsTheWholePost) {
+  Set({.key = "board@a.test", .targets = {"board@b.test"}, .is_of_rename = true});
+  Set({.key = "alias@a.test", .targets = {"ann@a.test", "board@b.test"}});
+  SetList("open@a.test", {"ann@a.test", "board@b.test"}, false);
+  SetList("team@a.test", {"ann@a.test", "board@b.test"});
+  SetList("open@b.test", {"ann@a.test", "board@b.test"}, false);
+  for (const char* const way : {"alias@a.test", "open@a.test", "team@a.test"})
+    EXPECT_TRUE(MayPost("dom@a.test", way)) << way;
+  for (const char* const way : {"board@a.test", "open@b.test"}) EXPECT_FALSE(MayPost("dom@a.test", way)) << way;
+}
+
+TEST_F(ClosedLists, APassedOnBounceIsNotTaken) {
+  const mail::Envelope envelope;
+  EXPECT_FALSE(ClosedListsTake(*book_, book_->Resolve(Parse("board@b.test")),
+                               {.envelope = &envelope, .header = "From: pat@far.test\r\n", .is_ours = true}));
 }
 
 TEST_F(ClosedLists, ListsOfOneDomainShareTheirMembersAlsoAcrossARename) {

@@ -63,7 +63,8 @@ std::optional<HoldReason> WhyHeld(const routing::AddressBook& book, const List& 
 }
 
 bool ClosedListsTake(const routing::AddressBook& book, const routing::Expansion& expansion, const Post& post) {
-  const std::string author = VerifiedAuthorOf(post);
+  // A bounce has no author, as at RCPT.
+  const std::string author = post.envelope->sender.empty() ? "" : VerifiedAuthorOf(post);
   return book.MayPost(expansion, {.account = post.envelope->auth_account, .sender = author, .is_trusted = true});
 }
 

@@ -217,8 +217,9 @@ void Walk::FollowEntry(const mail::Address& address, const Found& found) {
   const bool is_opened = opens_list_ && path_.empty();
   const bool has_own_rule = is_list && !IsPartOfClosedList(found.entry.key);
   const bool restricts = has_own_rule && (found.live->is_for_members_only || is_opened);
-  // The owners of an opened list cannot approve a post for a list with a rule of its own, so that gets its own post.
-  const bool is_judged_later = restricts && opens_list_ && !is_opened;
+  // A list with a rule of its own gets its own post in two cases: the owners of an opened list cannot approve for it,
+  // and its refusal must not keep the post from the other members of another domain's alias or list.
+  const bool is_judged_later = restricts && !is_opened && (opens_list_ || IsReachedFromOtherDomain(found.entry.key));
   if (is_list && (found.live->takes_posts || is_judged_later) && !is_opened && !is_behind_post_)
     return FollowPost(address, found);
   if (path_.empty() && found.live != nullptr) out_.owner = found.live->owner;
@@ -247,6 +248,16 @@ bool Walk::IsPartOfClosedList(std::string_view list) const {
     if (book_.TargetOf(mail::DomainOf(step.key)) == domain || !step.key.contains('@')) return false;
     const SharedEntry managed = book_.live_->FindManaged(step.key);
     return managed != nullptr && !managed->is_of_rename;
+  });
+}
+
+// The entry of a rename does not count, because it is only another address of its target.
+bool Walk::IsReachedFromOtherDomain(std::string_view list) const {
+  const std::string domain = book_.TargetOf(mail::DomainOf(list));
+  return std::ranges::any_of(path_, [&](const Step& step) {
+    if (book_.TargetOf(mail::DomainOf(step.key)) == domain) return false;
+    const SharedEntry managed = book_.live_->FindManaged(step.key);
+    return managed == nullptr || !managed->is_of_rename;
   });
 }
 

@@ -66,6 +66,7 @@ class Walk {
   std::optional<Found> FindFallback(const mail::Address& address);
   void FollowEntry(const mail::Address& address, const Found& found);
   bool IsPartOfClosedList(std::string_view list) const;
+  bool IsReachedFromOtherDomain(std::string_view list) const;
   void FollowPost(const mail::Address& address, const Found& found);
   void Visit(const mail::Address& address);
   void Follow(const mail::Address& address, const Found& found);

@@ -46,7 +46,10 @@ async::Task<std::vector<mail::Recipient>> FindNoticeRecipients(std::shared_ptr<c
   const routing::Expansion expansion = std::move(decided).value_or(routing::Expansion());
   std::vector<mail::Recipient> recipients;
   for (const routing::Destination& destination : expansion.destinations) {
-    mail::Recipient recipient{.address = destination.address.ToString()};
+    // Another domain's members-only list is a destination, and adds no restriction to the expansion.
+    const bool is_closed = destination.is_list && !book->Resolve(destination.address).restrictions.empty();
+    mail::Recipient recipient{.address =
+                                  is_closed ? std::string(routing::kDiscardAddress) : destination.address.ToString()};
     if (std::ranges::find(recipients, recipient) == recipients.end()) recipients.push_back(std::move(recipient));
     if (recipients.size() == kNoticeRecipientsMax) break;
   }

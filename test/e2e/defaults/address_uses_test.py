@@ -110,20 +110,42 @@ class UsesTest(OrganisationCase):
                 self.own.call("DELETE", f"{grants}/{BOSS}")
                 self.own.call("DELETE", f"{grants}/{BOSS}", status=403)
 
-    def test_status_names_a_closed_list_that_stops_posts_to_an_open_one(self):
+    def test_a_closed_list_of_another_domain_refuses_only_its_own_copy(self):
+        self.own.call("POST", "/lists", {"address": MINE, "members": [CAROL, BOARD]})
+        self.own.call("POST", "/lists", {"address": "run@example.test", "members": [CAROL, BOARD], "owners": [ALICE]})
+        self.own.call("POST", "/aliases", {"address": "help@example.test", "targets": [CAROL, BOARD]})
+        ways = (MINE, "run@example.test", "help@example.test")
+        posts = [(f"{author} to {way}", author, way) for author in (ALICE, BOB) for way in ways]
+        self.assertEqual({self.submit(*post) for post in posts}, {250})
+        self.await_subjects(CAROL, *(subject for subject, _, _ in posts))
+        wait_until(lambda: queue_is_empty(self.node), "an empty queue")
+        self.await_subjects(BOSS, *(subject for subject, author, _ in posts if author == BOB))
+        bounces = [mail.as_string() for mail in self.mails(ALICE).values()]
+        self.assertTrue(bounces)
+        self.assertEqual({("5.7.2" in text, BOARD in text, BOSS in text) for text in bounces}, {(True, True, False)})
+
+    def test_a_bounce_to_an_alias_reaches_all_but_the_closed_list_of_another_domain(self):
+        self.own.call("POST", "/aliases", {"address": "help@example.test", "targets": [CAROL, BOARD]})
+        self.posthorn("list", "add", MINE, BOARD, "--owner", "help@example.test", "--list-fields")
+        self.assertEqual(self.submit("refused", ALICE, MINE), 250)
+        wait_until(lambda: self.mails(CAROL) and queue_is_empty(self.node), "the bounce")
+        self.assertFalse(self.mails(BOSS))
+
+    def test_status_names_a_closed_list_within_an_open_one(self):
         self.own.call("POST", "/lists", {"address": MINE, "members": [ALICE, BOARD]})
-        self.assertEqual(self.submit("refused", ALICE, MINE), 550)
         self.assertEqual([note.split("`")[1] for note in self.notes()], [f"posthorn list add {BOARD} --sender @example.test"])
 
     def test_a_closed_list_in_another_domains_list_judges_the_author(self):
         self.own.call("POST", "/lists", {"address": MINE, "members": [ALICE, BOB, BOARD], "members_only": True})
-        self.assertEqual([self.submit(f"of {one}", one, MINE) for one in (ALICE, BOSS, BOB)], [550, 550, 250])
+        self.assertEqual([self.submit(f"of {one}", one, MINE) for one in (ALICE, BOSS, BOB)], [250, 550, 250])
+        wait_until(lambda: queue_is_empty(self.node), "an empty queue")
+        self.await_subjects(BOSS, f"of {BOB}")
         self.assertEqual(len(self.notes()), 2)
         for note in self.notes():
             self.posthorn(*note.split("`")[1].split()[1:])
         self.assertEqual(self.notes(), [])
-        self.assertEqual([self.submit(f"of {one}", one, MINE) for one in (ALICE, BOSS)], [250, 250])
-        self.await_subjects(BOSS, *(f"of {one}" for one in (ALICE, BOSS, BOB)))
+        self.assertEqual([self.submit(f"later of {one}", one, MINE) for one in (ALICE, BOSS)], [250, 250])
+        self.await_subjects(BOSS, f"of {BOB}", f"later of {ALICE}", f"later of {BOSS}")
 
     def test_an_approval_opens_no_closed_list_of_another_domain(self):
         self.own.call("POST", "/aliases", {"address": "any-*@example.test", "targets": [BOARD], "pattern": True})
