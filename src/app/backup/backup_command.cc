@@ -56,6 +56,11 @@ bool IsMistypedSubcommand(const Invocation& invocation, const std::string& word)
   return config && !config->backup_target.empty() && config->backup_target != word;
 }
 
+bool HasConfiguredTarget(const Invocation& invocation) {
+  const Result<node::NodeConfig> config = LoadBackupConfig(invocation, /*may_be_missing=*/true);
+  return config && !config->backup_target.empty();
+}
+
 // A target that was emptied has lost its inventory too, so only the node knows what it had. A target that is not the
 // configured one may be a scratch folder, which a script empties each time.
 Result<> NoteRunOfEmptiedTarget(admin::ControlClient* node, const TargetChoice& choice,
@@ -127,9 +132,11 @@ Result<int> BackupCommand::BackUpSite(const TargetChoice& choice, BackupOutcome*
   outcome->messages = sizes.messages;
   outcome->problems = report.faults;
   PrintReport(choice, report);
-  // `status` judges only the configured target, whereas `choice.config` names the one that was used.
+  // `choice.config` names the target that was used. `status` checks a configured one by itself.
   for (const routing::Problem& warning : node::ReachWarnings(choice.config)) {
-    if (warning.where == "backup.target") Warn(choice.name + ": " + warning.text);
+    if (warning.where != "backup.target") continue;
+    Warn(choice.name + ": " + warning.text);
+    if (!HasConfiguredTarget(*invocation_)) outcome->target = node::kTargetBesideVolume;
   }
   if (!report.rivals.empty()) {
     // The node warns of the problem of a good run, although that run has not failed.

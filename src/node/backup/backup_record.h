@@ -37,6 +37,8 @@ std::optional<WorkResult> WorkResultNamed(std::string_view name);
 
 // Tells targets apart in a few bytes. No target is kAnyTarget.
 inline constexpr std::uint32_t kAnyTarget = 0;
+// The name under which a site without a configured target records a run into a folder on the volume's file system.
+inline constexpr std::string_view kTargetBesideVolume = "(beside the volume)";
 // Another S3 endpoint or another key is another repository, although the target has the same name.
 std::uint32_t HashOfTarget(std::string_view target, std::string_view endpoint = {}, std::string_view key_id = {});
 

@@ -56,7 +56,7 @@ std::optional<std::string> DescribeFailure(const BackupRules& rules, WorkKind ki
 std::string_view AdviceOnRuns(const BackupRules& rules) {
   if (!rules.runs.is_empty()) return "see `posthorn backup status`";
   if (rules.target != kAnyTarget) return "set backup.schedule, or run `posthorn backup` every night";
-  return "set backup.target and backup.schedule, or run `posthorn backup FOLDER` every night";
+  return "set backup.target and backup.schedule, or run `posthorn backup FOLDER` every night, with a folder on another disk";
 }
 
 // Work that has never succeeded is overdue when it has had its time, unless its first attempt may still end.
@@ -68,7 +68,25 @@ bool IsFirstOverdue(const BackupRules& rules, WorkKind kind, hours may_be_late_b
   return !is_first_attempt && rules.scheduled_for >= may_be_late_by;
 }
 
+// Returns whether the last good run is beside the volume, and no recent one is elsewhere.
+bool ReliesOnRunBesideVolume(const BackupRules& rules) {
+  const std::uint32_t beside = HashOfTarget(kTargetBesideVolume);
+  const WorkOutcome* const last = rules.record.LastGood(WorkKind::kRun, rules.target);
+  if (last == nullptr || last->target != beside) return false;
+  return std::ranges::none_of(rules.record.history, [&](const WorkOutcome& one) {
+    return one.kind == WorkKind::kRun && one.result == WorkResult::kOk && one.target != beside &&
+           rules.clock->WallNow() - OnTodaysClock(*rules.clock, one.ended()) < kUnscheduledRunGap + kRunMayBeLateBy;
+  });
+}
+
 std::optional<BackupFinding> FindMissingRun(const BackupRules& rules) {
+  if (ReliesOnRunBesideVolume(rules)) {
+    return BackupFinding{
+        BackupProblem::kNoBackup,
+        fmt::format("the last backup is on the same file system as the volume, so one failure loses both: {}",
+                    AdviceOnRuns(rules)),
+        true};
+  }
   const bool is_scheduled = !rules.runs.is_empty();
   const std::optional<std::chrono::seconds> age = rules.AgeOfLastSuccess(WorkKind::kRun);
   if (!age) {

@@ -79,6 +79,21 @@ TEST_F(BackupRulesTest, WarnsOfAMissingFailedOrOldBackupWithoutATarget) {
   EXPECT_EQ(Warnings(), (Problems{BackupProblem::kRunFailed, BackupProblem::kRunOverdue}));
 }
 
+TEST_F(BackupRulesTest, WarnsOfABackupBesideTheVolumeWithoutARecentOneElsewhere) {
+  rules_ = {.record = {}, .clock = &clock_};
+  const auto record_at = [this](std::string_view target) {
+    rules_.record.Add({.began = clock_.WallNow(), .target = HashOfTarget(target)}, kAnyTarget);
+  };
+  record_at(kTargetBesideVolume);
+  EXPECT_EQ(Warnings(), Problems{BackupProblem::kNoBackup});
+  record_at("/mnt/other");
+  record_at(kTargetBesideVolume);
+  EXPECT_EQ(Warnings(), Problems());
+  Wait(27h);
+  record_at(kTargetBesideVolume);
+  EXPECT_EQ(Warnings(), Problems{BackupProblem::kNoBackup});
+}
+
 TEST_F(BackupRulesTest, WarnsOfAnotherServerUntilABackupFindsNone) {
   Record(kRun, kOk);
   rules_.record.history.back().problem = "two servers back up this site: a restored copy has replaced this server";

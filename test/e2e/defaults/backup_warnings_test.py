@@ -27,6 +27,7 @@ class BackupWarningsTest(unittest.TestCase):
         with DefaultSite() as site:
             folder = os.path.join(site.folder, "backups")
             self.assertIn(f"{folder}: it is on the same file system", site.run("backup", folder, "--quiet").stderr)
+            self.assertRegex(site.run("status").stdout, "warning: backup: the last backup is on the same file system.*on another disk")
 
 
 if __name__ == "__main__":
