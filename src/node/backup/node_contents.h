@@ -20,19 +20,22 @@ struct BackedUpDataFile {
   std::string_view name;
   // A node that starts without its data makes its own, so a restore must replace the one that it finds.
   bool replaces_existing = false;
+  // A running node keeps rewriting it, so one that differs from the backup's is no reason for a warning.
+  bool is_rewritten = false;
 };
 
 // The rest of the data folder is made again from the volume, or describes one machine or one membership in a cluster.
-inline constexpr std::array<BackedUpDataFile, 10> kBackedUpDataFiles{{{"scram.secret", true},
-                                                                      {"tls-cert.pem", true},
-                                                                      {"tls-key.pem", true},
-                                                                      {"acme-cert.pem"},
-                                                                      {"acme-key.pem"},
-                                                                      {"known-clients"},
-                                                                      {"clock-history"},
-                                                                      {"mta-sts-policies"},
-                                                                      {"tls-reports"},
-                                                                      {"environment.toml"}}};
+inline constexpr std::array<BackedUpDataFile, 10> kBackedUpDataFiles{
+    {{"scram.secret", true},
+     {"tls-cert.pem", true},
+     {"tls-key.pem", true},
+     {"acme-cert.pem"},
+     {"acme-key.pem"},
+     {.name = "known-clients", .is_rewritten = true},
+     {.name = "clock-history", .is_rewritten = true},
+     {.name = "mta-sts-policies", .is_rewritten = true},
+     {.name = "tls-reports", .is_rewritten = true},
+     {"environment.toml"}}};
 
 // As the configuration names it, made absolute.
 std::string AbsolutePath(const std::string& path);

@@ -253,6 +253,16 @@ class RestoreTest(DamageCase):
         skipped = [text.split()[0] for text in self.posthorn("restore")["warnings"] if "was not restored" in text]
         self.assertEqual(skipped, [str(changed)])
 
+    def test_the_notes_of_a_running_node_are_kept_without_a_warning(self) -> None:
+        self.start(self.target_key())
+        history = pathlib.Path(self.node.folder, "clock-history")
+        wait_until(history.exists, "the history of the clock")
+        self.posthorn("backup")
+        self.lose_the_machine()
+        history.write_text("newer")
+        self.assertEqual([text for text in self.posthorn("restore")["warnings"] if "was not restored" in text], [])
+        self.assertEqual(history.read_text(), "newer")
+
 
 @long_test
 class FullVolumeTest(DamageCase):

@@ -128,7 +128,8 @@ Result<> RestoredFiles::ReadDataFiles() {
     const auto* const known = std::ranges::find(node::kBackedUpDataFiles, file.name, &node::BackedUpDataFile::name);
     if (file.kind != SavedFile::Kind::kData || known == node::kBackedUpDataFiles.end()) continue;
     ASSIGN_OR_RETURN(std::optional<std::string> bytes, Read(file));
-    if (bytes.has_value()) data_files_.push_back({known->name, known->replaces_existing, *std::move(bytes)});
+    if (bytes.has_value())
+      data_files_.push_back({known->name, known->replaces_existing, known->is_rewritten, *std::move(bytes)});
   }
   return {};
 }
@@ -138,7 +139,7 @@ Result<> RestoredFiles::RestoreDataFiles(const node::NodeConfig& config) {
     const std::string path = config.data_folder + "/" + std::string(file.name);
     if (file.replaces_existing && node::ReadConfigText(path) != file.bytes) RETURN_IF_ERROR(SetAside(path));
     if (!IsPathTaken(path)) RETURN_IF_ERROR(Write(path, file.bytes, 0600));
-    if (!IsFileWithBytes(path, file.bytes)) differing_.insert(path);
+    if (!file.is_rewritten && !IsFileWithBytes(path, file.bytes)) differing_.insert(path);
   }
   return {};
 }

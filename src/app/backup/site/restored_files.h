@@ -43,6 +43,7 @@ class RestoredFiles {
   struct DataFile {
     std::string_view name;
     bool replaces_existing = false;
+    bool is_rewritten = false;
     std::string bytes;
   };
 
