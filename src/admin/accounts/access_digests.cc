@@ -364,8 +364,12 @@ bool WasOffboarded(std::string_view digests) {
   return AccessFacts(digests).Has("offboarded", {});
 }
 
+bool IsMarkedAsOffboarded(const std::vector<store::AccountValue>& values) {
+  return HasMark(values, &accounts::Profile::is_offboarded);
+}
+
 bool HasOwner(const std::vector<store::AccountValue>& values) {
-  return !HasMark(values, &store::AccessList::is_team) && !HasMark(values, &accounts::Profile::is_offboarded);
+  return !HasMark(values, &store::AccessList::is_team) && !IsMarkedAsOffboarded(values);
 }
 
 }  // namespace admin

@@ -46,6 +46,9 @@ RevokedSettings RemoveRevokedSettings(std::string_view digests, AccountAccess* a
 // Whether the digests are those of a leaver.
 bool WasOffboarded(std::string_view digests);
 
+// Whether the values of an account have the mark of `user offboard`.
+bool IsMarkedAsOffboarded(const std::vector<store::AccountValue>& values);
+
 // False for a team, and for an account that is offboarded.
 bool HasOwner(const std::vector<store::AccountValue>& values);
 

@@ -189,6 +189,7 @@ class RevokedTest(RestoredAccessCase):
             self.remove(user, "--purge")
             told = "\n".join(self.restore(user)["warnings"])
             self.assertEqual([name in told for name in ("script own", "script console-rules-restored")], [user != same] * 2, told)
+            self.assertEqual("is locked, because it was offboarded" in told, user == leaver, told)
         self.restore(leaver)
         self.assertIn("allowlist (thief.test) is not restored", "\n".join(self.restore(secured)["warnings"]))
         self.assertEqual([shown(user) for user in users], [[["a", "b", "c"], True, True, 2], [["a"], True, False, 2], [[], False, False, 1],

@@ -80,9 +80,11 @@ std::vector<std::string> RestoredAccess::Describe(TransferNode* node, const std:
   }
   if (revoked_settings_.has_sender_text) left_out("a name or signature for sending");
   if (fate_ != AccountFate::kPresent && LoginState::Of(access_.credentials.password_hash).is_locked) {
-    sentences.push_back(
-        fmt::format("{0} is locked{1}; `posthorn user unlock {0}` opens it", address,
-                    revoked_.lacks_second_factor ? ", because the backup lacks its second factor" : ""));
+    std::string_view cause = revoked_.lacks_second_factor ? ", because the backup lacks its second factor" : "";
+    if (admin::IsMarkedAsOffboarded(access_.values))
+      cause = revoked_.lacks_second_factor ? ", because it was offboarded, and the backup lacks its second factor"
+                                           : ", because it was offboarded";
+    sentences.push_back(fmt::format("{0} is locked{1}; `posthorn user unlock {0}` opens it", address, cause));
   }
   return sentences;
 }
