@@ -15,11 +15,11 @@ def varint(number: int) -> bytes:
     return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
 
 
-def read_successors(value: bytes) -> dict[bytes, int]:
+def read_successors(value: bytes) -> dict[str, int]:
     """Returns the successor of each vacated name."""
     cursor = Cursor(value, "the vacated names")
     cursor.version()
-    return {cursor.text(): cursor.varint() for _ in range(cursor.count(VALUE_BYTES_MAX, 2))}
+    return {cursor.text().decode("utf-8", "surrogateescape"): cursor.varint() for _ in range(cursor.count(VALUE_BYTES_MAX, 2))}
 
 
 class AccessList:

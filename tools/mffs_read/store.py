@@ -472,8 +472,8 @@ class StoreState:
             if owner.names.get(level, Name()).mailbox:
                 successors = []
                 continue
-            if level.encode() in vacated:
-                successors.append(vacated[level.encode()])
+            if level in vacated:
+                successors.append(vacated[level])
             if level == name or not owner.in_tree(level):
                 limits += [(following, successor) for successor in successors]
                 following += 1
