@@ -24,6 +24,7 @@
 #include "mailboxes/ensure_folder.h"
 #include "queue/delivery_log.h"
 #include "sieve/account/evaluation.h"
+#include "sieve/folders.h"
 #include "sieve/lexer.h"
 #include "sieve/replies.h"
 #include "store/names.h"
@@ -176,21 +177,18 @@ class ScriptDelivery::Attempt {
   }
 
   Task<Result<>> Place(std::size_t action) {
-    const auto& store = std::get<sieve::Store>(plan_.actions[action].what);
+    sieve::Store store = std::get<sieve::Store>(plan_.actions[action].what);
     ASSIGN_OR_CO_RETURN(std::optional<sieve::Folder> folder, co_await evaluation_->FolderFor(store));
     // A personal folder takes the place of a shared one only for as long as that cannot be created.
     const bool is_substitute = folder && store.folder && mail::LooksShared(*store.folder) &&
                                folder->name == mail::PersonalFolderName(*store.folder);
-    bool creates = store.creates;
-    if (!folder && !creates) {
-      ASSIGN_OR_CO_RETURN(creates, co_await WasHiddenFolder(*store.folder));
-    }
-    if (creates && (!folder || is_substitute)) {
+    if (!folder) CO_RETURN_IF_ERROR(co_await AimAtVacatedName(&store));
+    if (store.creates && (!folder || is_substitute)) {
       ASSIGN_OR_CO_RETURN(folder, co_await CreateFolder(&store));
     }
     if (!folder) {
-      KeepInstead(action,
-                  "the folder " + sieve::Quoted(*store.folder) + (creates ? " cannot be created" : " does not exist"));
+      KeepInstead(action, "the folder " + sieve::Quoted(*store.folder) +
+                              (store.creates ? " cannot be created" : " does not exist"));
       co_return Result<>();
     }
     if (folder->is_shared) {
@@ -208,10 +206,18 @@ class ScriptDelivery::Attempt {
     co_return Result<>();
   }
 
-  // Such a folder is created again, and is then hidden too. The INBOX may have readers from whom its mail was hidden.
-  Task<Result<bool>> WasHiddenFolder(std::string name) {
+  // If the missing folder was a hidden one, `action` is changed to create it again, which the store does hidden. The
+  // INBOX may have readers from whom that mail was kept.
+  Task<Result<>> AimAtVacatedName(sieve::Store* action) {
     ASSIGN_OR_CO_RETURN(const auto vacated, co_await gateway::ReadRecord<store::VacatedNames>(client_, account_.id));
-    co_return vacated && vacated->Find(name) != nullptr;
+    if (!vacated) co_return Result<>();
+    sieve::Folders former;
+    for (const store::VacatedName& one : vacated->names) former.push_back({.name = one.name});
+    if (const sieve::Folder* const found = sieve::FindFolder(former, *action->folder)) {
+      action->folder = found->name;
+      action->creates = true;
+    }
+    co_return Result<>();
   }
 
   // The store gives a folder one copy of a filing, and this keeps a second header from making that two.

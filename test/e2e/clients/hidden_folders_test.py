@@ -135,12 +135,12 @@ class WaysIn(HiddenCase):
     def test_a_rule_recreates_a_hidden_folder_hidden(self):
         vacate = {"renamed": ["RENAME {0} {0}2"], "deleted": ["DELETE {0}/Pay", "DELETE {0}"]}
         for how, commands in vacate.items():
-            for option in (":create", ""):
+            for option, separator in ((":create", "/"), ("", ".")):
                 with self.subTest(how=how, option=option):
                     top = how + option.strip(":")
                     self.alice.do(f"CREATE {top}/Pay")
                     self.node.run("acl", "revoke", ALICE, BOB, "--folder", top)
-                    self.put(f'fileinto {option} "{top}/Pay";')
+                    self.put(f'fileinto {option} "{top}{separator}Pay";')
                     for command in commands:
                         self.alice.do(command.format(top))
                     self.send(top)
