@@ -5,7 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/aliases.h"
 #include "accounts/domain/domain_identity.h"
+#include "accounts/domain/rename.h"
 #include "accounts/lifecycle/removal.h"
 #include "mail/address/archive_shard.h"
 #include "mail/address/removed_address.h"
@@ -74,6 +76,16 @@ Task<Result<SearchedAccounts>> ListRemovedAccounts(gateway::Client* mail, const 
   co_return found;
 }
 
+// Returns the end of a sentence with the new address of the scope's one account, or an empty text. A caller who is
+// confined to domains must not learn an address in another one.
+std::string DescribeRename(const store::SiteTable& table, const SearchScope& scope) {
+  if (scope.addresses.empty()) return {};
+  const std::string& former = scope.addresses.front();
+  const std::string current = accounts::CurrentAddress(table, accounts::AddressAfterDomainRename(table, former));
+  const bool is_hidden = scope.is_confined && accounts::DomainOf(current) != accounts::DomainOf(former);
+  return current == former || is_hidden ? "" : "; it has been renamed to " + current;
+}
+
 }  // namespace
 
 Task<Result<SearchedAccounts>> SearchScope::List(gateway::Client* mail, std::string after, std::uint32_t limit) const {
@@ -110,7 +122,9 @@ Task<Result<>> SearchScope::CheckEachHasAccounts(gateway::Client* mail) const {
   for (const std::string& domain : domains) parts.emplace_back("in " + domain, SearchScope{.domains = {domain}});
   for (const auto& [name, part] : parts) {
     ASSIGN_OR_CO_RETURN(const SearchedAccounts first, co_await part.List(mail, {}, 1));
-    if (first.empty()) co_return base::Error(base::Errc::kNotFound, "there is no account " + name);
+    if (first.empty())
+      co_return base::Error(base::Errc::kNotFound,
+                            "there is no account " + name + DescribeRename(mail->site_table(), part));
   }
   co_return Result<>();
 }

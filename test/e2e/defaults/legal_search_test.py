@@ -26,6 +26,12 @@ class LegalSearchTest(unittest.TestCase):
         self.site = self.enterContext(DefaultSite())
         self.case = pathlib.Path(self.site.folder, "case")
 
+    def test_a_search_for_a_former_address_names_the_new_one(self):
+        former, current = ANN, ANN.replace("@", ".new@")
+        self.site.run("user", "rename", former, current)
+        refusal = self.site.run("compliance", "search", "--account", former, "--reason", "a test", check=False).stderr
+        self.assertIn(f"there is no account {former}; it has been renamed to {current}", refusal)
+
     def store(self, mails):
         with self.site.imap() as client:
             for mail in mails:
