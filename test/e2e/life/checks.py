@@ -239,7 +239,8 @@ def forbidden_folders(site, model):
     """Knowing a folder's name does not open it."""
     for user in model.users():
         for owner in model.accounts.values():
-            for path in [owner.path_for(user, folder) for folder in FOLDERS if not owner.rights_of(user, folder)][:1]:
+            folders = [*FOLDERS, *(copy.folder for copy in owner.mails.values())]
+            for path in [owner.path_for(user, folder) for folder in folders if not owner.rights_of(user, folder)][:1]:
                 assert is_refused(lambda: site.imap(user.address, lambda session: session.read(path))), f"{user.address} reads {path}"
 
 

@@ -73,6 +73,7 @@ class Item(NamedTuple):
 class Grant(NamedTuple):
     folder: str
     rights: str
+    hidden: str = ""  # This top-level folder and all below it are excepted.
 
 
 class Alias(NamedTuple):
@@ -132,7 +133,7 @@ class Account:
     def rights_of(self, user, folder):
         """Returns "write", "read" or None."""
         grant = Grant(ALL_FOLDERS, "write") if user is self else self.grants.get(user.id)
-        return grant.rights if grant and grant.folder in (folder, ALL_FOLDERS) else None
+        return grant.rights if grant and grant.folder in (folder, ALL_FOLDERS) and folder.partition("/")[0] != grant.hidden else None
 
     def begin_dav(self):
         self.collections = dict.fromkeys(DEFAULT_COLLECTIONS, "") | self.collections

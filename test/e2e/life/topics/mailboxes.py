@@ -135,6 +135,6 @@ def pop3_session(node, address):
         raise (NotYet if is_temporary else Refused)(f"POP3 of {address} got {error}") from error
 
 
-def bring_back(site, address, mail):
+def bring_back(site, address, mail, **options):
     rows = site.rows("undelete.list", "items", address=address)
-    site.command("undelete.mail", address=address, ids=[row["id"] for row in rows if row["subject"] == mail])
+    site.command("undelete.mail", address=address, ids=[row["id"] for row in rows if row["subject"] == mail], **options)

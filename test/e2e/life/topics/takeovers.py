@@ -88,6 +88,13 @@ def take_over(life: Life, user: Account) -> None:
 
 def expect_rules_stay_off(life: Life, account_id: str) -> None:
     """Chance alone seldom renames or restores this account, and then sends it the mail that its rules were for."""
+    rename_restore_or_kill(life, account_id)
+    mail, recipients = life.new_name("news"), [life.model.accounts[account_id].address]
+    life.model.accept(mail, recipients)
+    life.step(Call(send, "smtp", mail, recipients))
+
+
+def rename_restore_or_kill(life: Life, account_id: str) -> None:
     change = life.one_of(["rename", "restore", "kill"])
     if change == "rename":
         life.step(rename_account(life, life.model.accounts[account_id]))
@@ -97,9 +104,6 @@ def expect_rules_stay_off(life: Life, account_id: str) -> None:
         plan_restore(life, run, "keep")
     else:
         life.brief_step(Call(kill_and_recover, life.one_of(life.nodes)))
-    mail, recipients = life.new_name("news"), [life.model.accounts[account_id].address]
-    life.model.accept(mail, recipients)
-    life.step(Call(send, "smtp", mail, recipients))
 
 
 def run_guided_step(site: Site, command: str, address: str) -> None:
