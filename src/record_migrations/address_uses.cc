@@ -15,8 +15,10 @@
 
 #include "accounts/actor_role.h"
 #include "accounts/aliases.h"
-#include "accounts/archive/sent_copies.h"
 #include "accounts/domain/rename.h"
+#include "accounts/lifecycle/detached.h"
+#include "accounts/lifecycle/removal.h"
+#include "accounts/lifecycle/tombstone.h"
 #include "accounts/login/api_tokens.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
@@ -44,6 +46,8 @@ struct AddressSetting {
   Kind kind = Kind::kOwner;
   std::string holder;  // The list, or the account whose mail is copied.
   std::string address;
+  // The account whose mail is copied, or the removed account whose undelete would put it back into the list.
+  store::AccountId account{};
 
   friend auto operator<=>(const AddressSetting&, const AddressSetting&) = default;
 };
@@ -65,24 +69,46 @@ constexpr std::array kAuditedUses{
 // An empty author stands for the command line.
 using AuthorsOfUses = std::map<AddressSetting, std::set<std::string>>;
 
-Task<Result<AuthorsOfUses>> ListAddressSettings(gateway::Client* mail) {
+void AddOwners(const std::string& key, const MailingList& list, store::AccountId removed, AuthorsOfUses* uses) {
+  const std::string holder = accounts::AddressOfAliasKey(key);
+  if (!list.owner.empty()) uses->try_emplace({AddressSetting::Kind::kOwner, holder, list.owner, removed});
+  for (const std::string& owner : list.owners)
+    uses->try_emplace({AddressSetting::Kind::kRunBy, holder, owner, removed});
+}
+
+// Returns the address that a removed account gets back, and an empty one for an account that is purged.
+Task<Result<std::string>> FindOwnAddress(gateway::Client* mail, store::AccountId id) {
+  const Result<store::Account> account = co_await mail->FindAccount(id);
+  if (accounts::IsNotFound(account)) co_return std::string();
+  CO_RETURN_IF_ERROR(account);
+  const auto removal = accounts::FindRow<accounts::Removal>(mail->site_table(), accounts::KeyOf(id));
+  if (removal) co_return accounts::AddressToReturnTo(mail->site_table(), *removal);
+  co_return mail::IsRemovedAddress(account->address) ? std::string() : account->address;
+}
+
+// Those that name a removed account or belong to one are included, because an undelete brings them back.
+Task<Result<AuthorsOfUses>> ListAddressSettings(const accounts::Site* site) {
+  gateway::Client* const mail = site->mail;
   AuthorsOfUses uses;
   ASSIGN_OR_CO_RETURN(const auto lists, co_await accounts::ListAllRows<MailingList>(mail));
-  for (const auto& [key, list] : lists) {
-    const std::string holder = accounts::AddressOfAliasKey(key);
-    if (!list.owner.empty()) uses.try_emplace({AddressSetting::Kind::kOwner, holder, list.owner});
-    for (const std::string& owner : list.owners) uses.try_emplace({AddressSetting::Kind::kRunBy, holder, owner});
+  for (const auto& [key, list] : lists) AddOwners(key, list, store::AccountId(), &uses);
+  ASSIGN_OR_CO_RETURN(const auto removals, co_await accounts::ListAllRows<accounts::Removal>(mail));
+  for (const auto& [id, removal] : removals) {
+    const accounts::AccountChange removed{.account = {.id = accounts::AccountOfKey(id)}};
+    const auto detached = co_await accounts::ListDetached<MailingList>(site, &removed);
+    if (accounts::IsNotFound(detached)) continue;
+    CO_RETURN_IF_ERROR(detached);
+    for (const auto& [key, taken] : *detached) AddOwners(key, taken, removed.account.id, &uses);
   }
   ASSIGN_OR_CO_RETURN(const auto policies, co_await accounts::ListAllRows<accounts::AccountPolicyRow>(mail));
   for (const auto& [key, row] : policies) {
     const accounts::PolicyEntry* const copy = row.own.Find(accounts::Setting::kSentCopy);
     if (copy == nullptr || copy->value == 0) continue;
-    const Result<store::Account> sender = co_await mail->FindAccount(accounts::AccountOfKey(key));
-    if (!accounts::IsNotFound(sender)) CO_RETURN_IF_ERROR(sender);
-    ASSIGN_OR_CO_RETURN(const std::string receiver,
-                        co_await accounts::FindReceiverOfSentCopies(mail, store::AccountId(copy->value)));
-    if (sender && !mail::IsRemovedAddress(sender->address) && !receiver.empty())
-      uses.try_emplace({AddressSetting::Kind::kSentCopy, sender->address, receiver});
+    const store::AccountId receiver_id = accounts::LatestIdOf(mail->site_table(), store::AccountId(copy->value));
+    ASSIGN_OR_CO_RETURN(const std::string sender, co_await FindOwnAddress(mail, accounts::AccountOfKey(key)));
+    ASSIGN_OR_CO_RETURN(const std::string receiver, co_await FindOwnAddress(mail, receiver_id));
+    if (!sender.empty() && !receiver.empty())
+      uses.try_emplace({AddressSetting::Kind::kSentCopy, sender, receiver, accounts::AccountOfKey(key)});
   }
   co_return uses;
 }
@@ -93,6 +119,15 @@ std::string AddressAfterRenames(const store::SiteTable& table, std::string_view 
   return accounts::CurrentAddress(table, accounts::AddressAfterDomainRename(table, std::move(address)));
 }
 
+// The audit log has only addresses, which a removed account and its successor may have in common.
+void NoteAuthorOf(AddressSetting made, const std::string& author, AuthorsOfUses* uses) {
+  for (auto use = uses->lower_bound(made); use != uses->end(); ++use) {
+    made.account = use->first.account;
+    if (use->first != made) return;
+    use->second.insert(author);
+  }
+}
+
 // The details are searched and not parsed, because those of a long list are cut off.
 void NoteAuthorOfUses(const store::SiteTable& table, const accounts::AuditEntry& entry, AuthorsOfUses* uses) {
   for (const AuditedUse& audited : kAuditedUses) {
@@ -100,9 +135,9 @@ void NoteAuthorOfUses(const store::SiteTable& table, const accounts::AuditEntry&
     if (entry.action != audited.set_by || at == std::string::npos || !entry.error.empty()) continue;
     std::string_view rest = std::string_view(entry.details).substr(at + audited.member.size());
     for (std::string_view named = base::TakeUntil(&rest, audited.end); !named.empty();) {
-      const auto use = uses->find({audited.kind, AddressAfterRenames(table, entry.target),
-                                   AddressAfterRenames(table, base::TakeUntil(&named, '"'))});
-      if (use != uses->end()) use->second.insert(entry.source == "socket" ? "" : entry.actor);
+      const AddressSetting made{audited.kind, AddressAfterRenames(table, entry.target),
+                                AddressAfterRenames(table, base::TakeUntil(&named, '"'))};
+      NoteAuthorOf(made, entry.source == "socket" ? "" : entry.actor, uses);
     }
   }
 }
@@ -124,7 +159,7 @@ class UseReview {
 
   Task<Result<std::vector<AddressSetting>>> FindRefused() {
     std::vector<AddressSetting> refused;
-    ASSIGN_OR_CO_RETURN(uses_, co_await ListAddressSettings(mail_));
+    ASSIGN_OR_CO_RETURN(uses_, co_await ListAddressSettings(site_));
     if (uses_.empty()) co_return refused;
     CO_RETURN_IF_ERROR(co_await ReadAuthors());
     CO_RETURN_IF_ERROR(co_await ReadRoles());
@@ -195,19 +230,39 @@ class UseReview {
   bool has_delegated_ = false;  // The audit log tells of a domain's administrator.
 };
 
+void TakeOutOwner(const AddressSetting& use, MailingList* list) {
+  if (use.kind == AddressSetting::Kind::kOwner) list->owner.clear();
+  if (use.kind == AddressSetting::Kind::kRunBy) std::erase(list->owners, use.address);
+}
+
+Task<Result<>> EndUseInList(const accounts::Site* site, AddressSetting use) {
+  const std::string key = accounts::AliasKey(use.holder);
+  ASSIGN_OR_CO_RETURN(std::optional<MailingList> list, co_await accounts::ReadRow<MailingList>(site->mail, key));
+  if (!list) co_return Result<>();
+  TakeOutOwner(use, &*list);
+  co_return co_await accounts::Commit(site, {accounts::PutRow(key, *list)});
+}
+
+Task<Result<>> EndDetachedUse(const accounts::Site* site, AddressSetting use) {
+  const std::string key = accounts::AliasKey(use.holder);
+  const accounts::AccountChange removed{.account = {.id = use.account}};
+  ASSIGN_OR_CO_RETURN(auto detached, co_await accounts::ListDetached<MailingList>(site, &removed, key));
+  if (detached.empty() || !detached.front().first.empty()) co_return Result<>();
+  MailingList& taken = detached.front().second;
+  TakeOutOwner(use, &taken);
+  std::vector changes{accounts::PutDetached(key, taken)};
+  // An empty record would tell the undelete that the list is gone.
+  if (taken == MailingList()) changes.front().bytes.reset();
+  CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(use.account, std::move(changes)));
+  co_return Result<>();
+}
+
 Task<Result<>> EndUse(const accounts::Site* site, AddressSetting use) {
-  if (use.kind != AddressSetting::Kind::kSentCopy) {
-    const std::string key = accounts::AliasKey(use.holder);
-    ASSIGN_OR_CO_RETURN(std::optional<MailingList> list, co_await accounts::ReadRow<MailingList>(site->mail, key));
-    if (!list) co_return Result<>();
-    if (use.kind == AddressSetting::Kind::kOwner) list->owner.clear();
-    if (use.kind == AddressSetting::Kind::kRunBy) std::erase(list->owners, use.address);
-    co_return co_await accounts::Commit(site, {accounts::PutRow(key, *list)});
-  }
-  ASSIGN_OR_CO_RETURN(const store::Account sender, co_await site->mail->FindAccount(use.holder));
+  if (use.kind != AddressSetting::Kind::kSentCopy)
+    co_return co_await (use.account == store::AccountId() ? EndUseInList(site, use) : EndDetachedUse(site, use));
   CO_RETURN_IF_ERROR(co_await site->mail->AwaitSiteRevision());
   const store::SiteTable& table = site->mail->site_table();
-  accounts::PolicyChain chain = accounts::PolicyChain::Of(table, accounts::DomainOf(sender.address), sender.id);
+  accounts::PolicyChain chain = accounts::PolicyChain::Of(table, accounts::DomainOf(use.holder), use.account);
   for (const accounts::Setting setting : accounts::kTextSettings) chain.LoadText(table, setting);
   std::erase_if(chain.account.entries, [](const accounts::PolicyEntry& entry) {
     return entry.setting == std::to_underlying(accounts::Setting::kSentCopy);

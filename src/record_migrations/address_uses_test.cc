@@ -6,6 +6,8 @@
 
 #include "accounts/aliases.h"
 #include "accounts/audit_log.h"
+#include "accounts/lifecycle/detached.h"
+#include "accounts/lifecycle/removal.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
 #include "store/testing.h"
@@ -33,6 +35,10 @@ class SettingsAcrossDomains : public testing::Test {
            .action = "list.add",
            .target = list,
            .details = fmt::format(R"({{"owner":"{}"}})", owner)});
+  }
+  void MarkAsRemoved(store::AccountId id, const std::string& address) {
+    node_.Do(mail_.RenameAccount(node_.Do(mail_.FindAccount(id)), accounts::RemovedAddressOf(id)));
+    node_.Do(accounts::Commit(&site_, {accounts::PutRow(accounts::KeyOf(id), accounts::Removal{.address = address})}));
   }
   accounts::MailingList ListAt(const std::string& address) {
     return node_.Do(accounts::ReadRow<accounts::MailingList>(&mail_, accounts::AliasKey(address))).value();
@@ -109,6 +115,35 @@ TEST_F(SettingsAcrossDomains, WhatAFormerDomainAdministratorHasSetGoes) {
   SetOwner("news@example.test", boss_, ann_);
   node_.Do(EndRefusedSettings(&site_));
   EXPECT_EQ(ListAt("news@example.test").owner, "");
+}
+
+TEST_F(SettingsAcrossDomains, WhatAnUndeleteWouldBringBackGoesToo) {
+  using accounts::MailingList;
+  MakeDomainAdministrator(id_, {"example.test"});
+  const store::AccountId pat = node_.AddAccount("pat@example.test").id;
+  for (const store::AccountId sender : {id_, pat}) {
+    accounts::PolicyChain chain = accounts::PolicyChain::Of(mail_.site_table(), "example.test", sender);
+    chain.account.entries = {{.setting = std::to_underlying(accounts::Setting::kSentCopy), .value = boss_id_.value()}};
+    node_.Do(accounts::Commit(&site_, chain.ChangesToStore(mail_.site_table(), accounts::PolicyLevel::kAccount)));
+  }
+  MarkAsRemoved(pat, "pat@example.test");
+  MarkAsRemoved(boss_id_, boss_);
+  node_.Do(mail_.ChangeValues(
+      boss_id_, {accounts::PutDetached("example.test/meant", MailingList{.owner = boss_}),
+                 accounts::PutDetached("example.test/news", MailingList{.owner = boss_}),
+                 accounts::PutDetached("example.test/newsroom", MailingList{.targets = {boss_}, .owners = {boss_}})}));
+  Audit({.source = "socket",
+         .action = "list.add",
+         .target = "meant@example.test",
+         .details = R"({"owner":"boss@b.test"})"});
+  node_.Do(EndRefusedSettings(&site_));
+
+  EXPECT_FALSE(accounts::PolicyOf(mail_.site_table(), ann_, id_).IsOn(accounts::Setting::kSentCopy));
+  EXPECT_FALSE(accounts::PolicyOf(mail_.site_table(), "pat@example.test", pat).IsOn(accounts::Setting::kSentCopy));
+  const accounts::AccountChange removed{.account = {.id = boss_id_}};
+  EXPECT_THAT(node_.Do(accounts::ListDetached<MailingList>(&site_, &removed)),
+              testing::ElementsAre(testing::Pair("example.test/meant", MailingList{.owner = boss_}),
+                                   testing::Pair("example.test/newsroom", MailingList{.targets = {boss_}})));
 }
 
 TEST_F(SettingsAcrossDomains, AWarningHasTheCommandUntilTheSettingIsBackOrTwoWeeksHavePassed) {
