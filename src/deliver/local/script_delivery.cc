@@ -17,6 +17,7 @@
 #include "deliver/local/warned_filing.h"
 #include "deliver/quarantine/quarantine.h"
 #include "gateway/account_records.h"
+#include "gateway/sharing.h"
 #include "mail/address/archive_shard.h"
 #include "mail/address/spam_trap.h"
 #include "mail/shared_names.h"
@@ -244,8 +245,8 @@ class ScriptDelivery::Attempt {
     return group;
   }
 
-  // A shared folder if the account has the right to create it, and else a personal one. Nothing: the store does not
-  // take a folder of this name, or no further one.
+  // A shared folder if the account has the right to create it, and else a personal one. Returns nothing if the store
+  // does not take a folder of this name, or no further one and no parent can stand in.
   Task<Result<std::optional<sieve::Folder>>> CreateFolder(const sieve::Store* store) {
     if (mail::LooksShared(*store->folder)) {
       const Result<> created = co_await evaluation_->mailboxes()->Create(*store->folder);
@@ -258,8 +259,24 @@ class ScriptDelivery::Attempt {
     const auto own = co_await mailboxes::EnsureFolder(client_, account_.id, evaluation_->NameToCreate(*store),
                                                       {.use = sieve::UseOfAttribute(store->special_use)});
     if (own) co_return sieve::Folder{.name = own->mailbox.name, .id = own->mailbox.id.value()};
-    if (own.error().code() == Errc::kInvalid || own.error().code() == Errc::kLimit) co_return std::nullopt;
+    if (own.error().code() == Errc::kLimit)
+      co_return co_await FindParentWithOwnRights(evaluation_->NameToCreate(*store));
+    if (own.error().code() == Errc::kInvalid) co_return std::nullopt;
     co_return base::Error(own.error());
+  }
+
+  // Returns the nearest folder above the name that has grants of its own. That folder takes the mail when no further
+  // folder can be created, because the INBOX may be open to those from whom it is hidden.
+  Task<Result<std::optional<sieve::Folder>>> FindParentWithOwnRights(std::string name) {
+    ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(client_, account_.id));
+    std::optional<sieve::Folder> nearest;
+    for (const std::string_view above : store::ParentNames(name)) {
+      const Result<store::Mailbox> found = co_await client_->FindMailbox(account_.id, std::string(above));
+      if (!found && found.error().code() != Errc::kNotFound) co_return base::Error(found.error());
+      if (found && found->exists && list.HasOwnGrants(found->uid_validity))
+        nearest = sieve::Folder{.name = found->name, .id = found->id.value()};
+    }
+    co_return nearest;
   }
 
   // The script's owner gets a report, and the mail of a `fileinto` or `redirect` goes where it would without a script.
