@@ -238,8 +238,15 @@ Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange*
                                   grants, is_held);
   }
   // The other account is removed too, so the grants wait for its undelete.
+  AccessList waiting = *grants;
+  if (is_held) {
+    // The owner may have created folders between the two removals.
+    for (store::Grant& grant : waiting.grants) grant.user = account.address;
+    ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(other.id));
+    CO_RETURN_IF_ERROR(HideSubfolders(folders, account.address, &waiting));
+  }
   CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(
-      other.id, {PutDetachedGrants(is_held ? kGivenKey : kHeldKey, account.id, *grants)}));
+      other.id, {PutDetachedGrants(is_held ? kGivenKey : kHeldKey, account.id, waiting)}));
   co_return Result<>();
 }
 

@@ -10,12 +10,13 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.jmap_client import JmapClient
-from fixtures.posthorn_node import free_port
+from fixtures.posthorn_node import free_port, wait_until
 from fixtures.raw_imap import RawImap
 from fixtures.run_tests import run_tests
 from fixtures.sieve_node import ALICE, BOB, SieveCase, mail_text
 
 CAROL = "carol@example.test"
+STAFF = "staff@example.test"
 ALICES = f"Other Users/{ALICE}/"
 WRITE = "lrswipkxte"
 MARKER = "zebrafish"
@@ -174,6 +175,50 @@ class WaysIn(HiddenCase):
         self.node.run("user", "undelete", BOB)
         self.assertEqual((self.rights("Private/Meanwhile"), self.rights("INBOX")), ({}, {BOB: WRITE}))
         self.assertEqual(self.subjects(), [], "a mail would tell him the name")
+
+    def test_such_a_folder_is_hidden_from_one_whose_rights_come_back_by_a_group(self):
+        self.node.run("list", "add", STAFF, CAROL)
+        self.node.run("acl", "grant", ALICE, STAFF, "--group", "--rights", "read")
+        self.node.run("acl", "revoke", ALICE, CAROL, "--folder", "Private")
+        self.node.run("user", "remove", "--yes", CAROL)
+        self.alice.do("CREATE Private/Meanwhile")
+        self.node.run("user", "undelete", CAROL)
+        wait_until(lambda: CAROL in self.rights("INBOX"), "the rights of the group")
+        self.assertEqual(self.rights("Private/Meanwhile"), {})
+
+    def test_such_a_folder_is_hidden_without_a_mail_if_its_owner_comes_back_after_the_reader(self):
+        self.node.run("user", "remove", "--yes", BOB)
+        self.alice.do("CREATE Private/Meanwhile")
+        self.node.run("user", "remove", "--yes", ALICE)
+        self.node.run("user", "undelete", BOB)
+        self.node.run("user", "undelete", ALICE)
+        self.alice = self.enterContext(RawImap(self.node.ports["imap"], ALICE, "posthorn"))
+        self.assertEqual((self.rights("Private/Meanwhile"), self.subjects()), ({}, []))
+
+    def test_the_mail_about_closed_folders_names_none_that_a_reader_of_the_inbox_could_not_list(self):
+        self.node.run("acl", "grant", ALICE, CAROL, "--rights", "read")
+        for folder in ("Diary/2026", f"Diary/{MARKER}"):
+            self.alice.do(f"CREATE {folder}")
+        self.alice.do(f'SETACL Diary {BOB} ""')
+        self.alice.do(f'SETACL Diary/{MARKER} {CAROL} ""')
+        self.node.run("user", "remove", "--yes", ALICE)
+        self.node.run("user", "undelete", ALICE)
+        self.alice = self.enterContext(RawImap(self.node.ports["imap"], ALICE, "posthorn"))
+        self.assertEqual(self.rights(f"Diary/{MARKER}"), {})
+        (notice,) = self.mails()
+        self.assertIn("  Diary/2026", notice.get_content())
+        self.assertNotIn(MARKER, notice.get_content())
+
+    def test_mail_stays_hidden_if_its_new_folder_does_not_fit_into_the_access_list(self):
+        """Each new level takes an entry for each of these users."""
+        for number in range(50):
+            self.node.call("team.add", address=f"reader{number}@example.test")
+            self.node.call("acl.grant", address=ALICE, user=f"reader{number}@example.test", folder="Private", rights="read")
+        self.alice.do("CREATE Private" + "/a" * 25)
+        self.put(f'fileinto :create "Private{"/b" * 25}";')
+        self.send("secret")
+        self.settle()
+        self.assertEqual((self.subjects(), self.subjects("Private")), ([], ["secret"]))
 
     def test_the_undelete_of_the_owner_closes_what_the_upgrade_could_not(self):
         self.alice.do("CREATE Diary/2026")
