@@ -78,7 +78,7 @@ def organisation_of(node):
                       for one in rows(node, "list", "list")],
             "roles": rows(node, "role", "list"),
             "tokens": without(rows(node, "token", "list"), "origin"),
-            "audit": without(audit, "summary", "time_us")}
+            "audit": without(audit, "summary", "change", "time_us")}
 
 
 # Mailboxes
