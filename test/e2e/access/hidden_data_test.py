@@ -77,13 +77,13 @@ class Route:
     def looks_up(self, name, marker):
         """A query gets every word and address. A dry run gets the site's addresses, and another change only a path."""
         is_in_path = f"{{{name}}}" in self.path
-        if name in WIDER_SCOPES:
+        if name in WIDER_SCOPES or not (is_in_path or self.changes_nothing):
             return False
         if marker.is_id or name in ID_ARGUMENTS:
             return marker.is_id and name in ID_ARGUMENTS
         if self.method == "GET" and not is_in_path or is_in_path and name not in ACCOUNT_ARGUMENTS:
             return True
-        return (is_in_path or self.changes_nothing) and marker.text.endswith(("@a.test", "@b.test"))
+        return marker.text.endswith(("@a.test", "@b.test"))
 
 
 def facts(value, name=""):

@@ -121,8 +121,10 @@ class UsesTest(OrganisationCase):
         wait_until(lambda: queue_is_empty(self.node), "an empty queue")
         self.await_subjects(BOSS, *(subject for subject, author, _ in posts if author == BOB))
         bounces = [mail.as_string() for mail in self.mails(ALICE).values()]
-        self.assertTrue(bounces)
-        self.assertEqual({("5.7.2" in text, BOARD in text, BOSS in text) for text in bounces}, {(True, True, False)})
+        self.assertEqual({("5.7.2" in text, BOSS in text) for text in bounces}, {(True, False)})
+        # Only a list's owner learns which member has refused. An author reads the address that she wrote to.
+        named = sorted(text.split("Final-Recipient: rfc822; ")[1].split()[0] for text in bounces)
+        self.assertEqual(named, [BOARD, "help@example.test", MINE])
 
     def test_a_bounce_to_an_alias_reaches_all_but_the_closed_list_of_another_domain(self):
         self.own.call("POST", "/aliases", {"address": "help@example.test", "targets": [CAROL, BOARD]})
