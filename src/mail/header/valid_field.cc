@@ -177,12 +177,11 @@ std::string EncodeStructuredField(std::string_view body, FieldSyntax syntax) {
   bool is_in_brackets = false;
   for (const FieldRun& run : SplitIntoFieldRuns(body)) {
     const bool is_domain = encoded.ends_with('@');
-    if (!has_addresses || HasValidBytes(run.raw, /*allows_utf8=*/false)) {
-      encoded += run.raw;
-    } else if (is_domain) {
+    const bool needs_encoding = has_addresses && !HasValidBytes(run.raw, /*allows_utf8=*/false);
+    if (needs_encoding && is_domain) {
       encoded += CanonicalDomain(Trim(run.raw), {.utf8 = true}).value_or(std::string(Trim(run.raw)));
       if (IsBlank(run.raw.back())) encoded += ' ';
-    } else if (run.is_name && !is_in_brackets) {
+    } else if (needs_encoding && run.is_name && !is_in_brackets) {
       if (!encoded.ends_with(' ')) encoded += ' ';
       encoded += EncodeFieldWords(run.text, g_mime_utils_header_encode_phrase) + ' ';
     } else {

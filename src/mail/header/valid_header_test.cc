@@ -171,7 +171,7 @@ class CarelessHeaderWriter {
       const std::string address = fmt::format("person{}@far.test", count);
       const std::string name = Pick({"Ann", "\"Roe,Ann\"", "Jörg Müller", "\"Müller, Jörg (IT)\"", "Dr. Ünal",
                                      "山田太郎", "\"Zoë \\\"Z\\\" <z@x>\"", "=?utf-8?q?J=C3=B6rg?= Weiß"});
-      const std::string forms[] = {address, name + " <" + address + ">", name + "<" + address + ">",
+      const std::string forms[] = {address, fmt::format("{} <{}>", name, address), fmt::format("{}<{}>", name, address),
                                    address + " (Büro, 2. Stock)"};
       list += forms[random_.Below(std::size(forms))] + (count > 1 ? "," : "");
     }
@@ -192,7 +192,7 @@ TEST(RepairHeader, MakesCarelessHeadersValidAndTheyReadTheSame) {
   for (int round = 0; round < 1000 && !HasFailure(); ++round) {
     const std::string before = writer.Write();
     const std::string after = RepairedAfterDateAndId(before);
-    SCOPED_TRACE(before + "\r\n" + after);
+    SCOPED_TRACE(fmt::format("{}\r\n{}", before, after));
     EXPECT_TRUE(IsAscii(after));
     EXPECT_LE(LongestPiece(after, "\r\n"), 998u);
     EXPECT_EQ(HeaderSize(after + "\r\nbody"), after.size() + 2);

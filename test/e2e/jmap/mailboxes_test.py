@@ -11,7 +11,7 @@ from fixtures.posthorn_node import free_port, message
 from jmap.writing_case import Writer, WritingCase
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import await_fronts, form
+from cluster_nodes import UNRESTRICTED_POLICY, await_fronts, form
 
 COUNTS = ["totalEmails", "unreadEmails", "totalThreads", "unreadThreads"]
 
@@ -350,6 +350,7 @@ class Cluster(ClusterCase):
                  for n in range(1, 5)]
         server = form(nodes)
         server.add_accounts([owner, colleague])
+        server.call("policy.set", **UNRESTRICTED_POLICY)  # A notice of the grant would be a second new Email.
         await_fronts(self.without(nodes, server))
         copies = server.copies_of(owner)
         near, *_, far = sorted(nodes, key=lambda node: node.number not in copies)
