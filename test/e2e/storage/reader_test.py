@@ -367,7 +367,7 @@ class LiveVolumeTest(Comparison):
         self.assertGreaterEqual(in_mailboxes + in_queue, 10)
         self.assertEqual([(value["name"], value["size"]) for value in result["values"] if value["account"]],
                          [("secret/b", 6), ("site/a", 6)])
-        self.assertEqual(kinds_of_site_values(result), {"audit"})
+        self.assertEqual(kinds_of_site_values(result), {"audit", "policy"})
         self.assertEqual(result["volume"]["superblock_copies_valid"], 4)
         # One mail alone.
         name = result["mails"][0]["name"]
@@ -408,7 +408,7 @@ class LiveVolumeTest(Comparison):
         node.run("user", "rename", "carol@example.test", renamed)
         node.run("user", "lock", renamed)
         node.kill()
-        kinds = {"alias", "audit", "domain", "domain-id", "filter-name", "placement", "stamp", "tenure"}
+        kinds = {"alias", "audit", "domain", "domain-id", "filter-name", "placement", "policy", "stamp", "tenure"}
         result = self.compare(volume)[2]
         self.assertEqual(sorted(mail["account"] for mail in result["mails"]), [renamed, "dave@example.test"])
         self.assertEqual(kinds_of_site_values(result), kinds)
