@@ -23,10 +23,10 @@ Task<Result<bool>> HasDeclined(Roster* roster, store::AccountId account, const v
 }
 
 Task<Result<bool>> IsMovedByItsUser(const World* world, collections::IndexPtr calendar, const MovedMeeting* moved) {
-  collections::ObjectPtr object = moved->uid.empty() ? nullptr : calendar->FindByUid(moved->uid);
+  const collections::ObjectPtr object = moved->uid.empty() ? nullptr : calendar->FindByUid(moved->uid);
   if (object == nullptr) co_return false;
   if (calendar->account() == moved->user) co_return true;
-  const auto contents = co_await world->collections->Read(std::move(calendar), std::vector(1, std::move(object)));
+  const auto contents = co_await world->collections->Read(std::move(calendar), std::vector(1, object));
   if (!contents && contents.error().code() == base::Errc::kCorrupt) co_return false;
   CO_RETURN_IF_ERROR(contents);
   const vobject::Component root = vobject::Parse(contents->front().bytes).value_or(vobject::Component());

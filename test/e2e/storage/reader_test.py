@@ -440,6 +440,7 @@ class LiveVolumeTest(Comparison):
             client.uid("STORE", b",".join(uid for uid in uids if int(uid) % 12).decode(), "+FLAGS.SILENT", r"(\Deleted)")
             client.expunge()
             client.logout()
+            node.run("undelete", "purge", "--older-than", "0", "--yes")
         cleaned = lambda: json.loads(node.run("status", "--json").stdout)["volume"]["segments_cleaned"]
         wait_until(lambda: cleaned() > 2, "cleaning", seconds=60)
         node.kill()
