@@ -66,6 +66,12 @@ async::Task<base::Result<>> RecordVacatedNames(MailStore* store, AccountId accou
   ASSIGN_OR_CO_RETURN(const auto stored_list, co_await store->GetValue(account, std::string(AccessList::kName)));
   if (!stored_list.has_value()) co_return base::Result<>();
   ASSIGN_OR_CO_RETURN(const auto list, DecodeValue<AccessList>(*stored_list));
+  const std::string value_name(VacatedNames::kName);
+  // Without a grant on a single mailbox none is hidden, and the mailboxes need not be listed.
+  if (std::ranges::all_of(list.record.grants, [](const Grant& grant) { return grant.uid_validity == kAllMailboxes; })) {
+    ASSIGN_OR_CO_RETURN(const auto recorded, co_await store->GetValue(account, value_name));
+    if (!recorded.has_value()) co_return base::Result<>();
+  }
   ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> mailboxes, co_await store->ListMailboxes(account));
   const RecordEdit<VacatedNames> edit = [&](std::optional<VacatedNames>& record) -> base::Result<> {
     if (!record.has_value()) record.emplace();
@@ -79,7 +85,6 @@ async::Task<base::Result<>> RecordVacatedNames(MailStore* store, AccountId accou
     if (record->names.empty()) record.reset();
     return {};
   };
-  const std::string value_name(VacatedNames::kName);
   for (int attempt = 0; attempt < kRecordAttemptsMax; ++attempt) {
     ASSIGN_OR_CO_RETURN(const auto stored, co_await store->GetValue(account, value_name));
     ASSIGN_OR_CO_RETURN(auto change, EditValue<VacatedNames>(value_name, stored, edit));
