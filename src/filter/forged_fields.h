@@ -21,8 +21,8 @@ enum class SpamFields : std::uint8_t {
   kForgedUnlessSigned,  // For mail that is forwarded: without a field that it lists, a signature fails at the next hop.
 };
 
-// Those in which mail programs look for our verdict, and the Authentication-Results that name one of our `servers` as
-// their author (RFC 8601 §5). Views into `header`, in their order.
+// Returns the fields in which mail programs look for our verdict, and the Authentication-Results that name one of our
+// `servers` as their author (RFC 8601 §5). Views into `header`, in their order.
 std::vector<mail::HeaderField> FindForgedFields(std::string_view header, const std::vector<std::string>& servers,
                                                 SpamFields spam_fields = SpamFields::kForged);
 

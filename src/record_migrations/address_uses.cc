@@ -86,7 +86,7 @@ Task<Result<std::string>> FindOwnAddress(gateway::Client* mail, store::AccountId
   co_return mail::IsRemovedAddress(account->address) ? std::string() : account->address;
 }
 
-// Those that name a removed account or belong to one are included, because an undelete brings them back.
+// Settings that name a removed account or belong to one are included, because an undelete brings them back.
 Task<Result<AuthorsOfUses>> ListAddressSettings(const accounts::Site* site) {
   gateway::Client* const mail = site->mail;
   AuthorsOfUses uses;

@@ -21,7 +21,7 @@ struct Migration {
   std::string_view name;  // The key of its FinishedMigration. It never changes.
   Task<Result<>> (*of_site)(const accounts::Site* site) = nullptr;
   Task<Result<>> (*of_account)(const accounts::Site* site, store::AccountId account) = nullptr;
-  std::uint32_t cluster_version = 0;  // It waits for this version, because older nodes still write such records.
+  std::uint32_t cluster_version = 0;  // The migration waits for it, because older nodes still write such records.
 };
 
 constexpr std::string_view kPolicyMigration = "built-in-policy";

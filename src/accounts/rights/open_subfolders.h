@@ -15,8 +15,8 @@ namespace accounts {
 base::Result<std::vector<std::string>> HideSubfolders(const std::vector<store::Mailbox>& mailboxes,
                                                       std::string_view user, store::AccessList* list);
 
-// Hides all those of the account, which releases up to b5f4e977 have left open, and names them to the owner in a mail.
-// It may be interrupted and repeated. Thread: the engine's. Errors: also those of the store.
+// Hides the account's subfolders that releases up to b5f4e977 have left open, and names them to the owner in a mail.
+// The call may be interrupted and repeated. Thread: the engine's. Errors: also those of the store.
 async::Task<base::Result<>> CloseOpenSubfolders(const Site* site, store::AccountId owner);
 
 }  // namespace accounts

@@ -497,7 +497,7 @@ Answer UserCommands::List(op::UserList request) {
   json::array rows;
   for (const store::ListedAccount& listed : page) {
     Result<json::object> row = co_await Describe(listed);
-    if (accounts::IsNotFound(row)) continue;  // It has been purged since it was listed.
+    if (accounts::IsNotFound(row)) continue;  // The account has been purged since it was listed.
     CO_RETURN_IF_ERROR(row);
     rows.push_back(*std::move(row));
   }

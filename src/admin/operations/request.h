@@ -28,11 +28,11 @@ enum class Scope : std::uint8_t {
   kViewer,   // The API replaces it by the caller's role and domains.
 
   // The uses of an address in a value.
-  kCompared,      // It is only compared with mail or with stored entries, so it may be anywhere.
-  kReceivesMail,  // It may be anywhere, because its own rules judge each mail and its author.
+  kCompared,      // The address is only compared with mail or with stored entries, so it may be anywhere.
+  kReceivesMail,  // The address may be anywhere, because its own rules judge each mail and its author.
   kMembers,       // As kReceivesMail, but "@domain" must be a domain that the caller has.
   kSentAs,        // Mail leaves in its name: the caller must manage it, or own it.
-  kGetsCopies,    // It gets the mail of others, which it cannot refuse: the caller must manage it.
+  kGetsCopies,    // The address gets the mail of others, which it cannot refuse: the caller must manage it.
   kGetsRights,    // The caller must manage it, unless the rights are on the caller's own account.
 };
 

@@ -17,7 +17,7 @@ struct Shape;
 // Who gets an item of a list in a result from the HTTP API. An item is an address, or a row that is about one.
 enum class Audience : std::uint8_t {
   kAll,              // Whoever may call the route.
-  kManagers,         // Those who may manage the address. A caller's own account also shows the items of its domain.
+  kManagers,         // Whoever may manage the address. A caller's own account also shows the items of its domain.
   kManagersAndUser,  // The same, but a caller's own account shows all items, since its user works with them.
 };
 

@@ -18,10 +18,10 @@ namespace filter {
 struct MailPart {
   mail::MimePart fields;  // Its type, encoding and disposition. Without offsets and children.
   bool has_parts = false;
-  bool is_enclosed = false;                  // It belongs to an enclosed mail.
+  bool is_enclosed = false;                  // The part belongs to an enclosed mail.
   std::string bytes{};                       // How its body begins, with the transfer encoding undone.
   bool is_cut = false;                       // The body goes on.
-  bool lacked_memory = false;                // It is cut because other mails had used up DocumentMemory.
+  bool lacked_memory = false;                // The body is cut because other mails had used up DocumentMemory.
   std::optional<FileKind> zipped_program{};  // Found in the directory at the end of a ZIP archive.
 
   // Not the text of a mail, and no container.

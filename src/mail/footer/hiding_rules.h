@@ -11,9 +11,9 @@
 
 namespace mail {
 
-// It errs towards hiding. A rule counts under any media query and pseudo-class, for any value of an attribute, and even
-// if another rule overrides it. A child or sibling combinator reaches as far as its loose form. Linked sheets and
-// colours are not read.
+// In doubt, text counts as hidden. A rule counts under any media query and pseudo-class, for any value of an attribute,
+// and even if another rule overrides it. A child or sibling combinator reaches as far as its loose form. Linked sheets
+// and colours are not read.
 //
 // The caller passes each element of the document to Start() and End(). A value. Pure, and linear for hostile bytes.
 class HidingRules {

@@ -37,7 +37,7 @@ struct FieldRun {
   std::string_view raw{};
   std::string text{};      // `raw` without its quotes.
   std::string_view end{};  // Empty at the end of the field.
-  bool is_name = false;    // It belongs to a display name or to the name of a group.
+  bool is_name = false;    // The run belongs to a display name or to the name of a group.
 };
 
 FieldSyntax SyntaxOfField(std::string_view name);

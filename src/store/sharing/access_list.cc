@@ -9,7 +9,7 @@
 namespace store {
 namespace {
 
-// Those of kAnyone come first, because Set() keeps an exception only after the grant that it overrides.
+// The grants of kAnyone come first, because Set() keeps an exception only after the grant that it overrides.
 std::vector<Grant> OwnGrantsOf(const AccessList& list, std::uint32_t uid_validity) {
   std::vector<Grant> own;
   for (const Grant& grant : list.grants) {

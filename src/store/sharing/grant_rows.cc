@@ -80,7 +80,7 @@ base::Result<std::vector<RightsLimit>> FindRightsLimits(Changeset& changes, Acco
 
 // Leaves nobody more rights on the mailbox than on the successor.
 base::Result<> ApplyRightsLimit(const RightsLimit& limit, AccessList* list) {
-  std::vector<Grant> own;  // Those of kAnyone first: Set() keeps an exception only after the grant that it overrides.
+  std::vector<Grant> own;  // kAnyone comes first: Set() keeps an exception only after the grant that it overrides.
   for (const Grant& grant : list->grants) {
     if (grant.uid_validity == limit.mailbox || grant.uid_validity == limit.successor)
       own.insert(grant.user == kAnyone ? own.begin() : own.end(), grant);

@@ -89,7 +89,7 @@ Result<std::set<store::AccountId>> FindHeldAccounts(const store::SalvagedIndex& 
 // What was deleted before the backup is in it, and so is what a mailbox had then.
 bool IsNewerThanBackup(const store::DeletedItem& item, const BackupReach& reach, const UidNexts& uid_nexts) {
   if (item.deleted_at <= reach.time) return false;
-  if (item.uid == 0) return true;  // It was never in a mailbox.
+  if (item.uid == 0) return true;  // The message was never in a mailbox.
   if (!reach.read_uid_nexts) return item.internal_date > reach.time;
   const auto saved = uid_nexts.lower_bound({item.mailbox, 0});
   return saved == uid_nexts.end() || saved->first.first != item.mailbox || item.uid >= saved->second;
