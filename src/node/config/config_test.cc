@@ -185,7 +185,7 @@ TEST(Config, IsDocumentedKeyByKey) {
   ASSERT_LT(begin, end);
   const std::string wanted = page.substr(0, begin) + KeyTables() + page.substr(end);
   if (std::getenv("POSTHORN_WRITE_DOCS") != nullptr) std::ofstream(path) << wanted;
-  EXPECT_TRUE(ReadFile(path) == wanted) << path << " differs from config_keys.cc: run `make docs`";
+  EXPECT_TRUE(ReadFile(path) == wanted) << path << " differs from the table of keys: run `make docs`";
 }
 
 // Otherwise a cluster would share the path instead of the contents, or show a secret.
