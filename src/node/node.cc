@@ -309,6 +309,7 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   store_options.keeps_deleted = config.undelete_keep_days > 0;
   store_options.quota = QuotaRuleOf(config);
   store_options.replaced_modseq = ReadReplacedModseq(config);
+  store_options.note_modseq = [config](std::uint64_t modseq) { return RaiseReplacedModseq(config, modseq); };
   ASSIGN_OR_CO_RETURN(parts->store, store::MailStore::Open(parts->executor(), parts->log.get(), parts->world.clock,
                                                            std::move(store_options)));
   ASSIGN_OR_CO_RETURN(parts->next_hops, ReadRoutes(config));

@@ -55,6 +55,8 @@ struct MailStoreOptions {
   bool keeps_deleted = false;                // At first; DeletedMail::SetKeeping changes it.
   QuotaRule quota{};                         // At first; SetQuotaRule changes it.
   std::uint64_t replaced_modseq = 0;         // Clients have seen it on a volume that a restore has replaced.
+  // Durably notes a MODSEQ for a later `replaced_modseq`, before a raise of ids uses it. May be null, and may block.
+  std::function<base::Result<>(std::uint64_t)> note_modseq{};
 };
 
 // One copy of a mail for one mailbox.

@@ -1,5 +1,5 @@
-// The file `replaced-modseq`, by which a full restore tells the node the highest MODSEQ that the volumes it has
-// replaced have given to clients. docs/design/storage.md, "UIDs after a restore"
+// The file `replaced-modseq`, which keeps the highest MODSEQ era of this machine's volumes when they are replaced or
+// lost. A full restore and each raise of ids write it. docs/design/storage.md, "UIDs after a restore"
 #pragma once
 
 #include <cstdint>

@@ -27,6 +27,17 @@ FreshIds AboveEarlierRaises(FreshIds ids, const PartitionRow& state) {
   return ids;
 }
 
+// Returns the first MODSEQ of a partition's next era. The clock gives the same era for minutes, so each one is noted
+// outside the volume, for a restore that undoes this one.
+base::Result<std::uint64_t> ChooseEra(const ReadView& view, replog::PartitionId partition,
+                                      const MailStoreOptions& options, std::uint64_t least) {
+  ASSIGN_OR_RETURN(const std::uint64_t highest, QueryHighestModseq(view, partition));
+  const std::uint64_t modseq =
+      std::min(RaisedModseq(std::max(highest, options.replaced_modseq), least), kRaisedModseqMax);
+  if (options.note_modseq) RETURN_IF_ERROR(options.note_modseq(modseq));
+  return modseq;
+}
+
 // The bodies in the release journal of a partition above `snapshot`.
 base::Result<std::vector<replog::BodyRef>> QueryJournal(const ReadView& view, replog::PartitionId partition,
                                                         replog::Index snapshot) {
@@ -278,8 +289,10 @@ async::Task<base::Result<>> MailStore::Engine::RaiseIds(replog::PartitionId part
   });
   if (!state && state.error().code() != base::Errc::kNotFound) co_return base::Error(state.error());
   const FreshIds ids = AboveEarlierRaises(IdsOfNow(), state.value_or(PartitionRow()));
-  // The clock gives the same era for minutes, so a restore that undoes another needs to know that one's.
-  const std::uint64_t modseq = std::min(RaisedModseq(options_.replaced_modseq, ids.modseq), kRaisedModseqMax);
+  ASSIGN_OR_CO_RETURN(const std::uint64_t modseq,
+                      co_await Scan(partition, [this, partition, ids](const ReadView& view) {
+                        return ChooseEra(view, partition, options_, ids.modseq);
+                      }));
   RaiseIdsEntry entry{.uid_validity = ids.uid_validity, .uid_next = ids.uid_next, .modseq = modseq};
   do {
     ASSIGN_OR_CO_RETURN(const std::string next, co_await Propose(partition, EntryType::kRaiseIds, entry));

@@ -193,6 +193,28 @@ TEST_F(PutBackVolume, BeginsAnEraAboveThatOfTheReplacedVolumeWhileTheClockStands
   EXPECT_GT(EraOf(Inbox().highest_modseq), seen);
 }
 
+TEST_F(PutBackVolume, NotesItsEraSoThatTheLossOfTheVolumeDoesNotRepeatIt) {
+  const auto noted = std::make_shared<std::uint64_t>(0);
+  node_.options().store.note_modseq = [noted](std::uint64_t modseq) {
+    *noted = std::max(*noted, modseq);
+    return base::Result<>();
+  };
+  // The copy's own era is ahead of the clock, as after earlier restores.
+  node_.options().store.replaced_modseq = kRaisedModseqMax / 2;
+  const mffs::SimImage first = Copy();
+  Deliver(1);
+  node_.RestartOn(mffs::SimImage(first));
+  const mffs::SimImage copy = Copy();
+  *noted = 0;
+  for (int loss = 0; loss < 3; ++loss) {
+    Deliver(1);
+    const std::uint64_t seen = Inbox().highest_modseq;
+    node_.options().store.replaced_modseq = *noted;
+    node_.RestartOn(mffs::SimImage(copy));
+    EXPECT_GT(EraOf(Inbox().highest_modseq), seen) << loss;
+  }
+}
+
 TEST_F(PutBackVolume, TellsAllFlagsAndUidsToWhoHasSeenMore) {
   const Account alice = node_.Do(node_.store().FindAccount(std::string(kAlice)));
   const MailboxId inbox = Inbox().id;

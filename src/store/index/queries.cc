@@ -435,6 +435,19 @@ base::Result<Message> QueryMessage(const ReadView& view, MailboxId mailbox, std:
 
 // ---- Lists for the engine ----
 
+base::Result<std::uint64_t> QueryHighestModseq(const ReadView& view, replog::PartitionId partition) {
+  const auto rows = view.Iterate();
+  const RowKey prefix(partition, RowKind::kMailbox);
+  std::uint64_t highest = 0;
+  for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text());) {
+    const RowKey key = RowKey(prefix).U32(KeyU32(rows->key().ToStringView(), kFieldsOffset));
+    if (const auto row = view.GetRow<MailboxRow>(key)) highest = std::max(highest, row->highest_modseq);
+    rows->Seek(EndOfPrefix(key.text()));
+  }
+  if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  return highest;
+}
+
 base::Result<std::vector<MailboxId>> QueryGarbage(const ReadView& view) {
   std::vector<MailboxId> garbage;
   ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));

@@ -108,6 +108,8 @@ base::Result<Changes> QueryChanges(const ReadView& view, MailboxId mailbox, std:
 
 // Deleted mailboxes with messages left, all partitions.
 base::Result<std::vector<MailboxId>> QueryGarbage(const ReadView& view);
+// The highest MODSEQ of the partition's mailboxes. Unreadable rows are skipped.
+base::Result<std::uint64_t> QueryHighestModseq(const ReadView& view, replog::PartitionId partition);
 // Partitions that have rows, in order.
 base::Result<std::vector<replog::PartitionId>> QueryPartitions(const ReadView& view);
 

@@ -339,16 +339,10 @@ base::Result<> SalvagedIndex::VisitDeletedItems(const std::function<void(Account
 base::Result<std::uint64_t> SalvagedIndex::HighestModseq() const {
   const ReadView view(&parts_->index->db());
   ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
-  const auto rows = view.Iterate();
   std::uint64_t highest = 0;
   for (const replog::PartitionId partition : partitions) {
-    const RowKey prefix(partition, RowKind::kMailbox);
-    for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text());) {
-      const RowKey key = RowKey(prefix).U32(KeyU32(rows->key().ToStringView(), kFieldsOffset));
-      if (const auto row = view.GetRow<MailboxRow>(key)) highest = std::max(highest, row->highest_modseq);
-      rows->Seek(EndOfPrefix(key.text()));
-    }
-    if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+    ASSIGN_OR_RETURN(const std::uint64_t own, QueryHighestModseq(view, partition));
+    highest = std::max(highest, own);
   }
   return highest;
 }
