@@ -47,8 +47,8 @@ class VolumeTest(unittest.TestCase):
         self.assertGreater(space["limit_bytes"], space["capacity_bytes"])
 
     def test_a_full_one_defers_mail_tells_the_administrator_and_keeps_what_was_deleted(self):
-        # The limit stands for a full file system.
-        site = self.enterContext(DefaultSite({"volume.size_max": 0}))
+        # The limit stands for a full file system. With small segments, the reserve has several, as on a volume of the default size.
+        site = self.enterContext(DefaultSite({"volume.size_max": 0, "volume.segment_size": "1MiB"}))
         append(site, ANN, "of the removed account")
         site.run("user", "remove", ANN, "--yes")
         append(site, BOB, "deleted before", "deleted afterwards")
@@ -62,8 +62,7 @@ class VolumeTest(unittest.TestCase):
 
         def letters():
             return [mail for subject, mail in site.mails(account=ADMIN).items() if subject.endswith(" is full")]
-        wait_until(is_full, "a full volume", 120)
-        wait_until(letters, "the administrator's mail", 60)
+        wait_until(lambda: is_full() and letters(), "the administrator's mail", 180)  # Cleaning may free a segment in between.
         for text in (letters()[0].get_payload(decode=True).decode(), warnings_of(site)):
             self.assertIn("posthorn undelete purge", text)
         with self.assertRaisesRegex(smtplib.SMTPException, r"\b45\d\b"):
