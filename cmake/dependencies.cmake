@@ -34,6 +34,7 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
+pkg_check_modules(ARCHIVE REQUIRED IMPORTED_TARGET libarchive)
 pkg_check_modules(IMAGES REQUIRED IMPORTED_TARGET libpng libturbojpeg libwebp stb)
 
 # A library of these three is not linked, but loaded on first use by the name NAME_SONAME (docs/decisions/0156-fast-start.md).

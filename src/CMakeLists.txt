@@ -39,7 +39,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS filter/signals/do
 file(READ filter/signals/domain_lists.txt DOMAIN_LISTS)
 configure_file(filter/signals/built_in_lists.cc.in filter/signals/built_in_lists.cc @ONLY)
 target_sources(posthorn_filter_signals PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/filter/signals/built_in_lists.cc)
-posthorn_module(filter/decoder SUBFOLDERS documents DEPS posthorn_filter_learn posthorn_vobject posthorn_async PkgConfig::SECCOMP $<LINK_ONLY:PkgConfig::IMAGES> ZXing::ZXing ZLIB::ZLIB)
+posthorn_module(filter/decoder SUBFOLDERS documents DEPS posthorn_filter_learn posthorn_vobject posthorn_async PkgConfig::SECCOMP $<LINK_ONLY:PkgConfig::IMAGES> PkgConfig::ARCHIVE ZXing::ZXing ZLIB::ZLIB)
 posthorn_module(filter/rules DEPS posthorn_mail re2::re2)
 posthorn_module(filter/external DEPS posthorn_net_http posthorn_mail Boost::json)
 posthorn_module(filter/dnsbl DEPS posthorn_net posthorn_mail)

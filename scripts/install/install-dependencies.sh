@@ -68,6 +68,7 @@ build  libstb-dev            QR codes in mail: GIF and BMP
 build  libzxing-dev          QR codes in mail: finds and reads them
 build  poppler-utils         links and text of attached PDFs; the node runs these programs
 build  poppler-data          the character maps of Chinese, Japanese and Korean PDFs
+build  libarchive-dev        programs inside 7z, RAR and tar archives
 build  libseccomp-dev        confines the decoders of PDFs and images
 build  libre2-dev            patterns of filter rules
 build  libgoogle-perftools-dev the allocator (tcmalloc)

@@ -455,8 +455,7 @@ std::unique_ptr<Inspection> Filter::Inspect(const Arrival& arrival) {
   inquiry->mail().known.is_client_masked =
       rules_->masking_ip == arrival.client_ip && !IsInFront(*rules_, arrival.client_ip);
   const bool is_decoded = IsDecoded(*rules_, inquiry->mail());
-  inquiry->mail().parts.KeepDocuments(&document_memory_, is_decoded && rules_->decoding.decodes_pdfs,
-                                      is_decoded && rules_->decoding.decodes_images);
+  inquiry->mail().parts.KeepDocuments(&document_memory_, is_decoded ? &rules_->decoding : nullptr);
   const bool is_put_off = arrival.cls == mail::Class::kUnjudged && !arrival.is_queued;
   if (resolver != nullptr && !is_put_off) {
     inquiry->mail().signatures = std::make_unique<sender::DkimVerifier>(&keys_);

@@ -18,6 +18,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(end <= size);
   const filter::FileKind kind = filter::KindOfFile("file", bytes);
   CHECK(kind.reason.empty() == (kind.points == 0));
-  if (const auto program = filter::FindProgramInZip(bytes)) CHECK(program->is_program);
+  if (const auto program = filter::FindProgramIn(filter::decoder::ReadZipEnding(bytes))) CHECK(program->is_program);
   return 0;
 }

@@ -79,6 +79,7 @@ CONTAINED = [
                                "sieve/regex/character_set.cc", "jmap/query/search_terms.cc", "vobject/time/zone.cc",
                                "imap/proto/mailbox_name.cc", "base/utf8.h"]),
     (r"png\.h$|turbojpeg|webp/|stb/", ["filter/decoder/gray_image.cc"]),
+    (r"archive(_entry)?\.h$", ["filter/decoder/archive_listing.cc", "filter/decoder/archive_listing_test.cc"]),
     (r"ZXing/", ["filter/decoder/qr_codes.cc"]),
     (r"seccomp\.h$", ["filter/decoder/system_call_filter.cc"]),
     (r"re2/", ["filter/rules"]),

@@ -11,7 +11,9 @@
 
 #include "base/bytes.h"
 #include "base/utf8.h"
+#include "filter/decoder/archive_listing.h"
 #include "filter/decoder/calendar_links.h"
+#include "filter/decoder/found_links.h"
 #include "filter/decoder/page_links.h"
 #include "filter/learn/text/attached_format.h"
 #include "mail/header/parameters.h"
@@ -44,13 +46,16 @@ constexpr UnreadCause kDecodersInTrouble{0, "was not read, because the decoders 
 struct Origin {
   std::string name;
   bool is_enclosed = false;
+  const MailPart* part = nullptr;  // Of an archive.
 };
 
 // Sorts the attachments, reads pages and calendars, and then has PDFs and images decoded. Borrows the mail.
 class AttachmentWalk {
  public:
-  AttachmentWalk(Mail* mail, const Decoding& decoding) : content_(&mail->parsed), decoding_(decoding) {}
+  AttachmentWalk(Mail* mail, const Decoding& decoding)
+      : content_(&mail->parsed), parts_(&mail->parts), decoding_(decoding) {}
 
+  void TakeArchive(const MailPart& part);
   void TakePart(const MailPart& part);
   void TakeDataImages(std::string_view markup, const Origin& origin);
   async::Task<void> ReadAllMarkup();
@@ -68,11 +73,14 @@ class AttachmentWalk {
   void ReadPage(std::string_view text, const Markup& markup);
   // `part` is null for an image in a `data:` URL.
   void TakeFile(std::string_view bytes, const Origin& origin, const MailPart* part);
+  void Enlist(const decoder::Decoders::File& file, const Origin& origin, const MailPart* part);
+  void NoteProgram(std::string_view listing, const MailPart& part);
   void Append(std::vector<learn::Url> links, const Origin& origin);
   void NoteIfCut(const MailPart& part, const Origin& origin);
   void NoteUnread(const UnreadCause& cause, const Origin& origin);
 
   learn::MailText* content_;
+  MailParts* parts_;
   Decoding decoding_;
   std::size_t links_left_ = kAttachedLinksMax;
   std::vector<Markup> markup_;
@@ -94,6 +102,8 @@ bool HasAttachments(const Mail& mail) {
 
 async::Task<std::optional<mail::Reason>> AddAttachedLinks(Mail* mail, Decoding decoding) {
   AttachmentWalk walk(mail, decoding);
+  // Archives come first, so that many images cannot crowd one out.
+  for (const MailPart& part : mail->parts.all()) walk.TakeArchive(part);
   for (const std::string& url : mail->parsed.data_images) walk.TakeDataImages(url, {.name = std::string(kInlineImage)});
   for (const MailPart& part : mail->parts.all()) {
     if (part.IsAttachment()) walk.TakePart(part);
@@ -105,6 +115,12 @@ async::Task<std::optional<mail::Reason>> AddAttachedLinks(Mail* mail, Decoding d
 }
 
 namespace {
+
+void AttachmentWalk::TakeArchive(const MailPart& part) {
+  if (!part.IsAttachment() || !decoder::NeedsListing(part.bytes)) return;
+  Enlist({.format = decoder::FileFormat::kArchive, .bytes = part.bytes},
+         {.name = NameInReasons(part, AttachedFormat::kOther), .part = &part}, &part);
+}
 
 // One file can be two things: an image in the mail client, and by its name a page in the browser.
 void AttachmentWalk::TakePart(const MailPart& part) {
@@ -165,12 +181,16 @@ void AttachmentWalk::TakeFile(std::string_view bytes, const Origin& origin, cons
   const AttachedFormat format = learn::FormatByContent(bytes);
   const bool is_pdf = format == AttachedFormat::kPdf;
   if (!is_pdf && (!learn::IsRasterImage(format) || IsTooSmallForQrCode(bytes, format))) return;
-  if (decoding_.decoders == nullptr || !decoding_.settings->Decodes(is_pdf)) return;
+  Enlist({.format = is_pdf ? decoder::FileFormat::kPdf : decoder::FileFormat::kImage, .bytes = bytes}, origin, part);
+}
+
+void AttachmentWalk::Enlist(const decoder::Decoders::File& file, const Origin& origin, const MailPart* part) {
+  if (decoding_.decoders == nullptr || !decoding_.settings->Decodes(file.format)) return;
   if (part != nullptr) NoteIfCut(*part, origin);
-  if (part != nullptr && part->lacked_memory) return decoding_.decoders->CountSkipped(is_pdf);
-  if (std::ranges::count(files_, bytes, &decoder::Decoders::File::bytes) > 0) return;
+  if (part != nullptr && part->lacked_memory) return decoding_.decoders->CountSkipped(file.format);
+  if (std::ranges::count(files_, file.bytes, &decoder::Decoders::File::bytes) > 0) return;
   if (files_.size() == kDecodedFilesMax) return NoteUnread(kFileBeyondLimits, origin);
-  files_.push_back({.is_pdf = is_pdf, .bytes = bytes});
+  files_.push_back(file);
   file_origins_.push_back(origin);
 }
 
@@ -183,8 +203,23 @@ async::Task<void> AttachmentWalk::Decode() {
     if (outcome == kUnreadable) NoteUnread(kUnreadableFile, file_origins_[i]);
     if (outcome == kAborted) NoteUnread(kFileBeyondLimits, file_origins_[i]);
     if (outcome > kAborted) NoteUnread(kDecodersInTrouble, file_origins_[i]);
-    Append(std::move(files_[i].links), file_origins_[i]);
+    if (const MailPart* const archive = file_origins_[i].part) {
+      NoteProgram(files_[i].lines, *archive);
+    } else {
+      Append(decoder::ParseLinkLines(files_[i].lines), file_origins_[i]);
+    }
   }
+}
+
+void AttachmentWalk::NoteProgram(std::string_view listing, const MailPart& part) {
+  const std::string lines = mail::ToUtf8(listing, {});
+  decoder::Archive archive = decoder::ParseListing(lines);
+  // A stream without a name of its own unpacks to "viewer.exe" if it is called "viewer.exe.xz".
+  const std::string name = mail::DecodeFileName(part.fields);
+  const std::string_view stem = std::string_view(name).substr(0, name.rfind('.'));
+  if (archive.files.empty() && KindOfFile(stem, {}).is_program) archive.files.push_back({.name = stem});
+  if (std::optional<FileKind> program = FindProgramIn(archive))
+    parts_->NotePackedProgram(static_cast<std::size_t>(&part - parts_->all().data()), *std::move(program));
 }
 
 void AttachmentWalk::Append(std::vector<learn::Url> links, const Origin& origin) {

@@ -20,8 +20,9 @@ struct Decoding {
 bool HasAttachments(const Mail& mail);
 
 // After Mail::EndReading(), and before the steps. Appends to the URLs of `mail->parsed`, and notes scripts and password
-// fields there. Waits for the decoders for Settings::wait at most, and half as long again if it has large pages.
-// Returns the reason `attachment_unread` if a file may have links that were not seen.
+// fields there, and programs inside archives in `mail->parts`. Waits for the decoders for Settings::wait at most, and
+// half as long again if it has large pages. Returns the reason `attachment_unread` if a file may have links that were
+// not seen.
 async::Task<std::optional<mail::Reason>> AddAttachedLinks(Mail* mail, Decoding decoding);
 
 }  // namespace filter

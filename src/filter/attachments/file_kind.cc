@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "filter/attachments/office_macros.h"
-#include "filter/decoder/archive.h"
 #include "filter/decoder/documents/compound_file.h"
 #include "mail/ascii.h"
 #include "mail/mime/file_name.h"
@@ -143,8 +142,7 @@ bool HasArchiveName(std::string_view name) {
   return IsAmong(kArchiveNames, mail::FileNameEnding(name));
 }
 
-std::optional<FileKind> FindProgramInZip(std::string_view ending) {
-  const decoder::Archive archive = decoder::ReadZipEnding(ending);
+std::optional<FileKind> FindProgramIn(const decoder::Archive& archive) {
   for (const decoder::ArchivedFile& file : archive.files) {
     if (FileKind kind = KindOfEntry(file); kind.is_program) return kind;
   }

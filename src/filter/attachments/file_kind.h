@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "filter/decoder/archive.h"
+
 namespace filter {
 
 // What speaks against a file. An empty reason: nothing does.
@@ -22,7 +24,7 @@ FileKind KindOfFile(std::string_view name, std::string_view bytes);
 // Whether a double click on a file of this name opens it as an archive.
 bool HasArchiveName(std::string_view name);
 
-// Returns the first program that the directory of a ZIP archive lists. `ending` is the last bytes of the archive.
-std::optional<FileKind> FindProgramInZip(std::string_view ending);
+// Returns the first program among the files of an archive.
+std::optional<FileKind> FindProgramIn(const decoder::Archive& archive);
 
 }  // namespace filter

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "filter/decoder/archive_listing.h"
 #include "mail/mime/file_name.h"
 #include "mail/wrappers/wrapper.h"
 
@@ -21,7 +22,8 @@ std::size_t BytesOf(const mail::Parameters& parameters) {
 
 // A page or a PDF may have the type of a wrapper, and its links count all the same.
 bool IsOnlyWrapper(const MailPart& part) {
-  return mail::MayBeWrapper(part.fields) && part.Format() == learn::AttachedFormat::kOther;
+  return mail::MayBeWrapper(part.fields) && part.Format() == learn::AttachedFormat::kOther &&
+         !decoder::NeedsListing(part.bytes);
 }
 
 }  // namespace
@@ -36,10 +38,11 @@ learn::AttachedFormat MailPart::Format() const {
   return learn::FormatOf(bytes, mail::DecodeFileName(fields), fields.type + '/' + fields.subtype);
 }
 
-void MailParts::KeepDocuments(DocumentMemory* memory, bool keeps_pdfs, bool keeps_images) {
+void MailParts::KeepDocuments(DocumentMemory* memory, const decoder::Settings* decoding) {
   loan_ = {memory, Loan{.bytes = 0}};
-  keeps_pdfs_ = keeps_pdfs;
-  keeps_images_ = keeps_images;
+  keeps_archives_ = decoding != nullptr;
+  keeps_pdfs_ = decoding != nullptr && decoding->decodes_pdfs;
+  keeps_images_ = decoding != nullptr && decoding->decodes_images;
 }
 
 void MailParts::ShortenDocuments() {
@@ -101,7 +104,7 @@ void MailParts::OnBody(std::string_view bytes) {
 
 void MailParts::EndPart() {
   if (!archive_ending_) return;
-  all_.back().zipped_program = FindProgramInZip(*archive_ending_);
+  all_.back().packed_program = FindProgramIn(decoder::ReadZipEnding(*archive_ending_));
   archive_ending_.reset();
 }
 
@@ -119,7 +122,7 @@ std::size_t MailParts::BeginningBytes() const {
 
 bool MailParts::IsDocument(const MailPart& part) const {
   if (loan_ == nullptr || !part.IsAttachment()) return false;
-  if (mail::MayBeWrapper(part.fields)) return true;
+  if (mail::MayBeWrapper(part.fields) || (keeps_archives_ && decoder::NeedsListing(part.bytes))) return true;
   const learn::AttachedFormat format = part.Format();
   if (format == learn::AttachedFormat::kPdf) return keeps_pdfs_;
   return learn::IsRasterImage(format) ? keeps_images_ : format != learn::AttachedFormat::kOther;

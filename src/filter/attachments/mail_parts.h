@@ -6,9 +6,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "filter/attachments/file_kind.h"
+#include "filter/decoder/settings.h"
 #include "filter/learn/text/attached_format.h"
 #include "mail/mime/mime.h"
 #include "mail/mime/part_stream.h"
@@ -22,7 +24,7 @@ struct MailPart {
   std::string bytes{};                       // How its body begins, with the transfer encoding undone.
   bool is_cut = false;                       // The body goes on.
   bool lacked_memory = false;                // The body is cut because other mails had used up DocumentMemory.
-  std::optional<FileKind> zipped_program{};  // Found in the directory at the end of a ZIP archive.
+  std::optional<FileKind> packed_program{};  // Found in the directory of a ZIP archive, or by a decoder.
 
   // Not the text of a mail, and no container.
   bool IsAttachment() const;
@@ -42,8 +44,8 @@ class MailParts final : public mail::PartVisitor {
   static constexpr std::size_t kDocumentBytesMax = 16u << 20;  // Of all documents.
 
   // Before the first part. Documents are the attachments in which links are looked for, and are kept whole: pages and
-  // calendars, and PDFs and images if they will be decoded. `memory` outlives this object.
-  void KeepDocuments(DocumentMemory* memory, bool keeps_pdfs, bool keeps_images);
+  // calendars, and the files that will be decoded by these settings, if any. `memory` outlives this object.
+  void KeepDocuments(DocumentMemory* memory, const decoder::Settings* decoding);
   // Leaves only their beginnings.
   void ShortenDocuments();
 
@@ -52,6 +54,8 @@ class MailParts final : public mail::PartVisitor {
   void OnBody(std::string_view bytes) override;
   // Reads the directory of the present part, if that is an archive. The last part needs this call.
   void EndPart();
+  // `index` is a position in all().
+  void NotePackedProgram(std::size_t index, FileKind program) { all_.at(index).packed_program = std::move(program); }
   void NoteLostParts() { is_whole_ = false; }
 
   // The mail itself, then its parts and theirs in the order of the text.
@@ -76,6 +80,7 @@ class MailParts final : public mail::PartVisitor {
   std::unique_ptr<DocumentMemory, Loan> loan_;
   bool keeps_pdfs_ = false;
   bool keeps_images_ = false;
+  bool keeps_archives_ = false;
   std::size_t parameter_bytes_ = 0;
   bool is_whole_ = true;
 };

@@ -12,9 +12,11 @@
 namespace filter {
 namespace {
 
+const decoder::Settings kOnlyPdfs{.decodes_images = false};
+
 Mail MailWithLargeFile(std::string_view begin, DocumentMemory* memory) {
   Mail mail;
-  mail.parts.KeepDocuments(memory, true, false);
+  mail.parts.KeepDocuments(memory, &kOnlyPdfs);
   mail.Read("Content-Type: application/octet-stream\r\n\r\n" + std::string(begin) + std::string(1u << 20, 'x'));
   mail.EndReading();
   return mail;
@@ -23,6 +25,7 @@ Mail MailWithLargeFile(std::string_view begin, DocumentMemory* memory) {
 TEST(MailParts, KeepsOnlyTheWantedDocumentsWhole) {
   DocumentMemory memory;
   EXPECT_FALSE(MailWithLargeFile("%PDF-", &memory).parts.all().front().is_cut);
+  EXPECT_FALSE(MailWithLargeFile("Rar!\x1a\x07", &memory).parts.all().front().is_cut);
   EXPECT_TRUE(MailWithLargeFile("GIF89a", &memory).parts.all().front().is_cut);
   EXPECT_TRUE(MailWithLargeFile("PK", &memory).parts.all().front().is_cut);
 }
@@ -46,7 +49,7 @@ Mail MailWithWrappedProgram(DocumentMemory* memory) {
   namespace wrapping = mail::wrapping;
   const std::string files = wrapping::File("a.doc", std::string(1u << 20, 'x')) + wrapping::File("run.exe", "MZ");
   Mail mail;
-  mail.parts.KeepDocuments(memory, true, false);
+  mail.parts.KeepDocuments(memory, &kOnlyPdfs);
   mail.Read(wrapping::SignedPart(wrapping::WinmailPart(wrapping::Body(0x1013, "<b>Cheap pills") + files)));
   mail.EndReading();
   return mail;
@@ -76,7 +79,7 @@ TEST(MailParts, KeepsADocumentWholeThatHasTheTypeOfAWrapper) {
   namespace wrapping = mail::wrapping;
   DocumentMemory memory;
   Mail mail;
-  mail.parts.KeepDocuments(&memory, true, false);
+  mail.parts.KeepDocuments(&memory, &kOnlyPdfs);
   mail.Read(wrapping::Mixed({wrapping::Part("application/ms-tnef; name=a.html", std::string(100'000, 'x')),
                              wrapping::Part("text/plain", "Hello")}));
   mail.EndReading();

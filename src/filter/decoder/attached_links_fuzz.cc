@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "filter/decoder/archive_listing.h"
 #include "filter/decoder/calendar_links.h"
 #include "filter/decoder/found_links.h"
 #include "filter/decoder/page_links.h"
@@ -24,5 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
        {ReadAttachedPage(text).links, FindCalendarLinks(text), ParseLinkLines(bytes), ParseLinkLines(lines)}) {
     for (const filter::learn::Url& link : links) CHECK(!link.host.empty());
   }
+  const Archive listing = ParseListing(bytes);
+  for (const ArchivedFile& file : listing.files) CHECK(!file.name.empty());
   return 0;
 }

@@ -21,7 +21,7 @@ class DecoderHealth {
   static constexpr std::uint32_t kFailuresInARow = 3;
   static constexpr std::chrono::minutes kQuietTime{10};
 
-  void See(bool is_pdf, const Reply& reply, base::SteadyTime now);
+  void See(FileFormat file_format, const Reply& reply, base::SteadyTime now);
   // A failure is reported until a file of its format is decoded, and skipped files for kQuietTime.
   std::vector<std::string> Warnings(const Settings& settings, base::SteadyTime now) const;
 
@@ -32,7 +32,7 @@ class DecoderHealth {
     std::optional<base::SteadyTime> logged{};
   };
 
-  std::array<OfFormat, 2> formats_{};  // Images and PDFs.
+  std::array<OfFormat, 3> formats_{};  // Images, PDFs and archives.
   std::optional<base::SteadyTime> last_skipped_;
 };
 

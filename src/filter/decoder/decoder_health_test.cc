@@ -5,7 +5,7 @@
 namespace filter::decoder {
 namespace {
 
-constexpr bool kOfPdf = true;
+constexpr FileFormat kOfPdf = FileFormat::kPdf;
 constexpr base::SteadyTime kHealthStart{};
 
 TEST(DecoderHealth, WarnsOfFailuresInARowUntilAFileIsDecoded) {
@@ -13,7 +13,7 @@ TEST(DecoderHealth, WarnsOfFailuresInARowUntilAFileIsDecoded) {
   for (std::uint32_t i = 0; i < DecoderHealth::kFailuresInARow; ++i) {
     EXPECT_TRUE(health.Warnings({}, kHealthStart).empty());
     health.See(kOfPdf, {.outcome = Outcome::kAborted}, kHealthStart);
-    health.See(!kOfPdf, {.outcome = Outcome::kDecoded}, kHealthStart);
+    health.See(FileFormat::kImage, {.outcome = Outcome::kDecoded}, kHealthStart);
   }
   EXPECT_EQ(health.Warnings({}, kHealthStart).size(), 1u);
   EXPECT_TRUE(health.Warnings({.decodes_pdfs = false}, kHealthStart).empty());

@@ -1,6 +1,7 @@
 #include "filter/decoder/decoder_main.h"
 
 #include <algorithm>
+#include <clocale>
 #include <csignal>
 #include <fstream>
 #include <iterator>
@@ -15,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/record.h"
+#include "filter/decoder/archive_listing.h"
 #include "filter/decoder/documents/document_decoder.h"
 #include "filter/decoder/documents/office_text.h"
 #include "filter/decoder/found_links.h"
@@ -40,12 +42,13 @@ class FileDecoding {
   FileDecoding(const Sandbox* sandbox, int file, int output) : sandbox_(sandbox), file_(file), output_(output) {}
 
   Reply OfImage();
+  Reply OfArchive();
   Reply OfPdf(const std::string& poppler_folder);
   Reply OfDocument(const Request& request);
 
  private:
   void RunPoppler(std::vector<std::string> command, const Sandbox::Function& find_links);
-  void FindLinks(int input, const Sandbox::Function& find_links);
+  void FindLines(int input, const Sandbox::Function& find_lines);
   void Note(std::string_view decoder, const base::Result<Sandbox::Exit>& exit);
 
   const Sandbox* sandbox_;
@@ -68,6 +71,8 @@ int RunDecoderProcess() {
   [[maybe_unused]] const int niceness = ::nice(kDecoderNiceness);
   std::ofstream("/proc/self/oom_score_adj") << 1000;  // When memory runs out, a decoder goes before the node.
   mail::PreloadCharsets();
+  // libarchive converts names to the locale's charset.
+  std::setlocale(LC_CTYPE, "C.UTF-8");  // NOLINT(concurrency-mt-unsafe): this process has one thread.
   const base::Result<Sandbox> sandbox = Sandbox::Make();
   for (;;) {
     const base::Result<Packet> packet = ReceivePacket(STDIN_FILENO);
@@ -86,7 +91,9 @@ Reply Answer(const base::Result<Sandbox>& sandbox, const Packet& packet) {
   }
   FileDecoding decoding(&*sandbox, packet.descriptors[0].get(), packet.descriptors[1].get());
   if (request->record.wants_text) return decoding.OfDocument(request->record);
-  return request->record.is_pdf ? decoding.OfPdf(request->record.poppler_folder) : decoding.OfImage();
+  if (request->record.format == FileFormat::kArchive) return decoding.OfArchive();
+  return request->record.format == FileFormat::kPdf ? decoding.OfPdf(request->record.poppler_folder)
+                                                    : decoding.OfImage();
 }
 
 std::optional<std::string> LinesOfImage(std::string_view file) {
@@ -104,7 +111,12 @@ std::string LinesOfPages(std::string_view pages) {
 }
 
 Reply FileDecoding::OfImage() {
-  FindLinks(file_, LinesOfImage);
+  FindLines(file_, LinesOfImage);
+  return reply_;
+}
+
+Reply FileDecoding::OfArchive() {
+  FindLines(file_, ListArchive);
   return reply_;
 }
 
@@ -123,7 +135,7 @@ Reply FileDecoding::OfPdf(const std::string& poppler_folder) {
 Reply FileDecoding::OfDocument(const Request& request) {
   ::setpriority(PRIO_PROCESS, 0, kDocumentNiceness);
   const Sandbox::Files files{.input = file_, .output = output_, .output_bytes_max = kTextOutputBytesMax};
-  if (request.is_pdf) {
+  if (request.format == FileFormat::kPdf) {
     // Without -layout it follows the columns of a page, and joins words that are hyphenated at the end of a line.
     const std::string program = request.poppler_folder + "/pdftotext";
     Note(program, sandbox_->Run({program, "-enc", "UTF-8", "-", "-"}, files, kDocumentCpuTimeMax));
@@ -141,12 +153,12 @@ void FileDecoding::RunPoppler(std::vector<std::string> command, const Sandbox::F
   if (!output) return Note(program, base::Error(output.error()));
   const Sandbox::Files files{.input = file_, .output = output->get(), .output_bytes_max = kPopplerOutputBytesMax};
   Note(program, sandbox_->Run(std::move(command), files));
-  if (::lseek(output->get(), 0, SEEK_END) > 0) FindLinks(output->get(), find_links);
+  if (::lseek(output->get(), 0, SEEK_END) > 0) FindLines(output->get(), find_links);
 }
 
-void FileDecoding::FindLinks(int input, const Sandbox::Function& find_links) {
+void FileDecoding::FindLines(int input, const Sandbox::Function& find_lines) {
   Note("the decoder",
-       sandbox_->Call(find_links, {.input = input, .output = output_, .output_bytes_max = kLinkLinesBytesMax}));
+       sandbox_->Call(find_lines, {.input = input, .output = output_, .output_bytes_max = kLinkLinesBytesMax}));
 }
 
 // The worst outcome stands.

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "base/usable_cpus.h"
-#include "filter/decoder/found_links.h"
 #include "mail/digest.h"
 
 namespace filter::decoder {
@@ -24,7 +23,8 @@ std::size_t ProcessesOfLane() {
 }
 
 base::Counter* AddFileCounter(base::MetricsRegistry* metrics, std::string_view result) {
-  return &metrics->AddCounter("posthorn_filter_decoder_files", "PDFs and images in which the filter looked for links.",
+  return &metrics->AddCounter("posthorn_filter_decoder_files",
+                              "PDFs, images and archives that the filter gave to its decoders.",
                               fmt::format("result=\"{}\"", result));
 }
 
@@ -50,7 +50,8 @@ Decoders::Decoders(const std::string& program, const base::Clock* clock, base::M
       of_others_(program, ProcessesOfLane()) {
   static_assert(kOutcomeLabels.size() == std::tuple_size_v<decltype(outcomes_)>);
   for (std::size_t i = 0; i < outcomes_.size(); ++i) outcomes_[i] = AddFileCounter(metrics, kOutcomeLabels[i]);
-  cpu_seconds_ = {AddCpuHistogram(metrics, "image"), AddCpuHistogram(metrics, "pdf")};
+  cpu_seconds_ = {AddCpuHistogram(metrics, "image"), AddCpuHistogram(metrics, "pdf"),
+                  AddCpuHistogram(metrics, "archive")};
 }
 
 async::Task<void> Decoders::Decode(std::vector<File>* files, const Settings* settings, Lane lane) {
@@ -72,7 +73,7 @@ async::Task<void> Decoders::Decode(std::vector<File>* files, const Settings* set
   };
   if (co_await RunInLane(decode, settings, lane)) co_return;
   for (const Pending& one : pending) {
-    if (!Recall(one)) CountSkipped(one.file->is_pdf);
+    if (!Recall(one)) CountSkipped(one.file->format);
   }
 }
 
@@ -87,8 +88,8 @@ async::Task<bool> Decoders::RunInLane(std::function<void()> work, const Settings
   co_return has_run.value_or(false);
 }
 
-void Decoders::CountSkipped(bool is_pdf) {
-  Count(is_pdf, {.outcome = Outcome::kSkipped});
+void Decoders::CountSkipped(FileFormat format) {
+  Count(format, {.outcome = Outcome::kSkipped});
 }
 
 std::vector<std::string> Decoders::Warnings(const Settings& settings) {
@@ -102,17 +103,18 @@ void Decoders::DecodeInTurn(const std::vector<Pending>& pending, const Settings&
     if (Recall(one)) continue;  // A copy was ahead of it in the queue.
     File& file = *one.file;
     if (std::chrono::steady_clock::now() >= deadline) {
-      CountSkipped(file.is_pdf);
+      CountSkipped(file.format);
       continue;
     }
     const DecodedFile decoded =
-        process->Decode({.is_pdf = file.is_pdf, .poppler_folder = settings.poppler_folder}, file.bytes, deadline);
-    file.links = ParseLinkLines(decoded.output);
+        process->Decode({.format = file.format, .poppler_folder = settings.poppler_folder}, file.bytes, deadline);
+    file.lines = decoded.output;
     file.outcome = decoded.reply.outcome;
-    Count(file.is_pdf, decoded.reply);
+    Count(file.format, decoded.reply);
     // The other outcomes say nothing about the file, and the next copy may fare better.
     if (decoded.reply.outcome > Outcome::kAborted) continue;
-    cpu_seconds_[file.is_pdf ? 1 : 0]->Observe(static_cast<double>(decoded.reply.cpu_microseconds) / 1e6);
+    cpu_seconds_.at(std::to_underlying(file.format))
+        ->Observe(static_cast<double>(decoded.reply.cpu_microseconds) / 1e6);
     if (decoded.output.size() > kRememberedLinesBytesMax) continue;
     remembered_.With([&](auto& table) { table.Touch(one.digest) = decoded; });
   }
@@ -123,16 +125,16 @@ bool Decoders::Recall(const Pending& pending) {
     return table.Find(pending.digest) == nullptr ? std::nullopt : std::optional(table.Touch(pending.digest));
   });
   if (!decoded) return false;
-  pending.file->links = ParseLinkLines(decoded->output);
+  pending.file->lines = decoded->output;
   pending.file->outcome = decoded->reply.outcome;
   repeated_->Add();
   return true;
 }
 
-void Decoders::Count(bool is_pdf, const Reply& reply) {
+void Decoders::Count(FileFormat format, const Reply& reply) {
   outcomes_[static_cast<std::size_t>(reply.outcome)]->Add();
   const base::SteadyTime now = clock_->SteadyNow();
-  health_.With([&](DecoderHealth& health) { health.See(is_pdf, reply, now); });
+  health_.With([&](DecoderHealth& health) { health.See(format, reply, now); });
 }
 
 }  // namespace filter::decoder

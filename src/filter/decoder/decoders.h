@@ -1,4 +1,5 @@
-// Decoders: finds the links of PDFs and images, in confined processes. docs/design/filter.md, "Decoders"
+// Decoders: finds the links of PDFs and images and the names in archives, in confined processes.
+// docs/design/filter.md, "Decoders"
 #pragma once
 
 #include <array>
@@ -19,7 +20,6 @@
 #include "filter/decoder/decoder_health.h"
 #include "filter/decoder/decoder_process.h"
 #include "filter/decoder/settings.h"
-#include "filter/learn/text/urls.h"
 
 namespace filter::decoder {
 
@@ -32,10 +32,10 @@ enum class Lane : std::uint8_t { kKnownClients, kOthers };
 class Decoders {
  public:
   struct File {
-    bool is_pdf = false;  // Otherwise an image.
+    FileFormat format = FileFormat::kImage;
     std::string_view bytes{};
     // The results.
-    std::vector<learn::Url> links{};
+    std::string lines{};  // For ParseLinkLines(), or for ParseListing() if the file is an archive.
     Outcome outcome = Outcome::kSkipped;
   };
 
@@ -43,12 +43,12 @@ class Decoders {
   Decoders(const std::string& program, const base::Clock* clock, base::MetricsRegistry* metrics);
 
   // Takes `settings->wait` at most, and no time if the lane's queue is full. A file that could not be decoded keeps the
-  // links that were found until then. The arguments outlive the task, which is not cancelled with its caller.
+  // lines that were found until then. The arguments outlive the task, which is not cancelled with its caller.
   async::Task<void> Decode(std::vector<File>* files, const Settings* settings, Lane lane);
   // Runs other work that is too long for a session's thread on a thread of the lane. False: the lane was too busy.
   async::Task<bool> RunInLane(std::function<void()> work, const Settings* settings, Lane lane);
   // Counts a file that there was no memory for.
-  void CountSkipped(bool is_pdf);
+  void CountSkipped(FileFormat format);
 
   // What the operator should know, for `posthorn status`.
   std::vector<std::string> Warnings(const Settings& settings);
@@ -68,12 +68,12 @@ class Decoders {
   void DecodeInTurn(const std::vector<Pending>& pending, const Settings& settings, base::SteadyTime deadline,
                     DecoderProcess* process);
   bool Recall(const Pending& pending);
-  void Count(bool is_pdf, const Reply& reply);
+  void Count(FileFormat format, const Reply& reply);
 
   const base::Clock* clock_;
   std::array<base::Counter*, static_cast<std::size_t>(LastOf(Outcome{})) + 1> outcomes_{};
   base::Counter* repeated_;
-  std::array<base::Histogram*, 2> cpu_seconds_{};  // Of images and of PDFs.
+  std::array<base::Histogram*, 3> cpu_seconds_{};  // Of images, PDFs and archives.
   base::Guarded<DecoderHealth> health_;
   base::Guarded<base::BoundedTable<DecodedFile>> remembered_;  // By digest.
   Workers of_known_clients_;

@@ -1,8 +1,9 @@
 // What the node and its decoder process say to each other, over a SOCK_SEQPACKET socket: one request, then one reply.
 // Both are the same program, so the messages have no version.
 //
-// A request comes with two descriptors: the file, and an empty file for its links (found_links.h) or its text. The
-// process only passes them on, so its memory, which each of its children inherits, holds nothing of any mail.
+// A request comes with two descriptors: the file, and an empty file for its links (found_links.h), its names
+// (archive_listing.h) or its text. The process only passes them on, so its memory, which each of its children inherits,
+// holds nothing of any mail.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +17,7 @@
 #include "base/descriptor.h"
 #include "base/fields.h"
 #include "base/result.h"
+#include "filter/decoder/settings.h"
 
 namespace filter::decoder {
 
@@ -39,10 +41,10 @@ inline constexpr std::size_t kTextOutputBytesMax = 4u << 20;
 
 struct Request {
   static constexpr std::uint8_t kRecordVersion = 1;
-  bool is_pdf = false;      // Otherwise an image, or with `wants_text` an office file.
-  bool wants_text = false;  // Instead of links. The process then keeps the lowest priority for good.
+  FileFormat format = FileFormat::kImage;
+  bool wants_text = false;  // Of a PDF or an office file. The process then keeps the lowest priority for good.
   std::string poppler_folder{};
-  friend auto Fields(base::Of<Request> auto& v) { return std::tie(v.is_pdf, v.wants_text, v.poppler_folder); }
+  friend auto Fields(base::Of<Request> auto& v) { return std::tie(v.format, v.wants_text, v.poppler_folder); }
 };
 
 // Whatever the outcome, what was found until then counts.

@@ -43,7 +43,7 @@ Worst WorstOf(const MailParts& parts) {
     if (part.has_parts) continue;
     std::string name = mail::DecodeFileName(part.fields);
     FileKind kind = KindOfFile(name, part.bytes);
-    if (part.zipped_program && !kind.is_program) kind = *part.zipped_program;
+    if (part.packed_program && !kind.is_program) kind = *part.packed_program;
     if (kind.is_program && !worst.program) worst.program = name;
     if (kind.points <= worst.kind.points) continue;
     worst.kind = std::move(kind);

@@ -2,9 +2,11 @@
 
 import base64
 import io
+import lzma
 import os
 import smtplib
 import sys
+import tarfile
 import unittest
 import zipfile
 
@@ -80,6 +82,21 @@ class Floors(unittest.TestCase):
             archive.writestr("invoice.exe", "MZ")
         self.site.receive(with_program("Scans", name="scans.zip", content=packed.getvalue()))
         self.assert_in_junk_because("Scans", "a stranger has attached the program")
+
+    def test_a_program_in_a_compressed_file_goes_to_junk_and_a_document_does_not(self):
+        def tar_with(last):
+            packed = io.BytesIO()
+            with tarfile.open(fileobj=packed, mode="w:gz") as archive:
+                for name, content in (("scan.jpg", os.urandom(200_000)), (last, b"MZ")):
+                    entry = tarfile.TarInfo(name)
+                    entry.size = len(content)
+                    archive.addfile(entry, io.BytesIO(content))
+            return packed.getvalue()
+        for name, content in (("scans.tgz", tar_with("März.exe")), ("viewer.exe.xz", lzma.compress(b"MZ"))):
+            self.site.receive(with_program(name, name=name, content=content))
+            self.assert_in_junk_because(name, "a stranger has attached the program")
+        self.site.receive(with_program("Harmless", name="scans.tgz", content=tar_with("März.pdf")))
+        self.assertEqual(self.site.folder_of("Harmless"), "INBOX")
 
     def test_gtube_is_spam(self):
         self.site.receive(message("Test", body=GTUBE + "\r\n"))

@@ -62,7 +62,9 @@ DocumentDecoder::~DocumentDecoder() = default;
 DocumentText DocumentDecoder::Extract(std::string_view file, const std::stop_token& stop) {
   if (file.size() > kDocumentBytesMax) return {.outcome = TextOutcome::kTooLarge};
   const bool is_pdf = learn::FormatByContent(file) == learn::AttachedFormat::kPdf;
-  DecodedFile decoded = process_->Decode({.is_pdf = is_pdf, .wants_text = true, .poppler_folder = poppler_folder_},
+  DecodedFile decoded = process_->Decode({.format = is_pdf ? FileFormat::kPdf : FileFormat::kOffice,
+                                          .wants_text = true,
+                                          .poppler_folder = poppler_folder_},
                                          file, std::chrono::steady_clock::now() + kDocumentWaitMax, stop);
   if (decoded.reply.outcome == Outcome::kTimedOut) decoded.reply.problem = "the decoder got too little CPU time";
   if (decoded.reply.outcome > Outcome::kAborted) {
