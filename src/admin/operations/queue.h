@@ -184,7 +184,7 @@ inline constexpr Shape kTracedEvent{"TracedEvent", {{kText, {"time"}}, {kInteger
 inline constexpr Shape kTracedMail{"TracedMail", {
     {Optional(kText), {"time", "mail_id", "queue_id", "sender", "header_from", "subject", "client_ip", "helo",
      "account", "protocol", "notice_about"}},
-    {Optional(OneOf("added|present|signed|invitation|report|resent|no_text|too_large|malformed")), {"footer"},
+    {Optional(OneOf("added|present|signed|invitation|report|resent|no_text|too_large|malformed|restyled")), {"footer"},
      "Whether it got its author's footer, or why not"},
     {Optional(kText), {"rule_of"}, "In place of `account`: whose rule has sent it"},
     {Optional(kInteger), {"time_us", "bytes"}}, {Optional(OneOf("direct|queue|retention")), {"path"}},

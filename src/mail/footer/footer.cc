@@ -108,26 +108,29 @@ bool Shows(const ShownText& shown, std::span<const std::string> sought) {
   });
 }
 
-// Returns the part with the footer at this offset of its text.
-std::optional<std::string> PartWithFooter(const Footer& footer, const RawPart& raw, std::size_t offset) {
-  const TextPart part(&raw);
-  if (raw.fields.subtype != "html")
-    return part.WithInsertion(offset, PlainAddition(footer, raw.fields, part.text(), offset));
-  const HidingRules rules = HidingRules::Of(part.text());
+// Whether the HTML shows the footer only as long as styles that are not evaluated do no harm.
+bool IsRestyled(const Footer& footer, std::span<const std::string> sought, std::string_view html) {
+  return !Shows(ShownText::OfHtmlUnder(HidingRules::WithDoubts(html, footer.html), html), sought) &&
+         Shows(ShownText::OfHtml(html), sought);
+}
+
+// Returns the markup that shows the footer at this offset of the HTML, if any can.
+std::optional<std::string> ShownHtmlAddition(const Footer& footer, const std::string& html, std::size_t offset) {
+  const HidingRules rules = HidingRules::Of(html);
   // An important declaration of the element itself overrides every style sheet.
   const std::string start_tag =
       rules.empty() ? R"(<div style="margin:1em 0">)" : R"(<div style="margin:1em 0;display:block!important">)";
-  const std::string before = part.text().substr(0, offset);
+  const std::string before = html.substr(0, offset);
   // HTML that is cut off within a tag or a comment, or shows nothing here, would hide the footer like this letter.
   const std::string probe = before + (rules.empty() ? "\r\n" : "\r\n" + start_tag) + "<hr>x";
   const ShownText probed = ShownText::OfHtmlUnder(rules, probe);
   if (probed.lines.empty() || probed.lines.back().offset != probe.size() - 1) return std::nullopt;
-  const std::string addition = HtmlAddition(footer, start_tag);
+  std::string addition = HtmlAddition(footer, start_tag);
   // A rule may also hide elements of the footer itself.
   if (!rules.empty() &&
       !LettersOf(ShownText::OfHtmlUnder(rules, before + addition)).ends_with(LettersOf(ShownText::OfHtml(addition))))
     return std::nullopt;
-  return part.WithInsertion(offset, addition);
+  return addition;
 }
 
 // Adds the splice for one text: in its first fragment with a quotation, or else in the last one that shows anything.
@@ -141,17 +144,23 @@ FooterOutcome PlanText(const Footer& footer, std::span<const std::string> sought
     const TextPart part(&fragment);
     const ShownText shown = is_html ? ShownText::OfHtml(part.text()) : ShownText::OfPlain(part.text());
     if (std::ranges::any_of(shown.lines, BeginsInlinePgp)) return FooterOutcome::kSigned;
-    if (Shows(shown, sought)) return FooterOutcome::kPresent;
+    if (Shows(shown, sought))
+      return is_html && IsRestyled(footer, sought, part.text()) ? FooterOutcome::kRestyled : FooterOutcome::kPresent;
     if (has_quotation || (&fragment != chosen && shown.lines.empty())) continue;
     chosen = &fragment;
     offset = shown.FindEndOfOwnText();
     has_quotation = offset != shown.end;
   }
   if (!is_html && footer.text.empty()) return FooterOutcome::kAdded;  // The footer is only an image.
-  std::optional<std::string> changed = PartWithFooter(footer, *chosen, offset);
+  const TextPart part(chosen);
+  const std::optional<std::string> addition = is_html ? ShownHtmlAddition(footer, part.text(), offset)
+                                                      : PlainAddition(footer, chosen->fields, part.text(), offset);
+  if (!addition) return FooterOutcome::kMalformed;
+  std::optional<std::string> changed = part.WithInsertion(offset, *addition);
   if (!changed) return FooterOutcome::kMalformed;
   splices->push_back({chosen->offset, chosen->header.size() + chosen->body.size(), *std::move(changed)});
-  return FooterOutcome::kAdded;
+  const bool is_restyled = is_html && IsRestyled(footer, sought, std::string(part.text()).insert(offset, *addition));
+  return is_restyled ? FooterOutcome::kRestyled : FooterOutcome::kAdded;
 }
 
 // The size limit does not count the footer, whose placeholders and copies in the alternatives multiply its template.
@@ -168,8 +177,9 @@ bool GrowsTooMuch(std::span<const Splice> splices) {
 }  // namespace
 
 std::string_view NameOf(FooterOutcome outcome) {
-  constexpr auto kOutcomeNames = std::to_array<std::string_view>(
-      {"added", "present", "signed", "invitation", "report", "resent", "no_text", "too_large", "malformed"});
+  constexpr auto kOutcomeNames =
+      std::to_array<std::string_view>({"added", "present", "signed", "invitation", "report", "resent", "no_text",
+                                       "too_large", "malformed", "restyled"});
   return kOutcomeNames.at(std::to_underlying(outcome));
 }
 
@@ -191,11 +201,16 @@ FooterPlan FooterSurvey::Finish(const Footer& footer) {
   for (const Text& text : texts_) {
     // A reader sees only one alternative, so each must show the footer. If one cannot take it, none is changed.
     const FooterOutcome outcome = PlanText(footer, sought, text.fragments, &plan.splices);
-    if (outcome != FooterOutcome::kAdded && outcome != FooterOutcome::kPresent) return {outcome};
+    if (outcome == FooterOutcome::kRestyled) {
+      plan.outcome = outcome;
+    } else if (outcome != FooterOutcome::kAdded && outcome != FooterOutcome::kPresent) {
+      return {outcome};
+    }
     is_present = is_present || outcome == FooterOutcome::kPresent;
     if (GrowsTooMuch(plan.splices)) return {FooterOutcome::kTooLarge};
   }
-  if (plan.splices.empty()) plan.outcome = is_present ? FooterOutcome::kPresent : FooterOutcome::kNoText;
+  if (plan.splices.empty() && plan.outcome == FooterOutcome::kAdded)
+    plan.outcome = is_present ? FooterOutcome::kPresent : FooterOutcome::kNoText;
   return plan;
 }
 

@@ -26,12 +26,13 @@ enum class FooterOutcome : std::uint8_t {
   kNoText,
   kTooLarge,
   kMalformed,
+  kRestyled,  // The footer is added or present, under colours, positions or a linked sheet that could hide it.
 };
 std::string_view NameOf(FooterOutcome outcome);
 
 struct FooterPlan {
   FooterOutcome outcome = FooterOutcome::kAdded;
-  std::vector<Splice> splices{};  // In ascending order. There are none unless the footer is added.
+  std::vector<Splice> splices{};  // In ascending order. They add the footer where it is missing.
 
   // The envelope's field that tells the outcome to `trace`.
   std::string EnvelopeField() const;

@@ -43,9 +43,9 @@ inline FooterOutcome CheckFooter(const Footer& footer, const std::string& messag
   const FooterPlan again = survey.Finish(footer);
   CHECK(again.outcome == plan.outcome &&
         std::ranges::equal(again.splices, plan.splices, {}, &Splice::text, &Splice::text));
-  CHECK((changed != message) == (plan.outcome == FooterOutcome::kAdded));
+  CHECK(plan.outcome == FooterOutcome::kRestyled || (changed != message) == (plan.outcome == FooterOutcome::kAdded));
   CheckOnlyInserted(message, ScanMime(message), changed, ScanMime(changed));
-  CHECK(AddFooter(footer, &changed).outcome != FooterOutcome::kAdded);
+  CHECK(AddFooter(footer, &changed).splices.empty());
   return plan.outcome;
 }
 

@@ -175,9 +175,34 @@ TEST(Footer, IsShownDespiteAStyleSheetOrIsNotAdded) {
     const bool is_shown = place != std::string::npos;
     if (is_shown) page.erase(place, 1);
     std::string message = message_with(page);
-    EXPECT_EQ(NameOf(CheckFooter(footer, message, 7)), is_shown ? "added" : "malformed") << sheet;
+    const std::string_view shown_as = sheet.contains("@import") ? "restyled" : "added";
+    EXPECT_EQ(NameOf(CheckFooter(footer, message, 7)), is_shown ? shown_as : "malformed") << sheet;
     AddFooter(footer, &message);
     EXPECT_EQ(message, message_with(is_shown ? page.insert(place, addition) : page));
+  }
+}
+
+TEST(Footer, IsReportedAsRestyledWhereStylesThatAreNotEvaluatedApplyToIt) {
+  const std::pair<std::string, std::string_view> pages[] = {
+      {"<link rel='Stylesheet' href=a.css>Hi", "restyled"},
+      {"<style>@import url(a.css);</style>Hi", "restyled"},
+      {"<style>p{color:white}</style>Hi", "restyled"},
+      {"<style>.a{background:#888}</style><div class=a>Hi", "restyled"},
+      {"<body bgcolor=gray>Hi", "restyled"},
+      {"<font color=white>Hi", "restyled"},
+      {"<div style='position:absolute;left:-999em'>Hi", "restyled"},
+      {"<link rel=File-List href=a.xml>Hi", "added"},
+      {"<style>.a, a:link{color:white}</style><div class=a>Hi</div>", "added"},
+      {"<div style='color:white'>Hi</div>", "added"},
+      {"<body style='overflow-wrap:break-word'>Hi", "added"},
+  };
+  const Footer footer{.text = "Acme", .html = "<p style='color:#123'>Acme</p>"};
+  for (const auto& [page, outcome] : pages) {
+    std::string message = WithCrlf(EntityOf("text/html", page));
+    EXPECT_EQ(NameOf(CheckFooter(footer, message, 7)), outcome) << page;
+    AddFooter(footer, &message);
+    EXPECT_TRUE(message.contains(footer.html)) << page;
+    EXPECT_EQ(NameOf(CheckFooter(footer, message, 7)), outcome == "added" ? "present" : "restyled") << page;
   }
 }
 

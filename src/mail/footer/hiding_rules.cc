@@ -16,12 +16,44 @@ namespace {
 constexpr std::size_t kSelectorPartsMax = 8;
 // No descendant can undo this, and neither can the property `display`.
 constexpr std::string_view kTransparent = "opacity:0!important";
+// Whether these hide text depends on their values and on the layout.
+constexpr auto kDoubtfulProperties = std::to_array<std::string_view>({"color",
+                                                                      "background",
+                                                                      "background-color",
+                                                                      "background-image",
+                                                                      "-webkit-text-fill-color",
+                                                                      "position",
+                                                                      "text-indent",
+                                                                      "overflow",
+                                                                      "overflow-x",
+                                                                      "overflow-y",
+                                                                      "clip",
+                                                                      "clip-path",
+                                                                      "mask",
+                                                                      "transform",
+                                                                      "scale",
+                                                                      "zoom",
+                                                                      "filter",
+                                                                      "opacity",
+                                                                      "content-visibility",
+                                                                      "mso-hide"});
+constexpr auto kDoubtfulAttributes = std::to_array<std::string_view>({"color", "text", "bgcolor", "background"});
+
+bool HasCssWord(std::string_view words, std::string_view wanted) {
+  while (!words.empty()) {
+    const std::string_view word(words.begin(), std::ranges::find_if(words, IsSpace));
+    if (EqualsIgnoreCase(word, wanted)) return true;
+    words.remove_prefix(std::min(word.size() + 1, words.size()));
+  }
+  return false;
+}
 
 // Collects the text of all <style> elements, without CSS comments.
 class StyleSheetReader final : public HtmlTokenSink {
  public:
   HtmlContent OnStartTag(const HtmlStartTag& tag) override {
     is_in_style_ = tag.name == "style";
+    links_sheet_ = links_sheet_ || (tag.name == "link" && std::ranges::any_of(tag.attributes, NamesSheet));
     return is_in_style_ ? HtmlContent::kRawText : HtmlContent::kMarkup;
   }
   void OnEndTag(std::string_view) override {
@@ -32,12 +64,17 @@ class StyleSheetReader final : public HtmlTokenSink {
   }
   bool IsInForeignElement() const override { return false; }
 
+  bool links_sheet() const { return links_sheet_; }
   std::string Finish() {
     EndSheet();
     return std::move(sheets_);
   }
 
  private:
+  static bool NamesSheet(const HtmlAttribute& attribute) {
+    return attribute.name == "rel" && HasCssWord(attribute.value, "stylesheet");
+  }
+
   void EndSheet() {
     for (std::string_view rest = source_; !rest.empty();) {
       // Outlook wraps its sheets in the marks of an HTML comment, which CSS ignores.
@@ -55,6 +92,7 @@ class StyleSheetReader final : public HtmlTokenSink {
   }
 
   bool is_in_style_ = false;
+  bool links_sheet_ = false;
   std::string source_;
   std::string sheets_;
 };
@@ -95,11 +133,10 @@ void SkipCssArguments(std::string_view* text) {
   }
 }
 
-bool HasCssClass(std::string_view classes, std::string_view wanted) {
-  while (!classes.empty()) {
-    const std::string_view word(classes.begin(), std::ranges::find_if(classes, IsSpace));
-    if (EqualsIgnoreCase(word, wanted)) return true;
-    classes.remove_prefix(std::min(word.size() + 1, classes.size()));
+bool HasDoubtfulDeclaration(std::string_view block, std::string_view trusted_html) {
+  while (const auto declaration = TakeCssDeclaration(&block)) {
+    const auto is_named = [&](std::string_view name) { return EqualsIgnoreCase(declaration->property, name); };
+    if (std::ranges::any_of(kDoubtfulProperties, is_named) && !trusted_html.contains(declaration->value)) return true;
   }
   return false;
 }
@@ -107,14 +144,16 @@ bool HasCssClass(std::string_view classes, std::string_view wanted) {
 }  // namespace
 
 HidingRules HidingRules::Of(std::string_view html) {
-  StyleSheetReader reader;
-  HtmlTokenizer tokenizer(&reader);
-  tokenizer.Add(html);
-  tokenizer.Finish();
   HidingRules rules;
-  rules.AddSheet(reader.Finish());
-  if (rules.selectors_.size() > kSelectorsMax)
-    rules.selectors_ = {Selector{.compounds = {Compound()}, .declaration = kTransparent}};
+  rules.AddSheetsOf(html);
+  return rules;
+}
+
+HidingRules HidingRules::WithDoubts(std::string_view html, std::string trusted_html) {
+  HidingRules rules;
+  rules.counts_doubts_ = true;
+  rules.trusted_html_ = std::move(trusted_html);
+  rules.AddSheetsOf(html);
   return rules;
 }
 
@@ -126,6 +165,8 @@ std::vector<HtmlAttribute> HidingRules::Apply(std::string_view name, std::span<c
     if (std::ranges::count(applied, selector.declaration, &HtmlAttribute::value) == 0)
       applied.push_back({.name = "style", .value = selector.declaration});
   }
+  if (counts_doubts_ && std::ranges::any_of(attributes, [this](const HtmlAttribute& one) { return IsDoubtful(one); }))
+    applied.push_back({.name = "style", .value = kTransparent});
   applied.insert(applied.end(), attributes.begin(), attributes.end());
   return applied;
 }
@@ -156,8 +197,25 @@ bool HidingRules::Compound::Matches(std::string_view element, std::span<const Ht
     return found == given.end() ? std::string_view() : found->value;
   };
   return (id.empty() || EqualsIgnoreCase(value_of("id"), id)) &&
-         std::ranges::all_of(classes, [&](const std::string& one) { return HasCssClass(value_of("class"), one); }) &&
+         std::ranges::all_of(classes, [&](const std::string& one) { return HasCssWord(value_of("class"), one); }) &&
          std::ranges::all_of(attributes, [&](const std::string& one) { return find(one) != given.end(); });
+}
+
+void HidingRules::AddSheetsOf(std::string_view html) {
+  StyleSheetReader reader;
+  HtmlTokenizer tokenizer(&reader);
+  tokenizer.Add(html);
+  tokenizer.Finish();
+  const std::string sheets = reader.Finish();
+  AddSheet(sheets);
+  const bool has_unknown_rules = counts_doubts_ && (reader.links_sheet() || sheets.contains("@import"));
+  if (has_unknown_rules || selectors_.size() > kSelectorsMax)
+    selectors_ = {Selector{.compounds = {Compound()}, .declaration = kTransparent}};
+}
+
+bool HidingRules::IsDoubtful(const HtmlAttribute& attribute) const {
+  if (attribute.name == "style") return attribute.is_cut || HasDoubtfulDeclaration(attribute.value, trusted_html_);
+  return std::ranges::count(kDoubtfulAttributes, attribute.name) > 0 && !trusted_html_.contains(attribute.value);
 }
 
 // Only the innermost blocks have declarations, so those of @media and the like need no handling.
@@ -166,7 +224,9 @@ void HidingRules::AddSheet(std::string_view sheet) {
     const std::string_view rule = base::TakeUntil(&sheet, '}');
     const std::size_t open = rule.rfind('{');
     if (open == std::string_view::npos) continue;
-    const std::string_view declaration = HidingDeclarationOf(rule.substr(open + 1));
+    const std::string_view block = rule.substr(open + 1);
+    const std::string_view declaration =
+        counts_doubts_ && HasDoubtfulDeclaration(block, {}) ? kTransparent : HidingDeclarationOf(block);
     if (declaration.empty()) continue;
     std::string_view list = rule.substr(0, open);
     list.remove_prefix(list.rfind('{') + 1);

@@ -71,7 +71,7 @@ class FooterCorpusTest(unittest.TestCase):
                 after = tool.stdout.read(int(size))
                 self.counts[outcome] += 1
                 with self.subTest(name):
-                    self.assertEqual(before != after, outcome == "added")
+                    self.assertEqual(before != after, outcome in ("added", "restyled"))
                     if before != after:
                         self.check_message(before, after, footer)
         print(f"{footer!r}: {dict(self.counts.most_common())}")

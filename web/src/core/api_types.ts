@@ -2237,7 +2237,7 @@ export interface TracedMail {
   account?: string;
   protocol?: string;
   notice_about?: string;
-  footer?: "added" | "present" | "signed" | "invitation" | "report" | "resent" | "no_text" | "too_large" | "malformed";
+  footer?: "added" | "present" | "signed" | "invitation" | "report" | "resent" | "no_text" | "too_large" | "malformed" | "restyled";
   rule_of?: string;
   time_us?: number;
   bytes?: number;

@@ -192,6 +192,7 @@ std::string FooterOutcomeText(const std::string& outcome) {
   for (const auto& [name, reason] : kReasons) {
     if (name == outcome) return fmt::format("no footer added: {}", reason);
   }
+  if (outcome == "restyled") return "has the footer, but the mail's own styles may hide it";
   return "footer " + Printable(outcome);
 }
 
