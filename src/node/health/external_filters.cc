@@ -11,6 +11,7 @@
 #include "filter/external/clamd.h"
 #include "filter/external/endpoint.h"
 #include "filter/external/milter.h"
+#include "filter/external/rspamd.h"
 #include "net/deadline_sweep.h"
 
 namespace node {
@@ -40,6 +41,11 @@ async::Task<std::vector<admin::StatusWarning>> FindSilentFilters(const Node::Par
   if (const auto clamd = guests::Endpoint::Parse(parts->config.filter_clamd)) {
     pings.push_back(WarnUnlessAnswered(guests::PingClamd(dial, *clamd), "filter.clamd",
                                        "ClamAV at " + clamd->ToString(), &warnings));
+  }
+  const auto rspamd = guests::Endpoint::Parse(parts->config.filter_rspamd);
+  if (rspamd && parts->config.filter_milters_defer) {
+    pings.push_back(WarnUnlessAnswered(guests::PingRspamd(dial, *rspamd), "filter.rspamd",
+                                       "Rspamd at " + rspamd->ToString(), &warnings));
   }
   for (const std::string& address : parts->config.filter_milters) {
     const auto milter = guests::Endpoint::Parse(address);
