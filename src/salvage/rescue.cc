@@ -77,6 +77,7 @@ class RescueJob {
     CO_RETURN_IF_ERROR(co_await WriteQueues(&source));
     CO_RETURN_IF_ERROR(WriteSiteValues());
     CO_RETURN_IF_ERROR(WriteAccountValues());
+    CO_RETURN_IF_ERROR(co_await WriteKeptDeleted(&source));
     // Blobs are no mail.
     CO_RETURN_IF_ERROR(state_->mailboxes().VisitBlobBodies(
         [this](replog::PartitionId of, const replog::BodyRef& body) { placed_.push_back(KeyOfBody(of, body.id)); }));
@@ -176,17 +177,9 @@ class RescueJob {
       ASSIGN_OR_CO_RETURN(const auto found, state_->mailboxes().Next());
       if (!found.has_value()) break;
       const store::SalvagedMessage& message = *found;
-      Mail mail{
-          .name = fmt::format("mailbox/{:05}/{:08x}-{:08x}", message.partition.value(), message.mailbox, message.uid),
-          .prefix = message.prefix,
-          .body = {.partition = message.partition,
-                   .body = replog::BodyId(message.body),
-                   .size_bytes = message.size_bytes - std::min(message.size_bytes, message.prefix.size()),
-                   .places = message.body_ref},
-          .description = DescribeMailboxMail(message, state_->IsComplete(message.partition)),
-          .counter = &report_.from_mailboxes};
-      AddClass(&mail);
-      placed_.push_back(KeyOfBody(message.partition, mail.body.body));
+      Mail mail = Place(message);
+      mail.name = fmt::format("mailbox/{:05}/{:08x}-{:08x}", message.partition.value(), message.mailbox, message.uid);
+      mail.counter = &report_.from_mailboxes;
       if (store::IsCollectionFolder(message.mailbox_name)) {
         ASSIGN_OR_CO_RETURN(const bool is_whole, collections.Add(message, co_await ReadWhole(source, &mail)));
         if (is_whole) continue;
@@ -197,6 +190,45 @@ class RescueJob {
     report_.from_collections = collections.object_count();
     collection_files_ = collections.files();
     co_return base::Result<>();
+  }
+
+  // Writes the mail that is kept for undelete or for a legal hold, each copy with its account and folder.
+  async::Task<base::Result<>> WriteKeptDeleted(BodySource* source) {
+    std::vector<std::pair<store::AccountId, std::uint32_t>> items;
+    CO_RETURN_IF_ERROR(
+        state_->mailboxes().VisitDeletedItems([&items](store::AccountId of, const store::DeletedItem& item) {
+          if (store::IsMessage(item.kind) && item.kind != store::DeletedKind::kStaged)
+            items.emplace_back(of, item.number);
+        }));
+    for (const auto& [account, number] : items) {
+      const auto message = state_->mailboxes().FindDeleted(account, number);
+      if (!message.has_value()) continue;
+      Mail mail = Place(*message);
+      // A lost entry may have undeleted the message.
+      const bool is_certain = state_->IsComplete(message->partition);
+      const auto other = PlaceOf(is_certain ? store::BodyFate::kGivenUp : store::BodyFate::kPerhapsGivenUp, false);
+      if (!other.has_value()) continue;
+      mail.name = fmt::format("{}/{:05}-{:08x}-{:08x}", other->folder, message->partition.value(),
+                              store::NumberOf(account), number);
+      mail.counter = other->counter;
+      mail.description["where"].as_object()["kind"] = "deleted";
+      CO_RETURN_IF_ERROR(co_await Write(source, std::move(mail)));
+    }
+    co_return base::Result<>();
+  }
+
+  // Notes that the message's body has a known place, and returns its mail, which still lacks a name and a counter.
+  Mail Place(const store::SalvagedMessage& message) {
+    Mail mail{.name = {},
+              .prefix = message.prefix,
+              .body = {.partition = message.partition,
+                       .body = replog::BodyId(message.body),
+                       .size_bytes = message.size_bytes - std::min(message.size_bytes, message.prefix.size()),
+                       .places = message.body_ref},
+              .description = DescribeMailboxMail(message, state_->IsComplete(message.partition))};
+    AddClass(&mail);
+    placed_.push_back(KeyOfBody(message.partition, mail.body.body));
+    return mail;
   }
 
   // What is lost is left out.

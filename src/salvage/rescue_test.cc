@@ -179,6 +179,26 @@ TEST(Rescue, DeletedMailComesOnlyWhenAskedFor) {
   }
 }
 
+TEST(Rescue, GivesMailThatIsKeptForUndeleteWithItsAccountAndFolder) {
+  MailRig rig;
+  rig.node.store().deleted()->SetKeeping(true);
+  rig.Fill();
+  ExpectComplete(rig, RescueImage(rig.Image()));
+  const store::TestFolder folder;
+  const Rescued rescued = RescueImage(rig.Image(), {.directory = (folder / "out").string(), .with_deleted = true});
+  std::vector<std::string> places;
+  for (const auto& [name, file] : rescued.files) {
+    if (!file.bytes.contains("expunged")) continue;
+    EXPECT_TRUE(name.starts_with("deleted/")) << name;
+    EXPECT_EQ(file.beside.at("complete"), true);
+    const boost::json::value& where = file.beside.at("where");
+    EXPECT_EQ(where.at("kind"), "deleted");
+    EXPECT_EQ(where.at("account"), "alice@example.test");
+    places.push_back(boost::json::serialize(boost::json::array{where.at("mailbox"), where.at("uid")}));
+  }
+  EXPECT_THAT(places, testing::ElementsAre(R"(["INBOX",4])", R"(["INBOX",5])"));
+}
+
 // Whatever segment is gone: all mail that does not lie in it comes out whole.
 TEST(Rescue, AMissingSegmentCostsOnlyTheMailInIt) {
   MailRig rig;

@@ -8,6 +8,7 @@
 
 #include "store/blobs/blob_rows.h"
 #include "store/deleted/deleted_rows.h"
+#include "store/deleted/hold_copy.h"
 #include "store/emails/email_rows.h"
 #include "store/flags.h"
 #include "store/index/account_values.h"
@@ -334,6 +335,25 @@ base::Result<> SalvagedIndex::VisitDeletedBodies(const BodyVisitor& visit) const
 base::Result<> SalvagedIndex::VisitDeletedItems(const std::function<void(AccountId, const DeletedItem&)>& visit) const {
   return VisitDeletedRows(ReadView(&parts_->index->db()),
                           [&visit](AccountId account, const DeletedRow& row) { visit(account, row.item); });
+}
+
+std::optional<SalvagedMessage> SalvagedIndex::FindDeleted(AccountId account, std::uint32_t number) const {
+  const replog::PartitionId partition = PartitionOf(account);
+  const auto row = parts_->Find<DeletedRow>(DeletedKey(partition, NumberOf(account)).U32(number));
+  if (!row.has_value()) return std::nullopt;
+  SalvagedMessage message;
+  message.partition = partition;
+  message.uid = row->item.uid;
+  message.address = AddressOf(account);
+  message.mailbox_name = IsHoldCopy(row->item, row->prefix) ? std::string(kHoldCopyFolder) : row->item.mailbox_name;
+  message.flags = row->item.flags;
+  message.internal_date = row->item.internal_date;
+  message.size_bytes = row->item.size_bytes;
+  message.prefix = row->prefix;
+  message.body = row->body;
+  if (auto body = parts_->Find<BodyRow>(RowKey(partition, RowKind::kBody).U64(row->body)))
+    message.body_ref = std::move(body->body);
+  return message;
 }
 
 base::Result<std::uint64_t> SalvagedIndex::HighestModseq() const {

@@ -116,6 +116,8 @@ class SalvagedIndex {
   base::Result<> VisitBlobBodies(const BodyVisitor& visit) const;
   // Each item that is kept for undelete, account by account.
   base::Result<> VisitDeletedItems(const std::function<void(AccountId, const DeletedItem&)>& visit) const;
+  // Returns such an item with its bytes. A copy for a legal hold has the mailbox name kHoldCopyFolder.
+  std::optional<SalvagedMessage> FindDeleted(AccountId account, std::uint32_t number) const;
   // The highest MODSEQ of any mailbox.
   base::Result<std::uint64_t> HighestModseq() const;
 
