@@ -12,13 +12,17 @@ namespace admin::op {
 inline constexpr std::size_t kQueueIdBytesMax = 64;
 inline constexpr std::size_t kQueueCursorBytesMax = 128;
 inline constexpr std::size_t kPatternBytesMax = 400;  // The longest address (RFC 5321 §4.5.3.1.3) and some asterisks.
+inline constexpr Type kHeldFor = OneOf("quarantine|outgoing|site_script|administrator|moderator|withdrawn|lost_ticket|"
+    "failed_archive_copy|failed_copy|unbounceable");
 inline constexpr Shape kPause{"Pause", {{Optional(kInteger), {"paused_seconds"}}, {Optional(kText), {"pause_reason"}}}};
 inline constexpr Shape kQueuedRecipient{"QueuedRecipient", {{kText, {"address", "destination", "last_answer"}},
     {OneOf("waiting|claimed|held|delivered|bounced"), {"state"}}, {kInteger, {"attempts"}},
+    {Optional(kHeldFor), {"hold"}, "Why it is held"},
     {Optional(kText), {"next_attempt"}}, {Optional(kInteger), {"due_in_seconds"}}}, &kPause};
 inline constexpr Shape kQueueEntry{"QueueEntry", {{kText, {"id", "mail_id", "queued_at", "sender"}},
     {kMailClass, {"class"}}, {kInteger, {"age_seconds", "bytes"}},
     {kInteger, {"waiting", "claimed", "held", "delivered", "bounced"}, "Recipients"},
+    {List(kHeldFor), {"holds"}, "Why its recipients are held"},
     {Optional(kText), {"subject", "next_attempt"}}, {Optional(kInteger), {"due_in_seconds"}},
     {Optional(kVerdict), {"verdict"}}}};
 inline constexpr Shape kQueuedMail{"QueuedMail", {{kInteger, {"recipients"}},
@@ -31,8 +35,8 @@ inline constexpr Shape kQueueGroup{"QueueGroup", {{kText, {"key", "last_answer"}
     {kInteger, {"mails", "bytes", "waiting", "claimed", "held"}}, {List(kInteger), {"mails_by_age"}},
     {Optional(kText), {"oldest", "next_attempt"}},
     {Optional(kInteger), {"oldest_seconds", "due_in_seconds"}}}, &kPause};
-inline constexpr Shape kQueueSummary{"QueueSummary", {{OneOf("destination|sender|class"), {"by"}}, {kTexts, {"ages"}},
-    {kQueueGroup, {"total"}}, {List(kQueueGroup), {"groups"}}, {kInteger, {"group_count"}},
+inline constexpr Shape kQueueSummary{"QueueSummary", {{OneOf("destination|sender|class|hold"), {"by"}},
+    {kTexts, {"ages"}}, {kQueueGroup, {"total"}}, {List(kQueueGroup), {"groups"}}, {kInteger, {"group_count"}},
     {Optional(kQueueGroup), {"rest"}, "Past 10,000 groups"}, kMissing}};
 inline constexpr Shape kQueueChange{"QueueChange", {{Optional(kText), {"id"}},
     {Optional(kInteger), {"examined", "changed", "left", "with_others", "pauses_ended"},
@@ -40,7 +44,11 @@ inline constexpr Shape kQueueChange{"QueueChange", {{Optional(kText), {"id"}},
     {Optional(kInteger), {"under_hold"}, "Mails of this batch that a legal hold keeps from being removed"},
     {Optional(kInteger), {"waiting_posts"}, "Mails of this batch that are left to the owners of their lists"},
     {Optional(kInteger), {"quarantined"}, "Mails of this batch that a release leaves in quarantine"},
+    {Optional(kInteger), {"kept_for_archive"}, "Mails whose copy for an archive a removal has kept"},
     kNext, kMissing}};
+inline constexpr Shape kArchiveReplacement{"ArchiveReplacement", {
+    {kInteger, {"examined", "changed"}, "Mails of this batch"},
+    {kInteger, {"left"}, "Those for which the replacement is no archive"}, kNext, kMissing}};
 
 struct Criteria : Request {
   ScopedAddress sender = SoughtAddress("sender", kCompared, kPatternBytesMax);
@@ -48,6 +56,7 @@ struct Criteria : Request {
   ScopedAddress recipient = SoughtAddress("recipient", kCompared, kPatternBytesMax);
   std::string destination = OptionalText("destination", kPatternBytesMax);
   std::string state = Word("state", "waiting|claimed|held");
+  std::string hold = Word("hold", kHeldFor.choices);
   std::string cls = Word("class", kMailClass.choices);
   std::optional<std::uint32_t> older_than_seconds = IfGiven(Count("older_than_seconds", 0, UINT32_MAX));
   std::optional<std::uint32_t> newer_than_seconds = IfGiven(Count("newer_than_seconds", 0, UINT32_MAX));
@@ -81,7 +90,7 @@ struct QueueList : Criteria {
 struct QueueTally : Criteria {
   static constexpr Declaration kDeclaration{"queue.tally", kReads, "Count queued mail", &kQueueSummary,
       {{"GET", "/queue-summary", kAdmin}}};
-  std::string by = Word("by", "destination|sender|class");
+  std::string by = Word("by", "destination|sender|class|hold");
   std::uint32_t limit = Count("limit", 100, 10'000);
 };
 
@@ -118,6 +127,18 @@ struct QueueRemove : QueueTargets {
       kQueueAudit};
   bool whole_mail = Flag({"whole_mail", "Also remove messages that have other, non-matching recipients left",
       "--whole-mail"});
+  bool archive_copies = Flag({"archive_copies", "Also remove the copies for archives, which then lack these messages",
+      "--archive-copies"});
+};
+
+struct QueueReplaceArchive : Request {
+  static constexpr Declaration kDeclaration{"queue.replace_archive", kChanges,
+      "Send the queued copies of an archive to the archive that has replaced it", &kArchiveReplacement,
+      {{"POST", "/queue/replace-archive", kAdmin}}, {"{archive} {replacement}"}};
+  ScopedAddress archive = Address({"archive", "The address that the copies are queued for", "ARCHIVE"}, kCompared);
+  ScopedAddress replacement = Address({"replacement", "The archive that is set now", "REPLACEMENT"}, kCompared);
+  std::string after = OptionalText({"after", "The `next` of the previous batch"}, kQueueIdBytesMax);
+  bool dry_run = DryRun({"dry_run", "Only count the messages", "--dry-run"});
 };
 
 // ---- The quarantine ----

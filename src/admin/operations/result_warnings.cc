@@ -48,6 +48,10 @@ Sentences WarnOfQuarantined(const json::value& /*count*/, const json::object& /*
   return {"quarantined mail is left as it is; review it with `posthorn queue list --state held`, and release it by id"};
 }
 
+Sentences WarnOfArchiveCopies(const json::value& /*count*/, const json::object& /*result*/) {
+  return {"copies for an archive are not removed; `posthorn queue list` shows those that are still queued"};
+}
+
 Sentences WarnOfQuota(const json::value& is_over, const json::object& result) {
   if (is_over != json::value(true)) return {};
   return {StringIn(result, "to") + " is over quota now and gets no mail; see `posthorn user quota`"};
@@ -77,6 +81,7 @@ constexpr std::array kWarningCauses = std::to_array<WarningCause>({
     {"under_hold", WarnOfHeldMail},
     {"waiting_posts", WarnOfWaitingPosts},
     {"quarantined", WarnOfQuarantined},
+    {"kept_for_archive", WarnOfArchiveCopies},
     {"over_quota", WarnOfQuota},
     {"without_key", WarnOfStrayKeys},
 });
