@@ -4,19 +4,18 @@ import type { QueuedMail } from "../core/api_types";
 import { formatDuration, formatNumber, formatTime } from "../core/format";
 import { useGet, usePaging, useRefreshEvery } from "../core/loading";
 import { hasRole } from "../core/session";
-import { t, word } from "../core/texts";
+import { t, word, wordsOf } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { askToRemove } from "../ui/dialog";
 import { SearchBox, Select } from "../ui/form";
-import { Badge, Card, Lines, Page } from "../ui/layout";
+import { Card, Lines, Page } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { Subject } from "../ui/subject";
 import { PagedTable, Pager, Table } from "../ui/table";
 import { Warnings } from "../ui/warnings";
-import { heldState } from "../user/quarantined";
 import { DomainChoice, useDomainNames } from "./domain_choice";
 import { recipientsText, ScheduledCard } from "./scheduled";
-import { Timelines } from "./timeline";
+import { StateBadge, Timelines } from "./timeline";
 
 async function retryAll(destination: string): Promise<string> {
   for (let after: string | undefined = ""; after !== undefined;) {
@@ -52,29 +51,51 @@ function Destinations() {
 }
 
 function MailActions({ mail }: { mail: QueuedMail }) {
+  const isOnlyHeldFor = (hold: string) => mail.waiting + mail.claimed === 0 && mail.holds.every((one) => one === hold);
   const change = (verb: "hold" | "release" | "requeue" | "remove") => () => api.post(`/queue/${verb}`, { id: mail.id });
   const remove = () => askToRemove(mail.subject?.slice(0, 80) ?? mail.id, t("queue.remove_text"), change("remove"));
   return (
     <>
       {mail.waiting > 0 && <ActionButton run={change("requeue")}>{t("queue.retry")}</ActionButton>}
-      {mail.held > 0 ? (
+      {mail.held === 0 && <ActionButton run={change("hold")}>{t("queue.hold")}</ActionButton>}
+      {mail.holds.some((hold) => hold !== "moderator") && (
         <ActionButton run={change("release")}>{t("quarantine.release")}</ActionButton>
-      ) : (
-        <ActionButton run={change("hold")}>{t("queue.hold")}</ActionButton>
       )}
-      <button class="danger" onClick={remove}>
-        {t("common.remove")}
-      </button>
+      {!isOnlyHeldFor("failed_archive_copy") && (
+        <button class="danger" onClick={remove}>
+          {t("common.remove")}
+        </button>
+      )}
     </>
   );
 }
 
-function stateOf(mail: QueuedMail): string {
-  if (mail.held > 0) return heldState(mail.class, mail.verdict);
-  return mail.waiting > 0 ? "waiting" : "claimed";
+function States({ mail }: { mail: QueuedMail }) {
+  const states = mail.held > 0 ? mail.holds : [mail.waiting > 0 ? "waiting" : "claimed"];
+  return (
+    <>
+      {states.map((state) => (
+        <div key={state}>
+          <StateBadge state={state} />
+        </div>
+      ))}
+    </>
+  );
 }
 
 const STATES = ["waiting", "claimed", "held"] as const;
+const HOLDS: QueuedMail["holds"] = [
+  "quarantine",
+  "outgoing",
+  "site_script",
+  "administrator",
+  "moderator",
+  "withdrawn",
+  "lost_ticket",
+  "failed_archive_copy",
+  "failed_copy",
+  "unbounceable",
+];
 
 const patternOf = (text: string) => text && `*${text}*`;
 
@@ -93,14 +114,12 @@ function Mails({ account }: { account: string }) {
     account,
     sender: patternOf(sender),
     recipient: patternOf(recipient),
-    state: state === "quarantined" ? "held" : STATES.find((name) => name === state),
-    class: state === "quarantined" ? "held" : undefined,
+    state: STATES.find((name) => name === state),
+    hold: HOLDS.find((name) => name === state),
     subjects: true,
     oldest_first: true,
   });
-  const states = [...STATES, "quarantined"].map(
-    (name) => [name, word("queue.state", name, word("state", name))] as const,
-  );
+  const states = STATES.map((name) => [name, word("queue.state", name, word("state", name))] as const);
   return (
     <Card title={account ? t("queue.mails_of", { account }) : t("queue.mails")}>
       <div class="filters">
@@ -109,7 +128,7 @@ function Mails({ account }: { account: string }) {
         <Select
           name="state"
           label={t("common.state")}
-          options={[["", t("common.all")], ...states]}
+          options={[["", t("common.all")], ...states, ...wordsOf("held_for", HOLDS)]}
           onChoice={setState}
         />
       </div>
@@ -135,7 +154,7 @@ function Mails({ account }: { account: string }) {
             t("common.state"),
             (mail) => (
               <Lines
-                first={<Badge tone={mail.held > 0 ? "warning" : "plain"} text={word("state", stateOf(mail))} />}
+                first={<States mail={mail} />}
                 second={mail.next_attempt && t("queue.next", { time: formatTime(mail.next_attempt) })}
               />
             ),

@@ -7,18 +7,17 @@ import { hasRole } from "../core/session";
 import { t, word } from "../core/texts";
 import { Badge, Lines, type Tone } from "../ui/layout";
 import { Subject } from "../ui/subject";
-import { heldState, reasonText } from "../user/quarantined";
+import { reasonText } from "../user/quarantined";
 import { previewPlace, withdrawalPlace } from "./withdrawals";
 
 /** An attempt has `state`, and the mail itself `now`. */
-type Recipient = Pick<TracedRecipient, "address" | "now"> & Partial<Attempt>;
+type Recipient = Pick<TracedRecipient, "address" | "now" | "hold"> & Partial<Attempt>;
 
 const TONES: Record<string, Tone> = {
   delivered: "good",
   waiting: "warning",
   claimed: "warning",
   held: "warning",
-  quarantined: "warning",
   junk: "warning",
   withdrawn: "warning",
   bounced: "bad",
@@ -34,14 +33,14 @@ function isWithdrawn(address: string, { events }: TracedMail): boolean {
 function stateOf(one: Recipient, mail: TracedMail): string {
   if (one.now && isWithdrawn(one.address, mail)) return "withdrawn";
   if (/for junk($| \{(filter|calendar): )/.test(one.answer ?? "")) return "junk";
-  if (one.now !== "held") return one.state ?? one.now ?? "unknown";
-  const judged = mail.events.filter((event) => event.class).pop();
-  return heldState(judged?.class ?? mail.class, judged?.verdict ?? mail.verdict);
+  return one.hold ?? one.state ?? one.now ?? "unknown";
 }
 
-const StateBadge = ({ state }: { state: string }) => (
-  <Badge tone={TONES[state] ?? "plain"} text={word("state", state)} />
-);
+/** `state` may also be the reason of a hold. */
+export function StateBadge({ state }: { state: string }) {
+  const hold = word("held_for", state, "");
+  return <Badge tone={hold ? "warning" : (TONES[state] ?? "plain")} text={hold || word("state", state)} />;
+}
 
 function Step({ time, title, children }: { time?: string; title: string; children?: ComponentChildren }) {
   return (

@@ -9,4 +9,4 @@ const countQueued = async (criteria: ArgumentsOf<"GET", "/queue-summary">) =>
   hasRole("admin") ? (await api.get("/queue-summary", { ...criteria, by: "class", limit: 1 })).total.mails : 0;
 
 export const countWaiting = () => countQueued({ state: "waiting" });
-export const countQuarantined = () => countQueued({ state: "held", class: "held" });
+export const countQuarantined = () => countQueued({ hold: "quarantine" });

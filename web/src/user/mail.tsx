@@ -17,8 +17,8 @@ import { TeamChoice } from "./team_choice";
 
 function toneOf(state: string): Tone {
   if (["delivered", "filed", "sent", "forwarded"].includes(state)) return "good";
-  if (["junk", "quarantined", "held", "deferred", "sending", "arriving"].includes(state)) return "warning";
-  return ["refused", "bounced", "removed"].includes(state) ? "bad" : "plain";
+  if (["junk", "quarantined", "held", "moderated", "deferred", "sending", "arriving"].includes(state)) return "warning";
+  return ["refused", "bounced", "failed", "removed"].includes(state) ? "bad" : "plain";
 }
 
 function explain(mail: FoundMail): string {

@@ -1,6 +1,6 @@
 // A quarantined mail: why it is there, what it says, its release and its deletion.
 import { api } from "../core/api";
-import type { Preview, Verdict } from "../core/api_types";
+import type { Preview } from "../core/api_types";
 import { type Loading, useGet } from "../core/loading";
 import { hasRole, myAddress } from "../core/session";
 import { t, word } from "../core/texts";
@@ -43,10 +43,6 @@ export function PreviewText({ preview, warning }: { preview: Loading<Preview>; w
 const QuarantinedText = (mail: { id: string; address: string }) => (
   <PreviewText preview={useGet("/quarantine/{id}", mail)} warning={t("preview.warning")} />
 );
-
-/** The filter also holds what a stolen account sends. That waits for an administrator, and is in nobody's quarantine. */
-export const heldState = (mailClass?: string, verdict?: Verdict) =>
-  mailClass === "held" && !verdict?.reasons.some(({ name }) => name === "account_sends_spam") ? "quarantined" : "held";
 
 const DANGER = /^(program_|script_|macros_|onenote_|disk_image_|password_form|own_domain|name_)/;
 
