@@ -78,7 +78,7 @@ class DeliveryTest : public ::testing::Test {
     for (const queue::QueuedMail& mail : bed_.queue()->List({}, 1000)) {
       for (const queue::RecipientStatus& recipient : mail.recipients) {
         text += fmt::format("{} {} state={} attempts={} {}\n", mail.id.ToString(), recipient.address,
-                            static_cast<int>(recipient.state), recipient.attempts, recipient.last_answer);
+                            static_cast<int>(recipient.state), recipient.attempts, recipient.last.answer);
       }
     }
     return text;
@@ -188,7 +188,7 @@ TEST_F(DeliveryTest, ANoticeThatNobodyTakesIsHeld) {
   EXPECT_EQ(bed_.queue()->Status().mails, 1u);
   const queue::QueuedMail held = bed_.queue()->List({}, 1).front();
   EXPECT_EQ(held.recipients[0].address, "postmaster@example.test");
-  EXPECT_THAT(held.recipients[0].last_answer, ::testing::HasSubstr("5.1.1"));
+  EXPECT_THAT(held.recipients[0].last.answer, ::testing::HasSubstr("5.1.1"));
   // The account comes to be, the operator releases the mail.
   const auto account = bed_.node().AddAccount("postmaster@example.test");
   bed_.node().Do(bed_.queue()->Release(held.id));

@@ -149,7 +149,7 @@ TEST_F(DispatcherTest, EachRecipientGetsItsOwnEnd) {
   const auto mail = *rig_.queue->Show(id);
   EXPECT_EQ(mail.recipients[0].state, queue::RecipientState::kDelivered);
   EXPECT_EQ(mail.recipients[1].state, queue::RecipientState::kBounced);
-  EXPECT_EQ(mail.recipients[1].last_answer, "550 no");
+  EXPECT_EQ(mail.recipients[1].last.answer, "550 no");
   EXPECT_EQ(mail.recipients[2].state, queue::RecipientState::kWaiting);
   EXPECT_EQ(mail.recipients[2].next_attempt, clock_.WallNow() + std::chrono::seconds(60));
 }

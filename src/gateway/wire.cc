@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "queue/old_answer.h"
+
 namespace mail {
 
 void PutField(base::FieldWriter& out, const Envelope& envelope) {
@@ -17,6 +19,37 @@ void GetField(base::FieldReader& in, Envelope& envelope) {
 }
 
 }  // namespace mail
+
+namespace queue {
+
+void PutField(base::FieldWriter& out, const QueuedMail& mail) {
+  out.PutAll(std::tie(mail.id, mail.cls, mail.envelope, mail.queued_at, mail.size_bytes));
+  out.Put(mail.recipients.size());
+  for (const RecipientStatus& one : mail.recipients) {
+    const std::string last = WriteAttempt(one.last, one.state, mail.form);
+    out.PutAll(std::tie(one.address, one.state, one.attempts, one.next_attempt, last, one.destination, one.was_told,
+                        one.was_released, one.pause));
+  }
+}
+
+void GetField(base::FieldReader& in, QueuedMail& mail) {
+  in.GetAll(std::tie(mail.id, mail.cls, mail.envelope, mail.queued_at, mail.size_bytes));
+  mail.recipients.clear();
+  for (std::uint64_t left = in.UpTo(in.remaining()); left > 0 && in.ok(); --left) {
+    RecipientStatus& one = mail.recipients.emplace_back();
+    std::string bytes;
+    in.GetAll(std::tie(one.address, one.state, one.attempts, one.next_attempt, bytes, one.destination, one.was_told,
+                       one.was_released, one.pause));
+    std::optional<Attempt> last = ReadAttempt(bytes, {.state = one.state,
+                                                      .was_released = one.was_released,
+                                                      .was_tried = one.attempts > 0,
+                                                      .hold_of_class = HoldOfClass(mail.cls, mail.envelope)});
+    in.Require(last.has_value());
+    one.last = std::move(last).value_or(Attempt());
+  }
+}
+
+}  // namespace queue
 
 namespace store {
 

@@ -65,13 +65,8 @@ auto Fields(base::Of<QueueId> auto& v) {
 auto Fields(base::Of<Pause> auto& v) {
   return std::tie(v.until, v.reason);
 }
-auto Fields(base::Of<RecipientStatus> auto& v) {
-  return std::tie(v.address, v.state, v.attempts, v.next_attempt, v.last_answer, v.destination, v.was_told,
-                  v.was_released, v.pause);
-}
-auto Fields(base::Of<QueuedMail> auto& v) {
-  return std::tie(v.id, v.cls, v.envelope, v.queued_at, v.size_bytes, v.recipients);
-}
+void PutField(base::FieldWriter& out, const QueuedMail& mail);
+void GetField(base::FieldReader& in, QueuedMail& mail);
 auto Fields(base::Of<QueueStatus> auto& v) {
   return std::tie(v.mails, v.recipients_waiting, v.recipients_claimed, v.recipients_held, v.bytes, v.destinations,
                   v.destinations_paused);

@@ -60,6 +60,7 @@ Event OutcomeAt(const replog::EntryView& entry, queue::OutcomeEntry&& outcome) {
   Event event = EventAt(entry, outcome.attempted_at);
   auto& what = event.what.emplace<Outcome>();
   what.mail = outcome.mail;
+  what.form = outcome.form;
   for (queue::OutcomeEntry::Recipient& recipient : outcome.recipients) {
     if (recipient.told) what.notice = entry.index;
     what.recipients.push_back({.recipient = recipient.recipient,
@@ -68,7 +69,7 @@ Event OutcomeAt(const replog::EntryView& entry, queue::OutcomeEntry&& outcome) {
                                .next_attempt = recipient.next_attempt,
                                .relay = std::move(recipient.relay),
                                .cipher = std::move(recipient.cipher),
-                               .answer = std::move(recipient.answer)});
+                               .attempt = std::move(recipient.attempt)});
   }
   return event;
 }

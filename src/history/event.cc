@@ -7,6 +7,7 @@
 #include "base/crc32c.h"
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
+#include "queue/old_answer.h"
 
 namespace history {
 namespace {
@@ -22,7 +23,8 @@ enum class EventKind : std::uint8_t {
   kJudgement = 7,  // As 4, with the verdict.
   kMove = 8,
   kHeadline = 9,
-  kRemoval = 10,  // As 5, with the reason in place of the verdict.
+  kRemoval = 10,       // As 5, with the reason in place of the verdict.
+  kTypedOutcome = 11,  // As 3, with typed attempts.
 };
 
 constexpr std::uint8_t kTold = 0x80;        // As in docs/format/queue.md.
@@ -92,7 +94,7 @@ void Encode(const Outcome& outcome, base::Encoder& out) {
     out.I64(Micros(recipient.next_attempt));
     out.Text(recipient.relay);
     out.Text(recipient.cipher);
-    out.Text(recipient.answer);
+    out.Text(queue::WriteAttempt(recipient.attempt, recipient.state, outcome.form));
   }
 }
 
@@ -113,8 +115,9 @@ bool Read(base::Decoder& in, Outcome* outcome) {
     recipient.next_attempt = TimeOf(in.I64());
     recipient.relay = in.Text();
     recipient.cipher = in.Text();
-    recipient.answer = in.Text();
-    if (number > UINT32_MAX || !queue::IsRecipientState(state)) return false;
+    auto attempt = queue::ReadAttempt(in.Text(), {.state = recipient.state, .is_outcome = true});
+    if (number > UINT32_MAX || !queue::IsRecipientState(state) || !attempt.has_value()) return false;
+    recipient.attempt = *std::move(attempt);
   }
   return in.AtEnd();
 }
@@ -179,7 +182,8 @@ EventKind KindOf(const Event& event) {
     return arrival->queued ? EventKind::kQueued : EventKind::kDelivered;
   }
   const auto* const control = std::get_if<Control>(&event.what);
-  if (control == nullptr) return EventKind::kOutcome;
+  if (control == nullptr)
+    return std::get<Outcome>(event.what).form == queue::Form::kOld ? EventKind::kOutcome : EventKind::kTypedOutcome;
   return control->operation == queue::Operation::kJudge ? EventKind::kJudgement : EventKind::kControl;
 }
 
@@ -227,8 +231,12 @@ base::Result<Event> Event::Decode(std::string_view in) {
       break;
     }
     case EventKind::kOutcome:
-      is_good = Read(d, &event.what.emplace<Outcome>());
+    case EventKind::kTypedOutcome: {
+      auto& outcome = event.what.emplace<Outcome>();
+      if (static_cast<EventKind>(kind) == EventKind::kOutcome) outcome.form = queue::Form::kOld;
+      is_good = Read(d, &outcome);
       break;
+    }
     case EventKind::kControl:
     case EventKind::kJudgement:
       is_good = Read(d, &event.what.emplace<Control>(), static_cast<EventKind>(kind) == EventKind::kJudgement);

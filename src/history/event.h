@@ -54,12 +54,13 @@ struct Outcome {
     base::WallTime next_attempt;
     std::string relay;
     std::string cipher;
-    std::string answer;
+    queue::Attempt attempt;
     friend bool operator==(const Recipient&, const Recipient&) = default;
   };
   replog::Index mail;
   replog::Index notice;  // 0: none.
   std::vector<Recipient> recipients;
+  queue::Form form = queue::Form::kTyped;  // That of the log's entry, so an older program can still read what it wrote.
   friend bool operator==(const Outcome&, const Outcome&) = default;
 };
 

@@ -48,7 +48,7 @@ std::vector<Event> Samples() {
                                  .next_attempt = At(1'800'000'060),
                                  .relay = "mx[192.0.2.9]:25",
                                  .cipher = "TLSv1.3",
-                                 .answer = "550 5.1.1 no such user"}}}),
+                                 .attempt = {.answer = "550 5.1.1 no such user"}}}}),
       at(Control{.mail = replog::Index(5), .operation = queue::Operation::kReclass, .cls = mail::Class::kHeld}),
       at(Control{.mail = replog::Index(5),
                  .operation = queue::Operation::kJudge,

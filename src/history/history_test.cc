@@ -119,7 +119,7 @@ TEST_F(HistoryTest, TellsEachAttemptOfAQueuedMailWithTheRemotesWords) {
     EXPECT_EQ(mail.events[0].time, queued_at + std::chrono::seconds(2));
     ASSERT_EQ(first.recipients.size(), 2u);
     EXPECT_EQ(first.recipients[1].state, RecipientState::kWaiting);
-    EXPECT_EQ(first.recipients[1].answer, "451 4.7.1 greylisted");
+    EXPECT_EQ(first.recipients[1].attempt.answer, "451 4.7.1 greylisted");
     EXPECT_EQ(first.recipients[1].relay, "mx.example.net[192.0.2.9]:25");
     EXPECT_EQ(first.recipients[1].cipher, "TLSv1.3 TLS_AES_256_GCM_SHA384");
     EXPECT_GT(first.recipients[1].next_attempt, queued_at);

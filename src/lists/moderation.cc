@@ -86,7 +86,7 @@ std::string AnswerOf(HoldReason reason) {
 
 // RecipientStatus::was_released would not do, because the filter's quarantine and a withdrawal release mail too.
 bool IsApproved(const queue::RecipientStatus& recipient) {
-  return ReasonIn(recipient.last_answer) || recipient.last_answer.starts_with(kApprovedAnswer);
+  return ReasonIn(recipient.last.answer) || recipient.last.answer.starts_with(kApprovedAnswer);
 }
 
 std::vector<WaitingPost> WaitingPostsIn(const queue::QueuedMail& mail) {
@@ -96,7 +96,7 @@ std::vector<WaitingPost> WaitingPostsIn(const queue::QueuedMail& mail) {
     if (recipient.state != queue::RecipientState::kHeld ||
         mail.envelope.recipients[i].list_role != mail::ListRole::kPost)
       continue;
-    if (const std::optional<HoldReason> reason = ReasonIn(recipient.last_answer)) posts.push_back({i, *reason});
+    if (const std::optional<HoldReason> reason = ReasonIn(recipient.last.answer)) posts.push_back({i, *reason});
   }
   return posts;
 }

@@ -10,15 +10,34 @@
 namespace queue {
 namespace {
 
-constexpr std::size_t kAnswerBytesMax = 200;
+constexpr std::size_t kTidyBytesMax = 1024;
 
 }  // namespace
+
+RecipientOutcome RecipientOutcome::Own(std::uint32_t recipient, Outcome outcome, std::string_view status,
+                                       std::string_view words) {
+  return {.recipient = recipient,
+          .outcome = outcome,
+          .answer = fmt::format("{} {}", status, words),
+          .status = std::string(status)};
+}
+
+Attempt RecipientOutcome::ToAttempt() const {
+  return {.hold = hold,
+          .status = status,
+          .answer = answer,
+          .is_remote = !remote_mta.empty(),
+          .filing = filing,
+          .cause = cause,
+          .failed_copy = hold == Hold::kFailedArchiveCopy ? FailedCopy::kArchive : FailedCopy::kNone,
+          .actions = actions};
+}
 
 Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Random* random) {
   Decision decision{.recipient = outcome.recipient,
                     .state = RecipientState::kDelivered,
                     .next_attempt = trial.now,
-                    .answer = Tidy(outcome.answer),
+                    .attempt = outcome.ToAttempt(),
                     .relay = Tidy(outcome.relay),
                     .cipher = Tidy(outcome.cipher)};
   if (outcome.outcome == Outcome::kRejected || outcome.outcome == Outcome::kQuarantined)
@@ -29,9 +48,12 @@ Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Rando
   decision.next_attempt = next.value_or(trial.now);
   decision.gave_up = !next.has_value();
   if (decision.gave_up) {
-    decision.answer = Tidy(fmt::format(
+    decision.attempt.status = kDeliveryTimeExpired;
+    decision.attempt.is_remote = false;
+    decision.attempt.cause = Cause::kNone;
+    decision.attempt.answer = fmt::format(
         "gave up after {} attempts in {} hours; the last answer: {}", trial.attempts,
-        std::chrono::duration_cast<std::chrono::hours>(trial.now - trial.queued_at).count(), outcome.answer));
+        std::chrono::duration_cast<std::chrono::hours>(trial.now - trial.queued_at).count(), outcome.answer);
   }
   return decision;
 }
@@ -46,16 +68,16 @@ Decision WithoutNotice(Decision decision, base::WallTime again) {
   return decision;
 }
 
-std::string Tidy(std::string answer) {
+std::string Tidy(std::string text) {
   constexpr std::string_view kCut = "...";
-  if (answer.size() > kAnswerBytesMax) {
-    const std::size_t end = base::CutText(answer, kAnswerBytesMax - kCut.size()).size();
-    answer.replace(end, std::string::npos, kCut);
+  if (text.size() > kTidyBytesMax) {
+    const std::size_t end = base::CutText(text, kTidyBytesMax - kCut.size()).size();
+    text.replace(end, std::string::npos, kCut);
   }
-  for (char& c : answer) {
+  for (char& c : text) {
     if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = ' ';
   }
-  return answer;
+  return text;
 }
 
 }  // namespace queue

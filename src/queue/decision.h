@@ -2,12 +2,15 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "base/clock.h"
 #include "base/random.h"
 #include "queue/mail_queue.h"
 
 namespace queue {
+
+inline constexpr std::string_view kDeliveryTimeExpired = "4.4.7";  // RFC 3463 §3.5.
 
 // When a recipient was tried, and how often it may be.
 struct Trial {
@@ -23,7 +26,7 @@ Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Rando
 // The decision in place of one whose notice could not be written: what failed is tried again.
 Decision WithoutNotice(Decision decision, base::WallTime again);
 
-// One line of printable bytes, not too long.
-std::string Tidy(std::string answer);
+// Returns the name of a relay or the reason for a pause as one line of at most 1,024 printable bytes.
+std::string Tidy(std::string text);
 
 }  // namespace queue

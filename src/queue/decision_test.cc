@@ -5,11 +5,11 @@
 namespace queue {
 namespace {
 
-TEST(Answers, AreOneLineAndSayWhenTheyAreCut) {
+TEST(Tidy, GivesOneLineThatSaysWhenItIsCut) {
   EXPECT_EQ(Tidy("450 4.2.0\tlater\r\n"), "450 4.2.0 later  ");
-  EXPECT_EQ(Tidy(std::string(200, 'x')), std::string(200, 'x'));
-  EXPECT_EQ(Tidy(std::string(201, 'x')), std::string(197, 'x') + "...");
-  EXPECT_EQ(Tidy(std::string(196, 'x') + "\u00fc" + std::string(10, 'x')), std::string(196, 'x') + "...");
+  EXPECT_EQ(Tidy(std::string(1024, 'x')), std::string(1024, 'x'));
+  EXPECT_EQ(Tidy(std::string(1025, 'x')), std::string(1021, 'x') + "...");
+  EXPECT_EQ(Tidy(std::string(1020, 'x') + "\u00fc" + std::string(10, 'x')), std::string(1020, 'x') + "...");
 }
 
 }  // namespace

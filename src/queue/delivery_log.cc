@@ -11,8 +11,6 @@
 namespace queue {
 namespace {
 
-constexpr std::string_view kDeliveryTimeExpired = "4.4.7";  // RFC 3463 §3.5.
-
 std::string_view StatusOf(Outcome outcome) {
   switch (outcome) {
     case Outcome::kDelivered:
@@ -27,24 +25,20 @@ std::string_view StatusOf(Outcome outcome) {
   return "rejected";
 }
 
-// RFC 3463. Our own words begin with it.
-std::string_view DsnStatusOf(const RecipientOutcome& outcome) {
-  if (!outcome.status.empty()) return outcome.status;
-  return std::string_view(outcome.answer).substr(0, outcome.answer.find(' '));
-}
-
 void Log(const Claim& claim, const RecipientOutcome& outcome, std::string_view status, base::WallTime now) {
   if (!base::LogEnabled(base::LogLevel::kInfo)) return;
   const std::chrono::duration<double> delay = std::max(now - claim.queued_at, base::WallTime::duration(0));
-  base::LogInfo("delivery", {{"id", claim.envelope.id},
-                             {"queue_id", claim.id.ToString()},
-                             {"from", claim.envelope.sender},
-                             {"to", claim.envelope.recipients[outcome.recipient].address},
-                             {"relay", outcome.relay.empty() ? "none" : outcome.relay},
-                             {"delay", fmt::format("{:.2f}", delay.count())},
-                             {"dsn", DsnStatusOf(outcome)},
-                             {"status", status},
-                             {"answer", outcome.answer}});
+  base::LogInfo(
+      "delivery",
+      {{"id", claim.envelope.id},
+       {"queue_id", claim.id.ToString()},
+       {"from", claim.envelope.sender},
+       {"to", claim.envelope.recipients[outcome.recipient].address},
+       {"relay", outcome.relay.empty() ? "none" : outcome.relay},
+       {"delay", fmt::format("{:.2f}", delay.count())},
+       {"dsn", outcome.status},
+       {"status", status},
+       {"answer", outcome.actions.empty() ? outcome.answer : Render(outcome.ToAttempt(), Reader::kAdministrator)}});
 }
 
 }  // namespace
@@ -55,8 +49,8 @@ void LogDelivery(const Claim& claim, const RecipientOutcome& outcome, base::Wall
 
 void LogExpiry(const Claim& claim, const Decision& decision, base::WallTime now) {
   const RecipientOutcome last{.recipient = decision.recipient,
-                              .answer = decision.answer,
-                              .status = std::string(kDeliveryTimeExpired),
+                              .answer = Render(decision.attempt, Reader::kAdministrator),
+                              .status = decision.attempt.status,
                               .relay = decision.relay};
   Log(claim, last, "expired", now);
 }

@@ -11,7 +11,7 @@ namespace queue {
 
 // `delivery id= queue_id= from= to= relay= delay= dsn= status= answer=`; docs/reference/log-events.md says what each
 // field means. `relay`: who took or refused the mail, "none" when nobody was reached. `dsn`: the outcome's status (RFC
-// 3463), else the one that its answer begins with.
+// 3463).
 void LogDelivery(const Claim& claim, const RecipientOutcome& outcome, base::WallTime now);
 // The same, with `status=expired`, of a recipient for whom the queue has given up.
 void LogExpiry(const Claim& claim, const Decision& decision, base::WallTime now);

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/bytes.h"
+#include "queue/old_answer.h"
 #include "queue/ticket.h"
 
 namespace queue {
@@ -28,6 +29,12 @@ constexpr std::uint8_t kVersionWithReleases = 3;
 constexpr std::uint8_t kVersionOfAnswers = 4;
 // Of snapshot pieces that may say that a recipient has follow-ups.
 constexpr std::uint8_t kVersionWithFollowUps = 5;
+// Of outcomes, of the entries that have one with a notice, and of snapshot pieces whose attempts may be typed.
+constexpr std::uint8_t kVersionOfTypedOutcome = 4;
+constexpr std::uint8_t kVersionOfTypedOutcomeWithNotice = 2;
+constexpr std::uint8_t kVersionOfTypedPiece = 6;
+// Of the attempts of one mail in a snapshot piece, which must fit a record.
+constexpr std::size_t kSavedAttemptsBytesMax = 200'000;
 // Beside a recipient's state.
 constexpr std::uint8_t kTold = 0x80;
 constexpr std::uint8_t kReleased = 0x40;
@@ -73,7 +80,7 @@ std::optional<StoredState> DecodeState(std::uint8_t byte, std::uint8_t version) 
   return std::nullopt;
 }
 
-bool ReadRecipient(base::Decoder& in, std::uint8_t version, SavedMail::Recipient* recipient) {
+bool ReadRecipient(base::Decoder& in, std::uint8_t version, SavedMail* mail, SavedMail::Recipient* recipient) {
   std::uint8_t byte = in.U8();
   recipient->was_released = version >= kVersionWithReleases && (byte & kReleased) != 0;
   if (recipient->was_released) byte -= kReleased;
@@ -86,8 +93,29 @@ bool ReadRecipient(base::Decoder& in, std::uint8_t version, SavedMail::Recipient
   recipient->told_of_delay = stored->told;
   recipient->attempts = static_cast<std::uint32_t>(in.Varint());
   recipient->next_attempt = base::WallTimeOf(in.I64());
-  recipient->answer = in.Text();
+  const std::string_view bytes = in.Text();
+  if (IsTypedAttempt(bytes)) mail->form = Form::kTyped;
+  std::optional<Attempt> last = ReadAttempt(bytes, {.state = recipient->state,
+                                                    .was_released = recipient->was_released,
+                                                    .was_tried = recipient->attempts > 0,
+                                                    .hold_of_class = HoldOfClass(mail->cls, mail->envelope)});
+  if (!last.has_value()) return false;
+  recipient->last = *std::move(last);
   return in.ok();
+}
+
+std::vector<std::string> WriteAttempts(const SavedMail& mail) {
+  std::vector<std::string> attempts;
+  std::size_t bytes = 0;
+  for (const SavedMail::Recipient& recipient : mail.recipients)
+    bytes += attempts.emplace_back(WriteAttempt(recipient.last, recipient.state, mail.form)).size();
+  if (bytes <= kSavedAttemptsBytesMax || mail.form == Form::kOld) return attempts;
+  for (std::size_t i = 0; i < attempts.size(); ++i) {
+    Attempt shorter = mail.recipients[i].last;
+    shorter.FitInto(kSavedAttemptsBytesMax / attempts.size());
+    attempts[i] = WriteAttempt(shorter, mail.recipients[i].state, mail.form);
+  }
+  return attempts;
 }
 
 }  // namespace
@@ -124,7 +152,7 @@ std::string EnqueueEntry::TicketMarkIn(std::string_view in) {
 std::string OutcomeEntry::Encode() const {
   std::string out;
   base::Encoder e(out);
-  e.U8(kVersionWithRelay);
+  e.U8(form == Form::kTyped ? kVersionOfTypedOutcome : kVersionWithRelay);
   e.Varint(mail.value());
   e.I64(base::MicrosOf(attempted_at));
   e.Varint(recipients.size());
@@ -132,7 +160,7 @@ std::string OutcomeEntry::Encode() const {
     e.Varint(recipient.recipient);
     e.U8(queue::Encode({recipient.state, recipient.told}));
     e.I64(base::MicrosOf(recipient.next_attempt));
-    e.Text(recipient.answer);
+    e.Text(WriteAttempt(recipient.attempt, recipient.state, form));
     e.Text(recipient.relay);
     e.Text(recipient.cipher);
   }
@@ -141,8 +169,9 @@ std::string OutcomeEntry::Encode() const {
 
 base::Result<OutcomeEntry> OutcomeEntry::Decode(std::string_view in) {
   base::Decoder d(in);
-  ASSIGN_OR_RETURN(const std::uint8_t version, ReadVersion(d, "outcome", kVersionWithRelay));
+  ASSIGN_OR_RETURN(const std::uint8_t version, ReadVersion(d, "outcome", kVersionOfTypedOutcome));
   OutcomeEntry entry;
+  entry.form = version == kVersionOfTypedOutcome ? Form::kTyped : Form::kOld;
   entry.mail = replog::Index(d.Varint());
   if (version >= kVersionWithRelay) entry.attempted_at = base::WallTimeOf(d.I64());
   const std::uint64_t count = d.Varint();
@@ -154,7 +183,9 @@ base::Result<OutcomeEntry> OutcomeEntry::Decode(std::string_view in) {
     recipient.state = stored->state;
     recipient.told = stored->told;
     recipient.next_attempt = base::WallTimeOf(d.I64());
-    recipient.answer = d.Text();
+    std::optional<Attempt> attempt = ReadAttempt(d.Text(), {.state = recipient.state, .is_outcome = true});
+    if (!attempt.has_value()) return Damaged("outcome");
+    recipient.attempt = *std::move(attempt);
     if (version >= kVersionWithRelay) {
       recipient.relay = d.Text();
       recipient.cipher = d.Text();
@@ -168,7 +199,7 @@ base::Result<OutcomeEntry> OutcomeEntry::Decode(std::string_view in) {
 std::string OutcomeWithNoticeEntry::Encode() const {
   std::string out;
   base::Encoder e(out);
-  e.U8(kVersion);
+  e.U8(outcome.form == Form::kTyped ? kVersionOfTypedOutcomeWithNotice : kVersion);
   e.Text(outcome.Encode());
   out += notice.Encode();
   return out;
@@ -176,7 +207,7 @@ std::string OutcomeWithNoticeEntry::Encode() const {
 
 base::Result<OutcomeWithNoticeEntry> OutcomeWithNoticeEntry::Decode(std::string_view in) {
   base::Decoder d(in);
-  RETURN_IF_ERROR(ReadVersion(d, "outcome with a notice"));
+  RETURN_IF_ERROR(ReadVersion(d, "outcome with a notice", kVersionOfTypedOutcomeWithNotice));
   const std::string_view outcome = d.Text();
   if (!d.ok()) return Damaged("outcome with a notice");
   OutcomeWithNoticeEntry entry;
@@ -327,18 +358,24 @@ void SavedMail::EncodeTo(std::string& out) const {
   body.EncodeTo(e);
   e.Text(encoded);
   e.Varint(recipients.size());
-  for (const Recipient& recipient : recipients) {
+  const auto raise_version = [&out](std::uint8_t version) {
+    out.front() = std::max(out.front(), static_cast<char>(version));
+  };
+  const std::vector<std::string> attempts = WriteAttempts(*this);
+  for (std::size_t i = 0; i < recipients.size(); ++i) {
+    const Recipient& recipient = recipients[i];
     const unsigned state = queue::Encode({recipient.state, recipient.told_of_delay});
     const bool has_follow_ups = recipient.follow_ups != 0;
     e.U8(static_cast<std::uint8_t>(state | (recipient.was_released ? kReleased : 0U) |
                                    (has_follow_ups ? kHasFollowUps : 0U)));
     if (has_follow_ups) {
       e.U8(recipient.follow_ups);
-      out.front() = kVersionWithFollowUps;
+      raise_version(kVersionWithFollowUps);
     }
     e.Varint(recipient.attempts);
     e.I64(base::MicrosOf(recipient.next_attempt));
-    e.Text(recipient.answer);
+    e.Text(attempts[i]);
+    if (IsTypedAttempt(attempts[i])) raise_version(kVersionOfTypedPiece);
   }
 }
 
@@ -381,7 +418,7 @@ base::Result<std::vector<SavedMail>> DecodePiece(std::string_view in) {
 base::Result<const SavedMail*> PieceReader::Next() {
   if (is_of_answers_) return nullptr;
   if (version_ == 0) {
-    ASSIGN_OR_RETURN(version_, ReadVersion(in_, "snapshot", kVersionWithFollowUps));
+    ASSIGN_OR_RETURN(version_, ReadVersion(in_, "snapshot", kVersionOfTypedPiece));
   }
   if (in_.remaining() == 0) return nullptr;
   RETURN_IF_ERROR(ReadMail());
@@ -401,8 +438,9 @@ base::Result<> PieceReader::ReadMail() {
   RETURN_IF_ERROR(mail::DecodeEnvelope(envelope, &mail_.envelope));
   if (in_.Varint() != mail_.envelope.recipients.size()) return Damaged("snapshot");
   mail_.recipients.resize(mail_.envelope.recipients.size());
+  mail_.form = Form::kOld;
   for (SavedMail::Recipient& recipient : mail_.recipients) {
-    if (!ReadRecipient(in_, version_, &recipient)) return Damaged("snapshot");
+    if (!ReadRecipient(in_, version_, &mail_, &recipient)) return Damaged("snapshot");
   }
   return {};
 }

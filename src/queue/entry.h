@@ -51,7 +51,7 @@ struct OutcomeEntry {
     std::uint32_t recipient = 0;
     RecipientState state = RecipientState::kWaiting;
     base::WallTime next_attempt;
-    std::string answer;
+    Attempt attempt{};
     bool told = false;     // A notice in the same entry speaks of it.
     std::string relay{};   // Who took part in the attempt; empty: nobody.
     std::string cipher{};  // Of the connection; empty: without TLS.
@@ -59,6 +59,7 @@ struct OutcomeEntry {
   replog::Index mail;
   base::WallTime attempted_at{};  // When the attempt ended. Of older entries: 1970.
   std::vector<Recipient> recipients;
+  Form form = Form::kTyped;
   std::string Encode() const;
   static base::Result<OutcomeEntry> Decode(std::string_view in);
 };
@@ -121,7 +122,7 @@ struct SavedMail {
     RecipientState state = RecipientState::kWaiting;
     std::uint32_t attempts = 0;
     base::WallTime next_attempt;
-    std::string answer;
+    Attempt last{};
     bool told_of_delay = false;   // The sender was.
     bool was_released = false;    // By an operator.
     std::uint8_t follow_ups = 0;  // A bit for each slot that is used.
@@ -132,6 +133,7 @@ struct SavedMail {
   replog::BodyRef body;
   mail::Envelope envelope;
   std::vector<Recipient> recipients;  // As many as the envelope's.
+  Form form = Form::kTyped;
   // Appends it to a piece, whose version it raises if it has to.
   void EncodeTo(std::string& out) const;
 };

@@ -36,7 +36,7 @@ SavedMail MailOf(std::uint64_t index, const std::vector<std::string>& recipients
                  .body = {},
                  .envelope = PlainEnvelopeTo(recipients),
                  .recipients = {}};
-  mail.recipients.resize(recipients.size(), {RecipientState::kWaiting, 0, kNow, ""});
+  mail.recipients.resize(recipients.size(), {RecipientState::kWaiting, 0, kNow});
   return mail;
 }
 
@@ -57,11 +57,11 @@ TEST(QueueEntries, AreReadBackAndCutsFail) {
 
   const OutcomeEntry outcome{
       .mail = replog::Index(300),
-      .recipients = {{1, RecipientState::kHeld, kNow, "550 no"}, {2, RecipientState::kDelivered, kNow, ""}}};
+      .recipients = {{1, RecipientState::kHeld, kNow, {.answer = "550 no"}}, {2, RecipientState::kDelivered, kNow}}};
   const auto outcome_read = OutcomeEntry::Decode(outcome.Encode());
   ASSERT_TRUE(outcome_read.has_value());
   ASSERT_EQ(outcome_read->recipients.size(), 2u);
-  EXPECT_EQ(outcome_read->recipients[0].answer, "550 no");
+  EXPECT_EQ(outcome_read->recipients[0].attempt.answer, "550 no");
   ExpectEveryCutFails<OutcomeEntry>(outcome.Encode());
 
   const OutcomeWithNoticeEntry both{
@@ -99,7 +99,7 @@ TEST(QueueOutcome, SaysWhenWithWhomAndHowTheAttemptWasMade) {
                              .attempted_at = kNow,
                              .recipients = {{.recipient = 1,
                                              .next_attempt = kNow,
-                                             .answer = "451 later",
+                                             .attempt = {.answer = "451 later"},
                                              .relay = "mx.x.test[192.0.2.1]:25",
                                              .cipher = "TLSv1.3"}}};
   const auto read = OutcomeEntry::Decode(outcome.Encode());
@@ -129,7 +129,7 @@ TEST(QueueOutcome, OfEarlierVersionsIsRead) {
   EXPECT_EQ(first->mail, replog::Index(5));
   EXPECT_EQ(first->recipients.at(0).recipient, 7u);
   EXPECT_EQ(first->recipients.at(0).state, RecipientState::kHeld);
-  EXPECT_EQ(first->recipients.at(0).answer, "550 no");
+  EXPECT_EQ(first->recipients.at(0).attempt.answer, "550 no");
   EXPECT_EQ(first->recipients.at(0).relay, "");
   const auto second = OutcomeEntry::Decode(bytes_of(2, 0x84));
   ASSERT_TRUE(second.has_value());
@@ -137,7 +137,7 @@ TEST(QueueOutcome, OfEarlierVersionsIsRead) {
   EXPECT_TRUE(second->recipients.at(0).told);
   // States of the second version in the first are damage.
   EXPECT_EQ(OutcomeEntry::Decode(bytes_of(1, 4)).error().code(), base::Errc::kCorrupt);
-  EXPECT_EQ(OutcomeEntry::Decode(bytes_of(4, 0)).error().code(), base::Errc::kUnsupported);
+  EXPECT_EQ(OutcomeEntry::Decode(bytes_of(5, 0)).error().code(), base::Errc::kUnsupported);
 }
 
 TEST(QueueId, IsWrittenAndReadInHexadecimal) {
@@ -337,13 +337,14 @@ TEST(QueuePartition, AnOutcomeDoesNotFreeWhatAnOperatorHeld) {
   partition.Enqueue(replog::Index(1), {.queued_at = kNow, .envelope = PlainEnvelopeTo({"a@x.test", "b@x.test"})},
                     mail::Class::kNormal, {});
   partition.Control({.mail = replog::Index(1), .operation = Operation::kHold, .now = kNow});
-  const MailState* mail = partition.Record({.mail = replog::Index(1),
-                                            .recipients = {{0, RecipientState::kWaiting, kNow, "later"},
-                                                           {1, RecipientState::kDelivered, kNow, "ok"},
-                                                           {9, RecipientState::kDelivered, kNow, "no such one"}}});
+  const MailState* mail =
+      partition.Record({.mail = replog::Index(1),
+                        .recipients = {{0, RecipientState::kWaiting, kNow, {.answer = "later"}},
+                                       {1, RecipientState::kDelivered, kNow, {.answer = "ok"}},
+                                       {9, RecipientState::kDelivered, kNow, {.answer = "no such one"}}}});
   ASSERT_NE(mail, nullptr);
   EXPECT_EQ(mail->recipients()[0].state, RecipientState::kHeld);
-  EXPECT_EQ(strings.Text(mail->recipients()[0].answer), "later");
+  EXPECT_EQ(partition.mails().AttemptOf(mail->recipients()[0]).answer, "later");
   EXPECT_EQ(mail->recipients()[1].state, RecipientState::kDelivered);
   EXPECT_FALSE(QueuePartition::IsDone(*mail));
 }

@@ -18,18 +18,41 @@
 namespace queue {
 namespace {
 
-// Of the answers, relays and ciphers of all recipients in one outcome: an entry takes 256 KiB, and with them up to a
+// Of the attempts, relays and ciphers of all recipients in one outcome: an entry takes 256 KiB, and with them up to a
 // thousand states and the envelope of a notice.
 constexpr std::size_t kOutcomeWordsMax = 176u << 10;
 
 constexpr std::chrono::microseconds kPutOffMin = std::chrono::milliseconds(250);
 constexpr std::chrono::microseconds kPutOffMax = std::chrono::minutes(1);
 
-void Shorten(OutcomeEntry::Recipient* recipient, std::size_t bytes_max) {
-  for (std::string* words : {&recipient->cipher, &recipient->relay, &recipient->answer}) {
-    words->resize(std::min(words->size(), bytes_max));
-    bytes_max -= words->size();
+std::size_t BytesOf(const OutcomeEntry::Recipient& recipient) {
+  return recipient.attempt.Encode().size() + recipient.relay.size() + recipient.cipher.size();
+}
+
+// Returns entries that each fit the log. The last one has all recipients of whom the notice speaks, so it is the only
+// one that may have to be shortened.
+std::vector<OutcomeEntry> Divide(OutcomeEntry whole) {
+  std::vector<OutcomeEntry::Recipient> recipients = std::exchange(whole.recipients, {});
+  std::ranges::stable_partition(recipients, [](const auto& recipient) { return !recipient.told; });
+  std::vector<OutcomeEntry> entries{whole};
+  std::size_t bytes = 0;
+  for (OutcomeEntry::Recipient& recipient : recipients) {
+    const std::vector<OutcomeEntry::Recipient>& open = entries.back().recipients;
+    if (!open.empty() && !open.back().told && (recipient.told || bytes + BytesOf(recipient) > kOutcomeWordsMax)) {
+      entries.push_back(whole);
+      bytes = 0;
+    }
+    bytes += BytesOf(recipient);
+    entries.back().recipients.push_back(std::move(recipient));
   }
+  if (bytes <= kOutcomeWordsMax) return entries;
+  const std::size_t share = kOutcomeWordsMax / entries.back().recipients.size();
+  for (OutcomeEntry::Recipient& recipient : entries.back().recipients) {
+    recipient.cipher.resize(std::min(recipient.cipher.size(), share / 4));
+    recipient.relay.resize(std::min(recipient.relay.size(), share / 4));
+    recipient.attempt.FitInto(share - recipient.relay.size() - recipient.cipher.size());
+  }
+  return entries;
 }
 
 base::Error NoSuchMail(QueueId id) {
@@ -58,6 +81,11 @@ MailQueue::MailQueue(async::Executor executor, replog::Log* log, const base::Clo
                      MailQueueOptions options)
     : state_(std::make_unique<State>(executor, log, clock, std::move(router), std::move(options))) {}
 MailQueue::~MailQueue() = default;
+
+Form MailQueue::FormToWrite() const {
+  const std::function<bool()>& may_write_new_forms = state_->options.may_write_new_forms;
+  return !may_write_new_forms || may_write_new_forms() ? Form::kTyped : Form::kOld;
+}
 
 async::Task<base::Result<QueueId>> MailQueue::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
                                                       std::optional<base::WallTime> date) {
@@ -182,6 +210,9 @@ std::vector<Decision> MailQueue::Decide(const Claim& claim, const std::vector<Re
     base::Random random = draw;
     decisions.push_back(queue::Decide(outcome, trial, &random));
     decisions.back().was_told_of_delay = slot.told_of_delay;
+    // The old form of an outcome must repeat a release, or older nodes forget it.
+    if (slot.was_released)
+      decisions.back().attempt.released_from = state_->Find(claim.id.partition)->mails().AttemptOf(slot).released_from;
   }
   return decisions;
 }
@@ -225,17 +256,31 @@ async::Task<base::Result<>> MailQueue::Write(const Claim* claim, const std::vect
                                              std::optional<Notice> notice) {
   // Removed by an operator meanwhile, or nothing to say.
   if (decisions->empty() || state_->FindMail(claim->id) == nullptr) co_return base::Result<>();
-  OutcomeEntry outcome{.mail = claim->id.index, .attempted_at = state_->clock->WallNow(), .recipients = {}};
+  OutcomeEntry outcome{
+      .mail = claim->id.index, .attempted_at = state_->clock->WallNow(), .recipients = {}, .form = FormToWrite()};
+  std::size_t bytes = 0;
   for (const Decision& decision : *decisions) {
     if (decision.state == RecipientState::kHeld) {
       base::LogWarning("mail_held", {{"id", claim->id.ToString()},
                                      {"to", claim->envelope.recipients[decision.recipient].address},
-                                     {"reason", decision.answer}});
+                                     {"reason", Render(decision.attempt, Reader::kAdministrator)}});
     }
-    outcome.recipients.push_back({decision.recipient, decision.state, decision.next_attempt, decision.answer,
+    outcome.recipients.push_back({decision.recipient, decision.state, decision.next_attempt, decision.attempt,
                                   decision.told, decision.relay, decision.cipher});
-    Shorten(&outcome.recipients.back(), kOutcomeWordsMax / decisions->size());
+    Attempt& attempt = outcome.recipients.back().attempt;
+    if (decision.state != RecipientState::kHeld) attempt.hold.reset();
+    attempt.FitInto(Attempt::kBytesMax);
+    if (decisions->size() > 1) bytes += BytesOf(outcome.recipients.back());
   }
+  if (bytes <= kOutcomeWordsMax) co_return co_await WriteEntry(claim, std::move(outcome), std::move(notice));
+  std::vector<OutcomeEntry> entries = Divide(std::move(outcome));
+  for (std::size_t i = 0; i + 1 < entries.size(); ++i)
+    CO_RETURN_IF_ERROR(co_await WriteEntry(claim, std::move(entries[i]), std::nullopt));
+  co_return co_await WriteEntry(claim, std::move(entries.back()), std::move(notice));
+}
+
+async::Task<base::Result<>> MailQueue::WriteEntry(const Claim* claim, OutcomeEntry outcome,
+                                                  std::optional<Notice> notice) {
   replog::Draft draft;
   // With the mails, not apart: so that both share a write of the disk.
   draft.stream = mffs::Stream::kTransit;

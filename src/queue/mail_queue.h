@@ -19,6 +19,7 @@
 #include "mail/envelope/class.h"
 #include "mail/envelope/delivery_id.h"
 #include "mail/envelope/envelope.h"
+#include "queue/attempt.h"
 #include "queue/destination.h"
 #include "queue/recipient_state.h"
 #include "replog/log.h"
@@ -61,7 +62,7 @@ struct RecipientStatus {
   RecipientState state = RecipientState::kWaiting;
   std::uint32_t attempts = 0;
   base::WallTime next_attempt;
-  std::string last_answer;       // Of the last attempt, one line.
+  Attempt last;                  // With the reason for its hold.
   std::string destination;       // What Router gave; may be empty once it is delivered.
   bool was_told = false;         // A notice has told its sender of a delay, or a digest the recipient that it is held.
   bool was_released = false;     // Somebody has decided that it goes.
@@ -75,6 +76,7 @@ struct QueuedMail {
   base::WallTime queued_at;
   std::uint64_t size_bytes = 0;
   std::vector<RecipientStatus> recipients;
+  Form form = Form::kTyped;  // In which it goes to other nodes.
 };
 
 // Some recipients of one mail with the same destination, handed to one courier. Ends with Record.
@@ -100,12 +102,21 @@ struct Claim {
 struct RecipientOutcome {
   std::uint32_t recipient = 0;  // Index into the envelope.
   Outcome outcome = Outcome::kRetryLater;
-  std::string answer{};      // The other side's words, or ours; one line.
-  std::string status{};      // RFC 3463, "5.1.1"; empty: the one in `answer`, else one that fits the outcome.
-  std::string remote_mta{};  // The host that gave the answer; empty: the words are ours.
-  std::string relay{};       // Who took part in the attempt, with address and port; empty: nobody.
-  std::string cipher{};      // Of the connection to it; empty: without TLS.
+  std::string answer{};                      // The other side's words, or ours; one line.
+  std::string status{};                      // RFC 3463, "5.1.1". Empty: there is none.
+  std::string remote_mta{};                  // The host that gave the answer; empty: the words are ours.
+  std::string relay{};                       // Who took part in the attempt, with address and port; empty: nobody.
+  std::string cipher{};                      // Of the connection to it; empty: without TLS.
   Handover handover = Handover::kDelivered;  // Of kDelivered only.
+  std::optional<Hold> hold{};                // Of kQuarantined only, which needs it.
+  Cause cause = Cause::kNone;
+  Filing filing = Filing::kUsual;
+  std::vector<Action> actions{};
+
+  // Returns an outcome in our own words, which are shown behind the status.
+  static RecipientOutcome Own(std::uint32_t recipient, Outcome outcome, std::string_view status,
+                              std::string_view words);
+  Attempt ToAttempt() const;
 };
 
 // What an outcome makes of a recipient. MailQueue::Decide proposes it by the schedule; whoever records it may tell the
@@ -114,9 +125,9 @@ struct Decision {
   std::uint32_t recipient = 0;                      // Index into the envelope.
   RecipientState state = RecipientState::kWaiting;  // Never kClaimed. From Decide kHeld means: it failed for good.
   base::WallTime next_attempt{};
-  std::string answer{};  // One line.
-  bool told = false;     // The notice that is recorded with it speaks of this recipient.
-  std::string relay{};   // As in the outcome.
+  Attempt attempt{};    // Its hold counts only if the state is kHeld.
+  bool told = false;    // The notice that is recorded with it speaks of this recipient.
+  std::string relay{};  // As in the outcome.
   std::string cipher{};
   // Why, for who composes the notice; not written.
   bool gave_up = false;            // Too old to be tried again.
@@ -158,6 +169,8 @@ struct MailQueueOptions {
   std::chrono::seconds served_within{4 * 3600};
   // Empty: all are local. Pure and quick, as Router.
   std::function<Lane(const std::string& destination)> lane_of;
+  // Whether all nodes read the formats of cluster version 7. Empty: they do.
+  std::function<bool()> may_write_new_forms;
   std::uint32_t mails_max = 10'000'000;  // Past it Enqueue answers kBusy.
   std::uint32_t recipients_max = 1'000;  // Of one mail; past it kInvalid.
 };
@@ -351,6 +364,7 @@ class MailQueue final : public replog::StateMachine {
  private:
   class State;
 
+  Form FormToWrite() const;
   QueuedMail Describe(QueueId id, const MailState& mail) const;
   // Ends its rest.
   async::Task<void> Wake(replog::PartitionId partition);
@@ -359,9 +373,10 @@ class MailQueue final : public replog::StateMachine {
   void EndClaim(const Claim& claim, bool comes_again = true, base::WallTime not_before = base::WallTime::min());
   async::Task<base::Result<>> Control(QueueId id, Operation operation, mail::Class cls,
                                       std::vector<std::uint32_t> recipients = {}, std::string fields = {});
-  // One entry. Claim and decisions outlive the task.
+  // One entry, unless the attempts need more. Claim and decisions outlive the task.
   async::Task<base::Result<>> Write(const Claim* claim, const std::vector<Decision>* decisions,
                                     std::optional<Notice> notice);
+  async::Task<base::Result<>> WriteEntry(const Claim* claim, OutcomeEntry outcome, std::optional<Notice> notice);
   base::Result<> ApplyEntry(const replog::EntryView& entry, QueuePartition* partition);
   void ApplyEnqueue(const replog::EntryView& entry, QueuePartition* partition, const EnqueueEntry& enqueue);
   void ApplyOutcome(const replog::EntryView& entry, QueuePartition* partition, const OutcomeEntry& outcome);

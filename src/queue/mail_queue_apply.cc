@@ -22,7 +22,7 @@ base::Error Unknown(std::uint8_t type) {
 
 class PinnedQueue final : public replog::StateReader {
  public:
-  explicit PinnedQueue(QueuePartition* partition) : partition_(partition), pinned_(partition->Pin()) {}
+  PinnedQueue(QueuePartition* partition, Form form) : partition_(partition), pinned_(partition->Pin(form)) {}
 
   bool has_ended() const override { return has_ended_; }
   async::Task<base::Result<std::string>> NextPiece() override {
@@ -187,7 +187,7 @@ async::Task<std::optional<replog::BodyRef>> MailQueue::FindBody(replog::Partitio
 }
 
 std::unique_ptr<replog::StateReader> MailQueue::PinState(replog::PartitionId id) {
-  return std::make_unique<PinnedQueue>(state_->Of(id).state.get());
+  return std::make_unique<PinnedQueue>(state_->Of(id).state.get(), FormToWrite());
 }
 
 void MailQueue::ForgetPieces(replog::PartitionId id) {
@@ -200,10 +200,10 @@ async::Task<base::Result<replog::Index>> MailQueue::WriteSnapshot(replog::Partit
   const replog::Index reached = partition->reached();
   struct Running {
     QueuePartition* partition;
-    explicit Running(QueuePartition* p) : partition(p) { p->BeginSnapshot(); }
+    Running(QueuePartition* p, Form form) : partition(p) { p->BeginSnapshot(form); }
     ~Running() { partition->EndSnapshot(); }
   };
-  const Running running(partition);
+  const Running running(partition, FormToWrite());
   for (;;) {
     while (const std::optional<std::size_t> kept = partition->NextKept()) writer->Keep(*kept);
     std::string piece = partition->NextPiece(kPieceBytes);

@@ -150,7 +150,7 @@ TEST_F(MailQueueDestinationsTest, MailThatWaitsLongForADeadDestinationComesOnceW
   EXPECT_EQ(TakeAll(), (Taken{.tried = 0, .put_off = 0}));
   const RecipientStatus waiting = queue().Show(ids[5])->recipients[1];
   EXPECT_EQ(waiting.state, RecipientState::kWaiting);
-  EXPECT_THAT(waiting.last_answer, HasSubstr("nobody listens"));
+  EXPECT_THAT(waiting.last.answer, HasSubstr("nobody listens"));
   // From here on one tries after each pause, as before.
   clock_.Advance(hours(5));
   EXPECT_EQ(TakeAll(), (Taken{.tried = 1, .put_off = 0}));
@@ -171,8 +171,8 @@ TEST_F(MailQueueDestinationsTest, MailThatGetsTooOldDuringAPauseIsGivenUpWithout
     ASSERT_TRUE(mail.has_value());
     for (const RecipientStatus& recipient : mail->recipients) {
       EXPECT_EQ(recipient.state, RecipientState::kHeld);
-      EXPECT_THAT(recipient.last_answer, HasSubstr("gave up"));
-      EXPECT_THAT(recipient.last_answer, HasSubstr("nobody listens"));
+      EXPECT_THAT(recipient.last.answer, HasSubstr("gave up"));
+      EXPECT_THAT(recipient.last.answer, HasSubstr("nobody listens"));
     }
   }
   EXPECT_EQ(queue().Show(young)->recipients[0].state, RecipientState::kWaiting);

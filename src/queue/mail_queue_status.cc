@@ -29,7 +29,8 @@ QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {
                        .envelope = mail.Envelope(strings),
                        .queued_at = state_->QueuedAt(mail),
                        .size_bytes = mail.size_bytes(),
-                       .recipients = {}};
+                       .recipients = {},
+                       .form = FormToWrite()};
   for (std::size_t i = 0; i < mail.recipients().size(); ++i) {
     const RecipientSlot& slot = mail.recipients()[i];
     const bool claimed =
@@ -39,7 +40,7 @@ QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {
          .state = claimed ? RecipientState::kClaimed : slot.state,
          .attempts = slot.attempts,
          .next_attempt = slot.state == RecipientState::kWaiting ? state_->DueOf(slot) : slot.next_attempt,
-         .last_answer = strings.Text(slot.answer),
+         .last = state_->Find(id.partition)->mails().AttemptOf(slot),
          .destination = slot.item == kNoItem ? std::string() : strings.Text(scheduler.DestinationOf(slot.item)),
          .was_told = slot.told_of_delay,
          .was_released = slot.was_released});

@@ -145,7 +145,7 @@ TEST_F(MailQueueTest, RecipientsAreGroupedByDestinationAndFinishApart) {
   const RecipientStatus waiting = queue().Show(id)->recipients[1];
   EXPECT_EQ(waiting.state, RecipientState::kWaiting);
   EXPECT_EQ(waiting.attempts, 1u);
-  EXPECT_EQ(waiting.last_answer, "451 busy");
+  EXPECT_EQ(waiting.last.answer, "451 busy");
   EXPECT_EQ(waiting.next_attempt, clock_.WallNow() + seconds(60));
 }
 
@@ -159,7 +159,7 @@ TEST_F(MailQueueTest, OneRecipientOfAClaimMayFailAlone) {
   const QueuedMail mail = *queue().Show(id);
   EXPECT_EQ(mail.recipients[0].state, RecipientState::kDelivered);
   EXPECT_EQ(mail.recipients[1].state, RecipientState::kHeld);
-  EXPECT_EQ(mail.recipients[1].last_answer, "550 no such user");
+  EXPECT_EQ(mail.recipients[1].last.answer, "550 no such user");
   EXPECT_EQ(mail.recipients[2].state, RecipientState::kWaiting);
   ExpectNothingDue();
   clock_.Advance(seconds(60));
@@ -320,8 +320,8 @@ TEST_F(MailQueueTest, RetriesDoubleAndEndHeldWithTheReason) {
     delay = std::min<std::chrono::seconds>(delay * 2, hours(4));
   }
   EXPECT_GE(clock_.WallNow() - begin, hours(120));
-  EXPECT_NE(queue().Show(id)->recipients[0].last_answer.find("gave up"), std::string::npos);
-  EXPECT_NE(queue().Show(id)->recipients[0].last_answer.find("451 later"), std::string::npos);
+  EXPECT_NE(queue().Show(id)->recipients[0].last.answer.find("gave up"), std::string::npos);
+  EXPECT_NE(queue().Show(id)->recipients[0].last.answer.find("451 later"), std::string::npos);
   // Released, it is tried again from the beginning.
   ASSERT_TRUE(Run(queue().Release(id)).has_value());
   EXPECT_EQ(Take().attempts, 0u);
@@ -384,7 +384,7 @@ TEST_F(MailQueueTest, EverythingIsBackAfterACrash) {
     EXPECT_FALSE(queue().Show(done).has_value());
     const QueuedMail mail = *queue().Show(retried);
     EXPECT_EQ(mail.recipients[0].attempts, 1u);
-    EXPECT_EQ(mail.recipients[0].last_answer, "451 busy");
+    EXPECT_EQ(mail.recipients[0].last.answer, "451 busy");
     EXPECT_EQ(mail.recipients[0].next_attempt, clock_.WallNow() + seconds(60));
     EXPECT_EQ(mail.size_bytes, 600'000u);
     EXPECT_EQ(queue().Show(waiting)->cls, mail::Class::kBulk);
@@ -538,7 +538,7 @@ TEST_F(MailQueueTest, AThousandRecipientsWithLongAnswersAreRecorded) {
   ASSERT_TRUE(recorded.has_value()) << recorded.error().message();
   const RecipientStatus last = queue().Show(id)->recipients.back();
   EXPECT_EQ(last.state, RecipientState::kHeld);
-  EXPECT_TRUE(last.last_answer.starts_with("550 5.1.1 aaaa"));
+  EXPECT_TRUE(last.last.answer.starts_with("550 5.1.1 aaaa"));
 }
 
 TEST_F(MailQueueTest, AThousandLongAnswersAreRecordedBesideANoticeToAHundredLongAddresses) {

@@ -68,7 +68,7 @@ MailState* MailTable::Add(const SavedMail& mail) {
   for (const SavedMail::Recipient& from : mail.recipients) {
     auto* const slot = new (at) RecipientSlot;
     slot->next_attempt = from.next_attempt;
-    slot->answer = strings_->Add(from.answer);
+    slot->attempt = strings_->Add(from.last.Encode());
     slot->attempts = from.attempts & 0x7ffff;
     slot->follow_ups = from.follow_ups;
     slot->told_of_delay = from.told_of_delay;
@@ -211,7 +211,7 @@ bool MailTable::MergeWithNext(std::size_t at) {
 }
 
 void MailTable::ClearStrings(MailState* mail) {
-  for (const RecipientSlot& slot : mail->recipients()) strings_->Drop(slot.answer);
+  for (const RecipientSlot& slot : mail->recipients()) strings_->Drop(slot.attempt);
   strings_->Drop(mail->origin_);
 }
 
@@ -248,18 +248,29 @@ std::optional<replog::Index> MailTable::Move(const replog::StateMachine::BodyMov
   return owner->second;
 }
 
-SavedMail MailTable::Save(const MailState& mail) const {
+SavedMail MailTable::Save(const MailState& mail, Form form) const {
   SavedMail saved{.index = mail.index(),
                   .queued_at = mail.queued_at(),
                   .cls = mail.cls,
                   .body = BodyOf(mail),
                   .envelope = mail.Envelope(*strings_),
-                  .recipients = {}};
+                  .recipients = {},
+                  .form = form};
   for (const RecipientSlot& slot : mail.recipients()) {
-    saved.recipients.push_back({slot.state, slot.attempts, slot.next_attempt, strings_->Text(slot.answer),
-                                slot.told_of_delay, slot.was_released, static_cast<std::uint8_t>(slot.follow_ups)});
+    saved.recipients.push_back({slot.state, slot.attempts, slot.next_attempt, AttemptOf(slot), slot.told_of_delay,
+                                slot.was_released, static_cast<std::uint8_t>(slot.follow_ups)});
   }
   return saved;
+}
+
+Attempt MailTable::AttemptOf(const RecipientSlot& slot) const {
+  return Attempt::Decode(strings_->Text(slot.attempt)).value_or(Attempt());
+}
+
+void MailTable::SetAttempt(const Attempt& attempt, RecipientSlot* slot) {
+  const StringId added = strings_->Add(attempt.Encode());
+  strings_->Drop(slot->attempt);
+  slot->attempt = added;
 }
 
 }  // namespace queue

@@ -19,7 +19,7 @@ namespace queue {
 // What changes of a recipient; its address stands in the envelope.
 struct RecipientSlot {
   base::WallTime next_attempt;
-  StringId answer = 0;
+  StringId attempt = 0;  // Attempt::Encode() of the last one.
   ItemId item = kNoItem;
   std::uint32_t attempts : 19 = 0;   // Since it was queued or released.
   std::uint32_t follow_ups : 8 = 0;  // See SavedMail::Recipient.
@@ -96,7 +96,9 @@ class MailTable {
   std::optional<replog::BodyRef> FindBody(replog::BodyId body);
   // The mail whose body lay at the old place; nothing: no mail's does.
   std::optional<replog::Index> Move(const replog::StateMachine::BodyMove& move);
-  SavedMail Save(const MailState& mail) const;
+  SavedMail Save(const MailState& mail, Form form = Form::kTyped) const;
+  Attempt AttemptOf(const RecipientSlot& slot) const;
+  void SetAttempt(const Attempt& attempt, RecipientSlot* slot);
 
  private:
   struct Chunk {

@@ -40,7 +40,8 @@ SavedMail RandomMail(replog::Index index, base::Random* random) {
     mail.envelope.recipients.push_back({.address = Word(random, 30) + "@x.test",
                                         .notify = static_cast<std::uint8_t>(random->Below(16)),
                                         .original = random->Below(8) == 0 ? "rfc822;" + Word(random, 9) : ""});
-    mail.recipients.push_back({RecipientState::kWaiting, static_cast<std::uint32_t>(random->Below(9)), kNow, "later"});
+    mail.recipients.push_back(
+        {RecipientState::kWaiting, static_cast<std::uint32_t>(random->Below(9)), kNow, {.answer = "later"}});
   }
   if (random->Below(8) == 0) mail.envelope.aliases = {Word(random, 30), Word(random, 30)};
   if (random->Below(8) == 0) mail.envelope.fields = "X-Field: " + Word(random, 30);
@@ -110,7 +111,7 @@ SavedMail UsualMail(std::uint64_t index) {
                  .cls = mail::Class::kNormal,
                  .body = {},
                  .envelope = {},
-                 .recipients = {{RecipientState::kWaiting, 1, kNow, "later"}}};
+                 .recipients = {{RecipientState::kWaiting, 1, kNow, {.answer = "later"}}}};
   mail.envelope.id = "0123456789abcdef";
   mail.envelope.sender = "somebody.else@example.org";
   mail.envelope.client_ip = "192.0.2.1";

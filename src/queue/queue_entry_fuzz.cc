@@ -46,7 +46,7 @@ void TryPiece(std::string_view text) {
     queue::OutcomeEntry outcome{.mail = mail.index, .recipients = {}};
     for (std::uint32_t i = 0; i <= mail.recipients.size(); ++i) {
       outcome.recipients.push_back(
-          {.recipient = i, .state = queue::RecipientState::kHeld, .next_attempt = {}, .answer = "no"});
+          {.recipient = i, .state = queue::RecipientState::kHeld, .next_attempt = {}, .attempt = {.answer = "no"}});
     }
     partition.Record(outcome);
     partition.Control({.mail = mail.index, .operation = queue::Operation::kRelease, .cls = {}, .now = {}});

@@ -44,6 +44,19 @@ void ApplyToNamed(const ControlEntry& entry, RecipientSlot* slot) {
   slot->told_of_delay = false;
 }
 
+Attempt NextAttemptOf(const Attempt& last, const OutcomeEntry::Recipient& outcome, bool stays_held) {
+  Attempt next = outcome.attempt;
+  next.released_from |= last.released_from;
+  if (stays_held) {
+    next.hold = last.hold;
+  } else if (outcome.state == RecipientState::kHeld) {
+    next.hold = next.hold.value_or(Hold::kUnbounceable);
+  } else {
+    next.hold.reset();
+  }
+  return next;
+}
+
 // Much below what a record holds.
 constexpr std::size_t kAnswersPieceBytes = 128u << 10;
 
@@ -58,10 +71,10 @@ MailState* QueuePartition::Enqueue(replog::Index index, const EnqueueEntry& entr
                  .envelope = entry.envelope,
                  .recipients = {}};
   const bool lacks_ticket = CheckTicket(entry.mark) == Ticket::kUnknown;
-  const bool is_held = cls == mail::Class::kHeld || lacks_ticket;
-  mail.recipients.resize(entry.envelope.recipients.size(),
-                         {is_held ? RecipientState::kHeld : RecipientState::kWaiting, 0, entry.queued_at,
-                          std::string(lacks_ticket ? kNoTicket : "")});
+  SavedMail::Recipient first{.next_attempt = entry.queued_at, .last = {.hold = HoldOfClass(cls, entry.envelope)}};
+  if (lacks_ticket) first.last = {.hold = Hold::kLostTicket, .answer = std::string(kNoTicket)};
+  if (first.last.hold.has_value()) first.state = RecipientState::kHeld;
+  mail.recipients.resize(entry.envelope.recipients.size(), first);
   return mails_.Add(mail);
 }
 
@@ -77,13 +90,12 @@ MailState* QueuePartition::Record(const OutcomeEntry& entry) {
     // Held by the filter while the attempt was made: from then on the bit speaks of digests.
     const bool awaits_digest = mail->cls == mail::Class::kHeld && slot.state == RecipientState::kHeld;
     if (outcome.told && !awaits_digest) slot.told_of_delay = true;
-    const StringId answer = strings_->Add(outcome.answer);
-    strings_->Drop(slot.answer);
-    slot.answer = answer;
     // Held by an operator while the attempt was made: stays so, unless the mail is there, or the sender told it is not.
     const bool is_settled =
         outcome.state == RecipientState::kDelivered || (outcome.state == RecipientState::kBounced && outcome.told);
-    if (slot.state == RecipientState::kHeld && !is_settled) continue;
+    const bool stays_held = slot.state == RecipientState::kHeld && !is_settled;
+    mails_.SetAttempt(NextAttemptOf(mails_.AttemptOf(slot), outcome, stays_held), &slot);
+    if (stays_held) continue;
     slot.state = outcome.state;
     slot.next_attempt = outcome.next_attempt;
   }
@@ -113,7 +125,27 @@ MailState* QueuePartition::Control(const ControlEntry& entry) {
   for (const std::uint32_t recipient : entry.recipients) {
     if (recipient < mail->recipients().size()) ApplyToNamed(entry, &mail->recipients()[recipient]);
   }
+  const std::optional<Hold> hold_of_class =
+      mail->cls == mail::Class::kHeld ? HoldOfClass(mail->cls, mail->Envelope(*strings_)) : std::nullopt;
+  for (RecipientSlot& slot : mail->recipients()) UpdateHold(entry, hold_of_class, &slot);
   return mail;
+}
+
+void QueuePartition::UpdateHold(const ControlEntry& entry, std::optional<Hold> hold_of_class, RecipientSlot* slot) {
+  Attempt last = mails_.AttemptOf(*slot);
+  const std::optional<Hold> before = last.hold;
+  const bool gives_class = entry.operation == Operation::kReclass || entry.operation == Operation::kJudge;
+  if (slot->state != RecipientState::kHeld) {
+    if (before.has_value() && slot->state == RecipientState::kWaiting) last.NoteRelease(*before);
+    last.hold.reset();
+  } else if (gives_class && (!before.has_value() || (before == Hold::kAdministrator && !slot->was_released))) {
+    last.hold = hold_of_class.value_or(Hold::kAdministrator);
+  } else if (!before.has_value() ||
+             (gives_class && !hold_of_class.has_value() && (before == Hold::kFilter || before == Hold::kOutgoing))) {
+    // A mail that an operator has given another class is no longer in a quarantine, but stays held.
+    last.hold = Hold::kAdministrator;
+  }
+  if (last.hold != before) mails_.SetAttempt(last, slot);
 }
 
 void QueuePartition::Tell(const std::vector<NamedInDigest>& named) {
@@ -164,21 +196,22 @@ void QueuePartition::BeforeChange(const MailState& mail) {
 void QueuePartition::SaveFor(RunningSnapshot* snapshot, const MailState& mail) const {
   if (mail.index() > snapshot->reached || mail.index() <= snapshot->cursor) return;
   if (snapshot->saved.contains(mail.index())) return;
-  mails_.Save(mail).EncodeTo(snapshot->saved[mail.index()] = BeginPiece());
+  mails_.Save(mail, snapshot->form).EncodeTo(snapshot->saved[mail.index()] = BeginPiece());
 }
 
-void QueuePartition::BeginSnapshot() {
+void QueuePartition::BeginSnapshot(Form form) {
   CHECK(snapshot_ == nullptr);
-  snapshot_ = std::make_unique<RunningSnapshot>(NewSnapshot());
+  snapshot_ = std::make_unique<RunningSnapshot>(NewSnapshot(form));
   for (std::size_t number = 0; number < in_force_.size(); ++number) {
     if (in_force_.IsKept(number)) snapshot_->kept.push_back(number);
   }
   latest_ = {};
 }
 
-RunningSnapshot QueuePartition::NewSnapshot() const {
+RunningSnapshot QueuePartition::NewSnapshot(Form form) const {
   RunningSnapshot snapshot;
   snapshot.reached = reached_;
+  snapshot.form = form;
   for (const auto& [index, accepted] : answers_) {
     std::deque<std::string>& pieces = snapshot.answers;
     if (pieces.empty() || pieces.back().size() > kAnswersPieceBytes) pieces.push_back(BeginAnswersPiece());
@@ -199,8 +232,8 @@ std::string RunningSnapshot::TakeAnswers() {
   return piece;
 }
 
-std::shared_ptr<RunningSnapshot> QueuePartition::Pin() {
-  auto pinned = std::make_shared<RunningSnapshot>(NewSnapshot());
+std::shared_ptr<RunningSnapshot> QueuePartition::Pin(Form form) {
+  auto pinned = std::make_shared<RunningSnapshot>(NewSnapshot(form));
   pinned_ = pinned;
   return pinned;
 }
@@ -294,7 +327,7 @@ std::string QueuePartition::PackMails(RunningSnapshot* snapshot, replog::Index e
       place->is_current = false;
     } else if (mail != nullptr) {
       snapshot->cursor = mail->index();
-      mails_.Save(*mail).EncodeTo(piece);
+      mails_.Save(*mail, snapshot->form).EncodeTo(piece);
     } else {
       break;
     }

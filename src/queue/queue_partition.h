@@ -17,6 +17,7 @@ namespace queue {
 // A snapshot being written. What changes behind the writer's back is saved first, as it was.
 struct RunningSnapshot {
   replog::Index reached;
+  Form form = Form::kTyped;
   replog::Index cursor;  // Mails up to here are written.
   std::map<replog::Index, std::string> saved;
   std::deque<std::string> answers;  // Pieces with the open answers, as they were at the beginning.
@@ -74,7 +75,7 @@ class QueuePartition {
   void Loaded(SnapshotPieces::Piece piece) { in_force_.Add(piece); }
 
   // A snapshot is what NextKept and NextPiece give, in their order, until both have nothing.
-  void BeginSnapshot();
+  void BeginSnapshot(Form form = Form::kTyped);
   // The number of a piece of the snapshot in force that comes next as it is; nothing: NextPiece comes next.
   std::optional<std::size_t> NextKept();
   // Empty at the end; `piece_bytes` is about its size.
@@ -86,14 +87,16 @@ class QueuePartition {
   void SnapshotInForce() { in_force_ = std::move(latest_); }
   void ForgetPieces() { in_force_ = {}; }
   // The state as it is now, for a backup, beside any snapshot. It is kept for as long as the caller owns it.
-  std::shared_ptr<RunningSnapshot> Pin();
+  std::shared_ptr<RunningSnapshot> Pin(Form form = Form::kTyped);
   // Empty at the end.
   std::string NextPinnedPiece(RunningSnapshot* pinned, std::size_t piece_bytes) const;
   // What the next snapshot will not write.
   std::uint64_t kept_bytes() const { return in_force_.kept_bytes(); }
 
  private:
-  RunningSnapshot NewSnapshot() const;
+  // Makes the hold in the slot's attempt agree with the state that the entry has left.
+  void UpdateHold(const ControlEntry& entry, std::optional<Hold> hold_of_class, RecipientSlot* slot);
+  RunningSnapshot NewSnapshot(Form form) const;
   void SaveFor(RunningSnapshot* snapshot, const MailState& mail) const;
   // The next mails below `end`. `place` says which they are. Empty: there are none.
   std::string PackMails(RunningSnapshot* snapshot, replog::Index end, std::size_t piece_bytes,

@@ -67,7 +67,7 @@ class Life {
         partition_.Control({.mail = some, .operation = Operation::kHold, .now = kNow});
         break;
       case 1:
-        partition_.Record({.mail = some, .recipients = {{0, RecipientState::kWaiting, kNow, "later"}}});
+        partition_.Record({.mail = some, .recipients = {{0, RecipientState::kWaiting, kNow, {.answer = "later"}}}});
         break;
       case 2:
         if (mail == nullptr) break;

@@ -64,7 +64,7 @@ json::object DescribeRecipient(const mail::Recipient& to, const queue::SavedMail
   out["state"] = ToString(slot.state);
   out["attempts"] = slot.attempts;
   if (slot.state == queue::RecipientState::kWaiting) out["next_attempt"] = JsonTime(slot.next_attempt);
-  if (!slot.answer.empty()) out["last_answer"] = JsonText(slot.answer);
+  if (!slot.last.answer.empty()) out["last_answer"] = JsonText(queue::Render(slot.last, queue::Reader::kAdministrator));
   return out;
 }
 

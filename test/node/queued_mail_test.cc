@@ -123,10 +123,10 @@ TEST_F(NodeQueuedMail, EachRecipientGetsItsOwnEnd) {
     const RecipientState expected = names_[i] == later  ? RecipientState::kWaiting
                                     : names_[i] == gone ? RecipientState::kBounced
                                                         : RecipientState::kDelivered;
-    EXPECT_EQ(recipient.state, expected) << recipient.address << ": " << recipient.last_answer;
+    EXPECT_EQ(recipient.state, expected) << recipient.address << ": " << recipient.last.answer;
   }
-  EXPECT_EQ(mail.recipients[0].last_answer.substr(0, 6), "4.3.0 ");
-  EXPECT_EQ(mail.recipients[2].last_answer.substr(0, 6), "5.1.1 ");
+  EXPECT_EQ(mail.recipients[0].last.answer.substr(0, 6), "4.3.0 ");
+  EXPECT_EQ(mail.recipients[2].last.answer.substr(0, 6), "5.1.1 ");
   EXPECT_GE(mail.recipients[0].next_attempt - mail.queued_at, std::chrono::seconds(45));  // A minute, less the jitter.
   for (const std::string& name : served) ExpectOneCopy(name);
   EXPECT_TRUE(Inbox(later).empty());

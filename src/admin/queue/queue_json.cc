@@ -50,7 +50,7 @@ json::object ToJson(const RecipientStatus& recipient, base::WallTime now) {
     out["due_in_seconds"] = SecondsBetween(now, recipient.next_attempt);
     AddPause(recipient, now, &out);
   }
-  out["last_answer"] = JsonText(recipient.last_answer);
+  out["last_answer"] = JsonText(queue::Render(recipient.last, queue::Reader::kAdministrator));
   return out;
 }
 
@@ -116,8 +116,9 @@ json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& sel
   }
   out["first_recipients"] = std::move(first);
   const auto answered = std::ranges::find_if(
-      mail.recipients, [](const RecipientStatus& r) { return !IsOver(r.state) && !r.last_answer.empty(); });
-  if (answered != mail.recipients.end()) out["last_answer"] = JsonText(answered->last_answer);
+      mail.recipients, [](const RecipientStatus& r) { return !IsOver(r.state) && !r.last.answer.empty(); });
+  if (answered != mail.recipients.end())
+    out["last_answer"] = JsonText(queue::Render(answered->last, queue::Reader::kAdministrator));
   AddVerdict(mail::FindVerdict(mail.envelope.fields), &out);
   return out;
 }

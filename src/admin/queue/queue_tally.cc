@@ -102,10 +102,10 @@ void QueueTally::Count(const QueuedMail& mail, const RecipientStatus& recipient,
     group.next_attempt = std::min(group.next_attempt.value_or(recipient.next_attempt), recipient.next_attempt);
   }
   if (recipient.pause && (!group.pause || group.pause->until < recipient.pause->until)) group.pause = recipient.pause;
-  if (recipient.last_answer.empty()) return;
+  if (recipient.last.answer.empty()) return;
   const bool tells_more = waits != counted->answer_waits ? waits : recipient.attempts >= counted->answer_attempts;
   if (!tells_more && !group.last_answer.empty()) return;
-  group.last_answer = recipient.last_answer;
+  group.last_answer = queue::Render(recipient.last, queue::Reader::kAdministrator);
   counted->answer_waits = waits;
   counted->answer_attempts = recipient.attempts;
 }

@@ -72,7 +72,7 @@ TEST(QueueTally, TellsTheAnswerOfWhatWaitsAndWasTriedMost) {
   const auto answered = [](RecipientState state, std::uint32_t attempts, const char* answer) {
     RecipientStatus status = RecipientAt("a@x.test", "x.test", state);
     status.attempts = attempts;
-    status.last_answer = answer;
+    status.last.answer = answer;
     return status;
   };
   QueueTally tally(TallyBy::kDestination, kNow);

@@ -92,7 +92,7 @@ void Follow(const Outcome& outcome, base::WallTime at, std::vector<RecipientFate
     if (std::exchange(fate.removed, false)) fate.ended_at.reset();
     if (queue::IsOver(fate.state)) fate.ended_at = at;
     fate.attempts += 1;
-    fate.answer = recipient.answer;
+    fate.answer = queue::Render(recipient.attempt, queue::Reader::kAdministrator);
   }
 }
 
@@ -134,11 +134,12 @@ json::object ToJson(const Outcome::Recipient& recipient, const Arrival* arrival,
   const bool is_known = arrival != nullptr && recipient.recipient < arrival->recipients.size();
   out["address"] = is_known ? JsonText(arrival->recipients[recipient.recipient].address)
                             : JsonText("recipient " + std::to_string(recipient.recipient + 1));
-  out["state"] = is_known ? StateOf(arrival->recipients[recipient.recipient].address, recipient.state, recipient.answer)
+  out["state"] = is_known ? StateOf(arrival->recipients[recipient.recipient].address, recipient.state,
+                                    queue::Render(recipient.attempt, queue::Reader::kAdministrator))
                           : ToString(recipient.state);
   AddText("relay", recipient.relay, &out);
   AddText("tls", recipient.cipher, &out);
-  AddText("answer", recipient.answer, &out);
+  AddText("answer", queue::Render(recipient.attempt, queue::Reader::kAdministrator), &out);
   if (recipient.told) out["sender_told"] = true;
   if (recipient.state == RecipientState::kWaiting) {
     out["next_attempt"] = JsonTime(recipient.next_attempt);
@@ -176,7 +177,7 @@ void AddWait(const queue::RecipientStatus& recipient, base::WallTime now, json::
   if (!queue::IsOver(recipient.state)) out->erase("ended");
   (*out)["now"] = ToString(recipient.state);
   AddText("destination", recipient.destination, out);
-  AddText("answer", recipient.last_answer, out);
+  AddText("answer", queue::Render(recipient.last, queue::Reader::kAdministrator), out);
   if (recipient.state != RecipientState::kWaiting) return;
   (*out)["next_attempt"] = JsonTime(recipient.next_attempt);
   const auto wait = std::chrono::duration_cast<std::chrono::seconds>(recipient.next_attempt - now);

@@ -148,7 +148,7 @@ Task<Result<>> WithdrawnInQueue::Unblock() const {
   for (Pending& pending : all) {
     std::erase_if(pending.recipients, [&pending](std::uint32_t i) {
       const queue::RecipientStatus& recipient = pending.mail.recipients[i];
-      return recipient.state != RecipientState::kHeld || recipient.last_answer != deliver::held::kWithdrawnAnswer;
+      return recipient.state != RecipientState::kHeld || recipient.last.answer != deliver::held::kWithdrawnAnswer;
     });
     if (pending.recipients.empty()) continue;
     CO_RETURN_IF_ERROR(UnlessLeftQueue(

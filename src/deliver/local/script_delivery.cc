@@ -48,7 +48,7 @@ bool WasReleasedFromScript(const queue::MailQueue& queue, queue::QueueId id, std
   const std::optional<queue::QueuedMail> queued = queue.Show(id);
   if (!queued) return false;
   const queue::RecipientStatus& status = queued->recipients[recipient];
-  const std::string& answer = status.last_answer;
+  const std::string& answer = status.last.answer;
   return status.was_released && (answer.starts_with(held::kQuarantinedByScript) ||
                                  answer.ends_with(ScriptNote({std::string(kReleasedFromScript)})));
 }

@@ -25,7 +25,7 @@ bool IsForUsers(const queue::QueuedMail& mail) {
 
 bool AwaitsReview(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) {
   if (recipient.state != queue::RecipientState::kHeld) return false;
-  const std::string& answer = recipient.last_answer;
+  const std::string& answer = recipient.last.answer;
   return (mail.cls == mail::Class::kHeld && !recipient.was_released) || answer.starts_with(kQuarantinedByScript) ||
          answer == kWithdrawnAnswer || answer == queue::kNoTicket;
 }

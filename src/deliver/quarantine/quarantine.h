@@ -22,7 +22,7 @@ inline constexpr std::string_view kWaitingAnswer = "waits for a moderator: ";
 inline bool IsHeldFor(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) {
   return mail.cls == mail::Class::kHeld && mail.envelope.auth_account.empty() &&
          recipient.state == queue::RecipientState::kHeld && !recipient.was_released &&
-         !recipient.last_answer.starts_with(kWaitingAnswer);
+         !recipient.last.answer.starts_with(kWaitingAnswer);
 }
 
 // Whether its recipients may decide what becomes of it. A mail with a virus only an operator lets through.

@@ -149,7 +149,7 @@ TEST_F(HeldMailTest, AWithdrawnMailIsInNoDigestAndAnEarlierDigestDoesNotReleaseI
 
 TEST_F(HeldMailTest, APostThatWaitsAtAListIsNotInQuarantine) {
   queue::QueuedMail mail = queue_->Show(Hold({kAlice, kBob})).value();
-  mail.recipients[0].last_answer = std::string(kWaitingAnswer) + "the list is moderated";
+  mail.recipients[0].last.answer = std::string(kWaitingAnswer) + "the list is moderated";
   EXPECT_THAT(QuarantinedRecipientsOf(mail, nullptr), ElementsAre(1));
 }
 
@@ -339,7 +339,7 @@ TEST(AwaitsReview, IsTrueOfEachQuarantineAndFalseOfAHoldOrAFailure) {
     mail.cls = row.cls;
     queue::RecipientStatus recipient;
     recipient.state = queue::RecipientState::kHeld;
-    recipient.last_answer = row.answer;
+    recipient.last.answer = row.answer;
     recipient.was_released = row.was_released;
     EXPECT_EQ(AwaitsReview(mail, recipient), row.awaits) << row.answer;
   }

@@ -52,7 +52,7 @@ bool ScriptLimit::MayDelay(const queue::Claim& claim) const {
   const std::optional<queue::QueuedMail> queued = world_.queue->Show(claim.id);
   if (!queued) return false;
   const queue::RecipientStatus& first = queued->recipients[claim.recipients.front()];
-  return !first.was_released && (first.attempts == 0 || first.last_answer.contains(kOverScriptLimit));
+  return !first.was_released && (first.attempts == 0 || first.last.answer.contains(kOverScriptLimit));
 }
 
 async::Task<void> ScriptLimit::DeliverWithinLimit(std::string bucket, queue::Claim claim,

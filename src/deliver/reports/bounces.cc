@@ -23,8 +23,6 @@
 namespace deliver {
 namespace {
 
-constexpr std::string_view kDeliveryTimeExpired = "4.4.7";  // RFC 3463 §3.5.
-
 std::string KeyOf(const std::string& address) {
   const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
   return parsed ? parsed->CanonicalKey() : address;
@@ -133,13 +131,16 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
     const mail::Recipient& recipient = claim.envelope.recipients[outcomes[i].recipient];
     if (decisions[i].state == queue::RecipientState::kHeld && gateway::IsCopyOfSentMail(recipient)) {
       if (outcomes[i].outcome == queue::Outcome::kQuarantined) continue;
-      decisions[i].answer = queue::Tidy("copy of sent mail: " + decisions[i].answer);
+      decisions[i].attempt.failed_copy = queue::FailedCopy::kSentMail;
+      decisions[i].attempt.hold = queue::Hold::kFailedCopy;
       held_copies_.Add(claim.id, outcomes[i].recipient);
       continue;
     }
     const bool is_failed_archive_copy = HasFailed(outcomes[i]) && archive_copies.contains(outcomes[i].recipient);
-    if (is_failed_archive_copy)
-      decisions[i].answer = queue::Tidy(std::string(kArchiveCopyAnswer) + decisions[i].answer);
+    if (is_failed_archive_copy) {
+      decisions[i].attempt.failed_copy = queue::FailedCopy::kArchive;
+      decisions[i].attempt.hold = queue::Hold::kFailedArchiveCopy;
+    }
     if (options_.on_unreported && recipient.notify == mail::kNotifyNever &&
         outcomes[i].outcome != queue::Outcome::kQuarantined) {
       options_.on_unreported(claim, decisions[i]);
@@ -152,7 +153,7 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
         .address = recipient.address,
         .original = recipient.original,
         .action = *action,
-        .status = decisions[i].gave_up ? std::string(kDeliveryTimeExpired) : std::move(outcomes[i].status),
+        .status = decisions[i].gave_up ? std::string(queue::kDeliveryTimeExpired) : std::move(outcomes[i].status),
         .remote_mta = std::move(outcomes[i].remote_mta),
         .answer = std::move(outcomes[i].answer)};
     co_await HideTarget(&claim.envelope, outcomes[i].recipient, &report);
@@ -178,8 +179,10 @@ std::vector<queue::RecipientOutcome> Bounces::HoldCopiesOfFormerArchives(const q
   if (!claim.was_released) return outcomes;
   for (const auto& [recipient, is_archive] : FindArchiveCopies(claim)) {
     if (is_archive) continue;
-    outcomes.push_back({recipient, queue::Outcome::kQuarantined,
-                        fmt::format("{}this address is no longer an archive", kArchiveCopyAnswer)});
+    outcomes.push_back({.recipient = recipient,
+                        .outcome = queue::Outcome::kQuarantined,
+                        .answer = "this address is no longer an archive",
+                        .hold = queue::Hold::kFailedArchiveCopy});
   }
   return outcomes;
 }
@@ -195,7 +198,7 @@ std::map<std::uint32_t, bool> Bounces::FindArchiveCopies(const queue::Claim& cla
   for (const std::uint32_t recipient : claim.recipients) {
     if (!is_unreported(recipient) || gateway::IsCopyOfSentMail(claim.envelope.recipients[recipient])) continue;
     const bool is_archive = std::ranges::binary_search(archives, recipient);
-    if (is_archive || (queued && queued->recipients[recipient].last_answer.starts_with(kArchiveCopyAnswer)))
+    if (is_archive || (queued && queued->recipients[recipient].last.failed_copy == queue::FailedCopy::kArchive))
       copies[recipient] = is_archive;
   }
   return copies;
@@ -206,7 +209,7 @@ std::optional<mail::DsnAction> Bounces::Settle(const queue::Claim& claim, const 
   if (IsSenderDoubtful(claim) || outcome.outcome == queue::Outcome::kQuarantined) return std::nullopt;
   if (filter::sender::IsSenderForged(claim.envelope.fields, claim.envelope.sender)) {
     const bool has_failed = decision->state == queue::RecipientState::kHeld;
-    if (has_failed) decision->answer = queue::Tidy("not bounced, since its sender is forged: " + decision->answer);
+    if (has_failed) decision->attempt.cause = queue::Cause::kForgedSender;
     return std::nullopt;
   }
   if (decision->state == queue::RecipientState::kHeld) return SettleFailure(claim, decision);
@@ -234,7 +237,7 @@ std::optional<mail::DsnAction> Bounces::SettleFailure(const queue::Claim& claim,
                                       {"queue_id", claim.id.ToString()},
                                       {"from", claim.envelope.sender},
                                       {"to", recipient.address},
-                                      {"reason", decision->answer},
+                                      {"reason", queue::Render(decision->attempt, queue::Reader::kAdministrator)},
                                       {"why", "its sender asked for no bounce"}});
     return std::nullopt;
   }

@@ -20,10 +20,6 @@
 
 namespace deliver {
 
-// After a failed attempt the answer of an archive's copy begins with this text. The envelope does not mark such a copy,
-// so only this tells it once the archive is unset.
-inline constexpr std::string_view kArchiveCopyAnswer = "copy for an archive: ";
-
 struct NoticesOptions {
   std::string hostname = "localhost";                 // Ours.
   std::string postmaster = "postmaster";              // Told of mail that failed and has no sender.

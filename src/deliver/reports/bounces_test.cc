@@ -83,7 +83,7 @@ class NoticesTest : public ::testing::Test {
     co_return queue::EnvelopeTo({std::move(address)}).recipients;
   }
   std::string AnswerOf(queue::QueueId id, std::uint32_t recipient) {
-    return queue().Show(id)->recipients[recipient].last_answer;
+    return queue::Render(queue().Show(id)->recipients[recipient].last, queue::Reader::kAdministrator);
   }
 
   base::SimClock clock_;
@@ -464,7 +464,8 @@ TEST_F(NoticesTest, MailWithAForgedSenderIsHeldAndSaysWhy) {
   Record(Take(), {Rejected(0)});
   ASSERT_EQ(queue().Status().mails, 1u);
   EXPECT_EQ(queue().Show(id)->recipients[0].state, RecipientState::kHeld);
-  EXPECT_THAT(queue().Show(id)->recipients[0].last_answer, HasSubstr("its sender is forged: 550"));
+  EXPECT_THAT(queue::Render(queue().Show(id)->recipients[0].last, queue::Reader::kAdministrator),
+              HasSubstr("its sender is forged: 550"));
 }
 
 TEST_F(NoticesTest, AUserHearsWhatBecameOfHisMailThatWasHeld) {

@@ -72,7 +72,7 @@ std::string ReplyOfState(const SubmittedMail& mail) {
 
 void AppendFates(const queue::QueuedMail& mail, std::vector<QueuedFate>* fates) {
   for (const queue::RecipientStatus& recipient : mail.recipients) {
-    QueuedFate fate{.address = recipient.address, .answer = recipient.last_answer};
+    QueuedFate fate{.address = recipient.address, .answer = recipient.last.answer};
     if (recipient.state == queue::RecipientState::kDelivered) fate.kind = QueuedFate::Kind::kDelivered;
     if (recipient.state == queue::RecipientState::kBounced) fate.kind = QueuedFate::Kind::kFailed;
     fates->push_back(std::move(fate));

@@ -47,13 +47,13 @@ std::vector<std::uint32_t> ArchiveWatch::FindCopies(const mail::Envelope& envelo
 void ArchiveWatch::Observe(const queue::Claim& claim, const queue::Decision& decision) {
   const std::string& address = claim.envelope.recipients[decision.recipient].address;
   if (decision.state == queue::RecipientState::kDelivered) last_failures_.erase(address);
-  if (decision.state != queue::RecipientState::kHeld || !decision.answer.starts_with(deliver::kArchiveCopyAnswer))
+  if (decision.state != queue::RecipientState::kHeld || decision.attempt.hold != queue::Hold::kFailedArchiveCopy)
     return;
   failed_->Add();
   held_.Add(claim.id, decision.recipient);
   last_failures_[address] = {.envelope = claim.envelope,
                              .recipient = decision.recipient,
-                             .answer = decision.answer.substr(deliver::kArchiveCopyAnswer.size()),
+                             .answer = decision.attempt.answer,
                              .at = site_->clock->SteadyNow()};
 }
 
