@@ -12,7 +12,6 @@
 #include "gateway/router.h"
 #include "gateway/sifting.h"
 #include "mail/text/text_filter.h"
-#include "queue/own_notice.h"
 #include "store/cache/known_mailboxes.h"
 
 namespace gateway {
@@ -273,6 +272,7 @@ Task<Result<store::Delivered>> Client::DeliverDirectly(store::Delivery delivery,
 Task<Result<queue::QueueId>> Client::EnqueueInto(replog::PartitionId queue, mail::Envelope envelope, replog::Body body,
                                                  std::string mark, std::optional<base::WallTime> date) {
   if (!replog::IsOfNodeQueue(queue)) return Enqueue(std::move(envelope), std::move(body), std::move(mark), date);
+  if (!AllNodesHaveVersion(kVersionOfTypedQueue)) envelope.form = mail::Form::kUntyped;
   return AskPart(engine_.router, &Router::Bring<call::EnqueueInto>,
                  std::tuple(queue, std::move(envelope), std::move(body), std::move(mark), date));
 }
@@ -281,7 +281,8 @@ Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Bo
                                              std::optional<base::WallTime> date) {
   if (engine_.router != nullptr) {
     // A full node is no front, and must still be able to tell the administrators.
-    const bool may_travel = admission_->is_front || queue::IsOwnNotice(envelope);
+    const bool may_travel = admission_->is_front || mail::IsNotice(envelope.origin);
+    if (!AllNodesHaveVersion(kVersionOfTypedQueue)) envelope.form = mail::Form::kUntyped;
     return AskPart(engine_.router, may_travel ? &Router::Bring<call::Enqueue> : &Router::EnqueueHere,
                    std::tuple(std::move(envelope), std::move(body), std::move(mark), date));
   }

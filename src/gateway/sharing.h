@@ -11,20 +11,9 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "gateway/client.h"
-#include "mail/envelope/sent_copy_mark.h"
 #include "store/sharing/access_list.h"
 
 namespace gateway {
-
-// In the place of a recipient's ORCPT: the recipient is the team that sends the mail, and its copy goes into the team's
-// Sent folder. No client can give this value, because it has a space.
-inline constexpr std::string_view kSentCopy = "Sent folder";
-
-// Whether this site has added the recipient for a team's Sent folder or by a policy. Such a copy causes no bounce, and
-// is neither dropped nor relayed.
-inline bool IsCopyOfSentMail(const mail::Recipient& recipient) {
-  return recipient.original == kSentCopy || mail::IsCopyByPolicy(recipient);
-}
 
 // An account record of a user, whose key is the address of an account that has granted that user rights at some time.
 // It grants nothing itself. It is written before the grant, so that no crash hides a shared mailbox.

@@ -4,12 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "mail/address/archive_shard.h"
-#include "mail/envelope/sent_copy_mark.h"
 #include "mail/header/header.h"
 #include "mail/header/verdict_fields.h"
 #include "queue/entry.h"
-#include "sieve/rule_mail.h"
 #include "store/log/entries.h"
 
 namespace history {
@@ -43,13 +40,10 @@ std::string OriginalOfSentTo(std::string_view sent_to) {
 }
 
 // A redirect keeps the envelope of its cause, but its recipients are the choice and the secret of the rule's owner.
-void AttributeToRule(std::string owner, mail::Envelope* envelope) {
-  if (sieve::RedirectorsOf(*envelope).empty()) std::erase(envelope->aliases, owner);
-  envelope->auth_account = std::move(owner);
-  envelope->protocol = sieve::kScriptProtocol;
-  for (mail::Recipient& recipient : envelope->recipients) {
-    if (!mail::IsCopyByPolicy(recipient)) recipient.original.clear();
-  }
+void AttributeToRule(mail::Envelope* envelope) {
+  envelope->auth_account = envelope->owner.address;
+  envelope->protocol = "sieve";
+  for (mail::Recipient& recipient : envelope->recipients) recipient.original.clear();
 }
 
 Event EventAt(const replog::EntryView& entry, base::WallTime time) {
@@ -77,7 +71,7 @@ Event OutcomeAt(const replog::EntryView& entry, queue::OutcomeEntry&& outcome) {
 Event ArrivalAt(const replog::EntryView& entry, queue::EnqueueEntry&& enqueue, replog::Index about) {
   Event event = EventAt(entry, enqueue.queued_at);
   mail::Envelope& envelope = enqueue.envelope;
-  if (std::string owner = sieve::RuleOwnerOf(envelope); !owner.empty()) AttributeToRule(std::move(owner), &envelope);
+  if (mail::IsSentByRule(envelope)) AttributeToRule(&envelope);
   auto& arrival = event.what.emplace<Arrival>(Arrival{.queued = true,
                                                       .cls = entry.cls,
                                                       .size_bytes = entry.body.size_bytes,
@@ -94,8 +88,8 @@ Event ArrivalAt(const replog::EntryView& entry, queue::EnqueueEntry&& enqueue, r
                                                       .headline = {.footer = FooterOutcomeIn(envelope.fields)}});
   for (mail::Recipient& recipient : envelope.recipients) {
     if (recipient.original.empty()) recipient.original = OriginalOfSentTo(recipient.sent_to);
-    // A trace shows a spread archive like any other.
-    if (!mail::ShardInMark(recipient.original).empty()) recipient.original.clear();
+    if (recipient.role == mail::Role::kPolicyCopy) recipient.original = "Copy of sent mail";
+    if (recipient.role == mail::Role::kTeamSentCopy) recipient.original = "Sent folder";
     arrival.recipients.push_back({std::move(recipient.address), std::move(recipient.original)});
   }
   return event;

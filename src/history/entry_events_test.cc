@@ -27,8 +27,9 @@ TEST(ArrivalOfQueueEntry, ARedirectIsOfTheLastRuleAndHasTheAddressesThatItNamed)
       {.recipients = {{.address = "home@far.test", .original = "rfc822;info@a.test"},
                       {.address = "member@a.test", .original = "rfc822;info@a.test", .sent_to = "all+ab@a.test"}},
        .aliases = {"cy@a.test"},
-       .fields = "X-Sieve-Redirected-From: bob@a.test\r\nX-Sieve-Redirected-From: cy@a.test\r\n",
-       .auth_account = "ann@a.test"});
+       .auth_account = "ann@a.test",
+       .owner = {.address = "cy@a.test"},
+       .redirectors = {"bob@a.test", "cy@a.test"}});
   EXPECT_EQ(arrival.auth_account, "cy@a.test");
   EXPECT_EQ(arrival.protocol, "sieve");
   EXPECT_THAT(arrival.recipients, ElementsAre(Arrival::Recipient{"home@far.test", ""},

@@ -76,13 +76,13 @@ Batch NextBatch(const routing::AddressBook& book, const List& list, const std::v
     if (place.front() != rank || batch.recipients.size() == kBatchMembersMax || bytes > kBatchRecipientBytesMax) {
       std::string next = std::string(last_served).append(note.substr(std::min(note.find('\n'), note.size())));
       batch.recipients.push_back(
-          {.address = list.address, .list_role = mail::ListRole::kRest, .list_note = std::move(next)});
+          {.address = list.address, .role = mail::Role::kListRest, .list_note = std::move(next)});
       break;
     }
     mail::Recipient recipient{.address = member->address.ToString(),
                               .notify = mail::kNotifyFailure,
                               .sent_to = list.address,
-                              .list_role = member->is_list ? mail::ListRole::kPost : mail::ListRole::kMember};
+                              .role = member->is_list ? mail::Role::kListPost : mail::Role::kListMember};
     if (!member->is_list) recipient.list_note = UnsubscribeFields(list, NameOfMember(*member), url_start);
     bytes += recipient.address.size() + recipient.list_note.size();
     batch.recipients.push_back(std::move(recipient));

@@ -15,7 +15,7 @@ struct List {
 };
 
 inline bool IsListItself(const mail::Recipient& recipient) {
-  return recipient.list_role == mail::ListRole::kPost || recipient.list_role == mail::ListRole::kRest;
+  return recipient.role == mail::Role::kListPost || recipient.role == mail::Role::kListRest;
 }
 
 // The list for which a post was queued at this address, which a rename of its domain may have changed since.

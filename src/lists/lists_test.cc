@@ -73,11 +73,11 @@ class ListsTest : public routing::Book {
     std::vector<std::vector<std::string>> batches;
     for (bool has_rest = true; has_rest; between()) {
       Batch batch = NextBatch(*book_, list_, Members().destinations, note, "https://a.test/u/");
-      has_rest = !batch.recipients.empty() && batch.recipients.back().list_role == mail::ListRole::kRest;
+      has_rest = !batch.recipients.empty() && batch.recipients.back().role == mail::Role::kListRest;
       if (has_rest) note = batch.recipients.back().list_note;
       batches.emplace_back();
       for (const mail::Recipient& one : batch.recipients) {
-        if (one.list_role == mail::ListRole::kRest) continue;
+        if (one.role == mail::Role::kListRest) continue;
         EXPECT_EQ(batch.is_outside, !one.address.ends_with("@a.test"));
         batches.back().push_back(one.address);
       }

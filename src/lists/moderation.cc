@@ -93,8 +93,7 @@ std::vector<WaitingPost> WaitingPostsIn(const queue::QueuedMail& mail) {
   std::vector<WaitingPost> posts;
   for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
     const queue::RecipientStatus& recipient = mail.recipients[i];
-    if (recipient.state != queue::RecipientState::kHeld ||
-        mail.envelope.recipients[i].list_role != mail::ListRole::kPost)
+    if (recipient.state != queue::RecipientState::kHeld || mail.envelope.recipients[i].role != mail::Role::kListPost)
       continue;
     if (const std::optional<HoldReason> reason = ReasonIn(recipient.last.answer)) posts.push_back({i, *reason});
   }

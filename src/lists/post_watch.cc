@@ -29,7 +29,7 @@ constexpr std::uint32_t kSearchedAtOnce = 8;
 std::vector<std::uint32_t> QuarantinedListsOf(const queue::QueuedMail& mail) {
   std::vector<std::uint32_t> found = deliver::held::QuarantinedRecipientsOf(mail, nullptr);
   std::erase_if(found, [&mail](std::uint32_t i) {
-    return mail.envelope.recipients[i].list_role != mail::ListRole::kPost || IsApproved(mail.recipients[i]) ||
+    return mail.envelope.recipients[i].role != mail::Role::kListPost || IsApproved(mail.recipients[i]) ||
            !deliver::held::IsForUsers(mail);
   });
   return found;

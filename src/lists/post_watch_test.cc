@@ -31,7 +31,7 @@ class PostWatchTest : public ::testing::Test {
                base::EncodeRecord(accounts::MailingList{.takes_posts = true, .owners = std::move(owners)}));
   }
   queue::QueueId Enqueue(mail::Class cls) {
-    const mail::Envelope envelope{.recipients = {{.address = "team@a.test", .list_role = mail::ListRole::kPost}},
+    const mail::Envelope envelope{.recipients = {{.address = "team@a.test", .role = mail::Role::kListPost}},
                                   .cls = cls};
     return node_.Do(queue::EnqueueText(queue_, envelope, "Subject: s\r\n\r\n"));
   }

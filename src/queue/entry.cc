@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "base/bytes.h"
 #include "queue/old_answer.h"
@@ -15,6 +16,8 @@ constexpr std::uint8_t kVersion = 1;
 constexpr std::uint8_t kVersionWithMark = 2;
 // Of those whose mark names a ticket, which an older program would ignore.
 constexpr std::uint8_t kVersionWithTicket = 3;
+// Of those with a typed envelope. They all have a mark, which may be empty.
+constexpr std::uint8_t kVersionWithTypedEnvelope = 4;
 // Of control entries that name recipients.
 constexpr std::uint8_t kVersionWithRecipients = 2;
 // Of control entries that bring a verdict.
@@ -120,20 +123,32 @@ std::vector<std::string> WriteAttempts(const SavedMail& mail) {
 
 }  // namespace
 
+mail::Form FormKnownTo(const replog::Log& log, replog::PartitionId partition) {
+  const bool is_known = log.AllNodesKnow(partition, std::to_underlying(EntryType::kEnqueue), kVersionWithTypedEnvelope);
+  return is_known ? mail::Form::kTyped : mail::Form::kUntyped;
+}
+
+mail::Envelope InKnownForm(const replog::Log& log, replog::PartitionId partition, mail::Envelope envelope) {
+  envelope.form = std::min(envelope.form, FormKnownTo(log, partition));
+  return envelope;
+}
+
 std::string EnqueueEntry::Encode() const {
   std::string out;
   base::Encoder e(out);
   const std::uint8_t marked = TicketMark::Decode(mark) ? kVersionWithTicket : kVersionWithMark;
-  e.U8(mark.empty() ? kVersion : marked);
+  const std::uint8_t untyped = mark.empty() ? kVersion : marked;
+  const std::uint8_t version = envelope.form == mail::Form::kTyped ? kVersionWithTypedEnvelope : untyped;
+  e.U8(version);
   e.I64(base::MicrosOf(queued_at));
-  if (!mark.empty()) e.Text(mark);
+  if (version >= kVersionWithMark) e.Text(mark);
   mail::Encode(envelope, out);
   return out;
 }
 
 base::Result<EnqueueEntry> EnqueueEntry::Decode(std::string_view in) {
   base::Decoder d(in);
-  ASSIGN_OR_RETURN(const std::uint8_t version, ReadVersion(d, "entry", kVersionWithTicket));
+  ASSIGN_OR_RETURN(const std::uint8_t version, ReadVersion(d, "entry", kVersionWithTypedEnvelope));
   EnqueueEntry entry;
   entry.queued_at = base::WallTimeOf(d.I64());
   if (version >= kVersionWithMark) entry.mark = d.Text();
@@ -144,9 +159,10 @@ base::Result<EnqueueEntry> EnqueueEntry::Decode(std::string_view in) {
 
 std::string EnqueueEntry::TicketMarkIn(std::string_view in) {
   base::Decoder d(in);
-  if (d.U8() != kVersionWithTicket) return {};
+  if (d.U8() < kVersionWithTicket) return {};
   d.I64();
-  return std::string(d.Text());
+  const std::string_view mark = d.Text();
+  return std::string(TicketMark::Decode(mark) ? mark : std::string_view());
 }
 
 std::string OutcomeEntry::Encode() const {

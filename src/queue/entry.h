@@ -36,6 +36,12 @@ enum class Operation : std::uint8_t {
   kJudge = 6,  // Of a mail that is unjudged: the filter has looked at it.
 };
 
+// The newest form of entries and snapshots that all replicas of a queue partition can read.
+mail::Form FormKnownTo(const replog::Log& log, replog::PartitionId partition);
+
+// Returns the envelope in that form. An untyped one stays so, because it may lack the roles of its archives.
+mail::Envelope InKnownForm(const replog::Log& log, replog::PartitionId partition, mail::Envelope envelope);
+
 struct EnqueueEntry {
   base::WallTime queued_at;
   mail::Envelope envelope;

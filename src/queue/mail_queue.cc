@@ -12,7 +12,6 @@
 #include "queue/decision.h"
 #include "queue/delivery_log.h"
 #include "queue/mail_queue_state.h"
-#include "queue/own_notice.h"
 #include "queue/ticket.h"
 
 namespace queue {
@@ -115,11 +114,14 @@ async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId pa
   draft.type = static_cast<std::uint8_t>(EntryType::kEnqueue);
   draft.cls = envelope.cls;
   draft.stream = StreamOf(envelope.cls);
-  if (IsOwnNotice(envelope)) draft.need = mffs::Need::kAccepted;
+  if (mail::IsNotice(envelope.origin)) draft.need = mffs::Need::kAccepted;
   const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
   // The date may be from a node whose clock has jumped since its last heartbeat.
   if (date) base::NotePeerTime(*state_->clock, *date);
-  draft.meta = EnqueueEntry{.queued_at = queued_at, .envelope = std::move(envelope), .mark = std::move(mark)}.Encode();
+  draft.meta = EnqueueEntry{.queued_at = queued_at,
+                            .envelope = InKnownForm(*state_->log, partition, std::move(envelope)),
+                            .mark = std::move(mark)}
+                   .Encode();
   draft.body = std::move(body);
   ASSIGN_OR_CO_RETURN(const replog::Committed committed,
                       co_await state_->log->ProposeCommitted(partition, std::move(draft)));
@@ -166,7 +168,7 @@ Claim MailQueue::MakeClaim(std::uint32_t item) const {
   Claim claim{.id = id,
               .destination = state_->strings.Text(state_->scheduler.DestinationOf(item)),
               .cls = mail->cls,
-              .envelope = mail->Envelope(state_->strings),
+              .envelope = EnvelopeOf(*mail),
               .recipients = {},
               .queued_at = state_->QueuedAt(*mail),
               .body = state_->Find(id.partition)->mails().BodyOf(*mail)};
@@ -288,8 +290,10 @@ async::Task<base::Result<>> MailQueue::WriteEntry(const Claim* claim, OutcomeEnt
     draft.type = static_cast<std::uint8_t>(EntryType::kOutcomeWithNotice);
     draft.cls = notice->envelope.cls;
     draft.need = mffs::Need::kAccepted;
-    OutcomeWithNoticeEntry both{.outcome = std::move(outcome),
-                                .notice = {.queued_at = state_->clock->WallNow(), .envelope = notice->envelope}};
+    OutcomeWithNoticeEntry both{
+        .outcome = std::move(outcome),
+        .notice = {.queued_at = state_->clock->WallNow(),
+                   .envelope = InKnownForm(*state_->log, claim->id.partition, notice->envelope)}};
     draft.meta = both.Encode();
     draft.body = std::move(notice->body);
   } else {
@@ -313,7 +317,8 @@ async::Task<base::Result<>> MailQueue::FollowUp(QueueId id, std::uint32_t recipi
   const FollowUpEntry entry{.cause = id.index,
                             .recipient = recipient,
                             .slot = slot,
-                            .mail = {.queued_at = state_->clock->WallNow(), .envelope = std::move(mail.envelope)}};
+                            .mail = {.queued_at = state_->clock->WallNow(),
+                                     .envelope = InKnownForm(*state_->log, id.partition, std::move(mail.envelope))}};
   if (!state_->Of(id.partition).state->TakesFollowUp(entry)) co_return base::Result<>();
   CO_RETURN_IF_ERROR(
       co_await state_->log->Propose(id.partition, {.type = static_cast<std::uint8_t>(EntryType::kFollowUp),

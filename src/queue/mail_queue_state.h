@@ -33,8 +33,9 @@ class MailQueue::State {
   Scheduler scheduler;
   base::Random random;
   std::array<WaitList, kLaneCount> workers;
-  bool serving = false;                      // Replay is done.
-  std::uint64_t mail_count = 0;              // Of all partitions.
+  bool serving = false;                                 // Replay is done.
+  std::uint64_t mail_count = 0;                         // Of all partitions.
+  std::function<void(mail::Envelope*)> archive_finder;  // May be null.
   std::map<StringId, DestinationCaps> caps;  // As the scheduler has them. Each holds its number in `strings`.
 
   // A partition with what this node keeps beside its state.

@@ -1,6 +1,7 @@
 // MailQueue: what it tells of its mail.
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "queue/mail_queue.h"
 #include "queue/mail_queue_state.h"
@@ -21,12 +22,22 @@ const MailState* AdvanceToFirstWith(RecipientState state, const MailTable& mails
 
 }  // namespace
 
+void MailQueue::SetArchiveFinder(std::function<void(mail::Envelope*)> finder) {
+  state_->archive_finder = std::move(finder);
+}
+
+mail::Envelope MailQueue::EnvelopeOf(const MailState& mail) const {
+  mail::Envelope envelope = mail.Envelope(state_->strings);
+  if (envelope.form == mail::Form::kUntyped && state_->archive_finder) state_->archive_finder(&envelope);
+  return envelope;
+}
+
 QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {
   const SharedStrings& strings = state_->strings;
   const Scheduler& scheduler = state_->scheduler;
   QueuedMail described{.id = id,
                        .cls = mail.cls,
-                       .envelope = mail.Envelope(strings),
+                       .envelope = EnvelopeOf(mail),
                        .queued_at = state_->QueuedAt(mail),
                        .size_bytes = mail.size_bytes(),
                        .recipients = {},

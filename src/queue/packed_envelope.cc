@@ -3,6 +3,7 @@
 #include <array>
 #include <charconv>
 #include <optional>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -21,7 +22,7 @@ constexpr std::uint8_t kHasAliases = 1 << 7;   // Or fields, with no alias befor
 constexpr std::uint8_t kHasOriginal = 1 << 4;  // Above the notify bits.
 constexpr std::uint8_t kNotifyBits = kHasOriginal - 1;
 constexpr std::uint8_t kHasOtherSentTo = 1 << 5;  // Than the recipient before.
-constexpr int kListRoleShift = 6;
+constexpr std::uint8_t kHasRole = 1 << 6;         // Another than that of an addressee. It follows with its note.
 
 // Ours are 16 hexadecimal digits.
 std::optional<std::uint64_t> NumberOf(std::string_view id) {
@@ -39,6 +40,11 @@ void PackOrigin(const mail::Envelope& envelope, std::string* out) {
   for (const std::string* field : {&envelope.client_ip, &envelope.helo, &envelope.auth_account, &envelope.protocol}) {
     e.Text(*field);
   }
+  e.U8(std::to_underlying(envelope.form));
+  e.U8(std::to_underlying(envelope.origin));
+  e.Varint(envelope.owner.id.value());
+  e.Text(envelope.owner.address);
+  for (const std::string& account : envelope.redirectors) e.Text(account);
 }
 
 void PackEnvelope(const mail::Envelope& envelope, base::WallTime queued_at, std::string* out) {
@@ -67,11 +73,13 @@ void PackEnvelope(const mail::Envelope& envelope, base::WallTime queued_at, std:
     sent_to = recipient.sent_to;
     e.U8(static_cast<std::uint8_t>(recipient.notify | (recipient.original.empty() ? 0U : kHasOriginal) |
                                    (has_other_sent_to ? kHasOtherSentTo : 0U) |
-                                   static_cast<unsigned>(recipient.list_role) << kListRoleShift));
+                                   (recipient.role == mail::Role::kAddressee ? 0U : kHasRole)));
     e.Text(recipient.address);
     if (!recipient.original.empty()) e.Text(recipient.original);
     if (has_other_sent_to) e.Text(sent_to);
-    if (recipient.list_role != mail::ListRole::kNone) e.Text(recipient.list_note);
+    if (recipient.role == mail::Role::kAddressee) continue;
+    e.U8(std::to_underlying(recipient.role));
+    e.Text(recipient.role == mail::Role::kArchive ? recipient.shard : recipient.list_note);
   }
   if (!has_aliases) return;
   e.Varint(envelope.aliases.size());
@@ -105,8 +113,9 @@ mail::Envelope UnpackEnvelope(const PackedText& packed, std::uint32_t recipient_
     if ((bits & kHasOriginal) != 0) recipient.original = in.Text();
     if ((bits & kHasOtherSentTo) != 0) sent_to = in.Text();
     recipient.sent_to = sent_to;
-    recipient.list_role = static_cast<mail::ListRole>(bits >> kListRoleShift);
-    if (recipient.list_role != mail::ListRole::kNone) recipient.list_note = in.Text();
+    if ((bits & kHasRole) == 0) continue;
+    recipient.role = static_cast<mail::Role>(in.U8());
+    (recipient.role == mail::Role::kArchive ? recipient.shard : recipient.list_note) = in.Text();
   }
   if ((flags & kHasAliases) != 0) envelope.aliases.resize(in.Varint());
   for (std::string& alias : envelope.aliases) alias = in.Text();
@@ -116,6 +125,11 @@ mail::Envelope UnpackEnvelope(const PackedText& packed, std::uint32_t recipient_
   for (std::string* field : {&envelope.client_ip, &envelope.helo, &envelope.auth_account, &envelope.protocol}) {
     *field = origin.Text();
   }
+  envelope.form = static_cast<mail::Form>(origin.U8());
+  envelope.origin = static_cast<mail::Origin>(origin.U8());
+  envelope.owner.id = decltype(mail::Owner::id)(origin.Varint());
+  envelope.owner.address = origin.Text();
+  while (origin.remaining() > 0) envelope.redirectors.emplace_back(origin.Text());
   return envelope;
 }
 

@@ -11,7 +11,7 @@
 namespace queue {
 
 // Both overwrite `out`, whose memory serves again.
-// The fields that many mails share (client, HELO, account, protocol) as one text, to be kept once.
+// The fields that many mails share (client, origin, owner, form) as one text, to be kept once.
 void PackOrigin(const mail::Envelope& envelope, std::string* out);
 // Everything else but the class, which changes.
 void PackEnvelope(const mail::Envelope& envelope, base::WallTime queued_at, std::string* out);

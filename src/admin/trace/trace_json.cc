@@ -14,7 +14,6 @@
 #include "deliver/local/script_note.h"
 #include "mail/text/text.h"
 #include "queue/delivery_log.h"
-#include "sieve/rule_mail.h"
 
 namespace admin {
 
@@ -218,7 +217,7 @@ void AddArrival(const Event& event, const Arrival& arrival, json::object* out) {
   AddText("footer", arrival.headline.footer, out);
   AddText("client_ip", arrival.client_ip, out);
   AddText("helo", arrival.helo, out);
-  AddText(arrival.protocol == sieve::kScriptProtocol ? "rule_of" : "account", arrival.auth_account, out);
+  AddText(arrival.protocol == "sieve" ? "rule_of" : "account", arrival.auth_account, out);
   AddText("protocol", arrival.protocol, out);
   if (!arrival.aliases.empty()) {
     (*out)["aliases"] = JsonTexts(arrival.aliases);

@@ -119,8 +119,7 @@ Task<Result<>> TracedMessages::AddRecipients(const json::object* entry, bool is_
     if (turn.IsOver()) co_await turn.Pass();
     const std::string address = StringIn(rows[i].as_object(), "address");
     const std::string original = StringIn(rows[i].as_object(), "original");
-    if (original == gateway::kSentCopy || address == routing::kDiscardAddress ||
-        std::ranges::binary_search(archives, i))
+    if (original == "Sent folder" || address == routing::kDiscardAddress || std::ranges::binary_search(archives, i))
       continue;
     if (viewer_.AccountAddressOf(address, time).empty()) {
       // A domain's administrator does not see the members of the lists that a user has written to.

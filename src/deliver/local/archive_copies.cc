@@ -7,9 +7,7 @@
 #include <utility>
 
 #include "mail/address/address_domain.h"
-#include "mail/envelope/sent_copy_mark.h"
 #include "mail/header/verdict_fields.h"
-#include "sieve/rule_mail.h"
 
 namespace deliver {
 
@@ -26,7 +24,7 @@ std::vector<std::uint32_t> ArchiveCopiesIn(const routing::AddressBook& book, con
     const std::string& address = envelope.recipients[i].address;
     const bool is_for_archive = !archives.empty() && (archives.contains(address) ||
                                                       archives.contains(book.OtherAddressOf(address).value_or("")));
-    if (is_for_archive || mail::IsCopyByPolicy(envelope.recipients[i])) copies.push_back(i);
+    if (is_for_archive || envelope.recipients[i].role == mail::Role::kPolicyCopy) copies.push_back(i);
   }
   return copies;
 }
@@ -34,10 +32,9 @@ std::vector<std::uint32_t> ArchiveCopiesIn(const routing::AddressBook& book, con
 smtp::RecordedEnvelope EnvelopeToRecord(const mail::Envelope& envelope, std::vector<std::uint32_t> archives,
                                         bool is_ours) {
   // A redirect keeps the envelope of its cause, but the rule's owner has chosen its recipients.
-  const std::string rule_owner = sieve::RuleOwnerOf(envelope);
   return {.sender = envelope.sender,
-          .account = rule_owner.empty() ? envelope.auth_account : rule_owner,
-          .is_sender_ours = is_ours && rule_owner.empty() && !envelope.protocol.contains("LMTP"),
+          .account = envelope.owner.address,
+          .is_sender_ours = is_ours && !mail::IsSentByRule(envelope) && envelope.origin != mail::Origin::kLmtp,
           .recipients = envelope.recipients,
           .archives = std::move(archives)};
 }

@@ -89,12 +89,11 @@ TEST_F(ClaimedBytesTest, AnInboxAPersonalVerdictAndASentCopyShareOneMessage) {
   constexpr std::size_t kRandomBytes = 600'000;
   std::string text = "Subject: three ways\r\n\r\n";
   for (base::Random random(1); text.size() < kRandomBytes;) text += static_cast<char>(random.Next());
-  mail::Envelope envelope{
-      .id = "m2",
-      .sender = "",
-      .recipients = {{.address = std::string(kAlice)},
-                     {.address = std::string(kBob)},
-                     {.address = std::string(kCarol), .original = std::string(gateway::kSentCopy)}}};
+  mail::Envelope envelope{.id = "m2",
+                          .sender = "",
+                          .recipients = {{.address = std::string(kAlice)},
+                                         {.address = std::string(kBob)},
+                                         {.address = std::string(kCarol), .role = mail::Role::kTeamSentCopy}}};
   envelope.auth_account = kAlice;
   envelope.fields = mail::MakeVerdictFields({.score = 0, .cls = mail::Class::kNormal, .reasons = {}}, 5);
   envelope.fields += mail::MakePersonalField(envelope.id, std::vector{std::string(kBob)},

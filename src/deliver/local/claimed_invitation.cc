@@ -8,7 +8,6 @@
 #include "base/log.h"
 #include "deliver/local/script_note.h"
 #include "filter/reputation/known_identity.h"
-#include "mail/envelope/sent_copy_mark.h"
 #include "mail/header/warnings.h"
 #include "mail/mime/calendar_part.h"
 #include "sieve/reply_rules.h"
@@ -62,7 +61,7 @@ Task<Result<std::unique_ptr<ClaimedInvitation>>> ClaimedInvitation::Read(const s
   auto invitation = std::make_unique<ClaimedInvitation>(world, std::move(reception));
   // A redirected mail keeps its envelope, but the script may have changed its From field.
   const mail::Envelope& envelope = claim->envelope;
-  if (envelope.fields.contains(sieve::kRedirectedField)) co_return invitation;
+  if (!envelope.redirectors.empty()) co_return invitation;
   const std::string header = envelope.fields + message.substr(0, mail::HeaderSize(message));
   invitation->provenance_ = {.account = envelope.auth_account,
                              .is_author_proven = filter::SendersOfKept(header).front().is_proven};
@@ -75,9 +74,9 @@ bool ClaimedInvitation::Defers(const scheduling::World& world, const queue::Clai
 
 Task<Result<>> ClaimedInvitation::Apply(const queue::Claim* claim, std::uint32_t recipient, std::string account,
                                         std::vector<store::Filing::Copy> copies) {
-  // Its receiver may attend the same meeting, and a cancellation or an update for somebody else is not meant for them.
-  if (mail::IsCopyByPolicy(claim->envelope.recipients[recipient])) {
-    notes_[recipient] = "not applied, a copy of sent mail";
+  if (const mail::Role role = claim->envelope.recipients[recipient].role; !mail::RulesOf(role).applies_invitations) {
+    notes_[recipient] =
+        mail::IsArchive(role) ? "not applied, a copy for an archive" : "not applied, a copy of sent mail";
     co_return Result<>();
   }
   // An account may be reached by several addresses, and a script may file the mail several times.

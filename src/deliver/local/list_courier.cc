@@ -17,7 +17,6 @@
 #include "queue/delivery_log.h"
 #include "routing/lookup.h"
 #include "routing/outside.h"
-#include "sieve/rule_mail.h"
 #include "smtp/submission/mail_policies.h"
 
 namespace deliver {
@@ -34,7 +33,7 @@ class ListCourier::Attempt {
       : world_(courier->world_),
         claim_(*claim),
         recipient_(recipient),
-        is_first_(claim->envelope.recipients[recipient].list_role == mail::ListRole::kPost),
+        is_first_(claim->envelope.recipients[recipient].role == mail::Role::kListPost),
         bytes_(&courier->bytes_world_, *claim, 1) {}
 
   // Nothing: the address is no such list any more, and is to be looked up like any other.
@@ -114,14 +113,14 @@ class ListCourier::Attempt {
   // post, so that it is judged.
   async::Task<base::Result<>> MarkClosedFallbacks(lists::Batch* batch) const {
     for (mail::Recipient& member : batch->recipients) {
-      if (batch->is_outside || member.list_role != mail::ListRole::kMember) continue;
+      if (batch->is_outside || member.role != mail::Role::kListMember) continue;
       ASSIGN_OR_CO_RETURN(mail::Address address, mail::Address::Parse(member.address, mail::kStoredAddress));
       const std::string account = book_->AccountOf(address);
       if (account.empty() || world_.mail->IsKnownRecipient(account)) continue;
       ASSIGN_OR_CO_RETURN(const routing::Expansion fallback,
                           co_await routing::LookUp(book_, std::move(address), routing::LookupOf::kUnknown));
       if (fallback.restrictions.empty() || co_await world_.mail->FindRecipient(account)) continue;
-      member.list_role = mail::ListRole::kPost;
+      member.role = mail::Role::kListPost;
       member.list_note.clear();
     }
     co_return base::Result<>();
@@ -149,7 +148,7 @@ class ListCourier::Attempt {
   }
 
   // A redirect keeps the envelope, but its author has not chosen the list, and the script may have edited the header.
-  bool IsOurs() const { return world_.is_ours(claim_.envelope) && sieve::RedirectorsOf(claim_.envelope).empty(); }
+  bool IsOurs() const { return world_.is_ours(claim_.envelope) && claim_.envelope.redirectors.empty(); }
 
   // Whether we sign for the author's domain. That holds too once the list has become the author.
   bool MayKeepAuthor() const {
@@ -163,7 +162,12 @@ class ListCourier::Attempt {
   mail::Envelope EnvelopeFor(const lists::List& list, lists::Batch batch) const {
     const mail::Envelope& came = claim_.envelope;
     // Other sites get it as mail of our own, which is signed. Within the site it keeps its origin and its verdict.
-    mail::Envelope envelope{.id = came.id, .smtputf8 = came.smtputf8, .body = came.body, .received = came.received};
+    mail::Envelope envelope{.id = came.id,
+                            .smtputf8 = came.smtputf8,
+                            .body = came.body,
+                            .received = came.received,
+                            .origin = mail::Origin::kList,
+                            .owner = came.owner};
     if (!batch.is_outside) {
       envelope = came;
       // As for mail that is released from quarantine, an approval takes away the marks of spam.

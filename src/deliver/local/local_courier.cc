@@ -18,10 +18,8 @@
 #include "deliver/local/sent_copy.h"
 #include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
-#include "mail/address/archive_shard.h"
 #include "mail/delivery_status.h"
 #include "mail/envelope/personal_verdict.h"
-#include "mail/envelope/sent_copy_mark.h"
 #include "mail/header/trace.h"
 #include "mail/header/verdict_fields.h"
 #include "queue/delivery_log.h"
@@ -195,8 +193,7 @@ async::Task<void> LocalCourier::DeliverAlike(LocalClaim claim, std::vector<queue
       outcomes->push_back(OutcomeOfDiscard(claim, recipient));
       continue;
     }
-    const std::string& original = claim.envelope.recipients[recipient].original;
-    const bool is_sent_copy = original == gateway::kSentCopy;
+    const bool is_sent_copy = claim.envelope.recipients[recipient].role == mail::Role::kTeamSentCopy;
     Stop stop = is_sent_copy ? Stop{recipient, address, {}}
                              : Stop{recipient, AccountOf(address), PrefixFor(claim, recipient, address)};
     if (const auto record = claim.records.find(recipient); record != claim.records.end()) stop.prefix += record->second;
@@ -206,7 +203,7 @@ async::Task<void> LocalCourier::DeliverAlike(LocalClaim claim, std::vector<queue
       copies.push_back(FileSentCopy(&claim, std::move(stop), outcomes));
       continue;
     }
-    if (const std::string_view shard = mail::ShardInMark(original); !shard.empty()) {
+    if (const std::string& shard = claim.envelope.recipients[recipient].shard; !shard.empty()) {
       stop.account = shard;
     } else if (tables_ && tables_()->OtherAddressOf(stop.account)) {
       // An account gets one copy only if all its recipients go into one entry, under one address.
@@ -228,7 +225,7 @@ async::Task<void> LocalCourier::DeliverAlike(LocalClaim claim, std::vector<queue
   for (std::size_t i = before; i < outcomes->size(); ++i) {
     queue::RecipientOutcome& outcome = (*outcomes)[i];
     outcome.relay = "local";
-    const bool is_sent_copy = claim.envelope.recipients[outcome.recipient].original == gateway::kSentCopy;
+    const bool is_sent_copy = claim.envelope.recipients[outcome.recipient].role == mail::Role::kTeamSentCopy;
     if (claim.invitation != nullptr && !is_sent_copy) claim.invitation->Explain(&outcome);
     LogDelivery(claim, outcome, clock_->WallNow());
   }
@@ -453,7 +450,8 @@ async::Task<void> LocalCourier::ServeMissing(const LocalClaim* claim, Stops* sto
 async::Task<queue::RecipientOutcome> LocalCourier::DeliverByTables(const LocalClaim* claim, std::uint32_t recipient) {
   if (!tables_) co_return OutcomeOfNobody(*claim, recipient);
   // An alias or a catch-all must not get the sent copies of a removed account. The next attempt follows a rename.
-  if (const mail::Recipient& copy = claim->envelope.recipients[recipient]; mail::IsCopyByPolicy(copy)) {
+  if (const mail::Recipient& copy = claim->envelope.recipients[recipient];
+      mail::RulesOf(copy.role).is_bound_to_account) {
     if (!tables_()->OtherAddressOf(copy.address)) co_return OutcomeOfNobody(*claim, recipient);
     co_return OutcomeOfFailure(recipient, {base::Errc::kBusy, "the account is being renamed"});
   }
@@ -508,14 +506,13 @@ async::Task<base::Result<>> LocalCourier::SendOn(const LocalClaim* claim, std::u
   envelope.recipients.clear();
   envelope.cls = ClassOfOnwardMail(*claim);
   const std::string sent_to = mail::SentTo(before);
-  // A shard that is missing has led here, and would do so again.
-  const std::string original = mail::ShardInMark(before.original).empty() ? before.original : std::string();
+  const mail::Role role = mail::IsArchive(before.role) ? before.role : mail::Role::kAddressee;
   for (const routing::Destination& destination : destinations) {
     envelope.recipients.push_back({.address = destination.address.ToString(),
                                    .notify = before.notify,
-                                   .original = original,
+                                   .original = before.original,
                                    .sent_to = sent_to,
-                                   .list_role = destination.is_list ? mail::ListRole::kPost : mail::ListRole::kNone});
+                                   .role = destination.is_list ? mail::Role::kListPost : role});
   }
   // The history finds the mail by these too.
   const bool is_named = std::ranges::find(envelope.aliases, before.address) != envelope.aliases.end();

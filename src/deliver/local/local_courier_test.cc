@@ -278,7 +278,7 @@ TEST_F(MovedDomainTest, MailGoesWhereTheTablesLeadNow) {
 class ArchiveShardTest : public MovedDomainTest {
  protected:
   queue::Claim ClaimCopy() {
-    const mail::Recipient copy{.address = std::string(kAlice), .original = mail::MarkOfShard(shard_)};
+    const mail::Recipient copy{.address = std::string(kAlice), .role = mail::Role::kArchive, .shard = shard_};
     bed_.node().Do(
         queue::EnqueueText(bed_.queue(), {.id = "m1", .sender = "", .recipients = {copy}}, "Subject: s\r\n\r\n"));
     return bed_.NextClaim();

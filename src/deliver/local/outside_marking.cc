@@ -19,7 +19,7 @@ constexpr std::uint64_t kHeaderBytesMax = 256u << 10;
 bool IsFromOutside(const ScriptDelivery::World& world, const mail::Envelope& envelope) {
   return accounts::MayHaveMailPolicies(world.submission_services->mail->site_table()) &&
          smtp::IsFromOutside(*world.submission_settings, *world.tables(),
-                             {envelope.client_ip, envelope.auth_account, envelope.protocol});
+                             {envelope.client_ip, envelope.auth_account, envelope.origin});
 }
 
 // The fields that are complete within the first `limit` bytes of a mail.

@@ -127,7 +127,7 @@ class ScriptDelivery::Attempt {
                                    .size_bytes = claim->body.size_bytes,
                                    .read_start = std::bind_front(&ClaimedBytes::ReadStart, mail_->bytes),
                                    .read_excerpt = std::bind_front(&ClaimedBytes::ReadExcerpt, mail_->bytes)});
-    if (IsFailureReport(claim->envelope)) {
+    if (claim->envelope.origin == mail::Origin::kRuleReport) {
       plan_.actions = {{sieve::Store{}}};
       co_return Result<>();
     }

@@ -13,15 +13,12 @@
 #include "deliver/courier.h"
 #include "deliver/local/archive_copies.h"
 #include "deliver/local/script_sending.h"
-#include "deliver/remote/script_limit.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
-#include "mail/envelope/sent_copy_mark.h"
 #include "mail/footer/footer.h"
 #include "mail/header/header.h"
 #include "routing/outside.h"
 #include "sieve/reply_rules.h"
-#include "sieve/rule_mail.h"
 #include "smtp/submission/submission.h"
 
 namespace deliver {
@@ -53,9 +50,13 @@ bool NeedsSmtpUtf8(const std::vector<mail::Recipient>& recipients) {
   return std::ranges::any_of(recipients, [](const mail::Recipient& one) { return !mail::IsAscii(one.address); });
 }
 
+bool IsAdded(const mail::Recipient& recipient) {
+  return mail::RulesOf(recipient.role).is_hidden_from_sender;
+}
+
 void AddOnce(mail::Recipient recipient, std::vector<mail::Recipient>* recipients) {
   const auto is_same = [&recipient](const mail::Recipient& other) {
-    return other.address == recipient.address && mail::IsCopyByPolicy(other) == mail::IsCopyByPolicy(recipient);
+    return other.address == recipient.address && IsAdded(other) == IsAdded(recipient);
   };
   if (std::ranges::none_of(*recipients, is_same)) recipients->push_back(std::move(recipient));
 }
@@ -71,10 +72,6 @@ std::vector<mail::Address> AddressesOf(const sieve::Action& action) {
 
 }  // namespace
 
-bool IsFailureReport(const mail::Envelope& envelope) {
-  return envelope.fields == kReportField;
-}
-
 Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action* action) {
   const std::vector<mail::Address> addresses = AddressesOf(*action);
   if (addresses.empty()) co_return std::string();
@@ -87,7 +84,7 @@ Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action
     if (!refusal.empty()) co_return refusal;
   }
   const mail::Recipient& before = mail_->claim->envelope.recipients[mail_->recipient];
-  const std::string original = is_redirect && !mail::IsCopyByPolicy(before) ? before.original : "";
+  const std::string original = is_redirect ? before.original : "";
   for (const mail::Address& address : addresses) {
     const smtp::RcptTo rcpt{.recipient = address, .original = original};
     const smtp::Recipients::Added added = co_await submission.recipients()->Add(&rcpt);
@@ -107,7 +104,7 @@ Task<Result<std::string>> ScriptFollowUps::ResolveRecipients(const sieve::Action
     mail::Recipient recipient{.address = accepted.recipient.address,
                               .original = original.empty() ? "" : accepted.recipient.original,
                               .sent_to = accepted.recipient.sent_to,
-                              .list_role = accepted.recipient.list_role};
+                              .role = accepted.recipient.role};
     AddOnce(std::move(recipient), &recipients);
   }
   if (!action->origin.is_site)
@@ -154,11 +151,11 @@ Task<Result<std::string>> ScriptFollowUps::WhyNotForwarded(const sieve::Action* 
   if (action->origin.is_site) co_return std::string();
   const mail::Envelope& envelope = mail_->claim->envelope;
   const std::vector<mail::Address> addresses = AddressesOf(*action);
-  // Otherwise the receiver's forward would hand another's mail to readers whom no administrator has chosen.
   const bool sends = !addresses.empty() || std::holds_alternative<sieve::Vacation>(action->what);
-  if (sends && mail::IsCopyByPolicy(envelope.recipients[mail_->recipient])) co_return "a copy of sent mail";
+  if (sends && mail::RulesOf(envelope.recipients[mail_->recipient].role).scripts != mail::RoleRules::Scripts::kAll)
+    co_return "a copy of sent mail";
   if (leads_outside_.contains(action)) {
-    const std::array senders{envelope.auth_account, sieve::RuleOwnerOf(envelope)};
+    const std::array senders{envelope.auth_account, envelope.owner.address};
     for (const std::string& sender : senders) {
       ASSIGN_OR_CO_RETURN(const bool stays_inside, co_await IsOnlyForColleagues(world_->runner->client(), sender));
       if (stays_inside) co_return "its sender may write only to colleagues";
@@ -176,7 +173,7 @@ Task<Result<std::string>> ScriptFollowUps::Send(const sieve::Action* action) {
   if (const auto* const vacation = std::get_if<sieve::Vacation>(&action->what))
     co_return co_await Reply(action, vacation);
   if (const auto* const notify = std::get_if<sieve::Notify>(&action->what)) {
-    const auto named = std::ranges::count_if(recipients_of_.at(action), std::not_fn(mail::IsCopyByPolicy));
+    const auto named = std::ranges::count_if(recipients_of_.at(action), std::not_fn(IsAdded));
     if (std::string refusal = co_await Admit(action, static_cast<std::size_t>(named)); !refusal.empty()) {
       notifications_ += 1;  // The next one must have the same slot in each attempt.
       co_return refusal;
@@ -210,9 +207,12 @@ Task<Result<>> ScriptFollowUps::ReportFailure(const sieve::Failure* failure) {
   if (!is_due) co_return Result<>();
   sieve::Letterhead head = co_await LetterheadFor("");
   head.from = {"Mail system", {.local = "postmaster", .domain = StoredAddress(job.address).domain}};
-  co_return co_await Queue(
-      kReportSlot, {.id = head.id, .recipients = {{.address = job.address}}, .fields = std::string(kReportField)},
-      sieve::ComposeFailureReport(head, *failure, job.address, evaluation_->message()));
+  co_return co_await Queue(kReportSlot,
+                           {.id = head.id,
+                            .recipients = {{.address = job.address}},
+                            .fields = std::string(kReportField),
+                            .origin = mail::Origin::kRuleReport},
+                           sieve::ComposeFailureReport(head, *failure, job.address, evaluation_->message()));
 }
 
 // An account can get a mail several times, by two addresses or by the redirects of others. Passing on each of them
@@ -221,7 +221,7 @@ Task<Result<std::string>> ScriptFollowUps::RedirectOnce(const sieve::Action* act
   const mail::Address& to = std::get<sieve::Redirect>(action->what).to;
   const mail::Envelope& envelope = mail_->claim->envelope;
   const auto slot = static_cast<std::uint8_t>(std::min<std::size_t>(redirects_++, kLastRedirectSlot));
-  const bool may_repeat = envelope.recipients.size() > 1 || envelope.fields.contains(sieve::kRedirectedField);
+  const bool may_repeat = envelope.recipients.size() > 1 || !envelope.redirectors.empty();
   const sieve::TrackedId sent{.id = "redirect " + envelope.id + " " + to.CanonicalKey(),
                               .period = kRedirectsRemembered};
   if (may_repeat) {
@@ -251,11 +251,13 @@ Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, std::vector<mail::Re
   mail::Envelope& envelope = notice.envelope;
   envelope.cls = ClassOfOnwardMail(claim);
   envelope.fields += fmt::format("{}: {}\r\n", sieve::kRedirectedField, mail_->account);
+  envelope.redirectors.push_back(mail_->account);
+  envelope.owner = {evaluation_->job().account.id, mail_->account};
   envelope.aliases = {before.address};
   envelope.recipients = std::move(recipients);
   envelope.smtputf8 = envelope.smtputf8 || NeedsSmtpUtf8(envelope.recipients);
   for (mail::Recipient& recipient : envelope.recipients) {
-    if (mail::IsCopyByPolicy(recipient)) continue;
+    if (IsAdded(recipient)) continue;
     // The sender hears of the success from this delivery, and must not learn the address from a second report.
     recipient.notify =
         before.notify == mail::kNotifySuccess ? mail::kNotifyNever : before.notify & ~mail::kNotifySuccess;
@@ -291,7 +293,7 @@ Task<Result<std::string>> ScriptFollowUps::Reply(const sieve::Action* action, co
   mail::Envelope envelope{.id = head.id, .recipients = std::move(recipients)};
   // The owner's trace then has the sender's alias, and not those whom it leads to.
   for (mail::Recipient& recipient : envelope.recipients) {
-    if (!mail::IsCopyByPolicy(recipient) && !mail::EqualsIgnoreCase(recipient.address, to.ToString()))
+    if (!IsAdded(recipient) && !mail::EqualsIgnoreCase(recipient.address, to.ToString()))
       recipient.sent_to = to.ToString();
   }
   std::string text = sieve::ComposeVacation(head, *vacation, to, evaluation_->message());
@@ -320,8 +322,9 @@ Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, mail::Envelope envelope
   envelope.body = mail::IsAscii(text) ? mail::BodyType::k7Bit : mail::BodyType::k8BitMime;
   envelope.received = evaluation_->job().now;
   const auto write = std::bind_front(accounts::WriteText, std::move(text));
-  if (!IsFailureReport(envelope)) {
-    MarkAsSentByScript(mail_->account, &envelope);
+  if (envelope.origin != mail::Origin::kRuleReport) {
+    envelope.origin = mail::Origin::kRule;
+    envelope.owner = {evaluation_->job().account.id, mail_->account};
     CO_RETURN_IF_ERROR(co_await KeepSent(slot, &envelope, write));
   }
   queue::Notice notice{.envelope = std::move(envelope)};

@@ -18,9 +18,6 @@
 
 namespace deliver {
 
-// Such a report goes past all scripts, which could otherwise discard it or fail again.
-bool IsFailureReport(const mail::Envelope& envelope);
-
 // Each mail takes the same slot in each attempt, and so is queued once (queue::MailQueue::FollowUp).
 //
 // Thread: the queue's shard. Borrows all arguments. Errors: those of the queue and of the store.

@@ -4,7 +4,6 @@
 
 #include "accounts/archive/sent_copies.h"
 #include "accounts/policy.h"
-#include "mail/envelope/sent_copy_mark.h"
 #include "routing/outside.h"
 #include "sieve/account/evaluation.h"
 #include "smtp/submission/mail_policies.h"
@@ -51,7 +50,7 @@ async::Task<base::Result<>> AddSentCopy(gateway::Client* mail, const sieve::Job*
   ASSIGN_OR_CO_RETURN(std::string receiver, co_await accounts::FindReceiverOfSentCopies(mail, id));
   if (receiver.empty()) co_return base::Result<>();
   recipients->push_back(
-      {.address = std::move(receiver), .notify = mail::kNotifyNever, .original = std::string(mail::kSentCopyMark)});
+      {.address = std::move(receiver), .notify = mail::kNotifyNever, .role = mail::Role::kPolicyCopy});
   co_return base::Result<>();
 }
 

@@ -291,7 +291,7 @@ async::Task<RemoteCourier::Attempt::Answered> RemoteCourier::Attempt::SendOver(H
   Recipients unanswered = pending_;
   session.heard->place = &place_;
   // A report may go where other mail of its domain may not.
-  if (claim_.envelope.protocol == tls_policy::kReportProtocol) session.is_stopgap = true;
+  if (claim_.envelope.origin == mail::Origin::kTlsReport) session.is_stopgap = true;
   while (!unanswered.empty()) {
     Settling settling(this, &session);
     const std::uint64_t heard_before = session.heard->bytes;

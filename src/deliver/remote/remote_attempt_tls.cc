@@ -11,7 +11,7 @@ using tls_policy::Demand;
 
 bool RemoteCourier::Attempt::FollowsPolicies() const {
   return courier_->tls_policies_ != nullptr && HasPolicyOfDomain(hop_, *courier_->world_.table) &&
-         claim_.envelope.protocol != tls_policy::kReportProtocol;
+         claim_.envelope.origin != mail::Origin::kTlsReport;
 }
 
 async::Task<Demand> RemoteCourier::Attempt::DemandOf(Endpoint endpoint) {

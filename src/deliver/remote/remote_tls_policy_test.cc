@@ -42,7 +42,7 @@ class RemoteTlsPolicyTest : public ::testing::Test {
   queue::RecipientOutcome SendReport(const std::string& recipient) {
     mail::Envelope envelope = queue::EnvelopeTo({recipient});
     envelope.id = "report";
-    envelope.protocol = tls_policy::kReportProtocol;
+    envelope.origin = mail::Origin::kTlsReport;
     EXPECT_TRUE(bed_.Run(queue::EnqueueText(bed_.rig.queue.get(), std::move(envelope), "\r\n")).has_value());
     return bed_.DeliverNext().front();
   }

@@ -7,40 +7,21 @@
 
 #include <fmt/format.h>
 
-#include "base/bytes.h"
 #include "base/checked_clock.h"
-#include "base/crc32c.h"
 #include "queue/delivery_log.h"
-#include "sieve/rule_mail.h"
 
 namespace deliver {
 namespace {
 
 constexpr std::string_view kOverScriptLimit = "4.7.1 delayed by sieve.recipients_per_hour";
 
-// Not the address itself, which would stay in the history after its account is erased.
-std::string ScriptKeyOf(std::string_view account) {
-  return fmt::format("{:08x}", base::Crc32c(base::AsBytes(account)));
-}
-
-// Of the account whose script has sent the mail. Empty: no script has.
-std::string ScriptKeyOf(const mail::Envelope& envelope) {
-  if (envelope.protocol == sieve::kScriptProtocol) return envelope.helo;
-  const std::string account = sieve::RuleOwnerOf(envelope);
-  return account.empty() ? account : ScriptKeyOf(account);
-}
-
 }  // namespace
 
-void MarkAsSentByScript(std::string_view account, mail::Envelope* envelope) {
-  envelope->protocol = sieve::kScriptProtocol;
-  envelope->aliases = {std::string(account)};
-  envelope->helo = ScriptKeyOf(account);
-}
-
 async::Task<void> ScriptLimit::Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
-  const std::string key = settings_.recipients_per_hour == 0 ? "" : ScriptKeyOf(claim.envelope);
-  if (key.empty() || !MayDelay(claim)) return world_.next->Deliver(std::move(claim), outcomes);
+  if (settings_.recipients_per_hour == 0 || !mail::IsSentByRule(claim.envelope) || !MayDelay(claim))
+    return world_.next->Deliver(std::move(claim), outcomes);
+  const mail::Owner& owner = claim.envelope.owner;
+  const std::string key = owner.id == store::AccountId() ? owner.address : std::to_string(owner.id.value());
   // Spam has a bucket of its own, so that a flood does not delay the forwarding of good mail (promise 3).
   std::string bucket = fmt::format("sieve {} {}", key, mail::IsParked(claim.cls) ? "spam" : "mail");
   return DeliverWithinLimit(std::move(bucket), std::move(claim), outcomes);

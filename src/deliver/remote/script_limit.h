@@ -14,9 +14,6 @@
 
 namespace deliver {
 
-// Makes a vacation reply or a notification count for the account. A redirect counts by the field that it gets.
-void MarkAsSentByScript(std::string_view account, mail::Envelope* envelope);
-
 // Stands before the courier for other servers. A mail that is over the limit is deferred like any other, so the queue
 // shows why it waits, and a restart or failover keeps it waiting.
 //

@@ -13,12 +13,10 @@
 #include "base/random.h"
 #include "deliver/local/script_note.h"
 #include "filter/sender/forged_sender.h"
-#include "gateway/sharing.h"
 #include "mail/address/address.h"
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "queue/decision.h"
-#include "sieve/rule_mail.h"
 
 namespace deliver {
 namespace {
@@ -41,7 +39,7 @@ bool IsSenderDoubtful(const queue::Claim& claim) {
 
 // Whether a user who has logged in has named the recipients. The address of a redirect is another user's choice.
 bool IsChoiceOfUser(const mail::Envelope& envelope) {
-  return !envelope.auth_account.empty() && sieve::RedirectorsOf(envelope).empty();
+  return !envelope.auth_account.empty() && envelope.redirectors.empty();
 }
 
 bool HasFailed(const queue::RecipientOutcome& outcome) {
@@ -106,11 +104,7 @@ bool SaysTheSame(const mail::DsnRecipient& a, const mail::DsnRecipient& b) {
 }  // namespace
 
 Bounces::Bounces(queue::MailQueue* queue, const base::Clock* clock, NoticesOptions options)
-    : queue_(queue),
-      clock_(clock),
-      options_(std::move(options)),
-      postmaster_key_(KeyOf(options_.postmaster)),
-      postmaster_mark_("rfc822;postmaster@" + options_.hostname) {}
+    : queue_(queue), clock_(clock), options_(std::move(options)), postmaster_key_(KeyOf(options_.postmaster)) {}
 
 void Bounces::SetPostmaster(std::string postmaster) {
   postmaster_key_ = KeyOf(postmaster);
@@ -129,7 +123,7 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
   std::vector<mail::DsnRecipient> told;
   for (std::size_t i = 0; i < decisions.size(); ++i) {
     const mail::Recipient& recipient = claim.envelope.recipients[outcomes[i].recipient];
-    if (decisions[i].state == queue::RecipientState::kHeld && gateway::IsCopyOfSentMail(recipient)) {
+    if (decisions[i].state == queue::RecipientState::kHeld && mail::IsCopyOfSentMail(recipient.role)) {
       if (outcomes[i].outcome == queue::Outcome::kQuarantined) continue;
       decisions[i].attempt.failed_copy = queue::FailedCopy::kSentMail;
       decisions[i].attempt.hold = queue::Hold::kFailedCopy;
@@ -196,7 +190,7 @@ std::map<std::uint32_t, bool> Bounces::FindArchiveCopies(const queue::Claim& cla
   const std::vector<std::uint32_t> archives = options_.archive_copies(claim.envelope);
   const std::optional<queue::QueuedMail> queued = queue_->Show(claim.id);
   for (const std::uint32_t recipient : claim.recipients) {
-    if (!is_unreported(recipient) || gateway::IsCopyOfSentMail(claim.envelope.recipients[recipient])) continue;
+    if (!is_unreported(recipient) || mail::IsCopyOfSentMail(claim.envelope.recipients[recipient].role)) continue;
     const bool is_archive = std::ranges::binary_search(archives, recipient);
     if (is_archive || (queued && queued->recipients[recipient].last.failed_copy == queue::FailedCopy::kArchive))
       copies[recipient] = is_archive;
@@ -249,7 +243,7 @@ std::optional<mail::DsnAction> Bounces::SettleFailure(const queue::Claim& claim,
 
 async::Task<void> Bounces::HideTarget(const mail::Envelope* envelope, std::uint32_t recipient,
                                       mail::DsnRecipient* told) const {
-  const std::vector<std::string> redirectors = sieve::RedirectorsOf(*envelope);
+  const std::vector<std::string>& redirectors = envelope->redirectors;
   std::string name = NameAtSender(envelope->recipients[recipient], redirectors);
   if (envelope->sender.empty() || KeyOf(name) == KeyOf(told->address)) co_return;
   std::string owner;
@@ -269,11 +263,9 @@ async::Task<void> Bounces::HideTarget(const mail::Envelope* envelope, std::uint3
   told->address = std::move(name);
 }
 
-// A postmaster may be an alias, which may lead elsewhere by now: then the mark tells that a notice was his. Only ours
-// counts: strangers could have their mail held by it.
+// A postmaster may be an alias, which may lead elsewhere by now: then only the origin tells that a notice was his.
 bool Bounces::IsPostmaster(const mail::Envelope& envelope, const mail::Recipient& recipient) const {
-  const bool is_marked = envelope.client_ip.empty() && recipient.original == postmaster_mark_;
-  return is_marked || KeyOf(recipient.address) == postmaster_key_;
+  return envelope.origin == mail::Origin::kPostmasterNotice || KeyOf(recipient.address) == postmaster_key_;
 }
 
 async::Task<std::vector<mail::Recipient>> Bounces::RecipientsOf(std::string address, bool is_postmaster) {
@@ -284,7 +276,7 @@ async::Task<std::vector<mail::Recipient>> Bounces::RecipientsOf(std::string addr
     recipients.push_back({.address = std::move(address)});
   }
   if (is_postmaster) {
-    for (mail::Recipient& recipient : recipients) recipient.original = postmaster_mark_;
+    for (mail::Recipient& recipient : recipients) recipient.original = "rfc822;postmaster@" + options_.hostname;
   }
   co_return recipients;
 }
@@ -324,6 +316,7 @@ async::Task<std::optional<queue::Notice>> Bounces::Write(const queue::Claim* cla
   notice.envelope.smtputf8 = composed.smtputf8;
   notice.envelope.body = composed.body;
   notice.envelope.received = now;
+  notice.envelope.origin = told ? mail::Origin::kNotice : mail::Origin::kPostmasterNotice;
   replog::BodyWriter writer = queue_->NewNoticeBody();
   const base::Result<> written = co_await writer.Write(composed.text);
   if (!written) co_return std::nullopt;

@@ -91,7 +91,6 @@ class Bounces {
   const base::Clock* clock_;
   NoticesOptions options_;
   std::string postmaster_key_;
-  std::string postmaster_mark_;  // ORCPT of notices to the postmaster, whoever that is.
   queue::RecentlyHeld held_copies_;
 };
 

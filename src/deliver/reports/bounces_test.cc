@@ -10,7 +10,6 @@
 #include "async/task_group.h"
 #include "base/log.h"
 #include "gateway/sharing.h"
-#include "mail/envelope/sent_copy_mark.h"
 #include "mail/header/header.h"
 #include "mail/mime/mime.h"
 #include "queue/queue_rig.h"
@@ -109,7 +108,7 @@ TEST_F(NoticesTest, TheMembersOfAListAreNotNamed) {
 TEST_F(NoticesTest, ARedirectIsReportedUnderTheAddressThatTheSenderNamed) {
   for (const std::string named : {"bob@example.test", "info@example.test"}) {
     mail::Envelope envelope = queue::EnvelopeTo({"home@x.test"});
-    envelope.fields = "X-Sieve-Redirected-From: bob@example.test\r\nX-Sieve-Redirected-From: cy@example.test\r\n";
+    envelope.redirectors = {"bob@example.test", "cy@example.test"};
     if (named.starts_with("info")) envelope.recipients[0].original = "rfc822;" + named;
     Add(envelope);
     Record(Take(), {{0, Outcome::kRejected, "5.1.2 x.test has no mail server"}});
@@ -288,11 +287,11 @@ TEST_F(NoticesTest, WhoWantsNoWordOfFailuresGetsNone) {
 }
 
 TEST_F(NoticesTest, ACopyOfSentMailThatFailsIsHeldUntilItIsReleased) {
-  for (const std::string_view mark : {mail::kSentCopyMark, gateway::kSentCopy}) {
+  for (const mail::Role role : {mail::Role::kPolicyCopy, mail::Role::kTeamSentCopy}) {
     for (const queue::RecipientOutcome& failure : {Rejected(1), Later(1)}) {
       mail::Envelope envelope = queue::EnvelopeTo({"a@x.test", "boss@example.test"});
       envelope.recipients[1].notify = mail::kNotifyNever;
-      envelope.recipients[1].original = mark;
+      envelope.recipients[1].role = role;
       const queue::QueueId id = Add(envelope);
       clock_.Advance(std::chrono::days(30));
       Record(Take(), {Delivered(0), failure});

@@ -9,10 +9,6 @@
 
 namespace deliver::tls_policy {
 
-// Envelope::protocol of such a mail. It goes out whatever TLS its domain asks for: it may tell what is wrong with that
-// (RFC 8460 §3).
-inline constexpr std::string_view kReportProtocol = "TLSRPT";
-
 // With its header, in 7-bit lines that end in CRLF.
 std::string ComposeReport(const TlsReport& report, const Reporter& reporter, const std::string& to, base::WallTime now);
 

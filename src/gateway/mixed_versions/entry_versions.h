@@ -9,6 +9,9 @@
 
 namespace gateway {
 
+// From this version of a cluster on, all nodes read mail::Form::kTyped.
+inline constexpr std::uint32_t kVersionOfTypedQueue = 7;
+
 // The first version of a cluster (cluster::map::UserMap::Version) whose programs all know such an entry. Above the
 // newest: no program has said that it does.
 std::uint32_t VersionOfEntry(replog::PartitionId partition, std::uint8_t type, std::string_view meta);

@@ -1,8 +1,10 @@
 #include "mail/envelope/envelope.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/bytes.h"
+#include "mail/envelope/untyped_form.h"
 
 namespace mail {
 namespace {
@@ -11,6 +13,7 @@ constexpr std::uint8_t kVersionWithoutAliases = 1;
 constexpr std::uint8_t kVersionWithFields = 3;
 constexpr std::uint8_t kVersionWithSentTo = 4;
 constexpr std::uint8_t kVersionWithListRoles = 5;
+constexpr std::uint8_t kVersionTyped = 6;
 constexpr std::uint8_t kFlagSmtpUtf8 = 1;
 constexpr std::uint8_t kNotifyMax = kNotifyNever | kNotifySuccess | kNotifyFailure | kNotifyDelay;
 constexpr std::size_t kRecipientBytesMin = 3;  // Two empty texts and the notify byte.
@@ -43,29 +46,73 @@ base::Result<> DecodeSentTo(base::Decoder* decoder, std::vector<Recipient>* reci
   return {};
 }
 
-void EncodeListRoles(const std::vector<Recipient>& recipients, base::Encoder* encoder) {
+void EncodeRoles(const std::vector<Recipient>& recipients, base::Encoder* encoder) {
   for (const Recipient& recipient : recipients) {
-    encoder->U8(static_cast<std::uint8_t>(recipient.list_role));
-    encoder->Text(recipient.list_role == ListRole::kNone ? std::string_view() : recipient.list_note);
+    encoder->U8(std::to_underlying(recipient.role));
+    encoder->Text(recipient.role == Role::kArchive ? recipient.shard : recipient.list_note);
   }
 }
 
-base::Result<> DecodeListRoles(base::Decoder* decoder, std::vector<Recipient>* recipients) {
+base::Result<> DecodeRoles(base::Decoder* decoder, Role last, std::vector<Recipient>* recipients) {
   for (Recipient& recipient : *recipients) {
-    const std::uint8_t role = decoder->U8();
-    recipient.list_note = decoder->Text();
-    if (role > static_cast<std::uint8_t>(ListRole::kMember) || (role == 0 && !recipient.list_note.empty()))
+    recipient.role = static_cast<Role>(decoder->U8());
+    const std::string_view note = decoder->Text();
+    if (recipient.role > last || (recipient.role == Role::kAddressee && !note.empty()))
       return Corrupt("a field has a value that does not exist");
-    recipient.list_role = static_cast<ListRole>(role);
+    (recipient.role == Role::kArchive ? recipient.shard : recipient.list_note) = note;
   }
   return {};
 }
 
-}  // namespace
+void EncodeTexts(const std::vector<std::string>& texts, base::Encoder* encoder) {
+  encoder->Varint(texts.size());
+  for (const std::string& text : texts) encoder->Text(text);
+}
 
-void Encode(const Envelope& envelope, std::string& out) {
+base::Result<> DecodeTexts(base::Decoder* decoder, std::vector<std::string>* texts) {
+  const std::uint64_t count = decoder->Varint();
+  if (count > decoder->remaining()) return Corrupt("it ends early");
+  texts->resize(count);
+  for (std::string& text : *texts) text = decoder->Text();
+  return {};
+}
+
+base::Result<> DecodeRecipients(base::Decoder* decoder, std::vector<Recipient>* recipients) {
+  const std::uint64_t count = decoder->Varint();
+  // Checked before the memory is taken, so that a rotten count cannot ask for more than the input can hold.
+  if (count > decoder->remaining() / kRecipientBytesMin) return Corrupt("it ends early");
+  recipients->resize(count);
+  for (Recipient& recipient : *recipients) {
+    recipient.address = decoder->Text();
+    recipient.notify = decoder->U8();
+    recipient.original = decoder->Text();
+    recipient.sent_to.clear();
+    recipient.role = Role::kAddressee;
+    recipient.list_note.clear();
+    recipient.shard.clear();
+    if (recipient.notify > kNotifyMax) return Corrupt("a field has a value that does not exist");
+  }
+  return {};
+}
+
+void EncodeTypedPart(const Envelope& envelope, base::Encoder* encoder) {
+  encoder->U8(std::to_underlying(envelope.origin));
+  encoder->Varint(envelope.owner.id.value());
+  encoder->Text(envelope.owner.address);
+  EncodeTexts(envelope.redirectors, encoder);
+}
+
+base::Result<> DecodeTypedPart(base::Decoder* decoder, Envelope* envelope) {
+  envelope->origin = static_cast<Origin>(decoder->U8());
+  if (envelope->origin > kLastOrigin) return Corrupt("a field has a value that does not exist");
+  envelope->owner.id = decltype(Owner::id)(decoder->Varint());
+  envelope->owner.address = decoder->Text();
+  return DecodeTexts(decoder, &envelope->redirectors);
+}
+
+void EncodeInVersion(const Envelope& envelope, std::uint8_t version, std::string& out) {
   base::Encoder encoder(out);
-  encoder.U8(kVersionWithListRoles);
+  encoder.U8(version);
   encoder.U8(envelope.smtputf8 ? kFlagSmtpUtf8 : 0);
   encoder.U8(static_cast<std::uint8_t>(envelope.body));
   encoder.U8(static_cast<std::uint8_t>(envelope.cls));
@@ -84,11 +131,18 @@ void Encode(const Envelope& envelope, std::string& out) {
     encoder.U8(recipient.notify);
     encoder.Text(recipient.original);
   }
-  encoder.Varint(envelope.aliases.size());
-  for (const std::string& alias : envelope.aliases) encoder.Text(alias);
+  EncodeTexts(envelope.aliases, &encoder);
   encoder.Text(envelope.fields);
   EncodeSentTo(envelope.recipients, &encoder);
-  EncodeListRoles(envelope.recipients, &encoder);
+  EncodeRoles(envelope.recipients, &encoder);
+  if (version == kVersionTyped) EncodeTypedPart(envelope, &encoder);
+}
+
+}  // namespace
+
+void Encode(const Envelope& envelope, std::string& out) {
+  if (envelope.form == Form::kTyped) return EncodeInVersion(envelope, kVersionTyped, out);
+  EncodeInVersion(WithMarks(envelope), kVersionWithListRoles, out);
 }
 
 base::Result<Envelope> DecodeEnvelope(std::string_view in) {
@@ -101,7 +155,7 @@ base::Result<> DecodeEnvelope(std::string_view in, Envelope* envelope) {
   base::Decoder decoder(in);
   const std::uint8_t version = decoder.U8();
   if (!decoder.ok()) return Corrupt("it is empty");
-  if (version < kVersionWithoutAliases || version > kVersionWithListRoles) {
+  if (version < kVersionWithoutAliases || version > kVersionTyped) {
     return base::Error(base::Errc::kUnsupported, "stored envelope: version " + std::to_string(version) +
                                                      " is not known; a newer Posthorn wrote it, so run that one");
   }
@@ -126,28 +180,22 @@ base::Result<> DecodeEnvelope(std::string_view in, Envelope* envelope) {
   envelope->auth_account = decoder.Text();
   envelope->protocol = decoder.Text();
 
-  const std::uint64_t count = decoder.Varint();
-  // Checked before the memory is taken, so that a rotten count cannot ask for more than the input can hold.
-  if (count > decoder.remaining() / kRecipientBytesMin) return Corrupt("it ends early");
-  envelope->recipients.resize(count);
-  for (Recipient& recipient : envelope->recipients) {
-    recipient.address = decoder.Text();
-    recipient.notify = decoder.U8();
-    recipient.original = decoder.Text();
-    recipient.sent_to.clear();
-    recipient.list_role = ListRole::kNone;
-    recipient.list_note.clear();
-    if (recipient.notify > kNotifyMax) return Corrupt("a field has a value that does not exist");
+  RETURN_IF_ERROR(DecodeRecipients(&decoder, &envelope->recipients));
+  if (version == kVersionWithoutAliases) {
+    envelope->aliases.clear();
+  } else {
+    RETURN_IF_ERROR(DecodeTexts(&decoder, &envelope->aliases));
   }
-  const std::uint64_t aliases = version == kVersionWithoutAliases ? 0 : decoder.Varint();
-  if (aliases > decoder.remaining()) return Corrupt("it ends early");
-  envelope->aliases.resize(aliases);
-  for (std::string& alias : envelope->aliases) alias = decoder.Text();
   envelope->fields = version >= kVersionWithFields ? decoder.Text() : std::string_view();
   if (version >= kVersionWithSentTo) RETURN_IF_ERROR(DecodeSentTo(&decoder, &envelope->recipients));
-  if (version >= kVersionWithListRoles) RETURN_IF_ERROR(DecodeListRoles(&decoder, &envelope->recipients));
+  const bool is_typed = version == kVersionTyped;
+  if (version >= kVersionWithListRoles)
+    RETURN_IF_ERROR(DecodeRoles(&decoder, is_typed ? kLastRole : Role::kListMember, &envelope->recipients));
+  if (is_typed) RETURN_IF_ERROR(DecodeTypedPart(&decoder, envelope));
   if (!decoder.ok()) return Corrupt("it ends early");
   if (!decoder.AtEnd()) return Corrupt("there are bytes after its end");
+  envelope->form = is_typed ? Form::kTyped : Form::kUntyped;
+  if (!is_typed) ReadMarks(envelope);
   return {};
 }
 

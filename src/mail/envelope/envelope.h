@@ -8,8 +8,14 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/id.h"
 #include "base/result.h"
 #include "mail/envelope/class.h"
+#include "mail/envelope/role.h"
+
+namespace store {
+struct AccountIdTag;
+}  // namespace store
 
 namespace mail {
 
@@ -25,12 +31,33 @@ inline constexpr std::uint8_t kNotifyDelay = 8;
 // RFC 3461 §4.3: what a DSN returns of the mail. Stored as one byte: never renumber.
 enum class DsnReturn : std::uint8_t { kUnspecified = 0, kFull = 1, kHeaders = 2 };
 
-// What a recipient is to a list that takes posts (docs/design/lists.md). Stored as one byte: never renumber.
-enum class ListRole : std::uint8_t {
-  kNone = 0,
-  kPost = 1,    // The list itself, which has yet to accept the mail.
-  kRest = 2,    // The list itself, for the members who have no copy yet. `list_note` says who they are.
-  kMember = 3,  // `list_note` has the header fields that only this member's copy gets.
+// How a mail has come to be. A redirect, an alias and a list's copy for this site keep the origin of their cause.
+// Stored as one byte: never renumber.
+enum class Origin : std::uint8_t {
+  kSmtp = 0,        // From a client that has not logged in.
+  kSubmission = 1,  // By SMTP, from a user.
+  kLmtp = 2,
+  kJmap = 3,
+  kCalendar = 4,          // An invitation or its answer, which the server sends for a user.
+  kRule = 5,              // A script's vacation reply or notification.
+  kRuleReport = 6,        // Tells a user of a failed script. No script runs for it, since it might fail again.
+  kList = 7,              // A list's copy for other sites.
+  kNotice = 8,            // A bounce, a digest or a warning.
+  kPostmasterNotice = 9,  // A bounce that has nobody else to go to. If it fails too, it is held.
+  kDmarcReport = 10,
+  kTlsReport = 11,  // It goes out whatever TLS its domain asks for, since it may report a fault there (RFC 8460 §3).
+};
+inline constexpr Origin kLastOrigin = Origin::kTlsReport;
+
+// How an envelope is stored, and sent between nodes. Programs before cluster version 7 know only the untyped form.
+enum class Form : std::uint8_t { kUntyped, kTyped };
+
+// The account that answers for a mail: the user who has sent it, or whose rule has chosen its recipients.
+struct Owner {
+  base::Id<store::AccountIdTag> id{};  // 0: there is no owner, or its id is not known, as in an untyped envelope.
+  std::string address{};               // When the mail was queued. Empty: there is no owner.
+
+  friend bool operator==(const Owner&, const Owner&) = default;
 };
 
 struct Recipient {
@@ -39,8 +66,10 @@ struct Recipient {
   std::string original{};   // ORCPT as given ("rfc822;user@example.com"); empty when absent.
   // The address of ours that has led to this mailbox: an alias, a list, or what a catch-all takes. Empty: its own.
   std::string sent_to{};
-  ListRole list_role = ListRole::kNone;
+  Role role = Role::kAddressee;
+  // Of Role::kListRest: the members who have no copy yet. Of Role::kListMember: the header fields of only this copy.
   std::string list_note{};
+  std::string shard{};  // Of Role::kArchive: the address of the shard that gets the copy. Empty: it is not spread.
 
   friend bool operator==(const Recipient&, const Recipient&) = default;
 };
@@ -52,7 +81,7 @@ inline const std::string& SentTo(const Recipient& recipient) {
 
 // The header fields that only this recipient's copy gets, with their CRLFs.
 inline std::string_view OwnFieldsOf(const Recipient& recipient) {
-  return recipient.list_role == ListRole::kMember ? std::string_view(recipient.list_note) : std::string_view();
+  return recipient.role == Role::kListMember ? std::string_view(recipient.list_note) : std::string_view();
 }
 
 struct Envelope {
@@ -77,9 +106,25 @@ struct Envelope {
   std::string auth_account{};  // Empty: not authenticated.
   std::string protocol{};      // "ESMTPSA" and the like (RFC 3848).
   base::WallTime received{};
+  Origin origin = Origin::kSmtp;
+  Owner owner{};
+  std::vector<std::string> redirectors{};  // The accounts whose scripts have redirected the mail, the earliest first.
+
+  // Encode() writes this form, so a queued mail stays in the form of its entry on every replica and in every snapshot.
+  Form form = Form::kTyped;
 
   friend bool operator==(const Envelope&, const Envelope&) = default;
 };
+
+// Whether a script of the owner has chosen the recipients.
+inline bool IsSentByRule(const Envelope& envelope) {
+  return envelope.origin == Origin::kRule || !envelope.redirectors.empty();
+}
+
+// Such a mail may use the volume's reserve, because it may be the warning that the volume is full.
+inline bool IsNotice(Origin origin) {
+  return origin == Origin::kNotice || origin == Origin::kPostmasterNotice;
+}
 
 // Appends the encoded envelope. It does not carry its own end: store it with its length.
 void Encode(const Envelope& envelope, std::string& out);

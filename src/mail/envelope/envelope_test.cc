@@ -104,7 +104,7 @@ TEST(Envelope, RefusesBytesAfterItsEnd) {
 
 TEST(Envelope, KeepsTheRolesOfAListInVersion5) {
   Envelope envelope = FullEnvelope();
-  envelope.recipients.push_back({.address = "team@a.test", .list_role = ListRole::kRest, .list_note = "0ann@a.test"});
+  envelope.recipients.push_back({.address = "team@a.test", .role = Role::kListRest, .list_note = "0ann@a.test"});
   std::string bytes;
   Encode(envelope, bytes);
   EXPECT_EQ(bytes[0], 5);

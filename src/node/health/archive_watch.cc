@@ -30,7 +30,7 @@ ArchiveWatch::ArchiveWatch(const accounts::Site* site, base::MetricsRegistry* me
 
 std::vector<std::uint32_t> ArchiveWatch::FindCopies(const mail::Envelope& envelope) const {
   std::vector<std::uint32_t> copies = deliver::ArchiveCopiesIn(*site_->addresses(), envelope);
-  const bool is_post = std::ranges::count(envelope.recipients, mail::ListRole::kPost, &mail::Recipient::list_role) > 0;
+  const bool is_post = std::ranges::count(envelope.recipients, mail::Role::kListPost, &mail::Recipient::role) > 0;
   if (!is_post || std::ranges::count(envelope.recipients, mail::kNotifyNever, &mail::Recipient::notify) == 0)
     return copies;
   const std::set<std::string> archives = accounts::ArchivesOfAllDomains(*site_);

@@ -180,7 +180,7 @@ async::Task<base::Result<>> OutgoingTls::Submit(std::string to, std::string text
   envelope.id = base::RandomHex(8);
   envelope.sender = contact_;
   envelope.recipients.push_back({.address = std::move(to), .notify = mail::kNotifyNever});
-  envelope.protocol = tls_policy::kReportProtocol;
+  envelope.origin = mail::Origin::kTlsReport;
   envelope.received = world_.clock->WallNow();
   replog::BodyWriter writer = world_.mail->NewQueuedBody(envelope.cls);
   CO_RETURN_IF_ERROR(co_await writer.Write(text));

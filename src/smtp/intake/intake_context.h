@@ -57,7 +57,9 @@ struct ClientFacts {
   std::string account;      // The client has logged in as this account. Empty: it has not logged in.
   bool is_trusted = false;  // It has logged in, its address is trusted, or it speaks LMTP.
   std::string protocol;     // As the Received field names it (RFC 3848).
-  std::uint32_t era = 0;    // gateway::Client::era() when the client connected.
+  mail::Origin origin = mail::Origin::kSmtp;
+  store::AccountId account_id{};  // Of `account`. Submission fills it in.
+  std::uint32_t era = 0;          // gateway::Client::era() when the client connected.
   bool marks_spam = false;  // Its own filter marks spam in the header. That counts if ours does not look at the mail.
   // The server itself sends the mail, under a ticket (queue/ticket.h). Only the site's queue honours those.
   bool has_ticket = false;

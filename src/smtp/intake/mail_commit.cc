@@ -115,6 +115,8 @@ mail::Envelope MailCommit::MakeEnvelope() const {
   envelope.helo = client_.helo;
   envelope.auth_account = client_.account;
   envelope.protocol = client_.protocol;
+  envelope.origin = client_.origin;
+  envelope.owner = {client_.account_id, client_.account};
   envelope.received = clock_->WallNow();
   for (const Accepted& accepted : transaction_.recipients()) {
     if (accepted.part == part_) envelope.recipients.push_back(accepted.recipient);

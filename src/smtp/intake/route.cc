@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "gateway/sharing.h"
-#include "mail/address/archive_shard.h"
 #include "mail/envelope/personal_verdict.h"
 #include "mail/header/trace.h"
 #include "mail/header/warnings.h"
@@ -21,10 +20,10 @@ bool RequiresQueue(const Transaction& transaction, const IntakeSettings& setting
   // A direct delivery has the same folder for all recipients, and no keywords.
   const std::string& fields = transaction.verdict_fields();
   if (mail::HasPersonalVerdicts(fields) || !mail::FindWarnings(fields).empty()) return true;
-  // Only the queue sends notifications of success (RFC 3461 §4.1), files into a team's Sent folder, and keeps the mark
+  // Only the queue sends notifications of success (RFC 3461 §4.1), files into a team's Sent folder, and keeps the role
   // of a sent copy for `trace`.
   const auto needs_courier = [](const Accepted& accepted) {
-    return (accepted.recipient.notify & mail::kNotifySuccess) != 0 || gateway::IsCopyOfSentMail(accepted.recipient);
+    return (accepted.recipient.notify & mail::kNotifySuccess) != 0 || mail::IsCopyOfSentMail(accepted.recipient.role);
   };
   if (std::ranges::any_of(transaction.recipients(), needs_courier)) return true;
   const auto may_name_folder = [&settings](const Accepted& accepted) {
@@ -62,7 +61,7 @@ Route ChooseRoute(const IntakeContext& context, std::optional<BodyFacts> body) {
   Route route{Route::Kind::kDirect};
   for (const Accepted& accepted : transaction.recipients()) {
     store::DeliveryTarget target;
-    const std::string_view shard = mail::ShardInMark(accepted.recipient.original);
+    const std::string_view shard = accepted.recipient.shard;
     target.address = shard.empty() ? std::string_view(accepted.account) : shard;
     target.prefix = DirectPrefix(transaction, accepted);
     const auto record = records.find(static_cast<std::uint32_t>(route.targets.size()));

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "mail/envelope/envelope.h"
+#include "mail/envelope/untyped_form.h"
 #include "replog/types.h"
 #include "smtp/proto/command.h"
 
@@ -60,6 +61,12 @@ class Transaction {
   // The addresses that get a copy once the body has begun. Each takes the place of a recipient.
   const std::set<std::string>& archives() const { return archives_; }
   void set_archives(std::set<std::string> archives) { archives_ = std::move(archives); }
+  void NoteAddressedArchive(std::string_view archive) {
+    for (Accepted& one : recipients_) {
+      if (one.recipient.address == archive && one.recipient.role == mail::Role::kAddressee)
+        one.recipient.role = mail::Role::kAddressedArchive;
+    }
+  }
   // Those who need the mail no more.
   template <class Predicate>
   void RemoveRecipients(Predicate has_it) {
@@ -86,7 +93,10 @@ class Transaction {
   // Neighbours share the address that the mail was sent to. `before` is null for the first.
   static std::size_t BytesOfRecipient(const mail::Recipient& recipient, const mail::Recipient* before) {
     const bool is_shared = recipient.sent_to == (before == nullptr ? std::string_view() : before->sent_to);
-    return BytesInEntry(recipient.address, recipient.original) + (is_shared ? 0 : BytesOfSentTo(recipient.sent_to));
+    const std::size_t role_bytes =
+        recipient.role == mail::Role::kAddressee ? 0 : mail::kRoleMarkBytesMax + recipient.shard.size();
+    return BytesInEntry(recipient.address, recipient.original) + role_bytes +
+           (is_shared ? 0 : BytesOfSentTo(recipient.sent_to));
   }
   static constexpr std::size_t BytesOfSentTo(std::string_view address) {
     constexpr std::size_t kCountAndLength = 4;

@@ -221,11 +221,13 @@ void Session::ReplyToEachRcpt(const std::optional<Refusal>& of_mail) {
 }
 
 ClientFacts Session::DescribeClient() const {
+  const mail::Origin by_smtp = account_.empty() ? mail::Origin::kSmtp : mail::Origin::kSubmission;
   return {.ip = connection_->peer().ip,
           .helo = helo_,
           .account = account_,
           .is_trusted = is_trusted(),
           .protocol = std::string(protocol()),
+          .origin = settings_->lmtp ? mail::Origin::kLmtp : by_smtp,
           .era = era_,
           .marks_spam = settings_->lmtp};
 }

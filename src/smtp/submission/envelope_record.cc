@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "base/printable.h"
-#include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
 
 namespace smtp {
@@ -30,13 +29,6 @@ std::string ReaderKeyOf(const routing::AddressBook& book, const mail::Recipient&
   return account.empty() ? recipient.address : account;
 }
 
-// The envelope does not mark an archive's copy, except that nobody is notified of it.
-bool IsAddedCopy(const RecordedEnvelope& envelope, std::uint32_t index) {
-  const mail::Recipient& recipient = envelope.recipients[index];
-  return gateway::IsCopyOfSentMail(recipient) ||
-         (recipient.notify == mail::kNotifyNever && std::ranges::binary_search(envelope.archives, index));
-}
-
 std::string InBrackets(std::string_view address) {
   return fmt::format("<{}>", base::ReplaceUnprintable(address, "?"));
 }
@@ -46,9 +38,8 @@ std::string RecordFor(const routing::AddressBook& book, const RecordedEnvelope& 
                             (!envelope.account.empty() && reader.Archives(book, envelope.account)) ||
                             (envelope.is_sender_ours && reader.Archives(book, envelope.sender));
   std::set<std::string> shown;
-  for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
-    if (IsAddedCopy(envelope, i)) continue;
-    const mail::Recipient& recipient = envelope.recipients[i];
+  for (const mail::Recipient& recipient : envelope.recipients) {
+    if (mail::RulesOf(recipient.role).is_hidden_from_sender) continue;
     const std::string_view named = mail::SentTo(recipient);
     if (is_of_sender || reader.Archives(book, named)) shown.insert(InBrackets(named));
     // An alias may lead through another company's alias, whose members are not for this archive to know.
@@ -83,7 +74,7 @@ EnvelopeRecords RecordForCopies(const routing::AddressBook& book, const Recorded
   std::map<std::string, RecordReader> readers;
   for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
     const mail::Recipient& recipient = envelope.recipients[i];
-    if (mail::IsCopyByPolicy(recipient)) {
+    if (recipient.role == mail::Role::kPolicyCopy) {
       readers[ReaderKeyOf(book, recipient)].gets_sent_copy = true;
     } else if (std::ranges::binary_search(envelope.archives, i)) {
       std::set<std::string>& archives = readers[ReaderKeyOf(book, recipient)].archives;
@@ -96,7 +87,7 @@ EnvelopeRecords RecordForCopies(const routing::AddressBook& book, const Recorded
   EnvelopeRecords records;
   for (std::uint32_t i = 0; !fields.empty() && i < envelope.recipients.size(); ++i) {
     const auto own = fields.find(ReaderKeyOf(book, envelope.recipients[i]));
-    if (own != fields.end() && envelope.recipients[i].original != gateway::kSentCopy) records[i] = own->second;
+    if (own != fields.end() && envelope.recipients[i].role != mail::Role::kTeamSentCopy) records[i] = own->second;
   }
   return records;
 }

@@ -80,7 +80,7 @@ TEST_F(EnvelopeRecordTest, ASenderThatAStrangerHasGivenOpensNothingToItsDomain) 
 }
 
 TEST_F(EnvelopeRecordTest, TheReceiverOfASentCopyHasItByEachOfItsRecipients) {
-  const std::uint32_t copy = Add({.address = "bob@a.firm", .original = std::string(mail::kSentCopyMark)});
+  const std::uint32_t copy = Add({.address = "bob@a.firm", .role = mail::Role::kPolicyCopy});
   EXPECT_EQ(Record(), (EnvelopeRecords{{0, of_sender_}, {copy, of_sender_}}));
 }
 
@@ -91,7 +91,7 @@ TEST_F(EnvelopeRecordTest, ASenderCannotAvoidItByWritingToTheArchive) {
 }
 
 TEST_F(EnvelopeRecordTest, ATeamsSentFolderHasNoneAndIsInNone) {
-  Add({.address = "desk@a.firm", .original = std::string(gateway::kSentCopy)});
+  Add({.address = "desk@a.firm", .role = mail::Role::kTeamSentCopy});
   const std::uint32_t copy = AddArchive("vault@a.firm");
   EXPECT_EQ(Record(), (EnvelopeRecords{{copy, of_sender_}}));
 }

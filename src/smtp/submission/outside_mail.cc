@@ -10,7 +10,7 @@ namespace smtp {
 // A gateway or an LMTP client passes on the mail of strangers, however much it is trusted.
 bool IsFromOutside(const SubmissionSettings& settings, const routing::AddressBook& book, const Entrance& entrance) {
   if (!entrance.account.empty()) return false;
-  if (entrance.protocol.contains("LMTP")) return true;
+  if (entrance.origin == mail::Origin::kLmtp) return true;
   if (entrance.client_ip.empty()) return false;
   return !book.IsTrusted(entrance.client_ip) || routing::Networks::Of(settings.gateways).Contains(entrance.client_ip);
 }

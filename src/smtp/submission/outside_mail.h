@@ -13,7 +13,7 @@ namespace smtp {
 struct Entrance {
   std::string_view client_ip;  // Empty: the server has written the mail.
   std::string_view account;    // Empty: the client has not logged in.
-  std::string_view protocol;
+  mail::Origin origin = mail::Origin::kSmtp;
 };
 
 bool IsFromOutside(const SubmissionSettings& settings, const routing::AddressBook& book, const Entrance& entrance);

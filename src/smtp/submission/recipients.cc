@@ -17,10 +17,9 @@
 #include "gateway/current_table.h"
 #include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
-#include "mail/address/archive_shard.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
-#include "mail/envelope/sent_copy_mark.h"
+#include "mail/envelope/untyped_form.h"
 #include "routing/existing_accounts.h"
 #include "routing/list_limit.h"
 #include "routing/lookup.h"
@@ -37,9 +36,9 @@ constexpr std::size_t kOriginalBytesMax = 64u << 10;
 static_assert(routing::Limits().address_bytes_max + kOriginalBytesMax +
                   Transaction::BytesInEntry({}, {}) * routing::Limits().recipients_max <=
               Transaction::kRecipientBytesMax);
-constexpr std::size_t kShardMarkBytesMax = mail::kShardMark.size() + accounts::ArchiveShards::kAddressBytesMax;
+constexpr std::size_t kRoleBytesMax = mail::kRoleMarkBytesMax + accounts::ArchiveShards::kAddressBytesMax;
 constexpr std::size_t kSentCopyBytesMax =
-    routing::Limits().address_bytes_max + kShardMarkBytesMax + Transaction::BytesInEntry({}, {});
+    routing::Limits().address_bytes_max + kRoleBytesMax + Transaction::BytesInEntry({}, {});
 constexpr std::string_view kNotReady = "4.3.2 This server is not ready yet, try again later";
 constexpr std::string_view kTooManyRecipients =
     "4.5.3 Too many recipients; send the mail to the others in another transaction";
@@ -388,7 +387,7 @@ bool Recipients::HasPlaceFor(const routing::Expansion& expansion, std::string_vi
   std::size_t count = archives.size() + sender_rules_.copy_to.size();
   std::size_t bytes = expansion.is_alias && !expansion.has_list ? Transaction::BytesOfSentTo(sent_to) : 0;
   bytes += sender_rules_.copy_to.size() * kSentCopyBytesMax;
-  for (const std::string& archive : archives) bytes += Transaction::BytesInEntry(archive, {}) + kShardMarkBytesMax;
+  for (const std::string& archive : archives) bytes += Transaction::BytesInEntry(archive, {}) + kRoleBytesMax;
   for (const routing::Destination& destination : expansion.destinations) {
     if (!IsNew(expansion, destination, *transaction_)) continue;
     (expansion.has_list ? members : count) += 1;
@@ -420,7 +419,7 @@ Recipients::Added Recipients::Accept(const RcptTo& rcpt, routing::Expansion expa
     accepted.is_list_member = expansion.has_list;
     accepted.recipient = {.address = destination.address.ToString(), .notify = rcpt.notify, .original = original};
     if (!mail::EqualsIgnoreCase(sent_to, accepted.recipient.address)) accepted.recipient.sent_to = sent_to;
-    if (destination.is_list) accepted.recipient.list_role = mail::ListRole::kPost;
+    if (destination.is_list) accepted.recipient.role = mail::Role::kListPost;
     if (destination.is_local()) {
       accepted.account = destination.account;
       accepted.partition = services()->mail->PartitionOf(destination.account);
@@ -471,7 +470,11 @@ std::set<std::string> Recipients::ArchivesWith(const RcptTo& rcpt, const routing
 
 void Recipients::AddArchiveCopies() {
   for (const std::string& archive : transaction_->archives()) {
-    if (!transaction_->HasRecipient(archive)) AddCopy(archive, {});
+    if (transaction_->HasRecipient(archive)) {
+      transaction_->NoteAddressedArchive(archive);
+    } else {
+      AddCopy(archive, mail::Role::kArchive);
+    }
   }
 }
 
@@ -490,7 +493,7 @@ void Recipients::AddArchiveCopiesToParts() {
   for (const Accepted& one : transaction_->recipients()) lacking[one.part].erase(one.recipient.address);
   for (const auto& [part, archives] : lacking) {
     const std::size_t first_copy = transaction_->recipients().size();
-    for (const std::string& archive : archives) AddCopy(archive, {});
+    for (const std::string& archive : archives) AddCopy(archive, mail::Role::kArchive);
     for (std::size_t i = first_copy; i < transaction_->recipients().size(); ++i) transaction_->SetPart(i, part);
   }
 }
@@ -503,32 +506,30 @@ async::Task<base::Result<>> Recipients::AddSentCopies() {
     // A receiver who is already a recipient is added again, because only this copy is held after a failure. Delivery
     // merges the two, except with a copy in a shard, which gives way, or in a team's Sent folder, which is held too.
     transaction_->RemoveRecipients([&receiver](const Accepted& other) {
-      return other.recipient.address == receiver && !mail::ShardInMark(other.recipient.original).empty();
+      return other.recipient.address == receiver && !other.recipient.shard.empty();
     });
     const auto is_its_copy = [&receiver](const Accepted& other) {
-      return other.recipient.address == receiver && gateway::IsCopyOfSentMail(other.recipient);
+      return other.recipient.address == receiver && mail::IsCopyOfSentMail(other.recipient.role);
     };
-    if (std::ranges::none_of(transaction_->recipients(), is_its_copy)) AddCopy(receiver, mail::kSentCopyMark);
+    if (std::ranges::none_of(transaction_->recipients(), is_its_copy)) AddCopy(receiver, mail::Role::kPolicyCopy);
   }
   co_return base::Result<>();
 }
 
-void Recipients::AddCopy(const std::string& receiver, std::string_view mark) {
+void Recipients::AddCopy(const std::string& receiver, mail::Role role) {
   const auto address = mail::Address::Parse(receiver, mail::kStoredAddress);
   if (!address) return;
   // With the alias and the owner of the others, the mail keeps the return path that it has without a copy.
   const Accepted& first = transaction_->recipients().front();
-  Accepted copy{.recipient = {.address = receiver, .notify = mail::kNotifyNever, .original = std::string(mark)},
+  Accepted copy{.recipient = {.address = receiver, .notify = mail::kNotifyNever, .role = role},
                 .account = services()->addresses->AccountOf(*address),
                 .partition = std::nullopt,
                 .alias = first.alias,
                 .owner = first.owner,
                 .is_archive = true};
   if (!copy.account.empty()) {
-    // A recipient has only one mark, so a copy of sent mail goes to no shard of a spread archive.
-    const std::string shard =
-        mark.empty() ? ShardForCopy(services()->mail->site_table(), *transaction_, copy.account) : std::string();
-    if (!shard.empty()) copy.recipient.original = mail::MarkOfShard(shard);
+    std::string& shard = copy.recipient.shard;
+    if (role == mail::Role::kArchive) shard = ShardForCopy(services()->mail->site_table(), *transaction_, copy.account);
     copy.partition = services()->mail->PartitionOf(shard.empty() ? copy.account : shard);
   }
   transaction_->Add(std::move(copy));

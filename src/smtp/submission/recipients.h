@@ -79,7 +79,7 @@ class Recipients {
   std::string SentToOf(const RcptTo& rcpt) const;
   Added Refuse(const RcptTo& rcpt, Refusal refusal) const;
   std::set<std::string> ArchivesWith(const RcptTo& rcpt, const routing::Expansion& expansion) const;
-  void AddCopy(const std::string& receiver, std::string_view mark);
+  void AddCopy(const std::string& receiver, mail::Role role);
 
   bool IsForRelease(const RcptTo& rcpt) const;
   async::Task<Added> AddRelease(const RcptTo* rcpt);

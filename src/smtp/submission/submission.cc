@@ -15,7 +15,6 @@
 #include "gateway/current_table.h"
 #include "gateway/send_as.h"
 #include "gateway/sharing.h"
-#include "mail/address/archive_shard.h"
 #include "mail/header/date.h"
 #include "routing/lookup.h"
 #include "smtp/submission/envelope_record.h"
@@ -48,7 +47,7 @@ std::vector<std::string> UnknownShards(const Transaction& transaction, const gat
   const auto partition = transaction.archives().empty() ? std::nullopt : transaction.CommonPartition();
   if (!partition || mailboxes.IsHeldUp(*partition)) return shards;
   for (const Accepted& accepted : transaction.recipients()) {
-    const std::string_view shard = mail::ShardInMark(accepted.recipient.original);
+    const std::string_view shard = accepted.recipient.shard;
     if (!shard.empty() && !mailboxes.TakesDirectly(shard, 0)) shards.emplace_back(shard);
   }
   return shards;
@@ -200,12 +199,15 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
   std::optional<Refusal> refusal;
   if (!context_.account.empty()) refusal = co_await ApplyPolicy(/*counts=*/!kept_.is_counted);
   if (context_.account.empty() && accounts::MayHaveMailPolicies(context_.services->mail->site_table())) {
-    if (IsFromOutside(*context_.settings, *context_.services->addresses, {client.ip, {}, client.protocol})) {
+    if (IsFromOutside(*context_.settings, *context_.services->addresses, {client.ip, {}, client.origin})) {
       client.may_be_marked_for = std::bind_front(MayMarkOutsideMail, context_.services->mail);
     } else {
       refusal = co_await ApplyPolicyOfSender();
     }
   }
+  if (const auto known =
+          context_.account.empty() ? std::nullopt : context_.services->mail->FindKnownRecipient(context_.account))
+    client.account_id = known->id;
   AddTeamCopy();
   intake_.emplace(IntakeContext{.settings = context_.settings,
                                 .services = context_.services,
@@ -225,10 +227,9 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
 // The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
 void Submission::AddTeamCopy() {
   if (team_.empty() || team_ == kept_.filed_in || std::exchange(has_team_copy_, true)) return;
-  transaction_.Add(
-      {.recipient = {.address = team_, .notify = mail::kNotifyNever, .original = std::string(gateway::kSentCopy)},
-       .account = team_,
-       .partition = context_.services->mail->PartitionOf(team_)});
+  transaction_.Add({.recipient = {.address = team_, .notify = mail::kNotifyNever, .role = mail::Role::kTeamSentCopy},
+                    .account = team_,
+                    .partition = context_.services->mail->PartitionOf(team_)});
 }
 
 Task<std::optional<Refusal>> Submission::ApplyPolicy(bool counts) {
