@@ -14,6 +14,8 @@
 #pragma once
 
 #include <array>
+#include <bit>
+#include <cmath>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -65,6 +67,7 @@ class FieldWriter {
   void Put(Id<Tag, Rep> id) {
     out_.Varint(id.value());
   }
+  void Put(std::floating_point auto number) { out_.U64(std::bit_cast<std::uint64_t>(static_cast<double>(number))); }
   void Put(WallTime time) { out_.I64(MicrosOf(time)); }
   void Put(const std::string& text) { out_.Text(text); }
   template <std::size_t kSize>
@@ -135,6 +138,11 @@ class FieldReader {
   template <class Tag, class Rep>
   void Get(Id<Tag, Rep>& id) {
     id = Id<Tag, Rep>(static_cast<Rep>(UpTo(std::numeric_limits<Rep>::max())));
+  }
+  template <std::floating_point Real>
+  void Get(Real& number) {
+    number = static_cast<Real>(std::bit_cast<double>(in_.U64()));
+    Require(std::isfinite(number));
   }
   void Get(WallTime& time) { time = WallTimeOf(in_.I64()); }
   void Get(std::string& text) { text = in_.Text(); }

@@ -26,6 +26,8 @@ struct Arrival {
   bool is_trial = false;  // Somebody only wants to know its verdict: nothing is learned from it.
   bool may_ask_dns = true;
   base::WallTime received{};  // Of a mail in the queue; else it comes now.
+  // mail::CopyVerdicts::evidence of a mail that has been judged, and now gets verdicts for further accounts.
+  std::string_view evidence{};
 };
 
 }  // namespace filter

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -21,7 +23,7 @@ namespace filter {
 inline constexpr std::string_view kJudgedSenderField = "X-Posthorn-Sender";
 
 struct Judgement {
-  mail::Verdict verdict;
+  mail::Verdict verdict;      // That of all recipients if they have the same, and otherwise that of a stranger.
   std::string fields{};       // Header fields that tell it, with their CRLFs: they are put before the mail.
   std::string refusal{};      // What its client is told, in place of taking the mail; empty: it is taken.
   guests::Changes changes{};  // Of the mail that is stored.
@@ -29,6 +31,11 @@ struct Judgement {
   std::string fields_if_left{};
   bool is_deferred = false;  // The refusal is temporary: the client shall try again.
   sender::SenderChecks checks{};
+  mail::CopyVerdicts copies{};
+  std::optional<mail::Class> best_class{};  // Of the recipients' verdicts. Empty: all have `verdict`.
+
+  // The class of the whole mail. No copy waits for admission or in the queue because of another recipient's verdict.
+  mail::Class cls() const { return best_class.value_or(verdict.cls); }
 };
 
 // One mail that is looked at, from its envelope to its last byte.
@@ -59,6 +66,14 @@ class Judge {
   // Whether the client is exempt from the rate limit for unknown clients: its reputation is good, or it is of a kind
   // that can earn none. Asked at each connection; answers at once.
   virtual bool KnowsClient(std::string_view /*client_ip*/) const { return true; }
+  // Whether JudgeUnfiltered() can return anything. Answers at once.
+  virtual bool MayBlockUnfiltered() const { return false; }
+  // Returns the verdict for an account that has blocked one of the senders of a mail which the filter does not score,
+  // such as a colleague's. The addresses are canonical. Answers at once.
+  virtual std::optional<mail::Verdict> JudgeUnfiltered(std::string_view /*account*/,
+                                                       std::span<const std::string> /*senders*/) const {
+    return std::nullopt;
+  }
   // Ends what is under way. Nobody asks any more.
   virtual async::Task<void> Stop() { co_return; }
 };

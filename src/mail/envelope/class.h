@@ -66,6 +66,16 @@ constexpr bool IsParked(Class cls) {
   return RuleOf(cls).is_parked;
 }
 
+constexpr bool IsSpamClass(Class cls) {
+  return cls == Class::kSuspect || cls == Class::kHeld;
+}
+
+// Returns the class that comes first in kClassRules.
+constexpr Class BetterClassOf(Class a, Class b) {
+  const auto place = [](Class cls) { return std::ranges::find(kClassRules, cls, &ClassRule::cls); };
+  return place(a) <= place(b) ? a : b;
+}
+
 // Each number from 0 on has a row: so IsClass() and RuleOf() go together.
 static_assert([] {
   for (std::size_t number = 0; number < kClassCount; ++number) {
