@@ -20,6 +20,7 @@
 #include "mail/ascii.h"
 #include "mail/digest.h"
 #include "mail/mime/composer.h"
+#include "queue/own_mail.h"
 
 namespace accounts {
 namespace {
@@ -110,16 +111,10 @@ async::Task<void> Notices::ReportHere(std::string address, ReportedChange change
 }
 
 async::Task<base::Result<>> Notices::SendHere(std::string address, std::string subject, std::string text) {
-  mail::Envelope envelope{.id = base::RandomHex(8),
-                          .recipients = {{.address = address}},
-                          .smtputf8 = !mail::IsAscii(text) || !mail::IsAscii(address),
-                          .body = mail::BodyType::k8BitMime,
-                          .received = world_.clock->WallNow()};
-  replog::BodyWriter writer = world_.mail->NewNoticeBody();
-  CO_RETURN_IF_ERROR(
-      co_await writer.Write(Compose(envelope.id, std::move(address), std::move(subject), std::move(text))));
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
-  CO_RETURN_IF_ERROR(co_await world_.mail->Enqueue(std::move(envelope), std::move(body)));
+  queue::OwnMail own{.id = base::RandomHex(8), .recipients = {{.address = address}}, .now = world_.clock->WallNow()};
+  own.text = Compose(own.id, std::move(address), std::move(subject), std::move(text));
+  ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), world_.mail->NewNoticeBody()));
+  CO_RETURN_IF_ERROR(co_await world_.mail->Enqueue(std::move(notice.envelope), std::move(notice.body)));
   co_return base::Result<>();
 }
 

@@ -272,7 +272,7 @@ Task<Result<store::Delivered>> Client::DeliverDirectly(store::Delivery delivery,
 Task<Result<queue::QueueId>> Client::EnqueueInto(replog::PartitionId queue, mail::Envelope envelope, replog::Body body,
                                                  std::string mark, std::optional<base::WallTime> date) {
   if (!replog::IsOfNodeQueue(queue)) return Enqueue(std::move(envelope), std::move(body), std::move(mark), date);
-  if (!AllNodesHaveVersion(kVersionOfTypedQueue)) envelope.form = mail::Form::kUntyped;
+  if (!AllNodesHaveVersion(kVersionOfTypedQueue)) envelope.form = mail::Form::kOld;
   return AskPart(engine_.router, &Router::Bring<call::EnqueueInto>,
                  std::tuple(queue, std::move(envelope), std::move(body), std::move(mark), date));
 }
@@ -282,7 +282,7 @@ Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Bo
   if (engine_.router != nullptr) {
     // A full node is no front, and must still be able to tell the administrators.
     const bool may_travel = admission_->is_front || mail::IsNotice(envelope.origin);
-    if (!AllNodesHaveVersion(kVersionOfTypedQueue)) envelope.form = mail::Form::kUntyped;
+    if (!AllNodesHaveVersion(kVersionOfTypedQueue)) envelope.form = mail::Form::kOld;
     return AskPart(engine_.router, may_travel ? &Router::Bring<call::Enqueue> : &Router::EnqueueHere,
                    std::tuple(std::move(envelope), std::move(body), std::move(mark), date));
   }

@@ -16,6 +16,7 @@
 #include "lists/moderation.h"
 #include "mail/ascii.h"
 #include "mail/mime/composer.h"
+#include "queue/own_mail.h"
 
 namespace lists {
 namespace {
@@ -154,23 +155,20 @@ bool PostWatch::IsMailDue(const std::string& list, const Waiting& waiting) const
 
 // It has no word of the posts, because a stranger's text would get past the filter and the moderator in it.
 async::Task<base::Result<>> PostWatch::TellOwners(List list, const Waiting* waiting) const {
-  mail::Envelope envelope{.id = base::RandomHex(8), .received = world_.clock->WallNow()};
+  queue::OwnMail own{.id = base::RandomHex(8), .now = world_.clock->WallNow()};
   mail::MessageHeader header = mail::NoticeHeader(
-      list.address, fmt::format("{} waiting for {}", base::Counted(waiting->count, "post"), list.address), envelope.id,
-      envelope.received);
+      list.address, fmt::format("{} waiting for {}", base::Counted(waiting->count, "post"), list.address), own.id,
+      own.now);
   header.to.clear();
   for (const std::string& owner : list.row.owners) {
     header.to.push_back({.address = owner});
-    envelope.recipients.push_back({.address = owner, .notify = mail::kNotifyNever});
+    own.recipients.push_back({.address = owner, .notify = mail::kNotifyNever});
   }
-  const std::string text = mail::ComposeMessage(
+  own.text = mail::ComposeMessage(
       header, {.content = TextForOwners(list, waiting->count, IsFull(list.address), world_.console_url())});
-  envelope.smtputf8 = !mail::IsAscii(text);
-  envelope.body = mail::BodyType::k8BitMime;
-  replog::BodyWriter writer = world_.queue->NewNoticeBody();
-  CO_RETURN_IF_ERROR(co_await writer.Write(text));
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
-  CO_RETURN_IF_ERROR(co_await world_.queue->EnqueueInto(waiting->partition, std::move(envelope), std::move(body)));
+  ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), world_.queue->NewNoticeBody()));
+  CO_RETURN_IF_ERROR(
+      co_await world_.queue->EnqueueInto(waiting->partition, std::move(notice.envelope), std::move(notice.body)));
   co_return base::Result<>();
 }
 

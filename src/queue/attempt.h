@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/fields.h"
+#include "mail/envelope/envelope.h"
 #include "queue/hold.h"
 
 namespace queue {
@@ -120,11 +121,8 @@ struct Attempt {
   }
 };
 
-// How attempts are written to disk and to other nodes.
-enum class Form : std::uint8_t {
-  kOld,  // As sentences (old_answer.h), while the cluster may have a node that knows nothing else.
-  kTyped,
-};
+// In Form::kOld an attempt is a sentence (old_answer.h).
+using mail::Form;
 
 enum class Reader : std::uint8_t {
   kSender,         // Sees no action. A discard and a delivery to Junk look like any delivery.

@@ -125,7 +125,7 @@ std::vector<std::string> WriteAttempts(const SavedMail& mail) {
 
 mail::Form FormKnownTo(const replog::Log& log, replog::PartitionId partition) {
   const bool is_known = log.AllNodesKnow(partition, std::to_underlying(EntryType::kEnqueue), kVersionWithTypedEnvelope);
-  return is_known ? mail::Form::kTyped : mail::Form::kUntyped;
+  return is_known ? mail::Form::kTyped : mail::Form::kOld;
 }
 
 mail::Envelope InKnownForm(const replog::Log& log, replog::PartitionId partition, mail::Envelope envelope) {

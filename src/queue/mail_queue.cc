@@ -168,7 +168,7 @@ Claim MailQueue::MakeClaim(std::uint32_t item) const {
   Claim claim{.id = id,
               .destination = state_->strings.Text(state_->scheduler.DestinationOf(item)),
               .cls = mail->cls,
-              .envelope = EnvelopeOf(*mail),
+              .envelope = EnvelopeOf(id.partition, *mail),
               .recipients = {},
               .queued_at = state_->QueuedAt(*mail),
               .body = state_->Find(id.partition)->mails().BodyOf(*mail)};

@@ -286,8 +286,8 @@ class MailQueue final : public replog::StateMachine {
   std::chrono::microseconds WaitOf(mail::Class cls, Lane lane = Lane::kLocal) const;
   std::chrono::microseconds WaitOfLarge() const;
   std::chrono::microseconds AgeOfFirst(mail::Class cls) const;
-  // An untyped envelope does not say which recipients are archives. `finder` gives them their roles, in each claim and
-  // each mail that is shown.
+  // An envelope in Form::kOld does not say which recipients are archives. `finder` gives them their roles, in each
+  // claim and each mail that is shown.
   void SetArchiveFinder(std::function<void(mail::Envelope*)> finder);
   // Scheduler::SetLocalWorkers.
   void SetLocalWorkers(std::uint32_t workers);
@@ -368,7 +368,7 @@ class MailQueue final : public replog::StateMachine {
   class State;
 
   Form FormToWrite() const;
-  mail::Envelope EnvelopeOf(const MailState& mail) const;
+  mail::Envelope EnvelopeOf(replog::PartitionId partition, const MailState& mail) const;
   QueuedMail Describe(QueueId id, const MailState& mail) const;
   // Ends its rest.
   async::Task<void> Wake(replog::PartitionId partition);

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "queue/entry.h"
 #include "queue/mail_queue.h"
 #include "queue/mail_queue_state.h"
 
@@ -26,9 +27,11 @@ void MailQueue::SetArchiveFinder(std::function<void(mail::Envelope*)> finder) {
   state_->archive_finder = std::move(finder);
 }
 
-mail::Envelope MailQueue::EnvelopeOf(const MailState& mail) const {
+mail::Envelope MailQueue::EnvelopeOf(replog::PartitionId partition, const MailState& mail) const {
   mail::Envelope envelope = mail.Envelope(state_->strings);
-  if (envelope.form == mail::Form::kUntyped && state_->archive_finder) state_->archive_finder(&envelope);
+  if (envelope.form == Form::kTyped || !state_->archive_finder) return envelope;
+  state_->archive_finder(&envelope);
+  envelope.form = FormKnownTo(*state_->log, partition);
   return envelope;
 }
 
@@ -37,7 +40,7 @@ QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {
   const Scheduler& scheduler = state_->scheduler;
   QueuedMail described{.id = id,
                        .cls = mail.cls,
-                       .envelope = EnvelopeOf(mail),
+                       .envelope = EnvelopeOf(id.partition, mail),
                        .queued_at = state_->QueuedAt(mail),
                        .size_bytes = mail.size_bytes(),
                        .recipients = {},

@@ -36,7 +36,7 @@ static_assert(kReportSlot < queue::MailQueue::kFollowUpSlots);
 // The copies for a hold have the delivery ids of groups that no script's actions reach, one for each slot.
 constexpr std::uint32_t kFirstHoldGroup = UINT32_MAX / CopyGroup::kIdsEach - queue::MailQueue::kFollowUpSlots;
 
-// As a field of the envelope, which no sender can write.
+// No sender or script can write this field, so mail clients can tell the report by it.
 constexpr std::string_view kReportField = "X-Sieve-Report: failure\r\n";
 constexpr std::string_view kListTooLarge = "a script cannot send to so large a list";
 constexpr std::chrono::hours kBetweenReports{24};
@@ -207,12 +207,12 @@ Task<Result<>> ScriptFollowUps::ReportFailure(const sieve::Failure* failure) {
   if (!is_due) co_return Result<>();
   sieve::Letterhead head = co_await LetterheadFor("");
   head.from = {"Mail system", {.local = "postmaster", .domain = StoredAddress(job.address).domain}};
-  co_return co_await Queue(kReportSlot,
-                           {.id = head.id,
-                            .recipients = {{.address = job.address}},
-                            .fields = std::string(kReportField),
-                            .origin = mail::Origin::kRuleReport},
-                           sieve::ComposeFailureReport(head, *failure, job.address, evaluation_->message()));
+  queue::OwnMail own{.origin = mail::Origin::kRuleReport,
+                     .id = head.id,
+                     .recipients = {{.address = job.address}},
+                     .fields = std::string(kReportField),
+                     .text = sieve::ComposeFailureReport(head, *failure, job.address, evaluation_->message())};
+  co_return co_await Queue(kReportSlot, std::move(own));
 }
 
 // An account can get a mail several times, by two addresses or by the redirects of others. Passing on each of them
@@ -290,45 +290,40 @@ Task<Result<std::string>> ScriptFollowUps::Reply(const sieve::Action* action, co
     if (!is_due) co_return "not sent: already answered";
   }
   if (std::string refusal = co_await Admit(action, 1); !refusal.empty()) co_return refusal;
-  mail::Envelope envelope{.id = head.id, .recipients = std::move(recipients)};
+  queue::OwnMail own{.origin = mail::Origin::kRule, .id = head.id, .recipients = std::move(recipients)};
   // The owner's trace then has the sender's alias, and not those whom it leads to.
-  for (mail::Recipient& recipient : envelope.recipients) {
+  for (mail::Recipient& recipient : own.recipients) {
     if (!IsAdded(recipient) && !mail::EqualsIgnoreCase(recipient.address, to.ToString()))
       recipient.sent_to = to.ToString();
   }
-  std::string text = sieve::ComposeVacation(head, *vacation, to, evaluation_->message());
-  if (!footer.empty()) envelope.fields = mail::AddFooter(footer, &text).EnvelopeField();
-  CO_RETURN_IF_ERROR(co_await Queue(kVacationSlot, std::move(envelope), std::move(text)));
+  own.text = sieve::ComposeVacation(head, *vacation, to, evaluation_->message());
+  if (!footer.empty()) own.fields = mail::AddFooter(footer, &own.text).EnvelopeField();
+  CO_RETURN_IF_ERROR(co_await Queue(kVacationSlot, std::move(own)));
   world_->metrics.vacation_replies->Add();
   co_return std::string();
 }
 
 Task<Result<>> ScriptFollowUps::Notify(const sieve::Notify* notify, std::vector<mail::Recipient> recipients) {
   const sieve::Letterhead head = co_await LetterheadFor(notify->from);
-  mail::Envelope envelope{.id = head.id};
+  queue::OwnMail own{.origin = mail::Origin::kRule,
+                     .id = head.id,
+                     .recipients = std::move(recipients),
+                     .text = sieve::ComposeNotification(head, *notify, mail_->account, evaluation_->message())};
   // RFC 5436 §2.7.
-  if (!mail_->claim->envelope.sender.empty()) envelope.sender = head.from.address.ToString();
-  envelope.recipients = std::move(recipients);
-  CO_RETURN_IF_ERROR(co_await Queue(kFirstNotificationSlot + notifications_++, std::move(envelope),
-                                    sieve::ComposeNotification(head, *notify, mail_->account, evaluation_->message())));
+  if (!mail_->claim->envelope.sender.empty()) own.sender = head.from.address.ToString();
+  CO_RETURN_IF_ERROR(co_await Queue(kFirstNotificationSlot + notifications_++, std::move(own)));
   world_->metrics.notifications->Add();
   co_return Result<>();
 }
 
-Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, mail::Envelope envelope, std::string text) {
-  // RFC 3834 §3.3. Otherwise the postmaster would hear of each one that fails.
-  for (mail::Recipient& recipient : envelope.recipients) recipient.notify = mail::kNotifyNever;
-  envelope.smtputf8 = NeedsSmtpUtf8(envelope.recipients) || !mail::IsAscii(text.substr(0, mail::HeaderSize(text)));
-  envelope.body = mail::IsAscii(text) ? mail::BodyType::k7Bit : mail::BodyType::k8BitMime;
-  envelope.received = evaluation_->job().now;
-  const auto write = std::bind_front(accounts::WriteText, std::move(text));
-  if (envelope.origin != mail::Origin::kRuleReport) {
-    envelope.origin = mail::Origin::kRule;
-    envelope.owner = {evaluation_->job().account.id, mail_->account};
-    CO_RETURN_IF_ERROR(co_await KeepSent(slot, &envelope, write));
-  }
-  queue::Notice notice{.envelope = std::move(envelope)};
-  ASSIGN_OR_CO_RETURN(notice.body, co_await write(world_->queue->NewNoticeBody()));
+Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, queue::OwnMail own) {
+  own.now = evaluation_->job().now;
+  const bool is_of_rule = own.origin == mail::Origin::kRule;
+  if (is_of_rule) own.owner = {evaluation_->job().account.id, mail_->account};
+  ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(own, world_->queue->NewNoticeBody()));
+  if (is_of_rule)
+    CO_RETURN_IF_ERROR(
+        co_await KeepSent(slot, &notice.envelope, std::bind_front(accounts::WriteText, std::move(own.text))));
   co_return co_await world_->queue->FollowUp(mail_->claim->id, mail_->recipient, slot, std::move(notice));
 }
 

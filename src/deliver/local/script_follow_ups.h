@@ -13,6 +13,7 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "deliver/local/script_delivery.h"
+#include "queue/own_mail.h"
 #include "sieve/account/evaluation.h"
 #include "sieve/replies.h"
 
@@ -58,7 +59,7 @@ class ScriptFollowUps {
   async::Task<base::Result<std::string>> Reply(const sieve::Action* action, const sieve::Vacation* vacation);
   async::Task<base::Result<>> Notify(const sieve::Notify* notify, std::vector<mail::Recipient> recipients);
   // Queues a mail of our own.
-  async::Task<base::Result<>> Queue(std::uint8_t slot, mail::Envelope envelope, std::string text);
+  async::Task<base::Result<>> Queue(std::uint8_t slot, queue::OwnMail own);
   // `from` is what the script asks for; may be empty.
   async::Task<sieve::Letterhead> LetterheadFor(std::string from) const;
 

@@ -16,6 +16,7 @@
 #include "mail/header/envelope_fields.h"
 #include "mail/header/verdict_fields.h"
 #include "mail/text/text.h"
+#include "queue/own_mail.h"
 
 namespace deliver::held {
 namespace {
@@ -169,16 +170,12 @@ async::Task<base::Result<>> Digests::Send(User user, std::span<const Place> plac
     for (const std::uint32_t recipient : place.recipients) named.push_back({place.mail.index, recipient, end});
   }
   if (digest.items.empty()) co_return base::Result<>();
-  replog::BodyWriter writer = world_.queue->NewNoticeBody();
-  CO_RETURN_IF_ERROR(co_await writer.Write(ComposeDigest(digest)));
-  queue::Notice notice;
-  ASSIGN_OR_CO_RETURN(notice.body, co_await writer.Finish());
-  notice.envelope.id = digest.id;
   // Nobody is to hear of one that a full mailbox does not take.
-  notice.envelope.recipients = {{.address = user.second, .notify = mail::kNotifyNever}};
-  notice.envelope.smtputf8 = !mail::IsAscii(user.second);
-  notice.envelope.body = mail::BodyType::k8BitMime;
-  notice.envelope.received = now;
+  queue::OwnMail own{.id = digest.id,
+                     .recipients = {{.address = user.second, .notify = mail::kNotifyNever}},
+                     .now = now,
+                     .text = ComposeDigest(digest)};
+  ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), world_.queue->NewNoticeBody()));
   CO_RETURN_IF_ERROR(co_await world_.queue->TellOfHeld(user.first, std::move(named), std::move(notice)));
   if (world_.metrics.digests != nullptr) world_.metrics.digests->Add();
   base::LogInfo("held_digest_queued", {{"id", digest.id}, {"to", user.second}, {"mails", digest.items.size()}});

@@ -17,6 +17,7 @@
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "queue/decision.h"
+#include "queue/own_mail.h"
 
 namespace deliver {
 namespace {
@@ -309,25 +310,18 @@ async::Task<std::optional<queue::Notice>> Bounces::Write(const queue::Claim* cla
                               .recipients = std::move(recipients),
                               .original = original,
                               .is_whole = whole};
-  const mail::DeliveryNotice composed = mail::ComposeNotice(status);
-  queue::Notice notice;
-  notice.envelope.id = std::move(status.id);
-  notice.envelope.recipients = co_await RecipientsOf(told.value_or(options_.postmaster), !told);
-  notice.envelope.smtputf8 = composed.smtputf8;
-  notice.envelope.body = composed.body;
-  notice.envelope.received = now;
-  notice.envelope.origin = told ? mail::Origin::kNotice : mail::Origin::kPostmasterNotice;
-  replog::BodyWriter writer = queue_->NewNoticeBody();
-  const base::Result<> written = co_await writer.Write(composed.text);
-  if (!written) co_return std::nullopt;
-  auto body = co_await writer.Finish();
-  if (!body) co_return std::nullopt;
-  notice.body = std::move(*body);
+  queue::OwnMail own{.origin = told ? mail::Origin::kNotice : mail::Origin::kPostmasterNotice,
+                     .id = status.id,
+                     .now = now,
+                     .text = mail::ComposeNotice(status).text};
+  own.recipients = co_await RecipientsOf(told.value_or(options_.postmaster), !told);
+  base::Result<queue::Notice> notice = co_await queue::Originate(std::move(own), queue_->NewNoticeBody());
+  if (!notice) co_return std::nullopt;
   for (const mail::DsnRecipient& recipient : status.recipients) {
     base::Counter* const counter = options_.metrics.Of(recipient.action);
     if (counter != nullptr) counter->Add();
   }
-  co_return notice;
+  co_return *std::move(notice);
 }
 
 async::Task<std::string> Bounces::ReadOriginal(const queue::Claim* claim, bool whole) {

@@ -10,6 +10,7 @@
 #include "filter/sender/dmarc/dmarc_counts.h"
 #include "filter/sender/dmarc/dmarc_destinations.h"
 #include "filter/sender/dmarc/dmarc_tree.h"
+#include "queue/own_mail.h"
 
 namespace deliver {
 
@@ -166,20 +167,16 @@ async::Task<Result<>> DmarcReports::SendReport(DmarcReport* report) {
   co_return Result<>();
 }
 
-// Nobody here is to hear of reports that their reader does not take.
 async::Task<Result<>> DmarcReports::Queue(const DmarcReport* report, std::string to, std::string text) {
-  mail::Envelope envelope{.id = base::RandomHex(8), .sender = report->contact, .cls = mail::Class::kBulk};
-  envelope.received = world_.clock->WallNow();
-  if (world_.recipients_of) {
-    envelope.recipients = co_await world_.recipients_of(to);
-  } else {
-    envelope.recipients.push_back({.address = to});
-  }
-  for (mail::Recipient& recipient : envelope.recipients) recipient.notify = mail::kNotifyNever;
-  replog::BodyWriter writer = world_.queue->NewBody(envelope.cls);
-  CO_RETURN_IF_ERROR(co_await writer.Write(text));
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
-  CO_RETURN_IF_ERROR(co_await world_.queue->Enqueue(std::move(envelope), std::move(body)));
+  queue::OwnMail own{.origin = mail::Origin::kDmarcReport,
+                     .sender = report->contact,
+                     .recipients = {{.address = to}},
+                     .now = world_.clock->WallNow(),
+                     .text = std::move(text)};
+  if (world_.recipients_of) own.recipients = co_await world_.recipients_of(to);
+  replog::BodyWriter writer = world_.queue->NewBody(queue::ClassOf(own.origin));
+  ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), std::move(writer)));
+  CO_RETURN_IF_ERROR(co_await world_.queue->Enqueue(std::move(notice.envelope), std::move(notice.body)));
   world_.sent->Add();
   base::LogInfo("dmarc_report_queued", {{"domain", report->domain}, {"to", to}});
   co_return Result<>();

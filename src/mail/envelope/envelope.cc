@@ -1,10 +1,11 @@
 #include "mail/envelope/envelope.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "base/bytes.h"
-#include "mail/envelope/untyped_form.h"
+#include "mail/envelope/old_form.h"
 
 namespace mail {
 namespace {
@@ -140,6 +141,13 @@ void EncodeInVersion(const Envelope& envelope, std::uint8_t version, std::string
 
 }  // namespace
 
+std::string_view NameOf(Origin origin) {
+  constexpr std::array<std::string_view, std::to_underlying(kLastOrigin) + 1> kNames{
+      "smtp",   "submission",        "lmtp",         "jmap",      "calendar", "rule", "rule_report", "list",
+      "notice", "postmaster_notice", "dmarc_report", "tls_report"};
+  return kNames.at(std::to_underlying(origin));
+}
+
 void Encode(const Envelope& envelope, std::string& out) {
   if (envelope.form == Form::kTyped) return EncodeInVersion(envelope, kVersionTyped, out);
   EncodeInVersion(WithMarks(envelope), kVersionWithListRoles, out);
@@ -194,7 +202,7 @@ base::Result<> DecodeEnvelope(std::string_view in, Envelope* envelope) {
   if (is_typed) RETURN_IF_ERROR(DecodeTypedPart(&decoder, envelope));
   if (!decoder.ok()) return Corrupt("it ends early");
   if (!decoder.AtEnd()) return Corrupt("there are bytes after its end");
-  envelope->form = is_typed ? Form::kTyped : Form::kUntyped;
+  envelope->form = is_typed ? Form::kTyped : Form::kOld;
   if (!is_typed) ReadMarks(envelope);
   return {};
 }

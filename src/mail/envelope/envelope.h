@@ -48,13 +48,14 @@ enum class Origin : std::uint8_t {
   kTlsReport = 11,  // It goes out whatever TLS its domain asks for, since it may report a fault there (RFC 8460 §3).
 };
 inline constexpr Origin kLastOrigin = Origin::kTlsReport;
+std::string_view NameOf(Origin origin);  // In commands and the API.
 
-// How an envelope is stored, and sent between nodes. Programs before cluster version 7 know only the untyped form.
-enum class Form : std::uint8_t { kUntyped, kTyped };
+// How envelopes and attempts are stored, and sent between nodes. Programs before cluster version 7 know only kOld.
+enum class Form : std::uint8_t { kOld, kTyped };
 
 // The account that answers for a mail: the user who has sent it, or whose rule has chosen its recipients.
 struct Owner {
-  base::Id<store::AccountIdTag> id{};  // 0: there is no owner, or its id is not known, as in an untyped envelope.
+  base::Id<store::AccountIdTag> id{};  // 0: there is no owner, or its id is not known, as in Form::kOld.
   std::string address{};               // When the mail was queued. Empty: there is no owner.
 
   friend bool operator==(const Owner&, const Owner&) = default;

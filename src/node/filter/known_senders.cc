@@ -16,6 +16,7 @@
 #include "filter/known/stopped_notice.h"
 #include "node/config/settings.h"
 #include "node/filter/correspondent_records.h"
+#include "queue/own_mail.h"
 #include "routing/table_file.h"
 
 namespace node {
@@ -107,21 +108,16 @@ void MakeKnownSenders(Node::Parts* parts) {
 
 async::Task<Result<>> TellUserAndPostmaster(Node::Parts* parts, std::string account, std::string id,
                                             std::string message) {
-  mail::Envelope envelope{
-      .id = std::move(id), .body = mail::BodyType::k8BitMime, .received = parts->world.clock->WallNow()};
+  queue::OwnMail own{.id = std::move(id), .now = parts->world.clock->WallNow(), .text = std::move(message)};
   const std::array addresses{std::move(account), PostmasterOf(parts->config)};
   for (const std::string& address : addresses) {
     for (mail::Recipient& recipient :
          co_await deliver::FindNoticeRecipients(parts->smtp_services.addresses, parts->mail.get(), address)) {
-      if (std::ranges::find(envelope.recipients, recipient) == envelope.recipients.end()) {
-        envelope.recipients.push_back(std::move(recipient));
-      }
+      if (std::ranges::count(own.recipients, recipient) == 0) own.recipients.push_back(std::move(recipient));
     }
   }
-  replog::BodyWriter writer = parts->mail->NewNoticeBody();
-  CO_RETURN_IF_ERROR(co_await writer.Write(message));
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
-  CO_RETURN_IF_ERROR(co_await parts->mail->Enqueue(std::move(envelope), std::move(body)));
+  ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), parts->mail->NewNoticeBody()));
+  CO_RETURN_IF_ERROR(co_await parts->mail->Enqueue(std::move(notice.envelope), std::move(notice.body)));
   co_return Result<>();
 }
 

@@ -12,6 +12,7 @@
 #include "deliver/tls_policy/report_mail.h"
 #include "node/config/settings.h"
 #include "node/outgoing/outgoing_metrics.h"
+#include "queue/own_mail.h"
 
 namespace node {
 
@@ -176,16 +177,14 @@ async::Task<base::Result<>> OutgoingTls::Post(std::string host, std::string path
 }
 
 async::Task<base::Result<>> OutgoingTls::Submit(std::string to, std::string text) {
-  mail::Envelope envelope;
-  envelope.id = base::RandomHex(8);
-  envelope.sender = contact_;
-  envelope.recipients.push_back({.address = std::move(to), .notify = mail::kNotifyNever});
-  envelope.origin = mail::Origin::kTlsReport;
-  envelope.received = world_.clock->WallNow();
-  replog::BodyWriter writer = world_.mail->NewQueuedBody(envelope.cls);
-  CO_RETURN_IF_ERROR(co_await writer.Write(text));
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
-  CO_RETURN_IF_ERROR(co_await world_.mail->Enqueue(std::move(envelope), std::move(body)));
+  queue::OwnMail own{.origin = mail::Origin::kTlsReport,
+                     .sender = contact_,
+                     .recipients = {{.address = std::move(to)}},
+                     .now = world_.clock->WallNow(),
+                     .text = std::move(text)};
+  replog::BodyWriter writer = world_.mail->NewQueuedBody(queue::ClassOf(own.origin));
+  ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), std::move(writer)));
+  CO_RETURN_IF_ERROR(co_await world_.mail->Enqueue(std::move(notice.envelope), std::move(notice.body)));
   co_return base::Result<>();
 }
 

@@ -5,6 +5,7 @@
 #include "base/random.h"
 #include "filter/sender/forged_sender.h"
 #include "mail/delivery_status.h"
+#include "queue/own_mail.h"
 
 namespace smtp {
 namespace {
@@ -36,21 +37,11 @@ async::Task<base::Result<>> QueueExpansionNotice(const IntakeContext* context, s
     status.recipients.push_back(
         {.address = expanded.alias, .original = expanded.original, .action = mail::DsnAction::kExpanded});
   }
-  const mail::DeliveryNotice composed = mail::ComposeNotice(status);
-  mail::Envelope envelope;
-  envelope.id = status.id;
-  if (services.notice_recipients) {
-    envelope.recipients = co_await services.notice_recipients(status.to);
-  } else {
-    envelope.recipients.push_back({.address = status.to});
-  }
-  envelope.smtputf8 = composed.smtputf8;
-  envelope.body = composed.body;
-  envelope.received = now;
-  replog::BodyWriter writer = services.mail->NewNoticeBody();
-  CO_RETURN_IF_ERROR(co_await writer.Write(composed.text));
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
-  CO_RETURN_IF_ERROR(co_await services.mail->Enqueue(std::move(envelope), std::move(body)));
+  queue::OwnMail own{
+      .id = status.id, .recipients = {{.address = status.to}}, .now = now, .text = mail::ComposeNotice(status).text};
+  if (services.notice_recipients) own.recipients = co_await services.notice_recipients(status.to);
+  ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), services.mail->NewNoticeBody()));
+  CO_RETURN_IF_ERROR(co_await services.mail->Enqueue(std::move(notice.envelope), std::move(notice.body)));
   co_return base::Result<>();
 }
 

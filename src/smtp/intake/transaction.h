@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "mail/envelope/envelope.h"
-#include "mail/envelope/untyped_form.h"
+#include "mail/envelope/old_form.h"
 #include "replog/types.h"
 #include "smtp/proto/command.h"
 

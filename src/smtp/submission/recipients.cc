@@ -19,7 +19,7 @@
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
-#include "mail/envelope/untyped_form.h"
+#include "mail/envelope/old_form.h"
 #include "routing/existing_accounts.h"
 #include "routing/list_limit.h"
 #include "routing/lookup.h"

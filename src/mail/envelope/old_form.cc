@@ -1,4 +1,4 @@
-#include "mail/envelope/untyped_form.h"
+#include "mail/envelope/old_form.h"
 
 #include <algorithm>
 #include <array>
@@ -19,22 +19,13 @@ constexpr std::string_view kTeamSentCopyMark = "Sent folder";
 constexpr std::string_view kShardMark = "Archive shard ";  // The address of the shard follows.
 static_assert(std::max({kPolicyCopyMark.size(), kTeamSentCopyMark.size(), kShardMark.size()}) == kRoleMarkBytesMax);
 
-// These stand in the place of the protocol. A rule's mail also has its owner as the first alias, and the owner's
-// checksum as HELO, by which it is rate limited.
-constexpr std::string_view kRuleMark = "sieve";
+// Stands in the place of the protocol.
 constexpr std::string_view kTlsReportMark = "TLSRPT";
 
-// Such mail has these in either form, but only the untyped one takes its meaning from them.
+// Such mail has these in either form, but only the old one takes its meaning from them.
 constexpr std::string_view kRedirectField = "X-Sieve-Redirected-From: ";
 constexpr std::string_view kRuleReportField = "X-Sieve-Report: failure\r\n";
 constexpr std::string_view kPostmasterOriginal = "rfc822;postmaster@";
-
-void WriteMark(Recipient* recipient) {
-  if (recipient->role == Role::kPolicyCopy) recipient->original = kPolicyCopyMark;
-  if (recipient->role == Role::kTeamSentCopy) recipient->original = kTeamSentCopyMark;
-  if (!recipient->shard.empty()) recipient->original = std::string(kShardMark) + std::exchange(recipient->shard, {});
-  if (recipient->role > Role::kListMember) recipient->role = Role::kAddressee;
-}
 
 std::vector<std::string> RedirectorsIn(std::string_view fields) {
   std::vector<std::string> accounts;
@@ -76,6 +67,7 @@ Envelope WithMarks(Envelope envelope) {
   if (envelope.origin == Origin::kTlsReport) envelope.protocol = kTlsReportMark;
   if (envelope.origin != Origin::kRule) return envelope;
   envelope.protocol = kRuleMark;
+  // Older programs find the owner in the first alias, and rate limit the mail by HELO.
   envelope.helo = fmt::format("{:08x}", base::Crc32c(base::AsBytes(envelope.owner.address)));
   if (envelope.redirectors.empty()) envelope.aliases.insert(envelope.aliases.begin(), envelope.owner.address);
   return envelope;
@@ -93,6 +85,13 @@ void ReadMarks(Envelope* envelope) {
   if (envelope->origin != Origin::kRule || !envelope->redirectors.empty() || envelope->aliases.empty()) return;
   envelope->owner.address = std::move(envelope->aliases.front());
   envelope->aliases.erase(envelope->aliases.begin());
+}
+
+void WriteMark(Recipient* recipient) {
+  if (recipient->role == Role::kPolicyCopy) recipient->original = kPolicyCopyMark;
+  if (recipient->role == Role::kTeamSentCopy) recipient->original = kTeamSentCopyMark;
+  if (!recipient->shard.empty()) recipient->original = std::string(kShardMark) + std::exchange(recipient->shard, {});
+  if (recipient->role > Role::kListMember) recipient->role = Role::kAddressee;
 }
 
 void ReadMark(Recipient* recipient) {
