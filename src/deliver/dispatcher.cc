@@ -155,6 +155,11 @@ async::Task<void> Dispatcher::Serve(queue::Claim claim) {
     co_return;
   }
   HeldClaim held(queue_, std::move(claim));
+  if (keep_for_holds_ && held.claim().attempts == 0 && !co_await keep_for_holds_(&held.claim())) {
+    queue_->PutOff(held.claim());
+    held.Ended();
+    co_return;
+  }
   // The other recipients of the claim then stay due, and come again at once.
   std::vector<queue::RecipientOutcome> outcomes = HoldWithdrawn(held.claim());
   if (outcomes.empty()) outcomes = notices_->HoldCopiesOfFormerArchives(held.claim());

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -37,6 +38,9 @@ struct DispatcherOptions {
   DeliveryMetrics metrics{};
 };
 
+// Stores the copies that legal holds need of a queued mail. The claim outlives the task.
+using KeepForHolds = std::function<async::Task<base::Result<>>(const queue::Claim*)>;
+
 // Each lane has a dispatcher of its own with its own courier, so that next hops that hang never take the workers of
 // mailboxes. A claim for a paused destination is recorded without troubling the courier.
 //
@@ -56,6 +60,8 @@ class Dispatcher {
   void SetLateJudge(LateJudge* judge) { late_judge_ = judge; }
   // Before Start(): these recipients are held instead of being given to the courier.
   void SetWithdrawn(held::WithdrawnRecipients withdrawn) { withdrawn_ = std::move(withdrawn); }
+  // Before Start(): no first attempt is made until this has succeeded.
+  void SetKeepForHolds(KeepForHolds keep) { keep_for_holds_ = std::move(keep); }
   // Deliveries may begin within this call, so the courier and the filter must have their settings by now.
   void Start();
   // Takes no more claims, and returns when those under way have ended or `stop_grace` is over. Until Resume().
@@ -85,6 +91,7 @@ class Dispatcher {
   Bounces* notices_;
   LateJudge* late_judge_ = nullptr;
   held::WithdrawnRecipients withdrawn_;
+  KeepForHolds keep_for_holds_;
   async::Turn turn_;  // Of claims for which nothing is waited for.
   DispatcherOptions options_;
   async::TaskGroup workers_;

@@ -28,7 +28,7 @@ async::Task<base::Result<>> KeepCopyIfHeld(gateway::Client* mail, HoldCopy copy)
   store::Filing filing{.delivery = {}, .copies = {}, .script_revision = owner.script_revision};
   store::Delivery& delivery = filing.delivery;
   delivery.internal_date = copy.time;
-  delivery.need = copy.delivery_id == mail::DeliveryId::None() ? mffs::Need::kNew : mffs::Need::kAccepted;
+  delivery.need = copy.need;
   const std::string_view direction = copy.direction == HoldCopy::Direction::kSent ? "sent" : "received";
   delivery.targets.push_back({.address = addresses.front(),
                               .delivery_id = copy.delivery_id,

@@ -21,8 +21,9 @@ struct HoldCopy {
   Direction direction = Direction::kSent;
   base::WallTime time{};
   std::string fields{};  // Stand before the mail, with their CRLFs.
-  // With an id, the mail comes from the queue, and a repeated call stores nothing.
+  // With an id, a repeated call stores nothing. One of the form kDirect holds for this account, and for two days.
   mail::DeliveryId delivery_id = mail::DeliveryId::None();
+  mffs::Need need = mffs::Need::kNew;  // Mail from the queue has been accepted, and may use the reserve.
   WriteBody write_body{};
 };
 

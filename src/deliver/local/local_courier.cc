@@ -15,6 +15,7 @@
 #include "deliver/local/archive_copies.h"
 #include "deliver/local/claimed_invitation.h"
 #include "deliver/local/local_courier_lookup.h"
+#include "deliver/local/queued_hold_copies.h"
 #include "deliver/local/sent_copy.h"
 #include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
@@ -458,6 +459,9 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverByTables(const LocalCl
   auto found = co_await LookUpAgain(tables_(), mailboxes_, claim->envelope.recipients[recipient].address);
   if (!found) co_return OutcomeOfFailure(recipient, found.error());
   if (found->empty()) co_return OutcomeOfNobody(*claim, recipient);
+  std::set<std::string> named{claim->envelope.recipients[recipient].address};
+  const auto kept = co_await KeepQueuedForBypassed({queue_, mailboxes_, clock_, tables_()}, claim, std::move(named));
+  if (!kept) co_return OutcomeOfFailure(recipient, kept.error());
   co_return co_await DeliverToAll(claim, recipient, *std::move(found));
 }
 

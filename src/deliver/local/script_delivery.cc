@@ -95,8 +95,8 @@ class ScriptDelivery::Attempt {
     CO_RETURN_IF_ERROR(
         co_await (files ? File(MainGroup(), {.copies = std::move(copies), .script_revision = account_.script_revision})
                         : CheckRevision()));
-    if (!IsQuarantined() && !HasFiledOriginal(files)) CO_RETURN_IF_ERROR(co_await follow_ups_->KeepReceived());
     if (!IsQuarantined()) CO_RETURN_IF_ERROR(co_await FollowUp());
+    if (!IsQuarantined() && !HasFiledOriginal(files)) CO_RETURN_IF_ERROR(co_await follow_ups_->KeepReceived());
     queue::RecipientOutcome outcome = MakeOutcome();
     if (outcome.outcome == queue::Outcome::kDelivered) warned_.Explain(&outcome.answer);
     co_return outcome;

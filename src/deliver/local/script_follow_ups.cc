@@ -264,6 +264,7 @@ Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, std::vector<mail::Re
   }
   const auto copy = [&](replog::BodyWriter writer) { return mail_->bytes->Copy(claim.cls, std::move(writer), header); };
   CO_RETURN_IF_ERROR(co_await KeepSent(slot, &envelope, copy));
+  has_kept_original_ = has_kept_original_ || header == nullptr;
   ASSIGN_OR_CO_RETURN(notice.body, co_await copy(world_->queue->NewNoticeBody()));
   CO_RETURN_IF_ERROR(co_await world_->queue->FollowUp(claim.id, mail_->recipient, slot, std::move(notice)));
   world_->metrics.redirects->Add();
@@ -328,13 +329,14 @@ Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, queue::OwnMail own) {
 }
 
 Task<Result<>> ScriptFollowUps::KeepReceived() const {
+  if (has_kept_original_) co_return Result<>();
   accounts::HoldCopy copy = HoldCopyFor(queue::MailQueue::kFollowUpSlots);
   copy.direction = accounts::HoldCopy::Direction::kReceived;
   copy.fields = mail_->prefix;
   copy.write_body = [this](replog::BodyWriter writer) {
     return mail_->bytes->Copy(mail_->claim->cls, std::move(writer));
   };
-  return accounts::KeepCopyIfHeld(world_->runner->client(), std::move(copy));
+  co_return co_await accounts::KeepCopyIfHeld(world_->runner->client(), std::move(copy));
 }
 
 Task<Result<>> ScriptFollowUps::KeepSent(std::uint8_t slot, const mail::Envelope* envelope,
@@ -342,6 +344,7 @@ Task<Result<>> ScriptFollowUps::KeepSent(std::uint8_t slot, const mail::Envelope
   if (!accounts::MayHaveHolds(*world_->runner->client())) co_return Result<>();
   accounts::HoldCopy copy = HoldCopyFor(slot);
   copy.fields = smtp::RecordForSender(*world_->tables(), EnvelopeToRecord(*envelope, {}, /*is_ours=*/false));
+  if (!envelope->redirectors.empty()) copy.fields += mail_->prefix;
   copy.write_body = std::move(write_body);
   co_return co_await accounts::KeepCopyIfHeld(world_->runner->client(), std::move(copy));
 }
@@ -350,7 +353,8 @@ accounts::HoldCopy ScriptFollowUps::HoldCopyFor(std::uint32_t slot) const {
   const sieve::Job& job = evaluation_->job();
   return {.account = {.id = job.account.id, .address = job.address},
           .time = job.now,
-          .delivery_id = mail_->claim->DeliveryIdOf(mail_->recipient + (kFirstHoldGroup + slot) * CopyGroup::kIdsEach)};
+          .delivery_id = mail_->claim->DeliveryIdOf(mail_->recipient + (kFirstHoldGroup + slot) * CopyGroup::kIdsEach),
+          .need = mffs::Need::kAccepted};
 }
 
 // We sign these mails, so the author can only be an address that the account could also send as.

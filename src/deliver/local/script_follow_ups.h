@@ -39,7 +39,8 @@ class ScriptFollowUps {
   // Logs it, and tells the owner of the script once a day and after each change of the scripts.
   async::Task<base::Result<>> ReportFailure(const sieve::Failure* failure);
 
-  // Under a hold, keeps the mail as it came. For a script that leaves no such copy in the account.
+  // Under a hold, keeps the mail as it came, unless the copy of a redirect has it. Call it after all sending, for a
+  // script that leaves no such copy in the account.
   async::Task<base::Result<>> KeepReceived() const;
 
  private:
@@ -75,6 +76,7 @@ class ScriptFollowUps {
   std::vector<mail::Recipient> further_recipients_;  // Of the redirects that share the last slot.
   const sieve::EditedHeader* further_header_ = nullptr;
   std::uint8_t notifications_ = 0;
+  bool has_kept_original_ = false;  // A hold's copy of a redirect has the mail as it came.
 };
 
 }  // namespace deliver

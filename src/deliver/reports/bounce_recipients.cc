@@ -6,6 +6,7 @@
 
 #include "gateway/current_table.h"
 #include "mail/address/address.h"
+#include "mail/ascii.h"
 #include "routing/existing_accounts.h"
 #include "routing/lookup.h"
 
@@ -50,6 +51,7 @@ async::Task<std::vector<mail::Recipient>> FindNoticeRecipients(std::shared_ptr<c
     const bool is_closed = destination.is_list && !book->Resolve(destination.address).restrictions.empty();
     mail::Recipient recipient{.address =
                                   is_closed ? std::string(routing::kDiscardAddress) : destination.address.ToString()};
+    if (!mail::EqualsIgnoreCase(recipient.address, address)) recipient.sent_to = address;
     if (std::ranges::find(recipients, recipient) == recipients.end()) recipients.push_back(std::move(recipient));
     if (recipients.size() == kNoticeRecipientsMax) break;
   }

@@ -71,6 +71,7 @@ class Outgoing {
   // Before Start(). Borrowed.
   void SetLateJudge(deliver::LateJudge* judge) { dispatcher_->SetLateJudge(judge); }
   void SetWithdrawn(deliver::held::WithdrawnRecipients withdrawn) { dispatcher_->SetWithdrawn(std::move(withdrawn)); }
+  void SetKeepForHolds(deliver::KeepForHolds keep) { dispatcher_->SetKeepForHolds(std::move(keep)); }
   void Start();
   // For the next deliveries and call-outs.
   void SetLimits(const OutgoingLimits& limits);

@@ -14,6 +14,7 @@
 #include "async/hop.h"
 #include "deliver/local/archive_copies.h"
 #include "deliver/local/list_courier.h"
+#include "deliver/local/queued_hold_copies.h"
 #include "lists/post_watch.h"
 #include "mail/address/address.h"
 #include "node/accounts/account_service.h"
@@ -153,6 +154,14 @@ deliver::NoticeRecipients NoticeRecipientsOf(Node::Parts* parts) {
   };
 }
 
+deliver::KeepForHolds KeepForHoldsOf(Node::Parts* parts) {
+  return [parts](const queue::Claim* claim) {
+    return deliver::KeepQueuedForBypassed(
+        {parts->queue.get(), parts->mail.get(), parts->world.clock, parts->smtp_services.addresses}, claim,
+        deliver::AddressesNamedByServer(claim->envelope));
+  };
+}
+
 base::Result<> MakeOutgoing(Node::Parts* parts) {
   const NodeConfig& config = parts->config;
   MakeForwarding(parts);
@@ -247,6 +256,7 @@ void MakeHeldMail(Node::Parts* parts) {
                              .account_of = account_of,
                              .archive_copies = std::bind_front(&ArchiveWatch::FindCopies, parts->health->archives())});
   parts->outgoing->SetLateJudge(parts->late_judge.get());
+  parts->outgoing->SetKeepForHolds(KeepForHoldsOf(parts));
   parts->outgoing->SetWithdrawn(WithdrawnRecipientsAt(parts->mail.get()));
   parts->smtp_services.check_release = [parts](mail::Address address) {
     return async::RunOn(parts->executor(), [parts, address = std::move(address)]() mutable {

@@ -3,6 +3,7 @@
 
 #include "base/result.h"
 #include "deliver/courier.h"
+#include "deliver/dispatcher.h"
 #include "deliver/reports/bounce_recipients.h"
 #include "node/node.h"
 
@@ -10,6 +11,7 @@ namespace node {
 
 // Finds them by the tables that are in force when a notice is written.
 deliver::NoticeRecipients NoticeRecipientsOf(Node::Parts* parts);
+deliver::KeepForHolds KeepForHoldsOf(Node::Parts* parts);
 base::Result<> MakeOutgoing(Node::Parts* parts);
 // Call it after MakeJudge().
 void MakeHeldMail(Node::Parts* parts);

@@ -214,6 +214,7 @@ void StartServices(Node::Parts* parts) {
                                  .metrics = AddDeliveryMetrics(&parts->metrics, parts->world.clock, "mailbox")});
   if (parts->router != nullptr) parts->courier->SetWorkplaces(parts->dispatcher->workplaces());
   parts->dispatcher->SetLateJudge(parts->late_judge.get());
+  parts->dispatcher->SetKeepForHolds(KeepForHoldsOf(parts));
   parts->dispatcher->SetWithdrawn(WithdrawnRecipientsAt(parts->mail.get()));
   MakeJudgesOfSessionThreads(parts);
   // Before anything starts: a task may begin within the call that starts it, and would work with default settings.

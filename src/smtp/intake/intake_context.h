@@ -15,6 +15,7 @@
 #include "mail/envelope/envelope.h"
 #include "smtp/intake/admission.h"
 #include "smtp/intake/mail_batcher.h"
+#include "smtp/intake/mail_mark.h"
 #include "smtp/intake/transaction.h"
 #include "store/quota.h"
 
@@ -80,7 +81,7 @@ struct IntakeContext {
   // Runs just before a mail is stored in several parts, and may add recipients to them. May be null.
   std::function<void()> complete_parts{};
   // Runs before any part of the mail is stored, and an error defers the mail. May be null.
-  std::function<async::Task<base::Result<>>(PendingBody*)> keep_for_holds{};
+  std::function<async::Task<base::Result<>>(PendingBody*, MailMark::Digest)> keep_for_holds{};
 };
 
 }  // namespace smtp

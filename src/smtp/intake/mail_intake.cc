@@ -337,7 +337,7 @@ MailIntake::Step MailIntake::Store() {
     if (auto refusal = co_await source_->CommitTo(static_cast<std::uint32_t>(parts.size()))) co_return refusal;
   }
   if (context_.keep_for_holds) {
-    if (const auto kept = co_await context_.keep_for_holds(&*body_); !kept) co_return RefusalOf(kept.error());
+    if (const auto kept = co_await context_.keep_for_holds(&*body_, digest_); !kept) co_return RefusalOf(kept.error());
   }
   const std::uint64_t size_bytes = body_->stored_bytes();
   const bool needs_notice = !transaction_.expanded().empty();

@@ -19,9 +19,9 @@ namespace {
 constexpr std::size_t kPartRecipientsMax = Transaction::kRecipientsPerEntryMax * 9 / 10;
 constexpr std::size_t kPartRecipientBytesMax = Transaction::kRecipientBytesMax * 9 / 10;
 
-// A copy records the recipients of its part. So the first part gets the copies, and a recipient for each address that
-// the client has named. Apart from that, the accounts of a mailbox partition are neighbours, because they can then
-// share one copy of the body.
+// A copy records the recipients of its part. So that few parts need one, a recipient for each address that the
+// client has named comes first. Apart from that, the accounts of a mailbox partition are neighbours, because they can
+// then share one copy of the body.
 std::vector<std::size_t> OrderByMailbox(const std::vector<Accepted>& recipients) {
   std::vector<std::size_t> order(recipients.size());
   std::iota(order.begin(), order.end(), 0);

@@ -7,9 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "accounts/archive/hold_copies.h"
 #include "accounts/legal_hold.h"
 #include "accounts/site.h"
+#include "mail/digest.h"
+#include "mail/header/header.h"
 #include "mail/header/trace.h"
 #include "routing/lookup.h"
 #include "smtp/submission/envelope_record.h"
@@ -18,17 +19,14 @@
 namespace smtp {
 namespace {
 
-// Follows the aliases of a transaction as delivery does, to find the accounts that an alias of the same address hides.
-// Borrows the client and the transaction.
+// Follows aliases as delivery does, to find the accounts that an alias of the same address hides. Borrows the client.
 class BypassedAccounts {
  public:
   BypassedAccounts(std::shared_ptr<const routing::AddressBook> book, gateway::Client* mail,
-                   const Transaction* transaction)
-      : book_(std::move(book)), mail_(mail) {
-    for (const Accepted& accepted : transaction->recipients()) {
-      reached_.insert(accepted.account);
-      if (accepted.alias.empty() || !followed_.insert(accepted.alias).second) continue;
-      if (const auto address = mail::Address::Parse(accepted.alias, mail::kStoredAddress))
+                   const NamedRecipients& recipients)
+      : book_(std::move(book)), mail_(mail), followed_(recipients.named), reached_(recipients.reached) {
+    for (const std::string& named : recipients.named) {
+      if (const auto address = mail::Address::Parse(named, mail::kStoredAddress))
         AddLookup(*address, routing::LookupOf::kRecipient);
     }
   }
@@ -83,10 +81,21 @@ class BypassedAccounts {
   std::set<std::string> reached_;   // The accounts at which the mail arrives.
 };
 
+// The copy is stored before the mail, whose commit may fail. Equal bytes with a Message-ID are the same message (RFC
+// 5322 §3.6.4), so the retry needs no second copy unless its `envelope` differs. A Message-ID of ours differs each
+// time.
+mail::DeliveryId IdOfCopy(const PendingBody& body, const MailMark::Digest& digest, std::string_view envelope) {
+  const std::string head = body.CopyHead();
+  const auto message_id = mail::FindHeader(head, "Message-ID");
+  if (!message_id) return mail::DeliveryId::None();
+  const std::string identity = std::string(digest.begin(), digest.end()).append(*message_id).append(envelope);
+  return {.form = mail::DeliveryId::Form::kDirect, .bytes = mail::DigestOf(identity)};
+}
+
 }  // namespace
 
 async::Task<base::Result<>> KeepCopiesForHolds(const SubmissionContext* context, const Transaction* transaction,
-                                               PendingBody* body) {
+                                               PendingBody* body, MailMark::Digest digest) {
   gateway::Client* const mail = context->services->mail;
   if (!accounts::MayHaveHolds(*mail)) co_return base::Result<>();
   const auto book = context->services->addresses;
@@ -94,20 +103,36 @@ async::Task<base::Result<>> KeepCopiesForHolds(const SubmissionContext* context,
                           .write_body = std::bind_front(&PendingBody::Duplicate, body)};
   ASSIGN_OR_CO_RETURN(auto senders, co_await FindSendingAccounts(context, &transaction->from()));
   std::erase_if(senders, [mail](const store::Account& one) { return !accounts::IsHeld(mail->site_table(), one); });
-  if (!senders.empty()) copy.fields = RecordForSender(*book, EnvelopeToRecord(*context, *transaction));
+  if (!senders.empty()) {
+    copy.fields = RecordForSender(*book, EnvelopeToRecord(*context, *transaction));
+    copy.delivery_id = IdOfCopy(*body, digest, copy.fields);
+  }
   for (const store::Account& sender : senders) {
     copy.account = sender;
     CO_RETURN_IF_ERROR(co_await accounts::KeepCopyIfHeld(mail, copy));
   }
+  NamedRecipients recipients{.sender = transaction->sender(), .named = {}, .reached = {}};
+  for (const Accepted& accepted : transaction->recipients()) {
+    recipients.reached.insert(accepted.account);
+    if (!accepted.alias.empty()) recipients.named.insert(accepted.alias);
+  }
+  if (recipients.named.empty()) co_return base::Result<>();
+  copy.delivery_id = IdOfCopy(*body, digest, "");
+  co_return co_await KeepCopiesForBypassed(mail, book, std::move(recipients), std::move(copy));
+}
+
+async::Task<base::Result<>> KeepCopiesForBypassed(gateway::Client* mail,
+                                                  std::shared_ptr<const routing::AddressBook> book,
+                                                  NamedRecipients recipients, accounts::HoldCopy copy) {
   copy.direction = accounts::HoldCopy::Direction::kReceived;
-  BypassedAccounts bypassed(book, mail, transaction);
+  BypassedAccounts bypassed(std::move(book), mail, recipients);
   ASSIGN_OR_CO_RETURN(const std::set<std::string> addresses, co_await bypassed.Find());
   for (const std::string& address : addresses) {
     const base::Result<store::Recipient> account = co_await mail->FindRecipient(address);
     if (accounts::IsNotFound(account)) continue;
     CO_RETURN_IF_ERROR(account);
     copy.account = {.id = account->id, .address = address};
-    copy.fields = mail::DeliveryPrefix(transaction->sender(), address);
+    copy.fields = mail::DeliveryPrefix(recipients.sender, address);
     CO_RETURN_IF_ERROR(co_await accounts::KeepCopyIfHeld(mail, copy));
   }
   co_return base::Result<>();

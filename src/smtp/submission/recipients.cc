@@ -478,22 +478,32 @@ void Recipients::AddArchiveCopies() {
   }
 }
 
-void Recipients::AddArchiveCopiesToParts() {
-  if (transaction_->archives().empty()) return;
-  std::map<std::uint32_t, std::set<std::string>> lacking;
+void Recipients::AddCopiesToParts() {
+  using Copy = std::pair<std::string, mail::Role>;
+  std::set<Copy> for_sender;
+  for (const std::string& archive : transaction_->archives()) for_sender.emplace(archive, mail::Role::kArchive);
+  for (const std::string& receiver : sent_copy_receivers_) for_sender.emplace(receiver, mail::Role::kPolicyCopy);
+  if (for_sender.empty()) return;
+  std::map<std::uint32_t, std::set<Copy>> lacking;
+  std::map<std::string_view, std::uint32_t> first_part_of_named;
   for (const Accepted& one : transaction_->recipients()) {
     if (one.is_archive) continue;
-    std::set<std::string>& archives = lacking[one.part];
-    // The sender's archive records each address that the client has named, in any domain.
-    if (!one.is_list_member) archives = transaction_->archives();
+    std::uint32_t& first = first_part_of_named.try_emplace(mail::SentTo(one.recipient), one.part).first->second;
+    first = std::min(first, one.part);
     for (std::string& archive : services()->addresses->ArchivesOf(mail::DomainOf(one.recipient.address))) {
-      if (transaction_->archives().contains(archive)) archives.insert(std::move(archive));
+      if (transaction_->archives().contains(archive))
+        lacking[one.part].emplace(std::move(archive), mail::Role::kArchive);
     }
   }
-  for (const Accepted& one : transaction_->recipients()) lacking[one.part].erase(one.recipient.address);
-  for (const auto& [part, archives] : lacking) {
+  // The sender's copies record each address that the client has named, in any domain.
+  for (const auto& [named, part] : first_part_of_named) lacking[part].insert(for_sender.begin(), for_sender.end());
+  for (const Accepted& one : transaction_->recipients()) {
+    lacking[one.part].erase({one.recipient.address, mail::Role::kArchive});
+    lacking[one.part].erase({one.recipient.address, one.recipient.role});
+  }
+  for (const auto& [part, copies] : lacking) {
     const std::size_t first_copy = transaction_->recipients().size();
-    for (const std::string& archive : archives) AddCopy(archive, mail::Role::kArchive);
+    for (const auto& [receiver, role] : copies) AddCopy(receiver, role);
     for (std::size_t i = first_copy; i < transaction_->recipients().size(); ++i) transaction_->SetPart(i, part);
   }
 }
@@ -511,7 +521,9 @@ async::Task<base::Result<>> Recipients::AddSentCopies() {
     const auto is_its_copy = [&receiver](const Accepted& other) {
       return other.recipient.address == receiver && mail::IsCopyOfSentMail(other.recipient.role);
     };
-    if (std::ranges::none_of(transaction_->recipients(), is_its_copy)) AddCopy(receiver, mail::Role::kPolicyCopy);
+    if (std::ranges::any_of(transaction_->recipients(), is_its_copy)) continue;
+    AddCopy(receiver, mail::Role::kPolicyCopy);
+    sent_copy_receivers_.insert(receiver);
   }
   co_return base::Result<>();
 }

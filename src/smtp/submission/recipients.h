@@ -41,9 +41,9 @@ class Recipients {
   // The same for the accounts that get a copy by the sender's policy. Errors: temporary ones.
   bool has_sent_copies() const { return !sender_rules_.copy_to.empty(); }
   async::Task<base::Result<>> AddSentCopies();
-  // A copy records only the recipients of its part (recipient_parts.h), so each part gets one for the archives of its
-  // recipients. A retry repeats such a copy only if it repeats its part.
-  void AddArchiveCopiesToParts();
+  // A copy records only the recipients of its part (recipient_parts.h), so each part gets those that must record one
+  // of its recipients. A retry repeats such a copy only if it repeats its part.
+  void AddCopiesToParts();
   // For mail that somebody else has written in the sender's name, whose policy names this account. Before Add().
   void AlsoCopyTo(store::AccountId receiver) { further_copy_ = receiver; }
   // For the mail of a Sieve script, to which its caller applies the policy on forwarding instead.
@@ -92,6 +92,7 @@ class Recipients {
   Transaction* transaction_;
   bool applies_sender_rules_ = true;
   std::optional<store::AccountId> further_copy_;
+  std::set<std::string> sent_copy_receivers_;
   SenderRules sender_rules_;  // As they were at the last RCPT.
 };
 

@@ -218,7 +218,7 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
                                       return RecordForCopies(*context_.services->addresses,
                                                              EnvelopeToRecord(context_, transaction_));
                                     },
-                                .complete_parts = [this] { recipients_.AddArchiveCopiesToParts(); },
+                                .complete_parts = [this] { recipients_.AddCopiesToParts(); },
                                 .keep_for_holds = std::bind_front(KeepCopiesForHolds, &context_, &transaction_)},
                   source);
   co_return refusal ? refusal : intake_->CheckSpace();
