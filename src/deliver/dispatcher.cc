@@ -155,7 +155,7 @@ async::Task<void> Dispatcher::Serve(queue::Claim claim) {
     co_return;
   }
   HeldClaim held(queue_, std::move(claim));
-  if (keep_for_holds_ && held.claim().attempts == 0 && !co_await keep_for_holds_(&held.claim())) {
+  if (keep_for_holds_ && held.claim().attempts == 0 && !co_await KeepCopies(&held.claim())) {
     queue_->PutOff(held.claim());
     held.Ended();
     co_return;
@@ -190,6 +190,13 @@ async::Task<void> Dispatcher::Serve(queue::Claim claim) {
   queue_->PutOff(held.claim());
   held.Ended();
   if (turn_.IsOver()) co_await turn_.Pass();
+}
+
+async::Task<bool> Dispatcher::KeepCopies(const queue::Claim* claim) const {
+  const base::Result<> kept = co_await keep_for_holds_(claim);
+  if (!kept)
+    base::LogWarning("hold_copy_delayed", {{"queue_id", claim->id.ToString()}, {"reason", kept.error().message()}});
+  co_return kept.has_value();
 }
 
 std::vector<queue::RecipientOutcome> Dispatcher::HoldWithdrawn(const queue::Claim& claim) const {

@@ -82,6 +82,8 @@ class Dispatcher {
   async::Task<void> AwaitIdle();
   // Has the claim delivered and recorded.
   async::Task<void> Serve(queue::Claim claim);
+  // False: the mail must wait. `claim` outlives the task.
+  async::Task<bool> KeepCopies(const queue::Claim* claim) const;
   std::vector<queue::RecipientOutcome> HoldWithdrawn(const queue::Claim& claim) const;
   // False: it cannot be written, or not before Stop(). `claim` outlives the task.
   async::Task<bool> Record(const queue::Claim* claim, std::vector<queue::RecipientOutcome> outcomes);

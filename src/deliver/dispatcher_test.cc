@@ -113,6 +113,24 @@ TEST_F(DispatcherTest, DeliversWhatIsQueuedBeforeAndAfterItsStart) {
   EXPECT_EQ(courier_.attempts, (std::map<std::string, int>{{"ok@a.test", 1}, {"ok@b.test", 1}, {"ok@c.test", 1}}));
 }
 
+async::Task<base::Result<>> FailOnce(int* calls, const queue::Claim* /*claim*/) {
+  if (++*calls == 1) co_return base::Error(base::Errc::kBusy, "no leader");
+  co_return base::Result<>();
+}
+
+TEST_F(DispatcherTest, MakesNoAttemptUntilTheCopiesForHoldsAreKept) {
+  int calls = 0;
+  dispatcher_.SetKeepForHolds(std::bind_front(FailOnce, &calls));
+  Add({"ok@a.test"});
+  dispatcher_.Start();
+  RunUntil([&calls] { return calls == 1; });
+  rig_.context.poll();
+  EXPECT_TRUE(courier_.attempts.empty());
+  clock_.Advance(std::chrono::seconds(1));
+  RunUntil([this] { return Status().mails == 0; });
+  EXPECT_EQ(calls, 2);
+}
+
 TEST_F(DispatcherTest, AWorkerCountThatIsSetBeforeTheStartStartsNoDeliveryAndIsKept) {
   for (int i = 0; i < 3; ++i) Add({"hang@" + std::to_string(i) + ".test"});
   dispatcher_.SetWorkers(1);

@@ -1,11 +1,13 @@
 #include "salvage/rescue.h"
 
+#include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>
 
 #include "base/base64.h"
 #include "base/random.h"
 #include "base/sample_testing.h"
 #include "salvage/salvage_rig.h"
+#include "store/deleted/deleted_mail.h"
 
 namespace salvage {
 namespace {

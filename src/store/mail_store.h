@@ -50,7 +50,7 @@ struct MailStoreOptions {
   std::uint64_t apply_backlog_bytes_max = 64u << 20;  // Committed but not yet in the index; past it Propose waits.
   std::uint32_t mailboxes_per_account_max = 10'000;
   std::uint32_t mailbox_name_bytes_max = 1024;
-  std::uint32_t direct_ids_kept_hours = 48;  // kDirect delivery ids, of older programs, are remembered this long.
+  std::uint32_t direct_ids_kept_hours = 48;  // Delivery ids of the form kDirect are remembered this long.
   bool special_mailboxes = true;             // New accounts get Drafts, Sent, Junk, Trash and Archive.
   bool keeps_deleted = false;                // At first; DeletedMail::SetKeeping changes it.
   QuotaRule quota{};                         // At first; SetQuotaRule changes it.

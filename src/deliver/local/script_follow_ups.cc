@@ -292,11 +292,6 @@ Task<Result<std::string>> ScriptFollowUps::Reply(const sieve::Action* action, co
   }
   if (std::string refusal = co_await Admit(action, 1); !refusal.empty()) co_return refusal;
   queue::OwnMail own{.origin = mail::Origin::kRule, .id = head.id, .recipients = std::move(recipients)};
-  // The owner's trace then has the sender's alias, and not those whom it leads to.
-  for (mail::Recipient& recipient : own.recipients) {
-    if (!IsAdded(recipient) && !mail::EqualsIgnoreCase(recipient.address, to.ToString()))
-      recipient.sent_to = to.ToString();
-  }
   own.text = sieve::ComposeVacation(head, *vacation, to, evaluation_->message());
   if (!footer.empty()) own.fields = mail::AddFooter(footer, &own.text).EnvelopeField();
   CO_RETURN_IF_ERROR(co_await Queue(kVacationSlot, std::move(own)));

@@ -11,8 +11,8 @@
 namespace mail {
 
 // Form kQueued names the queue entry and recipient it comes from. Mail that does not go through the queue has none: it
-// is delivered by the one entry that accepts it. Older programs gave it one of form kDirect: a digest of sender,
-// recipient and received bytes when the mail had a Message-ID, else random.
+// is delivered by the one entry that accepts it. Form kDirect is a digest that one mailbox remembers for two days.
+// Some copies for legal holds have it, and so had the direct deliveries of older programs.
 struct DeliveryId {
   enum class Form : std::uint8_t { kNone = 0, kQueued = 1, kDirect = 2 };
 
