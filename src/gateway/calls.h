@@ -282,6 +282,7 @@ struct OpenSiteAnswers : Call<&QueueHost::OpenSiteAnswers, kWaits, kKeeps, 4> {
 };
 struct CloseSiteAnswers : Call<&QueueHost::CloseSiteAnswers, kChanges, kKeeps, 4> {};
 struct ChangeQuarantined : Call<&QueueHost::ChangeQuarantined, kChanges, kKeeps, 4> {};
+struct ReplaceArchive : Call<&QueueHost::ReplaceArchive, kChanges, kKeeps, 7> {};
 
 // A call's number is its place here, from 1: never put one between others.
 using All = std::tuple<
@@ -299,7 +300,7 @@ using All = std::tuple<
     SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined,
     shared::WaitForChange, PutBlob, SizeOfBlob, ReadBlob, RemoveBlob, shared::ExpungeCopies, FindCandidatesInAccount,
     ReadEmailLog, CatchUpEmailLog, OpenEmailLog, AdvanceEmailLog, FindEmailIds, shared::Change, ListCollectionFolders,
-    ChangeCollections, ReadDeleted, FindInDocuments>;
+    ChangeCollections, ReadDeleted, FindInDocuments, ReplaceArchive>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

@@ -108,6 +108,8 @@ Task<Result<>> QueueHost::Change(QueueId id, QueueChange change, std::string by)
       return queue_->Release(id);
     case QueueChange::kRequeue:
       return queue_->Requeue(id);
+    case QueueChange::kRemoveWhole:
+      return queue_->RemoveWhole(id, std::move(by));
     case QueueChange::kRemove:
       break;
   }
@@ -120,6 +122,11 @@ Task<Result<>> QueueHost::ChangeQuarantined(QueueId id, QuarantineChange change,
   if (recipients.empty()) co_return Error(Errc::kInvalid, "no recipient is named");
   if (change == QuarantineChange::kDrop) co_return co_await queue_->Drop(id, std::move(recipients));
   co_return co_await queue_->Release(id, std::move(recipients), cls);
+}
+
+Task<Result<>> QueueHost::ReplaceArchive(QueueId id, std::vector<std::uint32_t> copies, std::string archive) {
+  if (copies.empty() || archive.empty()) co_return Error(Errc::kInvalid, "no copy or no archive is named");
+  co_return co_await queue_->ReplaceArchive(id, std::move(copies), std::move(archive));
 }
 
 // The partition tells at which node: each pauses for itself.

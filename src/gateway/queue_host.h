@@ -14,7 +14,7 @@
 namespace gateway {
 
 // What an operator does to a queued mail, as the calls of these names in queue::MailQueue.
-enum class QueueChange : std::uint8_t { kHold, kRelease, kRequeue, kRemove };
+enum class QueueChange : std::uint8_t { kHold, kRelease, kRequeue, kRemove, kRemoveWhole };
 // The same for what happens to a mail in quarantine.
 enum class QuarantineChange : std::uint8_t { kRelease, kDrop, kReclass };
 
@@ -50,6 +50,7 @@ class QueueHost {
   async::Task<base::Result<>> Change(queue::QueueId id, QueueChange change, std::string by);
   async::Task<base::Result<>> ChangeQuarantined(queue::QueueId id, QuarantineChange change,
                                                 std::vector<std::uint32_t> recipients, mail::Class cls);
+  async::Task<base::Result<>> ReplaceArchive(queue::QueueId id, std::vector<std::uint32_t> copies, std::string archive);
   async::Task<base::Result<>> EndPause(replog::PartitionId partition, std::string destination);
 
  private:

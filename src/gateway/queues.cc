@@ -128,6 +128,10 @@ Task<Result<>> Queues::Reclass(QueueId id, mail::Class cls) const {
   return Ask<call::ChangeQuarantined>({id, QuarantineChange::kReclass, std::vector<std::uint32_t>(), cls});
 }
 
+Task<Result<>> Queues::ReplaceArchive(QueueId id, std::vector<std::uint32_t> copies, std::string archive) const {
+  return Ask<call::ReplaceArchive>({id, std::move(copies), std::move(archive)});
+}
+
 Task<Result<>> Queues::EndPause(PartitionId partition, std::string destination) const {
   return Ask<call::EndPause>({partition, std::move(destination)});
 }

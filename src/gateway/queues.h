@@ -40,6 +40,8 @@ class Queues {
   async::Task<base::Result<>> Release(queue::QueueId id, std::vector<std::uint32_t> recipients, mail::Class cls) const;
   async::Task<base::Result<>> Drop(queue::QueueId id, std::vector<std::uint32_t> recipients) const;
   async::Task<base::Result<>> Reclass(queue::QueueId id, mail::Class cls) const;
+  async::Task<base::Result<>> ReplaceArchive(queue::QueueId id, std::vector<std::uint32_t> copies,
+                                             std::string archive) const;
   async::Task<base::Result<>> EndPause(replog::PartitionId partition, std::string destination) const;
 
  private:

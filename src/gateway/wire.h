@@ -195,7 +195,7 @@ struct Share {
 };
 
 constexpr auto LastOf(QueueChange /*any*/) {
-  return QueueChange::kRemove;
+  return QueueChange::kRemoveWhole;
 }
 constexpr auto LastOf(QuarantineChange /*any*/) {
   return QuarantineChange::kReclass;

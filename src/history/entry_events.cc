@@ -147,7 +147,9 @@ std::optional<Event> EventOfQueueEntry(const replog::EntryView& entry) {
       event.what = Control{.mail = control->mail,
                            .operation = control->operation,
                            .cls = control->cls,
-                           .verdict = mail::FindVerdict(control->fields)};
+                           .verdict = mail::FindVerdict(control->fields),
+                           .copies = control->archive.empty() ? std::vector<std::uint32_t>() : control->recipients,
+                           .archive = control->archive};
       return event;
     }
     case queue::EntryType::kCloseAnswers:

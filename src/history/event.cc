@@ -127,6 +127,9 @@ void Encode(const Control& control, base::Encoder& out) {
   out.U8(static_cast<std::uint8_t>(control.operation));
   out.U8(static_cast<std::uint8_t>(control.cls));
   if (control.operation == queue::Operation::kJudge) out.Text(control.verdict);
+  if (control.operation != queue::Operation::kReplaceArchive) return;
+  out.Text(control.archive);
+  for (const std::uint32_t copy : control.copies) out.Varint(copy);
 }
 
 bool Read(base::Decoder& in, Control* control, bool is_judgement) {
@@ -135,6 +138,11 @@ bool Read(base::Decoder& in, Control* control, bool is_judgement) {
   const std::uint8_t cls = in.U8();
   control->cls = static_cast<mail::Class>(cls);
   if (is_judgement) control->verdict = in.Text();
+  if (!is_judgement && control->operation == queue::Operation::kReplaceArchive) {
+    control->archive = in.Text();
+    while (in.ok() && in.remaining() > 0) control->copies.push_back(static_cast<std::uint32_t>(in.Varint()));
+    return in.AtEnd() && mail::IsClass(cls);
+  }
   const bool is_known =
       is_judgement ? control->operation == queue::Operation::kJudge
                    : control->operation >= queue::Operation::kHold && control->operation <= queue::Operation::kRemove;

@@ -22,6 +22,8 @@ constexpr std::uint8_t kVersionWithTypedEnvelope = 4;
 constexpr std::uint8_t kVersionWithRecipients = 2;
 // Of control entries that bring a verdict.
 constexpr std::uint8_t kVersionOfJudgement = 3;
+// Of control entries that replace an archive.
+constexpr std::uint8_t kVersionOfReplacement = 4;
 // Of outcomes and snapshot pieces that may say that a recipient bounced, or was told of.
 constexpr std::uint8_t kVersionWithNotices = 2;
 // Of outcomes that say when, with whom and how the attempt was made.
@@ -311,7 +313,9 @@ std::string ControlEntry::Encode() const {
   std::string out;
   base::Encoder e(out);
   const bool judges = operation == Operation::kJudge;
-  e.U8(judges ? kVersionOfJudgement : recipients.empty() ? kVersion : kVersionWithRecipients);
+  const bool replaces = operation == Operation::kReplaceArchive;
+  const std::uint8_t usual = recipients.empty() ? kVersion : kVersionWithRecipients;
+  e.U8(judges ? kVersionOfJudgement : replaces ? kVersionOfReplacement : usual);
   e.Varint(mail.value());
   e.U8(static_cast<std::uint8_t>(operation));
   e.U8(static_cast<std::uint8_t>(cls));
@@ -322,28 +326,34 @@ std::string ControlEntry::Encode() const {
   }
   if (!recipients.empty()) e.Varint(recipients.size());
   for (const std::uint32_t recipient : recipients) e.Varint(recipient);
+  if (replaces) e.Text(archive);
   return out;
 }
 
 base::Result<ControlEntry> ControlEntry::Decode(std::string_view in) {
   base::Decoder d(in);
-  ASSIGN_OR_RETURN(const std::uint8_t version, ReadVersion(d, "control", kVersionOfJudgement));
+  ASSIGN_OR_RETURN(const std::uint8_t version, ReadVersion(d, "control", kVersionOfReplacement));
   ControlEntry entry;
   entry.mail = replog::Index(d.Varint());
   entry.operation = static_cast<Operation>(d.U8());
   const std::uint8_t cls = d.U8();
   entry.cls = static_cast<mail::Class>(cls);
   entry.now = base::WallTimeOf(d.I64());
-  const std::uint64_t count = version == kVersionWithRecipients ? d.Varint() : 0;
+  const bool names_recipients = version == kVersionWithRecipients || version == kVersionOfReplacement;
+  const std::uint64_t count = names_recipients ? d.Varint() : 0;
   for (std::uint64_t i = 0; i < count && d.ok(); ++i) {
     entry.recipients.push_back(static_cast<std::uint32_t>(d.Varint()));
   }
-  if (version == kVersionOfJudgement) entry.fields = d.Text();
-  const bool known = version == kVersionOfJudgement
-                         ? entry.operation == Operation::kJudge
-                         : entry.operation >= Operation::kHold && entry.operation <= Operation::kRemove;
+  bool known = entry.operation >= Operation::kHold && entry.operation <= Operation::kRemove;
+  if (version == kVersionOfJudgement) {
+    entry.fields = d.Text();
+    known = entry.operation == Operation::kJudge;
+  } else if (version == kVersionOfReplacement) {
+    entry.archive = d.Text();
+    known = entry.operation == Operation::kReplaceArchive && !entry.archive.empty();
+  }
   // A list without any would mean all of them.
-  const bool is_whole = d.AtEnd() && (version != kVersionWithRecipients || count > 0);
+  const bool is_whole = d.AtEnd() && (!names_recipients || count > 0);
   if (!is_whole || !known || !mail::IsClass(cls)) return Damaged("control");
   return entry;
 }

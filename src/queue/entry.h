@@ -34,6 +34,7 @@ enum class Operation : std::uint8_t {
   kReclass = 4,
   kRemove = 5,
   kJudge = 6,  // Of a mail that is unjudged: the filter has looked at it.
+  kReplaceArchive = 7,
 };
 
 // The newest form of entries and snapshots that all replicas of a queue partition can read.
@@ -108,7 +109,8 @@ struct ControlEntry {
   base::WallTime now;
   // Of a release or a removal: only these, if they are held. A release gives the mail its class too. Empty: all.
   std::vector<std::uint32_t> recipients{};
-  std::string fields{};  // Of a judgement: they take the place of mail::Envelope::fields.
+  std::string fields{};   // Of a judgement: they take the place of mail::Envelope::fields.
+  std::string archive{};  // Of kReplaceArchive: the address that takes the place of those of `recipients`.
   // The mail leaves the queue, whoever waits for it.
   bool RemovesMail() const { return operation == Operation::kRemove && recipients.empty(); }
   std::string Encode() const;

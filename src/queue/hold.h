@@ -1,6 +1,7 @@
 // Hold: why the queue holds a recipient.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -38,6 +39,21 @@ static_assert(kHoldNames.size() == static_cast<std::size_t>(LastOf(Hold())) + 1)
 
 constexpr std::string_view ToString(Hold hold) {
   return kHoldNames.at(static_cast<std::size_t>(hold));
+}
+
+constexpr std::optional<Hold> ParseHold(std::string_view name) {
+  const auto* const found = std::ranges::find(kHoldNames, name);
+  return found == kHoldNames.end() ? std::nullopt : std::optional(static_cast<Hold>(found - kHoldNames.begin()));
+}
+
+constexpr bool IsOfFilter(Hold hold) {
+  return hold == Hold::kFilter || hold == Hold::kOutgoing;
+}
+
+// Whether somebody must look at this very mail before it goes. A failure or an administrator's hold says nothing about
+// the mail itself.
+constexpr bool AwaitsReview(Hold hold) {
+  return IsOfFilter(hold) || hold == Hold::kSiteScript || hold == Hold::kWithdrawn || hold == Hold::kLostTicket;
 }
 
 // Returns the hold that a mail's class gives its recipients.

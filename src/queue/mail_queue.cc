@@ -361,8 +361,8 @@ void MailQueue::EndClaim(const Claim& claim, bool comes_again, base::WallTime no
   // Once, but for what is given up: that comes until it is recorded.
   state_->scheduler.SetPressing(item, comes_again && state_->IsTooOld(*mail, item));
   state_->scheduler.EndClaim(item);
-  // The routes may have changed meanwhile, and passed over what was with a courier.
-  state_->RouteAnew(claim.id.partition, mail, claim.envelope.recipients);
+  // The routes or an archive's address may have changed meanwhile, and passed over what was with a courier.
+  state_->RouteAnew(claim.id.partition, mail, mail->Envelope(state_->strings).recipients);
   state_->Poke();
 }
 
@@ -506,30 +506,23 @@ async::Task<base::Result<>> MailQueue::Judge(QueueId id, mail::Class cls, std::s
   return Control(id, Operation::kJudge, cls, {}, std::move(fields));
 }
 
-async::Task<base::Result<>> MailQueue::Remove(QueueId id, std::string by) {
-  const std::optional<QueuedMail> mail = Show(id);
-  CO_RETURN_IF_ERROR(co_await Control(id, Operation::kRemove, mail::Class::kNormal));
-  if (mail.has_value()) {
-    base::LogWarning("mail_removed",
-                     {{"id", id.ToString()}, {"from", mail->envelope.sender}, {"bytes", mail->size_bytes}, {"by", by}});
-  }
-  co_return base::Result<>();
-}
-
 async::Task<base::Result<>> MailQueue::Control(QueueId id, Operation operation, mail::Class cls,
                                                std::vector<std::uint32_t> recipients, std::string fields) {
-  if (state_->FindMail(id) == nullptr) co_return NoSuchMail(id);
+  return Propose(id.partition, {.mail = id.index,
+                                .operation = operation,
+                                .cls = cls,
+                                .now = state_->clock->WallNow(),
+                                .recipients = std::move(recipients),
+                                .fields = std::move(fields)});
+}
+
+async::Task<base::Result<>> MailQueue::Propose(replog::PartitionId partition, ControlEntry entry) {
+  if (!Contains({partition, entry.mail})) co_return NoSuchMail({partition, entry.mail});
   replog::Draft draft;
   draft.type = static_cast<std::uint8_t>(EntryType::kControl);
   draft.stream = mffs::Stream::kTransit;
-  draft.meta = ControlEntry{.mail = id.index,
-                            .operation = operation,
-                            .cls = cls,
-                            .now = state_->clock->WallNow(),
-                            .recipients = std::move(recipients),
-                            .fields = std::move(fields)}
-                   .Encode();
-  CO_RETURN_IF_ERROR(co_await state_->log->Propose(id.partition, std::move(draft)));
+  draft.meta = entry.Encode();
+  CO_RETURN_IF_ERROR(co_await state_->log->Propose(partition, std::move(draft)));
   co_return base::Result<>();
 }
 

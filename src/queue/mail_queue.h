@@ -178,6 +178,7 @@ struct MailQueueOptions {
 enum class Operation : std::uint8_t;
 class MailState;
 class QueuePartition;
+struct ControlEntry;
 struct EnqueueEntry;
 struct OutcomeEntry;
 
@@ -324,6 +325,10 @@ class MailQueue final : public replog::StateMachine {
   // Of the same partitions: how long ago the oldest mail was queued that has a recipient in this state, kWaiting (the
   // claimed ones too) or kHeld. Zero: there is none.
   std::chrono::seconds OldestAge(RecipientState state) const;
+  // Of the same partitions: how many recipients are held for a reason, and the oldest mail that has one. Both are
+  // cheap.
+  std::uint64_t CountHeld(queue::Hold hold) const;
+  std::optional<QueuedMail> OldestHeld(queue::Hold hold) const;
   // Its destinations are those of all mail that this node has.
   QueueStatus StatusOf(std::span<const replog::PartitionId> partitions) const;
   std::vector<replog::PartitionId> SitePartitions() const;
@@ -331,16 +336,23 @@ class MailQueue final : public replog::StateMachine {
   // ---- Control: durable when they return. Errors: kNotFound, and as Enqueue. ----
   async::Task<base::Result<>> Hold(QueueId id);
   async::Task<base::Result<>> Release(QueueId id);  // Held recipients become due now.
-  // Only these, at least one; and the mail is of class `cls` from then on.
+  // Only these, at least one; and the mail is of class `cls` from then on. Whoever leaves the filter's hold takes the
+  // archives' copies along.
   async::Task<base::Result<>> Release(QueueId id, std::vector<std::uint32_t> recipients, mail::Class cls);
   async::Task<base::Result<>> Requeue(QueueId id);  // Waiting recipients become due now.
   async::Task<base::Result<>> Reclass(QueueId id, mail::Class cls);
   // The verdict on a mail of class kUnjudged: its class, and what stands before the mail from now on. A mail of another
   // class stays as it is.
   async::Task<base::Result<>> Judge(QueueId id, mail::Class cls, std::string fields);
-  // An operator's decision, logged. `by` says whose: "uid 1000".
+  // An operator's decision, logged. `by` says whose: "uid 1000". The archives' copies are kept as by Drop(). Errors:
+  // also kDenied (only they are left).
   async::Task<base::Result<>> Remove(QueueId id, std::string by = {});
-  // Those of these recipients, at least one, that are still held when it is done get the mail no more.
+  // The same with the archives' copies. No other call ends one that is not delivered.
+  async::Task<base::Result<>> RemoveWhole(QueueId id, std::string by = {});
+  // Gives these copies of an archive, at least one, to another. Those that wait or have failed are due at once.
+  async::Task<base::Result<>> ReplaceArchive(QueueId id, std::vector<std::uint32_t> copies, std::string archive);
+  // Those of these recipients, at least one, that are still held when it is done get the mail no more, except the
+  // archives' copies. Those leave the filter's hold as spam once nobody else is left, unless the mail has a virus.
   async::Task<base::Result<>> Drop(QueueId id, std::vector<std::uint32_t> recipients);
   // Queues a digest and notes what it names in one entry, so that no crash sends it twice. All that it names is in this
   // partition. Its body comes from NewNoticeBody().
@@ -377,6 +389,9 @@ class MailQueue final : public replog::StateMachine {
   void EndClaim(const Claim& claim, bool comes_again = true, base::WallTime not_before = base::WallTime::min());
   async::Task<base::Result<>> Control(QueueId id, Operation operation, mail::Class cls,
                                       std::vector<std::uint32_t> recipients = {}, std::string fields = {});
+  async::Task<base::Result<>> Propose(replog::PartitionId partition, ControlEntry entry);
+  async::Task<base::Result<>> RemoveAllButCopies(QueuedMail mail);
+  async::Task<base::Result<>> ReleaseLoneCopies(QueueId id);
   // One entry, unless the attempts need more. Claim and decisions outlive the task.
   async::Task<base::Result<>> Write(const Claim* claim, const std::vector<Decision>* decisions,
                                     std::optional<Notice> notice);

@@ -157,6 +157,8 @@ base::Result<> MailQueue::ApplyControl(const replog::EntryView& entry, QueuePart
   state_->CountIn(entry.partition, *mail);
   const bool stays = !QueuePartition::IsDone(*mail);
   AfterChange(entry.partition, partition, mail);
+  if (control.operation == Operation::kReplaceArchive && stays)
+    state_->RouteAnew(entry.partition, mail, mail->Envelope(state_->strings).recipients);
   if (gets_verdict && stays) state_->PutBehind(*mail, mail->Envelope(state_->strings));
   return {};
 }

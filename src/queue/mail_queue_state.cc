@@ -115,14 +115,20 @@ bool MailQueue::State::IsReadOnly(replog::PartitionId id) const {
   return admitted.error().code() != base::Errc::kNoSpace && admitted.error().code() != base::Errc::kBusy;
 }
 
+std::optional<Hold> MailQueue::State::HoldOf(const RecipientSlot& slot) const {
+  return slot.state == RecipientState::kHeld ? Attempt::HoldIn(strings.Text(slot.attempt)) : std::nullopt;
+}
+
 void MailQueue::State::CountOut(replog::PartitionId partition, const MailState& mail) {
-  QueueStatus& totals = Of(partition).totals;
+  Hosted& hosted = Of(partition);
+  QueueStatus& totals = hosted.totals;
   mail_count -= 1;
   totals.mails -= 1;
   totals.bytes -= mail.size_bytes();
   for (const RecipientSlot& slot : mail.recipients()) {
     if (slot.state == RecipientState::kWaiting) totals.recipients_waiting -= 1;
     if (slot.state == RecipientState::kHeld) totals.recipients_held -= 1;
+    if (const auto hold = HoldOf(slot)) hosted.held_for.at(std::to_underlying(*hold)).recipients -= 1;
   }
 }
 
@@ -139,6 +145,11 @@ void MailQueue::State::CountIn(replog::PartitionId partition, const MailState& m
     } else if (slot.state == RecipientState::kHeld) {
       totals.recipients_held += 1;
       hosted.held_from = std::min(hosted.held_from.value_or(mail.index()), mail.index());
+    }
+    if (const auto hold = HoldOf(slot)) {
+      Hosted::Held& held = hosted.held_for.at(std::to_underlying(*hold));
+      held.recipients += 1;
+      held.from = std::min(held.from.value_or(mail.index()), mail.index());
     }
   }
 }

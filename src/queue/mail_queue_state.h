@@ -48,6 +48,11 @@ class MailQueue::State {
     // search for the oldest mail raises them, so that it passes a million held mails once and not at every scrape.
     mutable std::optional<replog::Index> waiting_from{};
     mutable std::optional<replog::Index> held_from{};
+    struct Held {
+      std::uint64_t recipients = 0;
+      mutable std::optional<replog::Index> from{};  // As `held_from`.
+    };
+    std::array<Held, kHoldNames.size()> held_for{};  // By Hold.
   };
   const std::map<replog::PartitionId, Hosted>& hosted() const { return hosted_; }
   // Made with the first call.
@@ -65,6 +70,8 @@ class MailQueue::State {
 
   void SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_notice_after);
 
+  // Nothing: the recipient is not held.
+  std::optional<queue::Hold> HoldOf(const RecipientSlot& slot) const;
   // Around every change of a mail, so that totals and schedule follow.
   void CountOut(replog::PartitionId partition, const MailState& mail);
   void CountIn(replog::PartitionId partition, const MailState& mail);

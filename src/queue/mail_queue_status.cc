@@ -10,13 +10,13 @@
 namespace queue {
 namespace {
 
-// The first mail at or after `from` that has a recipient in `state`, or nullptr. Moves `from` there.
-const MailState* AdvanceToFirstWith(RecipientState state, const MailTable& mails, std::optional<replog::Index>* from) {
+// The first mail at or after `from` that has a wanted recipient, or nullptr. Moves `from` there.
+template <class Predicate>
+const MailState* AdvanceToFirstWith(Predicate is_wanted, const MailTable& mails, std::optional<replog::Index>* from) {
   if (!from->has_value()) return nullptr;
   const MailState* mail = mails.Find(**from);
   if (mail == nullptr) mail = mails.Next(**from);
-  const auto is_in_state = [state](const RecipientSlot& slot) { return slot.state == state; };
-  while (mail != nullptr && std::ranges::none_of(mail->recipients(), is_in_state)) mail = mails.Next(mail->index());
+  while (mail != nullptr && std::ranges::none_of(mail->recipients(), is_wanted)) mail = mails.Next(mail->index());
   *from = mail == nullptr ? std::nullopt : std::optional(mail->index());
   return mail;
 }
@@ -31,6 +31,14 @@ mail::Envelope MailQueue::EnvelopeOf(replog::PartitionId partition, const MailSt
   mail::Envelope envelope = mail.Envelope(state_->strings);
   if (envelope.form == Form::kTyped || !state_->archive_finder) return envelope;
   state_->archive_finder(&envelope);
+  for (std::size_t i = 0; envelope.form != mail::Form::kTyped && i < envelope.recipients.size(); ++i) {
+    // Only a failed attempt tells the copy of an archive that is no longer set.
+    const bool is_copy =
+        envelope.recipients[i].role == mail::Role::kAddressee && envelope.recipients[i].notify == mail::kNotifyNever &&
+        Attempt::Decode(state_->strings.Text(mail.recipients()[i].attempt)).value_or(Attempt()).failed_copy ==
+            FailedCopy::kArchive;
+    if (is_copy) envelope.recipients[i].role = mail::Role::kArchive;
+  }
   envelope.form = FormKnownTo(*state_->log, partition);
   return envelope;
 }
@@ -131,10 +139,32 @@ std::chrono::seconds MailQueue::OldestAge(RecipientState state) const {
   for (const auto& [id, partition] : state_->hosted()) {
     if (!state_->IsOfSite(id) && partition.rests) continue;
     auto* const from = state == RecipientState::kHeld ? &partition.held_from : &partition.waiting_from;
-    const MailState* const mail = AdvanceToFirstWith(state, partition.state->mails(), from);
+    const auto is_in_state = [state](const RecipientSlot& slot) { return slot.state == state; };
+    const MailState* const mail = AdvanceToFirstWith(is_in_state, partition.state->mails(), from);
     if (mail != nullptr) oldest = std::min(oldest, state_->QueuedAt(*mail));
   }
   return std::chrono::floor<std::chrono::seconds>(now - oldest);
+}
+
+std::uint64_t MailQueue::CountHeld(queue::Hold hold) const {
+  std::uint64_t count = 0;
+  for (const auto& [id, partition] : state_->hosted()) {
+    if (state_->IsOfSite(id) || !partition.rests) count += partition.held_for.at(std::to_underlying(hold)).recipients;
+  }
+  return count;
+}
+
+std::optional<QueuedMail> MailQueue::OldestHeld(queue::Hold hold) const {
+  const auto has_hold = [&](const RecipientSlot& slot) { return state_->HoldOf(slot) == hold; };
+  std::optional<QueuedMail> oldest;
+  for (const auto& [id, partition] : state_->hosted()) {
+    const State::Hosted::Held& held = partition.held_for.at(std::to_underlying(hold));
+    if ((!state_->IsOfSite(id) && partition.rests) || held.recipients == 0) continue;
+    const MailState* const mail = AdvanceToFirstWith(has_hold, partition.state->mails(), &held.from);
+    if (mail != nullptr && (!oldest || state_->QueuedAt(*mail) < oldest->queued_at))
+      oldest = Describe({id, mail->index()}, *mail);
+  }
+  return oldest;
 }
 
 QueueStatus MailQueue::StatusOf(std::span<const replog::PartitionId> partitions) const {

@@ -133,9 +133,7 @@ void MailTable::Erase(MailState* mail) {
 }
 
 // Its chunk is written anew around it: the mails lie one behind the other.
-MailState* MailTable::SetFields(MailState* mail, std::string fields) {
-  mail::Envelope envelope = mail->Envelope(*strings_);
-  envelope.fields = std::move(fields);
+MailState* MailTable::SetEnvelope(MailState* mail, const mail::Envelope& envelope) {
   PackEnvelope(envelope, mail->queued_at(), &packing_);
   Chunk& old = chunks_[ChunkOf(mail->index_)];
   const std::size_t unpacked_bytes = sizeof(MailState) + mail->recipient_count_ * sizeof(RecipientSlot);

@@ -70,7 +70,7 @@ static_assert(sizeof(MailState) == 48 && alignof(MailState) == alignof(Recipient
 // an index of them 16 more. Those gone are left until their chunk is less than half in use and fits in with a
 // neighbour.
 //
-// Thread: the log's shard. Indexes only grow at the end. Pointers are valid until the next Add, Erase or SetFields.
+// Thread: the log's shard. Indexes only grow at the end. Pointers are valid until the next Add, Erase or SetEnvelope.
 class MailTable {
  public:
   explicit MailTable(SharedStrings* strings) : strings_(strings) {}
@@ -84,8 +84,8 @@ class MailTable {
   // The first with an index above `after`; nullptr at the end.
   const MailState* Next(replog::Index after) const;
   void Erase(MailState* mail);
-  // Gives the mail other mail::Envelope::fields, and a new place.
-  MailState* SetFields(MailState* mail, std::string fields);
+  // Gives the mail other fields or addresses, and a new place. Its origin and the number of its recipients must stay.
+  MailState* SetEnvelope(MailState* mail, const mail::Envelope& envelope);
   std::size_t size() const { return size_; }
   // Of the last mail added, whether it is still here or not.
   replog::Index last_index() const { return replog::Index(last_index_); }

@@ -82,7 +82,7 @@ TEST(MailTable, AgreesWithAModelWhateverGoes) {
         if (random.Below(4) == 0) {
           SavedMail& judged = goes->second;
           judged.envelope.fields = Word(&random, 3000);
-          const MailState* const changed = table.SetFields(table.Find(judged.index), judged.envelope.fields);
+          const MailState* const changed = table.SetEnvelope(table.Find(judged.index), judged.envelope);
           EXPECT_EQ(table.Find(judged.index), changed);
           continue;
         }

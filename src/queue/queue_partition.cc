@@ -30,18 +30,35 @@ void ApplyOperation(const ControlEntry& entry, RecipientSlot* slot) {
       if (waiting && entry.cls == mail::Class::kHeld) slot->state = RecipientState::kHeld;
       break;
     case Operation::kRemove:
+    case Operation::kReplaceArchive:
       break;
   }
 }
 
 // Of a recipient that the entry names.
 void ApplyToNamed(const ControlEntry& entry, RecipientSlot* slot) {
+  if (entry.operation == Operation::kReplaceArchive && slot->state == RecipientState::kWaiting) {
+    // As after a release, the new archive gets its attempts however old the mail is.
+    slot->attempts = 0;
+    slot->was_released = true;
+    slot->next_attempt = entry.now;
+  }
   if (slot->state != RecipientState::kHeld) return;
   if (entry.operation == Operation::kRemove) slot->state = RecipientState::kBounced;
   if (entry.operation != Operation::kRelease) return;
   ApplyOperation(entry, slot);
   // That was word of its being held. Its sender has heard of no delay.
   slot->told_of_delay = false;
+}
+
+// Returns the envelope as a judgement or the replacement of an archive leaves it.
+mail::Envelope EnvelopeAfter(const ControlEntry& entry, const MailState& mail, mail::Envelope envelope) {
+  if (entry.operation == Operation::kJudge) envelope.fields = entry.fields;
+  for (const std::uint32_t copy : entry.recipients) {
+    if (copy >= envelope.recipients.size() || IsOver(mail.recipients()[copy].state)) continue;
+    envelope.recipients[copy] = {.address = entry.archive, .notify = mail::kNotifyNever, .role = mail::Role::kArchive};
+  }
+  return envelope;
 }
 
 Attempt NextAttemptOf(const Attempt& last, const OutcomeEntry::Recipient& outcome, bool stays_held) {
@@ -98,6 +115,8 @@ MailState* QueuePartition::Record(const OutcomeEntry& entry) {
     if (stays_held) continue;
     slot.state = outcome.state;
     slot.next_attempt = outcome.next_attempt;
+    // That was word of a delay, and no digest has named the mail. An older replica would not know to clear it.
+    if (entry.form == Form::kTyped && outcome.attempt.hold == Hold::kFilter) slot.told_of_delay = false;
   }
   return mail;
 }
@@ -109,7 +128,8 @@ MailState* QueuePartition::Control(const ControlEntry& entry) {
   // An operator has said meanwhile what it is.
   if (judges && mail->cls != mail::Class::kUnjudged) return mail;
   BeforeChange(*mail);
-  if (judges) mail = mails_.SetFields(mail, entry.fields);
+  if (judges || entry.operation == Operation::kReplaceArchive)
+    mail = mails_.SetEnvelope(mail, EnvelopeAfter(entry, *mail, mail->Envelope(*strings_)));
   const bool names_recipients = !entry.recipients.empty();
   if (judges || entry.operation == Operation::kReclass ||
       (names_recipients && entry.operation == Operation::kRelease)) {
@@ -140,8 +160,7 @@ void QueuePartition::UpdateHold(const ControlEntry& entry, std::optional<Hold> h
     last.hold.reset();
   } else if (gives_class && (!before.has_value() || (before == Hold::kAdministrator && !slot->was_released))) {
     last.hold = hold_of_class.value_or(Hold::kAdministrator);
-  } else if (!before.has_value() ||
-             (gives_class && !hold_of_class.has_value() && (before == Hold::kFilter || before == Hold::kOutgoing))) {
+  } else if (!before.has_value() || (gives_class && !hold_of_class.has_value() && IsOfFilter(*before))) {
     // A mail that an operator has given another class is no longer in a quarantine, but stays held.
     last.hold = Hold::kAdministrator;
   }

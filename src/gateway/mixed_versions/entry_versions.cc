@@ -25,7 +25,7 @@ constexpr std::array kKnownEntries{
     KnownEntries{.store_type_max = 34, .store_version_max = 9, .queue_versions_max = {2, 3, 3, 1, 1, 1, 1}},
     KnownEntries{.store_type_max = 41, .store_version_max = 9, .queue_versions_max = {3, 3, 3, 1, 1, 1, 1}},
     KnownEntries{.store_type_max = 42, .store_version_max = 9, .queue_versions_max = {3, 3, 3, 1, 1, 1, 1}},
-    KnownEntries{.store_type_max = 42, .store_version_max = 10, .queue_versions_max = {4, 4, 3, 2, 1, 1, 1}},
+    KnownEntries{.store_type_max = 42, .store_version_max = 10, .queue_versions_max = {4, 4, 4, 2, 1, 1, 1}},
 };
 static_assert(kKnownEntries.size() == cluster::map::kNewestVersion, "each version of a cluster needs a row");
 static_assert(kKnownEntries.back().store_type_max == static_cast<std::uint8_t>(store::kNewestEntryType) &&

@@ -96,14 +96,15 @@ Result<> WriteQueuedMail(CommandCall* call) {
 // clang-format off
 Subcommand QueueSubcommand() {
   std::vector<CommandOption> of_list{{.spelling = "--by WHAT", .argument = "by", .kind = kText,
-      .help = "Count messages by destination, sender or class, and by age, instead of listing them",
-      .choices = {"destination", "sender", "class"}}, {.spelling = "--limit COUNT", .argument = "limit",
+      .help = "Count messages by destination, sender, class or hold, and by age, instead of listing them",
+      .choices = {"destination", "sender", "class", "hold"}}, {.spelling = "--limit COUNT", .argument = "limit",
       .kind = kInteger, .help = "Maximum number of messages (default: all), or of rows with --by (default: 100)",
       .min = 1, .max = 10'000}};
   AppendCriteriaOptions(&of_list);
   std::vector<Subcommand> commands{
       {"list", Of<op::QueueList>("List queued messages, or summarize them to see why they are waiting"),
-       {"", "--by destination", "--recipient @x.test --state held --json"}, ListQueuedMail, std::move(of_list)},
+       {"", "--by destination", "--by hold", "--recipient @x.test --state held --json"}, ListQueuedMail,
+       std::move(of_list)},
       {"show", Of<op::QueueShow>(), {"80000001-2a"}, PrintWith(PrintQueuedMail)},
       {"cat", Of<op::QueueCat>("Write a queued message to standard output unchanged"),
        {"80000001-2a --header", "80000001-2a > mail.eml"}, WriteQueuedMail,

@@ -1,4 +1,4 @@
-// posthorn queue hold, release, requeue, flush and remove: of mails named by their ids, or of all that match.
+// posthorn queue hold, release, requeue, flush, remove and replace-archive.
 #include <string_view>
 #include <utility>
 
@@ -32,6 +32,7 @@ struct QueueChanged {
   std::uint64_t under_hold = 0;
   std::uint64_t waiting_posts = 0;
   std::uint64_t quarantined = 0;
+  std::uint64_t kept_for_archive = 0;
   std::string warning;
 };
 
@@ -39,14 +40,20 @@ std::string MailCount(std::uint64_t count) {
   return base::Counted(count, "mail");
 }
 
-Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, bool dry_run) {
+json::object ArgumentsOfSelection(const CommandCall& call, bool dry_run) {
+  json::object arguments = CriteriaOf(call);
+  if (arguments.empty()) arguments["all"] = true;
+  if (dry_run) arguments["dry_run"] = true;
+  for (const char* const flag : {"whole_mail", "archive_copies"}) {
+    if (call.Flag(flag)) arguments[flag] = true;
+  }
+  return arguments;
+}
+
+Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, json::object arguments) {
   ProgressBar progress(call->invocation, call->Flag("quiet"));
   ASSIGN_OR_RETURN(const json::object status, call->Call("status", {}));
   const std::uint64_t total = NumberOf(ObjectOf(status, "queue"), "mails");
-  json::object arguments = CriteriaOf(*call);
-  if (arguments.empty()) arguments["all"] = true;
-  if (dry_run) arguments["dry_run"] = true;
-  if (call->Flag("whole_mail")) arguments["whole_mail"] = true;
   QueueChanged changed;
   std::uint64_t examined = 0;
   for (;;) {
@@ -59,6 +66,7 @@ Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, boo
     changed.under_hold += NumberOf(*step, "under_hold");
     changed.waiting_posts += NumberOf(*step, "waiting_posts");
     changed.quarantined += NumberOf(*step, "quarantined");
+    changed.kept_for_archive += NumberOf(*step, "kept_for_archive");
     changed.left += NumberOf(*step, "left");
     changed.with_others += NumberOf(*step, "with_others");
     changed.pauses_ended += NumberOf(*step, "pauses_ended");
@@ -92,11 +100,13 @@ void ReportQueueChange(CommandCall* call, const QueueVerb& verb, const QueueChan
 }
 
 Result<> ChangeMatching(CommandCall* call, const QueueVerb& verb) {
-  ASSIGN_OR_RETURN(const QueueChanged changed, ChangeInSteps(call, verb, call->Flag("dry_run")));
+  ASSIGN_OR_RETURN(const QueueChanged changed,
+                   ChangeInSteps(call, verb, ArgumentsOfSelection(*call, call->Flag("dry_run"))));
   call->invocation.Warn(changed.warning);
   if (changed.under_hold > 0) call->PrintWarnings({{"under_hold", changed.under_hold}});
   if (changed.waiting_posts > 0) call->PrintWarnings({{"waiting_posts", changed.waiting_posts}});
   if (changed.quarantined > 0) call->PrintWarnings({{"quarantined", changed.quarantined}});
+  if (changed.kept_for_archive > 0) call->PrintWarnings({{"kept_for_archive", changed.kept_for_archive}});
   const json::object result{{"changed", changed.mails},
                             {"left", changed.left},
                             {"with_others", changed.with_others},
@@ -110,7 +120,7 @@ Result<> ConfirmRemoval(CommandCall* call, const QueueVerb& verb, const std::vec
   if (!ids.empty())
     return call->Confirm("Remove " + (ids.size() == 1 ? "the mail " + ids.front() : MailCount(ids.size())) +
                          " without delivering it?");
-  ASSIGN_OR_RETURN(const QueueChanged would, ChangeInSteps(call, verb, true));
+  ASSIGN_OR_RETURN(const QueueChanged would, ChangeInSteps(call, verb, ArgumentsOfSelection(*call, true)));
   if (would.mails == 0) return {};
   return call->Confirm(
       fmt::format("Remove {} without delivering {}?", MailCount(would.mails), would.mails == 1 ? "it" : "them"));
@@ -127,9 +137,25 @@ Result<> ChangeQueuedMail(const QueueVerb& verb, CommandCall* call) {
   if (ids.empty()) return ChangeMatching(call, verb);
   const std::string done = is_dry_run ? fmt::format("would {}", verb.name) : std::string(verb.done);
   for (const std::string& id : ids) {
-    const auto changed = call->Call(is_dry_run ? "queue.show" : call->operation.name, {{"id", id}});
+    json::object arguments{{"id", id}};
+    if (!is_dry_run && call->Flag("archive_copies")) arguments["archive_copies"] = true;
+    const auto changed = call->Call(is_dry_run ? "queue.show" : call->operation.name, std::move(arguments));
     if (changed) RETURN_IF_ERROR(call->Report(*changed, done + " " + TextOf(*changed, "id")));
+    if (changed) call->PrintWarnings(*changed);
     if (!changed) call->exit_code = call->invocation.Fail(changed.error());
+  }
+  return {};
+}
+
+Result<> ReplaceArchive(CommandCall* call) {
+  const QueueVerb verb{"redirect the copies of", "redirected the copies of"};
+  ASSIGN_OR_RETURN(const QueueChanged changed, ChangeInSteps(call, verb, call->Declared()));
+  call->invocation.Warn(changed.warning);
+  if (call->PrintsJson({{"changed", changed.mails}, {"left", changed.left}, {"dry_run", call->Flag("dry_run")}}))
+    return {};
+  ReportQueueChange(call, verb, {.mails = changed.mails, .warning = {}});
+  if (changed.left > 0) {
+    call->invocation.out() << fmt::format("left {}, whose domains have another archive\n", MailCount(changed.left));
   }
   return {};
 }
@@ -160,7 +186,10 @@ void AppendQueueChangeSubcommands(std::vector<Subcommand>* commands) {
       QueueChangeSubcommand({"requeue", "requeued"}, Of<op::QueueRequeue>(), "--destination x.test"),
       QueueChangeSubcommand({"flush", "requeued"},
        Of<op::QueueRequeue>("Retry all deferred mail now, or only the selected messages"), "--destination x.test"),
-      QueueChangeSubcommand({"remove", "removed"}, Of<op::QueueRemove>(), "--recipient nobody@x.test --dry-run")});
+      QueueChangeSubcommand({"remove", "removed"}, Of<op::QueueRemove>(), "--recipient nobody@x.test --dry-run"),
+      {"replace-archive", Of<op::QueueReplaceArchive>(), {"old-vault@x.test vault@example.org"}, ReplaceArchive, {},
+       "Set the replacement as the archive first, with mail.archive or `posthorn domain set --archive`. Copies that\n"
+       "wait or have failed are sent at once. Those in quarantine or on hold go there when they are released.\n\n{}"}});
 }
 // clang-format on
 

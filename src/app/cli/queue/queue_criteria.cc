@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "admin/queue/queue_selection.h"
+#include "queue/hold.h"
 
 namespace app {
 
@@ -37,8 +38,9 @@ std::optional<std::chrono::seconds> ParseDuration(std::string_view text) {
 void AppendCriteriaOptions(std::vector<CommandOption>* options) {
   static const std::string of_state =
       fmt::format("A recipient's state (claimed: being delivered now): {}", fmt::join(admin::StateNames(), ", "));
-  static const std::string of_class = fmt::format("The priority class given by the filter; held is the quarantine: {}",
-                                                  fmt::join(admin::ClassNames(), ", "));
+  static const std::string of_hold = fmt::format("Why a recipient is held: {}", fmt::join(queue::kHoldNames, ", "));
+  static const std::string of_class =
+      fmt::format("The priority class given by the filter: {}", fmt::join(admin::ClassNames(), ", "));
   const auto add = [options](const char* spelling, const char* argument, std::string_view help) {
     options->push_back(
         {spelling, argument, CommandOption::Kind::kText, help, {}, nullptr, "Criteria (all must match)"});
@@ -50,6 +52,7 @@ void AppendCriteriaOptions(std::vector<CommandOption>* options) {
   add("--destination NAME", "destination",
       "A recipient domain, or a name from `queue list --by destination`; * as above");
   add("--state STATE", "state", of_state)->choices = admin::StateNames();
+  add("--hold REASON", "hold", of_hold)->choices.assign(queue::kHoldNames.begin(), queue::kHoldNames.end());
   add("--class CLASS", "class", of_class)->choices = admin::ClassNames();
   add("--older-than DURATION", "older_than_seconds", "Queued for longer than this: 90s, 5m, 2h, 3d")->check =
       CheckDuration;

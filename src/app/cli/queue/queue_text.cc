@@ -1,6 +1,7 @@
 #include "app/cli/queue/queue_text.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "app/cli/pages.h"
 #include "app/cli/queue/trace_text.h"
 #include "app/cli/text.h"
+#include "queue/hold.h"
 #include "queue/recipient_state.h"
 
 namespace app {
@@ -55,9 +57,9 @@ std::string Cut(std::string_view text, std::size_t columns) {
   return std::string(text);
 }
 
-// "tried 3 times, again in 12 min: 450 4.2.0 later", "tried once, destination paused for 8 min: connect: refused"
+// Returns, for example, "tried 3 times, again in 12 min: 450 4.2.0 later" or "unbounceable, tried once: 550 no".
 std::string FateOf(const json::object& recipient) {
-  std::string text;
+  std::string text = TextOf(recipient, "hold");
   const auto add = [&text](const std::string& part) { text += (text.empty() ? "" : ", ") + part; };
   const std::uint64_t attempts = NumberOf(recipient, "attempts");
   if (attempts > 0) add(fmt::format("tried {}", attempts == 1 ? "once" : fmt::format("{} times", attempts)));
@@ -79,6 +81,13 @@ std::string StatesOf(const json::object& mail) {
     if (count > 0) out += fmt::format("{}{} {}", out.empty() ? "" : ", ", count, name);
   }
   return out;
+}
+
+bool IsHeldByFilter(const json::object& mail) {
+  return std::ranges::any_of(TextsOf(mail, "holds"), [](const std::string& name) {
+    const std::optional<queue::Hold> hold = queue::ParseHold(name);
+    return hold && queue::IsOfFilter(*hold);
+  });
 }
 
 std::vector<std::string> TallyRow(const std::string& key, const json::object& group) {
@@ -157,8 +166,7 @@ std::string QueueListLines(const json::object& mail) {
   if (count > recipients.size()) {
     lines += fmt::format("    of {} recipients: {}\n", count, StatesOf(mail));
   }
-  // Of other mail it is not why it waits.
-  if (const std::string verdict = VerdictText(mail); !verdict.empty() && TextOf(mail, "class") == "held") {
+  if (const std::string verdict = VerdictText(mail); !verdict.empty() && IsHeldByFilter(mail)) {
     lines += fmt::format("    verdict   {}\n", Printable(verdict));
   }
   return lines;
@@ -201,7 +209,8 @@ std::string QueuedMailText(const json::object& mail) {
   TextTable table(
       {{"RECIPIENT"}, {"STATE"}, {"ATTEMPTS", TextTable::Align::kRight}, {"NEXT ATTEMPT"}, {"LAST ANSWER"}});
   for (const json::object& recipient : RowsOf(mail, "recipients")) {
-    table.AddRow({TextOf(recipient, "address"), TextOf(recipient, "state"),
+    const std::string hold = recipient.contains("hold") ? " (" + TextOf(recipient, "hold") + ")" : "";
+    table.AddRow({TextOf(recipient, "address"), TextOf(recipient, "state") + hold,
                   std::to_string(NumberOf(recipient, "attempts")), NextOf(recipient), AnswerOf(recipient)});
   }
   return text + "\n" + table.ToString();
