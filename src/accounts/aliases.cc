@@ -143,9 +143,9 @@ std::string_view NameOf(MailingList::Moderation moderation) {
   return kModerationNames.at(static_cast<std::size_t>(moderation));
 }
 
-// The copies of a post need a sender of ours: the author's would fail SPF, and would learn who the members are.
+// The List- fields must name somebody, and copies that are the list's own mail need a sender of ours.
 std::string BounceAddressOf(std::string_view address, const MailingList& list) {
-  if (!list.takes_posts || !list.owner.empty()) return list.owner;
+  if (!list.has_list_fields || !list.owner.empty()) return list.owner;
   return list.owners.empty() ? fmt::format("postmaster@{}", DomainOf(address)) : list.owners.front();
 }
 

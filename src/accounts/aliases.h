@@ -54,8 +54,7 @@ struct MailingList {
   std::string name{};                  // For people, and SCIM's displayName.
   std::string external_id{};           // SCIM's.
 
-  // False: it is expanded like an alias, and has no owners and no moderation. docs/design/lists.md
-  bool takes_posts = false;
+  bool has_list_fields = false;       // Its copies are its own mail, with the List- fields. docs/design/lists.md
   std::vector<std::string> owners{};  // The accounts that manage its members and decide on its posts.
   Moderation moderation = Moderation::kNobody;
   std::vector<std::string> unsubscribed{};  // They get no posts, in whatever way they are members.
@@ -63,7 +62,7 @@ struct MailingList {
 
   friend bool operator==(const MailingList&, const MailingList&) = default;
   friend auto Fields(base::Of<MailingList> auto& v) {
-    return std::tie(v.targets, v.is_for_members_only, v.senders, v.owner, v.name, v.external_id, v.takes_posts,
+    return std::tie(v.targets, v.is_for_members_only, v.senders, v.owner, v.name, v.external_id, v.has_list_fields,
                     v.owners, v.moderation, v.unsubscribed, v.link_key);
   }
 };

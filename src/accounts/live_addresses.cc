@@ -44,13 +44,15 @@ routing::SharedEntry LiveAddresses::FindManaged(std::string_view key) const {
   std::optional<MailingList> list = FindRow<MailingList>(*table_, row_key);
   if (!list) return nullptr;
   list->senders.insert(list->senders.end(), list->owners.begin(), list->owners.end());
-  return std::make_shared<const routing::LiveEntry>(routing::LiveEntry{.kind = Kind::kList,
-                                                                       .key = std::string(key),
-                                                                       .targets = std::move(list->targets),
-                                                                       .owner = BounceAddressOf(key, *list),
-                                                                       .is_for_members_only = list->is_for_members_only,
-                                                                       .senders = std::move(list->senders),
-                                                                       .takes_posts = list->takes_posts});
+  return std::make_shared<const routing::LiveEntry>(
+      routing::LiveEntry{.kind = Kind::kList,
+                         .key = std::string(key),
+                         .targets = std::move(list->targets),
+                         .owner = BounceAddressOf(key, *list),
+                         .is_for_members_only = list->is_for_members_only,
+                         .senders = std::move(list->senders),
+                         .is_moderated = list->moderation != MailingList::Moderation::kNobody,
+                         .has_list_fields = list->has_list_fields});
 }
 
 routing::SharedEntry LiveAddresses::FindPattern(std::string_view account) const {

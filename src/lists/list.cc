@@ -10,7 +10,7 @@ std::optional<List> FindList(const store::SiteTable& table, const std::string& a
   // While a domain is being renamed, the row has either name.
   for (const std::string& name : {accounts::AddressAfterDomainRename(table, address), address}) {
     auto row = accounts::FindRow<accounts::MailingList>(table, accounts::AliasKey(name));
-    if (row && row->takes_posts) return List{name, *std::move(row)};
+    if (row) return List{name, *std::move(row)};
   }
   return std::nullopt;
 }

@@ -1,4 +1,4 @@
-// List: a mailing list that takes posts. docs/design/lists.md
+// List: a mailing list for which a post is queued. docs/design/lists.md
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@ inline bool IsListItself(const mail::Recipient& recipient) {
 }
 
 // The list for which a post was queued at this address, which a rename of its domain may have changed since.
-// Nothing: it is gone, or takes no posts. Thread: any.
+// Returns nothing if the site table has no such list. Thread: any.
 std::optional<List> FindList(const store::SiteTable& table, const std::string& address);
 
 }  // namespace lists

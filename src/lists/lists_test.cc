@@ -1,4 +1,4 @@
-// The rules of lists that take posts: lookup, moderation, header, links and batches.
+// The rules of lists: lookup, moderation, header, links and batches.
 #include <functional>
 #include <map>
 #include <memory>
@@ -16,6 +16,7 @@
 #include "lists/moderation.h"
 #include "lists/post_header.h"
 #include "lists/unsubscribe_link.h"
+#include "mail/address/author.h"
 #include "mail/header/header.h"
 #include "routing/book_testing.h"
 #include "routing/outside.h"
@@ -55,12 +56,12 @@ class ListsTest : public routing::Book {
     SetList("team@a.test", {"ann@a.test", "pat@far.test"});
   }
 
-  void SetList(const std::string& key, std::vector<std::string> targets, bool takes_posts = true) {
+  void SetList(const std::string& key, std::vector<std::string> targets, bool has_list_fields = true) {
     live_->entries[key] =
         std::make_shared<const routing::LiveEntry>(routing::LiveEntry{.kind = routing::LiveEntry::Kind::kList,
                                                                       .key = key,
                                                                       .targets = std::move(targets),
-                                                                      .takes_posts = takes_posts});
+                                                                      .has_list_fields = has_list_fields});
   }
   routing::Expansion Members() const {
     routing::Walk walk(book_.get());
@@ -87,7 +88,7 @@ class ListsTest : public routing::Book {
 
   std::shared_ptr<FixedEntries> live_ = std::make_shared<FixedEntries>();
   std::shared_ptr<const routing::AddressBook> book_;
-  List list_{"team@a.test", {.name = "Team", .takes_posts = true, .owners = {"own@a.test"}, .link_key = "key"}};
+  List list_{"team@a.test", {.name = "Team", .has_list_fields = true, .owners = {"own@a.test"}, .link_key = "key"}};
 };
 
 TEST_F(ListsTest, WhoIsAlsoReachedBesideAListDoesNotWaitForIt) {
@@ -121,7 +122,12 @@ class ClosedLists : public ListsTest {
     live_->entries[entry.key] = std::make_shared<const routing::LiveEntry>(entry);
   }
   bool MayPost(std::string_view account, const std::string& list) const {
-    return book_->MayPost(book_->Resolve(Parse(list)), {.account = account, .sender = account, .is_trusted = true});
+    return book_->MayPost(book_->Resolve(Parse(list)).restrictions, {.account = account, .is_trusted = true});
+  }
+  // Whether the members-only list refuses a post that is queued for it.
+  bool Refuses(const Post& post) {
+    list_ = {"board@b.test", {.is_for_members_only = true}};
+    return IsRefused(*book_, list_, Members(), post);
   }
 };
 
@@ -161,8 +167,8 @@ TEST_F(ClosedLists, OnlyAListOfTheSameDomainStopsTheWholePost) {
 
 TEST_F(ClosedLists, APassedOnBounceIsNotTaken) {
   const mail::Envelope envelope;
-  EXPECT_FALSE(ClosedListsTake(*book_, book_->Resolve(Parse("board@b.test")),
-                               {.envelope = &envelope, .header = "From: pat@far.test\r\n", .is_ours = true}));
+  EXPECT_TRUE(
+      Refuses({.envelope = &envelope, .header = "From: pat@far.test\r\n", .is_ours = true, .is_admitted = true}));
 }
 
 TEST_F(ClosedLists, ListsOfOneDomainShareTheirMembersAlsoAcrossARename) {
@@ -185,17 +191,32 @@ TEST_F(ClosedLists, AListOfAnotherDomainGetsAPostOfItsOwn) {
 }
 
 TEST_F(ClosedLists, APassedOnPostIsJudgedByItsVerifiedAuthor) {
-  const routing::Expansion board = book_->Resolve(Parse("board@b.test"));
-  const auto takes = [&](const std::string& account, std::string_view header, bool is_ours) {
-    mail::Envelope envelope;
-    envelope.sender = "bob@b.test";
-    envelope.auth_account = account;
-    return ClosedListsTake(*book_, board, {.envelope = &envelope, .header = header, .is_ours = is_ours});
+  const auto takes = [&](const std::string& account, std::string_view header, std::string_view spf) {
+    const mail::Envelope envelope{.sender = "bob@b.test",
+                                  .fields = fmt::format("Authentication-Results: mx.a.test; spf={}\r\n", spf),
+                                  .auth_account = account};
+    return !Refuses({.envelope = &envelope, .header = header, .is_ours = !account.empty()});
   };
-  EXPECT_TRUE(takes("both@a.test", "From: both@a.test\r\n", true));
-  EXPECT_TRUE(takes("", "From: pat@far.test\r\n", true));
-  EXPECT_FALSE(takes("dom@a.test", "From: bob@b.test\r\n", true));
-  EXPECT_FALSE(takes("", "From: pat@far.test\r\n", false));
+  EXPECT_TRUE(takes("both@a.test", "From: both@a.test\r\n", "none"));
+  EXPECT_TRUE(takes("", "From: pat@far.test\r\n", "pass smtp.mailfrom=bounces-17@far.test"));
+  EXPECT_FALSE(takes("dom@a.test", "From: bob@b.test\r\n", "none"));
+  EXPECT_FALSE(takes("", "From: pat@far.test\r\n", "pass smtp.mailfrom=pat@else.test"));
+  EXPECT_FALSE(takes("", "From: who@far.test\r\n", "pass smtp.mailfrom=pat@far.test"));
+  EXPECT_FALSE(takes("", "From: bob@b.test\r\n", "none smtp.mailfrom=bob@b.test"));
+}
+
+TEST_F(ClosedLists, ARestrictionThatOnlyTheQueueJudgesIsNoted) {
+  SetList("open@a.test", {"ann@a.test", "board@b.test"}, false);
+  SetList("team@a.test", {"ann@a.test", "board@b.test"});
+  for (const char* const way : {"open@a.test", "team@a.test"})
+    EXPECT_TRUE(book_->Resolve(Parse(way)).has_deferred_restriction) << way;
+  EXPECT_FALSE(book_->Resolve(Parse("board@b.test")).has_deferred_restriction);
+}
+
+TEST_F(ListsTest, ModerationAddsNoListFields) {
+  list_.row = {.owners = {"own@a.test"}, .moderation = Moderation::kEverybody};
+  EXPECT_EQ(HeaderForMembers("List-Id: <b.test>\r\n", list_), "List-Id: <b.test>\r\nX-Loop: team@a.test\r\n");
+  EXPECT_EQ(UnsubscribeFields(list_, "pat@far.test", "https://a.test/u/"), "");
 }
 
 TEST_F(ListsTest, APostWaitsForItsReason) {
@@ -223,11 +244,15 @@ TEST_F(ListsTest, APostWaitsForItsReason) {
       {.expected = "non_member", .header = "From: ann@a.test\r\n", .account = "bob@a.test"},
       {.expected = "unverified", .header = "From: ann@a.test\r\n"},
       {.expected = "unverified", .results = "spf=pass smtp.mailfrom=x@else.test; dkim=fail header.d=far.test"},
-      {.expected = "unverified", .moderation = Moderation::kNobody, .results = "dmarc=fail header.from=far.test"},
-      {.expected = "spam", .moderation = Moderation::kNobody, .cls = mail::Class::kSuspect},
-      {.expected = "automatic", .moderation = Moderation::kNobody, .sender = ""},
+      {.expected = "unverified", .results = "dmarc=fail header.from=far.test"},
+      {.expected = "spam", .cls = mail::Class::kSuspect},
+      {.expected = "automatic", .sender = ""},
+      {.expected = "", .moderation = Moderation::kNobody, .results = "dmarc=fail header.from=far.test"},
+      {.expected = "", .moderation = Moderation::kNobody, .cls = mail::Class::kSuspect},
+      {.expected = "", .moderation = Moderation::kNobody, .sender = ""},
+      {.expected = "spam", .moderation = Moderation::kNobody, .cls = mail::Class::kHeld},
       {.expected = "automatic", .header = "From: pat@far.test\r\nAuto-Submitted: Auto-Replied\r\n"},
-      {.expected = "loop", .header = WithListFields("From: own@a.test\r\n", list_), .account = "own@a.test"},
+      {.expected = "loop", .header = HeaderForMembers("From: own@a.test\r\n", list_), .account = "own@a.test"},
   };
   for (const Case& one : cases) {
     list_.row.moderation = one.moderation;
@@ -241,7 +266,7 @@ TEST_F(ListsTest, APostWaitsForItsReason) {
 
 TEST_F(ListsTest, TheFieldsOfAnotherListAreReplaced) {
   EXPECT_EQ(
-      WithListFields(
+      HeaderForMembers(
           "LIST-ID: <b.test>\r\nSubject: s\r\nList-Unsubscribe:\r\n <https://b.test>\r\nX-Loop: l@b.test\r\n", list_),
       "Subject: s\r\nX-Loop: l@b.test\r\nList-Id: Team\r\n <team.a.test>\r\nList-Post: <mailto:team@a.test>\r\n"
       "List-Owner: <mailto:own@a.test>\r\nList-Help: <mailto:own@a.test>\r\nPrecedence: list\r\nX-Loop: team@a.test\r\n");
@@ -260,8 +285,8 @@ TEST_F(ListsTest, TheListBecomesTheAuthorAndRepliesStillReachTheRealOne) {
         Case{"From: pat@far.test\r\nReply-To: r@far.test\r\n", "pat at far.test via Team", "r@far.test"},
         Case{"From: =?utf-8?q?J=C3=B6rg=0D=0ABcc=3A?= <j@far.test>\r\n", "Jörg", "<j@far.test>"},
         Case{"From: a@far.test\r\nFrom: boss@a.test\r\n", "Team", ""}}) {
-    const std::string header = WithListAsAuthor(one.header, list_);
-    const Author author = AuthorOf(header).value_or(Author());
+    const std::string header = mail::WithForwarderAsAuthor(one.header, list_.row.name, list_.address);
+    const mail::Author author = mail::AuthorOf(header).value_or(mail::Author());
     EXPECT_EQ(author.address.ToString(), "team@a.test") << header;
     EXPECT_THAT(author.name, testing::StartsWith(one.name));
     EXPECT_THAT(mail::Unfold(mail::FindHeader(header, "Reply-To").value_or("")), HasSubstr(one.reply_to));
@@ -282,8 +307,10 @@ TEST_F(ListsTest, OnlyATokenOfThisVeryListNamesAMember) {
     changed[i] = token[i] == 'A' ? 'Q' : 'A';
     EXPECT_FALSE(ReadUnsubscribeToken(table, changed) || ReadUnsubscribeToken(table, token.substr(0, i))) << i;
   }
-  put({.takes_posts = true, .link_key = "of a later list"});
+  put({.has_list_fields = true, .link_key = "of a later list"});
   EXPECT_FALSE(ReadUnsubscribeToken(table, token));
+  put({});
+  EXPECT_FALSE(ReadUnsubscribeToken(table, MakeUnsubscribeToken({"team@a.test", {}}, "pat@far.test")));
 }
 
 TEST_F(ListsTest, ABatchSkipsWhoHasUnsubscribedOrGetsTheMailAnyway) {

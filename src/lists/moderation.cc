@@ -5,6 +5,7 @@
 
 #include "filter/sender/forged_sender.h"
 #include "lists/post_header.h"
+#include "mail/address/author.h"
 #include "mail/ascii.h"
 #include "mail/header/header.h"
 
@@ -12,23 +13,25 @@ namespace lists {
 namespace {
 
 using Moderation = accounts::MailingList::Moderation;
+using filter::sender::AuthorProof;
+using queue::Cause;
 
 struct HoldWords {
+  Cause cause;
   std::string_view name;
   std::string_view text;
 };
-// In the order of HoldReason. The texts are on disk, in the answers of waiting posts: never change them.
-constexpr std::array kHoldWords{HoldWords{"loop", "it has been through this list before"},
-                                HoldWords{"automatic", "it is a bounce or an automatic reply"},
-                                HoldWords{"spam", "it looks like spam"},
-                                HoldWords{"unverified", "its author's address may be forged"},
-                                HoldWords{"non_member", "its author is no member"},
-                                HoldWords{"moderated", "the list is moderated"}};
+// In an untyped queue entry the text stands for the cause (queue/old_answer.h), so it must not change.
+constexpr std::array kHoldWords{HoldWords{Cause::kModeratedList, "moderated", "the list is moderated"},
+                                HoldWords{Cause::kListLoop, "loop", "it has been through this list before"},
+                                HoldWords{Cause::kAutomaticPost, "automatic", "it is a bounce or an automatic reply"},
+                                HoldWords{Cause::kSpamPost, "spam", "it looks like spam"},
+                                HoldWords{Cause::kUnverifiedAuthor, "unverified", "its author's address may be forged"},
+                                HoldWords{Cause::kNonMember, "non_member", "its author is no member"}};
 
-std::optional<HoldReason> ReasonIn(std::string_view answer) {
-  if (!answer.starts_with(kWaitingAnswer)) return std::nullopt;
-  const auto* const words = std::ranges::find(kHoldWords, answer.substr(kWaitingAnswer.size()), &HoldWords::text);
-  return words == kHoldWords.end() ? HoldReason::kModerated : static_cast<HoldReason>(words - kHoldWords.begin());
+const HoldWords& WordsOf(Cause cause) {
+  const auto* const words = std::ranges::find(kHoldWords, cause, &HoldWords::cause);
+  return words == kHoldWords.end() ? kHoldWords.front() : *words;
 }
 
 // RFC 3834 §5. What is `auto-generated`, such as an alert, is what many lists are for.
@@ -37,65 +40,89 @@ bool IsAutomaticReply(const Post& post) {
   return post.envelope->sender.empty() || mail::StartsWithIgnoreCase(kind, "auto-replied");
 }
 
-}  // namespace
-
-// Members see the From field, so that decides, and not the envelope sender that RCPT has checked.
-std::optional<HoldReason> WhyHeld(const routing::AddressBook& book, const List& list, const routing::Expansion& members,
-                                  const Post& post) {
-  if (HasPassed(post.header, list)) return HoldReason::kLoop;
-  if (IsAutomaticReply(post)) return HoldReason::kAutomatic;
-  // Even an open list holds these two, because it would send them on under our own name.
-  if (post.cls == mail::Class::kSuspect || post.cls == mail::Class::kHeld) return HoldReason::kSpam;
-  if (!post.is_ours && post.envelope->fields.contains("dmarc=fail")) return HoldReason::kUnverified;
-
-  const std::string& account = post.envelope->auth_account;
-  // A trusted client may name any author, so it cannot speak for an owner.
-  if (post.is_ours && std::ranges::count(list.row.owners, account) > 0) return std::nullopt;
-  if (list.row.moderation == Moderation::kEverybody) return HoldReason::kModerated;
-  if (list.row.moderation == Moderation::kNobody && !list.row.is_for_members_only) return std::nullopt;
-
-  const std::optional<Author> author = AuthorOf(post.header);
-  const std::string claimed = author ? author->address.ToString() : "";
-  const bool is_member = !members.restrictions.empty() &&
-                         book.MayPost(members, {.account = account, .sender = claimed, .is_trusted = true});
-  if (!is_member) return HoldReason::kNonMember;
-  return post.is_ours || !VerifiedAuthorOf(post).empty() ? std::nullopt : std::optional(HoldReason::kUnverified);
+bool LooksLikeSpam(const Post& post) {
+  return post.cls == mail::Class::kSuspect || post.cls == mail::Class::kHeld;
 }
 
-bool ClosedListsTake(const routing::AddressBook& book, const routing::Expansion& expansion, const Post& post) {
-  // A bounce has no author, as at RCPT.
-  const std::string author = post.envelope->sender.empty() ? "" : VerifiedAuthorOf(post);
-  return book.MayPost(expansion, {.account = post.envelope->auth_account, .sender = author, .is_trusted = true});
+AuthorProof ProofOf(const Post& post) {
+  if (post.is_ours) return AuthorProof::kVerified;
+  const std::optional<mail::Author> author = mail::AuthorOf(post.header);
+  return author ? filter::sender::ProveAuthor(post.envelope->fields, author->address.domain) : AuthorProof::kUnverified;
+}
+
+// Members see the From field, so that decides, and not the envelope sender.
+bool IsFromMember(const routing::AddressBook& book, const routing::Expansion& members, const Post& post,
+                  bool believes_own_domains) {
+  const std::optional<mail::Author> author = mail::AuthorOf(post.header);
+  const std::string claimed = author ? author->address.ToString() : "";
+  return !members.restrictions.empty() &&
+         book.MayPost(members.restrictions,
+                      {.account = post.envelope->auth_account, .author = claimed, .is_trusted = believes_own_domains});
+}
+
+std::optional<Cause> WhyModerated(const routing::AddressBook& book, const List& list, const routing::Expansion& members,
+                                  const Post& post) {
+  if (IsAutomaticReply(post)) return Cause::kAutomaticPost;
+  if (IsDoubtful(post)) return LooksLikeSpam(post) ? Cause::kSpamPost : Cause::kUnverifiedAuthor;
+  // A trusted client may name any author, so it cannot speak for an owner.
+  if (post.is_ours && std::ranges::count(list.row.owners, post.envelope->auth_account) > 0) return std::nullopt;
+  if (list.row.moderation == Moderation::kEverybody) return Cause::kModeratedList;
+  if (!IsFromMember(book, members, post, /*believes_own_domains=*/true)) return Cause::kNonMember;
+  return ProofOf(post) == AuthorProof::kVerified ? std::nullopt : std::optional(Cause::kUnverifiedAuthor);
+}
+
+}  // namespace
+
+bool IsRefused(const routing::AddressBook& book, const List& list, const routing::Expansion& members,
+               const Post& post) {
+  if (!list.row.is_for_members_only || list.row.moderation != Moderation::kNobody) return false;
+  // Anybody can cause a bounce.
+  if (post.envelope->sender.empty()) return true;
+  if (post.is_admitted) return false;
+  // A user whose mail a colleague redirects has logged in, although the post does not count as ours.
+  const AuthorProof proof = post.envelope->auth_account.empty() ? ProofOf(post) : AuthorProof::kVerified;
+  const bool believes_own_domains = proof == AuthorProof::kVerified || post.envelope->origin == mail::Origin::kLmtp;
+  return proof == AuthorProof::kUnverified || !IsFromMember(book, members, post, believes_own_domains);
+}
+
+std::optional<Cause> WhyHeld(const routing::AddressBook& book, const List& list, const routing::Expansion& members,
+                             const Post& post) {
+  if (HasPassed(post.header, list)) return Cause::kListLoop;
+  if (list.row.moderation != Moderation::kNobody) return WhyModerated(book, list, members, post);
+  // PostWatch has moved it here from the quarantine of the list's address, which nobody reads.
+  if (post.cls == mail::Class::kHeld) return Cause::kSpamPost;
+  // The DNS did not answer when the post arrived, and it is too late to defer it.
+  if (list.row.is_for_members_only && !post.is_admitted && ProofOf(post) == AuthorProof::kUnknownForNow)
+    return Cause::kUnverifiedAuthor;
+  return std::nullopt;
+}
+
+bool IsDoubtful(const Post& post) {
+  return LooksLikeSpam(post) || (!post.is_ours && post.envelope->fields.contains("dmarc=fail"));
 }
 
 std::string VerifiedAuthorOf(const Post& post) {
-  const std::optional<Author> author = AuthorOf(post.header);
-  if (!author) return {};
-  const bool is_verified =
-      post.is_ours || filter::sender::IsDomainVerified(post.envelope->fields, author->address.domain);
-  return is_verified ? author->address.ToString() : "";
+  const std::optional<mail::Author> author = mail::AuthorOf(post.header);
+  return author && ProofOf(post) == AuthorProof::kVerified ? author->address.ToString() : "";
 }
 
-std::string_view NameOf(HoldReason reason) {
-  return kHoldWords.at(static_cast<std::size_t>(reason)).name;
+std::string_view NameOf(Cause reason) {
+  return WordsOf(reason).name;
 }
 
-std::string AnswerOf(HoldReason reason) {
-  return std::string(kWaitingAnswer).append(kHoldWords.at(static_cast<std::size_t>(reason)).text);
-}
-
-// RecipientStatus::was_released would not do, because the filter's quarantine and a withdrawal release mail too.
-bool IsApproved(const queue::RecipientStatus& recipient) {
-  return ReasonIn(recipient.last.answer) || recipient.last.answer.starts_with(kApprovedAnswer);
+queue::RecipientOutcome OutcomeOfWaiting(std::uint32_t recipient, Cause reason) {
+  return {.recipient = recipient,
+          .outcome = queue::Outcome::kQuarantined,
+          .answer = std::string(kWaitingAnswer).append(WordsOf(reason).text),
+          .hold = queue::Hold::kModerator,
+          .cause = reason};
 }
 
 std::vector<WaitingPost> WaitingPostsIn(const queue::QueuedMail& mail) {
   std::vector<WaitingPost> posts;
   for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
-    const queue::RecipientStatus& recipient = mail.recipients[i];
-    if (recipient.state != queue::RecipientState::kHeld || mail.envelope.recipients[i].role != mail::Role::kListPost)
-      continue;
-    if (const std::optional<HoldReason> reason = ReasonIn(recipient.last.answer)) posts.push_back({i, *reason});
+    const queue::Attempt& last = mail.recipients[i].last;
+    if (last.hold == queue::Hold::kModerator) posts.push_back({i, last.cause});
   }
   return posts;
 }

@@ -1,6 +1,6 @@
-// Which posts wait for a moderator, and how the queue records that. docs/design/lists.md, "Moderation"
+// Which posts a list takes, refuses, or holds for a moderator. docs/design/lists.md, "Authors and moderation"
 //
-// The list is then a held recipient, and its last answer has the reason. To release it is to approve the post.
+// The list of a waiting post is a recipient that is held for queue::Hold::kModerator. To release it approves the post.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "deliver/quarantine/quarantine.h"
 #include "lists/list.h"
 #include "queue/mail_queue.h"
 #include "routing/address_book.h"
@@ -21,34 +20,37 @@ struct Post {
   mail::Class cls = mail::Class::kNormal;
   std::string_view header;
   bool is_ours = false;  // Its client has logged in or is trusted, so its From field is believed.
+  // RCPT has asked the list's restriction about the login, trusted client or redirecting account that has named it.
+  bool is_admitted = false;
 };
 
-enum class HoldReason : std::uint8_t { kLoop, kAutomatic, kSpam, kUnverified, kNonMember, kModerated };
-
-// `members` is the list's expansion by routing::LookupOf::kMembers. Nothing: the post goes to them at once.
-std::optional<HoldReason> WhyHeld(const routing::AddressBook& book, const List& list, const routing::Expansion& members,
-                                  const Post& post);
-// Returns whether the members-only lists of the expansion take a post that another list passes on. They judge its
-// author, because the envelope sender is that list's.
-bool ClosedListsTake(const routing::AddressBook& book, const routing::Expansion& expansion, const Post& post);
+// Returns whether a members-only list without moderation refuses the post. `members` is the list's expansion by
+// routing::LookupOf::kMembers.
+bool IsRefused(const routing::AddressBook& book, const List& list, const routing::Expansion& members, const Post& post);
+// Returns why a post that is not refused waits, or nothing if it goes to the members at once.
+std::optional<queue::Cause> WhyHeld(const routing::AddressBook& book, const List& list,
+                                    const routing::Expansion& members, const Post& post);
+// Returns whether the post is spam or forged, which a list must not send under its own name.
+bool IsDoubtful(const Post& post);
 // The address in its From field, if the post is known to come from there or from that domain. Otherwise empty.
 std::string VerifiedAuthorOf(const Post& post);
 
-// As the API names it.
-std::string_view NameOf(HoldReason reason);
-using deliver::held::kWaitingAnswer;
-// The last answer of a post that waits.
-std::string AnswerOf(HoldReason reason);
-// The last answer of an approved post whose distribution has failed for now, which keeps the approval.
-inline constexpr std::string_view kApprovedAnswer = "4.3.0 approved, but not distributed yet: ";
+// As the API names the cause of a waiting post.
+std::string_view NameOf(queue::Cause reason);
+// The answer of a waiting post begins with this.
+inline constexpr std::string_view kWaitingAnswer = "waits for a moderator: ";
+// Makes the list wait for a moderator.
+queue::RecipientOutcome OutcomeOfWaiting(std::uint32_t recipient, queue::Cause reason);
 // What a trace shows in place of the last answer of a rejected post.
 inline constexpr std::string_view kRejectedAnswer = "rejected by a moderator";
-// Of a list that is a claimed recipient.
-bool IsApproved(const queue::RecipientStatus& recipient);
+
+inline bool IsApproved(const queue::RecipientStatus& list) {
+  return list.last.WasReleasedFrom(queue::Hold::kModerator);
+}
 
 struct WaitingPost {
   std::uint32_t recipient = 0;  // The position of the list in the envelope.
-  HoldReason reason = HoldReason::kModerated;
+  queue::Cause reason = queue::Cause::kModeratedList;
 };
 // One for each list at which the mail waits.
 std::vector<WaitingPost> WaitingPostsIn(const queue::QueuedMail& mail);

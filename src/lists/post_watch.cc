@@ -121,7 +121,8 @@ async::Task<base::Result<>> PostWatch::Search(replog::PartitionId partition, Fou
         waiting.count += 1;
         waiting.oldest = std::min(waiting.oldest, mail.queued_at);
         // These two are left to the reminder. An owner who redirects to the list would otherwise cause a loop.
-        if (post.reason != HoldReason::kSpam && post.reason != HoldReason::kAutomatic) waiting.urgent.insert(mail.id);
+        if (post.reason != queue::Cause::kSpamPost && post.reason != queue::Cause::kAutomaticPost)
+          waiting.urgent.insert(mail.id);
       }
       std::vector<std::uint32_t> quarantined = QuarantinedListsOf(mail);
       if (quarantined.empty() || !runs_here) continue;

@@ -28,16 +28,16 @@ class PostWatchTest : public ::testing::Test {
   }
   void SetOwners(std::vector<std::string> owners) {
     table_.Put("list/a.test/team",
-               base::EncodeRecord(accounts::MailingList{.takes_posts = true, .owners = std::move(owners)}));
+               base::EncodeRecord(accounts::MailingList{.has_list_fields = true, .owners = std::move(owners)}));
   }
   queue::QueueId Enqueue(mail::Class cls) {
     const mail::Envelope envelope{.recipients = {{.address = "team@a.test", .role = mail::Role::kListPost}},
                                   .cls = cls};
     return node_.Do(queue::EnqueueText(queue_, envelope, "Subject: s\r\n\r\n"));
   }
-  queue::QueueId Hold(HoldReason reason) {
+  queue::QueueId Hold(queue::Cause reason) {
     const queue::QueueId id = Enqueue(mail::Class::kNormal);
-    node_.Do(queue_->Record(node_.Run(queue_->NextClaim()), {{0, queue::Outcome::kQuarantined, AnswerOf(reason)}}));
+    node_.Do(queue_->Record(node_.Run(queue_->NextClaim()), {OutcomeOfWaiting(0, reason)}));
     return id;
   }
   // How many mails the owner gets from a search after this time.
@@ -67,17 +67,17 @@ class PostWatchTest : public ::testing::Test {
 };
 
 TEST_F(PostWatchTest, OwnersHearOfNewPostsAtMostEveryTenMinutes) {
-  Hold(HoldReason::kNonMember);
+  Hold(queue::Cause::kNonMember);
   EXPECT_EQ(MailsAfter({}), 1);
-  Hold(HoldReason::kNonMember);
-  Hold(HoldReason::kModerated);
+  Hold(queue::Cause::kNonMember);
+  Hold(queue::Cause::kModeratedList);
   EXPECT_EQ(MailsAfter({}), 0);
   EXPECT_EQ(MailsAfter(PostWatch::kBetweenMails), 1);
   EXPECT_EQ(MailsAfter(PostWatch::kBetweenMails), 0);
 }
 
 TEST_F(PostWatchTest, APostIsRecalledDailyAndNeverExpires) {
-  const queue::QueueId id = Hold(HoldReason::kAutomatic);
+  const queue::QueueId id = Hold(queue::Cause::kAutomaticPost);
   EXPECT_EQ(MailsAfter({}), 0);
   for (int day = 1; day <= 60; ++day) {
     EXPECT_EQ(MailsAfter(days(1)), 1);
@@ -91,16 +91,16 @@ TEST_F(PostWatchTest, APostIsRecalledDailyAndNeverExpires) {
 
 TEST_F(PostWatchTest, TheOperatorHearsAtOnceOfAListWithoutOwners) {
   SetOwners({});
-  Hold(HoldReason::kNonMember);
+  Hold(queue::Cause::kNonMember);
   EXPECT_EQ(MailsAfter({}), 0);
   EXPECT_THAT(watch_.Warning().value_or(""), HasSubstr("team@a.test"));
 }
 
 TEST_F(PostWatchTest, AListIsFullWhileTooManyPostsWait) {
-  for (std::uint64_t i = 1; i < PostWatch::kWaitingPostsMax; ++i) Hold(HoldReason::kSpam);
+  for (std::uint64_t i = 1; i < PostWatch::kWaitingPostsMax; ++i) Hold(queue::Cause::kSpamPost);
   node_.Do(watch_.Run());
   EXPECT_FALSE(watch_.IsFull("team@a.test"));
-  const queue::QueueId last = Hold(HoldReason::kSpam);
+  const queue::QueueId last = Hold(queue::Cause::kSpamPost);
   node_.Do(watch_.Run());
   EXPECT_TRUE(watch_.IsFull("team@a.test"));
   EXPECT_THAT(watch_.Warning().value_or(""), HasSubstr("team@a.test"));

@@ -32,8 +32,9 @@ std::optional<Subscription> ReadUnsubscribeToken(const store::SiteTable& table, 
   const std::size_t end = addresses.find('\n');
   if (end == std::string::npos || addresses.find('@') > end) return std::nullopt;
   std::optional<List> list = FindList(table, addresses.substr(0, end));
-  if (!list || !deliver::held::IsSameProof(ProofOfLink(*list, addresses), bytes.substr(0, kProofBytes)))
-    return std::nullopt;
+  // A list that never had the List- fields has no key, so anybody could make its proof.
+  if (!list || !list->row.has_list_fields) return std::nullopt;
+  if (!deliver::held::IsSameProof(ProofOfLink(*list, addresses), bytes.substr(0, kProofBytes))) return std::nullopt;
   std::string member = accounts::AddressAfterDomainRename(table, addresses.substr(end + 1));
   return Subscription{*std::move(list), accounts::CurrentAddress(table, std::move(member))};
 }

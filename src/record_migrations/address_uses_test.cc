@@ -148,7 +148,7 @@ TEST_F(SettingsAcrossDomains, WhatAnUndeleteWouldBringBackGoesToo) {
 
 TEST_F(SettingsAcrossDomains, AWarningHasTheCommandUntilTheSettingIsBackOrTwoWeeksHavePassed) {
   MakeDomainAdministrator(id_, {"example.test"});
-  const accounts::MailingList team{.takes_posts = true, .owners = {boss_, ann_}};
+  const accounts::MailingList team{.has_list_fields = true, .owners = {boss_, ann_}};
   accounts::PolicyChain chain = accounts::PolicyChain::Of(mail_.site_table(), "example.test", id_);
   chain.account.entries = {{.setting = std::to_underlying(accounts::Setting::kPop3), .value = 1},
                            {.setting = std::to_underlying(accounts::Setting::kSentCopy), .value = boss_id_.value()}};

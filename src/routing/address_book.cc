@@ -87,15 +87,15 @@ bool AddressBook::SenderFileAllows(std::string_view account, const std::string& 
   return allows;
 }
 
-bool AddressBook::MayPost(const Expansion& expansion, const Poster& poster) const {
-  if (expansion.restrictions.empty()) return true;
-  const auto sender = ParseKey(poster.account.empty() ? poster.sender : poster.account);
-  // Anybody can claim a sender. One of our own domains is believed only of a trusted client.
+bool AddressBook::MayPost(const std::vector<Restriction>& restrictions, const Poster& poster) const {
+  if (restrictions.empty()) return true;
+  const auto sender = ParseKey(poster.account.empty() ? poster.author : poster.account);
+  // Anybody can claim an author. One of our own domains is believed only of a trusted client.
   if (!sender || (!poster.is_trusted && IsOwnDomain(sender->domain))) return false;
   const std::string key = InOwnDomain(*sender).WithoutDetail(delimiter_).CanonicalKey();
   // A list may have either address of a renamed member. A login at a former address may be somebody else.
   const std::string other_key = poster.account.empty() ? OtherAddressOf(key).value_or(key) : key;
-  return std::ranges::all_of(expansion.restrictions, [&](const Restriction& restriction) {
+  return std::ranges::all_of(restrictions, [&](const Restriction& restriction) {
     const auto allows = [&restriction](const std::string& name) {
       return restriction.members.contains(name) || std::ranges::count(restriction.list->senders, name) > 0;
     };

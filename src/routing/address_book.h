@@ -58,7 +58,7 @@ inline constexpr std::string_view kDiscardAddress = "/dev/null";
 struct Destination {
   mail::Address address;
   std::string account;   // Canonical, without detail; empty: not here, or a list.
-  bool is_list = false;  // It takes posts (LiveEntry::takes_posts).
+  bool is_list = false;  // The mail is queued for this list itself, which then decides on it.
 
   bool is_local() const { return !account.empty(); }
   bool is_discard() const { return address.domain.empty() && address.local == kDiscardAddress; }
@@ -84,7 +84,7 @@ struct Restriction {
 // Who writes to a list.
 struct Poster {
   std::string_view account;  // That has logged in; may be empty.
-  std::string_view sender;   // Of the envelope.
+  std::string_view author;   // Counts only without an account.
   bool is_trusted = false;
 };
 
@@ -101,6 +101,8 @@ struct Expansion {
   bool has_list = false;                    // A LiveEntry::Kind::kList stood between.
   bool is_live = false;                     // LiveEntries had a part in it.
   std::vector<Destination> subscribers{};   // Where the lists among the destinations lead to.
+  // A members-only list is not among the restrictions, and its copy is queued for it only so that it judges the author.
+  bool has_deferred_restriction = false;
 
   bool is_misconfigured() const { return outcome == Outcome::kLoop || outcome == Outcome::kTableError; }
 };
@@ -144,8 +146,8 @@ class AddressBook {
   bool MaySendAs(std::string_view account, const mail::Address& sender) const;
   // The same, when it is known where the sender's address leads to.
   bool MaySendAs(std::string_view account, const mail::Address& sender, const Expansion& expansion) const;
-  // Whether all members-only lists of the expansion take this mail.
-  bool MayPost(const Expansion& expansion, const Poster& poster) const;
+  // Whether all these members-only lists take this mail.
+  bool MayPost(const std::vector<Restriction>& restrictions, const Poster& poster) const;
   // Who gets a copy of the mail from or to this domain: nobody, the site's archive, the domain's, or both.
   std::vector<std::string> ArchivesOf(std::string_view domain) const;
   // May clients of this IP address relay without a login?

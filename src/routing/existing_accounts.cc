@@ -26,6 +26,8 @@ struct Candidate {
 async::Task<base::Result<Expansion>> ReplaceMissingAccounts(std::shared_ptr<const AddressBook> book,
                                                             Expansion expansion, AccountLookup exists,
                                                             void (*edit_replacement)(Expansion*)) {
+  // A members-only list that stands in for one target of an alias or a list must refuse only its own copy.
+  const LookupOf kind = expansion.is_alias ? LookupOf::kUnknownTarget : LookupOf::kUnknown;
   std::deque<Candidate> candidates;
   for (Destination& destination : std::exchange(expansion.destinations, {}))
     candidates.push_back({.destination = std::move(destination)});
@@ -42,12 +44,13 @@ async::Task<base::Result<Expansion>> ReplaceMissingAccounts(std::shared_ptr<cons
     const bool is_renamed = book->OtherAddressOf(candidate.destination.account).has_value();
     Expansion replacement;
     if (is_renamed ? candidate.renames_followed < kRenamesFollowedMax : !candidate.is_of_catch_all) {
-      ASSIGN_OR_CO_RETURN(replacement, co_await LookUp(book, candidate.destination.address, LookupOf::kUnknown));
+      ASSIGN_OR_CO_RETURN(replacement, co_await LookUp(book, candidate.destination.address, kind));
     }
     if (edit_replacement != nullptr) edit_replacement(&replacement);
     if (replacement.is_misconfigured()) co_return replacement;
     if (replacement.destinations.empty()) expansion.missing.push_back(candidate.destination.account);
     expansion.has_list = expansion.has_list || replacement.has_list;
+    expansion.has_deferred_restriction = expansion.has_deferred_restriction || replacement.has_deferred_restriction;
     std::ranges::move(replacement.subscribers, std::back_inserter(expansion.subscribers));
     std::ranges::move(replacement.restrictions, std::back_inserter(expansion.restrictions));
     for (Destination& destination : replacement.destinations) {

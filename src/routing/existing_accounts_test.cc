@@ -101,5 +101,23 @@ TEST_F(LargeList, ReachesAllMembersUpToTheLimitAndNobodyBeyondIt) {
   EXPECT_TRUE(refused.destinations.empty());
 }
 
+TEST_F(RenamedAccount, AClosedListBehindAMissingTargetRefusesOnlyItsOwnCopy) {
+  live_->Add({.kind = LiveEntry::Kind::kList,
+              .key = "board@example.test",
+              .targets = {kMarried},
+              .is_for_members_only = true});
+  live_->Add({.key = "@example.test", .targets = {"board@example.test"}});
+  live_->Add({.key = "all@example.test", .targets = {kMarried, "nobody@example.test"}});
+  const AccountLookup exists = [this](std::string account) { return Exists(std::move(account)); };
+  const auto replace = [&](const std::string& address) {
+    return async::RunTask(context_, ReplaceMissingAccounts(book_, book_->Resolve(Parse(address)), exists)).value();
+  };
+  const Expansion of_target = replace("all@example.test");
+  EXPECT_EQ(Describe(of_target), "married@example.test, ->board@example.test");
+  EXPECT_TRUE(of_target.restrictions.empty());
+  EXPECT_TRUE(of_target.has_deferred_restriction);
+  EXPECT_EQ(replace("nobody@example.test").restrictions.size(), 1U);
+}
+
 }  // namespace
 }  // namespace routing

@@ -38,7 +38,11 @@ struct LiveEntry {
   bool is_for_members_only = false;
   std::vector<std::string> senders{};  // Who else may write to such a list: canonical addresses, or "@domain".
   bool is_of_rename = false;           // Its target is the other address of an account that was or is being renamed.
-  bool takes_posts = false;            // Mail is queued for this list itself, which then decides on it.
+  bool is_moderated = false;
+  bool has_list_fields = false;
+
+  // Whether mail is queued for this list itself, because the list may hold it or changes its header.
+  bool queues_posts() const { return is_moderated || has_list_fields; }
 };
 
 // Owners: whoever looks at it, and a cache.

@@ -59,7 +59,9 @@ async::Task<base::Result<Expansion>> LookUp(std::shared_ptr<const AddressBook> b
     Walk walk(book.get(), &questions.answers);
     if (kind == LookupOf::kOwnDomain) walk.StayWithin(book->TargetOf(address.domain));
     if (kind == LookupOf::kMembers) walk.OpenList();
-    Expansion expansion = kind == LookupOf::kUnknown ? walk.ResolveUnknown(address) : walk.Resolve(address);
+    if (kind == LookupOf::kQueuedRecipient || kind == LookupOf::kUnknownTarget) walk.DeferRestrictions();
+    const bool is_unknown = kind == LookupOf::kUnknown || kind == LookupOf::kUnknownTarget;
+    Expansion expansion = is_unknown ? walk.ResolveUnknown(address) : walk.Resolve(address);
     if (followed != nullptr) {
       for (const std::string_view key : walk.followed()) followed->emplace(key);
     }

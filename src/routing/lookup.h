@@ -16,10 +16,13 @@ namespace routing {
 enum class LookupOf : std::uint8_t {
   kRecipient,  // As AddressBook::Resolve.
   kUnknown,    // As AddressBook::ResolveUnknown.
+  // As these two, but a members-only list is a destination, which judges the author when its copy is delivered.
+  kQueuedRecipient,
+  kUnknownTarget,
   // As kRecipient, for those who may see only the address's domain. The aliases and lists of other domains of ours are
   // not followed. They are destinations without an account, and the member "@domain" is "*@domain".
   kOwnDomain,
-  // Of a list that takes posts: its members are the destinations, and its restriction is there even if anybody may
+  // Of a list: its members are the destinations, and its restriction is there even if anybody may
   // post. That is the only restriction: a members-only list of another domain is a destination.
   kMembers,
 };

@@ -217,10 +217,12 @@ void Walk::FollowEntry(const mail::Address& address, const Found& found) {
   const bool is_opened = opens_list_ && path_.empty();
   const bool has_own_rule = is_list && !IsPartOfClosedList(found.entry.key);
   const bool restricts = has_own_rule && (found.live->is_for_members_only || is_opened);
-  // A list with a rule of its own gets its own post in two cases: the owners of an opened list cannot approve for it,
-  // and its refusal must not keep the post from the other members of another domain's alias or list.
-  const bool is_judged_later = restricts && !is_opened && (opens_list_ || IsReachedFromOtherDomain(found.entry.key));
-  if (is_list && (found.live->takes_posts || is_judged_later) && !is_opened && !is_behind_post_)
+  // The owners of an opened list cannot approve for a members-only list, and its refusal must not keep the post from
+  // the other members of another domain's alias or list. So it gets a post of its own.
+  const bool is_judged_later =
+      restricts && !is_opened && (defers_restrictions_ || IsReachedFromOtherDomain(found.entry.key));
+  if (is_judged_later && !found.live->queues_posts()) out_.has_deferred_restriction = true;
+  if (is_list && (found.live->queues_posts() || is_judged_later) && !is_opened && !is_behind_post_)
     return FollowPost(address, found);
   if (path_.empty() && found.live != nullptr) out_.owner = found.live->owner;
   out_.has_list = out_.has_list || is_list;

@@ -34,7 +34,12 @@ class Walk {
   // Before Resolve(): an address in any other domain of ours is then a destination, whatever entry it has.
   void StayWithin(std::string domain) { only_domain_ = std::move(domain); }
   // Before Resolve(): see LookupOf::kMembers.
-  void OpenList() { opens_list_ = true; }
+  void OpenList() {
+    opens_list_ = true;
+    defers_restrictions_ = true;
+  }
+  // Before resolving: a members-only list is then a destination, and adds no restriction.
+  void DeferRestrictions() { defers_restrictions_ = true; }
   // Afterwards. The keys include the skipped ones, and live as long as this.
   const std::set<std::string_view>& followed() const { return followed_; }
 
@@ -88,6 +93,7 @@ class Walk {
   std::vector<std::string> unchecked_;
   std::optional<ClosedList> closed_;
   bool opens_list_ = false;
+  bool defers_restrictions_ = false;
   bool is_behind_post_ = false;  // What is reached now is a subscriber.
   Expansion out_;
   std::vector<Step> path_;

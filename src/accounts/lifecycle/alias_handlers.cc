@@ -206,7 +206,7 @@ class AliasReturn {
     if (list) {
       Add(taken->targets, &list->targets);
       Add(taken->senders, &list->senders);
-      if (list->takes_posts) Add(taken->owners, &list->owners);
+      Add(taken->owners, &list->owners);
       Add(taken->unsubscribed, &list->unsubscribed);
       if (!taken->owner.empty() && list->owner.empty()) list->owner = account_.address;
     }

@@ -249,7 +249,7 @@ Answer AddAlias(const AccountParts* parts, typename AliasKind<Row>::Add request)
   for (const std::string& target : removed) std::erase(row.targets, target);
   CO_RETURN_IF_ERROR(AddTargets(address, added, &row));
   CO_RETURN_IF_ERROR(ReadAliasSettings(request, &row));
-  if constexpr (!kIsAlias) CO_RETURN_IF_ERROR(co_await ReadPostSettings(parts, address, &request, &row));
+  if constexpr (!kIsAlias) CO_RETURN_IF_ERROR(co_await ReadPostSettings(parts, &request, &row));
   if (!old) CO_RETURN_IF_ERROR(co_await EndEarlierGroups(parts, {address}));
   CO_RETURN_IF_ERROR(co_await CommitAlias(parts, accounts::PutRow(key, row), std::move(held)));
   if (!old || old->targets != row.targets) co_await parts->forwarding->ReportAlias(address, request.caller());
@@ -286,7 +286,7 @@ Answer RemoveAlias(const AccountParts* parts, typename AliasKind<Row>::Remove re
   const bool is_removed = !request.targets || (std::is_same_v<Row, Alias> && row.targets.empty());
   const std::string key = AliasKey(address);
   if constexpr (std::is_same_v<Row, MailingList>) {
-    if (is_removed && row.takes_posts) CO_RETURN_IF_ERROR(co_await CheckNoPostWaits(parts, address));
+    if (is_removed) CO_RETURN_IF_ERROR(co_await CheckNoPostWaits(parts, address));
   }
   if (is_removed) CO_RETURN_IF_ERROR(co_await accounts::EndDetachedGroups(parts->site, {address}));
   std::size_t shared_count = 0;

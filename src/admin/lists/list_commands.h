@@ -17,8 +17,8 @@ void AddListPostCommands(const AccountParts* parts, CommandTable* table);
 boost::json::object ListJson(const std::string& address, const accounts::MailingList& list);
 
 // Applies the arguments about owners, moderation and list fields. Both pointers outlive the task.
-// Errors: kInvalid, kNotFound (an owner has no account), kBusy (posts wait).
-async::Task<base::Result<>> ReadPostSettings(const AccountParts* parts, std::string address, const op::ListAdd* request,
+// Errors: kInvalid, kNotFound (an owner has no account).
+async::Task<base::Result<>> ReadPostSettings(const AccountParts* parts, const op::ListAdd* request,
                                              accounts::MailingList* list);
 // Before a list stops taking posts, which would leave the waiting ones to nobody. Errors: kBusy.
 async::Task<base::Result<>> CheckNoPostWaits(const AccountParts* parts, std::string address);

@@ -16,6 +16,7 @@
 #include "admin/lists/list_commands.h"
 #include "admin/lists/list_operations.h"
 #include "base/random.h"
+#include "gateway/mixed_versions/entry_versions.h"
 
 namespace admin {
 namespace {
@@ -50,14 +51,19 @@ Task<Result<std::vector<std::string>>> FindOwners(const AccountParts* parts, std
   co_return owners;
 }
 
-Task<Result<MailingList>> ReadListWithPosts(const AccountParts* parts, std::string address) {
+Task<Result<MailingList>> ReadManagedList(const AccountParts* parts, std::string address) {
   ASSIGN_OR_CO_RETURN(std::optional<MailingList> list,
                       co_await accounts::ReadRow<MailingList>(parts->mail(), accounts::AliasKey(address)));
-  if (list && list->takes_posts) co_return *std::move(list);
-  co_return Error(Errc::kNotFound,
-                  fmt::format("{0} is no list that owners run; `posthorn list add {0} --run-by ADDRESS` "
-                              "makes it one",
-                              address));
+  if (list) co_return *std::move(list);
+  co_return Error(Errc::kNotFound, fmt::format("there is no list {}", address));
+}
+
+// A node before cluster version 7 would send the posts of such a list to its members at once.
+Result<> CheckAllNodesModerate(const AccountParts* parts, const MailingList& list) {
+  if (list.moderation == Moderation::kNobody || list.has_list_fields ||
+      parts->mail()->AllNodesHaveVersion(gateway::kVersionOfTypedQueue))
+    return {};
+  return Error(Errc::kInvalid, "until all nodes are upgraded, a moderated list needs `--list-fields`");
 }
 
 // An owner would otherwise hand out, or take, what only administrators may.
@@ -90,14 +96,14 @@ class ListChange {
 
   Answer Run() {
     ASSIGN_OR_CO_RETURN(address_, CanonicalAddress(request_.address.text()));
-    ASSIGN_OR_CO_RETURN(list_, co_await ReadListWithPosts(parts_, address_));
+    ASSIGN_OR_CO_RETURN(list_, co_await ReadManagedList(parts_, address_));
     // These checks come before the lock, because a lookup in a directory may need it.
     for (const op::ScopedAddress& one : request_.add) CO_RETURN_IF_ERROR(co_await CheckAdded(one.text()));
     if (!added_.empty() || !request_.remove.empty())
       CO_RETURN_IF_ERROR(co_await CheckOwnersChooseMembers(parts_, address_, &list_));
     ASSIGN_OR_CO_RETURN(const std::optional<store::Account> reported, co_await ApplyForwardingPolicy());
     async::TaskLock::Held held = co_await parts_->site->changes->Take();
-    ASSIGN_OR_CO_RETURN(list_, co_await ReadListWithPosts(parts_, address_));
+    ASSIGN_OR_CO_RETURN(list_, co_await ReadManagedList(parts_, address_));
     CO_RETURN_IF_ERROR(Edit());
     CO_RETURN_IF_ERROR(
         co_await accounts::Commit(parts_->site, {accounts::PutRow(accounts::AliasKey(address_), list_)}));
@@ -164,7 +170,8 @@ class ListChange {
     }
     if (list_.targets.size() > accounts::kTargetsMax)
       return Error(Errc::kLimit, fmt::format("{} may have at most {} members", address_, accounts::kTargetsMax));
-    return ReadModeration(request_.moderation, &list_);
+    RETURN_IF_ERROR(ReadModeration(request_.moderation, &list_));
+    return CheckAllNodesModerate(parts_, list_);
   }
 
   const AccountParts* parts_;
@@ -185,7 +192,11 @@ Answer ManageList(const AccountParts* parts, op::ListManage request) {
 Answer UnsubscribeMember(const AccountParts* parts, op::ListUnsubscribe request) {
   const std::string address = request.address.text();
   const async::TaskLock::Held held = co_await parts->site->changes->Take();
-  ASSIGN_OR_CO_RETURN(MailingList list, co_await ReadListWithPosts(parts, address));
+  ASSIGN_OR_CO_RETURN(MailingList list, co_await ReadManagedList(parts, address));
+  if (!list.has_list_fields) {
+    co_return Error(Errc::kNotFound,
+                    fmt::format("{} has no List- fields, and so keeps no opt-outs; remove the member", address));
+  }
   if (std::ranges::count(list.unsubscribed, request.member.text()) > 0) co_return json::object();
   list.unsubscribed.push_back(request.member.text());
   CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(accounts::AliasKey(address), list)}));
@@ -219,35 +230,27 @@ json::object ListJson(const std::string& address, const MailingList& list) {
           {"senders", JsonTexts(list.senders)},
           {"owner", JsonText(list.owner)},
           {"owners", JsonTexts(list.owners)},
-          {"list_fields", list.takes_posts},
+          {"list_fields", list.has_list_fields},
           {"moderation", accounts::NameOf(list.moderation)},
           {"unsubscribed", JsonTexts(list.unsubscribed)},
           {"name", JsonText(list.name)},
           {"external_id", JsonText(list.external_id)}};
 }
 
-Task<Result<>> ReadPostSettings(const AccountParts* parts, std::string address, const op::ListAdd* request,
-                                MailingList* list) {
+Task<Result<>> ReadPostSettings(const AccountParts* parts, const op::ListAdd* request, MailingList* list) {
   if (request->owners) {
     ASSIGN_OR_CO_RETURN(list->owners, co_await FindOwners(parts, *request->owners));
   }
   CO_RETURN_IF_ERROR(ReadModeration(request->moderation, list));
-  // A list that loses its last owner goes on as it was.
-  const bool needs_posts = !list->owners.empty() || list->moderation != Moderation::kNobody;
-  if (needs_posts && request->list_fields == false)
-    co_return Error(Errc::kInvalid, "a list with owners or moderation always has the list fields");
-  const bool takes_posts = needs_posts || request->list_fields.value_or(list->takes_posts);
-  if (takes_posts == list->takes_posts) co_return Result<>();
-  if (!takes_posts) CO_RETURN_IF_ERROR(co_await CheckNoPostWaits(parts, address));
-  if (!takes_posts && !list->unsubscribed.empty()) {
+  list->has_list_fields = request->list_fields.value_or(list->has_list_fields);
+  if (!list->has_list_fields && !list->unsubscribed.empty()) {
     co_return Error(Errc::kInvalid,
                     fmt::format("these have unsubscribed, and would get its mail again: {}; remove them, and "
                                 "then use `posthorn list manage --resubscribe`",
                                 accounts::NameSome(list->unsubscribed)));
   }
-  list->takes_posts = takes_posts;
-  if (list->link_key.empty()) list->link_key = base::RandomHex(kLinkKeyBytes);
-  co_return Result<>();
+  if (list->has_list_fields && list->link_key.empty()) list->link_key = base::RandomHex(kLinkKeyBytes);
+  co_return CheckAllNodesModerate(parts, *list);
 }
 
 }  // namespace admin

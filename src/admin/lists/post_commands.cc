@@ -118,8 +118,7 @@ Answer ApprovePost(const AccountParts* parts, op::ListApprove request) {
 
 // A mail to an address that may be forged would be backscatter, and one to a program could start a loop.
 std::string WhoHearsOfRejection(const FoundPost& found, std::string_view header) {
-  using enum lists::HoldReason;
-  if (found.post.reason != kNonMember && found.post.reason != kModerated) return {};
+  if (found.post.reason != queue::Cause::kNonMember && found.post.reason != queue::Cause::kModeratedList) return {};
   const mail::Envelope& envelope = found.mail.envelope;
   return envelope.auth_account.empty() ? lists::VerifiedAuthorOf({.envelope = &envelope, .header = header})
                                        : envelope.auth_account;

@@ -242,7 +242,7 @@ struct ListAdd : OfList {
       "All accounts that manage its members and moderate its posts; or `none`", "--run-by ADDRESS"}), kSentAs, 20));
   std::optional<std::string> moderation = IfGiven(Word(kModerationLabel, kModerations));
   std::optional<bool> list_fields = IfGiven(Flag({"list_fields",
-      "Give posts the List- fields and a From that passes DMARC, as owners and moderation also do", "--list-fields"}));
+      "Send posts as the list's own mail, with the List- fields and an unsubscribe link", "--list-fields"}));
   bool replace = Flag({"replace", "Remove the members that it had", "--replace"});
   std::vector<ScopedAddress> without = Addresses({"without", "Remove these members, if it has them"}, kCompared,
       accounts::kTargetsMax);

@@ -10,7 +10,9 @@
 #include "lists/batch.h"
 #include "lists/moderation.h"
 #include "lists/post_header.h"
+#include "mail/address/author.h"
 #include "mail/ascii.h"
+#include "mail/envelope/personal_verdict.h"
 #include "mail/header/header.h"
 #include "mail/header/submitted_field.h"
 #include "mail/header/verdict_fields.h"
@@ -20,11 +22,6 @@
 #include "smtp/submission/mail_policies.h"
 
 namespace deliver {
-namespace {
-
-constexpr std::uint64_t kPostHeaderBytesMax = 256u << 10;
-
-}  // namespace
 
 // One list among the recipients of a claim, which outlives it.
 class ListCourier::Attempt {
@@ -36,94 +33,86 @@ class ListCourier::Attempt {
         is_first_(claim->envelope.recipients[recipient].role == mail::Role::kListPost),
         bytes_(&courier->bytes_world_, *claim, 1) {}
 
-  // Nothing: the address is no such list any more, and is to be looked up like any other.
+  // Returns nothing if the address is no list any more, and is to be looked up like any other.
   async::Task<std::optional<queue::RecipientOutcome>> Run() {
     const std::optional<queue::QueuedMail> queued = world_.queue->Show(claim_.id);
-    if (!queued) co_return Outcome(queue::Outcome::kRetryLater, "4.3.0 the mail has been removed");
+    if (!queued) co_return Outcome(queue::Outcome::kRetryLater, "4.3.0", "the mail has been removed");
     is_approved_ = lists::IsApproved(queued->recipients[recipient_]);
     auto outcome = co_await Decide(&*queued);
     if (outcome) co_return *std::move(outcome);
-    co_return Outcome(queue::Outcome::kRetryLater,
-                      std::string(is_approved_ ? lists::kApprovedAnswer : "4.3.0 ") + outcome.error().message());
+    co_return Outcome(queue::Outcome::kRetryLater, "4.3.0", outcome.error().message());
   }
 
  private:
-  queue::RecipientOutcome Outcome(queue::Outcome outcome, std::string answer) const {
-    return {.recipient = recipient_, .outcome = outcome, .answer = std::move(answer), .relay = "local"};
+  queue::RecipientOutcome Outcome(queue::Outcome outcome, std::string_view status, std::string_view words) const {
+    return queue::RecipientOutcome::Own(recipient_, outcome, status, words);
   }
+
+  const mail::Recipient& recipient() const { return claim_.envelope.recipients[recipient_]; }
 
   async::Task<base::Result<std::optional<queue::RecipientOutcome>>> Decide(const queue::QueuedMail* queued) {
     CO_RETURN_IF_ERROR(co_await world_.mail->AwaitSiteRevision());
-    note_ = is_first_ ? lists::FirstNoteOf(*book_, world_.mail->site_table(), *queued, recipient_)
-                      : claim_.envelope.recipients[recipient_].list_note;
-    const std::optional<lists::List> list =
-        lists::FindList(world_.mail->site_table(), claim_.envelope.recipients[recipient_].address);
-    if (!list && is_first_) co_return co_await JudgeForClosedLists();
-    if (!list)
-      co_return Outcome(queue::Outcome::kRejected, "5.1.1 the list was removed before all members had the post");
-    ASSIGN_OR_CO_RETURN(mail::Address address, mail::Address::Parse(list->address, mail::kStoredAddress));
+    note_ =
+        is_first_ ? lists::FirstNoteOf(*book_, world_.mail->site_table(), *queued, recipient_) : recipient().list_note;
+    std::optional<lists::List> list = lists::FindList(world_.mail->site_table(), recipient().address);
+    ASSIGN_OR_CO_RETURN(mail::Address address,
+                        mail::Address::Parse(list ? list->address : recipient().address, mail::kStoredAddress));
     ASSIGN_OR_CO_RETURN(routing::Expansion members,
                         co_await routing::LookUp(book_, std::move(address), routing::LookupOf::kMembers));
     if (members.is_misconfigured()) co_return base::Error(base::Errc::kInvalid, members.reason);
+    // A directory's group has no row.
+    if (!list && !members.restrictions.empty()) {
+      const routing::LiveEntry& group = *members.restrictions.front().list;
+      list = lists::List{group.key, {.is_for_members_only = group.is_for_members_only}};
+    }
+    if (!list && is_first_) co_return std::nullopt;
+    if (!list)
+      co_return Outcome(queue::Outcome::kRejected, "5.1.1", "the list was removed before all members had the post");
 
     CO_RETURN_IF_ERROR(co_await ReadHeader());
-    if (header_.size() == kPostHeaderBytesMax)
-      co_return Outcome(queue::Outcome::kRejected, "5.3.4 the header is too large for a list");
+    if (header_.size() == mail::kRewrittenHeaderBytesMax)
+      co_return Outcome(queue::Outcome::kRejected, "5.3.4", "the header is too large for a list");
+    if (is_first_ && !is_approved_) {
+      if (lists::IsRefused(*book_, *list, members, AsPost()))
+        co_return Outcome(queue::Outcome::kRejected, "5.7.2", "only members may write to this list");
+      if (const auto reason = lists::WhyHeld(*book_, *list, members, AsPost()))
+        co_return lists::OutcomeOfWaiting(recipient_, *reason);
+    }
+    ASSIGN_OR_CO_RETURN(queue::RecipientOutcome outcome, co_await Distribute(&*list, std::move(members)));
+    co_return outcome;
+  }
 
-    const lists::Post post{&claim_.envelope, claim_.cls, header_, IsOurs()};
-    if (const auto reason = is_first_ && !is_approved_ ? lists::WhyHeld(*book_, *list, members, post) : std::nullopt)
-      co_return Outcome(queue::Outcome::kQuarantined, lists::AnswerOf(*reason));
+  async::Task<base::Result<queue::RecipientOutcome>> Distribute(const lists::List* list, routing::Expansion members) {
+    CO_RETURN_IF_ERROR(co_await accounts::CheckAllNodesJudge(book_, world_.mail, &members));
     CO_RETURN_IF_ERROR(co_await ApplyPolicies(&members));
     lists::Batch batch = lists::NextBatch(*book_, *list, members.destinations, note_, world_.unsubscribe_url());
     if (batch.recipients.empty()) {
       const bool has_readers =
           !is_first_ || !lists::NextBatch(*book_, *list, members.destinations, "", "").recipients.empty();
-      co_return has_readers ? Outcome(queue::Outcome::kDelivered, "2.0.0 no other member is to get the post")
-                            : Outcome(queue::Outcome::kRejected, "5.2.1 no member of this list receives the post");
+      co_return has_readers ? Outcome(queue::Outcome::kDelivered, "2.0.0", "no other member is to get the post")
+                            : Outcome(queue::Outcome::kRejected, "5.2.1", "no member of this list receives the post");
     }
-    CO_RETURN_IF_ERROR(co_await MarkClosedFallbacks(&batch));
-    CO_RETURN_IF_ERROR(co_await Queue(&*list, std::move(batch)));
-    co_return Outcome(queue::Outcome::kDelivered,
-                      is_approved_ ? "2.0.0 approved, and queued for the members" : "2.0.0 queued for the members");
+    CO_RETURN_IF_ERROR(co_await Queue(list, std::move(batch)));
+    co_return Outcome(queue::Outcome::kDelivered, "2.0.0",
+                      is_approved_ ? "approved, and queued for the members" : "queued for the members");
   }
 
   async::Task<base::Result<>> ReadHeader() {
-    ASSIGN_OR_CO_RETURN(header_, co_await bytes_.ReadStart(kPostHeaderBytesMax));
+    ASSIGN_OR_CO_RETURN(header_, co_await bytes_.ReadStart(mail::kRewrittenHeaderBytesMax));
     mail::HeaderReader reader(header_);
     while (reader.Next()) continue;
     header_.resize(reader.position());
     co_return base::Result<>();
   }
 
-  // For an address that is no list with posts, but may lead to members-only lists. What RCPT has checked does not
-  // count, because the members may have changed while the post waited. Returns nothing if the post may go on.
-  async::Task<base::Result<std::optional<queue::RecipientOutcome>>> JudgeForClosedLists() {
-    ASSIGN_OR_CO_RETURN(mail::Address address,
-                        mail::Address::Parse(claim_.envelope.recipients[recipient_].address, mail::kStoredAddress));
-    ASSIGN_OR_CO_RETURN(const routing::Expansion expansion,
-                        co_await accounts::FindFinalRecipients(book_, world_.mail, std::move(address)));
-    if (expansion.restrictions.empty() || is_approved_) co_return std::nullopt;
-    CO_RETURN_IF_ERROR(co_await ReadHeader());
-    if (lists::ClosedListsTake(*book_, expansion, {&claim_.envelope, claim_.cls, header_, IsOurs()}))
-      co_return std::nullopt;
-    co_return Outcome(queue::Outcome::kRejected, "5.7.2 only members may write to this list");
-  }
-
-  // A member without an account may lead to a members-only list through a pattern or a catch-all. Its copy becomes a
-  // post, so that it is judged.
-  async::Task<base::Result<>> MarkClosedFallbacks(lists::Batch* batch) const {
-    for (mail::Recipient& member : batch->recipients) {
-      if (batch->is_outside || member.role != mail::Role::kListMember) continue;
-      ASSIGN_OR_CO_RETURN(mail::Address address, mail::Address::Parse(member.address, mail::kStoredAddress));
-      const std::string account = book_->AccountOf(address);
-      if (account.empty() || world_.mail->IsKnownRecipient(account)) continue;
-      ASSIGN_OR_CO_RETURN(const routing::Expansion fallback,
-                          co_await routing::LookUp(book_, std::move(address), routing::LookupOf::kUnknown));
-      if (fallback.restrictions.empty() || co_await world_.mail->FindRecipient(account)) continue;
-      member.role = mail::Role::kListPost;
-      member.list_note.clear();
-    }
-    co_return base::Result<>();
+  lists::Post AsPost() const {
+    const mail::Envelope& came = claim_.envelope;
+    const bool is_believed = world_.is_ours(came) || came.origin == mail::Origin::kLmtp || !came.redirectors.empty();
+    return {.envelope = &came,
+            .cls = claim_.cls,
+            .header = header_,
+            .is_ours = IsOurs(),
+            .is_admitted = is_believed && recipient().sent_to.empty()};
   }
 
   // The members pass no RCPT, so the policies about mail are applied here.
@@ -139,10 +128,15 @@ class ListCourier::Attempt {
   }
 
   async::Task<base::Result<>> Queue(const lists::List* list, lists::Batch batch) {
-    sieve::EditedHeader header{.fields = is_first_ ? lists::WithListFields(header_, *list) : header_,
+    // Any other copy for another site leaves as that of an alias does (signing/forwarding.h).
+    const bool is_vetted = is_approved_ || list->row.moderation != accounts::MailingList::Moderation::kNobody;
+    const bool is_own_mail =
+        batch.is_outside && list->row.has_list_fields && (is_vetted || !lists::IsDoubtful(AsPost()));
+    sieve::EditedHeader header{.fields = is_first_ ? lists::HeaderForMembers(header_, *list) : header_,
                                .replaced_bytes = header_.size()};
-    if (batch.is_outside && !MayKeepAuthor()) header.fields = lists::WithListAsAuthor(header.fields, *list);
-    queue::Notice notice{.envelope = EnvelopeFor(*list, std::move(batch))};
+    if (is_own_mail && !MayKeepAuthor())
+      header.fields = mail::WithForwarderAsAuthor(header.fields, list->row.name, list->address);
+    queue::Notice notice{.envelope = EnvelopeFor(*list, std::move(batch), is_own_mail)};
     ASSIGN_OR_CO_RETURN(notice.body, co_await bytes_.Copy(notice.envelope.cls, world_.queue->NewNoticeBody(), &header));
     co_return co_await world_.queue->FollowUp(claim_.id, recipient_, 0, std::move(notice));
   }
@@ -155,26 +149,27 @@ class ListCourier::Attempt {
     const mail::Envelope& came = claim_.envelope;
     // A trusted client may be a gateway, which hands on what strangers have sent.
     const bool begins_here = !came.auth_account.empty() || came.client_ip.empty() || mail::BeginsHere(header_);
-    const std::optional<lists::Author> author = lists::AuthorOf(header_);
+    const std::optional<mail::Author> author = mail::AuthorOf(header_);
     return author && IsOurs() && begins_here && book_->IsOwnDomain(author->address.domain);
   }
 
-  mail::Envelope EnvelopeFor(const lists::List& list, lists::Batch batch) const {
+  mail::Envelope EnvelopeFor(const lists::List& list, lists::Batch batch, bool is_own_mail) const {
     const mail::Envelope& came = claim_.envelope;
-    // Other sites get it as mail of our own, which is signed. Within the site it keeps its origin and its verdict.
+    // Mail of our own is signed. Any other copy keeps its origin and its verdict.
     mail::Envelope envelope{.id = came.id,
                             .smtputf8 = came.smtputf8,
                             .body = came.body,
                             .received = came.received,
                             .origin = mail::Origin::kList,
                             .owner = came.owner};
-    if (!batch.is_outside) {
+    if (!is_own_mail) {
       envelope = came;
       // As for mail that is released from quarantine, an approval takes away the marks of spam.
       envelope.fields = mail::FieldsForClass(came.fields, is_approved_ ? mail::Class::kHeld : claim_.cls);
     }
     envelope.cls = is_approved_ ? mail::Class::kNormal : ClassOfOnwardMail(claim_);
-    envelope.sender = came.sender.empty() ? "" : accounts::BounceAddressOf(list.address, list.row);
+    const std::string bounce_address = accounts::BounceAddressOf(list.address, list.row);
+    envelope.sender = came.sender.empty() || bounce_address.empty() ? came.sender : bounce_address;
     envelope.aliases = {list.address};
     envelope.recipients = std::move(batch.recipients);
     envelope.smtputf8 = envelope.smtputf8 || !mail::IsAscii(list.address + envelope.sender) ||
@@ -223,6 +218,7 @@ async::Task<void> ListCourier::DeliverToLists(queue::Claim claim,
       others.push_back(recipient);
       continue;
     }
+    outcome->relay = "local";
     LogDelivery(claim, *outcome, world_.clock->WallNow());
     outcomes->push_back(*std::move(outcome));
   }

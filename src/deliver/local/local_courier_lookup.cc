@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "accounts/final_recipients.h"
 #include "gateway/current_table.h"
 #include "mail/address/address.h"
 #include "routing/existing_accounts.h"
@@ -23,7 +24,10 @@ async::Task<base::Result<bool>> HasAccount(gateway::Client* mailboxes, std::stri
 
 async::Task<base::Result<routing::Expansion>> ExpandToAccounts(std::shared_ptr<const routing::AddressBook> book,
                                                                gateway::Client* mailboxes, mail::Address address) {
-  ASSIGN_OR_CO_RETURN(routing::Expansion expansion, co_await routing::LookUp(book, std::move(address)));
+  ASSIGN_OR_CO_RETURN(routing::Expansion expansion,
+                      co_await routing::LookUp(book, std::move(address), routing::LookupOf::kQueuedRecipient));
+  // RCPT has judged nothing that a pattern or a catch-all leads to now, so its restrictions are deferred too.
+  expansion.is_alias = true;
   co_return co_await routing::ReplaceMissingAccounts(book, std::move(expansion),
                                                      std::bind_front(HasAccount, mailboxes));
 }
@@ -39,6 +43,7 @@ async::Task<base::Result<std::vector<routing::Destination>>> LookUpAgain(
                         return ExpandToAccounts(book, mailboxes, *parsed);
                       }));
   if (expansion.is_misconfigured()) co_return Error(Errc::kInvalid, expansion.reason);
+  CO_RETURN_IF_ERROR(co_await accounts::CheckAllNodesJudge(book, mailboxes, &expansion));
   if (expansion.destinations.size() > routing::Limits().recipients_max)
     co_return Error(Errc::kInvalid, address + " has become a list that is too large for mail that is queued already");
   for (routing::Destination& destination : expansion.destinations) {

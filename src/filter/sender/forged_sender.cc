@@ -31,6 +31,17 @@ std::string_view CheckedDomainOf(const AuthenticationResults::Entry& entry) {
   return entry.method == "spf" ? mail::DomainOf(PropertyOf(entry, "mailfrom")) : std::string_view();
 }
 
+// Returns null if the method has no entry.
+const AuthenticationResults::Entry* FindEntry(const AuthenticationResults& results, std::string_view method) {
+  const auto entry = std::ranges::find(results.entries, method, &AuthenticationResults::Entry::method);
+  return entry == results.entries.end() ? nullptr : &*entry;
+}
+
+bool IsEnforced(const AuthenticationResults::Entry& dmarc) {
+  const std::string_view policy = PropertyOf(dmarc, "dmarc");
+  return policy == "quarantine" || policy == "reject";
+}
+
 }  // namespace
 
 bool IsSenderForged(std::string_view fields, std::string_view sender) {
@@ -47,37 +58,37 @@ bool IsSenderForged(std::string_view fields, std::string_view sender) {
       return false;
     }
     if (entry.method == "dmarc" && entry.result == "fail" && HaveOneOwner(PropertyOf(entry, "from"), address->domain)) {
-      const std::string_view policy = PropertyOf(entry, "dmarc");
-      is_disowned = policy == "quarantine" || policy == "reject";
+      is_disowned = IsEnforced(entry);
     }
   }
   return spf == "fail" || (is_disowned && !spf.empty() && spf != "pass" && spf != "temperror");
 }
 
-bool IsDomainVerified(std::string_view fields, std::string_view domain) {
+AuthorProof ProveAuthor(std::string_view fields, std::string_view domain) {
   const auto results = ParseResults(mail::FindHeader(fields, "Authentication-Results").value_or(""));
-  return results && std::ranges::any_of(results->entries, [domain](const AuthenticationResults::Entry& entry) {
-           return entry.result == "pass" && HaveOneOwner(CheckedDomainOf(entry), domain);
-         });
+  if (!results) return AuthorProof::kNotChecked;
+  const auto has = [&](std::string_view result) {
+    return std::ranges::any_of(results->entries, [&](const AuthenticationResults::Entry& entry) {
+      return entry.result == result && HaveOneOwner(CheckedDomainOf(entry), domain);
+    });
+  };
+  const AuthenticationResults::Entry* const dmarc = FindEntry(*results, "dmarc");
+  const bool fails_dmarc = dmarc != nullptr && dmarc->result == "fail";
+  if (has("pass") && !fails_dmarc) return AuthorProof::kVerified;
+  if (FindEntry(*results, "spf") == nullptr) return AuthorProof::kNotChecked;
+  return has("temperror") && !fails_dmarc ? AuthorProof::kUnknownForNow : AuthorProof::kUnverified;
 }
 
-PosterProof ProvePoster(const SenderChecks& checks, std::string_view sender, std::string_view author) {
-  if (!checks.spf) return PosterProof::kNotChecked;
-  if (author.empty() || (checks.dmarc && checks.dmarc->state == Dmarc::State::kFail)) return PosterProof::kUnverified;
-  const Spf& spf = *checks.spf;
-  const auto is_proven = [&](bool do_missing_answers_pass) {
-    const auto passes = [do_missing_answers_pass]<class Check>(const Check& check) {
-      return check.state == Check::State::kPass || (do_missing_answers_pass && check.state == Check::State::kTempError);
-    };
-    const auto vouches = [&](const auto& check) {
-      return passes(check) && HaveOneOwner(check.domain, mail::DomainOf(author));
-    };
-    // No signature covers the envelope, so anybody at a member's provider could put the member's address there.
-    if (author != sender && !passes(spf)) return false;
-    return (!spf.is_of_helo && vouches(spf)) || std::ranges::any_of(checks.dkim, vouches);
-  };
-  if (is_proven(false)) return PosterProof::kVerified;
-  return is_proven(true) ? PosterProof::kUnknownForNow : PosterProof::kUnverified;
+bool FailsDmarcIfForwarded(std::string_view fields) {
+  if (!fields.contains("dmarc=pass")) return false;  // Spares our own mail the parser.
+  const auto results = ParseResults(mail::FindHeader(fields, "Authentication-Results").value_or(""));
+  if (!results) return false;
+  const AuthenticationResults::Entry* const dmarc = FindEntry(*results, "dmarc");
+  if (dmarc == nullptr || dmarc->result != "pass" || !IsEnforced(*dmarc)) return false;
+  return std::ranges::none_of(results->entries, [dmarc](const AuthenticationResults::Entry& entry) {
+    return entry.method == "dkim" && entry.result == "pass" &&
+           HaveOneOwner(PropertyOf(entry, "d"), PropertyOf(*dmarc, "from"));
+  });
 }
 
 }  // namespace filter::sender

@@ -1,11 +1,8 @@
-// Whether our own checks showed that the envelope sender of a mail did not send it. A bounce to such an address would
-// be backscatter (RFC 5321 §6.2, RFC 7208 §2.5). Pure.
+// What our own checks have shown of the sender and the author of a mail. Pure.
 #pragma once
 
 #include <cstdint>
 #include <string_view>
-
-#include "filter/sender/sender_checks.h"
 
 namespace filter::sender {
 
@@ -13,21 +10,23 @@ namespace filter::sender {
 // of its domain vouches for the mail, and either
 // - SPF fails for it, or
 // - SPF does not pass, and its domain is that of the From field, fails DMARC and asks for quarantine or rejection.
-// A DMARC failure alone is not enough: mailing lists fail it with an envelope sender that is their own.
+// A DMARC failure alone is not enough: mailing lists fail it with an envelope sender that is their own. A bounce to
+// a forged sender would be backscatter (RFC 5321 §6.2, RFC 7208 §2.5).
 bool IsSenderForged(std::string_view fields, std::string_view sender);
 
-// Whether SPF or DKIM passes for a domain of the same owner, as DMARC would ask if this one had a record.
-bool IsDomainVerified(std::string_view fields, std::string_view domain);
-
-enum class PosterProof : std::uint8_t {
+enum class AuthorProof : std::uint8_t {
   kNotChecked,  // SPF was not asked, as for a client in a private network.
   kVerified,
   kUnverified,
   kUnknownForNow,  // A DNS answer is missing.
 };
 
-// Whether a mail comes from the envelope sender by which a members-only list has admitted it, and from the author that
-// the members will see. `author` is empty unless From has exactly one address. Both addresses are canonical.
-PosterProof ProvePoster(const SenderChecks& checks, std::string_view sender, std::string_view author);
+// An author is verified if SPF or DKIM passes for a domain of the same owner as `domain`, which is that of the From
+// field, and DMARC does not fail. The domain needs no DMARC record.
+AuthorProof ProveAuthor(std::string_view fields, std::string_view domain);
+
+// Whether the author's domain asks receivers to quarantine or reject this mail once it is forwarded, because only SPF
+// has made it pass DMARC.
+bool FailsDmarcIfForwarded(std::string_view fields);
 
 }  // namespace filter::sender

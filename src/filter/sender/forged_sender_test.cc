@@ -33,44 +33,54 @@ TEST(ForgedSender, IsOneThatItsDomainDisowns) {
   EXPECT_FALSE(IsSenderForged("", "ann@example.org"));
 }
 
-TEST(Poster, IsProvenWithTheAuthorThatMembersSee) {
-  using enum PosterProof;
-  using enum Spf::State;
-  const auto signed_by = [](std::string domain, DkimResult::State state = DkimResult::State::kPass) {
-    DkimResult signature;
-    signature.state = state;
-    signature.domain = std::move(domain);
-    return SenderChecks{.dkim = {signature}};
-  };
-  SenderChecks failing_dmarc;
-  failing_dmarc.dmarc.emplace().state = Dmarc::State::kFail;
+TEST(Author, IsProvenByTheDomainInFrom) {
+  using enum AuthorProof;
   const struct {
-    Spf::State spf;
-    SenderChecks more;
-    std::string_view author;
-    PosterProof proof;
+    std::string_view results;
+    AuthorProof proof;
   } rows[] = {
-      {kPass, {}, "ann@example.org", kVerified},
-      {kPass, {}, "news@mail.example.org", kVerified},
-      {kPass, signed_by("example.net"), "ann@example.net", kVerified},  // A service sends for her.
-      {kFail, signed_by("example.org"), "ann@example.org", kVerified},  // It was forwarded.
-      {kFail, signed_by("example.org"), "sam@example.org", kUnverified},
-      {kFail, signed_by("example.net"), "ann@example.org", kUnverified},
-      {kNone, {}, "ann@example.org", kUnverified},
-      {kPass, {}, "boss@example.net", kUnverified},
-      {kPass, {}, "", kUnverified},
-      {kPass, failing_dmarc, "boss@hr.example.org", kUnverified},
-      {kTempError, {}, "ann@example.org", kUnknownForNow},
-      {kFail, signed_by("example.org", DkimResult::State::kTempError), "ann@example.org", kUnknownForNow},
-      {kFail, signed_by("example.net", DkimResult::State::kTempError), "ann@example.org", kUnverified},
+      {"spf=pass smtp.mailfrom=ann@example.org", kVerified},
+      {"spf=pass smtp.mailfrom=\"prvs=0412ab=ann@mail.example.org\"", kVerified},
+      {"spf=pass smtp.mailfrom=bounces@example.net; dkim=pass header.d=example.org", kVerified},
+      {"spf=fail smtp.mailfrom=ann@example.org; dkim=pass header.d=example.org", kVerified},
+      {"spf=fail smtp.mailfrom=ann@example.org; dkim=pass header.d=example.net", kUnverified},
+      {"spf=none smtp.mailfrom=ann@example.org", kUnverified},
+      {"spf=pass smtp.mailfrom=ann@example.net", kUnverified},
+      {"spf=pass smtp.helo=example.org", kUnverified},
+      {"spf=pass smtp.mailfrom=ann@hr.example.org; dmarc=fail header.from=example.org", kUnverified},
+      {"spf=temperror smtp.mailfrom=ann@example.org", kUnknownForNow},
+      {"spf=fail smtp.mailfrom=ann@example.org; dkim=temperror header.d=example.org", kUnknownForNow},
+      {"spf=fail smtp.mailfrom=ann@example.org; dkim=temperror header.d=example.net", kUnverified},
+      {"dkim=none", kNotChecked},
   };
   for (const auto& row : rows) {
-    SenderChecks checks = row.more;
-    checks.spf.emplace().state = row.spf;
-    checks.spf->domain = "example.org";
-    EXPECT_EQ(ProvePoster(checks, "ann@example.org", row.author), row.proof) << "row " << &row - rows;
+    const std::string fields = fmt::format("Authentication-Results: mx.test; {}\r\n", row.results);
+    EXPECT_EQ(ProveAuthor(fields, "example.org"), row.proof) << fields;
   }
-  EXPECT_EQ(ProvePoster(signed_by("example.org"), "ann@example.org", "ann@example.org"), kNotChecked);
+  EXPECT_EQ(ProveAuthor("", "example.org"), kNotChecked);
+}
+
+TEST(Author, FailsDmarcIfForwardedWhenOnlySpfMeetsAnEnforcedPolicy) {
+  const struct {
+    std::string_view dkim;
+    std::string_view dmarc;
+    std::string_view policy;
+    bool fails;
+  } rows[] = {
+      {"none", "pass", "reject", true},
+      {"none", "pass", "quarantine", true},
+      {"pass header.d=example.net", "pass", "reject", true},
+      {"fail header.d=example.org", "pass", "reject", true},
+      {"pass header.d=mail.example.org", "pass", "reject", false},
+      {"none", "pass", "none", false},
+      {"none", "fail", "reject", false},  // A forgery must not pass under our name.
+  };
+  for (const auto& row : rows) {
+    const std::string fields =
+        fmt::format("Authentication-Results: mx.test; dkim={}; dmarc={} header.from=example.org policy.dmarc={}\r\n",
+                    row.dkim, row.dmarc, row.policy);
+    EXPECT_EQ(FailsDmarcIfForwarded(fields), row.fails) << fields;
+  }
 }
 
 }  // namespace

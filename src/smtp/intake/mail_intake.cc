@@ -13,9 +13,9 @@
 #include "async/turn.h"
 #include "base/log.h"
 #include "filter/external/spam_mark.h"
-#include "filter/reputation/known_identity.h"
 #include "filter/sender/forged_sender.h"
 #include "filter/verdict_log.h"
+#include "mail/address/author.h"
 #include "mail/ascii.h"
 #include "mail/footer/footer.h"
 #include "mail/header/header.h"
@@ -77,6 +77,7 @@ async::Task<IntakeOutcome> MailIntake::Accept(ReceivedMail received) {
       if (auto refusal = co_await AddFooter(received.footer)) co_return Refused(std::move(refusal));
     }
     if (auto refusal = co_await Filter()) co_return Refused(std::move(refusal), body_->CopyHead());
+    if (auto refusal = CheckAuthor()) co_return Refused(std::move(refusal), body_->CopyHead());
     if (!footer_field_.empty()) transaction_.set_verdict_fields(transaction_.verdict_fields() + footer_field_);
   }
   if (transaction_.recipients().empty()) {
@@ -113,7 +114,7 @@ void MailIntake::BeginInspection() {
   // owner, whom the filter would take for a forged sender. Whether an expansion notice is sent depends on the verdict.
   // And a closed list must be able to refuse.
   const bool may_filter_later = transaction_.return_path() == transaction_.sender() &&
-                                transaction_.expanded().empty() && !transaction_.is_for_closed_list();
+                                transaction_.expanded().empty() && transaction_.closed_lists().empty();
   if (arrival.cls == mail::Class::kUnjudged && !may_filter_later) arrival.cls = mail::Class::kNormal;
   transaction_.set_cls(arrival.cls);
   inspection_ = services_.judge->Inspect(arrival);
@@ -229,7 +230,6 @@ MailIntake::Step MailIntake::Filter() {
   transaction_.set_verdict_fields(std::move(judgement.fields));
   filter::LogVerdict(transaction_.id(), judgement.verdict);
   if (!judgement.refusal.empty()) co_return RefusalOfFilter(judgement);
-  if (auto refusal = CheckPoster(judgement.checks)) co_return refusal;
   const std::string judged_sender = transaction_.sender();
   if (!judgement.changes.empty()) {
     if (auto refusal = co_await ApplyChanges(&judgement)) co_return refusal;
@@ -242,19 +242,24 @@ MailIntake::Step MailIntake::Filter() {
   co_return is_space_checked ? std::nullopt : CheckSpaceFor(body_->size_bytes());
 }
 
-// Such a list has nobody who could approve a post, and a refusal tells an honest member what to mend.
-std::optional<Refusal> MailIntake::CheckPoster(const filter::sender::SenderChecks& checks) const {
-  using filter::sender::PosterProof;
-  if (!transaction_.is_for_closed_list() || !context_.client.account.empty()) return std::nullopt;
+// Members see the From field, so that decides. The envelope sender may be a bounce address with a tag.
+std::optional<Refusal> MailIntake::CheckAuthor() const {
+  using filter::sender::AuthorProof;
+  const std::vector<ClosedLists>& closed = transaction_.closed_lists();
+  if (closed.empty()) return std::nullopt;
   const std::string head = body_->CopyHead().substr(body_->trace_bytes());
   const std::string_view header = std::string_view(head).substr(0, mail::HeaderSize(head));
   // Another From field could follow the part that is in memory.
-  const bool is_cut = header.size() == head.size() && head.size() < body_->size_bytes();
-  const PosterProof proof = filter::sender::ProvePoster(checks, filter::CanonicalAddress(transaction_.sender()),
-                                                        is_cut ? "" : filter::AuthorIn(header));
-  if (proof == PosterProof::kUnknownForNow)
+  const bool is_cut = header.size() == head.size() && head.size() + body_->trace_bytes() < body_->size_bytes();
+  const std::optional<mail::Author> author = is_cut ? std::nullopt : mail::AuthorOf(header);
+  const std::string address = author ? author->address.ToString() : "";
+  if (!author || !std::ranges::all_of(closed, [&address](const ClosedLists& lists) { return lists.admit(address); }))
+    return Refusal{550, "5.7.2 Only members may write to this list"};
+  if (std::ranges::none_of(closed, &ClosedLists::need_proof)) return std::nullopt;
+  const AuthorProof proof = filter::sender::ProveAuthor(transaction_.verdict_fields(), author->address.domain);
+  if (proof == AuthorProof::kUnknownForNow)
     return Refusal{451, "4.4.3 Only members may write to this list, and the DNS does not answer; try again later"};
-  if (proof != PosterProof::kUnverified) return std::nullopt;
+  if (proof != AuthorProof::kUnverified) return std::nullopt;
   return Refusal{550, "5.7.2 Only members may write to this list, and neither SPF nor DKIM proves who sent this"};
 }
 

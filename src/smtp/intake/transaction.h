@@ -38,6 +38,13 @@ struct Expanded {
   std::string original;  // ORCPT as given.
 };
 
+// The members-only lists behind one RCPT, which judge the From field once the text has arrived.
+struct ClosedLists {
+  std::function<bool(std::string_view author)> admit;
+  bool admit_sender = false;  // The envelope sender is a member, so the author most likely is one.
+  bool need_proof = false;    // One of them has no moderator, who could decide on an unverified author.
+};
+
 class Transaction {
  public:
   Transaction(MailFrom from, std::string id) : from_(std::move(from)), id_(std::move(id)) {
@@ -79,7 +86,8 @@ class Transaction {
   }
   // Each RCPT counts, whether or not it adds somebody: else a client could say it for ever.
   bool Reaches(std::size_t recipients_max) const { return std::max(others_.count, rcpts_) >= recipients_max; }
-  // Members at other sites of the lists that take posts. They are no recipients, but the sender answers for them.
+  // Members at other sites of the lists that queue their posts. They are no recipients, but the sender answers for
+  // them.
   std::size_t outside_subscriber_count() const { return outside_subscribers_; }
   void CountOutsideSubscribers(std::size_t count) { outside_subscribers_ += count; }
   // The recipients that have been added. Members of lists have a limit of their own.
@@ -130,9 +138,8 @@ class Transaction {
   // For those that may come in more than one way: aliases, and mailboxes elsewhere, which nobody keeps from doubles.
   bool HasRecipient(std::string_view address) const { return addresses_.contains(address); }
 
-  // A members-only list without moderators has taken the envelope sender for a member, which is yet to be proven.
-  bool is_for_closed_list() const { return is_for_closed_list_; }
-  void NoteClosedList() { is_for_closed_list_ = true; }
+  const std::vector<ClosedLists>& closed_lists() const { return closed_lists_; }
+  void AddClosedLists(ClosedLists lists) { closed_lists_.push_back(std::move(lists)); }
 
   // What the judge said; normal until then.
   mail::Class cls() const { return cls_; }
@@ -193,7 +200,7 @@ class Transaction {
   std::string sender_;
   mail::Class cls_ = mail::Class::kNormal;
   std::string verdict_fields_;
-  bool is_for_closed_list_ = false;
+  std::vector<ClosedLists> closed_lists_;
   std::size_t rcpts_ = 0;
   std::vector<Accepted> recipients_;
   Tally list_members_;

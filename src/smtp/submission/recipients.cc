@@ -15,6 +15,7 @@
 #include "base/log.h"
 #include "deliver/quarantine/release_address.h"
 #include "gateway/current_table.h"
+#include "gateway/mixed_versions/entry_versions.h"
 #include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
@@ -25,6 +26,7 @@
 #include "routing/lookup.h"
 #include "routing/outside.h"
 #include "smtp/proto/reply_parser.h"
+#include "smtp/submission/closed_lists.h"
 
 namespace smtp {
 namespace {
@@ -121,23 +123,6 @@ std::string ShardForCopy(const store::SiteTable& table, const Transaction& trans
   return std::ranges::any_of(recipients, is_own) ? std::string() : shard;
 }
 
-bool LeadsToClosedList(const routing::Expansion& expansion) {
-  return std::ranges::any_of(expansion.restrictions,
-                             [](const routing::Restriction& closed) { return !closed.list->takes_posts; });
-}
-
-// A closed list refuses an unverified post from outside after its text, and that reply is for all recipients. The
-// others must still get the mail, so they come in another transaction (RFC 5321 §4.5.3.1.10).
-std::optional<Refusal> KeepClosedListsApart(const SubmissionContext& context, const Transaction& transaction,
-                                            const routing::Expansion& expansion) {
-  if (!context.account.empty() || transaction.recipients().empty() || expansion.destinations.empty() ||
-      LeadsToClosedList(expansion) == transaction.is_for_closed_list())
-    return std::nullopt;
-  if (context.is_trusted() && !routing::Networks::Of(context.settings->gateways).Contains(context.client_ip))
-    return std::nullopt;
-  return Refusal{452, "4.5.3 A members-only list needs a mail of its own; send this one in another transaction"};
-}
-
 }  // namespace
 
 std::optional<Recipients::Added> Recipients::TryAdd(const RcptTo& rcpt) {
@@ -159,6 +144,7 @@ std::optional<Recipients::Resolution> Recipients::ResolveAtOnce(const RcptTo& rc
   if (accounts::MayHaveMailPolicies(services()->mail->site_table())) return std::nullopt;
   routing::Expansion expansion = services()->addresses->Resolve(rcpt.recipient);
   if (!expansion.unasked.empty()) return std::nullopt;
+  if (expansion.has_list && !services()->mail->AllNodesHaveVersion(gateway::kVersionOfTypedQueue)) return std::nullopt;
   std::optional<Refusal> refusal = CheckRecipient(rcpt, expansion);
   if ((refusal || expansion.destinations.empty()) && gate != Gate::kOpen) return std::nullopt;
   const auto is_found = [this](const routing::Destination& destination) {
@@ -251,7 +237,7 @@ bool Recipients::IsRelayAttempt(const RcptTo& rcpt, const routing::Expansion& ex
 
 // Refuses what leads to a members-only list of others, or to an entry that the operator has to fix.
 std::optional<Refusal> Recipients::CheckTable(const RcptTo& rcpt, const routing::Expansion& expansion) const {
-  if (!expansion.is_misconfigured()) return CheckPoster(expansion);
+  if (!expansion.is_misconfigured()) return CheckPoster(*context_, *transaction_, expansion);
   if (context_->MayLog()) {
     base::LogWarning("alias_broken", {{"address", rcpt.recipient.ToString()},
                                       {"reason", expansion.reason},
@@ -259,14 +245,6 @@ std::optional<Refusal> Recipients::CheckTable(const RcptTo& rcpt, const routing:
   }
   // Ours to mend, and the mail waits for that.
   return Refusal{451, "4.3.5 The address is misconfigured here, try again later"};
-}
-
-std::optional<Refusal> Recipients::CheckPoster(const routing::Expansion& expansion) const {
-  if (expansion.restrictions.empty()) return std::nullopt;
-  const routing::Poster poster{
-      .account = context_->account, .sender = transaction_->sender(), .is_trusted = context_->is_trusted()};
-  if (services()->addresses->MayPost(expansion, poster)) return std::nullopt;
-  return context_->RefusalOfRight("5.7.2 Only members may write to this list");  // RFC 3463 §3.8.
 }
 
 Recipients::Added Recipients::Refuse(const RcptTo& rcpt, Refusal refusal) const {
@@ -324,6 +302,11 @@ async::Task<base::Result<Recipients::Resolution>> Recipients::FindAccounts(const
                                                        services()->addresses, std::move(expansion),
                                                        std::bind_front(&Recipients::FindOrCreateAccount, this)));
   std::optional<Refusal> refusal = CheckTable(*rcpt, existing);
+  if (!refusal) {
+    const base::Result<> judged =
+        co_await accounts::CheckAllNodesJudge(services()->addresses, services()->mail, &existing);
+    if (!judged) refusal = Refusal{451, "4.3.0 Try again later: " + judged.error().message()};
+  }
   // Mail to postmaster must be accepted (RFC 5321 §4.5.1).
   if (!refusal && accounts::MayHaveMailPolicies(services()->mail->site_table()) && !rcpt->recipient.IsPostmaster()) {
     ASSIGN_OR_CO_RETURN(refusal, co_await RemoveNonReceivers(services()->mail, &existing));
@@ -411,7 +394,8 @@ Recipients::Added Recipients::Accept(const RcptTo& rcpt, routing::Expansion expa
   if (!HasPlaceFor(expansion, original, sent_to, archives)) return Refuse(rcpt, {452, std::string(kTooManyRecipients)});
   transaction_->set_archives(std::move(archives));
   transaction_->CountRcpt();
-  if (LeadsToClosedList(expansion)) transaction_->NoteClosedList();
+  if (auto closed = ClosedListsToAsk(*context_, *transaction_, expansion))
+    transaction_->AddClosedLists(*std::move(closed));
   transaction_->CountOutsideSubscribers(routing::CountOutsideSubscribers(*services()->addresses, expansion));
   for (const routing::Destination& destination : expansion.destinations) {
     if (!IsNew(expansion, destination, *transaction_)) continue;

@@ -67,7 +67,6 @@ class Recipients {
   std::optional<Refusal> CheckRecipient(const RcptTo& rcpt, const routing::Expansion& expansion) const;
   bool IsRelayAttempt(const RcptTo& rcpt, const routing::Expansion& expansion) const;
   std::optional<Refusal> CheckTable(const RcptTo& rcpt, const routing::Expansion& expansion) const;
-  std::optional<Refusal> CheckPoster(const routing::Expansion& expansion) const;
   bool MustBeChecked(const routing::Destination& destination) const;
   async::Task<std::optional<Refusal>> AskRelayServers(routing::Expansion* expansion);
   std::optional<Refusal> CheckQuota(const routing::Expansion& expansion) const;

@@ -92,7 +92,7 @@ Subcommand MailingListSubcommand() {
       {"add", Of<op::ListAdd>(), {"staff@example.test alice@example.test bob@example.test --members-only",
        "staff@example.test --run-by alice@example.test --moderation non-members"},
        Tell(TellList), {{"--anyone", "members_only", kFlagOff, "Accept mail from anybody, as a new list does"},
-       {"--no-list-fields", "list_fields", kFlagOff, "Expand it like an alias, as a new list is"}}},
+       {"--no-list-fields", "list_fields", kFlagOff, "Add no List- fields, as a new list does"}}},
       {"show", Of<op::ListShow>(), {"staff@example.test"}, Show({{"address", "address"}, {"name", "name"},
        {"members only", "members_only"}, {"other senders", "senders"}, {"owner", "owner"}, {"run by", "owners"},
        {"moderation", "moderation"}, {"list fields", "list_fields"}, {"members", "members"},
