@@ -38,12 +38,15 @@ async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const Qu
                           .received = envelope.received};
   std::vector<std::string> accounts;
   accounts.reserve(envelope.recipients.size());
-  std::vector<std::uint32_t> copies;
-  if (judging->archive_copies) copies = judging->archive_copies(envelope);
-  for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
-    if (copies.size() < envelope.recipients.size() && std::ranges::binary_search(copies, i)) continue;
-    arrival.recipients.push_back(envelope.recipients[i].address);
-    accounts.push_back(judging->account_of(envelope.recipients[i].address));
+  // The opinions of archives and of those who get a policy's copy do not count.
+  const auto is_copy = [](const mail::Recipient& one) {
+    return mail::IsArchive(one.role) || one.role == mail::Role::kPolicyCopy;
+  };
+  const bool has_others = !std::ranges::all_of(envelope.recipients, is_copy);
+  for (const mail::Recipient& recipient : envelope.recipients) {
+    if (has_others && is_copy(recipient)) continue;
+    arrival.recipients.push_back(recipient.address);
+    accounts.push_back(judging->account_of(recipient.address));
   }
   arrival.accounts.assign(accounts.begin(), accounts.end());
   // What other filters have found while its client waited. They are not asked again.

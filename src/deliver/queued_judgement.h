@@ -25,8 +25,7 @@ struct QueuedJudging {
   std::function<std::string(const std::string& recipient)> account_of;
   // Reads the mail instead of `queue`, which has only this node's replicas. Nothing: the mail is here.
   std::optional<gateway::Queues> all_queues{};
-  // The recipients that are archives, whose opinions do not count. Null: there are none.
-  std::function<std::vector<std::uint32_t>(const mail::Envelope&)> archive_copies{};
+};
 };
 
 // Nothing: the filter looks at no such mail. Errors: those of reading it. Both outlive the task.

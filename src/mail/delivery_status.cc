@@ -139,16 +139,13 @@ std::string FromXtext(std::string_view text) {
   return base::UnescapeHex(text, '+');
 }
 
-DeliveryNotice ComposeNotice(const DeliveryStatus& status) {
+std::string ComposeNotice(const DeliveryStatus& status) {
   const auto subject = FindHeader(status.original, "Subject");
   BodyPart report{.type = "multipart/report; report-type=delivery-status"};
   report.parts.push_back({.content = TextForPeople(status, DecodeHeaderText(subject.value_or("")))});
   report.parts.push_back(PartForPrograms(status));
   if (!status.original.empty()) report.parts.push_back(PartOfOriginal(status));
-  const bool is_ascii = std::ranges::all_of(report.parts, IsAscii, &BodyPart::content);
-  return {.text = ComposeMessage(HeaderOf(status), report),
-          .body = is_ascii ? BodyType::k7Bit : BodyType::k8BitMime,
-          .smtputf8 = !IsAscii(status.to)};
+  return ComposeMessage(HeaderOf(status), report);
 }
 
 }  // namespace mail

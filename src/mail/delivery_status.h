@@ -47,15 +47,8 @@ struct DeliveryStatus {
   bool is_whole = false;
 };
 
-// A notice as it is sent.
-struct DeliveryNotice {
-  std::string text{};
-  BodyType body = BodyType::k7Bit;
-  bool smtputf8 = false;  // Its header needs it.
-};
-
 // RFC 3464 §2. Never fails: what cannot stand where it has to becomes '?' or a space.
-DeliveryNotice ComposeNotice(const DeliveryStatus& status);
+std::string ComposeNotice(const DeliveryStatus& status);
 
 // The status code (RFC 3463) of one recipient's report: of the class that its action asks for.
 std::string StatusCodeOf(const DsnRecipient& recipient);

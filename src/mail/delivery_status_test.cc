@@ -50,8 +50,7 @@ std::string_view BytesOf(const std::string& text, const Range& range) {
 }
 
 // What both readers of the report need; every line ends in CRLF and is not too long.
-MimePart ExpectReport(const DeliveryNotice& notice, std::size_t parts) {
-  const std::string& text = notice.text;
+MimePart ExpectReport(const std::string& text, std::size_t parts) {
   MimePart root = ScanMime(text);
   EXPECT_EQ(root.type + "/" + root.subtype, "multipart/report") << text;
   EXPECT_THAT(root.parameters,
@@ -70,16 +69,16 @@ MimePart ExpectReport(const DeliveryNotice& notice, std::size_t parts) {
 }
 
 TEST(DeliveryStatus, AFailureIsAReportForPeopleAndPrograms) {
-  const DeliveryNotice notice = ComposeNotice(Failure());
+  const std::string notice = ComposeNotice(Failure());
   const MimePart root = ExpectReport(notice, 3);
-  EXPECT_EQ(Field(notice.text, "From"), "Mail Delivery System <MAILER-DAEMON@mx.example.test>");
-  EXPECT_EQ(Field(notice.text, "To"), "<ann@example.test>");
-  EXPECT_EQ(Field(notice.text, "Message-ID"), "<0011223344556677@mx.example.test>");
-  EXPECT_EQ(Field(notice.text, "In-Reply-To"), "<one@example.test>");
-  EXPECT_EQ(Field(notice.text, "References"), "<one@example.test>");
-  EXPECT_EQ(Field(notice.text, "Date"), "Tue, 14 Nov 2023 22:14:20 +0000");
+  EXPECT_EQ(Field(notice, "From"), "Mail Delivery System <MAILER-DAEMON@mx.example.test>");
+  EXPECT_EQ(Field(notice, "To"), "<ann@example.test>");
+  EXPECT_EQ(Field(notice, "Message-ID"), "<0011223344556677@mx.example.test>");
+  EXPECT_EQ(Field(notice, "In-Reply-To"), "<one@example.test>");
+  EXPECT_EQ(Field(notice, "References"), "<one@example.test>");
+  EXPECT_EQ(Field(notice, "Date"), "Tue, 14 Nov 2023 22:14:20 +0000");
 
-  const std::string people(BytesOf(notice.text, root.children[0].body));
+  const std::string people(BytesOf(notice, root.children[0].body));
   EXPECT_EQ(people,
             "This is the mail system of mx.example.test.\r\n"
             "\r\n"
@@ -97,7 +96,7 @@ TEST(DeliveryStatus, AFailureIsAReportForPeopleAndPrograms) {
             "Its id, for questions to your postmaster: 8899aabbccddeeff\r\n");
 
   EXPECT_EQ(root.children[1].subtype, "delivery-status");
-  EXPECT_EQ(BytesOf(notice.text, root.children[1].body),
+  EXPECT_EQ(BytesOf(notice, root.children[1].body),
             "Reporting-MTA: dns; mx.example.test\r\n"
             "Arrival-Date: Tue, 14 Nov 2023 22:13:20 +0000\r\n"
             "X-Posthorn-ID: 8899aabbccddeeff\r\n"
@@ -111,34 +110,34 @@ TEST(DeliveryStatus, AFailureIsAReportForPeopleAndPrograms) {
 
   // The header only.
   EXPECT_EQ(root.children[2].type + "/" + root.children[2].subtype, "text/rfc822-headers");
-  EXPECT_EQ(BytesOf(notice.text, root.children[2].body), kOriginal.substr(0, HeaderSize(kOriginal)));
-  EXPECT_EQ(notice.body, BodyType::k8BitMime);  // The subject's letters.
-  EXPECT_FALSE(notice.smtputf8);
+  EXPECT_EQ(BytesOf(notice, root.children[2].body), kOriginal.substr(0, HeaderSize(kOriginal)));
+  EXPECT_FALSE(IsAscii(notice));  // The subject's letters.
+  EXPECT_TRUE(IsAscii(notice.substr(0, HeaderSize(notice))));
 }
 
 TEST(DeliveryStatus, TheWholeMailIsReturnedWhenAskedFor) {
   DeliveryStatus status = Failure();
   status.is_whole = true;
-  const DeliveryNotice notice = ComposeNotice(status);
+  const std::string notice = ComposeNotice(status);
   const MimePart root = ExpectReport(notice, 3);
   EXPECT_EQ(root.children[2].type + "/" + root.children[2].subtype, "message/rfc822");
-  EXPECT_EQ(BytesOf(notice.text, root.children[2].body), kOriginal);
+  EXPECT_EQ(BytesOf(notice, root.children[2].body), kOriginal);
 }
 
 TEST(DeliveryStatus, AMailThatCannotBeReadIsLeftOut) {
   DeliveryStatus status = Failure();
   status.original = {};
-  const DeliveryNotice notice = ComposeNotice(status);
+  const std::string notice = ComposeNotice(status);
   ExpectReport(notice, 2);
-  EXPECT_FALSE(FindHeader(notice.text, "In-Reply-To").has_value());
-  EXPECT_EQ(notice.body, BodyType::k7Bit);
+  EXPECT_FALSE(FindHeader(notice, "In-Reply-To").has_value());
+  EXPECT_TRUE(IsAscii(notice));
 }
 
 TEST(DeliveryStatus, TellsOriginalRecipientAndEnvelopeIdWithoutXtext) {
   DeliveryStatus status = Failure();
   status.envelope_id = "QQ+2B314159+3D";
   status.recipients[0].original = "rfc822;Bob+40example.test";
-  const std::string text = ComposeNotice(status).text;
+  const std::string text = ComposeNotice(status);
   EXPECT_THAT(text, HasSubstr("\r\nOriginal-Envelope-Id: QQ+314159=\r\n"));
   EXPECT_THAT(text, HasSubstr("\r\nOriginal-Recipient: rfc822;Bob@example.test\r\n"));
 }
@@ -148,7 +147,7 @@ TEST(DeliveryStatus, ADelayTellsUntilWhenItIsTried) {
   status.recipients[0].action = DsnAction::kDelayed;
   status.recipients[0].answer = "4.4.1 mx.remote.test does not answer";
   status.recipients[0].remote_mta.clear();
-  const std::string text = ComposeNotice(status).text;
+  const std::string text = ComposeNotice(status);
   EXPECT_EQ(Field(text, "Subject"), "Your mail is delayed");
   EXPECT_THAT(text, HasSubstr("\r\nAction: delayed\r\nStatus: 4.4.1\r\n"));
   EXPECT_THAT(text, HasSubstr("\r\nDiagnostic-Code: x-posthorn; 4.4.1 mx.remote.test does not answer\r\n"));
@@ -162,15 +161,15 @@ TEST(DeliveryStatus, RecipientsOfEveryFateStandInOneReport) {
   status.recipients.push_back({.address = "dave@remote.test", .action = DsnAction::kRelayed, .answer = "250 queued"});
   status.recipients.push_back({.address = "eve@remote.test", .action = DsnAction::kDelayed, .answer = "451 later"});
   status.recipients.push_back({.address = "team@example.test", .action = DsnAction::kExpanded});
-  const DeliveryNotice notice = ComposeNotice(status);
+  const std::string notice = ComposeNotice(status);
   ExpectReport(notice, 3);
-  EXPECT_EQ(Field(notice.text, "Subject"), "Your mail could not be delivered");
+  EXPECT_EQ(Field(notice, "Subject"), "Your mail could not be delivered");
   for (const std::string_view fields : {"bob@remote.test\r\nAction: failed\r\nStatus: 5.1.1\r\n",
                                         "carol@remote.test\r\nAction: delivered\r\nStatus: 2.0.0\r\n",
                                         "dave@remote.test\r\nAction: relayed\r\nStatus: 2.0.0\r\n",
                                         "team@example.test\r\nAction: expanded\r\nStatus: 2.0.0\r\n",
                                         "eve@remote.test\r\nAction: delayed\r\nStatus: 4.0.0\r\n"}) {
-    EXPECT_THAT(notice.text, HasSubstr(fields));
+    EXPECT_THAT(notice, HasSubstr(fields));
   }
 }
 
@@ -178,7 +177,7 @@ TEST(DeliveryStatus, ThePostmasterIsToldWhyHe) {
   DeliveryStatus status = Failure();
   status.to = "postmaster@example.test";
   status.to_postmaster = true;
-  const std::string text = ComposeNotice(status).text;
+  const std::string text = ComposeNotice(status);
   EXPECT_THAT(text, HasSubstr("You receive this as its postmaster"));
   EXPECT_THAT(text, HasSubstr("It could not be delivered to this address:"));
 }
@@ -187,13 +186,13 @@ TEST(DeliveryStatus, ThePostmasterIsToldWhyHe) {
 TEST(DeliveryStatus, AddressesInUtf8AreReportedInUtf8) {
   DeliveryStatus status = Failure();
   status.recipients[0].address = "bjørn@remote.test";
-  DeliveryNotice notice = ComposeNotice(status);
+  std::string notice = ComposeNotice(status);
   MimePart root = ExpectReport(notice, 3);
   EXPECT_EQ(root.children[1].subtype, "global-delivery-status");
-  EXPECT_THAT(notice.text, HasSubstr("\r\nFinal-Recipient: utf-8; bjørn@remote.test\r\n"));
+  EXPECT_THAT(notice, HasSubstr("\r\nFinal-Recipient: utf-8; bjørn@remote.test\r\n"));
   EXPECT_EQ(root.children[2].subtype, "rfc822-headers");
-  EXPECT_EQ(notice.body, BodyType::k8BitMime);
-  EXPECT_FALSE(notice.smtputf8);
+  EXPECT_FALSE(IsAscii(notice));
+  EXPECT_TRUE(IsAscii(notice.substr(0, HeaderSize(notice))));
 
   status.to = "ægir@example.test";
   const std::string original = "Subject: Grüße\r\nFrom: ægir@example.test\r\n\r\nx\r\n";
@@ -201,10 +200,9 @@ TEST(DeliveryStatus, AddressesInUtf8AreReportedInUtf8) {
   notice = ComposeNotice(status);
   root = ExpectReport(notice, 3);
   EXPECT_EQ(root.children[2].subtype, "global-headers");
-  EXPECT_EQ(Field(notice.text, "To"), "<ægir@example.test>");
-  EXPECT_TRUE(notice.smtputf8);
+  EXPECT_EQ(Field(notice, "To"), "<ægir@example.test>");
   status.is_whole = true;
-  EXPECT_THAT(ComposeNotice(status).text, HasSubstr("Content-Type: message/global\r\n"));
+  EXPECT_THAT(ComposeNotice(status), HasSubstr("Content-Type: message/global\r\n"));
 }
 
 TEST(DeliveryStatus, StatusCodesFitTheAction) {
@@ -263,24 +261,24 @@ TEST(DeliveryStatus, RemoteWordsCannotAddLinesOrParts) {
   status.recipients[0].remote_mta = "mx\r\nStatus: 2.0.0";
   status.recipients[0].original = "rfc822;x+0D+0AAction: delivered";
   status.envelope_id = "x+0D+0A+0D+0AFinal-Recipient: y";
-  const DeliveryNotice notice = ComposeNotice(status);
+  const std::string notice = ComposeNotice(status);
   const MimePart root = ExpectReport(notice, 3);
-  EXPECT_THAT(notice.text, Not(HasSubstr("\nAction: delivered")));
-  EXPECT_THAT(notice.text, Not(HasSubstr("\nStatus: 2.0.0")));
-  EXPECT_THAT(notice.text, Not(HasSubstr("\nFinal-Recipient: y")));
-  EXPECT_THAT(notice.text, Not(HasSubstr("\n--=_report-0011223344556677-1\r\n")));
-  EXPECT_TRUE(IsAscii(BytesOf(notice.text, root.children[1].body)));
+  EXPECT_THAT(notice, Not(HasSubstr("\nAction: delivered")));
+  EXPECT_THAT(notice, Not(HasSubstr("\nStatus: 2.0.0")));
+  EXPECT_THAT(notice, Not(HasSubstr("\nFinal-Recipient: y")));
+  EXPECT_THAT(notice, Not(HasSubstr("\n--=_report-0011223344556677-1\r\n")));
+  EXPECT_TRUE(IsAscii(BytesOf(notice, root.children[1].body)));
 }
 
 TEST(DeliveryStatus, AMailWithItsBoundaryDoesNotEndTheReport) {
   DeliveryStatus status = Failure();
   status.is_whole = true;
   // An earlier report with the same id has the boundary that is most likely to come again.
-  const std::string original = ComposeNotice(status).text;
+  const std::string original = ComposeNotice(status);
   status.original = original;
-  const DeliveryNotice notice = ComposeNotice(status);
+  const std::string notice = ComposeNotice(status);
   const MimePart root = ExpectReport(notice, 3);
-  EXPECT_EQ(BytesOf(notice.text, root.children[2].body), original);
+  EXPECT_EQ(BytesOf(notice, root.children[2].body), original);
 }
 
 TEST(DeliveryStatus, OnlyAPlainMessageIdIsRepliedTo) {
@@ -288,7 +286,7 @@ TEST(DeliveryStatus, OnlyAPlainMessageIdIsRepliedTo) {
     DeliveryStatus status = Failure();
     const std::string original = "Message-ID: " + std::string(id) + "\r\n\r\n";
     status.original = original;
-    EXPECT_FALSE(FindHeader(ComposeNotice(status).text, "In-Reply-To").has_value()) << id;
+    EXPECT_FALSE(FindHeader(ComposeNotice(status), "In-Reply-To").has_value()) << id;
   }
 }
 
@@ -317,7 +315,7 @@ TEST(DeliveryStatus, AnyBytesGiveAReport) {
                                    .remote_mta = noise(),
                                    .answer = noise()});
     }
-    const DeliveryNotice notice = ComposeNotice(status);
+    const std::string notice = ComposeNotice(status);
     ExpectReport(notice, original.empty() ? 2 : 3);
     ASSERT_FALSE(HasFailure()) << "seed " << seed << " round " << round;
   }

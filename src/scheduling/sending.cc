@@ -12,9 +12,9 @@
 #include "accounts/archive/hold_copies.h"
 #include "accounts/final_recipients.h"
 #include "accounts/policy.h"
+#include "accounts/sending_rule.h"
 #include "base/printable.h"
 #include "gateway/blob_access.h"
-#include "routing/outside.h"
 #include "scheduling/room_privacy.h"
 #include "vobject/itip/invitation_mail.h"
 
@@ -94,10 +94,11 @@ Task<Result<>> StageMessages(const World* world, const accounts::Outbox* outbox,
 // The outbox checks only the owner of the calendar.
 Task<Result<>> ApplyPolicyOfWriter(const World* world, Sending* sending) {
   ASSIGN_OR_CO_RETURN(const accounts::Policy policy, co_await accounts::FindPolicy(world->mail(), sending->writer));
-  if (policy.IsOn(accounts::Setting::kSmtp) && policy.IsOn(accounts::Setting::kJmap))
+  if (!accounts::MaySendMail(policy))
     co_return base::Error(base::Errc::kDenied, "this change would send mail, which your account may not do");
   sending->copy_to = store::AccountId(policy[accounts::Setting::kSentCopy]);
-  if (!policy.IsOn(accounts::Setting::kRecipients)) co_return Result<>();
+  const accounts::SendingRule rule(policy);
+  if (rule.AllowsAll()) co_return Result<>();
   const std::shared_ptr<const routing::AddressBook> book = world->addresses();
   for (const vobject::itip::Outgoing& message : sending->messages) {
     for (const std::string& to : message.to) {
@@ -105,7 +106,7 @@ Task<Result<>> ApplyPolicyOfWriter(const World* world, Sending* sending) {
       if (!address) continue;
       ASSIGN_OR_CO_RETURN(const routing::Expansion expansion,
                           co_await accounts::FindFinalRecipients(book, world->mail(), *address));
-      if (routing::LeadsOutside(*book, expansion))
+      if (!rule.Allows(*book, expansion))
         co_return base::Error(base::Errc::kDenied, "this change would send mail to " + to +
                                                        ", and your account may write only to colleagues");
     }

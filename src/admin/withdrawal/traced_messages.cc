@@ -32,7 +32,7 @@ std::vector<std::uint32_t> ArchiveCopiesOfEntry(const routing::AddressBook& book
   for (const json::value& row : ListIn(entry, "recipients"))
     envelope.recipients.push_back({.address = StringIn(row.as_object(), "address")});
   for (const json::value& alias : ListIn(entry, "aliases")) envelope.aliases.emplace_back(alias.as_string());
-  return deliver::ArchiveCopiesIn(book, envelope);
+  return deliver::ArchivesAmong(book, envelope);
 }
 
 base::WallTime EarliestTimeIn(const json::object& entry) {

@@ -30,7 +30,7 @@ mail::LocalMail MakeRefusalNotice(const mail::LocalMail& mail, const Submission&
   return {.user_id = mail.user_id,
           .date = mail::FormatDate(now),
           .recipients = {mail.sender},
-          .message = mail::ComposeNotice(status).text};
+          .message = mail::ComposeNotice(status)};
 }
 
 bool WantsNotice(const mail::LocalMail& mail) {

@@ -6,7 +6,7 @@
 
 #include "accounts/final_recipients.h"
 #include "accounts/policy.h"
-#include "deliver/local/script_sending.h"
+#include "accounts/sending_rule.h"
 #include "lists/batch.h"
 #include "lists/moderation.h"
 #include "lists/post_header.h"
@@ -119,11 +119,9 @@ class ListCourier::Attempt {
   async::Task<base::Result<>> ApplyPolicies(routing::Expansion* members) const {
     if (!accounts::MayHaveMailPolicies(world_.mail->site_table())) co_return base::Result<>();
     CO_RETURN_IF_ERROR(co_await smtp::RemoveNonReceivers(world_.mail, members));
-    ASSIGN_OR_CO_RETURN(const bool stays_inside,
-                        co_await IsOnlyForColleagues(world_.mail, claim_.envelope.auth_account));
-    std::erase_if(members->destinations, [&](const routing::Destination& member) {
-      return stays_inside && routing::IsOutside(*book_, member.address);
-    });
+    ASSIGN_OR_CO_RETURN(const auto rule, co_await accounts::SendingRule::Find(world_.mail, &claim_.envelope));
+    std::erase_if(members->destinations,
+                  [&](const routing::Destination& one) { return !rule.Allows(*book_, one.address); });
     co_return base::Result<>();
   }
 

@@ -172,9 +172,11 @@ async::Task<void> LocalCourier::DeliverPersonally(LocalClaim claim, std::vector<
 }
 
 async::Task<void> LocalCourier::DeliverJunk(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes) {
-  const std::vector<std::uint32_t> copies = ArchiveCopiesIn(*tables_(), claim.envelope);
-  if (!copies.empty() && IsFromBlockedSender(claim.envelope)) {
-    const auto is_copy = [&copies](std::uint32_t recipient) { return std::ranges::binary_search(copies, recipient); };
+  const auto is_copy = [&claim](std::uint32_t recipient) {
+    const mail::Role role = claim.envelope.recipients[recipient].role;
+    return mail::IsArchive(role) || role == mail::Role::kPolicyCopy;
+  };
+  if (std::ranges::any_of(claim.recipients, is_copy) && IsFromBlockedSender(claim.envelope)) {
     LocalClaim for_archives = claim;
     for_archives.cls = mail::Class::kNormal;
     std::erase_if(for_archives.recipients, std::not_fn(is_copy));

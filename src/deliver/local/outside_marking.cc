@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include "deliver/local/archive_copies.h"
 #include "mail/header/header.h"
 #include "mail/outside_mark.h"
 #include "smtp/submission/outside_mail.h"
@@ -44,8 +43,7 @@ accounts::OutsideMarkRule MarkOf(const ScriptDelivery::World& world, const Scrip
       accounts::PolicyOf(world.submission_services->mail->site_table(), mail.account, id).outside_mark();
   if (rule != OutsideMarkRule::kSubject) return rule;
   // An archive keeps the mail as it came.
-  const bool is_archive = std::ranges::binary_search(ArchiveCopiesIn(*world.tables(), envelope), mail.recipient);
-  return is_archive ? OutsideMarkRule::kWebmail : rule;
+  return mail::IsArchive(envelope.recipients[mail.recipient].role) ? OutsideMarkRule::kWebmail : rule;
 }
 
 async::Task<base::Result<sieve::EditedHeader>> TagSubject(ClaimedBytes* bytes, const sieve::EditedHeader* edited) {

@@ -1,13 +1,13 @@
 #include "deliver/local/script_follow_ups.h"
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "accounts/footers.h"
+#include "accounts/sending_rule.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "deliver/courier.h"
@@ -155,11 +155,8 @@ Task<Result<std::string>> ScriptFollowUps::WhyNotForwarded(const sieve::Action* 
   if (sends && mail::RulesOf(envelope.recipients[mail_->recipient].role).scripts != mail::RoleRules::Scripts::kAll)
     co_return "a copy of sent mail";
   if (leads_outside_.contains(action)) {
-    const std::array senders{envelope.auth_account, envelope.owner.address};
-    for (const std::string& sender : senders) {
-      ASSIGN_OR_CO_RETURN(const bool stays_inside, co_await IsOnlyForColleagues(world_->runner->client(), sender));
-      if (stays_inside) co_return "its sender may write only to colleagues";
-    }
+    ASSIGN_OR_CO_RETURN(const auto rule, co_await accounts::SendingRule::Find(world_->runner->client(), &envelope));
+    if (!rule.AllowsAll()) co_return "its sender may write only to colleagues";
   }
   for (const mail::Address& address : addresses) {
     ASSIGN_OR_CO_RETURN(std::string why, co_await world_->why_no_forwarding(&evaluation_->job(), address.CanonicalKey(),

@@ -4,7 +4,7 @@
 
 #include "accounts/archive/sent_copies.h"
 #include "accounts/policy.h"
-#include "routing/outside.h"
+#include "accounts/sending_rule.h"
 #include "sieve/account/evaluation.h"
 #include "smtp/submission/mail_policies.h"
 
@@ -15,8 +15,7 @@ async::Task<std::string> AdmitScriptMail(const smtp::SubmissionServices* service
   using accounts::Setting;
   using Verdict = smtp::SubmissionLimit::Verdict;
   const accounts::Policy policy = accounts::PolicyOf(services->mail->site_table(), job->address, job->account.id);
-  // A user who has only the webmail may still send.
-  if (policy.IsOn(Setting::kSmtp) && policy.IsOn(Setting::kJmap)) co_return "not sent: the policy forbids sending";
+  if (!accounts::MaySendMail(policy)) co_return "not sent: the policy forbids sending";
   const smtp::SubmissionLimit::Rates rates{.mails_per_hour = policy[Setting::kMailsPerHour],
                                            .recipients_per_hour = policy[Setting::kRecipientsPerHour]};
   if (services->submission_limit == nullptr || rates == smtp::SubmissionLimit::Rates()) co_return "";
@@ -35,7 +34,7 @@ async::Task<base::Result<std::string>> WhyNoReplyTo(const smtp::SubmissionServic
     if (address) expansion.destinations.push_back({*address, job->tables->AccountOf(*address)});
   }
   const accounts::Policy policy = accounts::PolicyOf(services->mail->site_table(), job->address, job->account.id);
-  if (policy.IsOn(accounts::Setting::kRecipients) && routing::LeadsOutside(*job->tables, expansion))
+  if (!accounts::SendingRule(policy).Allows(*job->tables, expansion))
     co_return "not sent: the account may write only to colleagues";
   ASSIGN_OR_CO_RETURN(const auto refusal, co_await smtp::RemoveNonReceivers(services->mail, &expansion));
   co_return refusal ? "not sent: the sender does not receive mail" : "";
@@ -56,13 +55,7 @@ async::Task<base::Result<>> AddSentCopy(gateway::Client* mail, const sieve::Job*
 
 bool MayGiveReason(const store::SiteTable& table, const sieve::Job& job) {
   const accounts::Policy policy = accounts::PolicyOf(table, job.address, job.account.id);
-  return !policy.IsOn(accounts::Setting::kRecipients) && !policy.IsOn(accounts::Setting::kSentCopy);
-}
-
-async::Task<base::Result<bool>> IsOnlyForColleagues(gateway::Client* mail, std::string sending_account) {
-  if (sending_account.empty() || !accounts::MayHaveMailPolicies(mail->site_table())) co_return false;
-  ASSIGN_OR_CO_RETURN(const accounts::Policy policy, co_await accounts::FindPolicy(mail, std::move(sending_account)));
-  co_return policy.IsOn(accounts::Setting::kRecipients);
+  return accounts::SendingRule(policy).AllowsAll() && !policy.IsOn(accounts::Setting::kSentCopy);
 }
 
 }  // namespace deliver

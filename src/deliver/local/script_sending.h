@@ -30,7 +30,4 @@ async::Task<base::Result<>> AddSentCopy(gateway::Client* mail, const sieve::Job*
 // Whether the reason of a `reject` may go into the bounce, which is neither kept inside the site nor copied.
 bool MayGiveReason(const store::SiteTable& table, const sieve::Job& job);
 
-// Whether the policy keeps all that this account sends inside the site. Errors: temporary ones.
-async::Task<base::Result<bool>> IsOnlyForColleagues(gateway::Client* mail, std::string sending_account);
-
 }  // namespace deliver

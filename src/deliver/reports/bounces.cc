@@ -313,7 +313,7 @@ async::Task<std::optional<queue::Notice>> Bounces::Write(const queue::Claim* cla
   queue::OwnMail own{.origin = told ? mail::Origin::kNotice : mail::Origin::kPostmasterNotice,
                      .id = status.id,
                      .now = now,
-                     .text = mail::ComposeNotice(status).text};
+                     .text = mail::ComposeNotice(status)};
   own.recipients = co_await RecipientsOf(told.value_or(options_.postmaster), !told);
   base::Result<queue::Notice> notice = co_await queue::Originate(std::move(own), queue_->NewNoticeBody());
   if (!notice) co_return std::nullopt;

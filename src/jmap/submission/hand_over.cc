@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "accounts/policy.h"
+#include "accounts/sending_rule.h"
 #include "async/hop.h"
 #include "base/checked_clock.h"
 #include "base/log.h"
@@ -51,9 +52,8 @@ Task<Result<HoldReason>> HandOver::FindHold() {
   const bool is_by_administrator = mail.origin == SubmittedMail::Origin::kLeaversCalendar;
   if (of_account != HoldReason::kNone && !(of_account == HoldReason::kLocked && is_by_administrator))
     co_return of_account;
-  // An account may send invitations if it may send mail by any protocol.
   const accounts::Policy policy = accounts::PolicyOf(world_->mail->site_table(), user_, account.id);
-  if (policy.IsOn(accounts::Setting::kJmap) && (mail.is_from_client() || policy.IsOn(accounts::Setting::kSmtp))) {
+  if (mail.is_from_client() ? policy.IsOn(accounts::Setting::kJmap) : !accounts::MaySendMail(policy)) {
     mail.refusal = mail.is_from_client() ? "550 5.7.1 Its policy forbids JMAP" : "550 5.7.1 Its policy forbids sending";
     co_return HoldReason::kSender;
   }

@@ -29,18 +29,11 @@ ArchiveWatch::ArchiveWatch(const accounts::Site* site, base::MetricsRegistry* me
                                    "Archive copies whose delivery failed permanently. They are held in the queue.")) {}
 
 std::vector<std::uint32_t> ArchiveWatch::FindCopies(const mail::Envelope& envelope) const {
-  std::vector<std::uint32_t> copies = deliver::ArchiveCopiesIn(*site_->addresses(), envelope);
-  const bool is_post = std::ranges::count(envelope.recipients, mail::Role::kListPost, &mail::Recipient::role) > 0;
-  if (!is_post || std::ranges::count(envelope.recipients, mail::kNotifyNever, &mail::Recipient::notify) == 0)
-    return copies;
-  const std::set<std::string> archives = accounts::ArchivesOfAllDomains(*site_);
+  std::vector<std::uint32_t> copies;
   for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
-    const mail::Recipient& recipient = envelope.recipients[i];
-    const bool is_copy = recipient.notify == mail::kNotifyNever &&
-                         archives.contains(accounts::CurrentAddress(site_->mail->site_table(), recipient.address));
-    if (is_copy && std::ranges::count(copies, i) == 0) copies.push_back(i);
+    const mail::Role role = envelope.recipients[i].role;
+    if (mail::IsArchive(role) || role == mail::Role::kPolicyCopy) copies.push_back(i);
   }
-  std::ranges::sort(copies);
   return copies;
 }
 

@@ -132,8 +132,9 @@ std::vector<replog::PartitionId> RunningNodeQueues(const Node::Parts* parts) {
 }
 
 smtp::EnvelopeRecords RecordQueuedEnvelope(Node::Parts* parts, const mail::Envelope& envelope) {
-  std::vector<std::uint32_t> copies = parts->health->archives()->FindCopies(envelope);
-  if (copies.empty()) return {};
+  std::vector<std::uint32_t> copies = deliver::ArchivesAmong(*parts->smtp_services.addresses, envelope);
+  if (copies.empty() && std::ranges::count(envelope.recipients, mail::Role::kPolicyCopy, &mail::Recipient::role) == 0)
+    return {};
   const bool is_ours = parts->mail_signer->IsOurs(envelope);
   return smtp::RecordForCopies(*parts->smtp_services.addresses,
                                deliver::EnvelopeToRecord(envelope, std::move(copies), is_ours));
@@ -166,6 +167,7 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
   const NodeConfig& config = parts->config;
   MakeForwarding(parts);
   MakeSigner(parts);
+  parts->queue->SetArchiveFinder(std::bind_front(deliver::FindArchivesOfOldMail, parts->accounts->site()));
   parts->notices = std::make_unique<deliver::Bounces>(
       parts->queue.get(), parts->world.clock,
       deliver::NoticesOptions{.hostname = config.HostName(),
@@ -251,10 +253,7 @@ void MakeHeldMail(Node::Parts* parts) {
   parts->smtp_services.is_list_full = std::bind_front(&lists::PostWatch::IsFull, parts->waiting_posts.get());
   parts->late_judge = std::make_unique<deliver::LateJudge>(
       parts->executor(),
-      deliver::QueuedJudging{.queue = parts->queue.get(),
-                             .judge = parts->judge,
-                             .account_of = account_of,
-                             .archive_copies = std::bind_front(&ArchiveWatch::FindCopies, parts->health->archives())});
+      deliver::QueuedJudging{.queue = parts->queue.get(), .judge = parts->judge, .account_of = account_of});
   parts->outgoing->SetLateJudge(parts->late_judge.get());
   parts->outgoing->SetKeepForHolds(KeepForHoldsOf(parts));
   parts->outgoing->SetWithdrawn(WithdrawnRecipientsAt(parts->mail.get()));

@@ -38,7 +38,7 @@ async::Task<base::Result<>> QueueExpansionNotice(const IntakeContext* context, s
         {.address = expanded.alias, .original = expanded.original, .action = mail::DsnAction::kExpanded});
   }
   queue::OwnMail own{
-      .id = status.id, .recipients = {{.address = status.to}}, .now = now, .text = mail::ComposeNotice(status).text};
+      .id = status.id, .recipients = {{.address = status.to}}, .now = now, .text = mail::ComposeNotice(status)};
   if (services.notice_recipients) own.recipients = co_await services.notice_recipients(status.to);
   ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), services.mail->NewNoticeBody()));
   CO_RETURN_IF_ERROR(co_await services.mail->Enqueue(std::move(notice.envelope), std::move(notice.body)));

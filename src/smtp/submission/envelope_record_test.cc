@@ -41,7 +41,8 @@ class EnvelopeRecordTest : public routing::Book {
     return static_cast<std::uint32_t>(envelope_.recipients.size() - 1);
   }
   std::uint32_t AddArchive(std::string address) {
-    return envelope_.archives.emplace_back(Add({.address = std::move(address), .notify = mail::kNotifyNever}));
+    return envelope_.archives.emplace_back(
+        Add({.address = std::move(address), .notify = mail::kNotifyNever, .role = mail::Role::kArchive}));
   }
   EnvelopeRecords Record() const { return RecordForCopies(*book_, envelope_); }
 

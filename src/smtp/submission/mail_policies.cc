@@ -42,7 +42,7 @@ Task<Result<SenderRules>> FindSenderRules(const SubmissionContext* context, cons
   for (const store::Account& sender : senders) {
     const accounts::Policy policy =
         accounts::PolicyOf(context->services->mail->site_table(), sender.address, sender.id);
-    if (policy.IsOn(Setting::kRecipients)) rules.writes_only_to_colleagues = true;
+    rules.recipients.Add(policy);
     if (policy.IsOn(Setting::kSentCopy)) rules.copy_to.emplace(policy[Setting::kSentCopy]);
   }
   co_return rules;

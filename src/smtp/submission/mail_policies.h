@@ -8,6 +8,7 @@
 #include <set>
 #include <vector>
 
+#include "accounts/sending_rule.h"
 #include "async/asio.h"
 #include "base/result.h"
 #include "smtp/proto/command.h"
@@ -16,7 +17,7 @@
 namespace smtp {
 
 struct SenderRules {
-  bool writes_only_to_colleagues = false;
+  accounts::SendingRule recipients{};
   std::set<store::AccountId> copy_to{};
 };
 

@@ -177,13 +177,12 @@ async::Task<base::Result<Recipients::Resolution>> Recipients::Resolve(const Rcpt
   co_return co_await ApplySenderRules(std::move(resolution));
 }
 
-// "Outside" goes by the final recipients, so an alias or a list is no way around the policy.
 async::Task<base::Result<Recipients::Resolution>> Recipients::ApplySenderRules(Resolution resolution) {
   ASSIGN_OR_CO_RETURN(sender_rules_, co_await FindSenderRules(context_, &transaction_->from()));
   if (further_copy_) sender_rules_.copy_to.insert(*further_copy_);
-  if (!sender_rules_.writes_only_to_colleagues) co_return resolution;
+  if (sender_rules_.recipients.AllowsAll()) co_return resolution;
   const auto book = services()->addresses;
-  if (routing::LeadsOutside(*book, resolution.expansion))
+  if (!sender_rules_.recipients.Allows(*book, resolution.expansion))
     co_return Resolution{
         .refusal = Refusal{550, "5.7.1 The sender may write only to colleagues, and this address leads outside"}};
   // A bounce would carry the mail to wherever a borrowed sender leads.
@@ -192,7 +191,7 @@ async::Task<base::Result<Recipients::Resolution>> Recipients::ApplySenderRules(R
     co_return resolution;
   ASSIGN_OR_CO_RETURN(const routing::Expansion bounces,
                       co_await accounts::FindFinalRecipients(book, services()->mail, from.sender));
-  if (routing::LeadsOutside(*book, bounces))
+  if (!sender_rules_.recipients.Allows(*book, bounces))
     resolution.refusal = Refusal{550, "5.7.1 You may write only to colleagues, and your sender address leads outside"};
   co_return resolution;
 }
