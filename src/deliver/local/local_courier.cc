@@ -19,6 +19,7 @@
 #include "deliver/local/sent_copy.h"
 #include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
+#include "mail/address/archive_shard.h"
 #include "mail/delivery_status.h"
 #include "mail/envelope/personal_verdict.h"
 #include "mail/header/trace.h"
